@@ -110,7 +110,7 @@ export {
 export { MomentWatches, request } from './client/requests.ts';
 export type { CoverageOptions } from './client/settings/coverage.ts';
 export { fileLogPaths, type FileLogOptions, type FileLogRecord } from './client/settings/crashes.ts';
-export type { HoldOptions } from './client/settings/holds.ts';
+export { isLateEvent, type HoldOptions } from './client/settings/holds.ts';
 export type { TimelineOptions, ToolOptions } from './client/settings/tools.ts';
 export {
   CRASHES_FILE,

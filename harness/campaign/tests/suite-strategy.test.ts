@@ -137,10 +137,13 @@ test('a stress test among many gets a bounded share of three seeds, and the othe
 test.each([
   ['is divided', ['long', 'busy'], undefined],
   ['has too many files to be divided', ['long', ...busyTests(40)], true],
-] as const)('one seed is enough for the verdict of a suite of five minutes that %s', async (_, names, startsSlowly) => {
-  const { counts, problem } = await search(names, { seeds: 1, startsSlowly });
-  expect([counts['whole'], problem]).toEqual([1, undefined]);
-});
+] as const)(
+  'one seed is enough for the verdict of a suite of five minutes that %s',
+  async (_, names, startsSlowly) => {
+    const { counts, problem } = await search(names, { seeds: 1, startsSlowly });
+    expect([counts['whole'], problem]).toEqual([1, undefined]);
+  },
+);
 
 test('a slow suite with too many tests to divide gets each seed', async () => {
   const { counts, problem } = await search(busyTests(2000), { seeds: 3, startsSlowly: true });

@@ -174,7 +174,9 @@ export class SuiteStrategy implements TestStrategy {
       this.#range.seeds === Infinity
         ? 'as far as the time allows'
         : `for at most ${Math.round(testCase.limit!.cpuMs / 60_000)} minutes of CPU time`;
-    this.#onNote(`running the whole suite once, ${extent}; --skip leaves out a slow test, and --for sets a limit`);
+    this.#onNote(
+      `running the whole suite once, ${extent}; --skip leaves out a slow test, and --for sets a limit`,
+    );
     return testCase;
   }
 

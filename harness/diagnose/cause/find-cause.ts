@@ -5,7 +5,7 @@ import type { Cause, RaceCause } from '../../store/cause.ts';
 import type { SeedRecording } from '../recording/seed-recording.ts';
 import { findDecisiveStep, suspectOperations } from './decisive-step.ts';
 import { findFileConflicts, type FileConflict } from './file-conflicts.ts';
-import { actorKey, isBy, isLateEvent, uses } from './operations.ts';
+import { actorKey, isBy, delaysEvent, uses } from './operations.ts';
 import { explainSwap } from './race.ts';
 import { findReuses, type Reuse } from './reused-descriptors.ts';
 import { findSwap, type SwapSearch } from './swap.ts';
@@ -70,7 +70,7 @@ async function search(
   if (outcome !== 'failed' || threadCount < 2) return {};
   // If only spurious wakeups remain, their own description is the cause.
   if (held.length > 0 && held.every(({ hold }) => hold.at === 'wakeup')) return {};
-  const isLateOnly = held.length > 0 && held.every(isLateEvent);
+  const isLateOnly = held.length > 0 && held.every(delaysEvent);
   const calls = wanted.races ? (await trials.run({ listsCalls: true })).operations : [];
   // The points and timers of an interpreter are not the program's, but its file calls are.
   if (failing.hasManagedThreads)
@@ -191,7 +191,7 @@ function findRaceAtHolds(trials: Trials, failing: TrialResult): Promise<RaceCaus
     trials,
     failing,
     [...holds]
-      .filter((held) => !isLateEvent(held) || held.hold.at === 'file')
+      .filter((held) => !delaysEvent(held) || held.hold.at === 'file')
       .slice(0, MAX_HOLDS)
       .map((held) => (quiet) => searchDuring(trials, held, quiet)),
   );

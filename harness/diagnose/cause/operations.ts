@@ -1,5 +1,6 @@
 /** Compares and names the operations of an order experiment. */
 import {
+  isLateEvent,
   shortName,
   type Actor,
   type CodePlace,
@@ -14,7 +15,11 @@ const MAX_FRAMES = 8;
 export const actorKey = ({ pid, thread, goroutine }: Actor): string =>
   goroutine === undefined ? `${pid} ${thread}` : `${pid} g${goroutine}`;
 
-export const isLateEvent = ({ path, hold }: HeldThread): boolean => path === '' && hold.at !== 'wakeup';
+/** The stacks of some operations. */
+export type Places = ReadonlyMap<Operation, CodePlace | undefined>;
+
+/** Whether a file call or data was late, instead of a thread at an instruction. */
+export const delaysEvent = ({ hold }: HeldThread): boolean => isLateEvent(hold.at);
 
 export const isBy =
   (actor: Actor) =>
@@ -49,4 +54,19 @@ export function libraryCallOf(place: CodePlace | undefined): string | undefined 
   const own = place?.stack.findIndex(({ isOwn }) => isOwn) ?? -1;
   const name = own === 0 ? place!.callee : place?.stack[Math.max(0, own - 1)]?.function;
   return name && shortName(name);
+}
+
+export const isCallOf =
+  (pattern: RegExp, places: Places) =>
+  (operation: Operation): boolean =>
+    pattern.test(libraryCallOf(places.get(operation)) ?? '');
+
+/** Whether a reader can recognize an operation: it is a system call, or the program's own code is on its stack. */
+export const isNamed =
+  (places: Places) =>
+  (operation: Operation): boolean =>
+    operation.kind === 'syscall' || ownStack(places.get(operation)).length > 0;
+
+export function nextOperation(log: readonly Operation[], operation: Operation): Operation | undefined {
+  return log.slice(log.indexOf(operation) + 1).find(isBy(operation.actor));
 }

@@ -5,7 +5,7 @@ import { conflictOf, isBy, uses } from './operations.ts';
 /** How many operations of one thread count as near the swap. */
 const NEARBY = 400;
 
-interface Related {
+export interface Related {
   /** The data that the race is about, if the swapped operations only take its lock. */
   readonly data?: SharedObject | undefined;
   readonly operations: readonly Operation[];

@@ -9,7 +9,8 @@ import type { OrderWindow, Pause, SharedObject, ThreadName } from '../../../trac
 import type { Proof } from '../../store/cause.ts';
 import { findBoundary } from '../shrink/boundary.ts';
 import { conflictOf } from './operations.ts';
-import { prove, type Trial, type Trials } from './trials.ts';
+import { refuseHold, refuseLaterPause } from './refusals.ts';
+import type { Schedules, Trial, Trials } from './trials.ts';
 
 const PROOF_RUNS = 5;
 /** How many more schedules must fail in one order than in the other. */
@@ -32,6 +33,8 @@ export interface SwapSearch {
 export interface Swap {
   readonly failing: Trial;
   readonly passing: Trial;
+  /** The number that the point of the late operation has in `passing`. */
+  readonly latePoint: number;
   /** A failing run in which the late thread goes on right after the early operation. Undefined if no point follows that. */
   readonly tooLate: Trial | undefined;
   /** If a thread is held: the order of `passing` with the whole hold, and that of `failing` with a hold that ends early. */
@@ -44,14 +47,16 @@ export async function findSwap(
 ): Promise<Swap | undefined> {
   const pauseAt = (index: number): Pause => ({ point: points[index]!, quiet, releases: held?.thread });
   const withPauses = (...pauses: Pause[]): Trial => ({ window, pauses });
-  if (points.length === 0 || (await trials.fails(withPauses(pauseAt(0))))) return undefined;
+  if (points.length === 0) return undefined;
+  if (await trials.fails(withPauses(pauseAt(0))))
+    return trials.refuse('the failure stays after the first pause');
   const early = await findBoundary(0, points.length, (index) => trials.fails(withPauses(pauseAt(index))));
   const first = pauseAt(early);
   const { pauses, pointCount } = await trials.run(withPauses(first));
   const end = pauses[0]?.resumedAt ?? pointCount;
   const stoppedAt = (point: number): Trial =>
     point === end ? withPauses(first) : withPauses(first, { point, quiet, until: held?.until });
-  if (first.point + 1 >= end) return undefined;
+  if (first.point + 1 >= end) return trials.refuse('no operation of another thread decides');
   const lastFailingFrom = async (start: number): Promise<number | undefined> => {
     const last = await findBoundary(
       start,
@@ -66,10 +71,11 @@ export async function findSwap(
   // Bisection can skip so short an interval, so it is restarted from a point where the threads conflict and the run fails.
   for (const point of late === undefined ? await conflictingPoints(trials, window, first) : [])
     if (late === undefined && (await trials.fails(stoppedAt(point)))) late = await lastFailingFrom(point);
-  if (late === undefined) return undefined;
+  if (late === undefined) return trials.refuse('no operation of another thread decides');
   return {
     failing: stoppedAt(late),
     passing: stoppedAt(late + 1),
+    latePoint: late,
     tooLate: early + 1 < points.length ? withPauses(pauseAt(early + 1)) : undefined,
     crossed: held && {
       long: withPauses({ point: first.point, quiet, until: held.until + quiet }),
@@ -105,17 +111,21 @@ async function conflictingPoints(
 export async function proveSwap(
   trials: Trials,
   { failing, passing, tooLate, crossed }: Swap,
-  hasObject: boolean,
+  sharesObject: boolean,
 ): Promise<Proof | undefined> {
-  // A pause ends the hold early, which also cures a failure that only needs time to pass.
-  // On a shared object, a third thread may replace the paused one, so a failure with a short hold still shows a race.
-  if (crossed && (await trials.fails(crossed.long)) && !(hasObject && (await trials.fails(crossed.short))))
-    return undefined;
-  const tally = async (trial: Trial): ReturnType<Trials['tally']> =>
-    trials.tally(trial, (await trials.run(trial)).pauses.at(-1)?.time ?? 0, PROOF_RUNS);
-  const proof = await prove(hasObject ? MIN_DIFFERENCE : PROOF_RUNS, (hasChange) =>
-    tally(hasChange ? passing : failing),
-  );
-  if (proof === undefined || hasObject || tooLate === undefined) return proof;
-  return (await tally(tooLate))?.failed === PROOF_RUNS ? proof : undefined;
+  if (crossed !== undefined) {
+    const failsWithLongHold = await trials.fails(crossed.long);
+    const failsWithShortHold = failsWithLongHold && sharesObject && (await trials.fails(crossed.short));
+    if (trials.refuses(refuseHold({ sharesObject, failsWithLongHold, failsWithShortHold }))) return undefined;
+  }
+  const afterLastPause = async (trial: Trial): Promise<Schedules> => ({
+    trial,
+    after: (await trials.run(trial)).pauses.at(-1)?.time ?? 0,
+  });
+  const proof = await trials.prove(await afterLastPause(failing), await afterLastPause(passing), {
+    runs: PROOF_RUNS,
+    needed: sharesObject ? MIN_DIFFERENCE : PROOF_RUNS,
+  });
+  if (proof === undefined || sharesObject || tooLate === undefined) return proof;
+  return (await trials.tally(await afterLastPause(tooLate), PROOF_RUNS, refuseLaterPause)) && proof;
 }

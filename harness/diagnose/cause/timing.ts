@@ -12,10 +12,11 @@ import {
   type TimerRecord,
 } from '../../../tracer/index.ts';
 import type { Proof, TimingCause } from '../../store/cause.ts';
-import { actorKey, actorName, isBy, isLateEvent, libraryCallOf, ownStack } from './operations.ts';
+import { actorKey, actorName, isBy, delaysEvent, libraryCallOf, ownStack } from './operations.ts';
 import { findBoundary } from '../shrink/boundary.ts';
 import { deadlineOf, firstOfPeers, suspectTimers, type Suspect } from './suspect-timers.ts';
-import { prove, type Trial, type TrialResult, type Trials } from './trials.ts';
+import { refuseTiming } from './refusals.ts';
+import type { Trial, TrialResult, Trials } from './trials.ts';
 
 const MAX_LATE_ACTORS = 3;
 const PROOF_RUNS = 4;
@@ -45,14 +46,20 @@ export async function findTiming(
   for (const timer of [...suspects, ...firstOfPeers(suspects)]) {
     const by = Math.ceil(heldTime + 2 * MARGIN_MS);
     const lengthened = { lengthens: lengthening(timer, by) };
-    if (await trials.fails(lengthened)) continue;
+    if (await trials.fails(lengthened)) {
+      trials.refuse('the failure stays with a longer timer');
+      continue;
+    }
     trials.timerExpiry = Math.min(trials.timerExpiry ?? Infinity, deadlineOf(timer));
     const late =
-      failing.held.length > 0 && failing.held.every(isLateEvent)
+      failing.held.length > 0 && failing.held.every(delaysEvent)
         ? await findLateEvent(trials, failing, timer, by)
         : ((await findLateActor(trials, failing, timer, heldTime)) ??
           (await findLateOwner(trials, failing, timer, by)));
-    if (late === undefined) continue;
+    if (late === undefined) {
+      trials.refuse('no single delay causes the failure');
+      continue;
+    }
     const { place } =
       (await trials.run({ timers: span, locates: { timer: timer.number } })).timers.find(
         ({ number }) => number === timer.number,
@@ -111,7 +118,7 @@ async function findLateOwner(
 ): Promise<LateActor | undefined> {
   const { actor, time } = timer;
   const hold = held.find(
-    (one) => !isLateEvent(one) && one.pid === actor.pid && one.thread === actor.thread && one.time >= time,
+    (one) => !delaysEvent(one) && one.pid === actor.pid && one.thread === actor.thread && one.time >= time,
   );
   if (hold === undefined || hold.time > time + OWNER_DELAY_MS || endOf(hold) < deadlineOf(timer))
     return undefined;
@@ -207,9 +214,10 @@ async function proveTiming(
   after: number,
   lengthens: Trial['lengthens'],
 ): Promise<Proof | undefined> {
-  const proof = await prove(PROOF_RUNS - 1, (hasChange) =>
-    trials.tally(hasChange ? { ...delayed, lengthens } : delayed, after, PROOF_RUNS),
+  const proof = await trials.prove(
+    { trial: delayed, after },
+    { trial: { ...delayed, lengthens }, after },
+    { runs: PROOF_RUNS, needed: PROOF_RUNS - 1 },
   );
-  // The timer must not excuse a failure that only changes its message.
-  return trials.isOnlyFinding && proof?.failedOtherwise === PROOF_RUNS ? undefined : proof;
+  return proof === undefined || trials.refuses(refuseTiming(proof, trials.isOnlyFinding)) ? undefined : proof;
 }

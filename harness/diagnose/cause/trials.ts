@@ -6,6 +6,7 @@ import type { Proof } from '../../store/cause.ts';
 import { mapConcurrently } from '../recording/concurrently.ts';
 import type { FindingOutcome } from '../recording/recording.ts';
 import type { SeedCase, SeedRecording } from '../recording/seed-recording.ts';
+import { proofOf, refuseChanged, refuseOriginal, type Refusal, type Tally } from './refusals.ts';
 
 export interface Trial extends OrderOptions {
   /** Replaces the holds of the failing run. */
@@ -22,8 +23,11 @@ export interface TrialResult extends OrderRecord {
   readonly held: readonly HeldThread[];
 }
 
-/** `others` has a signature once for each run that shows it. */
-type Tally = Readonly<Record<FindingOutcome, number>> & Pick<TrialResult, 'others'>;
+/** The runs that are `trial` until the time `after`, and then have schedules of their own. The first keeps the trial's. */
+export interface Schedules {
+  readonly trial: Trial;
+  readonly after: number;
+}
 
 export interface TrialLimits {
   /** No run starts after this value of `performance.now()`. */
@@ -32,6 +36,7 @@ export interface TrialLimits {
   /** The most runs at a time. Defaults to 1. */
   readonly jobs?: number | undefined;
   readonly onRun?: (() => void) | undefined;
+  readonly onRefusal?: ((reason: Refusal) => void) | undefined;
 }
 
 export class OutOfTimeError extends Error {}
@@ -88,41 +93,45 @@ export class Trials {
     return (await this.run(trial)).outcome === 'failed';
   }
 
-  /**
-   * Counts the outcomes of `runs` schedules. They are the same until `after`, and the first is the trial's own. Resolves with
-   * undefined if one could not run to its end, because that would look like a cure.
-   */
-  async tally(trial: Trial, after: number, runs: number): Promise<Tally | undefined> {
-    const tally = { failed: 0, passed: 0, undecided: 0, others: new Array<string>() };
-    const schedules = Array.from({ length: runs }, (_, seed) => ({ ...trial, reschedules: { after, seed } }));
-    const results = await mapConcurrently(schedules, this.#limits.jobs ?? 1, (one) => this.run(one));
-    for (const { outcome, others, isUnknown } of results) {
-      if (isUnknown) return undefined;
-      tally[outcome]++;
-      tally.others.push(...others);
-    }
-    return tally;
+  /** Reports that a proof is refused, and returns the missing result. */
+  refuse(reason: Refusal): undefined {
+    this.#limits.onRefusal?.(reason);
+    return undefined;
   }
-}
 
-/** Resolves with undefined unless at least `needed` more schedules fail without the change than with it. */
-export async function prove(
-  needed: number,
-  tallyOf: (hasChange: boolean) => Promise<Tally | undefined>,
-): Promise<Proof | undefined> {
-  const { failed = 0, passed = 0, undecided = 0, others = [] } = (await tallyOf(false)) ?? {};
-  const changed = failed < needed ? undefined : await tallyOf(true);
-  if (changed === undefined || failed - changed.failed < needed) return undefined;
-  const count = (list: readonly string[], signature: string): number =>
-    list.filter((one) => one === signature).length;
-  const alsoRemoves = [...new Set(others)].filter(
-    (one) => count(others, one) - count(changed.others, one) >= needed,
-  );
-  return {
-    runs: failed + passed + undecided,
-    failed,
-    failedWithChange: changed.failed,
-    failedOtherwise: changed.undecided,
-    ...(alsoRemoves.length > 0 && { alsoRemoves }),
-  };
+  /** Like `refuse`, for the answer of a rule. Returns whether it has a reason. */
+  refuses(reason: Refusal | undefined): boolean {
+    if (reason !== undefined) this.refuse(reason);
+    return reason !== undefined;
+  }
+
+  /** Counts the outcomes of `runs` schedules. Stops, and resolves with undefined, as soon as `rule` refuses those so far. */
+  async tally(
+    { trial, after }: Schedules,
+    runs: number,
+    rule: (tally: Tally) => Refusal | undefined,
+  ): Promise<Tally | undefined> {
+    const tally = { failed: 0, passed: 0, undecided: 0, hasUnknown: false, others: new Array<string>() };
+    const seeds = Array.from({ length: runs }, (_, seed) => seed);
+    await mapConcurrently(seeds, this.#limits.jobs ?? 1, async (seed) => {
+      if (rule(tally) !== undefined) return;
+      const { outcome, others, isUnknown } = await this.run({ ...trial, reschedules: { after, seed } });
+      tally[outcome]++;
+      tally.hasUnknown ||= isUnknown;
+      tally.others.push(...others);
+    });
+    return this.refuses(rule(tally)) ? undefined : { ...tally, others: tally.others.toSorted() };
+  }
+
+  /** Resolves with undefined unless, of `runs` schedules, at least `needed` more fail without a change than with it. */
+  async prove(
+    original: Schedules,
+    changed: Schedules,
+    { runs, needed }: { readonly runs: number; readonly needed: number },
+  ): Promise<Proof | undefined> {
+    const before = await this.tally(original, runs, (tally) => refuseOriginal(tally, runs, needed));
+    const after =
+      before && (await this.tally(changed, runs, (tally) => refuseChanged(tally, before, needed)));
+    return before && after && proofOf(before, after, needed);
+  }
 }
