@@ -8,6 +8,7 @@ import { PerGroupInvariant } from '../../checkers/invariants/status/in-groups.ts
 import type { Observation, GroupRule } from '../../checkers/invariants/status/observation.ts';
 import type { Plan } from '../plan/plan.ts';
 import {
+  CONSENSUS_NAMES,
   invariantApplies,
   consensusInvariantsOf,
   statusHasField,
@@ -88,28 +89,31 @@ function createRuleFromFields({
   return unique === undefined ? new EqualRule(equal!, scope) : new UniqueRule(unique, scope);
 }
 
+interface Replica {
+  readonly group: string;
+  readonly status: unknown;
+  readonly isNamed: boolean;
+  /** The rules that apply to the node. Every rule asks for every status, so this is decided in advance. */
+  readonly rules: ReadonlySet<ConsensusName>;
+}
+
 /** A node's group is its list in `replicaGroups` or else its kind, divided by the `group` that its status names. */
 class ReplicaGroups {
   readonly #fields: PlanProgramFields;
-  readonly #nodes = new Map<
-    string,
-    { readonly group: string; readonly status: unknown; readonly isNamed: boolean }
-  >();
+  readonly #nodes = new Map<string, Replica>();
 
   constructor(plan: Plan, fields: PlanProgramFields) {
     this.#fields = fields;
-    for (const [node, { group, status }] of replicasOf(plan))
-      this.#nodes.set(node, { group, status, isNamed: statusHasField(status, 'group') });
+    for (const [node, { group, status }] of replicasOf(plan)) {
+      const rules = new Set(CONSENSUS_NAMES.filter((name) => invariantApplies(name, status, fields)));
+      this.#nodes.set(node, { group, status, isNamed: statusHasField(status, 'group'), rules });
+    }
   }
 
   /** Returns undefined if `invariant` does not apply to the node, or if its status lacks the group. */
   groupOf({ node, status }: Observation, invariant?: ConsensusName): string | undefined {
     const nodeEntry = this.#nodes.get(node);
-    if (
-      nodeEntry === undefined ||
-      (invariant && !invariantApplies(invariant, nodeEntry.status, this.#fields))
-    )
-      return undefined;
+    if (nodeEntry === undefined || (invariant && !nodeEntry.rules.has(invariant))) return undefined;
     if (!nodeEntry.isNamed) return nodeEntry.group;
     return status.group === undefined ? undefined : `${nodeEntry.group} ${status.group}`;
   }

@@ -1,6 +1,6 @@
 /** Examines the failures of `exec`: one run of each new finding, or else the first run that keeps the campaign from passing. */
 import { dirname } from 'node:path';
-import { readSummary } from '../../../tracer/index.ts';
+import { readHolds, readSummary } from '../../../tracer/index.ts';
 import { isolateFailure } from '../../diagnose/cause/isolate.ts';
 import { mapConcurrently } from '../../diagnose/recording/concurrently.ts';
 import { signatureOf } from '../../judge/findings/finding.ts';
@@ -98,12 +98,13 @@ async function withIsolatedRuns(
   return mapConcurrently(examples, jobs, async (example, index): Promise<Example<SeedResult>> => {
     const { finding, runs } = example;
     const { seed, selection, output } = runs[0]!;
-    const cpuMs = readSummary(dirname(output!))?.cpuMs;
+    const folder = dirname(output!);
+    const cpuMs = readSummary(folder)?.cpuMs;
     if (index >= MAX_EXPLAINED_RUNS || cpuMs === undefined) return example;
     const alone = await isolateFailure(
       subject,
       suite.tests,
-      { finding, seed, only: selection?.only, cpuMs },
+      { finding, seed, only: selection?.only, cpuMs, held: readHolds(folder)?.held ?? [] },
       options,
     );
     return alone === undefined ? example : { finding, runs: [{ ...alone, result: 'invalid' }, ...runs] };

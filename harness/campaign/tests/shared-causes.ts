@@ -108,7 +108,7 @@ export function withCauses(
   const explain = (group: FailureGroup): FailureGroup => {
     const example = examples.find(({ finding }) => finding.failures === group.failures);
     if (example === undefined) return group;
-    const { seed, selection, output } = example.runs[0]!;
+    const { seed, selection, output, holdsFrom } = example.runs[0]!;
     // A run of the failed test alone may have been added after the search.
     const first = group.failures.find((one) => one.output === output) ?? {
       seed,
@@ -120,7 +120,9 @@ export function withCauses(
       ...group.failures.filter((other) => other !== first),
     ];
     const cause = causes.find(({ findings }) => findings.includes(example.finding))?.name;
-    return withExample({ ...group, failures, cause }, rerunCommand);
+    const explained = withExample({ ...group, failures, cause }, rerunCommand);
+    // The report's command must work without the results, which a run with listed holds needs.
+    return holdsFrom === undefined ? explained : { ...explained, repeat: group.repeat };
   };
   return { ...report, failures: report.failures.map(explain) };
 }

@@ -35,7 +35,7 @@ export async function isolateStoredSeed(
     { out, jobs: 1, signal: options.signal, onNote() {} },
   );
   try {
-    const failure = { finding, seed: seed.seed, only, cpuMs: summary.cpuMs };
+    const failure = { finding, seed: seed.seed, only, cpuMs: summary.cpuMs, held: seed.held };
     const alone = await isolateFailure(subject, (await subject.listTests?.()) ?? [], failure, options);
     return alone && dirname(alone.output!);
   } finally {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import type { TestCase } from '../../run/command/engine.ts';
 import type { CommandSubject } from '../../run/command/subject.ts';
 import { isolateFailure, nameToIsolate } from './isolate.ts';
 
@@ -41,11 +42,42 @@ test.each([
         details: { seed } as never,
       });
     };
-    const failure = { finding: failureOf('a'), seed: 1, only: undefined, cpuMs: 1000 };
+    const failure = { finding: failureOf('a'), seed: 1, only: undefined, cpuMs: 1000, held: [] };
     const found = await isolateFailure({ run, tests: ['suite'] }, suiteWith('a'), failure, {
       deadline: Infinity,
       signal: new AbortController().signal,
     });
     expect([found?.seed, runs]).toEqual(expected);
+  },
+);
+
+test.each([
+  ['only its own test passes', 37, 1],
+  ['earlier tests have passed 35 times', 2, 30],
+])(
+  'a test that no new seed makes fail alone gets the hold of its suite, at a site that %s',
+  async (_, pass, mostTries) => {
+    const tries: TestCase[] = [];
+    const run: CommandSubject['run'] = (testCase) => {
+      tries.push(testCase);
+      const fails = testCase.holds?.some((hold) => hold.at === 7 && hold.from === 0 && hold.pass === pass);
+      return Promise.resolve({
+        kind: 'judged',
+        verdict: fails ? 'invalid' : 'valid',
+        findings: fails ? [failureOf('a')] : [],
+        undecided: [],
+        virtual: 0,
+        details: { seed: testCase.seed, holds: tries.length } as never,
+      });
+    };
+    const held = [5, 6, 7, 8].map((at) => ({ hold: { binary: 'b', at, from: 50, pass: 37, for: 1 } }));
+    const failure = { finding: failureOf('a'), seed: 4, only: undefined, cpuMs: 1000, held };
+    const found = await isolateFailure({ run, tests: ['suite'] }, suiteWith('a'), failure, {
+      deadline: Infinity,
+      signal: new AbortController().signal,
+    });
+    expect(found?.seed).toBe(4);
+    expect(found?.holds).toBeLessThanOrEqual(mostTries);
+    expect(tries[1]).toMatchObject({ seed: 5, selection: { only: 'a' } });
   },
 );

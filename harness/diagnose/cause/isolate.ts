@@ -1,9 +1,15 @@
 /**
- * Looks for a seed in which the failed test of a suite fails in the same way alone. The search for a cause takes up to a
+ * Looks for a run in which the failed test of a suite fails in the same way alone. The search for a cause takes up to a
  * hundred runs, so it pays to spend the time of a few runs of the suite on a much shorter one.
+ *
+ * A test may fail in only one of a hundred seeds, so new seeds are a poor way to find that run. The failed run has shown which
+ * sites matter: one of its holds is at the race. Most tries therefore repeat its holds, and draw only their passes anew, because
+ * the earlier tests no longer pass the same sites.
  *
  * A test that never passes alone may only lack its predecessors, so such a failure is still examined in the suite.
  */
+import { randomStream } from '../../../nemesis/random.ts';
+import type { HeldThread, Hold } from '../../../tracer/index.ts';
 import { signatureOf, type Finding } from '../../judge/findings/finding.ts';
 import type { CommandDetails, CommandSubject } from '../../run/command/subject.ts';
 import type { ListedTest } from '../../run/runners/suite/test-selector.ts';
@@ -18,6 +24,10 @@ const PROBATION = { runs: 4, share: 0.6 } as const;
 const HARNESS_MS = 50;
 /** A run may need this many ms more than the suite did, as for a new tracer. */
 const LIMIT_MARGIN_MS = 3000;
+/** One try in this many is a new seed, for a failure that needs another schedule instead of these holds. */
+const NEW_SEED_INTERVAL = 3;
+/** A hold may have counted its passes from the middle of the test, so a small number is no upper bound. */
+const MIN_LATEST_PASS = 2;
 
 export interface SuiteFailure {
   readonly finding: Finding;
@@ -25,6 +35,7 @@ export interface SuiteFailure {
   /** The test or file that ran, unless all did. */
   readonly only: string | undefined;
   readonly cpuMs: number;
+  readonly held: readonly Pick<HeldThread, 'hold'>[];
 }
 
 export interface IsolationOptions {
@@ -57,6 +68,23 @@ export function nameToIsolate(finding: Finding, listed: readonly ListedTest[]): 
 /** The last word comes first. */
 const wordsOf = (name: string): readonly string[] => name.match(/[\p{L}\p{N}_]+/gu)?.reverse() ?? [];
 
+/**
+ * Returns the holds of the `nth` try. The first keeps the passes, which is right for a site that only this test reaches. Later
+ * ones draw earlier passes, small numbers as often as large ones, and every other omits half of the holds.
+ */
+function holdsAlone({ held, seed }: SuiteFailure, nth: number): readonly Hold[] {
+  const random = randomStream(seed, 'alone', nth);
+  const drawPass = (latest: number): number =>
+    1 + random.int(Math.ceil(latest / 2 ** random.int(Math.ceil(Math.log2(latest)) + 1)));
+  return held
+    .filter(() => nth % 2 === 0 || random.int(2) === 0)
+    .map(({ hold }) => ({
+      ...hold,
+      from: 0,
+      pass: nth === 0 ? hold.pass : drawPass(Math.max(MIN_LATEST_PASS, hold.pass)),
+    }));
+}
+
 /** Resolves with a stored run of the test alone that has the finding, if one is found. */
 export async function isolateFailure(
   subject: Pick<CommandSubject, 'run' | 'tests'>,
@@ -77,8 +105,14 @@ export async function isolateFailure(
   ) {
     if (runs >= PROBATION.runs && (!hasPassed || cheapestMs > PROBATION.share * failure.cpuMs)) break;
     onRun?.(only, runs);
-    const seed = (failure.seed + runs) >>> 0;
-    const outcome = await subject.run({ test: subject.tests[0]!, seed, selection: { only }, limit }, signal);
+    const isNewSeed = failure.held.length === 0 || found !== undefined || runs % NEW_SEED_INTERVAL === 1;
+    const schedule = isNewSeed
+      ? { seed: (failure.seed + runs) >>> 0 }
+      : { seed: failure.seed, holds: holdsAlone(failure, runs) };
+    const outcome = await subject.run(
+      { test: subject.tests[0]!, ...schedule, selection: { only }, limit },
+      signal,
+    );
     if (outcome.kind !== 'judged' || outcome.isSkipped) break;
     const cpuMs = outcome.effort?.cpuMs ?? 0;
     spentMs += cpuMs + HARNESS_MS;

@@ -1,7 +1,13 @@
 /** The engine of `faultline exec`: it runs a command, or a part of its tests. It keeps the folder of each seed that does not pass. */
 import { createHash } from 'node:crypto';
 import { basename, join } from 'node:path';
-import { OUTPUT_FILE, compareRuns, dropStackImages, type Comparison } from '../../../tracer/index.ts';
+import {
+  HOLDS_FILE,
+  OUTPUT_FILE,
+  compareRuns,
+  dropStackImages,
+  type Comparison,
+} from '../../../tracer/index.ts';
 import { inputDigestsOf, type InputDigests } from '../../store/inputs.ts';
 import { determineCommandOutcome, type CommandOutcome } from './command-findings.ts';
 import { signatureOf } from '../../judge/findings/finding.ts';
@@ -40,6 +46,8 @@ export interface CommandRun extends Omit<SeedRun, keyof CommandOutcome>, Command
   readonly comparisonWithEarlier?: Comparison;
   /** How many times a thread was held. */
   readonly holds: number;
+  /** The file with the holds of a failing run, if its case has listed them. The seed alone does not repeat such a run. */
+  readonly holdsFrom?: string;
   /** Set if the result is that of a run without holds. */
   readonly holdsDropped?: HoldDropReason;
 }
@@ -136,8 +144,8 @@ export function commandEngine(
   }
 
   function runCase(testCase: TestCase, signal: AbortSignal): Promise<CommandRun> {
-    const { test, seed, selection, limit, confirmed, measuresActivity } = testCase;
-    const settings = withSelection(commonSettings, selection);
+    const { test, seed, selection, limit, confirmed, measuresActivity, holds: list } = testCase;
+    const settings = { ...withSelection(commonSettings, selection), ...(list && { holdsFrom: HOLDS_FILE }) };
     const command = selectedCommand(prepared, settings);
     const cpuLimit = limit?.cpuMs;
     const runControl = (offset: number) =>
@@ -180,13 +188,15 @@ export function commandEngine(
       if (!isShown) dropStackImages(folder);
       if (!shownSeeds.isAmongFirst(run) && !isShown) runs.files.save(folder, 'nowhere');
       const saved = { ...command, cwd: process.cwd(), seed, settings };
-      return { ...run, output: join(keepSeed(folder, first, saved, runs.surroundings).path, OUTPUT_FILE) };
+      const { path } = keepSeed(folder, first, saved, runs.surroundings);
+      return { ...run, output: join(path, OUTPUT_FILE), ...(list && { holdsFrom: join(path, HOLDS_FILE) }) };
     }
 
     return runs.run(command.argv, seed, signal, finish, {
       cpuLimit,
       measuresActivity,
       role: selection && 'part',
+      list,
     });
   }
 

@@ -1,4 +1,5 @@
 /** The interface between the seed loop and a way of running tests. */
+import type { Hold } from '../../../tracer/index.ts';
 import type { Finding } from '../../judge/findings/finding.ts';
 import type { Fault } from '../../store/crash.ts';
 import type { Selection } from '../runners/suite/suite.ts';
@@ -22,6 +23,8 @@ export interface TestCase {
   /** Set while the selection may need the other tests: the signatures of the failures that already count. */
   readonly confirmed?: readonly string[];
   readonly measuresActivity?: boolean;
+  /** Replaces the holds that the seed draws. */
+  readonly holds?: readonly Hold[] | undefined;
 }
 
 /** What the search of a suite learns from a run, besides its verdict. */

@@ -81,6 +81,8 @@ type RunVariation = Pick<
 interface SeedOptions extends Pick<RunVariation, 'cpuLimit' | 'measuresActivity' | 'tools'> {
   /** A `part` of the command never runs on the real files. A `control` adds no notes either. */
   readonly role?: 'part' | 'control' | undefined;
+  /** Replaces the holds that the seed draws. */
+  readonly list?: HoldOptions['list'];
 }
 
 export interface TracedRuns {
@@ -204,13 +206,17 @@ export function createTracedRuns(
         files.save(folder, settings.keepWritten === true ? 'results' : 'cache');
       },
     },
-    run: (argv, seed, signal, use, { role, ...variation } = {}) =>
+    run: (argv, seed, signal, use, { role, list, ...variation } = {}) =>
       withRuns(
         argv,
         seed,
         signal,
         async (runOnce) => {
-          const first = configured && { ...configured, locates: onOutput !== undefined };
+          const first = configured && {
+            ...configured,
+            ...(list && { list }),
+            locates: onOutput !== undefined,
+          };
           let shownRun: Promise<TracedRun> | undefined;
           const { run, holdDropReason } = await runWithHoldFallback(first, loopRuns, (holds, control) => {
             const started = runOnce(holds, { isShown: shownRun === undefined, dumps, control });

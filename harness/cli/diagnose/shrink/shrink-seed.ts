@@ -74,6 +74,7 @@ export async function shrinkStoredSeed(
         deadline,
         signal,
         onRun,
+        onRefusal: options.verbose ? (reason) => stderr.line(`no proof here: ${reason}`) : undefined,
         jobs: options.jobs,
       }).finally(status.clear);
       if (result.cause !== undefined)

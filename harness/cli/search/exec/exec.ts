@@ -1,10 +1,9 @@
 /** Implements `faultline exec`. */
-import { dirname } from 'node:path';
+import { dirname, relative } from 'node:path';
 import { runTestCampaign, type TestCampaignSettings } from '../../../campaign/tests/test-campaign.ts';
 import { examineCommand, runName, type SeedResult } from '../../../campaign/tests/examine-command.ts';
 import type { ExplainedSeed } from '../../../diagnose/cause/explain-seed.ts';
 import { withSelection, commandFolder } from '../../../run/command/command-engine.ts';
-import type { TestCase } from '../../../run/command/engine.ts';
 import type { Selection } from '../../../run/runners/suite/suite.ts';
 import { openCommand, whyCannotRun, type CommandSubject } from '../../../run/command/subject.ts';
 import { createTestProgress } from '../../../views/terminal/campaign/test-progress.ts';
@@ -125,8 +124,15 @@ async function runAndReport(
   const progress = createTestProgress(stderr, output.line, { unit: 'seed', duration: settings.for });
   const results: SeedResult[] = [];
   const seeds = new Set<number>();
-  const rerunCommand = ({ seed, selection }: TestCase): string =>
-    formatExecCommand(argv, seed, withSelection(options, selection));
+  const rerunCommand = ({
+    seed,
+    selection,
+    holdsFrom,
+  }: Pick<SeedResult, 'seed' | 'selection' | 'holdsFrom'>): string =>
+    formatExecCommand(argv, seed, {
+      ...withSelection(options, selection),
+      ...(holdsFrom !== undefined && { holdsFrom: relative(process.cwd(), holdsFrom) }),
+    });
   return runTestCampaign(subject, settings, {
     signal,
     listener: progress,
