@@ -1,6 +1,6 @@
 /**
  * A campaign runs the cases that a strategy chooses on a subject, and counts and groups their outcomes. `explore`, `exec`
- * and `go-test` differ in their subjects, their strategies and their rules for stopping.
+ * and `go-test` differ in their subjects, their strategies and their rules for stopping. README.md has the policy and a scenario.
  *
  * Results do not depend on timing: outcomes are counted in order, and the strategy chooses case n after it has learned
  * from exactly the cases up to n - `lag`. A killed campaign therefore resumes by replaying its journal.

@@ -8,6 +8,7 @@ import type { KnownSignatures } from '../judge/findings/known.ts';
 import type { Catalogue, Plan } from '../plan/index.ts';
 import { ReachedCode } from '../store/coverage/reached-code.ts';
 import { runCampaign, type CampaignResults, type CountedCase } from './campaign.ts';
+import { whyExplorationStops } from './stop-rules.ts';
 import { CarryOver } from './folder/carry-over.ts';
 import type { SavedCorpus } from './folder/corpus-file.ts';
 import type { Journal } from './folder/journal.ts';
@@ -30,10 +31,6 @@ import { triage, type Triage } from './triage.ts';
 import { planOnFallbackHost } from './workers/fallback.ts';
 import { omitPlanPart } from './workers/omissions.ts';
 
-/** The exploration stops after this many failures, since more add no information. */
-const MAX_FAILURES = 10_000;
-/** It also stops if this many first seeds all end in the same error, such as a missing client library. */
-const MAX_INITIAL_CRASHES = 5;
 /** The parents of an earlier campaign take at most this many seeds, and at most half of all. */
 const MAX_EARLIER_PARENTS = 64;
 
@@ -191,8 +188,8 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
     restartOf: (outcome) => outcome.observed?.restart,
     endsAt: (triaged) => !keepGoing && endsSearch(triaged, space.base),
     isOver: ({ tally, failures }) =>
-      failures.count >= MAX_FAILURES ||
-      (tally.crashed === tally.seeds && tally.seeds >= MAX_INITIAL_CRASHES && failures.groups.length === 1),
+      whyExplorationStops({ tally, failures: failures.count, signatures: failures.groups.length }) !==
+      undefined,
     onCase(counted, soFar) {
       observe(counted);
       options.onSeed?.({ ...soFar, ...observed, areRerunsDone: counted.index >= reruns.length - 1 });

@@ -1,7 +1,7 @@
 /** Examines the failures of `exec`: one run of each new finding, or else the first run that keeps the campaign from passing. */
 import { dirname } from 'node:path';
 import { readHolds, readSummary } from '../../../tracer/index.ts';
-import { isolateFailure } from '../../diagnose/cause/isolate.ts';
+import { failedTestOf, isolateFailure } from '../../diagnose/cause/isolate.ts';
 import { mapConcurrently } from '../../diagnose/recording/concurrently.ts';
 import { signatureOf } from '../../judge/findings/finding.ts';
 import type { TestCase } from '../../run/command/engine.ts';
@@ -95,18 +95,34 @@ async function withIsolatedRuns(
     signal,
     onRun: (test: string, runs: number) => listener.onIsolating?.(test, runs),
   };
-  return mapConcurrently(examples, jobs, async (example, index): Promise<Example<SeedResult>> => {
-    const { finding, runs } = example;
-    const { seed, selection, output } = runs[0]!;
+  const isolated = new Map<Example<SeedResult>, SeedResult>();
+  /** One test can have several findings in a run, and then mostly has them alone too. */
+  const isolateAll = async (ofOneRun: readonly Example<SeedResult>[]): Promise<void> => {
+    const { seed, selection, output } = ofOneRun[0]!.runs[0]!;
     const folder = dirname(output!);
     const cpuMs = readSummary(folder)?.cpuMs;
-    if (index >= MAX_EXPLAINED_RUNS || cpuMs === undefined) return example;
-    const alone = await isolateFailure(
-      subject,
-      suite.tests,
-      { finding, seed, only: selection?.only, cpuMs, held: readHolds(folder)?.held ?? [] },
-      options,
-    );
-    return alone === undefined ? example : { finding, runs: [{ ...alone, result: 'invalid' }, ...runs] };
-  }).finally(listener.clear);
+    if (cpuMs === undefined) return;
+    const failure = { seed, only: selection?.only, cpuMs, held: readHolds(folder)?.held ?? [] };
+    const found: SeedResult[] = [];
+    const triedTests = new Set<string | undefined>();
+    for (const example of ofOneRun) {
+      const { finding } = example;
+      if (!triedTests.has(failedTestOf(finding))) {
+        triedTests.add(failedTestOf(finding));
+        const alone = await isolateFailure(subject, suite.tests, { ...failure, finding }, options);
+        if (alone !== undefined) found.push({ ...alone, result: 'invalid' });
+      }
+      const run = found.find(({ findings }) => findings.map(signatureOf).includes(signatureOf(finding)));
+      if (run !== undefined) isolated.set(example, run);
+    }
+  };
+  const explained = examples.slice(0, MAX_EXPLAINED_RUNS);
+  const byRun = [...new Set(explained.map(({ runs }) => runs[0]))].map((run) =>
+    explained.filter(({ runs }) => runs[0] === run),
+  );
+  await mapConcurrently(byRun, jobs, isolateAll).finally(listener.clear);
+  return examples.map((example) => {
+    const alone = isolated.get(example);
+    return alone === undefined ? example : { ...example, runs: [alone, ...example.runs] };
+  });
 }

@@ -17,6 +17,7 @@ import type { CampaignReport, EarlierFinding } from '../report/report.ts';
 import { EMPTY_TALLY, type Tally } from '../report/tally.ts';
 import { shardName, WHOLE_CAMPAIGN, type Shard } from '../shards/shard.ts';
 import { stateNotes } from '../report/searched-states.ts';
+import { MAX_KEPT_RUNS, whyTestsStop } from '../stop-rules.ts';
 import { CrashStrategy } from './crash-strategy.ts';
 import type { ExaminationListener } from './examine-failures.ts';
 import { queuedTestExecutor, type TestExecutor } from './test-executor.ts';
@@ -30,10 +31,6 @@ import { Coverage } from '../report/coverage.ts';
 import { SuiteAccount } from './suite-account.ts';
 
 const FIRST_SEED = 1;
-/** If this many seeds are unknown before any is conclusive, the cause does not depend on the seed. */
-const MAX_INITIAL_UNKNOWN_SEEDS = 5;
-/** A campaign without a number of seeds stops after this many runs that did not pass, since each keeps its files. */
-const MAX_KEPT_RUNS = 10_000;
 
 export interface TestCampaignSettings {
   readonly seed?: number;
@@ -213,9 +210,16 @@ async function runTests<Details>(context: Context<Details>): Promise<SearchResul
     },
     omits: ({ test }) => hungTests.has(test),
     isOver: () =>
-      (limits.total === Infinity && (hungTests.size === subject.tests.length || keptRuns >= MAX_KEPT_RUNS)) ||
-      // A shard runs on, or `merge` would count too few unknown runs.
-      (shard.of === 1 && isHopeless(tally, total, subject.tests.length, maxUnknown)),
+      whyTestsStop({
+        tally,
+        hasSeedLimit: limits.total < Infinity,
+        total,
+        tests: subject.tests.length,
+        hungTests: hungTests.size,
+        keptRuns,
+        maxUnknown,
+        isShard: shard.of > 1,
+      }) !== undefined,
     onCase(counted, soFar) {
       const { index, testCase, outcome, status } = counted;
       ({ tally } = soFar);
@@ -311,10 +315,4 @@ function startOf(
   });
   if ('problem' in start) throw new SetupError(start.problem);
   return start;
-}
-
-/** Whether the remaining runs cannot bring the share of unknown runs down to the tolerated one. */
-function isHopeless({ seeds, unknown }: Tally, total: number, tests: number, maxUnknown: number): boolean {
-  const isAlwaysUnknown = unknown === seeds && seeds >= MAX_INITIAL_UNKNOWN_SEEDS * tests;
-  return maxUnknown < 1 && (unknown / total > maxUnknown || isAlwaysUnknown);
 }

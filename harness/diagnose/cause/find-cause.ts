@@ -1,4 +1,12 @@
-/** Finds by experiment why a seed of `exec` or `go-test` fails: a timer that is too short, or a race. See README.md. */
+/**
+ * Finds by experiment why a seed of `exec` or `go-test` fails: a timer that is too short, or a race. README.md has the policy
+ * and a scenario.
+ *
+ * This file chooses where to look. A run has too many operations to try them all, so it follows *leads*, the most specific
+ * first: a descriptor whose number was reused, the holds that shrinking has left, a path that two threads use, and last the
+ * step after which every schedule fails. At each place it tests timers before races, because pausing a thread also cures a
+ * timeout.
+ */
 import type { HeldThread, Hold, Operation } from '../../../tracer/index.ts';
 import type { Finding } from '../../judge/findings/finding.ts';
 import type { Cause, RaceCause } from '../../store/cause.ts';

@@ -5,13 +5,11 @@ import { MILLISECOND, type Clock } from '../../world/clock.ts';
 import type { Thread } from '../../world/thread.ts';
 import {
   HeldTimeCounter,
+  limitHold,
+  MIN_HOLD_NS,
   PROGRAM_LIMITS,
   type ObservedTimeouts,
-  UNKNOWN_TIMEOUT_HOLD_LIMIT,
 } from './hold-limits.ts';
-
-/** A hold that the limits would cut to less than this is left out, in ns. */
-const MIN_HOLD_NS = 5000;
 
 export interface HeldThreadRecord extends ThreadName {
   readonly hold: Hold;
@@ -80,20 +78,20 @@ export class HeldThreads {
     holdData?: (end: number) => Delay,
   ): HeldThreadRecord | undefined {
     const { now } = this.#clock;
-    if (budget?.isSpent(now) === true) return undefined;
-    const left = budget === undefined ? Infinity : PROGRAM_LIMITS.heldTime - budget.time.totalBefore(now);
     // Go reads the clock all the time. With a second processor, an idle thread waits for each new timer at once.
     const used =
       holdData !== undefined || (file?.binary.isGo === true && this.#cpus > 1)
         ? undefined
         : thread.heldSinceClockRead;
-    const unseen = used === undefined ? Infinity : UNKNOWN_TIMEOUT_HOLD_LIMIT - used;
-    const end = Math.min(
-      now + Math.min(Math.round(hold.for * MILLISECOND), left, this.#timeouts ? unseen : Infinity),
-      this.#latestEnd(),
-    );
-    if (end - now < MIN_HOLD_NS) return undefined;
-    if (used !== undefined) thread.heldSinceClockRead = used + end - now;
+    const { duration } = limitHold({
+      requested: Math.round(hold.for * MILLISECOND),
+      used: budget && { heldTime: budget.time.totalBefore(now), holds: budget.holds },
+      leftOfTimeouts: this.#latestEnd() - now,
+      heldSinceClockRead: this.#timeouts && used,
+    });
+    if (duration === 0) return undefined;
+    const end = now + duration;
+    if (used !== undefined) thread.heldSinceClockRead = used + duration;
     const record = { ...identifyThread(thread), hold, file, start: now, end, meanwhile: [] };
     this.#activeHolds.push({ delay: holdData?.(end) ?? park(thread, end), record, budget });
     for (const time of [this.#heldTime, budget?.time]) time?.setEnd(now, Math.max(time.lastHoldEnd, end));

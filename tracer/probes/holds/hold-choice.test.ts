@@ -5,7 +5,13 @@ import type { Hold } from '../../client/holds/hold.ts';
 import type { Group } from '../../world/thread.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import { RandomHolds } from './drawn-holds.ts';
-import { HeldTimeCounter, ObservedTimeouts } from './hold-limits.ts';
+import {
+  HeldTimeCounter,
+  limitHold,
+  ObservedTimeouts,
+  type GrantedHold,
+  type HoldFacts,
+} from './hold-limits.ts';
 import { armedSiteFraction, drawDuration, drawPolicy, eligibleSites } from './hold-policy.ts';
 import type { ArmedSites } from './hold-source.ts';
 import { ListedHolds } from './listed-holds.ts';
@@ -44,6 +50,25 @@ test('the limit of held time is a quarter of the tightest running timeout of at 
       }
     }),
   );
+});
+
+test.each<[Partial<HoldFacts>, GrantedHold]>([
+  [{}, { duration: 8e6 }],
+  [{ used: undefined, requested: 900e6 }, { duration: 900e6 }],
+  [{ used: { heldTime: 0, holds: 399 } }, { duration: 8e6 }],
+  [{ used: { heldTime: 0, holds: 400 } }, { duration: 0, limit: 'number of holds' }],
+  [{ used: { heldTime: 499e6, holds: 9 } }, { duration: 1e6, limit: 'held time of the program' }],
+  [{ leftOfTimeouts: 2e6 }, { duration: 2e6, limit: 'running timeout' }],
+  [{ leftOfTimeouts: 5000 }, { duration: 5000, limit: 'running timeout' }],
+  [{ leftOfTimeouts: 4999 }, { duration: 0, limit: 'running timeout' }],
+  [{ heldSinceClockRead: 0 }, { duration: 6.25e6, limit: 'possible timeout' }],
+  [
+    { heldSinceClockRead: 6e6, leftOfTimeouts: 2e6 },
+    { duration: 0.25e6, limit: 'possible timeout' },
+  ],
+])('with %j, a request for a hold gets %j', (facts, granted) => {
+  const free = { used: { heldTime: 0, holds: 0 }, leftOfTimeouts: Infinity, heldSinceClockRead: undefined };
+  expect(limitHold({ requested: 8e6, ...free, ...facts })).toEqual(granted);
 });
 
 test('a drawn policy keeps its durations within its range, and arms a share of the sites', () => {

@@ -1,6 +1,7 @@
 /**
- * Keeps holds from causing timeouts. *Held time* is the time during which at least one thread is held, so no chain of
- * events is delayed by more than it. Times are in ns.
+ * Keeps holds from making a correct program time out. Suppose that a test waits 40 ms for three threads that run one after
+ * another. Three holds of 15 ms would fail it, although each is shorter than the timeout. The limits therefore apply to the
+ * *held time*, during which at least one thread is held: no chain of events is delayed by more than that. Times are in ns.
  */
 import { MILLISECOND } from '../../world/clock.ts';
 
@@ -17,7 +18,42 @@ const MAX_TIMEOUT_FRACTION = 1 / 4;
  * The limit for a thread that has read the clock and not waited since. It may have started a timeout, whose length
  * becomes known only when it waits.
  */
-export const UNKNOWN_TIMEOUT_HOLD_LIMIT = SHORTEST_TIMEOUT * MAX_TIMEOUT_FRACTION;
+const UNKNOWN_TIMEOUT_HOLD_LIMIT = SHORTEST_TIMEOUT * MAX_TIMEOUT_FRACTION;
+/** A hold that the limits would cut to less than this is left out. */
+export const MIN_HOLD_NS = 5000;
+
+export interface HoldFacts {
+  readonly requested: number;
+  /** What the program has used of `PROGRAM_LIMITS`. Undefined for a node, which has a pause after each hold instead. */
+  readonly used: { readonly heldTime: number; readonly holds: number } | undefined;
+  /** The held time that the running timeouts still allow. */
+  readonly leftOfTimeouts: number;
+  /** For a thread that may have started a timeout: how long it has been held since it read the clock. */
+  readonly heldSinceClockRead: number | undefined;
+}
+
+export interface GrantedHold {
+  /** 0 if the hold is left out. */
+  readonly duration: number;
+  /** Why it is shorter than requested, if it is. */
+  readonly limit?: 'number of holds' | 'held time of the program' | 'running timeout' | 'possible timeout';
+}
+
+/** Decides how long a hold may last. */
+export function limitHold({ requested, used, leftOfTimeouts, heldSinceClockRead }: HoldFacts): GrantedHold {
+  if (used !== undefined && used.holds >= PROGRAM_LIMITS.holds)
+    return { duration: 0, limit: 'number of holds' };
+  const bounds: GrantedHold[] = [
+    { duration: requested },
+    { duration: leftOfTimeouts, limit: 'running timeout' },
+  ];
+  if (used !== undefined)
+    bounds.push({ duration: PROGRAM_LIMITS.heldTime - used.heldTime, limit: 'held time of the program' });
+  if (heldSinceClockRead !== undefined)
+    bounds.push({ duration: UNKNOWN_TIMEOUT_HOLD_LIMIT - heldSinceClockRead, limit: 'possible timeout' });
+  const tightest = bounds.reduce((least, bound) => (bound.duration < least.duration ? bound : least));
+  return tightest.duration < MIN_HOLD_NS ? { ...tightest, duration: 0 } : tightest;
+}
 
 export class HeldTimeCounter {
   /** The end of the last hold. */

@@ -1,4 +1,8 @@
-/** Holds threads between system calls, at the sites that a `HoldSource` arms. */
+/**
+ * Stops a thread between two system calls for a short virtual time, so that another thread can overtake it. A `HoldSource`
+ * chooses the instructions (*sites*) and the lengths. This class sets their breakpoints, and decides at each hit whether the
+ * hold takes place. README.md has the policy and a scenario.
+ */
 import { basename } from 'node:path';
 import type { Branching } from '../../../nemesis/branching.ts';
 import { CLIENTS } from '../../../nemesis/host.ts';

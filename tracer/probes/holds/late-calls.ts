@@ -1,4 +1,10 @@
-/** Delays the file calls and the writes to streams that `LateEvents` chooses. */
+/**
+ * Makes a file call or the data of a TCP write late, when `LateEvents` chooses it.
+ *
+ * A program with an event loop runs all its own code on one thread, so holding threads changes nothing. Its races are between
+ * callbacks: it starts two reads of files, or sends two requests, and assumes that the first finishes first. For a file call,
+ * the pool thread that makes it is held. For a write, the thread continues, and the data reaches the socket later.
+ */
 import type { Hold, LateEvent } from '../../client/settings/holds.ts';
 import type { Clock } from '../../world/clock.ts';
 import type { Descriptor } from '../../world/descriptors.ts';

@@ -34,7 +34,9 @@ export function shrinkCommand(): Command {
       'do not ask before connecting to the servers or machines that the plan names, and running its commands',
     )
     .option('--out <dir>', 'directory for run folders', 'results')
-    .addOption(verboseOption('each shrinking step, latency tables and all checks'))
+    .addOption(
+      verboseOption('each shrinking step, each refused proof of a cause, latency tables and all checks'),
+    )
     .option('--json', 'print the report as JSON')
     .addHelpText(
       'after',
