@@ -142,7 +142,10 @@ function createControlMethods(
     problemWithFunction(name, nodes) {
       failpoints ??= new Failpoints(world.breakpoints);
       const processes = [...threads.processes.values()].filter(({ group }) => nodes.includes(group.name));
-      return failpoints.whyCannotStopInFunction(name, processes) ?? null;
+      const problem = failpoints.whyCannotStopInFunction(name, processes);
+      if (problem === undefined) return null;
+      // The name may be right, and belong to Java code that has no sites.
+      return [problem, ...(world.jvms.describeOmissions() ?? [])].join('\n');
     },
     release: (node, id) =>
       id === null ? disks.get(node).gate.releaseAll(false) : disks.get(node).gate.release(id),

@@ -39,6 +39,8 @@ export interface RunObservations {
   /** The number of steps, if the run was in lockstep. */
   readonly steps?: number | undefined;
   readonly reaches?: SiteReaches | undefined;
+  /** A sentence for each reason why Java code had no holds or coverage. */
+  readonly withoutSites?: readonly string[] | undefined;
 }
 
 /** Maximum sequence length. Shorter sequences cannot distinguish taking a snapshot from installing a received one. */
@@ -74,6 +76,7 @@ export function observeRun(path: string, { history, schedule }: TrialRun, time: 
     start: (history.find(isClientOp)?.time ?? 0) / 1e6,
     steps: summary?.steps,
     reaches: summary?.holds?.reaches,
+    withoutSites: summary?.holds?.withoutSites,
   };
 }
 

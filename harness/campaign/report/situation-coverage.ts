@@ -12,7 +12,7 @@ export interface CoveredSituation {
   readonly advice: string;
 }
 
-type Name = Situation | 'restart' | 'power loss' | `hold ${string}`;
+type Name = Situation | 'restart' | 'power loss' | `hold ${string}` | `java ${string}`;
 
 export class SituationCoverage {
   readonly #space: SearchSpace;
@@ -23,10 +23,11 @@ export class SituationCoverage {
     this.#space = space;
   }
 
-  add({ situations, restart, reaches }: RunObservations): void {
+  add({ situations, restart, reaches, withoutSites = [] }: RunObservations): void {
     const { isProgram, base, faults } = this.#space;
     if (!isProgram) return;
     this.#unheldPrograms.add(reaches);
+    for (const sentence of withoutSites) this.#seeds.set(`java ${sentence}`, 0);
     const actions = Object.keys((base.system.described ?? base.system.extension)?.actions ?? {});
     const all = {
       ...Object.fromEntries(actions.map((action) => [`action ${action}`, false])),
@@ -85,6 +86,8 @@ function describeGap(name: Name, { base, faults }: SearchSpace): readonly [gap: 
       `no hold could be placed in the threads of \`${subject}\``,
       'use a readable executable with symbols or unwinding tables',
     ];
+  if (name.startsWith('java '))
+    return [subject.replace(/^A /, 'a ').replace(/\.$/, ''), 'races in that code were probably missed'];
   if (name.startsWith('operation '))
     return [`no \`${subject}\` succeeded`, 'run the plan once, and look at its errors in the history'];
   const isNeverDrawn = subject in (own?.actions ?? {}) && !faults?.program?.dense?.actions.includes(subject);
