@@ -11,6 +11,7 @@ import { readCrash } from '../../store/crash.ts';
 import { formatPathArgument, replayCommandFor } from '../../store/follow-up-commands.ts';
 import { updateLatestLink } from '../../store/run-folder.ts';
 import { crashLines } from '../../views/terminal/crash-lines.ts';
+import { debuggerLines } from '../../views/terminal/debug-lines.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { humanOutput, printError, stdout } from '../output.ts';
 
@@ -67,7 +68,7 @@ export async function reduceCrash(
     ...crashLines(explanation, true),
     ...holdLines(fewest?.held ?? [], false),
     `to reproduce:  ${repeat}`,
-    `to debug:      faultline debug ${formatPathArgument(folder)}`,
+    ...debuggerLines(formatPathArgument(folder)),
   ]);
   if (json === true)
     stdout.json({ seed: seed.seed, signature: signatureOf(finding), folder, fault, explanation, repeat });

@@ -1,7 +1,7 @@
 /** The commands with which a reader can examine a failing run. */
 import { existsSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
-import { SUMMARY_FILE } from '../../../tracer/index.ts';
+import { arch, SUMMARY_FILE } from '../../../tracer/index.ts';
 import { findingsOf } from '../../judge/findings.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
@@ -29,6 +29,8 @@ export function diagnosticCommands(folder: RunFolder, verdict: RunVerdict, signa
     ...(existsSync(folder.shrink) ? [] : [command('shrink', 'Shrink', choice)]),
     command('why', 'Find the cause', choice),
     command('trace', 'Timeline'),
-    ...(existsSync(join(folder.path, SUMMARY_FILE)) ? [command('debug', 'Debug')] : []),
+    ...(arch.gdb !== undefined && existsSync(join(folder.path, SUMMARY_FILE))
+      ? [command('debug', 'Debug')]
+      : []),
   ];
 }

@@ -1,4 +1,5 @@
 /** The commands with which a reader can examine a seed of a test. */
+import { arch } from '../../../tracer/index.ts';
 import { formatPathArgument } from '../../store/follow-up-commands.ts';
 import type { StoredSeed } from '../../run/stored-seed.ts';
 import type { RunCommand } from './run-commands.ts';
@@ -14,6 +15,6 @@ export function seedCommands({ folder, findings, held, isShrunk }: StoredSeed): 
     ...(findings.length > 0 && held.length > 0 && !isShrunk ? [command('shrink', 'Shrink')] : []),
     ...(findings.length > 0 ? [command('why', 'Find the cause')] : []),
     command('trace', 'Timeline'),
-    command('debug', 'Debug'),
+    ...(arch.gdb === undefined ? [] : [command('debug', 'Debug')]),
   ];
 }

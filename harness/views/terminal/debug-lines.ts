@@ -9,6 +9,11 @@ export function debugLines(folder: string): readonly string[] {
   return [
     `to explain:    faultline why ${displayPath}`,
     `timeline:      faultline trace ${displayPath}`,
-    ...(arch.gdb === undefined ? [] : [`to debug:      faultline debug ${displayPath}`]),
+    ...debuggerLines(displayPath),
   ];
+}
+
+/** Returns no line on a processor for which `debug` is refused. */
+export function debuggerLines(args: string): readonly string[] {
+  return arch.gdb === undefined ? [] : [`to debug:      faultline debug ${args}`];
 }

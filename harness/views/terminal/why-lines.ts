@@ -25,7 +25,7 @@ import {
 } from '../../../platform/text/text.ts';
 import { intervalLines, proofLines } from './interval-lines.ts';
 import { causeLines } from './cause-lines.ts';
-import { arch } from '../../../tracer/index.ts';
+import { debuggerLines } from './debug-lines.ts';
 
 const MAX_FUNCTIONS = { earlier: 12, later: 3 } as const;
 const MAX_LISTED_FACTORS = 6;
@@ -247,7 +247,7 @@ export function nextStepLines(
   const node = broken ? ` --node ${printableLine(shellWord(broken.node))}` : '';
   return [
     `timeline:      faultline trace ${run}${node} --time ${timeOf(from.at)}..${timeOf(to.at)}${isTraced ? ' --syscalls' : ''}`,
-    ...(isTraced && arch.gdb !== undefined ? [`to debug:      faultline debug ${run}${node}${moment}`] : []),
+    ...(isTraced ? debuggerLines(`${run}${node}${moment}`) : []),
   ];
 }
 

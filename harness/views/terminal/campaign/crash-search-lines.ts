@@ -15,6 +15,7 @@ import { crashOf } from '../../../campaign/tests/crash-causes.ts';
 import { byCause, listedFindings, testFindings } from '../../../campaign/tests/test-findings.ts';
 import { quotedSignature, signatureOf } from '../../../judge/findings/finding.ts';
 import { formatPathArgument, replayCommandFor } from '../../../store/follow-up-commands.ts';
+import { debuggerLines } from '../debug-lines.ts';
 import { verdictHeading } from './exec-lines.ts';
 import { caveatLines } from './test-lines.ts';
 
@@ -74,7 +75,9 @@ function causeLines(groups: readonly FailureGroup[]): readonly string[] {
       ? []
       : [
           `to reproduce:  ${replayCommandFor(folder)}`,
-          `${cause === undefined ? 'to explain:    faultline why' : 'to debug:      faultline debug'} ${formatPathArgument(folder)}`,
+          ...(cause === undefined
+            ? [`to explain:    faultline why ${formatPathArgument(folder)}`]
+            : debuggerLines(formatPathArgument(folder))),
         ]),
   ];
   return [
