@@ -56,7 +56,7 @@ test.each([
 test('on Windows, paths are translated and words are quoted for PowerShell', () => {
   const command = containerCommand({
     platform: 'win32',
-    args: ['exec', '--', '.\\bin\\tests', '-test.run', "it's\\d"],
+    args: ['exec', '--', '.\\bin\\tests', '-test.run', "it's\\d", 'it’s'],
     cwd: 'C:\\app',
     installation: 'C:\\app\\node_modules\\faultline\\',
     isTerminal: true,
@@ -65,7 +65,7 @@ test('on Windows, paths are translated and words are quoted for PowerShell', () 
   expect(command).toBe(
     String.raw`docker run --rm --init -it -v C:\app:/C/app -v faultline-cache:/root/.cache -w /C/app ` +
       String.raw`"$(docker build -q C:\app\node_modules\faultline\templates\container)" ` +
-      String.raw`node /C/app/node_modules/faultline/${MAIN} exec '--' ./bin/tests '-test.run' 'it''s\d'`,
+      String.raw`node /C/app/node_modules/faultline/${MAIN} exec '--' ./bin/tests '-test.run' 'it''s\d' 'it’’s'`,
   );
 });
 

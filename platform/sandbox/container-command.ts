@@ -112,7 +112,7 @@ function ancestorsOf(folder: string, path: PlatformPath): string[] {
   return [path.resolve(folder), ...(parent === folder ? [] : ancestorsOf(parent, path))];
 }
 
-/** PowerShell splits an option such as `-test.v` at its dot, and may drop a bare `--`. */
+/** PowerShell splits an option such as `-test.v` at its dot, may drop a bare `--`, and also ends a string at a typographic quote. */
 function powerShellWord(text: string): string {
-  return /^(--?\w[\w-]*|[\w./][\w./:=\\-]*)$/.test(text) ? text : `'${text.replaceAll("'", "''")}'`;
+  return /^(--?\w[\w-]*|[\w./][\w./:=\\-]*)$/.test(text) ? text : `'${text.replaceAll(/['‘’‚‛]/g, '$&$&')}'`;
 }
