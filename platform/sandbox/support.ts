@@ -105,5 +105,7 @@ function namespacesDeniedHint(): string {
     return 'sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0, or run it as root';
   }
   if (existsSync('/.dockerenv')) return 'start this container with docker run --privileged';
-  return 'run as root, or enable unprivileged user namespaces';
+  return process.getuid?.() === 0
+    ? 'the kernel must allow namespaces, and have veth devices and nftables'
+    : 'run as root, or enable unprivileged user namespaces';
 }
