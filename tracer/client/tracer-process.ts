@@ -108,7 +108,8 @@ export class TracerProcess {
 
   /** Resolves with undefined if the tracer failed or was killed. By then, all of the run's output has been read. */
   async request(action: TracerRequest['action'], options: TracerOptions): Promise<TracerReply | undefined> {
-    if (!this.isReusable) return this.whenExited.then(() => undefined);
+    // A tracer that could not return to its first state is still waiting for a request.
+    if (!this.isReusable) return this.close().then(() => undefined);
     const request: TracerRequest = {
       action,
       options: { ...options, visiblePaths: [...options.visiblePaths, options.folder, this.#mainScript] },

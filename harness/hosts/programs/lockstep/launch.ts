@@ -16,6 +16,7 @@ import {
  * so the optimizing compiler costs more than it saves.
  */
 const DRIVER_FLAGS = ['--no-incremental-marking', '--single-threaded', '--no-opt', ...HEAP_FLAGS];
+const MAX_ATTEMPTS = 3;
 
 export async function startDriver(
   [node = process.execPath, ...args]: readonly string[],
@@ -38,17 +39,15 @@ export async function startDriver(
     spinLimit: DEFAULT_SPIN_LIMIT_SECONDS,
     tools: run.tools,
   };
-  const lease = await Lease.acquire({
+  const setup = {
     cwd: process.cwd(),
     env,
     alias,
     startTime: run.startTime,
     use: isReusable ? 'one driver' : 'drivers',
-  });
+  } as const;
+  const { lease, output } = await leaseTracer(setup, options);
   const { tracer } = lease;
-  const output = tracer.output.map((stream) => stream.pipe(new PassThrough()));
-  // A run that is alone takes the same two steps as one in a campaign, so that both have the same hash.
-  if (isReusable && !tracer.hasDriver) await tracer.request('start driver', options);
   const whenEnded = tracer.request('trace', options).then(async (reply): Promise<SandboxEnd> => {
     const end = reply?.summary?.end;
     tracer.output.forEach((stream, index) => stream.unpipe(output[index]).resume());
@@ -64,4 +63,23 @@ export async function startDriver(
     };
   });
   return { channel: tracer.child, output, whenEnded, kill: () => tracer.kill() };
+}
+
+/** A run that is alone takes the same two steps as one in a campaign, so that both have the same hash. */
+async function leaseTracer(
+  setup: Parameters<typeof Lease.acquire>[0],
+  options: TracerOptions,
+  attemptsLeft = MAX_ATTEMPTS,
+): Promise<{ readonly lease: Lease; readonly output: readonly PassThrough[] }> {
+  const lease = await Lease.acquire(setup);
+  const { tracer } = lease;
+  const output = tracer.output.map((stream) => stream.pipe(new PassThrough()));
+  const reply =
+    setup.use === 'one driver' && !tracer.hasDriver
+      ? await tracer.request('start driver', options)
+      : undefined;
+  if (reply?.isReusable !== false || attemptsLeft === 1) return { lease, output };
+  // The sandbox changes by itself if a mount of the machine goes away meanwhile.
+  await lease.release();
+  return leaseTracer(setup, options, attemptsLeft - 1);
 }
