@@ -13,6 +13,8 @@ import { DROP_REASONS, type HoldDropReason } from './sound-run.ts';
 /** What one seed contributes. It is plain JSON, so that a campaign can add up those of its journal and its workers. */
 export interface HoldNote {
   readonly hasHeld: boolean;
+  /** Set if the seed passed, and some of the holds that `--holds-from` lists did not take place. */
+  readonly hasMissedHolds?: true;
   readonly isPreempted?: true;
   readonly isSlowedFailure?: true;
   readonly dropReason?: HoldDropReason | undefined;
@@ -30,15 +32,16 @@ export class HoldNotes {
   readonly #withoutSites = new Set<string>();
   readonly #unheldPrograms = new UnheldPrograms();
   readonly #failedSeeds = new Set<string>();
-  readonly #hasHoldList: boolean;
+  readonly #listedCount: number;
   #unmatchedNames: readonly string[] | undefined;
   #hasHeld = false;
+  #seedsWithMissedHolds = 0;
   #preemptedSeeds = 0;
   #slowedFailureCount = 0;
 
   constructor(options: HoldOptions | undefined) {
     this.#options = options;
-    this.#hasHoldList = (options?.list?.length ?? 0) > 0;
+    this.#listedCount = options?.list?.length ?? 0;
   }
 
   /** `key` names the test and the seed, which count once although shrinking runs them again. */
@@ -48,6 +51,7 @@ export class HoldNotes {
     const summary = run.holds;
     const note: HoldNote = {
       hasHeld: (summary?.count ?? 0) > 0 || holdDropReason !== undefined,
+      ...(run.hasPassed && (summary?.count ?? 0) < this.#listedCount && { hasMissedHolds: true }),
       ...(summary?.hasPreemptedLoops === true && { isPreempted: true }),
       ...(summary?.hasSlowedLoops === true && !run.hasPassed && { isSlowedFailure: true }),
       dropReason: holdDropReason,
@@ -72,6 +76,7 @@ export class HoldNotes {
 
   addNote({
     hasHeld,
+    hasMissedHolds,
     isPreempted,
     isSlowedFailure,
     dropReason,
@@ -80,6 +85,7 @@ export class HoldNotes {
     reaches,
     unmatched,
   }: HoldNote): void {
+    if (hasMissedHolds) this.#seedsWithMissedHolds++;
     if (isPreempted) this.#preemptedSeeds++;
     if (isSlowedFailure) this.#slowedFailureCount++;
     if (dropReason !== undefined)
@@ -94,7 +100,7 @@ export class HoldNotes {
 
   /** Set if `--holds-in` or `--holds-from` had no effect in any seed, so that the seeds have not tested what was meant. */
   get ineffectiveOptionError(): string | undefined {
-    if (!this.#hasHoldList || this.#hasHeld) return unmatchedText('--holds-in', this.#unmatchedNames);
+    if (this.#listedCount === 0 || this.#hasHeld) return unmatchedText('--holds-in', this.#unmatchedNames);
     return '--holds-from: none of the holds took place; they apply only to the binary for which they were saved';
   }
 
@@ -104,6 +110,11 @@ export class HoldNotes {
       ...[...this.#droppedCounts].map(
         ([reason, seeds]) => `${plural(seeds, 'seed')} ran without holds, because ${DROP_REASONS[reason]}.`,
       ),
+      ...(this.#seedsWithMissedHolds === 0 || !this.#hasHeld
+        ? []
+        : [
+            `In ${plural(this.#seedsWithMissedHolds, 'passing seed')}, some of the listed holds did not take place, so that pass is no evidence of a fix.`,
+          ]),
       ...(this.#preemptedSeeds === 0
         ? []
         : [
