@@ -1,5 +1,7 @@
 /** Implements `faultline exec`. */
 import { dirname, relative } from 'node:path';
+import { verdictOf } from '../../../campaign/report/campaign-result.ts';
+import type { CampaignReport } from '../../../campaign/report/report.ts';
 import { runTestCampaign, type TestCampaignSettings } from '../../../campaign/tests/test-campaign.ts';
 import { examineCommand, runName, type SeedResult } from '../../../campaign/tests/examine-command.ts';
 import type { ExplainedSeed } from '../../../diagnose/cause/explain-seed.ts';
@@ -84,10 +86,7 @@ export async function exec(argv: readonly string[], given: ExecOptions): Promise
       onOutput: settings.isSingleSeed ? output.printProgramOutput : undefined,
     });
     const code = await runAndReport({ subject, argv, settings, signal }, options);
-    const hasFiles =
-      signal.aborted || (await runOnRealFiles(subject.runs, options, settings.knownSignatures, signal));
-    if (signal.aborted && code === EXIT.met) return EXIT.interrupted;
-    return !hasFiles && code === EXIT.met ? EXIT.unknown : code;
+    return signal.aborted && code !== EXIT.violated ? EXIT.interrupted : code;
   } catch (error) {
     if (signal.aborted) return EXIT.interrupted;
     if (!(error instanceof BuildError || error instanceof HoldSettingsError))
@@ -133,6 +132,14 @@ async function runAndReport(
       ...withSelection(options, selection),
       ...(holdsFrom !== undefined && { holdsFrom: relative(process.cwd(), holdsFrom) }),
     });
+  let isSummarized = false;
+  const summarize = (report: CampaignReport): void => {
+    if (!isSummarized)
+      output.lines(
+        settings.isSingleSeed ? perSeedLines(results, report) : campaignLines(results, report, seeds.size),
+      );
+    isSummarized = true;
+  };
   return runTestCampaign(subject, settings, {
     signal,
     listener: progress,
@@ -149,14 +156,21 @@ async function runAndReport(
     },
     onReport({ report }) {
       results.sort((a, b) => a.seed - b.seed);
-      output.lines(
-        settings.isSingleSeed ? perSeedLines(results, report) : campaignLines(results, report, seeds.size),
-      );
+      // A pass is not certain until the final run has ended.
+      if (verdictOf(report) !== 'valid') summarize(report);
     },
-    examine: (report) =>
-      examineCommand(report, results, { ...settings, subject, signal, listener: progress, rerunCommand }),
+    async examine(report) {
+      const context = { ...settings, subject, signal, listener: progress, rerunCommand };
+      const examined = await examineCommand(report, results, context);
+      const finalRunProblem = report.interrupted
+        ? undefined
+        : await runOnRealFiles(subject, results, options, context);
+      if (finalRunProblem === undefined) return examined;
+      return { ...examined, report: { ...examined.report, tests: { ...report.tests!, finalRunProblem } } };
+    },
     publish(campaign) {
       const { report, shown, examined, causes } = campaign;
+      summarize(report);
       const linesOf = (run: SeedResult, explanation?: ExplainedSeed) =>
         failedSeedLines(run, { ...examined.get(dirname(run.output!))!, ...explanation }, rerunCommand(run), {
           ...options,

@@ -53,6 +53,7 @@ export function execJson(
       results.flatMap(({ seed, hash, selection }) => (selection ? [] : [[seed, hash]])),
     ),
     notes: report.tests?.holdNotes,
+    finalRunProblem: report.tests?.finalRunProblem,
     campaign: folder,
     earlierFindings: report.earlier?.findings,
   };
