@@ -86,6 +86,8 @@ export {
 } from './client/order/protocol.ts';
 export { MACHINE_ERRORS_FILE } from './client/machine-errors.ts';
 export { SCRIPTS_FILE, type Script, type ScriptStep } from './client/scripts.ts';
+export { OutputCutter } from './client/output-cutter.ts';
+export { OutputEvidence } from './client/output-evidence.ts';
 export { batchOutput } from './client/output-writes.ts';
 export { MAX_EARLIER_RUNS } from './client/settings/coverage.ts';
 export { Lease, enableTracerReuse } from './client/pool.ts';

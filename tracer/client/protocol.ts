@@ -150,6 +150,8 @@ export interface TracerSummary {
   readonly holds?: HoldSummary | undefined;
   readonly activity?: Activity | undefined;
   readonly breakpointTrial?: BreakpointTrialResult | undefined;
+  /** The store or the run's folder, if a call of the command failed because it was full. */
+  readonly fullFolder?: string | undefined;
   /** Absent in the runs of earlier versions, which ran only on x86-64. */
   readonly architecture?: string;
   /** Absent if the clock started at `EPOCH`. */

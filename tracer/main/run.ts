@@ -9,6 +9,7 @@ import {
   CALLS_FILE,
   CHANNEL_FD,
   EPOCH,
+  KEPT_OUTPUT_BYTES,
   OUTPUT_FILE,
   STEPS_FILE,
   SUMMARY_FILE,
@@ -31,7 +32,7 @@ import { IdleDriver } from './idle-driver.ts';
 import { InputLog } from './input-log.ts';
 import { FIRST_PID, isolateRun, linkFixedHomeFolder } from './isolation.ts';
 import { useFileNames } from '../kernel/file-names.ts';
-import { POLLIN } from '../kernel/libc.ts';
+import { POLLIN, sys } from '../kernel/libc.ts';
 import { ThreadStopWaiter } from '../kernel/stops.ts';
 import { startRoot } from './root.ts';
 import { GoMonitors } from '../schedule/go-monitor.ts';
@@ -50,10 +51,14 @@ import { ERROR_OUTPUT_FLAG, FileLog } from '../world/files/log/file-log.ts';
 import { BreakpointTrial } from '../tools/breakpoint-trial.ts';
 import { statFields } from '../../platform/os/process-table.ts';
 import { OutsideLocks } from './outside-locks.ts';
-import { OutputCutter } from './output-cutter.ts';
+import { OutputCutter } from '../client/output-cutter.ts';
+import { SpaceWatch } from '../view/space-watch.ts';
 
 /** A reusable driver starts this long before time 0, in ns, because Node.js rejects times before its own start. */
 const DRIVER_HEAD_START_NS = 10_000 * MILLISECOND;
+const PUNCH_HOLE_KEEP_SIZE = 3;
+const punchHole = (fd: number, offset: number, length: number): void =>
+  void sys.fallocate(fd, PUNCH_HOLE_KEEP_SIZE, offset, length);
 const TOO_MUCH_OUTPUT =
   'the command printed too many test results and error messages to judge them; make it print less';
 const DRIVER_GROUP = 'the harness';
@@ -151,8 +156,14 @@ export class Run {
     observers.push(...attachTools(world, this.#options));
     this.#scheduler.inProcessCalls.usesDetours = world.tool === undefined && calls === undefined;
     // The check of a crash gets all that the command has printed.
-    const cutter = isDriver || world.fileLog ? undefined : new OutputCutter(join(folder, OUTPUT_FILE));
+    const cutter =
+      isDriver || world.fileLog
+        ? undefined
+        : new OutputCutter(join(folder, OUTPUT_FILE), KEPT_OUTPUT_BYTES, punchHole);
     if (cutter !== undefined) observers.push(cutter);
+    const { view } = this.#options;
+    const space = view && !isDriver ? new SpaceWatch([view.store, folder]) : undefined;
+    if (space !== undefined) observers.push(space);
     const { cpuLimit } = this.#options;
     const used = (): number => cpuTime(...threads.processes.values()) - this.#startCpu;
     const check = cpuLimit === undefined ? undefined : cpuLimitCheck(cpuLimit, used);
@@ -177,6 +188,7 @@ export class Run {
       holds: world.holds?.close(folder),
       activity: activity?.result(world.processors.count),
       breakpointTrial: trial?.result(world.breakpoints.stepCount),
+      fullFolder: space?.fullFolder,
       architecture: arch.name,
       startTime: this.#options.startTime,
       virtualMs: clock.now / MILLISECOND,

@@ -9,6 +9,7 @@ import {
   type Comparison,
 } from '../../../tracer/index.ts';
 import { inputDigestsOf, type InputDigests } from '../../store/inputs.ts';
+import { compactSeed } from './compact-seed.ts';
 import { determineCommandOutcome, type CommandOutcome } from './command-findings.ts';
 import { signatureOf } from '../../judge/findings/finding.ts';
 import type { Engine, RunEffort, SeedRun, TestCase } from './engine.ts';
@@ -186,7 +187,12 @@ export function commandEngine(
       if (run.status === 'passed' || (run.status === 'skipped' && selection !== undefined)) return run;
       const isShown = shownSeeds.admit(run);
       if (!isShown) dropStackImages(folder);
-      if (!shownSeeds.isAmongFirst(run) && !isShown) runs.files.save(folder, 'nowhere');
+      if (!shownSeeds.isAmongFirst(run) && !isShown) {
+        runs.files.save(folder, 'nowhere');
+        compactSeed(folder, (outputFile) =>
+          isSameOutcome(judge({ ...traced, outputFile }, settings), outcome),
+        );
+      }
       const saved = { ...command, cwd: process.cwd(), seed, settings };
       const { path } = keepSeed(folder, first, saved, runs.surroundings);
       return { ...run, output: join(path, OUTPUT_FILE), ...(list && { holdsFrom: join(path, HOLDS_FILE) }) };
@@ -201,6 +207,12 @@ export function commandEngine(
   }
 
   return { runs, tests: [name], run: runCase, close: runs.close };
+}
+
+function isSameOutcome(one: CommandOutcome, other: CommandOutcome): boolean {
+  const textOf = ({ status, missing, findings }: CommandOutcome): string =>
+    JSON.stringify([status, missing, findings.map(signatureOf)]);
+  return textOf(one) === textOf(other);
 }
 
 function seedFolderName(seed: number, { only, skip, holdsFrom }: SeedSettings): string {

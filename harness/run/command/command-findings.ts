@@ -6,9 +6,10 @@ import { findCrashReports, type CrashReport } from '../../../checkers/run/crashe
 import { formatLogLine } from '../../../checkers/run/crashes/log-lines.ts';
 import { anomalyKindFromOutput } from '../../../checkers/run/crashes/log-template.ts';
 import type { TracerEnd } from '../../../tracer/index.ts';
-import { readLogLines, readWaitingThreads } from '../../judge/logs.ts';
+import { readWaitingThreads } from '../../judge/logs.ts';
 import { formatMilliseconds } from '../../../platform/text/text.ts';
 import { crashFinding, failureFindings, templateOfCrash } from '../runners/findings/failure-findings.ts';
+import { judgedLines } from '../runners/judged-output.ts';
 import { outputLines, readTestResults, type TestResults } from '../runners/read-reports.ts';
 import { removedVariableNotes } from '../runners/variables.ts';
 import { readAssertions, type SeedAssertions } from './assertion-findings.ts';
@@ -70,7 +71,7 @@ export function determineCommandOutcome(
   const asserted = readAssertions(folder);
   // A crash in this output may be the result of a refused system call.
   if (end.kind === 'unsupported') return { status: 'unknown', reason, findings: asserted.assertions };
-  const crashes = findCrashReports(readLogLines(folder, outputFile));
+  const crashes = findCrashReports(judgedLines(folder, outputFile));
   const tests = readTestResults(run);
   const hasFailed = end.kind !== 'exited' || end.code !== 0;
   const unfinished = unfinishedRunner(tests, hasFailed);
@@ -185,7 +186,7 @@ export function hasCommandPassed(run: EndedCommand, failOnCrash: boolean): boole
   const { end, folder, outputFile } = run;
   if (end.kind !== 'exited' || end.code !== 0 || readAssertions(folder).assertions.length > 0) return false;
   if (hasHiddenFailure(readTestResults(run))) return false;
-  return !failOnCrash || findCrashReports(readLogLines(folder, outputFile)).length === 0;
+  return !failOnCrash || findCrashReports(judgedLines(folder, outputFile)).length === 0;
 }
 
 export function describeEnd(end: TracerEnd, timeout: number): string {

@@ -5,8 +5,9 @@
  * private `/tmp`. Only the command itself changes the user's files. The seed shows what it is going to do, so a run that
  * would do damage is not started.
  */
-import { existsSync, lstatSync, readFileSync, statfsSync, statSync } from 'node:fs';
+import { existsSync, lstatSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
+import { freeBytes } from '../../../platform/os/free-space.ts';
 import { fromBytePath, hashOfFile, type FileChange } from '../../../tracer/index.ts';
 
 export type Obstacle =
@@ -61,9 +62,8 @@ function fullFileSystem(changes: readonly FileChange[]): Obstacle | undefined {
     growthByDevice.set(dev, growth);
   }
   for (const { path, needed } of growthByDevice.values()) {
-    const { blocks, bavail, bfree, bsize } = statfsSync(path);
-    const free = (process.getuid?.() === 0 ? bfree : bavail) * bsize;
-    if (blocks > 0 && needed > free) return { kind: 'no space', path, needed, free };
+    const free = freeBytes(path);
+    if (needed > free) return { kind: 'no space', path, needed, free };
   }
   return undefined;
 }

@@ -7,10 +7,9 @@ import {
   symlinkSync,
   truncateSync,
   writeFileSync,
-  statfsSync,
   accessSync,
 } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import {
   removeStore,
   Scratch,
@@ -29,9 +28,8 @@ import { isWithin, replaceFolderInPaths } from '../../store/project.ts';
 import { readSurroundings, type RecordedProject } from '../../store/surroundings.ts';
 import type { Substitute } from '../runners/build/restore-build.ts';
 import { isRealChange } from './final-run.ts';
+import { isFull } from '../../../platform/os/free-space.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
-
-const MIN_FREE_BYTES = 64 * 1024;
 
 export interface SeedFileOptions {
   readonly cwd: string;
@@ -111,13 +109,19 @@ export class SeedFiles {
     if (replaced !== undefined) this.#removeUnused(replaced.store);
   }
 
-  /** Throws `SetupError` if the run in `folder` has filled the temporary folder, which makes its failure meaningless. */
-  checkSpace(folder: string): void {
+  /** Throws `SetupError` if the run in `folder` has filled a disk with Faultline's own files, which makes its result meaningless. */
+  checkSpace(folder: string, summary: TracerSummary | undefined): void {
     const store = this.#runs.get(folder)?.store;
     if (store === undefined) return;
-    const { blocks, bavail, bfree, bsize, files, ffree } = statfsSync(store);
-    const free = (process.getuid?.() === 0 ? bfree : bavail) * bsize;
-    if ((blocks > 0 && free < MIN_FREE_BYTES) || (files > 0 && ffree === 0))
+    const end = summary?.end;
+    const isClean = end?.kind === 'exited' && end.code === 0;
+    // The tracer gives up if its own copy of a file does not fit.
+    const hasFailedCopy = end?.kind === 'unsupported' && end.reason.includes('ENOSPC');
+    if (summary?.fullFolder === folder)
+      throw new SetupError(
+        `no space left in ${dirname(folder)}, which holds the output of a seed; choose another folder with --out`,
+      );
+    if (summary?.fullFolder !== undefined || hasFailedCopy || (!isClean && isFull(store)))
       throw new SetupError(
         `no space left in ${resolve(store, '../../..')}, which holds the files that a seed writes; set TMPDIR to a folder with more space`,
       );

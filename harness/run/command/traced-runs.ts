@@ -178,8 +178,7 @@ export function createTracedRuns(
           ...(signal && { signal }),
         }).finally(stopFollowing);
         signal?.throwIfAborted();
-        const isClean = summary?.end.kind === 'exited' && summary.end.code === 0;
-        if (!isClean) files.checkSpace(folder);
+        files.checkSpace(folder, summary);
         if (summary === undefined)
           throw new Error(describeFailure('the tracer failed', lastLines(outputFile, 50)));
         // The further runs of a seed check its failure, and one that is cut short would seem to refute it.

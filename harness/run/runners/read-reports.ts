@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { z } from 'zod';
 import { TEST_REPORT_FILE, type TracerEnd } from '../../../tracer/index.ts';
-import { readLogLines } from '../../judge/logs.ts';
 import { isSafeFile } from '../../store/run-files.ts';
+import { judgedLines } from './judged-output.ts';
 import { ProjectFiles } from './project-files.ts';
 import { TestReport, type Line } from './runner.ts';
 import { runnerOf, RUNNERS } from './runners.ts';
@@ -48,7 +48,7 @@ export function* outputLines({ folder, outputFile }: RunOutput): Generator<Line>
   let number = 0;
   /** `ctest -V` starts each line of a test's output with the test's number. */
   let isNumbered = false;
-  for (const raw of readLogLines(folder, outputFile)) {
+  for (const raw of judgedLines(folder, outputFile)) {
     const text = raw.includes('\u001b') ? stripVTControlCharacters(raw) : raw;
     isNumbered ||= /^\d+: Test command: /.test(text);
     const own = isNumbered

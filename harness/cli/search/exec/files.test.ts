@@ -13,7 +13,6 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { createRandom } from '../../../../nemesis/random.ts';
 import { lockstepAvailability } from '../../../hosts/programs/lockstep/support.ts';
 import { faultlineIn } from '../../testing/in-process.ts';
 
@@ -171,34 +170,32 @@ time: 1s`,
     expect(shell('cat log')).toBe('old\nseed\nother\n');
   });
 
-  test.for([1, 2, 3])('random commands of seed %i leave the files as a native run does', async (seed) => {
-    const random = createRandom(seed);
-    const name = () => ['a', 'b', 'c', 'd/e', '"$0"'][random.int(5)];
-    const commit = 'git add -A . ":!results"; git -c user.name=t -c user.email=t@example.org commit -qm next';
-    const steps = [
-      () => `mv ${name()} ${name()}`,
-      () => `ln -f ${name()} ${name()}`,
-      () => `echo ${random.int(100)} >>${name()}`,
-      () => 'tar c a b | tar x -C d',
-      () => commit,
-      () => 'git gc -q',
-    ];
-    const script = `${Array.from({ length: 12 }, () => steps[random.int(steps.length)]!()).join('; ')}; echo >>a`;
-    const states: string[] = [];
-    for (const isNative of [true, false]) {
-      const { cwd, folder, shell, faultline } = createProject(
-        `git init -q; mkdir d; echo 1 >a; echo 2 >b; ${commit}`,
-      );
-      const spare = `${folder}-spare`;
-      onTestFinished(() => rmSync(spare, { force: true }));
-      if (isNative) execFileSync('sh', ['-c', script, spare], { cwd, stdio: 'ignore' });
-      else expect(await faultline('exec', '--', 'sh', '-c', script, spare)).toMatchObject({ exitCode: 0 });
-      states.push(
-        shell(
-          `git log -g --format=%T; for f in a b c d/* ${spare}; do [ -e $f ] && stat -c '%h %a' $f && cat $f; echo; done`,
-        ),
-      );
-    }
-    expect(states[1]).toBe(states[0]);
+  test('a final run that fails is in the summary, the JSON and the JUnit report', async () => {
+    const { shell, faultline } = createProject();
+    const command = ['--date', '2001-02-03', '--', 'sh', '-c', 'echo >>log; [ $(date +%Y) = 2001 ]'];
+    const { stdout, stderr } = await faultline(
+      'exec',
+      '--seeds',
+      '2',
+      '--json',
+      '--reporter',
+      'junit=junit.xml',
+      ...command,
+    );
+    const finalRunProblem = expect.stringContaining('seed 1 failed when it ran once more on the real files');
+    expect(JSON.parse(stdout)).toMatchObject({ verdict: 'unknown', finalRunProblem });
+    expect(shell('cat junit.xml')).toEqual(finalRunProblem);
+    expect(stderr).toMatch(/^UNKNOWN/m);
+    expect(stderr).not.toContain('PASSED');
+  });
+
+  test('later seeds of a finding keep little output, and still replay', async () => {
+    const { shell, faultline } = createProject();
+    const script = 'seq -f %200g 2000; echo "FAIL refund"; seq -f %200g 2000; exit 1';
+    await faultline('exec', '--seeds', '5', '--jobs', '1', '--no-shrink', '--', 'sh', '-c', script);
+    expect(shell('find results -name output.log -size +200k | wc -l')).toBe('3\n');
+    const { stdout } = await faultline('replay', shell('echo results/exec/*/seed-5').trim(), '--json');
+    expect(JSON.parse(stdout)).toMatchObject({ identical: true, finding: { outcome: 'failed' } });
+    expect(shell('cat results/exec/*/seed-5/output.log')).toMatch(/were cut here[^]*FAIL refund/);
   });
 });

@@ -2,11 +2,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { OutputCutter } from './output-cutter.ts';
 
 const PART = 8192;
 
 async function cut(text: string) {
-  const { OutputCutter } = await import('./output-cutter.ts');
   const folder = mkdtempSync(join(tmpdir(), 'faultline-output-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, 'output');
@@ -14,7 +14,7 @@ async function cut(text: string) {
   return { isComplete: new OutputCutter(file, PART).close(), text: readFileSync(file, 'utf8') };
 }
 
-describe.runIf(process.platform === 'linux')('long output', () => {
+describe('long output', () => {
   test('output within the limit is unchanged', async () => {
     const text = 'é'.repeat(PART);
     expect(await cut(text)).toEqual({ isComplete: true, text });
@@ -27,7 +27,7 @@ describe.runIf(process.platform === 'linux')('long output', () => {
         `first\n${'noise\n'.repeat(at)}${evidence}${'noise\n'.repeat(10_000 - at)}last`,
       );
       expect(isComplete).toBe(true);
-      expect(text).toMatch(/^first\n[^]*its middle was cut[^]*last$/);
+      expect(text).toMatch(/^first\n[^]*bytes of output were cut here[^]*last$/);
       expect(text).toContain(evidence);
       expect(text.length).toBeLessThan(3 * PART);
     }
