@@ -6,7 +6,7 @@ import { INPUTS_FILE, findBlob, hashOfFile, type Input, TRACER_FOLDER } from '..
 import { restoredFiles } from './files/differences.ts';
 import { readOriginalFiles } from './files/original-files.ts';
 import { realPathOf } from './files/recorded-files.ts';
-import { locateProject, replaceFolderInPaths } from './project.ts';
+import { isWithin, locateProject, replaceFolderInPaths } from './project.ts';
 import { isSafeFile } from './run-files.ts';
 import { readSurroundings } from './surroundings.ts';
 import { homedir } from 'node:os';
@@ -49,9 +49,26 @@ const restoredOriginals = (folder: string): readonly string[] =>
 /** Returns the inputs of the run in `folder` that have changed, except those that a replay restores. */
 export function inputsChangedOnDisk(folder: string): readonly ChangedInput[] {
   const restored = new Set([...restoredFiles(folder), ...restoredOriginals(folder)]);
-  return readInputs(folder).flatMap(({ path, kind, sha256, isContained }) => {
-    const now = isContained === true || restored.has(realPathOf(path)) ? undefined : hashOfFile(path);
+  return inputsOnDisk(folder).flatMap(({ path, kind, sha256 }) => {
+    const now = restored.has(realPathOf(path)) ? undefined : hashOfFile(path);
     return now === undefined || now === sha256 ? [] : [{ path, kind, recorded: sha256, now }];
+  });
+}
+
+/** Returns the inputs of the run in `folder` that this machine lacks at their paths. A replay may still restore or find them. */
+export function inputsMissingOnDisk(folder: string): readonly string[] {
+  const missing = inputsOnDisk(folder).filter(({ path }) => !existsSync(path));
+  const restored = new Set(missing.length === 0 ? [] : restoredFiles(folder));
+  return missing.map(({ path }) => path).filter((path) => !restored.has(path));
+}
+
+/** Leaves out the files of containers and of the tracer, and places those of the home folder in this user's. */
+function inputsOnDisk(folder: string): readonly Input[] {
+  return readInputs(folder).flatMap((input) => {
+    const path = inOwnHome(input.path);
+    return path === input.path && (input.isContained === true || isWithin(path, TRACER_FOLDER))
+      ? []
+      : { ...input, path };
   });
 }
 

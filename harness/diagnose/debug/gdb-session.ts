@@ -1,6 +1,7 @@
 /** Replays a recording to a moment, serves a debugger there, and then lets the run end. */
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
+import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { SetupError } from '../../../platform/node/setup-error.ts';
 import { printableLine } from '../../../platform/text/printable.ts';
@@ -23,6 +24,8 @@ export interface SessionOptions extends StopPointOptions {
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 /** The longest path of a Unix socket, in bytes. */
 const MAX_SOCKET_PATH = 107;
+/** Leaves room for the names of the scratch folder and of a socket in it. */
+const MAX_SOCKET_PARENT = 64;
 
 /** Resolves with the comparison of the replay with the recording, or with undefined after a signal. */
 export async function debugWithGdb(
@@ -30,7 +33,9 @@ export async function debugWithGdb(
   options: SessionOptions,
 ): Promise<Comparison | undefined> {
   const stopPoint = resolveStopPoint(recording, options);
-  const { sockets, remove } = createScratch();
+  const { sockets, remove } = createScratch(
+    Buffer.byteLength(tmpdir()) <= MAX_SOCKET_PARENT ? tmpdir() : '/tmp',
+  );
   const session = new Session(recording, stopPoint.target, sockets);
   return runSession(session, stopPoint, options.socket ?? join(sockets, 'gdb'), options).finally(remove);
 }
@@ -91,7 +96,7 @@ async function runSession(
 /** Creates a socket that only this user can connect to. */
 async function listen(path: string): Promise<Server> {
   if (Buffer.byteLength(path) > MAX_SOCKET_PATH)
-    throw new SetupError(`${path} is too long for a socket; use a shorter --listen or TMPDIR`);
+    throw new SetupError(`${path} is too long for a socket; use a shorter --listen`);
   if (/^[\w.]*:?\d+$/.test(path) && !/^[a-z_.][\w.]*$/i.test(path))
     throw new SetupError(
       '--listen takes the path of a Unix socket, not a port, which other users could reach',

@@ -57,8 +57,10 @@ export class Session {
     if (isEarly) report = await this.restart({ kind: 'finish' });
     if (report.kind === 'ended') {
       const { executable, last } = this.#chooseProgram(report.programs, report.end);
+      const isElsewhere =
+        this.#target.program?.startsWith('/') === true && this.#target.program !== executable;
       this.#target = { ...this.#target, program: executable };
-      if (isEarly) return this.openAt(moment);
+      if (isEarly || isElsewhere) return this.openAt(moment);
       report = await this.restart({ kind: 'go to', position: last });
     }
     this.applyReport(report);
@@ -111,11 +113,12 @@ export class Session {
 
   #chooseProgram(programs: readonly ObservedProgram[], end: TracerEnd): ObservedProgram {
     const { node = 'the command', program } = this.#target;
+    const hasRun = programs.some(({ isDebugged }) => isDebugged);
+    // The build of a downloaded recording runs from a copy, which has only the name of the recorded program.
+    const hasName = (executable: string): boolean =>
+      program === undefined || basename(program) === basename(executable);
     const [chosen] = programs
-      .filter(
-        ({ isDebugged }) =>
-          isDebugged || (program === undefined && !programs.some((candidate) => candidate.isDebugged)),
-      )
+      .filter(({ isDebugged, executable }) => (hasRun ? isDebugged : hasName(executable)))
       .sort(
         (a, b) =>
           Number(isLauncher(a.executable)) - Number(isLauncher(b.executable)) || b.stretches - a.stretches,

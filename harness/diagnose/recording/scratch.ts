@@ -15,8 +15,8 @@ export interface Scratch {
   remove(): void;
 }
 
-export function createScratch(): Scratch {
-  const folder = mkdtempSync(join(tmpdir(), 'faultline-debug-'));
+export function createScratch(parent = tmpdir()): Scratch {
+  const folder = mkdtempSync(join(parent, 'faultline-debug-'));
   const remove = removeAtExit(folder);
   const runs = join(folder, 'runs');
   const sockets = join(folder, 'sockets');

@@ -43,13 +43,13 @@ describe.runIf(canDebug)('the folder of a seed', { tags: ['deep'] }, () => {
       expect([exitCode, all]).toEqual([254, expect.stringContaining(option[0]!)]);
     }
     edit(project, join(seed, 'lockstep.json'), (text) => text.replace(/"hash": "\w+"/, '"hash": "0"'));
-    expect((await project.faultline('replay')).all).toContain('An input differs');
+    expect((await project.faultline('replay')).all).toContain('Look for a program');
     edit(project, join(seed, 'command.json'), (text) =>
       text.replace(/"faultline": "[^"]+"/, '"faultline": "0.1.9 (00000000)"'),
     );
     const { all, exitCode } = await project.faultline('replay');
     expect([exitCode, all]).toEqual([2, expect.stringContaining('recorded by Faultline 0.1.9 (00000000)')]);
-    expect(all).not.toContain('An input differs');
+    expect(all).not.toContain('Look for a program');
   });
 
   test('opens with its shrunk run in the layout of release 0.1.0', async () => {

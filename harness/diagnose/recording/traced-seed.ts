@@ -44,7 +44,7 @@ import {
   type SeedRecording,
 } from './seed-recording.ts';
 import { prepareCommand, selectedCommand } from '../../run/command/command-engine.ts';
-import { restoreBuild, type Substitute } from '../../run/runners/build/restore-build.ts';
+import { restoreBuild, shareBuild, type Substitute } from '../../run/runners/build/restore-build.ts';
 import { locateProject } from '../../store/project.ts';
 import { readSurroundings } from '../../store/surroundings.ts';
 
@@ -178,6 +178,7 @@ export function tracedSeedRecording(seed: StoredSeed, summary: TracerSummary): S
           if (request.purpose !== 'nearby') await unwindDumps(run.folder);
           const judged = judge(run);
           const kept = keptRerun(keepSeed(run.folder, first, { ...command, settings }, runs.surroundings));
+          shareBuild(command.argv, folder, kept.folder);
           const schedule = compareRuns(folder, kept.folder);
           const hasSameFindings =
             judged.status === seed.status &&

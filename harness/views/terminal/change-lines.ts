@@ -5,6 +5,7 @@ import { formatWithCommas } from '../../../platform/text/text.ts';
 import type { AnyRecording } from '../../diagnose/recording/open.ts';
 import { isFromOtherBuild, type Recording } from '../../diagnose/recording/recording.ts';
 import { hasChangedSources } from '../../diagnose/recording/seed-recording.ts';
+import type { LocalRecording } from '../../diagnose/replay/record-here.ts';
 import { faultlineBuild } from '../../run/plan/environment.ts';
 import type { ChangedInput } from '../../store/inputs.ts';
 import { isWithin } from '../../store/project.ts';
@@ -39,6 +40,21 @@ export function changedInputLines(changedInputs: readonly ChangedInput[]): reado
       ? [`  and ${formatWithCommas(changedInputs.length - MAX_SHOWN_CHANGES)} more`]
       : [];
   return ['These inputs have changed since the recording:', ...lines, ...omissionLines];
+}
+
+export const missingInputLines = (paths: readonly string[]): readonly string[] =>
+  paths
+    .slice(0, MAX_SHOWN_CHANGES)
+    .map((path) => printableLine(`The recording read ${path}, which is missing here.`));
+
+export function localRecordingLines({ folder, changed, missing }: LocalRecording): readonly string[] {
+  return [
+    ...changedInputLines(changed),
+    ...missingInputLines(missing),
+    printableLine(
+      `The recorded run does not repeat exactly here, but it fails in the same way. Continuing with this machine's run: ${displayPathOf(folder)}`,
+    ),
+  ];
 }
 
 /** For a run that did not repeat. */

@@ -6,25 +6,29 @@ import { otherBuildLines } from './change-lines.ts';
 
 /** `earlier` names the other run, such as "the recording". `causes` replace the guess at why the runs differ. */
 export function comparisonLines(
-  { isExact, until, steps, hash, difference, variables }: Comparison,
+  comparison: Comparison,
   earlier: string,
   causes: readonly string[] = [],
 ): readonly string[] {
+  const { isExact, until, steps, hash, variables } = comparison;
   const extent = until === undefined ? `hash ${hash}` : `compared until ${formatRunTime(until)}`;
   if (isExact) return [`the same ${plural(steps, 'step')} and the same bytes as ${earlier} (${extent})`];
-  const differenceLines =
-    difference === null
-      ? [`not exact: the schedule or the bytes written differ from ${earlier}`]
-      : [
-          `not exact: diverged from ${earlier} at step ${formatWithCommas(difference.step)}`,
-          `  recorded:  ${stepText(difference.recorded)}`,
-          `  now:       ${stepText(difference.now)}`,
-        ];
   const guess =
     variables.length > 0
       ? `These environment variables differ: ${elideMiddle(variables.join(', '))}`
-      : 'An input differs: a program, a library or a file that it reads.';
-  return [...differenceLines, ...(causes.length > 0 ? causes : [guess])];
+      : 'Look for a program, a library or a file that differs. Those under /usr, /etc and /var are not all recorded.';
+  return [...differentStepLines(comparison, earlier), ...(causes.length > 0 ? causes : [guess])];
+}
+
+/** Says where two runs part. Returns nothing for equal runs. */
+export function differentStepLines({ isExact, difference }: Comparison, earlier: string): readonly string[] {
+  if (isExact) return [];
+  if (difference === null) return [`not exact: the schedule or the bytes written differ from ${earlier}`];
+  return [
+    `not exact: diverged from ${earlier} at step ${formatWithCommas(difference.step)}`,
+    `  recorded:  ${stepText(difference.recorded)}`,
+    `  now:       ${stepText(difference.now)}`,
+  ];
 }
 
 /** For a replay. If another build of Faultline made the recording, that is the likeliest cause of a difference. */

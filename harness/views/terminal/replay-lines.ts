@@ -13,11 +13,11 @@ import type { Repetition } from '../../diagnose/replay/request.ts';
 import { bodyText } from '../../judge/explain/messages/diagram.ts';
 import type { MessageDivergence } from '../../judge/explain/messages/divergence.ts';
 import type { RecordedMessage } from '../../judge/explain/messages/recorded.ts';
+import { isProgramFile } from '../../store/files/program-files.ts';
 import { formatPathArgument } from '../../store/follow-up-commands.ts';
-import { changedInputLines, otherBuildLines } from './change-lines.ts';
-import { comparisonLines, divergenceLines } from './comparison-lines.ts';
+import { changedInputLines, missingInputLines, otherBuildLines } from './change-lines.ts';
+import { comparisonLines, differentStepLines, divergenceLines } from './comparison-lines.ts';
 
-const MAX_MISSING_FILES = 8;
 const SUGGESTED_RUNS = 20;
 
 /** `bin` is the value of `--bin`. */
@@ -69,10 +69,16 @@ function exactLines(replay: SingleReplay, recording: AnyRecording, nearby: strin
       'not identical: the run took the same steps, but its findings differ',
       ...findingLines(replay, nearby),
     ];
-  const missing = replay.missing
-    .slice(0, MAX_MISSING_FILES)
-    .map((path) => printableLine(`The recording read ${path}, which is missing here.`));
-  if (changed.length > 0) return [...missing, ...findingLines(replay, nearby)];
+  const missing = missingInputLines(replay.missing);
+  if (changed.length > 0) {
+    const { knownChanges } = replay;
+    return [
+      ...changedInputLines(changed.filter(({ path }) => !knownChanges.some((input) => input.path === path))),
+      ...(schedule ? differentStepLines(schedule, 'the recording') : []),
+      ...missing,
+      ...findingLines({ ...replay, knownChanges: changed }, nearby),
+    ];
+  }
   return [
     ...(schedule ? divergenceLines(schedule, recording, missing) : []),
     ...(difference === undefined ? [] : differenceLines(difference)),
@@ -95,7 +101,10 @@ function findingLines({ changed, knownChanges, finding }: SingleReplay, nearby: 
   const furtherLines = changedInputLines(
     changed.filter(({ path }) => !knownChanges.some((input) => input.path === path)),
   );
-  const cause = changed.length === 0 ? [] : ['The program has changed, so this is not the recorded run.'];
+  const subject = changed.some(({ kind, path }) => kind !== 'file' || isProgramFile(path, path))
+    ? 'The program'
+    : 'A file that the run reads';
+  const cause = changed.length === 0 ? [] : [`${subject} has changed, so this is not the recorded run.`];
   if (finding === null) return [...furtherLines, ...cause];
   const signature = printableLine(finding.signature);
   const { missed } = finding;

@@ -34,7 +34,7 @@ export function replay(path: string, options: ReplayCliOptions): Promise<ExitCod
   const output = humanOutput(options.json);
   const { times, nearby, verbose } = options;
   const status = statusLine(stderr, { logEveryMs: LOG_EVERY_MS });
-  return withRecording(path, { ...options, choosesBuild: true }, (recording) =>
+  return withRecording(path, { ...options, choosesBuild: true, runsAsItIs: true }, (recording) =>
     interruptibly(async (signal) => {
       if (recording.kind === 'seed')
         output.lines([

@@ -29,12 +29,12 @@ import { DEFAULT_BUDGET_MS, type ShrinkCliOptions } from './options.ts';
 const LOG_EVERY_MS = 10_000;
 
 export async function shrinkStoredSeed(
-  path: string,
+  given: string,
   budget = DEFAULT_BUDGET_MS.program,
   options: ShrinkCliOptions,
 ): Promise<ExitCode> {
   let alone: SeedOfTestAlone | undefined;
-  const code = await withRecording(path, options, (opened) =>
+  const code = await withRecording(given, options, (opened, path) =>
     interruptibly(async (signal) => {
       const recording = opened as SeedRecording;
       const { seed, title, command } = recording.seed;

@@ -46,12 +46,12 @@ const LOG_EVERY_MS = 10_000;
 const seconds = (ms: number): number => Math.round(ms / 1000);
 
 export async function why(
-  path: string,
+  given: string,
   options: WhyOptions,
   givenBudget = parseBudget(options.budget),
 ): Promise<ExitCode> {
   let alone: SeedOfTestAlone | undefined;
-  const code = await withRecording(path, options, (recording) =>
+  const code = await withRecording(given, options, (recording, path) =>
     interruptibly(async (signal) => {
       const finding = chosenFinding(path, recording.findings, options.finding);
       const status = statusLine(stderr, { logEveryMs: LOG_EVERY_MS });

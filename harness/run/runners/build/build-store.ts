@@ -22,6 +22,8 @@ import { hasEnded, THIS_PROCESS } from '../../../../platform/os/process-mark.ts'
 export const SCRIPT_FILE = 'run.sh';
 /** Lists the files and folders of a build that are outside its folder. */
 const OUTSIDE_FILE = 'outside.txt';
+/** The `roots` of a build that is kept outside the results, as JSON. */
+export const ROOTS_FILE = 'roots.json';
 const USES_FOLDER = 'uses';
 const BUILD_NAME = /^[\da-f]{16}$/;
 
@@ -96,7 +98,7 @@ export function buildOf([shell, script = '']: readonly string[]): string | undef
     : undefined;
 }
 
-function markUse(build: string, user: string): void {
+export function markUse(build: string, user: string): void {
   const uses = join(dirname(build), USES_FOLDER);
   makeFolder(uses);
   writeFileSync(join(uses, `${basename(build)}.${user}`), '');

@@ -66,6 +66,7 @@ test.each([
 describe.runIf(process.platform === 'linux')('a build', () => {
   /** Stands in for Go: it "compiles" by copying the file `source`, starts the recorder, and deletes the program. */
   const TOOL = `#!/bin/sh
+[ "$1" = test ] || exit 0
 cd "$(dirname "$0")" && cp source shop.test
 export PATH=/tool/bin:$PATH ADDED='a b'
 eval "$3" ./shop.test
@@ -162,5 +163,35 @@ fn variables() {
       exitCode: 101,
       all: expect.stringContaining('did not panic'),
     });
+  },
+);
+
+test.runIf(isInstalled('go')).for([
+  ['an embedded file outside Git', ':', false],
+  ['an embedded file that Git does not track', 'git init -q; git add go.mod *.go', false],
+  ['a source that Git does not track', 'git init -q; git add go.mod shop_test.go settings', false],
+  ['only tracked files', 'git init -q; git add .', true],
+] as const)(
+  'whether a Go program with %s is among the results',
+  { tags: ['deep'] },
+  async ([, setup, isPublic]) => {
+    vi.stubEnv('GOCACHE', (await execa('go', ['env', 'GOCACHE'])).stdout);
+    vi.stubEnv('XDG_CACHE_HOME', join(project, 'cache'));
+    write({
+      'go.mod': 'module shop\ngo 1.20\n',
+      settings: SECRET,
+      'local.go': 'package shop\nvar port = 1',
+      'shop_test.go': `package shop
+import (_ "embed"; "testing")
+//go:embed settings
+var settings string
+func TestA(t *testing.T) { t.Log(settings, port) }`,
+    });
+    await execa('sh', ['-ec', setup], { cwd: project });
+    // Any value of a variable that the program holds by chance would keep it out of the results too.
+    for (const name of Object.keys(process.env))
+      if (!/^(PATH|HOME|GOCACHE|XDG_CACHE_HOME)$/.test(name)) vi.stubEnv(name, undefined);
+    await build('go', '-C', project, 'test');
+    expect(textOfResults().includes(SECRET)).toBe(isPublic);
   },
 );

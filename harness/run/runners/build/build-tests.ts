@@ -11,6 +11,7 @@ import {
   installBuild,
   outsideName,
   removeUnusedBuilds,
+  ROOTS_FILE,
   SCRIPT_FILE,
   shortHash,
   type BuildFile,
@@ -62,7 +63,9 @@ export async function buildTests(
     const privateFolder = command.tool.privateFolder(finished) ?? (holdsValues() ? cacheFolder() : undefined);
     try {
       const { files, outside } = layOutBuild(programs, cwd, build, privateFolder);
-      installBuild(build, files, outside);
+      const roots = privateFolder === undefined ? undefined : command.tool.roots?.(command, cwd);
+      const rootsFile = roots ? [{ path: join(build, ROOTS_FILE), text: JSON.stringify(roots) }] : [];
+      installBuild(build, [...rootsFile, ...files], outside);
     } catch (error) {
       const hint =
         privateFolder === cacheFolder() ? '; set XDG_CACHE_HOME to a folder that can be written' : '';

@@ -48,6 +48,32 @@ export interface FinishedBuild {
   readonly programs: readonly RecordedProgram[];
 }
 
+/** A folder of this machine, and the path that it had on the machine that recorded a run. */
+export interface MovedFolder {
+  readonly real: string;
+  readonly shown: string;
+}
+
+export interface MovedBuild extends Pick<FinishedBuild, 'prefix' | 'argv'> {
+  readonly cwd: string;
+  readonly project: MovedFolder;
+  /** The private folder of the recorded build, at its place on this machine. */
+  readonly home: string;
+  /** The recorded result of `roots`. */
+  readonly roots: Variables;
+  /** An empty folder that lasts as long as the build. */
+  readonly scratch: string;
+}
+
+export interface Remapping {
+  readonly argv: readonly string[];
+  readonly variables: Variables;
+  /** Returns the path that a product would have in an ordinary build. */
+  ordinaryPath(path: string): string;
+  /** The folders besides the project that have moved. */
+  readonly roots: readonly MovedFolder[];
+}
+
 export interface BuildTool {
   matches(argv: readonly string[]): boolean;
   /** Returns the command that makes the tool start `sh recorder` with each program and its arguments. */
@@ -64,4 +90,8 @@ export interface BuildTool {
    * search for the values finds all that they hold.
    */
   privateFolder(build: FinishedBuild): string | undefined;
+  /** Returns the folders outside the project whose paths a program holds, by name. */
+  roots?(command: Pick<FinishedBuild, 'prefix' | 'argv'>, cwd: string): Variables;
+  /** Returns how to build a recorded program again with the paths that it had, or undefined if nothing has moved. */
+  remap(moved: MovedBuild): Remapping | undefined;
 }

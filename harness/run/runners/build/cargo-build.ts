@@ -1,6 +1,7 @@
 /** The build steps of `cargo test`, `cargo run` and `cargo nextest run`. */
 import { basename, dirname, join } from 'node:path';
 import type { BuildTool, FinishedBuild, RecordedProgram, TestProgram } from './build-tool.ts';
+import { remapCargoBuild } from './cargo-remap.ts';
 import { dependencyFolder, DOC_TEST_RECORDER, docTests, isDocTest } from './doc-tests.ts';
 import { cacheFolder } from './inherited-values.ts';
 
@@ -36,6 +37,7 @@ export const CARGO_BUILD: BuildTool = {
     return examples && [...targets, ...examples].map((program) => withUsersCapture(program, build));
   },
   privateFolder,
+  remap: remapCargoBuild,
 };
 
 /** nextest starts a program once to list its tests, and then once for each test. */
@@ -49,6 +51,7 @@ export const NEXTEST_BUILD: BuildTool = {
   testPrograms: ({ exitCode, programs }) =>
     exitCode === 0 || exitCode === NEXTEST_NO_TESTS_CODE ? programs.map(asNextestProgram) : undefined,
   privateFolder,
+  remap: remapCargoBuild,
 };
 
 /** Undoes the setting of the build, so that the seeds get the value that the user has assigned or exported. */

@@ -7,21 +7,16 @@ import { join } from 'node:path';
 import { shellWord } from '../../../../platform/text/shell-words.ts';
 import { isWithin } from '../../../store/project.ts';
 import { shortHash } from './build-store.ts';
+import type { MovedBuild, Remapping } from './build-tool.ts';
 
-export interface Remapping {
-  readonly variables: Readonly<Record<string, string>>;
-  /** Returns the path that a product would have in an ordinary build. */
-  ordinaryPath(path: string): string;
-}
-
-/** `product` is any path of the recorded build. Returns undefined unless it is in a `target` folder of a moved project. */
-export function remapCargoBuild(
-  product: string,
-  real: string,
-  shown: string,
-  scratch: string,
-): Remapping | undefined {
-  const target = /^.*\/target(?=\/)/.exec(product)?.[0];
+/** Returns undefined unless the recorded build is in a `target` folder of a moved project. */
+export function remapCargoBuild({
+  argv,
+  home,
+  project: { real, shown },
+  scratch,
+}: MovedBuild): Remapping | undefined {
+  const target = /^.*\/target(?=\/)/.exec(home)?.[0];
   if (real === shown || target === undefined || !isWithin(join(target), real)) return undefined;
   const subfolder = `/faultline-replay-${shortHash(shown)}`;
   // `RUSTFLAGS` would replace the flags of the project's configuration.
@@ -30,6 +25,8 @@ export function remapCargoBuild(
     mode: 0o755,
   });
   return {
+    argv,
+    roots: [],
     variables: { CARGO_TARGET_DIR: target + subfolder, RUSTC_WRAPPER: wrapper },
     ordinaryPath: (path) => path.replace(subfolder, ''),
   };

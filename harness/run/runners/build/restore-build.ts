@@ -6,18 +6,20 @@
 import {
   chmodSync,
   copyFileSync,
+  cpSync,
   existsSync,
   lstatSync,
   mkdirSync,
   readdirSync,
+  readFileSync,
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { z } from 'zod';
 import { replaceFolderInPaths } from '../../../store/project.ts';
-import { buildOf, listedOutside, SCRIPT_FILE, type BuildFile } from './build-store.ts';
+import { buildOf, listedOutside, markUse, ROOTS_FILE, SCRIPT_FILE, type BuildFile } from './build-store.ts';
 import { layOutBuild, parseBuildCommand, programsOf } from './build-tests.ts';
 import { recordBuild } from './recorder.ts';
-import { remapCargoBuild } from './cargo-remap.ts';
 
 export interface Substitute {
   readonly shown: string;
@@ -52,10 +54,7 @@ export async function restoreBuild(
     project ? replaceFolderInPaths(text, project.shown, project.real) : text;
   const toShown = (text: string): string =>
     project ? replaceFolderInPaths(text, project.real, project.shown) : text;
-  const beside = Array.from({ length: MAX_DEPTH }, (_, up) =>
-    join(folder, '../'.repeat(up + 1), 'build', basename(build)),
-  );
-  const found = [toReal(build), ...beside].find((path) => existsSync(join(path, SCRIPT_FILE)));
+  const found = findBuild(toReal(build), folder);
   const outside = found === undefined ? [] : listedOutside(found);
   if (found !== undefined && outside.map(toReal).every(existsSync)) {
     const names = readdirSync(found, { recursive: true, encoding: 'utf8' }).filter((name) =>
@@ -75,34 +74,75 @@ export async function restoreBuild(
   onNote('The programs of the recording are not on this machine; building them again.');
   const [home] = outside;
   const remapping =
-    project && home !== undefined
-      ? remapCargoBuild(toReal(home), project.real, project.shown, createFolder())
+    project && found !== undefined && home !== undefined
+      ? command.tool.remap({
+          ...command,
+          cwd,
+          project,
+          home: toReal(home),
+          roots: readRoots(found),
+          scratch: createFolder(),
+        })
       : undefined;
   const added = remapping?.variables ?? {};
   const prefix = ['env', ...command.prefix.slice(1), ...Object.entries(added).map((pair) => pair.join('='))];
-  return recordBuild({ ...command, prefix }, { cwd, signal: new AbortController().signal }, (finished) => {
-    const programs = programsOf(command, finished).map((program) => ({
-      ...program,
-      variables: Object.fromEntries(Object.entries(program.variables).filter(([name]) => !(name in added))),
-    }));
-    const privateFolder = found === undefined ? command.tool.privateFolder(finished) : home && dirname(home);
-    const { files } = layOutBuild(programs, cwd, build, privateFolder);
-    const asRecorded = (text: string): string =>
-      toShown(
-        files.reduce(
-          (result, { path }) => result.replaceAll(path, () => remapping?.ordinaryPath(path) ?? path),
-          text,
-        ),
+  return recordBuild(
+    { ...command, prefix, argv: remapping?.argv ?? command.argv },
+    { cwd, signal: new AbortController().signal },
+    (finished) => {
+      const programs = programsOf(command, finished).map((program) => ({
+        ...program,
+        variables: Object.fromEntries(Object.entries(program.variables).filter(([name]) => !(name in added))),
+      }));
+      const privateFolder =
+        found === undefined ? command.tool.privateFolder(finished) : home && dirname(home);
+      const { files } = layOutBuild(programs, cwd, build, privateFolder);
+      const asRecorded = (text: string): string =>
+        toShown(
+          files.reduce(
+            (result, { path }) => result.replaceAll(path, () => remapping?.ordinaryPath(path) ?? path),
+            (remapping?.roots ?? []).reduce(
+              (result, { real, shown }) => replaceFolderInPaths(result, real, shown),
+              text,
+            ),
+          ),
+        );
+      return place(
+        files.map((file) => ({
+          ...file,
+          path: asRecorded(file.path),
+          ...('text' in file && { text: asRecorded(file.text) }),
+        })),
+        createFolder(),
       );
-    return place(
-      files.map((file) => ({
-        ...file,
-        path: asRecorded(file.path),
-        ...('text' in file && { text: asRecorded(file.text) }),
-      })),
-      createFolder(),
-    );
-  });
+    },
+  );
+}
+
+/** Gives a rerun in `rerun` the build of its recording in `folder`, which may be among other results. */
+export function shareBuild(argv: readonly string[], folder: string, rerun: string): void {
+  const build = buildOf(argv);
+  const found = build && findBuild(build, folder);
+  if (build === undefined || !found || findBuild(build, rerun) !== undefined) return;
+  const copy = join(dirname(rerun), 'build', basename(build));
+  cpSync(found, copy, { recursive: true });
+  markUse(copy, 'recorded');
+}
+
+/** Looks at the path `build`, and then beside the recording in `folder`. */
+function findBuild(build: string, folder: string): string | undefined {
+  const beside = Array.from({ length: MAX_DEPTH }, (_, up) =>
+    join(folder, '../'.repeat(up + 1), 'build', basename(build)),
+  );
+  return [build, ...beside].find((path) => existsSync(join(path, SCRIPT_FILE)));
+}
+
+function readRoots(build: string): Readonly<Record<string, string>> {
+  try {
+    return z.record(z.string(), z.string()).parse(JSON.parse(readFileSync(join(build, ROOTS_FILE), 'utf8')));
+  } catch {
+    return {};
+  }
 }
 
 function place(files: readonly BuildFile[], folder: string): readonly Substitute[] {
