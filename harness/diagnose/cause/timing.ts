@@ -8,6 +8,7 @@ import {
   lateEventText,
   type Actor,
   type HeldThread,
+  type Operation,
   type OrderWindow,
   type TimerRecord,
 } from '../../../tracer/index.ts';
@@ -26,6 +27,8 @@ const MARGIN_MS = 2;
 const OWNER_DELAY_MS = 0.02;
 /** How many steps before the timer or the hold the late thread may be delayed. */
 const EARLIER_STEPS = 12;
+/** A window that has more points before the late thread's first is narrowed, which costs one run. */
+const MAX_IDLE_POINTS = 500;
 
 const lengthening = ({ number, withPeers }: Suspect, by: number): Trial['lengthens'] => ({
   timer: number,
@@ -126,6 +129,19 @@ async function findLateOwner(
   return proof && { actor, stack: [], proof, lengthenedBy: by };
 }
 
+/** A run without the holds during a timer, which lists the operations from shortly before those until the timer has expired. */
+interface Listing extends Trial {
+  readonly window: OrderWindow;
+}
+
+interface DelaySearch {
+  readonly timer: Suspect;
+  /** The sum of all holds of the failing run. */
+  readonly heldTime: number;
+  /** The time at which the timer was set or its first hold began. */
+  readonly start: number;
+}
+
 /** Replaces the holds during `timer` by one pause, as early as possible, and returns its thread if the failure remains. */
 async function findLateActor(
   trials: Trials,
@@ -135,20 +151,17 @@ async function findLateActor(
 ): Promise<LateActor | undefined> {
   const during = held.filter((one) => endOf(one) >= timer.time && one.time <= deadlineOf(timer));
   const start = Math.min(timer.time, ...during.map(({ time }) => time));
-  const holds = held.filter((one) => endOf(one) < start).map(({ hold }) => hold);
   const until = Math.max(deadlineOf(timer), ...during.map(endOf)) + MARGIN_MS;
-  const window = {
-    from: stepTimes[stepTimes.findIndex((time) => time >= start) - EARLIER_STEPS] ?? 0,
-    until,
-  };
-  // With a longer timer, the run also shows a thread that had not started when the failure ended it.
-  const listing = {
-    holds,
-    window,
-    listsFrom: window.from,
+  const listingFrom = (from: number): Listing => ({
+    holds: held.filter((one) => endOf(one) < start).map(({ hold }) => hold),
+    window: { from, until },
+    listsFrom: from,
+    // With a longer timer, the run also shows a thread that had not started when the failure ended it.
     ...(during.length === 0 && { lengthens: lengthening(timer, MARGIN_MS) }),
-  };
-  const { operations } = await trials.run(listing);
+  });
+  const wide = listingFrom(stepTimes[stepTimes.findIndex((time) => time >= start) - EARLIER_STEPS] ?? 0);
+  const listed = await trials.run({ ...wide, listsSteps: true });
+  const { operations } = listed;
   const wasHeld = during.flatMap(({ pid, thread, time }) => {
     const own = operations.filter(({ actor }) => actor.pid === pid && actor.thread === thread);
     return own.findLast((operation) => operation.time <= time) ?? own[0] ?? [];
@@ -156,48 +169,63 @@ async function findLateActor(
   const others = operations.filter((operation) => operation.time >= start && !isBy(timer.actor)(operation));
   const actors = new Map([...wasHeld, ...others].map(({ actor }) => [actorKey(actor), actor]));
   for (const actor of [...actors.values()].slice(0, MAX_LATE_ACTORS)) {
-    const own = operations.filter((operation) => operation.point >= 0 && isBy(actor)(operation));
-    const delayedAt = (index: number): Trial => ({
-      holds,
-      window,
-      pauses: [{ point: own[index]!.point, quiet: 0, until }],
-    });
-    /** A delay that is too early only postpones the timer. */
-    const expiredTimer = async (index: number): Promise<TimerRecord | undefined> => {
-      const { timers } = await trials.run({ ...delayedAt(index), timers: { from: own[index]!.time, until } });
-      return timers
-        .filter((other) => deadlineOf(other) < until && isAlike(other, timer, heldTime))
-        .sort((one, other) => Math.abs(one.time - timer.time) - Math.abs(other.time - timer.time))[0];
-    };
-    const earliest =
-      1 +
-      (await findBoundary(
-        -1,
-        own.length,
-        async (index) => own[index]!.time > timer.time || (await expiredTimer(index)) !== undefined,
-        true,
-      ));
-    if (earliest === own.length || !(await trials.fails(delayedAt(earliest)))) continue;
-    const expired = await expiredTimer(earliest);
-    if (expired === undefined) continue;
-    const lengthenedBy = Math.ceil(until - start + 2 * MARGIN_MS);
-    const proof = await proveTiming(
-      trials,
-      delayedAt(earliest),
-      Math.max(expired.time, own[earliest]!.time),
-      lengthening({ ...timer, number: expired.number }, lengthenedBy),
-    );
-    if (proof === undefined) continue;
-    // A new thread starts in library code.
-    const indices = [0, 1, 2, 4, 8, 16, 32, 64, 128, 256, 512]
-      .flatMap((offset) => own[earliest + offset] ?? [])
-      .map((one) => operations.indexOf(one));
-    const located = (await trials.run({ ...listing, locates: { operations: indices } })).operations;
-    const stack =
-      indices.map((index) => ownStack(located[index]?.place)).find(({ length }) => length > 0) ?? [];
-    return { actor, stack, proof, lengthenedBy };
+    const first = operations.find((operation) => operation.point >= 0 && isBy(actor)(operation));
+    if (first === undefined) continue;
+    // Each point costs time in every run, and those before the actor's first step may be the whole start of the program.
+    const from = first.point > MAX_IDLE_POINTS ? listed.stepTimes[first.step - 1] : undefined;
+    const listing = from === undefined ? wide : listingFrom(from);
+    const log = listing === wide ? operations : (await trials.run(listing)).operations;
+    const late = await proveDelayOf(trials, actor, listing, log, { timer, heldTime, start });
+    if (late !== undefined) return late;
   }
   return undefined;
+}
+
+/** Pauses `actor` at its earliest point in `log` at which the timer still expires. */
+async function proveDelayOf(
+  trials: Trials,
+  actor: Actor,
+  listing: Listing,
+  log: readonly Operation[],
+  { timer, heldTime, start }: DelaySearch,
+): Promise<LateActor | undefined> {
+  const { holds, window } = listing;
+  const { until } = window;
+  const own = log.filter((operation) => operation.point >= 0 && isBy(actor)(operation));
+  const delayedAt = (index: number): Trial => ({
+    holds,
+    window,
+    pauses: [{ point: own[index]!.point, quiet: 0, until }],
+  });
+  /** A delay that is too early only postpones the timer. */
+  const expiredTimer = async (index: number): Promise<TimerRecord | undefined> => {
+    const { timers } = await trials.run({ ...delayedAt(index), timers: { from: own[index]!.time, until } });
+    return timers
+      .filter((other) => deadlineOf(other) < until && isAlike(other, timer, heldTime))
+      .sort((one, other) => Math.abs(one.time - timer.time) - Math.abs(other.time - timer.time))[0];
+  };
+  const isLateEnough = async (index: number): Promise<boolean> =>
+    own[index]!.time > timer.time || (await expiredTimer(index)) !== undefined;
+  const earliest = 1 + (await findBoundary(-1, own.length, isLateEnough, true));
+  if (earliest === own.length || !(await trials.fails(delayedAt(earliest)))) return undefined;
+  const expired = await expiredTimer(earliest);
+  if (expired === undefined) return undefined;
+  const lengthenedBy = Math.ceil(until - start + 2 * MARGIN_MS);
+  const proof = await proveTiming(
+    trials,
+    delayedAt(earliest),
+    Math.max(expired.time, own[earliest]!.time),
+    lengthening({ ...timer, number: expired.number }, lengthenedBy),
+  );
+  if (proof === undefined) return undefined;
+  // A new thread starts in library code, so the first of its own frames may come much later.
+  const indices = [0, 1, 2, 4, 8, 16, 32, 64, 128, 256, 512]
+    .flatMap((offset) => own[earliest + offset] ?? [])
+    .map((one) => log.indexOf(one));
+  const located = (await trials.run({ ...listing, locates: { operations: indices } })).operations;
+  const stack =
+    indices.map((index) => ownStack(located[index]?.place)).find(({ length }) => length > 0) ?? [];
+  return { actor, stack, proof, lengthenedBy };
 }
 
 /** A hold between reading the clock and waiting shortens the wait. The id of a goroutine depends on the schedule. */
