@@ -20,6 +20,7 @@ import type { Checker, CheckResult } from '../types.ts';
 import { formatNsAsSeconds } from '../wording.ts';
 import { judgeCalmPeriod, type CalmReport } from './calm.ts';
 import { judgeCatchUp, type CatchUpReport } from './catch-up.ts';
+import { reportsAbsence } from './error-kind.ts';
 import { FaultLog } from './faults.ts';
 import { ErrorCounts } from './function-outcomes.ts';
 import type { UnreadableKeysChecker } from './unreadable.ts';
@@ -54,7 +55,7 @@ export class RecoveryChecker implements Checker {
   #startTime: number | undefined;
   #lastOk: number | undefined;
   /** Whether each final read succeeded, keyed by function, key and requested node. */
-  readonly #reads = new Map<string, { readonly key: string; isAnswered: boolean }>();
+  readonly #reads = new Map<string, { readonly key: string; isAnswered: boolean; lastError?: string }>();
   /** The final read that each process is running. */
   readonly #pendingReads = new Map<number, string>();
   readonly #nodes: { [node: string]: Json } = {};
@@ -92,6 +93,7 @@ export class RecoveryChecker implements Checker {
     }
     const read = this.#reads.get(this.#pendingReads.get(op.process) ?? '');
     if (op.type !== 'ok') this.#readErrors.add(op.error);
+    if (read !== undefined) read.lastError = op.error;
     // Count only the first success of a repeated read.
     if (op.type !== 'ok' || read === undefined || read.isAnswered) return;
     read.isAnswered = true;
@@ -99,9 +101,8 @@ export class RecoveryChecker implements Checker {
   }
 
   finish(): CheckResult {
-    const unanswered = [...this.#reads.values()]
-      .filter(({ isAnswered }) => !isAnswered)
-      .map(({ key }) => key);
+    const failedReads = [...this.#reads.values()].filter(({ isAnswered }) => !isAnswered);
+    const unanswered = failedReads.map(({ key }) => key);
     const seconds =
       this.#startTime === undefined || this.#lastOk === undefined
         ? null
@@ -144,7 +145,9 @@ export class RecoveryChecker implements Checker {
     }
     const lost = new Set(this.#unreadableKeysChecker?.keys().map(({ key }) => key));
     const isLost = (keys: string): boolean => lost.has(keys) || keys.split(' ').some((key) => lost.has(key));
-    if (unanswered.length > 0 && unanswered.every(isLost))
+    // A store that has lost its table also says so for the keys that were never written.
+    const isLoss = failedReads.every(({ key, lastError }) => isLost(key) || reportsAbsence(lastError));
+    if (isLoss && unanswered.some(isLost))
       return result(
         'unknown',
         `${unanswered.length} of ${this.#reads.size} final reads failed on unreadable data`,

@@ -216,6 +216,11 @@ test.each([
 test.each([
   ['only the unreadable key', [], 'unknown'],
   ['another key too', repeatedFailures({ f: 'get', key: 'k3' }, 'timeout'), 'invalid'],
+  [
+    'an unwritten key of the lost table',
+    repeatedFailures({ f: 'get', key: 'k3' }, 'no such table'),
+    'unknown',
+  ],
 ])(
   'with failing final reads of %s, the recovery check reports a stall only if a key is not known to be unreadable',
   (_, extraEntries, verdict) => {

@@ -34,6 +34,7 @@ test.each([
     'invariants: next-above-match',
     'invariants: one-leader-a-term',
     'invariants: states-match',
+    'invariants: one-vote-a-term',
     'recovery: stuck',
     'nodes: panic',
   );

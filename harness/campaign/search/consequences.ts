@@ -4,7 +4,8 @@
  * A seed that goes on past a violation can reach a second bug, but it can also show the first bug in other ways. For example,
  * two leaders of one term accept different writes; the replicas then differ, reads are stale, and a follower never catches up.
  * Some consensus rules prove that the replicas have diverged. What other checks find after such a rule has broken is therefore
- * a *consequence*, and is not counted as new. What the program itself reports, such as a crash, is never a consequence.
+ * a *consequence*, and is not counted as new. The exceptions are what the program itself reports, such as a crash, and the rules
+ * that a divergence cannot break.
  */
 import { detailsOf } from '../../../checkers/details.ts';
 import type { CONSENSUS_RULES } from '../../../checkers/invariants/consensus/rules.ts';
@@ -20,6 +21,15 @@ const DIVERGENCE_RULES: readonly string[] = [
   'entries-follow-commits',
   'entries-follow-leaders-log',
   'states-match',
+] satisfies (keyof typeof CONSENSUS_RULES)[];
+/** A correct node keeps these by itself, whatever the logs of its peers contain. */
+const LOCAL_RULES: readonly string[] = [
+  'term-never-decreases',
+  'one-vote-a-term',
+  'leader-appends-own-term',
+  'match-never-decreases',
+  'commit-is-replicated',
+  'commits-own-term',
 ] satisfies (keyof typeof CONSENSUS_RULES)[];
 const REPORTS_OF_PROGRAM = ['nodes', 'assertions', 'log-pattern'];
 
@@ -38,7 +48,7 @@ export function findDivergence(run: CheckedHistory, findings: readonly Finding[]
   const time = states?.find(({ name }) => name === cause.kind)?.broken?.time ?? Infinity;
   const isConsequence = (finding: Finding): boolean =>
     finding.checker === 'invariants'
-      ? rules.indexOf(finding) > rules.indexOf(cause)
+      ? rules.indexOf(finding) > rules.indexOf(cause) && !LOCAL_RULES.includes(finding.kind)
       : !REPORTS_OF_PROGRAM.includes(finding.checker) && failureTimeOf(run, finding.checker) >= time;
   return { cause: signatureOf(cause), consequences: findings.filter(isConsequence).map(signatureOf) };
 }
