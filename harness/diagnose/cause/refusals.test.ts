@@ -1,5 +1,5 @@
 /** The search for a cause on scripted runs: for each reason to refuse a proof, a case that has it, and the nearest that does not. */
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Operation, TimerRecord } from '../../../tracer/index.ts';
 import type { Proof } from '../../store/cause.ts';
 import { findCause, type CauseOptions, type CauseResult } from './find-cause.ts';
@@ -238,11 +238,12 @@ test('a race between two file calls needs no hold', async () => {
   });
 });
 
-test.each<[string, (run: ScriptedRun) => boolean, boolean]>([
-  ['in the failing order', isFailingOrder, true],
-  ['in both orders', () => true, false],
-  ['in only two schedules of the failing order', inFailingOrder(0, 1), false],
-])('another finding that occurs %s shares the cause: %$', async (_, hasOtherFinding, isShared) => {
+test.each<[string, boolean, (run: ScriptedRun) => boolean]>([
+  ['in the failing order', true, isFailingOrder],
+  ['in three schedules of the failing order', true, inFailingOrder(0, 1, 2)],
+  ['in only two of them', false, inFailingOrder(0, 1)],
+  ['in both orders', false, () => true],
+])('another finding that occurs %s shares the cause: %s', async (_, isShared, hasOtherFinding) => {
   const { cause } = await search({ ...SHARED, hasOtherFinding });
   expect(cause!.proof.alsoRemoves).toEqual(isShared ? ['test: bad total'] : undefined);
 });
@@ -268,7 +269,7 @@ test.each([
   { checker: 'stall', kind: 'timeout', summary: 'no progress' },
   { ...FINDING, summary: 'fatal error: all goroutines are asleep - deadlock!' },
   { ...FINDING, summary: 'panic: test timed out after 10m0s' },
-])('a timer never excuses the hang "$summary"', async (finding) => {
+])('a timer never excuses the hang $summary', async (finding) => {
   expect((await search({ ...TIMEOUT, finding })).cause).toBeUndefined();
 });
 
@@ -276,12 +277,25 @@ test('a search for timing alone reports no race', async () => {
   expect(await search(SHARED, { isTimingOnly: true })).toMatchObject({ lack: 'unproved' });
 });
 
-test('a proof stops at the run that refutes it, and is the same with several jobs', async () => {
+test('a proof stops at the run that refutes it', async () => {
   const refutedAt = async (schedule: number) =>
     (await search(except(UNRELATED, inFailingOrder(schedule), 'passed'))).runs;
   expect(await refutedAt(1)).toBeLessThan(await refutedAt(4));
-  const script = except(SHARED, inPassingOrder(3, 4), 'failed');
-  expect((await search(script, { jobs: 4 })).cause).toEqual((await search(script)).cause);
+});
+
+test('slow runs are made on several cores, and give the same cause', async () => {
+  let now = 0;
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => (now += 1000));
+  onTestFinished(() => clock.mockRestore());
+  const [held, overtaking] = SHARED.threads;
+  const prelude = Array.from({ length: 100 }, (_, nth) => ({ name: `prelude ${nth}` }));
+  const script: Script = { ...SHARED, threads: [held, [...prelude, ...overtaking]] };
+  const alone = await search(script);
+  const together = await search(script, { jobs: 4 });
+  expect(alone.cause).toBeDefined();
+  expect(together.cause).toEqual(alone.cause);
+  // Some runs were started early, and not needed.
+  expect(together.runs).toBeGreaterThan(alone.runs);
 });
 
 test('a search without time, or with an error, says so instead of reporting a cause', async () => {

@@ -7,7 +7,6 @@
  */
 import type { OrderWindow, Pause, SharedObject, ThreadName } from '../../../tracer/index.ts';
 import type { Proof } from '../../store/cause.ts';
-import { findBoundary } from '../shrink/boundary.ts';
 import { conflictOf } from './operations.ts';
 import { refuseHold, refuseLaterPause } from './refusals.ts';
 import type { Schedules, Trial, Trials } from './trials.ts';
@@ -50,7 +49,7 @@ export async function findSwap(
   if (points.length === 0) return undefined;
   if (await trials.fails(withPauses(pauseAt(0))))
     return trials.refuse('the failure stays after the first pause');
-  const early = await findBoundary(0, points.length, (index) => trials.fails(withPauses(pauseAt(index))));
+  const early = await trials.bisect(0, points.length, (index) => trials.fails(withPauses(pauseAt(index))));
   const first = pauseAt(early);
   const { pauses, pointCount } = await trials.run(withPauses(first));
   const end = pauses[0]?.resumedAt ?? pointCount;
@@ -58,7 +57,7 @@ export async function findSwap(
     point === end ? withPauses(first) : withPauses(first, { point, quiet, until: held?.until });
   if (first.point + 1 >= end) return trials.refuse('no operation of another thread decides');
   const lastFailingFrom = async (start: number): Promise<number | undefined> => {
-    const last = await findBoundary(
+    const last = await trials.bisect(
       start,
       end,
       async (point) => !(await trials.fails(stoppedAt(point))),

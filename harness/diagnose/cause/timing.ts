@@ -14,7 +14,6 @@ import {
 } from '../../../tracer/index.ts';
 import type { Proof, TimingCause } from '../../store/cause.ts';
 import { actorKey, actorName, isBy, delaysEvent, libraryCallOf, ownStack } from './operations.ts';
-import { findBoundary } from '../shrink/boundary.ts';
 import { deadlineOf, firstOfPeers, suspectTimers, type Suspect } from './suspect-timers.ts';
 import { refuseTiming } from './refusals.ts';
 import type { Trial, TrialResult, Trials } from './trials.ts';
@@ -206,7 +205,7 @@ async function proveDelayOf(
   };
   const isLateEnough = async (index: number): Promise<boolean> =>
     own[index]!.time > timer.time || (await expiredTimer(index)) !== undefined;
-  const earliest = 1 + (await findBoundary(-1, own.length, isLateEnough, true));
+  const earliest = 1 + (await trials.bisect(-1, own.length, isLateEnough, true));
   if (earliest === own.length || !(await trials.fails(delayedAt(earliest)))) return undefined;
   const expired = await expiredTimer(earliest);
   if (expired === undefined) return undefined;

@@ -4,8 +4,10 @@ import type { HeldThread, Hold, OrderOptions, OrderRecord } from '../../../trace
 import { signatureOf, type Finding } from '../../judge/findings/finding.ts';
 import type { Proof } from '../../store/cause.ts';
 import { mapConcurrently } from '../recording/concurrently.ts';
+import { ParallelRuns } from '../recording/parallel-runs.ts';
 import type { FindingOutcome } from '../recording/recording.ts';
 import type { SeedCase, SeedRecording } from '../recording/seed-recording.ts';
+import { findBoundary } from '../shrink/boundary.ts';
 import { proofOf, refuseChanged, refuseOriginal, type Refusal, type Tally } from './refusals.ts';
 
 export interface Trial extends OrderOptions {
@@ -52,6 +54,7 @@ export class Trials {
   readonly #finding: Finding;
   readonly #holds: readonly Hold[];
   readonly #limits: TrialLimits;
+  readonly #parallel: ParallelRuns;
   readonly #results = new Map<string, TrialResult>();
 
   /** The seed must show `finding` with `holds`. */
@@ -60,6 +63,7 @@ export class Trials {
     this.#finding = finding;
     this.#holds = holds;
     this.#limits = limits;
+    this.#parallel = new ParallelRuns(limits.jobs);
     this.isOnlyFinding = recording.findings.length === 1;
     this.signature = signatureOf(finding);
   }
@@ -81,7 +85,7 @@ export class Trials {
     const candidate = reschedules?.seed
       ? addBranch(listed, { at: reschedules.after + NANOSECOND, seed: reschedules.seed })
       : listed;
-    const run = await this.#recording.reorder!(candidate, order, signal);
+    const run = await this.#parallel.measure(() => this.#recording.reorder!(candidate, order, signal));
     const others = new Set(
       this.#recording.findings.filter((other) => run.outcomeOf(other) === 'failed').map(signatureOf),
     );
@@ -91,6 +95,16 @@ export class Trials {
 
   async fails(trial: Trial): Promise<boolean> {
     return (await this.run(trial)).outcome === 'failed';
+  }
+
+  /** Like `findBoundary`, on several cores. */
+  bisect(
+    low: number,
+    high: number,
+    isAfter: (index: number) => Promise<boolean>,
+    isNear = false,
+  ): Promise<number> {
+    return this.#parallel.search((ask) => findBoundary(low, high, ask, isNear), isAfter, !isNear);
   }
 
   /** Reports that a proof is refused, and returns the missing result. */
@@ -113,7 +127,7 @@ export class Trials {
   ): Promise<Tally | undefined> {
     const tally = { failed: 0, passed: 0, undecided: 0, hasUnknown: false, others: new Array<string>() };
     const seeds = Array.from({ length: runs }, (_, seed) => seed);
-    await mapConcurrently(seeds, this.#limits.jobs ?? 1, async (seed) => {
+    await mapConcurrently(seeds, this.#parallel.jobs, async (seed) => {
       if (rule(tally) !== undefined) return;
       const { outcome, others, isUnknown } = await this.run({ ...trial, reschedules: { after, seed } });
       tally[outcome]++;

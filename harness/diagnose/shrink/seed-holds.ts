@@ -10,6 +10,7 @@ import {
 } from '../../../tracer/index.ts';
 import type { Finding } from '../../judge/findings/finding.ts';
 import { withOrigins } from '../recording/origins.ts';
+import { ParallelRuns } from '../recording/parallel-runs.ts';
 import { untilExact, type Rerun } from '../recording/recording.ts';
 import type { SeedRecording } from '../recording/seed-recording.ts';
 import { fewestHolds, type HoldTrial } from './fewest-holds.ts';
@@ -33,7 +34,7 @@ export interface SeedShrinkOptions {
   readonly budget: number;
   /** Stops shrinking, which keeps the fewest holds so far. */
   readonly signal: AbortSignal;
-  /** The most runs at a time in the proof of a cause. */
+  /** The most runs at a time. */
   readonly jobs?: number | undefined;
   /** Removes the folder of the result. */
   readonly isTemporary?: boolean;
@@ -47,7 +48,7 @@ const holdsOf = ({ held }: Rerun): readonly Hold[] => held.map(({ hold }) => hol
 /** Resolves with undefined if the recorded findings do not occur again. */
 export async function shrinkSeed(
   recording: SeedRecording,
-  { findings, budget, signal, onProgress, isTemporary }: SeedShrinkOptions,
+  { findings, budget, signal, jobs, onProgress, isTemporary }: SeedShrinkOptions,
 ): Promise<ShrunkSeed | undefined> {
   const deadline = performance.now() + budget;
   const { recordedCase, holds } = recording;
@@ -55,21 +56,27 @@ export async function shrinkSeed(
   const located = { ...recordedCase, holds: recordedCase.holds && { ...recordedCase.holds, locates: true } };
   const original = await untilExact(recording, () => recording.experiment(located, { signal }), recurs);
   if (!recurs(original)) return undefined;
-  let best = holdsOf(original);
+  const all = holdsOf(original);
+  let best = all;
   let runs = 0;
   let isMinimal = true;
   const lines = new Map(original.held.map((held) => [held.hold, formatHoldLocation(held)]));
+  // A WebAssembly test runs in this process.
+  const parallel = new ParallelRuns(recording.summary === undefined ? 1 : jobs);
   const trial: HoldTrial = async (list) => {
     if (performance.now() > deadline) throw new OutOfTimeError();
     runs++;
     onProgress?.(best.length, runs);
-    const run = await recording.experiment({ ...recordedCase, holds: { list } }, { signal });
+    const run = await parallel.measure(() =>
+      recording.experiment({ ...recordedCase, holds: { list } }, { signal }),
+    );
     if (!recurs(run)) return undefined;
     if (run.held.length <= best.length) best = holdsOf(run);
     return holdsOf(run);
   };
   try {
-    best = await fewestHolds(best, trial, (hold) => lines.get(hold)!);
+    const lineOf = (hold: Hold): string => lines.get(hold)!;
+    best = await parallel.search((ask: HoldTrial) => fewestHolds(all, ask, lineOf), trial, undefined);
   } catch (error) {
     if (!(error instanceof OutOfTimeError) && !signal.aborted) throw error;
     isMinimal = false;

@@ -54,6 +54,7 @@ export async function shrinkStoredSeed(
         findings: options.finding === undefined ? recording.findings : [finding],
         budget,
         signal,
+        jobs: options.jobs,
         onProgress(holds, runs) {
           const text = shrinkProgressText(`seed ${seed}`, holds, runs);
           if (options.verbose) stderr.line(text);
