@@ -6,7 +6,7 @@ import { makeCommandsRunnable } from '../../platform/text/own-name.ts';
 import {
   printableJson,
   printableLine,
-  printableProgramLine,
+  printableProgramOutput,
   styledLine,
 } from '../../platform/text/printable.ts';
 
@@ -90,7 +90,7 @@ export function createStreamOutput(stream: WritableLike): Output {
     line: (text) => write([formatLineForDisplay(text)]),
     lines: (texts) => write(texts.map(formatLineForDisplay)),
     block: (text) => write(text.replace(/\n$/, '').split('\n').map(formatLineForDisplay)),
-    printProgramOutput: (text) => write(text.replace(/\n$/, '').split('\n').map(printableProgramLine)),
+    printProgramOutput: (text) => write([printableProgramOutput(text.replace(/\n$/, ''))]),
     help: (text) => write(text.replace(/\n$/, '').split('\n').map(styledLine)),
     json: (value) => write([printableJson(JSON.stringify(value, null, 2))]),
     jsonLines: (values) => write(values.map((value) => printableJson(JSON.stringify(value)))),

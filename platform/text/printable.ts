@@ -33,6 +33,11 @@ export function styledLine(line: string): string {
   );
 }
 
+/** Applies `printableProgramLine` to each line. Most text needs no change, and a command may print millions of lines. */
+export function printableProgramOutput(text: string): string {
+  return /[^\t\n -~]|::|##/.test(text) ? text.split('\n').map(printableProgramLine).join('\n') : text;
+}
+
 /** Like `styledLine`, but keeps tabs too. */
 export function printableProgramLine(line: string): string {
   return escapeCiCommands(line.split('\t').map(styledLine).join('\t'));

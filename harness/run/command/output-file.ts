@@ -5,8 +5,11 @@ import { KEPT_OUTPUT_BYTES } from '../../../tracer/index.ts';
 const CHUNK_BYTES = 64 * 1024;
 const INTERVAL_MS = 50;
 
-/** Passes whole lines to `onText` as they are written. Returns a function that passes the rest and stops. */
-export function followOutput(file: string, onText: (text: string) => void): () => void {
+/**
+ * Passes whole lines to `onText` as they are written. Returns a function that passes the rest and stops. After `signal` has
+ * aborted, the rest is left out: the tracer was killed before it cut the output, which may have gigabytes.
+ */
+export function followOutput(file: string, onText: (text: string) => void, signal?: AbortSignal): () => void {
   const fd = openSync(file, 'a+');
   const decoder = new TextDecoder();
   const buffer = Buffer.alloc(CHUNK_BYTES);
@@ -27,7 +30,7 @@ export function followOutput(file: string, onText: (text: string) => void): () =
   const timer = setInterval(() => read(KEPT_OUTPUT_BYTES), INTERVAL_MS);
   return () => {
     clearInterval(timer);
-    read(Infinity);
+    read(signal?.aborted === true ? KEPT_OUTPUT_BYTES : Infinity);
     if (partial !== '') onText(partial);
     closeSync(fd);
   };

@@ -163,7 +163,7 @@ export function createTracedRuns(
         const folder = mkdtempSync(join(parent, '.running-'));
         folders.push(folder);
         const outputFile = join(folder, OUTPUT_FILE);
-        const stopFollowing = isShown ? onOutput && followOutput(outputFile, onOutput) : undefined;
+        const stopFollowing = isShown ? onOutput && followOutput(outputFile, onOutput, signal) : undefined;
         const summary = await runInLockstep(argv, {
           ...options,
           tools: { dumps },
