@@ -20,6 +20,13 @@ export function replaceSchedule(plan: Plan, schedule: readonly Fault[]): Plan {
   return { ...plan, schedule };
 }
 
+/** Lets a fault that waits for a moment start at its `nth` occurrence. */
+export function atOccurrence(fault: Fault, nth: number): Fault {
+  if (fault.on === undefined) return fault;
+  const { nth: _, ...on } = fault.on;
+  return { ...fault, on: nth === 1 ? on : { ...on, nth } };
+}
+
 /** Removes unused clients and keys, keeping at least the counts in `minimums`, and renumbers the rest. */
 export function renumberClientsAndKeys(plan: Plan, minimums: { clients?: number; keys?: number } = {}): Plan {
   const { operations } = plan.workload;

@@ -1,7 +1,7 @@
 /** Passes that remove faults, shorten them, and reduce the nodes and links that they affect. */
 import type { Link } from '../../../../nemesis/host.ts';
 import { nodeNames, groupBidirectionalLinks, type Plan } from '../../../plan/index.ts';
-import { rotateNodes, replaceFaultEffect, replaceSchedule, type Fault } from '../change.ts';
+import { atOccurrence, rotateNodes, replaceFaultEffect, replaceSchedule, type Fault } from '../change.ts';
 import type { FailingRun, Pass } from '../failing.ts';
 import { minimizeItems, firstFailingCandidate } from './fewer.ts';
 
@@ -69,6 +69,24 @@ export const shorterFaults: Pass = {
         const shorter = await firstFailingCandidate(best, candidates, attempt);
         if (shorter === undefined) return best;
         best = shorter;
+      }
+    }),
+};
+
+/** A fault that waits for the ninth reply needs nine operations, of which eight may have no other purpose. */
+export const earlierMoments: Pass = {
+  name: 'earlier moments',
+  shrink: (from, attempt) =>
+    shrinkEachFault(from, async (best, index) => {
+      for (;;) {
+        const fault = scheduledFaults(best.plan)[index]!;
+        const nth = fault.on?.nth ?? 1;
+        const candidates = [...new Set([1, Math.ceil(nth / 2)])]
+          .filter((earlier) => earlier < nth)
+          .map((earlier) => replaceFaultAt(best.plan, index, atOccurrence(fault, earlier)));
+        const failing = await firstFailingCandidate(best, candidates, attempt);
+        if (failing === undefined) return best;
+        best = failing;
       }
     }),
 };

@@ -3,7 +3,14 @@ import type { SystemEntry } from '../../../plan/fields/catalogue.ts';
 import type { Trial } from '../../../run/plan/trial/trial.ts';
 import { measurePlanSize, type FailingRun, type Pass } from '../failing.ts';
 import { fewerBranches, fewerLanes, lowerLoad, explicitPlanPass, shorterRunWithOtherSeed } from './drawn.ts';
-import { fewerFaults, moveFaultPass, shorterFaults, simplerFaults, singleFault } from './faults.ts';
+import {
+  earlierMoments,
+  fewerFaults,
+  moveFaultPass,
+  shorterFaults,
+  simplerFaults,
+  singleFault,
+} from './faults.ts';
 import { fewerHolds, noHolds } from './holds.ts';
 import {
   aroundTheFailure,
@@ -130,6 +137,7 @@ function tracedProgramPasses(checker: string, leastNodes: number): readonly Pass
     patiently(explicitPlanPass),
     ...onlyIf(hasManyOperations, aroundTheProof(checker), thinAroundCounterexample),
     ...onlyIf(hasSeveralFaults, singleFault, fewerFaults, moveFaultPass, patiently(fewerFaults)),
+    earlierMoments,
     fewerHolds,
     fewerBranches,
     ...onlyIf(isLong, shorterRun),
@@ -174,6 +182,7 @@ function realTimePasses(leastNodes: number): readonly Pass[] {
     fewerFaults,
     moveFaultPass,
     patiently(fewerFaults),
+    earlierMoments,
     fewerHolds,
     fewerBranches,
     shorterRun,

@@ -52,6 +52,17 @@ test('the second try has only the operations of the proof, inside the fault that
   ]);
 });
 
+test('in a guess from the proof alone, a fault waits for the first occurrence of its moment', async () => {
+  const { plan, run } = runWithProof(40);
+  const waiting = { ...schedule[1]!, on: { when: 'after', operation: 'reply', nth: 9 } } as const;
+  const tried = await leap(
+    { plan: { ...plan, schedule: [waiting] }, run },
+    (one) => one.schedule!.length > 0,
+  );
+  expect(tried.at(-1)).toMatchObject({ workload: { operations: { length: 1 } } });
+  expect(tried.at(-1)!.schedule![0]!.on).toEqual({ when: 'after', operation: 'reply' });
+});
+
 test('every guess keeps the proof in order, ends with it, and is smaller', async () => {
   await fc.assert(
     fc.asyncProperty(fc.subarray([...operations.keys()], { minLength: 1, maxLength: 4 }), async (cited) => {

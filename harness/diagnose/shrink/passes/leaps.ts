@@ -8,7 +8,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { roundToNanoseconds, type Plan, type PlanOperation } from '../../../plan/index.ts';
 import { failureTimeOf, proofOperations } from '../../recording/proof.ts';
-import { eventTimesOf, fitsInRun, mapPlanTimes, replaceOperations, type Fault } from '../change.ts';
+import {
+  atOccurrence,
+  eventTimesOf,
+  fitsInRun,
+  mapPlanTimes,
+  replaceOperations,
+  type Fault,
+} from '../change.ts';
 import { explicitPlan, isExplicit } from '../explicit.ts';
 import { measurePlanSize, toPlanTime, type FailingRun, type Pass } from '../failing.ts';
 import { firstFailingCandidate } from './fewer.ts';
@@ -109,6 +116,8 @@ function guessesFor(from: FailingRun, checker: string): readonly Plan[] {
   const start = proof[0]?.at ?? Math.max(0, plan.time - TAIL_MS);
   const end = proof.at(-1)?.at ?? plan.time;
   const near = faultsNear(plan.schedule!, start, end);
+  // Without the other operations, a moment such as the ninth reply would never come.
+  const prompt = near.map((fault) => atOccurrence(fault, 1));
   const keys = new Set(proof.map(({ key }) => key));
   const onKeys = operations.filter(({ key }) => keys.size === 0 || keys.has(key));
   const guess = (kept: readonly PlanOperation[], schedule: readonly Fault[], first = 0): Plan =>
@@ -129,8 +138,8 @@ function guessesFor(from: FailingRun, checker: string): readonly Plan[] {
       ? []
       : [
           withGapsUpTo(STEP_MS, guess(proof, [])),
-          withGapsUpTo(STEP_MS, guess(proof, near)),
-          withoutIdleEnds(guess(proof, near)),
+          withGapsUpTo(STEP_MS, guess(proof, prompt)),
+          withoutIdleEnds(guess(proof, prompt)),
         ]),
     withoutIdleEnds(guess(recent, [], start - NEAR_MS)),
     withoutIdleEnds(guess(recent, near, Math.min(start, ...near.map(({ at }) => at)) - NEAR_MS)),

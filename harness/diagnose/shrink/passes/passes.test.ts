@@ -15,7 +15,14 @@ import {
   type Fault,
 } from '../testing/oracle.ts';
 import { fewerLanes, lowerLoad, shorterRunWithOtherSeed } from './drawn.ts';
-import { fewerFaults, moveFaultPass, shorterFaults, simplerFaults, singleFault } from './faults.ts';
+import {
+  earlierMoments,
+  fewerFaults,
+  moveFaultPass,
+  shorterFaults,
+  simplerFaults,
+  singleFault,
+} from './faults.ts';
 import { fewerNodes } from './nodes.ts';
 import {
   fewerClients,
@@ -193,6 +200,17 @@ describe('faults', () => {
       expect(until - at).toBeGreaterThanOrEqual(needed);
       expect(until - at).toBeLessThanOrEqual(needed * 1.34 + 2);
     }
+  });
+  test.each([
+    [1, undefined],
+    [3, 3],
+    [9, 9],
+  ])('a fault at the ninth reply that must wait for %i ends with nth: %s', async (needed, nth) => {
+    const waiting = replaceSchedule(plan, [
+      { ...pauseFault(0, 50, 'n1'), on: { when: 'after', operation: 'reply', nth: 9 } },
+    ]);
+    const left = await applyPass(earlierMoments, waiting, (p) => (faultsOf(p)[0]!.on!.nth ?? 1) >= needed);
+    expect(faultsOf(left)[0]!.on).toEqual({ when: 'after', operation: 'reply', nth });
   });
   test('shrinking narrows faults to fewer nodes and links, and then to one direction', async () => {
     const left = await applyPass(
