@@ -136,7 +136,9 @@ function describeFault(fault: StartedFault, startedFaults: readonly StartedFault
       crash: 'had been killed',
       'power-loss': 'had lost power',
     }[stopKindOf(fault)!];
-    return `${subject} ${stopPhrase} by ${formatTime(started)}${detail}${describeRestart(fault, startedFaults, isOne)}.`;
+    const silence =
+      getOwnProperty(fault.parameters, 'silent') === true ? ' without closing any connection' : '';
+    return `${subject} ${stopPhrase} by ${formatTime(started)}${silence}${detail}${describeRestart(fault, startedFaults, isOne)}.`;
   }
   if (name === 'flip' && about?.endsWith(', truncated') === true)
     return `${subject} had a file truncated by ${formatTime(started)}.`;

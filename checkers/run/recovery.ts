@@ -36,6 +36,8 @@ export type RecoveryDetails = {
   readonly write?: Json;
   /** Set if a node did not catch up with its leader. */
   readonly catchUp?: CatchUpReport;
+  /** Set if the cluster made no progress in its calm period. */
+  readonly calm?: CalmReport;
   /** Set if the system is stuck: the time limit in ms, and the status of each node. */
   readonly stuck: { readonly within: Json; readonly nodes: { readonly [node: string]: Json } } | null;
 };
@@ -114,6 +116,7 @@ export class RecoveryChecker implements Checker {
       seconds,
       ...(this.#finalWrite && { write: this.#finalWrite.value ?? null }),
       ...(this.#catchUp && { catchUp: this.#catchUp }),
+      ...(this.#calm && { calm: this.#calm }),
       stuck: this.#recoveryTimeoutOp === undefined ? null : { within: timeLimit, nodes: this.#nodes },
     };
     const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({

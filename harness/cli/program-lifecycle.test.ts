@@ -152,6 +152,9 @@ describe.skipIf(!isSupported)('a program', { tags: ['deep'] }, () => {
       expect(
         new Set(output.match(/(?<=starting member |"starting local member","local-member-id":")\w+/g)).size,
       ).toBe(2);
+      expect(new Set(output.match(new RegExp(String.raw`(?<=name( = |":"))${node}-\d`, 'g')))).toEqual(
+        new Set([`${node}-1`, `${node}-2`]),
+      );
     },
   );
 

@@ -3,10 +3,10 @@ name: etcd-members
 system:
   nodes: 3
   command: >-
-    etcd --name {node} --data-dir {data}/etcd --initial-cluster {peers}
+    etcd --name {node}-{life} --data-dir {data}/etcd --initial-cluster {peers}
     --listen-peer-urls http://{ip}:2380 --initial-advertise-peer-urls http://{ip}:2380
     --listen-client-urls http://{ip}:2379 --advertise-client-urls http://{ip}:2379
-  lists: { peers: { each: '{node}=http://{ip}:2380' } }
+  lists: { peers: { each: '{node}-{life}=http://{ip}:2380' } }
   ready: { http: 'GET :2379/health' }
   status:
     http: POST :2379/v3/maintenance/status

@@ -1,5 +1,6 @@
 /** Draws a plan without a parent, so that no region of the space is neglected. */
 import { subSeed } from '../../../../nemesis/random.ts';
+import type { Plan } from '../../../plan/index.ts';
 import type { SearchSpace } from '../../space/space.ts';
 import { freshCandidate, type Candidate } from '../../strategy.ts';
 import { withTracing, type Mutator, type Proposal, type ProposalRequest } from './mutator.ts';
@@ -77,5 +78,12 @@ export class FreshMutator implements Mutator {
 function candidateSettingKeys({ space: { variants = [] }, plan }: Candidate): readonly string[] {
   const pairs = variants.flatMap((one, index) => variants.slice(index + 1).map((other) => `${one} ${other}`));
   const faults = new Set(plan.nemesis.map(({ fault }) => fault));
-  return [`nodes ${plan.system.nodes}`, ...pairs, ...faults];
+  return [`nodes ${plan.system.nodes}`, ...pairs, ...faults, ...endingKeys(plan)];
+}
+
+/** What a calm period can show depends on the fault just before it. */
+function endingKeys({ nemesis, calm }: Plan): readonly string[] {
+  const last = nemesis.at(-1);
+  if (calm === undefined || last === undefined || last.timing.until !== undefined) return [];
+  return [`${calm} after ${last.fault} of ${'target' in last ? JSON.stringify(last.target) : 'the network'}`];
 }

@@ -1,6 +1,6 @@
 /** Explains the nodes that did not converge by the end of a run. */
 import { detailsOf } from '../../../../checkers/details.ts';
-import { describeLag } from '../../../../checkers/run/catch-up.ts';
+import { describeLag, type LaggingNode } from '../../../../checkers/run/catch-up.ts';
 import { describeDifference } from '../../../../checkers/run/replicas.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import { capitalize, type ViolationExplainer } from './topic.ts';
@@ -11,15 +11,46 @@ export function catchUpExplainer(check: CheckResult): ViolationExplainer {
   const { lagging = [], within = 0 } = detailsOf([check], 'recovery')?.catchUp ?? {};
   const stalled = lagging.filter(({ state }) => state === 'stalled');
   const nodes = stalled.map(({ node }) => node);
-  return explainerOf(stalled.length > 0, 'node left behind', nodes, [
+  return explainerOf(stalled.length > 0, 'node left behind', withLeaders(stalled), [
     ...stalled.map((one) => `After the final write, ${describeLag(one)}.`),
     `The cluster accepted further writes, but ${nodes.join(' and ')} made no progress in ${within / 1000} s without a fault.`,
     'If such a node holds no data, give it a list of its own in `system.replicaGroups`.',
   ]);
 }
 
+export function calmExplainer(check: CheckResult): ViolationExplainer {
+  const { lagging = [], leaders = [], within = 0 } = detailsOf([check], 'recovery')?.calm ?? {};
+  const period = `${within / 1000} s without a fault`;
+  if (lagging.length > 0)
+    return explainerOf(true, 'node behind while idle', withLeaders(lagging), [
+      ...lagging.map((one) => `After the last fault, ${describeLag(one)}.`),
+      `No client wrote, and ${lagging.map(({ node }) => node).join(' and ')} made no progress in ${period}.`,
+      'If followers are meant to catch up only with the next write, set `calm: loaded`.',
+    ]);
+  return explainerOf(
+    leaders.length > 0,
+    'leaders deposed repeatedly',
+    [],
+    [
+      `In ${period}, ${leaders.map(({ node, term }) => `${node} led term ${term}`).join(', ')}.`,
+      'If leaders are meant to take turns, set `calm: none`.',
+    ],
+  );
+}
+
+/** A node also falls behind if its leader has forgotten it, so the leader's faults belong in the explanation. */
+function withLeaders(lagging: readonly LaggingNode[]): readonly string[] {
+  return lagging.flatMap(({ node, leader }) => [node, leader]);
+}
+
 export function replicasExplainer(check: CheckResult): ViolationExplainer {
-  const { differences, within } = detailsOf([check], 'replicas')!;
+  const { differences, within, nodes, unread } = detailsOf([check], 'replicas')!;
+  const kind = check.anomalies?.[0]?.kind;
+  if (kind === 'rejoined node without data')
+    return explainerOf(true, kind, Object.keys(unread), [
+      `After the final reads, ${nodes.join(' and ')} returned their own copy of every key.`,
+      ...Object.entries(unread).map(([node, error]) => `${node} still answered “${error}”.`),
+    ]);
   return explainerOf(true, 'replicas differ', Object.keys(differences[0]!.copies), [
     'After the final reads, each node was asked for its own copy.',
     ...differences

@@ -10,7 +10,7 @@ import { bankExplainer } from './bank.ts';
 import { ruleViolationExplainer } from './breaches.ts';
 import { citedOperationsExplainer } from './cited.ts';
 import { queueExplainer, setExplainer } from './collections.ts';
-import { catchUpExplainer, replicasExplainer } from './convergence.ts';
+import { calmExplainer, catchUpExplainer, replicasExplainer } from './convergence.ts';
 import { counterExplainer, finalSumExplainer } from './counters.ts';
 import { crashExplainer } from './crashes.ts';
 import { invariantsExplainer } from './invariants.ts';
@@ -42,7 +42,7 @@ const EXPLAINER_BY_CHECKER: { readonly [checker: string]: ExplainerFactory | rea
   'acked-queue': ruleViolationExplainer,
   'acked-queue-strict': ruleViolationExplainer,
   invariants: invariantsExplainer,
-  recovery: [catchUpExplainer, stallExplainer],
+  recovery: [catchUpExplainer, calmExplainer, stallExplainer],
   nodes: crashExplainer,
   replicas: replicasExplainer,
 };
