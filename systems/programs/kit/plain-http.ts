@@ -1,6 +1,6 @@
 /**
- * A small HTTP/1.1 client. It costs a fraction of `node:http`, which in lockstep would take longer than many a server, and
- * sends the same bytes. A request that needs TLS or unusual headers goes through `node:http`.
+ * A small HTTP/1.1 client. It costs a fraction of `node:http`, which in lockstep would take longer than many a server, and by
+ * default sends the same bytes. A request that needs TLS or unusual headers goes through `node:http`.
  */
 import type { Socket } from 'node:net';
 import type { Address } from '../../program.ts';
@@ -22,9 +22,17 @@ const PLAIN_NAME =
   /^(?!(?:host|connection|content-length|transfer-encoding|expect|upgrade|trailer)$)[\w-]+$/i;
 const PLAIN_VALUE = /^[ -~]*$/;
 
+/** Returns the bytes of a request, or undefined if `node:http` must send it. */
+type RequestFormat = (address: Address, request: HttpRequest) => string | undefined;
+
 export class PlainHttpSender implements RequestSender {
   readonly #connections = new Set<Connection>();
+  readonly #requestText: RequestFormat;
   #general: HttpSender | undefined;
+
+  constructor(requestText: RequestFormat = nodeRequestText) {
+    this.#requestText = requestText;
+  }
 
   async send(
     address: Address,
@@ -32,7 +40,7 @@ export class PlainHttpSender implements RequestSender {
     attempt: RequestProgressTracker,
     canTakeEffect = true,
   ): Promise<HttpResponse> {
-    const text = requestText(address, message);
+    const text = this.#requestText(address, message);
     if (text === undefined)
       return (this.#general ??= new HttpSender()).send(address, message, attempt, canTakeEffect);
     // Throws after the deadline, before a connection exists.
@@ -148,8 +156,24 @@ class Connection {
   }
 }
 
-/** Returns undefined unless the request is plain. */
-function requestText(
+/**
+ * The format for a built-in client that composes its own requests, whose headers need no checks. Do not change its bytes:
+ * they shift the schedule of a server, so a stored run would no longer replay, and a shrunk plan might no longer fail.
+ */
+export function briefRequestText(
+  { host, port, login }: Address,
+  { method, path, body, headers }: HttpRequest,
+): string {
+  let text = `${method} ${path} HTTP/1.1\r\nhost: ${host.includes(':') ? `[${host}]` : host}:${port}\r\n`;
+  for (const [name, value] of Object.entries({ ...(login && authorizationOf(login)), ...headers }))
+    text += `${name}: ${String(value)}\r\n`;
+  return body === undefined
+    ? `${text}\r\n`
+    : `${text}content-length: ${Buffer.byteLength(body)}\r\n\r\n${body}`;
+}
+
+/** Returns what `node:http` would send, or undefined unless the request is plain. */
+function nodeRequestText(
   { host, port, login, tls }: Address,
   { method, path, body, headers }: HttpRequest,
 ): string | undefined {
