@@ -23,7 +23,7 @@ const TEST_CODE = /\.test\.ts$|\/(testing|fixtures)\//;
 /** Most mutations fail one of the very nearest files, so these run first and alone. */
 const FIRST_TESTS = 2;
 /** A mutation can make a loop endless, which counts as caught. */
-const LIMIT_SECONDS = 90;
+const LIMIT_SECONDS = 150;
 
 const { values: options } = parseArgs({
   options: {
