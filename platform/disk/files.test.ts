@@ -129,7 +129,6 @@ function checkAgainstModel(steps: readonly Step[], root: string): void {
       bytes.copy(file.currentContent, step.at);
     } else if (step.do === 'truncate') {
       const file = fileOf(step.name);
-      if (file.resizes.filter(({ position }) => position >= committed).length >= 7) continue; // stay below the log's limit
       files.changeAttributes(idOf(step.name), { size: step.size });
       if (step.size !== file.currentContent.length) {
         file.resizes.push({ position: next++, size: step.size });

@@ -13,11 +13,11 @@ import {
 import type { Losses } from '../../nemesis/host.ts';
 import { setAttributes, statOf, type Attributes, type FileOwner } from './attributes.ts';
 import { isPlanCommand, type SettleScope } from './command-writes.ts';
-import { Durability, type SyncCommitCallback } from './durability.ts';
+import { Durability, type DurabilityOptions } from './durability.ts';
 import { throwErrno } from './errno.ts';
 import { Folders, type FolderEntry } from './folders.ts';
 import { Inodes, type Inode } from './inodes.ts';
-import { Journal } from './journal.ts';
+import type { SyncCommitCallback } from './live/live-log.ts';
 import type { UndoneChanges } from './losses.ts';
 import { dataPages, PAGE_BYTES, ZERO_PAGE, type Range } from './pages.ts';
 
@@ -41,10 +41,9 @@ export class Files {
   /** The files that the plan's commands have written. Defined only while they are noted. */
   #commandFiles: Set<Inode> | undefined;
 
-  constructor(root: string, { logsNames = false } = {}) {
-    const journal = new Journal();
-    this.#inodes = new Inodes(root, journal);
-    this.#durability = new Durability(this.#inodes, journal, logsNames);
+  constructor(root: string, options: DurabilityOptions = {}) {
+    this.#inodes = new Inodes(root);
+    this.#durability = new Durability(this.#inodes, options);
     this.folders = new Folders(this.#inodes, this.#durability);
   }
 
@@ -103,7 +102,7 @@ export class Files {
     inode.openDescriptors.delete(handle);
     if (inode.openDescriptors.size === 0 && inode.names.length === 0 && fstatSync(handle).nlink === 0) {
       this.#inodes.markRemoved(inode);
-      this.#durability.discard(inode);
+      this.#durability.log.discard(inode);
     }
     closeSync(handle);
   }
@@ -114,13 +113,15 @@ export class Files {
   }
 
   write(handle: number, offset: number, bytes: Uint8Array): number {
-    this.beforeWrite(handle, offset, offset + bytes.length);
-    return writeSync(handle, bytes, 0, bytes.length, offset);
+    return this.writeRange(handle, { from: offset, to: offset + bytes.length }, () =>
+      writeSync(handle, bytes, 0, bytes.length, offset),
+    );
   }
 
-  /** Call before the bytes in [from, to) are written through another descriptor. */
-  beforeWrite(handle: number, from: number, to: number): void {
-    this.#durability.markUnsynced(this.#inodeOfHandle(handle))?.beforeWrite(handle, { from, to });
+  /** `perform` writes through another descriptor. It returns the number of bytes written, or a negative error code. */
+  writeRange(handle: number, range: Range, perform: () => number): number {
+    const inode = this.#inodeOfHandle(handle);
+    return this.#durability.logFor(inode)?.write(inode, handle, range, perform) ?? perform();
   }
 
   /** `perform` resizes the file through another descriptor. If it throws, nothing is recorded. */
@@ -135,29 +136,26 @@ export class Files {
 
   /** Zeroes a range without extending the file. `perform` is as for `resize`. */
   punchHole(handle: number, hole: Range, perform = (): void => writeZeros(handle, hole)): void {
-    const record = this.#durability.markUnsynced(this.#inodeOfHandle(handle))?.beforePunch(handle, hole);
-    perform();
-    record?.();
+    const inode = this.#inodeOfHandle(handle);
+    const log = this.#durability.logFor(inode);
+    if (log === undefined) perform();
+    else log.punchHole(inode, handle, hole, perform);
   }
 
   /** Starts a sync of a file, or of the pages that `range` touches. `isDataOnly` is set for `fdatasync`. */
   sync(handle: number, range?: Range, isDataOnly = range !== undefined): SyncCommitCallback {
-    const inode = this.#inodeOfHandle(handle);
-    return this.#durability.syncFile(
-      inode,
-      range ? inode.undoLog.syncRange(handle, range) : inode.undoLog.sync(),
-      isDataOnly,
-    );
+    return this.#durability.log.sync(this.#inodeOfHandle(handle), { range, isDataOnly });
   }
 
   /** Call when the sync of a file has failed. */
   failSync(handle: number, range?: Range): void {
-    this.#openFiles.get(handle)?.undoLog.failSync(range);
+    const inode = this.#openFiles.get(handle);
+    if (inode !== undefined) this.#durability.log.failSync(inode, range);
   }
 
   /** Call before a program starts. One that exits at a failed sync has done all that it can, so it loses nothing by that. */
   forgetFailedSyncs(): void {
-    for (const log of this.#durability.unsyncedLogs) log.forgetFailedSyncs();
+    this.#durability.log.forgetFailedSyncs();
   }
 
   syncFolder(id: number): SyncCommitCallback {
@@ -204,9 +202,9 @@ export class Files {
   }
 
   #resize(inode: Inode, file: number, size: number, perform = (): void => ftruncateSync(file, size)): void {
-    const record = this.#durability.markUnsynced(inode)?.beforeResize(file, size);
-    perform();
-    record?.();
+    const log = this.#durability.logFor(inode);
+    if (log === undefined) perform();
+    else log.resize(inode, file, size, perform);
   }
 }
 

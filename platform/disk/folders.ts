@@ -101,9 +101,11 @@ export class Folders {
 
   /** Records a name that has just been created. */
   recordCreation(folder: number, name: string): FolderEntry {
-    this.#durability.nameLog.recordCreation({ folder: this.#inodes.get(folder), name });
     const entry = this.lookup(folder, name);
-    this.#inodes.get(entry.id).undoLog.onNameChange();
+    this.#durability.nameLog.recordCreation(this.#inodes.get(entry.id), {
+      folder: this.#inodes.get(folder),
+      name,
+    });
     return entry;
   }
 
@@ -138,11 +140,10 @@ export class Folders {
     const removal = this.#removeWithUndo(replaced && target, () =>
       move(this.#path(folder, name), this.#path(toFolder, toName)),
     );
-    this.#durability.nameLog.recordRename(source, target, removal);
+    this.#durability.nameLog.recordRename(inode, source, target, removal);
     if (replaced !== undefined) this.#dropName(replaced.inode, target, replaced.stat);
     this.#inodes.removeName(inode, source.folder, name, false);
     inode.names.push(target);
-    inode.undoLog.onNameChange();
   }
 
   #path(folder: number, name: string): string {
@@ -161,11 +162,10 @@ export class Folders {
     return removal;
   }
 
-  /** Drops a name, and the undo log if the file is gone permanently. `stat` must predate the removal. */
+  /** Drops a name, and the logged data if the file is gone permanently. `stat` must predate the removal. */
   #dropName(inode: Inode, { folder, name }: NameInFolder, stat: BigIntStats): void {
-    inode.undoLog.onNameChange();
     const isLast = stat.nlink === 1n || stat.isDirectory();
     this.#inodes.removeName(inode, folder, name, isLast);
-    if (isLast && !this.#durability.nameLog.mayRestore(inode)) this.#durability.discard(inode);
+    if (isLast && !this.#durability.nameLog.mayRestore(inode)) this.#durability.log.discard(inode);
   }
 }

@@ -4,8 +4,6 @@
  */
 import { chmodSync, closeSync, lstatSync, openSync, statSync, type BigIntStats } from 'node:fs';
 import { throwErrno } from './errno.ts';
-import type { Journal } from './journal.ts';
-import { UndoLog } from './undo-log.ts';
 
 export const ROOT_INODE = 1;
 
@@ -18,7 +16,6 @@ export interface Inode {
   isRemoved: boolean;
   /** Open descriptors of the backing file. */
   readonly openDescriptors: Set<number>;
-  readonly undoLog: UndoLog;
   /** Type bits of the mode, for sockets and FIFOs, which are backed by an empty regular file. */
   type?: bigint;
 }
@@ -27,12 +24,10 @@ export class Inodes {
   readonly #root: string;
   readonly #byId = new Map<number, Inode>();
   readonly #byBackingInode = new Map<bigint, Inode>();
-  readonly #journal: Journal;
   #nextId = ROOT_INODE;
 
-  constructor(root: string, journal: Journal) {
+  constructor(root: string) {
     this.#root = root;
-    this.#journal = journal;
     this.add(lstatSync(root, { bigint: true }).ino);
   }
 
@@ -143,7 +138,6 @@ export class Inodes {
       names: [],
       isRemoved: false,
       openDescriptors: new Set(),
-      undoLog: new UndoLog(this.#journal),
     };
     this.#byId.set(inode.id, inode);
     this.#byBackingInode.set(backingInode, inode);

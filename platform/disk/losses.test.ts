@@ -207,7 +207,7 @@ test('after a power loss, a file that was rewritten many times without a sync ha
       writePages(files, 'a', letter + letter);
     }
   };
-  for (const state of statesAfterPowerLoss('torn', act)) expect(state).toMatch(/^a=(|([b-m])\2?)$/);
+  for (const state of statesAfterPowerLoss('torn', act)) expect(state).toMatch(/^a=(|o|([b-m])\2?)$/);
 });
 
 test.runIf(process.platform === 'linux')(

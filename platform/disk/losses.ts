@@ -1,7 +1,10 @@
-/** Selects the unsynced pages that survive each kind of power loss, and summarises the lost data. */
+/** Draws one of the stops that a `loses` mode allows, and summarizes the lost data. */
 import type { DataLoss, Losses } from '../../nemesis/host.ts';
 import type { Random } from '../../nemesis/random.ts';
-import type { SelectSurvivingPages } from './undo-log.ts';
+import type { DiskHistory, PageVersion } from './log/disk-history.ts';
+import type { LostWrites, Stop } from './log/operations.ts';
+import { groupBy } from './log/order.ts';
+import { combinationsAt, cutsAt, lossOfPage } from './log/stops.ts';
 
 /** How many files and names the history lists for one power loss. */
 const MAX_LISTED_LOSSES = 10;
@@ -11,10 +14,50 @@ export interface UndoneChanges {
   readonly names: DataLoss['names'];
 }
 
-export function survivingPageSelector(loses: Losses, random: Random): SelectSurvivingPages {
-  if (loses === 'unsynced') return () => [];
-  if (loses === 'pages' || loses === 'any') return (pages) => pages.filter(() => random.int(2) === 0);
-  return (pages) => pages.slice(0, random.int(pages.length + 1));
+/** Returns a stop at the end of the log. `any` can draw each that ext4 or XFS allows. `earliestCut` applies to `folders`. */
+export function drawStop(
+  history: DiskHistory,
+  loses: Losses,
+  random: Random,
+  earliestCut = 0,
+): Stop & { readonly cut: number } {
+  const moment = history.end;
+  const cuts = allowedCuts(history, loses, random).filter((cut) => cut >= earliestCut);
+  const cut = cuts[random.int(cuts.length)]!;
+  if (loses === 'unsynced') return { moment, cut, lost: [{ from: 0 }], keepsSizes: true };
+  if (loses === 'any') {
+    const { lost } = combinationsAt(history, moment)((count) => random.int(count));
+    return { moment, cut, lost, keepsSizes: random.int(2) === 0 };
+  }
+  const files = groupBy(history.unsyncedAt(moment), ({ node }) => node);
+  return {
+    moment,
+    cut,
+    lost: files.flatMap((versions) => lostPages(versions, loses, random)),
+    keepsSizes: true,
+  };
+}
+
+function allowedCuts(history: DiskHistory, loses: Losses, random: Random): readonly number[] {
+  const all = [...cutsAt(history, history.end), history.end];
+  // Appends are usually the majority, and losing their pages has nearly the same effect as a cut among them.
+  const cuts = all.filter((cut) => history.operations[cut]?.kind !== 'write');
+  if (loses === 'any') return random.int(2) === 0 ? cuts : all;
+  if (loses === 'folders') return cuts;
+  const names = history.nameChanges.filter((index) => index >= all[0]!);
+  const kept = loses === 'names' && names.length > 0 ? random.int(names.length) : names.length;
+  const between = cuts.filter((cut) => cut > (names[kept - 1] ?? -1) && cut <= (names[kept] ?? history.end));
+  return loses === 'unsynced' ? between.slice(0, 1) : between;
+}
+
+/** Each page of one file keeps all of its unsynced versions, or none. One that a failed sync has dropped keeps none. */
+function lostPages(versions: readonly PageVersion[], loses: Losses, random: Random): readonly LostWrites[] {
+  const pages = groupBy(versions, ({ number }) => number).toSorted(([a], [b]) => a.number - b.number);
+  const keptCount = random.int(pages.length + 1);
+  const isLost = (place: number): boolean => (loses === 'pages' ? random.int(2) === 0 : place >= keptCount);
+  return pages
+    .filter((page, place) => page.at(-1)!.droppedAt !== undefined || isLost(place))
+    .map(([oldest]) => lossOfPage(oldest));
 }
 
 export function summarizeDataLoss(

@@ -1,6 +1,7 @@
 /**
- * Log of directory changes (create, remove, rename) that a power loss can still undo. Changes are undone newest first,
- * so the result is always a state that the folders have been in.
+ * Undoes creations, removals and renames in the real folders, newest first, so the result is always a state that the
+ * folders have been in. The disk's log decides how many. Only the rule of `loses: folders`, which is stricter than any
+ * file system of the model, is here: a change stays until its folder is synced.
  */
 import {
   chmodSync,
@@ -17,10 +18,10 @@ import {
   symlinkSync,
   unlinkSync,
 } from 'node:fs';
-import type { Losses } from '../../nemesis/host.ts';
 import type { Random } from '../../nemesis/random.ts';
 import type { Inode, Inodes } from './inodes.ts';
-import type { Journal } from './journal.ts';
+import type { NameChange } from './live/entries.ts';
+import type { LiveLog } from './live/live-log.ts';
 
 /**
  * The maximum length of the log, because each removed file in it holds a descriptor. Older changes count as durable.
@@ -41,7 +42,7 @@ export interface PendingRemoval {
   release(): void;
 }
 
-interface NameChange {
+interface PendingChange {
   readonly position: number;
   /** The position after the previous change to a name. */
   readonly positionAfterPrevious: number;
@@ -52,31 +53,22 @@ interface NameChange {
   undo(): void;
 }
 
-/** The names that one power loss undoes. */
-interface NameLoss {
-  /** The positions between which the journal must be cut, so that sizes agree with the names. */
-  readonly earliestPosition: number;
-  readonly latest: number;
-  /** Returns the descriptions of the changes, newest first. */
-  undo(): readonly string[];
-}
-
 export class NameLog {
-  readonly #journal: Journal;
+  readonly #log: LiveLog;
   readonly #isEnabled: boolean;
   readonly #inodes: Inodes;
   readonly #onInodeUnused: (inode: Inode) => void;
   /** The pending changes, oldest first. */
-  #changes: NameChange[] = [];
+  #changes: PendingChange[] = [];
   #positionAfterLastChange = 0;
 
   /**
    * Unless the log is enabled, every change is durable at once. `onGone` is called for a file that has no name left and
    * cannot get one back.
    */
-  constructor(inodes: Inodes, journal: Journal, isEnabled: boolean, onGone: (inode: Inode) => void) {
+  constructor(inodes: Inodes, log: LiveLog, isEnabled: boolean, onGone: (inode: Inode) => void) {
     this.#inodes = inodes;
-    this.#journal = journal;
+    this.#log = log;
     this.#isEnabled = isEnabled;
     this.#onInodeUnused = onGone;
   }
@@ -122,24 +114,36 @@ export class NameLog {
     };
   }
 
-  recordCreation(directoryName: NameInFolder): void {
-    this.#add(`create ${this.#relativePath(directoryName)}`, [directoryName.folder], undefined, () =>
-      this.#removeTree(directoryName),
+  recordCreation(file: Inode, directoryName: NameInFolder): void {
+    this.#add(
+      `create ${this.#relativePath(directoryName)}`,
+      { kind: 'link', file, folder: directoryName.folder },
+      undefined,
+      () => this.#removeTree(directoryName),
     );
   }
 
   recordRemoval(directoryName: NameInFolder, removal: PendingRemoval | undefined): void {
-    if (removal === undefined) this.clear();
-    else
-      this.#add(`remove ${this.#relativePath(directoryName)}`, [directoryName.folder], removal, () =>
-        removal.restore(),
-      );
+    if (removal === undefined) return this.clear();
+    const change = { kind: 'unlink', file: removal.inode, folder: directoryName.folder } as const;
+    this.#add(`remove ${this.#relativePath(directoryName)}`, change, removal, () => removal.restore());
   }
 
-  recordRename(from: NameInFolder, to: NameInFolder, replacedRemoval: PendingRemoval | undefined): void {
+  recordRename(
+    file: Inode,
+    from: NameInFolder,
+    to: NameInFolder,
+    replacedRemoval: PendingRemoval | undefined,
+  ): void {
     this.#add(
       `rename ${this.#relativePath(from)} to ${this.#relativePath(to)}`,
-      [from.folder, to.folder],
+      {
+        kind: 'rename',
+        file,
+        folder: from.folder,
+        toFolder: to.folder,
+        replacedFile: replacedRemoval?.inode,
+      },
       replacedRemoval,
       () => {
         const { inode } = this.#inodes.lookUpName(to.folder, to.name);
@@ -153,10 +157,10 @@ export class NameLog {
 
   /** Call when a sync of a folder or everything is requested, and call the result if the sync succeeds. */
   sync(scope: Inode | 'all'): () => void {
-    const limit = this.#journal.nextPosition;
+    const limit = this.#log.nextPosition;
     return () => {
       const synced = new Set([scope]);
-      const durable = new Set<NameChange>();
+      const durable = new Set<PendingChange>();
       // Making a change durable also makes durable the earlier changes in every folder that the change touches or
       // removes.
       for (const change of this.#changes.toReversed()) {
@@ -170,62 +174,52 @@ export class NameLog {
     };
   }
 
-  /** If `loses` concerns names, chooses a random number of the last pending changes: at least one, except with `any`. */
-  chooseLoss(loses: Losses, random: Random): NameLoss {
-    const { committedPosition, nextPosition } = this.#journal;
-    const isOrdered = loses === 'names' || loses === 'any';
-    const pending = this.#changes.filter(
-      ({ position }) => loses === 'folders' || (isOrdered && position >= committedPosition),
-    );
-    const lost =
-      pending.length === 0 ? [] : pending.slice(random.int(pending.length + Number(loses === 'any')));
-    const [first] = lost;
+  /** Draws the position of the first change to undo, if any is pending. `afterKept` follows the change before it. */
+  drawLossByFolders(random: Random): { readonly firstLost: number; readonly afterKept: number } {
+    const first = this.#changes.length === 0 ? undefined : this.#changes[random.int(this.#changes.length)];
     return {
-      earliestPosition: Math.max(
-        committedPosition,
-        first?.positionAfterPrevious ?? this.#positionAfterLastChange,
-      ),
-      // With `folders`, names are not ordered with other changes.
-      latest: isOrdered ? (first?.position ?? nextPosition) : nextPosition,
-      undo: () =>
-        lost.toReversed().map((change) => {
-          change.undo();
-          return change.description;
-        }),
+      firstLost: first?.position ?? Infinity,
+      afterKept: first?.positionAfterPrevious ?? this.#positionAfterLastChange,
     };
+  }
+
+  /** Returns the descriptions of the undone changes, newest first. */
+  undoFrom(position: number): readonly string[] {
+    const lost = this.#changes.filter((change) => change.position >= position).reverse();
+    for (const change of lost) change.undo();
+    return lost.map(({ description }) => description);
   }
 
   /** Makes all names durable, and with them everything before them in the journal. */
   clear(): void {
-    this.#journal.commit();
+    this.#log.commit();
     this.#dropDurable(() => true);
   }
 
   #add(
     description: string,
-    folders: readonly Inode[],
+    change: NameChange<Inode>,
     removal: PendingRemoval | undefined,
     undo: () => void,
   ): void {
-    if (!this.#isEnabled) return this.#journal.commit();
-    const position = this.#journal.add();
-    for (const { undoLog } of folders) undoLog.onNameChange();
+    if (!this.#isEnabled) return this.#log.commit();
+    const position = this.#log.changeName(change);
     this.#changes.push({
       position,
       positionAfterPrevious: this.#positionAfterLastChange,
       description,
-      folders,
+      folders: [change.folder, change.toFolder ?? change.folder],
       removal,
       undo,
     });
     this.#positionAfterLastChange = position + 1;
     if (this.#changes.length <= MAX_CHANGES) return;
     const oldest = this.#changes.shift()!;
-    this.#journal.commit(oldest.position + 1);
+    this.#log.commit(oldest.position + 1);
     oldest.removal?.release();
   }
 
-  #dropDurable(isDurable: (change: NameChange) => boolean): void {
+  #dropDurable(isDurable: (change: PendingChange) => boolean): void {
     const durable = this.#changes.filter(isDurable);
     this.#changes = this.#changes.filter((change) => !isDurable(change));
     for (const { removal } of durable) removal?.release();

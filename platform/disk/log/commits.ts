@@ -40,7 +40,8 @@ class CommitQueue {
 
 /** `isOverwrite` selects the writes that leave the size of their file as it is. */
 export function commitMoments(log: OperationLog, isOverwrite: (index: number) => boolean): CommitMoments {
-  const never = (): Float64Array => new Float64Array(log.operations.length).fill(Infinity);
+  const never = (): Float64Array =>
+    new Float64Array(log.operations.length).fill(Infinity, log.excerpt?.committed);
   const moments = { ext4: never(), XFS: never(), btrfs: never() };
   const ext4 = new CommitQueue(moments.ext4);
   const xfs = new CommitQueue(moments.XFS);
@@ -53,7 +54,7 @@ export function commitMoments(log: OperationLog, isOverwrite: (index: number) =>
   for (const [index, operation] of log.operations.entries()) {
     if (isChange(operation)) {
       const group = btrfs[operation.node]!;
-      for (const queue of [ext4, xfs, group]) queue.add(index);
+      if (moments.ext4[index] === Infinity) for (const queue of [ext4, xfs, group]) queue.add(index);
       for (const node of nodesOf(operation)) {
         changes[node]!.all.push(index);
         if (!isOverwrite(index)) changes[node]!.structural.push(index);

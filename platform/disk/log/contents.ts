@@ -23,9 +23,24 @@ export interface Contents {
   readonly digest: number;
 }
 
-export function createPage(number: number, bytes: Buffer): Page {
-  return { bytes, digest: bytes.equals(ZERO_PAGE) ? 0 : digestOf(String(number), bytes) };
+/** Most versions of a page are in no state, so its digest is computed at the first use. */
+class NumberedPage implements Page {
+  readonly bytes: Buffer;
+  readonly #number: number;
+  #digest: number | undefined;
+
+  constructor(number: number, bytes: Buffer) {
+    this.bytes = bytes;
+    this.#number = number;
+  }
+
+  get digest(): number {
+    this.#digest ??= this.bytes.equals(ZERO_PAGE) ? 0 : digestOf(String(this.#number), this.bytes);
+    return this.#digest;
+  }
 }
+
+export const createPage = (number: number, bytes: Buffer): Page => new NumberedPage(number, bytes);
 
 /** Returns the page `number` after a write of `bytes` at `offset` of the file. */
 export function writtenPage(old: Page | undefined, number: number, offset: number, bytes: Buffer): Page {

@@ -27,7 +27,8 @@ export interface PageVersion {
   /** The size that the file has at least if this version is on the disk. */
   readonly end: number;
   durableAt: number;
-  /** If its sync has failed: the moment at which a later one succeeded without it. */
+  /** The moment at which its sync failed, and that at which a later one succeeded without it. */
+  failedAt?: number;
   droppedAt?: number;
 }
 
@@ -56,6 +57,9 @@ interface CachedFile {
   readonly failed: PageVersion[];
 }
 
+/** Returns the page `number` as the extent leaves it. */
+type PageSource = (extent: Extent, number: number, old: Page | undefined) => Page;
+
 export class DiskHistory {
   readonly log: OperationLog;
   readonly operations: readonly Operation[];
@@ -69,15 +73,19 @@ export class DiskHistory {
   readonly journal: readonly number[];
   readonly nameChanges: readonly number[];
   readonly #data: Buffer;
+  readonly #pageOf: PageSource;
   readonly #output: Buffer;
   readonly #printedBytes = [0];
   /** For each node, the moment from which no state has a name for it. */
   readonly #goneAt: readonly number[];
 
-  constructor(log: OperationLog, data: Buffer) {
+  /** `pageOf` is for a log whose extents are not in `data`. */
+  constructor(log: OperationLog, data: Buffer, pageOf?: PageSource) {
     this.log = log;
     this.operations = log.operations;
     this.#data = data;
+    this.#pageOf =
+      pageOf ?? ((extent, number, old) => writtenPage(old, number, extent.offset, this.#bytesOf(extent)));
     this.files = log.nodes.map((node) => ({ initial: this.#initialContents(node), changes: [] }));
     const cache = this.files.map(({ initial }): CachedFile => ({
       size: initial.size,
@@ -154,8 +162,7 @@ export class DiskHistory {
   #write(pages: Map<number, Page>, extent: Extent): readonly number[] {
     const { offset, length } = extent;
     const numbers = [...pagesInRange({ from: offset, to: offset + length })];
-    for (const number of numbers)
-      pages.set(number, writtenPage(pages.get(number), number, offset, this.#bytesOf(extent)));
+    for (const number of numbers) pages.set(number, this.#pageOf(extent, number, pages.get(number)));
     return numbers;
   }
 
@@ -196,6 +203,7 @@ export class DiskHistory {
   }
 
   #findRemovals(): readonly number[] {
+    if (this.log.excerpt !== undefined) return this.files.map(() => Infinity);
     const nodes = this.files.map(() => ({ names: 0, removedAt: 0 }));
     for (const [, node] of this.log.names) nodes[node]!.names++;
     for (const [index, operation] of this.operations.entries()) {
@@ -222,6 +230,10 @@ function syncPages(
     const covered = versions.findLastIndex(({ operation }) => operation < covers) + 1;
     if (covered === versions.length) dirty.delete(number);
     if (error === undefined) for (const version of versions.splice(0, covered)) version.durableAt = moment;
-    else for (const version of versions.slice(0, covered)) failed.push(version);
+    else
+      for (const version of versions.slice(0, covered)) {
+        version.failedAt ??= moment;
+        failed.push(version);
+      }
   }
 }

@@ -95,6 +95,8 @@ export interface OperationLog {
   /** The names that existed before the run, as far as it concerned them. */
   readonly names: readonly (readonly [Name, NodeId])[];
   readonly operations: readonly Operation[];
+  /** Set for the recent part of a longer log. It lists no names, and its first `committed` operations are committed. */
+  readonly excerpt?: { readonly committed: number };
 }
 
 /** With `fail`, one call returns EIO. With `full`, the disk has only `freePages` left from that call on. */

@@ -133,16 +133,9 @@ function foldersAt(history: DiskHistory, stop: Stop): ReadonlyMap<NodeId, Readon
 
 export function fileAt(history: DiskHistory, node: NodeId, stop: Stop, isLost = lossTest(stop)): StateFile {
   const { moment, cut = moment, lost = [] } = stop;
-  const { changes, initial } = history.files[node]!;
+  const { changes } = history.files[node]!;
   const logged = history.log.nodes[node]!;
-  if (!caches.has(logged)) {
-    const { size, modified } = logged;
-    caches.set(logged, {
-      checkpoints: [
-        { pages: new Map(initial.pages), size, journaledSize: size, attributes: logged, modified },
-      ],
-    });
-  }
+  if (!caches.has(logged)) caches.set(logged, { checkpoints: [initialFile(history, node)] });
   const cache = caches.get(logged)!;
   const count = countWhile(changes, ({ index }) => index < moment);
   let intact = countWhile(
@@ -174,6 +167,31 @@ export function fileAt(history: DiskHistory, node: NodeId, stop: Stop, isLost = 
   };
   if (intact === count) cache.last = { count, file };
   return file;
+}
+
+/** Returns what a stop leaves of a file's changes before operation `end`. Unlike `fileAt`, it keeps nothing for later calls. */
+export function contentsBefore(
+  history: DiskHistory,
+  node: NodeId,
+  stop: Stop,
+  end = stop.moment,
+  isLost = lossTest(stop),
+): Contents {
+  const changes = history.files[node]!.changes.filter(({ index }) => index < end);
+  const { size, pages } = applyChanges(history, initialFile(history, node), changes, stop, isLost);
+  return createContents(size, pages);
+}
+
+function initialFile({ log, files }: DiskHistory, node: NodeId): FileOnDisk {
+  const logged = log.nodes[node]!;
+  const { size, modified } = logged;
+  return {
+    pages: new Map(files[node]!.initial.pages),
+    size,
+    journaledSize: size,
+    attributes: logged,
+    modified,
+  };
 }
 
 function applyChanges(

@@ -1,71 +1,16 @@
 /**
- * Compares the list of stops with a reference that tries every subset of the written pages, and the disk of plans with both.
+ * Compares the list of stops with a reference that tries every subset of the written pages.
  *
  * @module-tag drawn
  */
 import fc from 'fast-check';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { Losses } from '../../../nemesis/host.ts';
 import { caseCount } from '../../../testing/same-draws.ts';
-import { Files } from '../files.ts';
-import { ROOT_INODE } from '../inodes.ts';
-import { PAGE_BYTES } from '../pages.ts';
 import { firstOf, spread } from './order.ts';
 import { digestOfState, stateAt } from './state.ts';
 import { crashStops, lossStops } from './stops.ts';
 import { allStops, historyOf, stateText } from './testing/script.ts';
-
-const CALLS = [
-  'write',
-  'write',
-  'write',
-  'truncate',
-  'rename',
-  'remove',
-  'fsync',
-  'fails',
-  'folder',
-] as const;
-
-interface Step {
-  readonly call: (typeof CALLS)[number] | 'create';
-  readonly name: string;
-  readonly other: string;
-  readonly page: number;
-  readonly letter: string;
-  readonly file: number;
-}
-
-const stepsArbitrary = fc
-  .array(fc.record({ call: fc.constantFrom(...CALLS), name: fc.constantFrom('a', 'b'), page: fc.nat(2) }), {
-    minLength: 3,
-    maxLength: 9,
-  })
-  .map((drawn) => {
-    const files = new Map([['a', { id: -1, size: 1 }]]);
-    return drawn.flatMap(({ call: wanted, name, page }, index): Step[] => {
-      const call = files.has(name) ? wanted : 'create';
-      const file = files.get(name) ?? { id: index, size: 0 };
-      const other = name === 'a' ? 'b' : 'a';
-      if (call === 'truncate' && page === file.size) return [];
-      if (call === 'truncate') file.size = page;
-      if (call === 'write') file.size = Math.max(file.size, page + 1);
-      files.delete(name);
-      if (call !== 'remove') files.set(call === 'rename' ? other : name, file);
-      return [{ call, name, other, page, letter: String(index), file: file.id }];
-    });
-  });
-
-const scriptOf = (steps: readonly Step[]): string =>
-  steps
-    .map(({ call, name, other, page, letter }) => {
-      if (call === 'folder' || call === 'fails') return call === 'folder' ? 'fsync .' : `fsync ${name} fails`;
-      return `${call} ${name} ${call === 'rename' ? other : page} ${letter}`;
-    })
-    .join('; ');
+import { scriptOf, stepsArbitrary, type Step } from './testing/steps.ts';
 
 const isNaming = ({ call }: Step): boolean => ['create', 'rename', 'remove'].includes(call);
 
@@ -137,48 +82,6 @@ test('the stops leave exactly the states that brute force finds, and each state 
     );
   });
   fc.assert(property, { numRuns: caseCount(400) });
-});
-
-function stateOfNodeDisk(steps: readonly Step[], loses: Losses, seed: number): string {
-  const root = mkdtempSync(join(tmpdir(), 'faultline-stops-'));
-  writeFileSync(join(root, 'a'), Buffer.alloc(PAGE_BYTES, 'o'));
-  const files = new Files(root, { logsNames: true });
-  for (const { call, name, other, page, letter } of steps) {
-    const { handle } = files.create(ROOT_INODE, name, 0o600, false, {
-      uid: process.getuid!(),
-      gid: process.getgid!(),
-    });
-    if (call === 'write') files.write(handle, page * PAGE_BYTES, Buffer.alloc(PAGE_BYTES, letter));
-    if (call === 'truncate') files.resize(handle, page * PAGE_BYTES);
-    if (call === 'fsync') files.sync(handle)();
-    if (call === 'fails') files.failSync(handle);
-    files.close(handle);
-    if (call === 'folder') files.syncFolder(ROOT_INODE)();
-    if (call === 'rename') files.folders.rename(ROOT_INODE, name, ROOT_INODE, other, true);
-    if (call === 'remove') files.folders.unlink(ROOT_INODE, name);
-  }
-  files.losePower(loses, seed);
-  const lettersOf = (name: string): string =>
-    readFileSync(join(root, name), 'latin1')
-      .replaceAll('\0', '_')
-      .replaceAll(/(.)\1{4095}/g, '$1');
-  const state = readdirSync(root)
-    .map((name) => `${name}=${lettersOf(name)}`)
-    .join(' ');
-  rmSync(root, { recursive: true });
-  return state;
-}
-
-test("a node's disk leaves only states that the log yields", () => {
-  const modes = fc.constantFrom<Losses>('unsynced', 'torn', 'pages', 'names', 'any');
-  const property = fc.property(stepsArbitrary, modes, fc.nat(), (steps, loses, seed) => {
-    const history = historyOf('a=o', scriptOf(steps));
-    const states = allStops(history, history.end).map((stop) =>
-      stateText(history, { ...stop, keepsSizes: true }),
-    );
-    expect(states, scriptOf(steps)).toContain(stateOfNodeDisk(steps, loses, seed));
-  });
-  fc.assert(property, { numRuns: caseCount(1000) });
 });
 
 test('a crash can end within a write, between two pages', () => {

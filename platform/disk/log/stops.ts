@@ -120,7 +120,8 @@ function momentsOf(history: DiskHistory, first: number): readonly number[] {
   );
 }
 
-function cutsAt(history: DiskHistory, moment: number): readonly number[] {
+/** Returns the changes that ext4 or XFS can still undo. */
+export function cutsAt(history: DiskHistory, moment: number): readonly number[] {
   const { journal } = history;
   return journal.slice(
     countWhile(journal, (index) => history.committedAt(index) <= moment),
@@ -137,7 +138,7 @@ function lossesByFolder({ journal, commits }: DiskHistory, moment: number): read
 
 const pageKey = ({ node, number }: PageVersion): string => `${node} ${number}`;
 
-const lossOfPage = ({ operation, node, number }: PageVersion): LostWrites => ({
+export const lossOfPage = ({ operation, node, number }: PageVersion): LostWrites => ({
   from: operation,
   node,
   firstPage: number,
@@ -194,7 +195,10 @@ function* pageLosses(history: DiskHistory, moment: number): Generator<Stop> {
 }
 
 /** Returns a function that builds a stop from choices. `choose` returns a number below its argument, and 0 loses nothing. */
-function combinationsAt(history: DiskHistory, moment: number): (choose: (count: number) => number) => Stop {
+export function combinationsAt(
+  history: DiskHistory,
+  moment: number,
+): (choose: (count: number) => number) => Stop {
   const cuts = cutsAt(history, moment);
   const pages = groupBy(history.unsyncedAt(moment), pageKey);
   return (choose) => {

@@ -140,8 +140,8 @@ export function writeFile(
       const count =
         disk.diskHealth.isFull && addsData(handle, pending) ? disk.diskHealth.takeSpace(pending) : length;
       disk.files.noteWriter(file.id, thread.process.pid);
-      disk.files.beforeWrite(handle, pending.from, pending.from + count);
-      return pending.execute(count);
+      const { from, execute } = pending;
+      return disk.write(file.id, handle, { from, to: from + count }, () => execute(count));
     });
     if (written < 0 || pending?.isSynced !== true) return written;
     // A synchronous write makes only its own pages durable.
@@ -159,7 +159,7 @@ interface PendingWrite extends Range {
   readonly size: number;
   readonly isSynced: boolean;
   /** Writes the first `count` bytes, and returns the result of the call. */
-  execute(count: number): number;
+  readonly execute: (count: number) => number;
 }
 
 function pendingWrite(

@@ -164,6 +164,10 @@ export class TracedDisk {
     return 0;
   }
 
+  write(id: number, handle: number, range: Range, execute: () => number): number {
+    return this.mappedFiles.changeRange(id, range, () => this.files.writeRange(handle, range, execute));
+  }
+
   resize({ id, handle }: OpenFile, size: number, execute: () => number): number {
     if (handle === undefined || size < 0) return execute();
     return this.#eraseRange(id, { from: size, to: Infinity }, execute, (perform) =>
@@ -206,7 +210,7 @@ export class TracedDisk {
     change: (perform: () => void) => void,
   ): number {
     let result = 0;
-    this.mappedFiles.eraseRange(id, range, () => change(() => void (result = requireSuccess(execute))));
+    this.mappedFiles.changeRange(id, range, () => change(() => void (result = requireSuccess(execute))));
     return result;
   }
 

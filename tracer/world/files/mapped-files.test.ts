@@ -16,6 +16,6 @@ test('a mapped file keeps its contents when it grows within its last page', () =
   const write = (fd: number, at: number, bytes: Buffer): number => writeSync(fd, bytes, 0, bytes.length, at);
   const mapped = new MappedFiles({ open: () => handle, write } as unknown as Files);
   mapped.add(1);
-  mapped.eraseRange(1, { from: 8, to: Infinity }, () => ftruncateSync(handle, 8));
+  mapped.changeRange(1, { from: 8, to: Infinity }, () => ftruncateSync(handle, 8));
   expect(readFileSync(join(folder, 'journal'), 'utf8')).toBe('header\0\0');
 });

@@ -9,6 +9,7 @@ import {
   PAGE_BYTES,
   WHOLE_FILE,
   overlapsPage,
+  pagesInRange,
   ZERO_PAGE,
   type Pages,
   type Range,
@@ -44,15 +45,17 @@ export class MappedFiles {
     for (const [each, mapped] of this.#filesByInode) if ((id ?? each) === each) refreshPages(mapped, range);
   }
 
-  /** Runs `change`, which removes a range of a file, after the stores that came before it are in the undo log. */
-  eraseRange(id: number, range: Range, change: () => void): void {
+  /** Runs `change`, which writes or removes a range of a file, after the stores that came before it are in the log. */
+  changeRange<Result>(id: number, range: Range, change: () => Result): Result {
     const mapped = this.#filesByInode.get(id);
-    if (mapped !== undefined) this.#recordStores(mapped, range);
-    change();
-    if (mapped !== undefined) refreshPages(mapped, range);
+    if (mapped === undefined) return change();
+    this.#recordStores(mapped, range);
+    const result = change();
+    refreshPages(mapped, range);
+    return result;
   }
 
-  /** Enters all unsynced stores into the undo logs. Call at a power loss, which ends all mappings. */
+  /** Enters all unsynced stores into the log. Call at a power loss, which ends all mappings. */
   recordChanges(): void {
     for (const mapped of this.#filesByInode.values()) {
       this.#recordStores(mapped, WHOLE_FILE);
@@ -65,7 +68,7 @@ export class MappedFiles {
     const now = pages && snapshotPages(handle, range);
     if (pages === undefined || now === undefined) return;
     const { size } = fstatSync(handle);
-    for (const page of new Set([...now.keys(), ...pages.keys()])) {
+    for (const page of new Set([...now.keys(), ...pagesToVisit(pages, range)])) {
       const old = pages.get(page) ?? ZERO_PAGE;
       const current = now.get(page) ?? ZERO_PAGE;
       const length = Math.min(PAGE_BYTES, size - page * PAGE_BYTES);
@@ -79,9 +82,19 @@ export class MappedFiles {
 function refreshPages(mapped: MappedFile, range: Range): void {
   const { handle, pages } = mapped;
   const fresh = snapshotPages(handle, pages === undefined ? WHOLE_FILE : range);
-  if (fresh !== undefined)
-    for (const [page, bytes] of pages ?? []) if (!overlapsPage(page, range)) fresh.set(page, bytes);
-  mapped.pages = fresh;
+  if (pages === undefined || fresh === undefined) {
+    mapped.pages = fresh;
+    return;
+  }
+  for (const page of pagesToVisit(pages, range)) pages.delete(page);
+  for (const [page, bytes] of fresh) pages.set(page, bytes);
+}
+
+/** Returns the pages of a range, or only those that are in `pages` if that is quicker. */
+function pagesToVisit(pages: Pages, range: Range): readonly number[] {
+  return range.to - range.from < pages.size * PAGE_BYTES
+    ? [...pagesInRange(range)]
+    : [...pages.keys()].filter((page) => overlapsPage(page, range));
 }
 
 function snapshotPages(handle: number, { from, to }: Range): Pages | undefined {

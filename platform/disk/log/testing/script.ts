@@ -9,13 +9,14 @@ import {
   type LoggedNode,
   type Name,
   type Operation,
+  type OperationLog,
   type Stop,
 } from '../operations.ts';
 import { stateAt } from '../state.ts';
 import { crashStops, lossStops } from '../stops.ts';
 
 /** `files` is the initial state, such as `a=o d/ d/b=xy`. */
-export function historyOf(files: string, script: string): DiskHistory {
+export function historyOf(files: string, script: string, excerpt?: OperationLog['excerpt']): DiskHistory {
   const nodes: LoggedNode[] = [];
   const pages: Buffer[] = [];
   const byPath = new Map<string, number>();
@@ -91,7 +92,7 @@ export function historyOf(files: string, script: string): DiskHistory {
       const words = line.split(' ');
       return { call: words[0]!, path: `/${words[1]}`, step: index, time: index, ...effectOf(words, index) };
     });
-  return new DiskHistory({ nodes, names, operations }, Buffer.concat(pages));
+  return new DiskHistory({ nodes, names, operations, excerpt }, Buffer.concat(pages));
 }
 
 /** Shows the regular files, with `_` for a page of zeros. */
