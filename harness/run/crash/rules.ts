@@ -3,7 +3,7 @@
  *
  * A file is *replaced* if it is truncated to nothing, removed, or the source or target of a rename.
  *  - Lost file: a replaced file exists before and after. Now no file has any of its complete versions.
- *  - Lost input: a file that the command reads and removes is gone, no file has its contents, and no output is complete.
+ *  - Lost input: a file that the command reads and removes is gone, no file has its contents, and its output is not complete.
  *  - Silent failure: after a disk error, the command ends as usual, but an output is cut short.
  *
  * After a disk error the command goes its own way, and times or hashes in its files may differ. Any contents then count
@@ -13,6 +13,7 @@ import { isProperPrefix, type Contents } from '../../../platform/disk/log/conten
 import type { DiskHistory } from '../../../platform/disk/log/disk-history.ts';
 import type { NodeId } from '../../../platform/disk/log/operations.ts';
 import { fileAt, type DiskState, type StateFile } from '../../../platform/disk/log/state.ts';
+import { Inputs } from './inputs.ts';
 
 export interface Breach {
   readonly rule: 'lost file' | 'lost input' | 'silent failure';
@@ -37,6 +38,8 @@ const regularFiles = (state: DiskState): DiskState =>
 export class Rules {
   /** The files that the rules cannot judge. */
   readonly editedInPlace: readonly string[];
+  /** Whether a new file is made from one that stays, such as a copy. The source then makes up for its loss. */
+  readonly keepsSource: boolean;
   readonly #before: DiskState;
   readonly #after: DiskState;
   /** For each replaced path, the contents that it had before or after a replacement. */
@@ -45,7 +48,7 @@ export class Rules {
   /** The paths at which a file was edited after it had been renamed there, and its size before that. */
   readonly #editedLater = new Map<string, number>();
   readonly #rewritten: readonly string[];
-  readonly #inputs: readonly string[];
+  readonly #inputs: Inputs;
   readonly #outputs: readonly string[];
 
   constructor({ history, initial, final }: NormalRun) {
@@ -58,15 +61,20 @@ export class Rules {
     const isWritten = ({ node }: StateFile): boolean =>
       history.files[node]!.changes.some(({ index }) => history.operations[index]!.kind !== 'attributes');
     this.#rewritten = old.map(([path]) => path).filter((path) => this.#after.has(path) && isReplaced(path));
-    this.#outputs = [...this.#after]
-      .filter(([path, file]) => isReplaced(path) && file.contents.size > 0 && isWritten(file))
-      .map(([path]) => path);
-    this.#inputs = old
-      .filter(
-        ([path, { node }]) =>
-          !final.has(path) && history.log.nodes[node]!.wasRead === true && this.#outputs.length > 0,
-      )
-      .map(([path]) => path);
+    const outputs = [...this.#after].filter(
+      ([path, file]) => isReplaced(path) && file.contents.size > 0 && isWritten(file),
+    );
+    this.#outputs = outputs.map(([path]) => path);
+    this.#inputs = new Inputs(
+      history,
+      old.filter(([path]) => !final.has(path)),
+      outputs,
+    );
+    const oldDigests = new Set(old.map(([, { contents }]) => contents.digest));
+    this.keepsSource = outputs.some(
+      ([, { node, contents }]) =>
+        history.log.nodes[node]!.isNamedAfterSource === true || oldDigests.has(contents.digest),
+    );
     const edited = [...this.#after].filter(
       ([path, file]) => (isWritten(file) && !isReplaced(path)) || this.#editedLater.has(path),
     );
@@ -75,7 +83,7 @@ export class Rules {
 
   /** Whether the command replaces or consumes a file, so that a crash can break a rule. */
   get guardsOldData(): boolean {
-    return this.#rewritten.length + this.#inputs.length > 0;
+    return this.#rewritten.length + this.#inputs.paths.length > 0;
   }
 
   get outputs(): readonly string[] {
@@ -119,9 +127,10 @@ export class Rules {
           !this.#after.has(path) &&
           !this.#outputs.some((output) => isProperPrefix(contents, expectedAt(output))),
       );
-    const goneInputs = this.#inputs.filter((path) => !files.has(path) && !keepsOld(path));
-    const hasOutput =
-      goneInputs.length === 0 || this.#outputs.some(isComplete) || (error !== 'none' && hasRenamedOutput());
+    const goneInputs = this.#inputs.paths.filter((path) => !files.has(path) && !keepsOld(path));
+    const withoutOutput = this.#inputs.withoutOutput(goneInputs, isComplete);
+    const lostInputs =
+      withoutOutput.length > 0 && error !== 'none' && hasRenamedOutput() ? [] : withoutOutput;
     const cutOutputs =
       error === 'silent'
         ? this.#outputs.filter(
@@ -141,7 +150,7 @@ export class Rules {
     });
     return [
       ...lostFiles.map(breachOf('lost file')),
-      ...(hasOutput ? [] : goneInputs.map(breachOf('lost input'))),
+      ...lostInputs.map(breachOf('lost input')),
       ...cutOutputs.map(breachOf('silent failure')),
     ];
   }

@@ -178,6 +178,23 @@ describe.runIf((await lockstepAvailability()).available)('exec --faults', () => 
     });
   });
 
+  test('judges each input by its own output', async () => {
+    const { search } = createProject('seq 3000 >f; seq 4000 >g');
+    expect(signaturesOf(await search('power-loss', 'gzip --synchronous f; gzip g'))).toEqual([
+      'power-loss: lost input g',
+    ]);
+  });
+
+  test('passes a crash that hits only new files if their source stays, and is unknown otherwise', async () => {
+    const { search } = createProject();
+    for (const script of ['gzip --keep data', 'cp data copy'])
+      expect((await search('crash', script)).exitCode).toBe(0);
+    expect(await search('crash', 'seq 5000 >new')).toMatchObject({
+      exitCode: 2,
+      reason: expect.stringContaining('where no data was before'),
+    });
+  });
+
   test('fails a check that hangs, but not one that finds a stale process id or cannot run twice', async () => {
     const { search } = createProject();
     expect(

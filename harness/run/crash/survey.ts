@@ -83,7 +83,7 @@ export class Survey {
     );
   }
 
-  #examineRules({ editedInPlace, guardsOldData, outputs }: Rules): void {
+  #examineRules({ editedInPlace, guardsOldData, keepsSource, outputs }: Rules): void {
     const { normal } = this.trials;
     const movesOnly =
       outputs.length + editedInPlace.length === 0 &&
@@ -95,13 +95,9 @@ export class Survey {
     const isAnyJudged =
       guardsOldData ||
       movesOnly ||
-      (outputs.length > 0 && (this.#names.includes('disk') || editedInPlace.length === 0));
-    if (!isAnyJudged)
-      throw new Undecided(
-        editedInPlace.length > 0
-          ? `the command edits ${this.#list(editedInPlace)} in place, which only --check can judge`
-          : 'the command leaves no new data in any file, so only --check can judge it',
-      );
+      (outputs.length > 0 && this.#names.includes('disk')) ||
+      (keepsSource && editedInPlace.length === 0);
+    if (!isAnyJudged) throw new Undecided(this.#whyUnjudged(editedInPlace, outputs));
     if (editedInPlace.length > 0)
       this.notes.add(`Not judged without --check, because edited in place: ${this.#list(editedInPlace)}.`);
     const newFiles = outputs.filter((path) => !normal.initial.has(path));
@@ -117,6 +113,14 @@ export class Survey {
       this.notes.add(
         `Not yet durable when the command exits, which alone is no finding: ${this.#list(unsynced)}.`,
       );
+  }
+
+  #whyUnjudged(editedInPlace: readonly string[], outputs: readonly string[]): string {
+    if (editedInPlace.length > 0)
+      return `the command edits ${this.#list(editedInPlace)} in place, which only --check can judge`;
+    return outputs.length > 0
+      ? `the command writes ${this.#list(outputs)} where no data was before, so a crash can break no rule; run it on existing files, or add --check`
+      : 'the command leaves no new data in any file, so only --check can judge it';
   }
 
   #list(paths: readonly string[]): string {

@@ -151,7 +151,7 @@ function describeFault({ error, stop, secondStop }: Fault): string {
 }
 
 function describeBreach({ rule, found, expected }: Breach, name: string): string {
-  if (rule === 'lost input') return `${name} is gone, and no output is complete`;
+  if (rule === 'lost input') return `${name} is gone, and its output is not complete`;
   const size =
     found?.size === 0
       ? 'is empty'

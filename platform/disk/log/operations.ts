@@ -29,8 +29,10 @@ export interface LoggedNode extends NodeAttributes {
   /** Each starts at a page. */
   readonly extents: readonly Extent[];
   readonly target?: string | undefined;
-  /** Whether the run had access to the contents that the file had before it. */
-  readonly wasRead?: boolean | undefined;
+  /** The number of operations before the run first had access to the contents that the file had before it. */
+  readonly readAt?: number | undefined;
+  /** Set for a new file such as `data.gz`, if the run has read a file called `data`, or the other way round. */
+  readonly isNamedAfterSource?: boolean | undefined;
 }
 
 export interface Name {

@@ -41,7 +41,7 @@ export function historyOf(files: string, script: string, excerpt?: OperationLog[
         group: 0,
         size: extent.length,
         extents: [extent],
-        wasRead: true,
+        readAt: 0,
       }) - 1
     );
   };
@@ -85,9 +85,15 @@ export function historyOf(files: string, script: string, excerpt?: OperationLog[
     };
   }
 
-  const operations = script
-    .split('; ')
-    .filter(Boolean)
+  const lines = script.split('; ').filter(Boolean);
+  const isRead = (line: string): boolean => line.startsWith('read ');
+  // A file counts as read at the start, unless the script says when.
+  for (const [count, line] of lines.filter(isRead).entries()) {
+    const node = byPath.get(line.split(' ')[1]!)!;
+    nodes[node] = { ...nodes[node]!, readAt: lines.indexOf(line) - count };
+  }
+  const operations = lines
+    .filter((line) => !isRead(line))
     .map((line, index): Operation => {
       const words = line.split(' ');
       return { call: words[0]!, path: `/${words[1]}`, step: index, time: index, ...effectOf(words, index) };

@@ -136,6 +136,7 @@ export class FileLog {
       this.#origins.set(this.length, this.#world.holds?.origins?.lookupFor(thread));
     }
     this.#operations.push(operation);
+    this.nodes.onOperation();
   }
 
   addWrite(attempt: Attempt, node: NodeId, offset: number, bytes: Buffer, store?: 'first' | 'further'): void {

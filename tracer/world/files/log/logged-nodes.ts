@@ -1,5 +1,6 @@
 /** Numbers the files of a view for the log of operations. A file keeps its number when it is copied or renamed. */
 import { closeSync, openSync } from 'node:fs';
+import { parse } from 'node:path';
 import { addDigests, createPage } from '../../../../platform/disk/log/contents.ts';
 import {
   ROOT_NODE,
@@ -7,6 +8,7 @@ import {
   type Name,
   type NodeId,
 } from '../../../../platform/disk/log/operations.ts';
+import { countWhile } from '../../../../platform/disk/log/order.ts';
 import { bytesOf, type BytePath } from '../../../client/files/protocol.ts';
 import type { FileLogRecord } from '../../../client/settings/crashes.ts';
 import type { FileView } from '../../../view/file-view.ts';
@@ -43,6 +45,8 @@ export class LoggedNodes {
   readonly #byDescriptor = new WeakMap<Descriptor, NodeId | undefined>();
   readonly #initialNames: (readonly [Name, NodeId])[] = [];
   readonly #knownNames = new Set<string>();
+  /** For each operation, how many files the run had opened for reading by then. */
+  readonly #readCounts: number[] = [];
 
   constructor(view: FileView) {
     const { root } = view.tree;
@@ -94,6 +98,10 @@ export class LoggedNodes {
     return name;
   }
 
+  onOperation(): void {
+    this.#readCounts.push(this.#view.copies.read.size);
+  }
+
   need(node: NodeId | undefined): void {
     if (node !== undefined) this.#nodes[node]!.isNeeded = true;
   }
@@ -116,11 +124,15 @@ export class LoggedNodes {
       ...this.#nodes.filter(({ isNeeded }) => isNeeded).map(({ status }) => status),
     ]);
     const { read } = this.#view.copies;
-    const nodes = this.#nodes.map(({ status, isOriginal, isNeeded, target }): LoggedNode => {
+    const readMoments = new Map(
+      [...read].map((key, order) => [key, countWhile(this.#readCounts, (count) => count <= order)]),
+    );
+    const isNamedAfterSource = this.#sourceTest();
+    const nodes = this.#nodes.map(({ status, isOriginal, isNeeded, target, place }): LoggedNode => {
       const { mode, user, group, key, source } = status;
       const node = { kind: loggedKindOf(status)!, mode, user, group, target, size: 0, extents: [] };
-      if (!isOriginal || !isNeeded || node.kind !== 'file') return node;
-      const wasRead = read.has(key);
+      if (!isOriginal) return { ...node, isNamedAfterSource: isNamedAfterSource(place.name) || undefined };
+      if (!isNeeded || node.kind !== 'file') return node;
       // A replay needs the old contents, even if the command only removed them.
       read.add(key);
       const extents = withFile(source, (file) =>
@@ -130,7 +142,13 @@ export class LoggedNodes {
           data: save(bytes),
         })),
       );
-      return { ...node, size: status.size, extents, wasRead, modified: secondsOf(status) };
+      return {
+        ...node,
+        size: status.size,
+        extents,
+        readAt: readMoments.get(key),
+        modified: secondsOf(status),
+      };
     });
     return {
       nodes,
@@ -153,21 +171,28 @@ export class LoggedNodes {
     return files;
   }
 
+  /** Returns a test for the names that equal that of a file which was read, apart from one extension. */
+  #sourceTest(): (name: string) => boolean {
+    const names = new Set(this.#readFiles().map(({ place }) => place.name));
+    const stems = new Set([...names].map((name) => parse(name).name));
+    return (name) => names.has(name) || stems.has(name) || names.has(parse(name).name);
+  }
+
   /** A file is not lost while another has its contents, such as the source of `cp`. */
   #addPossibleCopies(files: readonly Status[]): void {
-    const sizes = new Set(
-      files.filter(({ kind, size }) => kind === 'file' && size > 0).map(({ size }) => size),
-    );
-    for (const [key, place] of [...this.#view.tree.originals]) {
+    const sizes = new Set(files.filter(({ kind, size }) => kind === 'file').map(({ size }) => size));
+    for (const { status, place } of this.#readFiles())
+      if (sizes.has(status.size) && isLoggedPlace(place)) this.need(this.#ofExisting(status, place));
+  }
+
+  /** Returns the files from before the run that it has read, except empty ones. */
+  #readFiles(): readonly { readonly status: Status; readonly place: Place }[] {
+    return [...this.#view.tree.originals].flatMap(([key, place]) => {
       const status = place.folder.seen.get(place.name);
-      if (
-        this.#view.copies.read.has(key) &&
-        status?.kind === 'file' &&
-        sizes.has(status.size) &&
-        isLoggedPlace(place)
-      )
-        this.need(this.#ofExisting(status, place));
-    }
+      return this.#view.copies.read.has(key) && status?.kind === 'file' && status.size > 0
+        ? { status, place }
+        : [];
+    });
   }
 
   /** The store reuses inodes, but the numbers that the command sees are unique. */
