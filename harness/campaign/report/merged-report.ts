@@ -21,7 +21,7 @@ export function mergedReport(
   reports: readonly CampaignReport[],
   shards: readonly number[] = reports.map((_, index) => index + 1),
 ): CampaignReport {
-  const tally = reports.map((report) => report.tally).reduce(addTallies);
+  const tally = withoutRepeatedSurveys(reports.map((report) => report.tally).reduce(addTallies), reports);
   const elapsed = Math.max(...reports.map((report) => report.elapsed));
   const marks = mergedMarks(reports.flatMap((report) => report.marks));
   const knownGroups = mergedGroups(reports.flatMap((report) => report.known ?? []));
@@ -48,6 +48,13 @@ export function mergedReport(
     tests: reports[0]!.tests && mergedTests(reports, shards),
     earlier: mergedEarlier(reports.flatMap(({ earlier }) => earlier ?? [])),
   };
+}
+
+/** Every shard of `exec --faults` has judged the state without a fault, which counts once. */
+function withoutRepeatedSurveys(tally: Tally, reports: readonly CampaignReport[]): Tally {
+  const surveys = reports.map(({ tests }) => tests?.states?.seeds ?? 0);
+  const repeated = surveys.reduce((sum, count) => sum + count) - Math.max(...surveys);
+  return { ...tally, seeds: tally.seeds - repeated, valid: tally.valid - repeated };
 }
 
 function mergedTests(reports: readonly CampaignReport[], shards: readonly number[]): TestsReport {

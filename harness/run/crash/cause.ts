@@ -11,6 +11,9 @@ import { lossAt } from '../../../platform/disk/log/loss.ts';
 import type { Stop } from '../../../platform/disk/log/operations.ts';
 import type { StopTest } from './reduce.ts';
 
+/** Only this many removals and renames after a disk error are tried as the one that does the harm. */
+const MAX_SUSPECTS = 4;
+
 export interface CrashCause {
   readonly kind:
     | 'emptied in place'
@@ -21,11 +24,12 @@ export interface CrashCause {
     | 'torn write'
     | 'short write'
     | 'unhandled error'
+    | 'ignored error'
     | 'early output'
     | 'not atomic';
   /** The call that is at fault, or whose effect is lost. */
   readonly operation: number;
-  /** For a missing sync: the call that it must precede. */
+  /** The call that a missing sync must precede, or that does the harm after an ignored error. */
   readonly before?: number;
 }
 
@@ -87,11 +91,32 @@ export async function findCrashCause(
     const isOnlyError =
       operations.filter((one) => one.error !== undefined && one.node === operations[error]!.node).length ===
       1;
-    return {
-      kind: operations[error]!.error === 'short' && isOnlyError ? 'short write' : 'unhandled error',
-      operation: error,
-    };
+    if (operations[error]!.error === 'short' && isOnlyError) return { kind: 'short write', operation: error };
+    // A program that repeats a short write learns of the full disk only from the next call.
+    const failure = operations.findIndex((one) => one.error !== undefined && one.error !== 'short');
+    const operation = failure < 0 ? error : failure;
+    const before = await findHarmfulCall(history, operation, moment, fails, path);
+    return before === undefined
+      ? { kind: 'unhandled error', operation }
+      : { kind: 'ignored error', operation, before };
   }
   if (stop.endPage !== undefined) return { kind: 'torn write', operation: last };
   return { kind: operations[last]?.kind === 'print' ? 'early output' : 'not atomic', operation: last };
+}
+
+/** Returns a removal or a rename after call `failure` before which a crash does no harm, and after which it does. */
+async function findHarmfulCall(
+  { nameChanges, operations }: DiskHistory,
+  failure: number,
+  moment: number,
+  fails: StopTest,
+  path: string | undefined,
+): Promise<number | undefined> {
+  const suspects = nameChanges.filter((index) => {
+    const { kind, path: from, toPath = from } = operations[index]!;
+    return index > failure && index < moment && kind !== 'link' && (path ?? toPath) === toPath;
+  });
+  for (const index of suspects.slice(0, MAX_SUSPECTS))
+    if ((await fails({ moment: index + 1 })) && !(await fails({ moment: index }))) return index;
+  return undefined;
 }

@@ -157,6 +157,12 @@ export class Describer {
           `Handle the failure of ${call}: report it, and leave the old data in place.`,
           unharmed,
         );
+      case 'ignored error':
+        return cause(
+          `a failed call ${where}`,
+          `After the failure of ${call}, stop before ${this.#cite(before)}.`,
+          [...unharmed, `A crash before call ${before + 1} does no such harm, and a crash after it does.`],
+        );
       case 'early output':
         return cause(
           'output before the change',

@@ -167,6 +167,7 @@ function shownOperations(
     ...undone.slice(0, lost),
     ...versions.slice(0, lost).map(({ operation }) => operation),
     cause?.operation ?? -1,
+    cause?.before ?? -1,
   ]);
   return [...chosen].filter((index) => index >= 0 && index < moment).sort((a, b) => a - b);
 }

@@ -2,6 +2,7 @@
  * Finds the files that a command consumes, and the outputs that can hold the data of each. A complete output must not
  * excuse the loss of an input that it has nothing to do with, as in `gzip a b`.
  */
+import type { Contents } from '../../../platform/disk/log/contents.ts';
 import type { DiskHistory } from '../../../platform/disk/log/disk-history.ts';
 import { groupBy } from '../../../platform/disk/log/order.ts';
 import type { StateFile } from '../../../platform/disk/log/state.ts';
@@ -17,6 +18,9 @@ interface Output {
 
 /** Either the outputs with its very contents, or those that were still being written after operation `since`. */
 type Successors = { readonly copies: readonly Output[] } | { readonly since: number };
+
+const isProcessId = ({ size, pages }: Contents): boolean =>
+  /^\s*\d{1,7}\s*$/.test(pages.get(0)?.bytes.toString('latin1', 0, size) ?? '');
 
 export class Inputs {
   readonly #outputs: readonly Output[];
@@ -48,6 +52,7 @@ export class Inputs {
       const isConverted = this.#outputs.some(
         ({ firstWrite, lastWrite }) => lastWrite >= readAt && firstWrite < removedAt,
       );
+      if (!isConverted && isProcessId(contents)) continue;
       const same = copies.get(contents.digest);
       this.#successors.set(path, same === undefined ? { since: isConverted ? readAt : 0 } : { copies: same });
     }

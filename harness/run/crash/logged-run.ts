@@ -7,7 +7,6 @@ import { isChange, type Stop } from '../../../platform/disk/log/operations.ts';
 import { digestOfState, stateAt, type DiskState } from '../../../platform/disk/log/state.ts';
 import {
   fileLogPaths,
-  fromBytePath,
   type FileLogOptions,
   type FileLogRecord,
   type TracerSummary,
@@ -36,6 +35,7 @@ export class LoggedRun {
     options: FileLogOptions,
     traced: TracerSummary & { readonly folder: string },
     name: string,
+    nameOf: (path: string) => string,
   ): LoggedRun {
     const paths = fileLogPaths(options, traced.folder);
     const record = JSON.parse(readFileSync(paths.record, 'utf8')) as FileLogRecord;
@@ -45,7 +45,7 @@ export class LoggedRun {
     for (const [path, { node, contents }] of run.final)
       if ((digests.get(node) ?? contents.digest) !== contents.digest)
         throw new Undecided(
-          `${name} changes ${fromBytePath(path)} in a way that is not logged, such as through a mapping that was read-only at first`,
+          `${name} changes ${nameOf(path)} in a way that is not logged, such as through a mapping that was read-only at first`,
         );
     return run;
   }

@@ -21,6 +21,8 @@ export interface Breach {
   /** Undefined if the file is missing. */
   readonly found: Contents | undefined;
   readonly expected: Contents;
+  /** Whether the command truncates the old file itself, which is worse than any way of replacing it. */
+  readonly isEmptied: boolean;
 }
 
 /** `silent`: the command has exited with 0 and its usual standard error. */
@@ -40,6 +42,8 @@ export class Rules {
   readonly editedInPlace: readonly string[];
   /** Whether a new file is made from one that stays, such as a copy. The source then makes up for its loss. */
   readonly keepsSource: boolean;
+  /** Whether the command renames files, and leaves the contents of all as they are. */
+  readonly onlyMoves: boolean;
   readonly #before: DiskState;
   readonly #after: DiskState;
   /** For each replaced path, the contents that it had before or after a replacement. */
@@ -79,6 +83,11 @@ export class Rules {
       ([path, file]) => (isWritten(file) && !isReplaced(path)) || this.#editedLater.has(path),
     );
     this.editedInPlace = edited.map(([path]) => path);
+    const remaining = new Set([...final.values()].map(({ node }) => node));
+    this.onlyMoves =
+      outputs.length + edited.length === 0 &&
+      old.some(([path]) => !final.has(path)) &&
+      old.every(([, { node }]) => remaining.has(node));
   }
 
   /** Whether the command replaces or consumes a file, so that a crash can break a rule. */
@@ -147,6 +156,7 @@ export class Rules {
       path,
       found: files.get(path)?.contents,
       expected: expectedAt(path),
+      isEmptied: this.#emptied.has(this.#before.get(path)?.node ?? -1),
     });
     return [
       ...lostFiles.map(breachOf('lost file')),

@@ -85,7 +85,7 @@ export class CrashRunner {
     if (status === 'failed')
       throw new Undecided(`the command fails without a fault: ${findings[0]?.summary ?? reason}`);
     if (status !== 'passed') throw new Undecided(reason);
-    return LoggedRun.read({ folder }, traced, 'the command');
+    return LoggedRun.read({ folder }, traced, 'the command', this.nameOf);
   }
 
   /** A command that hangs after a disk error is killed, and the files that it leaves are judged. */
@@ -100,7 +100,7 @@ export class CrashRunner {
       const read = (traced: TracedRun): LoggedRun => {
         if (request.error === undefined) return this.readNormalRun(folder, traced);
         if (traced.end.kind === 'unsupported' && !isEndless(traced)) throw new Undecided(traced.end.reason);
-        return LoggedRun.read({ folder }, traced, 'the command');
+        return LoggedRun.read({ folder }, traced, 'the command', this.nameOf);
       };
       const variation = {
         tools: { fileLog: { ...request, folder } },
@@ -138,7 +138,7 @@ export class CrashRunner {
           failure,
           output,
           cpuMs: traced.cpuMs,
-          run: isLogged ? readLogOfCheck(folder, traced) : undefined,
+          run: isLogged ? readLogOfCheck(folder, traced, this.nameOf) : undefined,
         };
       };
       // With the command's seed, the check would draw the names of the temporary files that the command has left.
@@ -180,9 +180,13 @@ function failureOfCheck(
   return { kind: `the check fails: ${findings[0].kind}`, summary: `the check fails: ${findings[0].summary}` };
 }
 
-function readLogOfCheck(folder: string, traced: TracedRun): LoggedRun | Undecided {
+function readLogOfCheck(
+  folder: string,
+  traced: TracedRun,
+  nameOf: (path: string) => string,
+): LoggedRun | Undecided {
   try {
-    return LoggedRun.read({ folder }, traced, 'the check');
+    return LoggedRun.read({ folder }, traced, 'the check', nameOf);
   } catch (error) {
     if (error instanceof Undecided) return error;
     throw error;

@@ -3,7 +3,7 @@
  *
  * @module-tag deep
  */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -61,6 +61,8 @@ function createProject(setup = ':') {
   return { folder, shell, faultline, search };
 }
 
+const isInstalled = (program: string): boolean =>
+  spawnSync('sh', ['-c', `command -v ${program}`]).status === 0;
 const createStore = () => createProject(`gcc -g -pthread -o store '${SOURCE}'`);
 const signaturesOf = ({ findings }: Result): readonly string[] =>
   findings.map(({ signature }) => signature).sort();
@@ -86,6 +88,63 @@ describe.runIf((await lockstepAvailability()).available)('exec --faults', () => 
     writeFileSync(join(folder, 'save.cjs'), "const fs = require('fs');\nfs.writeFileSync('data', 'new');");
     const { findings } = await search('crash', `'${process.execPath}' save.cjs`);
     expect(findings[0]?.explanation.calls).toMatchObject([{ place: expect.stringContaining('save.cjs:2') }]);
+  });
+
+  test.each(
+    [
+      [
+        'go',
+        'main.go',
+        'package main\nimport "os"\nfunc main() {\nos.WriteFile("data", []byte("new"), 0o600)\n}',
+        'go build -o save main.go',
+        './save',
+      ],
+      [
+        'rustc',
+        'save.rs',
+        '\n\nfn main() {\nstd::fs::write("data", "new").unwrap();\n}',
+        'rustc -g save.rs',
+        './save',
+      ],
+      [
+        'javac',
+        'Save.java',
+        'import java.nio.file.*;\nclass Save {\npublic static void main(String[] args) throws Exception {\nFiles.writeString(Path.of("data"), "new");\n}}',
+        'javac Save.java',
+        'java Save',
+      ],
+    ].filter(([tool]) => isInstalled(tool!)),
+  )('names the line of a call that %s has compiled', async (_, file, source, build, command) => {
+    const { search, folder, shell } = createProject();
+    writeFileSync(join(folder, file), source);
+    shell(build);
+    const { findings } = await search('crash', command);
+    expect(findings[0]?.explanation.calls).toMatchObject([{ place: expect.stringContaining(`${file}:4`) }]);
+  });
+
+  test('names the call that does the harm after an error that a script ignores', async () => {
+    const { findings } = await createProject().search('disk', 'seq 5000 >t || :; mv t data');
+    expect(findings.length).toBeGreaterThan(0);
+    for (const { explanation } of findings)
+      expect(explanation.cause?.missingStep).toMatch(
+        /^After the failure of call \d \(write t\), stop before call \d \(rename t to data\)/,
+      );
+  });
+
+  test('a known missing sync does not hide a rewrite in place', async () => {
+    const { search } = createProject();
+    await search('power-loss', 'echo new >t; mv t data', '--known', 'known.yaml', '--update-known');
+    expect((await search('power-loss', 'echo new >data', '--known', 'known.yaml')).exitCode).toBe(1);
+  });
+
+  test('a stale process id is no input, and a file in memory is named', async () => {
+    const { search } = createProject('echo 4711 >pid');
+    expect(
+      await search(ALL, 'read -r id <pid; rm pid; seq 9 >out; echo x >/dev/shm/crash-test'),
+    ).toMatchObject({
+      exitCode: 0,
+      notes: expect.arrayContaining([expect.stringContaining('/dev/shm/crash-test')]),
+    });
   });
 
   test('passes a correct program, and changes no file', async () => {
@@ -167,6 +226,8 @@ describe.runIf((await lockstepAvailability()).available)('exec --faults', () => 
 
   test.each([
     ['cat data', [], /changes no file/],
+    ['rm data', [], /only --check can judge/],
+    ['echo x >/dev/shm/crash-test', [], /dev\/shm\/crash-test is in memory/],
     ['echo x >>data', [], /edits data in place/],
     ['echo x >data; exit 3', [], /fails without a fault/],
     ['echo x >data', ['--check', 'false'], /without any fault/],
@@ -241,7 +302,10 @@ describe.runIf((await lockstepAvailability()).available)('exec --faults', () => 
     for (const options of [[], ['--shard', '1/2', '--out', 'a'], ['--shard', '2/2', '--out', 'b']])
       counts.push((await search('power-loss', './store unsynced', ...options)).states.tried['power-loss']);
     expect(counts[1]! + counts[2]!).toBe(counts[0]);
-    expect((await faultline('merge', 'a', 'b', '--reporter', 'junit=junit.xml')).exitCode).toBe(1);
+    expect(await faultline('merge', 'a', 'b', '--reporter', 'junit=junit.xml')).toMatchObject({
+      exitCode: 1,
+      stdout: expect.stringContaining(`${counts[0]! + 1} states`),
+    });
     expect(shell('cat junit.xml')).toContain('Sync data.new before call 3');
   });
 });

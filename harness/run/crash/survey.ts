@@ -24,9 +24,15 @@ export class Survey {
 
   /** Rejects with `Undecided` if no fault could fail, or if every fault would. */
   static async of(trials: Trials, names: readonly FaultName[]): Promise<Survey> {
-    if (!trials.normal.changesFiles)
-      throw new Undecided('the command changes no file, so nothing was tested');
+    const { changesFiles, record } = trials.normal;
+    const inMemory = record.fileInMemory && trials.runner.nameOf(record.fileInMemory);
+    if (!changesFiles)
+      throw new Undecided(
+        `the command changes no file${inMemory ? ` on a disk (${inMemory} is in memory)` : ''}, so nothing was tested`,
+      );
     const survey = new Survey(trials, names);
+    if (inMemory)
+      survey.notes.add(`Not judged, because in memory: the files in /dev/shm, such as ${inMemory}.`);
     if (trials.rules === undefined) await survey.#examineCheck();
     else survey.#examineRules(trials.rules);
     return survey;
@@ -83,18 +89,13 @@ export class Survey {
     );
   }
 
-  #examineRules({ editedInPlace, guardsOldData, keepsSource, outputs }: Rules): void {
+  #examineRules({ editedInPlace, guardsOldData, keepsSource, onlyMoves, outputs }: Rules): void {
     const { normal } = this.trials;
-    const movesOnly =
-      outputs.length + editedInPlace.length === 0 &&
-      [...normal.initial.keys()].some((path) => !normal.final.has(path));
-    if (movesOnly && !guardsOldData)
-      this.notes.add(
-        'The command only moves or removes files. Whether it may stop halfway, only --check can judge.',
-      );
+    if (onlyMoves)
+      this.notes.add('The command only moves files. Whether it may stop halfway, only --check can judge.');
     const isAnyJudged =
       guardsOldData ||
-      movesOnly ||
+      onlyMoves ||
       (outputs.length > 0 && this.#names.includes('disk')) ||
       (keepsSource && editedInPlace.length === 0);
     if (!isAnyJudged) throw new Undecided(this.#whyUnjudged(editedInPlace, outputs));

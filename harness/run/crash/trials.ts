@@ -113,7 +113,7 @@ export class Trials {
       return {
         checker,
         breach,
-        kind: `${breach.rule} ${name}`,
+        kind: `${breach.rule} ${name}${breach.isEmptied ? ', rewritten in place' : ''}`,
         summary: `after ${describeFault(fault)}, ${describeBreach(breach, name)}`,
       };
     });

@@ -108,6 +108,7 @@ const opening =
       if (place === undefined || !isLoggedPlace(place)) return undefined;
       return (fd) => void log.nodes.onCreate(statusOf(linkOfDescriptor(thread, fd), true), place);
     }
+    log.noteOpening(pathOfPlace(entry));
     if (entry.status === undefined)
       return (flags & O_CREAT) === 0 ? undefined : logCreation(thread, log, entry);
     return (flags & O_TRUNC) === 0

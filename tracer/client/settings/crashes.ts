@@ -27,6 +27,8 @@ export interface RestartOptions {
 export interface FileLogRecord extends OperationLog {
   /** Why the log is incomplete, if it is. */
   readonly problem?: string | undefined;
+  /** The first file in `/dev/shm` that the run created or truncated. Such files are not logged. */
+  readonly fileInMemory?: string | undefined;
   /** A checksum of what was written to standard error. */
   readonly errorOutput: number;
   /** The digests of the files at the end, read from the files themselves. */

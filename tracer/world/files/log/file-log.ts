@@ -65,6 +65,7 @@ export class FileLog {
   #freePages = Infinity;
   #errorOutput = 0;
   #problem: string | undefined;
+  #fileInMemory: string | undefined;
 
   constructor(
     world: Machine,
@@ -157,6 +158,12 @@ export class FileLog {
       );
   }
 
+  /** Call before a file is created or truncated. */
+  noteOpening(path: string): void {
+    // The C library keeps its named semaphores there.
+    if (/^\/dev\/shm\/(?!sem\.)/.test(path)) this.#fileInMemory ??= path;
+  }
+
   /** Call before a file gets a shared mapping. */
   noteMapping(descriptor: Descriptor | undefined, isReadOnly: boolean): void {
     const node = descriptor?.isWritable === true ? this.nodes.ofDescriptor(descriptor) : undefined;
@@ -192,6 +199,7 @@ export class FileLog {
       ...(files ?? { nodes: [], names: [], digests: [] }),
       operations: files === undefined ? [] : this.#operations,
       problem: this.#problem,
+      fileInMemory: this.#fileInMemory,
       errorOutput: this.#errorOutput,
       stacks,
     };
