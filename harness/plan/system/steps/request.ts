@@ -1,4 +1,5 @@
 /** Builds the HTTP request of a step, for clients and probes alike. */
+import { unescape } from 'node:querystring';
 import aws4 from 'aws4';
 import { jsonText } from '../../../../history/numbers.ts';
 import type { Json } from '../../../../systems/contract.ts';
@@ -34,10 +35,10 @@ function signRequest(request: HttpRequest, { host, port, login }: Address, aws: 
   const headers = Object.entries(request.headers ?? {}).map(
     ([name, value]) => [name.toLowerCase(), value] as const,
   );
-  const signed = aws4.sign(
+  const signer = new aws4.RequestSigner(
     {
       method: request.method,
-      path: request.path,
+      path: service === 's3' ? withCanonicalPath(request.path) : request.path,
       body: request.body ?? '',
       service,
       region,
@@ -50,5 +51,33 @@ function signRequest(request: HttpRequest, { host, port, login }: Address, aws: 
     },
     { accessKeyId: accessKey ?? '', secretAccessKey: secretKey ?? '' },
   );
+  // For S3, the library signs only the first value of a repeated key. Servers sign all of them.
+  const canonicalString = signer.canonicalString.bind(signer);
+  signer.canonicalString = () =>
+    canonicalString().split('\n').with(2, canonicalQuery(request.path)).join('\n');
+  const signed = signer.sign();
   return { ...request, path: signed.path ?? request.path, headers: signed.headers as HttpRequest['headers'] };
+}
+
+/** Escapes every character that RFC 3986 does not list as unreserved. */
+const escape = (text: string): string =>
+  encodeURIComponent(text).replaceAll(
+    /[!'()*]/g,
+    (mark) => `%${mark.charCodeAt(0).toString(16).toUpperCase()}`,
+  );
+
+/** Some servers of S3 check the signature against the path as it was sent, and others against its canonical form. */
+function withCanonicalPath(target: string): string {
+  return target.replace(/^[^?]*/, (path) => unescape(path).split('/').map(escape).join('/'));
+}
+
+function canonicalQuery(target: string): string {
+  const query = new URLSearchParams(/\?.*/s.exec(target)?.[0]);
+  // A space sorts before every character of an escaped name.
+  return [...query]
+    .filter(([name]) => name !== '')
+    .map(([name, value]) => `${escape(name)} ${escape(value)}`)
+    .sort()
+    .map((pair) => pair.replace(' ', '='))
+    .join('&');
 }

@@ -135,6 +135,27 @@ test('a signed request has the signature that botocore computes, with the keys o
   );
 });
 
+test.each([
+  ['/b/a+b?a=2&a=1', '/b/a%2Bb?a=2&a=1', '2adc3949a69d54b68377602f6ada3f0b1466bd1990c07ae931415073af578773'],
+  ['/b/(a)', '/b/%28a%29', 'a4ae669bad83af2179c9056329bdc5abb9eff20373e337de6cb18af1a10f952d'],
+  [
+    '/b/a%2Fb?a-b=1&a=2',
+    '/b/a/b?a-b=1&a=2',
+    '4d6efa064c1b46ed0c578c1e8072033b3fa4ba355395e1874c55dfc69a5a3a54',
+  ],
+])(
+  'a request for %s is sent to S3 as it is signed, with the signature of botocore',
+  (given, sent, signature) => {
+    const { path, headers } = buildRequest(
+      { host: '127.0.0.1', port: 3900, login: { user: 'access', password: 'secret' } },
+      { method: 'PUT', path: given },
+      { body: '7', headers: { 'X-Amz-Date': '20240101T000000Z' }, aws: { service: 's3' } },
+      {},
+    );
+    expect([path, String(headers?.['Authorization']).slice(-64)]).toEqual([sent, signature]);
+  },
+);
+
 const runLocally: RunOn = (_, { argv }) => runCommand(argv);
 
 function describedEnv(notices: string[], ...ports: readonly number[]): ProgramEnv {
