@@ -51,3 +51,20 @@ export function deadlockedGoFunctions(error: string, following: readonly string[
       })),
   );
 }
+
+/** Ruby does the same. The frame of a native method repeats the place of its caller. */
+export function deadlockedRubyMethods(error: string, following: readonly string[]): string | undefined {
+  if (!error.includes('No live threads left')) return undefined;
+  const stacks = following.join('\n').split(/^\* #<Thread:.*|\n +\n+(?=\tfrom )/m);
+  return waitingFunctions(
+    stacks.map((stack) => {
+      const frames = [
+        ...stack.matchAll(/^\s+(?:from )?([^<\s].*:\d+):in [`'](?:block (?:\(.*\) )?in )?(.+)'$/gm),
+      ];
+      const own = frames.filter(
+        ([, place], index) => place !== frames[index + 1]?.[1] && !/\/lib\/ruby\/|\/gems\//.test(place!),
+      );
+      return { functions: own.map(([, , name]) => name!), awaitsLock: false };
+    }),
+  );
+}

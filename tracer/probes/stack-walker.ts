@@ -17,6 +17,8 @@ export interface StackFrame {
   readonly address: number;
   /** The address in the process minus the address in the file. */
   readonly base: number;
+  /** The frame's stack pointer. */
+  readonly sp: number;
   /** Set if a signal has interrupted this frame. The frames before it belong to the handler. */
   readonly isInterrupted: boolean;
 }
@@ -49,7 +51,7 @@ export class StackWalker {
       const isAfterCall = frames.length === 0 ? isInCall : !isInterrupted;
       const place = this.#locate(thread, mappings, at.pc - Number(isAfterCall));
       // A signal handler may return into the vDSO, which is no file.
-      if (place !== undefined) frames.push({ ...place, isInterrupted });
+      if (place !== undefined) frames.push({ ...place, sp: at.sp, isInterrupted });
       else if (isInterrupted) break;
       const caller: FrameRegisters | undefined = place?.file.callerOf({ ...at, pc: place.address }, load);
       isInterrupted = caller === undefined;
@@ -74,7 +76,7 @@ export class StackWalker {
     { tid }: Thread,
     mappings: readonly Mapping[],
     pc: number,
-  ): Omit<StackFrame, 'isInterrupted'> | undefined {
+  ): Omit<StackFrame, 'sp' | 'isInterrupted'> | undefined {
     const mapping = mappings.find(({ start, end }) => start <= pc && pc < end);
     if (mapping === undefined) return undefined;
     const path = mapping.path.replace(/ \(deleted\)$/, '');

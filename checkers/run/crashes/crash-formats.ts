@@ -73,6 +73,10 @@ export const CRASH_FORMATS: readonly CrashFormat[] = [
     isComplete: followedBy(/:\d+:in [`']/),
     cause: (line, [next]) => next ?? line,
   },
+  {
+    heading: /:\d+:in [`'].*': No live threads left\. Deadlock\? \(fatal\)$/,
+    isComplete: followedBy(/^\d+ threads, \d+ sleeps /),
+  },
   // Node.js
   { heading: /^FATAL ERROR: .*(heap|Allocation|v8::)/, isComplete: followedBy(/^\s*\d+: (0x)?[\da-f]+ /i) },
   // .NET

@@ -6,7 +6,7 @@ import { isClosedConnection } from './excuses.ts';
 import { formatLogLine } from './log-lines.ts';
 import { anomalyKindFromOutput } from './log-template.ts';
 import { headingAfterText } from './unfinished-lines.ts';
-import { deadlockedGoFunctions } from '../waiting-functions.ts';
+import { deadlockedGoFunctions, deadlockedRubyMethods } from '../waiting-functions.ts';
 
 export interface CrashReport {
   /** The line that shows the cause. */
@@ -79,7 +79,7 @@ function parseReport(heading: string, following: readonly string[]): Omit<CrashR
     text,
     template: anomalyKindFromOutput(text),
     function: name !== undefined && text.split(/[\s'`]/).includes(name) ? undefined : name,
-    waiting: deadlockedGoFunctions(heading, stack),
+    waiting: deadlockedGoFunctions(heading, stack) ?? deadlockedRubyMethods(heading, stack),
     heading,
     isDisconnect: isClosedConnection(text, stack),
   };

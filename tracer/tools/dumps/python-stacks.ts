@@ -3,12 +3,9 @@
  * `PyThreadState` on its native stack, and a layout is the right one if it leads from there to an object of type `code`.
  */
 import { basename } from 'node:path';
-import { readLong } from '../../kernel/memory.ts';
-import { frameRegisters, generalRegisters } from '../../kernel/registers.ts';
 import type { Thread } from '../../world/thread.ts';
+import { follow, isPointer, stackPointers, WORD_BYTES, type Memory } from './interpreter-memory.ts';
 import { lineAt } from './python-lines.ts';
-
-type Memory = Thread['memory'];
 
 interface Layout {
   /** The offsets of the pointers that lead from a thread's state to its innermost frame. */
@@ -35,7 +32,6 @@ const CODE_LINE_TABLE = 136;
 /** Since 3.11, a thread's state has the kernel's id of the thread at one of these offsets. */
 const STATE_THREAD_IDS = [144, 152, 160, 168];
 const MAX_LINE_TABLE_BYTES = 1 << 20;
-const WORD_BYTES = 8;
 const SEARCHED_STACK_BYTES = 8192;
 /** The file and the name are the first two strings in a code object, somewhere in this range. */
 const CODE_STRINGS = { from: 96, to: 136 } as const;
@@ -78,7 +74,7 @@ function findStates(
   thread: Thread,
 ): { readonly states: readonly number[]; readonly layout: Layout } | undefined {
   const { memory } = thread;
-  for (const state of stackWords(thread)) {
+  for (const state of stackPointers(thread, SEARCHED_STACK_BYTES)) {
     const layout = LAYOUTS.find(
       (one) => typeOf(memory, codeOf(memory, follow(memory, state, one.frame), one)) === 'code',
     );
@@ -86,28 +82,6 @@ function findStates(
     if (layout && states) return { states, layout };
   }
   return undefined;
-}
-
-const isPointer = (word: number): boolean => word > 0xffff && word < 2 ** 48 && word % WORD_BYTES === 0;
-
-/** Returns 0 if an address on the way is not valid. */
-function follow(memory: Memory, start: number, offsets: readonly number[]): number {
-  return offsets.reduce(
-    (at, offset) => (isPointer(at) ? readLong(memory.readStruct(at + offset, WORD_BYTES)) : 0),
-    start,
-  );
-}
-
-function stackWords({ tid, memory }: Thread): ReadonlySet<number> {
-  const registers = generalRegisters(tid);
-  if (registers === undefined) return new Set();
-  const { sp } = frameRegisters((index) => readLong(registers, index * WORD_BYTES));
-  const bytes = memory.readStruct(sp, SEARCHED_STACK_BYTES);
-  return new Set(
-    Array.from({ length: bytes.length / WORD_BYTES }, (_, index) =>
-      readLong(bytes, index * WORD_BYTES),
-    ).filter(isPointer),
-  );
 }
 
 /** Returns the states of all threads, or undefined if `state` is not in such a list. */

@@ -10,11 +10,13 @@ import { StackWalker, type StackFrame } from '../../probes/stack-walker.ts';
 import type { Process } from '../../world/thread.ts';
 import type { World } from '../../world/world.ts';
 import { waitingGoroutines } from './goroutines.ts';
+import { nodeWaits } from './node-waits.ts';
 import { pythonStacks } from './python-stacks.ts';
+import { rubyStacks } from './ruby-stacks.ts';
 import { ownFunctions } from './traced-crashes.ts';
 
 /** The native functions of these are the same for every program that they run. */
-const INTERPRETER = /^(?:node(?:js)?|bun|deno|ruby|perl|php|beam\.smp|erl_child_setup|ctest)[\d.]*$/;
+const INTERPRETER = /^(?:bun|deno|perl|php|beam\.smp|erl_child_setup|ctest)[\d.]*$/;
 const NATIVE_LOCK =
   /pthread_(?:mutex_|rwlock_(?:rd|wr))lock|(?:Mutex|RwLock)>?::(?:lock|read|write)_(?:contended|slow)/;
 const JAVA_LOCK = /^java\.util\.concurrent\.locks\..*\.lock(?:Interruptibly)?$/;
@@ -46,8 +48,10 @@ function waitingThreads(process: Process, world: World, walker: StackWalker): re
       };
     });
   const executable = executableOf(process.memory.tid);
-  if (INTERPRETER.test(basename(executable)) || isLauncher(executable)) return [];
   const threads = [...process.threads];
+  if (/^node(?:js)?[\d.]*$/.test(basename(executable))) return nodeWaits(threads, walker);
+  if (/^ruby[\d.]*$/.test(basename(executable))) return rubyStacks(threads);
+  if (INTERPRETER.test(basename(executable)) || isLauncher(executable)) return [];
   if (basename(executable).startsWith('python'))
     return pythonStacks(threads).map((functions) => ({ functions, awaitsLock: false }));
   const stacks = threads.map((thread) => walker.walk(thread, false) ?? []);

@@ -49,6 +49,40 @@ const PROGRAMS = [
     functions: 'a:flush',
   },
   {
+    file: 'a.rb',
+    source: 'def flush = [1].each { Queue.new.pop }\nThread.new { flush }\nsleep',
+    build: 'ruby -v',
+    command: 'ruby a.rb',
+    functions: 'a:<main>,a:flush',
+  },
+  {
+    file: 'deadlock.rb',
+    source: 'def flush = Queue.new.pop\ndef close = Thread.new {\nflush }.join\nclose',
+    build: 'ruby -v',
+    command: 'ruby deadlock.rb',
+    functions: 'close',
+  },
+  ...[
+    [
+      'awaiting',
+      `async function ended() { await null; }
+      async function flush() { await ended(); await new Promise((end) => setTimeout(end, 1e9)); }
+      flush();
+      setInterval(function poll() {}, 100);`,
+    ],
+    [
+      'blocked',
+      'function flush() { Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0); }\nflush();',
+    ],
+    ['polling', 'setTimeout(function ended() {});\nsetInterval(function flush() {}, 1000);'],
+  ].map(([name, source]) => ({
+    file: `${name}.js`,
+    source: source!,
+    build: 'node -v',
+    command: `node ${name}.js`,
+    functions: `${name}:flush`,
+  })),
+  {
     file: 'A.java',
     source: `class A {
       synchronized void flush() throws Exception { wait(); }
@@ -77,6 +111,9 @@ for (const { file, source, build, command, functions } of PROGRAMS)
         '--',
         ...command.split(' '),
       );
-      expect(/signature: 'stall: .* \(in (\S+)\)'/.exec(stdout)?.[1], stdout).toBe(functions);
+      expect(
+        /signature: '(?:stall|exit): .* \(in (\S+)\)'/.exec(stdout)?.[1]?.replaceAll('Object#', ''),
+        stdout,
+      ).toBe(functions);
     },
   );
