@@ -139,10 +139,9 @@ export class InvariantsChecker implements Checker {
         ? 'the history does not name its system'
         : `${this.#systemInvariants.system} has no invariants`;
     }
-    if (states.every(({ invariant }) => invariant instanceof PerGroupInvariant)) {
-      const requestedInvariant = [...this.#untestedInvariants()].find(([, { isDefault }]) => !isDefault);
-      return requestedInvariant && `${requestedInvariant[0]} was not checked: ${requestedInvariant[1].why}`;
-    }
+    const requested = [...this.#untestedInvariants()].find(([, { isDefault }]) => !isDefault);
+    if (requested !== undefined) return `${requested[0]} was not checked: ${requested[1].why}`;
+    if (states.every(({ invariant }) => invariant instanceof PerGroupInvariant)) return undefined;
     if (responseCounts.size === 0) return 'no node status was sampled';
     const answering = [...responseCounts].flatMap(([node, n]) => (n > 0 ? [node] : []));
     if (answering.length === 0) return `none of the ${responseCounts.size} nodes reported a status`;

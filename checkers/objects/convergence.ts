@@ -5,7 +5,7 @@
  *
  * Functions: `add`, `read`. `details`: `ConvergenceDetails`; null if the history could not be read.
  */
-import { FinalReads, unsettledSummary } from './final-reads.ts';
+import { FinalReads, unreadSummary, unsettledSummary } from './final-reads.ts';
 import { formatValue } from '../../history/notation.ts';
 import { isList } from '../../history/json.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
@@ -58,7 +58,7 @@ export class ConvergenceChecker implements Checker {
     const { verdict, summary, details } = this.#setChecker.finish();
     const found = (details as ObjectsDetails<SetFullDetails> | null)?.objects[0]?.details;
     if (found == null) return { checker: 'everywhere', verdict, summary, details: null };
-    const { reads, isSettled, isComplete, summarySuffix } = this.#finalReads.finish();
+    const { reads, isSettled, isComplete, unread, summarySuffix } = this.#finalReads.finish();
     for (const { reader, completion } of reads)
       if (isList(completion.value)) this.#recordFinalRead(reader, completion.value);
     const missing = this.#findLostElements();
@@ -110,8 +110,10 @@ export class ConvergenceChecker implements Checker {
           'unknown',
           unsettledSummary(`the last read of ${late.missing[0]} lacks ${formatValue(late.element)}`),
         );
-      return result(found.stable === 0 ? 'unknown' : 'valid', stabilitySummary(found));
+      if (unread === undefined)
+        return result(found.stable === 0 ? 'unknown' : 'valid', stabilitySummary(found));
     }
+    if (unread !== undefined) return result('unknown', unreadSummary(unread));
     if (this.#knownElements.size === 0) return result('unknown', 'nothing was added');
     return result(
       'valid',

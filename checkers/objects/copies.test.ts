@@ -45,6 +45,33 @@ describe('a replicated set', () => {
   );
 });
 
+describe.each([
+  [ConvergenceChecker, '[3]'],
+  [FinalSumChecker, '3'],
+])('%o does not speak for a copy whose final read has failed', (Checker, value) => {
+  const read = (process: number, result: string, node = ''): string =>
+    `\n60 ${process} invoke read ${node}\n60 ${process} ${result.replace('V', value)} ${node}`;
+
+  test.each([
+    [read(2, 'ok read V', '@n0') + read(3, 'fail read', '@n1'), 'no final read of n1 succeeded'],
+    [read(3, 'info read', '@n1') + read(2, 'ok read V', '@n0'), 'no final read of n1 succeeded'],
+    [read(3, 'info read', '@n1') + read(2, 'ok read V', '@n1'), 'the only node'],
+    [read(2, 'ok read V') + read(3, 'info read'), 'no final read of process 3 succeeded'],
+    [read(3, 'fail read') + read(2, 'ok read V'), 'no final read of process 3 succeeded'],
+    [read(3, 'info read') + read(8, 'ok read V'), 'the only node'],
+  ])('%j: %s', (finalReads, summary) => {
+    const ops = parseOps(ADDS + finalReads);
+    const flagged = ops.flatMap((op) =>
+      op.process === 'runner' ? [] : { ...op, final: op.f === 'read' || undefined },
+    );
+    for (const history of [ops, flagged as typeof ops])
+      expect(runCheckerOnHistory(new Checker(), history)).toMatchObject({
+        verdict: summary.startsWith('no ') ? 'unknown' : 'valid',
+        summary: expect.stringContaining(summary),
+      });
+  });
+});
+
 describe('a replicated counter', () => {
   test.each([
     [['3', '8'], 'valid', 'all 2 nodes reached the total 3, or from 3 to 8'],

@@ -20,6 +20,8 @@ export interface FinalReadSelection {
   readonly isSettled: boolean;
   /** False if only some processes read after the last update, so that agreement proves nothing. */
   readonly isComplete: boolean;
+  /** A reader whose marked final read was tried and never succeeded. Its copy may differ from the others. */
+  readonly unread?: string | undefined;
   /** A suffix for the summary that explains how the final reads were chosen if the history does not mark them. */
   readonly summarySuffix: string;
 }
@@ -38,6 +40,7 @@ export class FinalReads {
   readonly #lastReadByProcess = new Map<ProcessId, ReadAttempt>();
   /** Processes that have not ended with an unknown outcome. */
   readonly #liveProcesses = new Set<ProcessId>();
+  readonly #failedFinalReads: Op[] = [];
   #isFaultlineRun = false;
   #hasFinalPhaseStarted = false;
   #hasFinalFlags = false;
@@ -63,12 +66,12 @@ export class FinalReads {
 
   finish(): FinalReadSelection {
     const marked = { isSettled: true, isComplete: true, summarySuffix: '' };
-    if (this.#isFaultlineRun) return { ...marked, reads: this.#finalPhaseReads };
-    if (this.#hasFinalFlags)
-      return {
-        ...marked,
-        reads: this.#lastReads(({ invocation, completion }) => invocation.final ?? completion?.final),
-      };
+    if (this.#isFaultlineRun || this.#hasFinalFlags) {
+      const reads = this.#isFaultlineRun
+        ? this.#finalPhaseReads
+        : this.#lastReads(({ invocation, completion }) => invocation.final ?? completion?.final);
+      return { ...marked, reads, unread: this.#unreadReader(reads) };
+    }
     const summarySuffix = '; no read is marked as final, so the last read of each process was used';
     const settledReads = this.#lastReads(
       ({ invocation }) => invocation.time - this.#lastActivityTime >= SETTLING_TIME_NS,
@@ -86,10 +89,29 @@ export class FinalReads {
   #recordRead(op: Op): void {
     this.#hasFinalFlags ||= op.final === true;
     if (op.type === 'invoke') this.#lastReadByProcess.set(op.process, { invocation: op });
+    const isFinal =
+      this.#hasFinalPhaseStarted || (op.final ?? this.#lastReadByProcess.get(op.process)?.invocation.final);
+    if (op.type !== 'invoke' && op.type !== 'ok' && isFinal === true) this.#failedFinalReads.push(op);
     if (op.type !== 'ok') return;
     if (this.#hasFinalPhaseStarted) this.#finalPhaseReads.push({ reader: op.node ?? '', completion: op });
     const read = this.#lastReadByProcess.get(op.process);
     if (read !== undefined) read.completion = op;
+  }
+
+  /** A process that has timed out is replaced by one with another number, so without nodes any later read may be its retry. */
+  #unreadReader(reads: readonly FinalRead[]): string | undefined {
+    const isRetried = ({ node, process, type, index }: Op): boolean =>
+      reads.some(({ completion }) =>
+        node === undefined
+          ? completion.process === process || (type === 'info' && this.#isInvokedAfter(completion, index))
+          : completion.node === node,
+      );
+    const failed = this.#failedFinalReads.find((op) => !isRetried(op));
+    return failed && (failed.node ?? `process ${failed.process}`);
+  }
+
+  #isInvokedAfter({ process }: Op, index: number): boolean {
+    return (this.#lastReadByProcess.get(process)?.invocation.index ?? -1) > index;
   }
 
   #lastReads(isFinal: (read: ReadAttempt) => boolean | undefined): readonly FinalRead[] {
@@ -104,3 +126,6 @@ export class FinalReads {
 export function unsettledSummary(problem: string): string {
   return `${problem}; but no read is marked as final (:final? true), and these began too soon after the last update`;
 }
+
+export const unreadSummary = (reader: string): string =>
+  `no final read of ${reader} succeeded, so its copy is unknown`;

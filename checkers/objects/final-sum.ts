@@ -7,7 +7,7 @@
 import { excerpt } from '../../history/notation.ts';
 import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
 import type { Checker, CheckResult } from '../types.ts';
-import { FinalReads, unsettledSummary } from './final-reads.ts';
+import { FinalReads, unreadSummary, unsettledSummary } from './final-reads.ts';
 import { PossibleSums } from './possible-sums.ts';
 
 export type FinalSumDetails = {
@@ -42,7 +42,7 @@ export class FinalSumChecker implements Checker {
     // An addition that never completed may have taken effect.
     for (const delta of this.#pendingAdds.values()) this.#possibleSums.add(delta, 'info');
     const { acknowledgedSum: sum, min, max } = this.#possibleSums;
-    const { reads, isSettled, isComplete, summarySuffix } = this.#finalReads.finish();
+    const { reads, isSettled, isComplete, unread, summarySuffix } = this.#finalReads.finish();
     const last = new Map<string, FinalSumDetails['nodes'][string]>();
     for (const { reader, completion } of reads) {
       const { index, value } = completion;
@@ -75,6 +75,7 @@ export class FinalSumChecker implements Checker {
         : result('unknown', unsettledSummary(problem));
     }
     if (last.size === 0 || !isComplete) return result('unknown', 'the counter has no final read');
+    if (unread !== undefined) return result('unknown', unreadSummary(unread));
     const nodesText = last.size === 1 ? 'the only node' : `all ${last.size} nodes`;
     return result('valid', `${nodesText} reached the total ${expected}${summarySuffix}`);
   }

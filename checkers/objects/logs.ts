@@ -84,10 +84,12 @@ export class MessageLogChecker implements Checker {
     for (const poll of this.#polls) this.#checkOrder(poll);
     let sent = 0;
     let polled = 0;
+    let unpolled = 0;
     for (const [key, log] of this.#logs) {
       for (const message of log.messages) {
         if (message.send?.type === 'ok') sent++;
         if (message.isPolled) polled++;
+        else if (message.send?.type === 'ok') unpolled++;
         this.#checkMessage(key, log, message);
       }
     }
@@ -114,9 +116,10 @@ export class MessageLogChecker implements Checker {
     });
     if (problems.length > 0) return { checker: 'logs', ...invalidResultFields(problems, '; '), details };
     if (polled === 0) return result('unknown', 'no message was polled');
+    const rest = unpolled === 0 ? '' : `; no poll reached ${unpolled} more`;
     return result(
       'valid',
-      `${plural(sent, 'message')} in ${plural(this.#logs.size, 'log')}, each at its acknowledged offset`,
+      `${plural(sent - unpolled, 'message')} in ${plural(this.#logs.size, 'log')}, each at its acknowledged offset${rest}`,
     );
   }
 

@@ -34,6 +34,7 @@ test('the assertions check ignores declarations, a false `sometimes` assertion, 
   const result = check(
     '{"antithesis_sdk":{}}',
     'null',
+    '{"retry":{"assert_type":"x","hit":true}}',
     ...lines,
     assertionLine('always', 'cut', true).slice(0, -3),
   );
@@ -91,4 +92,35 @@ test('a `sometimes` that was declared or false, and never true, is listed', () =
     assertionLine('sometimes', 'c', false),
   ];
   expect(check(...lines, assertionLine('sometimes', 'c', true)).summary).toMatch(/; never met: "a", "b"$/);
+});
+
+function* unreadableLines(): Generator<string> {
+  yield '{"antithesis_sdk":{}}';
+  throw new Error('it is a symbolic link');
+}
+
+test.each([
+  ['is empty', [], 'valid', 'nodes/n2/assertions/0.jsonl is empty'],
+  ['has a hole', ['\0\0{"antithesis_sdk":{}}'], 'valid', 'a second process has truncated'],
+  ['cannot be opened', unreadableLines(), 'unknown', '0.jsonl cannot be read: it is a symbolic link'],
+])('a file that %s is named', (_, lines, verdict, text) => {
+  const result = new AssertionsChecker([{ node: 'n2', file: '0.jsonl', lines }]).finish();
+  expect([result.verdict, result.warnings?.[0] ?? result.summary]).toEqual([
+    verdict,
+    expect.stringContaining(text),
+  ]);
+});
+
+const numbered = (number: number, condition: boolean, line: number, hit = true): string =>
+  assertionLine('always', `replica ${number} has a quorum`, condition, hit).replace(':7}', `:${line}}`);
+
+test.each([
+  ['the SDK has listed it', [numbered(2, false, 9, false)], ' (numbers 2)'],
+  ['another line has the same words', [numbered(1, true, 8)], ' (numbers 2)'],
+  ['its own line has given other numbers', [numbered(1, true, 9)], ''],
+  ['nothing shows that it is a constant', [], ''],
+])('the kind of a failed assertion with a number, if %s', (_, others, suffix) => {
+  expect(check(...others, numbered(2, false, 9)).anomalies?.[0]?.kind).toMatch(
+    new RegExp(`replica # has a quorum${suffix.replaceAll(/[()]/g, '.')}$`),
+  );
 });

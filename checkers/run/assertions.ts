@@ -6,7 +6,7 @@
  * they promise something about many runs, so one run cannot violate them.
  *
  * An unreadable record may be a failure, so the verdict is `unknown`. Nodes are killed by faults and at the end of every
- * run, so a record that is cut off at the end of its file is only a warning.
+ * run, so a record that is cut off at the end of its file is only a warning, as is a file that lacks its first records.
  *
  * `details`: `AssertionsDetails`.
  */
@@ -15,7 +15,7 @@ import { firstOfEachKind } from '../anomalies.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import type { LogLines } from './crashes/log-lines.ts';
 import { anomalyKindFromOutput } from './crashes/log-template.ts';
-import { readSdkRecords } from './sdk-records.ts';
+import { readSdkRecords, type SdkAssertion } from './sdk-records.ts';
 
 export type FailedAssertion = {
   readonly node: string;
@@ -23,6 +23,8 @@ export type FailedAssertion = {
   /** `file:line` in the program's source, if the SDK reported it. */
   readonly location: string | null;
   readonly details: Json;
+  /** Set if the numbers in the message tell this assertion from others, instead of being values. */
+  readonly hasNumberedName?: true;
 };
 
 export type AssertionsDetails = {
@@ -54,17 +56,24 @@ export class AssertionsChecker implements Checker {
     const marks = new Map<string, number>();
     const evaluated = new Set<string>();
     const goals = new Set<string>();
+    const constants = new ConstantMessages();
     const warnings: string[] = [];
     let unreadable: string | undefined;
-    for (const { node, file, lines } of this.#outputLogs)
-      for (const record of readSdkRecords(lines)) {
+    for (const log of this.#outputLogs) {
+      const { node } = log;
+      const onLoss = (problem: string, isUnexcused: boolean): void => {
+        if (isUnexcused) unreadable ??= problem;
+        else warnings.push(problem);
+      };
+      for (const record of readSdkRecords(watchedLines(log, onLoss))) {
         if (record.kind === 'unreadable') {
-          const problem = `line ${record.line} of ${node && `nodes/${node}/assertions/`}${file} ${record.isCutOff ? 'is cut off' : 'cannot be read'}, and may be a failed assertion`;
-          if (record.isCutOff) warnings.push(problem);
-          else unreadable ??= problem;
+          const problem = `line ${record.line} of ${pathOf(log)} ${record.isCutOff ? 'is cut off' : 'cannot be read'}, and may be a failed assertion`;
+          onLoss(problem, !record.isCutOff);
           continue;
         }
         const { kind, message, location, details } = record;
+        constants.add(record);
+        if (kind === 'listed') continue;
         if (kind !== 'declared') evaluated.add(message);
         else if (goals.size < MAX_REACHED_ASSERTIONS) goals.add(message);
         if (kind === 'met' && (marks.has(message) || marks.size < MAX_REACHED_ASSERTIONS))
@@ -72,9 +81,12 @@ export class AssertionsChecker implements Checker {
         if (kind === 'failed' && !failed.has(message) && failed.size < MAX_FAILED_ASSERTIONS)
           failed.set(message, { node, message, location, details });
       }
+    }
     const unmet = [...goals].filter((message) => !marks.has(message));
     const details: AssertionsDetails = {
-      failed: [...failed.values()],
+      failed: Array.from(failed.values(), (one) =>
+        constants.has(one) ? { ...one, hasNumberedName: true } : one,
+      ),
       marks: Object.fromEntries(marks),
       ...(unmet.length > 0 && { unmet }),
     };
@@ -92,7 +104,7 @@ export class AssertionsChecker implements Checker {
     const moreSuffix = failed.size > 1 ? `, and ${failed.size - 1} more` : '';
     const anomalies = firstOfEachKind(
       details.failed.map((failure) => ({
-        kind: anomalyKindFromOutput(failureText({ ...failure, location: null })),
+        kind: kindOfAssertion(failureText({ ...failure, location: null }), failure),
         summary: failureText(failure) + detailsText(failure.details),
       })),
     );
@@ -102,6 +114,63 @@ export class AssertionsChecker implements Checker {
       summary: failureText(first) + moreSuffix,
       anomalies,
     };
+  }
+}
+
+const pathOf = ({ node, file }: LogLines): string =>
+  node === '' ? file : `nodes/${node}/assertions/${file}`;
+
+/** Passes on the lines of a file, and reports the signs that it lacks some. */
+function* watchedLines(
+  log: LogLines,
+  onLoss: (problem: string, isUnexcused: boolean) => void,
+): Generator<string> {
+  let isEmpty = true;
+  let hasHole = false;
+  try {
+    for (const line of log.lines) {
+      isEmpty = false;
+      hasHole ||= line.includes('\0');
+      yield line;
+    }
+  } catch (error) {
+    return onLoss(`${pathOf(log)} cannot be read: ${(error as Error).message}`, true);
+  }
+  // Every SDK starts its file with its version.
+  if (isEmpty && log.node !== '')
+    onLoss(`${pathOf(log)} is empty, so its process was killed before it had flushed its assertions`, false);
+  if (hasHole) onLoss(`a second process has truncated ${pathOf(log)}, so assertions may be missing`, false);
+}
+
+/** Returns the template of `text`, which describes `failure`, with the numbers that belong to the assertion's name. */
+export function kindOfAssertion(text: string, { message, hasNumberedName }: FailedAssertion): string {
+  return (
+    anomalyKindFromOutput(text) + (hasNumberedName ? ` (numbers ${message.match(/\d+/g)!.join(', ')})` : '')
+  );
+}
+
+/** Removes what `kindOfAssertion` adds to the kind that release 0.2 gave to an assertion. */
+export const kindWithoutNumbers = (kind: string): string => kind.replace(/ \(numbers [\d, ]+\)$/, '');
+
+/**
+ * Some programs build messages from data. A message with numbers is a constant if the SDK has listed it before it ran, or if
+ * an assertion at another place differs from it only in its numbers.
+ */
+class ConstantMessages {
+  readonly #listed = new Set<string>();
+  readonly #placesByTemplate = new Map<string, Map<string | null, string>>();
+
+  add({ kind, message, location }: SdkAssertion): void {
+    if (!/\d/.test(message)) return;
+    if (kind === 'listed') this.#listed.add(message);
+    const template = anomalyKindFromOutput(message);
+    const places = this.#placesByTemplate.get(template) ?? new Map<string | null, string>();
+    this.#placesByTemplate.set(template, places.set(location, message));
+  }
+
+  has({ message }: FailedAssertion): boolean {
+    const siblings = this.#placesByTemplate.get(anomalyKindFromOutput(message))?.values() ?? [];
+    return /\d/.test(message) && (this.#listed.has(message) || new Set(siblings).size > 1);
   }
 }
 

@@ -95,6 +95,10 @@ interface GoalResult {
   readonly isKnown: boolean;
 }
 
+function unmeasured(goal: string): GoalResult {
+  return { goal, text: `${goal} could not be measured`, isMet: false, isKnown: false };
+}
+
 /** Returns undefined if there is neither a measurement nor a goal. */
 function checkUpperBoundGoal(
   metric: string,
@@ -103,9 +107,9 @@ function checkUpperBoundGoal(
   unit: string,
 ): GoalResult | undefined {
   const isKnown = found !== null && found !== undefined;
-  if (!isKnown && goal === undefined) return undefined;
-  const isMet = goal === undefined || (isKnown && found <= goal);
-  const amount = isKnown ? `${Math.round(found * 10) / 10}${unit}` : 'unknown';
+  if (!isKnown) return goal === undefined ? undefined : unmeasured(metric);
+  const isMet = goal === undefined || found <= goal;
+  const amount = `${Math.round(found * 10) / 10}${unit}`;
   const goalText =
     goal === undefined
       ? ''
@@ -120,10 +124,10 @@ function checkUpperBoundGoal(
 function checkAvailabilityGoal(found: number | null, goal: number | undefined): GoalResult | undefined {
   if (goal === undefined) return undefined;
   const percent = (share: number): string => `${Math.round(share * 1000) / 10}%`;
-  const isKnown = found !== null;
-  const isMet = isKnown && found >= goal;
-  const text = `${isKnown ? percent(found) : 'none'} of all operations succeeded, ${isMet ? 'meeting the required' : 'below the required'} ${percent(goal)}`;
-  return { goal: 'availability', text, isMet, isKnown };
+  if (found === null) return unmeasured('availability');
+  const isMet = found >= goal;
+  const text = `${percent(found)} of all operations succeeded, ${isMet ? 'meeting the required' : 'below the required'} ${percent(goal)}`;
+  return { goal: 'availability', text, isMet, isKnown: true };
 }
 
 function parseTraffic(

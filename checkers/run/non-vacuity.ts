@@ -32,7 +32,7 @@ import { WorkloadPauses } from './workload-pauses.ts';
 /** A compare-and-set that always mismatches is reported only if it was invoked at least this often. */
 const MIN_CAS_ATTEMPTS = 10;
 const READ_FUNCTION =
-  /^(?:(?:final|strong)[-_])?(?:r|read|get|range|scan|select|contains|peek|poll|dequeue|drain)(?:$|[-_])/i;
+  /^(?:(?:final|strong)[-_])?(?:r|read|get|fetch|lookup|query|range|scan|select|contains|peek|poll|receive|dequeue|drain)(?:$|[-_])/i;
 const OVERRUN_TEXT =
   'the nodes stayed busy after `maxSteps` had ended the workload, so the final operations were cut short; look for a storm of messages, or raise `maxSteps`';
 const NEVER_STARTED_ADVICE = 'the run ended first; lower `after` or raise `time`';

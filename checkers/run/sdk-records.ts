@@ -9,8 +9,8 @@ import { getOwnProperty } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 
 export interface SdkAssertion {
-  /** `declared` is a goal that has not been met so far: a `sometimes` or a `reachable`. */
-  readonly kind: 'failed' | 'held' | 'met' | 'declared';
+  /** `declared` is a goal that has not been met so far: a `sometimes` or a `reachable`. `listed` is any other that has not run. */
+  readonly kind: 'failed' | 'held' | 'met' | 'declared' | 'listed';
   readonly message: string;
   /** `file:line` in the program's source, if the SDK reported it. */
   readonly location: string | null;
@@ -85,11 +85,14 @@ function recordOf(text: string, value: Json | undefined): SdkAssertion | 'unread
   if (!ASSERTION_FIELD.test(text))
     return value !== undefined || startsOtherEvent(text) ? undefined : 'unreadable';
   const assertion = getOwnProperty(value, 'antithesis_assert');
+  // The details of a program's own event may have any names.
+  const hasAllFields = ['assert_type', 'condition', 'message'].every((name) => text.includes(`"${name}"`));
+  if (value !== undefined && assertion === undefined && !hasAllFields) return undefined;
   const field = (name: string, of = assertion): Json | undefined =>
     assertion === undefined ? salvagedField(text, name) : getOwnProperty(of, name);
   const kind = kindOf(field('assert_type'), field('hit'), field('condition'), field('must_hit'));
   const message = field('message') ?? field('id');
-  if (kind === undefined || kind === 'unreadable') return kind;
+  if (kind === 'unreadable') return kind;
   if (message === undefined) return kind === 'failed' ? 'unreadable' : undefined;
   const place = field('location') ?? null;
   const file = field('file', place);
@@ -115,11 +118,11 @@ function kindOf(
   hit: unknown,
   condition: unknown,
   mustHit: unknown,
-): SdkAssertion['kind'] | 'unreadable' | undefined {
+): SdkAssertion['kind'] | 'unreadable' {
   const isUnreachable = type === 'reachability' && mustHit === false;
   const isGoal = type === 'sometimes' || (type === 'reachability' && mustHit === true);
   // The SDKs list every assertion at startup, with `hit: false`.
-  if (hit === false) return isGoal ? 'declared' : undefined;
+  if (hit === false) return isGoal ? 'declared' : 'listed';
   if (hit === true && isUnreachable) return 'failed';
   if (condition === true && !isUnreachable) return type === 'always' || hit !== true ? 'held' : 'met';
   if (type === 'sometimes') return 'declared';

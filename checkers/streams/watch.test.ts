@@ -26,6 +26,8 @@ const BATCH = '0 batch [["x","c"],["y","d"]]; 0 ok 6';
 test.each([
   [poll(A, B), 'valid'],
   [poll(), 'unknown'],
+  [`2 poll @t; 2 ok ${JSON.stringify([B, A])}`, 'unknown'],
+  [`${poll(A, B)}; 2 poll @t; 2 ok []`, 'valid'],
   ['1 poll @s; 1 ok 7', 'unknown'],
   [
     poll(B),

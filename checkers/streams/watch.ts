@@ -40,6 +40,8 @@ interface StreamSummary {
   readonly finalStreams: ReadonlyMap<string, Stream>;
   /** For each stream, the op indices of its opening and of the end of its last successful poll. */
   readonly spans: readonly (readonly [from: number, until: number])[];
+  /** A poll that returned items of a stream whose start is not known. */
+  readonly stray: StreamOperation | undefined;
 }
 
 export class WatchChecker implements Checker {
@@ -75,9 +77,14 @@ export class WatchChecker implements Checker {
   finish(): CheckResult {
     if (this.#problem !== undefined) return createCheckResult('unknown', this.#problem);
     const events = this.#recordPolledEvents();
-    const { streams, finalStreams, spans } = this.#followStreams();
+    const { streams, finalStreams, spans, stray } = this.#followStreams();
     if (this.#breaches.length > 0) return resultForBreaches('watch', this.#breaches);
     if (events === 0) return createCheckResult('unknown', 'no stream delivered an event');
+    if (stray !== undefined)
+      return createCheckResult(
+        'unknown',
+        `op ${stray.op} received from stream ${stray.stream}, but no \`open\` of it had succeeded`,
+      );
     const last = this.#changes.highestAcknowledged?.position ?? -Infinity;
     const laggingStream = [...finalStreams].find(
       ([, { isOpen, nextPosition }]) => isOpen && nextPosition <= last,
@@ -169,6 +176,8 @@ export class WatchChecker implements Checker {
     const open = new Map<string, Stream>();
     const finalStreams = new Map<string, Stream>();
     const spans = new Map<Stream, readonly [number, number]>();
+    const opened = new Set<string>();
+    let stray: StreamOperation | undefined;
     // A poll may return before the `open` that it overlaps, so an `open` counts from its invocation.
     const startOf = (step: StreamOperation): number => (step.f === 'open' ? step.op : step.end);
     for (const step of this.#streamOperations.toSorted((a, b) => startOf(a) - startOf(b))) {
@@ -176,6 +185,7 @@ export class WatchChecker implements Checker {
       if (step.f === 'open') {
         const openedStream = new Stream(step.stream, step.from, step.op, store);
         open.set(step.stream, openedStream);
+        opened.add(step.stream);
         spans.set(openedStream, [step.op, step.op]);
       } else if (step.f === 'close') open.delete(step.stream);
       else if (step.items === undefined) stream?.recordLostPoll();
@@ -183,9 +193,9 @@ export class WatchChecker implements Checker {
         for (const item of step.items) stream.checkItem(item, step.op, step.end);
         spans.set(stream, [spans.get(stream)![0], step.end]);
         if (step.op > this.#finalReads) finalStreams.set(step.stream, stream);
-      }
+      } else if (step.items.length > 0 && !opened.has(step.stream)) stray ??= step;
     }
-    return { streams: [...spans.keys()], finalStreams, spans: [...spans.values()] };
+    return { streams: [...spans.keys()], finalStreams, spans: [...spans.values()], stray };
   }
 }
 

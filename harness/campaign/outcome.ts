@@ -10,7 +10,7 @@ import type { Judged, Outcome, Subject } from '../run/subject.ts';
 import { faultsAndOverlaps } from './report/variation-coverage.ts';
 import { observeRun, type RunObservations } from './report/observed.ts';
 import { findDivergence, type Divergence } from './search/consequences.ts';
-import { undecidedChecks } from '../judge/findings/undecided.ts';
+import { lacksEvidence, undecidedChecks } from '../judge/findings/undecided.ts';
 
 export type SeedOutcome = Outcome<JudgedSeed>;
 
@@ -58,6 +58,7 @@ export function outcomeOf(run: TrialRun, time = Infinity): SeedOutcome {
     events,
     faults: faultsAndOverlaps(run.schedule),
     ...(load?.faults.relevant === 0 && load.faults.on > 0 && { hitOnlyBystanders: true }),
+    ...(checks.some(lacksEvidence) && { isPartlyRead: true }),
     ...(run.code && { code: run.code }),
     ...(recording && { observed: observeRun(recording.folder, run, time) }),
   };

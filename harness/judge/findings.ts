@@ -1,4 +1,5 @@
 /** Turns the results of a run's checks into its findings, and compares these with what the plan expects. */
+import { kindWithoutNumbers } from '../../checkers/run/assertions.ts';
 import { kindWithoutFunction } from '../../checkers/run/crashes/crashing-function.ts';
 import { checkersByName, type CheckerName } from '../../checkers/catalogue.ts';
 import { anomalyKindFromOutput } from '../../checkers/run/crashes/log-template.ts';
@@ -43,6 +44,9 @@ export function findingsOf({ checks, explanation }: CheckedRun): readonly Findin
           ...legacyCatchAllKinds(check),
           ...(checker === 'nodes' || checker === 'recovery'
             ? [kindWithoutFunction(anomaly.kind)].filter((kind) => kind !== anomaly.kind)
+            : []),
+          ...(checker === 'assertions'
+            ? [kindWithoutNumbers(anomaly.kind)].filter((kind) => kind !== anomaly.kind)
             : []),
           ...(isNamed ? [deriveFindingKind(restoreLegacyWording(summary))] : []),
           ...(isPattern && pattern !== undefined ? [pattern] : []),

@@ -13,7 +13,7 @@ import {
 } from '../../tracer/index.ts';
 import { SDK_OUTPUT_FOLDER } from '../hosts/programs/nodes/sdk-output.ts';
 import { listNodes } from '../store/node-logs.ts';
-import { isSafeFile, unsafeFileReason } from '../store/run-files.ts';
+import { unsafeFileReason } from '../store/run-files.ts';
 
 /** The output of a node's process. A node with several processes has one file for each. */
 const OUTPUT_FILE_NAME = /^output(\..+)?\.log$/;
@@ -39,9 +39,7 @@ export function readSdkOutputs(history: string): readonly LogLines[] {
   return listNodes(join(run, 'nodes')).flatMap((node) => {
     const folder = join(run, 'nodes', node, SDK_OUTPUT_FOLDER);
     const files = existsSync(folder) && statSync(folder).isDirectory() ? readdirSync(folder).sort() : [];
-    return files
-      .filter((file) => isSafeFile(run, join(folder, file)))
-      .map((file) => ({ node, file, lines: readLogLines(run, join(folder, file)) }));
+    return files.map((file) => ({ node, file, lines: readLogLines(run, join(folder, file)) }));
   });
 }
 

@@ -47,6 +47,8 @@ export interface Judged {
   readonly faults?: readonly string[];
   /** Set if faults were injected, but none reached a node that clients depend on. */
   readonly hitOnlyBystanders?: true;
+  /** Set if a part of the nodes' assertions or output was missing. */
+  readonly isPartlyRead?: true;
   /** The recording of a run that was not valid. A simulation has none, because it is cheap to repeat. */
   readonly folder?: string;
   /** Digests of the programs and files that the run read, by path. Those of the subject's earlier runs are left out. */

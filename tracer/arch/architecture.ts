@@ -84,6 +84,7 @@ export interface Architecture {
     | 'group'
     | 'special'
     | 'length'
+    | 'blockSize'
     | 'accessed'
     | 'modified'
     | 'changed'

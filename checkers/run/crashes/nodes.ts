@@ -60,6 +60,7 @@ export interface NodesOptions {
 
 /** A crash explains a node's exit if it is at most this much earlier, in ns. A wrapper script exits after its child. */
 const MAX_EXIT_DELAY = 1e9;
+export const MISSING_OUTPUT_TEXT = 'is missing, so a crashed thread may go unnoticed';
 /** Faults whose effect is never undone. */
 const PERMANENT_FAULTS = ['flip'];
 
@@ -177,7 +178,7 @@ export class NodeCrashChecker implements Checker {
         warnings.set(allowed, `not counted, because ${allowed}: ${describeLoggedCrash(crash)}`);
     }
     const unread = found.nodesWithIncompleteOutput.map(
-      (node) => `part of the output of ${node} is missing, so a crashed thread may go unnoticed`,
+      (node) => `part of the output of ${node} ${MISSING_OUTPUT_TEXT}`,
     );
     return { crashes, warnings: [...warnings.values(), ...unread] };
   }

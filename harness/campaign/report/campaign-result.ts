@@ -85,7 +85,13 @@ function searchResult(report: VerdictFields): CampaignResult | undefined {
 export function coverageWarnings(
   report: Pick<CampaignReport, 'tally' | 'uncheckedInvariants'>,
 ): readonly string[] {
-  return [...faultWarnings(report), ...invariantWarnings(report)];
+  return [...faultWarnings(report), ...invariantWarnings(report), ...evidenceWarnings(report)];
+}
+
+function evidenceWarnings({ tally: { partlyRead } }: Pick<CampaignReport, 'tally'>): readonly string[] {
+  return partlyRead === undefined
+    ? []
+    : [`${plural(partlyRead, 'seed')} passed although a part of the nodes' assertions or output was missing`];
 }
 
 /** Lists each invariant under the last field that it lacks. */

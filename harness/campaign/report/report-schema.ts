@@ -65,6 +65,7 @@ export const campaignReportSchema = z.object({
     omitted: wholeNumber.optional(),
     faultless: wholeNumber.optional(),
     offTarget: wholeNumber.optional(),
+    partlyRead: wholeNumber.optional(),
     ops: wholeNumber,
     virtual: z.number(),
     events: wholeNumber,

@@ -19,6 +19,8 @@ export interface Tally {
   readonly faultless?: number | undefined;
   /** Seeds whose faults reached no node that clients depend on. Absent if there are none. */
   readonly offTarget?: number | undefined;
+  /** Seeds that passed although a part of the nodes' assertions or output was missing. Absent if there are none. */
+  readonly partlyRead?: number | undefined;
   /** The totals of client operations, virtual time in ms, and simulated events. */
   readonly ops: number;
   readonly virtual: number;
@@ -40,11 +42,13 @@ export const EMPTY_TALLY: Tally = {
 export function addToTally(tally: Tally, outcome: Finished, status: Triage['status']): Tally {
   const next = { ...tally, seeds: tally.seeds + 1, [status]: (tally[status] ?? 0) + 1 };
   if (outcome.kind !== 'judged') return next;
-  const { ops = 0, virtual, events = 0, faults, hitOnlyBystanders } = outcome;
+  const { ops = 0, virtual, events = 0, faults, hitOnlyBystanders, isPartlyRead } = outcome;
+  const hasPassed = status === 'valid' || status === 'known';
   return {
     ...next,
     ...(faults?.length === 0 && { faultless: (tally.faultless ?? 0) + 1 }),
     ...(hitOnlyBystanders && { offTarget: (tally.offTarget ?? 0) + 1 }),
+    ...(isPartlyRead && hasPassed && { partlyRead: (tally.partlyRead ?? 0) + 1 }),
     ops: tally.ops + ops,
     virtual: tally.virtual + virtual,
     events: tally.events + events,

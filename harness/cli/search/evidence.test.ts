@@ -1,5 +1,14 @@
-/** Damages one file of a failing campaign at a time. Whatever reads the results must then fail, or name what it lacks. */
-import { cpSync, lstatSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+/** Damages one file of a failing run or campaign at a time. Whatever reads the results must then fail, or name what it lacks. */
+import {
+  cpSync,
+  lstatSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import fc from 'fast-check';
@@ -37,65 +46,92 @@ function* damages(cwd: string, isChosen: (file: string) => boolean): Generator<s
   }
 }
 
-describe.runIf((await lockstepAvailability()).available)(
-  'the evidence of a campaign',
-  { tags: ['deep'] },
-  () => {
-    const shard = (cwd: string, index: number) =>
-      faultlineIn(
+describe.runIf((await lockstepAvailability()).available)('damaged evidence', { tags: ['deep'] }, () => {
+  const shard = (cwd: string, index: number) =>
+    faultlineIn(
+      cwd,
+      ...EXEC,
+      '--seeds',
+      '2',
+      '--shard',
+      `${index}/2`,
+      '--out',
+      `results/${index}`,
+      '--',
+      'sh',
+      'test.sh',
+    );
+
+  test('merge never passes after any file of the failing shard is damaged', async () => {
+    const cwd = createProject('test -e fixed');
+    await shard(cwd, 1);
+    writeFileSync(join(cwd, 'fixed'), '');
+    expect((await shard(cwd, 2)).exitCode).toBe(0);
+    for (const file of damages(cwd, (one) => one.startsWith('1/'))) {
+      const { exitCode, stderr } = await faultlineIn(cwd, 'merge', 'damaged', '--out', 'damaged/merged');
+      expect([1, 2, 254], `${file}: ${stderr}`).toContain(exitCode);
+    }
+  });
+
+  test.each([
+    ['lose', 'set-full'],
+    ['thread', 'nodes'],
+    ['assertion', 'assertions'],
+  ])(
+    'check never passes without a word after any file is damaged in a run with the failure %s',
+    async (failure, checker) => {
+      const cwd = createProject('');
+      const fixtures = join(import.meta.dirname, 'explore/fixtures');
+      cpSync(join(fixtures, 'failing.py'), join(cwd, 'failing.py'));
+      const plan = readFileSync(join(fixtures, 'failing.yaml'), 'utf8');
+      writeFileSync(join(cwd, 'plan.yaml'), plan.replace('{ip}', `{ip} ${failure}`));
+      const run = await faultlineIn(
         cwd,
-        ...EXEC,
-        '--seeds',
-        '2',
-        '--shard',
-        `${index}/2`,
+        'run',
+        'plan.yaml',
+        '--host',
+        'lockstep',
+        '--time',
+        '1s',
         '--out',
-        `results/${index}`,
-        '--',
-        'sh',
-        'test.sh',
+        'runs',
       );
-
-    test('merge never passes after any file of the failing shard is damaged', async () => {
-      const cwd = createProject('test -e fixed');
-      await shard(cwd, 1);
-      writeFileSync(join(cwd, 'fixed'), '');
-      expect((await shard(cwd, 2)).exitCode).toBe(0);
-      for (const file of damages(cwd, (one) => one.startsWith('1/'))) {
-        const { exitCode, stderr } = await faultlineIn(cwd, 'merge', 'damaged', '--out', 'damaged/merged');
-        expect([1, 2, 254], `${file}: ${stderr}`).toContain(exitCode);
+      expect([run.exitCode, run.stdout]).toEqual([1, expect.stringContaining(`✗ ${checker}`)]);
+      cpSync(realpathSync(join(cwd, 'runs/latest')), join(cwd, 'results'), { recursive: true });
+      for (const file of damages(cwd, (one) => /^(?:history|plan|verdict|nodes\/)/.test(one))) {
+        const { exitCode, stderr } = await faultlineIn(cwd, 'check', 'damaged');
+        if (exitCode === 0) expect(stderr, file).toContain(`the run itself was invalid (${checker}`);
+        else expect([1, 2, 254], `${file}: ${stderr}`).toContain(exitCode);
       }
-    });
+    },
+  );
 
-    test('merge does not pass shards of different programs', async () => {
-      const cwd = createProject('true');
-      await shard(cwd, 1);
-      writeFileSync(join(cwd, 'test.sh'), ':');
-      await shard(cwd, 2);
-      const { exitCode, stdout } = await faultlineIn(cwd, 'merge', 'results', '--out', 'merged');
-      expect([exitCode, stdout]).toEqual([
-        2,
-        expect.stringContaining('test.sh differs between shards 1 and 2'),
-      ]);
-    });
+  test('merge does not pass shards of different programs', async () => {
+    const cwd = createProject('true');
+    await shard(cwd, 1);
+    writeFileSync(join(cwd, 'test.sh'), ':');
+    await shard(cwd, 2);
+    const { exitCode, stdout } = await faultlineIn(cwd, 'merge', 'results', '--out', 'merged');
+    expect([exitCode, stdout]).toEqual([
+      2,
+      expect.stringContaining('test.sh differs between shards 1 and 2'),
+    ]);
+  });
 
-    test('--from reruns a finding, also after a night without it, or names the damaged file', async () => {
-      const cwd = createProject('test -e fixed');
-      const night = (out: string) =>
-        faultlineIn(cwd, ...EXEC, '--seeds', '1', '--from', out, '--out', out, '--', 'sh', 'test.sh');
-      await faultlineIn(cwd, ...EXEC, '--seeds', '1', '--', 'sh', 'test.sh');
-      writeFileSync(join(cwd, 'fixed'), '');
-      for (const file of damages(cwd, (one) => one.includes('explored-'))) {
-        const { stdout, stderr } = await night('damaged');
-        expect(stdout + stderr).toMatch(
-          new RegExp(`not seen|${basename(file)} (?:is damaged|does not exist)`),
-        );
-      }
-      await night('results');
-      expect((await night('results')).stdout).toContain('not seen');
-    });
-  },
-);
+  test('--from reruns a finding, also after a night without it, or names the damaged file', async () => {
+    const cwd = createProject('test -e fixed');
+    const night = (out: string) =>
+      faultlineIn(cwd, ...EXEC, '--seeds', '1', '--from', out, '--out', out, '--', 'sh', 'test.sh');
+    await faultlineIn(cwd, ...EXEC, '--seeds', '1', '--', 'sh', 'test.sh');
+    writeFileSync(join(cwd, 'fixed'), '');
+    for (const file of damages(cwd, (one) => one.includes('explored-'))) {
+      const { stdout, stderr } = await night('damaged');
+      expect(stdout + stderr).toMatch(new RegExp(`not seen|${basename(file)} (?:is damaged|does not exist)`));
+    }
+    await night('results');
+    expect((await night('results')).stdout).toContain('not seen');
+  });
+});
 
 test('a command that cannot start replaces an old JUnit report by one with its error', async () => {
   const cwd = createProject('');

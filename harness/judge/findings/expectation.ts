@@ -1,6 +1,7 @@
 /** Decides which findings a plan or a variant expects, and whether a run with known findings tested enough. */
 import { CRASH_PREFIX } from '../../../checkers/run/crashes/exits.ts';
 import { matchesAnySignature, type Finding } from './finding.ts';
+import { isUnfinished } from './undecided.ts';
 
 export interface Expectation {
   readonly expect: 'valid' | 'invalid';
@@ -35,12 +36,12 @@ export function fulfilsExpectation(findings: readonly Finding[], expectation: Ex
   );
 }
 
-/** Returns whether the findings of a run explain why its `undecided` checks have no verdict. No crash explains an unreadable assertion. */
+/** Returns whether the findings of a run explain why its `undecided` checks have no verdict. A crash explains only a lack of operations. */
 export function explainsUnknown(
   findings: readonly Finding[],
-  undecided: readonly Pick<Finding, 'checker'>[],
+  undecided: readonly Pick<Finding, 'checker' | 'summary'>[],
 ): boolean {
-  if (undecided.some(({ checker }) => checker === 'assertions')) return false;
+  if (undecided.some(isUnfinished)) return false;
   return undecided.length === 0 || findings.some(({ checker }) => PREREQUISITE_CHECKS.includes(checker));
 }
 

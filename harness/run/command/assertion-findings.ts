@@ -1,7 +1,12 @@
 /** The failed assertions that a program reported through an Antithesis SDK. */
 import { detailsOf } from '../../../checkers/details.ts';
-import { AssertionsChecker, detailsText } from '../../../checkers/run/assertions.ts';
-import { anomalyKindFromOutput } from '../../../checkers/run/crashes/log-template.ts';
+import {
+  AssertionsChecker,
+  detailsText,
+  kindOfAssertion,
+  kindWithoutNumbers,
+  type FailedAssertion,
+} from '../../../checkers/run/assertions.ts';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ASSERTIONS_FILE } from '../../../tracer/index.ts';
@@ -22,15 +27,23 @@ export function parseAssertions(lines: Iterable<string>): SeedAssertions {
   const { failed, marks, unmet = [] } = detailsOf([check], 'assertions')!;
   const counts = [...Object.entries(marks), ...unmet.map((message) => [message, 0] as const)];
   return {
-    assertions: failed.map(({ message, location, details }) => ({
-      checker: 'assertions',
-      kind: anomalyKindFromOutput(`an assertion failed: ${message}`),
-      summary: `an assertion failed: ${message}${detailsText(details)}`,
-      ...(location !== null && { place: location }),
-    })),
+    assertions: failed.map(findingOf),
     // No fault kills a command, so nothing excuses a record that is cut off.
     unreadable: check.verdict === 'unknown' ? check.summary : check.warnings?.[0],
     marks: counts.length === 0 ? undefined : Object.fromEntries(counts),
+  };
+}
+
+function findingOf(failure: FailedAssertion): SeedFinding {
+  const { message, location, details, hasNumberedName } = failure;
+  const text = `an assertion failed: ${message}`;
+  const kind = kindOfAssertion(text, failure);
+  return {
+    checker: 'assertions',
+    kind,
+    summary: text + detailsText(details),
+    ...(hasNumberedName && { aliases: [`assertions: ${kindWithoutNumbers(kind)}`] }),
+    ...(location !== null && { place: location }),
   };
 }
 

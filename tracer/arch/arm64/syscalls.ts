@@ -49,6 +49,7 @@ export const STAT = {
   group: 28,
   special: 32,
   length: 48,
+  blockSize: 56,
   accessed: 72,
   modified: 88,
   changed: 104,

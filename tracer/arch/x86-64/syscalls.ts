@@ -44,6 +44,7 @@ export const STAT = {
   group: 32,
   special: 40,
   length: 48,
+  blockSize: 56,
   accessed: 72,
   modified: 88,
   changed: 104,

@@ -5,7 +5,7 @@ import { processor } from '../../arch/processor.ts';
 import { syscallNumber } from '../../client/syscall-names.ts';
 import { errno } from '../../kernel/libc.ts';
 import type { ArgumentChanges } from '../../kernel/tracee.ts';
-import { SDK_OUTPUT_PATH, setSdkOutputAside } from '../../main/sdk-output.ts';
+import { isSdkOutput, keepSdkOutput } from '../../main/sdk-output.ts';
 import { reserveTmpInodes } from '../../main/tmp-inodes.ts';
 import { kindOfDevice } from '../../world/descriptors.ts';
 import { NO_SUCH_FILE, USE_REAL_FILE, emulateSystemFile } from '../../world/files/system-files.ts';
@@ -33,8 +33,7 @@ function openHandler(argument: PathArgument, flagsAt: 1 | 2 | undefined): Handle
       if (thread.process.awaitsCpuidTrap) return trapCpuidFirst(thread);
       const flags = flagsOf(thread);
       const path = pathOf(thread, argument);
-      if (path === world.mounts.realPath(SDK_OUTPUT_PATH) && (flags & O_CREAT) !== 0)
-        setSdkOutputAside(world.folder);
+      if ((flags & O_CREAT) !== 0) keepSdkOutput(path, flags, thread, world);
       const contents =
         (flags & (O_WRONLY | O_RDWR)) === 0
           ? emulateSystemFile(normalizePath(path, thread), thread, world)
@@ -100,6 +99,9 @@ function open(thread: Thread, world: World, { argument, path, flags, changes }: 
     if (checksReads) traceReads(thread, world, fd);
     if (truncates) fileStatus.onWrite(status.inode);
     if (creates) fileStatus.onCreate(thread.process.descriptors.get(fd)?.inode);
+    // The SDK for C++ never flushes its stream, so a process that is killed would lose its assertions.
+    if ((flags & O_TRUNC) !== 0 && isSdkOutput(path, world))
+      fileStatus.showUnbuffered(thread.process.descriptors.get(fd)?.inode);
     if (creates && status === undefined) fileStatus.onWrite(statLocation(parentOf(location))?.inode);
     return fd;
   })();

@@ -65,6 +65,7 @@ export class FileStatus {
   /** By inode. */
   readonly #timesByInode = new Map<string, FileTimes>();
   readonly #identities = new Map<string, Identity>();
+  readonly #unbuffered = new Set<string>();
   readonly #devices = new Map<number, number>();
   readonly #endpointIdByInode = new Map<string, number>();
   readonly #ownUidAndGid = [process.getuid!(), process.getgid!()];
@@ -118,6 +119,11 @@ export class FileStatus {
       this.#timesByInode.set(inode, { ...this.#timesByInode.get(identity.original) });
   }
 
+  /** Gives a file a block size of one byte. The C library takes that as the size of a stream's buffer. */
+  showUnbuffered(inode: string | undefined): void {
+    if (inode !== undefined) this.#unbuffered.add(inode);
+  }
+
   /** Shows a file as if it had last been modified at another real time. */
   backdate(file: { readonly inode: string; readonly modified: Timespec } | undefined, time: Timespec): void {
     if (file !== undefined)
@@ -151,6 +157,7 @@ export class FileStatus {
     const type = stat.readUInt32LE(STAT.mode) & constants.S_IFMT;
     const identity = this.#identities.get(inode);
     if (identity !== undefined) applyIdentity(stat, identity, type);
+    if (this.#unbuffered.has(inode)) stat.writeInt32LE(1, STAT.blockSize);
     const device = readLong(stat, STAT.device);
     if ((device & MAJOR_NUMBER_MASK) === 0)
       writeLong(stat, STAT.device, sequentialIdFor(this.#devices, device));

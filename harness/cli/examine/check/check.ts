@@ -10,6 +10,7 @@ import { exitCodeForVerdict } from '../../verdict-exit.ts';
 import { chooseLargerHeapMb } from '../../../judge/check/heap.ts';
 import { isUsageError, LocalChecks, type HistoryChecks } from '../../../judge/check/local.ts';
 import type { PartialReport } from '../../../judge/check/protocol.ts';
+import { whyVerdictDiffers } from '../../../judge/check/recorded-verdict.ts';
 import { getPerKeyResults, reportAsJson, type Report } from '../../../judge/check/report.ts';
 import { reportLines } from '../../../views/terminal/check-lines.ts';
 import { SupervisedChecks } from '../../../judge/check/supervised.ts';
@@ -50,6 +51,8 @@ export async function check(paths: readonly string[], options: CheckCliOptions):
       reports.push(report);
       progress.clear();
       if (!options.json) stdout.lines(reportLines(report));
+      const difference = report.judged.verdict === 'valid' && (await whyVerdictDiffers(report.history));
+      if (difference) stderr.line(`warning: ${printableLine(difference)}`);
     }
   } catch (error) {
     progress.clear();
