@@ -25,6 +25,7 @@ const whole = (isComplete: boolean, passed?: string[], ...failed: string[]): Run
   undefined,
   {
     account: { isComplete, passed },
+    ...(failed.length > 0 && { verdict: 'invalid' }),
     findings: failed.map((kind) => ({ checker: 'test', kind, summary: kind })),
   },
 ];
@@ -34,7 +35,11 @@ const excused = (name: string): Run => [
 ];
 
 async function close(runs: readonly Run[], tests = TESTS, closing: Partial<JudgedTest> = {}) {
-  const account = new SuiteAccount({ tests: ['go'], suite: { tests, listingMs: 0, canSkip: true } });
+  const account = new SuiteAccount({
+    tests: ['go'],
+    suite: { tests, listingMs: 0, canSkip: true },
+    isCompiledSuite: () => true,
+  });
   for (const [only, outcome] of runs)
     account.add(
       { test: 'go', seed: 1, selection: only === undefined ? undefined : { only } },
@@ -43,7 +48,7 @@ async function close(runs: readonly Run[], tests = TESTS, closing: Partial<Judge
   const cases = await account.closingCases([], () => undefined);
   const names = [];
   for (let next = cases.next().value; next !== undefined; next = cases.next().value) {
-    names.push(next.selection!.only);
+    names.push(next.selection!.only ?? `all but ${next.selection!.skip!.join()}`);
     account.add(next, { ...PASSED, ...closing });
   }
   return { names, gap: account.gap };
@@ -67,6 +72,14 @@ test.each<[string, string[], Run[]]>([
   ],
 ])('after %s, the tests %j run alone', async (_, names, runs) => {
   expect(await close(runs)).toEqual({ names, gap: undefined });
+});
+
+test.each<[string, Run[], string[]]>([
+  ['a test fails in every whole run', [whole(true, ['open'], 'read: lost')], ['all but read']],
+  ['a whole run passes', [whole(true, ['open'], 'read: lost'), whole(true, ['open', 'read'])], []],
+  ['no test passes', [whole(true, [], 'read: lost')], []],
+])('the exit code of the other tests is checked apart if %s', async (_, runs, names) => {
+  expect((await close(runs, [listed('open'), listed('read')])).names).toEqual(names);
 });
 
 test('tests that cannot be listed, or have no verdict alone, leave a gap with its cause', async () => {

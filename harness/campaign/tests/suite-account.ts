@@ -8,6 +8,9 @@
  *    predecessors. It stays excused only if a whole run is seen to pass that test.
  *
  * The remaining tests run alone after the search, and their failures count. If they cannot be listed, the result is unknown.
+ *
+ * A test program may also fail after its tests, as Go's `TestMain` does if it finds a leak. A failed test hides that behind
+ * the same exit code. If no whole run has passed, the command therefore runs once more without the tests that did not pass.
  */
 import type { TestCase } from '../../run/command/engine.ts';
 import type { JudgedTest, TestSubject } from '../../run/command/test-subject.ts';
@@ -17,11 +20,15 @@ import type { SearchedTest } from '../report/searched-tests.ts';
 const CLOSING_LIMIT = { cpuMs: 600_000, isFinal: true } as const;
 /** More than this means that names vary from seed to seed. */
 const MAX_NAMES = 500_000;
+/** Their names must fit into one argument. */
+const MAX_SKIPPED_TESTS = 1000;
 
 const reportedName = ({ name, reportedAs = name }: ListedTest): string => reportedAs;
 
+type AccountedSubject = Pick<TestSubject, 'tests' | 'suite' | 'listTests' | 'isCompiledSuite'>;
+
 export class SuiteAccount {
-  readonly #subject: Pick<TestSubject, 'tests' | 'suite' | 'listTests'>;
+  readonly #subject: AccountedSubject;
   #tests: readonly ListedTest[] = [];
   /** Reported names that belong to several tests. */
   readonly #ambiguous = new Set<string>();
@@ -36,8 +43,11 @@ export class SuiteAccount {
   /** The tests that have run alone with a result, and whether their runner has ever reached its end. */
   readonly #alone = new Map<string, boolean>();
   readonly #failedAlone = new Set<string>();
+  #hasPassedWhole = false;
+  /** The first whole run that has failed, if its runner names the tests that passed. */
+  #failedWhole: { readonly seed: number; readonly passed: ReadonlySet<string> } | undefined;
 
-  constructor(subject: Pick<TestSubject, 'tests' | 'suite' | 'listTests'>) {
+  constructor(subject: AccountedSubject) {
     this.#subject = subject;
     this.#setTests(subject.suite?.tests ?? []);
   }
@@ -56,6 +66,9 @@ export class SuiteAccount {
     if (selection !== undefined || account === undefined || isSkipped) return;
     if (this.#passed.size < MAX_NAMES) for (const name of account.passed ?? []) this.#passed.add(name);
     this.#hasCompleteRun ||= account.isComplete;
+    this.#hasPassedWhole ||= verdict === 'valid';
+    if (verdict === 'invalid' && account.passed !== undefined)
+      this.#failedWhole ??= { seed, passed: new Set(account.passed) };
     if (!account.isComplete) this.#earlyEnd ??= { seed, cause: findings.at(-1)?.summary ?? '' };
     else if (account.passed === undefined) {
       const words = new Set(findings.flatMap(({ kind }) => kind.match(/\w+/g) ?? []));
@@ -68,7 +81,7 @@ export class SuiteAccount {
     earlier: Iterable<TestCase>,
     onNote: (line: string) => void,
   ): Promise<Iterator<TestCase, undefined>> {
-    if (this.#endsEarly && this.#tests.length === 0)
+    if ((this.#endsEarly || this.#mayHideExit) && this.#tests.length === 0)
       this.#setTests((await this.#subject.listTests?.()) ?? []);
     return this.#close(earlier, onNote);
   }
@@ -98,6 +111,13 @@ export class SuiteAccount {
     return this.#earlyEnd !== undefined && !this.#hasCompleteRun;
   }
 
+  /** The runners of interpreted languages print their other reasons to fail, and some of those depend on the selection. */
+  get #mayHideExit(): boolean {
+    return (
+      !this.#hasPassedWhole && this.#failedWhole !== undefined && this.#subject.isCompiledSuite?.() === true
+    );
+  }
+
   get #openTests(): readonly ListedTest[] {
     const isOnlyTest = this.#tests.flatMap(withMembers).length === 1;
     return isOnlyTest ? [] : this.#tests.filter((test) => !this.#isAccounted(test, false));
@@ -116,6 +136,21 @@ export class SuiteAccount {
     const open = this.#hasCompleteRun || this.#endsEarly ? this.#openTests : [];
     if (open.length > 0) onNote('running the tests alone that no whole run was seen to pass');
     for (const test of open) yield* this.#casesOf(test, undefined);
+    yield* this.#casesWithoutFailures();
+  }
+
+  *#casesWithoutFailures(): Generator<TestCase, undefined> {
+    if (!this.#mayHideExit) return;
+    const { seed, passed } = this.#failedWhole!;
+    const skip = this.#tests.filter((test) => !passed.has(reportedName(test))).map(({ name }) => name);
+    if (skip.length > 0 && skip.length < Math.min(this.#tests.length, MAX_SKIPPED_TESTS))
+      yield {
+        test: this.#subject.tests[0]!,
+        seed,
+        selection: { skip },
+        limit: CLOSING_LIMIT,
+        judgesOnlyExit: true,
+      };
   }
 
   /** `outerSeed` is set if the test is a member of one that was excused. */

@@ -182,7 +182,9 @@ export function commandEngine(
         holds: holds?.count ?? 0,
         ...(holdDropReason && { holdsDropped: holdDropReason }),
       };
-      if (needsOthers || (isCut && limit?.isFinal === false))
+      const hasOtherCause =
+        testCase.judgesOnlyExit === true && run.status !== 'passed' && !isFailureAfterTests(outcome);
+      if (needsOthers || hasOtherCause || (isCut && limit?.isFinal === false))
         return { ...run, status: 'skipped', findings: [] };
       if (run.status === 'passed' || (run.status === 'skipped' && selection !== undefined)) return run;
       const isShown = shownSeeds.admit(run);
@@ -214,6 +216,9 @@ function isSameOutcome(one: CommandOutcome, other: CommandOutcome): boolean {
     JSON.stringify([status, missing, findings.map(signatureOf)]);
   return textOf(one) === textOf(other);
 }
+
+const isFailureAfterTests = ({ status, account, findings }: CommandOutcome): boolean =>
+  status === 'failed' && account?.isComplete !== false && findings.every(({ checker }) => checker === 'exit');
 
 function seedFolderName(seed: number, { only, skip, holdsFrom }: SeedSettings): string {
   const part =

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { matchesAnySignature, signatureOf, type Finding } from '../../judge/findings/finding.ts';
-import { CRASHES_FILE, type TracerEnd } from '../../../tracer/index.ts';
+import { CRASHES_FILE, TEST_REPORT_FILE, type TracerEnd } from '../../../tracer/index.ts';
 import { determineCommandOutcome } from './command-findings.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-findings-'));
@@ -398,4 +398,64 @@ test('a closing error of the runner is a finding beside a failed test', () => {
   expect(signaturesOf(1, output)).toContain(
     'exit: exit code 1: FAIL Required test coverage of #% not reached',
   );
+});
+
+const subtestFailure = (row: string): string =>
+  `FAIL: test_tax (a.T.test_tax) ${row}\n----\nAssertionError: 1 != 2\n\n`;
+
+test('each failed subtest of unittest is a finding, which an entry for the whole test still matches', () => {
+  const rows = ['(a=1)', '[euro] (a=<a.B object at 0x7f31>)'].map(subtestFailure).join('');
+  const { findings } = outcomeOf(1, `${rows}Ran 1 test in 0.1s\n\nFAILED (failures=2)\n`);
+  expect(findings.map(signatureOf)).toEqual([
+    'test: test_tax (a.T.test_tax) (a=1): AssertionError: # != #',
+    'test: test_tax (a.T.test_tax) [euro] (a=<a.B object>): AssertionError: # != #',
+  ]);
+  const released = new Set(['test: test_tax (a.T.test_tax): AssertionError: # != #']);
+  expect(findings.every((finding) => matchesAnySignature(finding, released))).toBe(true);
+});
+
+const mochaFailure = (title: string): string =>
+  `  1 passing (3ms)\n  1 failing\n\n  1) shop\n       ${title}:\n     Error: lost\n`;
+const unittestError = (name: string): string =>
+  `ERROR: ${name} (a.T)\n----\nOSError: lost\n\nRan 1 test in 0.1s\n\nFAILED (errors=1)\n`;
+
+test.each([
+  [mochaFailure('one'), true],
+  [mochaFailure('"after all" hook for "one"'), true],
+  [mochaFailure('"after each" hook for "one"'), false],
+  [mochaFailure('"before all" hook in "shop"'), false],
+  [unittestError('tearDownClass'), true],
+  [unittestError('setUpClass'), false],
+])('after %j, whether every test has run is %s', (output, isComplete) => {
+  expect(outcomeOf(1, output).account?.isComplete).toBe(isComplete);
+});
+
+test.each([
+  ['leaked 3 connections', ['exit: exit code 1: leaked # connections']],
+  ['found no leaks', []],
+  ['stopping the server', []],
+])('the line %j after a failed test adds the findings %j', (line, signatures) => {
+  expect(signaturesOf(1, `${TAP_FAILURE}${line}\n`).slice(1)).toEqual(signatures);
+});
+
+test.each(['}', 'Node.js v20.20.2'])('the last line %j does not stand for every cause before it', (last) => {
+  const [one, other] = ['no module a', 'no database'].map((cause) => signaturesOf(1, `${cause}\n${last}\n`));
+  expect(one).not.toEqual(other);
+});
+
+test.each([
+  ["d.rb:1:in `pop'", "\tfrom d.rb:1:in `flush'\n\tfrom d.rb:2:in `<main>'", 'flush'],
+  ["<internal:thread_sync>:18:in 'Thread::Queue#pop'", "\n\tfrom d.rb:1:in 'Object#flush'", 'Object#flush'],
+])('a deadlock that Ruby detects in %s names the waiting method', (place, stack, method) => {
+  const threads = '1 threads, 1 sleeps current:0x5 main thread:0x5\n* #<Thread:0x7 sleep_forever>\n   \n';
+  const output = `${place}: No live threads left. Deadlock? (fatal)\n${threads}${stack}\n`;
+  expect(signaturesOf(1, output)).toEqual([expect.stringMatching(`\\(fatal\\) \\(in ${method}\\)$`)]);
+});
+
+test('a retry that a runner inside a script has listed is a finding, although another runner ends last', () => {
+  writeFileSync(join(folder, TEST_REPORT_FILE), '["Jest","shop › total","",""]\n');
+  onTestFinished(() => rmSync(join(folder, TEST_REPORT_FILE)));
+  expect(signaturesOf(0, 'Tests:       1 passed, 1 total\n\n  1 passing (3ms)\n')).toEqual([
+    'test: shop › total: passed only when it was retried',
+  ]);
 });

@@ -22,6 +22,8 @@ export interface TestCase {
   readonly limit?: { readonly cpuMs: number; readonly isFinal: boolean };
   /** Set while the selection may need the other tests: the signatures of the failures that already count. */
   readonly confirmed?: readonly string[];
+  /** Set if the selected tests have passed with the others, so that only the way in which the command ends counts. */
+  readonly judgesOnlyExit?: true;
   readonly measuresActivity?: boolean;
   /** Replaces the holds that the seed draws. */
   readonly holds?: readonly Hold[] | undefined;

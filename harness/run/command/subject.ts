@@ -58,6 +58,10 @@ export async function openCommand(
     tests: engine.tests,
     suite,
     listTests: async () => suite?.tests ?? listSelectedTests(command.suite(), settings, engine.runs, signal),
+    isCompiledSuite() {
+      const selector = settings.only === undefined ? command.suite()?.selector : undefined;
+      return selector?.except !== undefined && selector.startsSlowly !== true;
+    },
     folder: parent,
     holdNotes: notes,
     runs: engine.runs,

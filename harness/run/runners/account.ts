@@ -45,6 +45,7 @@ function outermost({ reports, isDirect }: TestResults): readonly TestReport[] {
 /** For a command that has exited with 0. */
 export function hasHiddenFailure(results: TestResults): boolean {
   const isScript = !results.isDirect && results.reports.every(({ runner }) => runner !== BUILT_PROGRAMS);
+  if (results.hasListedRetries) return true;
   return outermost(results).some(
     ({ runner, retries, failureTotals }) =>
       retries.length > 0 ||

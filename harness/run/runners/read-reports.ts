@@ -9,6 +9,7 @@ import { z } from 'zod';
 import { TEST_REPORT_FILE, type TracerEnd } from '../../../tracer/index.ts';
 import { isSafeFile } from '../../store/run-files.ts';
 import { judgedLines } from './judged-output.ts';
+import { listedRetries } from './formats/scripted-retries.ts';
 import { ProjectFiles } from './project-files.ts';
 import { TestReport, type Line } from './runner.ts';
 import { runnerOf, RUNNERS } from './runners.ts';
@@ -41,6 +42,8 @@ export interface TestResults {
   readonly hasRunner: boolean;
   /** Whether the command is a runner, rather than a script. Its report is then the first. */
   readonly isDirect: boolean;
+  /** Whether a runner has listed a retry itself, so that it cannot be the output of a test. */
+  readonly hasListedRetries: boolean;
   readonly sources: Sources;
 }
 
@@ -94,7 +97,11 @@ function startedRunner(argv: readonly string[], run: RunOutput): string | undefi
 }
 
 function readReports(run: RunOutput, started: string | undefined, sources: Sources): TestResults {
-  const seen = new Set(RUNNERS.filter(({ name }) => name === started));
+  const written = readRunFile(run.folder, TEST_REPORT_FILE);
+  const retries = written?.startsWith('[') === true ? listedRetries(written) : [];
+  const seen = new Set(
+    RUNNERS.filter(({ name }) => name === started || retries.some(({ runner }) => runner === name)),
+  );
   const remarks: Line[] = [];
   for (const line of outputLines(run)) {
     const { text } = line;
@@ -105,7 +112,8 @@ function readReports(run: RunOutput, started: string | undefined, sources: Sourc
     const report = new TestReport(runner);
     report.closingErrors.push(...remarks.filter(({ text }) => runner.closingError?.test(text)));
     report.hasAnnouncedEnd = remarks.some(({ text }) => runner.earlyEnd?.test(text));
-    const reportFile = runner.name === started ? readRunFile(run.folder, TEST_REPORT_FILE) : undefined;
+    const reportFile = runner.name === started ? written : undefined;
+    for (const retry of retries) if (retry.runner === runner.name) retry.addTo(report);
     runner.read({ lines: outputLines(run), reportFile, sources }, report);
     return report;
   });
@@ -113,6 +121,7 @@ function readReports(run: RunOutput, started: string | undefined, sources: Sourc
     reports,
     hasRunner: [...seen].some(({ isWrapper }) => isWrapper !== true),
     isDirect: started !== undefined,
+    hasListedRetries: retries.length > 0,
     sources,
   };
 }

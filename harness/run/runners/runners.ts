@@ -14,6 +14,7 @@ import { MOCHA } from './formats/mocha.ts';
 import { NEXTEST } from './formats/nextest.ts';
 import { NODE_TEST } from './formats/node-test.ts';
 import { PYTEST } from './formats/pytest.ts';
+import { withRetryListing } from './formats/scripted-retries.ts';
 import { UNITTEST } from './formats/unittest.ts';
 import { VITEST } from './formats/vitest.ts';
 import type { TestRunner } from './runner.ts';
@@ -53,5 +54,7 @@ export const runnerOf = (argv: readonly string[]): TestRunner | undefined =>
 
 /** Returns a command that also writes its runner's structured report, which the tracer saves in the run's folder. */
 export function withTestReport(argv: readonly string[]): readonly string[] {
-  return runnerOf(argv)?.withReportFile?.(argv, join(TRACER_FOLDER, TEST_REPORT_FILE)) ?? argv;
+  const runner = runnerOf(argv);
+  const file = join(TRACER_FOLDER, TEST_REPORT_FILE);
+  return runner === undefined ? withRetryListing(argv, file) : (runner.withReportFile?.(argv, file) ?? argv);
 }

@@ -21,6 +21,8 @@ export interface TestFailure {
   readonly crashes?: readonly string[];
   /** Set if the message may be only a line of the test's log. */
   readonly isUncertain?: boolean;
+  /** The name without the parameters of a subtest, which release 0.2 left out. */
+  readonly wholeTest?: string;
   /** The test's name in the signatures of earlier releases, if it differs. */
   readonly releasedName?: string;
 }

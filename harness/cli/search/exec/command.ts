@@ -24,7 +24,13 @@ export function execCommand(): Command {
     .addOption(faultsOption())
     .addOption(checkOption())
     .addOption(
-      new Option('--only <test>', 'run only this test of a suite, as the summary names it').conflicts('skip'),
+      new Option('--only <test>', 'run only this test of a suite, as the summary names it')
+        .conflicts('skip')
+        .argParser((name, earlier?: string) => {
+          if (earlier !== undefined)
+            throw new InvalidArgumentError(`--only takes one test, and ${earlier} is already given`);
+          return name;
+        }),
     )
     .option(
       '--skip <test>',

@@ -72,6 +72,22 @@ describe.runIf(available)('faultline exec', () => {
     },
   );
 
+  test('exec refuses a second --only instead of dropping the first', async () => {
+    const { exitCode, stderr } = await exec('--only', 'a', '--only', 'b', '--', 'true');
+    expect([exitCode, stderr]).toEqual([254, expect.stringContaining('--only takes one test')]);
+  });
+
+  test('a process that is killed does not lose the assertions in its buffer', async () => {
+    const record = JSON.stringify({
+      antithesis_assert: { hit: true, assert_type: 'always', message: 'solvent', condition: false },
+    });
+    // Like the SDK for C++, `awk` writes through a stream of the C library, which it does not flush before it ends.
+    const writer =
+      'awk \'BEGIN { print ARGV[1] > ENVIRON["ANTITHESIS_SDK_LOCAL_OUTPUT"]; getline < "/dev/stdin" }\' "$0"';
+    const { stdout } = await exec('--', 'sh', '-c', `sleep 2 | timeout -s KILL 1 ${writer}; true`, record);
+    expect(stdout).toContain('an assertion failed: solvent');
+  });
+
   test("exec fails on a failed assertion, even if a later process truncates the SDK's output file", async () => {
     const line = (message: string, condition: boolean): string =>
       JSON.stringify({ antithesis_assert: { hit: true, assert_type: 'always', message, condition } });

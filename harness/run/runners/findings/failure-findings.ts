@@ -115,7 +115,9 @@ function findingsOfReports(
     ...failures.map((failure) => {
       const { finding, signatureWithoutPlace } = testFinding(failure, sources);
       const former = released.ofFailure(failure, (failure.crashes ?? []).map(templateOfCrash));
-      return { ...finding, aliases: [signatureWithoutPlace, ...former] };
+      const whole = failure.wholeTest && testFinding({ ...failure, test: failure.wholeTest }, sources);
+      const ofWhole = whole ? [signatureOf(whole.finding), whole.signatureWithoutPlace] : [];
+      return { ...finding, aliases: [signatureWithoutPlace, ...ofWhole, ...former] };
     }),
     ...reports.flatMap(({ retries }) => retries.map((retry) => testFinding(retry, sources).finding)),
     ...findingsOfExits(unexplained, outputLines(run), results, crashes),

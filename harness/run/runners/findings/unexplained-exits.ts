@@ -16,6 +16,9 @@ export type Exit = Pick<FailedProgram, 'ending' | 'from' | 'to' | 'isTest'>;
 export const RELAYED_FAILURE =
   /^(?:g?make(?:\[\d+\])?: |rake aborted!|Command failed with status|\S+ruby\S* .*rspec .* failed$|Script .* returned with error code|npm (?:ERR!|error)|error Command failed|ninja: build stopped|FAILED: CMakeFiles|error: [Rr]ecipe |task: Failed|error: script |::error |exit status \d+$)|^\W*(?:(?:error|fail|some|the|unit|\d+)\W+)*tests?(?:\(s\)| suite| run)? (?:ha(?:s|ve) )?failed\W*$/i;
 
+/** Checks for leaks run after the last test, and often fail without another word of complaint. */
+const LEAK = /^(?!.*\b(?:no|0) (?:\w+ )?leak)\S.*\bleak(?:ed|s)?\b|^leak(?:ed|s)?\b/i;
+
 /** The same, in a recording of the first release, whose script printed no exit code. */
 const RELEASED_SCRIPT_FAILURE = /^FAIL \S+ in \S/;
 
@@ -75,6 +78,7 @@ export function findUnexplained(
   const laterCrash = crash !== undefined && crash.line > end ? crash : undefined;
   // A single test or runner has no later step, and what it wrote to stderr may follow its report.
   const hasComplaint =
-    !isTest && (laterCrash !== undefined || later.some(({ text }) => ERROR_LINE.test(text)));
+    !isTest &&
+    (laterCrash !== undefined || later.some(({ text }) => ERROR_LINE.test(text) || LEAK.test(text)));
   return isUsedCode && !hasComplaint ? undefined : { cause: findExitCause(later, laterCrash, false) };
 }

@@ -30,6 +30,8 @@ const SUMMARY_WORD =
 /** The number in `test 7` or `parse_2` is a part of a name. Other numbers are values. */
 const NUMBERED_NAME =
   /(?:test|case|check|spec|step)(?:[a-z_]*|[ #-]+)\d+\b|\b[a-z]\w*_\d+\b|(?<=\bFAIL\w*\W+)[a-z]+\d+\b/gi;
+/** Matches a last line that is the same for many errors: a bracket, a rule, or the version that Node.js prints. */
+const EMPTY_ENDING = /^[^\p{L}\d]*$|^Node\.js v\d/u;
 const MAX_CAUSES = 20;
 const MAX_DIGESTED_LINES = 100_000;
 
@@ -93,7 +95,7 @@ export class UnreadOutput {
     const isSummed =
       last !== undefined &&
       last.crash === undefined &&
-      (isSummary(last.text) || RELAYED_FAILURE.test(last.text));
+      (isSummary(last.text) || RELAYED_FAILURE.test(last.text) || EMPTY_ENDING.test(last.text));
     const results = [...this.#results].map(([template, text]) => ({ text, template }));
     const same = last && results.find(({ text }) => text.includes(last.text.trim()));
     const first = last === undefined || isSummed ? [] : [last.crash === undefined ? (same ?? last) : last];

@@ -23,16 +23,15 @@ export function withOptions(argv: readonly string[], ...options: readonly string
 
 /**
  * Returns a command that first writes a file, because runners load plugins only from files and a recording must need none.
- * The file's folder is appended to the variable `searchPath`, also if the command assigns it with `env`.
+ * `assignment` extends a variable, also if the command sets it with `env`. It is shell text, in which `$0` is the file.
  */
 export function withFile(
   argv: readonly string[],
   path: string,
   text: string,
-  searchPath?: string,
+  assignment?: string,
 ): readonly string[] {
-  const extension =
-    searchPath === undefined ? '' : ` && export ${searchPath}="\${${searchPath}:+$${searchPath}:}\${0%/*}"`;
+  const extension = assignment === undefined ? '' : ` && export ${assignment}`;
   const start = argv.findIndex((word) => basename(word) !== 'env' && !/^\w+=/.test(word));
   return argv.toSpliced(start, 0, 'sh', '-c', `${WRITE_FILE}${extension} && exec "$@"`, path, text);
 }

@@ -3,6 +3,7 @@ import type { TestRunner } from '../runner.ts';
 import { blocksOf, linesBefore, splitMessage } from './blocks.ts';
 import { stackPlaces } from './stack-frames.ts';
 import { hasSetting, programName, withFile, withOptions } from './command-line.ts';
+import { retryScript } from './scripted-retries.ts';
 
 const TOTAL = /^ {2}(\d+) (?:(passing) \(.*|(pending)|failing)$/;
 const FAILURE = /^ {2}\d+\) (.*)/;
@@ -11,15 +12,6 @@ const CONFIGURATION_FILES = [
   ...['js', 'cjs', 'json', 'jsonc', 'yml', 'yaml'].map((extension) => `.mocharc.${extension}`),
 ];
 
-/** Mocha prints nothing about a retry, so this plugin lists the tests that have needed one. */
-const retryPlugin = (file: string): string => `
-const { appendFileSync } = require('fs');
-exports.mochaHooks = { afterEach() {
-  const test = this.currentTest;
-  if (test && test.state === 'passed' && test.currentRetry() > 0)
-    appendFileSync(${JSON.stringify(file)}, test.titlePath().join(' > ') + '\\n');
-} };`;
-
 export const MOCHA: TestRunner = {
   name: 'Mocha',
   sign: TOTAL,
@@ -27,9 +19,8 @@ export const MOCHA: TestRunner = {
   matches: (argv) => /^_?mocha(?:\.js)?$/.test(programName(argv)),
   mayPrintNoTotals: (argv) => hasSetting(/reporter|^-R|^--config/, argv, CONFIGURATION_FILES),
   withReportFile: (argv, file) =>
-    withFile(withOptions(argv, `--require=${file}.cjs`), `${file}.cjs`, retryPlugin(file)),
-  read({ lines, reportFile = '' }, report) {
-    for (const test of reportFile.split('\n')) if (test !== '') report.retry(test);
+    withFile(withOptions(argv, `--require=${file}.cjs`), `${file}.cjs`, retryScript(file)),
+  read({ lines }, report) {
     let remaining = 0;
     for (const { heading, body } of blocksOf(lines, (text) => TOTAL.test(text) || FAILURE.test(text))) {
       const [, count, passing, pending] = TOTAL.exec(heading.text) ?? [];
@@ -49,6 +40,8 @@ export const MOCHA: TestRunner = {
           .slice(0, -1);
         const message = splitMessage(linesBefore(own.slice(length), /^\s+at /));
         report.fail({ test, ...message, places: stackPlaces(own), line: heading.number });
+        // Mocha leaves out the remaining tests of a suite whose hook has failed.
+        report.hasEndedEarly ||= /"(?:before all|before each|after each)" hook/.test(test);
         remaining--;
       }
       if (remaining === 0 && heading.number > 0) report.end(heading.number);

@@ -4,7 +4,7 @@ import { blocksOf, linesBefore } from './blocks.ts';
 import { pythonPlaces } from './stack-frames.ts';
 import { programName } from './command-line.ts';
 
-const FAILURE = /^(?:FAIL|ERROR|UNEXPECTED SUCCESS): (\w+ \([\w.<>]+\))/;
+const FAILURE = /^(?:FAIL|ERROR|UNEXPECTED SUCCESS): (\w+ \([\w.<>]+\))( [[(].*)?/;
 const TOTAL = /^Ran (\d+) tests? in /;
 const RESULT = /^(OK|FAILED|NO TESTS RAN)(?: \(.*?(?:skipped=(\d+).*)?\))?$/;
 /** Skipped classes and subtests count as skips but not as tests, so the totals can hide a test that passed. */
@@ -22,7 +22,7 @@ export const UNITTEST: TestRunner = {
       [FAILURE, TOTAL, RESULT].some((one) => one.test(text)),
     )) {
       const { text, number } = heading;
-      const test = FAILURE.exec(text)?.[1];
+      const [, test, subtest] = FAILURE.exec(text) ?? [];
       const [, result, skipped = 0] = RESULT.exec(text) ?? [];
       total = Number(TOTAL.exec(text)?.[1] ?? total);
       if (test !== undefined) {
@@ -30,8 +30,11 @@ export const UNITTEST: TestRunner = {
         const lastFrame = traceback.findLastIndex((line) => line.startsWith('  File "'));
         const message = traceback.slice(lastFrame + 1).find((line) => /^[^\s-]/.test(line)) ?? '';
         const isUnexpected = text.startsWith('UNEXPECTED');
+        // The tests of that class or module have not started.
+        report.hasEndedEarly ||= /^setUp(?:Class|Module) /.test(test);
         report.fail({
-          test,
+          test: test + (subtest ?? '').replaceAll(/ at 0x[\da-f]+/g, ''),
+          ...(subtest !== undefined && { wholeTest: test, releasedName: test }),
           message: isUnexpected ? 'unexpected success' : message,
           places: pythonPlaces(traceback),
           line: number,

@@ -11,9 +11,13 @@ import { javascriptPlaces, stackPlaces } from './stack-frames.ts';
 const FAILURE = /^ FAIL {2}(?:\|(.+?)\| | (\S+) {2})?(.+)/;
 const UNHANDLED_ERROR = /^⎯+ (Unhandled (?:Rejection|Error)|Uncaught Exception) ⎯+$/;
 const TOTALS = /^ +Tests {2}(?:\d+ |no tests)/;
-const CONFIGURATION_FILES = ['vitest', 'vite'].flatMap((name) =>
+export const CONFIGURATION_FILES = ['vitest', 'vite'].flatMap((name) =>
   ['js', 'mjs', 'cjs', 'ts', 'mts', 'cts'].map((extension) => `${name}.config.${extension}`),
 );
+/** Matches arguments to which a report cannot be added. */
+export const KEEPS_ARGUMENTS = /--outputFile(?!\.)|\bjson\b|(?:^| )(?:--|bench|list)(?: |$)/;
+/** Matches a configuration that may choose reporters, which those on the command line would replace. */
+export const SETS_REPORTERS = /reporters|outputFile|^(?:-[cr]$|--config|--root)/;
 const ERROR_COUNT = /^⎯+\[\d+\/(\d+)\]⎯$/;
 const FRAME = /^ ❯ /;
 
@@ -27,11 +31,9 @@ export const VITEST: TestRunner = {
   withReportFile(argv, file) {
     const words = argv.join(' ');
     const hasReporter = words.includes('--reporter');
-    if (/--outputFile(?!\.)|\bjson\b|(?:^| )(?:--|bench|list)(?: |$)/.test(words)) return argv;
-    // A reporter on the command line would replace those of the configuration.
     if (
-      !hasReporter &&
-      hasSetting(/reporters|outputFile|^(?:-[cr]$|--config|--root)/, argv, CONFIGURATION_FILES)
+      KEEPS_ARGUMENTS.test(words) ||
+      (!hasReporter && hasSetting(SETS_REPORTERS, argv, CONFIGURATION_FILES))
     )
       return argv;
     return [

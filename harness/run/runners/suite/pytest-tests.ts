@@ -72,7 +72,12 @@ export function pytestTests(cwd: string): TestSelector {
     except: (args, names) => ['-p', PLUGIN_NAME, ...names.map((name) => `--faultline-skip=${name}`), ...args],
     complete: (argv) =>
       argv.includes(PLUGIN_NAME)
-        ? withFile(argv, join(TRACER_FOLDER, `${PLUGIN_NAME}.py`), PLUGIN, 'PYTHONPATH')
+        ? withFile(
+            argv,
+            join(TRACER_FOLDER, `${PLUGIN_NAME}.py`),
+            PLUGIN,
+            'PYTHONPATH="${PYTHONPATH:+$PYTHONPATH:}${0%/*}"',
+          )
         : argv,
   };
 }

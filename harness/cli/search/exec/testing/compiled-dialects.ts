@@ -7,6 +7,13 @@ const goCases = (bad: string): string =>
     `for _, s := range []string{"a b", "a[1]"} { t.Run(s, func(t *testing.T) { if s == "${bad}" { t.Error("lost") } }) }`,
   );
 
+const GO_MAIN = `var leaks []string
+func TestMain(m *testing.M) {
+  code := m.Run()
+  for _, name := range leaks { println("error: test_" + name, "has leaked"); code = 1 }
+  os.Exit(code)
+}`;
+
 const GO: Dialect = {
   name: 'go test',
   probe: 'go version',
@@ -20,10 +27,11 @@ const GO: Dialect = {
     exit: go('os.Exit(1)'),
     hang: go('time.Sleep(time.Hour)'),
     'failing parameter': goCases('a[1]'),
+    'failing hook': go('leaks = append(leaks, "NAME")'),
   },
   files: (tests) => ({
     'go.mod': 'module shop\ngo 1.20\n',
-    'shop_test.go': `package shop\nimport ("os"; "testing"; "time")\nvar _, _ = os.Exit, time.Sleep\n${tests}`,
+    'shop_test.go': `package shop\nimport ("os"; "testing"; "time")\nvar _ = time.Sleep\n${GO_MAIN}\n${tests}`,
   }),
   command: ['go', 'test', '-vet=off'],
   variants: [['-failfast'], ['-count=2']],

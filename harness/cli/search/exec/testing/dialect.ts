@@ -10,6 +10,7 @@ export const FAILING_KINDS = [
   'retry',
   'unexpected success',
   'failing parameter',
+  'failing hook',
 ] as const;
 export type Kind = (typeof HEALTHY_KINDS)[number] | (typeof FAILING_KINDS)[number];
 

@@ -130,11 +130,28 @@ const MOCHA: Dialect = {
   name: 'Mocha',
   probe: 'command -v mocha',
   hasTitles: true,
-  tests: { ...JAVASCRIPT_TESTS, retry: RETRIED, hang: 'it("NAME", (done) => {});' },
+  tests: {
+    ...JAVASCRIPT_TESTS,
+    retry: RETRIED,
+    hang: 'it("NAME", (done) => {});',
+    'failing hook':
+      'describe("NAME", () => { it("a", () => {}); after(() => { throw new Error("lost"); }); });',
+  },
   files: (tests) => ({ 'test/shop.js': `describe('shop', () => {\n${tests}});\n` }),
   command: ['mocha', '--retries=1'],
   variants: [['--bail'], ['--reporter=dot']],
 };
+
+/** The same runner, started by a script of its package. */
+function behindNpm(dialect: Dialect): Dialect {
+  const manifest = { scripts: { test: `true && ${dialect.command.join(' ')}` }, jest: { transform: {} } };
+  return {
+    ...dialect,
+    name: `${dialect.name} behind npm test`,
+    files: (tests) => ({ ...dialect.files(tests), 'package.json': JSON.stringify(manifest) }),
+    command: ['npm', 'test', '--'],
+  };
+}
 
 const PROVE: Dialect = {
   name: 'prove',
@@ -249,6 +266,7 @@ export const SCRIPT_DIALECTS = [
   JEST,
   VITEST,
   MOCHA,
+  ...[JEST, VITEST, MOCHA].map(behindNpm),
   PROVE,
   BATS,
   MINITEST,
