@@ -5,6 +5,7 @@
 import { basename } from 'node:path';
 import type { Thread } from '../../world/thread.ts';
 import { follow, isPointer, stackPointers, WORD_BYTES, type Memory } from './interpreter-memory.ts';
+import { objectsOfType } from './python-heap.ts';
 import { lineAt } from './python-lines.ts';
 
 interface Layout {
@@ -17,16 +18,19 @@ interface Layout {
   readonly text: number;
   /** The offset of the first line in a code object. Absent before 3.11, whose tables of lines have other formats. */
   readonly firstLine?: number;
+  /** The offsets in a coroutine of its state and of its code. Absent before 3.11, where it points to its frame until it ends. */
+  readonly coroutine?: { readonly state: number; readonly code: number };
 }
 
 const LAYOUTS: readonly Layout[] = [
-  { frame: [72], code: 0, caller: 8, text: 40, firstLine: 68 }, // 3.13 and 3.14
-  { frame: [56, 0], code: 0, caller: 8, text: 40, firstLine: 68 }, // 3.12
-  { frame: [56, 8], code: 32, caller: 48, text: 48, firstLine: 72 }, // 3.11
+  { frame: [72], code: 0, caller: 8, text: 40, firstLine: 68, coroutine: { state: 67, code: 72 } }, // 3.13 and 3.14
+  { frame: [56, 0], code: 0, caller: 8, text: 40, firstLine: 68, coroutine: { state: 67, code: 72 } }, // 3.12
+  { frame: [56, 8], code: 32, caller: 48, text: 48, firstLine: 72, coroutine: { state: 75, code: 16 } }, // 3.11
   { frame: [24], code: 32, caller: 24, text: 48 }, // up to 3.10
 ];
 const STATE = { previous: 0, next: 8, interpreter: 16 } as const;
 const OBJECT = { type: 8, length: 16, typeName: 24, stringState: 32, basicSize: 32, bytes: 32 } as const;
+const COROUTINE = { frame: 16, isAwaiting: -1 } as const;
 const FRAME_INSTRUCTION = 56;
 const CODE_LINE_TABLE = 136;
 /** Since 3.11, a thread's state has the kernel's id of the thread at one of these offsets. */
@@ -40,15 +44,18 @@ const MAX_DEPTH = 200;
 const MAX_TEXT_LENGTH = 1000;
 const LIBRARY_FILE = /^<(?!string|stdin)|\/lib(?:64)?\/python[\d.]+t?\/|-packages\/|\/bin\/py\.?test/;
 
-/** Returns the program's own functions for each thread, innermost first. Returns none for an unknown version. */
+/**
+ * Returns the program's own functions for each thread, innermost first, and for each coroutine that is suspended at an
+ * `await`. Returns none for an unknown version.
+ */
 export function pythonStacks(threads: readonly Thread[]): readonly (readonly string[])[] {
   for (const thread of threads) {
     const found = findStates(thread);
     if (found === undefined) continue;
-    return found.states.map((state) =>
-      framesOf(thread.memory, state, found.layout).map(
-        (frame) => `${basename(frame.file, '.py')}:${frame.function}`,
-      ),
+    const { memory } = thread;
+    const stacks = found.states.map((state) => framesOf(memory, state, found.layout));
+    return [...stacks, ...awaitingCoroutines(memory, found.layout).map((frame) => [frame])].map((frames) =>
+      frames.map((frame) => `${basename(frame.file, '.py')}:${frame.function}`),
     );
   }
   return [];
@@ -96,7 +103,7 @@ function linkedStates(memory: Memory, state: number): readonly number[] | undefi
 }
 
 /** Since 3.14, the low bits of the pointer are flags. */
-function codeOf(memory: Memory, frame: number, layout: Layout): number {
+function codeOf(memory: Memory, frame: number, layout: Pick<Layout, 'code'>): number {
   const pointer = follow(memory, frame, [layout.code]);
   return pointer - (pointer % WORD_BYTES);
 }
@@ -104,7 +111,10 @@ function codeOf(memory: Memory, frame: number, layout: Layout): number {
 function typeOf(memory: Memory, object: number): string | undefined {
   const name = follow(memory, object, [OBJECT.type, OBJECT.typeName]);
   return name > 0 && name < 2 ** 48
-    ? memory.read(name, WORD_BYTES).toString('latin1').split('\0', 1)[0]
+    ? memory
+        .read(name, 2 * WORD_BYTES)
+        .toString('latin1')
+        .split('\0', 1)[0]
     : undefined;
 }
 
@@ -119,6 +129,24 @@ function framesOf(memory: Memory, state: number, layout: Layout): readonly Pytho
     frame = follow(memory, frame, [layout.caller]);
   }
   return frames;
+}
+
+function awaitingCoroutines(memory: Memory, layout: Layout): readonly Omit<PythonFrame, 'line'>[] {
+  const { coroutine } = layout;
+  const codeOfAwaiting = (object: number): number => {
+    if (coroutine === undefined) return codeOf(memory, follow(memory, object, [COROUTINE.frame]), layout);
+    const isAwaiting = memory.readStruct(object + coroutine.state, 1).readInt8() === COROUTINE.isAwaiting;
+    return isAwaiting ? codeOf(memory, object, { code: coroutine.code }) : 0;
+  };
+  const codes = new Set(
+    objectsOfType(memory, (object) => typeOf(memory, object) === 'coroutine').map(codeOfAwaiting),
+  );
+  return [...codes].flatMap((code) => {
+    const [file, name] = typeOf(memory, code) === 'code' ? stringsOf(memory, code, layout) : [];
+    return file === undefined || name === undefined || LIBRARY_FILE.test(file)
+      ? []
+      : { file, function: name };
+  });
 }
 
 function lineOf(memory: Memory, frame: number, code: number, { firstLine }: Layout): number | undefined {

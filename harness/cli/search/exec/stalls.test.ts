@@ -49,6 +49,21 @@ const PROGRAMS = [
     functions: 'a:flush',
   },
   {
+    file: 'tasks.py',
+    source: [
+      'import asyncio',
+      'async def ended(): await asyncio.sleep(0)',
+      'async def flush():',
+      '  task = asyncio.create_task(ended())',
+      '  await task',
+      '  await asyncio.Event().wait()',
+      'asyncio.run(flush())',
+    ].join('\n'),
+    build: 'python3 -V',
+    command: 'python3 tasks.py',
+    functions: 'tasks:<module>,tasks:flush',
+  },
+  {
     file: 'a.rb',
     source: 'def flush = [1].each { Queue.new.pop }\nThread.new { flush }\nsleep',
     build: 'ruby -v',
