@@ -208,6 +208,16 @@ test('cached results, a file without selected tests and a runner that prints not
   expect(judge('ctest-pass', { code: 0, command: 'ctest -Q', report: 'ctest-none' }).status).toBe('skipped');
 });
 
+test.each([
+  ["{ retry: 2, reporters: ['junit'] }", 1],
+  ["{ reporters: ['junit'] }", 0],
+  ['{ retry: 2 }', 0],
+])('Vitest with the settings %s has %i notes about retries', (settings, count) => {
+  const edit = (text: string): string =>
+    /^-- \S+ --$/m.test(text) ? `-- js/vite.config.js --\n${settings}\n${text}` : text;
+  expect(judge('vitest-pass', { code: 0, edit }).testNotes).toHaveLength(count);
+});
+
 test('a file that asserts without node:test is a test', () => {
   const edit = (text: string): string => text.replace('none.node.mjs --\n', "$&import 'node:assert';\n");
   expect(judge('node-none', { code: 0, edit }).status).toBe('passed');

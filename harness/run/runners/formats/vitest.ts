@@ -1,7 +1,9 @@
 /** The output of Vitest, or its JSON report if the user has chosen a reporter that prints no totals. Only that report shows retries. */
-import { basename } from 'node:path';
+import { basename, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
+import { readSource } from '../project-files.ts';
 import type { TestReport, TestRunner } from '../runner.ts';
+import type { Sources } from '../sources.ts';
 import { blocksOf, linesBefore, splitMessage } from './blocks.ts';
 import { hasSetting, programName } from './command-line.ts';
 import { parseJsonReport, readJsonReport } from './jest.ts';
@@ -43,8 +45,12 @@ export const VITEST: TestRunner = {
       `--outputFile.json=${file}`,
     ];
   },
-  read({ lines, reportFile }, report) {
+  read({ lines, reportFile, sources }, report) {
     readRetries(reportFile, report);
+    if (reportFile === undefined && hasUnseenRetries(sources))
+      report.notes.add(
+        'The configuration of Vitest hides its retries, because it chooses the reporters; give it --reporter=default.',
+      );
     /** Tests with the same error are listed together above it. */
     let tests: { test: string; releasedName: string }[] = [];
     let last = 0;
@@ -74,6 +80,19 @@ export const VITEST: TestRunner = {
     if (report.ends.length === 0 && readReportFile(reportFile, report)) report.end(last);
   },
 };
+
+function hasUnseenRetries(sources: Sources): boolean {
+  const answer = sources.ask('retries of Vitest', ({ cwd }) => {
+    const settings = CONFIGURATION_FILES.map((file) => readSource(join(cwd, file)) ?? '').join('\n');
+    const command = sources.argv.join(' ') + (readSource(join(cwd, 'package.json')) ?? '');
+    const isUnseen =
+      SETS_REPORTERS.test(settings) &&
+      /\bretry\b/.test(settings + command) &&
+      !/vitest.* --reporter/.test(command);
+    return isUnseen ? 'unseen' : undefined;
+  });
+  return answer !== undefined;
+}
 
 /** A test that has passed keeps the errors of its earlier attempts. */
 function readRetries(text: string | undefined, report: TestReport): void {
