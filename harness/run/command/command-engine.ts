@@ -158,7 +158,10 @@ export function commandEngine(
     async function finish(traced: TracedRun): Promise<CommandRun> {
       const { virtualMs, steps, cpuMs, activity, hash, folder, holds, holdDropReason } = traced;
       const first = join(parent, seedFolderName(seed, settings));
-      const earlier = folderSeries(first).findLast((other) => hadSettings(other, settings));
+      // Each case that lists its holds has other ones, so a difference from an earlier run would say nothing.
+      const earlier = list
+        ? undefined
+        : folderSeries(first).findLast((other) => hadSettings(other, settings));
       const comparisonWithEarlier = earlier === undefined ? undefined : compareRuns(earlier, folder);
       const outcome = judge(traced, settings);
       const isCut = traced.end.kind === 'unsupported' && traced.end.isCut === true;

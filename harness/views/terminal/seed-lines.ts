@@ -94,7 +94,7 @@ export function explanationLines({ shrunk, ...result }: ExplainedSeed): readonly
 }
 
 export const isolationProgressText = (test: string, runs: number): string =>
-  printableLine(`running ${test} alone · ${plural(runs, 'seed')}`);
+  printableLine(`running ${test} alone · ${plural(runs, 'run')}`);
 
 export const shrinkProgressText = (name: string, holds: number, runs: number): string =>
   `shrinking ${name} · ${plural(holds, 'hold')} left · ${plural(runs, 'run')}`;

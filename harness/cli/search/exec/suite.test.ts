@@ -71,6 +71,34 @@ describe.runIf((await lockstepAvailability()).available)('exec on a suite', { ta
   );
 
   test.runIf(isInstalled('go'))(
+    'explains a failure of the whole suite on its test alone, and prints a command that repeats that run',
+    async () => {
+      const cwd = mkdtempSync(join(tmpdir(), 'faultline-suite-'));
+      onTestFinished(() => rmSync(cwd, { recursive: true }));
+      cpSync(new URL('../../../diagnose/cause/fixtures/go', import.meta.url), cwd, { recursive: true });
+      // A short search does not divide so many tests.
+      const others = Array.from({ length: 9 }, (_, nth) => `func TestOther${nth}(t *testing.T) {}\n`);
+      writeFileSync(join(cwd, 'others_test.go'), `package races\nimport "testing"\n${others.join('')}`);
+      const command = [...GO_TEST, '-run', 'Lazy|Other'];
+      const exec = async (...options: string[]) =>
+        JSON.parse((await faultlineIn(cwd, 'exec', '--json', '--jobs', '1', ...options, ...command)).stdout);
+      const whole = await exec('--seeds', '1000', '--no-split', '--fail-fast', '--no-shrink');
+      const { failures, findings } = await exec(
+        '--seed',
+        String(whole.failures[0].seed),
+        '--seeds',
+        '2',
+        '--fail-fast',
+      );
+      const alone = failures.at(-1);
+      expect(alone).toMatchObject({ only: 'TestLazy', cause: { kind: 'race' } });
+      const options = /exec (.*) -- go/.exec(alone.repeat)![1]!.split(' ');
+      expect((await exec(...options)).failures).toMatchObject([{ hash: alone.hash }]);
+      expect(findings[0].repeat).toMatch(/exec (?!.*--holds-from)/);
+    },
+  );
+
+  test.runIf(isInstalled('go'))(
     'reports a race that breaks two tests once, and its page starts with their failures and that cause',
     async () => {
       const cwd = copyShop();
