@@ -2,9 +2,11 @@ import { expect, test } from 'vitest';
 import { Failures } from './failures.ts';
 import { relatedFinding } from './related-findings.ts';
 
-/** Each word is a seed, each letter a finding, and `!` a power loss. */
+/** Each word is a seed, each letter a finding, `!` a power loss, and `.` a seed without a finding. */
 test.each([
-  ['a ab ab', 'same seeds'],
+  ['ab ab', 'same seeds'],
+  ['a ab ab . . . . . . .', 'same seeds'],
+  ['a ab ab . . . . . .', undefined],
   ['a ab b', undefined],
   ['a! a! b! b!', 'power loss'],
   ['a! a! b! b', undefined],
@@ -12,9 +14,12 @@ test.each([
 ])('the seeds %s relate b to a by: %s', (seeds, reason) => {
   const failures = new Failures();
   for (const [seed, word] of seeds.split(' ').entries()) {
-    const findings = [...word.replace('!', '')].map((kind) => ({ checker: 'set', kind, summary: '' }));
+    const findings = [...word.replace(/[!.]/, '')].map((kind) => ({ checker: 'set', kind, summary: '' }));
     failures.add(findings, { seed }, word.endsWith('!') ? 'power-loss' : 'none');
   }
   const { groups } = failures;
-  expect(groups.map((group) => relatedFinding(group, groups)?.reason)).toEqual([undefined, reason]);
+  expect(groups.map((group) => relatedFinding(group, groups, seeds.split(' ').length)?.reason)).toEqual([
+    undefined,
+    reason,
+  ]);
 });

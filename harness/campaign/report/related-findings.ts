@@ -9,13 +9,21 @@ interface Relation {
   readonly reason: 'same seeds' | 'power loss';
 }
 
+/** A frequent finding accompanies every rare one, so a coincidence counts only if it is less likely than this. */
+const MAX_CHANCE = 0.1;
+
 /** Relates a group to one that precedes it in `groups`, which are ordered by descending size. */
-export function relatedFinding(group: FailureGroup, groups: readonly FailureGroup[]): Relation | undefined {
+export function relatedFinding(
+  group: FailureGroup,
+  groups: readonly FailureGroup[],
+  seedCount: number,
+): Relation | undefined {
   if (!hasVerdict(group.checker)) return undefined;
   const larger = groups.slice(0, groups.indexOf(group));
-  const companion = larger.find(({ failures }) => {
+  const companion = larger.findLast(({ count, failures }) => {
     const seeds = new Set(failures.map(({ seed }) => seed));
-    return group.failures.filter(({ seed }) => seeds.has(seed)).length === group.count;
+    const isWithin = group.failures.filter(({ seed }) => seeds.has(seed)).length === group.count;
+    return isWithin && (count === group.count || (count / seedCount) ** group.count <= MAX_CHANCE);
   });
   if (companion !== undefined) return { other: companion, reason: 'same seeds' };
   const other = needsPowerLoss(group) ? larger.find(needsPowerLoss) : undefined;

@@ -56,7 +56,7 @@ export function explorationLines(
     ...(report.reach === undefined ? [] : ['', ...formatMarkSearchResults(report.reach)]),
     ...groups.flatMap((group) => [
       ...(verbose ? ['', ...formatFailureGroup(group, MAX_SEEDS)] : formatFailureGroup(group, 1)),
-      ...relationLines(group, groups),
+      ...relationLines(group, groups, report.tally.seeds),
     ]),
     ...(failures.length > MAX_GROUPS
       ? [
@@ -199,8 +199,12 @@ function formatFailureGroup(group: FailureGroup, maxSeeds: number): readonly str
   ];
 }
 
-function relationLines(group: FailureGroup, groups: readonly FailureGroup[]): readonly string[] {
-  const relation = relatedFinding(group, groups);
+function relationLines(
+  group: FailureGroup,
+  groups: readonly FailureGroup[],
+  seedCount: number,
+): readonly string[] {
+  const relation = relatedFinding(group, groups, seedCount);
   if (relation === undefined) return [];
   const evidence =
     relation.reason === 'same seeds'
