@@ -55,6 +55,8 @@ export class Describer {
     const { error } = this.#at(index);
     if (error !== undefined) return ERROR_FATES[error];
     if (undone.includes(index)) return 'undone';
+    const missed = versions.find(({ operation }) => this.#beganBefore(index, operation));
+    if (missed !== undefined) return `began before call ${missed.operation + 1}`;
     const lost = versions.filter(({ operation }) => operation === index).length;
     if (lost === 0) return undefined;
     return lost < this.#history.fileChanges.get(index)!.versions.length ? 'partly lost' : 'lost';
@@ -126,7 +128,15 @@ export class Describer {
               `Call msync on ${file} between the stores that depend on each other. Its pages reach the disk in any order.`,
               kept,
             )
-          : cause(`a write without a sync ${where}`, `Sync ${file} before ${this.#cite(before)}.`, kept);
+          : cause(
+              `a write without a sync ${where}`,
+              this.#history.operations
+                .slice(0, before)
+                .some((_, index) => this.#beganBefore(index, operation))
+                ? `Start a sync of ${file} after call ${operation + 1}, and wait for it before ${this.#cite(before)}.`
+                : `Sync ${file} before ${this.#cite(before)}.`,
+              kept,
+            );
       case 'unsynced name':
         return cause(
           `a change of a folder without a sync ${where}`,
@@ -182,6 +192,13 @@ export class Describer {
     const operation = this.#history.operations[index];
     if (operation === undefined) throw new Error(`the log has no operation ${index}`);
     return operation;
+  }
+
+  /** Whether call `index` is a sync by another thread, which ended after the write but does not cover it. */
+  #beganBefore(index: number, write: number): boolean {
+    const sync = this.#at(index);
+    const { node } = this.#at(write);
+    return sync.kind === 'sync' && sync.covers <= write && write < index && (sync.node ?? node) === node;
   }
 
   #fileOf(index: number): string {

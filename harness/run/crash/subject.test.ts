@@ -158,9 +158,16 @@ describe.runIf((await lockstepAvailability()).available)('exec --faults', () => 
 
   test('finds a sync that another thread makes too early in some seeds', async () => {
     const { search, faultline } = createStore();
-    expect(signaturesOf(await search('power-loss', './store race', '--seeds', '40', '--fail-fast'))).toEqual([
-      'power-loss: lost file data',
-    ]);
+    const result = await search('power-loss', './store race', '--seeds', '40', '--fail-fast');
+    expect(signaturesOf(result)).toEqual(['power-loss: lost file data']);
+    // A sync that is listed after the write must say why it does not count.
+    const fates = result.findings[0]!.explanation.calls.filter(({ text }) => /^(write|fsync)/.test(text)).map(
+      ({ fate }) => fate,
+    );
+    expect([
+      [undefined, 'lost'],
+      ['lost', 'began before call 2'],
+    ]).toContainEqual(fates);
     expect(await faultline('replay')).toMatchObject({
       exitCode: 1,
       stdout: expect.stringContaining('identical'),
@@ -304,7 +311,7 @@ describe.runIf((await lockstepAvailability()).available)('exec --faults', () => 
     expect(counts[1]! + counts[2]!).toBe(counts[0]);
     expect(await faultline('merge', 'a', 'b', '--reporter', 'junit=junit.xml')).toMatchObject({
       exitCode: 1,
-      stdout: expect.stringContaining(`${counts[0]! + 1} states`),
+      stdout: expect.stringMatching(`missing step: +Sync data.new[^]* of ${counts[0]! + 1} states`),
     });
     expect(shell('cat junit.xml')).toContain('Sync data.new before call 3');
   });

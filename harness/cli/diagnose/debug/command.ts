@@ -36,7 +36,8 @@ export function debugCommand(): Command {
       'after',
       `
 By default, a run stops where its node crashed or at the start of the failing operation, and a seed of exec
-stops before its first instruction. The whole cluster waits while gdb has stopped, and no virtual time passes.
+stops before its first instruction, or with --faults at the call of its fault.
+The whole cluster waits while gdb has stopped, and no virtual time passes.
 Breakpoints, watchpoints, "continue", "step" and "reverse-continue" work; changing a variable does not.
 "monitor when" prints the time. After gdb has quit, the run is compared with the recording. With a
 time, a step or an op to stop at, it ends where gdb has left it.

@@ -11,6 +11,7 @@ import { runStatusOf, testCaseForRun, type ReportedRun } from '../../../views/ci
 import { report, whyUnwritable, type Reporter } from '../../../views/ci/reporters.ts';
 import { testCaseForError, type RunStatus, type TestCase } from '../../../views/ci/test-case.ts';
 import { pageLine } from '../../../views/terminal/campaign/earlier-lines.ts';
+import { crashSearchLines } from '../../../views/terminal/campaign/crash-search-lines.ts';
 import { explorationLines } from '../../../views/terminal/campaign/explore-lines.ts';
 import {
   inputLines,
@@ -171,7 +172,7 @@ function mergedExploration(
           ...recordTrend(trend, exploration, { startedAt, isComplete: isComplete(mergedCampaign) }),
         ]
       : [
-          ...mergedTestLines(exploration),
+          ...(tests.states === undefined ? mergedTestLines(exploration) : crashSearchLines(exploration)),
           ...(tests.optionError === undefined ? [] : [tests.optionError]),
           pageLine(folder),
         ];

@@ -4,6 +4,7 @@ import { campaignResult, coverageWarnings } from '../../../campaign/report/campa
 import { hasVerdict, type FailureGroup } from '../../../campaign/report/failures.ts';
 import { unitOf, type CampaignReport } from '../../../campaign/report/report.ts';
 import { byCause } from '../../../campaign/tests/test-findings.ts';
+import { capitalize } from '../../../judge/explain/checks/topic.ts';
 import { truncateText } from '../../report/counterexample.ts';
 import {
   callout,
@@ -120,7 +121,7 @@ function totalsContent(report: CampaignReport, findings: readonly CampaignFindin
   const { seeds, valid, invalid, unknown, crashed, hung, known = 0, skipped = 0 } = report.tally;
   const isNew = findings.some(({ status }) => status.tone === 'invalid');
   const all: readonly (readonly [string, number, Tone?])[] = [
-    [unitOf(report) === 'run' ? 'Runs' : 'Seeds', seeds],
+    [capitalize(`${unitOf(report)}s`), seeds],
     [report.tests ? 'Passed' : 'Valid', valid, 'valid'],
     [report.tests ? 'Failed' : 'Violations', invalid, isNew ? 'invalid' : 'expected'],
     ...(known > 0 ? [['Known', known, 'expected'] as const] : []),

@@ -1,5 +1,6 @@
 /** The sections of a campaign's page that relate its findings to each other. */
 import { unitOf, type CampaignReport } from '../../../campaign/report/report.ts';
+import { capitalize } from '../../../judge/explain/checks/topic.ts';
 import { code, link, longTable, narrowColumn, note, numberColumn, ratioBar, table } from '../components.ts';
 import { badge, type Section } from '../document.ts';
 import { joinContent, markup, type Content } from '../markup.ts';
@@ -39,7 +40,7 @@ export function overviewSection(
   const columns = [
     narrowColumn('Status'),
     'Finding',
-    narrowColumn(unitOf(report) === 'run' ? 'Runs' : 'Seeds'),
+    narrowColumn(capitalize(`${unitOf(report)}s`)),
     numberColumn('First seed'),
   ];
   const fresh = findings.filter(({ status }) => status.text !== 'known');

@@ -81,7 +81,7 @@ export function verdictHeading(report: CampaignReport): string {
   if (verdict === 'invalid') return chalk.red('FAILED');
   return report.interrupted
     ? chalk.yellow('INTERRUPTED')
-    : verdict === 'valid'
+    : verdict === 'valid' && report.missingShards === undefined
       ? chalk.green('PASSED')
       : chalk.yellow('UNKNOWN');
 }

@@ -118,8 +118,7 @@ export function verdictLine(report: CampaignReport): string {
         : verdict === 'unknown' || report.missingShards !== undefined
           ? `${chalk.bold.yellow('UNKNOWN')}  ${all}`
           : `${chalk.bold.green('PASSED')}  ${valid === seeds ? all : share(valid)}`;
-  const virtualTime = report.tests?.states === undefined ? `, ${roughDuration(virtual)} of virtual time` : '';
-  return `${head}${rest}${virtualTime} in ${roughDuration(report.elapsed)}`;
+  return `${head}${rest}, ${roughDuration(virtual)} of virtual time in ${roughDuration(report.elapsed)}`;
 }
 
 export function mergedTestLines(report: CampaignReport): readonly string[] {
