@@ -1,8 +1,8 @@
 /**
- * `npm run bench -- mutations [--seed 1] [--count 30] [--tests 12] [--in PATH] [--only ID,…]`: changes one condition at a time
+ * `npm run bench -- mutations [--seed 1] [--count 30] [--tests 12] [--in AREA|PATH] [--only ID,…]`: changes one condition at a time
  * in the code that decides a verdict, a gate or a cause, and counts how often a quick test fails.
  *
- * Each area gets an equal part of `--count`. `--in` draws only from the files under a path, and `--only` repeats mutations
+ * Each area gets an equal part of `--count`. `--in` draws only from one area or path, and `--only` repeats mutations
  * by their ids. Only the nearest `--tests` files run, and child processes use the unchanged bundle, so all of `npm test`
  * catches at least this share. The mutations are applied to a copy of the checkout.
  */
@@ -77,6 +77,7 @@ async function failingTests(tests: readonly string[]): Promise<readonly string[]
 }
 
 const passingTests = new Set<string>();
+const brokenTests = new Set<string>();
 
 /** Returns the first test file that fails only with the mutation. */
 async function catchingTest(mutation: Mutation): Promise<string | undefined> {
@@ -84,13 +85,19 @@ async function catchingTest(mutation: Mutation): Promise<string | undefined> {
   const built = file.startsWith('checkers/porcupine/') ? file.replace('/src/', '/dist/') : `dist/${file}`;
   const path = join(copy, built.replace(/ts$/, 'js'));
   const original = readFileSync(path);
-  const tests = testsOf(file).slice(0, Number(options.tests));
+  const tests = testsOf(file)
+    .filter((test) => !brokenTests.has(test))
+    .slice(0, Number(options.tests));
   writeFileSync(path, compile(applyMutation(sources.get(file)!, mutation)));
   let failing = await failingTests(tests.slice(0, FIRST_TESTS));
   if (failing.length === 0) failing = await failingTests(tests.slice(FIRST_TESTS));
   writeFileSync(path, original);
   const broken = await failingTests(failing.filter((test) => !passingTests.has(test)));
-  if (broken.length > 0) throw new Error(`${broken.join(', ')} fails or times out without a mutation`);
+  if (broken.length > 0) {
+    console.log(`left out, because it fails or times out without a mutation: ${broken.join(', ')}`);
+    for (const test of broken) brokenTests.add(test);
+    return await catchingTest(mutation);
+  }
   for (const test of failing) passingTests.add(test);
   return failing[0];
 }
@@ -99,7 +106,10 @@ const candidates = Object.entries(AREAS)
   .map(([area, pattern]) => ({
     area,
     mutations: [...sources]
-      .filter(([file]) => pattern.test(file) && !TEST_CODE.test(file) && file.startsWith(options.in))
+      .filter(
+        ([file]) =>
+          pattern.test(file) && !TEST_CODE.test(file) && (area === options.in || file.startsWith(options.in)),
+      )
       .flatMap(([file, text]) => mutationsOf(file, text))
       .filter(({ id }) => options.only?.split(',').includes(id) ?? true),
   }))
