@@ -162,7 +162,7 @@ describe.runIf(available)('results from CI', { tags: ['deep'] }, () => {
       expectSuccess(await faultline('debug', run, '--', '-batch', '-ex', 'backtrace'), /^#0 /m);
     // So short a budget may leave the questions undecided.
     expect((await faultline('why', run, '--budget', '1s')).all).toMatch(/^saved as .*why\.json$/m);
-    const chosen = ['--finding', signature];
+    const chosen = ['--finding', signature, ...(program === 'plan' ? ['--confirm', '0'] : [])];
     expectSuccess(await faultline('shrink', run, ...chosen), /\S/);
     if (program === 'plan') expectSuccess(await faultline('replay'), IDENTICAL);
   });
