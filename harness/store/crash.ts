@@ -61,8 +61,11 @@ const explanationSchema = z.object({
 const recordSchema = z.object({
   fault: faultSchema,
   check: z.string().optional(),
-  /** A checksum of the operations up to the fault. In a run with another, the fault's numbers mean something else. */
-  shape: z.number(),
+  /** The operations up to each stop; see `run/crash/recorded-fault.ts`. */
+  shapes: z
+    .array(z.object({ digest: z.number(), files: z.array(count).readonly(), calls: lines.optional() }))
+    .min(1)
+    .readonly(),
   isReduced: z.boolean(),
   status: z.enum(['passed', 'failed', 'unknown']),
   reason: z.string(),

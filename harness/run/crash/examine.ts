@@ -1,5 +1,4 @@
 /** Turns a failing fault into a record for a maintainer: reduces it, finds its cause, and locates its calls in the code. */
-import { addDigests } from '../../../platform/disk/log/contents.ts';
 import { lossAt, type Loss } from '../../../platform/disk/log/loss.ts';
 import type { Stop } from '../../../platform/disk/log/operations.ts';
 import { formatFrame, type FileLogRecord } from '../../../tracer/index.ts';
@@ -9,6 +8,7 @@ import { describeEnd } from '../command/command-findings.ts';
 import { findCrashCause, type CrashCause } from './cause.ts';
 import { describeFileSystems, Describer } from './describe.ts';
 import { LoggedRun, Undecided } from './logged-run.ts';
+import { shapesOf } from './recorded-fault.ts';
 import { reduceStop } from './reduce.ts';
 import type { StateFinding, StoppedRuns, Trials } from './trials.ts';
 
@@ -27,13 +27,6 @@ export interface ExamineRequest {
   readonly explains: boolean;
 }
 
-/** Covers the operations that the numbers of a fault refer to. */
-export function shapeOf(fault: Fault, stopped: StoppedRuns): number {
-  return stopped
-    .map(({ run, stop }) => run.shapeUntil(fault.stop === undefined ? run.firstError + 1 : stop.moment))
-    .reduce(addDigests);
-}
-
 export async function examineFault(
   trials: Trials,
   given: Fault,
@@ -49,7 +42,7 @@ export async function examineFault(
   const record = {
     fault,
     check: trials.runner.command.settings.check,
-    shape: shapeOf(fault, stopped),
+    shapes: shapesOf(fault, stopped, explains),
     isReduced,
     findings,
   };

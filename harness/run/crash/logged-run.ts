@@ -88,6 +88,12 @@ export class LoggedRun {
   /** Returns a checksum of the operations before a moment. It leaves out data and names, which may hold a time or an id. */
   shapeUntil(moment: number): number {
     const operations = this.history.operations.slice(0, moment);
-    return crc32(operations.map(({ kind, node, error }) => `${kind} ${node} ${error}`).join());
+    const order = new Map<number | undefined, number>(this.nodesUntil(moment).map((node, at) => [node, at]));
+    return crc32(operations.map(({ kind, node, error }) => `${kind} ${order.get(node)} ${error}`).join());
+  }
+
+  /** Returns the files and folders of the operations before a moment, in the order of their first use. */
+  nodesUntil(moment: number): readonly number[] {
+    return [...new Set(this.history.operations.slice(0, moment).flatMap(({ node }) => node ?? []))];
   }
 }

@@ -299,7 +299,23 @@ describe.runIf((await lockstepAvailability()).available)('exec --faults', () => 
     shell('echo "echo new >t; sync t; mv t data" >save.sh');
     expect(await faultline('replay', folder)).toMatchObject({
       exitCode: 2,
-      stdout: expect.stringContaining('did not take place'),
+      stdout: expect.stringMatching(/did not take place, because call 3 was rename\w* and is now fsync/),
+    });
+  });
+
+  test('a finding replays in a folder at another depth', async () => {
+    const { folder, shell, search } = createProject();
+    const { findings } = await search(
+      'power-loss',
+      'echo a >t; echo b >u; sync u; mv t data',
+      '--check',
+      'test -s data',
+    );
+    const deeper = join(folder, 'a/b');
+    shell('mkdir -p a/b; cp -r data results a/b');
+    expect(await faultlineIn(deeper, 'replay', findings[0]!.folder)).toMatchObject({
+      exitCode: 1,
+      stdout: expect.stringContaining('identical, byte for byte'),
     });
   });
 

@@ -4,8 +4,9 @@ import type { Finding } from '../../judge/findings/finding.ts';
 import { saveCrash, type CrashRecord } from '../../store/crash.ts';
 import { holdOptionsOf } from '../command/hold-settings.ts';
 import type { TracedRun, TracedRuns } from '../command/traced-runs.ts';
-import { examineFault, shapeOf } from './examine.ts';
+import { examineFault } from './examine.ts';
 import { Undecided } from './logged-run.ts';
+import { locateFault } from './recorded-fault.ts';
 import { cpuLimitOf, CrashRunner, type CrashCommand } from './runner.ts';
 import { Trials } from './trials.ts';
 
@@ -57,14 +58,11 @@ async function judge(
   holds: HoldOptions | undefined,
   { recorded, explains, reducesFor }: FaultRerun,
 ): Promise<CrashRecord> {
-  const { fault, shape, findings, isReduced } = recorded;
+  const { findings, isReduced } = recorded;
   try {
     const trials = new Trials(runner, seed, holds, await runner.runCommand(seed, holds, {}));
     await trials.verifyCheck();
-    if (shapeOf(fault, await trials.stoppedRuns(fault)) !== shape)
-      throw new Undecided(
-        'the recorded fault did not take place, because the file operations before it have changed; search again with exec --faults',
-      );
+    const fault = await locateFault(trials, recorded);
     const reduction = reducesFor ? 'wanted' : isReduced ? 'done' : 'none';
     return await examineFault(trials, fault, { finding: reducesFor ?? findings[0], reduction, explains });
   } catch (error) {

@@ -1,6 +1,8 @@
 /** Implements `faultline trace`. */
 import { setImmediate } from 'node:timers/promises';
 import { locateRecording } from '../../../diagnose/recording/locate.ts';
+import type { AnyRecording } from '../../../diagnose/recording/open.ts';
+import { untilExact } from '../../../diagnose/recording/recording.ts';
 import { DEFAULT_KINDS, type Kind, type TraceEvent } from '../../../diagnose/trace/event.ts';
 import {
   nodesOf,
@@ -39,6 +41,12 @@ export async function trace(path: string, options: TraceOptions): Promise<ExitCo
       const showStatus = (text: string): void => (stderr.isTerminal ? stderr.status(text) : undefined);
       stderr.lines(recordedBuildLines(recording));
       showStatus('replaying the run');
+      if (await missesFault(recording, signal).finally(() => showStatus(''))) {
+        stderr.line(
+          'The recorded fault does not cause its finding here, so no events are listed; "faultline replay" says why.',
+        );
+        return EXIT.unknown;
+      }
       const comparison = await replayTimeline(recording, filter, signal, (events) => {
         showStatus('');
         return printEvents(events, json, width, signal);
@@ -51,6 +59,15 @@ export async function trace(path: string, options: TraceOptions): Promise<ExitCo
       return EXIT.unknown;
     }),
   );
+}
+
+/** The hash of a run does not cover the results of its calls, so the same steps can make other file operations. */
+async function missesFault(recording: AnyRecording, signal: AbortSignal): Promise<boolean> {
+  const [finding] = recording.findings;
+  if (recording.kind !== 'seed' || recording.seed.crash === undefined || finding === undefined) return false;
+  const recurs = async (): Promise<boolean> =>
+    (await recording.experiment(recording.recordedCase, { signal })).outcomeOf(finding) === 'failed';
+  return !(await untilExact(recording, recurs, Boolean));
 }
 
 async function printEvents(
