@@ -27,14 +27,17 @@ export function describeProject(
 }
 
 /**
- * Returns where a recorded project is now: around the run folder, at its old path, or around the working directory.
- * Returns the old path if it is in none of these places.
+ * Returns where a recorded project is now: around the run folder, around the working directory, or at its old path.
+ * A run folder that has not moved prefers the old path. Returns the old path if the project is in none of these places.
  */
 export function locateProject({ path, runFolder, files }: RecordedProject, runFolderNow: string): string {
   const around = isWithin(runFolder, path)
     ? [resolve(realpathSync(runFolderNow), relative(runFolder, path))]
     : [];
-  const places = [...around, path, ...ancestorsOf(process.cwd())];
+  const here = ancestorsOf(process.cwd());
+  // Whoever opens a download inside a checkout means that checkout, even if the recording one is on the same machine.
+  const places =
+    realpathSync(runFolderNow) === runFolder ? [...around, path, ...here] : [...around, ...here, path];
   const counts = places.map((place) => files.filter((file) => existsSync(join(place, file))).length);
   // Another checkout lacks the files that were never committed.
   const minMatches = Math.min(Math.floor(files.length / 2) + 1, Math.max(1, ...counts));

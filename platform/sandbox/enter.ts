@@ -17,8 +17,8 @@ export const PARENT_PIPE_FD = 3;
 const INIT_SCRIPT = `ulimit -S -c 0
 "$@" ${PARENT_PIPE_FD}<&- & main=$!
 (read -r _ <&${PARENT_PIPE_FD}; kill -9 $main) >/dev/null 2>&1 & watch=$!
-wait $main; code=$?
-kill -9 $watch
+wait $main 2>/dev/null; code=$?
+kill -9 $watch 2>/dev/null
 exit $code`;
 
 const NAMESPACE_FLAGS = ['--net', '--mount', '--ipc', '--pid', '--fork', '--kill-child', '--mount-proc'];

@@ -1,15 +1,18 @@
 /** The frame of every command that runs a recording again. */
 import { relative } from 'node:path';
 import { chalkStderr } from 'chalk';
+import { printableLine } from '../../../platform/text/printable.ts';
+import { HOLDS_FILE } from '../../../tracer/index.ts';
 import { openRecording, type AnyRecording, type OpenOptions } from '../../diagnose/recording/open.ts';
 import { recordHere, type LocalRecording } from '../../diagnose/replay/record-here.ts';
 import { formatProblems, InvalidPlanError } from '../../plan/index.ts';
+import { HoldSettingsError } from '../../run/command/hold-settings.ts';
 import { BuildError } from '../../run/runners/build/build-tests.ts';
 import { GoTestError } from '../../run/go/toolchain.ts';
-import { localRecordingLines } from '../../views/terminal/change-lines.ts';
+import { localRecordingLines, otherProjectLines } from '../../views/terminal/change-lines.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { listenForInterruption } from '../interruption.ts';
-import { stderr } from '../output.ts';
+import { printError, stderr } from '../output.ts';
 import { confirmConnection } from './consent.ts';
 
 const DEFAULT_RESULTS_FOLDER = 'results';
@@ -33,6 +36,7 @@ export async function withRecording(
   let recording: AnyRecording | undefined;
   try {
     recording = await openRecording(path, options);
+    stderr.lines(otherProjectLines(recording.folder));
     if (recording.kind === 'plan') await confirmConnection(recording.plan, options.yes);
     else if (options.choosesBuild !== true) await recording.restoreBuild?.(stderr.line);
     const local = options.runsAsItIs === true ? undefined : await localRecordingOf(recording, options.out);
@@ -47,6 +51,8 @@ export async function withRecording(
     if (error instanceof InvalidPlanError) stderr.block(formatProblems(error.problems, chalkStderr));
     else if (error instanceof BuildError || error instanceof GoTestError)
       stderr.printProgramOutput(`faultline: ${error.message}`);
+    else if (error instanceof HoldSettingsError)
+      printError(printableLine(`${path}: ${HOLDS_FILE} is missing or damaged`));
     else throw error;
     return EXIT.usage;
   } finally {

@@ -1,4 +1,5 @@
 /** What the tools say when the program, its sources or Faultline are not the ones that were recorded. */
+import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
 import { printableLine } from '../../../platform/text/printable.ts';
 import { formatWithCommas } from '../../../platform/text/text.ts';
@@ -8,7 +9,8 @@ import { hasChangedSources } from '../../diagnose/recording/seed-recording.ts';
 import type { LocalRecording } from '../../diagnose/replay/record-here.ts';
 import { faultlineBuild } from '../../run/plan/environment.ts';
 import type { ChangedInput } from '../../store/inputs.ts';
-import { isWithin } from '../../store/project.ts';
+import { isWithin, locateProject } from '../../store/project.ts';
+import { readSurroundings } from '../../store/surroundings.ts';
 
 const MAX_SHOWN_CHANGES = 8;
 
@@ -55,6 +57,16 @@ export function localRecordingLines({ folder, changed, missing }: LocalRecording
       `The recorded run does not repeat exactly here, but it fails in the same way. Continuing with this machine's run: ${displayPathOf(folder)}`,
     ),
   ];
+}
+
+/** Names the project of a moved run folder if the user is working elsewhere, because edits there have no effect. */
+export function otherProjectLines(folder: string): readonly string[] {
+  const project = readSurroundings(folder)?.project;
+  if (project === undefined || project.runFolder === folder) return [];
+  const root = locateProject(project, folder);
+  return isWithin(process.cwd(), root) || !existsSync(root)
+    ? []
+    : [printableLine(`Using the project in ${root}.`)];
 }
 
 /** For a run that did not repeat. */
