@@ -459,3 +459,22 @@ test('a retry that a runner inside a script has listed is a finding, although an
     'test: shop › total: passed only when it was retried',
   ]);
 });
+
+test.each<[TracerEnd | number, string, boolean | undefined]>([
+  [{ kind: 'timeout' }, '1..4\n', false],
+  [{ kind: 'timeout' }, '1..1\n', undefined],
+  [0, '1..4\n', undefined],
+])('after the end %j and only the plan %j, whether every test has run is %s', (end, output, isComplete) => {
+  expect(outcomeOf(end, output).account?.isComplete).toBe(isComplete);
+});
+
+test.each([
+  ['R..                    [100%]', 'failed'],
+  ['..                     [100%]', 'passed'],
+])('pytest -qq with a test that is listed twice and the progress %j has %s', (progress, status) => {
+  const testCase = '<testcase classname="test_a" name="test_load" />';
+  writeFileSync(join(folder, TEST_REPORT_FILE), `<testsuite>${testCase}${testCase}</testsuite>`);
+  writeFileSync(join(folder, 'tests.json'), JSON.stringify({ runner: 'pytest', sources: {} }));
+  onTestFinished(() => [TEST_REPORT_FILE, 'tests.json'].forEach((file) => rmSync(join(folder, file))));
+  expect(outcomeOf(0, `${progress}\n`).status).toBe(status);
+});

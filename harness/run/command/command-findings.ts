@@ -84,11 +84,18 @@ export function determineCommandOutcome(
     ...outcome,
     ...(missing !== undefined && { missing }),
     ...(asserted.marks && { marks: asserted.marks }),
+    ...(hasFailed && !tests.hasRunner && announcesTests(run) && { account: { isComplete: false } }),
     ...(tests.hasRunner && {
       testNotes: [...tests.reports.flatMap((report) => [...report.notes]), ...(outcome.testNotes ?? [])],
       account: { isComplete: hasExited && unfinished === undefined, passed: passedTests(tests, hasExited) },
     }),
   };
+}
+
+/** A plan of TAP is too common a text to identify a runner, but it is all that one prints if its first test never ends. */
+function announcesTests(run: EndedCommand): boolean {
+  for (const { text } of outputLines(run)) if (/^1\.\.(?:[2-9]|[1-9]\d+)$/.test(text)) return true;
+  return false;
 }
 
 function judgeFailure(evidence: Evidence, only: string | undefined): CommandOutcome {

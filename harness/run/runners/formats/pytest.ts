@@ -15,6 +15,8 @@ const PART = /^=+ (.+?) =+$/;
 const TRACEBACK_TITLE = /^_+ (?!_ )(?:ERROR (?:at \w+ of|collecting) )?(.+?) _+$/;
 const CAPTURED_OUTPUT = /^-+ (?:Captured|generated) .* -+$/;
 const COLLECTION_FAILED = /^!+ Interrupted: \d+ errors? during collection/;
+/** Matches a line of progress with a repeated attempt, which is all that `-qq` shows of it. */
+const RERUN_PROGRESS = /^[.sxXFE]*R[.sxXFER]*(?: +\[[ \d%/]+\])?$/;
 const HEADINGS = [PART, TRACEBACK_TITLE, CAPTURED_OUTPUT, SUMMARY_LINE, TOTALS, COLLECTION_FAILED];
 const CONFIGURATION_FILES = [
   'pytest.ini',
@@ -48,6 +50,7 @@ export const PYTEST: TestRunner = {
     // A report that is cut off lacks failures that the output has.
     const reportFile = /<\/testsuites?>\s*$/.test(xml?.slice(-100) ?? '') ? xml : undefined;
     let totals = '';
+    let showsRerun = false;
     let tracebacks: Traceback[] = [];
     let summary: Line[] = [];
     let part = '';
@@ -58,6 +61,7 @@ export const PYTEST: TestRunner = {
       part = PART.exec(text)?.[1] ?? part;
       last = end;
       for (const line of body) readRetry(line, report);
+      showsRerun ||= body.some((line) => RERUN_PROGRESS.test(line) && /[.F]/.test(line));
       const isInTracebacks = part === 'FAILURES' || part === 'ERRORS';
       const title = isInTracebacks ? TRACEBACK_TITLE.exec(text)?.[1] : undefined;
       hasTitles = title !== undefined || (hasTitles && !PART.test(text));
@@ -80,7 +84,8 @@ export const PYTEST: TestRunner = {
     const failed = reportFile === undefined ? tracebacks : readJunit(reportFile, report);
     addFailures(failed, summary, report);
     if (reportFile !== undefined) report.failureTotals.push(sumOf(/(\d+) (?:failed|errors?)\b/g, totals));
-    if (/\d reruns?\b/.test(totals)) addReruns(failed, reportFile !== undefined, report);
+    if (totals === '' ? showsRerun : /\d reruns?\b/.test(totals))
+      addReruns(failed, reportFile !== undefined, report);
     // `-qq` prints no totals.
     if (report.ends.length === 0 && (reportFile !== undefined || part === 'short test summary info'))
       report.end(last);
