@@ -17,7 +17,7 @@ import type { Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 
 /** The same in every run, because the environment affects a program's memory. */
-export const SDK_OUTPUT_PATH = join(TRACER_FOLDER, ASSERTIONS_FILE);
+const SDK_OUTPUT_PATH = join(TRACER_FOLDER, ASSERTIONS_FILE);
 export const SDK_VARIABLES = { ANTITHESIS_SDK_LOCAL_OUTPUT: SDK_OUTPUT_PATH };
 
 /** The path that the harness gives to a node, outside or inside a container. */

@@ -15,7 +15,7 @@ import type { FindingOutcome } from '../../recording/recording.ts';
 import type { SeedCase, SeedRecording } from '../../recording/seed-recording.ts';
 
 export const FINDING: Finding = { checker: 'test', kind: 'lost update', summary: 'lost update' };
-export const OTHER_FINDING: Finding = { checker: 'test', kind: 'bad total', summary: 'bad total' };
+const OTHER_FINDING: Finding = { checker: 'test', kind: 'bad total', summary: 'bad total' };
 export const HOLD: Hold = { binary: 'program', at: 0x1000, from: 0, pass: 1, for: 5 };
 const HELD: HeldThread = {
   pid: 1,
