@@ -19,6 +19,7 @@ const AREAS: Readonly<Record<string, RegExp>> = {
   gate: /^harness\/(campaign\/([^/]+$|report\/[^/]+$|tests\/)|run\/runners\/)/,
   cause: /^harness\/(diagnose\/cause|run\/crash)\//,
 };
+const BUILT_PATHS = ['dist', 'checkers/porcupine/dist', 'THIRD-PARTY-NOTICES.txt', 'bom.cdx.json'];
 const TEST_CODE = /\.test\.ts$|\/(testing|fixtures)\//;
 /** Most mutations fail one of the very nearest files, so these run first and alone. */
 const FIRST_TESTS = 2;
@@ -43,7 +44,7 @@ const listed = await execa('git', ['ls-files', '--cached', '--others', '--exclud
 });
 const files = listed.stdout.filter((file) => existsSync(file));
 // With newer sources than the build, Vitest would build again and undo the mutation.
-for (const path of [...files, 'dist', 'checkers/porcupine/dist'])
+for (const path of [...files, ...BUILT_PATHS])
   cpSync(path, join(copy, path), { recursive: true, preserveTimestamps: true });
 symlinkSync(resolve('node_modules'), join(copy, 'node_modules'));
 
