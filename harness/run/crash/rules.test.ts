@@ -105,3 +105,11 @@ test.each<[script: string, accepted: RegExp, cause: object]>([
     expect(await findCrashCause(history, reduced, fails), JSON.stringify(stop)).toEqual(expected);
   }
 });
+
+test('a file is lost although an equal one has not been replaced yet', () => {
+  const run = runOf('a=o b=o', 'create s; write s 0 x; create t; write t 0 y; rename s a; rename t b');
+  const state = stateAt(run.history, { moment: 5, lost: [{ from: 0 }] });
+  expect(new Rules(run).breaches(run.initial, state, 'none')).toMatchObject([
+    { rule: 'lost file', path: '/a' },
+  ]);
+});

@@ -111,10 +111,20 @@ export class Rules {
       (this.#after.get(path) ?? this.#before.get(path))!.contents;
     const isCutShort = (path: string): boolean =>
       files.has(path) && isProperPrefix(files.get(path)!.contents, expectedAt(path));
+    const isUnchanged = (path: string): boolean =>
+      files.get(path)?.contents.digest === this.#before.get(path)?.contents.digest;
+    // A file that waits to be replaced itself is no backup of another, even if the two happen to be equal.
+    const waiting = new Set(this.#rewritten.filter(isUnchanged));
+    const backups = new Set(
+      [...files].filter(([path]) => !waiting.has(path)).map(([, { contents }]) => contents.digest),
+    );
     const keepsOld = (path: string): boolean => {
       const { node, contents } = this.#before.get(path)!;
+      const copies = this.#after.has(path) ? backups : digests;
       return (
-        digests.has(contents.digest) || (!this.#emptied.has(node) && nodes.has(initial.get(path)?.node ?? -1))
+        waiting.has(path) ||
+        copies.has(contents.digest) ||
+        (!this.#emptied.has(node) && nodes.has(initial.get(path)?.node ?? -1))
       );
     };
     const isComplete = (path: string): boolean => {
