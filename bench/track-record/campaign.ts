@@ -2,9 +2,8 @@
 import { execa } from 'execa';
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { ProcessTreeCpuMeter } from './cpu-time.ts';
+import { POLL_INTERVAL_MS, ProcessTreeCpuMeter } from './cpu-time.ts';
 
-const POLL_INTERVAL_MS = 500;
 const PROGRESS_LINE = /^[\d,]+ seeds?( ·|$)/;
 
 export interface CampaignOptions {

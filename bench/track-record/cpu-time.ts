@@ -1,6 +1,9 @@
 /** Measures the CPU time of a process and its descendants. */
 import { readProcessTree, totalSeconds } from '../process-tree.ts';
 
+/** How often to read a meter. */
+export const POLL_INTERVAL_MS = 500;
+
 export class ProcessTreeCpuMeter {
   readonly #rootPid: number;
   /** The last reading of every process that was seen. */

@@ -1,4 +1,4 @@
-/** Measures the rows of swarms and aimed plans in wall time. */
+/** Measures the rows of swarms and aimed plans in CPU time. */
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Options } from './options.ts';

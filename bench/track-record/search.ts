@@ -1,12 +1,13 @@
 /** Runs one `faultline` command and watches its output for the symptoms of published bugs. */
 import { execa } from 'execa';
 import { join, resolve } from 'node:path';
+import { POLL_INTERVAL_MS, ProcessTreeCpuMeter } from './cpu-time.ts';
 
 export const ROOT = resolve(import.meta.dirname, '../../..');
 
 export interface SymptomSearchResult {
   readonly outcome: 'found' | 'clean' | 'other violation' | 'inconclusive';
-  /** The time until the symptom appeared, or else until the command ended. */
+  /** The CPU time until the symptom appeared, or else until the command ended. */
   readonly seconds: number;
 }
 
@@ -15,14 +16,15 @@ export async function searchForSymptoms(
   args: readonly string[],
   symptoms: readonly RegExp[],
 ): Promise<SymptomSearchResult[]> {
-  const start = performance.now();
-  const seconds = (): number => Math.round((performance.now() - start) / 1000);
   const command = execa(process.execPath, [join(ROOT, 'dist/harness/cli/main.js'), ...args], {
     cwd: ROOT,
     env: { NO_COLOR: '1' },
     all: true,
     reject: false,
   });
+  const cpu = new ProcessTreeCpuMeter(command.pid!);
+  const seconds = (): number => Math.round(cpu.read());
+  const timer = setInterval(seconds, POLL_INTERVAL_MS);
   const times = new Map<RegExp, number>();
   let output = '';
   let isInterrupted = false;
@@ -33,6 +35,7 @@ export async function searchForSymptoms(
     if (args[0] === 'explore' && !isInterrupted && symptoms.every((symptom) => times.has(symptom)))
       isInterrupted = command.kill('SIGINT');
   }
+  clearInterval(timer);
   const { exitCode = 255 } = await command;
   if (exitCode > 2 && !isInterrupted)
     throw new Error(`faultline ${args.join(' ')} exited with ${exitCode}:\n${output}`);

@@ -22,7 +22,7 @@ export function formatPublishedBugCells(
     bug: `[${title}](${source})`,
     release: row.package === undefined ? `${release} (Debian)` : release,
     command: `\`${command}\``,
-    'wall time': bug
+    'CPU time': bug
       .map(({ outcome, seconds }) => (outcome === 'found' ? `${seconds} s` : 'missed'))
       .join(', '),
     ...(control && { control: `${controlName}: ${result} in ${control.seconds} s` }),
