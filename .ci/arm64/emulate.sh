@@ -1,27 +1,29 @@
 #!/usr/bin/env bash
 # Runs the checks of checks.mjs whose names match PATTERN in an emulated arm64 machine. The checkout must be built.
 #
-#   [GUEST=FOLDER] [PAGES=4k|16k] [CPU=MODEL] emulate.sh [PATTERN]
+#   [GUEST=FOLDER] [PACKAGES='NAME...'] [PAGES=4k|16k] [CPU=MODEL] emulate.sh [PATTERN]
 #
-# The default pattern selects what fits into five minutes. A machine in GUEST is reused.
+# The default pattern selects what fits into five minutes. A machine in GUEST is reused; a new one also gets Debian's PACKAGES.
 set -eu
 cd "$(dirname "$0")/../.."
-pattern=${1:-'^(calls: (attributes|locks|poll|signals) |chance|holds|stacks|coverage|order)'}
+pattern=${1:-'^(calls: (attributes|locks|poll|signals) |chance|clock|holds|stacks|coverage|order)'}
 pages=${PAGES:-16k}
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 guest=${GUEST:-$scratch/guest}
 # Only to end a machine that hangs. A busy host needs several times the usual time.
-LIMIT=20m
+limit=20m
+[ $# -eq 0 ] || limit=3h
 
-[ -f "$guest/$pages.initrd" ] || PAGES=$pages bash .ci/arm64/build-guest.sh "$guest"
+read -ra packages <<<"${PACKAGES:-}"
+[ -f "$guest/$pages.initrd" ] || PAGES=$pages bash .ci/arm64/build-guest.sh "$guest" "${packages[@]}"
 bash .ci/arm64/build-programs.sh "$scratch/programs"
 mkdir "$scratch/host"
-tar -cf "$scratch/host/work.tar" --exclude={'*.map','*.d.ts','*.test.js'} package.json .ci/arm64 node_modules/{piscina,zod} \
-  dist/{bundled,tracer,platform,nemesis,history,harness/cli/main.js,harness/views/html} -C "$scratch" programs
+tar -cf "$scratch/host/work.tar" --exclude={'*.map','*.d.ts','*.test.js'} package.json plans .ci/arm64 node_modules/{piscina,zod} \
+  dist/{bundled,tracer,platform,nemesis,history,harness/cli/main.js,harness/hosts/programs/nodes/clock,harness/views/html} -C "$scratch" programs
 cat >"$scratch/host/main.sh" <<END
 mkdir /work && tar -xf /host/work.tar -C /work && cd /work/programs &&
   NO_COLOR=1 node ../.ci/arm64/checks.mjs ${pattern@Q} </dev/null
 END
-timeout --foreground $LIMIT bash .ci/arm64/boot.sh "$guest" "$scratch/host" "$pages" "${CPU:-max,pauth-impdef=on,sve=off,sme=off}" </dev/null
+timeout --foreground $limit bash .ci/arm64/boot.sh "$guest" "$scratch/host" "$pages" "${CPU:-max,pauth-impdef=on,sve=off,sme=off}" </dev/null
 exit "$(cat "$scratch/host/status" || echo 1)"

@@ -24,6 +24,7 @@ jobs:
         with:
           go-version: stable
           cache: false
+      - run: sudo apt-get update && sudo apt-get install -y etcd-server && sudo systemctl stop etcd
       - run: npm ci
       - run: node dist/harness/cli/main.js doctor
       # Unlike the tests below, these checks fail if the tracer is not available.
