@@ -90,7 +90,7 @@ export class SuiteAccount {
   get gap(): string | undefined {
     const cause = `a failure stopped the runner before its last test in every run (${this.#earlyEnd?.cause})`;
     if (this.#endsEarly && this.#tests.length === 0)
-      return `${cause}; leave out that test, so that the others run`;
+      return `${cause}; make the runner go on after a failure, or leave out that test with the runner's own filter`;
     const open = this.#openTests[0]?.name;
     if (open === undefined) return undefined;
     return this.#endsEarly

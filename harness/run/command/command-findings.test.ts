@@ -478,3 +478,29 @@ test.each([
   onTestFinished(() => [TEST_REPORT_FILE, 'tests.json'].forEach((file) => rmSync(join(folder, file))));
   expect(outcomeOf(0, `${progress}\n`).status).toBe(status);
 });
+
+test.each([
+  ['error: test failed, to rerun pass `--lib`', false],
+  ['error: test failed, to rerun pass `--lib`\nerror: 1 target failed:', true],
+  ['error: doctest failed, to rerun pass `--doc`', true],
+])('after %j in a script, whether cargo has run every test is %s', (ending, isComplete) => {
+  const output = `running 1 test\ntest a ... FAILED\n\ntest result: FAILED. 0 passed; 1 failed\n${ending}\n`;
+  expect(outcomeOf(101, output).account?.isComplete).toBe(isComplete);
+});
+
+test.each([
+  ['true', expect.stringContaining('counts 2 failures, but 1 could be read')],
+  ['false', undefined],
+])(
+  'with failOnIncomplete=%s, an incomplete test of PHPUnit beside a failed one gives the doubt %j',
+  (answer, missing) => {
+    writeFileSync(
+      join(folder, 'tests.json'),
+      JSON.stringify({ sources: { 'PHPUnit fails on incomplete': answer } }),
+    );
+    onTestFinished(() => rmSync(join(folder, 'tests.json')));
+    const output =
+      'There was 1 failure:\n\n1) A::test_a\nlost\n\nTests: 2, Assertions: 1, Failures: 1, Incomplete: 1.\n';
+    expect(outcomeOf(1, output).missing).toEqual(missing);
+  },
+);

@@ -18,6 +18,7 @@ const RETURNED_ERROR =
 const RELAYED_PANIC = /on an `Err` value: Any \{ \.\. \}|^a scoped thread panicked/;
 const TARGET = /^ +(?:Running (?:unittests )?\S+(?: \(.*\))?|Running `.*`|Doc-tests \S+)$/;
 const FAILED_TARGET = /^error: (?:doc)?test failed, to rerun pass [`'](.*)[`']/;
+const FAILED_TARGETS = /^error: \d+ targets? failed/;
 
 export const CARGO: TestRunner = {
   name: 'cargo test',
@@ -27,6 +28,7 @@ export const CARGO: TestRunner = {
     let session: Session | undefined;
     let targetStart = 0;
     let started: string | undefined;
+    let hasStopped = false;
     for (const { text, number } of lines) {
       started = STARTED_TEST.exec(text)?.[1] ?? started;
       const passed = text === 'ok' ? started : PASSED_TEST.exec(text)?.[1];
@@ -51,8 +53,12 @@ export const CARGO: TestRunner = {
       const name = FAILED_TARGET.exec(text)?.[1];
       if (name !== undefined)
         report.failProgram({ name, isTest: false, ending: 'failed', from: targetStart, to: number });
-      if (name !== undefined || /^error: \d+ targets? failed/.test(text)) report.end(number);
+      if (name === undefined && !FAILED_TARGETS.test(text)) continue;
+      report.end(number);
+      // Without `--no-fail-fast`, cargo stops at the first program that fails. Documentation tests come last.
+      hasStopped = text.startsWith('error: test failed');
     }
+    report.hasAnnouncedEnd ||= hasStopped;
     report.hasEndedEarly ||= session?.hasOtherTests === true;
     session?.finish(report);
   },

@@ -35,12 +35,16 @@ export const PHPUNIT: TestRunner = {
         const skipped = sumOf(/(?:Skipped|Incomplete): (\d+)/g, text);
         report.passed += Math.max(0, Number(totals[1] ?? totals[2] ?? 0) - skipped);
         report.skipped += skipped;
-        report.failureTotals.push(sumOf(/(?:Errors|Failures): (\d+)/g, text));
+        // Such tests are listed only on request, but may fail the run.
+        const omitted = [...text.matchAll(/(Skipped|Incomplete): (\d+)/g)]
+          .filter(([, kind]) => failsOn(kind!.toLowerCase(), sources))
+          .reduce((sum, [, , count]) => sum + Number(count), 0);
+        report.failureTotals.push(sumOf(/(?:Errors|Failures): (\d+)/g, text) + omitted);
         report.end(number);
         list = undefined;
       } else if (LIST.test(text)) list = LIST.exec(text)!.slice(1).join('');
       else if (done !== undefined) report.hasAnnouncedEnd = done !== all;
-      else if (test !== undefined && list !== undefined && !/skipped|incomplete/.test(list)) {
+      else if (test !== undefined && list !== undefined) {
         const failure = {
           test,
           ...splitMessage(linesBefore(body, FRAME)),
@@ -55,7 +59,7 @@ export const PHPUNIT: TestRunner = {
 
 /** Whether an option such as `failOnRisky` makes the entries of a list fail the run. */
 function failsOn(list: string, sources: Sources): boolean {
-  const kind = /risky|warning|notice|deprecation/.exec(list)?.[0];
+  const kind = /risky|warning|notice|deprecation|skipped|incomplete/.exec(list)?.[0];
   const option = new RegExp(`failOn(?:${kind}|AllIssues)="true|^--fail-on-(?:${kind}|all-issues)`, 'i');
   return (
     sources.ask(`PHPUnit fails on ${kind}`, () =>
