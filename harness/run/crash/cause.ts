@@ -13,6 +13,7 @@ import type { StopTest } from './reduce.ts';
 
 /** Only this many removals and renames after a disk error are tried as the one that does the harm. */
 const MAX_SUSPECTS = 4;
+const MAX_STEPS_BACK = 16;
 
 export interface CrashCause {
   readonly kind:
@@ -39,6 +40,7 @@ export async function findCrashCause(
   stop: Stop,
   fails: StopTest,
   path?: string,
+  stepsBack = MAX_STEPS_BACK,
 ): Promise<CrashCause> {
   const { moment } = stop;
   const operations = history.operations.slice(0, moment);
@@ -101,6 +103,9 @@ export async function findCrashCause(
       : { kind: 'ignored error', operation, before };
   }
   if (stop.endPage !== undefined) return { kind: 'torn write', operation: last };
+  // A check may give another message for each later state of the same damage.
+  if (moment > 1 && stepsBack > 0 && history.isMoment(last) && (await fails({ moment: last })))
+    return findCrashCause(history, { moment: last }, fails, path, stepsBack - 1);
   return { kind: operations[last]?.kind === 'print' ? 'early output' : 'not atomic', operation: last };
 }
 

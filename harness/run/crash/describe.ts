@@ -170,7 +170,7 @@ export class Describer {
       case 'ignored error':
         return cause(
           `a failed call ${where}`,
-          `After the failure of ${call}, stop before ${this.#cite(before)}.`,
+          `After the failure of ${call}, stop before ${this.#cite(before)}.${this.#history.operations[operation - 1]?.error === 'short' ? ' A library may report it only as a short count of written bytes.' : ''}`,
           [...unharmed, `A crash before call ${before + 1} does no such harm, and a crash after it does.`],
         );
       case 'early output':

@@ -4,7 +4,7 @@
  */
 import type { Contents } from '../../../platform/disk/log/contents.ts';
 import type { DiskHistory } from '../../../platform/disk/log/disk-history.ts';
-import { groupBy } from '../../../platform/disk/log/order.ts';
+import { countWhile, groupBy } from '../../../platform/disk/log/order.ts';
 import type { StateFile } from '../../../platform/disk/log/state.ts';
 
 type NamedFile = readonly [path: string, file: StateFile];
@@ -14,13 +14,23 @@ interface Output {
   readonly digest: number;
   readonly firstWrite: number;
   readonly lastWrite: number;
+  /** The moment from which all of its data is synced. */
+  readonly syncedAt: number;
 }
 
 /** Either the outputs with its very contents, or those that were still being written after operation `since`. */
-type Successors = { readonly copies: readonly Output[] } | { readonly since: number };
+type Successors =
+  | { readonly copies: readonly Output[] }
+  | { readonly since: number; readonly readAt: number; readonly removedAt: number };
 
 const isProcessId = ({ size, pages }: Contents): boolean =>
   /^\s*\d{1,7}\s*$/.test(pages.get(0)?.bytes.toString('latin1', 0, size) ?? '');
+
+/** An input that is removed when some of its possible outputs are safe, and `output` is not. */
+export interface DoubtfulInput {
+  readonly input: string;
+  readonly output: string;
+}
 
 export class Inputs {
   readonly #outputs: readonly Output[];
@@ -37,6 +47,7 @@ export class Inputs {
           digest: contents.digest,
           firstWrite: writes[0]!.index,
           lastWrite: writes.at(-1)!.index,
+          syncedAt: writes.at(-1)!.allDurableAt,
         };
       })
       .sort((a, b) => b.lastWrite - a.lastWrite);
@@ -54,12 +65,35 @@ export class Inputs {
       );
       if (!isConverted && isProcessId(contents)) continue;
       const same = copies.get(contents.digest);
-      this.#successors.set(path, same === undefined ? { since: isConverted ? readAt : 0 } : { copies: same });
+      this.#successors.set(
+        path,
+        same === undefined ? { since: isConverted ? readAt : 0, readAt, removedAt } : { copies: same },
+      );
     }
   }
 
   get paths(): readonly string[] {
     return [...this.#successors.keys()];
+  }
+
+  /** Only the program knows which output holds an input's data, so the rules can neither fail nor pass these. */
+  doubts(losesPower: boolean): readonly DoubtfulInput[] {
+    const converted = [...this.#successors].flatMap(([input, successors]) =>
+      'since' in successors ? { input, ...successors } : [],
+    );
+    const reads = converted.map(({ readAt }) => readAt).sort((a, b) => a - b);
+    return converted.flatMap(({ input, since, removedAt }) => {
+      const nextRead = reads[countWhile(reads, (readAt) => readAt <= removedAt)] ?? Infinity;
+      const candidates = this.#outputs.filter(
+        ({ firstWrite, lastWrite }) => lastWrite >= since && firstWrite < nextRead,
+      );
+      const unsafe = candidates.filter(
+        ({ lastWrite, syncedAt }) => lastWrite > removedAt || (losesPower && syncedAt > removedAt),
+      );
+      return unsafe[0] === undefined || unsafe.length === candidates.length
+        ? []
+        : { input, output: unsafe[0].path };
+    });
   }
 
   /** Returns those of the `gone` inputs that have no complete output. */

@@ -113,3 +113,19 @@ test('a file is lost although an equal one has not been replaced yet', () => {
     { rule: 'lost file', path: '/a' },
   ]);
 });
+
+test.each<[script: string, losesPower: boolean, outputs: string[]]>([
+  ['create b; write b 0 x; create d; write d 0 y; fsync b; remove a', true, ['/d']],
+  ['create b; write b 0 x; create d; write d 0 y; fsync b; remove a', false, []],
+  ['create b; write b 0 x; remove a; create d; write d 0 y', false, ['/d']],
+  ['create b; write b 0 x; fsync b; remove a; read c; create d; write d 0 y; fsync d; remove c', true, []],
+])('"%s" (power loss: %s) leaves it open whether %j holds an input', (script, losesPower, outputs) => {
+  const doubts = new Rules(runOf('a=o c=p', script)).doubtfulInputs(losesPower);
+  expect(doubts.map(({ output }) => output)).toEqual(outputs);
+});
+
+test('a later state of the same damage has the cause of the first', async () => {
+  const history = historyOf('a=o', 'remove a; create b; write b 0 n');
+  const fails = (stop: Stop): Promise<boolean> => Promise.resolve(!/a=o|b=n/.test(stateText(history, stop)));
+  expect(await findCrashCause(history, { moment: 2 }, fails)).toMatchObject({ operation: 0 });
+});

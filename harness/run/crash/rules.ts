@@ -13,7 +13,7 @@ import { isProperPrefix, type Contents } from '../../../platform/disk/log/conten
 import type { DiskHistory } from '../../../platform/disk/log/disk-history.ts';
 import type { NodeId } from '../../../platform/disk/log/operations.ts';
 import { fileAt, type DiskState, type StateFile } from '../../../platform/disk/log/state.ts';
-import { Inputs } from './inputs.ts';
+import { Inputs, type DoubtfulInput } from './inputs.ts';
 
 export interface Breach {
   readonly rule: 'lost file' | 'lost input' | 'silent failure';
@@ -93,6 +93,10 @@ export class Rules {
   /** Whether the command replaces or consumes a file, so that a crash can break a rule. */
   get guardsOldData(): boolean {
     return this.#rewritten.length + this.#inputs.paths.length > 0;
+  }
+
+  doubtfulInputs(losesPower: boolean): readonly DoubtfulInput[] {
+    return this.#inputs.doubts(losesPower);
   }
 
   get outputs(): readonly string[] {

@@ -34,7 +34,10 @@ export class Survey {
     if (inMemory)
       survey.notes.add(`Not judged, because in memory: the files in /dev/shm, such as ${inMemory}.`);
     if (trials.rules === undefined) await survey.#examineCheck();
-    else survey.#examineRules(trials.rules);
+    else {
+      survey.#examineRules(trials.rules);
+      survey.#noteDoubts(trials.rules);
+    }
     return survey;
   }
 
@@ -114,6 +117,17 @@ export class Survey {
       this.notes.add(
         `Not yet durable when the command exits, which alone is no finding: ${this.#list(unsynced)}.`,
       );
+  }
+
+  #noteDoubts(rules: Rules): void {
+    if (this.#names.every((name) => name === 'disk')) return;
+    const doubts = rules.doubtfulInputs(this.#names.includes('power-loss'));
+    if (doubts[0] === undefined) return;
+    const { nameOf } = this.trials.runner;
+    this.notes.add(
+      `Not judged without --check, because removed when only some outputs are safe: ${this.#list(doubts.map(({ input }) => input))}. ` +
+        `If ${nameOf(doubts[0].output)} holds data of ${nameOf(doubts[0].input)}, a fault can lose that.`,
+    );
   }
 
   #whyUnjudged(editedInPlace: readonly string[], outputs: readonly string[]): string {

@@ -71,6 +71,9 @@ function causeLines(groups: readonly FailureGroup[]): readonly string[] {
     ...[...signatures, ...(more > 0 ? [`and ${more} more`] : [])].map(
       (line, index) => (index === 0 ? 'signature:' : '').padEnd(15) + line,
     ),
+    ...(new Set(groups.map(({ kind }) => kind)).size > 1
+      ? [`${''.padEnd(15)}They have one cause, so the step is needed for each file that this code saves.`]
+      : []),
     ...(folder === undefined
       ? []
       : [
