@@ -305,3 +305,24 @@ test('a search without time, or with an error, says so instead of reporting a ca
   };
   expect(await search({ ...SHARED, outcome })).toMatchObject({ lack: 'error', error: 'no space left' });
 });
+
+test('a race is found although the run fails only between two neighboring operations of the late thread', async () => {
+  const filler = (prefix: string): ScriptedOperation[] =>
+    Array.from({ length: 9 }, (_, index) => ({ name: `${prefix} ${index}` }));
+  const { cause, refusals } = await search({
+    threads: [
+      [
+        ...filler('before'),
+        { name: 'check', reads: 'balance' },
+        { name: 'late', writes: 'balance' },
+        ...filler('after'),
+        ...filler('last'),
+      ],
+      SHARED.threads[1],
+    ],
+    outcome: (run) =>
+      isFailingOrder(run) && (run.paused.length < 2 || run.isBefore('check', 'early')) ? 'failed' : 'passed',
+  });
+  expect(refusals).toEqual([]);
+  expect(cause).toMatchObject({ kind: 'race', object: 'balance' });
+});

@@ -43,6 +43,12 @@ test.each<[name: string, files: string, script: string, breaches: string[]]>([
   ['an atomic save', 'a=o', save('xy'), []],
   ['three atomic saves', 'a=o', ['x', 'y', 'z'].map(save).join('; '), []],
   ['a compacted log that grows again', 'a=o', `${save('x')}; write a 1 y; write a 2 z`, []],
+  [
+    'an atomic save and then a rewrite in place',
+    'a=o',
+    `${save('x')}; truncate a 0; write a 0 y`,
+    ['lost file /a'],
+  ],
   ['a rewrite beside a backup', 'a=o', 'rename a b; create a; write a 0 n', []],
   ['a copy over a file', 'a=o b=n', 'truncate a 0; write a 0 n', []],
   ['a rewrite of an empty file', 'a=', 'create t; write t 0 xy; rename t a', []],

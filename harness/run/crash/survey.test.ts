@@ -1,0 +1,32 @@
+import { expect, test } from 'vitest';
+import { historyOf } from '../../../platform/disk/log/testing/script.ts';
+import { LoggedRun } from './logged-run.ts';
+import { Survey } from './survey.ts';
+import type { Trials } from './trials.ts';
+
+/** Trials of a command and a check that each write one file. The check passes, unless it has run before. */
+function trialsWith(findingsOfSecondCheck: readonly string[]): Trials {
+  const history = historyOf('a=o', 'write a 0 n; print');
+  const recovery: unknown = Object.create(LoggedRun.prototype, { history: { value: history } });
+  const parts = {
+    normal: {
+      history,
+      changesFiles: true,
+      record: { errorOutput: 0 },
+      stoppedAt: () => undefined,
+      shapeUntil: () => '',
+    },
+    keyOf: () => '',
+    verifyCheck: async () => undefined,
+    recoveryFrom: async () => recovery,
+    judge: async () => ({ findings: findingsOfSecondCheck }),
+  };
+  return parts as unknown as Trials;
+}
+
+test('a recovery gets second faults only if the check can run twice', async () => {
+  expect([...(await Survey.of(trialsWith([]), ['crash'])).notes]).toEqual([]);
+  expect([...(await Survey.of(trialsWith(['two records']), ['crash'])).notes]).toEqual([
+    'No second fault was tried in the recovery, because the check fails when it runs twice.',
+  ]);
+});
