@@ -6,7 +6,7 @@
 # The default pattern selects what fits into five minutes. A machine in GUEST is reused; a new one also gets Debian's PACKAGES.
 set -eu
 cd "$(dirname "$0")/../.."
-pattern=${1:-'^(calls: (attributes|locks|poll|signals) |chance|clock|holds|stacks|coverage|order)'}
+pattern=${1:-'^(calls: (attributes|locks|poll|signals) |chance|holds: (exclusive|tickets-c |tickets-go|code)|stacks|coverage|order)'}
 pages=${PAGES:-16k}
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
