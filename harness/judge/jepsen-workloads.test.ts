@@ -73,7 +73,7 @@ describe('counters', () => {
     [
       'a final read of a counter that timed out',
       [...adds, '1 read nil -> 0', `0 read nil -> -3 ${FINAL_READ_SUFFIX}`, `1 read nil | info :final? true`],
-      /^valid/,
+      /^unknown.*no final read of process 1 succeeded/s,
     ],
     ['unmarked reads after a pause', [...adds, 'wait', '1 read nil -> 2'], /^invalid.*no read is marked/s],
     ['unmarked reads at once', [...adds, '0 read nil -> -3', '1 read nil -> 2'], /^unknown.*too soon/s],

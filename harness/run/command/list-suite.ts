@@ -26,12 +26,29 @@ export async function listSuite(
 ): Promise<ListedSuite | undefined> {
   const { all, listingMs } = await runListing(suite, runs, signal);
   const unknown = skip.find((name) => testsNamed(name, all).length === 0);
-  if (unknown !== undefined && all.length > 0)
-    throw new SetupError(`--skip: there is no test ${unknown}; the first test is named ${all[0]!.name}`);
+  if (unknown !== undefined && all.length > 0) throw new SetupError(unknownSkipText(unknown, all));
   const tests = without(new Set(skip.flatMap((name) => testsNamed(name, all))), all);
   if (tests.flatMap((test) => test.parts ?? test).length < 2) return undefined;
   const { startsSlowly, except } = suite.selector;
   return { tests, listingMs: startsSlowly ? listingMs : 0, startsSlowly, canSkip: except !== undefined };
+}
+
+const unknownSkipText = (name: string, [first]: readonly ListedTest[]): string =>
+  `--skip: there is no test ${name}; the first test is named ${first!.name}`;
+
+/** For a command that is not divided, whose runner gets each name as it is. Subtests are not listed. */
+export async function skipWarnings(
+  suite: Suite,
+  skip: readonly string[],
+  runs: TracedRuns,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const { all } = await runListing(suite, runs, signal);
+  const isKnown = (name: string): boolean =>
+    testsNamed(name, all).length > 0 || all.some((test) => name.startsWith(`${test.name}/`));
+  return all.length === 0
+    ? []
+    : skip.filter((name) => !isKnown(name)).map((name) => unknownSkipText(name, all));
 }
 
 /** A file or function that loses a member is replaced by its other members. */

@@ -8,8 +8,8 @@ import { lockstepAvailability } from '../../hosts/programs/lockstep/support.ts';
 import { createNewInputFilter } from '../../store/inputs.ts';
 import { needsBuildStep } from '../runners/build/build-tests.ts';
 import { commandEngine, commandFolder, prepareCommand, type CommandRun } from './command-engine.ts';
-import { listSelectedTests, listSuite } from './list-suite.ts';
-import { outcomeOfTest, type TestSpec, type TestSubject } from './test-subject.ts';
+import { listSelectedTests, listSuite, skipWarnings } from './list-suite.ts';
+import { outcomeOfTest, type ListedSuite, type TestSpec, type TestSubject } from './test-subject.ts';
 import type { TracedRunOptions, TracedRuns } from './traced-runs.ts';
 
 export type CommandDetails = Omit<CommandRun, 'inputs' | 'effort' | 'account'>;
@@ -41,13 +41,16 @@ export async function openCommand(
   if (needsBuildStep(argv)) onNote('building once, outside the seeds');
   const command = await prepareCommand(argv, parent, signal);
   const engine = commandEngine(command, settings, { parent, onOutput });
-  const found = splits === true ? command.suite() : undefined;
-  const suite =
-    found &&
-    (await listSuite(found, settings.skip ?? [], engine.runs, signal).catch(async (error: unknown) => {
-      await engine.close();
-      throw error;
-    }));
+  const { skip = [] } = settings;
+  const found = splits === true || (splits === false && skip.length > 0) ? command.suite() : undefined;
+  let suite: ListedSuite | undefined;
+  try {
+    if (found && splits) suite = await listSuite(found, skip, engine.runs, signal);
+    else if (found) for (const line of await skipWarnings(found, skip, engine.runs, signal)) onNote(line);
+  } catch (error) {
+    await engine.close();
+    throw error;
+  }
   const { notes } = engine.runs;
   const newInputs = createNewInputFilter();
   return {

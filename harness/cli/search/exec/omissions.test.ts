@@ -30,6 +30,25 @@ describe.runIf(canRun)('omissions', { tags: ['deep'] }, () => {
     ]);
   });
 
+  test.runIf(isInstalled('ctest'))(
+    '--skip with the name of no test is reported also for a single seed',
+    async () => {
+      const cwd = await buildFixtures();
+      writeFileSync(join(cwd, 'CTestTestfile.cmake'), 'add_test(load true)\nadd_test(save true)\n');
+      const { stdout, stderr } = await faultlineIn(
+        cwd,
+        'exec',
+        '--skip',
+        'lead',
+        '--skip',
+        'save',
+        '--',
+        'ctest',
+      );
+      expect((stdout + stderr).match(/there is no test \w+/g)).toEqual(['there is no test lead']);
+    },
+  );
+
   test('a recording from the other processor is refused in one sentence', async () => {
     const cwd = await buildFixtures();
     const { stdout } = await faultlineIn(
