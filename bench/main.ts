@@ -21,7 +21,7 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   real: { measures: "the harness's overhead on etcd" },
   stdio: { measures: 'routing the messages of Maelstrom nodes' },
   sim: { measures: 'simulations', node: ['--expose-gc', built('../bundled/bench/sim.js')] },
-  servers: { measures: 'a deterministic seed of six real servers', node: [built('servers/main.js')] },
+  servers: { measures: 'a deterministic seed of seven servers', node: [built('servers/main.js')] },
   'lockstep-campaign': { measures: 'whether a seed is the same in a campaign and alone' },
   'lockstep-memory': { measures: 'the memory of a long deterministic campaign' },
   'go-test': { measures: 'Go tests in virtual time' },
