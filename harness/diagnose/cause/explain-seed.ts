@@ -55,11 +55,15 @@ export async function causeOf(
 ): Promise<Cause | undefined> {
   const stored = readCause(recording.folder);
   if (stored?.signature === signatureOf(finding)) return stored;
+  const deadline = performance.now() + options.budget;
   const replay = (): Promise<Experiment> => recording.experiment(recording.recordedCase, options);
   if (
     recording.reorder === undefined ||
     !(await untilExact(recording, replay, (run) => run.isExact())).isExact()
   )
     return undefined;
-  return (await explainSeed(recording, { ...options, findings: [finding], isTemporary: true })).cause;
+  const budget = deadline - performance.now();
+  // Shrinking makes two runs even without time.
+  if (budget <= 0) return undefined;
+  return (await explainSeed(recording, { ...options, budget, findings: [finding], isTemporary: true })).cause;
 }

@@ -16,6 +16,8 @@ import type { Related } from './related.ts';
 
 const LOCKING_FUNCTION =
   /(?<!un|[bc])lock(?:<.*>)?$|\bRwLock\b.*::(?:read|write)$|\b(?:lock_guard|lock_shared)$/i;
+const WAKING_FUNCTION = /(?:cond|cnd)_(?:signal|broadcast)|notify_(?:one|all)|Cond\)\.(?:Signal|Broadcast)/;
+const WAITING_FUNCTION = /wait/i;
 const GO_STATEMENTS: readonly (readonly [RegExp, string])[] = [
   [/^runtime\.(?:chansend|selectnbsend)/, 'sends to'],
   [/^runtime\.(?:chanrecv|selectnbrecv)/, 'receives from'],
@@ -36,17 +38,22 @@ export interface ProvenRace {
   readonly next: readonly [Operation | undefined, Operation | undefined];
   /** The further operations to show if the pair takes a lock, and if it does not. */
   readonly related: Readonly<Record<'ifLock' | 'otherwise', Related>>;
+  /** See `callsInReverse`. They are shown if they are a signal and a wait. */
+  readonly reversed: readonly Pair[];
   readonly places: Places;
 }
 
 export function describeRace(race: ProvenRace): Pick<RaceCause, 'object' | 'steps'> {
-  const { pair, log, related, places } = race;
+  const { pair, log, related, reversed, places } = race;
   const [early, late] = pair;
   const takesLock = isCallOf(LOCKING_FUNCTION, places);
   const isLock = pair.every(takesLock);
   const { data, operations } = isLock ? related.ifLock : related.otherwise;
   const isShown = isLock && data === undefined ? takesLock : isNamed(places);
-  const chosen = new Set([...pair, ...operations.filter(isShown)]);
+  const lostWakeup = reversed.find(
+    ([signal, wait]) => isCallOf(WAKING_FUNCTION, places)(signal) && isCallOf(WAITING_FUNCTION, places)(wait),
+  );
+  const chosen = new Set([...pair, ...operations.filter(isShown), ...(lostWakeup ?? [])]);
   const ordered = [
     ...log.filter((operation) => chosen.has(operation)),
     ...(log.includes(late) ? [] : [late]),

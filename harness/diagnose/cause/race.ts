@@ -5,7 +5,7 @@ import { callsOnFile, namesPath } from './file-conflicts.ts';
 import { conflictOf, isBy, isCallOf, isNamed, nextOperation, type Places } from './operations.ts';
 import { describeRace, type ProvenRace } from './race-steps.ts';
 import { refusePair, refusePlaces, type Pair } from './refusals.ts';
-import { relatedOperations } from './related.ts';
+import { callsInReverse, relatedOperations } from './related.ts';
 import { proveSwap, type Swap } from './swap.ts';
 import type { Trial, Trials } from './trials.ts';
 
@@ -58,7 +58,14 @@ export async function explainSwap(
         : relatedOperations(log, early, late, false),
   };
   const next = [nextOperation(log, early), nextOperation(withLate.log, late)] as const;
-  const wanted = [...pair, ...next, ...related.ifLock.operations, ...related.otherwise.operations];
+  const reversed = callsInReverse(log, early, late);
+  const wanted = [
+    ...pair,
+    ...next,
+    ...reversed.flat(),
+    ...related.ifLock.operations,
+    ...related.otherwise.operations,
+  ];
   const places: Places = new Map([
     ...(await locate(trials, failing, wanted)),
     ...(withLate === failing ? [] : await locate(trials, withLate, wanted)),
@@ -70,7 +77,7 @@ export async function explainSwap(
     deliversTimer: pair.some(isCallOf(TIMER_FUNCTION, places)),
   });
   if (trials.refuses(refusal)) return undefined;
-  const description = describeRace({ pair, log, next, related, places });
+  const description = describeRace({ pair, log, next, related, reversed, places });
   return { kind: 'race', signature: trials.signature, ...description, proof };
 }
 

@@ -2,6 +2,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Operation, TimerRecord } from '../../../tracer/index.ts';
 import type { Proof } from '../../store/cause.ts';
+import { causeOf } from './explain-seed.ts';
 import { findCause, type CauseOptions, type CauseResult } from './find-cause.ts';
 import type { Refusal } from './refusals.ts';
 import {
@@ -231,6 +232,38 @@ test.each<[string, Script, Partial<Proof>?]>([
   expect(swapped[1]!.stack[0]!.function).toBe('late');
 });
 
+test('a lost wakeup is shown with its signal and its wait, because the order of the flag alone is harmless', async () => {
+  const calling = (callee: string, writes: string): ScriptedOperation => ({ name: callee, callee, writes });
+  const { cause } = await search({
+    ...SHARED,
+    threads: [
+      [
+        { name: 'late', writes: 'done' },
+        calling('pthread_cond_signal', 'changed'),
+        calling('pthread_mutex_unlock', 'mutex'),
+      ],
+      [
+        { name: 'early', reads: 'done' },
+        calling('pthread_mutex_lock', 'mutex'),
+        calling('pthread_cond_wait', 'changed'),
+      ],
+    ],
+    // Another hold keeps the waiting thread back after it has read the flag.
+    relist(operations, run) {
+      const isWaiting = ({ actor, kind }: Operation): boolean => actor.thread === 2 && kind === 'call';
+      return run.paused.length < 2
+        ? operations
+        : operations.toSorted((a, b) => Number(isWaiting(a)) - Number(isWaiting(b)));
+    },
+  });
+  expect(cause?.kind === 'race' && cause.steps.map(({ action }) => action)).toEqual([
+    'reads done',
+    'writes done',
+    'calls pthread_cond_signal on changed',
+    'calls pthread_cond_wait on changed',
+  ]);
+});
+
 test('a race between two file calls needs no hold', async () => {
   expect((await search(creatingFolder('first mkdir', 'second mkdir'))).cause).toMatchObject({
     object: '/out',
@@ -325,4 +358,12 @@ test('a race is found although the run fails only between two neighboring operat
   });
   expect(refusals).toEqual([]);
   expect(cause).toMatchObject({ kind: 'race', object: 'balance' });
+});
+
+test('no run follows the replay of a seed if that has used up the budget', async () => {
+  const experiment = vi.fn(async () => ({ isExact: () => true }) as never);
+  const recording = { ...scriptedRecording(SHARED), folder: '/missing', experiment };
+  const { signal } = new AbortController();
+  expect(await causeOf(recording, FINDING, { budget: 0, signal })).toBeUndefined();
+  expect(experiment).toHaveBeenCalledOnce();
 });

@@ -1,9 +1,11 @@
 /** Chooses the operations that a reader needs besides the two of a swap: what each side did before and after. */
 import type { Operation, SharedObject } from '../../../tracer/index.ts';
 import { conflictOf, isBy, uses } from './operations.ts';
+import type { Pair } from './refusals.ts';
 
 /** How many operations of one thread count as near the swap. */
 const NEARBY = 400;
+const MAX_REVERSED_CALLS = 8;
 
 export interface Related {
   /** The data that the race is about, if the swapped operations only take its lock. */
@@ -97,6 +99,29 @@ export function relatedOperations(
     first !== undefined &&
     lateBefore.slice(lateBefore.indexOf(first) + 1).filter(({ objects }) => objects.length > 0).length <= 3;
   return found([...history, ...(isRecent || other === early ? [first, other] : [])]);
+}
+
+/**
+ * Returns the calls after the swap in which the late side uses an object before the early side does. A thread that reads a
+ * flag before another sets it is usually harmless. It loses a wakeup only if the other also signals before it waits.
+ */
+export function callsInReverse(
+  log: readonly Operation[],
+  early: Operation,
+  late: Operation,
+): readonly Pair[] {
+  const after = log.includes(late)
+    ? log.slice(log.indexOf(late) + 1).filter(({ kind }) => kind === 'call')
+    : [];
+  return after
+    .filter(isBy(late.actor))
+    .slice(0, MAX_REVERSED_CALLS)
+    .flatMap((first): Pair[] => {
+      const second = after
+        .slice(after.indexOf(first))
+        .find((other) => isBy(early.actor)(other) && conflictOf(first, other));
+      return second === undefined ? [] : [[first, second]];
+    });
 }
 
 /** `operations` follow the one that takes `lock`. */

@@ -6,6 +6,8 @@ import {
   OUTPUT_FILE,
   compareRuns,
   dropStackImages,
+  readHolds,
+  type HeldThread,
   type Comparison,
 } from '../../../tracer/index.ts';
 import { inputDigestsOf, type InputDigests } from '../../store/inputs.ts';
@@ -49,6 +51,8 @@ export interface CommandRun extends Omit<SeedRun, keyof CommandOutcome>, Command
   readonly holds: number;
   /** The file with the holds of a failing run, if its case has listed them. The seed alone does not repeat such a run. */
   readonly holdsFrom?: string;
+  /** The holds of a single seed that failed, with their lines. Its folder may be an earlier one, which lacks those. */
+  readonly locatedHolds?: readonly HeldThread[] | undefined;
   /** Set if the result is that of a run without holds. */
   readonly holdsDropped?: HoldDropReason;
 }
@@ -199,8 +203,14 @@ export function commandEngine(
         );
       }
       const saved = { ...command, cwd: process.cwd(), seed, settings };
+      const locatedHolds = onOutput && readHolds(folder)?.held;
       const { path } = keepSeed(folder, first, saved, runs.surroundings);
-      return { ...run, output: join(path, OUTPUT_FILE), ...(list && { holdsFrom: join(path, HOLDS_FILE) }) };
+      return {
+        ...run,
+        output: join(path, OUTPUT_FILE),
+        ...(locatedHolds && { locatedHolds }),
+        ...(list && { holdsFrom: join(path, HOLDS_FILE) }),
+      };
     }
 
     return runs.run(command.argv, seed, signal, finish, {

@@ -96,12 +96,23 @@ export function explanationLines({ shrunk, ...result }: ExplainedSeed): readonly
 export const isolationProgressText = (test: string, runs: number): string =>
   printableLine(`running ${test} alone · ${plural(runs, 'run')}`);
 
+export function shrinkHeadline({
+  before,
+  held,
+  runs,
+  isMinimal,
+}: Omit<NonNullable<ExplainedSeed['shrunk']>, 'folder' | 'file'>): string {
+  return isMinimal
+    ? `SHRUNK from ${plural(before, 'hold')} in ${plural(runs, 'run')}`
+    : `STOPPED after ${plural(runs, 'run')}, with ${held.length} of ${plural(before, 'hold')} left; a larger --budget may remove more`;
+}
+
 export const shrinkProgressText = (name: string, holds: number, runs: number): string =>
   `shrinking ${name} · ${plural(holds, 'hold')} left · ${plural(runs, 'run')}`;
 
 /** Returns what `exec` says about the first seed that did not pass. `repeat` is the command that runs it again. */
 export function failedSeedLines(
-  { seed, status, output, holds }: CommandDetails,
+  { seed, status, output, holds, locatedHolds }: CommandDetails,
   examined: ExaminedFailure,
   repeat: string,
   { isSingleSeed, holdsFrom }: { readonly isSingleSeed?: boolean; readonly holdsFrom?: string },
@@ -109,7 +120,8 @@ export function failedSeedLines(
   const folder = dirname(output!);
   const { dumps, shrunk, repeats } = examined;
   // Only a single seed's holds have their functions and lines without shrinking.
-  const unshrunk = isSingleSeed === true ? holdLines(readHolds(folder)?.held ?? [], false) : [];
+  const unshrunk =
+    isSingleSeed === true ? holdLines(locatedHolds ?? readHolds(folder)?.held ?? [], false) : [];
   const canShrink = status === 'failed' && holds > 0 && shrunk?.isMinimal !== true && holdsFrom === undefined;
   const differs = repeats === 'no' || repeats === 'finding';
   return [

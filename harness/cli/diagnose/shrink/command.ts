@@ -11,7 +11,7 @@ export function shrinkCommand(): Command {
     .argument('[run]', 'folder of a run or a failing seed, plan file or built-in plan name', 'results/latest')
     .option(
       '--budget <duration>',
-      'time limit, without the runs of --confirm; defaults to 60s, or 5m for a program or Maelstrom nodes',
+      'time after which no try starts, apart from the runs that check the failure, save the result and --confirm it; defaults to 60s, or 5m for a program or Maelstrom nodes',
     )
     .option(
       '--host <name>',
@@ -57,7 +57,7 @@ shrunk plan, as for any other run.
 For a seed that failed in "exec" or "go-test", the thread holds are reduced to those that the failure
 needs. The result is saved in the seed's folder, as shrunk/.
 
-Exit codes: 0 a minimal case was saved, 2 the plan does not fail, 254 invalid arguments or plan.
+Exit codes: 0 a case was saved, which is minimal unless the time ran out, 2 the plan does not fail, 254 invalid arguments or plan.
 
 Examples:
   faultline shrink

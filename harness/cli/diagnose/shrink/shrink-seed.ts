@@ -2,7 +2,6 @@
 import { relative, resolve } from 'node:path';
 import { printableLine } from '../../../../platform/text/printable.ts';
 import { statusLine } from '../../../../platform/text/status-line.ts';
-import { plural } from '../../../../platform/text/text.ts';
 import { findCause } from '../../../diagnose/cause/find-cause.ts';
 import { chosenFinding } from '../../../diagnose/recording/open.ts';
 import type { SeedRecording } from '../../../diagnose/recording/seed-recording.ts';
@@ -16,7 +15,7 @@ import {
   otherBuildLines,
   recordedBuildLines,
 } from '../../../views/terminal/change-lines.ts';
-import { explanationLines, shrinkProgressText } from '../../../views/terminal/seed-lines.ts';
+import { explanationLines, shrinkHeadline, shrinkProgressText } from '../../../views/terminal/seed-lines.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { humanOutput, printError, stderr, stdout } from '../../output.ts';
 import { formatExecCommand } from '../../search/exec/rerun-command.ts';
@@ -84,7 +83,7 @@ export async function shrinkStoredSeed(
       updateLatestLink(resolve(options.out), shrunk.folder);
       const repeat = repeatCommandOf(recording, shrunk, options.out);
       humanOutput(options.json).lines([
-        `SHRUNK from ${plural(shrunk.before, 'hold')} in ${plural(shrunk.runs, 'run')}`,
+        shrinkHeadline(shrunk),
         ...explanationLines({ shrunk, ...result }),
         `to reproduce:  ${repeat}`,
         `to explain:    faultline why ${formatPathArgument(shrunk.folder)}`,

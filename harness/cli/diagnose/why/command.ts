@@ -7,7 +7,10 @@ export function whyCommand(): Command {
   return new Command('why')
     .description('find out when a failure became inevitable, and what it needs')
     .argument('[run]', 'folder of a run, or of a failing seed of exec or go-test', 'results/latest')
-    .option('--budget <duration>', 'time limit; defaults to 1m, or to 5m if the nodes are processes')
+    .option(
+      '--budget <duration>',
+      'time after which no experiment starts, apart from up to four runs that check the recording; defaults to 1m, or to 5m if the nodes are processes',
+    )
     .option(
       '--finding <signature>',
       "the finding to explain, such as 'set: lost element'; defaults to the run's first",

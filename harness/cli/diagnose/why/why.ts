@@ -70,13 +70,17 @@ export async function why(
         status.clear();
         humanOutput(options.json).lines(answerLines(answers));
       };
+      let causeRuns = 0;
       const cause =
         recording.kind === 'seed'
           ? await causeOf(recording, finding, {
               budget: (givenBudget ?? DEFAULT_BUDGET_MS.costly) * CAUSE_SHARE,
               jobs: options.jobs,
               signal,
-              onProgress: (_, runs) => status.show(() => `finding the cause · ${plural(runs, 'run')}`),
+              onProgress(_, runs) {
+                causeRuns = runs;
+                status.show(() => `finding the cause · ${plural(runs, 'run')}`);
+              },
             }).finally(status.clear)
           : undefined;
       if (cause !== undefined) onAnswer({ cause });
@@ -100,7 +104,12 @@ export async function why(
         stderr.lines(otherBuildLines(recording));
         return EXIT.unknown;
       }
-      const report = { ...analysis, ...(cause && { cause }) };
+      const report = {
+        ...analysis,
+        ...(cause && { cause }),
+        runs: causeRuns + analysis.runs,
+        elapsedMs: Math.round(performance.now() - start),
+      };
       const canShrink = recording.kind !== 'seed' && !existsSync(new RunFolder(recording.folder).shrink);
       if (options.json) stdout.json(report);
       humanOutput(options.json).lines([

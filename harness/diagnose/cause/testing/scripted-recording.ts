@@ -127,7 +127,7 @@ function effectOf(operation: ScriptedOperation): Omit<Operation, 'actor' | 'poin
   const used = writes ?? reads;
   const access = writes !== undefined ? 'write' : reads !== undefined ? 'read' : 'other';
   return {
-    kind: call === undefined ? access : 'syscall',
+    kind: call !== undefined ? 'syscall' : callee !== undefined ? 'call' : access,
     objects:
       used === undefined ? [] : [{ key: used, kind: call === undefined ? 'memory' : 'path', name: used }],
     isReadOnly: writes === undefined,
