@@ -19,7 +19,7 @@ export function findProofInterval(
   checker: string,
 ): Omit<ProofInterval, keyof WhySpan> | undefined {
   const proof = proofOperations(run, checker).slice(-MAX_OPERATIONS);
-  const [anchor] = proof.slice(-2);
+  const anchor = anchorOf(proof);
   if (anchor === undefined) return undefined;
   const endOf = ({ invocation, completion = invocation }: CitedOperation): number => completion.time;
   const from = proof.find((one) => endOf(one) >= anchor.invocation.time - CONTEXT_NS)!.invocation.time;
@@ -36,6 +36,17 @@ export function findProofInterval(
       .filter((fault) => fault.from < from && (fault.endTime ?? Infinity) > from)
       .map(({ name, description = '' }) => `${name} ${description}`.trim()),
   };
+}
+
+/**
+ * Returns the operation before the one that shows the wrong result. If two keys have each lost a write, the proof ends with
+ * a final read of each. Nothing happened between those reads, so they count as one.
+ */
+function anchorOf(proof: readonly CitedOperation[]): CitedOperation | undefined {
+  const last = proof.at(-1)?.invocation;
+  const isBesideLast = ({ invocation }: CitedOperation): boolean =>
+    invocation === last || (invocation.f === last!.f && invocation.key !== last!.key);
+  return proof.findLast((one) => !isBesideLast(one)) ?? proof.slice(-2)[0];
 }
 
 function describeOperation({ invocation, completion }: CitedOperation): ProofInterval['operations'][number] {

@@ -95,3 +95,12 @@ test('the interval of a proof leaves out an operation that only wrote the first 
     operations: { length: 3 },
   });
 });
+
+test('the interval of writes that two keys have lost starts at a write, not between the final reads', () => {
+  const { run } = runWithProof(2, 21, 58, 59);
+  const history = run.history.map((op) => (op.index >= 2 * 58 ? { ...op, f: 'get' } : op));
+  expect(findProofInterval({ ...run, history }, 'linearizable')).toMatchObject({
+    from: 10_500,
+    until: 29_501,
+  });
+});
