@@ -64,11 +64,16 @@ describe.each([
     const flagged = ops.flatMap((op) =>
       op.process === 'runner' ? [] : { ...op, final: op.f === 'read' || undefined },
     );
-    for (const history of [ops, flagged as typeof ops])
+    for (const history of [flagged as typeof ops, ...(finalReads.includes('@') ? [ops] : [])])
       expect(runCheckerOnHistory(new Checker(), history)).toMatchObject({
         verdict: summary.startsWith('no ') ? 'unknown' : 'valid',
         summary: expect.stringContaining(summary),
       });
+  });
+
+  test('but a read of a run that asks for no node may move on to another', () => {
+    const finalReads = `\n60 2 invoke read\n60 2 fail read @n1\n60 3 invoke read\n60 3 ok read ${value} @n0`;
+    expect(runCheckerOnHistory(new Checker(), parseOps(ADDS + finalReads)).verdict).toBe('valid');
   });
 });
 

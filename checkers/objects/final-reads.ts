@@ -89,9 +89,16 @@ export class FinalReads {
   #recordRead(op: Op): void {
     this.#hasFinalFlags ||= op.final === true;
     if (op.type === 'invoke') this.#lastReadByProcess.set(op.process, { invocation: op });
-    const isFinal =
-      this.#hasFinalPhaseStarted || (op.final ?? this.#lastReadByProcess.get(op.process)?.invocation.final);
-    if (op.type !== 'invoke' && op.type !== 'ok' && isFinal === true) this.#failedFinalReads.push(op);
+    const invocation = this.#lastReadByProcess.get(op.process)?.invocation;
+    // In a run, a read that asks for no particular node may be answered by any.
+    const isOfCopy = this.#hasFinalPhaseStarted
+      ? invocation?.node !== undefined
+      : (op.final ?? invocation?.final);
+    if (op.type !== 'invoke' && op.type !== 'ok' && isOfCopy === true)
+      this.#failedFinalReads.push({
+        ...op,
+        ...(invocation?.node !== undefined && { node: invocation.node }),
+      });
     if (op.type !== 'ok') return;
     if (this.#hasFinalPhaseStarted) this.#finalPhaseReads.push({ reader: op.node ?? '', completion: op });
     const read = this.#lastReadByProcess.get(op.process);
