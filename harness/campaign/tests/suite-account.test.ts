@@ -82,6 +82,12 @@ test.each<[string, Run[], string[]]>([
   expect((await close(runs, [listed('open'), listed('read')])).names).toEqual(names);
 });
 
+test('a class whose tests cannot be selected is accounted for only by a run that reaches its end', async () => {
+  const tests = [{ ...listed('ShopTest'), isIndivisible: true } as const];
+  expect((await close([whole(false)], tests, CRASHED)).gap).toContain('ShopTest had no result');
+  expect((await close([whole(false)], tests)).gap).toBeUndefined();
+});
+
 test('tests that cannot be listed, or have no verdict alone, leave a gap with its cause', async () => {
   expect((await close([whole(false, [], 'panic')], [])).gap).toMatch(/stopped the runner.*panic/);
   expect((await close([whole(false, ['open'])], TESTS, { verdict: 'unknown' })).gap).toContain(

@@ -119,7 +119,8 @@ export class SuiteAccount {
   }
 
   get #openTests(): readonly ListedTest[] {
-    const isOnlyTest = this.#tests.flatMap(withMembers).length === 1;
+    const isOnlyTest =
+      this.#tests.flatMap(withMembers).length === 1 && this.#tests[0]!.isIndivisible !== true;
     return isOnlyTest ? [] : this.#tests.filter((test) => !this.#isAccounted(test, false));
   }
 
@@ -176,6 +177,7 @@ export class SuiteAccount {
         (this.#alone.get(test.name) === true && !members.some(({ name }) => this.#excused.has(name))) ||
         members.every((member) => this.#isAccounted(member, isExcused))
       );
+    if (test.isIndivisible === true && this.#endsEarly) return this.#alone.get(test.name) === true;
     return this.#alone.has(test.name) || this.#hasPassed(test) || (!isExcused && !this.#endsEarly);
   }
 

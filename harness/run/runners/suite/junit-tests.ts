@@ -49,7 +49,10 @@ const CONSOLE_TESTS: TestSelector = {
 /** `JUnitCore` can select only classes. */
 const CORE_TESTS: TestSelector = {
   startsSlowly: true,
-  list: (args) => Promise.resolve(takeOption(args, /^--filter$/).rest.map(listed)),
+  list: (args) =>
+    Promise.resolve(
+      takeOption(args, /^--filter$/).rest.map((name) => ({ ...listed(name), isIndivisible: true })),
+    ),
   only: (args, name) => [
     ...args.filter((arg, at) => arg.startsWith('--filter') || args[at - 1] === '--filter'),
     name,

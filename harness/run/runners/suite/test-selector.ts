@@ -13,6 +13,8 @@ export interface ListedTest {
   readonly parts?: readonly ListedTest[];
   /** Set for a test with parameters. The search keeps them together, because their names may differ between seeds. */
   readonly cases?: readonly ListedTest[];
+  /** Set for a class whose tests cannot be selected, so that one that ends the runner keeps the others from running. */
+  readonly isIndivisible?: true;
   /** The name under which the runner reports the test's result, if it differs. */
   readonly reportedAs?: string;
 }
