@@ -180,7 +180,7 @@ export class LoggedNodes {
 
   /** A file is not lost while another has its contents, such as the source of `cp`. */
   #addPossibleCopies(files: readonly Status[]): void {
-    const sizes = new Set(files.filter(({ kind, size }) => kind === 'file').map(({ size }) => size));
+    const sizes = new Set(files.filter(({ kind }) => kind === 'file').map(({ size }) => size));
     for (const { status, place } of this.#readFiles())
       if (sizes.has(status.size) && isLoggedPlace(place)) this.need(this.#ofExisting(status, place));
   }
