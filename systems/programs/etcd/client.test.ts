@@ -1,4 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
+import { resetRunState } from '../kit/run-state.ts';
 import { clientFor, envWithPorts, httpResponse, invokeAndWait, mockServer } from '../testing/mock.ts';
 import { system } from './index.ts';
 
@@ -50,6 +51,8 @@ test("a follower's status names its leader, even if the leader was seen by an ea
 });
 
 test('the client and the status probe send the same head as in earlier releases, whose runs must replay', async () => {
+  // Another test file may have logged in.
+  resetRunState();
   const { port, receivedChunks } = await mockServer((_, socket) => socket.write(response({})));
   await invokeAndWait(clientFor(system, envWithPorts(port)), GET);
   await system.program.status!(envWithPorts(port), 'n1', async () => '');
