@@ -3,6 +3,8 @@
  * the fault must be the recorded ones. The numbers of files may differ all the same, because the folders above them are
  * numbered too, and those depend on the machine. So files are matched by the order in which the operations first use them.
  */
+import { basename } from 'node:path';
+import { crc32 } from 'node:zlib';
 import type { CrashRecord, Fault, Interruption } from '../../store/crash.ts';
 import { Undecided, type StoppedRun } from './logged-run.ts';
 import type { StoppedRuns, Trials } from './trials.ts';
@@ -16,10 +18,16 @@ export function shapesOf(fault: Fault, stopped: StoppedRuns, namesCalls: boolean
 
 function shapeOf(fault: Fault, { run, stop }: StoppedRun, namesCalls: boolean): RunShape {
   const moment = fault.stop === undefined ? run.firstError + 1 : stop.moment;
+  // Without the names, a fault would move to another file that a changed program writes first. Their numbers may be times or ids.
+  const calls = run.history.operations
+    .slice(0, moment)
+    .map(({ kind, call, path }) =>
+      kind === 'sync' || kind === 'print' ? call : `${call} ${basename(path).replace(/\d+/g, '#')}`,
+    );
   return {
-    digest: run.shapeUntil(moment),
+    digest: crc32(calls.join(), run.shapeUntil(moment)),
     files: run.nodesUntil(moment),
-    calls: namesCalls ? run.history.operations.slice(0, moment).map(({ call }) => call) : undefined,
+    calls: namesCalls ? calls : undefined,
   };
 }
 

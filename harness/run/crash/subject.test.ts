@@ -299,7 +299,21 @@ describe.runIf((await lockstepAvailability()).available)('exec --faults', () => 
     shell('echo "echo new >t; sync t; mv t data" >save.sh');
     expect(await faultline('replay', folder)).toMatchObject({
       exitCode: 2,
-      stdout: expect.stringMatching(/did not take place, because call 3 was rename\w* and is now fsync/),
+      stdout: expect.stringMatching(/did not take place, because call 3 was rename\w* t and is now fsync/),
+    });
+  });
+
+  test('a disk error does not move to a file that a changed script writes first', async () => {
+    const { shell, search, faultline } = createProject(
+      `printf '#!/bin/sh\\nseq 2000 >t; mv t data\\n' >save; chmod +x save`,
+    );
+    const { findings } = await search('disk', './save', '--check', '[ $(wc -c <data) -ge 8192 ]');
+    shell(`sed -i '2i seq 2000 >other || exit 1' save`);
+    expect(await faultline('replay', findings[0]!.folder)).toMatchObject({
+      exitCode: 2,
+      stdout: expect.stringMatching(
+        /file save: sha256[^]*call 1 was \w+ t and is now \w+ other[^]*search again/,
+      ),
     });
   });
 

@@ -30,11 +30,15 @@ export function replayLines(
   const start =
     recording.kind === 'seed' && recording.seed.isShrunk ? dirname(recording.folder) : recording.folder;
   const nearby = `faultline replay ${formatPathArgument(start)}${bin === undefined ? '' : ` --bin ${shellWord(bin)}`} --nearby ${SUGGESTED_RUNS}`;
+  const advice =
+    recording.kind === 'seed' && recording.seed.crash !== undefined
+      ? 'To test a fix, search again with exec --faults.'
+      : `To try nearby seeds: ${nearby}`;
   switch (replay.kind) {
     case 'exact':
-      return exactLines(replay, recording, nearby);
+      return exactLines(replay, recording, advice);
     case 'once':
-      return replay.changed.length > 0 ? findingLines(replay, nearby) : [];
+      return replay.changed.length > 0 ? findingLines(replay, advice) : [];
     case 'nearby':
       return nearbyLines(replay);
     case 'repeated': {
@@ -60,14 +64,14 @@ export function repetitionLine(
   return `${mark} run ${nth} of ${times}: ${verdict} · ${printableLine(elideMiddle(summary))} · ${relative(process.cwd(), folder)}`;
 }
 
-function exactLines(replay: SingleReplay, recording: AnyRecording, nearby: string): readonly string[] {
+function exactLines(replay: SingleReplay, recording: AnyRecording, advice: string): readonly string[] {
   const { isExact, schedule, difference, changed, isPartial } = replay;
   if (isExact)
     return [...(schedule ? comparisonLines(schedule, 'the recording') : []), 'identical, byte for byte'];
   if (schedule?.isExact === true && !difference)
     return [
       'not identical: the run took the same steps, but its findings differ',
-      ...findingLines(replay, nearby),
+      ...findingLines(replay, advice),
     ];
   const missing = missingInputLines(replay.missing);
   if (changed.length > 0) {
@@ -76,13 +80,13 @@ function exactLines(replay: SingleReplay, recording: AnyRecording, nearby: strin
       ...changedInputLines(changed.filter(({ path }) => !knownChanges.some((input) => input.path === path))),
       ...(schedule ? differentStepLines(schedule, 'the recording') : []),
       ...missing,
-      ...findingLines({ ...replay, knownChanges: changed }, nearby),
+      ...findingLines({ ...replay, knownChanges: changed }, advice),
     ];
   }
   return [
     ...(schedule ? divergenceLines(schedule, recording, missing) : []),
     ...(difference === undefined ? [] : differenceLines(difference)),
-    ...findingLines(replay, nearby),
+    ...findingLines(replay, advice),
     ...(isPartial === true
       ? [
           `Only the histories were compared, not the schedule or the bytes written: the recording's ${SUMMARY_FILE} is missing or damaged.`,
@@ -97,7 +101,7 @@ function exactLines(replay: SingleReplay, recording: AnyRecording, nearby: strin
   ];
 }
 
-function findingLines({ changed, knownChanges, finding }: SingleReplay, nearby: string): readonly string[] {
+function findingLines({ changed, knownChanges, finding }: SingleReplay, advice: string): readonly string[] {
   const furtherLines = changedInputLines(
     changed.filter(({ path }) => !knownChanges.some((input) => input.path === path)),
   );
@@ -113,17 +117,17 @@ function findingLines({ changed, knownChanges, finding }: SingleReplay, nearby: 
       ...furtherLines,
       ...cause,
       `This run passed, but ${missed.count} of ${plural(missed.of, `recorded ${missed.kind}`)} did not take place, so it is no evidence of a fix: ${signature}`,
-      `To try nearby seeds: ${nearby}`,
+      advice,
     ];
   const outcome = {
     failed: [`The finding is still there: ${signature}`],
     passed: [
       `The finding is gone in this run: ${signature}`,
-      `One passing schedule proves little. To try nearby seeds: ${nearby}`,
+      `One passing schedule proves little. ${advice}`,
     ],
     undecided: [
       `This run was unknown or had another finding, so it does not show whether this one is gone: ${signature}`,
-      `To try nearby seeds: ${nearby}`,
+      advice,
     ],
   }[finding.outcome];
   return [...furtherLines, ...cause, ...outcome];
