@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { INPUTS_FILE, findBlob, hashOfFile, type Input, TRACER_FOLDER } from '../../tracer/index.ts';
 import { restoredFiles } from './files/differences.ts';
 import { readOriginalFiles } from './files/original-files.ts';
-import { realPathOf } from './files/recorded-files.ts';
+import { readRecordedFiles, realPathOf } from './files/recorded-files.ts';
 import { isWithin, locateProject, replaceFolderInPaths } from './project.ts';
 import { isSafeFile } from './run-files.ts';
 import { readSurroundings } from './surroundings.ts';
@@ -40,7 +40,19 @@ function readInputs(folder: string): readonly Input[] {
   const project = readSurroundings(folder)?.project;
   if (project === undefined) return inputs;
   const root = locateProject(project, folder);
-  return inputs.map((input) => ({ ...input, path: replaceFolderInPaths(input.path, project.shownAs, root) }));
+  const moved = inputs.map((input) => ({
+    ...input,
+    path: replaceFolderInPaths(input.path, project.shownAs, root),
+  }));
+  if (!project.shownAs.startsWith('/var/')) return moved;
+  // The tracer takes the files below `/var` for the system's, but a project may lie there, as on Jenkins.
+  const listed = new Set(moved.map(({ path }) => path));
+  const ofProject = [...readRecordedFiles(folder, root)].flatMap(([path, { sha256, wasWritten }]): Input[] =>
+    sha256 === undefined || wasWritten || listed.has(path) || !isWithin(path, root)
+      ? []
+      : [{ path, kind: 'file', sha256 }],
+  );
+  return [...moved, ...ofProject];
 }
 
 const restoredOriginals = (folder: string): readonly string[] =>

@@ -19,8 +19,8 @@ import { faultlineIn } from '../../testing/in-process.ts';
 const { available } = await lockstepAvailability();
 
 /** `../home` is the project's home folder. */
-function createProject(script = '') {
-  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'faultline-project-')));
+function createProject(script = '', parent = tmpdir()) {
+  const folder = realpathSync(mkdtempSync(join(parent, 'faultline-project-')));
   const cwd = join(folder, 'project');
   for (const name of ['project', 'home', 'tmp']) mkdirSync(join(folder, name));
   vi.stubEnv('XDG_CACHE_HOME', join(folder, 'cache'));
@@ -83,6 +83,15 @@ describe.runIf(available)('the files of exec', { tags: ['deep'] }, () => {
     const { stdout } = await faultline('replay', recording);
     expect(stdout).toMatch(/^fixed 1$/m);
     expect(stdout).toMatch(/have changed since the recording:\n  file check: .*\nfixed/);
+  });
+
+  test('a replay names a changed script of a project below /var', async () => {
+    const { shell, faultline, record } = createProject('echo "exit 1" >check', '/var/tmp');
+    const recording = await record('--', 'sh', 'check');
+    shell('echo "echo fixed" >check');
+    expect((await faultline('replay', recording)).stdout).toMatch(
+      /have changed since the recording:\n  file check: /,
+    );
   });
 
   test('--keep-written leaves out what looks like a secret', async () => {
