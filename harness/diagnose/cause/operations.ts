@@ -15,7 +15,7 @@ const MAX_FRAMES = 8;
 export const actorKey = ({ pid, thread, goroutine }: Actor): string =>
   goroutine === undefined ? `${pid} ${thread}` : `${pid} g${goroutine}`;
 
-/** The stacks of some operations. */
+/** Maps each operation of a race to its place in the code, if that is known. */
 export type Places = ReadonlyMap<Operation, CodePlace | undefined>;
 
 /** Whether a file call or data was late, instead of a thread at an instruction. */

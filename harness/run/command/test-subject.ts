@@ -62,7 +62,7 @@ export interface TestSubject<Details = unknown> extends Subject<TestCase, Judged
   readonly suite?: ListedSuite | undefined;
   /** Lists the tests that the options select, also without `suite`. Resolves with none if that is not possible. */
   listTests?(): Promise<readonly ListedTest[]>;
-  /** Whether the command is a compiled suite, which can leave out tests. */
+  /** Whether the command runs compiled test programs and can skip tests by name. */
   isCompiledSuite?(): boolean;
   /** The folder below which runs and campaigns are stored. */
   readonly folder: string;

@@ -103,7 +103,7 @@ export async function findCrashCause(
       : { kind: 'ignored error', operation, before };
   }
   if (stop.endPage !== undefined) return { kind: 'torn write', operation: last };
-  // A check may give another message for each later state of the same damage.
+  // If a crash one call earlier fails too, the damage began there, even if the check words its failure differently.
   if (moment > 1 && stepsBack > 0 && history.isMoment(last) && (await fails({ moment: last })))
     return findCrashCause(history, { moment: last }, fails, path, stepsBack - 1);
   return { kind: operations[last]?.kind === 'print' ? 'early output' : 'not atomic', operation: last };

@@ -4,7 +4,7 @@ import { readSummary } from '../../../tracer/index.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import type { Plan } from '../../plan/index.ts';
 
-/** Adds the warning to the first check of the run in `folder`. */
+/** If the run in `folder` has no violation and missed some listed holds, adds a warning to its first check. */
 export function withMissedHolds(
   checks: RunVerdict['checks'],
   { holds }: Plan,

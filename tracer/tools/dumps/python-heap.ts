@@ -8,7 +8,7 @@ const MAX_REFERENCES = 1000;
 const CHUNK_BYTES = 1 << 20;
 const MAX_SEARCHED_BYTES = 2 ** 30;
 
-/** Finds only objects of a built-in type. `hasType` is asked about one object of each type. */
+/** Returns the addresses of the Python objects of a built-in type. `hasType` identifies that type from one sample object. */
 export function objectsOfType(memory: Memory, hasType: (object: number) => boolean): readonly number[] {
   const writable = mappingsOf(memory.tid).filter(({ permissions }) => permissions === 'rw-p');
   const staticData = writable.filter(({ path }) => /\/(?:lib)?python[^/]*$/.test(path));

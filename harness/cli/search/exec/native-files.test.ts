@@ -52,7 +52,7 @@ function drawCase(seed: number) {
     trouble,
     before: steps(5),
     after: `${filling} ${steps(5)}; echo end >>c`,
-    /** The script waits between its halves in this phase, while the other programs act. */
+    /** Whether the script pauses for the other programs during the isolated seed or during the run on the real files. */
     pausesIn: trouble.startsWith('full')
       ? 'seed'
       : PHASES[Math.floor(seed / TROUBLES.length) % PHASES.length],
