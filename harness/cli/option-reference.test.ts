@@ -11,11 +11,11 @@ const formatConfig = JSON.parse(
 ) as FormatConfig;
 
 /** After changing an option, regenerate the section with `npx vitest run harness/cli/option-reference.test.ts -u`. */
-test('docs/reference/commands.md lists every command and every option', async () => {
+test('docs/reference/commands.md lists every option', async () => {
   const [prose] = readFileSync(referencePath, 'utf8').split(`\n${OPTIONS_HEADING}\n`);
   const { code, errors } = await format(
     referencePath,
-    `${withCommandTable(prose!, '../')}\n${optionReference(await commandStubs())}\n`,
+    `${prose!}\n${optionReference(await commandStubs())}\n`,
     formatConfig,
   );
   expect(errors).toEqual([]);
@@ -24,6 +24,6 @@ test('docs/reference/commands.md lists every command and every option', async ()
 
 test('the index of the manual lists the commands as the help does', async () => {
   const path = fileURLToPath(new URL('../../docs/README.md', import.meta.url));
-  const { code } = await format(path, withCommandTable(readFileSync(path, 'utf8'), ''), formatConfig);
+  const { code } = await format(path, withCommandTable(readFileSync(path, 'utf8')), formatConfig);
   await expect(code).toMatchFileSnapshot(path);
 });

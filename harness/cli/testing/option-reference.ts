@@ -32,11 +32,11 @@ const PAGES: Readonly<Record<string, string>> = {
   script: 'guides/sql.md#scripts',
 };
 
-/** Replaces the table of commands in a page. `docs` is the path from that page to `docs/`. */
-export function withCommandTable(page: string, docs: string): string {
+/** Replaces the table of commands in the index of the manual. */
+export function withCommandTable(page: string): string {
   const rows = COMMAND_GROUPS.flatMap(({ task, commands }) =>
     Object.entries(commands).map(([name, use], index) => {
-      const command = PAGES[name] === undefined ? `\`${name}\`` : `[\`${name}\`](${docs}${PAGES[name]})`;
+      const command = PAGES[name] === undefined ? `\`${name}\`` : `[\`${name}\`](${PAGES[name]})`;
       return `| ${index === 0 ? task : ''} | ${command} | ${use} |\n`;
     }),
   );

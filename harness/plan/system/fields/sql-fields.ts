@@ -38,9 +38,7 @@ export const statementAlternativesSchema = z
   .meta({ title: 'SQL forms' });
 
 const stepFormsSchema = (purpose: string) =>
-  statementAlternativesSchema
-    .optional()
-    .describe(`SQL forms that ${purpose}. One is chosen at random for each step.`);
+  statementAlternativesSchema.optional().describe(`Alternative statements that ${purpose}.`);
 
 const sqlStatementFields = {
   schema: statementsSchema
