@@ -50,7 +50,7 @@ export class LoggedRun {
     return run;
   }
 
-  private constructor(summary: TracerSummary, record: FileLogRecord, data: Buffer) {
+  constructor(summary: TracerSummary, record: FileLogRecord, data: Buffer) {
     this.summary = summary;
     this.record = record;
     this.history = new DiskHistory(record, data);

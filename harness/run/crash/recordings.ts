@@ -17,12 +17,33 @@ const MAX_REDUCED_FINDINGS = 30;
 
 const ruleOf = ({ checker, breach }: StateFinding): string => `${checker} ${breach?.rule}`;
 
-export class Recordings {
-  readonly #command: Omit<SavedCommand, 'seed'>;
-  readonly #parent: string;
+/** Decides which findings have a recording, their own or another's. */
+export class RecordingIndex {
   readonly #bySignature = new Map<string, string>();
   readonly #byRule = new Map<string, string>();
   readonly #filesByCause = new Map<string, number>();
+
+  get reducesNext(): boolean {
+    return this.#bySignature.size < MAX_REDUCED_FINDINGS;
+  }
+
+  folderOf(finding: StateFinding): string | undefined {
+    return this.#bySignature.get(signatureOf(finding)) ?? this.#byRule.get(ruleOf(finding));
+  }
+
+  add(finding: StateFinding, causeName: string | undefined, folder: string): void {
+    this.#bySignature.set(signatureOf(finding), folder);
+    const cause = `${ruleOf(finding)} ${causeName}`;
+    const files = (this.#filesByCause.get(cause) ?? 0) + 1;
+    this.#filesByCause.set(cause, files);
+    if (finding.breach !== undefined && files >= FILES_PER_CAUSE) this.#byRule.set(ruleOf(finding), folder);
+  }
+}
+
+export class Recordings {
+  readonly #command: Omit<SavedCommand, 'seed'>;
+  readonly #parent: string;
+  readonly #index = new RecordingIndex();
 
   constructor(command: Omit<SavedCommand, 'seed'>, parent: string) {
     this.#command = command;
@@ -30,7 +51,7 @@ export class Recordings {
   }
 
   folderOf(finding: StateFinding): string | undefined {
-    return this.#bySignature.get(signatureOf(finding)) ?? this.#byRule.get(ruleOf(finding));
+    return this.#index.folderOf(finding);
   }
 
   /** Returns the new folder. */
@@ -38,7 +59,7 @@ export class Recordings {
     const { runner, seed, holds, normal } = trials;
     const { runs, signal } = runner;
     const { argv, settings } = this.#command;
-    const reduction = reduces && this.#bySignature.size < MAX_REDUCED_FINDINGS ? 'wanted' : 'none';
+    const reduction = reduces && this.#index.reducesNext ? 'wanted' : 'none';
     const record = await examineFault(trials, fault, { finding, reduction, explains: true });
     const keep = ({ folder }: TracedRun): string => {
       saveCrash(folder, record);
@@ -55,11 +76,7 @@ export class Recordings {
         cpuLimit: cpuLimitOf(settings, normal.summary.cpuMs),
       }),
     );
-    this.#bySignature.set(signatureOf(finding), kept);
-    const cause = `${ruleOf(finding)} ${record.explanation?.cause?.name}`;
-    const files = (this.#filesByCause.get(cause) ?? 0) + 1;
-    this.#filesByCause.set(cause, files);
-    if (finding.breach !== undefined && files >= FILES_PER_CAUSE) this.#byRule.set(ruleOf(finding), kept);
+    this.#index.add(finding, record.explanation?.cause?.name, kept);
     return kept;
   }
 }

@@ -17,6 +17,11 @@ import { crashStops, lossStops } from '../stops.ts';
 
 /** `files` is the initial state, such as `a=o d/ d/b=xy`. */
 export function historyOf(files: string, script: string, excerpt?: OperationLog['excerpt']): DiskHistory {
+  const { log, data } = logOf(files, script);
+  return new DiskHistory({ ...log, excerpt }, data);
+}
+
+export function logOf(files: string, script: string): { readonly log: OperationLog; readonly data: Buffer } {
   const nodes: LoggedNode[] = [];
   const pages: Buffer[] = [];
   const byPath = new Map<string, number>();
@@ -98,7 +103,7 @@ export function historyOf(files: string, script: string, excerpt?: OperationLog[
       const words = line.split(' ');
       return { call: words[0]!, path: `/${words[1]}`, step: index, time: index, ...effectOf(words, index) };
     });
-  return new DiskHistory({ nodes, names, operations, excerpt }, Buffer.concat(pages));
+  return { log: { nodes, names, operations }, data: Buffer.concat(pages) };
 }
 
 /** Shows the regular files, with `_` for a page of zeros. */
