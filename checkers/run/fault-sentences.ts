@@ -138,14 +138,14 @@ function describeFault(fault: StartedFault, startedFaults: readonly StartedFault
     }[stopKindOf(fault)!];
     const silence =
       getOwnProperty(fault.parameters, 'silent') === true ? ' without closing any connection' : '';
-    return `${subject} ${stopPhrase} by ${formatTime(started)}${silence}${detail}${describeRestart(fault, startedFaults, isOne)}.`;
+    return `${subject} ${stopPhrase} by ${formatTime(started, fault)}${silence}${detail}${describeRestart(fault, startedFaults, isOne)}.`;
   }
   if (name === 'flip' && about?.endsWith(', truncated') === true)
-    return `${subject} had a file truncated by ${formatTime(started)}.`;
-  if (name === 'flip') return `${subject} had a bit flipped on disk by ${formatTime(started)}.`;
+    return `${subject} had a file truncated by ${formatTime(started, fault)}.`;
+  if (name === 'flip') return `${subject} had a bit flipped on disk by ${formatTime(started, fault)}.`;
   if (name === 'do') {
     const action = about === undefined ? 'an action' : `the action ${about.split(' on ')[0]}`;
-    return `${subject} had run ${action} by ${formatTime(started)}.`;
+    return `${subject} had run ${action} by ${formatTime(started, fault)}.`;
   }
   const state = Object.hasOwn(NODE_FAULT_PHRASES, name)
     ? NODE_FAULT_PHRASES[name]![isOne ? 0 : 1]
@@ -176,22 +176,23 @@ function describeRestart(
   );
   if (stayedDown || isHeld) return '';
   const at =
-    formatTime(stopInvocation) === formatTime(fault.started)
+    formatTime(stopInvocation, fault) === formatTime(fault.started, fault)
       ? 'immediately'
-      : `at ${formatTime(stopInvocation)}`;
+      : `at ${formatTime(stopInvocation, fault)}`;
   return ` and ${isOne ? 'was' : 'were'} started again ${at}`;
 }
 
-function formatPeriod({ started, stopInvocation }: StartedFault): string {
-  if (stopInvocation === undefined) return `from ${formatTime(started)} on`;
-  const from = formatTime(started);
-  const until = formatTime(stopInvocation);
+function formatPeriod(fault: StartedFault): string {
+  const { started, stopInvocation } = fault;
+  if (stopInvocation === undefined) return `from ${formatTime(started, fault)} on`;
+  const from = formatTime(started, fault);
+  const until = formatTime(stopInvocation, fault);
   return from === until ? `for an instant at ${from}` : `from ${from} to ${until}`;
 }
 
-/** Formats the time of an op, or its index if the history has no timestamps. */
-function formatTime({ index, time }: OpPosition): string {
-  return time === 0 ? `op ${index}` : formatNsAsSeconds(time);
+/** Formats the time of an op of `fault`, or its index if the history has no timestamps. With them, a fault may still start at 0. */
+function formatTime({ index, time }: OpPosition, { started, stopInvocation }: StartedFault): string {
+  return (stopInvocation ?? started).time === 0 ? `op ${index}` : formatNsAsSeconds(time);
 }
 
 function targetsOf({ targets }: Fault): readonly string[] {
