@@ -37,7 +37,7 @@ export default defineConfig({
     tagsFilter: [isDeepTestRun ? 'deep or drawn' : 'not deep'],
     env: { FAULTLINE_TESTS: isDeepTestRun ? 'deep' : 'quick' },
     sequence: { sequencer: DurationSequencer },
-    globalSetup: './testing/from-build.ts',
+    globalSetup: ['./testing/from-build.ts', './testing/temporary-folder.ts'],
     setupFiles: ['./testing/same-draws.ts', './testing/same-surroundings.ts'],
     reporters: ['default', './testing/closing-line.reporter.ts'],
     projects: [

@@ -20,7 +20,7 @@ redis() {
   started+=("$server")
 }
 worker() {
-  node "$main" worker --jobs 1 >>workers.log 2>&1 &
+  TMPDIR=$out node "$main" worker --jobs 1 >>workers.log 2>&1 &
   workers+=($!)
   started+=($!)
 }

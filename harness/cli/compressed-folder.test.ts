@@ -1,9 +1,9 @@
 /** A run compresses a long history. Every command must treat such a folder like the plain one. */
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import { compressBlock } from '../../history/blocks.ts';
 import { packFolder, unpackFolder } from '../campaign/workers/queue/packed-folder.ts';
 import { faultlineIn } from './testing/in-process.ts';
@@ -17,8 +17,7 @@ time: 4s
 seed: 1
 `;
 
-const root = mkdtempSync(join(tmpdir(), 'compressed-folder-'));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = temporaryFolder('compressed-folder');
 
 let uncompressedFolder: string;
 beforeAll(async () => {

@@ -1,8 +1,7 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { kv, type Model } from 'porcupine-ts';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import { simulate } from '../../bench/check/simulate.ts';
 import { injectStaleRead } from '../../bench/check/stale-read.ts';
 import { writeHistory } from '../../bench/check/write-history.ts';
@@ -12,8 +11,7 @@ import { Explainer, explainFile } from './explain/index.ts';
 import { RunningCheck, judge, type JudgeOptions } from './judge.ts';
 import { LongHistory } from './long-history.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'long-history-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder('long-history');
 
 const judgeOptions: JudgeOptions = {
   workload: { model: kv() as Model },

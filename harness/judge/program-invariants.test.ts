@@ -1,8 +1,8 @@
 /** Checks the invariants of a plan's program against statuses that take the way they take in a run. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import { CheckExplainer } from './explain/checks/index.ts';
 import { resolvePlan } from '../plan/resolve.ts';
 import { stringifyPlan } from '../plan/stringify.ts';
@@ -19,8 +19,7 @@ import {
   type Step,
 } from './testing/statuses.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'faultline-invariants-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder('invariants');
 const { checkInvariants, planOf, resolveSystem } = plansIn(folder);
 
 describe('the consensus invariants', () => {

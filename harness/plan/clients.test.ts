@@ -1,13 +1,12 @@
 /** Tests that each setting of a client or built-in program either takes effect or is rejected with its position. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import { allHosts, loadCatalogue } from './catalogue/load-catalogue.ts';
 import { resolvePlan } from './resolve.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'faultline-plans-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder('plans');
 
 async function problemsOf(system: string, workload = '{ name: kv }'): Promise<string> {
   const source = { text: `system: ${system}\nworkload: ${workload}`, file: join(folder, 'plan.yaml') };

@@ -1,12 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import { loadCatalogue, nodeNames, resolvePlan, stringifyPlan } from './index.ts';
 
 const componentCatalogue = await loadCatalogue();
-const folder = mkdtempSync(join(tmpdir(), 'faultline-machines-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder('machines');
 writeFileSync(join(folder, 'server.py'), '');
 writeFileSync(join(folder, 'nodes'), '# staging\r\ndb1\r\n\r\n  admin@db2  # new\r\n');
 const planPath = join(folder, 'plan.yaml');

@@ -1,10 +1,10 @@
 /** Campaigns that are killed and resumed, or that start from an earlier one. */
 import { execa } from 'execa';
-import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, describe, expect, test, vi } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
+import { temporaryFolder } from '../../../testing/temporary-folder.ts';
 import { randomStream } from '../../../nemesis/random.ts';
 import type { CampaignReport } from '../../campaign/report/report.ts';
 import { lockstepAvailability } from '../../hosts/programs/lockstep/support.ts';
@@ -13,8 +13,7 @@ import { faultlineIn } from '../testing/in-process.ts';
 
 const CLI_PATH = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 const { available } = await lockstepAvailability();
-const folder = mkdtempSync(join(tmpdir(), 'faultline-lasting-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder('lasting');
 
 writeFileSync(
   join(folder, 'small.yaml'),

@@ -1,17 +1,16 @@
 import { execa } from 'execa';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { fileURLToPath } from 'node:url';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { temporaryFolder } from '../../../testing/temporary-folder.ts';
 import { buildInterruptedReport } from './cut-short.ts';
 import type { PartialReport } from './protocol.ts';
 import { reportLines } from '../../views/terminal/check-lines.ts';
 
 const CLI_PATH = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
-const folder = mkdtempSync(join(tmpdir(), 'supervised-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder('supervised');
 
 const runCheck = (args: readonly string[], input: string | PassThrough = '') =>
   execa(process.execPath, [CLI_PATH, 'check', ...args], { cwd: folder, input, reject: false });

@@ -1,13 +1,12 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
+import { temporaryFolder } from '../../../testing/temporary-folder.ts';
 import { matchesAnySignature, signatureOf, type Finding } from '../../judge/findings/finding.ts';
 import { CRASHES_FILE, TEST_REPORT_FILE, type TracerEnd } from '../../../tracer/index.ts';
 import { determineCommandOutcome } from './command-findings.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'faultline-findings-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder('findings');
 
 function outcomeOf(end: TracerEnd | number, output: string, failOnCrash = false) {
   const outputFile = join(folder, 'output.log');

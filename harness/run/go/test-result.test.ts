@@ -1,11 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { temporaryFolder } from '../../../testing/temporary-folder.ts';
 import { testResult } from './test-result.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'faultline-go-result-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder('go-result');
 writeFileSync(
   join(folder, 'b_test.go'),
   [

@@ -1,9 +1,9 @@
 /** The fixtures are outputs of the real runners for the sample projects in `fixtures/sources.txt`. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import fc from 'fast-check';
-import { afterAll, afterEach, expect, test, vi } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
+import { temporaryFolder } from '../../../testing/temporary-folder.ts';
 import { TEST_REPORT_FILE } from '../../../tracer/index.ts';
 import { matchesAnySignature, signatureOf } from '../../judge/findings/finding.ts';
 import { determineCommandOutcome, testNotes } from '../command/command-findings.ts';
@@ -12,8 +12,7 @@ import { withTestReport } from './runners.ts';
 import { caseCount } from '../../../testing/same-draws.ts';
 import { testOf } from './findings/failure-findings.ts';
 
-const scratch = mkdtempSync(join(tmpdir(), 'faultline-runners-'));
-afterAll(() => rmSync(scratch, { recursive: true }));
+const scratch = temporaryFolder('runners');
 afterEach(() => void vi.unstubAllEnvs());
 
 const fixture = (name: string): string =>

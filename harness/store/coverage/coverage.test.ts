@@ -103,7 +103,7 @@ describe.runIf(canRun)('coverage', { tags: ['deep'] }, () => {
     expect(saveMergedCodeCoverage(shards, () => join(cwd, 'partial'))).toBeUndefined();
   });
 
-  test('recording coverage does not change the execution hash of a run with injected thread delays and signals', async () => {
+  test('recording coverage does not change the execution hash of a run with holds and signals', async () => {
     const cwd = await buildFixtures('cc -O2 -pthread -o correct correct.c');
     const close = enableTracerReuse();
     try {

@@ -13,7 +13,7 @@ const heldThread: HeldThread = {
   meanwhile: [{ pid: 100, thread: 1 }],
 };
 
-test('an injected thread delay is described by its source line, or else by its function or its address', () => {
+test('a hold is described by its source line, or else by its function or its address', () => {
   expect(
     [heldThread.location, { function: 'walCheckpoint' }, {}].map((location) =>
       holdText({ ...heldThread, location }),
@@ -25,12 +25,12 @@ test('an injected thread delay is described by its source line, or else by its f
   ]);
 });
 
-test('the report says that a failure needs its thread delays only if shrinking completed', () => {
+test('the report says that a failure needs its holds only if shrinking completed', () => {
   expect(holdLines([heldThread], true)[0]).toBe('The failure needs 1 hold:');
   expect(holdLines([heldThread], false).join('\n')).not.toContain('needs');
 });
 
-test('thread delays at several instructions of one line are listed once', () => {
+test('holds at several instructions of one line are listed once', () => {
   const location = { function: 'add', file: 'account.c', line: 17 };
   const held = [1, 2, 3].map((at) => ({ ...heldThread, location, hold: { ...heldThread.hold, at } }));
   expect(holdLines(held, true).slice(1)).toEqual([

@@ -16,7 +16,7 @@ function withWarmTracer(work: () => Promise<void>): Promise<void> {
   return work().finally(close);
 }
 
-describe.runIf(canRun)('injected thread delays', { tags: ['deep'] }, () => {
+describe.runIf(canRun)('holds', { tags: ['deep'] }, () => {
   test.each([
     ['threads', 'cc -O2 -s -pthread -o workers workers.c counter.c'],
     ['threads', 'cc -O2 -s -static -pthread -o workers workers.c counter.c 2>&1'],
@@ -28,7 +28,7 @@ describe.runIf(canRun)('injected thread delays', { tags: ['deep'] }, () => {
       'cc -O2 -s -pthread -o workers workers.c -ldl && cc -O2 -s -shared -fPIC -o libcounter.so counter.c',
     ],
   ])(
-    'injected thread delays expose a lost update between %s, and the recorded delays reproduce the run (%s)',
+    'holds expose a lost update between %s, and the recorded delays reproduce the run (%s)',
     (mode, command) =>
       withWarmTracer(async () => {
         const cwd = await buildFixtures(command);
@@ -83,7 +83,7 @@ describe.runIf(canRun)('injected thread delays', { tags: ['deep'] }, () => {
     }));
 
   test.each(['mutex', 'spin-lock', 'timeout', 'signals'])(
-    'injected thread delays do not make the correct program "%s" fail, are reproducible, and stay within their limits',
+    'holds do not make the correct program "%s" fail, are reproducible, and stay within their limits',
     (name) =>
       withWarmTracer(async () => {
         const cwd = await buildFixtures('cc -O2 -pthread -o correct correct.c');

@@ -1,15 +1,14 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { temporaryFolder } from '../../../../testing/temporary-folder.ts';
 import { isInstalled } from '../../../../tracer/client/holds/testing/compile.ts';
 import { lockstepAvailability } from '../../../hosts/programs/lockstep/support.ts';
 import { faultlineIn } from '../../testing/in-process.ts';
 
 const { available } = await lockstepAvailability();
-const folder = mkdtempSync(join(tmpdir(), 'faultline-exec-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder('exec');
 const exec = (...args: string[]) => faultlineIn(folder, 'exec', ...args);
 
 /** A script with a race: two processes increment a counter without a lock. */

@@ -5,13 +5,13 @@
  *
  * `SUITES=20` draws that many suites for every runner that is installed, and `SEED` draws others.
  */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { execa } from 'execa';
 import fc from 'fast-check';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { temporaryFolder } from '../../../../testing/temporary-folder.ts';
 import { caseCount } from '../../../../testing/same-draws.ts';
 import { lockstepAvailability } from '../../../hosts/programs/lockstep/support.ts';
 import { faultlineIn } from '../../testing/in-process.ts';
@@ -94,7 +94,7 @@ async function writeProject(cwd: string, dialect: Dialect, tests: readonly Drawn
 
 async function checkSuite(dialect: Dialect, suite: DrawnSuite): Promise<void> {
   const { tests, variant, search, selection } = suite;
-  const cwd = mkdtempSync(join(tmpdir(), 'faultline-generated-'));
+  const cwd = temporaryFolder('generated');
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   const command = [...dialect.command, ...variant];
   const chosen = selection && tests[selection.index]!;

@@ -11,8 +11,8 @@ const canRun = (await lockstepAvailability()).available && isInstalled('cc');
 const SEARCH_ARGS = ['--seeds', '300', '--fail-fast'];
 const WORKERS_BUILD_COMMAND = 'cc -O2 -pthread -o workers workers.c counter.c';
 
-describe.runIf(canRun)('faultline exec with injected thread delays', { tags: ['deep'] }, () => {
-  test('exec names the source line of a lost update, and the thread delays left after shrinking reproduce it', async () => {
+describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
+  test('exec names the source line of a lost update, and the holds left after shrinking reproduce it', async () => {
     const cwd = await buildFixtures(`${WORKERS_BUILD_COMMAND} -g`);
     const found = await faultlineIn(cwd, 'exec', ...SEARCH_ARGS, '--json', '--', './workers', 'threads');
     expect(found.stderr).toMatch(
@@ -45,7 +45,7 @@ describe.runIf(canRun)('faultline exec with injected thread delays', { tags: ['d
     expect([later.exitCode, later.stdout]).toEqual([0, expect.stringContaining('counter.c:7')]);
   });
 
-  test('exec locates a race in a stripped program by file and address, and finds none without thread delays (--no-holds)', async () => {
+  test('exec locates a race in a stripped program by file and address, and finds none without holds (--no-holds)', async () => {
     const cwd = await buildFixtures(`${WORKERS_BUILD_COMMAND} -s`);
     const found = await faultlineIn(cwd, 'exec', ...SEARCH_ARGS, '--', './workers', 'forks');
     expect(found.stdout).toMatch(/ms at workers\+0x[\da-f]+, while (another process|other processes) ran/);
@@ -94,27 +94,21 @@ describe.runIf(canRun)('faultline exec with injected thread delays', { tags: ['d
   test.each([
     ['own-code', 'the program notices breakpoints'],
     ['counting-spin-lock', 'a thread waited for a held thread in a loop'],
-  ])(
-    'exec passes the correct program "%s" without injecting thread delays, and gives the reason',
-    async (name, reason) => {
-      const cwd = await buildFixtures('cc -O2 -pthread -o correct correct.c');
-      const { stdout, exitCode } = await faultlineIn(
-        cwd,
-        'exec',
-        '--seeds',
-        '20',
-        '--limit',
-        '200ms',
-        '--',
-        './correct',
-        name,
-      );
-      expect([exitCode, stdout]).toEqual([
-        0,
-        expect.stringContaining(`ran without holds, because ${reason}`),
-      ]);
-    },
-  );
+  ])('exec passes the correct program "%s" without holds, and gives the reason', async (name, reason) => {
+    const cwd = await buildFixtures('cc -O2 -pthread -o correct correct.c');
+    const { stdout, exitCode } = await faultlineIn(
+      cwd,
+      'exec',
+      '--seeds',
+      '20',
+      '--limit',
+      '200ms',
+      '--',
+      './correct',
+      name,
+    );
+    expect([exitCode, stdout]).toEqual([0, expect.stringContaining(`ran without holds, because ${reason}`)]);
+  });
 
   test.runIf(isInstalled('go'))(
     'exec builds Go tests once, and runs each package in its folder',
@@ -140,7 +134,7 @@ describe.runIf(canRun)('faultline exec with injected thread delays', { tags: ['d
     },
   );
 
-  test.runIf(isInstalled('go'))('go-test finds a race when --holds injects thread delays', async () => {
+  test.runIf(isInstalled('go'))('go-test finds a race when --holds is given', async () => {
     const cwd = join(await buildFixtures(), 'go');
     const { stdout, exitCode } = await faultlineIn(
       cwd,
@@ -185,7 +179,7 @@ describe.runIf(canRun)('faultline exec with injected thread delays', { tags: ['d
   );
 });
 
-describe.runIf(canRun)('plans with injected thread delays and failpoints', { tags: ['deep'] }, () => {
+describe.runIf(canRun)('plans with holds and failpoints', { tags: ['deep'] }, () => {
   async function planned(
     flags: string,
     plan: object,

@@ -1,12 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { temporaryFolder } from '../../../../testing/temporary-folder.ts';
 import { projectFromConfig } from './project.ts';
 import { findSetting } from './settings.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'faultline-settings-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder('settings');
 writeFileSync(join(folder, 'a.conf'), '# port 1\r\nport 7001\r\nrequirepass "two words"\r\n');
 writeFileSync(join(folder, 'b.cnf'), '[mysqld]\nport = 7002\nread-only\n');
 writeFileSync(join(folder, 'key'), 'from-file\n');
