@@ -154,6 +154,7 @@ export async function runInRealTime(
       onStatus: (node, status, age = 0) => {
         if (shouldRecordStatuses(plan)) recordWithAge(statusEntry(node, 'up', status), age);
       },
+      batchesStatuses: options.batchesStatuses,
       onPrograms: (programs) => onEvent({ kind: 'programs', programs }),
       position() {
         host?.reportPrintedStatuses?.();

@@ -69,7 +69,10 @@ export async function createNodes(
       sdkOutput: new SdkOutput(logs, (folder) => backend.linkTo?.(folder, `.${id}-assertions`)),
       awaitTurn,
       onLine: (...line) => onLine(id, ...line),
-      urgentLines: [nodeProgram.says ?? [], Object.values(program.shows ?? {})].flat(),
+      urgentLines:
+        nodeProgram.statusIn !== undefined && hostOptions.batchesStatuses === false
+          ? undefined
+          : [nodeProgram.says ?? [], Object.values(program.shows ?? {})].flat(),
       onEnd,
       redact: hostOptions.redact,
     });

@@ -52,8 +52,8 @@ export interface ProgramNodeOptions {
   readonly awaitTurn?: (() => Promise<void>) | undefined;
   /** `incarnation` is undefined if no status should be read from the line. */
   readonly onLine: (line: string, incarnation: number | undefined, age?: number) => void;
-  /** The patterns of the lines that `onLine` must get at once. */
-  readonly urgentLines: readonly string[];
+  /** The patterns of the lines that `onLine` must get at once. Undefined if that holds for all. */
+  readonly urgentLines: readonly string[] | undefined;
   /** Called when the program ends without the host asking it to. */
   readonly onEnd: (event: HostEvent) => void;
   /** Hides the plan's secrets in the output that explains an exit. */
@@ -385,7 +385,8 @@ export class ProgramNode {
       command: { argv: [...(disk?.wrapper ?? []), ...argv], env: { ...this.#sdkOutput.nextEnv(), ...env } },
       cwd: description.data,
       logs,
-      batchOutput: (fd) => sandbox.batchOutput?.(options.output ?? 'output.log', fd, urgentLines),
+      batchOutput: (fd) =>
+        urgentLines && sandbox.batchOutput?.(options.output ?? 'output.log', fd, urgentLines),
       onLine: (line, isCut, age) => {
         this.#hasLoggedReadyLine ||= this.#readyPattern?.test(line) ?? false;
         onLine(line, isCut === true ? undefined : this.incarnation, age);

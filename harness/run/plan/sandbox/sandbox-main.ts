@@ -95,6 +95,7 @@ async function executeRequest({
   task,
   copy,
   cutOff,
+  batchesStatuses,
   isLive,
   asks,
 }: RunRequest): Promise<void> {
@@ -121,6 +122,7 @@ async function executeRequest({
       task,
       copy,
       cutOff,
+      batchesStatuses,
       ...(schedule && { schedule }),
       ...(isLive && { liveControl }),
     });

@@ -24,7 +24,7 @@ import { startContainedSandbox } from './contained-sandbox.ts';
 import { redactLogs } from './redact-logs.ts';
 import { isSandboxReusable } from './reusable-sandbox.ts';
 import type { ExecutionResult, RunExecutor, RunOptions } from '../executor.ts';
-import type { SandboxApi, SandboxOwner } from './sandbox-protocol.ts';
+import type { RunRequest, SandboxApi, SandboxOwner } from './sandbox-protocol.ts';
 import { startSandbox } from './sandbox-process.ts';
 import { buildSandboxRun, sandboxStartForPlan } from './sandbox-run-of.ts';
 import { setUpSandbox } from './sandbox-setup.ts';
@@ -79,6 +79,7 @@ export const sandboxExecutor: RunExecutor = async (plan, folder, options) => {
     task: options.task,
     copy: options.copy,
     cutOff: options.cutOff,
+    batchesStatuses: sandbox.batchesStatuses,
     folder: folder.path,
     log: options.log ?? [],
     isLive: live !== undefined,
@@ -118,7 +119,7 @@ async function startSandboxFor(
   givenPlan: Plan,
   folder: string,
   options: RunOptions,
-): Promise<(SandboxProcess & { readonly plan: Plan }) | undefined> {
+): Promise<(SandboxProcess & Pick<RunRequest, 'plan' | 'batchesStatuses'>) | undefined> {
   const setup = await setUpSandbox(givenPlan, options).catch((error: unknown) => {
     if (!options.signal.aborted) throw error;
   });
@@ -126,7 +127,7 @@ async function startSandboxFor(
   const { container } = setup;
   const isShipped = givenPlan.system.described === undefined && !isSystemPath(givenPlan.system.name);
   const isTraced = 'spawn' in sandboxStartForPlan(givenPlan);
-  const { plan, env, alias, referenceTime, startTime } = recordSurroundings(
+  const { plan, env, alias, referenceTime, startTime, batchesStatuses } = recordSurroundings(
     { plan: setup.plan, env: withoutRedirectingVariables(sandboxEnvironment(), { isShipped }) },
     { folder, isTraced, recording: options.recording, usesOwnVariables: options.usesOwnVariables },
   );
@@ -151,6 +152,7 @@ async function startSandboxFor(
   return {
     ...(container ? startContainedSandbox(container, request) : await startSandbox(request, wrapper)),
     plan,
+    batchesStatuses,
   };
 }
 

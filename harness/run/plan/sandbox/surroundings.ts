@@ -38,8 +38,9 @@ export interface CommandSurroundings {
 export function recordSurroundings(
   { plan, env }: PlanAndEnvironment,
   runLocation: RunLocation,
-): PlanAndEnvironment & Pick<Surroundings, 'referenceTime' | 'startTime'> & { readonly alias?: FolderAlias } {
-  const { folder, isTraced, usesOwnVariables } = runLocation;
+): PlanAndEnvironment &
+  Pick<Surroundings, 'referenceTime' | 'startTime' | 'batchesStatuses'> & { readonly alias?: FolderAlias } {
+  const { folder, isTraced, recording, usesOwnVariables } = runLocation;
   const { surroundings, project, alias } = locateProjectFor(planFolderOf(plan), runLocation);
   const aliased = applyFolderAlias({ plan, env }, alias);
   // A recording lists its variables, also if it was made before plans could.
@@ -52,12 +53,22 @@ export function recordSurroundings(
   const referenceTime = isTraced ? referenceTimeOf(surroundings) : undefined;
   const startTime =
     plan.date === undefined ? undefined : (surroundings?.startTime ?? parseStartDate(plan.date));
-  writeSurroundings(folder, { project, referenceTime, startTime, environment: environment?.record });
+  const batchesStatuses = isTraced
+    ? recording === undefined || surroundings?.batchesStatuses === true
+    : undefined;
+  writeSurroundings(folder, {
+    project,
+    referenceTime,
+    startTime,
+    batchesStatuses,
+    environment: environment?.record,
+  });
   return {
     plan: aliased.plan,
     env: environment?.env ?? env,
     referenceTime,
     startTime,
+    batchesStatuses,
     ...(alias && { alias }),
   };
 }
