@@ -1,5 +1,7 @@
 /** The interval between the operations that prove a wrong result, at which `why` starts. */
-import { excerpt } from '../../../history/notation.ts';
+import { formatValue } from '../../../history/notation.ts';
+import type { Json } from '../../../history/op.ts';
+import { elideMiddle } from '../../../platform/text/text.ts';
 import type { ProofInterval, WhySpan } from '../../store/why.ts';
 import {
   failureTimeOf,
@@ -12,6 +14,9 @@ import { startedFaults } from '../trace/recorded.ts';
 /** An operation that had completed this many ns before the last two began only sets the scene, as by writing the first value. */
 const CONTEXT_NS = 20e6;
 const MAX_OPERATIONS = 8;
+const MAX_VALUE_LENGTH = 60;
+
+const excerpt = (value: Json): string => elideMiddle(formatValue(value), MAX_VALUE_LENGTH);
 
 /** Returns undefined if the check cites no operation. */
 export function findProofInterval(

@@ -6,6 +6,8 @@ import { describeChanges } from '../../judge/explain/checks/status-interval.ts';
 import type { BrokenInterval, ProofInterval, RareCode } from '../../store/why.ts';
 
 const MAX_FUNCTIONS = { rare: 10, common: 20 } as const;
+/** If more functions ran that rarely do, as in a restart or an election, a list of a few points nowhere. */
+const MAX_TELLING_FUNCTIONS = 100;
 
 export function describeInterval({ node, from, until, changes }: BrokenInterval): string {
   const what = changes.length === 0 ? 'reported no change' : `changed ${describeChanges(changes)}`;
@@ -56,13 +58,21 @@ export function proofEventLines({
 }
 
 export function proofLines(proof: ProofInterval): readonly string[] {
-  const { code = [] } = proof;
+  const { code = [], events } = proof;
+  const rare = code.filter(({ isCommon }) => !isCommon);
+  const disturbances = events.filter(({ kind }) => kind === 'fault' || kind === 'node');
+  if (rare.length > MAX_TELLING_FUNCTIONS && disturbances.length > 0)
+    return [
+      ...proofEventLines({
+        ...proof,
+        events: disturbances,
+        omitted: proof.omitted + events.length - disturbances.length,
+      }),
+      `More than ${MAX_TELLING_FUNCTIONS} functions ran then that had rarely run before; why.json lists them.`,
+    ];
   return [
     ...proofEventLines(proof),
-    ...codeLines(
-      'Code that ran then, and rarely before:',
-      code.filter(({ isCommon }) => !isCommon),
-    ),
+    ...codeLines('Code that ran then, and rarely before:', rare),
     ...codeLines(
       'Functions that ran then, and often before, in order:',
       code.filter(({ isCommon }) => isCommon),
