@@ -18,7 +18,8 @@ import { explainSwap } from './race.ts';
 import { findReuses, type Reuse } from './reused-descriptors.ts';
 import { findSwap, type SwapSearch } from './swap.ts';
 import { findTiming } from './timing.ts';
-import { OutOfTimeError, Trials, type TrialLimits, type TrialResult } from './trials.ts';
+import { OutOfTimeError } from '../recording/deadline.ts';
+import { Trials, type TrialLimits, type TrialResult } from './trials.ts';
 
 /** Values of `Pause.quiet`: enough for a thread to wake another, and then for short sleeps. */
 const QUIET_TIMES = [0.4, 12] as const;

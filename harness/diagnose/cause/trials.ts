@@ -4,6 +4,7 @@ import type { HeldThread, Hold, OrderOptions, OrderRecord } from '../../../trace
 import { signatureOf, type Finding } from '../../judge/findings/finding.ts';
 import type { Proof } from '../../store/cause.ts';
 import { mapConcurrently } from '../recording/concurrently.ts';
+import { runBefore } from '../recording/deadline.ts';
 import { ParallelRuns } from '../recording/parallel-runs.ts';
 import type { FindingOutcome } from '../recording/recording.ts';
 import type { SeedCase, SeedRecording } from '../recording/seed-recording.ts';
@@ -32,7 +33,7 @@ export interface Schedules {
 }
 
 export interface TrialLimits {
-  /** No run starts after this value of `performance.now()`. */
+  /** No run lasts beyond this value of `performance.now()`. */
   readonly deadline: number;
   readonly signal: AbortSignal;
   /** The most runs at a time. Defaults to 1. */
@@ -40,8 +41,6 @@ export interface TrialLimits {
   readonly onRun?: (() => void) | undefined;
   readonly onRefusal?: ((reason: Refusal) => void) | undefined;
 }
-
-export class OutOfTimeError extends Error {}
 
 const NANOSECOND = 1e-6;
 
@@ -78,14 +77,15 @@ export class Trials {
 
   async #runOnce({ holds = this.#holds, reschedules, ...order }: Trial): Promise<TrialResult> {
     const { deadline, signal, onRun } = this.#limits;
-    if (performance.now() > deadline) throw new OutOfTimeError();
-    onRun?.();
     const { recordedCase } = this.#recording;
     const listed: SeedCase = { ...recordedCase, holds: recordedCase.holds && { list: holds } };
     const candidate = reschedules?.seed
       ? addBranch(listed, { at: reschedules.after + NANOSECOND, seed: reschedules.seed })
       : listed;
-    const run = await this.#parallel.measure(() => this.#recording.reorder!(candidate, order, signal));
+    const run = await runBefore(deadline, signal, (runSignal) => {
+      onRun?.();
+      return this.#parallel.measure(() => this.#recording.reorder!(candidate, order, runSignal));
+    });
     const others = new Set(
       this.#recording.findings.filter((other) => run.outcomeOf(other) === 'failed').map(signatureOf),
     );

@@ -9,6 +9,7 @@ import {
   type Hold,
 } from '../../../tracer/index.ts';
 import type { Finding } from '../../judge/findings/finding.ts';
+import { OutOfTimeError, runBefore } from '../recording/deadline.ts';
 import { withOrigins } from '../recording/origins.ts';
 import { ParallelRuns } from '../recording/parallel-runs.ts';
 import { untilExact, type Rerun } from '../recording/recording.ts';
@@ -41,8 +42,6 @@ export interface SeedShrinkOptions {
   readonly onProgress?: ((holds: number, runs: number) => void) | undefined;
 }
 
-class OutOfTimeError extends Error {}
-
 const holdsOf = ({ held }: Rerun): readonly Hold[] => held.map(({ hold }) => hold);
 
 /** Resolves with undefined if the recorded findings do not occur again. */
@@ -64,12 +63,12 @@ export async function shrinkSeed(
   // A WebAssembly test runs in this process.
   const parallel = new ParallelRuns(recording.summary === undefined ? 1 : jobs);
   const trial: HoldTrial = async (list) => {
-    if (performance.now() > deadline) throw new OutOfTimeError();
-    runs++;
-    onProgress?.(best.length, runs);
-    const run = await parallel.measure(() =>
-      recording.experiment({ ...recordedCase, holds: { list } }, { signal }),
-    );
+    const run = await runBefore(deadline, signal, (runSignal) => {
+      onProgress?.(best.length, ++runs);
+      return parallel.measure(() =>
+        recording.experiment({ ...recordedCase, holds: { list } }, { signal: runSignal }),
+      );
+    });
     if (!recurs(run)) return undefined;
     if (run.held.length <= best.length) best = holdsOf(run);
     return holdsOf(run);

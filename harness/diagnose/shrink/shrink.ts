@@ -16,6 +16,7 @@ import {
 } from '../../run/plan/trial/index.ts';
 import { isCutOff } from '../../run/plan/early-end.ts';
 import { cutOffAfter } from '../recording/cut-off.ts';
+import { OutOfTimeError, runBefore } from '../recording/deadline.ts';
 import type { FailingRun, Pass } from './failing.ts';
 import { KeptRuns } from './kept-runs.ts';
 import { selectShrinkPasses } from './passes/index.ts';
@@ -46,6 +47,8 @@ export interface ShrinkOptions {
   readonly jobs?: number | undefined;
   /** A stored run of the plan. It saves the first run, which is the longest, if the first passes succeed. */
   readonly recorded?: TrialRun | undefined;
+  /** Lets every try wait for missing elements as long as the plan says. */
+  readonly waitsInFull?: boolean;
 }
 
 export interface ShrinkResult extends SearchResult {
@@ -65,6 +68,11 @@ const TRUSTING_PASSES = 2;
 
 /** The plan does not fail as its stored run did, perhaps because the program has been fixed. */
 class StaleRecording extends Error {}
+/** The smallest plan loses nothing if its final reads wait as long as the plan says. */
+class OnlyLag extends Error {}
+
+/** The final reads of these checks are repeated while an element is missing, so a run that fails waits out all of `settle`. */
+const WAITING_CHECKS = ['set', 'set-full', 'total-queue', 'durability'];
 
 /**
  * Preserves the first finding that the plan's `expect` lists, or else the first one that the plan shows. Returns undefined
@@ -106,12 +114,25 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
       if (isTraced) cutOff = cutOffAfter(smaller.run, finding.checker);
     };
     onFailing(start);
+    const isHasty =
+      isTraced &&
+      options.waitsInFull !== true &&
+      WAITING_CHECKS.includes(finding.checker) &&
+      (failing.settle ?? Infinity) > SETTLE_MS;
+    const tryCandidate = (candidate: Plan, runSignal: AbortSignal): Promise<TrialRun> =>
+      run(isHasty ? { ...candidate, settle: SETTLE_MS } : candidate, { signal: runSignal, cutOff });
     const passes = selectShrinkPasses(system, finding.checker, trial);
     const found = await search(start, (trialRun) => findingIn(trialRun) !== undefined, {
-      run: async (candidate, runSignal) =>
-        trial.cost === 'thread' || isRunnable(candidate, catalogue)
-          ? run(candidate, { signal: runSignal, cutOff })
-          : undefined,
+      async run(candidate, runSignal) {
+        if (trial.cost === 'thread') return tryCandidate(candidate, runSignal);
+        if (!isRunnable(candidate, catalogue)) return undefined;
+        return runBefore(begin + budget, runSignal, (limited) => tryCandidate(candidate, limited)).catch(
+          (error: unknown) => {
+            if (error instanceof OutOfTimeError) return undefined;
+            throw error;
+          },
+        );
+      },
       jobs: isTraced ? (options.jobs ?? 1) : 1,
       passes: stored ? passes.toSpliced(TRUSTING_PASSES, 0, confirmationOf(start)) : passes,
       // In real time, a candidate that passed once gets a second run.
@@ -129,7 +150,12 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
       stringifyPlan(found.smallestRun.plan).length > MAX_CHARS
         ? found.smallestGeneratedRun
         : found.smallestRun;
-    if (cutOff !== undefined && isCutOff(result.run.history)) {
+    if (isHasty && result !== start) {
+      // Only this run shows that the elements are lost and not late, so it is made even after an interruption.
+      const whole = await run(result.plan, { signal: new AbortController().signal });
+      result = findingIn(whole) && { ...result, run: whole };
+      if (result === undefined) throw new OnlyLag();
+    } else if (cutOff !== undefined && isCutOff(result.run.history)) {
       // The result must replay, and a replay has no cut-off.
       const whole = await run(result.plan, { signal: abortAfterGrace(signal) });
       if (findingIn(whole) !== undefined) result = { ...result, run: whole };
@@ -154,10 +180,11 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
       elapsedMs: elapsed(),
     };
   } catch (error) {
-    if (!(error instanceof StaleRecording)) throw error;
+    if (!(error instanceof StaleRecording || error instanceof OnlyLag)) throw error;
+    const change = error instanceof OnlyLag ? { waitsInFull: true } : { recorded: undefined };
     return signal.aborted
       ? undefined
-      : await shrinkRun(plan, { ...options, budget: budget - elapsed(), recorded: undefined });
+      : await shrinkRun(plan, { ...options, ...change, budget: budget - elapsed() });
   } finally {
     await closeTracers();
     keptRuns.removeAllBut(result);

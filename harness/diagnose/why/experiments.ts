@@ -3,6 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import type { WhyAnswers } from '../../store/why.ts';
 import type { Observation, Target } from './target.ts';
 import { mapConcurrently } from '../recording/concurrently.ts';
+import { OutOfTimeError, runBefore } from '../recording/deadline.ts';
 import type { BranchableCase } from '../recording/recording.ts';
 
 export interface Progress {
@@ -11,7 +12,7 @@ export interface Progress {
 }
 
 export interface ExperimentOptions {
-  /** In ms. A run that has begun is not cut short. */
+  /** In ms. The replay that checks the recording is made whatever the budget. */
   readonly budget: number;
   readonly signal: AbortSignal;
   /** The most runs at a time. Defaults to 1. */
@@ -82,16 +83,16 @@ export class Experiments<Case extends BranchableCase> {
     return mapConcurrently(candidates, this.jobs, (candidate) => this.run(candidate, wantsFunctions));
   }
 
-  /** Resolves with undefined for a run that decided nothing or was interrupted. */
+  /** Resolves with undefined for a run that decided nothing, was interrupted or reached the end of the budget. */
   async run(candidate: Case, wantsFunctions = false): Promise<Observation | undefined> {
     const { signal } = this;
     // A simulation never waits, so signals would not be handled otherwise.
     await setImmediate();
-    const observation = await this.target
-      .run(candidate, { signal, wantsFunctions })
-      .catch((error: unknown) => {
-        if (!signal.aborted) throw error;
-      });
+    const observation = await runBefore(this.#start + this.#options.budget, signal, (runSignal) =>
+      this.target.run(candidate, { signal: runSignal, wantsFunctions }),
+    ).catch((error: unknown) => {
+      if (!signal.aborted && !(error instanceof OutOfTimeError)) throw error;
+    });
     if (signal.aborted || !observation) return undefined;
     this.runs++;
     this.#options.onProgress?.({ phase: this.#phase, runs: this.runs });

@@ -11,7 +11,7 @@ export function shrinkCommand(): Command {
     .argument('[run]', 'folder of a run or a failing seed, plan file or built-in plan name', 'results/latest')
     .option(
       '--budget <duration>',
-      'time after which no try starts, apart from the runs that check the failure, save the result and --confirm it; defaults to 60s, or 5m for a program or Maelstrom nodes',
+      'time limit, apart from the runs that check the failure, save the result and --confirm it; defaults to 60s, or 5m for a program or Maelstrom nodes',
     )
     .option(
       '--host <name>',

@@ -9,7 +9,7 @@ export function whyCommand(): Command {
     .argument('[run]', 'folder of a run, or of a failing seed of exec or go-test', 'results/latest')
     .option(
       '--budget <duration>',
-      'time after which no experiment starts, apart from up to four runs that check the recording; defaults to 1m, or to 5m if the nodes are processes',
+      'time limit, which only the runs that check the recording can exceed; defaults to 1m, or to 5m if the nodes are processes',
     )
     .option(
       '--finding <signature>',

@@ -88,7 +88,7 @@ export async function why(
       const analysis = await withTarget(recording, finding, (target) => {
         const budget = givenBudget ?? DEFAULT_BUDGET_MS[target.isCheap ? 'cheap' : 'costly'];
         return analyze(target, {
-          budget: Math.max(budget - spent, budget * (1 - CAUSE_SHARE)),
+          budget: budget - spent,
           signal,
           jobs: options.jobs,
           onAnswer,
