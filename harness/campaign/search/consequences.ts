@@ -49,7 +49,7 @@ export function findDivergence(run: CheckedHistory, findings: readonly Finding[]
   const isConsequence = (finding: Finding): boolean =>
     finding.checker === 'invariants'
       ? rules.indexOf(finding) > rules.indexOf(cause) && !LOCAL_RULES.includes(finding.kind)
-      : !REPORTS_OF_PROGRAM.includes(finding.checker) && failureTimeOf(run, finding.checker) >= time;
+      : !REPORTS_OF_PROGRAM.includes(finding.checker) && failureTimeOf(run, finding) >= time;
   return { cause: signatureOf(cause), consequences: findings.filter(isConsequence).map(signatureOf) };
 }
 

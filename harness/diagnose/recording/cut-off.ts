@@ -4,7 +4,7 @@
  */
 import type { ToolOptions } from '../../../tracer/index.ts';
 import type { CutOff } from '../../run/plan/executor.ts';
-import { failureTimeOf, type CheckedHistory } from './proof.ts';
+import { failureTimeOf, type CheckedHistory, type SoughtFinding } from './proof.ts';
 
 /** A variation may fail later by this share of the time and this many ms, which allow for another election. */
 const SLACK = { share: 0.25, ms: 3000 } as const;
@@ -15,9 +15,9 @@ const withSlack = (ns: number): number => Math.ceil((ns / 1e6) * (1 + SLACK.shar
 const PREFIX_CHECKS = ['linearizable', 'invariants', 'nodes', 'log-pattern'];
 
 /** Returns undefined if the check needs the whole run. */
-export function cutOffAfter(run: CheckedHistory, checker: string): CutOff | undefined {
-  if (!PREFIX_CHECKS.includes(checker)) return undefined;
-  const failure = failureTimeOf(run, checker);
+export function cutOffAfter(run: CheckedHistory, finding: SoughtFinding): CutOff | undefined {
+  if (!PREFIX_CHECKS.includes(finding.checker)) return undefined;
+  const failure = failureTimeOf(run, finding);
   const loadEnd = run.history.find(({ f }) => f === 'final-reads')?.time ?? failure;
   return { at: withSlack(failure), afterLoad: withSlack(Math.max(0, failure - loadEnd)) };
 }

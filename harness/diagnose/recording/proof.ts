@@ -1,9 +1,16 @@
 /** What the verdict of a run says about where its failure is: the operations of the proof, and the time. */
+import { violationDetailsOf } from '../../../checkers/details.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
 import { evidenceOf } from '../../judge/explain/evidence.ts';
 import type { TrialRun } from '../../run/plan/trial/trial.ts';
 
 export type CheckedHistory = Pick<TrialRun, 'checks' | 'history' | 'loggedTimes'>;
+
+/** `kind` tells the findings of one check apart. */
+export interface SoughtFinding {
+  readonly checker: string;
+  readonly kind?: string;
+}
 
 export interface CitedOperation {
   readonly invocation: Op;
@@ -35,12 +42,15 @@ export function proofOperations(run: CheckedHistory, checker: string): readonly 
 }
 
 /** Returns the time by which the history shows the failure, in ns. Most checks need all of it. */
-export function failureTimeOf(run: CheckedHistory, checker: string): number {
+export function failureTimeOf(run: CheckedHistory, { checker, kind }: SoughtFinding): number {
   const end = run.history.at(-1)?.time ?? 0;
   const exit = checker === 'nodes' ? run.history.findLast(({ f }) => f === 'node.exited')?.time : undefined;
   const logged = run.loggedTimes?.[checker];
   if (exit !== undefined || logged !== undefined) return Math.min(end, Math.max(exit ?? 0, logged ?? 0));
   if (checker === 'invariants') {
+    // A run that goes on after a violation may break other invariants much later.
+    const invariant = violationDetailsOf(run.checks, checker)?.invariants.find(({ name }) => name === kind);
+    if (invariant?.broken) return invariant.broken.time;
     const { indexes } = evidenceFor(run, checker);
     return run.history.findLast(({ index }) => indexes.includes(index))?.time ?? end;
   }

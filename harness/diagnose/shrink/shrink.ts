@@ -111,7 +111,7 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
     let cutOff: TrialOptions['cutOff'];
     const onFailing = (smaller: FailingRun): void => {
       keptRuns.removeAllBut(smaller);
-      if (isTraced) cutOff = cutOffAfter(smaller.run, finding.checker);
+      if (isTraced) cutOff = cutOffAfter(smaller.run, finding);
     };
     onFailing(start);
     const isHasty =
@@ -121,7 +121,7 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
       (failing.settle ?? Infinity) > SETTLE_MS;
     const tryCandidate = (candidate: Plan, runSignal: AbortSignal): Promise<TrialRun> =>
       run(isHasty ? { ...candidate, settle: SETTLE_MS } : candidate, { signal: runSignal, cutOff });
-    const passes = selectShrinkPasses(system, finding.checker, trial);
+    const passes = selectShrinkPasses(system, finding, trial);
     const found = await search(start, (trialRun) => findingIn(trialRun) !== undefined, {
       async run(candidate, runSignal) {
         if (trial.cost === 'thread') return tryCandidate(candidate, runSignal);

@@ -31,7 +31,7 @@ export function findProofInterval(
   // A lost write has no second operation: it vanished at some time before the final reads.
   const isOneSided =
     proof.every(({ invocation }) => invocation.f === anchor.invocation.f) && checker !== 'transactions';
-  const until = isOneSided ? failureTimeOf(run, checker) : Math.max(...proof.map(endOf));
+  const until = isOneSided ? failureTimeOf(run, { checker }) : Math.max(...proof.map(endOf));
   return {
     from: from / 1e6,
     until: until / 1e6,

@@ -77,7 +77,7 @@ async function planTarget(recording: PlanRecording, finding: Finding): Promise<T
     ? { node: broken.node, from: broken.from, until: broken.until + ROUNDING_MS }
     : proof && { from: proof.from, until: proof.until, includesCommon: true };
   const cutOffTime =
-    isProgram && isDeterministic && hasStopped ? cutOffAfter(checked, finding.checker)?.at : undefined;
+    isProgram && isDeterministic && hasStopped ? cutOffAfter(checked, finding)?.at : undefined;
   const cutOff = cutOffTime !== undefined && cutOffTime > end ? { at: cutOffTime } : undefined;
   const events: Target<Plan>['events'] = (from, to) => eventsWithStatusChanges(recording, from, to);
   const duringProof = (proof ? await events(proof.from, proof.until) : []).filter(

@@ -1,6 +1,7 @@
 /** The passes for each kind of system, in order. */
 import type { SystemEntry } from '../../../plan/fields/catalogue.ts';
 import type { Trial } from '../../../run/plan/trial/trial.ts';
+import type { SoughtFinding } from '../../recording/proof.ts';
 import { measurePlanSize, type FailingRun, type Pass } from '../failing.ts';
 import { fewerBranches, fewerLanes, lowerLoad, explicitPlanPass, shorterRunWithOtherSeed } from './drawn.ts';
 import {
@@ -63,11 +64,16 @@ const onlyIf = (applies: (from: FailingRun) => boolean, ...passes: readonly Pass
   }));
 
 /** Returns the passes, coarse ones first so that the many fine-grained attempts are cheap. */
-export function selectShrinkPasses(system: SystemEntry, checker: string, trial: Trial): readonly Pass[] {
+export function selectShrinkPasses(
+  system: SystemEntry,
+  finding: SoughtFinding,
+  trial: Trial,
+): readonly Pass[] {
+  const { checker } = finding;
   const { nodes, options: all, protocol } = system;
   if (protocol !== undefined) return maelstromPasses(checker);
   if (trial.cost === 'processes')
-    return trial.isDeterministic ? tracedProgramPasses(checker, nodes.min) : realTimePasses(nodes.min);
+    return trial.isDeterministic ? tracedProgramPasses(finding, nodes.min) : realTimePasses(nodes.min);
   // Do not shrink string options: they usually name the code or data under test, so changing one would change the
   // system.
   const options = Object.fromEntries(
@@ -116,17 +122,17 @@ export function selectShrinkPasses(system: SystemEntry, checker: string, trial: 
 }
 
 /** Returns the passes for a program under the tracer. Even its shortest run costs a start of the cluster, so each try counts. */
-function tracedProgramPasses(checker: string, leastNodes: number): readonly Pass[] {
+function tracedProgramPasses(finding: SoughtFinding, leastNodes: number): readonly Pass[] {
   const hasManyOperations = (from: FailingRun): boolean => measurePlanSize(from).ops > FEW_OPERATIONS;
   const hasSeveralFaults = (from: FailingRun): boolean => measurePlanSize(from).faults > 1;
   const isLong = ({ plan }: FailingRun): boolean => plan.time > SHORT_RUN_MS;
   const drawsHolds = ({ plan: { holds } }: FailingRun): boolean =>
     holds === true || (typeof holds === 'object' && holds.list === undefined);
   return [
-    ...onlyIf((from) => isLong(from) || hasManyOperations(from), aroundTheFailure(checker, false)),
-    untilTheFailure(checker),
+    ...onlyIf((from) => isLong(from) || hasManyOperations(from), aroundTheFailure(finding, false)),
+    untilTheFailure(finding),
     noHolds,
-    ...onlyIf(drawsHolds, patiently(aroundTheFailure(checker, true))),
+    ...onlyIf(drawsHolds, patiently(aroundTheFailure(finding, true))),
     patiently(noHolds),
     noStartupFaults,
     noBursts,
@@ -135,7 +141,9 @@ function tracedProgramPasses(checker: string, leastNodes: number): readonly Pass
     fewerLanes,
     patiently(fewerLanes),
     patiently(explicitPlanPass),
-    ...onlyIf(hasManyOperations, aroundTheProof(checker), thinAroundCounterexample),
+    ...onlyIf(hasManyOperations, aroundTheProof(finding), thinAroundCounterexample),
+    // Each change may move the failure, and what now comes after it would cost tries of its own.
+    untilTheFailure(finding),
     ...onlyIf(hasSeveralFaults, singleFault, fewerFaults, moveFaultPass, patiently(fewerFaults)),
     earlierMoments,
     fewerHolds,
@@ -144,7 +152,7 @@ function tracedProgramPasses(checker: string, leastNodes: number): readonly Pass
     // A race between the operations of the proof may need several schedules, which are cheap for so short a plan.
     ...onlyIf(
       hasManyOperations,
-      patiently(aroundTheFailure(checker, true)),
+      patiently(aroundTheFailure(finding, true)),
       fewerFaults,
       fewerNodes(leastNodes),
       everySecondOperation,

@@ -6,7 +6,7 @@ import { cutOffAfter } from '../../recording/cut-off.ts';
 import { findProofInterval } from '../../why/proof-interval.ts';
 import { measurePlanSize, type FailingRun } from '../failing.ts';
 import { failingRun, listedOperation, pauseFault, planOf, recordingAttempt } from '../testing/oracle.ts';
-import { aroundTheFailure } from './leaps.ts';
+import { aroundTheFailure, untilTheFailure } from './leaps.ts';
 
 const operations = Array.from({ length: 60 }, (_, nth) =>
   listedOperation(nth * 500, nth % 3, `k${1 + (nth % 2)}`),
@@ -36,7 +36,7 @@ function runWithProof(...cited: number[]): FailingRun {
 
 async function leap(from: FailingRun, fails: (plan: Plan) => boolean): Promise<readonly Plan[]> {
   const { attempt, triedPlans } = recordingAttempt(fails);
-  await aroundTheFailure('linearizable', false).shrink(from, attempt);
+  await aroundTheFailure({ checker: 'linearizable' }, false).shrink(from, attempt);
   return triedPlans;
 }
 
@@ -85,7 +85,25 @@ test('every guess keeps the proof in order, ends with it, and is smaller', async
 
 test('a try is cut off soon after the proof, unless its check needs the whole run', () => {
   const { run } = runWithProof(2, 4);
-  expect([cutOffAfter(run, 'linearizable')?.at, cutOffAfter(run, 'set')]).toEqual([5502, undefined]);
+  expect([cutOffAfter(run, { checker: 'linearizable' })?.at, cutOffAfter(run, { checker: 'set' })]).toEqual([
+    5502,
+    undefined,
+  ]);
+});
+
+test('a plan ends at the invariant that is sought, not at one that broke later', async () => {
+  const { plan, run } = runWithProof();
+  const invariants = [10, 100].map((index) => ({
+    name: `rule-${index}`,
+    broken: { index, time: run.history[index]!.time },
+  }));
+  const checks = [{ ...run.checks[0]!, checker: 'invariants', details: { invariants } }];
+  const { attempt, triedPlans } = recordingAttempt(() => true);
+  await untilTheFailure({ checker: 'invariants', kind: 'rule-10' }).shrink(
+    { plan, run: { ...run, checks } },
+    attempt,
+  );
+  expect(triedPlans).toMatchObject([{ workload: { operations: { length: 6 } }, schedule: { length: 1 } }]);
 });
 
 test('the interval of a proof leaves out an operation that only wrote the first value', () => {

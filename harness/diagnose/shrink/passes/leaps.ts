@@ -7,7 +7,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { roundToNanoseconds, type Plan, type PlanOperation } from '../../../plan/index.ts';
-import { failureTimeOf, proofOperations } from '../../recording/proof.ts';
+import { failureTimeOf, proofOperations, type SoughtFinding } from '../../recording/proof.ts';
 import {
   atOccurrence,
   eventTimesOf,
@@ -30,14 +30,14 @@ const TAIL_MS = 500;
 const SHORT_PLAN_MS = 200;
 
 /** Without `keepsSettings`, the guesses also omit holds, bursts and faults at startup, which few failures need. */
-export const aroundTheFailure = (checker: string, keepsSettings: boolean): Pass => ({
+export const aroundTheFailure = (finding: SoughtFinding, keepsSettings: boolean): Pass => ({
   name: 'all but the failure',
   async shrink(from, attempt) {
     const { ops, faults, time } = measurePlanSize(from);
     const isSmaller = ({ workload: { operations }, schedule, time: length }: Plan): boolean =>
       (operations?.length ?? ops) + schedule!.length < ops + faults ||
       (time > SHORT_PLAN_MS && length < time / 2);
-    const candidates = guessesFor(from, checker)
+    const candidates = guessesFor(from, finding)
       .map((plan) => (keepsSettings ? plan : withoutSettings(plan)))
       .filter((plan) => fitsInRun(plan) && isSmaller(plan));
     return (await firstFailingCandidate(from, candidates, attempt)) ?? from;
@@ -45,10 +45,10 @@ export const aroundTheFailure = (checker: string, keepsSettings: boolean): Pass 
 });
 
 /** Lists the operations and faults up to the failure. The run stays the same as far as a list allows. */
-export const untilTheFailure = (checker: string): Pass => ({
+export const untilTheFailure = (finding: SoughtFinding): Pass => ({
   name: 'what came after the violation',
   async shrink(from, attempt) {
-    const plan = listedUntilFailure(from, checker);
+    const plan = listedUntilFailure(from, finding);
     const { ops, time } = measurePlanSize(from);
     const isSmaller =
       (plan.time < time - NEAR_MS || (plan.workload.operations?.length ?? ops) < ops) && fitsInRun(plan);
@@ -57,11 +57,11 @@ export const untilTheFailure = (checker: string): Pass => ({
 });
 
 /** Keeps the operations of the proof, or those around them, at their times and with all faults. */
-export const aroundTheProof = (checker: string): Pass => ({
+export const aroundTheProof = (finding: SoughtFinding): Pass => ({
   name: 'all but the counterexample',
   async shrink(from, attempt) {
     const { operations = [] } = from.plan.workload;
-    const proof = listedProof(from, checker, operations);
+    const proof = listedProof(from, finding, operations);
     const onKeys = operations.filter(({ key }) => proof.some((one) => one.key === key));
     const candidates = [proof, onKeys.filter(({ at }) => at >= proof[0]!.at - SHORT_PLAN_MS), onKeys]
       .filter(({ length }) => length > 0 && length < operations.length)
@@ -93,9 +93,9 @@ export const noIdleStart: Pass = {
   },
 };
 
-function listedUntilFailure(from: FailingRun, checker: string): Plan {
+function listedUntilFailure(from: FailingRun, finding: SoughtFinding): Plan {
   const plan = explicitPlan(from);
-  const failureTime = toPlanTime(from, failureTimeOf(from.run, checker)) ?? plan.time;
+  const failureTime = toPlanTime(from, failureTimeOf(from.run, finding)) ?? plan.time;
   const last = Math.ceil(Math.max(0, failureTime)) + STEP_MS;
   const time = Math.min(plan.time, last + TAIL_MS);
   const operations = plan.workload.operations?.filter(({ at }) => at < Math.min(last, time));
@@ -108,11 +108,11 @@ function listedUntilFailure(from: FailingRun, checker: string): Plan {
   );
 }
 
-function guessesFor(from: FailingRun, checker: string): readonly Plan[] {
-  const plan = listedUntilFailure(from, checker);
+function guessesFor(from: FailingRun, finding: SoughtFinding): readonly Plan[] {
+  const plan = listedUntilFailure(from, finding);
   const { operations } = plan.workload;
   if (operations === undefined) return [];
-  const proof = listedProof(from, checker, operations);
+  const proof = listedProof(from, finding, operations);
   const start = proof[0]?.at ?? Math.max(0, plan.time - TAIL_MS);
   const end = proof.at(-1)?.at ?? plan.time;
   const near = faultsNear(plan.schedule!, start, end);
@@ -150,12 +150,12 @@ function guessesFor(from: FailingRun, checker: string): readonly Plan[] {
 /** Returns the listed operations that were those of the proof. A final read is not listed. */
 function listedProof(
   from: FailingRun,
-  checker: string,
+  finding: SoughtFinding,
   operations: readonly PlanOperation[],
 ): readonly PlanOperation[] {
   const chosen = new Set<PlanOperation | undefined>();
   const loadEnd = from.run.history.find(({ f }) => f === 'final-reads')?.index ?? Infinity;
-  for (const { invocation } of proofOperations(from.run, checker)) {
+  for (const { invocation } of proofOperations(from.run, finding.checker)) {
     const { index, time, f, key, value } = invocation;
     if (index > loadEnd) continue;
     const at = toPlanTime(from, time)!;
