@@ -120,8 +120,8 @@ test.each<[name: string, faults: string, command: ScriptedCommand, causes: Recor
   [
     'a sync that is repeated after it has failed',
     'disk power-loss',
-    saving('write a 0 x; fsync a; fsync a; print', { afterError: 'goes on', accepted: /a=x|quiet/ }),
-    { 'disk: the check fails': 'a failed call on a' },
+    saving('write a 0 x; fsync a; fsync a; print', { afterError: 'syncs again', accepted: /a=x|quiet/ }),
+    { 'disk: the check fails': 'a failed sync on a' },
   ],
   [
     'a save that is reported before its folder is synced',

@@ -81,15 +81,15 @@ export async function openCrashSubject(
   };
 }
 
-class CrashCases {
+export class CrashCases {
   inputs: InputDigests = {};
   /** Resolves when all cases so far have ended. */
   settled: Promise<unknown> = Promise.resolve();
   readonly #runner: CrashRunner;
-  readonly #recordings: Recordings;
+  readonly #recordings: Pick<Recordings, 'add' | 'folderOf'>;
   readonly #surveys = new Recent<Promise<Survey>>(KEPT_SEEDS);
 
-  constructor(runner: CrashRunner, recordings: Recordings) {
+  constructor(runner: CrashRunner, recordings: Pick<Recordings, 'add' | 'folderOf'>) {
     this.#runner = runner;
     this.#recordings = recordings;
   }

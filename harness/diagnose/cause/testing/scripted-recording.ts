@@ -17,7 +17,7 @@ import type { SeedCase, SeedRecording } from '../../recording/seed-recording.ts'
 export const FINDING: Finding = { checker: 'test', kind: 'lost update', summary: 'lost update' };
 const OTHER_FINDING: Finding = { checker: 'test', kind: 'bad total', summary: 'bad total' };
 export const HOLD: Hold = { binary: 'program', at: 0x1000, from: 0, pass: 1, for: 5 };
-const HELD: HeldThread = {
+export const HELD: HeldThread = {
   pid: 1,
   thread: 1,
   hold: HOLD,
@@ -44,6 +44,9 @@ export interface ScriptedRun {
   readonly order: OrderOptions;
   /** 0 for the recorded schedule. */
   readonly schedule: number;
+  /** The time from which the schedule is drawn anew. */
+  readonly branchTime: number;
+  readonly holds: readonly Hold[] | undefined;
   isBefore(one: string, other: string): boolean;
   /** The names of the operations before which threads were paused. */
   readonly paused: readonly string[];
@@ -58,18 +61,22 @@ export interface Script {
   readonly finding?: Finding;
   readonly hasNoHold?: boolean;
   readonly timers?: readonly TimerRecord[];
+  /** Replaces parts of a run's record. */
+  readonly record?: (run: ScriptedRun) => Partial<OrderRecord & { readonly held: readonly HeldThread[] }>;
   /** Changes the operations that a run lists. */
   readonly relist?: (operations: readonly Operation[], run: ScriptedRun) => readonly Operation[];
 }
 
 export function scriptedRecording(script: Script): SeedRecording {
   const { finding = FINDING, hasOtherFinding, timers = [], relist = (operations) => operations } = script;
-  const reorder: SeedRecording['reorder'] = async ({ branches }: SeedCase, order) => {
+  const reorder: SeedRecording['reorder'] = async ({ branches, holds }: SeedCase, order) => {
     const { operations, pauses, pointCount, paused } = interleave(script, order);
     const names = operations.map(({ place }) => place!.stack[0]!.function);
     const run: ScriptedRun = {
       order,
       schedule: branches?.at(-1)?.seed ?? 0,
+      branchTime: branches?.at(-1)?.at ?? Infinity,
+      holds: holds?.list,
       isBefore: (one, other) => names.indexOf(one) < names.indexOf(other),
       paused,
     };
@@ -89,6 +96,7 @@ export function scriptedRecording(script: Script): SeedRecording {
       stepTimes: operations.map(({ time }) => time),
       threadCount: 2,
       hasManagedThreads: false,
+      ...script.record?.(run),
     };
   };
   const parts: Pick<SeedRecording, 'findings' | 'recordedCase' | 'reorder'> = {

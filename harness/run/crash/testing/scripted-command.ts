@@ -13,9 +13,10 @@ export interface ScriptedCommand {
   readonly script: string;
   /**
    * What the command does when a write or a sync fails. By default it stops with exit code 1, as after any other error. With
-   * `warns`, it goes on but writes to standard error. With `repeats`, it also tries the rest of a short write.
+   * `warns`, it goes on but writes to standard error. With `repeats`, it also tries the rest of a short write. With `syncs again`,
+   * it goes on only after a sync.
    */
-  readonly afterError?: 'goes on' | 'warns' | 'repeats';
+  readonly afterError?: 'goes on' | 'warns' | 'repeats' | 'syncs again';
   /** The check passes if this matches the files, followed by ` quiet` if the command has printed nothing. */
   readonly accepted?: RegExp;
   /** Returns the script of the check in a state. */
@@ -68,7 +69,9 @@ export function scriptedTrials(command: ScriptedCommand): Trials {
       const stacks = stacksOf(locates, holds?.findsOrigins);
       const hit = error && normal.history.operations[error.attempt];
       if (error === undefined || hit === undefined) return loggedRun(files, script, undefined, { stacks });
-      const goesOn = afterError !== undefined && (hit.kind === 'write' || hit.kind === 'sync');
+      const goesOn =
+        afterError !== undefined &&
+        (hit.kind === 'sync' || (hit.kind === 'write' && afterError !== 'syncs again'));
       const change = (all: readonly Operation[]): readonly Operation[] => [
         ...all.slice(0, error.attempt),
         ...failedCalls(all[error.attempt]!, error, afterError === 'repeats'),
