@@ -81,3 +81,20 @@ test('one seed that cannot be surveyed keeps a search from passing', () => {
     seed === 7 ? 'unknown' : crash?.fault ? 'valid' : batchOf(0, 5);
   expect(search(answerOf, { seeds: 20 }).problem).toBe('with seed 7, it is odd');
 });
+
+test.each([
+  [2, 'the search ended before it had tried a loss of unsynced data and a disk error; give it more time'],
+  [3, 'the search ended before it had tried a disk error; give it more time'],
+  [4, undefined],
+])(
+  'with a time limit, the sorts of faults take turns, and a pass needs each (%i cases)',
+  (cases, problem) => {
+    const faults = [
+      ...batchOf(0, 100).faults,
+      { key: 'error', fault: { error: { trouble: 'fail', attempt: 1 } } },
+      { key: 'loss', fault: { stop: { kind: 'power-loss', moment: 1, lost: [{ from: 0 }] } } },
+    ] as const;
+    const answerOf = ({ crash }: TestCase): Answer => (crash?.fault ? 'valid' : { faults, remaining: 0 });
+    expect(search(answerOf, { hasTimeLimit: true, cases }).problem).toBe(problem);
+  },
+);

@@ -5,19 +5,30 @@
  *
  * A seed gets one batch of faults and a limited number of second faults. With `--for` and no more than one `--seeds`, the
  * search stays with a seed until it has no state left. Every shard surveys every seed, and takes its share of the faults.
+ *
+ * A time limit may end any wave. Crashes, losses of data and disk errors then take turns, and a search that has not reached
+ * one of the three does not pass.
  */
 import { inTurns, spread } from '../../../platform/disk/log/order.ts';
+import { joinWithAnd } from '../../../history/wording.ts';
 import { whyInconclusive } from '../../judge/findings/gate.ts';
 import type { TestCase } from '../../run/command/engine.ts';
 import type { JudgedTest } from '../../run/command/test-subject.ts';
 import type { ListedFault } from '../../run/crash/fault-list.ts';
 import type { CrashDetails } from '../../run/crash/subject.ts';
+import type { Fault } from '../../store/crash.ts';
 import type { SearchedStates } from '../report/searched-states.ts';
 import { belongsToShard } from '../shards/shard.ts';
 import type { SeedRange, TestStrategy } from './test-strategy.ts';
 
 /** For each seed and each sort: in the recovery, and after a failed sync. */
 const MAX_SECOND_FAULTS = 200;
+
+const SORTS = ['crash', 'loss of unsynced data', 'disk error'] as const;
+type Sort = (typeof SORTS)[number];
+
+const sortOf = ({ error, stop }: Fault): Sort =>
+  error ? 'disk error' : (stop?.lost ?? stop?.cut) === undefined ? 'crash' : 'loss of unsynced data';
 
 interface CrashSearch extends SeedRange {
   readonly test: string;
@@ -40,6 +51,8 @@ export class CrashStrategy implements TestStrategy {
   readonly #isExhaustive: boolean;
   readonly #seen = new Set<string>();
   readonly #tried = { crash: 0, 'power-loss': 0, disk: 0, recovery: 0 };
+  readonly #listedSorts = new Set<Sort>();
+  readonly #triedSorts = new Set<Sort>();
   /** By seed: the states that its surveys have not listed. */
   readonly #unlisted = new Map<number, number>();
   /** In reverse order. */
@@ -81,12 +94,17 @@ export class CrashStrategy implements TestStrategy {
       seeds + this.#leftOut === 0
         ? undefined
         : whyInconclusive({ seeds, invalid: 0, unknown: this.#unknown }, this.#search.maxUnknown);
+    const untried = [...this.#listedSorts].filter((sort) => !this.#triedSorts.has(sort));
+    const omission =
+      untried.length === 0
+        ? undefined
+        : `the search ended before it had tried ${joinWithAnd(untried.map((sort) => `a ${sort}`))}; give it more time`;
     return {
       seeds: this.#unlisted.size,
       operations: this.#operations,
       tried: this.#tried,
       leftOut: unlisted.reduce((sum, count) => sum + count, this.#leftOut + waiting.size),
-      problem: this.#problem ?? shortfall?.replace('seed', 'fault'),
+      problem: this.#problem ?? shortfall?.replace('seed', 'fault') ?? omission,
     };
   }
 
@@ -113,6 +131,7 @@ export class CrashStrategy implements TestStrategy {
       this.#nextWave.push({ ...testCase, crash: { ...testCase.crash, repetition: repetition + 1 } });
     if (repetition > 0) return;
     if (outcome.verdict === 'unknown') this.#unknown++;
+    this.#triedSorts.add(sortOf(fault));
     this.#tried[fault.secondStop ? 'recovery' : fault.error ? 'disk' : fault.stop!.kind]++;
     this.#leftOut += (next?.remaining ?? 0) - 1;
     if (next !== undefined) this.#secondFaults.push(next.faults.map((listed) => ({ ...listed, seed })));
@@ -120,7 +139,7 @@ export class CrashStrategy implements TestStrategy {
 
   #addSurvey(testCase: TestCase, { details, undecided }: JudgedTest): void {
     const { seed, crash: { batch = 0 } = {} } = testCase;
-    const { shard, reruns, seeds } = this.#search;
+    const { shard, reruns, seeds, hasTimeLimit } = this.#search;
     const { next, operations = 0 } = details as CrashDetails;
     if (next === undefined) {
       this.#problem ??= `${seeds > 1 ? `with seed ${seed}, ` : ''}${undecided[0]?.summary}`;
@@ -129,11 +148,15 @@ export class CrashStrategy implements TestStrategy {
     const isRerun = reruns.includes(testCase);
     this.#operations = Math.max(this.#operations, operations);
     this.#unlisted.set(seed, next.remaining);
-    for (const [place, listed] of next.faults.entries())
-      if (this.#isNew(listed) && (isRerun || belongsToShard(shard, place))) {
-        this.#leftOut++;
-        this.#nextWave.push(this.#caseOf({ ...listed, seed }));
-      }
+    const own = next.faults.filter(
+      (listed, place) => this.#isNew(listed) && (isRerun || belongsToShard(shard, place)),
+    );
+    const ofEachSort = SORTS.map((sort) => own.filter(({ fault }) => sortOf(fault) === sort));
+    for (const listed of hasTimeLimit ? inTurns(ofEachSort) : own) {
+      this.#leftOut++;
+      this.#listedSorts.add(sortOf(listed.fault));
+      this.#nextWave.push(this.#caseOf({ ...listed, seed }));
+    }
     if (this.#isExhaustive && next.remaining > 0 && !isRerun)
       this.#nextBatch = { ...testCase, crash: { batch: batch + 1 } };
   }
