@@ -30,7 +30,17 @@ export function waitingFunctions(threads: readonly WaitingThread[]): string | un
     return name === undefined ? [] : [{ name, awaitsLock }];
   });
   const blocked = named.filter(({ awaitsLock }) => awaitsLock);
-  const names = [...new Set((blocked.length > 0 ? blocked : named).map(({ name }) => name))].sort();
+  return listOf((blocked.length > 0 ? blocked : named).map(({ name }) => name));
+}
+
+/** Tells the stalls of two scripts apart, if their functions have no names. */
+export function waitingScripts(threads: readonly { readonly script?: string }[]): string | undefined {
+  const scripts = listOf(threads.flatMap(({ script }) => script ?? []));
+  return scripts && `script:${scripts}`;
+}
+
+function listOf(all: readonly string[]): string | undefined {
+  const names = [...new Set(all)].sort();
   if (names.length <= MAX_SHOWN) return names.join(',') || undefined;
   return `${names.slice(0, MAX_SHOWN - 1).join(',')},others@${crc32(names.join()).toString(16)}`;
 }

@@ -10,6 +10,7 @@ const count = z.int().min(0);
 export const selectionSchema = z.object({
   only: z.string().optional(),
   skip: z.array(z.string()).readonly().optional(),
+  quiet: z.literal(true).optional(),
 });
 
 /** A row with `only` is about one test or file, and any other about the tests together. */

@@ -11,6 +11,8 @@
  *
  * A test program may also fail after its tests, as Go's `TestMain` does if it finds a leak. A failed test hides that behind
  * the same exit code. If no whole run has passed, the command therefore runs once more without the tests that did not pass.
+ *
+ * Go names its tests only with `-v`, so the search adds that flag. If the sources read it, the command also runs once without it.
  */
 import type { TestCase } from '../../run/command/engine.ts';
 import type { JudgedTest, TestSubject } from '../../run/command/test-subject.ts';
@@ -25,7 +27,10 @@ const MAX_SKIPPED_TESTS = 1000;
 
 const reportedName = ({ name, reportedAs = name }: ListedTest): string => reportedAs;
 
-type AccountedSubject = Pick<TestSubject, 'tests' | 'suite' | 'listTests' | 'isCompiledSuite'>;
+type AccountedSubject = Pick<
+  TestSubject,
+  'tests' | 'suite' | 'listTests' | 'isCompiledSuite' | 'dependsOnVerbosity'
+>;
 
 export class SuiteAccount {
   readonly #subject: AccountedSubject;
@@ -44,6 +49,7 @@ export class SuiteAccount {
   readonly #alone = new Map<string, boolean>();
   readonly #failedAlone = new Set<string>();
   #hasPassedWhole = false;
+  #firstWholeSeed: number | undefined;
   /** The first whole run that has failed, if its runner names the tests that passed. */
   #failedWhole: { readonly seed: number; readonly passed: ReadonlySet<string> } | undefined;
 
@@ -65,6 +71,7 @@ export class SuiteAccount {
     }
     if (selection !== undefined || account === undefined || isSkipped) return;
     if (this.#passed.size < MAX_NAMES) for (const name of account.passed ?? []) this.#passed.add(name);
+    this.#firstWholeSeed ??= seed;
     this.#hasCompleteRun ||= account.isComplete;
     this.#hasPassedWhole ||= verdict === 'valid';
     if (verdict === 'invalid' && account.passed !== undefined)
@@ -138,6 +145,9 @@ export class SuiteAccount {
     if (open.length > 0) onNote('running the tests alone that no whole run was seen to pass');
     for (const test of open) yield* this.#casesOf(test, undefined);
     yield* this.#casesWithoutFailures();
+    const seed = this.#firstWholeSeed;
+    if (seed !== undefined && this.#subject.dependsOnVerbosity?.() === true)
+      yield { test: this.#subject.tests[0]!, seed, selection: { quiet: true }, limit: CLOSING_LIMIT };
   }
 
   *#casesWithoutFailures(): Generator<TestCase, undefined> {

@@ -34,7 +34,7 @@ const TYPICAL_TEST_MS = { compiled: 10, interpreted: 30 } as const;
 const MAX_CONFIRMED_SIGNATURES = 200;
 
 const keyOf = ({ seed, selection }: TestCase): string =>
-  JSON.stringify([seed, selection?.only, selection?.skip]);
+  JSON.stringify([seed, selection?.only, selection?.skip, selection?.quiet]);
 
 export interface SuiteProgress {
   /** The seeds whose runs have all finished. */

@@ -23,7 +23,8 @@ export async function isolateStoredSeed(
   const { argv, builtBy = argv, settings, cwd } = seed.command;
   const { only, skip: _, ...common } = settings;
   const out = resolve(folder, '../../..');
-  const isPlainSeed = settings.shareFiles !== true && (settings.holdsFrom ?? settings.branches) === undefined;
+  const isPlainSeed =
+    settings.shareFiles !== true && (settings.holdsFrom ?? settings.branches ?? settings.quiet) === undefined;
   const isInPlace = cwd === process.cwd() && commandFolder(builtBy, out) === dirname(folder);
   if (summary === undefined || summary.steps < MIN_STEPS || !isPlainSeed || !isInPlace) return undefined;
   const failed = failedTestOf(finding);

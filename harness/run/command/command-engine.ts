@@ -99,7 +99,7 @@ export async function prepareCommand(
 
 /** Returns what a seed runs. Throws `SetupError` if the command cannot run such a part of its tests. */
 export function selectedCommand({ suite, ...command }: PreparedCommand, selection: Selection): BuiltCommand {
-  if (selection.only === undefined && selection.skip === undefined) return command;
+  if ((selection.only ?? selection.skip ?? selection.quiet) === undefined) return command;
   return { ...command, argv: selectTests(suite(), selection), builtBy: command.builtBy ?? command.argv };
 }
 
@@ -109,7 +109,8 @@ export function withSelection<Settings extends Selection>(
   selection: Selection | undefined,
 ): Settings {
   if (selection === undefined) return settings;
-  const { only, skip } = selection;
+  const { only, skip, quiet } = selection;
+  if (quiet) return { ...settings, quiet };
   return { ...settings, only, skip: skip && [...(settings.skip ?? []), ...skip] };
 }
 
@@ -233,8 +234,8 @@ function isSameOutcome(one: CommandOutcome, other: CommandOutcome): boolean {
 const isFailureAfterTests = ({ status, account, findings }: CommandOutcome): boolean =>
   status === 'failed' && account?.isComplete !== false && findings.every(({ checker }) => checker === 'exit');
 
-function seedFolderName(seed: number, { only, skip, holdsFrom }: SeedSettings): string {
+function seedFolderName(seed: number, { only, skip, quiet, holdsFrom }: SeedSettings): string {
   const part =
     only?.replaceAll(/\W+/g, '-').slice(-MAX_NAME_LENGTH).replaceAll(/^-|-$/g, '') ?? (skip && 'part');
-  return ['seed', String(seed), part, holdsFrom && 'listed'].filter(Boolean).join('-');
+  return ['seed', String(seed), part, quiet && 'quiet', holdsFrom && 'listed'].filter(Boolean).join('-');
 }

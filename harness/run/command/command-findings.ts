@@ -15,8 +15,9 @@ import { removedVariableNotes } from '../runners/variables.ts';
 import { readAssertions, type SeedAssertions } from './assertion-findings.ts';
 import type { SeedFinding, SeedRun } from './engine.ts';
 import { kindWithoutFunction } from '../../../checkers/run/crashes/crashing-function.ts';
-import { waitingFunctions } from '../../../checkers/run/waiting-functions.ts';
+import { waitingFunctions, waitingScripts } from '../../../checkers/run/waiting-functions.ts';
 import {
+  gapOf,
   hasHiddenFailure,
   passedTests,
   unfinishedRunner,
@@ -130,7 +131,7 @@ function isTestMissing({ reports: [report] }: TestResults, code: number | undefi
   return report.ends.length > 0 && report.passed === 0 && report.failures.length === 0;
 }
 
-/** The name of the test stands in for functions that have no names. A rerun records no threads, and gets neither. */
+/** The test, or else the script, stands in for functions that have no names. A rerun records no threads, and gets none of these. */
 function stallFinding(
   { run: { end, folder }, reason }: Evidence,
   test: string | undefined,
@@ -140,7 +141,7 @@ function stallFinding(
   const threads = readWaitingThreads(folder);
   return withFunction(
     { checker: 'stall', kind, summary: reason },
-    threads && (waitingFunctions(threads) ?? test),
+    threads && (waitingFunctions(threads) ?? test ?? waitingScripts(threads)),
   );
 }
 
@@ -169,7 +170,8 @@ function judgeSuccess(evidence: Evidence, failOnCrash: boolean): CommandOutcome 
       testNotes: [`The command exited with 0, but its output reports that ${printed.test} failed.`],
     }),
   });
-  if (unreadable !== undefined) return outcome('unknown', unreadable);
+  const gap = unreadable ?? gapOf(tests);
+  if (gap !== undefined) return outcome('unknown', gap);
   if (isContradicted)
     return outcome('unknown', 'the test runner counts a failure that its output does not show');
   if (unfinished !== undefined)

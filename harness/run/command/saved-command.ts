@@ -49,6 +49,7 @@ const savedCommandSchema = z.object({
     failOnCrash: z.boolean().exactOptional(),
     only: z.string().optional(),
     skip: z.array(z.string()).readonly().optional(),
+    quiet: z.literal(true).optional(),
     branches: z
       .array(z.object({ at: z.number(), seed: z.int() }))
       .readonly()

@@ -65,6 +65,7 @@ export async function openCommand(
       const selector = settings.only === undefined ? command.suite()?.selector : undefined;
       return selector?.except !== undefined && selector.startsSlowly !== true;
     },
+    dependsOnVerbosity: () => needsBuildStep(argv) && command.suite()?.quietSelector?.() !== undefined,
     folder: parent,
     holdNotes: notes,
     runs: engine.runs,

@@ -64,6 +64,8 @@ export interface TestSubject<Details = unknown> extends Subject<TestCase, Judged
   listTests?(): Promise<readonly ListedTest[]>;
   /** Whether the command runs compiled test programs and can skip tests by name. */
   isCompiledSuite?(): boolean;
+  /** Whether a test may behave differently in a `quiet` selection. */
+  dependsOnVerbosity?(): boolean;
   /** The folder below which runs and campaigns are stored. */
   readonly folder: string;
   /** A digest of the sources, if the subject has compiled them. */

@@ -70,9 +70,14 @@ export function unfinishedRunner(results: TestResults, hasCommandFailed: boolean
 export const isUnreadable = (report: TestReport): boolean =>
   readFailures(report) === 0 && countedFailures(report) > 0;
 
+export const gapOf = ({ reports }: TestResults): string | undefined =>
+  reports.find(({ gap }) => gap !== undefined)?.gap;
+
 /** Returns why the findings of a failed run may not be all of its failures. */
-export function whyFailuresAreMissing({ reports }: TestResults): string | undefined {
-  if (reports.every((report) => readFailures(report) === 0)) return undefined;
+export function whyFailuresAreMissing(results: TestResults): string | undefined {
+  const { reports } = results;
+  const gap = gapOf(results);
+  if (gap !== undefined || reports.every((report) => readFailures(report) === 0)) return gap;
   const report = reports.find((one) => countedFailures(one) > readFailures(one));
   return (
     report &&

@@ -13,7 +13,7 @@ import { listedRetries } from './formats/scripted-retries.ts';
 import { ProjectFiles } from './project-files.ts';
 import { TestReport, type Line } from './runner.ts';
 import { runnerOf, RUNNERS } from './runners.ts';
-import { Sources } from './sources.ts';
+import { NAMES_CALLERS, Sources } from './sources.ts';
 
 const CONTEXT_FILE = 'tests.json';
 const MAX_LINE_LENGTH = 1000;
@@ -74,7 +74,7 @@ export function testContextWriter(
   cwd: string,
   recording: string | undefined,
 ): (argv: readonly string[], run: RunOutput & { readonly end: TracerEnd }) => void {
-  const recorded = recording === undefined ? { sources: {} } : readContext(recording);
+  const recorded = recording === undefined ? { sources: { [NAMES_CALLERS]: 'yes' } } : readContext(recording);
   const project = new ProjectFiles(cwd);
   return (argv, run) => {
     if (recorded === undefined) return;

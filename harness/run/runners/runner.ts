@@ -59,6 +59,8 @@ export class TestReport {
   readonly ends: { readonly first: number; last: number }[] = [];
   /** Crash reports that belong to tests that passed. */
   readonly expectedCrashes: string[] = [];
+  /** Why the report may lack a failure, although its totals agree. */
+  gap: string | undefined;
   /** Sentences about tests that did not run. */
   readonly notes = new Set<string>();
 

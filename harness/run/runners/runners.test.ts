@@ -208,13 +208,15 @@ test('cached results, a file without selected tests and a runner that prints not
 });
 
 test.each([
-  ["{ retry: 2, reporters: ['junit'] }", 1],
-  ["{ reporters: ['junit'] }", 0],
-  ['{ retry: 2 }', 0],
-])('Vitest with the settings %s has %i notes about retries', (settings, count) => {
-  const edit = (text: string): string =>
-    /^-- \S+ --$/m.test(text) ? `-- js/vite.config.js --\n${settings}\n${text}` : text;
-  expect(judge('vitest-pass', { code: 0, edit }).testNotes).toHaveLength(count);
+  ["{ reporters: ['junit'] }", "it('a', { retry: 2 }, () => {});", 'unknown'],
+  ["{ reporters: ['junit'] }", "it('a', () => {\n}, { timeout: 5, retry: 2 });", 'unknown'],
+  ["{ reporters: ['junit'] }", "it('a', () => { query({ retry: 2 }); });", 'passed'],
+  ["{ reporters: ['junit'] }", "it('a', { retry: 0 }, () => {});", 'passed'],
+  ['{}', "it('a', { retry: 2 }, () => {});", 'passed'],
+])('Vitest with the settings %s and the test %j has %s', (settings, source, status) => {
+  const files = `-- js/vite.config.js --\n${settings}\n-- js/other.test.js --\n${source}\n`;
+  const edit = (text: string): string => (/^-- \S+ --$/m.test(text) ? files + text : text);
+  expect(judge('vitest-pass', { code: 0, edit }).status).toBe(status);
 });
 
 test('a file that asserts without node:test is a test', () => {
@@ -303,7 +305,8 @@ test.each([
   ['python3 -m pytest --tb=no a.py', 'python3 -m pytest --junitxml=FILE --tb=short a.py'],
   ['pytest --junitxml=own.xml', 'pytest --junitxml=own.xml'],
   ['npx jest a', 'npx jest --json --outputFile=FILE a'],
-  ['vitest run --config own.js', 'vitest run --config own.js'],
+  ['vitest run --config own.js', 'vitest run --config own.js --retry=0'],
+  ['vitest run --retry 2 a --outputFile=x', 'vitest run a --outputFile=x --retry=0'],
   ['mvn -q test', 'mvn test'],
   ['vitest run --reporter=junit', 'vitest run --reporter=junit --reporter=json --outputFile.json=FILE'],
   ['node --test a.js', 'node --test a.js'],

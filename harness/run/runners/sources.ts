@@ -12,7 +12,13 @@ export interface SourceLocation {
   readonly place: string;
   /** The file's name and a hash of the line's text, which stay the same when other lines or the project move. */
   readonly mark: string;
+  /** The same for the lines that have called it, if it lies in a helper of the tests. */
+  readonly callers?: string | undefined;
 }
+
+/** An answer that is absent from the recordings of release 0.2, whose findings must not change in a replay. */
+export const NAMES_CALLERS = 'signatures name callers';
+const TEST_FILE = /test|spec|(?:^|\/)t\//i;
 
 /** The files of runtimes and dependencies, whose lines differ between machines. */
 const LIBRARY_FILE =
@@ -44,16 +50,33 @@ export class Sources {
   /** Returns the innermost place of a failure in the project's own code. */
   locate({ test, places }: Pick<TestFailure, 'test' | 'places'>): SourceLocation | undefined {
     const own = places.filter(({ file }) => !LIBRARY_FILE.test(file));
-    for (const place of own) {
-      const answer = this.ask(`place ${formatPlace(place)} of ${test}`, (project) =>
-        describe(project, place, test),
-      );
-      if (answer === undefined) continue;
-      const [hash, file = ''] = answer.split(/ (.*)/);
-      return { place: formatPlace({ ...place, file }), mark: `${basename(file)}@${hash}` };
+    for (const [index, place] of own.entries()) {
+      const found = this.#lookUp(place, test);
+      if (found === undefined) continue;
+      const { file, hash } = found;
+      const callers = TEST_FILE.test(file) ? this.#callersMark(own.slice(index + 1), hash, test) : undefined;
+      return { place: formatPlace({ ...place, file }), mark: `${basename(file)}@${hash}`, callers };
     }
     const name = own[0] && basename(own[0].file);
     return name === undefined ? undefined : { place: formatPlace({ ...own[0], file: name }), mark: name };
+  }
+
+  #lookUp(place: Place, test: string): { file: string; hash: string } | undefined {
+    const answer = this.ask(`place ${formatPlace(place)} of ${test}`, (project) =>
+      describe(project, place, test),
+    );
+    const [hash = '', file] = answer?.split(/ (.*)/) ?? [];
+    return file === undefined ? undefined : { file, hash };
+  }
+
+  /** Each line counts once, because the depth of a recursion may vary. */
+  #callersMark(places: readonly Place[], calledHash: string, test: string): string | undefined {
+    if (!this.answers.has(NAMES_CALLERS)) return undefined;
+    const callers = places
+      .flatMap((place) => (place.line === undefined ? [] : (this.#lookUp(place, test) ?? [])))
+      .filter(({ file, hash }) => TEST_FILE.test(file) && hash !== calledHash);
+    const hashes = [...new Set(callers.map(({ hash }) => hash))];
+    return callers.length === 0 ? undefined : `${basename(callers.at(-1)!.file)}@${shortHash(hashes.join())}`;
   }
 }
 
@@ -66,6 +89,7 @@ function describe(project: ProjectFiles, { file, line }: Place, test: string): s
   if (path === undefined || text === undefined) return undefined;
   const shown = relative(project.cwd, path);
   const stablePath = shown.startsWith('../') ? basename(path) : shown;
-  const hash = createHash('sha256').update(`${stablePath}\n${text.replaceAll(/\s/g, '')}`);
-  return `${hash.digest('hex').slice(0, 6)} ${shown}`;
+  return `${shortHash(`${stablePath}\n${text.replaceAll(/\s/g, '')}`)} ${shown}`;
 }
+
+const shortHash = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 6);

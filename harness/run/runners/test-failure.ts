@@ -15,6 +15,8 @@ export interface TestFailure {
   readonly detail?: string | undefined;
   /** Where it happened, innermost first. */
   readonly places: readonly Place[];
+  /** Tells a failure without a place from that of a test with the same name in another program. */
+  readonly program?: string | undefined;
   /** The number of a line of output that reports it. */
   readonly line: number;
   /** The text of the crash report that shows the same failure. */

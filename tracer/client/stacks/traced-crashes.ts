@@ -16,4 +16,6 @@ export interface WaitingThread {
   /** The program's own functions on its stack, innermost first. */
   readonly functions: readonly string[];
   readonly awaitsLock: boolean;
+  /** The file that an interpreter runs, if its functions have no names. */
+  readonly script?: string;
 }

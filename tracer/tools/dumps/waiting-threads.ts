@@ -1,5 +1,5 @@
 /** Records where the threads of a stalled run wait. Signatures use that, so it must not depend on gdb. */
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { isLauncher } from '../../client/launchers.ts';
 import { WAITING_FILE, type WaitingThread } from '../../client/stacks/traced-crashes.ts';
@@ -20,6 +20,8 @@ const INTERPRETER = /^(?:bun|deno|perl|php|beam\.smp|erl_child_setup|ctest)[\d.]
 const NATIVE_LOCK =
   /pthread_(?:mutex_|rwlock_(?:rd|wr))lock|(?:Mutex|RwLock)>?::(?:lock|read|write)_(?:contended|slow)/;
 const JAVA_LOCK = /^java\.util\.concurrent\.locks\..*\.lock(?:Interruptibly)?$/;
+/** An absolute path differs between machines, and may be that of a temporary file. */
+const SCRIPT = /^(?:\.\/)?((?![-/])[\w./-]+\.(?:t|pl|php|(?:ba)?sh|exs|[cm]?[jt]s))$/;
 const MAX_FUNCTIONS = 8;
 
 export function writeWaitingThreads(folder: string, processes: readonly Process[], world: World): void {
@@ -51,12 +53,18 @@ function waitingThreads(process: Process, world: World, walker: StackWalker): re
   const threads = [...process.threads];
   if (/^node(?:js)?[\d.]*$/.test(basename(executable))) return nodeWaits(threads, walker);
   if (/^ruby[\d.]*$/.test(basename(executable))) return rubyStacks(threads);
-  if (INTERPRETER.test(basename(executable)) || isLauncher(executable)) return [];
+  if (INTERPRETER.test(basename(executable)) || isLauncher(executable)) return waitingScript(process);
   if (basename(executable).startsWith('python'))
     return pythonStacks(threads).map((functions) => ({ functions, awaitsLock: false }));
   const stacks = threads.map((thread) => walker.walk(thread, false) ?? []);
   if (stacks.flat().some(({ file }) => file.isGo)) return waitingGoroutines(threads[0]!, stacks, walker);
   return stacks.map((frames) => ({ functions: ownFunctions(frames), awaitsLock: frames.some(isNativeLock) }));
+}
+
+function waitingScript({ memory }: Process): readonly WaitingThread[] {
+  const words = readFileSync(`/proc/${memory.tid}/cmdline`, 'utf8').split('\0');
+  const script = words.map((word) => SCRIPT.exec(word)?.[1]).find((name) => name !== undefined);
+  return script === undefined ? [] : [{ functions: [], awaitsLock: false, script }];
 }
 
 const isNativeLock = ({ file, address }: StackFrame): boolean =>

@@ -30,6 +30,8 @@ export interface TestProgram extends Omit<RecordedProgram, 'id'> {
   readonly kind?: ProgramKind;
   /** Names the program in the output. Defaults to `name`. */
   readonly title?: string;
+  /** The arguments without the `-test.v` that Faultline has added, if the user gave none. */
+  readonly quietArgs?: readonly string[];
   /** Whether the program passes by failing. */
   readonly mustFail?: boolean;
   /** A variable in which the program expects its own path. */

@@ -7,6 +7,7 @@ import { cacheFolder } from './inherited-values.ts';
 
 /** These name files in Go's temporary folder, which is gone when the seeds run. */
 const TEMPORARY_FILE_ARGUMENT = /^-test\.(?:gocoverdir|coverprofile|testlogfile)=/;
+const VERBOSE_ARGUMENT = /^-test\.v(?:=true|=test2json)?$/;
 const TEMPORARY_PATH = /\/go-build\d+\//;
 /** The ways in which text from the environment, also a short or changed one, gets into a program. */
 const BAKING_FLAG = /(?:^|\s)--?(?:ldflags|toolexec|overlay)\b/;
@@ -68,6 +69,7 @@ function asTestProgram({ args, variables, ...program }: RecordedProgram): TestPr
     ...program,
     kind: 'go test',
     args: ['-test.v=true', ...kept],
+    ...(!args.some((arg) => VERBOSE_ARGUMENT.test(arg)) && { quietArgs: kept }),
     variables: Object.fromEntries(
       Object.entries(variables).filter(([, value]) => !TEMPORARY_PATH.test(value)),
     ),

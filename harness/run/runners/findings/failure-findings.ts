@@ -113,11 +113,11 @@ function findingsOfReports(
 
   return withoutRepetitions([
     ...failures.map((failure) => {
-      const { finding, signatureWithoutPlace } = testFinding(failure, sources);
+      const { finding, widerSignatures } = testFinding(failure, sources);
       const former = released.ofFailure(failure, (failure.crashes ?? []).map(templateOfCrash));
       const whole = failure.wholeTest && testFinding({ ...failure, test: failure.wholeTest }, sources);
-      const ofWhole = whole ? [signatureOf(whole.finding), whole.signatureWithoutPlace] : [];
-      return { ...finding, aliases: [signatureWithoutPlace, ...ofWhole, ...former] };
+      const ofWhole = whole ? [signatureOf(whole.finding), ...whole.widerSignatures] : [];
+      return { ...finding, aliases: [...widerSignatures, ...ofWhole, ...former] };
     }),
     ...reports.flatMap(({ retries }) => retries.map((retry) => testFinding(retry, sources).finding)),
     ...findingsOfExits(unexplained, outputLines(run), results, crashes),
@@ -142,15 +142,18 @@ function exitFinding(
   return withOtherFunction(finding, cause?.crash?.waiting);
 }
 
-/** The signature has no line number, so that it survives edits. An entry without the place matches at any place. */
+/** The signature has no line number, so that it survives edits. An entry without the callers or the place matches any. */
 function testFinding(
   failure: TestFailure,
   sources: Sources,
-): { finding: SeedFinding; signatureWithoutPlace: string } {
+): { finding: SeedFinding; widerSignatures: readonly string[] } {
   const test = formatLogLine(failure.test);
   const message = formatLogLine(failure.message);
   const location = sources.locate(failure);
   const kind = `${test}: ${kindOfMessage(message) || 'failed without a message'}`;
+  const marks = [location?.mark ?? failure.program ?? []].flat();
+  if (location?.callers !== undefined) marks.push(`${location.mark} from ${location.callers}`);
+  const kinds = [kind, ...marks.map((mark) => `${kind} (${formatLogLine(mark)})`)];
   const detail = failure.detail ?? '';
   const shownDetail = formatLogLine(
     detail.length > MAX_DETAIL_LENGTH ? `${detail.slice(0, MAX_DETAIL_LENGTH)}…` : detail,
@@ -158,12 +161,14 @@ function testFinding(
   return {
     finding: {
       checker: 'test',
-      kind: location === undefined ? kind : `${kind} (${formatLogLine(location.mark)})`,
+      kind: kinds.at(-1)!,
       summary:
         message === '' ? `${test} failed` : `${test} failed: ${message}${shownDetail && ` · ${shownDetail}`}`,
       ...(location && { place: formatLogLine(location.place) }),
     },
-    signatureWithoutPlace: signatureOf({ checker: 'test', kind }),
+    widerSignatures: (marks.length === 0 ? kinds : kinds.slice(0, -1)).map((wider) =>
+      signatureOf({ checker: 'test', kind: wider }),
+    ),
   };
 }
 

@@ -17,6 +17,8 @@ const RETURNED_ERROR =
 /** The panic with which a test passes on that of another thread. */
 const RELAYED_PANIC = /on an `Err` value: Any \{ \.\. \}|^a scoped thread panicked/;
 const TARGET = /^ +(?:Running (?:unittests )?\S+(?: \(.*\))?|Running `.*`|Doc-tests \S+)$/;
+/** Captures the name of a test program, without the hash of the compiler's settings. */
+const PROGRAM = /(?:\[(?:cargo test|nextest)\] |^ +Running .*\/)(\w+)-[\da-f]{16}\b/;
 const FAILED_TARGET = /^error: (?:doc)?test failed, to rerun pass [`'](.*)[`']/;
 const FAILED_TARGETS = /^error: \d+ targets? failed/;
 
@@ -29,17 +31,19 @@ export const CARGO: TestRunner = {
     let targetStart = 0;
     let started: string | undefined;
     let hasStopped = false;
+    let program: string | undefined;
     for (const { text, number } of lines) {
       started = STARTED_TEST.exec(text)?.[1] ?? started;
       const passed = text === 'ok' ? started : PASSED_TEST.exec(text)?.[1];
       if (passed !== undefined) report.pass(passed, number);
       if (parseHeading(text) !== undefined || TARGET.test(text))
         report.hasEndedEarly ||= session?.hasOtherTests === true;
+      program = PROGRAM.exec(text)?.[1] ?? program;
       const count = START.exec(text)?.[1];
       if (count !== undefined || parseHeading(text) !== undefined || /^ +Summary \[/.test(text)) {
         session?.finish(report);
-        session = count === undefined ? undefined : new Session(Number(count), text.startsWith(' '));
-      } else if (FAILED_TEST.test(text)) session ??= new Session(0, false);
+        session = count === undefined ? undefined : new Session(Number(count), text.startsWith(' '), program);
+      } else if (FAILED_TEST.test(text)) session ??= new Session(0, false, program);
       session?.push(text, number);
       const result = RESULT.exec(text);
       if (result !== null) report.end(number);
@@ -79,6 +83,7 @@ const MAX_PROBLEMS = 10_000;
 class Session {
   readonly #tests: number;
   readonly #isIndented: boolean;
+  readonly #program: string | undefined;
   readonly #failed = new Map<string, number>();
   readonly #shouldPanic: string[] = [];
   readonly #problems: Problem[] = [];
@@ -86,7 +91,8 @@ class Session {
   #isInList = false;
   #open: Problem | undefined;
 
-  constructor(tests: number, isIndented: boolean) {
+  constructor(tests: number, isIndented: boolean, program: string | undefined) {
+    this.#program = program;
     this.#tests = tests;
     this.#isIndented = isIndented;
   }
@@ -122,7 +128,12 @@ class Session {
       const causes = panics.filter(({ texts }) => !RELAYED_PANIC.test(texts[0] ?? ''));
       const problems = causes.length > 0 ? causes : panics.length > 0 ? panics : all.slice(-1);
       const relayed = panics.filter((panic) => !problems.includes(panic)).map(crashOf);
-      const test = { test: withoutLineNumber(name), releasedName: name.split(' ', 1)[0]!, line };
+      const test = {
+        test: withoutLineNumber(name),
+        releasedName: name.split(' ', 1)[0]!,
+        line,
+        program: this.#program,
+      };
       const failures = problems.map((problem): TestFailure => {
         const [message = '', ...rest] = problem.texts;
         const crashes = problem.heading === undefined ? [] : [crashOf(problem), ...relayed];

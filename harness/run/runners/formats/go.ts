@@ -75,7 +75,7 @@ class GoPackage {
     const mustClose =
       log.hasPanicked || result?.word === 'FAIL' || (log.running.size > 0 && result === undefined);
     report.hasEndedEarly ||= mustClose && log.closingWord === undefined;
-    if (program !== undefined && !log.hasStarted)
+    if (program !== undefined && !log.hasStarted && log.closingWord === undefined)
       report.notes.add(`${program.label} ended before it ran a test; see its TestMain.`);
     // Without `-v`, the tool says no more about a package that passes.
     if (result?.word === 'ok' && !log.hasStarted && !result.rest.includes('[no tests to run]'))

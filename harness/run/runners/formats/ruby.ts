@@ -53,6 +53,7 @@ const RSPEC_PART = /^(?:Failures:$|Pending: \(|Finished in )/;
 const RSPEC_EXAMPLE = /^ {2}\d+\) (.*)/;
 const RSPEC_AGGREGATED = /^ +\d+(?:\.\d+)+\) /;
 const RSPEC_OUTSIDE = /^An error occurred (?:in |while )(.*)\.$/;
+const RSPEC_INCLUSION = /^\s+Shared Example Group: .* called from (?:\.\/)?(\S+\.rb):(\d+)/;
 const RSPEC_RETRY = /RSpec::Retry: \w+ try (\S+?):(\d+)/;
 
 export const RSPEC: TestRunner = {
@@ -93,7 +94,7 @@ export const RSPEC: TestRunner = {
 
 /** The source of the failed line comes first. If it has several lines, an empty line follows it. */
 function rspecCause(body: readonly string[]): Pick<TestFailure, 'message' | 'detail' | 'places'> {
-  const lines = linesBefore(body, FRAME);
+  const lines = linesBefore(linesBefore(body, FRAME), RSPEC_INCLUSION);
   const [first = ''] = lines;
   const start = first.endsWith('Failure/Error:')
     ? lines.indexOf('') + 1
@@ -103,5 +104,8 @@ function rspecCause(body: readonly string[]): Pick<TestFailure, 'message' | 'det
     .join('\n')
     .trim()
     .replace(/^([\w:]+:)\n\s*/, '$1 ');
-  return { ...splitMessage(text.split('\n')), places: placesMatching(FRAME, body) };
+  return {
+    ...splitMessage(text.split('\n')),
+    places: [...placesMatching(FRAME, body), ...placesMatching(RSPEC_INCLUSION, body)],
+  };
 }

@@ -11,7 +11,7 @@ import { readSource } from '../project-files.ts';
 import type { TestReport } from '../runner.ts';
 import { programName, withFile } from './command-line.ts';
 import { stackPlaces } from './stack-frames.ts';
-import { CONFIGURATION_FILES, KEEPS_ARGUMENTS, SETS_REPORTERS } from './vitest.ts';
+import { CONFIGURATION_FILES, LISTS_TESTS, RETRY_OPTION, SETS_REPORTERS, WRITES_REPORT } from './vitest.ts';
 
 const SCRIPT_RUNNER = /^(?:npm|g?make|just|c8|nyc|cross-env|turbo|lerna|.*\.sh)$/;
 const retrySchema = z.tuple([z.string(), z.string(), z.string(), z.string()]);
@@ -43,13 +43,13 @@ if (runner === 'jest' && !/--(?:json|outputFile|listTests|showConfig)/.test(word
   process.argv.splice(2, 0, '--json', '--outputFile=' + json);
   listAtExit('Jest', (test) => test.invocations > 1, (titles) => titles.join(' \u203a '));
 }
-if (runner === 'vitest' && !${KEEPS_ARGUMENTS}.test(words)) {
+if (runner === 'vitest' && !${LISTS_TESTS}.test(words)) {
   const hasReporter = words.includes('--reporter');
   const settings = [...process.argv.slice(2), ...${JSON.stringify(CONFIGURATION_FILES)}.map(read)];
-  if (hasReporter || !settings.some((text) => ${SETS_REPORTERS}.test(text))) {
+  if (!${WRITES_REPORT}.test(words) && (hasReporter || !settings.some((text) => ${SETS_REPORTERS}.test(text)))) {
     process.argv.push(...(hasReporter ? [] : ['--reporter=default']), '--reporter=json', '--outputFile.json=' + json);
     listAtExit('Vitest', (test) => test.failureMessages?.length, (titles, file) => [path.basename(file), ...titles].join(' > '));
-  }
+  } else process.argv = [...process.argv.filter((word, at, all) => !${RETRY_OPTION}.test(all[at - 1] + ' ' + word)), '--retry=0'];
 }
 exports.mochaHooks = { afterEach() {
   const test = this.currentTest;

@@ -1,5 +1,8 @@
-/** The output of Vitest, or its JSON report if the user has chosen a reporter that prints no totals. Only that report shows retries. */
-import { basename, join } from 'node:path';
+/**
+ * The output of Vitest, or its JSON report if the user has chosen a reporter that prints no totals. Only that report shows retries,
+ * so they are turned off if it cannot be added.
+ */
+import { basename, join, relative } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { readSource } from '../project-files.ts';
 import type { TestReport, TestRunner } from '../runner.ts';
@@ -16,8 +19,16 @@ const TOTALS = /^ +Tests {2}(?:\d+ |no tests)/;
 export const CONFIGURATION_FILES = ['vitest', 'vite'].flatMap((name) =>
   ['js', 'mjs', 'cjs', 'ts', 'mts', 'cts'].map((extension) => `${name}.config.${extension}`),
 );
-/** Matches arguments to which a report cannot be added. */
-export const KEEPS_ARGUMENTS = /--outputFile(?!\.)|\bjson\b|(?:^| )(?:--|bench|list)(?: |$)/;
+/** Matches arguments that run no tests, or to which no option can be added. */
+export const LISTS_TESTS = /(?:^| )(?:--|bench|list)(?: |$)/;
+/** Matches arguments to which no report can be added. */
+export const WRITES_REPORT = /--outputFile(?!\.)|\bjson\b/;
+/** Matches two arguments if the second belongs to an option for retries. */
+export const RETRY_OPTION = /^--retry(?:\.\w+)? | --retry\b/;
+/** Matches a test or suite with its own number of retries, which no option overrides. */
+const OWN_RETRIES =
+  /^\s*(?:(?:it|test|describe|suite)\b[^{\n]*['"`],|\},)\s*\{[^{}]*\bretry\s*:(?!\s*0\b)[^{}]*\}\s*[,)]/m;
+const TEST_FILE = /\.(?:test|spec)\.[cm]?[jt]sx?$/;
 /** Matches a configuration that may choose reporters, which those on the command line would replace. */
 export const SETS_REPORTERS = /reporters|outputFile|^(?:-[cr]$|--config|--root)/;
 const ERROR_COUNT = /^⎯+\[\d+\/(\d+)\]⎯$/;
@@ -33,11 +44,9 @@ export const VITEST: TestRunner = {
   withReportFile(argv, file) {
     const words = argv.join(' ');
     const hasReporter = words.includes('--reporter');
-    if (
-      KEEPS_ARGUMENTS.test(words) ||
-      (!hasReporter && hasSetting(SETS_REPORTERS, argv, CONFIGURATION_FILES))
-    )
-      return argv;
+    if (LISTS_TESTS.test(words)) return argv;
+    if (WRITES_REPORT.test(words) || (!hasReporter && hasSetting(SETS_REPORTERS, argv, CONFIGURATION_FILES)))
+      return [...argv.filter((word, at) => !RETRY_OPTION.test(`${argv[at - 1]} ${word}`)), '--retry=0'];
     return [
       ...argv,
       ...(hasReporter ? [] : ['--reporter=default']),
@@ -47,10 +56,9 @@ export const VITEST: TestRunner = {
   },
   read({ lines, reportFile, sources }, report) {
     readRetries(reportFile, report);
-    if (reportFile === undefined && hasUnseenRetries(sources))
-      report.notes.add(
-        'The configuration of Vitest hides its retries, because it chooses the reporters; give it --reporter=default.',
-      );
+    const retried = reportFile === undefined ? fileWithUnseenRetries(sources) : undefined;
+    if (retried !== undefined)
+      report.gap = `${retried} retries a test, and Vitest's reporters hide whether it failed first; give Vitest --reporter=default, and no --outputFile`;
     /** Tests with the same error are listed together above it. */
     let tests: { test: string; releasedName: string }[] = [];
     let last = 0;
@@ -81,17 +89,25 @@ export const VITEST: TestRunner = {
   },
 };
 
-function hasUnseenRetries(sources: Sources): boolean {
-  const answer = sources.ask('retries of Vitest', ({ cwd }) => {
-    const settings = CONFIGURATION_FILES.map((file) => readSource(join(cwd, file)) ?? '').join('\n');
-    const command = sources.argv.join(' ') + (readSource(join(cwd, 'package.json')) ?? '');
-    const isUnseen =
-      SETS_REPORTERS.test(settings) &&
-      /\bretry\b/.test(settings + command) &&
-      !/vitest.* --reporter/.test(command);
-    return isUnseen ? 'unseen' : undefined;
+function fileWithUnseenRetries(sources: Sources): string | undefined {
+  const answer = sources.ask('unseen retries of Vitest', (project) => {
+    const read = (file: string): string => readSource(join(project.cwd, file)) ?? '';
+    const commands =
+      `${sources.argv.join(' ')}\n${read('package.json')}`.match(/\bvitest(?:\.mjs)? [^"\n]*/g) ?? [];
+    const hasReport =
+      !commands.some((command) => WRITES_REPORT.test(command)) &&
+      (commands.some((command) => command.includes('--reporter')) ||
+        ![...commands.flatMap((command) => command.split(' ')), ...CONFIGURATION_FILES.map(read)].some(
+          (text) => SETS_REPORTERS.test(text),
+        ));
+    const file = hasReport
+      ? undefined
+      : project
+          .withExtension('')
+          .find((path) => TEST_FILE.test(path) && OWN_RETRIES.test(readSource(path) ?? ''));
+    return file === undefined ? '' : relative(project.cwd, file);
   });
-  return answer !== undefined;
+  return answer || undefined;
 }
 
 /** A test that has passed keeps the errors of its earlier attempts. */

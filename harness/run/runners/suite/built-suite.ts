@@ -4,19 +4,34 @@ import { SetupError } from '../../../../platform/node/setup-error.ts';
 import type { TestBuild } from '../build/build-tests.ts';
 import type { TestProgram } from '../build/build-tool.ts';
 import { scriptArguments } from '../build/script.ts';
+import { ProjectFiles, readSource } from '../project-files.ts';
 import { GO_TESTS, selectorOfProgram } from './test-programs.ts';
 import { isAtMost, type ListedTest, type TestSelector, type Words } from './test-selector.ts';
 
 /** The script, the program, and the `poll` with which Rust checks its standard streams. */
 const isProgramQuiet = isAtMost({ threads: 0, processes: 2, waits: 1, cpus: 1 });
 
-/** The selector's arguments are those of the build's script. */
-export function builtTests({ programs }: TestBuild, cwd: string): TestSelector {
+const READS_VERBOSITY = /\.Verbose\(\)|"-?test\.v"/;
+
+/** Whether Go tests may behave differently because Faultline runs them with `-v`. */
+export function dependsOnVerbosity({ programs }: TestBuild, cwd: string): boolean {
+  if (programs.every(({ quietArgs }) => quietArgs === undefined)) return false;
+  const folders = programs.map((program) => program.cwd).filter((one) => relative(cwd, one).startsWith('..'));
+  return [cwd, ...folders].some((folder) =>
+    new ProjectFiles(folder)
+      .withExtension('.go')
+      .some((file) => READS_VERBOSITY.test(readSource(file) ?? '')),
+  );
+}
+
+/** The selector's arguments are those of the build's script. With `isQuiet`, it selects Go tests without `-v`. */
+export function builtTests({ programs }: TestBuild, cwd: string, isQuiet = false): TestSelector {
   const labels = programs.map((program) => labelOf(program, cwd));
   const entries = programs.map((program, index) => {
     const namesakes = labels.slice(0, index).filter((label) => label === labels[index]).length;
     const label = `${labels[index]}${namesakes === 0 ? '' : `#${namesakes + 1}`}`;
-    return { index, label, args: program.args, selector: selectorOf(program) };
+    const args = (isQuiet ? program.quietArgs : undefined) ?? program.args;
+    return { index, label, args, selector: selectorOf(program) };
   });
   const divisible = entries.filter(({ selector }) => selector !== undefined);
   const prefixOf = (label: string): string => (divisible.length === 1 || label === '.' ? '' : `${label}:`);
@@ -54,7 +69,7 @@ export function builtTests({ programs }: TestBuild, cwd: string): TestSelector {
       const found = names.map(find);
       const changes = entries.flatMap(({ index, args, selector }): [number, Words | undefined][] => {
         const tests = found.filter((one) => one.index === index).map(({ test }) => test);
-        if (tests.length === 0) return [];
+        if (tests.length === 0) return isQuiet ? [[index, args]] : [];
         return [
           [index, tests.every((test) => test !== undefined) ? selector!.except!(args, tests) : undefined],
         ];

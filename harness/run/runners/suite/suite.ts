@@ -7,7 +7,7 @@ import { CTEST } from '../formats/ctest.ts';
 import { NODE_TEST } from '../formats/node-test.ts';
 import { PYTEST } from '../formats/pytest.ts';
 import { runnerOf } from '../runners.ts';
-import { builtTests } from './built-suite.ts';
+import { builtTests, dependsOnVerbosity } from './built-suite.ts';
 import { CTEST_TESTS } from './ctest-tests.ts';
 import { junitSuite } from './junit-tests.ts';
 import { nodeTests } from './node-tests.ts';
@@ -19,6 +19,8 @@ import type { ListedTest, RunListing, TestSelector, Words } from './test-selecto
 export interface Selection {
   readonly only?: string | undefined;
   readonly skip?: readonly string[] | undefined;
+  /** Whether Go tests run as the user's command runs them, without the `-v` that shows their results. */
+  readonly quiet?: true | undefined;
 }
 
 export interface Suite {
@@ -26,11 +28,19 @@ export interface Suite {
   readonly head: Words;
   readonly args: Words;
   readonly selector: TestSelector;
+  /** Returns the selector for `quiet`, if the tests may behave differently with it. */
+  quietSelector?(): TestSelector | undefined;
 }
 
 export function builtSuite(build: TestBuild, cwd: string): Suite | undefined {
   const hasTests = build.programs.every(({ kind }) => kind !== undefined);
-  return hasTests ? { head: build.argv, args: [], selector: builtTests(build, cwd) } : undefined;
+  if (!hasTests) return undefined;
+  return {
+    head: build.argv,
+    args: [],
+    selector: builtTests(build, cwd),
+    quietSelector: () => (dependsOnVerbosity(build, cwd) ? builtTests(build, cwd, true) : undefined),
+  };
 }
 
 /** Returns undefined if the command does not start a known runner or test program directly. */
@@ -62,13 +72,14 @@ export async function listTests(
 }
 
 /** Returns the command for a part of the tests. Throws `SetupError` if there is none. */
-export function selectTests(suite: Suite | undefined, { only, skip }: Selection): Words {
+export function selectTests(suite: Suite | undefined, { only, skip = [], quiet }: Selection): Words {
   if (suite === undefined)
     throw new SetupError(
       '--only and --skip need go test, cargo test, ctest, pytest, node --test, JUnit, or a test program of Go, Rust or GoogleTest',
     );
-  const { head, args, selector } = suite;
-  const selected = only === undefined ? selector.except?.(args, skip!) : selector.only(args, only);
+  const { head, args } = suite;
+  const selector = (quiet && suite.quietSelector?.()) ?? suite.selector;
+  const selected = only === undefined ? selector.except?.(args, skip) : selector.only(args, only);
   if (selected === undefined)
     throw new SetupError("--skip does not work with this runner; use the runner's own filter");
   const argv = [...head, ...selected];
@@ -76,6 +87,7 @@ export function selectTests(suite: Suite | undefined, { only, skip }: Selection)
 }
 
 /** Returns a phrase such as ` of TestClose`, to follow the word "seed" and its number. */
-export function selectionText({ only, skip }: Selection = {}): string {
+export function selectionText({ only, skip, quiet }: Selection = {}): string {
+  if (quiet) return ' without -v';
   return only !== undefined ? ` of ${only}` : skip === undefined ? '' : ` without ${skip.join(', ')}`;
 }

@@ -27,6 +27,7 @@ const GO: Dialect = {
     exit: go('os.Exit(1)'),
     hang: go('time.Sleep(time.Hour)'),
     'failing parameter': goCases('a[1]'),
+    'fails unless verbose': go('if !testing.Verbose() { t.Error("lost") }'),
     'failing hook': go('leaks = append(leaks, "NAME")'),
   },
   files: (tests) => ({

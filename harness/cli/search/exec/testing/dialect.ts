@@ -11,6 +11,7 @@ export const FAILING_KINDS = [
   'unexpected success',
   'failing parameter',
   'failing hook',
+  'fails unless verbose',
 ] as const;
 export type Kind = (typeof HEALTHY_KINDS)[number] | (typeof FAILING_KINDS)[number];
 

@@ -126,6 +126,15 @@ const VITEST: Dialect = {
   command: ['vitest', 'run', '--globals', '--retry=1'],
 };
 
+const VITEST_WITH_REPORTERS: Dialect = {
+  ...VITEST,
+  name: 'Vitest with reporters',
+  files: (tests) => ({
+    ...VITEST.files(tests),
+    'vitest.config.mjs': "export default { test: { retry: 2, reporters: ['default', 'junit'] } };",
+  }),
+};
+
 const MOCHA: Dialect = {
   name: 'Mocha',
   probe: 'command -v mocha',
@@ -265,8 +274,9 @@ export const SCRIPT_DIALECTS = [
   NODE,
   JEST,
   VITEST,
+  VITEST_WITH_REPORTERS,
   MOCHA,
-  ...[JEST, VITEST, MOCHA].map(behindNpm),
+  ...[JEST, VITEST, VITEST_WITH_REPORTERS, MOCHA].map(behindNpm),
   PROVE,
   BATS,
   MINITEST,
