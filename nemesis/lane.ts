@@ -5,6 +5,7 @@ import type { Json, NodeId } from '../systems/contract.ts';
 import type { Clients } from './clients.ts';
 import { restrictToGroups, owningNodeId } from './among.ts';
 import type { Branching } from './branching.ts';
+import type { CalmGate } from './calm-gate.ts';
 import type { Clock } from './clock.ts';
 import type { Timing } from './entry.ts';
 import type { ActiveFault } from './fault.ts';
@@ -50,6 +51,7 @@ interface LaneContext extends MomentSources {
   readonly signal: AbortSignal;
   readonly leaderRole?: string;
   readonly branching?: Branching | undefined;
+  readonly calm?: CalmGate | undefined;
   readonly record: (entry: NemesisRecord) => void;
   readonly onFault: (fault: RecordedFault) => void;
 }
@@ -74,7 +76,7 @@ interface Injection {
   readonly trigger?: NodeId;
   readonly reachedMoment?: ReachedMoment;
   /** Ends the fault early. */
-  readonly healSignal?: AbortSignal;
+  readonly healSignal?: AbortSignal | undefined;
 }
 
 export class Lane {
@@ -178,15 +180,24 @@ export class Lane {
     planned: ReturnType<typeof timeSlots>,
     seed: number,
   ): Promise<void> {
-    const { clock, branching } = this.#context;
+    const { clock, branching, calm } = this.#context;
     let count = 0;
+    let calmEndTime = 0;
     for (let next = planned.next(); next.done !== true;) {
       const { at, endTime } = next.value;
       // A slot that was drawn before a branch and starts after it is drawn again.
       const branch = clock.now() + (branching?.timeUntilNextBranch ?? Infinity) + TIMER_TOLERANCE_MS;
       await this.#sleepUntil(Math.min(at, branch));
       if (this.#isOver) return;
-      if (at <= branch) await this.inject(entry, { duration: endTime - at, seed, count: count++ });
+      for (let isDue = at <= branch; isDue;) {
+        if (calm?.periodSignal !== undefined) calmEndTime = await this.#awaitCalmEnd();
+        // A calm period only delays a constant fault and the first of any other entry. It drops the others.
+        const isConstant = entry.timing.kind === 'always';
+        if (this.#isOver || (at < calmEndTime && count > 0 && !isConstant)) break;
+        const healSignal = calm?.healSignal;
+        await this.inject(entry, { duration: endTime - at, seed, count: count++, healSignal });
+        isDue = isConstant && healSignal?.aborted === true;
+      }
       next = planned.next(at <= branch ? undefined : branch);
     }
   }
@@ -197,11 +208,12 @@ export class Lane {
     seed: number,
     times: Random,
   ): Promise<void> {
-    const { host, clock } = this.#context;
+    const { host, clock, time, calm } = this.#context;
     const { every, after = 0 } = timing;
     const isForTrigger = 'target' in entry && entry.target === 'trigger';
     const candidates = restrictToGroups(host, entry.among).nodes.map(owningNodeId);
     let count = 0;
+    let wasSuppressed = false;
     do {
       const waitStartTime = after > 0 ? undefined : clock.now();
       let reachedMoment: ReachedMoment | undefined;
@@ -229,12 +241,21 @@ export class Lane {
           await this.#sleepUntil(clock.now() + after);
         }
         if (!this.#allowsFaults) return;
+        // An entry that fires only once may never get its trigger again, so it ends the calm period.
+        if (every.min >= time) calm?.endPeriod();
+        if (calm?.periodSignal !== undefined) {
+          await reachedMoment?.heldNode.release();
+          wasSuppressed = true;
+          await this.#awaitCalmEnd();
+          continue;
+        }
         const duration = randomDuration(timing.for, times);
         await this.inject(entry, {
           duration,
           seed,
           count: count++,
           trigger,
+          healSignal: calm?.healSignal,
           ...(reachedMoment && { reachedMoment }),
         });
       } finally {
@@ -243,8 +264,9 @@ export class Lane {
       await this.#sleepUntil(clock.now() + randomDuration(every, times));
     } while (!this.#signal.aborted);
     if (count > 0) return;
-    const reason =
-      timing.kind === 'mark'
+    const reason = wasSuppressed
+      ? 'its trigger came only in a calm period'
+      : timing.kind === 'mark'
         ? `no node reached ${timing.mark}`
         : await unreachedMomentText(timing.moment, this.#context);
     this.#recordSkipped(`${entry.fault}.start`, parametersOf(entry), reason);
@@ -256,7 +278,8 @@ export class Lane {
     until: (now: number) => number,
     { healSignal, reachedMoment }: Pick<Injection, 'healSignal' | 'reachedMoment'> = {},
   ): Promise<void> {
-    const { host, holds, clients, clock, time, onFault } = this.#context;
+    const { host, holds, clients, clock, time, calm, onFault } = this.#context;
+    calm?.onFaultStart();
     const at = clock.now();
     const duration = Math.max(0, Math.min(until(at), time) - at);
     // A node that another fault is shutting down must finish first, because changes to one node are serialized.
@@ -279,6 +302,7 @@ export class Lane {
       });
     } catch (error) {
       this.#record('info', `${effect.fault}.start`, { about: effect.about }, errorText(error));
+      calm?.onFaultEnd();
       return;
     } finally {
       if (reachedMoment) holds.atMoment.delete(reachedMoment.heldNode.node);
@@ -314,7 +338,9 @@ export class Lane {
             until: reachedMoment.waitStartTime + duration,
             on: { ...reachedMoment.moment, node: reachedMoment.heldNode.node },
           };
-    onFault({ lane: this.#name, ...period, effect });
+    const fault = { lane: this.#name, ...period, effect };
+    onFault(fault);
+    calm?.onFaultEnd(fault);
     const { observed, idle, evidence } = active.observe();
     this.#record(
       failure === undefined ? 'ok' : 'info',
@@ -338,6 +364,14 @@ export class Lane {
 
   #sleepUntil(ms: number): Promise<void> {
     return this.#context.clock.sleepUntil(ms, this.#signal);
+  }
+
+  /** Resolves with the time at which no calm period is on, or the lane is over. */
+  async #awaitCalmEnd(): Promise<number> {
+    const { clock, calm, time } = this.#context;
+    while (calm?.periodSignal !== undefined && !this.#signal.aborted)
+      await clock.sleepUntil(clock.now() + time, AbortSignal.any([this.#signal, calm.periodSignal]));
+    return clock.now();
   }
 
   #recordSkipped(f: string, parameters: Json, reason: string): void {

@@ -20,6 +20,7 @@
 import { withChangeTimeouts } from './change-timeouts.ts';
 import type { Branching } from './branching.ts';
 import { reportBrokenLinks, type BrokenLink } from './broken-links.ts';
+import type { CalmGate } from './calm-gate.ts';
 import type { Clients } from './clients.ts';
 import type { Clock } from './clock.ts';
 import type { NemesisEntry } from './faults/index.ts';
@@ -37,6 +38,8 @@ export interface NemesisContext {
   readonly time: number;
   readonly clock: Clock;
   readonly branching?: Branching | undefined;
+  /** Present if the run has calm periods. */
+  readonly calm?: CalmGate | undefined;
   readonly record: (entry: NemesisRecord) => void;
   /** Ends all lanes early and heals their faults. */
   readonly signal: AbortSignal;

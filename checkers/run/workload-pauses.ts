@@ -1,5 +1,5 @@
 /**
- * Tracks manual pauses of the workload, which the runner records as `workload.paused` and `workload.resumed`. A fault
+ * Tracks the pauses of the workload, which the runner records as `workload.paused` and `workload.resumed`. A fault
  * during a pause says nothing about the system, and rates must exclude paused time.
  */
 import type { Op } from '../../history/op.ts';

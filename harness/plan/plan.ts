@@ -33,6 +33,9 @@ export type CheckName = CheckerName;
 /** The sources of randomness that can be seeded separately, to vary one while keeping the others fixed. */
 export type SeedName = 'workload' | 'faults' | 'network' | 'disks' | 'nodes';
 
+/** Whether clients write in a period without faults. */
+export type CalmKind = 'idle' | 'loaded';
+
 export interface Plan {
   /** The plan's name, which also names the directory for its runs. May contain letters, digits, `.`, `_` and `-`. */
   readonly name: string;
@@ -84,8 +87,10 @@ export interface Plan {
   readonly inherit?: readonly string[] | undefined;
   /** Whether to record each node's status every second. */
   readonly traceStatus?: boolean | undefined;
-  /** The period without faults in which a program's progress is checked. */
-  readonly calm?: 'idle' | 'loaded' | 'none' | undefined;
+  /** The period after the faults in which a program's progress is checked. */
+  readonly calm?: CalmKind | 'none' | undefined;
+  /** Further such periods during the run, in order of time. */
+  readonly calmPeriods?: readonly { readonly at: number; readonly kind: CalmKind }[] | undefined;
   /** The set checks allow losing an element that is younger than this at a crash or power loss, in ms. */
   readonly durableAfter?: number | undefined;
   /** What change streams promise; for the check `watch`. */

@@ -80,6 +80,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     ...(plan.checkTimeout !== undefined && { checkTimeout: plan.checkTimeout }),
     ...(plan.isolation !== undefined && { isolation: plan.isolation }),
     ...(plan.calm !== undefined && { calm: plan.calm }),
+    ...(plan.calmPeriods !== undefined && { calmPeriods: [...plan.calmPeriods] }),
     ...(plan.traceStatus !== undefined && { traceStatus: plan.traceStatus }),
     ...(plan.fromCopy !== undefined && { fromCopy: plan.fromCopy }),
     ...(plan.cpus !== undefined && { cpus: plan.cpus }),

@@ -23,6 +23,7 @@ const CHANGEABLE_FIELDS = [
   'traceFiles',
   'traceStatus',
   'calm',
+  'calmPeriods',
   'onViolation',
   'maxSteps',
   'fromCopy',

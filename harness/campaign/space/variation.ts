@@ -14,7 +14,7 @@ import type { RunDimensions } from '../../plan/faults/drawing.ts';
 import type { Burst } from '../../plan/plan.ts';
 import type { StartupFaults } from '../../plan/schema/startup-field.ts';
 import { drawBurst } from './dense/burst.ts';
-import { drawLastFault, endBeforeCalmPeriod } from './dense/calm.ts';
+import { drawCalmShares, drawCalmPeriods, endBeforeCalmPeriod } from './dense/calm.ts';
 import { drawDenseFaults } from './dense/dense-faults.ts';
 import { drawStartup } from './dense/startup-faults.ts';
 import { drawFaults, drawLane, fitsRun } from './draw-faults.ts';
@@ -34,6 +34,8 @@ export interface Variation {
   /** Only variations with dense faults have these parts. */
   readonly burst?: Burst | undefined;
   readonly startup?: StartupFaults | undefined;
+  /** When calm periods begin during the run, as shares of `time`. */
+  readonly calmShares?: readonly number[] | undefined;
 }
 type VariationPart = keyof Variation;
 
@@ -41,7 +43,6 @@ type VariationPart = keyof Variation;
 export const MAX_MUTATED_NEMESIS_ENTRIES = 10;
 /** The share of the operations that is expected to succeed under dense faults. */
 const DENSE_FAULTS_SUCCESS_FRACTION = 0.25;
-const CALM_PERIODS = ['idle', 'idle', 'loaded'] as const;
 /** Functions that give an empty key a value. */
 const WRITE_FUNCTIONS = ['put', 'write', 'append', 'batch', 'add', 'enqueue', 'send'];
 
@@ -66,6 +67,7 @@ export function drawVariation(space: SearchSpace, seed: number): Variation {
     ...(faults?.program?.dense && {
       burst: faults.program.dense.hasBursts ? drawBurst(seed, time) : undefined,
       startup: drawStartup(seed, faults, scene),
+      calmShares: drawCalmShares(seed, time),
     }),
   };
 }
@@ -94,15 +96,13 @@ export function planForVariation(
   variation: Variation,
   seed: number,
 ): Plan {
-  const { nodes, options, ops, sim, nemesis, time, burst, startup, ...workload } = variation;
+  const { nodes, options, ops, sim, nemesis, time, burst, startup, calmShares = [], ...workload } = variation;
   const isDense = faults?.program?.dense !== undefined;
   // Only in virtual time is a lack of progress a finding.
   const checksProgress = isDense && nodes > 1 && canHoldThreads(base.host);
-  const hasCalmPeriod = checksProgress && faults?.program?.hasRoles === true;
-  const random = randomStream(seed, 'explore', 'calm');
-  const calm = hasCalmPeriod ? (base.calm ?? pick(CALM_PERIODS, random)) : undefined;
-  const dimensions = { nodes, time, isIdle: calm === 'idle' };
-  const lastFault = checksProgress && faults ? drawLastFault(nemesis, faults, dimensions, random) : [];
+  const { precedingFaults = [], ...calm } = checksProgress
+    ? drawCalmPeriods(base, faults, { nodes, time, nemesis, calmShares }, seed)
+    : {};
   const asked = base.workload.rate * base.time;
   const share = ((isDense ? DENSE_FAULTS_SUCCESS_FRACTION : 1) * variation.rate * time) / asked;
   // Scale the required number of successful operations down with the expected number of operations, but never up.
@@ -123,12 +123,12 @@ export function planForVariation(
     workload: { ...base.workload, ...workload, ops, ...(burst && { burst }) },
     nemesis: [
       ...nemesis.map((entry) => (isDense ? endBeforeCalmPeriod(entry, time) : entry)),
-      ...lastFault,
+      ...precedingFaults,
       ...extra,
     ],
     ...(startup && { startup }),
     ...(canHoldThreads(base.host) && { holds: base.holds ?? true }),
-    ...(calm && { calm }),
+    ...calm,
     time,
     seed,
     require: { ...base.require, okOps, ...(mayMiss && { faults: 'some' as const }) },

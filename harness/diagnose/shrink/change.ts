@@ -139,6 +139,9 @@ export function mapPlanTimes(plan: Plan, moved: (time: number) => number): Plan 
       ),
     }),
     ...(plan.branches && { branches: plan.branches.map((branch) => ({ ...branch, at: moved(branch.at) })) }),
+    ...(plan.calmPeriods && {
+      calmPeriods: plan.calmPeriods.map((period) => ({ ...period, at: moved(period.at) })),
+    }),
     // A plan's duration must not be zero.
     time: moved(plan.time) || plan.time,
   };

@@ -85,3 +85,18 @@ test('shrinking leaves a workload with watch streams randomly generated, because
   expect(explicit.workload).toEqual(plan.workload);
   expect(explicit.schedule).not.toHaveLength(0);
 });
+
+test.each([
+  ['calm.began calm.ended final-reads', 'loaded'],
+  ['calm.began final-reads', 'idle'],
+  ['calm.began calm final-reads', 'idle'],
+  ['calm.began final-reads calm', 'loaded'],
+])(
+  'after the marks %s, a plan that lists everything has only a last calm period, which is %s',
+  (marks, calm) => {
+    const plan = { ...randomPlan(1, ''), calm: 'loaded', calmPeriods: [{ at: 1, kind: 'idle' }] } as const;
+    const history = marks.split(' ').map((f) => ({ process: 'runner', type: 'info', f, value: 'idle' }));
+    const run = { history, schedule: [] } as unknown as Parameters<typeof explicitPlan>[0]['run'];
+    expect(explicitPlan({ plan, run })).toMatchObject({ calm, calmPeriods: undefined });
+  },
+);

@@ -11,6 +11,7 @@ import {
   type Plan,
   type PlanOperation,
 } from '../../plan/index.ts';
+import type { CalmKind } from '../../plan/plan.ts';
 import { KEY_PATTERN } from '../../plan/schema/operation-fields.ts';
 import { hasValidTimes, type Fault } from './change.ts';
 import type { FailingRun } from './failing.ts';
@@ -29,6 +30,8 @@ export function explicitPlan({ plan, run }: FailingRun): Plan {
     ...(canBeListed && {
       workload: { ...plan.workload, keys: Math.max(keys, requiredKeyCount(operations)), operations },
     }),
+    ...(canBeListed &&
+      plan.calmPeriods && { calmPeriods: undefined, calm: decisiveCalmKind(run.history) ?? plan.calm }),
     nemesis: [],
     schedule:
       plan.schedule ??
@@ -36,6 +39,18 @@ export function explicitPlan({ plan, run }: FailingRun): Plan {
         .map((fault) => fitFaultToPlan(fault, plan.time))
         .filter((fault) => hasValidTimes(fault, plan.time)),
   };
+}
+
+/**
+ * Listed operations and faults keep the gaps of the calm periods, so a plan needs only the period that ends its run.
+ * Returns the kind of the one that had a finding, or else of the one that the run's time has interrupted.
+ */
+function decisiveCalmKind(history: readonly Op[]): CalmKind | undefined {
+  const marks = history.filter(({ process }) => process === 'runner');
+  const finding = marks.findIndex(({ f }) => f === 'calm');
+  if (finding >= 0) return marks.slice(0, finding).some(({ f }) => f === 'final-reads') ? 'loaded' : 'idle';
+  const last = marks.findLast(({ f }) => f.startsWith('calm.'));
+  return last?.f === 'calm.began' ? (last.value as CalmKind) : undefined;
 }
 
 /** Returns a recorded fault as a plan of the length `time` lists it. */

@@ -10,6 +10,7 @@ import { commandLineSchema } from '../system/command-line.ts';
 import { scheduleEntrySchema, nemesisEntrySchema } from '../faults/index.ts';
 import { programFields } from '../system/fields/fields.ts';
 import { branchesSchema } from './branches-field.ts';
+import { calmPeriodsSchema, calmSchema } from './calm-fields.ts';
 import { startupSchema } from './startup-field.ts';
 import { inheritSchema } from './inherit-field.ts';
 import { holdsSchema } from './holds-field.ts';
@@ -222,12 +223,8 @@ export const planSchema = strictObjectSchema({
     .describe(
       'Required isolation level. Adds the `transactions` check, which defaults to `strict-serializable`.',
     ),
-  calm: z
-    .enum(['idle', 'loaded', 'none'])
-    .optional()
-    .describe(
-      'Adds a period without faults, with or without writes, in which the nodes of a program must catch up and keep their leader. Needs a `status` with `commit`. By default, `explore` chooses one for each seed on `lockstep`.',
-    ),
+  calm: calmSchema.optional(),
+  calmPeriods: calmPeriodsSchema.optional(),
   traceStatus: z
     .boolean({ error: 'true or false' })
     .optional()

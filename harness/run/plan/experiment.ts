@@ -8,6 +8,7 @@ import { createBranching, type Branching } from '../../../nemesis/branching.ts';
 import { CLIENTS } from '../../../nemesis/host.ts';
 import {
   assignLanes,
+  CalmGate,
   runNemesis,
   runSchedule,
   type BrokenLink,
@@ -27,6 +28,7 @@ import type { Plan } from '../../plan/index.ts';
 import { watchForEarlyEnd } from './early-end.ts';
 import type { RunEvent } from './events.ts';
 import type { CutOff } from './executor.ts';
+import { runCalmPeriods } from './load/calm-periods.ts';
 import { runCalmPeriod, runFinalOperations, untilAborted } from './load/final-phase.ts';
 import type { WriteSource } from './load/final-write.ts';
 import { withSettlingFinalReads } from './load/final-read-waits.ts';
@@ -108,7 +110,7 @@ export async function runExperiment(
   const seconds = options.onEvent && new PerSecondStats();
   const replies = new Occurrences(() => timeline.markSettled());
   let firstSuccessMs: number | undefined;
-  const { load, writes, succeededFunctions } = makeLoad(
+  const { load, writes, succeededFunctions, countSuccessfulWrites } = makeLoad(
     plan,
     stage,
     seconds,
@@ -161,11 +163,15 @@ export async function runExperiment(
   try {
     seconds?.start(timeline, (second) => onEvent({ kind: 'second', second, ms: ms() }));
     load.start();
+    const gate =
+      plan.calmPeriods?.length && plan.calm !== 'none' && isProgram(stage.system)
+        ? new CalmGate()
+        : undefined;
     const breaking = injectFaults(
       plan,
       stage,
       { ...options, onEvent, signal: stopSignal },
-      { replies, clients: load.holds },
+      { replies, clients: load.holds, calm: gate },
       (controls) => (manualFaults = controls),
     );
     liveControl?.onHandle({
@@ -175,7 +181,10 @@ export async function runExperiment(
     const timeUp = timeline.sleepUntil(start + plan.time, stopSignal);
     // A write during the last restart would repair the node before the idle period.
     const loadEnd = plan.calm === 'idle' ? timeUp.then(() => void load.pause()) : timeUp;
-    const [happened] = await Promise.all([breaking, loadEnd]);
+    const pace = (): number => firstSuccessMs ?? ms();
+    const calming =
+      gate && runCalmPeriods(plan, { ...stage, gate, load, start, timeUp, pace, countSuccessfulWrites });
+    const [happened, , unfinishedCalm] = await Promise.all([breaking, loadEnd, calming]);
     if (host.hasExitedInRestart !== undefined && haveAllNodesEnded(host))
       await restartAgain(host, happened, history);
     // Final reads are skipped if all nodes have ended, except in a simulation, where waiting is free and shows that the
@@ -190,8 +199,8 @@ export async function runExperiment(
         history.record({ process: 'host', type: 'info', f: 'traffic', value: traffic });
       const phase = { ...stage, load, writes, succeededFunctions, faults: happened, signal };
       // A run that has ended early has few steps left, or nothing more to show.
-      const calm = earlyEndController.signal.aborted ? 'none' : plan.calm;
-      if (calm === 'idle') await runCalmPeriod(plan, phase, firstSuccessMs);
+      const calmKinds = earlyEndController.signal.aborted ? [] : [plan.calm, unfinishedCalm];
+      if (calmKinds.includes('idle')) await runCalmPeriod(plan, 'idle', phase, firstSuccessMs);
       history.record({ process: 'runner', type: 'info', f: 'final-reads' });
       onEvent({ kind: 'final-reads', ms: ms() });
       let hasStatuses = false;
@@ -214,7 +223,8 @@ export async function runExperiment(
       if (stuckEntry !== undefined) host.dumpNodes?.();
       if (stuckEntry !== undefined && !hasStatuses) await recordStatuses(stage);
       if (stuckEntry !== undefined) history.record(stuckEntry);
-      else if (calm === 'loaded' && write !== undefined) await runCalmPeriod(plan, phase, firstSuccessMs);
+      else if (calmKinds.includes('loaded') && write !== undefined)
+        await runCalmPeriod(plan, 'loaded', phase, firstSuccessMs);
     }
     return happened;
   } finally {
@@ -245,7 +255,7 @@ function injectFaults(
     liveControl,
     schedule = plan.schedule && assignLanes(plan.schedule),
   }: ExperimentOptions & EventReporter,
-  { replies, clients }: Pick<NemesisContext, 'replies' | 'clients'>,
+  { replies, clients, calm }: Pick<NemesisContext, 'replies' | 'clients' | 'calm'>,
   onManualFaults: (manualFaults: ManualFaults) => void,
 ): Promise<readonly RecordedFault[]> {
   const start = timeline.now();
@@ -253,6 +263,7 @@ function injectFaults(
     host,
     replies,
     clients,
+    calm,
     leaderRole: system.leaderRole,
     time: plan.time,
     branching: createBranching(plan.branches, () => timeline.now()),
@@ -326,7 +337,12 @@ function makeLoad(
   replies: Occurrences,
   onFirst: () => void,
   onFailure: ExperimentOptions['onFailure'],
-): { readonly load: Load; readonly writes: WriteSource; readonly succeededFunctions: ReadonlySet<string> } {
+): {
+  readonly load: Load;
+  readonly writes: WriteSource;
+  readonly succeededFunctions: ReadonlySet<string>;
+  readonly countSuccessfulWrites: () => number;
+} {
   const { clients, rate, opTimeout, keys, operations, burst } = plan.workload;
   const workload = adaptWorkload(system, asked, keys);
   const clientSeed = deriveStreamSeed(plan, 'workload', CLIENTS);
@@ -341,6 +357,7 @@ function makeLoad(
   }
   const succeededFunctions = new Set<string>();
   const written = new Set<string>();
+  let writeCount = 0;
   const load = new Load({
     system,
     config: { bugs: plan.system.bugs, options: plan.system.options, workload: workload.name },
@@ -365,6 +382,7 @@ function makeLoad(
       const node = completion.node ?? (host.nodes.length === 1 ? host.nodes[0] : undefined);
       if (completion.type !== 'ok' || !isWrite(request)) return;
       written.add(f);
+      writeCount++;
       if (node !== undefined) replies.add(node);
     },
   });
@@ -373,7 +391,7 @@ function makeLoad(
     functions: written,
     isRead: (one: Invocation) => isRead(workload.toClient(one)),
   };
-  return { load, writes, succeededFunctions };
+  return { load, writes, succeededFunctions, countSuccessfulWrites: () => writeCount };
 }
 
 /** Adapts the workload to use transactions if the system's client lacks an operation that the workload needs. */

@@ -42,7 +42,14 @@ export class FailoverMutator implements Mutator {
     const time = isTimeFree === true ? scale * base.time : drawn.time;
     const share = (part: number): string => formatRoundedDuration(part * time);
     const nemesis = [nemesisEntry({ ...fields, after: share(0.15), for: share(0.6), every: share(2) })];
-    const variation = { ...drawn, time, nemesis, burst: undefined, startup: undefined };
+    const variation = {
+      ...drawn,
+      time,
+      nemesis,
+      burst: undefined,
+      startup: undefined,
+      calmShares: undefined,
+    };
     const plan = planForVariation(space, variation, seed);
     if (drawn.nemesis.length === 0 || space.whyInvalid?.(plan) !== undefined) return undefined;
     return {

@@ -1,11 +1,28 @@
-/** Every seed with dense faults ends with a period without faults, in which the system can show that it makes progress. */
+/** Draws the periods without faults, in which a system can show that it makes progress. Every seed with dense faults ends with one. */
 import type { NemesisEntry } from '../../../../nemesis/faults/index.ts';
-import type { Random } from '../../../../nemesis/random.ts';
-import { pick, roundToThreeDigits } from '../../../plan/faults/draw.ts';
+import { randomStream, type Random } from '../../../../nemesis/random.ts';
+import { chance, clamp, pick, roundToThreeDigits } from '../../../plan/faults/draw.ts';
 import { formatRoundedDuration, type FaultSpace, type RunDimensions } from '../../../plan/faults/drawing.ts';
 import { nemesisEntry } from '../../../plan/index.ts';
+import type { CalmKind, Plan } from '../../../plan/plan.ts';
 
 const CALM_PERIOD = { share: 0.25, most: 6000 } as const;
+const LAST_KINDS = ['idle', 'idle', 'loaded'] as const;
+/**
+ * The percentage of seeds that also have periods during the run, and the time per period. Other bugs need faults that
+ * follow each other without a pause.
+ */
+const EARLIER_PERIODS = { percent: 40, every: 10_000, most: 4 } as const;
+
+interface CalmScene extends RunDimensions {
+  readonly nemesis: readonly NemesisEntry[];
+  readonly calmShares: readonly number[];
+}
+
+interface CalmParts extends Pick<Plan, 'calm' | 'calmPeriods'> {
+  /** The faults from which the system must recover in these periods. */
+  readonly precedingFaults?: readonly NemesisEntry[];
+}
 
 /** Returns the time at which the generated faults of a run end, in ms. */
 export function faultEndTime(time: number): number {
@@ -20,33 +37,73 @@ export function endBeforeCalmPeriod(entry: NemesisEntry, time: number): NemesisE
   return { ...entry, timing: { ...timing, until } };
 }
 
+/** Returns when the periods during a run begin, as shares of its time. Each has the middle of an equal part of the faults' time. */
+export function drawCalmShares(seed: number, time: number): readonly number[] {
+  const random = randomStream(seed, 'explore', 'calm shares');
+  if (!chance(EARLIER_PERIODS.percent, random)) return [];
+  const count = clamp(Math.floor(time / EARLIER_PERIODS.every), 1, EARLIER_PERIODS.most);
+  const part = faultEndTime(time) / time / count;
+  return Array.from({ length: count }, (_, nth) =>
+    roundToThreeDigits(part * (nth + (30 + random.int(30)) / 100)),
+  );
+}
+
+/** The kinds of a seed's periods alternate, unless the plan chooses one. Only a type of fault that the seed has already is added. */
+export function drawCalmPeriods(base: Plan, space: FaultSpace, scene: CalmScene, seed: number): CalmParts {
+  const { time, calmShares } = scene;
+  const random = randomStream(seed, 'explore', 'calm');
+  const calm = space.program?.hasRoles === true ? (base.calm ?? pick(LAST_KINDS, random)) : undefined;
+  const last = drawLastFault(space, scene, calm === 'idle', random);
+  if (calm === undefined) return { precedingFaults: last };
+  if (calm === 'none' || base.calmPeriods !== undefined || calmShares.length === 0)
+    return { calm, precedingFaults: last };
+  const other: CalmKind = base.calm === undefined ? (calm === 'idle' ? 'loaded' : 'idle') : calm;
+  const calmPeriods = calmShares.map((share, nth) => ({
+    at: roundToThreeDigits(share * time),
+    kind: (calmShares.length - nth) % 2 === 1 ? other : calm,
+  }));
+  const absences = calmPeriods
+    .filter(({ kind }) => kind === 'idle')
+    .flatMap(({ at }) => drawAbsence(space, scene, at, random))
+    .map((entry) => endBeforeCalmPeriod(entry, time));
+  return { calm, calmPeriods, precedingFaults: [...absences, ...last] };
+}
+
 /**
  * Returns the fault from which the system must recover without help. The effects of earlier faults are often repaired by chance:
  * the next write brings a node up to date, and the next restart or reset replaces a half-open connection.
- *
- * A seed with power losses ends with a silent one. Otherwise, before an idle period, one node misses the last writes if the
- * cluster can spare it. Only a type of fault that the seed has already is used.
+ * A seed with power losses therefore ends with a silent one.
  */
-export function drawLastFault(
-  entries: readonly NemesisEntry[],
-  { modes, program }: FaultSpace,
-  { nodes, time, isIdle }: RunDimensions & { readonly isIdle: boolean },
+function drawLastFault(space: FaultSpace, scene: CalmScene, isIdle: boolean, random: Random): NemesisEntry[] {
+  const { nemesis, time } = scene;
+  if (!nemesis.some(({ fault }) => fault === 'power-loss'))
+    return isIdle ? drawAbsence(space, scene, time, random) : [];
+  const target = space.program?.hasRoles === true ? pick(['leader', 'one'], random) : 'one';
+  return [nemesisEntry({ fault: 'power-loss', target, silent: true, ...timingAround(time, time) })];
+}
+
+/** Makes one node miss the last writes before `end`, if the cluster can spare it. */
+function drawAbsence(
+  { modes }: FaultSpace,
+  { nemesis, nodes, time }: CalmScene,
+  end: number,
   random: Random,
 ): NemesisEntry[] {
-  const length = (time - faultEndTime(time)) / 4;
-  const timing = {
-    after: formatRoundedDuration(time - length),
+  const absences = nemesis
+    .map(({ fault }) => fault)
+    .filter((fault) => ['partition', 'crash', 'shutdown'].includes(fault));
+  if (nodes < 3 || absences.length === 0) return [];
+  const fault = pick(absences, random);
+  const shape = fault === 'partition' && { shape: 'one', mode: pick(modes, random) };
+  return [nemesisEntry({ fault, ...shape, target: 'one', ...timingAround(end, time) })];
+}
+
+/** Returns the timing of one fault that starts shortly before `end` and is still active then. */
+function timingAround(end: number, time: number): Record<'after' | 'for' | 'every', string> {
+  const length = Math.min(end, (time - faultEndTime(time)) / 4);
+  return {
+    after: formatRoundedDuration(end - length),
     for: formatRoundedDuration(2 * length),
     every: formatRoundedDuration(time),
   };
-  const types = entries.map(({ fault }) => fault);
-  if (nodes > 1 && types.includes('power-loss')) {
-    const target = program?.hasRoles === true ? pick(['leader', 'one'], random) : 'one';
-    return [nemesisEntry({ fault: 'power-loss', target, silent: true, ...timing })];
-  }
-  const absences = types.filter((fault) => ['partition', 'crash', 'shutdown'].includes(fault));
-  if (!isIdle || nodes < 3 || absences.length === 0) return [];
-  const fault = pick(absences, random);
-  const shape = fault === 'partition' && { shape: 'one', mode: pick(modes, random) };
-  return [nemesisEntry({ fault, ...shape, target: 'one', ...timing })];
 }

@@ -73,6 +73,15 @@ test('a seed with power losses ends with a silent one, and another seed with an 
   expect(endings.filter((one) => one.startsWith('power')).length).toBeGreaterThan(plans.length / 6);
 });
 
+test('some seeds also have calm periods between their faults, of alternating kinds', () => {
+  const sequences = plans.map(({ calmPeriods = [], calm }) =>
+    [...calmPeriods.map(({ kind }) => kind), calm].join('>'),
+  );
+  expect(joinDistinctSorted(sequences)).toBe('idle idle>loaded>idle loaded loaded>idle>loaded');
+  const times = plans.flatMap(({ calmPeriods = [] }) => calmPeriods.map(({ at }) => at));
+  expect([Math.min(...times) > 2000, Math.max(...times) < 12_000]).toEqual([true, true]);
+});
+
 test('explore generates every kind of fault trigger, constant jitter, load bursts, startup faults and varied timeouts', () => {
   expect(formatTriggerOperations(plans)).toBe(
     'accept action connect create remove rename reply role-change sync term-change transfer write',

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { judgeCalmPeriod } from '../../../../checkers/run/calm.ts';
 import type { ProgramStatus } from '../../../../systems/contract.ts';
 import type { Timeline } from '../../../hosts/timeline.ts';
-import { watchCalmPeriod } from './calm.ts';
+import { awaitProgress, watchCalmPeriod } from './calm.ts';
 
 type Changes = (seconds: number) => Record<string, Partial<ProgramStatus>>;
 const NODES = ['n1', 'n2', 'n3'];
@@ -12,6 +12,31 @@ const lateFollower: Changes = (seconds) => ({ n3: { commit: seconds < 30 ? 5 : 9
 const elections =
   (count: number): Changes =>
   (seconds) => ({ n1: { term: 1 + Math.min(count, Math.floor(seconds)) } });
+
+/** Returns the options for watching three nodes, and aborts after `limit` ms. */
+function clusterWith(changesAt: Changes, limit = Infinity) {
+  let now = 0;
+  const end = new AbortController();
+  const statusOf = (node: string): ProgramStatus => ({
+    role: node === 'n1' ? 'leader' : 'follower',
+    leader: 'n1',
+    term: 1,
+    commit: 9,
+    ...changesAt(now / 1000)[node],
+  });
+  const sleepUntil = async (time: number): Promise<void> => {
+    now = time;
+    if (now >= limit) end.abort();
+  };
+  return {
+    members: NODES.map((node) => ({ node, group: '', isOnlyPrinted: false })),
+    leaderRole: 'leader',
+    poll: async () => new Map(NODES.map((node) => [node, statusOf(node)])),
+    pace: 1000,
+    timeline: { now: () => now, sleepUntil } as unknown as Timeline,
+    signal: end.signal,
+  };
+}
 
 test.each<[string, string | undefined, Changes, object?]>([
   ['a healthy cluster', undefined, () => ({})],
@@ -29,27 +54,34 @@ test.each<[string, string | undefined, Changes, object?]>([
   ['five elections', DEPOSED, elections(5)],
   ['five elections under load', DEPOSED, elections(5), { write: () => Promise.resolve() }],
 ])('a calm period with %s gives the finding %s', async (_, kind, changesAt, options = {}) => {
-  let now = 0;
-  const statusOf = (node: string): ProgramStatus => ({
-    role: node === 'n1' ? 'leader' : 'follower',
-    leader: 'n1',
-    term: 1,
-    commit: 9,
-    ...changesAt(now / 1000)[node],
-  });
   const report = await watchCalmPeriod({
-    members: NODES.map((node) => ({ node, group: '', isOnlyPrinted: false })),
-    leaderRole: 'leader',
-    poll: async () => new Map(NODES.map((node) => [node, statusOf(node)])),
+    ...clusterWith(changesAt),
     write: undefined,
-    pace: 1000,
     minPatience: 15_000,
-    timeline: {
-      now: () => now,
-      sleepUntil: async (time: number) => void (now = time),
-    } as unknown as Timeline,
-    signal: new AbortController().signal,
     ...options,
   });
   expect(report && judgeCalmPeriod(report).anomalies?.[0]?.kind).toBe(kind);
+});
+
+const alwaysBehind: Changes = (seconds) => {
+  const commit = 9 + Math.floor(seconds);
+  return { n1: { commit }, n2: { commit }, n3: { commit: commit - 4 } };
+};
+
+test.each<[string, number, Changes, { maxWatch?: number; servesFrom?: number }?]>([
+  ['a healthy cluster', 2, () => ({})],
+  ['a healthy cluster in a short run', 0.5, () => ({}), { maxWatch: 500 }],
+  ['a follower that needs 30 s', 30, lateFollower],
+  ['a follower that never catches up', 60, () => ({ n3: { commit: 5 } })],
+  ['a follower that keeps its distance under load', 4, alwaysBehind],
+  ['writes that fail for 20 s', 20, () => ({}), { servesFrom: 20_000 }],
+  ['no leader', 6, () => ({ n1: { role: 'follower' } })],
+  ['one election', 3, elections(1)],
+  ['two elections', 8, elections(2)],
+  ['endless elections', 60, elections(Infinity)],
+])('with %s, a period during a run of 60 s lasts %d s', async (_, seconds, changesAt, options = {}) => {
+  const { maxWatch = Infinity, servesFrom = 0 } = options;
+  const cluster = clusterWith(changesAt, 60_000);
+  await awaitProgress({ ...cluster, maxWatch, isServing: () => cluster.timeline.now() >= servesFrom });
+  expect(cluster.timeline.now() / 1000).toBe(seconds);
 });

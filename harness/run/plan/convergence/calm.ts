@@ -27,17 +27,30 @@ const PACES = { patience: 20, firstLeader: 2, laterLeader: 6 } as const;
 const PACE_MS = { min: 2 * POLL_INTERVAL_MS, max: 3000 } as const;
 const MAX_DEPOSITIONS = 5;
 
-interface CalmOptions {
+export interface CalmCluster {
   readonly members: readonly Member[];
   readonly leaderRole: string;
   readonly poll: () => Promise<ReadonlyMap<NodeId, ProgramStatus | undefined>>;
-  /** Performs one write. Undefined in a period without load. */
-  readonly write: (() => Promise<unknown>) | undefined;
+}
+
+interface WatchOptions extends CalmCluster {
   /** How long the cluster took from its start to its first successful operation, in ms. */
   readonly pace: number;
-  readonly minPatience: number;
   readonly timeline: Timeline;
   readonly signal: AbortSignal;
+}
+
+interface CalmOptions extends WatchOptions {
+  /** Performs one write. Undefined in a period without load. */
+  readonly write: (() => Promise<unknown>) | undefined;
+  readonly minPatience: number;
+}
+
+interface ProgressOptions extends WatchOptions {
+  /** Limits how long the first leaders are watched, in ms. */
+  readonly maxWatch: number;
+  /** Returns false while the clients' writes fail. */
+  readonly isServing: () => boolean;
 }
 
 interface Leadership {
@@ -47,8 +60,8 @@ interface Leadership {
 
 /** Resolves with undefined if the cluster made progress, or if its statuses do not tell. */
 export async function watchCalmPeriod(options: CalmOptions): Promise<CalmReport | undefined> {
-  const { members, leaderRole, write, timeline, signal } = options;
-  const pace = Math.min(PACE_MS.max, Math.max(PACE_MS.min, options.pace));
+  const { members, write, timeline, signal } = options;
+  const pace = clampPace(options.pace);
   const within = 1000 * Math.ceil(Math.max(options.minPatience, PACES.patience * pace) / 1000);
   const patience = new Patience(timeline, within);
   const start = timeline.now();
@@ -56,18 +69,10 @@ export async function watchCalmPeriod(options: CalmOptions): Promise<CalmReport 
   let watchedUntil = start + PACES.laterLeader * pace;
   while (!signal.aborted && !patience.isExhausted) {
     const statuses = exactStatuses(await options.poll());
-    if (![...statuses.values()].some((status) => status?.commit !== undefined)) break;
-    for (const member of members) {
-      const leader = leaderOf(member, members, statuses, leaderRole);
-      if (leader?.node !== member.node) continue;
-      const { term = 0, group } = leader.status;
-      const key = `${member.group} ${group}`;
-      const earlier = leadersByGroup.get(key) ?? [];
-      if (term <= (earlier.at(-1)?.term ?? -1)) continue;
-      const all = [...earlier, { node: leader.node, term }];
-      leadersByGroup.set(key, all);
-      watchedUntil = timeline.now() + pace * (earlier.length === 0 ? PACES.firstLeader : PACES.laterLeader);
-      if (earlier.length < MAX_DEPOSITIONS) continue;
+    if (!hasCommit(statuses)) break;
+    for (const all of addNewLeaders(leadersByGroup, statuses, options)) {
+      watchedUntil = timeline.now() + pace * (all.length === 1 ? PACES.firstLeader : PACES.laterLeader);
+      if (all.length <= MAX_DEPOSITIONS) continue;
       const leaders = all.map((one) => ({ node: one.node, term: String(one.term) }));
       return { within: Math.round(timeline.now() - start), lagging: [], leaders };
     }
@@ -87,10 +92,68 @@ export async function watchCalmPeriod(options: CalmOptions): Promise<CalmReport 
   return undefined;
 }
 
+/**
+ * Resolves when nothing suggests a lack of progress: writes succeed, a leader has stayed in office, and each member that was behind
+ * has reached the commit index that its leader had then. Otherwise it waits until `signal` aborts.
+ */
+export async function awaitProgress(options: ProgressOptions): Promise<void> {
+  const { members, leaderRole, maxWatch, isServing, timeline, signal } = options;
+  const pace = clampPace(options.pace);
+  const shortWatch = Math.min(maxWatch, PACES.firstLeader * pace);
+  const start = timeline.now();
+  const leadersByGroup = new Map<string, Leadership[]>();
+  const targets = new Map<NodeId, ExactNumber>();
+  let watchedUntil: number | undefined;
+  while (!signal.aborted) {
+    const statuses = exactStatuses(await options.poll());
+    // A node that returns often causes one election.
+    for (const { length } of addNewLeaders(leadersByGroup, statuses, options))
+      watchedUntil = Math.max(
+        watchedUntil ?? 0,
+        timeline.now() + (length <= 2 ? shortWatch : PACES.laterLeader * pace),
+      );
+    const lagging = members.filter((member) => {
+      const { node } = member;
+      if (idleLagOf(member, statuses, options) === undefined) return false;
+      if (!targets.has(node))
+        targets.set(node, leaderOf(member, members, statuses, leaderRole)!.status.commit!);
+      return statuses.get(node)!.commit! < targets.get(node)!;
+    });
+    // Some systems elect a leader only for a request.
+    const end = watchedUntil ?? start + (hasCommit(statuses) ? PACES.laterLeader * pace : shortWatch);
+    if (lagging.length === 0 && isServing() && timeline.now() >= end) return;
+    await timeline.sleepUntil(timeline.now() + POLL_INTERVAL_MS, signal);
+  }
+}
+
+const clampPace = (pace: number): number => Math.min(PACE_MS.max, Math.max(PACE_MS.min, pace));
+
+const hasCommit = (statuses: Statuses): boolean =>
+  [...statuses.values()].some((status) => status?.commit !== undefined);
+
+/** Notes the leaders of later terms. Returns all leaders of each group that has got one. */
+function addNewLeaders(
+  leadersByGroup: Map<string, Leadership[]>,
+  statuses: Statuses,
+  { members, leaderRole }: CalmCluster,
+): readonly (readonly Leadership[])[] {
+  return members.flatMap((member) => {
+    const leader = leaderOf(member, members, statuses, leaderRole);
+    if (leader?.node !== member.node) return [];
+    const { term = 0, group } = leader.status;
+    const key = `${member.group} ${group}`;
+    const earlier = leadersByGroup.get(key) ?? [];
+    if (term <= (earlier.at(-1)?.term ?? -1)) return [];
+    const all = [...earlier, { node: leader.node, term }];
+    leadersByGroup.set(key, all);
+    return [all];
+  });
+}
+
 function idleLagOf(
   member: Member,
   statuses: Statuses,
-  { members, leaderRole }: CalmOptions,
+  { members, leaderRole }: CalmCluster,
 ): LaggingNode | undefined {
   const status = statuses.get(member.node);
   const leader = leaderOf(member, members, statuses, leaderRole);

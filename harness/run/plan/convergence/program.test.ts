@@ -43,14 +43,29 @@ const SILENT_LOSS = {
   every: '10s',
 };
 
+const EARLY_CRASH = { ...LAST_CRASH, after: '500ms' };
+const HEALING_CRASH = { fault: 'crash', target: 'n2', after: '4s', for: '100ms', every: '10s' };
+const IDLE_AT_END = { time: '2s', calm: 'idle' };
+/** The writes after 1.5 s repair what the early crash has done. */
+const HIDING = { time: '5s', calm: 'loaded', nemesis: [EARLY_CRASH, HEALING_CRASH] };
+const WITH_PERIOD = { ...HIDING, calmPeriods: [{ at: '1s', kind: 'idle' }] };
+
 test.skipIf(!available).each([
-  ['lazy', [LAST_CRASH], /node behind while idle.*n3 has commit 0/],
-  ['trusting', [SILENT_LOSS], /node left behind/],
-  ['none', [SILENT_LOSS, LAST_CRASH], /^VALID/m],
+  [
+    'lazy',
+    'at the end',
+    { ...IDLE_AT_END, nemesis: [LAST_CRASH] },
+    /node behind while idle.*n3 has commit 0/,
+  ],
+  ['trusting', 'at the end', { ...IDLE_AT_END, nemesis: [SILENT_LOSS] }, /node left behind/],
+  ['none', 'at the end', { ...IDLE_AT_END, nemesis: [SILENT_LOSS, LAST_CRASH] }, /^VALID/m],
+  ['lazy', 'too late', HIDING, /^VALID/m],
+  ['lazy', 'during the run', WITH_PERIOD, /node behind while idle.*n3 has commit 0/],
+  ['none', 'during the run', WITH_PERIOD, /^VALID[^]*2 faults observed; the workload was paused/m],
 ])(
-  'a run judges the progress of followers with the bug %s',
+  'a run judges the progress of followers with the bug %s in a calm period %s',
   { tags: ['deep'] },
-  async (bug, nemesis, result) => {
+  async (bug, _, fields, result) => {
     const faultline = smallStore({
       system: {
         nodes: 3,
@@ -63,7 +78,7 @@ test.skipIf(!available).each([
           read: { do: 'GET /', ok: { 200: 'json' } },
         },
       },
-      plan: { host: 'lockstep', seed: 1, time: '2s', calm: 'idle', nemesis },
+      plan: { host: 'lockstep', seed: 1, ...fields },
     });
     expect((await faultline('run', 'plan.yaml')).all).toMatch(result);
   },

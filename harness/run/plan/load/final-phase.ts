@@ -7,8 +7,8 @@ import { isProgram } from '../../../../systems/program.ts';
 import type { Host } from '../../../hosts/host.ts';
 import { hosts } from '../../../hosts/registry.ts';
 import type { Timeline } from '../../../hosts/timeline.ts';
-import type { Plan } from '../../../plan/index.ts';
-import { watchCalmPeriod } from '../convergence/calm.ts';
+import type { CalmKind, Plan } from '../../../plan/plan.ts';
+import { watchCalmPeriod, type CalmCluster } from '../convergence/calm.ts';
 import { Convergence } from '../convergence/convergence.ts';
 import { remainingMembers, type Member } from '../convergence/members.ts';
 import { runFinalWrite, type FinalWrite, type WriteSource } from './final-write.ts';
@@ -98,25 +98,24 @@ export async function runFinalOperations(
 }
 
 /**
- * Runs the plan's calm period, and records a lack of progress. An idle one precedes the final reads. A loaded one comes last,
+ * Runs a calm period after the faults, and records a lack of progress. An idle one precedes the final reads. A loaded one comes last,
  * because its writes are not in the history. `pace` is the time until the first operation succeeded, in ms.
  */
-export async function runCalmPeriod(plan: Plan, phase: FinalPhase, pace: number | undefined): Promise<void> {
-  const { system, host, faults, writes, load, history, timeline, signal } = phase;
-  if (pace === undefined || !isProgram(system) || !mustRecover(phase)) return;
-  const members = remainingMembers(plan, host, faults);
-  if (members.length < 2) return;
+export async function runCalmPeriod(
+  plan: Plan,
+  kind: CalmKind,
+  phase: FinalPhase,
+  pace: number | undefined,
+): Promise<void> {
+  const { faults, writes, load, history, timeline, signal } = phase;
+  const cluster = calmCluster(plan, phase);
+  if (pace === undefined || cluster === undefined) return;
   // A peer may rely on TCP's keepalive, and its backoff may have grown for as long as a fault lasted.
   const hasHalfOpen = faults.some(({ effect }) => effect.fault === 'power-loss' && effect.silent === true);
   const watching = watchCalmPeriod({
-    members,
-    leaderRole: system.leaderRole,
-    poll: async () =>
-      new Map(await Promise.all(members.map(async ({ node }) => [node, await host.status(node)] as const))),
+    ...cluster,
     write:
-      plan.calm === 'loaded'
-        ? () => runFinalWrite({ ...writes, load, timeline, limit: 0, signal })
-        : undefined,
+      kind === 'loaded' ? () => runFinalWrite({ ...writes, load, timeline, limit: 0, signal }) : undefined,
     pace,
     minPatience: Math.max(2 * plan.time, hasHalfOpen ? retryLimit(plan) : (plan.settle ?? SETTLE_MS)),
     timeline,
@@ -132,13 +131,30 @@ export async function runCalmPeriod(plan: Plan, phase: FinalPhase, pace: number 
   });
 }
 
+/** Returns undefined unless the system is a program with several nodes that must make progress. */
+export function calmCluster(
+  plan: Plan,
+  phase: Pick<FinalPhase, 'system' | 'host' | 'faults'>,
+): CalmCluster | undefined {
+  const { system, host, faults } = phase;
+  if (!isProgram(system) || !mustRecover(phase)) return undefined;
+  const members = remainingMembers(plan, host, faults);
+  if (members.length < 2) return undefined;
+  return {
+    members,
+    leaderRole: system.leaderRole,
+    poll: async () =>
+      new Map(await Promise.all(members.map(async ({ node }) => [node, await host.status(node)] as const))),
+  };
+}
+
 /** Returns false if a correct system may stay unavailable: a node is down, or a fault may have had a lasting effect. */
-function mustRecover(phase: FinalPhase): boolean {
+function mustRecover(phase: Pick<FinalPhase, 'host' | 'faults'>): boolean {
   const { host } = phase;
   return host.nodes.every((node) => host.state(node) === 'up') && !hasLastingFault(phase);
 }
 
-function hasLastingFault({ faults }: FinalPhase): boolean {
+function hasLastingFault({ faults }: Pick<FinalPhase, 'faults'>): boolean {
   return faults.some(
     ({ effect }) =>
       effect.fault === 'flip' ||

@@ -1,0 +1,76 @@
+/**
+ * Runs the plan's `calmPeriods`, which interrupt the faults of a run. Each lasts until the cluster has shown progress, so that
+ * no later fault or write can repair it by chance. A period has no verdict of its own: if it lasts until the end of the run, the
+ * final phase continues it and judges.
+ */
+import type { CalmGate } from '../../../../nemesis/index.ts';
+import type { CalmKind, Plan } from '../../../plan/plan.ts';
+import { awaitProgress } from '../convergence/calm.ts';
+import { calmCluster, untilAborted, type FinalPhase } from './final-phase.ts';
+
+const HEAL_POLL_MS = 50;
+/** Without a sign of trouble, a leader is watched for at most this share of the run. */
+const MAX_WATCH_SHARE = 1 / 8;
+
+export interface CalmPeriodsOptions extends Pick<
+  FinalPhase,
+  'system' | 'host' | 'load' | 'history' | 'timeline'
+> {
+  readonly gate: CalmGate;
+  /** When the workload started, on the timeline. */
+  readonly start: number;
+  /** Returns the time until the first operation succeeded, in ms. */
+  readonly pace: () => number;
+  readonly countSuccessfulWrites: () => number;
+  /** Resolves when the workload and the faults end. */
+  readonly timeUp: Promise<void>;
+}
+
+/** Resolves with the kind of the period that was still going on when the time was up, if any. */
+export async function runCalmPeriods(plan: Plan, options: CalmPeriodsOptions): Promise<CalmKind | undefined> {
+  const { gate, load, history, timeline, start, timeUp } = options;
+  const endController = new AbortController();
+  const { signal } = endController;
+  void timeUp.then(() => endController.abort('over'));
+  const note = (f: string, value?: CalmKind): void =>
+    void history.record({ process: 'runner', type: 'info', f, value });
+  for (const { at, kind } of plan.calmPeriods ?? []) {
+    await timeline.sleepUntil(start + at, signal);
+    if (signal.aborted) return undefined;
+    note('calm.began', kind);
+    // A pause would shift listed operations, which have their own times.
+    const isPaused = kind === 'idle' && plan.workload.operations === undefined && load.pause();
+    if (isPaused) note('workload.paused');
+    const periodSignal = AbortSignal.any([signal, gate.beginPeriod()]);
+    await untilAborted(watchPeriod(plan, kind, options, periodSignal), periodSignal, timeline);
+    if (signal.aborted) return kind;
+    note('calm.ended');
+    gate.endPeriod();
+    if (!isPaused || !load.isPaused) continue;
+    note('workload.resumed');
+    load.resume();
+  }
+  return undefined;
+}
+
+async function watchPeriod(
+  plan: Plan,
+  kind: CalmKind,
+  options: CalmPeriodsOptions,
+  signal: AbortSignal,
+): Promise<void> {
+  const { gate, timeline, countSuccessfulWrites } = options;
+  while (gate.hasActiveFaults && !signal.aborted)
+    await timeline.sleepUntil(timeline.now() + HEAL_POLL_MS, signal);
+  const cluster = calmCluster(plan, { ...options, faults: gate.endedFaults });
+  if (cluster === undefined) return;
+  const writeCount = countSuccessfulWrites();
+  await awaitProgress({
+    ...cluster,
+    pace: options.pace(),
+    maxWatch: MAX_WATCH_SHARE * plan.time,
+    isServing: () => kind === 'idle' || writeCount === 0 || countSuccessfulWrites() > writeCount,
+    timeline,
+    signal,
+  });
+}
