@@ -26,7 +26,13 @@ import { MAX_SEEDS_IN_FLIGHT } from './seeds-in-flight.ts';
 import { placeInCampaign, seedAt, WHOLE_CAMPAIGN, type Shard } from './shards/shard.ts';
 import { restoreCandidate, saveCandidate } from './space/saved-candidate.ts';
 import type { SearchSpace } from './space/space.ts';
-import { freshCandidate, repeatPlanAsSeed, type Candidate, type Strategy } from './strategy.ts';
+import {
+  freshCandidate,
+  goingPastFindings,
+  repeatPlanAsSeed,
+  type Candidate,
+  type Strategy,
+} from './strategy.ts';
 import { triage, type Triage } from './triage.ts';
 import { planOnFallbackHost } from './workers/fallback.ts';
 import { omitPlanPart } from './workers/omissions.ts';
@@ -125,9 +131,15 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
     if (place >= allReruns.length + options.seeds) return undefined;
     const seed = seedAt(firstSeed, place);
     const carried = allReruns[place] ?? parents[place - allReruns.length];
-    if (carried === undefined) return steer ? strategy.candidateFor(seed) : freshCandidate(space, seed);
+    if (carried === undefined) return steer ? strategy.candidateFor(seed) : unsteeredCandidate(seed);
     const candidate = { ...carried, plan: repeatPlanAsSeed(carried.plan, seed) };
     return search.adopt(candidate, place < allReruns.length ? 'finding' : 'parent');
+  }
+
+  /** Such a seed must not depend on what earlier ones have found, so even the first goes on past a violation. */
+  function unsteeredCandidate(seed: number): Candidate {
+    const candidate = freshCandidate(space, seed);
+    return keepGoing ? goingPastFindings(candidate, space) : candidate;
   }
 
   function observe(counted: CountedCase<Candidate, JudgedSeed>): void {

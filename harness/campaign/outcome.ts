@@ -2,14 +2,14 @@
 import { detailsOf } from '../../checkers/details.ts';
 import { deriveFindingKind } from '../judge/findings/finding.ts';
 import type { RunCoverage } from '../../tracer/index.ts';
-import { findingsOf } from '../judge/findings.ts';
+import { findingsOf, type Divergence } from '../judge/findings.ts';
 import { firstCheckCrash } from '../judge/failed-check.ts';
 import type { Plan } from '../plan/index.ts';
 import type { TrialRun } from '../run/plan/trial/trial.ts';
 import type { Judged, Outcome, Subject } from '../run/subject.ts';
 import { faultsAndOverlaps } from './report/variation-coverage.ts';
 import { observeRun, type RunObservations } from './report/observed.ts';
-import { findDivergence, type Divergence } from './search/consequences.ts';
+import { findDivergence } from './search/consequences.ts';
 import { lacksEvidence, undecidedChecks } from '../judge/findings/undecided.ts';
 
 export type SeedOutcome = Outcome<JudgedSeed>;

@@ -31,6 +31,15 @@ export function freshCandidate(root: SearchSpace, seed: number, source = seed): 
   return { ...validCandidate(space, seed, vary), originSeed: seed };
 }
 
+/** Lets the seed of a program go on past a violation, unless the user has decided that. A simulated seed is cheap to lose. */
+export function goingPastFindings(
+  candidate: Candidate,
+  { isProgram, isOnViolationFixed }: SearchSpace,
+): Candidate {
+  if (!isProgram || isOnViolationFixed === true) return candidate;
+  return { ...candidate, plan: { ...candidate.plan, onViolation: 'continue' } };
+}
+
 /** Returns a plan that has the number `seed`, but runs like `plan`. */
 export function repeatPlanAsSeed(plan: Plan, seed: number): Plan {
   const originalSeed = plan.seed;

@@ -88,14 +88,37 @@ function legacyCatchAllKinds({ checker, summary }: CheckSummary): readonly strin
     : [general];
 }
 
-/** Returns whether a run passes: its findings are those that the plan expects, apart from the known ones. */
+/** The signature of a finding, and those of the findings of the same run that follow from it. */
+export interface Divergence {
+  readonly cause: string;
+  readonly consequences: readonly string[];
+}
+
+/** Returns the signature of the known finding from which `finding` follows, if there is one. */
+function knownCauseOf(
+  finding: Finding,
+  findings: readonly Finding[],
+  knownSignatures: KnownSignatures,
+  divergence: Divergence | undefined,
+): string | undefined {
+  if (divergence?.consequences.includes(signatureOf(finding)) !== true) return undefined;
+  const cause = findings.find((one) => signatureOf(one) === divergence.cause);
+  return cause && matchesAnySignature(cause, knownSignatures) ? divergence.cause : undefined;
+}
+
+/** Returns whether a run passes: its findings are those that the plan expects, apart from the known ones and their consequences. */
 export function meetsExpectation(
   run: CheckedRun & Pick<RunVerdict, 'verdict'>,
   expectation: Expectation,
   knownSignatures: KnownSignatures = new Set(),
+  divergence?: Divergence,
 ): boolean {
   const findings = findingsOf(run);
-  const fresh = findings.filter((finding) => !matchesAnySignature(finding, knownSignatures));
+  const fresh = findings.filter(
+    (finding) =>
+      !matchesAnySignature(finding, knownSignatures) &&
+      knownCauseOf(finding, findings, knownSignatures, divergence) === undefined,
+  );
   if (expectation.expect === 'invalid') return fulfilsExpectation(fresh, expectation);
   const isConclusive = explainsUnknown(
     findings,
@@ -108,13 +131,17 @@ export function meetsExpectation(
 export function storedFindings(
   run: CheckedRun,
   knownSignatures: KnownSignatures = new Set(),
+  divergence?: Divergence,
 ): NonNullable<RunVerdict['findings']> {
-  return findingsOf(run).map((finding) => {
+  return findingsOf(run).map((finding, _, findings) => {
+    const isListed = matchesAnySignature(finding, knownSignatures);
+    const follows = isListed ? undefined : knownCauseOf(finding, findings, knownSignatures, divergence);
     const wideEntries = wideEntriesOf(finding, knownSignatures);
     return {
       signature: signatureOf(finding),
       summary: finding.summary,
-      ...(matchesAnySignature(finding, knownSignatures) && { known: true as const }),
+      ...((isListed || follows !== undefined) && { known: true as const }),
+      ...(follows !== undefined && { follows }),
       ...(wideEntries.length > 0 && { wideEntries }),
     };
   });

@@ -46,7 +46,11 @@ export const runVerdictSchema = z.strictObject({
       z.strictObject({
         signature: z.string().describe('Identifies the finding across runs, as `CHECK: KIND`.'),
         summary: z.string(),
-        known: z.literal(true).optional().describe('Set if `--known` lists the signature.'),
+        known: z
+          .literal(true)
+          .optional()
+          .describe('Set if `--known` lists the signature, or that in `follows`.'),
+        follows: z.string().optional().describe('The known finding of which this one is a consequence.'),
         wideEntries: z
           .array(z.string())
           .readonly()

@@ -51,6 +51,15 @@ export function milderField(
   return restart === 'none' ? { withoutRestart: summary } : { withoutPowerLoss: summary };
 }
 
+/** Why two findings may share a cause: one never occurred without the other, or neither without a power loss. */
+export const RELATION_REASONS = ['same seeds', 'power loss'] as const;
+
+export interface Relation {
+  /** Of a finding with at least as many seeds. */
+  readonly signature: string;
+  readonly reason: (typeof RELATION_REASONS)[number];
+}
+
 export interface FailureGroup {
   readonly checker: string;
   readonly kind: string;
@@ -63,6 +72,8 @@ export interface FailureGroup {
   readonly excerpt?: readonly string[] | undefined;
   /** The same text for all findings of tests that have one cause. */
   readonly cause?: string | undefined;
+  /** Only for the new findings of a plan. */
+  readonly mayShareCauseWith?: Relation | undefined;
   /** See `LocatedFinding`. */
   readonly wideEntries?: readonly string[] | undefined;
   /** Summary of the group's first seed. */

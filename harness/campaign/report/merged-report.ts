@@ -12,6 +12,7 @@ import {
 } from './report.ts';
 import type { MutatorResult } from '../search/search.ts';
 import { mergedStates } from './searched-states.ts';
+import { withRelations } from './related-findings.ts';
 import { mergedSearches } from './searched-tests.ts';
 import type { Tally } from './tally.ts';
 import { mergedTraits } from './traits/trait-report.ts';
@@ -25,6 +26,7 @@ export function mergedReport(
   const elapsed = Math.max(...reports.map((report) => report.elapsed));
   const marks = mergedMarks(reports.flatMap((report) => report.marks));
   const knownGroups = mergedGroups(reports.flatMap((report) => report.known ?? []));
+  const failures = mergedGroups(reports.flatMap((report) => report.failures));
   const situations = mergeCoveredItems(reports.flatMap((report) => report.situations ?? []));
   return {
     ...reports[0]!,
@@ -41,7 +43,7 @@ export function mergedReport(
     pace: reports.find(({ pace }) => pace !== undefined)?.pace,
     mutators: reports[0]!.mutators && mergedMutators(reports.flatMap(({ mutators }) => mutators ?? [])),
     unknowns: mergedGroups(reports.flatMap(({ unknowns }) => unknowns)),
-    failures: mergedGroups(reports.flatMap(({ failures }) => failures)),
+    failures: reports[0]!.tests ? failures : withRelations(failures, tally.seeds),
     known: knownGroups.length > 0 ? knownGroups : undefined,
     recorded: reports.flatMap(({ recorded }) => recorded),
     traits: mergedTraits(reports.map(({ traits }) => traits)),
@@ -142,9 +144,15 @@ function mergeCoveredItems<Item extends Pick<CoveredItem, 'name' | 'seeds'>>(
 
 function mergedMutators(mutatorResults: readonly MutatorResult[]): readonly MutatorResult[] {
   const sums = new Map<string, MutatorResult>();
-  for (const { name, seeds, gain, cost } of mutatorResults) {
-    const sum = sums.get(name) ?? { seeds: 0, gain: 0, cost: 0 };
-    sums.set(name, { name, seeds: sum.seeds + seeds, gain: sum.gain + gain, cost: sum.cost + cost });
+  for (const { name, seeds, gain, cost, findings = 0 } of mutatorResults) {
+    const sum = sums.get(name) ?? { seeds: 0, gain: 0, cost: 0, findings: 0 };
+    sums.set(name, {
+      name,
+      seeds: sum.seeds + seeds,
+      gain: sum.gain + gain,
+      cost: sum.cost + cost,
+      findings: (sum.findings ?? 0) + findings,
+    });
   }
   return [...sums.values()];
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Failures } from './failures.ts';
-import { relatedFinding } from './related-findings.ts';
+import { withRelations } from './related-findings.ts';
 
 /** Each word is a seed, each letter a finding, `!` a power loss, and `.` a seed without a finding. */
 test.each([
@@ -17,9 +17,9 @@ test.each([
     const findings = [...word.replace(/[!.]/, '')].map((kind) => ({ checker: 'set', kind, summary: '' }));
     failures.add(findings, { seed }, word.endsWith('!') ? 'power-loss' : 'none');
   }
-  const { groups } = failures;
-  expect(groups.map((group) => relatedFinding(group, groups, seeds.split(' ').length)?.reason)).toEqual([
+  const groups = withRelations(failures.groups, seeds.split(' ').length);
+  expect(groups.map((group) => group.mayShareCauseWith)).toEqual([
     undefined,
-    reason,
+    reason && { signature: 'set: a', reason },
   ]);
 });

@@ -2,18 +2,28 @@
  * Guesses which findings of an exploration share a cause: one that never occurred without another, and those that never
  * occurred without a power loss. A finding of one seed is too little evidence for the latter.
  */
-import { hasVerdict, milderCaseOf, type FailureGroup } from './failures.ts';
+import { signatureOf } from '../../judge/findings/finding.ts';
+import { hasVerdict, milderCaseOf, type FailureGroup, type Relation } from './failures.ts';
 
-interface Relation {
-  readonly other: FailureGroup;
-  readonly reason: 'same seeds' | 'power loss';
-}
+/** Completes the sentence "This may share a cause with X:". */
+export const RELATION_EVIDENCE: Record<Relation['reason'], string> = {
+  'same seeds': 'it never occurred without that',
+  'power loss': 'neither occurred without a power loss',
+};
 
 /** A frequent finding accompanies every rare one, so a coincidence counts only if it is less likely than this. */
 const MAX_CHANCE = 0.1;
 
-/** Relates a group to one that precedes it in `groups`, which are ordered by descending size. */
-export function relatedFinding(
+/** Relates each group to one that precedes it, if possible. `groups` are ordered by descending size. */
+export function withRelations(groups: readonly FailureGroup[], seedCount: number): readonly FailureGroup[] {
+  return groups.map((group) => {
+    const { mayShareCauseWith: _, ...fields } = group;
+    const relation = relatedFinding(group, groups, seedCount);
+    return relation === undefined ? fields : { ...fields, mayShareCauseWith: relation };
+  });
+}
+
+function relatedFinding(
   group: FailureGroup,
   groups: readonly FailureGroup[],
   seedCount: number,
@@ -25,9 +35,9 @@ export function relatedFinding(
     const isWithin = group.failures.filter(({ seed }) => seeds.has(seed)).length === group.count;
     return isWithin && (count === group.count || (count / seedCount) ** group.count <= MAX_CHANCE);
   });
-  if (companion !== undefined) return { other: companion, reason: 'same seeds' };
+  if (companion !== undefined) return { signature: signatureOf(companion), reason: 'same seeds' };
   const other = needsPowerLoss(group) ? larger.find(needsPowerLoss) : undefined;
-  return other && { other, reason: 'power loss' };
+  return other && { signature: signatureOf(other), reason: 'power loss' };
 }
 
 function needsPowerLoss({ count, failures }: FailureGroup): boolean {

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { codeReportSchema } from '../../store/coverage/code-report.ts';
 import { RESTART_KINDS } from './history/disruptions.ts';
+import { RELATION_REASONS } from './failures.ts';
 import type { CampaignReport } from './report.ts';
 import { searchedTestSchema, selectionSchema } from './searched-tests.ts';
 import { traitReportSchema } from './traits/trait-report.ts';
@@ -16,6 +17,7 @@ const groupSchema = z.object({
   place: z.string().optional(),
   wideEntries: z.array(z.string()).readonly().optional(),
   cause: z.string().optional(),
+  mayShareCauseWith: z.object({ signature: z.string(), reason: z.enum(RELATION_REASONS) }).optional(),
   repeat: z.string().optional(),
   excerpt: z.array(z.string()).readonly().optional(),
   summary: z.string(),
@@ -103,7 +105,15 @@ export const campaignReportSchema = z.object({
     })
     .optional(),
   mutators: z
-    .array(z.object({ name: z.string(), seeds: wholeNumber, gain: z.number(), cost: z.number() }))
+    .array(
+      z.object({
+        name: z.string(),
+        seeds: wholeNumber,
+        gain: z.number(),
+        cost: z.number(),
+        findings: wholeNumber.optional(),
+      }),
+    )
     .readonly()
     .optional(),
   reach: z

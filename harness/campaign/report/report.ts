@@ -9,6 +9,7 @@ import type { MarkSearchResult } from '../search/reach.ts';
 import type { MutatorResult } from '../search/search.ts';
 import type { PaceReport } from '../search/pace.ts';
 import type { CoveredSituation } from './situation-coverage.ts';
+import { withRelations } from './related-findings.ts';
 import type { SearchedTest } from './searched-tests.ts';
 import type { Tally } from './tally.ts';
 import type { TraitReport } from './traits/trait-report.ts';
@@ -141,7 +142,7 @@ export function buildReport(
     // maxRSS is in KiB and includes all threads.
     peakMemory: process.resourceUsage().maxRSS * 1024,
     unknowns: unknownSeeds.groups,
-    failures: failures.groups,
+    failures: fields.tests ? failures.groups : withRelations(failures.groups, tally.seeds),
     ...(knownFailures.count > 0 && { known: knownFailures.groups }),
   };
 }

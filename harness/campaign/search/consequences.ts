@@ -10,6 +10,7 @@
 import { detailsOf } from '../../../checkers/details.ts';
 import type { CONSENSUS_RULES } from '../../../checkers/invariants/consensus/rules.ts';
 import { failureTimeOf, type CheckedHistory } from '../../diagnose/recording/proof.ts';
+import type { Divergence } from '../../judge/findings.ts';
 import { explainsUnknown } from '../../judge/findings/expectation.ts';
 import { signatureOf, type Finding } from '../../judge/findings/finding.ts';
 import type { Judged } from '../../run/subject.ts';
@@ -32,12 +33,6 @@ const LOCAL_RULES: readonly string[] = [
   'commits-own-term',
 ] satisfies (keyof typeof CONSENSUS_RULES)[];
 const REPORTS_OF_PROGRAM = ['nodes', 'assertions', 'log-pattern'];
-
-/** Both fields hold signatures. */
-export interface Divergence {
-  readonly cause: string;
-  readonly consequences: readonly string[];
-}
 
 /** `findings` lists the broken rules in the order in which they broke. */
 export function findDivergence(run: CheckedHistory, findings: readonly Finding[]): Divergence | undefined {

@@ -8,6 +8,7 @@ import { resolvePlan } from '../../plan/resolve.ts';
 import { isRestart } from '../space/draw-faults.ts';
 import { catalogue as loaded } from '../workers/fixtures/plans.ts';
 import { findOperationSequences, type RunObservations } from '../report/observed.ts';
+import { explore } from '../explore.ts';
 import type { JudgedSeed } from '../outcome.ts';
 import type { SearchSpace } from '../space/space.ts';
 import { freshCandidate } from '../strategy.ts';
@@ -487,4 +488,18 @@ test.each([
   const first = search.candidateFor(1);
   search.learn(first, outcomeWith({ verdict: 'invalid', findings }));
   expect([first.plan.onViolation, search.candidateFor(2).plan.onViolation]).toEqual(['stop', onViolation]);
+  expect(search.results).toMatchObject([{ name: 'fresh', findings: 1 }]);
+});
+
+test.each([
+  [true, 'continue'],
+  [false, 'stop'],
+])('without steering and with keepGoing %s, seeds %s at a violation', async (keepGoing, expected) => {
+  const plans: Plan[] = [];
+  await explore(buildTestSpace(), {
+    runner: { run: async (plan) => (plans.push(plan), outcomeWith({})) },
+    ...{ firstSeed: 1, seeds: 1, duration: Infinity, jobs: 1, steer: false, keepGoing },
+    ...{ signal: new AbortController().signal, marks: {}, save: () => '' },
+  });
+  expect(plans.map(({ onViolation }) => onViolation)).toEqual([expected]);
 });

@@ -12,7 +12,7 @@ import type { KnownSignatures } from '../../judge/findings/known.ts';
 import { resolveExecutionMode } from '../../hosts/execution.ts';
 import type { JudgedSeed } from '../outcome.ts';
 import type { SearchSpace } from '../space/space.ts';
-import type { Candidate, Strategy } from '../strategy.ts';
+import { goingPastFindings, type Candidate, type Strategy } from '../strategy.ts';
 import { triage } from '../triage.ts';
 import { Corpus, type FeatureShares } from './corpus.ts';
 import { estimateCpuCost, featuresOf } from './feedback.ts';
@@ -39,6 +39,8 @@ export interface MutatorResult {
   readonly gain: number;
   /** The estimated CPU time, in ms. */
   readonly cost: number;
+  /** The number of findings that one of its seeds was the first to show. Absent in reports of earlier releases. */
+  readonly findings?: number | undefined;
 }
 
 type MutatorProposal = Proposal & { readonly mutator: Mutator };
@@ -93,7 +95,10 @@ export class Search implements Strategy {
     const isSteered = this.#wasteTracker.isWasteCommon && !chance(UNSTEERED_PERCENT, random);
     const chosen = isSteered ? this.#avoidWastefulProposal(first, request) : first;
     chosen.onChosen?.();
-    const candidate = this.#stepLimits.apply(this.#pastFindings(chosen.candidate));
+    // After the first finding, a seed that stopped at a violation would mostly stop at the same one.
+    const candidate = this.#stepLimits.apply(
+      this.#signatures.size > 0 ? goingPastFindings(chosen.candidate, this.#space) : chosen.candidate,
+    );
     this.#lineages.add(candidate, chosen.parent);
     this.#proposals.set(candidate, chosen);
     return candidate;
@@ -122,7 +127,7 @@ export class Search implements Strategy {
     const gain = isFirst ? 0 : Math.log2(1 + novelty) + FINDING_GAIN * unseen.length;
     const cost = estimateCpuCost(outcome);
     if (!isFirst) this.#mutatorWeights.add(mutator, gain, cost);
-    this.#addResult(mutator, gain, cost);
+    this.#addResult(mutator, gain, cost, unseen.length);
     onOutcome?.(outcome);
 
     const { fallback, omitted, observed } = outcome;
@@ -139,13 +144,6 @@ export class Search implements Strategy {
     if (isEarlier) this.earlierParents.rerun++;
     if (isEarlier && isKept) this.earlierParents.kept++;
     for (const one of this.#mutators) one.learn?.(outcome, parent);
-  }
-
-  /** After the first finding, a seed that stopped at a violation would mostly stop at the same one. A simulated seed is cheap to lose. */
-  #pastFindings(candidate: Candidate): Candidate {
-    const { isProgram, isOnViolationFixed } = this.#space;
-    if (!isProgram || isOnViolationFixed === true || this.#signatures.size === 0) return candidate;
-    return { ...candidate, plan: { ...candidate.plan, onViolation: 'continue' } };
   }
 
   /** Asks the mutators until one has a proposal. The mutator `fresh` always has one. */
@@ -173,13 +171,14 @@ export class Search implements Strategy {
     );
   }
 
-  #addResult({ name }: Mutator, gain: number, cost: number): void {
-    const before = this.#results.get(name) ?? { seeds: 0, gain: 0, cost: 0 };
+  #addResult({ name }: Mutator, gain: number, cost: number, findings: number): void {
+    const before: MutatorResult = this.#results.get(name) ?? { name, seeds: 0, gain: 0, cost: 0 };
     this.#results.set(name, {
       name,
       seeds: before.seeds + 1,
       gain: before.gain + gain,
       cost: before.cost + cost,
+      findings: (before.findings ?? 0) + findings,
     });
   }
 }

@@ -2,6 +2,7 @@
 import type { RecordedFault } from '../../../nemesis/index.ts';
 import type { ClusterCopy } from '../../hosts/programs/nodes/cluster-copy.ts';
 import type { CoverageOptions, ToolOptions } from '../../../tracer/index.ts';
+import type { CheckedRun, Divergence } from '../../judge/findings.ts';
 import type { KnownSignatures } from '../../judge/findings/known.ts';
 import type { Plan } from '../../plan/index.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
@@ -38,6 +39,10 @@ export interface RunOptions extends ReplaySettings {
   readonly onEvent: (event: RunEvent) => void;
   /** The signatures of findings that do not fail the run. */
   readonly knownSignatures?: KnownSignatures | undefined;
+  /** Finds the consequences of a finding, which do not fail the run either if that is known. */
+  readonly findDivergence?:
+    | ((run: CheckedRun & Pick<RunVerdict, 'checks'>, historyFile: string) => Promise<Divergence | undefined>)
+    | undefined;
   /** Faults recorded in another run, replayed instead of the plan's faults. */
   readonly schedule?: readonly RecordedFault[];
   /** Records the code that programs execute, on host `lockstep`. The run stays the same; `readCoverage` has the result. */

@@ -91,6 +91,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     readMeant(folder.history, onOp, {}),
   );
   const result = { verdict: judgeResult.verdict, checks, explanation };
+  const divergence = await options.findDivergence?.(result, folder.history);
   const verdict: RunVerdict = {
     format: 1,
     plan: plan.name,
@@ -99,11 +100,11 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     started: startedAt.toISOString(),
     ...judgeResult,
     checks: withMissedHolds(await addStatementsToProofs(checks, folder.history), plan, folder.path),
-    findings: storedFindings(result, options.knownSignatures),
+    findings: storedFindings(result, options.knownSignatures, divergence),
     rate: plannedRateOf(plan),
     expect: plan.expect,
     met:
-      meetsExpectation(result, plan, options.knownSignatures) ||
+      meetsExpectation(result, plan, options.knownSignatures, divergence) ||
       isUnknownAllowed(judgeResult.verdict, interrupted, plan),
     interrupted,
     seen: seen === undefined ? null : recordedViolation(seen),

@@ -164,9 +164,9 @@ function signatureLines(
   return [
     '',
     `${plural(findings.length, 'finding')}:`,
-    ...findings.flatMap(({ signature, known }) =>
+    ...findings.flatMap(({ signature, known, follows }) =>
       wrapText(
-        `  ${known ? chalk.dim('known:') : VERDICT_SYMBOLS.invalid} ${printable(signature)}`,
+        `  ${known ? chalk.dim('known:') : VERDICT_SYMBOLS.invalid} ${printable(signature)}${follows === undefined ? '' : chalk.dim(` (follows from ${printable(follows)})`)}`,
         columns,
         '    ',
       ),

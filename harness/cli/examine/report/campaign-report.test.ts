@@ -99,6 +99,14 @@ test("a campaign's page shows each finding's count, first seed, explanation, tra
   expect(section).toContain(`replay ${report.recorded[0]!.folder} `);
 });
 
+test("a campaign's page says which findings may share a cause", async () => {
+  const mayShareCauseWith = { signature: 'set: lost element', reason: 'power loss' };
+  const failures = [{ ...report.failures[0]!, mayShareCauseWith }];
+  expect(htmlToText(await generateReportHtml(copyResultsTo('related/results', { failures })))).toMatch(
+    /may share a cause with set: lost element ?: neither occurred without a power loss/,
+  );
+});
+
 test("`inspect` lists the runs of the findings when it is given a campaign's folder", async () => {
   expect((await faultlineIn(root, 'inspect', campaignFolder)).stdout).toContain(report.recorded[0]!.folder);
 });

@@ -37,6 +37,7 @@ import { exitCodeForVerdict } from '../../verdict-exit.ts';
 import { fitsBudget, scheduleRuns, type ScheduledRun } from '../../../campaign/runs/turns.ts';
 import type { VerboseOptions } from '../../../views/terminal/verbose.ts';
 import { planArgumentFor } from '../../../plan/index.ts';
+import { divergenceFinder } from './known-consequences.ts';
 import { failureConfirmer } from './confirm-failure.ts';
 
 export interface RunCliOptions extends OverrideOptions, VerboseOptions {
@@ -222,6 +223,7 @@ async function runOne(
     const { folder, verdict } = await runPlan(plan, {
       resultsFolder: options.out,
       knownSignatures,
+      findDivergence: knownSignatures.size > 0 ? divergenceFinder(plan) : undefined,
       signal,
       onEvent: addRunFolderTracking(view.onEvent),
       ...(view.liveControl && { liveControl: view.liveControl }),

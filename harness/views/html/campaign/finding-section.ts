@@ -1,6 +1,7 @@
 /** The section of a campaign's page for one finding. */
 import { titleOf } from '../../../../checkers/transactions/explain.ts';
 import { milderCaseOf, type Failure } from '../../../campaign/report/failures.ts';
+import { RELATION_EVIDENCE } from '../../../campaign/report/related-findings.ts';
 import { matchesAnySignature, quotedSignature } from '../../../judge/findings/finding.ts';
 import { findingsOf } from '../../../judge/findings.ts';
 import { truncateText } from '../../report/counterexample.ts';
@@ -39,6 +40,7 @@ export function findingSection(finding: CampaignFinding, campaign: StoredCampaig
     shrunkCase !== undefined && shrunkCase.changedFrom === undefined ? shrunkCase.run : example;
   const { tally, traits } = campaign.report;
   const [first] = group.failures;
+  const related = group.mayShareCauseWith;
   const page = example && links.run(example.folder.path);
   const stacks = example === undefined ? [] : readStackLines(example.folder.path);
   const facts = [
@@ -52,6 +54,12 @@ export function findingSection(finding: CampaignFinding, campaign: StoredCampaig
   ];
   const body = [
     markup`<p>${badge(status)} ${joinContent(facts, ' · ')}</p>`,
+    related !== undefined &&
+      note([
+        'This may share a cause with ',
+        code(related.signature),
+        `: ${RELATION_EVIDENCE[related.reason]}.`,
+      ]),
     explanationContent(finding, explainedRun),
     explainedRun !== example && note('This describes the shrunk run.'),
     stacks.length > 0 && collapsible('The stacks of this run', codeBlock(stacks)),

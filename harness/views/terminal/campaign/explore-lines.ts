@@ -3,7 +3,7 @@ import chalk from 'chalk';
 import type { CampaignReport } from '../../../campaign/report/report.ts';
 import { hasVerdict, milderCaseOf, type FailureGroup } from '../../../campaign/report/failures.ts';
 import { campaignResult, coverageWarnings } from '../../../campaign/report/campaign-result.ts';
-import { relatedFinding } from '../../../campaign/report/related-findings.ts';
+import { RELATION_EVIDENCE } from '../../../campaign/report/related-findings.ts';
 import { quotedSignature, signatureOf } from '../../../judge/findings/finding.ts';
 import { findHost, isSimulator } from '../../../hosts/registry.ts';
 import { formatCodeCoverage } from '../code-lines.ts';
@@ -56,7 +56,7 @@ export function explorationLines(
     ...(report.reach === undefined ? [] : ['', ...formatMarkSearchResults(report.reach)]),
     ...groups.flatMap((group) => [
       ...(verbose ? ['', ...formatFailureGroup(group, MAX_SEEDS)] : formatFailureGroup(group, 1)),
-      ...relationLines(group, groups, report.tally.seeds),
+      ...relationLines(group, groups),
     ]),
     ...(failures.length > MAX_GROUPS
       ? [
@@ -200,19 +200,13 @@ function formatFailureGroup(group: FailureGroup, maxSeeds: number): readonly str
 }
 
 function relationLines(
-  group: FailureGroup,
+  { mayShareCauseWith }: FailureGroup,
   groups: readonly FailureGroup[],
-  seedCount: number,
 ): readonly string[] {
-  const relation = relatedFinding(group, groups, seedCount);
-  if (relation === undefined) return [];
-  const evidence =
-    relation.reason === 'same seeds'
-      ? 'it never occurred without that'
-      : 'neither occurred without a power loss';
-  return [
-    chalk.dim(`    may share a cause with ${printableLine(quotedSignature(relation.other))}: ${evidence}`),
-  ];
+  const other = groups.find((group) => signatureOf(group) === mayShareCauseWith?.signature);
+  if (other === undefined) return [];
+  const evidence = RELATION_EVIDENCE[mayShareCauseWith!.reason];
+  return [chalk.dim(`    may share a cause with ${printableLine(quotedSignature(other))}: ${evidence}`)];
 }
 
 function repeatHintLines({ file, host, steered }: CampaignReport): readonly string[] {
