@@ -1,0 +1,23 @@
+import { expect, test } from 'vitest';
+import { parseOps } from '../testing/ops.ts';
+import { faultSentences } from './fault-sentences.ts';
+import { FaultLog } from './faults.ts';
+
+const fault = (name: string, from: number, until: number, start: object = { targets: ['n1'] }): string => `
+  ${from} nemesis-0 invoke ${name}.start
+  ${from} nemesis-0 ok ${name}.start ${JSON.stringify(start)}
+  ${until} nemesis-0 invoke ${name}.stop
+  ${until} nemesis-0 ok ${name}.stop {"observed":true}`;
+
+test.each<[history: string, sentence: string]>([
+  [fault('pause', 1000, 4648), 'n1 was paused from 1.000 s to 4.648 s.'],
+  [fault('pause', 0, 4648), 'n1 was paused from 0.000 s to 4.648 s.'],
+  [fault('pause', 0, 0), 'n1 was paused from op 1 to op 2.'],
+  [fault('crash', 0, 2000), 'n1 had been killed by 0.000 s and was started again at 2.000 s.'],
+  [fault('delay', 1000, 2000, {}), 'Messages were delayed from 1.000 s to 2.000 s.'],
+  [fault('flip', 1000, 2000), 'n1 had a bit flipped on disk by 1.000 s.'],
+])('fault %# is described in one unit', (history, sentence) => {
+  const log = new FaultLog();
+  for (const op of parseOps(history)) log.push(op);
+  expect(faultSentences(log.faults, { from: 0, completionIndex: 9, nodes: [] })).toEqual([sentence]);
+});
