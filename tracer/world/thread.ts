@@ -19,6 +19,8 @@ export type Outcome = number | typeof PASS_THROUGH | typeof RESTART;
 
 /** The conditions that end a wait. The thread stays stopped at its system call meanwhile. */
 export interface Wait {
+  /** Set for a pause of a thread that may have been woken in a call. The call must not take its end for a timeout. */
+  readonly keepsWakeup?: boolean;
   /** The deadline, in virtual time. */
   readonly deadline?: number;
   /** Each entry is a descriptor and the `poll` events to wait for. */
@@ -273,9 +275,9 @@ export class Thread extends Tracee {
   }
 
   wake(wakeup: Wakeup): void {
+    if (wakeup !== 'timeout' || this.wait?.keepsWakeup !== true) this.wakeup = wakeup;
     this.wait = undefined;
     this.deadline = Infinity;
-    this.wakeup = wakeup;
     this.requeue();
   }
 

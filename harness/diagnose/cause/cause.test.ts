@@ -34,6 +34,14 @@ const LANGUAGES = [
     timeouts: [],
   },
   {
+    tool: '/usr/bin/python3',
+    source: 'files.py',
+    build: 'install files.py program',
+    args: () => [],
+    races: ['folder'],
+    timeouts: [],
+  },
+  {
     tool: 'go',
     source: 'go/races_test.go',
     build: 'cd go && CGO_ENABLED=0 go test -vet=off -c -o ../program',
@@ -92,7 +100,7 @@ for (const { tool, source, build, args, races, timeouts } of LANGUAGES) {
       }
 
       function markedLines(words: string, mark = ''): number[] {
-        const pattern = new RegExp(`\\S.*//.* ${words.split(' ')[0]}\\b${mark}`);
+        const pattern = new RegExp(`\\S.*(?://|#).* ${words.split(' ')[0]}\\b${mark}`);
         const lines = readFileSync(join(cwd, source), 'utf8').split('\n');
         return lines.flatMap((line, index) => (pattern.test(line) ? [index + 1] : []));
       }

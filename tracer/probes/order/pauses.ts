@@ -74,7 +74,7 @@ export class Pauses {
     const { clock, breakpoints } = this.#world;
     const quiet = Math.round(pause.quiet * MILLISECOND);
     this.end = Math.max(clock.now + quiet, Math.round((pause.until ?? 0) * MILLISECOND));
-    const wait = { deadline: this.end, ignoresSignals: true };
+    const wait = { deadline: this.end, ignoresSignals: true, keepsWakeup: true };
     const record = {
       actor: actorOf(thread, breakpoints.getAddressSpace(thread.process)),
       time: clock.now / MILLISECOND,
