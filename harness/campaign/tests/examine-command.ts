@@ -16,7 +16,14 @@ import {
   type ExaminationOptions,
   type ExaminedTests,
 } from './examine-failures.ts';
-import { examplesOf, groupByCause, withCauses, type Example, type SharedCause } from './shared-causes.ts';
+import {
+  examplesOf,
+  groupByCause,
+  repeatedExamples,
+  withCauses,
+  type Example,
+  type SharedCause,
+} from './shared-causes.ts';
 
 /** Further findings only run a second time. */
 const MAX_EXPLAINED_RUNS = 20;
@@ -65,13 +72,19 @@ export async function examineCommand(
     examples.length > 0
       ? [...new Set(examples.map(({ runs }) => runs[0]!))]
       : decisiveSeeds(results, report).slice(0, 1);
-  const failedSeeds = shown.map((run, index) => ({
-    folder: dirname(run.output!),
-    name: runName(run),
-    signatures: examples.filter(({ runs }) => runs[0] === run).map(({ finding }) => signatureOf(finding)),
-    steps: run.steps,
-    shrinks: index < MAX_EXPLAINED_RUNS && !options.isSingleSeed && options.shrink === true,
-  }));
+  const repeated = repeatedExamples(examples);
+  const isRepeated = (run: SeedResult): boolean =>
+    repeated.size > 0 && examples.every((example) => example.runs[0] !== run || repeated.has(example));
+  const failedSeeds = shown
+    .toSorted((a, b) => Number(isRepeated(a)) - Number(isRepeated(b)))
+    .map((run, index) => ({
+      folder: dirname(run.output!),
+      name: runName(run),
+      signatures: examples.filter(({ runs }) => runs[0] === run).map(({ finding }) => signatureOf(finding)),
+      steps: run.steps,
+      isRepeated: isRepeated(run),
+      shrinks: index < MAX_EXPLAINED_RUNS && !options.isSingleSeed && options.shrink === true,
+    }));
   const examined = await examineFailures(failedSeeds, deadline, options);
   const causes =
     examples.length > 0
@@ -116,7 +129,11 @@ async function withIsolatedRuns(
       if (run !== undefined) isolated.set(example, run);
     }
   };
-  const explained = examples.slice(0, MAX_EXPLAINED_RUNS);
+  const repeated = repeatedExamples(examples);
+  const explained = [...examples.filter((one) => !repeated.has(one)), ...repeated].slice(
+    0,
+    MAX_EXPLAINED_RUNS,
+  );
   const byRun = [...new Set(explained.map(({ runs }) => runs[0]))].map((run) =>
     explained.filter(({ runs }) => runs[0] === run),
   );

@@ -41,6 +41,8 @@ export interface FailedSeed {
   readonly signatures?: readonly string[];
   /** The length of the run. Short runs are examined first. */
   readonly steps?: number;
+  /** Set if other runs have the same messages. Such a run is examined last. */
+  readonly isRepeated?: boolean;
 }
 
 /** No run starts after this many ms, or after that share of the search's time if it is more. */
@@ -85,7 +87,10 @@ export async function examineFailures(
   if (failures[0] !== undefined) updateLatestLink(resolve(out), resolve(failures[0].folder));
   const distinct = failures
     .filter(({ folder }, index) => failures.findIndex((other) => other.folder === folder) === index)
-    .sort((a, b) => (a.steps ?? 0) - (b.steps ?? 0));
+    .sort(
+      (a, b) =>
+        Number(a.isRepeated ?? false) - Number(b.isRepeated ?? false) || (a.steps ?? 0) - (b.steps ?? 0),
+    );
   const examine = async ({ folder, name, shrinks, signatures }: FailedSeed, index: number) => {
     const budget = (deadline - performance.now()) * (index + jobs < distinct.length ? SHARE_OF_FAILURE : 1);
     const onProgress = (holds: number, runs: number): void => listener.onExamining(name, holds, runs);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Cause } from '../../store/cause.ts';
-import { groupByCause, groupByKind } from './shared-causes.ts';
+import { groupByCause, groupByKind, repeatedExamples } from './shared-causes.ts';
 
 const frame = (name: string) => ({ function: name, file: 'shop.c', line: name.length, address: 'shop+0x1' });
 
@@ -57,8 +57,8 @@ test('all timeouts are one kind, and so are equal messages without a cause, but 
     'B: slow': timing,
     'C: late': race,
     'D: late': race,
-    'E: late': undefined,
-    'F: late': undefined,
+    'E: wrong': undefined,
+    'F: wrong': undefined,
     G: undefined,
     H: undefined,
   }).map(([kind, cause]) => {
@@ -73,6 +73,27 @@ test('all timeouts are one kind, and so are equal messages without a cause, but 
     'G',
     'H',
   ]);
+});
+
+test.each([
+  ['that was not examined', {}, [2]],
+  ['whose search ended early', { lack: 'unfinished' }, [2]],
+  ['for which no timer was found', { lack: 'unproved' }, [1, 1]],
+] as const)('a failure with the message of a timeout, %s', (_, explanation, sizes) => {
+  const timer = { actor: 'thread 1', duration: 1, lengthened: 9, stack: [] };
+  const cause: Cause = { ...raceIn('A', 'take'), kind: 'timing', timer, late: timer };
+  const causes = [{ cause }, explanation].map((one, nth) => {
+    const findings = [{ checker: 'test', kind: `Test${nth}: late`, summary: '', count: 1, failures: [] }];
+    return { name: undefined, findings, run: { findings }, explanation: one };
+  });
+  expect(groupByKind(causes).map(({ length }) => length)).toEqual(sizes);
+});
+
+test('only the first test with each message is not a repetition', () => {
+  const examples = ['A/1: late', 'A/2: late', 'B: got #', 'C', 'D'].map((kind) => ({
+    finding: { checker: 'test', kind, summary: '', count: 1, failures: [] },
+  }));
+  expect([...repeatedExamples(examples)]).toEqual([examples[1]]);
 });
 
 test('the cause of one failure of a run is shown only with those that its proof has removed', () => {

@@ -49,6 +49,17 @@ export function examplesOf<Details extends Run & Pick<CommandDetails, 'steps'>>(
   });
 }
 
+/** Returns what a test has printed, without its name. Empty unless the finding is a failed test. */
+const messageOf = (finding: FailureGroup): string => finding.kind.slice(testOf(finding)?.length ?? Infinity);
+
+/** Returns the examples whose message an earlier one has too, as the rows of a table do. They rarely show a new cause. */
+export function repeatedExamples<One extends Pick<Example, 'finding'>>(
+  examples: readonly One[],
+): ReadonlySet<One> {
+  const messages = examples.map(({ finding }) => messageOf(finding));
+  return new Set(examples.filter((_, nth) => messages[nth] !== '' && messages.indexOf(messages[nth]!) < nth));
+}
+
 export function groupByCause<Details extends Run>(
   examples: readonly Example<Details>[],
   explanationOf: (run: Details) => ExplainedFindings,
@@ -75,14 +86,23 @@ export function groupByCause<Details extends Run>(
 
 /**
  * Groups what a reader needs to see explained only once: all failures of timing, and the failures without a cause whose
- * tests print the same message. Each race stays alone.
+ * tests print the same message. Each race stays alone. A failure that there was no time to explain joins those of timing if
+ * one of them has its message.
  */
 export function groupByKind<Details extends Run>(
   causes: readonly SharedCause<Details>[],
 ): readonly (readonly SharedCause<Details>[])[] {
   const groups = new Map<string | object, readonly SharedCause<Details>[]>();
+  const timingMessages = causes.flatMap(({ findings, explanation }) =>
+    explanation.cause?.kind === 'timing' ? findings.map(messageOf).filter(Boolean) : [],
+  );
+  const resemblesTiming = ({ findings, explanation: { cause, shrunk, lack } }: SharedCause<Run>): boolean =>
+    cause === undefined &&
+    (lack === undefined ? shrunk === undefined : lack === 'unfinished' || lack === 'other finding') &&
+    findings.length > 0 &&
+    findings.every((finding) => timingMessages.includes(messageOf(finding)));
   for (const shared of causes) {
-    const key = kindOf(shared) ?? shared;
+    const key = resemblesTiming(shared) ? 'timing' : (kindOf(shared) ?? shared);
     groups.set(key, [...(groups.get(key) ?? []), shared]);
   }
   return [...groups.values()];
@@ -92,9 +112,7 @@ function kindOf({ findings, explanation: { cause, shrunk } }: SharedCause<Run>):
   if (cause !== undefined) return cause.kind === 'timing' ? 'timing' : undefined;
   // The holds that remain are all that explains such a failure.
   if (shrunk?.isMinimal === true && shrunk.held.length > 0) return undefined;
-  const [message, ...others] = new Set(
-    findings.map((finding) => finding.kind.slice(testOf(finding)?.length ?? Infinity)),
-  );
+  const [message, ...others] = new Set(findings.map(messageOf));
   return others.length === 0 && message !== '' ? message : undefined;
 }
 

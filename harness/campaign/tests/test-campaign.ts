@@ -67,6 +67,8 @@ export interface TestProgress {
   /** The number of runs that a journal provides. */
   readonly replayed: number;
   readonly suite: { readonly progress: SuiteProgress } | undefined;
+  /** A seed whose failure is being tested for a timer, for `--allow-timing`. */
+  readonly examinedSeed?: number | undefined;
   readonly workerStatus: string | undefined;
 }
 
@@ -158,6 +160,7 @@ async function runTests<Details>(context: Context<Details>): Promise<SearchResul
   const account = new SuiteAccount(subject);
   const coverage = new Coverage({});
   const hungTests = new Set<string>();
+  const examinedCases = new Set<TestCase>();
   let tally = EMPTY_TALLY;
   let nextSeed = firstSeed;
   let keptRuns = 0;
@@ -170,6 +173,7 @@ async function runTests<Details>(context: Context<Details>): Promise<SearchResul
       ...(crashes && duration === Infinity && { total: crashes.planned }),
       tally,
       suite,
+      examinedSeed: [...examinedCases][0]?.seed,
       workerStatus: executor.queue?.workerStatus(),
     });
   // The workers of a queue finish the batches that they hold.
@@ -186,7 +190,7 @@ async function runTests<Details>(context: Context<Details>): Promise<SearchResul
     tally.invalid === 0 || (settings.updateKnown === true && settings.failFast !== true);
   showProgress();
   const running = runCampaign<TestCase, JudgedTest<Details>>({
-    subject: withTimingTriage(limited, settings.knownSignatures),
+    subject: withTimingTriage(limited, settings.knownSignatures, examinedCases),
     strategy,
     signal: context.signal,
     knownSignatures: settings.knownSignatures,

@@ -14,9 +14,11 @@ export const ANY_TIMING = 'timing: any';
 /** For each finding of a run, in ms. */
 const BUDGET_MS = 120_000;
 
+/** `examinedCases` is kept up to date with the cases whose failures are being examined. */
 export function withTimingTriage<Details>(
   subject: Subject<TestCase, JudgedTest<Details>>,
   known: KnownSignatures,
+  examinedCases = new Set<TestCase>(),
 ): Subject<TestCase, JudgedTest<Details>> {
   if (!known.has(ANY_TIMING)) return subject;
   /** These already fail the gate, so their other runs need no experiments. */
@@ -29,7 +31,10 @@ export function withTimingTriage<Details>(
       const findings: LocatedFinding[] = [];
       for (const finding of outcome.findings) {
         const isSettled = matchesAnySignature(finding, known) || unexcused.has(signatureOf(finding));
-        const timing = isSettled ? undefined : await asTiming(outcome.folder, finding, signal);
+        if (!isSettled) examinedCases.add(testCase);
+        const timing = isSettled
+          ? undefined
+          : await asTiming(outcome.folder, finding, signal).finally(() => examinedCases.delete(testCase));
         if (signal.aborted) return { kind: 'aborted' };
         if (timing === undefined) unexcused.add(signatureOf(finding));
         findings.push(timing ?? finding);

@@ -45,16 +45,17 @@ function causeHeadLines({ name, findings }: SharedCause): readonly string[] {
 }
 
 function kindHeadLines(alike: readonly SharedCause[]): readonly string[] {
-  const entries = alike.flatMap(({ name, findings }) =>
+  const isTiming = alike[0]!.explanation.cause !== undefined;
+  const entries = alike.flatMap(({ name, findings, explanation }) =>
     findings.map((finding) => [
       ...findingLines([finding], true, '  -'),
+      ...(isTiming && explanation.cause === undefined ? ['    cause: not proven'] : []),
       ...(name === undefined ? [] : [`    cause: ${name}`]),
     ]),
   );
-  const kind =
-    alike[0]!.explanation.cause === undefined
-      ? 'have the same message, and no known cause'
-      : 'come from timeouts or sleeps that are too short';
+  const kind = !isTiming
+    ? 'have the same message, and no known cause'
+    : `come from timeouts or sleeps that are too short${alike.every(({ explanation }) => explanation.cause) ? '' : ', or have the message of one that does'}`;
   return [
     `${chalk.red('✗')} ${entries.length} failures ${kind}:`,
     ...entries.slice(0, MAX_LISTED).flat(),

@@ -32,7 +32,7 @@ export function createTestProgress(
     onExamining: (name, holds, runs) => status.show(() => shrinkProgressText(name, holds, runs)),
     onIsolating: (test, runs) => status.show(() => isolationProgressText(test, runs)),
     onRerun: (findings) => rerunLines(findings).forEach(onNote),
-    onProgress({ tally, total, replayed, suite, workerStatus }) {
+    onProgress({ tally, total, replayed, suite, examinedSeed, workerStatus }) {
       const { seeds: runs, omitted = 0, invalid, unknown } = tally;
       if (runs !== lastRun.count) lastRun = { count: runs, at: performance.now() - start };
       // A single run may print its output as it appears, which a status line would garble.
@@ -54,7 +54,9 @@ export function createTestProgress(
           ...(suite !== undefined && runs !== done ? [plural(runs, 'run')] : []),
           `${formatWithCommas(invalid)} failed`,
           ...(unknown > 0 ? [`${formatWithCommas(unknown)} unknown`] : []),
-          ...(leftMs < Infinity ? [`about ${roughDuration(leftMs)} left`] : []),
+          // A proof takes dozens of runs, which the estimate does not foresee.
+          ...(examinedSeed === undefined ? [] : [`testing whether a timer makes seed ${examinedSeed} fail`]),
+          ...(leftMs < Infinity && examinedSeed === undefined ? [`about ${roughDuration(leftMs)} left`] : []),
           ...(workerStatus === undefined ? [] : [workerStatus]),
         ].join(' · ');
       });
