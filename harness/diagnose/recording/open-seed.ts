@@ -15,6 +15,6 @@ export async function openSeed(seed: StoredSeed, path = seed.folder): Promise<Se
     );
   if (seed.summary === undefined) return wasmSeedRecording(seed, goTest!, goTest!.module!);
   const availability = await lockstepAvailability();
-  if (!availability.available) throw new SetupError(`exec is not available: ${availability.why}`);
+  if (!availability.available) throw new SetupError(`${path} cannot run again here: ${availability.why}`);
   return tracedSeedRecording(seed, seed.summary);
 }

@@ -1,7 +1,7 @@
 /** What the tracer cannot do for a command is said, not passed over. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { buildFixtures, isInstalled } from '../../../../tracer/client/holds/testing/compile.ts';
 import { arch, SUMMARY_FILE } from '../../../../tracer/index.ts';
 import { lockstepAvailability } from '../../../hosts/programs/lockstep/support.ts';
@@ -72,6 +72,21 @@ describe.runIf(canRun)('omissions', { tags: ['deep'] }, () => {
       expect(stderr.trim()).toMatch(
         new RegExp(`^.* was recorded on ${other} and cannot run again on ${arch.name};.*$`),
       );
+      expect(exitCode).toBe(254);
+    }
+  });
+
+  test('on macOS, a command that runs a recording again is refused with its own command for Docker', async () => {
+    const cwd = await buildFixtures();
+    const search = ['--seeds', '2', '--jobs', '1', '--no-shrink', '--json'];
+    const { stdout } = await faultlineIn(cwd, 'exec', ...search, '--', 'false');
+    const folder = dirname(JSON.parse(stdout).findings[0].output);
+    const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('darwin');
+    onTestFinished(() => platform.mockRestore());
+    for (const command of ['replay', 'shrink', 'why', 'trace', 'debug']) {
+      const { stderr, exitCode } = await faultlineIn(cwd, command, folder);
+      expect(stderr).toContain(`${folder} cannot run again here: the tracer needs Linux`);
+      expect(stderr).toMatch(new RegExp(`docker run .*main\\.js ${command} ${folder}$`, 'm'));
       expect(exitCode).toBe(254);
     }
   });
