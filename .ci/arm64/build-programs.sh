@@ -17,6 +17,7 @@ done
 cp "$checkout"/tracer/{arch/arm64/fixtures/*,client/holds/fixtures/{events.*,server.c}} "$runtimes"/echo.{py,mjs} .
 compile -o chance chance.c
 compile -o clock clock.c
+compile -o restrict "$checkout/platform/sandbox/testing/restrict.c"
 compile -g -O2 -mno-outline-atomics -o exclusive exclusive.c
 compile -g -O1 -o tickets-c tickets.c
 compile -g -O1 -o save save.c

@@ -18,9 +18,9 @@ function project(files = {}) {
     console.log(`$ faultline ${args.join(' ')}\n${stderr}${args.includes('--json') ? '' : stdout}`);
     assert.equal(status, exitCode);
     assert.doesNotMatch(stdout + stderr, /to debug:/);
-    return stdout;
+    return args.includes('--json') ? stdout : stdout + stderr;
   };
-  return { faultline, read: (...path) => readFileSync(join(cwd, ...path), 'utf8') };
+  return { cwd, faultline, read: (...path) => readFileSync(join(cwd, ...path), 'utf8') };
 }
 
 /** `server` is a build of the fixture `server.c`. */
@@ -57,8 +57,38 @@ await check('tools: replay, shrink, why and trace work on a failing seed, and de
   assert.match(faultline(0, 'why', folder, '--jobs', '1'), /Race between[^]* in take \(tickets\.c:\d+\)/);
   assert.match(faultline(0, 'trace', folder, '--syscalls'), /exit_group\(1\)/);
   assert.match(faultline(0, 'shrink', folder, '--jobs', '1'), /tickets\.c:\d+/);
-  faultline(254, 'debug', folder);
+  assert.match(faultline(254, 'debug', folder), /debug is not supported on arm64, except with --core/);
 });
+
+await check('core: debug --core writes the registers of the thread that crashed', () => {
+  const { cwd, faultline } = project();
+  const crash = [join(PROGRAMS, 'tickets-c'), 'crash'];
+  const { findings } = JSON.parse(faultline(1, 'exec', ...SEARCH, '--no-shrink', '--', ...crash));
+  faultline(0, 'debug', dirname(findings[0].output), '--core', 'core');
+  const { stdout } = spawnSync('readelf', ['--file-header', '--notes', 'core'], { cwd, encoding: 'utf8' });
+  // The size of arm64's `elf_prstatus` is 0x188.
+  assert.match(stdout, /Machine: +AArch64[^]*0x00000188\sNT_PRSTATUS/);
+});
+
+await check('doctor: it tries the tracer, and names what is not ported', () => {
+  const output = project().faultline(0, 'doctor');
+  assert.match(output, /a breakpoint, a single step and an exact replay work/);
+  assert.match(output, /`debug` is not supported on arm64/);
+});
+
+await check(
+  'go test: exec fails the test with a race, and passes the corrected one',
+  () => {
+    const { faultline } = project({
+      'go.mod': 'module tickets\n\ngo 1.22\n',
+      'tickets_test.go': readFileSync(join(PROGRAMS, 'tickets_test.go')),
+    });
+    const output = faultline(1, 'exec', '--seed', '1', '--seeds', '20', '--', 'go', 'test', './...');
+    assert.match(output, /TestOwnLocks/);
+    assert.doesNotMatch(output, /TestSharedLock/);
+  },
+  ['go'],
+);
 
 await check('crashes: a power loss finds the missing sync, with the line of the rename', () => {
   const { faultline } = project({ settings: 'old\n' });
