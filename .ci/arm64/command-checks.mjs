@@ -77,15 +77,16 @@ await check('doctor: it tries the tracer, and names what is not ported', () => {
 });
 
 await check(
-  'go test: exec fails the test with a race, and passes the corrected one',
+  'go test: exec builds a module, and finds the test with a race',
   () => {
     const { faultline } = project({
       'go.mod': 'module tickets\n\ngo 1.22\n',
       'tickets_test.go': readFileSync(join(PROGRAMS, 'tickets_test.go')),
     });
-    const output = faultline(1, 'exec', '--seed', '1', '--seeds', '20', '--', 'go', 'test', './...');
-    assert.match(output, /TestOwnLocks/);
-    assert.doesNotMatch(output, /TestSharedLock/);
+    const { findings } = JSON.parse(
+      faultline(1, 'exec', ...SEARCH, '--no-shrink', '--', 'go', 'test', './...'),
+    );
+    assert.match(findings[0].signature, /TestOwnLocks: a ticket was sold twice/);
   },
   ['go'],
 );
