@@ -53,19 +53,36 @@ test.each([
   expect(dockerArguments(['doctor'], [], { installation })).toContain(`${mounted}:${mounted}:ro`);
 });
 
+test.each([
+  ['exec --out ../../outside -- true', ["/Users/o'neil/outside"]],
+  [
+    'exec --out=/data/new --reporter junit=/data/reports/new/junit.xml -- true',
+    ['/data/new', '/data/reports'],
+  ],
+  ['replay /data/reports/seed-5', ['/data/reports']],
+  ['exec --out ../results --only /Test/ -- /data/reports/program', []],
+  ['run plan.yaml --bin /usr/local/bin/etcd', []],
+])('"%s" also mounts %j', (command, folders) => {
+  const existing = [`${PROJECT}/.git`, '/data', '/data/reports', '/usr/local/bin'];
+  const args = dockerArguments(command.split(' '), [], { exists: (path) => existing.includes(path) });
+  expect(args.filter((_, index) => args[index - 1] === '-v').slice(1, -1)).toEqual(
+    folders.map((folder) => `${folder}:${folder}`),
+  );
+});
+
 test('on Windows, paths are translated and words are quoted for PowerShell', () => {
   const command = containerCommand({
     platform: 'win32',
-    args: ['exec', '--', '.\\bin\\tests', '-test.run', "it's\\d", 'it’s'],
+    args: ['exec', '--out=D:\\out', '--', '.\\bin\\tests', '-test.run', "it's\\d", 'it’s'],
     cwd: 'C:\\app',
     installation: 'C:\\app\\node_modules\\faultline\\',
     isTerminal: true,
     exists: () => false,
   });
   expect(command).toBe(
-    String.raw`docker run --rm --init -it -v C:\app:/C/app -v faultline-cache:/root/.cache -w /C/app ` +
+    String.raw`docker run --rm --init -it -v C:\app:/C/app -v D:\out:/D/out -v faultline-cache:/root/.cache -w /C/app ` +
       String.raw`"$(docker build -q C:\app\node_modules\faultline\templates\container)" ` +
-      String.raw`node /C/app/node_modules/faultline/${MAIN} exec '--' ./bin/tests '-test.run' 'it''s\d' 'it’’s'`,
+      String.raw`node /C/app/node_modules/faultline/${MAIN} exec '--out=/D/out' '--' ./bin/tests '-test.run' 'it''s\d' 'it’’s'`,
   );
 });
 

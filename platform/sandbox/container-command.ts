@@ -36,6 +36,8 @@ const TOOLCHAINS: readonly Toolchain[] = [
   { argument: /^redis(-sentinel|-cluster)?$/, buildArgument: 'PACKAGES=redis-server redis-sentinel' },
   { argument: /^postgres$/, buildArgument: 'PACKAGES=postgresql' },
 ];
+/** Mounting one of these would hide the image's own files. */
+const IMAGE_FOLDER = /^\/(bin|dev|etc|lib|opt|proc|sbin|sys|usr)\//;
 const MAIN = 'dist/harness/cli/main.js';
 const GUIDE = 'docs/guides/macos-and-windows.md';
 
@@ -82,8 +84,11 @@ export function containerCommand({
   const ownFolders = ancestorsOf(installation, path);
   const packages =
     ownFolders.findLast((folder) => path.basename(folder) === 'node_modules') ?? ownFolders[0]!;
+  const otherFolders = namedFolders(args, cwd, path, exists).filter(
+    (folder) => !ancestorsOf(folder, path).includes(project),
+  );
   const volumes = [
-    `${project}:${onLinux(project)}`,
+    ...[project, ...new Set(otherFolders)].map((folder) => `${folder}:${onLinux(folder)}`),
     ...(ownFolders.includes(project) ? [] : [`${packages}:${onLinux(packages)}:ro`]),
     'faultline-cache:/root/.cache',
   ];
@@ -101,9 +106,36 @@ export function containerCommand({
   const isPath = (arg: string): boolean => /^(\.\.?|\w:)\\/.test(arg) || exists(path.join(cwd, arg));
   const command = [
     onLinux(path.join(installation, MAIN)),
-    ...args.map((arg) => (isPath(arg) ? onLinux(arg) : arg)),
+    ...args.map(splitName).map(([name, value]) => name + (isPath(value) ? onLinux(value) : value)),
   ];
   return `docker run --rm --init ${quote(options)} "$(docker build -q ${quote(build)})" node ${quote(command)}`;
+}
+
+/** Splits `--out=folder` and `junit=file` after the last name. */
+function splitName(arg: string): readonly [name: string, value: string] {
+  const name = /^([\w-]+=)*/.exec(arg)![0];
+  return [name, arg.slice(name.length)];
+}
+
+/**
+ * Returns the folders that Faultline's own arguments name, or in which they name a file. What the container writes to a folder
+ * that is not mounted disappears with it.
+ */
+function namedFolders(
+  args: readonly string[],
+  cwd: string,
+  path: PlatformPath,
+  exists: Invocation['exists'],
+): string[] {
+  const own = args.includes('--') ? args.slice(0, args.indexOf('--')) : args;
+  return own.map(splitName).flatMap(([name, value], index) => {
+    if (!path.isAbsolute(value) && !/^\.\.([/\\]|$)/.test(value)) return [];
+    const named = path.resolve(cwd, value);
+    if (IMAGE_FOLDER.test(named)) return [];
+    if (name === '--out=' || own[index - 1] === '--out') return [named];
+    // A recording's replay is written beside it, and a file that is mounted alone cannot be replaced.
+    return ancestorsOf(named, path).slice(1, -1).find(exists) ?? [];
+  });
 }
 
 /** Returns the folder and those above it, innermost first. */
