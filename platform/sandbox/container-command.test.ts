@@ -19,6 +19,7 @@ function dockerArguments(
     cwd: `${PROJECT}/server`,
     installation: `${PROJECT}/node_modules/faultline/`,
     isTerminal: false,
+    variables: [],
     exists: (path) => files.some((file) => path === `${PROJECT}/${file}`),
     ...changes,
   });
@@ -77,10 +78,11 @@ test('on Windows, paths are translated and words are quoted for PowerShell', () 
     cwd: 'C:\\app',
     installation: 'C:\\app\\node_modules\\faultline\\',
     isTerminal: true,
+    variables: ['FAULTLINE_DATE'],
     exists: () => false,
   });
   expect(command).toBe(
-    String.raw`docker run --rm --init -it -v C:\app:/C/app -v D:\out:/D/out -v faultline-cache:/root/.cache -w /C/app ` +
+    String.raw`docker run --rm --init -it -v C:\app:/C/app -v D:\out:/D/out -v faultline-cache:/root/.cache -e FAULTLINE_DATE -w /C/app ` +
       String.raw`"$(docker build -q C:\app\node_modules\faultline\templates\container)" ` +
       String.raw`node /C/app/node_modules/faultline/${MAIN} exec '--out=/D/out' '--' ./bin/tests '-test.run' 'it''s\d' 'it’’s'`,
   );

@@ -15,6 +15,8 @@ export interface Invocation {
   /** The folder of Faultline's `package.json`. */
   readonly installation: string;
   readonly isTerminal: boolean;
+  /** The names of the environment variables that the container needs. */
+  readonly variables: readonly string[];
   readonly exists: (path: string) => boolean;
 }
 
@@ -52,6 +54,7 @@ export function containerAdvice(): string {
     cwd: process.cwd(),
     installation: packagePath('.'),
     isTerminal: process.stdin.isTTY && process.stdout.isTTY,
+    variables: ['FAULTLINE_DATE'].filter((name) => name in process.env),
     exists: existsSync,
   });
   return `${advice}: ${command}`;
@@ -64,6 +67,7 @@ export function containerCommand({
   cwd,
   installation,
   isTerminal,
+  variables,
   exists,
 }: Invocation): string {
   const isWindows = platform === 'win32';
@@ -95,6 +99,7 @@ export function containerCommand({
   const options = [
     ...(isTerminal ? ['-it'] : []),
     ...volumes.flatMap((volume) => ['-v', volume]),
+    ...variables.flatMap((name) => ['-e', name]),
     '-w',
     onLinux(cwd),
   ];
