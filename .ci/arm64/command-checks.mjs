@@ -106,15 +106,16 @@ await check('plans: a power loss at a failpoint loses the write that it would ha
   assert.match(faultline(1, 'run', 'plan.yaml'), /on host lockstep/);
 });
 
-await check('plans: explore finds the race in a server, and measures its coverage', () => {
+await check('plans: explore finds a lost write in a server, and measures its coverage', () => {
   const { faultline } = serverProject('server', {
-    workload: { name: 'kv', clients: 4, keys: 1, rate: '200/s' },
-    explore: { faults: [], rate: ['200/s'], keys: [1], clients: [4] },
+    workload: { name: 'kv', clients: 2, keys: 1, rate: '50/s' },
+    explore: { faults: ['power-loss'], rate: ['50/s'], keys: [1], clients: [2] },
   });
   const options = ['--seed', '1', '--seeds', '60', '--jobs', '1', '--no-shrink', '--verbose'];
   const output = faultline(1, 'explore', 'plan.yaml', ...options);
   assert.match(output, /not linearizable/);
   assert.match(output, /code: [1-9]\d* of \d+ functions/);
+  assert.doesNotMatch(output, /No hold could be placed/);
 });
 
 await check(
