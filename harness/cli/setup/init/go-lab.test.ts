@@ -139,5 +139,6 @@ describe('with Go', { tags: ['deep'] }, () => {
       'system.env.RAFT_BUG=vote-ignores-log',
     );
     expect(buggy.exitCode, buggy.stdout + buggy.stderr).toBe(1);
+    expect(buggy.stdout).toMatch(/signature: 'linearizable: /);
   });
 });
