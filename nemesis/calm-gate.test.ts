@@ -4,7 +4,7 @@ import type { Timing } from './entry.ts';
 import { runNemesis, runSchedule } from './nemesis.ts';
 import { clockTiming, fixedSpan, NemesisFixture, pauseNodeEntry } from './testing/scene.ts';
 
-/** Runs for 10 s, with a calm period from 2.5 s to `end`. Returns the faults as `FROM-UNTIL`, in tenths of a second. */
+/** Runs for 10 s, with a calm period from 2.5 s to `end`. Returns the faults as `FROM-UNTIL`, in tenths of a second, and why any were skipped. */
 async function faultsAroundCalm(
   timing: Timing,
   { end = 5500, isSchedule = false, markTimes = [] as number[] } = {},
@@ -27,7 +27,9 @@ async function faultsAroundCalm(
   const [faults] = await clock.run(Promise.all([run, period]));
   fixture.expectHealed();
   expect([calm.hasActiveFaults, calm.endedFaults]).toEqual([false, faults]);
-  return faults.map(({ at, until }) => `${Math.round(at / 100)}-${Math.round(until / 100)}`).join(' ');
+  const skipped = fixture.transcript().flatMap((line) => /"skipped":"(.*)"/.exec(line)?.[1] ?? []);
+  const times = faults.map(({ at, until }) => `${Math.round(at / 100)}-${Math.round(until / 100)}`);
+  return [...times, ...skipped].join(' ');
 }
 
 const PERIODIC = clockTiming(1000, 800, 2000);
@@ -48,6 +50,12 @@ test.each<[string, Timing, object, string]>([
   ['that outlasts the run lets no fault start', PERIODIC, { end: 11_000 }, '20-25'],
   ['suspends a constant fault', { kind: 'always' }, {}, '0-25 55-100'],
   ["delays an entry's first fault", clockTiming(20_000, 800, 3000), {}, '55-63'],
+  [
+    'says why an entry had no fault',
+    clockTiming(20_000, 800, 3000),
+    { end: 11_000 },
+    'a calm period took its time',
+  ],
   ['ignores a recurring trigger', atMark(100), { markTimes: [2000, 4000, 7000] }, '20-25 70-78'],
   ['ends at the trigger of a single fault', atMark(20_000), { markTimes: [4000] }, '40-48'],
   [

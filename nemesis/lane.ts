@@ -191,6 +191,12 @@ export class Lane {
       if (this.#isOver) return;
       for (let isDue = at <= branch; isDue;) {
         if (calm?.periodSignal !== undefined) calmEndTime = await this.#awaitCalmEnd();
+        if (calm?.periodSignal !== undefined && count === 0)
+          return this.#recordSkipped(
+            `${entry.fault}.start`,
+            parametersOf(entry),
+            'a calm period took its time',
+          );
         // A calm period only delays a constant fault and the first of any other entry. It drops the others.
         const isConstant = entry.timing.kind === 'always';
         if (this.#isOver || (at < calmEndTime && count > 0 && !isConstant)) break;

@@ -25,7 +25,7 @@ export function calmExplainer(check: CheckResult): ViolationExplainer {
     return explainerOf(true, 'node behind while idle', withLeaders(lagging), [
       ...lagging.map((one) => `After the last fault, ${describeLag(one)}.`),
       `No client wrote, and ${lagging.map(({ node }) => node).join(' and ')} made no progress in ${period}.`,
-      'If followers are meant to catch up only with the next write, set `calm: loaded`.',
+      'If followers are meant to catch up only with the next write, set `calm: loaded`, and list no idle period in `calmPeriods`.',
     ]);
   return explainerOf(
     leaders.length > 0,
