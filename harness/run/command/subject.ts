@@ -1,7 +1,9 @@
 /** The subject of `faultline exec`: one command. */
 import { reportMissingIsolation } from '../../../platform/sandbox/isolation.ts';
+import { machine } from 'node:os';
 import { basename, dirname } from 'node:path';
 import { findExecutable } from '../../../platform/os/executables.ts';
+import { foreignTargetOf } from '../../../platform/os/foreign-executable.ts';
 import { sandboxEnvironment } from '../../../platform/sandbox/enter.ts';
 import { shellWord } from '../../../platform/text/shell-words.ts';
 import { lockstepAvailability } from '../../hosts/programs/lockstep/support.ts';
@@ -88,7 +90,13 @@ export async function whyCannotRun(program: string): Promise<string | undefined>
   const found = program.includes('/')
     ? findExecutable(basename(program), dirname(program))
     : findExecutable(program, sandboxEnvironment()['PATH'] ?? '');
-  if (found !== undefined) return undefined;
+  if (found !== undefined) {
+    const target = foreignTargetOf(found);
+    return (
+      target &&
+      `${program} was built for ${target}; build it for this machine, which is Linux on ${machine()}`
+    );
+  }
   return program.includes('/')
     ? `${program} does not exist or is not executable`
     : `${program} was not found on PATH; for a program in this directory, write ./${program}`;

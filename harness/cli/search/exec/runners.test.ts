@@ -110,8 +110,9 @@ for (const { name, command, defects, files } of LOOK_ALIKES)
       const withDefect = (bad: string, ...options: string[]) =>
         exec({ bad }, '--known', 'known.yaml', ...options, '--', ...command.split(' '));
       await withDefect(defects[0]!, '--update-known');
-      const [same, other] = [await withDefect(defects[0]!), await withDefect(defects[1]!)];
+      const same = await withDefect(defects[0]!);
       expect(same.exitCode, same.stdout).not.toBe(1);
+      const other = await withDefect(defects[1]!);
       expect(other.exitCode, other.stdout).toBe(1);
     },
   );
