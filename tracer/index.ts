@@ -85,7 +85,7 @@ export {
   type TimerRecord,
 } from './client/order/protocol.ts';
 export { MACHINE_ERRORS_FILE } from './client/machine-errors.ts';
-export { SCRIPTS_FILE, type Script, type ScriptStep } from './client/scripts.ts';
+export { SCRIPTS_FILE, UNSUCCESSFUL_FILE, type Script, type ScriptStep } from './client/scripts.ts';
 export { OutputCutter } from './client/output-cutter.ts';
 export { OutputEvidence } from './client/output-evidence.ts';
 export { batchOutput } from './client/output-writes.ts';

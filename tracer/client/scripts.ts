@@ -1,6 +1,15 @@
 /** In the folder of a command that has failed, if it ran a shell. Holds the `Script`s as JSON. */
 export const SCRIPTS_FILE = 'scripts.json';
 
+/** In the folder of a command that has failed or stalled. Holds the `UnsuccessfulProgram`s that it has started, as JSON. */
+export const UNSUCCESSFUL_FILE = 'unsuccessful.json';
+
+export interface UnsuccessfulProgram {
+  readonly name: string;
+  /** False if it has crashed, or was still running. */
+  readonly hasExited: boolean;
+}
+
 /** The lines of the command's output that were completed while a process lived: those after `from`, up to `to`. */
 interface OutputRange {
   readonly from: number;

@@ -2,7 +2,7 @@
 import { closeSync, openSync, readFileSync, readSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { OUTPUT_FILE, type TracerEnd } from '../client/protocol.ts';
-import { SCRIPTS_FILE, type Script } from '../client/scripts.ts';
+import { SCRIPTS_FILE, UNSUCCESSFUL_FILE, type Script, type UnsuccessfulProgram } from '../client/scripts.ts';
 import { syscallNumber } from '../client/syscall-names.ts';
 import { signals } from '../kernel/libc.ts';
 import type { Observer } from '../schedule/observer.ts';
@@ -57,8 +57,12 @@ export class ScriptLog implements Observer {
   }
 
   onEnd(end: TracerEnd): void {
-    if (end.kind !== 'exited' || end.code === 0) return;
+    if (end.kind === 'exited' && end.code === 0) return;
     const entries = [...this.#entriesByPid.values()];
+    const unsuccessful = entries.filter(({ isProgram }) => isProgram).flatMap(asUnsuccessful);
+    if (unsuccessful.length > 0)
+      writeFileSync(join(this.#folder, UNSUCCESSFUL_FILE), `${JSON.stringify(unsuccessful)}\n`);
+    if (end.kind !== 'exited') return;
     const shells = entries.filter((one) => one.isProgram && one.end?.isShell && one.end.ending !== 0);
     if (shells.length === 0 || this.#outputSize() === 0) return;
     const lines = countLinesBefore(
@@ -122,6 +126,17 @@ export class ScriptLog implements Observer {
 
   #outputSize(): number {
     return statSync(this.#output, { throwIfNoEntry: false })?.size ?? 0;
+  }
+}
+
+function asUnsuccessful({ process, end }: Entry): UnsuccessfulProgram[] {
+  if (end !== undefined)
+    return end.ending === 0 ? [] : [{ name: nameOf(end.argv), hasExited: typeof end.ending === 'number' }];
+  if (process.threads.size === 0) return [];
+  try {
+    return [{ name: nameOf(readFileSync(`/proc/${process.pid}/cmdline`, 'utf8')), hasExited: false }];
+  } catch {
+    return [];
   }
 }
 

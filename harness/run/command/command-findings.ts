@@ -85,7 +85,9 @@ export function determineCommandOutcome(
     ...outcome,
     ...(missing !== undefined && { missing }),
     ...(asserted.marks && { marks: asserted.marks }),
-    ...(hasFailed && !tests.hasRunner && announcesTests(run) && { account: { isComplete: false } }),
+    ...(hasFailed &&
+      !tests.hasRunner &&
+      (tests.hasSilentRunner === true || announcesTests(run)) && { account: { isComplete: false } }),
     ...(tests.hasRunner && {
       testNotes: [...tests.reports.flatMap((report) => [...report.notes]), ...(outcome.testNotes ?? [])],
       account: { isComplete: hasExited && unfinished === undefined, passed: passedTests(tests, hasExited) },

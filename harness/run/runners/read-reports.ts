@@ -6,13 +6,14 @@ import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { z } from 'zod';
-import { TEST_REPORT_FILE, type TracerEnd } from '../../../tracer/index.ts';
+import { TEST_REPORT_FILE, UNSUCCESSFUL_FILE, type TracerEnd } from '../../../tracer/index.ts';
 import { isSafeFile } from '../../store/run-files.ts';
 import { judgedLines } from './judged-output.ts';
 import { listedRetries } from './formats/scripted-retries.ts';
 import { ProjectFiles } from './project-files.ts';
 import { TestReport, type Line } from './runner.ts';
 import { runnerOf, RUNNERS } from './runners.ts';
+import { hasSilentRunner } from './silent-runners.ts';
 import { NAMES_CALLERS, Sources } from './sources.ts';
 
 const CONTEXT_FILE = 'tests.json';
@@ -44,6 +45,8 @@ export interface TestResults {
   readonly isDirect: boolean;
   /** Whether a runner has listed a retry itself, so that it cannot be the output of a test. */
   readonly hasListedRetries: boolean;
+  /** Whether a runner has failed before its output showed it. */
+  readonly hasSilentRunner?: boolean;
   readonly sources: Sources;
 }
 
@@ -122,6 +125,7 @@ function readReports(run: RunOutput, started: string | undefined, sources: Sourc
     hasRunner: [...seen].some(({ isWrapper }) => isWrapper !== true),
     isDirect: started !== undefined,
     hasListedRetries: retries.length > 0,
+    hasSilentRunner: hasSilentRunner(readRunFile(run.folder, UNSUCCESSFUL_FILE), seen, sources),
     sources,
   };
 }

@@ -375,3 +375,14 @@ test.each(DAMAGED_FIXTURES)(
     }
   },
 );
+
+test.each([
+  ['Jest', '  ●  process.exit called with "0"\n\n    > 1 | process.exit(0)\n'],
+  ['Mocha', '  ✔ loads\n\nfaultline: Mocha has exited before its last test\n'],
+])('a test that ends %s with exit code 0 does not pass a script', (runner, output) => {
+  const edit = (text: string): string => (/^-- \S+ --$/m.test(text) ? text : output);
+  expect(judge('jest-pass', { code: 0, edit })).toMatchObject({
+    status: 'unknown',
+    reason: `exit code 0, but ${runner} stopped before its last test had ended`,
+  });
+});

@@ -150,3 +150,30 @@ test.runIf(canRun).each([
   const result = await exec({}, '--discard-changes', '--', vitest, 'run', '--retry', '1');
   expect([result.exitCode, result.stdout]).toEqual([exitCode, expect.stringContaining(text)]);
 });
+
+test.runIf(canRun && isInstalled('python3')).each([
+  ['os._exit(1)', 2],
+  ['os.abort()', 2],
+  ['threading.Event().wait()', 2],
+  ['assert 0', 0],
+])(
+  'after a known %s of a runner in a script, the exit code is %i',
+  { tags: ['deep'] },
+  async (body, exitCode) => {
+    const exec = project({
+      'test_shop.py': `import os, threading, unittest\nclass Shop(unittest.TestCase):\n  def test_a(self): ${body}\n  def test_b(self): pass`,
+    });
+    const args = [
+      '--known',
+      'known.yaml',
+      '--discard-changes',
+      '--',
+      'sh',
+      '-c',
+      'python3 -m unittest || exit',
+    ];
+    await exec({}, '--update-known', ...args);
+    const result = await exec({}, ...args);
+    expect(result.exitCode, result.stdout).toBe(exitCode);
+  },
+);

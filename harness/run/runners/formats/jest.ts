@@ -36,7 +36,7 @@ const jsonReportSchema = z.object({
 
 export const JEST: TestRunner = {
   name: 'Jest',
-  sign: /^Test Suites: +\d+ |^Tests: +\d+ .*total$|^No tests found, exiting with code|^ {2}● .* › /,
+  sign: /^Test Suites: +\d+ |^Tests: +\d+ .*total$|^No tests found, exiting with code|^ {2}● .* › |^ {2}● {2}process\.exit called with "0"/,
   exitCodes: [1],
   closingError:
     /^Jest: .*(?:[Cc]overage.* (?:not met|not meet|not found)|exceeds)|^(?:\w*Error: )?Jest: Got error running global/,
@@ -101,7 +101,8 @@ function readFailures(lines: Iterable<Line>, firstFile: string | undefined, repo
       uncounted = 0;
       silentFiles.clear();
       report.end(number + linesBefore(body, /^(?!Snapshots:|Time:|Ran all|Test results)/).length);
-    } else if (test !== undefined && test !== 'Console') {
+    } else if (test === ' process.exit called with "0"') report.hasEndedEarly = true;
+    else if (test !== undefined && test !== 'Console') {
       const own = linesBefore(body, /^\S/);
       const places = [...stackPlaces(own), ...(file === undefined ? [] : [{ file }])];
       const previous = report.failures.at(-1);

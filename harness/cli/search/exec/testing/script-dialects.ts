@@ -48,6 +48,14 @@ const PYTEST: Dialect = {
   canSkip: true,
 };
 
+const { id: _, canSkip: __, ...UNDIVIDED_PYTEST } = PYTEST;
+const PYTEST_IN_SCRIPT: Dialect = {
+  ...UNDIVIDED_PYTEST,
+  name: 'pytest in a script',
+  command: ['sh', '-c', 'python3 -m pytest -q || exit'],
+  variants: [],
+};
+
 const method = (body: string, decorator = ''): string =>
   python(body, decorator, 'self').replaceAll(/^/gm, '  ');
 
@@ -270,6 +278,7 @@ const PHPUNIT: Dialect = {
 
 export const SCRIPT_DIALECTS = [
   PYTEST,
+  PYTEST_IN_SCRIPT,
   UNITTEST,
   NODE,
   JEST,
