@@ -49,7 +49,11 @@ export class StackWalker {
     for (let isInterrupted = false; at !== undefined && frames.length < MAX_FRAMES;) {
       // A return address follows its call, and may belong to the next line.
       const isAfterCall = frames.length === 0 ? isInCall : !isInterrupted;
-      const place = this.#locate(thread, mappings, at.pc - Number(isAfterCall));
+      let place = this.#locate(thread, mappings, at.pc - Number(isAfterCall));
+      if (place === undefined && !isAfterCall && !isExecutable(thread, at.pc)) {
+        at = beforeCall(at, load);
+        place = this.#locate(thread, mappings, at.pc);
+      }
       // A signal handler may return into the vDSO, which is no file.
       if (place !== undefined) frames.push({ ...place, sp: at.sp, isInterrupted });
       else if (isInterrupted) break;
@@ -93,6 +97,16 @@ export class StackWalker {
     const address = position - segment.offset + segment.start;
     return { file, address, base: pc - address };
   }
+}
+
+const isExecutable = ({ tid }: Thread, address: number): boolean =>
+  mappingsOf(tid).some(
+    ({ start, end, permissions }) => start <= address && address < end && permissions.includes('x'),
+  );
+
+/** A call through a bad pointer has left nothing but its return address. The result points into that call. */
+function beforeCall({ sp, fp, link }: FrameRegisters, load: (address: number) => number): FrameRegisters {
+  return link === undefined ? { pc: load(sp) - 1, sp: sp + 8, fp } : { pc: link - 1, sp, fp };
 }
 
 /** `ElfFile.read` rejects other formats and damaged files, but closes its own descriptor. */

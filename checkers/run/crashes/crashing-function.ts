@@ -17,7 +17,7 @@ export const SHARED_FRAME =
 const EXHAUSTION = /out ?of ?memory|stack ?overflow|overflowed its stack|call stack size|RecursionError/i;
 /** Matches a crash message that has only a signal or an exit code. Its signature needs the function to tell bugs apart. */
 const BARE_CRASH =
-  /\bSIG(SEGV|BUS|ILL|FPE|ABRT)\b|\bsignal\b|exit(ed with)? code|Segmentation fault|Bus error|Illegal instruction|Aborted|terminate called/;
+  /\bSIG(SEGV|BUS|ILL|FPE|ABRT|TRAP)\b|\bsignal\b|exit(ed with)? code|Segmentation fault|Bus error|Illegal instruction|Aborted|terminate called/;
 const GO_TEST_TIMEOUT = /^panic: test timed out after /;
 /** How many lines may precede the first frame or separate two frames. */
 const MAX_GAP_LINES = 8;

@@ -177,3 +177,19 @@ test.runIf(canRun && isInstalled('python3')).each([
     expect(result.exitCode, result.stdout).toBe(exitCode);
   },
 );
+
+test.runIf(canRun && isInstalled('gcc')).each([
+  ['a call through a null pointer', 'handler()', ''],
+  ['such a call with a handler that raises the signal again', 'handler()', 'signal(SIGSEGV, again);'],
+  ['a trap', 'raise(SIGTRAP)', ''],
+])('the signature of %s names its function', { tags: ['deep'] }, async (_, crash, setUp) => {
+  const exec = project({
+    'a.c': `#include <signal.h>
+      void (*volatile handler)(void); volatile int count;
+      void again(int number) { signal(number, SIG_DFL); raise(number); }
+      __attribute__((noinline)) void flush(void) { ${crash}; count++; }
+      int main(void) { ${setUp} flush(); return 0; }`,
+  });
+  const { stdout } = await exec({}, '--', 'sh', '-c', 'gcc -O2 a.c && exec ./a.out');
+  expect(stdout).toMatch(/signature: 'exit: killed by SIG\w+ \(in flush\)'/);
+});

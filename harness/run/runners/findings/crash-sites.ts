@@ -9,7 +9,7 @@ import {
 import { signatureOf, type Finding } from '../../../judge/findings/finding.ts';
 
 /** A shell exits with 128 plus the number of the signal that has killed its child. */
-const SIGNAL_ENDING = /\bSIG(?:SEGV|BUS|ILL|FPE|ABRT)\b|^exit code 13[24569]$/;
+const SIGNAL_ENDING = /\bSIG(?:SEGV|BUS|ILL|FPE|ABRT|TRAP)\b|^exit code 13[234569]$/;
 
 /** Appends the crashing function to a finding's signature. The shorter signature stays as an alias, so that older known findings still match. */
 export function withFunction<T extends Finding>(finding: T, name: string | undefined): T {

@@ -3,7 +3,7 @@ import type { TestRunner } from '../runner.ts';
 import { blocksOf, linesBefore, splitMessage } from './blocks.ts';
 import { stackPlaces } from './stack-frames.ts';
 import { hasSetting, programName, withFile, withOptions } from './command-line.ts';
-import { MOCHA_EXITED, retryScript } from './scripted-retries.ts';
+import { retryScript } from './scripted-retries.ts';
 
 const TOTAL = /^ {2}(\d+) (?:(passing) \(.*|(pending)|failing)$/;
 const FAILURE = /^ {2}\d+\) (.*)/;
@@ -14,7 +14,7 @@ const CONFIGURATION_FILES = [
 
 export const MOCHA: TestRunner = {
   name: 'Mocha',
-  sign: new RegExp(`${TOTAL.source}|^${MOCHA_EXITED}$`),
+  sign: TOTAL,
   exitCodes: [1],
   matches: (argv) => /^_?mocha(?:\.js)?$/.test(programName(argv)),
   mayPrintNoTotals: (argv) => hasSetting(/reporter|^-R|^--config/, argv, CONFIGURATION_FILES),
@@ -22,17 +22,14 @@ export const MOCHA: TestRunner = {
     withFile(withOptions(argv, `--require=${file}.cjs`), `${file}.cjs`, retryScript(file)),
   read({ lines }, report) {
     let remaining = 0;
-    const isHeading = (text: string): boolean =>
-      TOTAL.test(text) || FAILURE.test(text) || text === MOCHA_EXITED;
-    for (const { heading, body } of blocksOf(lines, isHeading)) {
-      report.hasEndedEarly ||= heading.text === MOCHA_EXITED;
+    for (const { heading, body } of blocksOf(lines, (text) => TOTAL.test(text) || FAILURE.test(text))) {
       const [, count, passing, pending] = TOTAL.exec(heading.text) ?? [];
       if (count !== undefined && pending === undefined)
         report.failureTotals.push(passing === undefined ? Number(count) : 0);
       if (passing !== undefined) report.passed += Number(count);
       else if (pending !== undefined) report.skipped += Number(count);
       else if (count !== undefined) report.exitCodes.add(Math.min((remaining = Number(count)), 255));
-      else if (remaining > 0 && heading.text !== MOCHA_EXITED) {
+      else if (remaining > 0) {
         // The title has one line for each suite.
         const own = [FAILURE.exec(heading.text)![1]!, ...linesBefore(body, /^\S/)];
         const length = own.findIndex((line) => line.endsWith(':')) + 1;
