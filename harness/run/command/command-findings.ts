@@ -75,7 +75,8 @@ export function determineCommandOutcome(
   const crashes = findCrashReports(judgedLines(folder, outputFile));
   const tests = readTestResults(run);
   const hasFailed = end.kind !== 'exited' || end.code !== 0;
-  const unfinished = unfinishedRunner(tests, hasFailed);
+  const unfinished =
+    unfinishedRunner(tests, hasFailed) ?? (tests.hasSilentRunner === true ? 'the test runner' : undefined);
   const evidence = { ...asserted, run, reason, crashes, tests, unfinished };
   const outcome = hasFailed ? judgeFailure(evidence, only) : judgeSuccess(evidence, failOnCrash);
   const missing =
@@ -87,7 +88,7 @@ export function determineCommandOutcome(
     ...(asserted.marks && { marks: asserted.marks }),
     ...(hasFailed &&
       !tests.hasRunner &&
-      (tests.hasSilentRunner === true || announcesTests(run)) && { account: { isComplete: false } }),
+      (unfinished !== undefined || announcesTests(run)) && { account: { isComplete: false } }),
     ...(tests.hasRunner && {
       testNotes: [...tests.reports.flatMap((report) => [...report.notes]), ...(outcome.testNotes ?? [])],
       account: { isComplete: hasExited && unfinished === undefined, passed: passedTests(tests, hasExited) },

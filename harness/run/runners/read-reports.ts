@@ -9,7 +9,7 @@ import { z } from 'zod';
 import { TEST_REPORT_FILE, UNSUCCESSFUL_FILE, type TracerEnd } from '../../../tracer/index.ts';
 import { isSafeFile } from '../../store/run-files.ts';
 import { judgedLines } from './judged-output.ts';
-import { listedRetries } from './formats/scripted-retries.ts';
+import { EARLY_EXIT, listedRetries } from './formats/scripted-retries.ts';
 import { ProjectFiles } from './project-files.ts';
 import { TestReport, type Line } from './runner.ts';
 import { runnerOf, RUNNERS } from './runners.ts';
@@ -45,7 +45,7 @@ export interface TestResults {
   readonly isDirect: boolean;
   /** Whether a runner has listed a retry itself, so that it cannot be the output of a test. */
   readonly hasListedRetries: boolean;
-  /** Whether a runner has failed before its output showed it. */
+  /** Whether a runner has ended before its last test, although its output may not show that. */
   readonly hasSilentRunner?: boolean;
   readonly sources: Sources;
 }
@@ -125,7 +125,9 @@ function readReports(run: RunOutput, started: string | undefined, sources: Sourc
     hasRunner: [...seen].some(({ isWrapper }) => isWrapper !== true),
     isDirect: started !== undefined,
     hasListedRetries: retries.length > 0,
-    hasSilentRunner: hasSilentRunner(readRunFile(run.folder, UNSUCCESSFUL_FILE), seen, sources),
+    hasSilentRunner:
+      written?.split('\n').includes(EARLY_EXIT) === true ||
+      (started === undefined && hasSilentRunner(readRunFile(run.folder, UNSUCCESSFUL_FILE), seen, sources)),
     sources,
   };
 }

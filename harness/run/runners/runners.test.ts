@@ -376,13 +376,11 @@ test.each(DAMAGED_FIXTURES)(
   },
 );
 
-test.each([
-  ['Jest', '  ●  process.exit called with "0"\n\n    > 1 | process.exit(0)\n'],
-  ['Mocha', '  ✔ loads\n\nfaultline: Mocha has exited before its last test\n'],
-])('a test that ends %s with exit code 0 does not pass a script', (runner, output) => {
+test('a test that ends Jest with exit code 0 does not pass a script', () => {
+  const output = '  ●  process.exit called with "0"\n\n    > 1 | process.exit(0)\n';
   const edit = (text: string): string => (/^-- \S+ --$/m.test(text) ? text : output);
   expect(judge('jest-pass', { code: 0, edit })).toMatchObject({
     status: 'unknown',
-    reason: `exit code 0, but ${runner} stopped before its last test had ended`,
+    reason: 'exit code 0, but Jest stopped before its last test had ended',
   });
 });

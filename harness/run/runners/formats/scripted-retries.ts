@@ -14,8 +14,8 @@ import { stackPlaces } from './stack-frames.ts';
 import { CONFIGURATION_FILES, LISTS_TESTS, RETRY_OPTION, SETS_REPORTERS, WRITES_REPORT } from './vitest.ts';
 
 const SCRIPT_RUNNER = /^(?:npm|g?make|just|c8|nyc|cross-env|turbo|lerna|.*\.sh)$/;
-/** Mocha prints nothing if a test ends the process with exit code 0. */
-export const MOCHA_EXITED = 'faultline: Mocha has exited before its last test';
+/** A line of the report file. Mocha prints nothing if a test ends the process. */
+export const EARLY_EXIT = '["Mocha"]';
 const retrySchema = z.tuple([z.string(), z.string(), z.string(), z.string()]);
 
 /** The script is also a plugin of Mocha, whose parallel workers load only plugins. */
@@ -53,7 +53,7 @@ if (runner === 'vitest' && !${LISTS_TESTS}.test(words)) {
     listAtExit('Vitest', (test) => test.failureMessages?.length, (titles, file) => [path.basename(file), ...titles].join(' > '));
   } else process.argv = [...process.argv.filter((word, at, all) => !${RETRY_OPTION}.test(all[at - 1] + ' ' + word)), '--retry=0'];
 }
-const reportExit = (code) => code === 0 && fs.writeSync(2, '\n${MOCHA_EXITED}\n');
+const reportExit = () => list(...${EARLY_EXIT});
 exports.mochaHooks = { beforeAll() { process.on('exit', reportExit); }, afterAll() { process.off('exit', reportExit); }, afterEach() {
   const test = this.currentTest;
   if (test && test.state === 'passed' && test.currentRetry() > 0) list('Mocha', test.titlePath().join(' > '), '', '');
