@@ -177,7 +177,10 @@ async function runTests<Details>(context: Context<Details>): Promise<SearchResul
       workerStatus: executor.queue?.workerStatus(),
     });
   // The workers of a queue finish the batches that they hold.
-  const timeLimit = new TimeLimit(executor.queue === undefined ? duration : Infinity);
+  const timeLimit = new TimeLimit(
+    executor.queue === undefined ? duration : Infinity,
+    subject.spec.command === 'go-test',
+  );
   const limited = timeLimit.applyTo(
     executor,
     // A fault has its own limit, and may have failed already and be under examination.

@@ -23,10 +23,12 @@ export class TimeLimit {
   overdue: string | undefined;
   readonly #duration: number;
   readonly #deadline: number;
+  readonly #namesTests: boolean;
   readonly #longestByTest = new Map<string, number>();
 
-  /** `duration` is in ms, and may be infinite. */
-  constructor(duration: number) {
+  /** `duration` is in ms, and may be infinite. The only test of a command has the name of a program, which may be a shell. */
+  constructor(duration: number, namesTests = false) {
+    this.#namesTests = namesTests;
     this.#duration = duration;
     this.#deadline = performance.now() + duration;
   }
@@ -66,7 +68,7 @@ export class TimeLimit {
     if (outcome.kind !== 'aborted')
       this.#longestByTest.set(test, Math.max(elapsed(), this.#longestByTest.get(test) ?? 0));
     else if (isOverdue && !signal.aborted)
-      this.overdue ??= `seed ${seed}${selectionText(selection) || ` of ${test}`} was still running after ${formatMilliseconds(elapsed())} when the time was up; allow more with --for`;
+      this.overdue ??= `seed ${seed}${this.#namesTests ? ` of ${test}` : selectionText(selection)} was still running after ${formatMilliseconds(elapsed())} when the time was up; allow more with --for`;
     return outcome;
   }
 
