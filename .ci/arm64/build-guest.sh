@@ -38,7 +38,7 @@ build_root() {
   local archive version
   apt-get -qq install --download-only "${PACKAGES[@]}"
   rm -rf root root.img
-  mkdir -p root/{usr/{bin,sbin,lib},dev,proc,sys,root,host,node_modules/$KOFFI}
+  mkdir -p root/{usr/{bin,sbin,lib},dev,proc,sys,run,root,host,node_modules/$KOFFI}
   ln -s usr/bin usr/sbin usr/lib root
   for archive in apt/archives/*.deb; do
     dpkg-deb --fsys-tarfile "$archive" | tar -xC root --keep-directory-symlink --exclude=./usr/share/{doc,locale,man}
