@@ -190,7 +190,7 @@ function formatPeriod(fault: StartedFault): string {
   return from === until ? `for an instant at ${from}` : `from ${from} to ${until}`;
 }
 
-/** Formats the time of an op of `fault`, or its index if the history has no timestamps. With them, a fault may still start at 0. */
+/** Formats the time of an op, or its index if the history has no timestamps. The fault's end decides that, because its start may really be 0. */
 function formatTime({ index, time }: OpPosition, { started, stopInvocation }: StartedFault): string {
   return (stopInvocation ?? started).time === 0 ? `op ${index}` : formatNsAsSeconds(time);
 }

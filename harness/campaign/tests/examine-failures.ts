@@ -41,7 +41,7 @@ export interface FailedSeed {
   readonly signatures?: readonly string[];
   /** The length of the run. Short runs are examined first. */
   readonly steps?: number;
-  /** Set if other runs have the same messages. Such a run is examined last. */
+  /** Set if another run shows each of its failure messages. It is examined last, because it probably adds no cause. */
   readonly isRepeated?: boolean;
 }
 

@@ -67,7 +67,7 @@ export interface TestProgress {
   /** The number of runs that a journal provides. */
   readonly replayed: number;
   readonly suite: { readonly progress: SuiteProgress } | undefined;
-  /** A seed whose failure is being tested for a timer, for `--allow-timing`. */
+  /** The failed seed that `--allow-timing` is rerunning, to decide whether a timer causes its failure. */
   readonly examinedSeed?: number | undefined;
   readonly workerStatus: string | undefined;
 }

@@ -21,7 +21,7 @@ export interface ScriptedCommand {
   readonly accepted?: RegExp;
   /** Returns the script of the check in a state. */
   readonly recovery?: (files: string) => string;
-  /** Returns the stack of each call, in a run with or without the origins of an interpreter's calls. */
+  /** Returns the stack of each call. `findsOrigins` is set in a run that also records the lines of interpreted code. */
   readonly frames?: (findsOrigins: boolean) => Frames;
   readonly record?: Partial<FileLogRecord>;
 }

@@ -47,7 +47,7 @@ interface CalmOptions extends WatchOptions {
 }
 
 interface ProgressOptions extends WatchOptions {
-  /** Limits how long the first leaders are watched, in ms. */
+  /** The longest time for which the first or second leader of a period must stay in office, in ms. */
   readonly maxWatch: number;
   /** Returns false while the clients' writes fail. */
   readonly isServing: () => boolean;
@@ -106,7 +106,7 @@ export async function awaitProgress(options: ProgressOptions): Promise<void> {
   let watchedUntil: number | undefined;
   while (!signal.aborted) {
     const statuses = exactStatuses(await options.poll());
-    // A node that returns often causes one election.
+    // One election is normal when a node rejoins, so the first two leaders are watched only briefly.
     for (const { length } of addNewLeaders(leadersByGroup, statuses, options))
       watchedUntil = Math.max(
         watchedUntil ?? 0,

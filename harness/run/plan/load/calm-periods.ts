@@ -17,7 +17,7 @@ export interface CalmPeriodsOptions extends Pick<
   'system' | 'host' | 'load' | 'history' | 'timeline'
 > {
   readonly gate: CalmGate;
-  /** When the workload started, on the timeline. */
+  /** The value of `timeline.now()` at the start of the workload, from which a period's `at` counts. */
   readonly start: number;
   /** Returns the time until the first operation succeeded, in ms. */
   readonly pace: () => number;

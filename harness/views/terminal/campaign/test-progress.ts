@@ -54,7 +54,7 @@ export function createTestProgress(
           ...(suite !== undefined && runs !== done ? [plural(runs, 'run')] : []),
           `${formatWithCommas(invalid)} failed`,
           ...(unknown > 0 ? [`${formatWithCommas(unknown)} unknown`] : []),
-          // A proof takes dozens of runs, which the estimate does not foresee.
+          // Proving that a timer causes a failure takes dozens of extra runs, so no remaining time is shown meanwhile.
           ...(examinedSeed === undefined ? [] : [`testing whether a timer makes seed ${examinedSeed} fail`]),
           ...(leftMs < Infinity && examinedSeed === undefined ? [`about ${roughDuration(leftMs)} left`] : []),
           ...(workerStatus === undefined ? [] : [workerStatus]),
