@@ -398,6 +398,20 @@ describe('step limits', () => {
     expect(plans.map(({ maxSteps }) => maxSteps)).toEqual([150_000, 600_000]);
   });
 
+  test.each([
+    [8000, 150_000],
+    [1000, 600_000],
+  ])('after a failing seed that reached its limit at %d ms, the next may take %d steps', (virtual, limit) => {
+    const findings = [{ checker: 'set', kind: 'lost element', summary: '' }];
+    const plans = searchedPlans('', 2, () => ({
+      verdict: 'invalid',
+      findings,
+      virtual,
+      observed: { steps: 150_000 },
+    }));
+    expect(plans[1]!.maxSteps).toBe(limit);
+  });
+
   test("explore keeps the plan's own limit on scheduler steps", () => {
     expect(searchedPlans('maxSteps: 7000', 3, () => usual).map(({ maxSteps }) => maxSteps)).toEqual([
       7000, 7000, 7000,

@@ -16,11 +16,15 @@ export class StepLimits {
   /** The steps per virtual ms of recent seeds, for each size of cluster and combination of variants. */
   readonly #stepRatesByConfiguration = new Map<string, readonly number[]>();
 
-  add(candidate: Candidate, { observed, virtual }: JudgedSeed): void {
+  add(candidate: Candidate, { observed, virtual, findings }: JudgedSeed): void {
     if (observed?.steps === undefined || !(virtual > 0)) return;
+    const { maxSteps = Infinity, time } = candidate.plan;
+    // A bug can cause a storm, which says nothing about the usual cost. If most of the run fitted, the limit was high enough.
+    if (findings.length > 0 && observed.steps >= maxSteps && virtual - (observed.start ?? 0) > time / 2)
+      return;
     const key = configurationKey(candidate);
     // A seed that its limit ended early must not raise the next limit to the full cost of its storm.
-    const rate = observed.steps / Math.max(virtual, candidate.plan.time);
+    const rate = observed.steps / Math.max(virtual, time);
     this.#stepRatesByConfiguration.set(
       key,
       [...(this.#stepRatesByConfiguration.get(key) ?? []), rate].slice(-MAX_SAMPLES),
