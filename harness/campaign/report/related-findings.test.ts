@@ -23,3 +23,15 @@ test.each([
     reason && { signature: 'set: a', reason },
   ]);
 });
+
+test('among many findings, one shared seed is a coincidence', () => {
+  const failures = new Failures();
+  for (const [seed, word] of 'a ab c c d d'.split(' ').entries())
+    failures.add(
+      [...word].map((kind) => ({ checker: 'set', kind, summary: '' })),
+      { seed },
+    );
+  const relationAmong = (seedCount: number) =>
+    withRelations(failures.groups, seedCount).at(-1)!.mayShareCauseWith?.signature;
+  expect([relationAmong(40), relationAmong(80)]).toEqual([undefined, 'set: a']);
+});

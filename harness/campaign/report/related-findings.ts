@@ -30,10 +30,13 @@ function relatedFinding(
 ): Relation | undefined {
   if (!hasVerdict(group.checker)) return undefined;
   const larger = groups.slice(0, groups.indexOf(group));
+  // Any finding that is at least as rare would have been as striking a companion.
+  const chanceOfCompany = (maxCount: number): number =>
+    larger.reduce((sum, { count }) => sum + (count <= maxCount ? (count / seedCount) ** group.count : 0), 0);
   const companion = larger.findLast(({ count, failures }) => {
     const seeds = new Set(failures.map(({ seed }) => seed));
     const isWithin = group.failures.filter(({ seed }) => seeds.has(seed)).length === group.count;
-    return isWithin && (count === group.count || (count / seedCount) ** group.count <= MAX_CHANCE);
+    return isWithin && (count === group.count || chanceOfCompany(count) <= MAX_CHANCE);
   });
   if (companion !== undefined) return { signature: signatureOf(companion), reason: 'same seeds' };
   const other = needsPowerLoss(group) ? larger.find(needsPowerLoss) : undefined;
