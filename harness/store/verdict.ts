@@ -1,6 +1,11 @@
 /** Schema of `verdict.json`: a run's verdict and the reasons for it. Every display of a verdict uses this data. */
 import { z } from 'zod';
 
+const explanationSchema = z.strictObject({
+  pattern: z.string().describe('The kind of violation, such as stale read or lost write.'),
+  sentences: z.array(z.string()),
+});
+
 const verdictNameSchema = z.enum(['valid', 'invalid', 'unknown']);
 
 export const runVerdictSchema = z.strictObject({
@@ -51,6 +56,9 @@ export const runVerdictSchema = z.strictObject({
           .optional()
           .describe('Set if `--known` lists the signature, or that in `follows`.'),
         follows: z.string().optional().describe('The known finding of which this one is a consequence.'),
+        explanation: explanationSchema
+          .optional()
+          .describe("For a finding after the first, which the run's `explanation` describes."),
         wideEntries: z
           .array(z.string())
           .readonly()
@@ -60,11 +68,7 @@ export const runVerdictSchema = z.strictObject({
     )
     .optional()
     .describe('One entry for each kind of anomaly, log template, assertion, crash or stall.'),
-  explanation: z
-    .strictObject({
-      pattern: z.string().describe('The kind of violation, such as stale read or lost write.'),
-      sentences: z.array(z.string()),
-    })
+  explanation: explanationSchema
     .nullable()
     .default(null)
     .describe('An explanation of the violation, or null if none is available.'),

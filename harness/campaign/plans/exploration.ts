@@ -56,7 +56,7 @@ export interface ExplorationListener extends Required<
   /** Called when the run of a finding has its folder. */
   onRecorded(run: RunOutcome): void;
   /** Called for each recorded run that was not shrunk. */
-  onUnshrunk(folder: string): void;
+  onUnshrunk(folder: string, signature: string | undefined): void;
   onShrunkByWorker(
     shrunk: RunOutcome & { readonly report: ShrinkReport },
     smallest: Plan,

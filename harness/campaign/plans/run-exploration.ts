@@ -84,7 +84,7 @@ export async function runExploration(
       for (const { folder, signature, confirmed } of report.recorded) {
         const isShrunk =
           confirmed && !signal.aborted && (await executor.shrink?.(resolve(folder), signature, signal));
-        if (isShrunk !== true) listener.onUnshrunk(folder);
+        if (isShrunk !== true) listener.onUnshrunk(folder, signature);
       }
       return { report };
     },

@@ -46,7 +46,7 @@ export function powerLossSentences(
   );
   if (losses.length > shownLosses.length) {
     sentences.push(
-      `Before the violation, ${plural(losses.length - shownLosses.length, 'other power failure')} also undid data; the nodes check in verdict.json lists all.`,
+      `${endTime === Infinity ? 'In this run' : 'Before the violation'}, ${plural(losses.length - shownLosses.length, 'other power failure')} also undid data; the nodes check in verdict.json lists all.`,
     );
   }
   if (losses.some(({ missesSyncfs }) => missesSyncfs)) {

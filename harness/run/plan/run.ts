@@ -68,6 +68,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
   const { readTranslatedOps: readMeant } =
     await import('../../judge/interpret/operations/read-translated.ts');
   const { withLinearizableAnomalies } = await import('../../judge/explain/anomalies.ts');
+  const { withLaterExplanations } = await import('../../judge/explain/later-findings.ts');
   const { meetsExpectation, storedFindings } = await import('../../judge/findings.ts');
   const system = await loadPlanSystem(plan.system);
   const checked = await judge(folder.history, {
@@ -92,6 +93,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
   );
   const result = { verdict: judgeResult.verdict, checks, explanation };
   const divergence = await options.findDivergence?.(result, folder.history);
+  const findings = storedFindings(result, options.knownSignatures, divergence);
   const verdict: RunVerdict = {
     format: 1,
     plan: plan.name,
@@ -100,7 +102,9 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     started: startedAt.toISOString(),
     ...judgeResult,
     checks: withMissedHolds(await addStatementsToProofs(checks, folder.history), plan, folder.path),
-    findings: storedFindings(result, options.knownSignatures, divergence),
+    findings: await withLaterExplanations(findings, checks as readonly CheckResult[], folder.history, {
+      leaderRole: system.leaderRole,
+    }),
     rate: plannedRateOf(plan),
     expect: plan.expect,
     met:

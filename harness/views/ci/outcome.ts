@@ -1,7 +1,7 @@
 /** The outcome of one requested run, and its test case for the reporters. */
 import { stripVTControlCharacters } from 'node:util';
 import type { CheckResult } from '../../../checkers/types.ts';
-import type { Explanation } from '../../judge/explain/index.ts';
+import { explanationToShow } from '../../judge/findings/explanation.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { hasOnlyKnownFindings } from '../../judge/findings/expectation.ts';
 import { repeatsProof } from '../../judge/explain/proofs.ts';
@@ -47,7 +47,7 @@ export function headlineOf(run: ReportedRun): string {
     : ', which the plan allows';
   const allowed = runStatusOf(run) === 'allowed' ? reasonSuffix : '';
   const headline = `${verdict.verdict}, expected ${verdict.expect}${allowed}`;
-  const pattern = (verdict.explanation as Explanation | null)?.pattern;
+  const pattern = explanationToShow(verdict)?.pattern;
   return pattern === undefined ? headline : `${headline}: ${pattern}`;
 }
 
@@ -58,7 +58,7 @@ export function failureSummaryOf({
 }: Pick<ReportedRun, 'verdict' | 'failure' | 'folder'>): FailureSummary {
   if (verdict === undefined) return { reasons: failure?.split('\n') ?? [], proof: [], commands: [], folder };
   const failedChecks = unpassedChecks(verdict.checks as readonly CheckResult[]);
-  const { explanation } = verdict;
+  const explanation = explanationToShow(verdict);
   return {
     reasons: [
       ...failedChecks.flatMap(({ checker, summary, anomalies = [] }) =>
@@ -66,7 +66,7 @@ export function failureSummaryOf({
           (text) => `${checker}: ${text}`,
         ),
       ),
-      ...(explanation == null || repeatsProof(explanation, failedChecks) ? [] : explanation.sentences),
+      ...(explanation === undefined || repeatsProof(explanation, failedChecks) ? [] : explanation.sentences),
     ],
     proof: proofLines(failedChecks).map(stripVTControlCharacters),
     commands: verdict.reproduce,

@@ -64,7 +64,10 @@ export function shrinkLines(
     ...nonCourseFaultLines(plan, minimal).map((line) => chalk.yellow(line)),
     ...confirmationLines(report),
     '',
-    ...verdictLines({ ...verdict, expect, met: verdict.met && expect === 'invalid' }, folder, { verbose }),
+    ...verdictLines({ ...verdict, expect, met: verdict.met && expect === 'invalid' }, folder, {
+      verbose,
+      signature,
+    }),
   ];
 }
 

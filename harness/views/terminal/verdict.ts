@@ -9,6 +9,7 @@ import { STACKS_FILE, SUMMARY_FILE } from '../../../tracer/index.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { hasOnlyKnownFindings } from '../../judge/findings/expectation.ts';
+import { explanationToShow } from '../../judge/findings/explanation.ts';
 import { readStackLines } from '../report/stacks.ts';
 import { counterexampleLines } from './counterexample.ts';
 import { debugLines } from './debug-lines.ts';
@@ -52,6 +53,8 @@ export interface VerdictFormat {
   /** Adds the measurement tables, every check and every reproduction command. */
   readonly verbose?: boolean | undefined;
   readonly terminalSize?: TerminalSize;
+  /** The finding to explain. Defaults to the first that is not known. */
+  readonly signature?: string | undefined;
 }
 
 /**
@@ -61,7 +64,7 @@ export interface VerdictFormat {
 export function verdictLines(
   run: RunVerdict,
   folder: string,
-  { verbose = false, terminalSize = terminalSizeOf() }: VerdictFormat = {},
+  { verbose = false, terminalSize = terminalSizeOf(), signature }: VerdictFormat = {},
 ): readonly string[] {
   const checks = run.checks as readonly CheckResult[];
   const passed = checks.filter(({ verdict }) => verdict === 'valid');
@@ -71,12 +74,12 @@ export function verdictLines(
       '',
       ...formatCheckResults('valid', passed, undefined, terminalSize),
     ];
-    return [...details, '', ...fullVerdictLines(run, folder, terminalSize)];
+    return [...details, '', ...fullVerdictLines(run, folder, terminalSize, signature)];
   }
   const decisive =
     run.verdict === 'valid' ? passed.filter(({ checker }) => !ROUTINE_CHECKS.includes(checker)) : [];
   return [
-    ...findingLines(run, folder, terminalSize),
+    ...findingLines(run, folder, terminalSize, signature),
     ...formatCheckResults('valid', decisive, undefined, terminalSize),
     '',
     ...formatReproduceCommands(run, 1),
@@ -89,9 +92,10 @@ export function fullVerdictLines(
   run: RunVerdict,
   folder: string,
   room = terminalSizeOf(),
+  signature?: string,
 ): readonly string[] {
   return [
-    ...findingLines(run, folder, room),
+    ...findingLines(run, folder, room, signature),
     '',
     ...formatReproduceCommands(run),
     ...debugLinesOf(run, folder),
@@ -124,13 +128,18 @@ function formatReproduceCommands(
 }
 
 /** Returns the verdict line, all warnings, the checks that did not pass and the proof of a violation. */
-function findingLines(run: RunVerdict, folder: string, room: TerminalSize): readonly string[] {
+function findingLines(
+  run: RunVerdict,
+  folder: string,
+  room: TerminalSize,
+  signature: string | undefined,
+): readonly string[] {
   const verdictText = VERDICT_COLOURS[run.verdict](chalk.bold(run.verdict.toUpperCase()));
   const failedChecks = unpassedChecks(run.checks as readonly CheckResult[]);
   return [
     `${verdictText}, ${expectationText(run)} · ${plural(run.ops, 'operation')}${lowRateWarning(run)}${run.interrupted ? chalk.yellow(' · interrupted') : ''}`,
     ...warningLines(run.checks as readonly CheckResult[], room),
-    ...formatCheckResults(run.verdict, failedChecks, run.explanation ?? undefined, room),
+    ...formatCheckResults(run.verdict, failedChecks, explanationToShow(run, signature), room),
     ...nodeLogLines(run, folder),
     ...stackDumpLines(folder),
     ...signatureLines(run, room),

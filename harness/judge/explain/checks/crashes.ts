@@ -25,6 +25,7 @@ export function crashExplainer(check: CheckResult): ViolationExplainer {
         ],
         citedOperations: [],
         span: { from: 0, completionIndex: index, nodes: [node] },
+        period: { from: 0, endTime: time },
       };
     },
   };

@@ -82,7 +82,7 @@ export class CheckExplainer {
       (found, { topic, operations }) => found ?? topic.explain(operations.sort((a, b) => a.op - b.op)),
       undefined,
     )!;
-    this.period = periodOf(account.citedOperations);
+    this.period = account.period ?? periodOf(account.citedOperations);
     return {
       pattern: account.pattern,
       sentences: [...account.sentences, ...details, ...this.#faultSentences(account)],

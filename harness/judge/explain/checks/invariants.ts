@@ -43,6 +43,7 @@ export function invariantsExplainer(check: CheckResult): ViolationExplainer {
         ],
         citedOperations: [],
         span: { from: one.index, completionIndex: other.index, reportedBy: other.node, nodes: first.nodes },
+        period: { from: one.time, endTime: other.time },
       };
     },
   };

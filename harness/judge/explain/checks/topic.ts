@@ -2,6 +2,7 @@
 import type { ProofSpan } from '../../../../checkers/run/fault-sentences.ts';
 import type { ObservedOperation } from '../operation.ts';
 import { formatCompletionTime, describeOperation, type ViolationText } from '../phrases.ts';
+import type { ProofPeriod } from '../power-losses.ts';
 import { isSameValue, displayValue } from '../value.ts';
 
 export interface CheckExplanation extends ViolationText {
@@ -10,6 +11,8 @@ export interface CheckExplanation extends ViolationText {
   readonly isLoss?: boolean;
   /** Replaces the op indexes and nodes of `citedOperations`, for an account that cites no client operations. */
   readonly span?: ProofSpan;
+  /** Replaces the times of `citedOperations`. Later power losses cannot be a cause, and are not reported. */
+  readonly period?: ProofPeriod;
 }
 
 export interface ViolationExplainer {

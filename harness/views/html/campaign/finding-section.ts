@@ -94,6 +94,8 @@ function explanationContent(
     ]);
     return callout(status.tone, headingOf(proof), [...transactions, ...proof.sentences]);
   }
+  const own = run.verdict.findings?.find((one) => one.signature === signature)?.explanation;
+  if (own !== undefined) return callout(status.tone, own.pattern, own.sentences);
   const [main] = findingsOf(run.verdict);
   const isExplained =
     explanation !== null && main !== undefined && matchesAnySignature(main, new Set([signature]));

@@ -13,6 +13,7 @@ import { shardName } from '../../../campaign/shards/shard.ts';
 import { systemDisplayPath } from '../../../hosts/system-path.ts';
 import { shrinkLines } from '../shrink-report.ts';
 import type { VerboseOptions } from '../verbose.ts';
+import type { RunVerdict } from '../../../store/verdict.ts';
 import { verdictLines } from '../verdict.ts';
 import { rerunLines } from './earlier-lines.ts';
 import type { ExploreProgress } from './explore-progress.ts';
@@ -45,7 +46,7 @@ export function explorationListener(
   { verbose }: VerboseOptions,
 ): ExplorationListener {
   /** Unless the output is verbose, the verdict of a failing run is printed only if shrinking does not replace it. */
-  const deferred = new Map<string, readonly string[]>();
+  const deferred = new Map<string, RunVerdict>();
   const writeAll = (lines: readonly string[]): void => lines.forEach((line) => write(line));
   let hasFallenBack = false;
   return {
@@ -76,11 +77,13 @@ export function explorationListener(
       );
     },
     onRecorded({ verdict, folder }) {
-      const lines = ['', ...verdictLines(verdict, folder, { verbose })];
-      if (verbose) writeAll([...lines, '']);
-      else deferred.set(resolve(folder), lines);
+      if (verbose) writeAll(['', ...verdictLines(verdict, folder, { verbose }), '']);
+      else deferred.set(resolve(folder), verdict);
     },
-    onUnshrunk: (folder) => writeAll(deferred.get(resolve(folder)) ?? []),
+    onUnshrunk: (folder, signature) => {
+      const verdict = deferred.get(resolve(folder));
+      if (verdict !== undefined) writeAll(['', ...verdictLines(verdict, folder, { signature })]);
+    },
     onShrunkByWorker: (shrunk, smallest, { expect }) =>
       writeAll(shrinkLines(shrunk, smallest, { verbose, expect })),
   };

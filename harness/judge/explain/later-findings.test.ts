@@ -1,0 +1,76 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { CONSENSUS_RULES } from '../../../checkers/invariants/consensus/rules.ts';
+import { InvariantsChecker } from '../../../checkers/invariants/invariants.ts';
+import { PerGroupInvariant } from '../../../checkers/invariants/status/in-groups.ts';
+import type { CheckResult } from '../../../checkers/types.ts';
+import type { Op } from '../../../history/op.ts';
+import { storedFindings } from '../findings.ts';
+import { explanationToShow } from '../findings/explanation.ts';
+import { explainFile } from './index.ts';
+import { withLaterExplanations } from './later-findings.ts';
+
+const COMMIT = 'invariants: commit-never-decreases';
+const TERM = 'invariants: term-never-decreases';
+
+/** The commit index falls at 2 s and the term at 4 s, and n2 crashes at 6 s. The power fails at 1, 3, 5 and 7 s. */
+async function explainedRun(known: readonly string[]) {
+  const folder = mkdtempSync(join(tmpdir(), 'faultline-later-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const statuses = [
+    { term: 3, commit: 6 },
+    { term: 3, commit: 5 },
+    { term: 2, commit: 5 },
+  ];
+  const ops = statuses.map((status, index): Op => ({
+    ...{ index, time: index * 2e9, process: 'host', type: 'info', f: 'node.status', node: 'n1' },
+    value: { role: 'follower', incarnation: 1, ...status },
+  }));
+  const file = join(folder, 'history.jsonl');
+  writeFileSync(file, ops.map((op) => `${JSON.stringify(op)}\n`).join(''));
+  const invariants = (['term-never-decreases', 'commit-never-decreases'] as const).map(
+    (name) => () =>
+      new PerGroupInvariant({
+        name,
+        createRule: () => CONSENSUS_RULES[name].create('leader'),
+        groupOf: () => '',
+        isDefault: true,
+      }),
+  );
+  const checker = new InvariantsChecker({ system: 'store', invariants });
+  for (const op of ops) checker.push(op);
+  const losses = [1, 3, 5, 7].map((second) => ({
+    ...{ node: 'n2', loses: 'unsynced', time: second * 1e9, files: [{ file: 'log', bytes: second }] },
+    ...{ moreFiles: 0, names: [], moreNames: 0 },
+  }));
+  const crash: CheckResult = {
+    checker: 'nodes',
+    verdict: 'invalid',
+    summary: 'n2 crashed',
+    anomalies: [{ kind: 'crash', summary: 'n2 crashed' }],
+    details: { losses, ended: [{ node: 'n2', time: 6e9, index: 3, because: null, isCrash: true }] },
+  };
+  const checks = [checker.finish(), crash];
+  const { pattern, sentences } = (await explainFile(file, checks))!;
+  return {
+    explanation: { pattern, sentences: [...sentences] },
+    findings: await withLaterExplanations(storedFindings({ checks }, new Set(known)), checks, file, {}),
+  };
+}
+
+test.each([
+  [[], undefined, 'fell from 6 to 5', '1'],
+  [[], TERM, 'fell from 3 to 2', '3'],
+  [[COMMIT], undefined, 'fell from 3 to 2', '3'],
+  [[COMMIT, TERM], undefined, 'n2 exited at 6', '135'],
+  [[COMMIT, TERM, 'nodes: crash'], undefined, 'fell from 6 to 5', '1'],
+])(
+  'with %j known and %s asked for, a run explains "%s" and no later power loss',
+  async (known, signature, fact, losses) => {
+    const text = explanationToShow(await explainedRun(known), signature)!.sentences.join('\n');
+    expect(text).toContain(fact);
+    expect(Array.from(text.matchAll(/(\d) bytes? of log/g), ([, bytes]) => bytes).join('')).toBe(losses);
+  },
+);
