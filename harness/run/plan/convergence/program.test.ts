@@ -33,6 +33,18 @@ test.skipIf(!available)(
   },
 );
 
+const subscribers = (bug: string) => ({
+  nodes: 3,
+  command: `python3 -S ${fileURLToPath(new URL('../fixtures/subscribers.py', import.meta.url))} {node} ${bug}`,
+  status: { http: 'GET :8080/status', leads: 'leads', commit: 'commit' },
+  client: {
+    to: 'n1',
+    http: 8080,
+    add: { do: 'POST /{value}', ok: 200 },
+    read: { do: 'GET /', ok: { 200: 'json' } },
+  },
+});
+
 const LAST_CRASH = { fault: 'crash', target: 'n3', after: '1500ms', for: '1s', every: '10s' };
 const SILENT_LOSS = {
   fault: 'power-loss',
@@ -67,19 +79,31 @@ test.skipIf(!available).each([
   { tags: ['deep'] },
   async (bug, _, fields, result) => {
     const faultline = smallStore({
-      system: {
-        nodes: 3,
-        command: `python3 -S ${fileURLToPath(new URL('../fixtures/subscribers.py', import.meta.url))} {node} ${bug}`,
-        status: { http: 'GET :8080/status', leads: 'leads', commit: 'commit' },
-        client: {
-          to: 'n1',
-          http: 8080,
-          add: { do: 'POST /{value}', ok: 200 },
-          read: { do: 'GET /', ok: { 200: 'json' } },
-        },
-      },
+      system: subscribers(bug),
       plan: { host: 'lockstep', seed: 1, ...fields },
     });
     expect((await faultline('run', 'plan.yaml')).all).toMatch(result);
   },
 );
+
+test.skipIf(!available).each([
+  ['lazy', 'recovery: node behind while idle'],
+  ['trusting', 'recovery: node left behind'],
+])('a plan that names no faults finds the bug %s', { tags: ['deep'] }, async (bug, signature) => {
+  const faultline = smallStore({
+    system: subscribers(bug),
+    plan: { host: 'lockstep', workload: { name: 'set', keys: 1 }, explore: { keys: 1 } },
+  });
+  const { all } = await faultline(
+    'explore',
+    'plan.yaml',
+    '--seed',
+    '1',
+    '--seeds',
+    '40',
+    '--jobs',
+    '1',
+    '--no-shrink',
+  );
+  expect(all).toContain(`signature: '${signature}'`);
+});
