@@ -4,8 +4,7 @@
  *
  * The timeline is the only clock used, so the same experiment runs on child processes and in a simulation.
  */
-import { createBranching, type Branching } from '../../../nemesis/branching.ts';
-import { CLIENTS } from '../../../nemesis/host.ts';
+import { createBranching } from '../../../nemesis/branching.ts';
 import {
   assignLanes,
   CalmGate,
@@ -17,31 +16,23 @@ import {
 } from '../../../nemesis/index.ts';
 import type { NemesisContext } from '../../../nemesis/nemesis.ts';
 import { Occurrences } from '../../../nemesis/moments/occurrences.ts';
-import type { Invocation, SystemTraits } from '../../../systems/contract.ts';
 import { isProgram } from '../../../systems/program.ts';
-import { isRead } from '../../../systems/programs/kit/outcome.ts';
-import type { Workload } from '../../../workloads/types.ts';
-import type { Entry, Recorder } from '../../../history/recorder.ts';
+import type { Entry } from '../../../history/recorder.ts';
 import type { Host, HostEvent } from '../../hosts/host.ts';
-import { isSimulator } from '../../hosts/registry.ts';
 import type { Plan } from '../../plan/index.ts';
 import { watchForEarlyEnd } from './early-end.ts';
 import type { RunEvent } from './events.ts';
 import type { CutOff } from './executor.ts';
 import { runCalmPeriods } from './load/calm-periods.ts';
 import { runCalmPeriod, runFinalOperations, untilAborted } from './load/final-phase.ts';
-import type { WriteSource } from './load/final-write.ts';
-import { withSettlingFinalReads } from './load/final-read-waits.ts';
 import { nodesNeededByClients } from './load/needed-nodes.ts';
-import { GeneratedSource } from './load/generated-source.ts';
-import { ScriptedSource } from './load/listed-source.ts';
 import type { LiveControl, RunHandle } from './live.ts';
-import { Load } from './load/load.ts';
+import type { Load } from './load/load.ts';
+import { makeLoad, type RunContext } from './load/make-load.ts';
 import { PerSecondStats } from './load/per-second-stats.ts';
 import { restartAgain } from './second-restart.ts';
 import { deriveStreamSeed } from './seeds.ts';
 import { watchSteps } from './step-limit.ts';
-import { createRandom, subSeed, type Random } from '../../../nemesis/random.ts';
 import {
   needsFrequentPolls,
   POLL_INTERVAL_MS,
@@ -51,17 +42,6 @@ import {
   TRACE_EVERY_MS,
   type PolledNode,
 } from './recorders/statuses.ts';
-import type { Timeline } from '../../hosts/timeline.ts';
-import type { StatementLog } from './recorders/statement-log.ts';
-
-export interface RunContext {
-  readonly system: SystemTraits;
-  readonly workload: Workload;
-  readonly host: Host;
-  readonly timeline: Timeline;
-  readonly history: Recorder;
-  readonly statements?: StatementLog;
-}
 
 export interface ExperimentOptions {
   /** Ends the experiment early. Faults are healed, and the final reads are skipped. */
@@ -237,10 +217,6 @@ export async function runExperiment(
   }
 }
 
-function isWrite(request: Invocation): boolean {
-  return !isRead(request) && !(request.object === 'stream' && ['open', 'poll', 'close'].includes(request.f));
-}
-
 function haveAllNodesEnded(host: Host): boolean {
   return host.nodes.every((node) => ['halted', 'exited'].includes(host.state(node)));
 }
@@ -315,87 +291,4 @@ function createRunHandle(
     startFault: (entry) => !earlyEndSignal.aborted && (manualFaults()?.start(entry) ?? false),
     healFault: () => manualFaults()?.heal(),
   };
-}
-
-/**
- * Returns the random source that scatters operations in real time, which also makes clients take turns. Many bugs need
- * overlapping operations or are visible only to the clients of one node.
- *
- * Returns undefined for simulations, which must reproduce the unscattered runs of earlier releases and get their
- * variation elsewhere.
- */
-function createJitterRandom(plan: Plan, branching: Branching | undefined): Random | undefined {
-  return isSimulator(plan.host)
-    ? undefined
-    : createRandom(deriveStreamSeed(plan, 'workload', 'times'), branching);
-}
-
-function makeLoad(
-  plan: Plan,
-  { system, workload: asked, host, timeline, history, statements }: RunContext,
-  seconds: PerSecondStats | undefined,
-  replies: Occurrences,
-  onFirst: () => void,
-  onFailure: ExperimentOptions['onFailure'],
-): {
-  readonly load: Load;
-  readonly writes: WriteSource;
-  readonly succeededFunctions: ReadonlySet<string>;
-  readonly countSuccessfulWrites: () => number;
-} {
-  const { clients, rate, opTimeout, keys, operations, burst } = plan.workload;
-  const workload = adaptWorkload(system, asked, keys);
-  const clientSeed = deriveStreamSeed(plan, 'workload', CLIENTS);
-  const branching = createBranching(plan.branches, () => timeline.now());
-  const baseGenerator = workload.generator(
-    plan.workload,
-    createRandom(deriveStreamSeed(plan, 'workload', 'workload'), branching),
-  );
-  const generator = withSettlingFinalReads(baseGenerator, plan);
-  for (const { f, key, value } of operations ?? []) {
-    generator.listed?.({ f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) });
-  }
-  const succeededFunctions = new Set<string>();
-  const written = new Set<string>();
-  let writeCount = 0;
-  const load = new Load({
-    system,
-    config: { bugs: plan.system.bugs, options: plan.system.options, workload: workload.name },
-    workload,
-    source: operations
-      ? new ScriptedSource(operations, generator)
-      : new GeneratedSource(generator, rate, createJitterRandom(plan, branching), burst),
-    clients,
-    opTimeout,
-    timeline,
-    history,
-    clientEnv: (process, client) => host.clientEnv(subSeed(clientSeed, String(process)), client, process),
-    finalReadNodes: system.readsEachNode === true ? host.nodes : undefined,
-    onFailure,
-    onTrace: statements?.record.bind(statements),
-    onCompletion: (completion, latency, request, { f }) => {
-      if (completion.type === 'ok') {
-        if (succeededFunctions.size === 0) onFirst();
-        succeededFunctions.add(f);
-      }
-      seconds?.add(completion, latency);
-      const node = completion.node ?? (host.nodes.length === 1 ? host.nodes[0] : undefined);
-      if (completion.type !== 'ok' || !isWrite(request)) return;
-      written.add(f);
-      writeCount++;
-      if (node !== undefined) replies.add(node);
-    },
-  });
-  const writes = {
-    generator,
-    functions: written,
-    isRead: (one: Invocation) => isRead(workload.toClient(one)),
-  };
-  return { load, writes, succeededFunctions, countSuccessfulWrites: () => writeCount };
-}
-
-/** Adapts the workload to use transactions if the system's client lacks an operation that the workload needs. */
-function adaptWorkload({ operations }: SystemTraits, workload: Workload, keys: number): Workload {
-  const isOffered = workload.needs.every((word) => operations.includes(word));
-  return isOffered ? workload : { ...workload, ...workload.inTransactions?.({ keys }) };
 }

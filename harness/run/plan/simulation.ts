@@ -13,7 +13,8 @@ import { SimHost, type FateListener } from '../../hosts/javascript/sim/index.ts'
 import { loadModuleSystem } from '../../hosts/system.ts';
 import { loadPlanWorkload, type Plan } from '../../plan/index.ts';
 import type { RunEvent } from './events.ts';
-import { runExperiment, hostEventToEntry, type RunContext } from './experiment.ts';
+import { runExperiment, hostEventToEntry } from './experiment.ts';
+import type { RunContext } from './load/make-load.ts';
 import { longestDuration } from './load/final-phase.ts';
 import { watchRequiredMarks } from './recorders/reached.ts';
 import { deriveStreamSeed } from './seeds.ts';

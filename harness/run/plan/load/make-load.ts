@@ -1,0 +1,117 @@
+/** Builds the clients of a run from its plan, and tracks which of their operations have succeeded. */
+import type { Recorder } from '../../../../history/recorder.ts';
+import { createBranching, type Branching } from '../../../../nemesis/branching.ts';
+import { CLIENTS } from '../../../../nemesis/host.ts';
+import type { Occurrences } from '../../../../nemesis/moments/occurrences.ts';
+import { createRandom, subSeed, type Random } from '../../../../nemesis/random.ts';
+import type { Invocation, SystemTraits } from '../../../../systems/contract.ts';
+import { isRead } from '../../../../systems/programs/kit/outcome.ts';
+import type { Workload } from '../../../../workloads/types.ts';
+import type { Host } from '../../../hosts/host.ts';
+import { isSimulator } from '../../../hosts/registry.ts';
+import type { Timeline } from '../../../hosts/timeline.ts';
+import type { Plan } from '../../../plan/index.ts';
+import type { StatementLog } from '../recorders/statement-log.ts';
+import { deriveStreamSeed } from '../seeds.ts';
+import { withSettlingFinalReads } from './final-read-waits.ts';
+import type { WriteSource } from './final-write.ts';
+import { GeneratedSource } from './generated-source.ts';
+import { ScriptedSource } from './listed-source.ts';
+import { Load } from './load.ts';
+import type { PerSecondStats } from './per-second-stats.ts';
+
+export interface RunContext {
+  readonly system: SystemTraits;
+  readonly workload: Workload;
+  readonly host: Host;
+  readonly timeline: Timeline;
+  readonly history: Recorder;
+  readonly statements?: StatementLog;
+}
+
+/**
+ * Returns the random source that scatters operations in real time, which also makes clients take turns. Many bugs need
+ * overlapping operations or are visible only to the clients of one node.
+ *
+ * Returns undefined for simulations, which must reproduce the unscattered runs of earlier releases and get their
+ * variation elsewhere.
+ */
+function createJitterRandom(plan: Plan, branching: Branching | undefined): Random | undefined {
+  return isSimulator(plan.host)
+    ? undefined
+    : createRandom(deriveStreamSeed(plan, 'workload', 'times'), branching);
+}
+
+export function makeLoad(
+  plan: Plan,
+  { system, workload: asked, host, timeline, history, statements }: RunContext,
+  seconds: PerSecondStats | undefined,
+  replies: Occurrences,
+  onFirst: () => void,
+  onFailure: ((error: unknown) => void) | undefined,
+): {
+  readonly load: Load;
+  readonly writes: WriteSource;
+  readonly succeededFunctions: ReadonlySet<string>;
+  readonly countSuccessfulWrites: () => number;
+} {
+  const { clients, rate, opTimeout, keys, operations, burst } = plan.workload;
+  const workload = adaptWorkload(system, asked, keys);
+  const clientSeed = deriveStreamSeed(plan, 'workload', CLIENTS);
+  const branching = createBranching(plan.branches, () => timeline.now());
+  const baseGenerator = workload.generator(
+    plan.workload,
+    createRandom(deriveStreamSeed(plan, 'workload', 'workload'), branching),
+  );
+  const generator = withSettlingFinalReads(baseGenerator, plan);
+  for (const { f, key, value } of operations ?? []) {
+    generator.listed?.({ f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) });
+  }
+  const succeededFunctions = new Set<string>();
+  const written = new Set<string>();
+  let writeCount = 0;
+  const load = new Load({
+    system,
+    config: { bugs: plan.system.bugs, options: plan.system.options, workload: workload.name },
+    workload,
+    source: operations
+      ? new ScriptedSource(operations, generator)
+      : new GeneratedSource(generator, rate, createJitterRandom(plan, branching), burst),
+    clients,
+    opTimeout,
+    timeline,
+    history,
+    clientEnv: (process, client) => host.clientEnv(subSeed(clientSeed, String(process)), client, process),
+    finalReadNodes: system.readsEachNode === true ? host.nodes : undefined,
+    onFailure,
+    onTrace: statements?.record.bind(statements),
+    onCompletion: (completion, latency, request, { f }) => {
+      if (completion.type === 'ok') {
+        if (succeededFunctions.size === 0) onFirst();
+        succeededFunctions.add(f);
+      }
+      seconds?.add(completion, latency);
+      const node = completion.node ?? (host.nodes.length === 1 ? host.nodes[0] : undefined);
+      if (completion.type !== 'ok' || !isWrite(request)) return;
+      written.add(f);
+      writeCount++;
+      if (node !== undefined) replies.add(node);
+    },
+  });
+  const writes = {
+    generator,
+    functions: written,
+    isRead: (one: Invocation) => isRead(workload.toClient(one)),
+  };
+  return { load, writes, succeededFunctions, countSuccessfulWrites: () => writeCount };
+}
+
+/** Adapts the workload to use transactions if the system's client lacks an operation that the workload needs. */
+function adaptWorkload({ operations }: SystemTraits, workload: Workload, keys: number): Workload {
+  const isOffered = workload.needs.every((word) => operations.includes(word));
+  return isOffered ? workload : { ...workload, ...workload.inTransactions?.({ keys }) };
+}
+
+function isWrite(request: Invocation): boolean {
+  return !isRead(request) && !(request.object === 'stream' && ['open', 'poll', 'close'].includes(request.f));
+}
