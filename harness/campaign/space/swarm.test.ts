@@ -289,6 +289,25 @@ test('a seed that the fallback host cannot start stays unknown, with both reason
   expect(discarded).toEqual([crashed, crashed, crashed, crashed]);
 });
 
+test.each([
+  ['no /dev/fuse', 'n1 is not ready; host proxies could not run it either: no /dev/fuse\nits log'],
+  ['n1 is not ready', 'n1 is not ready\nits log'],
+])(
+  'if the fallback host fails with "%s", the error of the first host still comes first',
+  async (second, error) => {
+    const runSeed = withFallback(
+      async ({ host }) => ({
+        kind: 'crashed',
+        error: host === 'netns' ? 'n1 is not ready\nits log' : second,
+      }),
+      'proxies',
+      () => undefined,
+    );
+    for (const plan of drawPlans(swarmSpaceOf(''), 4))
+      expect(await runSeed(plan, new AbortController().signal)).toEqual({ kind: 'crashed', error });
+  },
+);
+
 test('if a seed has run on the preferred host, explore keeps trying that host although later seeds need the fallback', async () => {
   const undecided = [{ checker: 'netns', kind: 'unsupported', summary: 'unsupported' }];
   const runSeed = withFallback(

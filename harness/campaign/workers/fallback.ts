@@ -3,7 +3,7 @@ import type { NemesisEntry } from '../../../nemesis/faults/index.ts';
 import { isFileMoment, isThreadMoment } from '../../../nemesis/moments/moment.ts';
 import { hosts } from '../../hosts/registry.ts';
 import type { Plan } from '../../plan/index.ts';
-import type { JudgedSeed, SeedOutcome } from '../outcome.ts';
+import type { SeedOutcome } from '../outcome.ts';
 import { createBusyLoopPredictor } from '../space/spinning.ts';
 
 type RunSeed = (plan: Plan, signal: AbortSignal) => Promise<SeedOutcome>;
@@ -39,14 +39,16 @@ export function withFallback(
     if (outcome.kind === 'crashed') {
       // The machine may lack what the seed's faults need in real time, which is no error of the plan.
       unfinished ??= await run(plan, signal);
-      if (unfinished.kind === 'judged') {
-        discard(outcome);
-        return withFallbackError(
-          unfinished,
-          plan.host,
-          `${host} could not run it either: ${firstLine(outcome.error)}`,
-        );
-      }
+      discard(outcome);
+      const isSameError =
+        unfinished.kind === 'crashed' && firstLine(unfinished.error) === firstLine(outcome.error);
+      return isSameError
+        ? unfinished
+        : withFallbackError(
+            unfinished,
+            plan.host,
+            `${host} could not run it either: ${firstLine(outcome.error)}`,
+          );
     }
     if (unfinished !== undefined) discard(unfinished);
     return outcome.kind === 'judged'
@@ -57,7 +59,9 @@ export function withFallback(
 
 const firstLine = (text: string): string => text.split('\n', 1)[0]!;
 
-function withFallbackError(seed: JudgedSeed, host: Plan['host'], error: string): JudgedSeed {
+function withFallbackError(seed: SeedOutcome, host: Plan['host'], error: string): SeedOutcome {
+  if (seed.kind === 'crashed') return { ...seed, error: seed.error.replace(/$/m, () => `; host ${error}`) };
+  if (seed.kind !== 'judged') return seed;
   const undecided = seed.undecided.map((check) =>
     check.checker === host ? { ...check, summary: `${check.summary}; host ${error}` } : check,
   );
