@@ -3,8 +3,13 @@
  * with a majority, so no operation shows a node that never rejoins.
  */
 import { observationOf, type Observation } from '../../../../checkers/invariants/status/observation.ts';
-import { maxOf, toExactJson } from '../../../../checkers/invariants/status/exact-numbers.ts';
+import {
+  maxOf,
+  toExactJson,
+  type ExactNumber,
+} from '../../../../checkers/invariants/status/exact-numbers.ts';
 import type { LaggingNode } from '../../../../checkers/run/catch-up.ts';
+import type { Json } from '../../../../history/op.ts';
 import type { NodeId, ProgramStatus } from '../../../../systems/contract.ts';
 import type { Timeline } from '../../../hosts/timeline.ts';
 import { hasExemptRole, type Member } from './members.ts';
@@ -63,7 +68,7 @@ export async function awaitCatchUp(options: CatchUpOptions): Promise<readonly La
       const lag = target && lagOf(member, status, target.status);
       if (target === undefined || lag === undefined) return [];
       targets.set(node, target);
-      const progress = toExactJson([status?.commit, status?.applied, status?.logEnd, status?.snapshot]);
+      const progress = progressTowards(lag.field && target.status[lag.field], status);
       // The lag proves nothing unless the cluster works, and the field is one that a write moves.
       const isLeaderAhead =
         leader !== undefined &&
@@ -82,6 +87,12 @@ export async function awaitCatchUp(options: CatchUpOptions): Promise<readonly La
     }
     await patience.pause(signal);
   }
+}
+
+/** Indexes count only up to the target, or a log that grows with each write would hide a commit index that stands still. */
+function progressTowards(target: ExactNumber | undefined, status: Status | undefined): Json {
+  const indexes = [status?.commit, status?.applied, status?.logEnd, status?.snapshot];
+  return toExactJson(indexes.map((index) => ((index ?? 0) > (target ?? Infinity) ? target : index)));
 }
 
 /** Some programs report their progress only while they lead, and 0 otherwise. */

@@ -60,6 +60,16 @@ describe('catching up', () => {
   test.each<[string, Third, string]>([
     ['whose commit index stands still', () => ({ commit: 7 }), 'node left behind'],
     ['that stops applying', () => ({ applied: 7 }), 'node left behind'],
+    [
+      'that appends but stops committing',
+      (_, writes) => ({ commit: 7, logEnd: 100 + writes }),
+      'node left behind',
+    ],
+    [
+      'that commits but stops applying',
+      (_, writes) => ({ commit: 100 + writes, applied: 7 }),
+      'node left behind',
+    ],
     ['that still leads an old term', () => ({ role: 'leader', term: 1, commit: 7 }), 'node left behind'],
     [
       'that stays a candidate',
@@ -83,6 +93,10 @@ describe('catching up', () => {
       (seconds) => ({ commit: Math.floor(seconds * 3.5) }),
     ],
     ['that learns of a commit only with the next write', (_, writes) => ({ commit: 99 + writes })],
+    [
+      'that fetches its log for three times the limit before it commits',
+      (seconds) => (seconds < 30 ? { commit: 7, applied: 7, logEnd: Math.floor(7 + 3 * seconds) } : {}),
+    ],
     ['that is a witness', () => ({ role: 'witness', commit: 0 })],
     ['that has no state machine', () => ({ applied: 0 })],
   ])('a member %s has recovered', async (_, third) => {
