@@ -1,11 +1,13 @@
 /** Judges the `calm` entry, with which the runner records a lack of progress while no fault was active. */
+import { invalidResultFields } from '../anomalies.ts';
 import type { CheckResult } from '../types.ts';
-import { describeLag, type LaggingNode } from './catch-up.ts';
+import { describeLag, judgeCatchUp, type CatchUpReport, type LaggingNode } from './catch-up.ts';
 
 export type CalmReport = {
   /** How long the nodes stood still, or in what time the leaders followed each other, in ms. */
   readonly within: number;
   readonly lagging: readonly LaggingNode[];
+  /** The last leaders of the series. */
   readonly leaders: readonly { readonly node: string; readonly term: string }[];
   /** Set where a slow machine may be the cause. */
   readonly isRealTime?: boolean;
@@ -23,8 +25,22 @@ export function judgeCalmPeriod({
     ...lagging.map(describeLag),
     ...leaders.map(({ node, term }) => `${node} led term ${term}`),
   ];
-  const summary = `${kind}, in ${within / 1000} s without faults: ${evidence.join('; ')}; if that is by design, set \`calm: none\``;
+  const summary = `${kind}, in ${within / 1000} s without faults: ${evidence.join('; ')}; raise \`settle\` if that ends later, or set \`calm: ${lagging.length > 0 ? 'loaded' : 'none'}\` if it is by design`;
   return isRealTime === true
     ? { verdict: 'unknown', summary }
     : { verdict: 'invalid', summary, anomalies: [{ kind, summary }] };
+}
+
+/** Judges both reports. A node that is left behind for good was also behind while idle, which is then no second finding. */
+export function judgeProgress(
+  calm: CalmReport | undefined,
+  catchUp: CatchUpReport | undefined,
+): ReturnType<typeof judgeCatchUp> {
+  const period = calm && judgeCalmPeriod(calm);
+  const end = catchUp && judgeCatchUp(catchUp);
+  const isLeftBehind = ({ node }: LaggingNode): boolean =>
+    catchUp!.lagging.some((one) => one.node === node && one.state === 'stalled');
+  if (period?.anomalies === undefined || end?.anomalies === undefined) return { ...period, ...end };
+  const isSeparate = calm!.leaders.length > 0 || !calm!.lagging.every(isLeftBehind);
+  return isSeparate ? invalidResultFields([...end.anomalies, ...period.anomalies], '; ') : end;
 }

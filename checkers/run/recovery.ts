@@ -18,8 +18,8 @@
 import { isClientOp, type Json, type Op } from '../../history/op.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { formatNsAsSeconds } from '../wording.ts';
-import { judgeCalmPeriod, type CalmReport } from './calm.ts';
-import { judgeCatchUp, type CatchUpReport } from './catch-up.ts';
+import { judgeProgress, type CalmReport } from './calm.ts';
+import type { CatchUpReport } from './catch-up.ts';
 import { reportsAbsence } from './error-kind.ts';
 import { FaultLog } from './faults.ts';
 import { ErrorCounts } from './function-outcomes.ts';
@@ -174,8 +174,7 @@ export class RecoveryChecker implements Checker {
     if (writeFailure === undefined)
       return {
         ...result('valid', answered + (this.#finalWrite ? ', and a final write succeeded' : '')),
-        ...(this.#calm && judgeCalmPeriod(this.#calm)),
-        ...(this.#catchUp && judgeCatchUp(this.#catchUp)),
+        ...judgeProgress(this.#calm, this.#catchUp),
       };
     const unwritable = `reads are answered, but no write succeeded after everything was healed; ${writeFailure}${this.#describeLastWriter()}`;
     if (!this.#faults.faults.some(({ mayHalt }) => mayHalt.length > 0)) return result('unknown', unwritable);

@@ -38,6 +38,12 @@ test.each<[string, string, Json, RegExp]>([
     /In 4 s without a fault, n2 led term 7/,
   ],
   [
+    'writes stuck',
+    'recovery',
+    { stuck: { within: 60_000 }, unanswered: [], calm: { within: 4000, lagging: [LAG], leaders: [] } },
+    /^(?!.*no progress)/,
+  ],
+  [
     'rejoined node without data',
     'replicas',
     { nodes: ['n1', 'n2'], unread: { n3: 'status 404' }, differences: [], within: 1 },

@@ -19,7 +19,9 @@ export function catchUpExplainer(check: CheckResult): ViolationExplainer {
 }
 
 export function calmExplainer(check: CheckResult): ViolationExplainer {
-  const { lagging = [], leaders = [], within = 0 } = detailsOf([check], 'recovery')?.calm ?? {};
+  const { calm, stuck } = detailsOf([check], 'recovery') ?? {};
+  // If the system stalled afterwards, that is the finding.
+  const { lagging = [], leaders = [], within = 0 } = (stuck == null ? calm : undefined) ?? {};
   const period = `${within / 1000} s without a fault`;
   if (lagging.length > 0)
     return explainerOf(true, 'node behind while idle', withLeaders(lagging), [
@@ -33,7 +35,7 @@ export function calmExplainer(check: CheckResult): ViolationExplainer {
     [],
     [
       `In ${period}, ${leaders.map(({ node, term }) => `${node} led term ${term}`).join(', ')}.`,
-      'If leaders are meant to take turns, set `calm: none`.',
+      'If the elections end later, raise `settle`. If leaders are meant to take turns, set `calm: none`.',
     ],
   );
 }

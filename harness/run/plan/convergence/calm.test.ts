@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { judgeCalmPeriod } from '../../../../checkers/run/calm.ts';
+import { judgeCalmPeriod, judgeProgress } from '../../../../checkers/run/calm.ts';
 import type { ProgramStatus } from '../../../../systems/contract.ts';
 import type { Timeline } from '../../../hosts/timeline.ts';
 import { awaitProgress, watchCalmPeriod } from './calm.ts';
@@ -12,6 +12,9 @@ const lateFollower: Changes = (seconds) => ({ n3: { commit: seconds < 30 ? 5 : 9
 const elections =
   (count: number): Changes =>
   (seconds) => ({ n1: { term: 1 + Math.min(count, Math.floor(seconds)) } });
+const electionsAt =
+  (...times: number[]): Changes =>
+  (seconds) => ({ n1: { term: 1 + times.filter((time) => time <= seconds).length } });
 
 /** Returns the options for watching three nodes, and aborts after `limit` ms. */
 function clusterWith(changesAt: Changes, limit = Infinity) {
@@ -50,9 +53,13 @@ test.each<[string, string | undefined, Changes, object?]>([
     () => ({ n2: { commit: 8 }, n3: { commit: 8, logEnd: 9 } }),
   ],
   ['one that also lacks the entry', BEHIND, () => ({ n2: { commit: 8 }, n3: { commit: 8, logEnd: 8 } })],
-  ['four elections', undefined, elections(4)],
-  ['five elections', DEPOSED, elections(5)],
-  ['five elections under load', DEPOSED, elections(5), { write: () => Promise.resolve() }],
+  ['four elections in 20 s', undefined, electionsAt(2, 8, 14, 20)],
+  ['five elections in 21 s', DEPOSED, electionsAt(1, 6, 11, 16, 21)],
+  ['a series of elections with a pause', DEPOSED, electionsAt(1, 2, 3, 4, 5, 15, 25)],
+  ['elections that end within the patience', undefined, elections(19)],
+  ['elections that outlast it', DEPOSED, elections(20)],
+  ['the same with a longer `settle`', undefined, elections(20), { minPatience: 30_000 }],
+  ['the same under load', DEPOSED, elections(20), { write: () => Promise.resolve() }],
 ])('a calm period with %s gives the finding %s', async (_, kind, changesAt, options = {}) => {
   const report = await watchCalmPeriod({
     ...clusterWith(changesAt),
@@ -84,4 +91,19 @@ test.each<[string, number, Changes, { maxWatch?: number; servesFrom?: number }?]
   const cluster = clusterWith(changesAt, 60_000);
   await awaitProgress({ ...cluster, maxWatch, isServing: () => cluster.timeline.now() >= servesFrom });
   expect(cluster.timeline.now() / 1000).toBe(seconds);
+});
+
+const lagOf = (node: string) =>
+  ({ node, leader: 'n1', role: 'follower', field: 'commit', state: 'stalled' }) as const;
+
+test.each([
+  ['its own lag', { lagging: [lagOf('n3')] }, []],
+  ['the lag of another node', { lagging: [lagOf('n2'), lagOf('n3')] }, [BEHIND]],
+  ['elections', { leaders: [{ node: 'n1', term: '9' }] }, [DEPOSED]],
+])('after %s in a calm period, a node left behind hides no other finding', (_, calm, others) => {
+  const { anomalies } = judgeProgress(
+    { within: 1000, lagging: [], leaders: [], ...calm },
+    { within: 1000, isVirtual: true, lagging: [lagOf('n3')] },
+  );
+  expect(anomalies!.map(({ kind }) => kind)).toEqual(['node left behind', ...others]);
 });

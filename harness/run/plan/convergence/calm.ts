@@ -4,8 +4,8 @@
  *
  * - Without load, every member reaches its leader's commit index. A member is left behind if it stands still for the whole patience
  *   and lacks committed entries, or another follower has the index. In some protocols no follower learns of the last commit.
- * - A leader stays in office. One or two elections may be late effects of the faults, so only a series counts. After each, the
- *   new leader is watched for longer.
+ * - A leader stays in office. Elections may be late effects of the faults, as when two nodes have not reconnected yet, so only
+ *   a series that outlasts the patience counts. The more elections there were, the longer the new leader is watched.
  */
 import {
   maxOf,
@@ -21,8 +21,8 @@ import { exactStatuses, leaderOf, type Statuses } from './catch-up.ts';
 import { hasExemptRole, type Member } from './members.ts';
 import { Patience } from './patience.ts';
 
-/** In multiples of the system's pace: how long a node may stand still, and how long the first leader and later ones are watched. */
-const PACES = { patience: 20, firstLeader: 2, laterLeader: 6 } as const;
+/** In multiples of the system's pace: how long a node may stand still, and how long the first leader, later ones and one in a series are watched. */
+const PACES = { patience: 20, firstLeader: 2, laterLeader: 6, inSeries: 12 } as const;
 /** A shorter pace is below the resolution of the polls, and a longer one is mostly the loading of the program. */
 const PACE_MS = { min: 2 * POLL_INTERVAL_MS, max: 3000 } as const;
 const MAX_DEPOSITIONS = 5;
@@ -71,9 +71,13 @@ export async function watchCalmPeriod(options: CalmOptions): Promise<CalmReport 
     const statuses = exactStatuses(await options.poll());
     if (!hasCommit(statuses)) break;
     for (const all of addNewLeaders(leadersByGroup, statuses, options)) {
-      watchedUntil = timeline.now() + pace * (all.length === 1 ? PACES.firstLeader : PACES.laterLeader);
-      if (all.length <= MAX_DEPOSITIONS) continue;
-      const leaders = all.map((one) => ({ node: one.node, term: String(one.term) }));
+      const isSeries = all.length > MAX_DEPOSITIONS;
+      const usualPaces = all.length === 1 ? PACES.firstLeader : PACES.laterLeader;
+      watchedUntil = timeline.now() + pace * (isSeries ? PACES.inSeries : usualPaces);
+      if (!isSeries || timeline.now() - start < within) continue;
+      const leaders = all
+        .slice(-MAX_DEPOSITIONS - 1)
+        .map((one) => ({ node: one.node, term: String(one.term) }));
       return { within: Math.round(timeline.now() - start), lagging: [], leaders };
     }
     const lags = members.map((member) => (write ? undefined : idleLagOf(member, statuses, options)));
