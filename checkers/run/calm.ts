@@ -1,5 +1,5 @@
 /** Judges the `calm` entry, with which the runner records a lack of progress while no fault was active. */
-import { invalidResultFields } from '../anomalies.ts';
+import { firstOfEachKind, invalidResultFields } from '../anomalies.ts';
 import type { CheckResult } from '../types.ts';
 import { describeLag, judgeCatchUp, type CatchUpReport, type LaggingNode } from './catch-up.ts';
 
@@ -31,16 +31,17 @@ export function judgeCalmPeriod({
     : { verdict: 'invalid', summary, anomalies: [{ kind, summary }] };
 }
 
-/** Judges both reports. A node that is left behind for good was also behind while idle, which is then no second finding. */
+/** Judges all reports of a run. A node that is left behind for good was also behind while idle, which is then no second finding. */
 export function judgeProgress(
-  calm: CalmReport | undefined,
+  periods: readonly CalmReport[],
   catchUp: CatchUpReport | undefined,
 ): ReturnType<typeof judgeCatchUp> {
-  const period = calm && judgeCalmPeriod(calm);
-  const end = catchUp && judgeCatchUp(catchUp);
   const isLeftBehind = ({ node }: LaggingNode): boolean =>
-    catchUp!.lagging.some((one) => one.node === node && one.state === 'stalled');
-  if (period?.anomalies === undefined || end?.anomalies === undefined) return { ...period, ...end };
-  const isSeparate = calm!.leaders.length > 0 || !calm!.lagging.every(isLeftBehind);
-  return isSeparate ? invalidResultFields([...end.anomalies, ...period.anomalies], '; ') : end;
+    catchUp?.lagging.some((one) => one.node === node && one.state === 'stalled') === true;
+  const results = periods
+    .filter(({ leaders, lagging }) => leaders.length > 0 || !lagging.every(isLeftBehind))
+    .map(judgeCalmPeriod);
+  const end = catchUp && judgeCatchUp(catchUp);
+  const anomalies = firstOfEachKind([end, ...results].flatMap((result) => result?.anomalies ?? []));
+  return { ...results[0], ...end, ...(anomalies.length > 1 && invalidResultFields(anomalies, '; ')) };
 }

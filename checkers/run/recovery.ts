@@ -66,7 +66,7 @@ export class RecoveryChecker implements Checker {
   /** The last success of each function, and the errors of that function on the same node since. */
   readonly #lastSuccesses = new Map<string, { readonly op: Op; errors?: ErrorCounts }>();
   #finalWrite: Op | undefined;
-  #calm: CalmReport | undefined;
+  readonly #calmReports: CalmReport[] = [];
   #catchUp: CatchUpReport | undefined;
   #recoveryTimeoutOp: Op | undefined;
 
@@ -81,7 +81,7 @@ export class RecoveryChecker implements Checker {
     if (op.process === 'host' && op.f === 'node.status') this.#nodes[op.node ?? ''] = op.value ?? null;
     if (op.process === 'runner' && op.f === 'final-write') this.#finalWrite = op;
     if (op.process === 'runner' && op.f === 'catch-up') this.#catchUp = op.value as CatchUpReport;
-    if (op.process === 'runner' && op.f === 'calm') this.#calm = op.value as CalmReport;
+    if (op.process === 'runner' && op.f === 'calm') this.#calmReports.push(op.value as CalmReport);
     this.#faults.push(op);
     if (op.process === 'runner' && op.f === 'stuck') this.#recoveryTimeoutOp = op;
     if (op.process === 'runner' && op.f === 'final-reads') this.#startTime = op.time;
@@ -116,7 +116,7 @@ export class RecoveryChecker implements Checker {
       seconds,
       ...(this.#finalWrite && { write: this.#finalWrite.value ?? null }),
       ...(this.#catchUp && { catchUp: this.#catchUp }),
-      ...(this.#calm && { calm: this.#calm }),
+      ...(this.#calmReports[0] && { calm: this.#calmReports[0] }),
       stuck: this.#recoveryTimeoutOp === undefined ? null : { within: timeLimit, nodes: this.#nodes },
     };
     const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
@@ -174,7 +174,7 @@ export class RecoveryChecker implements Checker {
     if (writeFailure === undefined)
       return {
         ...result('valid', answered + (this.#finalWrite ? ', and a final write succeeded' : '')),
-        ...judgeProgress(this.#calm, this.#catchUp),
+        ...judgeProgress(this.#calmReports, this.#catchUp),
       };
     const unwritable = `reads are answered, but no write succeeded after everything was healed; ${writeFailure}${this.#describeLastWriter()}`;
     if (!this.#faults.faults.some(({ mayHalt }) => mayHalt.length > 0)) return result('unknown', unwritable);

@@ -23,7 +23,7 @@ import type { Plan } from '../../plan/index.ts';
 import { watchForEarlyEnd } from './early-end.ts';
 import type { RunEvent } from './events.ts';
 import type { CutOff } from './executor.ts';
-import { runCalmPeriods } from './load/calm-periods.ts';
+import { runCalmPeriods, runWithheldLoad } from './load/calm-periods.ts';
 import { runCalmPeriod, runFinalOperations, untilAborted } from './load/final-phase.ts';
 import { nodesNeededByClients } from './load/needed-nodes.ts';
 import type { LiveControl, RunHandle } from './live.ts';
@@ -179,8 +179,11 @@ export async function runExperiment(
         history.record({ process: 'host', type: 'info', f: 'traffic', value: traffic });
       const phase = { ...stage, load, writes, succeededFunctions, faults: happened, signal };
       // A run that has ended early has few steps left, or nothing more to show.
-      const calmKinds = earlyEndController.signal.aborted ? [] : [plan.calm, unfinishedCalm];
-      if (calmKinds.includes('idle')) await runCalmPeriod(plan, 'idle', phase, firstSuccessMs);
+      const calmKinds = earlyEndController.signal.aborted ? [] : [plan.calm, unfinishedCalm?.kind];
+      const hasFinding =
+        calmKinds.includes('idle') && (await runCalmPeriod(plan, 'idle', phase, firstSuccessMs));
+      if (hasFinding && unfinishedCalm && plan.onViolation === 'continue')
+        await runWithheldLoad(unfinishedCalm, phase);
       history.record({ process: 'runner', type: 'info', f: 'final-reads' });
       onEvent({ kind: 'final-reads', ms: ms() });
       let hasStatuses = false;

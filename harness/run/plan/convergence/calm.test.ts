@@ -99,10 +99,11 @@ const lagOf = (node: string) =>
 test.each([
   ['its own lag', { lagging: [lagOf('n3')] }, []],
   ['the lag of another node', { lagging: [lagOf('n2'), lagOf('n3')] }, [BEHIND]],
+  ['both', [{ lagging: [lagOf('n2')] }, { leaders: [{ node: 'n1', term: '9' }] }], [BEHIND, DEPOSED]],
   ['elections', { leaders: [{ node: 'n1', term: '9' }] }, [DEPOSED]],
 ])('after %s in a calm period, a node left behind hides no other finding', (_, calm, others) => {
   const { anomalies } = judgeProgress(
-    { within: 1000, lagging: [], leaders: [], ...calm },
+    [calm].flat().map((one) => ({ within: 1000, lagging: [], leaders: [], ...one })),
     { within: 1000, isVirtual: true, lagging: [lagOf('n3')] },
   );
   expect(anomalies!.map(({ kind }) => kind)).toEqual(['node left behind', ...others]);

@@ -49,6 +49,8 @@ export async function awaitCatchUp(options: CatchUpOptions): Promise<readonly La
   const patience = new Patience(timeline, limit);
   /** The first status that showed the leader of each waiting node. */
   const targets = new Map<NodeId, Leader>();
+  /** The nodes whose target a leader has passed. During an election there is none to show that. */
+  const overtaken = new Set<NodeId>();
   let waiting = members;
   let nextWrite = timeline.now() + WRITE_INTERVAL_MS / 4;
   let hasWritten = false;
@@ -70,9 +72,9 @@ export async function awaitCatchUp(options: CatchUpOptions): Promise<readonly La
       targets.set(node, target);
       const progress = progressTowards(lag.field && target.status[lag.field], status);
       // The lag proves nothing unless the cluster works, and the field is one that a write moves.
-      const isLeaderAhead =
-        leader !== undefined &&
-        (lag.field === undefined || (leader.status[lag.field] ?? 0) > target.status[lag.field]!);
+      if (lag.field !== undefined && (leader?.status[lag.field] ?? 0) > target.status[lag.field]!)
+        overtaken.add(node);
+      const isLeaderAhead = lag.field === undefined ? leader !== undefined : overtaken.has(node);
       const isFollowed = lag.field === undefined || isReportedByFollowers(lag.field, target.node, statuses);
       const isStalled = patience.isStalled(node, progress);
       const state = !isStalled ? 'slow' : hasWritten && isLeaderAhead && isFollowed ? 'stalled' : 'uncertain';
@@ -93,6 +95,22 @@ export async function awaitCatchUp(options: CatchUpOptions): Promise<readonly La
 function progressTowards(target: ExactNumber | undefined, status: Status | undefined): Json {
   const indexes = [status?.commit, status?.applied, status?.logEnd, status?.snapshot];
   return toExactJson(indexes.map((index) => ((index ?? 0) > (target ?? Infinity) ? target : index)));
+}
+
+/** Returns the members that report less progress than their leader, or undefined if no leader reports any. */
+export function membersBehind(
+  members: readonly Member[],
+  statuses: Statuses,
+  leaderRole: string,
+): readonly NodeId[] | undefined {
+  const progressOf = (status: Status | undefined): ExactNumber => status?.applied ?? status?.commit ?? -1;
+  const targets = members.map((member) =>
+    progressOf(leaderOf(member, members, statuses, leaderRole)?.status),
+  );
+  if (targets.every((target) => target < 0)) return undefined;
+  return members
+    .map(({ node }) => node)
+    .filter((node, nth) => progressOf(statuses.get(node)) < targets[nth]!);
 }
 
 /** Some programs report their progress only while they lead, and 0 otherwise. */

@@ -24,7 +24,10 @@ describe('catching up', () => {
   type Third = (seconds: number, writes: number) => Partial<ProgramStatus> | undefined;
 
   /** n1 leads and n2 follows it closely, from index 100 on. */
-  async function judge(third: Third, { isVirtual = true, isWritable = true, second = {} } = {}) {
+  async function judge(
+    third: Third,
+    { isVirtual = true, isWritable = true, second = {}, leadsUntil = Infinity } = {},
+  ) {
     const timeline = instantTimeline();
     let writes = 0;
     const status = (role: string): ProgramStatus => ({
@@ -38,7 +41,7 @@ describe('catching up', () => {
       const own = third(timeline.now() / 1000, writes);
       return Promise.resolve(
         new Map([
-          ['n1', status('leader')],
+          ['n1', status(timeline.now() < leadsUntil ? 'leader' : 'follower')],
           ['n2', { ...status('follower'), ...second }],
           ['n3', own && { ...status('follower'), ...own }],
         ]),
@@ -108,6 +111,10 @@ describe('catching up', () => {
     const idle = await judge(() => ({ commit: 7 }), { isWritable: false });
     for (const { verdict, warnings } of [slow, idle])
       expect([verdict, warnings?.length]).toEqual([undefined, 1]);
+  });
+
+  test('a member that stands still is a finding even if the wait ends during an election', async () => {
+    expect((await judge(() => ({ commit: 7 }), { leadsUntil: LIMIT_MS - 1000 })).verdict).toBe('invalid');
   });
 
   test('a commit index of 0 is a finding on one follower, and only a warning on all of them', async () => {

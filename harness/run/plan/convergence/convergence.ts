@@ -1,4 +1,6 @@
 /** The last step of a program's run: every member must catch up with its leader, and all must hold the same data. */
+import type { ReplicaDifference, ReplicaReport } from '../../../../checkers/run/replicas.ts';
+import { isList } from '../../../../history/json.ts';
 import type { Entry, Recorder } from '../../../../history/recorder.ts';
 import type { Invocation, NodeId, ProgramStatus, SystemTraits } from '../../../../systems/contract.ts';
 import type { Plan } from '../../../plan/index.ts';
@@ -7,7 +9,7 @@ import type { Timeline } from '../../../hosts/timeline.ts';
 import { runFinalWrite, type FinalWrite, type WriteSource } from '../load/final-write.ts';
 import type { Load } from '../load/load.ts';
 import { POLL_INTERVAL_MS, recordStatuses } from '../recorders/statuses.ts';
-import { awaitCatchUp } from './catch-up.ts';
+import { awaitCatchUp, exactStatuses, membersBehind } from './catch-up.ts';
 import { hasExemptRole, type Member } from './members.ts';
 import { ReplicaReads } from './replica-reads.ts';
 
@@ -29,11 +31,18 @@ interface ConvergenceOptions {
 const SET_CHECKS = ['set', 'set-full', 'everywhere'];
 /** The invariants confirm a response by its neighbours, so they need this many more to see the state at rest. */
 const ROUNDS_AT_REST = 3;
+/** Most followers learn of the last commit within this many polls, without a further write. */
+const ROUNDS_FOR_HEARTBEAT = 8;
 
 export class Convergence {
   readonly #plan: Plan;
   readonly #options: ConvergenceOptions;
   readonly #replicas: ReplicaReads | undefined;
+  readonly #createReads: () => ReplicaReads;
+  readonly #keyCount: number;
+  /** A lasting difference that was found before the final write. */
+  #earlyReport: ReplicaReport | undefined;
+  readonly #finalWrites: Invocation[] = [];
   #statuses: ReadonlyMap<NodeId, ProgramStatus | undefined> = new Map();
 
   constructor(plan: Plan, options: ConvergenceOptions) {
@@ -45,13 +54,26 @@ export class Convergence {
       plan.workload.name === 'set' || plan.checks.some((check) => SET_CHECKS.includes(check));
     const invoke = async (invocation: Invocation) =>
       (await load.invokeUnrecorded([{ client: 0, invocation, isLocal: true }]))[0];
-    if (reads.length > 0 && members.length > 1)
-      this.#replicas = new ReplicaReads(members, { reads, invoke, isUnordered, timeline, signal });
+    this.#keyCount = reads.length;
+    this.#createReads = () => new ReplicaReads(members, { reads, invoke, isUnordered, timeline, signal });
+    if (reads.length > 0 && members.length > 1) this.#replicas = this.#createReads();
   }
 
-  /** Reads the copies once, so that the following writes can spare the keys on which they differ. */
+  /**
+   * Reads the copies once, so that the following writes can spare the keys on which they differ. The only key of a workload cannot
+   * be spared, so the nodes that have caught up are compared at once.
+   */
   async begin(): Promise<void> {
     await this.#replicas?.readRound();
+    if (this.#keyCount !== 1 || this.#replicas?.differingKeys.length !== 1) return;
+    const { timeline, limit, signal } = this.#options;
+    let behind = await this.#pollMembersBehind();
+    for (let round = 0; round < ROUNDS_FOR_HEARTBEAT && behind?.length && !signal.aborted; round++) {
+      await timeline.sleepUntil(timeline.now() + POLL_INTERVAL_MS, signal);
+      behind = await this.#pollMembersBehind();
+    }
+    const report = behind && (await this.#createReads().settle([...this.#exemptNodes(), ...behind], limit));
+    if (report?.differences[0]?.isLasting === true) this.#earlyReport = report;
   }
 
   /** Performs a write, which is retried for `limit` ms. It overwrites a difference only if the workload has no other key. */
@@ -63,7 +85,9 @@ export class Convergence {
       const isRead = (invocation: Invocation): boolean =>
         writes.isRead(invocation) || spared.includes(invocation.key);
       const write = await runFinalWrite({ ...writes, isRead, load, timeline, limit, signal });
-      if (write !== undefined) return write;
+      if (write === undefined) continue;
+      this.#finalWrites.push(write.invocation);
+      return write;
     }
     return undefined;
   }
@@ -84,10 +108,7 @@ export class Convergence {
             signal,
           })
         : [];
-    const exempt = [...this.#statuses]
-      .filter(([, status]) => hasExemptRole(status?.role))
-      .map(([node]) => node);
-    const report = await this.#replicas?.settle([...exempt, ...lagging.map(({ node }) => node)], limit);
+    const report = this.#earlyReport ?? (await this.#compareReplicas(lagging.map(({ node }) => node)));
     if (this.#plan.checks.includes('invariants')) await this.#recordStatusesAtRest();
     else if (lagging.length > 0) await recordStatuses(this.#options);
     if (signal.aborted) return [];
@@ -101,6 +122,28 @@ export class Convergence {
       ...(lagging.length > 0 ? [entry('catch-up', { within: limit, isVirtual, lagging })] : []),
       ...(report === undefined ? [] : [entry('replicas', report)]),
     ];
+  }
+
+  async #compareReplicas(lagging: readonly NodeId[]): Promise<ReplicaReport | undefined> {
+    const { limit } = this.#options;
+    const report = await this.#replicas?.settle([...this.#exemptNodes(), ...lagging], limit);
+    if (
+      !report?.differences.length ||
+      !report.differences.every((one) => mayStemFrom(one, this.#finalWrites))
+    )
+      return report;
+    // A follower that learns of each commit only with the next write always lacks the last one.
+    const behind = (await this.#pollMembersBehind()) ?? [];
+    return behind.length === 0 ? report : this.#replicas!.settle(behind, limit);
+  }
+
+  #exemptNodes(): readonly NodeId[] {
+    return [...this.#statuses].filter(([, status]) => hasExemptRole(status?.role)).map(([node]) => node);
+  }
+
+  async #pollMembersBehind(): Promise<readonly NodeId[] | undefined> {
+    const { members, system } = this.#options;
+    return membersBehind(members, exactStatuses(await this.#poll()), system.leaderRole);
   }
 
   async #poll(): Promise<ReadonlyMap<NodeId, ProgramStatus | undefined>> {
@@ -120,4 +163,15 @@ export class Convergence {
       await recordStatuses(this.#options);
     }
   }
+}
+
+/** Returns whether the copies could agree if every node had applied `writes`. */
+function mayStemFrom({ key, copies }: ReplicaDifference, writes: readonly Invocation[]): boolean {
+  const written = writes
+    .filter((write) => (write.key ?? '') === key)
+    .map(({ value }) => JSON.stringify(value));
+  const isOlder = (value: unknown): boolean => !written.includes(JSON.stringify(value));
+  const values = Object.values(copies);
+  if (!values.every(isList)) return !values.every(isOlder);
+  return new Set(values.map((list) => JSON.stringify(list.filter(isOlder)))).size === 1;
 }

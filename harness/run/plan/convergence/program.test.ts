@@ -73,6 +73,12 @@ test.skipIf(!available).each([
   ['none', 'at the end', { ...IDLE_AT_END, nemesis: [SILENT_LOSS, LAST_CRASH] }, /^VALID/m],
   ['lazy', 'too late', HIDING, /^VALID/m],
   ['lazy', 'during the run', WITH_PERIOD, /node behind while idle.*n3 has commit 0/],
+  [
+    'lazy',
+    'that is followed by the rest of the workload',
+    { ...WITH_PERIOD, onViolation: 'continue' },
+    /^INVALID.* 1\d\d operations/m,
+  ],
   ['none', 'during the run', WITH_PERIOD, /^VALID[^]*2 faults observed; the workload was paused/m],
 ])(
   'a run judges the progress of followers with the bug %s in a calm period %s',

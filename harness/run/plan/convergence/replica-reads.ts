@@ -3,7 +3,7 @@
  * evidence: it neither ends the wait nor interrupts a difference, and is repeated until the node has failed for the whole limit.
  *
  * A node also fails the read of a key that it does not hold. Its failures therefore leave the result in doubt only if the
- * copies differed before, or if it has returned no key and its error does not say that the key is elsewhere.
+ * copies differed before, if its error suggests damage, or if it has returned no key and its error does not say that the key is elsewhere.
  */
 import { identityKey } from '../../../../checkers/identity.ts';
 import type { ReplicaDifference, ReplicaReport } from '../../../../checkers/run/replicas.ts';
@@ -26,6 +26,7 @@ interface ReplicaReadOptions {
 const MAX_FAILURES = 2;
 const ELSEWHERE =
   /\b(?:30[178]|421|moved)\b|wrong (?:shard|node|group)|not (?:\w+ )?(?:here|mine|own\w*|hold|held|responsible|replica)\b/i;
+const DAMAGED = /^status 500\b|corrupt|checksum|internal.error|i\/o error|\bEIO\b/i;
 const MAX_REPORTED_KEYS = 10;
 
 export class ReplicaReads {
@@ -130,7 +131,8 @@ export class ReplicaReads {
       const hasDiffered = this.#differingNodes(last) !== undefined;
       for (const node of this.#unreadNodes(hasDiffered ? copies : last)) {
         unread.add(node);
-        isInDoubt ||= hasDiffered || !(this.#answered.has(node) || this.#pointsElsewhere(node));
+        const mayLackKey = this.#answered.has(node) && !DAMAGED.test(this.#errors.get(node) ?? '');
+        isInDoubt ||= hasDiffered || !(mayLackKey || this.#pointsElsewhere(node));
       }
     }
     const read = this.#members.filter(({ node }) => this.#answered.has(node) && !unread.has(node));

@@ -26,8 +26,17 @@ export interface CalmPeriodsOptions extends Pick<
   readonly timeUp: Promise<void>;
 }
 
-/** Resolves with the kind of the period that was still going on when the time was up, if any. */
-export async function runCalmPeriods(plan: Plan, options: CalmPeriodsOptions): Promise<CalmKind | undefined> {
+interface UnfinishedPeriod {
+  readonly kind: CalmKind;
+  /** For how long it has paused the workload, in ms. */
+  readonly withheldMs: number;
+}
+
+/** Resolves with the period that was still going on when the time was up, if any. */
+export async function runCalmPeriods(
+  plan: Plan,
+  options: CalmPeriodsOptions,
+): Promise<UnfinishedPeriod | undefined> {
   const { gate, load, history, timeline, start, timeUp } = options;
   const endController = new AbortController();
   const { signal } = endController;
@@ -37,13 +46,14 @@ export async function runCalmPeriods(plan: Plan, options: CalmPeriodsOptions): P
   for (const { at, kind } of plan.calmPeriods ?? []) {
     await timeline.sleepUntil(start + at, signal);
     if (signal.aborted) return undefined;
+    const began = timeline.now();
     note('calm.began', kind);
     // A pause would shift listed operations, which have their own times.
     const isPaused = kind === 'idle' && plan.workload.operations === undefined && load.pause();
     if (isPaused) note('workload.paused');
     const periodSignal = AbortSignal.any([signal, gate.beginPeriod()]);
     await untilAborted(watchPeriod(plan, kind, options, periodSignal), periodSignal, timeline);
-    if (signal.aborted) return kind;
+    if (signal.aborted) return { kind, withheldMs: isPaused ? timeline.now() - began : 0 };
     note('calm.ended');
     gate.endPeriod();
     if (!isPaused || !load.isPaused) continue;
@@ -51,6 +61,18 @@ export async function runCalmPeriods(plan: Plan, options: CalmPeriodsOptions): P
     load.resume();
   }
   return undefined;
+}
+
+/** Runs the part of the workload that an idle period has withheld. Its finding may be known, and must not hide others. */
+export async function runWithheldLoad(
+  { withheldMs }: UnfinishedPeriod,
+  { load, history, timeline, signal }: FinalPhase,
+): Promise<void> {
+  if (withheldMs === 0) return;
+  history.record({ process: 'runner', type: 'info', f: 'workload.resumed' });
+  load.reopen();
+  await timeline.sleepUntil(timeline.now() + withheldMs, signal);
+  await untilAborted(load.drain(), signal, timeline);
 }
 
 async function watchPeriod(

@@ -78,7 +78,7 @@ export async function runFinalOperations(
     hasLastingFault(phase) ? [] : remainingMembers(plan, phase.host, phase.faults);
   const convergence =
     isProgram(phase.system) && hosts[plan.host].runs !== 'maelstrom'
-      ? new Convergence(plan, { ...phase, members: members(), limit, isVirtual })
+      ? new Convergence(plan, { ...phase, members: members(), limit: retryLimit(plan), isVirtual })
       : undefined;
   if (convergence !== undefined) await untilAborted(convergence.begin(), signal, timeline);
   const write = await (convergence
@@ -100,16 +100,17 @@ export async function runFinalOperations(
 /**
  * Runs a calm period after the faults, and records a lack of progress. An idle one precedes the final reads. A loaded one comes last,
  * because its writes are not in the history. `pace` is the time until the first operation succeeded, in ms.
+ * Resolves with whether it has recorded anything.
  */
 export async function runCalmPeriod(
   plan: Plan,
   kind: CalmKind,
   phase: FinalPhase,
   pace: number | undefined,
-): Promise<void> {
+): Promise<boolean> {
   const { faults, writes, load, history, timeline, signal } = phase;
   const cluster = calmCluster(plan, phase);
-  if (pace === undefined || cluster === undefined) return;
+  if (pace === undefined || cluster === undefined) return false;
   // A peer may rely on TCP's keepalive, and its backoff may have grown for as long as a fault lasted.
   const hasHalfOpen = faults.some(({ effect }) => effect.fault === 'power-loss' && effect.silent === true);
   const watching = watchCalmPeriod({
@@ -122,13 +123,14 @@ export async function runCalmPeriod(
     signal,
   });
   const report = await untilAborted(watching, signal, timeline);
-  if (report === undefined || !mustRecover(phase)) return;
+  if (report === undefined || !mustRecover(phase)) return false;
   history.record({
     process: 'runner',
     type: 'info',
     f: 'calm',
     value: { ...report, isRealTime: !hosts[plan.host].isVirtual },
   });
+  return true;
 }
 
 /** Returns undefined unless the system is a program with several nodes that must make progress. */

@@ -76,6 +76,12 @@ export class Load {
     await this.#waitUntilAllIdle();
   }
 
+  /** Undoes `drain`, and continues as `resume` does. */
+  reopen(): void {
+    this.#phase = 'running';
+    this.resume();
+  }
+
   /**
    * Invokes the workload's final reads and retries each until it is `ok`, for at most `limit` ms, and slowly after
    * `timeout` ms. Resolves with the reads that never succeeded.
