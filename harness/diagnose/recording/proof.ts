@@ -2,6 +2,7 @@
 import { violationDetailsOf } from '../../../checkers/details.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
 import { evidenceOf } from '../../judge/explain/evidence.ts';
+import { narrowToKind } from '../../judge/findings/narrow.ts';
 import type { TrialRun } from '../../run/plan/trial/trial.ts';
 
 export type CheckedHistory = Pick<TrialRun, 'checks' | 'history' | 'loggedTimes'>;
@@ -18,15 +19,15 @@ export interface CitedOperation {
   readonly completion: Op | undefined;
 }
 
-const evidenceFor = ({ checks }: CheckedHistory, checker: string) =>
+const evidenceFor = ({ checks }: CheckedHistory, { checker, kind }: SoughtFinding) =>
   evidenceOf(
-    checks.filter((check) => check.checker === checker),
+    checks.filter((check) => check.checker === checker).map((check) => narrowToKind(check, kind) ?? check),
     undefined,
   );
 
-/** Returns the client operations that a check cites, or that wrote an element which it cites, in order of invocation. */
-export function proofOperations(run: CheckedHistory, checker: string): readonly CitedOperation[] {
-  const { indexes, values } = evidenceFor(run, checker);
+/** Returns the client operations that a finding cites, or that wrote an element which it cites, in order of invocation. */
+export function proofOperations(run: CheckedHistory, finding: SoughtFinding): readonly CitedOperation[] {
+  const { indexes, values } = evidenceFor(run, finding);
   const open = new Map<Op['process'], Op>();
   const cited = new Map<Op, Op | undefined>();
   for (const op of run.history.filter(isClientOp)) {
@@ -42,7 +43,8 @@ export function proofOperations(run: CheckedHistory, checker: string): readonly 
 }
 
 /** Returns the time by which the history shows the failure, in ns. Most checks need all of it. */
-export function failureTimeOf(run: CheckedHistory, { checker, kind }: SoughtFinding): number {
+export function failureTimeOf(run: CheckedHistory, finding: SoughtFinding): number {
+  const { checker, kind } = finding;
   const end = run.history.at(-1)?.time ?? 0;
   const exit = checker === 'nodes' ? run.history.findLast(({ f }) => f === 'node.exited')?.time : undefined;
   const logged = run.loggedTimes?.[checker];
@@ -51,10 +53,10 @@ export function failureTimeOf(run: CheckedHistory, { checker, kind }: SoughtFind
     // A run that goes on after a violation may break other invariants much later.
     const invariant = violationDetailsOf(run.checks, checker)?.invariants.find(({ name }) => name === kind);
     if (invariant?.broken) return invariant.broken.time;
-    const { indexes } = evidenceFor(run, checker);
+    const { indexes } = evidenceFor(run, finding);
     return run.history.findLast(({ index }) => indexes.includes(index))?.time ?? end;
   }
-  const proof = checker === 'linearizable' ? proofOperations(run, checker) : [];
+  const proof = checker === 'linearizable' ? proofOperations(run, finding) : [];
   return proof.length === 0
     ? end
     : Math.max(...proof.map(({ invocation, completion = invocation }) => completion.time));

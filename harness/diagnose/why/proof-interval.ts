@@ -8,6 +8,7 @@ import {
   proofOperations,
   type CheckedHistory,
   type CitedOperation,
+  type SoughtFinding,
 } from '../recording/proof.ts';
 import { startedFaults } from '../trace/recorded.ts';
 
@@ -21,17 +22,18 @@ const excerpt = (value: Json): string => elideMiddle(formatValue(value), MAX_VAL
 /** Returns undefined if the check cites no operation. */
 export function findProofInterval(
   run: CheckedHistory,
-  checker: string,
+  finding: SoughtFinding,
 ): Omit<ProofInterval, keyof WhySpan> | undefined {
-  const proof = proofOperations(run, checker).slice(-MAX_OPERATIONS);
+  const proof = proofOperations(run, finding).slice(-MAX_OPERATIONS);
   const anchor = anchorOf(proof);
   if (anchor === undefined) return undefined;
   const endOf = ({ invocation, completion = invocation }: CitedOperation): number => completion.time;
   const from = proof.find((one) => endOf(one) >= anchor.invocation.time - CONTEXT_NS)!.invocation.time;
   // A lost write has no second operation: it vanished at some time before the final reads.
   const isOneSided =
-    proof.every(({ invocation }) => invocation.f === anchor.invocation.f) && checker !== 'transactions';
-  const until = isOneSided ? failureTimeOf(run, { checker }) : Math.max(...proof.map(endOf));
+    proof.every(({ invocation }) => invocation.f === anchor.invocation.f) &&
+    finding.checker !== 'transactions';
+  const until = isOneSided ? failureTimeOf(run, finding) : Math.max(...proof.map(endOf));
   return {
     from: from / 1e6,
     until: until / 1e6,

@@ -72,7 +72,7 @@ async function planTarget(recording: PlanRecording, finding: Finding): Promise<T
   const broken = findBrokenInterval(recording, finding);
   const checked = { checks: recording.verdict?.checks ?? [], history };
   const isProgram = runsPrograms(plan.host);
-  const proof = isProgram && broken === undefined ? findProofInterval(checked, finding.checker) : undefined;
+  const proof = isProgram && broken === undefined ? findProofInterval(checked, finding) : undefined;
   const interval = broken
     ? { node: broken.node, from: broken.from, until: broken.until + ROUNDING_MS }
     : proof && { from: proof.from, until: proof.until, includesCommon: true };

@@ -34,7 +34,9 @@ export function evidenceOf(
       transactions.map(({ begin }) => begin).sort((a, b) => b - a),
     ),
   ];
-  const others = failed.filter(({ checker }) => checker !== 'linearizable' && checker !== 'transactions');
+  const others = failed.filter(({ checker }) =>
+    checker === 'linearizable' ? invalidKeys(checks).length === 0 : checker !== 'transactions',
+  );
   const details = others.map((check) => (check.details ?? null) as Json);
   const mentioned = [...(explanation?.sentences ?? []), ...others.map(({ summary }) => summary)].flatMap(
     parseOpIndexes,

@@ -7,18 +7,28 @@ import { InvariantsChecker } from '../../../checkers/invariants/invariants.ts';
 import { PerGroupInvariant } from '../../../checkers/invariants/status/in-groups.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { Op } from '../../../history/op.ts';
+import { kv } from '../../../workloads/kv.ts';
+import { failureTimeOf } from '../../diagnose/recording/proof.ts';
 import { storedFindings } from '../findings.ts';
-import { explanationToShow } from '../findings/explanation.ts';
+import { explanationToShow } from '../findings/shown.ts';
+import { judge } from '../judge.ts';
+import { withLinearizableAnomalies } from './anomalies.ts';
 import { explainFile } from './index.ts';
 import { withLaterExplanations } from './later-findings.ts';
 
 const COMMIT = 'invariants: commit-never-decreases';
 const TERM = 'invariants: term-never-decreases';
 
-/** The commit index falls at 2 s and the term at 4 s, and n2 crashes at 6 s. The power fails at 1, 3, 5 and 7 s. */
-async function explainedRun(known: readonly string[]) {
+function historyFile(ops: readonly Op[]): string {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-later-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, 'history.jsonl');
+  writeFileSync(file, ops.map((op) => `${JSON.stringify(op)}\n`).join(''));
+  return file;
+}
+
+/** The commit index falls at 2 s and the term at 4 s, and n2 crashes at 6 s. The power fails at 1, 3, 5 and 7 s. */
+async function explainedRun(known: readonly string[]) {
   const statuses = [
     { term: 3, commit: 6 },
     { term: 3, commit: 5 },
@@ -28,8 +38,7 @@ async function explainedRun(known: readonly string[]) {
     ...{ index, time: index * 2e9, process: 'host', type: 'info', f: 'node.status', node: 'n1' },
     value: { role: 'follower', incarnation: 1, ...status },
   }));
-  const file = join(folder, 'history.jsonl');
-  writeFileSync(file, ops.map((op) => `${JSON.stringify(op)}\n`).join(''));
+  const file = historyFile(ops);
   const invariants = (['term-never-decreases', 'commit-never-decreases'] as const).map(
     (name) => () =>
       new PerGroupInvariant({
@@ -74,3 +83,40 @@ test.each([
     expect(Array.from(text.matchAll(/(\d) bytes? of log/g), ([, bytes]) => bytes).join('')).toBe(losses);
   },
 );
+
+test.each([
+  ['another key', 'b'],
+  ['the same key', 'a'],
+])('after a known stale read, a phantom value of %s has its own explanation and proof', async (_, key) => {
+  const calls = [
+    ['put', 'a', '1'],
+    ['put', 'a', '2'],
+    ['get', 'a', '1'],
+    ['put', key, '3'],
+    ['get', key, '9'],
+  ] as const;
+  const history = calls.flatMap(([f, key, value], nth) =>
+    (['invoke', 'ok'] as const).map((type, step): Op => ({
+      ...{ index: 2 * nth + step, time: 2 * nth + step, process: 0, type, f, key },
+      value: f === 'get' && type === 'invoke' ? null : value,
+    })),
+  );
+  const file = historyFile(history);
+  const judged = await judge(file, {
+    checks: ['linearizable'],
+    workload: kv,
+    require: undefined,
+    timeout: 60_000,
+  });
+  const checks = await withLinearizableAnomalies(judged.checks, (onOp) => history.forEach(onOp));
+  const stored = storedFindings({ checks }, new Set(['linearizable: stale read']));
+  const findings = await withLaterExplanations(stored, checks as readonly CheckResult[], file, {});
+  const { pattern, sentences } = explanationToShow({ findings, explanation: null })!;
+  expect([pattern, sentences.join(' ')]).toEqual(['phantom value', expect.stringContaining('"9"')]);
+  const timeOf = (kind: string) =>
+    failureTimeOf(
+      { checks, history: [...history, { ...history[0]!, index: 10, time: 99 }] },
+      { checker: 'linearizable', kind },
+    );
+  expect([timeOf('stale read'), timeOf('phantom value')]).toEqual([5, 9]);
+});

@@ -2,11 +2,11 @@
  * Explains the findings after a run's first. A run that goes on past a known or reported finding matters for a later one,
  * which the run's own explanation does not describe.
  */
-import { detailsOf } from '../../../checkers/details.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { findingsOf } from '../findings.ts';
 import type { Finding } from '../findings/finding.ts';
+import { narrowToKind } from '../findings/narrow.ts';
 import { explainFile, type ExplainOptions } from './index.ts';
 
 type StoredFindings = NonNullable<RunVerdict['findings']>;
@@ -42,18 +42,12 @@ function narrowToFinding(
   checks: readonly CheckResult[],
   finding: Finding,
 ): readonly CheckResult[] | undefined {
-  const { checker, kind, summary } = finding;
+  const { checker, kind } = finding;
   const own = checks.find((check) => check.checker === checker && check.verdict === 'invalid')!;
   // The check `nodes` also says what power losses undid.
   const context = checks
     .filter((check) => check !== own && check.checker === 'nodes')
     .map((check): CheckResult => ({ ...check, verdict: 'unknown' }));
-  if ((own.anomalies?.length ?? 0) <= 1) return [own, ...context];
-  const details = detailsOf([own], 'invariants');
-  if (details === undefined) return undefined;
-  const invariants = details.invariants.filter(({ name }) => name === kind);
-  return [
-    { ...own, summary, anomalies: [{ kind, summary }], details: { ...details, invariants } },
-    ...context,
-  ];
+  const narrowed = narrowToKind(own, kind);
+  return narrowed && [narrowed, ...context];
 }

@@ -1,7 +1,7 @@
 /** The outcome of one requested run, and its test case for the reporters. */
 import { stripVTControlCharacters } from 'node:util';
 import type { CheckResult } from '../../../checkers/types.ts';
-import { explanationToShow } from '../../judge/findings/explanation.ts';
+import { checksToShow, explanationToShow } from '../../judge/findings/shown.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { hasOnlyKnownFindings } from '../../judge/findings/expectation.ts';
 import { repeatsProof } from '../../judge/explain/proofs.ts';
@@ -68,7 +68,7 @@ export function failureSummaryOf({
       ),
       ...(explanation === undefined || repeatsProof(explanation, failedChecks) ? [] : explanation.sentences),
     ],
-    proof: proofLines(failedChecks).map(stripVTControlCharacters),
+    proof: proofLines(unpassedChecks(checksToShow(verdict))).map(stripVTControlCharacters),
     commands: verdict.reproduce,
     folder,
   };

@@ -4,10 +4,12 @@ import { printable } from '../../../platform/text/printable.ts';
 import { shellWord } from '../../../platform/text/shell-words.ts';
 import { arch } from '../../../tracer/index.ts';
 
-export function debugLines(folder: string): readonly string[] {
+/** `signature` names a finding other than the run's first. */
+export function debugLines(folder: string, signature?: string): readonly string[] {
   const displayPath = printable(shellWord(relative(process.cwd(), folder) || '.'));
+  const finding = signature === undefined ? '' : ` --finding ${printable(shellWord(signature))}`;
   return [
-    `to explain:    faultline why ${displayPath}`,
+    `to explain:    faultline why ${displayPath}${finding}`,
     `timeline:      faultline trace ${displayPath}`,
     ...debuggerLines(displayPath),
   ];

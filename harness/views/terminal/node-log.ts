@@ -14,8 +14,12 @@ const MAX_LINES = 4;
 const MARGIN_MS = 50;
 
 /** `folder` is the run folder. Returns no lines if the node logged nothing at that time. */
-export function nodeLogLines(run: RunVerdict, folder: string): readonly string[] {
-  const blockedOperation = findBlockedOperation(run.checks as readonly CheckResult[]);
+export function nodeLogLines(
+  run: RunVerdict,
+  folder: string,
+  checks = run.checks as readonly CheckResult[],
+): readonly string[] {
+  const blockedOperation = findBlockedOperation(checks);
   if (blockedOperation?.node == null || blockedOperation.completed === null) return [];
   const epoch = logEpochOf(folder, run);
   const from = blockedOperation.invoked / 1e6;

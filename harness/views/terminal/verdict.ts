@@ -9,7 +9,7 @@ import { STACKS_FILE, SUMMARY_FILE } from '../../../tracer/index.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { hasOnlyKnownFindings } from '../../judge/findings/expectation.ts';
-import { explanationToShow } from '../../judge/findings/explanation.ts';
+import { checksToShow, explanationToShow, laterFindingToShow } from '../../judge/findings/shown.ts';
 import { readStackLines } from '../report/stacks.ts';
 import { counterexampleLines } from './counterexample.ts';
 import { debugLines } from './debug-lines.ts';
@@ -83,7 +83,7 @@ export function verdictLines(
     ...formatCheckResults('valid', decisive, undefined, terminalSize),
     '',
     ...formatReproduceCommands(run, 1),
-    ...debugLinesOf(run, folder),
+    ...debugLinesOf(run, folder, signature),
   ];
 }
 
@@ -98,18 +98,19 @@ export function fullVerdictLines(
     ...findingLines(run, folder, room, signature),
     '',
     ...formatReproduceCommands(run),
-    ...debugLinesOf(run, folder),
+    ...debugLinesOf(run, folder, signature),
     ...messagesLine(run, folder),
     chalk.dim(`run folder:    ${printable(relative(process.cwd(), folder) || '.')}`),
   ];
 }
 
 /** Only a run under the tracer can be debugged. */
-function debugLinesOf({ verdict, reproduce, reproduced }: RunVerdict, folder: string): readonly string[] {
+function debugLinesOf(run: RunVerdict, folder: string, signature: string | undefined): readonly string[] {
+  const { verdict, reproduce, reproduced } = run;
   if (reproduced === false) return [];
   const hasFailed = verdict === 'invalid' || existsSync(join(folder, STACKS_FILE));
   return hasFailed && reproduce.length > 0 && existsSync(join(folder, SUMMARY_FILE))
-    ? debugLines(folder)
+    ? debugLines(folder, laterFindingToShow(run, signature)?.signature)
     : [];
 }
 
@@ -135,12 +136,12 @@ function findingLines(
   signature: string | undefined,
 ): readonly string[] {
   const verdictText = VERDICT_COLOURS[run.verdict](chalk.bold(run.verdict.toUpperCase()));
-  const failedChecks = unpassedChecks(run.checks as readonly CheckResult[]);
+  const failedChecks = unpassedChecks(checksToShow(run, signature));
   return [
     `${verdictText}, ${expectationText(run)} · ${plural(run.ops, 'operation')}${lowRateWarning(run)}${run.interrupted ? chalk.yellow(' · interrupted') : ''}`,
     ...warningLines(run.checks as readonly CheckResult[], room),
     ...formatCheckResults(run.verdict, failedChecks, explanationToShow(run, signature), room),
-    ...nodeLogLines(run, folder),
+    ...nodeLogLines(run, folder, failedChecks),
     ...stackDumpLines(folder),
     ...signatureLines(run, room),
     ...knownWarnings(run.findings ?? []),

@@ -233,7 +233,7 @@ async function runOne(
       reproduce: (folder) => [
         `faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`,
         options.again?.(plan.seed) ??
-          `faultline run ${shellWord(planArgumentFor(file))}${formatOverrideArguments(options)} --seed ${plan.seed}`,
+          `faultline run ${shellWord(planArgumentFor(file))}${formatOverrideArguments(options)}${options.known === undefined ? '' : ` --known ${shellWord(options.known)}`} --seed ${plan.seed}`,
       ],
     });
     if (view.close()) await inspectFinishedRun(folder, view.showMessage);

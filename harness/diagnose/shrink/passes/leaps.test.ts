@@ -107,7 +107,7 @@ test('a plan ends at the invariant that is sought, not at one that broke later',
 });
 
 test('the interval of a proof leaves out an operation that only wrote the first value', () => {
-  expect(findProofInterval(runWithProof(2, 40, 42).run, 'linearizable')).toMatchObject({
+  expect(findProofInterval(runWithProof(2, 40, 42).run, { checker: 'linearizable' })).toMatchObject({
     from: 20_000,
     until: 21_001,
     operations: { length: 3 },
@@ -117,7 +117,7 @@ test('the interval of a proof leaves out an operation that only wrote the first 
 test('the interval of writes that two keys have lost starts at a write, not between the final reads', () => {
   const { run } = runWithProof(2, 21, 58, 59);
   const history = run.history.map((op) => (op.index >= 2 * 58 ? { ...op, f: 'get' } : op));
-  expect(findProofInterval({ ...run, history }, 'linearizable')).toMatchObject({
+  expect(findProofInterval({ ...run, history }, { checker: 'linearizable' })).toMatchObject({
     from: 10_500,
     until: 29_501,
   });

@@ -155,7 +155,7 @@ function listedProof(
 ): readonly PlanOperation[] {
   const chosen = new Set<PlanOperation | undefined>();
   const loadEnd = from.run.history.find(({ f }) => f === 'final-reads')?.index ?? Infinity;
-  for (const { invocation } of proofOperations(from.run, finding.checker)) {
+  for (const { invocation } of proofOperations(from.run, finding)) {
     const { index, time, f, key, value } = invocation;
     if (index > loadEnd) continue;
     const at = toPlanTime(from, time)!;

@@ -38,7 +38,7 @@ export function citedOperationsExplainer(check: CheckResult): ViolationExplainer
       const citedOperations = operations.slice(-MAX_CITED_OPS);
       return {
         pattern:
-          (checker === 'recovery' ? check.anomalies?.[0]?.kind : undefined) ??
+          (['recovery', 'linearizable'].includes(checker) ? check.anomalies?.[0]?.kind : undefined) ??
           GENERAL_PATTERNS[checker] ??
           `${checker} violation`,
         sentences: [

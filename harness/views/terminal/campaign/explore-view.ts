@@ -13,6 +13,7 @@ import { shardName } from '../../../campaign/shards/shard.ts';
 import { systemDisplayPath } from '../../../hosts/system-path.ts';
 import { shrinkLines } from '../shrink-report.ts';
 import type { VerboseOptions } from '../verbose.ts';
+import { storedFindings } from '../../../judge/findings.ts';
 import type { RunVerdict } from '../../../store/verdict.ts';
 import { verdictLines } from '../verdict.ts';
 import { rerunLines } from './earlier-lines.ts';
@@ -40,7 +41,7 @@ export function explorationHeader(
 }
 
 export function explorationListener(
-  { plan }: Exploration,
+  { plan, knownSignatures }: Exploration,
   progress: ExploreProgress,
   write: (line: string) => void,
   { verbose }: VerboseOptions,
@@ -76,7 +77,13 @@ export function explorationListener(
         `${chalk.red('✗')} seed ${seed}${restartSuffix}, ${printableLine(checker)}: ${printableLine(elidedSummary(milder?.summary ?? summary))}`,
       );
     },
-    onRecorded({ verdict, folder }) {
+    onRecorded({ verdict: stored, folder }) {
+      // A seed is judged without the known findings of its campaign.
+      const findings = storedFindings(stored, knownSignatures).map((one, at) => ({
+        ...stored.findings?.[at],
+        ...one,
+      }));
+      const verdict = { ...stored, findings };
       if (verbose) writeAll(['', ...verdictLines(verdict, folder, { verbose }), '']);
       else deferred.set(resolve(folder), verdict);
     },

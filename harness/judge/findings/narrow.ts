@@ -1,0 +1,34 @@
+/** Separates the evidence of one finding from that of a check's other findings. */
+import { violationDetailsOf } from '../../../checkers/details.ts';
+import { resultSummary } from '../../../checkers/linearizable/details.ts';
+import type { CheckResult } from '../../../checkers/types.ts';
+
+type Check = Pick<CheckResult, 'checker' | 'verdict' | 'summary' | 'anomalies'> & {
+  readonly details: unknown;
+};
+
+/** Returns the check as if `kind` were its only finding, or undefined if its details mix that finding with others. */
+export function narrowToKind<T extends Check>(check: T, kind: string | undefined): T | undefined {
+  const { anomalies = [] } = check;
+  if (anomalies.length <= 1) return check;
+  const anomaly = anomalies.find((one) => one.kind === kind);
+  if (anomaly === undefined) return undefined;
+  const narrowed = { ...check, summary: anomaly.summary, anomalies: [anomaly] };
+  const rules = violationDetailsOf([check], 'invariants');
+  if (rules !== undefined)
+    return {
+      ...narrowed,
+      details: { ...rules, invariants: rules.invariants.filter(({ name }) => name === kind) },
+    };
+  const orders = violationDetailsOf([check], 'linearizable');
+  if (orders === undefined) return undefined;
+  // Only the first violation of a key has a counterexample, so a later one keeps no key.
+  const keys = orders.keys.filter(
+    (key, place) =>
+      key.verdict === 'invalid' &&
+      (anomaly === anomalies[0]
+        ? place === 0
+        : resultSummary({ ...orders, keys: [key] }) === anomaly.summary),
+  );
+  return { ...narrowed, details: { ...orders, keys } };
+}
