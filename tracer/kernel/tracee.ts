@@ -3,7 +3,6 @@ import { arch } from '../arch/index.ts';
 import { processor } from '../arch/processor.ts';
 import { syscallNumber } from '../client/syscall-names.ts';
 import { sys } from './libc.ts';
-import { readLong, type Memory } from './memory.ts';
 import { PTRACE_EVENT, isStop, stopEvent, stopSignal, SYSCALL_STOP, type ThreadStopWaiter } from './stops.ts';
 
 const PTRACE = {
@@ -17,14 +16,8 @@ const SIGNAL_INFO = { get: 0x4202, set: 0x4203, size: 128 } as const;
 const SIGNAL_MASK = { get: 0x420a, set: 0x420b } as const;
 export const REGISTER = arch.registers;
 const ARGUMENT_REGISTERS = arch.argumentRegisters;
-const CLONE = syscallNumber('clone');
-const CLONE3 = syscallNumber('clone3');
-const VFORK = syscallNumber('vfork');
 const READ = syscallNumber('read');
 const GETPID = syscallNumber('getpid');
-const CLONE_FLAGS = { sharesMemory: 0x100, setsParentTid: 0x100000, setsChildTid: 0x1000000 } as const;
-/** Offsets in `clone_args`. */
-const CLONE_ARGS = { childTid: 16, parentTid: 24, size: 32 } as const;
 /** Indices of 32-bit words in `siginfo_t`. */
 const SIGNAL_WORD = { code: 2, sender: 4 } as const;
 const SI_USER = 0;
@@ -201,27 +194,6 @@ export class Tracee {
     const message = new Int32Array(2);
     sys.ptraceData(PTRACE.eventMessage, this.tid, 0, message);
     return message[0]!;
-  }
-
-  /**
-   * Call when this thread has created a thread or process. Returns whether the child shares its memory, and the
-   * addresses at which the kernel has stored the child's id for each of the two.
-   */
-  readCreation(memory: Memory): { sharesMemory: boolean; parentTid?: number; childTid?: number } {
-    this.loadRegisters();
-    const call = this.register(REGISTER.call);
-    if (call !== CLONE && call !== CLONE3) return { sharesMemory: call === VFORK };
-    const args = call === CLONE3 ? memory.readStruct(this.arg(0), CLONE_ARGS.size) : undefined;
-    const flags = args?.readInt32LE() ?? this.intArg(0);
-    return {
-      sharesMemory: (flags & CLONE_FLAGS.sharesMemory) !== 0,
-      ...((flags & CLONE_FLAGS.setsParentTid) !== 0 && {
-        parentTid: args ? readLong(args, CLONE_ARGS.parentTid) : this.arg(2),
-      }),
-      ...((flags & CLONE_FLAGS.setsChildTid) !== 0 && {
-        childTid: args ? readLong(args, CLONE_ARGS.childTid) : this.arg(arch.cloneChildIdArgument),
-      }),
-    };
   }
 
   /** Makes the system call return `result`. A call that has not run is skipped. */

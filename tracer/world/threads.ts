@@ -1,6 +1,7 @@
 /** The table of traced threads and processes: their creation, their end, and the groups they belong to. */
 import type { Random } from '../../nemesis/random.ts';
 import { ChangedCode } from '../kernel/changed-code.ts';
+import { readCreation } from '../kernel/creation.ts';
 import { signals, sys } from '../kernel/libc.ts';
 import { encodeInts } from '../kernel/memory.ts';
 import { ProcessIds, type IdNumbering } from './process-ids.ts';
@@ -95,7 +96,7 @@ export class Threads {
     const { process } = parent;
     const isThread = sys.tgkill(process.pid, tid, 0) === 0;
     const child = isThread ? this.addThread(tid, process) : this.addProcess(tid, process.group, process);
-    const { sharesMemory, parentTid, childTid } = parent.readCreation(process.memory);
+    const { sharesMemory, parentTid, childTid } = readCreation(parent, process.memory);
     if (!isThread && sharesMemory) child.process.memoryId = process.memoryId;
     if (!isThread) child.memory.code = sharesMemory ? process.memory.code : process.memory.code.fork();
     if (child.id !== tid) {
