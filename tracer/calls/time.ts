@@ -54,7 +54,7 @@ export const timeCalls: HandlerTable = {
   }),
   // A short sleep, so that time passes quickly while a thread yields in a loop.
   sched_yield: stepHandler(function* (thread, { clock, holds }) {
-    const deadline = thread.isBusy ? holds?.endOfBusyWait(thread, false) : undefined;
+    const deadline = thread.isBusy ? holds?.loops.endOfBusyWait(thread, false) : undefined;
     if (deadline !== undefined) yield { deadline, ignoresSignals: true };
     else yield { deadline: clock.deadlineAfter(thread.isDriver && thread.isBusy ? MILLISECOND : 0) };
     return 0;

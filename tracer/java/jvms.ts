@@ -32,8 +32,10 @@ interface JavaWorld extends ProgramFiles {
   readonly breakpoints: Breakpoints;
   readonly holds:
     | {
-        endOfBusyWait(thread: Thread, isSpinning: boolean): number | undefined;
-        endOfSlowdown(thread: Thread): number | undefined;
+        readonly loops: {
+          endOfBusyWait(thread: Thread, isSpinning: boolean): number | undefined;
+          endOfSlowdown(thread: Thread): number | undefined;
+        };
       }
     | undefined;
 }
@@ -169,8 +171,8 @@ export class Jvms {
     if (slices === 0) return;
     if (slices * COMPUTING_SLICE > this.#spinLimit) throw new StalledThreadError(true);
     const deadline =
-      holds?.endOfBusyWait(thread, true) ??
-      (slices > FULL_SPEED_SLICES ? holds?.endOfSlowdown(thread) : undefined) ??
+      holds?.loops.endOfBusyWait(thread, true) ??
+      (slices > FULL_SPEED_SLICES ? holds?.loops.endOfSlowdown(thread) : undefined) ??
       clock.deadlineAfter(COMPUTING_SLICE);
     thread.park({ deadline, ignoresSignals: true }, deadline);
   }

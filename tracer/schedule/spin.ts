@@ -57,9 +57,9 @@ const stopIfBusyTooLong: BusyThreadHandler = (thread, isLong) => (isLong ? stopI
 
 /** Returns the sleep of a thread that has `IN_CYCLE_STATUS`. Throws `StalledThreadError` if it has spun for too long. */
 export function spinSleep(thread: Thread, { clock: { now }, holds }: World): Wait {
-  const untilReleased = holds?.endOfBusyWait(thread, true);
+  const untilReleased = holds?.loops.endOfBusyWait(thread, true);
   const deadline = untilReleased ?? endOfSpinSleep(thread, now);
-  const slowed = untilReleased === undefined ? holds?.endOfSlowdown(thread) : undefined;
+  const slowed = untilReleased === undefined ? holds?.loops.endOfSlowdown(thread) : undefined;
   knownLoops.get(thread.process)!.expiresAt = (slowed ?? deadline) + KNOWN_LOOP_TTL_NS;
   return slowed === undefined ? { deadline } : { deadline: slowed, ignoresSignals: true };
 }

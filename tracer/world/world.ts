@@ -157,7 +157,7 @@ export class World {
   holdThreads(options: HoldOptions, isForNodes: boolean): Holds {
     this.holds = new Holds(this, options, isForNodes);
     this.breakpoints.add(this.holds);
-    if (this.holds.loopPreemption !== undefined) this.breakpoints.add(this.holds.loopPreemption);
+    if (this.holds.loops.preemption !== undefined) this.breakpoints.add(this.holds.loops.preemption);
     if (this.holds.wakeups !== undefined) this.breakpoints.add(this.holds.wakeups);
     return this.holds;
   }

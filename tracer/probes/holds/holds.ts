@@ -6,13 +6,7 @@
 import { basename } from 'node:path';
 import type { Branching } from '../../../nemesis/branching.ts';
 import { CLIENTS } from '../../../nemesis/host.ts';
-import {
-  writeHolds,
-  type EndlessLoop,
-  type Hold,
-  type HoldOptions,
-  type HoldSummary,
-} from '../../client/holds/hold.ts';
+import { writeHolds, type Hold, type HoldOptions, type HoldSummary } from '../../client/holds/hold.ts';
 import type { SiteReach } from '../../client/holds/unheld-programs.ts';
 import { syscallNumber } from '../../client/syscall-names.ts';
 import type { AddressSpace } from '../breakpoints/address-space.ts';
@@ -32,8 +26,6 @@ import type { Network } from '../../world/network/network.ts';
 import { isGoProcess } from '../order/go-runtime.ts';
 import { Origins } from '../origins/origins.ts';
 import { hasPreload } from '../origins/preloads.ts';
-import { BusyLoops } from './busy-loops.ts';
-import { findEndlessLoop, LoopPreemption } from './endless-loops.ts';
 import { HoldBudget, HeldThreads } from './held-threads.ts';
 import { ObservedTimeouts, SHORTEST_GO_TIMEOUT, SHORTEST_TIMEOUT } from './hold-limits.ts';
 import { HoldLog } from './hold-log.ts';
@@ -43,15 +35,13 @@ import { RandomHoldsWithJava } from './java-holds.ts';
 import { LateCalls, type HoldControl } from './late-calls.ts';
 import { LateEvents } from './late-events.ts';
 import { ListedHolds } from './listed-holds.ts';
+import { LoopControl, type LoopContext } from './loop-control.ts';
 import { SpuriousWakeups, type WakeupControl } from './spurious-wakeups.ts';
 import { isCompiler, isRuntimeLibrary, originalPath, Scope, servesRuntime } from './scope.ts';
 
 const EXIT_GROUP = syscallNumber('exit_group');
 /** Noticing a thread that spins takes about as much real time as this many holds. */
 const HOLDS_PER_SPIN = 100;
-/** The virtual time that a loop has used when it is preempted, and when it has spent its budget of clock readings. */
-const PREEMPTED_SLICE = MILLISECOND;
-const POLLING_SLICE = MILLISECOND / 5;
 /** After this many passes, a dry run removes each breakpoint that is hit. */
 const MAX_DRY_RUN_PASSES = 1000;
 
@@ -105,15 +95,11 @@ export class Holds implements Probe, Observer {
   readonly #reaches = new Map<string, SiteReach>();
   readonly #exitingThreads = new WeakSet<Thread>();
   #lastHoldBudget: HoldBudget | undefined;
-  readonly #busyLoops: BusyLoops | undefined;
-  readonly #loopOptions: HoldOptions['loops'];
-  /** A second probe, which must see each hit after this one. */
-  readonly loopPreemption: LoopPreemption | undefined;
+  readonly loops: LoopControl;
   readonly lateCalls: LateCalls | undefined;
   /** A further probe. */
   readonly wakeups: SpuriousWakeups | undefined;
   readonly origins: Origins | undefined;
-  #stalledLoop: EndlessLoop | undefined;
   #hasBreakpoints = false;
   #dryRunPasses = 0;
 
@@ -134,14 +120,8 @@ export class Holds implements Probe, Observer {
     this.#tracesNodes = isForNodes;
     this.#isDryRun = isDry;
     const scope = (this.#scope = new Scope(only));
-    this.#loopOptions = loops;
     this.#slowsThreads = slowsThreads;
-    if (loops?.slowFrom !== undefined) this.#busyLoops = new BusyLoops(loops.slowFrom * MILLISECOND);
-    if (loops !== undefined && loops.endless.length > 0)
-      this.loopPreemption = new LoopPreemption(
-        loops.endless,
-        (thread) => this.endOfSlowdown(thread) ?? world.clock.deadlineAfter(PREEMPTED_SLICE),
-      );
+    this.loops = new LoopControl(world, loops, this.#loopContext());
     if (findsOrigins) this.origins = new Origins(world.clock);
     this.#log = new HoldLog(locates, this.origins);
     const policy = list === undefined ? drawPolicy(world.streams.holds, isForNodes, slowsThreads) : undefined;
@@ -239,7 +219,7 @@ export class Holds implements Probe, Observer {
   }
 
   onStep({ thread }: ObservedStep): void {
-    this.#busyLoops?.afterStep(thread, this.#world.clock.now);
+    this.loops.afterStep(thread);
     if (this.#holdSource === undefined) return;
     const state = this.#groupOf(thread.process.group);
     state.steps++;
@@ -252,27 +232,7 @@ export class Holds implements Probe, Observer {
   }
 
   onStall(thread: Thread, isSpinning: boolean): void {
-    const { breakpoints } = this.#world;
-    if (!isSpinning || this.#loopOptions === undefined) return;
-    if (this.#groupOf(thread.process.group).threads.nextEnd < Infinity) return;
-    if (this.#isConcurrent(thread, breakpoints.getAddressSpace(thread.process)))
-      this.#stalledLoop = findEndlessLoop(thread, breakpoints);
-  }
-
-  /**
-   * Call for a thread that loops without blocking. It may be waiting for a held thread, so it should sleep until the
-   * returned time. Returns undefined if it need not sleep.
-   */
-  endOfBusyWait(thread: Thread, isSpinning: boolean): number | undefined {
-    const end = this.#groups.get(thread.process.group)?.threads.nextEnd ?? Infinity;
-    if (end === Infinity) return isSpinning ? undefined : this.endOfSlowdown(thread, POLLING_SLICE);
-    if (isSpinning && this.#lastHoldBudget !== undefined) this.#lastHoldBudget.holds += HOLDS_PER_SPIN;
-    return end;
-  }
-
-  /** Call for a thread that has looped for `duration` ns without blocking. Returns until when it sleeps, if it must. */
-  endOfSlowdown(thread: Thread, duration = PREEMPTED_SLICE): number | undefined {
-    return this.#busyLoops?.sleepDeadline(thread, this.#world.clock.now, duration);
+    if (isSpinning) this.loops.onEndlessLoop(thread);
   }
 
   /** Call once, after all programs have ended. Writes `HOLDS_FILE` to `folder`. */
@@ -282,10 +242,7 @@ export class Holds implements Probe, Observer {
     return {
       count: heldThreads.length,
       hasBreakpoints: this.#hasBreakpoints,
-      loops: this.#loopOptions,
-      hasSlowedLoops: this.#busyLoops?.hasSlowed === true,
-      hasPreemptedLoops: this.loopPreemption?.hasPreempted,
-      stalledLoop: this.#stalledLoop,
+      ...this.loops.summary,
       unmatched: this.#holdSource?.isFixed === false ? this.#scope.unmatchedPatterns : undefined,
       reaches: Object.fromEntries(
         [...this.#reaches].map(([path, reach]) => [basename(originalPath(path)), reach]),
@@ -311,6 +268,17 @@ export class Holds implements Probe, Observer {
       start: (thread, hold, holdData) => this.#start(thread, hold, undefined, holdData),
     };
     return new LateCalls(this.#world, events, control, this.#tracesNodes);
+  }
+
+  #loopContext(): LoopContext {
+    return {
+      nextHoldEnd: ({ process }) => this.#groups.get(process.group)?.threads.nextEnd ?? Infinity,
+      isConcurrent: (thread) =>
+        this.#isConcurrent(thread, this.#world.breakpoints.getAddressSpace(thread.process)),
+      onSpinDuringHold: () => {
+        if (this.#lastHoldBudget !== undefined) this.#lastHoldBudget.holds += HOLDS_PER_SPIN;
+      },
+    };
   }
 
   #wakeupControl(): WakeupControl {
