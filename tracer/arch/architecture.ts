@@ -128,7 +128,7 @@ export interface Architecture {
     findOutlinedAtomic?(bytes: Buffer): number | undefined;
     /** Returns offsets that may lie within an instruction whose result differs between runs and that cannot be made to fault. */
     findUnrepeatable(bytes: Buffer): number[];
-    /** Returns a trap of the same length for `Processor.emulate`, if `bytes` start with such an instruction. */
+    /** If `bytes` start with such an instruction, returns one of the same length: a trap for `Processor.emulate`, or a repeatable substitute. */
     trapFor(bytes: Buffer): Buffer | undefined;
   };
 

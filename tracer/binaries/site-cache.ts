@@ -22,7 +22,7 @@ import { arch } from '../arch/index.ts';
 import type { Sites } from './sites.ts';
 
 /** Increase this whenever the sites or the code map of a binary change, because seeds would otherwise depend on the cache. */
-const CACHE_VERSION = 6;
+const CACHE_VERSION = 7;
 /** The entries that were used longest ago are removed beyond this many bytes. */
 const MAX_CACHE_BYTES = 1024 * 1024 * 1024;
 /** Analyzing a file of this size takes seconds, and hashing it takes longer than reading the cache. */

@@ -206,6 +206,20 @@ describe.runIf(isInstalled(`${TOOL_PREFIX}gcc`))('arm64 binaries', { tags: ['dee
     expect(sites.has(interpret(calls[callees.indexOf(undefined)]!, register).target!)).toBe(false);
   });
 
+  test('RNDR and pacga are found and replaced', () => {
+    const listing = disassemble('--disassemble=main', compile('chance.c', '-O1'));
+    const found = arm64.code
+      .findUnrepeatable(encode(listing.map(({ word }) => word)))
+      .map((offset) => listing[offset / 4]!);
+    expect(found.map(({ mnemonic }) => mnemonic)).toEqual(['mrs', 'pacga']);
+    const path = join(folder, 'replaced');
+    writeFileSync(path, Buffer.concat(found.map(({ word }) => arm64.code.trapFor(encode([word]))!)));
+    expect(disassemble('-D', '-b', 'binary', '-m', 'aarch64', path)).toMatchObject([
+      { mnemonic: 'brk' },
+      { mnemonic: 'mov', operands: found[1]!.operands.replace(/,.*/, ', #0x0') },
+    ]);
+  });
+
   test('an address that adrp begins is that of the variable', () => {
     const path = compile('exclusive.c', '-O2');
     const variable = parseInt(/^\w+(?= b rounds$)/m.exec(runTool('nm', [path]))![0], 16);

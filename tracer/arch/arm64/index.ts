@@ -12,7 +12,7 @@ const { pc, sp, fp, link, call, x0, x8 } = REGISTERS;
 const AT_HWCAP = 16;
 const AT_HWCAP2 = 26;
 /**
- * The identification registers would reveal RNDR, and differ between cores. The key of `pacga` is random and cannot be disabled.
+ * The identification registers would reveal RNDR, and differ between cores. `pacga` cannot be replaced in generated code.
  * A signal's frame is larger while a thread has the state of SVE, which the kernel drops if it preempts a system call.
  */
 const HWCAP = { cpuid: 1 << 11, sve: 1 << 22, pacg: 1 << 31 } as const;

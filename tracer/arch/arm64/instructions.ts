@@ -14,7 +14,7 @@ import {
 } from './encoding.ts';
 import { findExclusiveLoops } from './exclusive-loops.ts';
 import { decodeTransfer } from './transfers.ts';
-import { READ_COUNTER, READ_RANDOM } from './unrepeatable.ts';
+import { READ_COUNTER, READ_RANDOM, SIGN_DATA } from './unrepeatable.ts';
 
 const NOP: Pattern = [0xffffffff, 0xd503201f];
 const LOAD_LITERAL: Pattern = [0x3b000000, 0x18000000];
@@ -22,6 +22,7 @@ const LOAD_LITERAL: Pattern = [0x3b000000, 0x18000000];
 const UNSTEPPABLE: readonly Pattern[] = [
   READ_COUNTER,
   READ_RANDOM,
+  SIGN_DATA,
   [0xffff0000, 0xd5380000],
   [0x3b200c00, 0x19000400],
 ];
