@@ -5,6 +5,8 @@ export interface Access {
   readonly instruction: Instruction;
   /** The memory that the instruction reads or writes. */
   readonly address: number | undefined;
+  /** How many bytes it uses there. For an uncommon instruction this may be too few, but never too many. */
+  readonly size: number;
   readonly isWrite: boolean;
 }
 

@@ -22,7 +22,16 @@ const LANGUAGES = [
     source: 'races.c',
     build: 'cc -g -O1 -pthread -o program races.c',
     args: (name: string) => [name],
-    races: ['update', 'sleeper', 'check', 'deadlock', 'wakeup', 'descriptor --no-holds', 'stale --no-holds'],
+    races: [
+      'update',
+      'sleeper',
+      'wide',
+      'check',
+      'deadlock',
+      'wakeup',
+      'descriptor --no-holds',
+      'stale --no-holds',
+    ],
     timeouts: ['sleep'],
   },
   {

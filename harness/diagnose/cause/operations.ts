@@ -26,14 +26,33 @@ export const isBy =
   (operation: Pick<Operation, 'actor'>): boolean =>
     actorKey(operation.actor) === actorKey(actor);
 
-export const uses =
-  ({ key }: SharedObject) =>
-  ({ objects }: Operation): boolean =>
-    objects.some((object) => object.key === key);
+/** A compiler may merge the accesses to adjacent fields, so two uses of a field can start at different addresses. */
+function overlaps({ key, range }: SharedObject, other: SharedObject): boolean {
+  if (range === undefined || other.range === undefined) return key === other.key;
+  return (
+    range.start < other.range.end && other.range.start < range.end && range.region === other.range.region
+  );
+}
 
-/** Returns an object that both use, and that at least one of them may change. */
+export const uses =
+  (object: SharedObject) =>
+  ({ objects }: Operation): boolean =>
+    objects.some((other) => overlaps(object, other));
+
+/** Returns an object that both use, and that at least one of them may change. Of memory, it has only the common bytes. */
 export function conflictOf(one: Operation, other: Operation): SharedObject | undefined {
-  return one.isReadOnly && other.isReadOnly ? undefined : one.objects.find((object) => uses(object)(other));
+  if (one.isReadOnly && other.isReadOnly) return undefined;
+  for (const first of one.objects) {
+    const second = other.objects.find((object) => overlaps(first, object));
+    if (second !== undefined) return intersect(first, second);
+  }
+  return undefined;
+}
+
+function intersect(one: SharedObject, other: SharedObject): SharedObject {
+  if (one.range === undefined || other.range === undefined) return one;
+  if (one.range.start < other.range.start) return intersect(other, one);
+  return { ...one, range: { ...one.range, end: Math.min(one.range.end, other.range.end) } };
 }
 
 /** Names the process only if `other` is in another one. */

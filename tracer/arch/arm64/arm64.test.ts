@@ -42,7 +42,7 @@ function flagsByAddress(path: string): ReadonlyMap<number, number> {
 function expectSameDecoding(listing: readonly ListedInstruction[]): void {
   const compared = listing.filter((listed) => !NOT_DECODED.test(`${listed.mnemonic} ${listed.operands}`));
   const differences = compared.flatMap((listed) => {
-    const { instruction, address, isWrite } = operands.accessOf(
+    const { instruction, address, size, isWrite } = operands.accessOf(
       encode([listed.word]),
       listed.address,
       register,
@@ -51,6 +51,7 @@ function expectSameDecoding(listing: readonly ListedInstruction[]): void {
       flow: instruction.flow,
       target: instruction.target,
       address,
+      size,
       isWrite,
       isAtomic: instruction.isAtomic,
     };

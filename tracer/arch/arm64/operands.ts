@@ -3,7 +3,7 @@ import type { Access, OperandReader } from '../operand-reader.ts';
 import { hasBit, INSTRUCTION_BYTES, rm, rn, wordAt } from './encoding.ts';
 import { decode } from './instructions.ts';
 import { REGISTERS, ZERO_REGISTER } from './registers.ts';
-import { decodeTransfer, transferBytes } from './transfers.ts';
+import { accessBytes, decodeTransfer, transferBytes } from './transfers.ts';
 
 const INDEX_BIT = { isScaled: 12, has64Bits: 13, isSigned: 15 } as const;
 
@@ -19,9 +19,14 @@ function accessOf(bytes: Buffer, pc: number, register: (index: number) => number
   if (instruction === undefined) return undefined;
   const word = wordAt(bytes);
   const transfer = decodeTransfer(word);
-  if (transfer === undefined) return { instruction, address: undefined, isWrite: false };
+  if (transfer === undefined) return { instruction, address: undefined, size: 0, isWrite: false };
   const offset = transfer.offset === 'register' ? indexOffset(word, register) : transfer.offset;
-  return { instruction, address: register(rn(word)) + offset, isWrite: transfer.isWrite };
+  return {
+    instruction,
+    address: register(rn(word)) + offset,
+    size: accessBytes(word),
+    isWrite: transfer.isWrite,
+  };
 }
 
 function indexOffset(word: number, register: (index: number) => number): number {

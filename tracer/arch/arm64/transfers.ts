@@ -17,9 +17,13 @@ export const SINGLE_REGISTER: Pattern = [0x3a000000, 0x38000000];
 const REGISTER_PAIR: Pattern = [0x3a000000, 0x28000000];
 /** Exclusive and ordered accesses, and `cas`. */
 const SYNCHRONIZING: Pattern = [0x3f000000, 0x08000000];
+/** `ldxp`, `stxp` and `casp`. */
+const SYNCHRONIZING_PAIR: Pattern = [0x3fa00000, 0x08200000];
 /** `ldapur` and `stlur`. */
 const ORDERED_WITH_OFFSET: Pattern = [0x3f200c00, 0x19000000];
 const VECTOR_STRUCTURES: Pattern = [0xbe000000, 0x0c000000];
+/** How many whole vectors `ld1` to `ld4` and their stores transfer, by opcode. */
+const VECTOR_COUNTS: Readonly<Record<number, number>> = { 0: 4, 2: 4, 4: 3, 6: 3, 7: 1, 8: 2, 10: 2 };
 /** `ldadd`, `swp` and the like, and `ldapr` among them. */
 const ATOMIC_OPERATION: Pattern = [0x3f200c00, 0x38200000];
 const LDAPR: Pattern = [0x3ffffc00, 0x38bfc000];
@@ -53,6 +57,18 @@ export function transferBytes(word: number): number {
   return hasBit(word, BIT.vector) && hasBit(word, 23) ? 16 : 1 << field(word, 30, 2);
 }
 
+/** Returns the number of bytes that any transfer uses. One lane of a vector counts as one byte. */
+export function accessBytes(word: number): number {
+  if (matches(word, REGISTER_PAIR)) return 2 * pairedRegisterBytes(word);
+  if (matches(word, SYNCHRONIZING_PAIR)) return 8 << field(word, 30, 1);
+  if (!matches(word, VECTOR_STRUCTURES)) return transferBytes(word);
+  return hasBit(word, 24) ? 1 : (VECTOR_COUNTS[field(word, 12, 4)] ?? 1) * (8 << field(word, 30, 1));
+}
+
+function pairedRegisterBytes(word: number): number {
+  return 4 << (hasBit(word, BIT.vector) ? field(word, 30, 2) : field(word, 31, 1));
+}
+
 function decodeSingle(word: number): Transfer | undefined {
   if (matches(word, PREFETCH)) return undefined;
   const isWrite = field(word, BIT.load, hasBit(word, BIT.vector) ? 1 : 2) === 0;
@@ -63,7 +79,7 @@ function decodeSingle(word: number): Transfer | undefined {
 }
 
 function decodePair(word: number): Transfer {
-  const size = 4 << (hasBit(word, BIT.vector) ? field(word, 30, 2) : field(word, 31, 1));
+  const size = pairedRegisterBytes(word);
   return indexed(field(word, 23, 2), signedField(word, 15, 7) * size, !hasBit(word, BIT.load));
 }
 

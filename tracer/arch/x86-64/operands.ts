@@ -2,6 +2,7 @@
 import type { Access, OperandReader } from '../operand-reader.ts';
 import { BASE_REGISTER_CODES, Decoder } from './decoder.ts';
 import { decode } from './instructions.ts';
+import { operandSize } from './operand-size.ts';
 import { REGISTERS, REGISTERS_BY_NUMBER } from './registers.ts';
 
 const EVEX = 0x62;
@@ -32,6 +33,7 @@ function accessOf(bytes: Buffer, pc: number, register: (index: number) => number
   return {
     instruction,
     address: hasAddress ? operandAddress(decoder, bytes, pc, register) : undefined,
+    size: hasAddress ? operandSize(decoder, bytes) : 0,
     isWrite: isStore(decoder, bytes),
   };
 }

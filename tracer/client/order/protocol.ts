@@ -81,6 +81,8 @@ export interface SharedObject {
   readonly kind: 'memory' | 'descriptor' | 'path';
   /** An address, a number or a path. */
   readonly name: string;
+  /** The bytes of native memory, in a process or a shared mapping. Objects with different keys may overlap. */
+  readonly range?: { readonly region: string; readonly start: number; readonly end: number };
 }
 
 export interface Effect {

@@ -29,15 +29,15 @@ export function instructionEffect(thread: Thread, { space, file, site }: Breakpo
   bytes.set(binary.sites.bytes.subarray(site * length, (site + 1) * length));
   const access = accessAt(thread, bytes, pc);
   if (access === undefined) return NO_EFFECT;
-  const { instruction, address, isWrite } = access;
+  const { instruction, address, size, isWrite } = access;
   const isVariable = (at: number): boolean =>
     at >= LOWEST_ADDRESS &&
     Number.isSafeInteger(at) &&
     !binary.segments.some(
       ({ start, end, isWritable }) => !isWritable && start <= at - base && at - base < end,
     );
-  const objectsAt = (addresses: readonly number[]): SharedObject[] =>
-    addresses.filter(isVariable).map((at) => memoryObject(thread, space, at));
+  const objectsAt = (addresses: readonly number[], byteCount = 1): SharedObject[] =>
+    addresses.filter(isVariable).map((at) => memoryObject(thread, space, at, byteCount));
   const isTailCall =
     instruction.flow === 'jump' &&
     instruction.target !== undefined &&
@@ -57,7 +57,7 @@ export function instructionEffect(thread: Thread, { space, file, site }: Breakpo
   }
   if (address === undefined || !(instruction.isAtomic || (flags & SITE_FLAGS.memory) !== 0)) return NO_EFFECT;
   const kind = instruction.isAtomic ? 'atomic' : isWrite ? 'write' : 'read';
-  return { kind, objects: objectsAt([address]), isReadOnly: kind === 'read' };
+  return { kind, objects: objectsAt([address], size), isReadOnly: kind === 'read' };
 }
 
 /** The call of a helper for an atomic operation counts as the helper's instruction, which uses the same registers. */
@@ -73,20 +73,26 @@ function accessAt(thread: Thread, bytes: Buffer, pc: number): Access | undefined
     : operands.accessOf(callee.subarray(offset), target + offset, register);
 }
 
-function memoryObject({ tid, process }: Thread, space: AddressSpace, address: number): SharedObject {
+function memoryObject(
+  { tid, process }: Thread,
+  space: AddressSpace,
+  address: number,
+  size: number,
+): SharedObject {
   if (space.sharesMemory && !sharedMappings.has(space))
     sharedMappings.set(
       space,
       mappingsOf(tid).filter(({ permissions }) => permissions.endsWith('s')),
     );
   const shared = sharedMappings.get(space)?.find(({ start, end }) => start <= address && address < end);
-  const name = `0x${address.toString(16)}`;
-  if (shared === undefined) return { kind: 'memory', name, key: `${process.id} ${name}` };
+  const objectIn = (region: string, start: number): SharedObject => ({
+    kind: 'memory',
+    name: `0x${address.toString(16)}`,
+    key: `${region} ${start}`,
+    range: { region, start, end: start + size },
+  });
+  if (shared === undefined) return objectIn(String(process.id), address);
   // Anonymous mappings all have this name. They are inherited, so their addresses tell them apart.
   const isAnonymous = shared.path.startsWith('/dev/zero');
-  return {
-    kind: 'memory',
-    name,
-    key: isAnonymous ? name : `${shared.path} ${address - shared.start + shared.offset}`,
-  };
+  return objectIn(shared.path, isAnonymous ? address : address - shared.start + shared.offset);
 }

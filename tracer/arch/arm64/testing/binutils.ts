@@ -39,13 +39,28 @@ export function interpret({ mnemonic, operands }: ListedInstruction, register: (
   const flow = FLOWS.find(([pattern]) => pattern.test(mnemonic))?.[1] ?? 'next';
   const target =
     flow === 'next' || flow === 'stop' ? undefined : /(?:^| )(?:0x)?([\da-f]+)(?: <.*)?$/.exec(operands)?.[1];
+  const address = mnemonic.startsWith('prf') ? undefined : addressIn(operands, register);
   return {
     flow,
     target: target === undefined ? undefined : parseInt(target, 16),
-    address: mnemonic.startsWith('prf') ? undefined : addressIn(operands, register),
+    address,
+    size: address === undefined ? 0 : sizeOf(mnemonic, operands),
     isWrite: mnemonic.startsWith('st') || READ_MODIFY_WRITE.test(mnemonic),
     isAtomic: /^(stl|stx|lda?x)/.test(mnemonic) || READ_MODIFY_WRITE.test(mnemonic),
   };
+}
+
+const REGISTER_BYTES: Readonly<Record<string, number>> = { b: 1, h: 2, s: 4, w: 4, d: 8, x: 8, q: 16 };
+
+function sizeOf(mnemonic: string, operands: string): number {
+  const vectors = [...operands.matchAll(/v(\d+)\.(\d*)(\w)/g)];
+  if (vectors.length > 0) {
+    const [, first, lanes, element] = vectors[0]!;
+    const count = ((Number(vectors.at(-1)![1]) - Number(first)) & 31) + 1;
+    return lanes === '' || mnemonic.endsWith('r') ? 1 : count * Number(lanes) * REGISTER_BYTES[element!]!;
+  }
+  const unit = /[bhw]$/.exec(mnemonic)?.[0] ?? /(\w)\w+, \[/.exec(operands)![1]!;
+  return REGISTER_BYTES[unit]! * (/^(casp|(ld|st)(n|[al]?x)?p)/.test(mnemonic) ? 2 : 1);
 }
 
 function addressIn(operands: string, register: (index: number) => number): number | undefined {
