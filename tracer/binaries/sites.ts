@@ -95,7 +95,7 @@ function flagsOf(
   instructions.forEach((instruction, index) => {
     const { flow, base, operand, isAtomic } = instruction;
     if (isAtomic && !instruction.isSteppable) {
-      for (const neighbor of steppableNeighbors(instructions, index)) flags[neighbor]! |= SITE_FLAGS.sync;
+      for (const neighbor of loopNeighbors(instructions, index, isGo)) flags[neighbor]! |= SITE_FLAGS.sync;
     } else if (isAtomic || (flow === 'call' && isSyncCall(instruction))) {
       flags[index]! |= SITE_FLAGS.sync;
       flags[index + 1]! |= SITE_FLAGS.sync;
@@ -107,13 +107,17 @@ function flagsOf(
   return flags;
 }
 
-/** An atomic operation that is a loop of several instructions has its sites before and after the loop. */
-function steppableNeighbors(instructions: readonly Instruction[], index: number): number[] {
-  return [-1, 1].flatMap((direction) => {
-    let at = index;
-    while (instructions[at]?.isSteppable === false) at += direction;
-    return at in instructions ? [at] : [];
-  });
+/** An atomic operation that is a loop of several instructions has its sites before and after the loop, and at the branches into it. */
+function loopNeighbors(instructions: readonly Instruction[], index: number, isGo: boolean): number[] {
+  let first = index;
+  let last = index;
+  while (instructions[first - 1]?.isSteppable === false) first--;
+  while (instructions[last + 1]?.isSteppable === false) last++;
+  const entersLoop = ({ target = -1 }: Instruction): boolean =>
+    instructions[first]!.address <= target && target <= instructions[last]!.address;
+  // Go branches to its loops only on processors without atomic instructions, which the tracer refuses.
+  const branches = isGo ? [] : [...instructions.keys()].filter((at) => entersLoop(instructions[at]!));
+  return [first - 1, last + 1, ...branches].filter((at) => at in instructions);
 }
 
 export function isOutlinedAtomic(file: ElfFile, address: number): boolean {

@@ -153,14 +153,17 @@ describe.runIf(isInstalled(`${TOOL_PREFIX}gcc`))('arm64 binaries', { tags: ['dee
     (level) => {
       const path = compile('exclusive.c', `${level} -mno-outline-atomics`);
       const sites = flagsByAddress(path);
-      const loops = disassemble('-d', path).filter((_, index, all) =>
-        /^stl?xr/.test(all[index - 1]?.mnemonic ?? ''),
-      );
+      const listing = disassemble('-d', path);
+      const loops = listing.filter((_, index, all) => /^stl?xr/.test(all[index - 1]?.mnemonic ?? ''));
       expect(loops.length).toBeGreaterThanOrEqual(3);
       for (const branch of loops) {
         const head = interpret(branch, register).target!;
         expect([...sites.keys()].filter((site) => head <= site && site <= branch.address)).toEqual([]);
         expect(sites.get(head - 4)! & sites.get(branch.address + 4)! & SITE_FLAGS.sync).not.toBe(0);
+        for (const entry of listing.filter(
+          (one) => one !== branch && interpret(one, register).target === head,
+        ))
+          expect(sites.get(entry.address)! & SITE_FLAGS.sync).not.toBe(0);
       }
     },
   );

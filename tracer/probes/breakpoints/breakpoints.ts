@@ -111,6 +111,7 @@ export class Breakpoints {
     file.rearm(thread.memory, site);
     if (!isTrap(status, 0) || !thread.hasStepped()) return status;
     this.stepCount++;
+    for (const probe of this.#probes) probe.afterPass?.(thread, hit);
     return undefined;
   }
 

@@ -15,6 +15,8 @@ export interface Probe {
   prepare(thread: Thread, space: AddressSpace, owner: number): void;
   /** Called with the thread stopped before the instruction. May park the thread. Returns whether the breakpoint stays. */
   onHit(thread: Thread, hit: BreakpointHit): boolean;
+  /** Called when the thread has run the instruction under a breakpoint that stays, whichever probe owns it. */
+  afterPass?(thread: Thread, hit: BreakpointHit): void;
   /** Called at the start of each step of a program. May park the thread, which ends the step. */
   beforeTurn?(thread: Thread, space: AddressSpace): void;
 }

@@ -1,5 +1,6 @@
 /** Tells what a thread that stands at a site is about to do. */
 import { arch, operands } from '../../arch/index.ts';
+import { processor } from '../../arch/processor.ts';
 import type { Access } from '../../arch/operand-reader.ts';
 import { SITE_FLAGS } from '../../binaries/sites.ts';
 import type { Effect, SharedObject } from '../../client/order/protocol.ts';
@@ -58,6 +59,21 @@ export function instructionEffect(thread: Thread, { space, file, site }: Breakpo
   if (address === undefined || !(instruction.isAtomic || (flags & SITE_FLAGS.memory) !== 0)) return NO_EFFECT;
   const kind = instruction.isAtomic ? 'atomic' : isWrite ? 'write' : 'read';
   return { kind, objects: objectsAt([address], size), isReadOnly: kind === 'read' };
+}
+
+/** Returns undefined unless the instruction at this site has led the thread to an atomic operation that cannot be stepped. */
+export function atomicLoopEffect(thread: Thread, { space, file, site }: BreakpointHit): Effect | undefined {
+  if ((file.binary.sites.flags[site]! & SITE_FLAGS.sync) === 0) return undefined;
+  const register = (index: number): number => processor.readRegister(thread.tid, index);
+  const pc = register(arch.registers.pc);
+  const access = operands.accessOf(thread.memory.readStruct(pc, INSTRUCTION_BYTES), pc, register);
+  if (access?.address === undefined || !access.instruction.isAtomic || access.instruction.isSteppable)
+    return undefined;
+  return {
+    kind: 'atomic',
+    objects: [memoryObject(thread, space, access.address, access.size)],
+    isReadOnly: false,
+  };
 }
 
 /** The call of a helper for an atomic operation counts as the helper's instruction, which uses the same registers. */

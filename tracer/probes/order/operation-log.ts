@@ -12,7 +12,7 @@ import type { World } from '../../world/world.ts';
 import type { BreakpointHit } from '../breakpoints/probe.ts';
 import { callEffect, isOrderedCall } from './call-effects.ts';
 import { actorOf } from './go-runtime.ts';
-import { instructionEffect, NO_EFFECT } from './instruction-effects.ts';
+import { atomicLoopEffect, instructionEffect, NO_EFFECT } from './instruction-effects.ts';
 import type { Places } from './places.ts';
 
 /** The scheduler notices a thread that spins only if the thread runs without stops. */
@@ -62,6 +62,12 @@ export class OperationLog implements ThreadResumingTool {
   /** Call when a thread passes a point at which it only continues. */
   addStart(thread: Thread, point: number): void {
     this.#add(thread, point, NO_EFFECT);
+  }
+
+  /** Call when a thread has run the instruction at a site. An atomic loop can have no site, so it belongs to the point before it. */
+  addAtomicLoop(thread: Thread, hit: BreakpointHit): void {
+    const effect = atomicLoopEffect(thread, hit);
+    if (effect !== undefined) this.#add(thread, this.#lastOperations.get(thread)?.point ?? -1, effect);
   }
 
   beginStretch(thread: Thread): void {

@@ -123,6 +123,10 @@ export class Points implements Probe, Observer {
     );
   }
 
+  afterPass(thread: Thread, hit: BreakpointHit): void {
+    if (this.#phase !== 'closed' && this.#armedVersions.has(hit.space)) this.#log?.addAtomicLoop(thread, hit);
+  }
+
   onStep({ thread }: ObservedStep): void {
     this.#lastStepEnd = this.#clock.now;
     this.#passesInStep = 0;
