@@ -15,11 +15,14 @@ for source in "$checkout"/tracer/calls/fixtures/*.c; do
   [ "$name" = ptrace ] || compile -o "calls/$name" "$source"
 done
 cp "$checkout"/tracer/{arch/arm64/fixtures/*,client/holds/fixtures/{events.*,server.c}} "$runtimes"/echo.{py,mjs} .
+cp "$checkout/harness/diagnose/cause/fixtures/races.c" .
 compile -o chance chance.c
 compile -o clock clock.c
 compile -o restrict "$checkout/platform/sandbox/testing/restrict.c"
 compile -g -O2 -mno-outline-atomics -o exclusive exclusive.c
 compile -g -O1 -o tickets-c tickets.c
+compile -g -O2 -mno-outline-atomics -o tickets-exclusive tickets.c
+compile -g -O1 -o races races.c
 compile -g -O1 -o save save.c
 compile -g -O2 -o server server.c
 compile -g -O2 -DFIXED -o server-fixed server.c

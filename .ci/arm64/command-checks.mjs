@@ -23,28 +23,42 @@ function project(files = {}) {
   return { cwd, faultline, read: (...path) => readFileSync(join(cwd, ...path), 'utf8') };
 }
 
-/** `server` is a build of the fixture `server.c`. */
-function serverProject(server, plan) {
+/** `server` is a build of the fixture `server.c`. The node also runs the shell command `background`. */
+function serverProject(server, plan, background) {
   const client = {
     http: 8080,
     get: { do: 'GET /', ok: { 200: 'text', 404: null } },
     put: { do: 'PUT /', body: '{value}', ok: 200 },
   };
-  const system = { nodes: 1, command: `${join(PROGRAMS, server)} {data}`, client };
+  const command = `${join(PROGRAMS, server)} {data}`;
+  const system = {
+    nodes: 1,
+    command: background ? `sh -c '${background} & exec ${command}'` : command,
+    client,
+  };
   return project({ 'plan.yaml': JSON.stringify({ system, time: '500ms', seed: 1, ...plan }) });
 }
 
-for (const language of ['c', 'cc', 'go', 'rs']) {
-  const program = join(PROGRAMS, `tickets-${language}`);
+for (const { name, source, args = [], mark } of [
+  ...['c', 'cc', 'go', 'rs'].map((language) => ({
+    name: `tickets-${language}`,
+    source: `tickets.${language}`,
+  })),
+  { name: 'tickets-exclusive', source: 'tickets.c' },
+  { name: 'races', source: 'races.c', args: ['wide'], mark: '// wide!' },
+]) {
+  const program = join(PROGRAMS, name);
   const explain = () => {
     const { faultline, read } = project();
-    const folder = dirname(JSON.parse(faultline(1, 'exec', ...SEARCH, '--', program)).findings[0].output);
-    const lines = JSON.parse(read(folder, 'cause.json')).steps.map(
-      ({ stack }) => stack.find(({ file }) => file?.endsWith(`tickets.${language}`))?.line,
+    const folder = dirname(
+      JSON.parse(faultline(1, 'exec', ...SEARCH, '--', program, ...args)).findings[0].output,
     );
-    assert.deepEqual(new Set(lines), new Set(plantedLines(`tickets.${language}`)));
+    const lines = JSON.parse(read(folder, 'cause.json')).steps.map(
+      ({ stack }) => stack.find(({ file }) => file?.endsWith(source))?.line,
+    );
+    assert.deepEqual(new Set(lines), new Set(plantedLines(source, mark)));
   };
-  await check(`cause: exec explains the race in tickets.${language} with both lines`, explain, [program]);
+  await check(`cause: ${name} has a race, which exec explains with its lines`, explain, [program]);
 }
 
 await check('tools: replay, shrink, why and trace work on a failing seed, and debug is refused', () => {
@@ -91,6 +105,26 @@ await check(
   ['go'],
 );
 
+await check(
+  'java: exec says that a JVM gets no holds',
+  () => {
+    const output = project().faultline(
+      0,
+      'exec',
+      '--seeds',
+      '1',
+      '--jobs',
+      '1',
+      '--',
+      'java',
+      '-Xint',
+      '-version',
+    );
+    assert.match(output, /Java's sites are not supported on arm64/);
+  },
+  ['java'],
+);
+
 await check('crashes: a power loss finds the missing sync, with the line of the rename', () => {
   const { faultline } = project({ settings: 'old\n' });
   const output = faultline(1, 'exec', '--faults', 'power-loss', '--jobs', '1', '--', join(PROGRAMS, 'save'));
@@ -104,6 +138,17 @@ await check('plans: a power loss at a failpoint loses the write that it would ha
     nemesis: [{ fault: 'power-loss', on: { enter: 'persist', nth: 1 }, for: '10ms', every: '100ms' }],
   });
   assert.match(faultline(1, 'run', 'plan.yaml'), /on host lockstep/);
+});
+
+await check('plans: a clock fault shifts the time of a traced node, and ends', () => {
+  const plan = {
+    workload: { name: 'kv', clients: 1, keys: 1, rate: '50/s' },
+    nemesis: [{ fault: 'clock', offset: '1h', after: '100ms', for: '200ms', every: '10s' }],
+  };
+  const { faultline, read } = serverProject('server-fixed', plan, 'while date +now=%s; do sleep 0.08; done');
+  faultline(0, 'run', 'plan.yaml', '--host', 'lockstep');
+  const times = read('results/latest/nodes/n1/output.log').match(/(?<=now=)\d+/g);
+  assert.match(times.map((time) => Math.round((time - times[0]) / 3600)).join(''), /^0+1+0+$/);
 });
 
 await check('plans: explore finds a lost write in a server, and measures its coverage', () => {

@@ -24,6 +24,8 @@ tar -cf "$scratch/host/work.tar" --exclude={'*.map','*.d.ts','*.test.js'} packag
   dist/{bundled,tracer,platform,nemesis,history,harness/cli/main.js,harness/hosts/programs/nodes/clock,harness/views/html} -C "$scratch" programs
 prefix=${RESTRICT:+unshare --net --mount --pid --fork --mount-proc --ipc ./restrict $RESTRICT env HOME=/var/tmp}
 cat >"$scratch/host/main.sh" <<END
+# Unpacking a package does not register its alternatives.
+for java in /usr/lib/jvm/*/bin/java; do ln -sf "\$java" /usr/bin; done
 mkdir /work && tar -xf /host/work.tar -C /work && cd /work/programs &&
   NO_COLOR=1 $prefix node ../.ci/arm64/checks.mjs ${pattern@Q} </dev/null
 END

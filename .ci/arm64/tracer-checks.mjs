@@ -118,11 +118,15 @@ await check(
   },
 );
 
-await check('stacks: a crash is traced through its signal handler and a leaf function', async () => {
-  const { folder } = await trace(['./tickets-c', 'crash'], { tools: { dumps: true } });
-  const [{ functions }] = JSON.parse(readFileSync(join(folder, CRASHES_FILE), 'utf8'));
-  assert.deepEqual(functions, ['leaf', 'branch', 'main']);
-});
+for (const [mode, fault, expected] of [
+  ['crash', 'a crash in a leaf function', ['leaf', 'branch', 'main']],
+  ['null', 'a call through a null pointer', ['notify', 'main']],
+])
+  await check(`stacks: ${fault} is traced through its signal handler`, async () => {
+    const { folder } = await trace(['./tickets-c', mode], { tools: { dumps: true } });
+    const [{ functions }] = JSON.parse(readFileSync(join(folder, CRASHES_FILE), 'utf8'));
+    assert.deepEqual(functions, expected);
+  });
 
 await check('coverage: it lists the functions that ran, and does not change the run', async () => {
   const { folder, hash } = await trace(['./exclusive', 'swap'], { coverage: { level: 'blocks' } });
@@ -132,12 +136,14 @@ await check('coverage: it lists the functions that ran, and does not change the 
   assert.equal(hash, (await trace(['./exclusive', 'swap'])).hash);
 });
 
-await check(
-  'order: the call of an outlined atomic is an operation on its variable, at its line',
-  async () => {
+for (const [program, form] of [
+  ['./tickets-c', 'the call of an outlined atomic'],
+  ['./tickets-exclusive', 'an exclusive loop'],
+])
+  await check(`order: ${form} is an operation on its variable, at its line`, async () => {
     const operationsOf = async (locates) => {
       const order = { window: { from: 0, until: 1000 }, listsFrom: 0, locates };
-      return readOrder((await trace(['./tickets-c'], { tools: { order } })).folder).operations;
+      return readOrder((await trace([program], { tools: { order } })).folder).operations;
     };
     const index = (await operationsOf()).findIndex(({ kind }) => kind === 'atomic');
     const { variable, stack } = (await operationsOf({ operations: [index] }))[index].place;
@@ -145,8 +151,7 @@ await check(
       [variable, stack[0].function, stack[0].line],
       ['tickets', 'take', plantedLines('tickets.c')[1]],
     );
-  },
-);
+  });
 
 for (const [interpreter, file, event, mark] of [
   [process.execPath, 'events.mjs', 'mkdirat direct', 'mkdir direct'],
