@@ -28,7 +28,6 @@ import {
   fewerKeys,
   fewerOperations,
   mergedClients,
-  noOperations,
   removeUnusedIds,
   everySecondOperation,
   thinAroundCounterexample,
@@ -167,11 +166,6 @@ function tracedProgramPasses(finding: SoughtFinding, leastNodes: number): readon
     fewerNodes(leastNodes),
     ...onlyIf(hasManyOperations, { ...fewerClients, turn: 'last' }),
     { ...patiently(fewerFaults), turn: 'last' },
-    // The nodes can break an invariant or crash among themselves.
-    ...onlyIf(() => ['invariants', 'nodes'].includes(finding.checker), {
-      ...patiently(noOperations),
-      turn: 'last',
-    }),
     { ...noIdleStart, turn: 'cosmetic' },
     { ...roundAllTimes([100, 10, 1]), turn: 'cosmetic' },
   ];

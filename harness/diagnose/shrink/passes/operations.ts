@@ -144,12 +144,6 @@ export const eachOperation: Pass = {
   },
 };
 
-export const noOperations: Pass = {
-  name: 'no operations',
-  shrink: async (from, attempt) =>
-    (listedOperations(from.plan).length > 0 && (await attempt(replaceOperations(from.plan, [])))) || from,
-};
-
 /** Merges clients, so that one client runs the operations of two in sequence. */
 export const mergedClients: Pass = {
   name: 'clients in one',
