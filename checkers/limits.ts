@@ -3,7 +3,7 @@
  * `faultline check` terminates a worker thread instead.
  */
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
+import { createContext, runInContext, runInNewContext, type Context } from 'node:vm';
 import { OutOfBudget } from './budget.ts';
 
 export interface Limits {
@@ -15,6 +15,9 @@ export interface Limits {
 
 /** Extra time after the deadline, in which a checker that enforces the deadline itself can report its findings. */
 const GRACE_MS = 700;
+
+/** Only code that runs in a `vm` context can be given a timeout. Creating a context costs more than a small check. */
+let taskContext: Context | undefined;
 
 export class LimitWatch {
   readonly #deadline: number;
@@ -43,11 +46,16 @@ export class LimitWatch {
   run<T>(task: () => T): T {
     if (this.#deadline === Infinity) return task();
     const timeout = Math.ceil(Math.min(Math.max(this.#deadline - performance.now(), 100), 2 ** 31 - 1));
+    taskContext ??= createContext();
+    taskContext['task'] = task;
     try {
-      return runInNewContext('task()', { task }, { timeout }) as T;
+      return runInContext('task()', taskContext, { timeout }) as T;
     } catch (error) {
       const isTimeout = (error as { code?: unknown } | null)?.code === 'ERR_SCRIPT_EXECUTION_TIMEOUT';
       throw isTimeout ? new OutOfBudget('time') : error;
+    } finally {
+      // The task refers to the whole history.
+      taskContext['task'] = undefined;
     }
   }
 }
