@@ -27,9 +27,9 @@ test('each source file, source folder and linked file that a page names exists',
   const isSource = (code: string): boolean =>
     /^[\w./-]+$/.test(code) &&
     (/\w\.tsx?$/.test(code) || FOLDERS.some((folder) => code.startsWith(`${folder}/`)));
+  const listing = [...files, ...FOLDERS].map((file) => `/${file}\n`).join('');
   const exists = (path: string): boolean =>
-    files.concat(FOLDERS).some((file) => `/${file}`.endsWith(`/${path.replace(/\/$/, '')}`)) ||
-    existsSync(join(root, path));
+    listing.includes(`/${path.replace(/\/$/, '')}\n`) || existsSync(join(root, path));
   const missing = pages.flatMap((page) => {
     const links = [...read(page).matchAll(/\]\((?!https?:)([^)\s#]+)/g)].map(([, path]) => path!);
     return [
@@ -44,7 +44,7 @@ test('each identifier that a page names occurs in the code', () => {
   const words = new Set(
     files
       .filter((path) => /\.(tsx?|m?js|sh|c)$/.test(path))
-      .flatMap((path) => read(path).match(/\w+/g) ?? []),
+      .flatMap((path) => read(path).match(/\b(?:[a-z]+[A-Z]|[A-Z]+_)\w+/g) ?? []),
   );
   // The track record quotes the code of other projects.
   const missing = pages

@@ -13,6 +13,7 @@ import type { Json, Op } from '../op.ts';
 import { HistoryFormatError, readOps, type FormatName, type ReadOptions, type TornLine } from '../reader.ts';
 import { FastLineParser } from './json/fast-line.ts';
 import { caseCount } from '../../testing/same-draws.ts';
+import { unicodeText } from '../../testing/unicode-text.ts';
 
 let folder: string;
 beforeEach(() => {
@@ -308,7 +309,7 @@ describe('a malformed history is rejected with its location', () => {
 const anyValue: fc.Arbitrary<Json> = fc.oneof(
   fc.constantFrom<Json[]>(null, true, false),
   fc.maxSafeInteger(),
-  fc.string({ unit: 'binary' }),
+  unicodeText(),
   fc.array(fc.oneof(fc.maxSafeInteger(), fc.string()), { maxLength: 3 }),
 );
 const history: fc.Arbitrary<readonly Op[]> = fc

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { printableJson, printableLine, styledLine } from './printable.ts';
+import { unicodeText } from '../../testing/unicode-text.ts';
 
 /** Returns whether a GitHub or Azure runner would interpret the line as a command. */
 const isCiCommand = (line: string): boolean =>
@@ -48,7 +49,7 @@ test('sanitizing styled text keeps only the escape sequences for colour and weig
 
 test('sanitized JSON parses to the same value, and contains no terminal escapes or CI workflow commands', () => {
   fc.assert(
-    fc.property(fc.oneof(hostileTextArbitrary, fc.string({ unit: 'binary' })), (text) => {
+    fc.property(fc.oneof(hostileTextArbitrary, unicodeText()), (text) => {
       const json = printableJson(JSON.stringify({ [text]: [text] }, null, 2));
       expect(JSON.parse(json)).toEqual({ [text]: [text] });
       expect(json.replaceAll('\n', '')).not.toMatch(/[\p{Cc}\p{Cf}]/u);

@@ -59,6 +59,7 @@ async function search(
   const strategy = new SuiteStrategy('suite', suite, { firstSeed: 1, seeds, shard }, reruns, () => undefined);
   const cases: TestCase[] = [];
   const progress: SuiteProgress[] = [];
+  let spentMs = 0;
   const run = async (testCase: TestCase): Promise<JudgedTest> => {
     if (testCase.seed % 3 === 1) await setImmediate();
     return outcomeOf(names, testCase);
@@ -66,11 +67,12 @@ async function search(
   await runCampaign<TestCase, JudgedTest>({
     ...{ subject: { run }, strategy, jobs, duration, signal: new AbortController().signal },
     knownSignatures: new Set(),
-    now: () => strategy.searched.reduce((sum, { cpuMs }) => sum + cpuMs, 0),
+    now: () => spentMs,
     closingCases: () => strategy.closingCases(),
     describe: ({ testCase }) => testCase,
     onCase({ testCase, outcome }) {
       cases.push(testCase);
+      spentMs += (outcome as JudgedTest).effort!.cpuMs;
       strategy.add(testCase, outcome as JudgedTest);
       if (progress.length < 3) progress.push(strategy.progress);
     },

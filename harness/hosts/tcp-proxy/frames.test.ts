@@ -19,6 +19,7 @@ import {
 } from './wire.ts';
 import type { Json } from '../../../systems/contract.ts';
 import type { Frame } from './wire.ts';
+import { unicodeText } from '../../../testing/unicode-text.ts';
 
 const encodeFrames = (...payloads: readonly Payload[]): Buffer => {
   const writer = new FrameWriter();
@@ -34,7 +35,7 @@ const splitAt = (bytes: Buffer, cuts: readonly number[]): Buffer[] => {
 
 test("the proxy's message frames round-trip, however they are chunked", { tags: ['deep'] }, () => {
   fc.assert(
-    fc.property(fc.array(fc.string({ unit: 'binary', maxLength: 40 })), fc.array(fc.nat()), (texts, cuts) => {
+    fc.property(fc.array(unicodeText(40)), fc.array(fc.nat()), (texts, cuts) => {
       const assembler = new FrameAssembler();
       const seen: string[] = [];
       for (const piece of splitAt(encodeFrames(...texts), cuts)) {

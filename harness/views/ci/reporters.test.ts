@@ -7,6 +7,7 @@ import * as github from './github.ts';
 import * as junit from './junit.ts';
 import { testCaseForRun, runStatusOf, type ReportedRun } from './outcome.ts';
 import { isFailingStatus } from './test-case.ts';
+import { unicodeText } from '../../../testing/unicode-text.ts';
 
 const annotations = (runs: readonly ReportedRun[]) => github.annotationCommands(runs.map(testCaseForRun));
 const stepSummary = (runs: readonly ReportedRun[]) => github.stepSummary(runs.map(testCaseForRun));
@@ -177,7 +178,7 @@ describe('JUnit', () => {
 
   test('names and texts are escaped in the JUnit report', { tags: ['deep'] }, async () => {
     await fc.assert(
-      fc.asyncProperty(fc.string({ unit: 'binary' }), async (wild) => {
+      fc.asyncProperty(unicodeText(), async (wild) => {
         const text = `${wild}</failure><script>\u001b[31m\u0000]]>&"'\ud800`;
         const xml = junitXml(
           [

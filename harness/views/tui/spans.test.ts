@@ -11,6 +11,7 @@ import {
   wrapText,
   type Line,
 } from './spans.ts';
+import { unicodeText } from '../../../testing/unicode-text.ts';
 
 const plainTextOf = (one: Line): string => one.map(({ text }) => text).join('');
 
@@ -31,7 +32,7 @@ test.each([
 
 test('any text is fitted to exactly the given width, without control characters', () => {
   fc.assert(
-    fc.property(fc.array(fc.string({ unit: 'binary' }), { maxLength: 4 }), fc.nat(40), (texts, width) => {
+    fc.property(fc.array(unicodeText(), { maxLength: 4 }), fc.nat(40), (texts, width) => {
       const fitted = fitToWidth(
         texts.map((one) => span(one)),
         width,

@@ -104,9 +104,10 @@ export class ProbeRun {
       hosts[this.host].runs === 'modules'
         ? this.#read(
             join(this.#runFolder, 'nodes', node, 'node.log'),
-            (line: { event: string; data: Line }) => (line.event === 'probe' ? [{ ...line.data, node }] : []),
+            (line: { event: string; data: Line }) =>
+              line.event === 'probe' ? [observationOf(node, line.data)] : [],
           )
-        : this.#read(join(this.folder, `${node}.jsonl`), (line: Line) => [{ ...line, node }]),
+        : this.#read(join(this.folder, `${node}.jsonl`), (line: Line) => [observationOf(node, line)]),
     );
   }
 
@@ -124,6 +125,11 @@ export class ProbeRun {
     this.#parsedFiles.set(file, { offset: end, items });
     return items as Item[];
   }
+}
+
+/** Every check scans all observations. With `node` after the spread, V8 gives each its own hidden class, which makes that slow. */
+function observationOf(node: string, line: Omit<Observation, 'node'>): Observation {
+  return { node, ...line };
 }
 
 function probeSystemFields(kind: SystemKind, reports: string, exits: string): object {

@@ -45,7 +45,7 @@ export function observationsInWindow(
     (isInTime: (observation: Observation) => boolean): SelectObservations =>
     (node, kind, peer) =>
       observations.filter(
-        (seen) => isInTime(seen) && seen.node === node && seen.kind === kind && seen.peer === peer,
+        (seen) => seen.node === node && seen.kind === kind && seen.peer === peer && isInTime(seen),
       );
   // A message to a node whose clock is set back seems to end before it began.
   const selectBetween = (from: number, to: number): SelectObservations =>

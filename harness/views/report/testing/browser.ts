@@ -1,6 +1,6 @@
 /** Opens pages in a real browser for tests. */
 import { execaSync } from 'execa';
-import { chromium, type Browser, type BrowserContextOptions, type Page } from 'playwright-core';
+import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest';
 
 const browserLookup = execaSync('which', ['chromium', 'chromium-browser', 'google-chrome'], {
@@ -25,6 +25,8 @@ export const PHONE_CONTEXT: BrowserContextOptions = {
 export function useBrowser(): (url: string, options?: BrowserContextOptions) => Promise<Page> {
   let browser: Browser;
   beforeAll(async () => {
+    // Loading Playwright is slow, and a run that skips these tests does not need it.
+    const { chromium } = await import('playwright-core');
     browser = await chromium.launch({ executablePath, args: ['--no-sandbox'] });
   });
   afterAll(() => browser.close());

@@ -6,6 +6,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Op } from '../../../../../history/op.ts';
 import { LineHistory } from './line-history.ts';
 import type { Row } from './rows.ts';
+import { unicodeText } from '../../../../../testing/unicode-text.ts';
 
 let folder: string;
 const openHistories: LineHistory[] = [];
@@ -124,7 +125,7 @@ test('fault windows are derived from the ops of the nemesis', async () => {
 
 test('each row of a history file has the text of its line, for arbitrary lines', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.string({ unit: 'binary' }), { maxLength: 200 }), async (values) => {
+    fc.asyncProperty(fc.array(unicodeText(), { maxLength: 200 }), async (values) => {
       const ops = values.map((value, index) => ({
         index,
         time: index,
