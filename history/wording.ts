@@ -6,8 +6,8 @@ export function formatWithCommas(n: number): string {
 }
 
 /** Formats a count with its noun: `1 op`, `2 ops`. */
-export function plural(n: number, noun: string): string {
-  return `${formatWithCommas(n)} ${noun}${n === 1 ? '' : 's'}`;
+export function plural(n: number, noun: string, suffix = 's'): string {
+  return `${formatWithCommas(n)} ${noun}${n === 1 ? '' : suffix}`;
 }
 
 /** `a, b and c`. With more than `limit` items: `a, b, c and 7 more`. `total` counts items that are not passed, too. */

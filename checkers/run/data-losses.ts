@@ -4,6 +4,7 @@
 import { isObject, getOwnProperty } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import type { Fault } from './faults.ts';
+import { plural } from '../../history/wording.ts';
 
 export type NodeLoss = {
   readonly node: string;
@@ -64,12 +65,10 @@ export function describeLostWrites(loss: NodeLoss): string {
   const moreFiles = loss.moreFiles + Math.max(0, files.length - MAX_LISTED_FILES);
   const moreNames = loss.moreNames + Math.max(0, names.length - MAX_LISTED_FILES);
   const parts = [
-    ...files
-      .slice(0, MAX_LISTED_FILES)
-      .map(({ file, bytes }) => `${pluralizeCount(bytes, 'byte')} of ${file}`),
-    ...(moreFiles > 0 ? [`data of ${pluralizeCount(moreFiles, 'more file')}`] : []),
+    ...files.slice(0, MAX_LISTED_FILES).map(({ file, bytes }) => `${plural(bytes, 'byte')} of ${file}`),
+    ...(moreFiles > 0 ? [`data of ${plural(moreFiles, 'more file')}`] : []),
     ...names.slice(0, MAX_LISTED_FILES).map((change) => `“${change}”`),
-    ...(moreNames > 0 ? [pluralizeCount(moreNames, 'more name change')] : []),
+    ...(moreNames > 0 ? [plural(moreNames, 'more name change')] : []),
   ];
   return parts.join(', ') || 'nothing';
 }
@@ -80,13 +79,9 @@ export function summarizeLosses(losses: readonly NodeLoss[]): readonly string[] 
   const kills = losses.length - power.length;
   const bytes = power.reduce((sum, loss) => sum + loss.bytes, 0);
   const names = power.reduce((sum, loss) => sum + loss.names.length + loss.moreNames, 0);
-  const undone = `${pluralizeCount(bytes, 'unsynced byte')}${names > 0 ? ` and ${pluralizeCount(names, 'name change')}` : ''}`;
+  const undone = `${plural(bytes, 'unsynced byte')}${names > 0 ? ` and ${plural(names, 'name change')}` : ''}`;
   return [
-    ...(kills > 0 ? [`${pluralizeCount(kills, 'process kill')} kept unsynced data`] : []),
-    ...(power.length > 0 ? [`${pluralizeCount(power.length, 'power loss', 'es')} undid ${undone}`] : []),
+    ...(kills > 0 ? [`${plural(kills, 'process kill')} kept unsynced data`] : []),
+    ...(power.length > 0 ? [`${plural(power.length, 'power loss', 'es')} undid ${undone}`] : []),
   ];
-}
-
-function pluralizeCount(count: number, noun: string, suffix = 's'): string {
-  return `${count.toLocaleString('en-US')} ${noun}${count === 1 ? '' : suffix}`;
 }
