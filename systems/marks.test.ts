@@ -8,10 +8,12 @@ import { isProgram } from './program.ts';
 const BASE_SYSTEMS: { readonly [system: string]: readonly string[] } = { 'txn-kv': ['raft-kv'] };
 
 describe.each(Object.keys(systems))('%s', (name) => {
-  test('every coverage mark that a built-in system declares appears in its code, and the reverse', async () => {
+  test('every coverage mark that a built-in system declares appears in its code, and the reverse', async ({
+    skip,
+  }) => {
     const { system } = await systems[name]!();
     const { marks } = system;
-    if (marks === undefined) return;
+    if (marks === undefined) return skip('declares no marks');
     if (isProgram(system))
       return expect(Object.keys(system.program.shows ?? {}).sort()).toEqual(Object.keys(marks).sort());
     const folders = [name, ...(BASE_SYSTEMS[name] ?? [])];
