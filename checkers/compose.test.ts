@@ -41,3 +41,11 @@ test.each([
 ] as const)('combining the verdicts %j gives the worst one, %s', (verdicts, worst) =>
   expect(composeVerdicts(verdicts)).toBe(worst),
 );
+
+test('a history that was read only in part before the time limit is not valid', async () => {
+  const checkers = new CheckerSet({ stats: new StatsChecker() }, { deadline: -1000 });
+  for (const op of parseOps('0 0 invoke get x\n0 0 ok get x\n'.repeat(200))) checkers.push(op);
+  expect(await checkers.finish()).toMatchObject([
+    { verdict: 'unknown', summary: expect.stringContaining('--timeout') },
+  ]);
+});

@@ -12,6 +12,7 @@ import { runCheckerOnHistory } from '../testing/judge.ts';
 import { arbitraryCalls, formatHistory, simulate, type ApplyOperation } from '../testing/simulate.ts';
 import { hasLegalOrder, operationsOf, precedesInRealTime, type StepFunction } from '../testing/some-order.ts';
 import { createAckedQueueChecker, REDELIVERY_WAIT_MS } from './acked-queue.ts';
+import { parseOps } from '../testing/ops.ts';
 
 interface Queue {
   /** The messages that a receive may return. */
@@ -130,3 +131,20 @@ test.each<[string, 'ok' | 'fail' | 'info', number, string]>([
   ).toBe(verdict);
   expect(runCheckerOnHistory(createAckedQueueChecker(false), ops).verdict).toBe('unknown');
 });
+
+test.each([
+  [
+    'may still be in the queue',
+    '0 runner info final-reads\n0 1 invoke receive\n0 1 ok receive\n0 0 ok enqueue 1',
+  ],
+  ['enqueued once', '0 1 invoke enqueue 1'],
+])(
+  'an enqueue that ends after the final receives, or is repeated, leaves no verdict: %s',
+  async (reason, rest) => {
+    const history = parseOps(`0 0 invoke enqueue 1\n${rest}`);
+    expect(await runCheckerOnHistory(createAckedQueueChecker(false), history)).toMatchObject({
+      verdict: 'unknown',
+      summary: expect.stringContaining(reason),
+    });
+  },
+);

@@ -42,3 +42,8 @@ test.each([
     });
   },
 );
+
+test.each(['20', '[10,10]'])('a read of %s is not taken for balances', async (value) => {
+  const history = parseOps(`0 0 invoke transfer {}\n1 0 ok transfer\n2 0 invoke read\n3 0 ok read ${value}`);
+  expect(await runCheckerOnHistory(createBankChecker(), history)).toMatchObject({ verdict: 'unknown' });
+});

@@ -21,3 +21,21 @@ test.each<[history: string, sentence: string]>([
   for (const op of parseOps(history)) log.push(op);
   expect(faultSentences(log.faults, { from: 0, completionIndex: 9, nodes: [] })).toEqual([sentence]);
 });
+
+test.each([
+  [fault('flip', 1000, 2000), 1],
+  [fault('pause', 1000, 2000), 0],
+])('a fault that was over before a proof is named only if its damage lasts (%#)', (history, count) => {
+  const log = new FaultLog();
+  for (const op of parseOps(history)) log.push(op);
+  expect(faultSentences(log.faults, { from: 5, completionIndex: 9, nodes: [] })).toHaveLength(count);
+});
+
+test('no restart is claimed for a node that another fault keeps down', () => {
+  const log = new FaultLog();
+  const other = '0 nemesis-1 invoke shutdown.start\n1 nemesis-1 ok shutdown.start {"targets":["n1"]}';
+  for (const op of parseOps(other + fault('crash', 1000, 2000))) log.push(op);
+  expect(faultSentences(log.faults, { from: 0, completionIndex: 9, nodes: [] })).toContain(
+    'n1 had been killed by 1.000 s.',
+  );
+});

@@ -305,3 +305,12 @@ describe('a fault without effect', () => {
     ).toBe('valid');
   });
 });
+
+test.each([
+  ['n1', 1],
+  ['n2', 0],
+])('if clients need only %s, a pause of n1 counts as %i relevant faults', (node, relevant) => {
+  const history = parseOps(`0 host info needed ["${node}"]${SUCCESSFUL_PUT}${PAUSE_FAULT}`);
+  const { details } = runCheckerOnHistory(new NonVacuityChecker({ okOps: 1, faults: 1 }), history);
+  expect(details).toMatchObject({ faults: { relevant } });
+});

@@ -7,6 +7,7 @@ import { parseExchange, type RequestWithResponse } from '../../history/formats/e
 import { inferRevisions } from '../../history/formats/etcd/revisions.ts';
 import type { Json } from '../../history/op.ts';
 import { checkText } from './testing/check-text.ts';
+import { caseCount } from '../../testing/same-draws.ts';
 
 type RequestAndResponse = readonly [input: Json, output: Json];
 
@@ -239,7 +240,7 @@ test('an etcd robustness report is refused if the store did not start empty, or 
 
 test(
   'restricting etcd writes to their possible revisions never changes a verdict',
-  { tags: ['deep'] },
+  { tags: ['drawn'] },
   () => {
     const key = fc.constantFrom('a', 'b');
     const request = fc.record({
@@ -285,7 +286,7 @@ test(
         expect(verdictOf(inferRevisions(exchanges, []))).toBe(verdict);
         if (requests.every(({ outcome }) => outcome !== 'forgotten')) expect(verdict).toBe('valid');
       }),
-      { numRuns: 500 },
+      { numRuns: caseCount(500, 100) },
     );
     expect(verdicts).toEqual(new Set(['valid', 'invalid']));
   },

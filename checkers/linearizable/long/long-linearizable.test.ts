@@ -9,6 +9,8 @@ import { runCheckerOnHistory } from '../../testing/judge.ts';
 import { parseOps } from '../../testing/ops.ts';
 import { LinearizabilityChecker, type LinearizableDetails } from '../linearizable.ts';
 import { LongHistoryChecker } from './long-linearizable.ts';
+import { checkOnline, checkWindows, type RecheckOptions } from './recheck.ts';
+import type { KeyProgress } from './segments.ts';
 
 const KV_MODEL = kv() as Model;
 
@@ -108,7 +110,7 @@ test('checking a long history in segments with a time limit of zero gives unknow
 
 test(
   'checking a long history in segments gives every key the same verdict as checking in memory',
-  { tags: ['deep'] },
+  { tags: ['drawn'] },
   async () => {
     const settingsArbitrary = fc.record({
       seed: fc.nat(),
@@ -156,6 +158,40 @@ test(
         verdicts(unsegmentedResult.details as unknown as LinearizableDetails),
       );
     });
-    await fc.assert(agrees, { numRuns: caseCount(600) });
+    await fc.assert(agrees, { numRuns: caseCount(600, 40) });
+  },
+);
+
+test.each([
+  ['', 'no operation to check'],
+  [`0 0 ok put x 1\n${putGetPairs(2)}`, 'malformed history'],
+])('an empty or malformed history is not valid in segments (%#)', async (text, reason) => {
+  expect(await checkInSegments(parseOps(text), 20)).toMatchObject({
+    verdict: 'unknown',
+    summary: expect.stringContaining(reason),
+  });
+});
+
+test.each([
+  [Infinity, ['invalid'], 'invalid'],
+  [0, [], 'timeout'],
+])(
+  'with %d ms left, a second pass does not take the part that it has read for the whole',
+  async (ms, ofWindows, online) => {
+    const history = parseOps(
+      `0 nemesis-0 invoke pause.start\n${putGetPairs(2)}\n2 0 invoke get x\n2 0 ok get x "v0"`,
+    );
+    const keys = [{ label: 'x', operations: 5 } as KeyProgress];
+    const options: RecheckOptions = {
+      size: 20,
+      timeLeft: () => ms,
+      async rereadHistory(push, isDone) {
+        history.slice(0, 5).forEach(push);
+        if (!isDone()) history.slice(5).forEach(push);
+      },
+    };
+    const { decidedPartitions } = await checkWindows(KV_MODEL, keys, options);
+    expect(decidedPartitions.map(({ verdict }) => verdict)).toEqual(ofWindows);
+    expect(await checkOnline(KV_MODEL, keys, options)).toMatchObject([{ verdict: online }]);
   },
 );

@@ -10,6 +10,7 @@ import type { CheckedHistory } from './result.ts';
 import { mutate, MUTATION_NAMES } from './testing/mutate.ts';
 import { Random } from './testing/random.ts';
 import { simulate, type KvOperation, type SimulationSettings } from './testing/simulate.ts';
+import { caseCount } from './testing/draws.ts';
 
 const OPTIONS = { witness: true, counterexample: true };
 
@@ -50,11 +51,11 @@ describe.each<readonly [string, Partial<SimulationSettings>]>([
 ])('a history of %s', (_, overrides) => {
   test(
     'the verdict is the same whether a history is partitioned in advance, by its model or during recording',
-    { tags: ['deep'] },
+    { tags: ['drawn'] },
     () => {
       const random = new Random(7);
       const verdicts = new Set<string>();
-      for (let seed = 0; seed < 60; seed++) {
+      for (let seed = 0; seed < caseCount(60, 3); seed++) {
         const validHistory = simulate({
           seed,
           operations: 120,
@@ -256,11 +257,11 @@ describe('a malformed history is rejected in every input form', () => {
 
 test(
   'checking operations incrementally while they are recorded gives the same verdict as checking them afterwards',
-  { tags: ['deep'] },
+  { tags: ['drawn'] },
   () => {
     const random = new Random(11);
     const seen = new Set<string>();
-    for (let seed = 0; seed < 900; seed++) {
+    for (let seed = 0; seed < caseCount(900); seed++) {
       const values = seed % 7 < 3 ? { values: 3 } : {};
       const validHistory = simulate({
         seed,

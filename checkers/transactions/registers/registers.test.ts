@@ -90,3 +90,37 @@ test(
     }
   },
 );
+
+test('a violation that no single order of writes shows is proven case by case', () => {
+  // The readers of x follow both writers of y, and the readers of y both writers of x.
+  const writers = ['w x 1, w a 1', 'w x 2, w b 1', 'w y 1, w c 1', 'w y 2, w d 1'];
+  const readers = [
+    'r x 1, r c 1, r d 1',
+    'r x 2, r c 1, r d 1',
+    'r y 1, r a 1, r b 1',
+    'r y 2, r a 1, r b 1',
+  ];
+  expect(checkHistory(concurrentHistory(...writers, ...readers.slice(1)), 'serializable').verdict).toBe(
+    'valid',
+  );
+  const { verdict, details } = checkHistory(concurrentHistory(...writers, ...readers), 'serializable');
+  expect(verdict).toBe('invalid');
+  expect(details!.holds).toContain('parallel-snapshot-isolation');
+  expect(details!.broken[0]!.sentences.join('\n')).toMatchInlineSnapshot(`
+    "Suppose T2 wrote to y before T1.
+    T4 read 1 from x, which T3 wrote, so T4 came after T3.
+    T6 read 1 from a, which T3 wrote, so T6 came after T3.
+    T6 read 2 from y, and T1 wrote 1 there later, so T6 came before T1.
+    T7 read 1 from c, which T1 wrote, so T7 came after T1.
+    T7 came after T3 and read 2 from x, which T5 wrote, so T3 wrote to x before T5.
+    T4 read 1 from x, and T5 wrote 2 there later, so T4 came before T5.
+    T6 read 1 from b, which T5 wrote, so T6 came after T5.
+    T4 read 1 from c, which T1 wrote, so T4 came after T1.
+    T4 came after T5 and read 1 from x, which T3 wrote, so T5 wrote to x before T3.
+    No order of these transactions satisfies all of these constraints.
+    Suppose T1 wrote to y before T2.
+    T4 read 1 from x, which T3 wrote, so T4 came after T3.
+    T8 read 1 from a, which T3 wrote, so T8 came after T3.
+    … and 8 more steps."
+  `);
+});

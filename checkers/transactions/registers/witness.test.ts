@@ -1,23 +1,8 @@
 /** A search that works offers only valid orders, so the verifier gets its wrong ones here. */
 import { expect, test } from 'vitest';
-import { FAILED, Recording } from '../recording.ts';
+import { recordingOf } from '../testing/recording-of.ts';
 import type { OrderConstraint } from './constraints.ts';
 import { isValidExecution } from './witness.ts';
-
-/** Each transaction is a process and its steps, such as `0 r:x:1 w:y:2`, and ends before the next begins. One with `!` has failed. */
-function recordingOf(text: string): Recording {
-  const recording = new Recording();
-  for (const [index, transaction] of text.split('; ').entries()) {
-    const [process = '', ...words] = transaction.split(' ');
-    const steps = words
-      .map((word) => word.split(':'))
-      .map(([f = '', key = '', value]) => [f, key, value === undefined ? null : Number(value)]);
-    const one = recording.begin(parseInt(process), 2 * index, steps);
-    if (process.endsWith('!')) recording.recordUncommitted(one, 2 * index + 1, FAILED);
-    else recording.recordCommit(one, 2 * index + 1, steps);
-  }
-  return recording;
-}
 
 // `b0` is the begin of the first transaction, and `c0` its commit.
 test.each<[name: string, transactions: string, events: string, order: OrderConstraint, isValid: boolean]>([

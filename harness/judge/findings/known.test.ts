@@ -66,3 +66,38 @@ test('a wide entry is replaced by what it has matched, and keeps its note and co
   exact: true
 `);
 });
+
+test.each([
+  ['- note: only', /entry 1 has no signature/],
+  ['- "set: a"\n---\n- "set: b"', /several YAML documents/],
+])('no part of the known-findings file %j is accepted', (content, message) => {
+  expect(readKnownSignatures(writeKnownFindingsFile(content))).toEqual({
+    problem: expect.stringMatching(message),
+  });
+});
+
+test('without new findings, a missing file is created and an existing one stays as it is', () => {
+  const file = writeKnownFindingsFile('-   set: a');
+  const missing = `${file}.new`;
+  expect(readKnownSignatures(missing)).toEqual({
+    problem: expect.stringContaining('--update-known creates it'),
+  });
+  addKnownFindings(file, []);
+  addKnownFindings(missing, []);
+  expect(readFileSync(file, 'utf8')).toBe('-   set: a');
+  expect(readKnownSignatures(missing)).toEqual({ knownSignatures: new Set() });
+});
+
+test.each([
+  ['exit', 'code 1', true],
+  ['stall', 'timeout', true],
+  ['stall', 'timeout (in flush)', false],
+  ['set', 'lost', false],
+])(
+  'whether the new entry `%s: %s` must be marked, so that it hides no other finding: %s',
+  (checker, kind, isExact) => {
+    const file = writeKnownFindingsFile('');
+    addKnownFindings(file, [{ checker, kind, summary: '' }]);
+    expect(readFileSync(file, 'utf8').includes('exact: true')).toBe(isExact);
+  },
+);

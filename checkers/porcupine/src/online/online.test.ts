@@ -207,3 +207,42 @@ test('the memory of the online check does not grow with the length of the histor
   expect(latePeak).toBeLessThan(earlyPeak * 2);
   expect(latePeak).toBeLessThan(5_000);
 });
+
+test.each([
+  [fail(0), 'unknown'],
+  [unknownOutcome(0), 'valid'],
+])(
+  'the late end %j of a write that was read, and has been given up, makes the verdict %s',
+  (end, verdict) => {
+    const checker = online(register(), { memory: 100_000 });
+    for (const event of [write(0, 0), read(1), createReturnEvent(1, { value: 0 })]) checker.push(event);
+    for (let id = 2; id < 1000; id++) {
+      checker.push(write(id, id));
+      checker.push(createReturnEvent(id));
+    }
+    checker.push(end);
+    expect(checker.verdict().verdict).toBe(verdict);
+  },
+);
+
+test('the online check gives unknown if its states alone exceed its memory', () => {
+  const checker = online(register(), { memory: 100, chunk: 2 });
+  for (let id = 0; id < 10; id++) {
+    checker.push(write(id, id));
+    checker.push(createReturnEvent(id));
+  }
+  expect(checker.verdict().keys).toMatchObject([{ verdict: 'unknown', reason: { kind: 'memory' } }]);
+});
+
+test('a cas of unknown outcome can still take effect after the unused states have been discarded', () => {
+  const writes = Array.from({ length: 1000 }, (_, nth) => [write(nth + 3, nth), createReturnEvent(nth + 3)]);
+  expectNoViolation([
+    call(0, { f: 'cas', key: 'x', value: [-1, -2] }),
+    unknownOutcome(0),
+    ...writes.flat(),
+    write(1, -1),
+    createReturnEvent(1),
+    read(2),
+    createReturnEvent(2, { value: -2 }),
+  ]);
+});

@@ -1,0 +1,57 @@
+import { expect, test } from 'vitest';
+import type { Json, Op } from '../../history/op.ts';
+import { bystanderWarnings } from './bystanders.ts';
+import type { Fault } from './faults.ts';
+import { parseMachineLoad } from './traffic-text.ts';
+import { explainIneffectiveFault, whyNeverActive } from './vacuity-advice.ts';
+
+const faultWith = (fields: Partial<Fault>): Fault => fields as Fault;
+
+test.each([
+  [undefined, /^the fault did not start$/],
+  ['the moment sync never came; n1 renamed a file', /never came$/],
+  ['there was no leader', /`target: random`$/],
+  ['the run was over', /lower `after`/],
+  ['no node reached the mark', /choose another mark/],
+  ['permission denied', /^permission denied$/],
+])('the advice for a fault that was never active: %s', (problem, advice) => {
+  expect(whyNeverActive(faultWith({ problem }))).toMatch(advice);
+});
+
+test.each<[string, Json, string]>([
+  ['clock', { error: 'no vDSO' }, ': no vDSO'],
+  ['partition', { leaks: ['n1-n2'] }, 'n1-n2 still carried messages'],
+  ['partition', { carried: 0, delivered: 0 }, 'no message was sent before'],
+  ['delay', { delivered: 0 }, 'no message arrived'],
+  ['delay', { delivered: null }, 'no message arrived'],
+  ['delay', { delivered: 1 }, 'check the logs'],
+  ['pause', { asked: 1, answered: ['n1'] }, 'n1 still answered'],
+  ['pause', { asked: 1, answered: [] }, 'check the logs'],
+  ['shutdown', { killed: ['n1'] }, 'n1 did not exit in time'],
+  ['crash', { killed: ['n1'] }, 'check the logs'],
+  ['crash', null, 'check the logs'],
+])('why a %s with the evidence %j had no effect', (name, evidence, reason) => {
+  expect(explainIneffectiveFault(faultWith({ name, evidence }))).toContain(reason);
+});
+
+test.each<[Json, number]>([
+  [['n2'], 1],
+  [['n2', 'n1'], 0],
+  [['n1.store'], 0],
+  [null, 0],
+])('if clients need only n1, a pause of %j gives %i warnings', (targets, count) => {
+  const faults = [faultWith({ name: 'pause', targets }), faultWith({ name: 'crash', targets: ['n1'] })];
+  expect(bystanderWarnings(faults, ['n1'])).toEqual(
+    Array(count).fill(expect.stringMatching(/^no pause .*, only n2;/)),
+  );
+});
+
+test.each<Json | undefined>([
+  undefined,
+  null,
+  { idle: 0, load: 9 },
+  { idle: 0, processors: 2 },
+  { load: 9, processors: 2 },
+])('the incomplete record %j says nothing about the load', (value) => {
+  expect(parseMachineLoad({ value } as Op)).toBeUndefined();
+});
