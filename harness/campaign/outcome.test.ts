@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { TrialRun } from '../run/plan/trial/trial.ts';
 import { outcomeOf, type JudgedSeed } from './outcome.ts';
+import { CheckerSet } from '../../checkers/compose.ts';
 
 test.each([
   ['the diagnosis if there is one', ['no leader'], '0 ok ops; no leader'],
@@ -12,4 +13,21 @@ test.each([
   ];
   const run = { verdict: 'unknown', checks, schedule: [] } as unknown as TrialRun;
   expect((outcomeOf(run) as JudgedSeed).undecided[0]?.summary).toBe(expected);
+});
+
+test('a seed whose checker has crashed is an error, and not one of the tolerated unknown seeds', async () => {
+  const checks = await new CheckerSet({
+    set: { push() {}, finish: () => Promise.reject(new Error('broken')) },
+  }).finish();
+  expect(outcomeOf({ verdict: 'unknown', checks, schedule: [] } as unknown as TrialRun).kind).toBe('crashed');
+});
+
+test.each([
+  [{ on: 1, relevant: 0 }, true],
+  [{ on: 1, relevant: 1 }, undefined],
+  [{ on: 0, relevant: 0 }, undefined],
+])('whether the faults %j have hit only bystanders: %s', (faults, expected) => {
+  const checks = [{ checker: 'non-vacuity', verdict: 'valid', summary: '', details: { faults } }];
+  const run = { verdict: 'valid', checks, schedule: [] } as unknown as TrialRun;
+  expect((outcomeOf(run) as JudgedSeed).hitOnlyBystanders).toBe(expected);
 });

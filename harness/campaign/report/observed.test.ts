@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { TrialRun } from '../../run/plan/trial/trial.ts';
 import { observeRun } from './observed.ts';
+import { parseOps } from '../../../checkers/testing/ops.ts';
+import { folderWith } from '../../run/runners/testing/project.ts';
 
 /** Observes a run whose only fault was injected during start-up, and so is missing from its schedule. */
 function restartOf(f: string, value: object) {
@@ -24,4 +26,18 @@ test('a power loss during start-up counts as a restart', () => {
 test('a partition or a skipped crash does not count as a restart', () => {
   expect(restartOf('partition.start', { targets: ['n1'] })).toBe('none');
   expect(restartOf('crash.start', { skipped: 'the run was over' })).toBe('none');
+});
+
+test("a run's features are its distinct log messages and its changes of role", () => {
+  const folder = folderWith({ 'nodes/n1/node.log': 'term 1\nterm 2\n  at main\n' });
+  const history = parseOps(`
+    0 host info node.status {"role":"follower"} @n1
+    0 host info node.status {"role":"follower"} @n2
+    1 host info node.status {"role":"follower"} @n1
+    2 host info machine {} @n1
+    3 host info node.status {"role":"leader"} @n1`);
+  expect(observeRun(folder, { history, schedule: [] } as unknown as TrialRun, 1000).features).toEqual([
+    expect.stringMatching(/^log term/),
+    'role follower to leader among follower leader',
+  ]);
 });

@@ -21,3 +21,29 @@ test('an exploration says once why a JVM had no sites', () => {
     'a JVM had no holds or coverage, because it runs with -Xshare:dump',
   ]);
 });
+
+test.each([
+  [{ 'snapshot taken': false, 'snapshot sent': false }, ['no snapshot was taken']],
+  [{ 'snapshot taken': true, 'snapshot sent': false }, ['no snapshot was sent']],
+  [{ 'member removed': false }, ['no member was removed']],
+  [{ 'operation cas': false }, ['no `cas` succeeded']],
+])('the situations %j leave the gaps %j', (situations, gaps) => {
+  expect(gapsAfter({ situations })).toEqual(gaps);
+});
+
+test.each([
+  ['none', 'no node was restarted'],
+  ['process', 'no node lost power'],
+] as const)('after the restart "%s", the advice depends on what the search may draw', (restart, gap) => {
+  const coverage = new SituationCoverage({
+    isProgram: true,
+    base: { system: { described: { actions: { drawn: {}, omitted: {} } } } },
+    faults: { families: [], program: { dense: { actions: ['drawn'] } } },
+  } as unknown as SearchSpace);
+  coverage.add({ features: [], operations: {}, sequences: [], restart });
+  expect(untestedSituations(coverage.items)).toMatchObject([
+    { advice: expect.stringContaining('run more seeds') },
+    { advice: 'add it to `explore.actions`' },
+    { gap, advice: expect.stringContaining('`explore.faults`') },
+  ]);
+});

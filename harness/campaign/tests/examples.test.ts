@@ -9,6 +9,7 @@ import { EMPTY_TALLY, type Tally } from '../report/tally.ts';
 import { decisiveSeeds, type SeedResult } from './examine-command.ts';
 import { examplesOf, groupByCause, groupByKind, withCauses } from './shared-causes.ts';
 import { findingText, firstUnknownText, testFindings, uniqueBySignature } from './test-findings.ts';
+import { withCrashCauses } from './crash-causes.ts';
 
 const group = (kind: string, seeds: readonly number[], checker = 'test'): FailureGroup => ({
   checker,
@@ -147,4 +148,11 @@ test.each<[shrunk: { isMinimal: boolean; held: object[] }, sizes: number[]]>([
     explanation: { shrunk: shrunk as unknown as ShrunkSeed },
   }));
   expect(groupByKind(causes).map(({ length }) => length)).toEqual(sizes);
+});
+
+test('a seed whose faults fail several times in one way is listed once', () => {
+  const { failures } = withCrashCauses(reportOf({ failures: [group('lost', [1, 1, 2])] }), () => ['call']);
+  expect(failures).toMatchObject([
+    { failures: [{ seed: 1 }, { seed: 2 }], excerpt: undefined, cause: undefined },
+  ]);
 });

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { JudgedTest } from '../../run/command/test-subject.ts';
 import type { ListedTest } from '../../run/runners/suite/test-selector.ts';
 import { SuiteAccount } from './suite-account.ts';
+import type { SearchedTest } from '../report/searched-tests.ts';
 
 type Run = readonly [only: string | undefined, outcome: Partial<JudgedTest>];
 
@@ -93,4 +94,22 @@ test('tests that cannot be listed, or have no verdict alone, leave a gap with it
   expect((await close([whole(false, ['open'])], TESTS, { verdict: 'unknown' })).gap).toContain(
     'file had no result',
   );
+});
+
+test('tests whose sources read -v also run without it', async () => {
+  const account = new SuiteAccount({ tests: ['go'], dependsOnVerbosity: () => true });
+  account.add({ test: 'go', seed: 4 }, PASSED);
+  const cases = await account.closingCases([], () => undefined);
+  expect(cases.next().value).toMatchObject({ seed: 4, selection: { quiet: true } });
+});
+
+test('only a test whose excuse did not hold gets another failure in its row', () => {
+  const account = new SuiteAccount({ tests: ['go'] });
+  account.add({ test: 'go', seed: 1, selection: { only: 'read' } }, { ...PASSED, verdict: 'invalid' });
+  const rows = [
+    ['read', 'needs others'],
+    ['open', 'needs others'],
+    ['read', 'full'],
+  ].map(([only, search]) => ({ only, search, seeds: 0, failed: 0 }) as SearchedTest);
+  expect(account.corrected(rows).map(({ failed }) => failed)).toEqual([1, 0, 0]);
 });

@@ -251,3 +251,17 @@ describe('starting from an earlier campaign', () => {
     expect((await campaignOf(failingAt(), { from: out, seeds: 1 })).order).toBe('a6 a11 b11');
   });
 });
+
+test.each([
+  ['remains', 'not seen'],
+  ['remains', 'unknown'],
+  ['not seen', 'unknown'],
+] as const)('among shards, an earlier finding\'s status "%s" overrides "%s"', async (status, weaker) => {
+  const { report } = await campaignOf(failingAt(), { isSingleSeed: true });
+  const shards = [status, weaker].map((one) => ({
+    ...report,
+    earlier: { findings: [{ signature: 'test: a', status: one, reruns: 1 }], parents: { rerun: 0, kept: 0 } },
+  }));
+  for (const order of [shards, shards.toReversed()])
+    expect(mergedReport(order).earlier?.findings).toMatchObject([{ status, reruns: 2 }]);
+});

@@ -81,3 +81,22 @@ test.each([
     expect(tries[1]).toMatchObject({ seed: 5, selection: { only: 'a' } });
   },
 );
+
+test.each([
+  ['is not that of a test', { finding: { ...failureOf('a'), checker: 'exit' } }, {}, 0],
+  ['has occurred alone already', { only: 'a' }, {}, 0],
+  ['is in a test that is skipped alone', {}, { kind: 'judged', isSkipped: true }, 1],
+  ['is examined until an interrupt', {}, { kind: 'aborted' }, 1],
+])('no run alone is found for a failure that %s', async (_, change, outcome, expectedRuns) => {
+  let runs = 0;
+  const run: CommandSubject['run'] = async () => {
+    runs++;
+    return outcome as never;
+  };
+  const failure = { finding: failureOf('a'), seed: 1, only: undefined, cpuMs: 1000, held: [], ...change };
+  const found = await isolateFailure({ run, tests: ['suite'] }, suiteWith('a'), failure, {
+    deadline: Infinity,
+    signal: new AbortController().signal,
+  });
+  expect([found, runs]).toEqual([undefined, expectedRuns]);
+});

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { condense } from './judged-output.ts';
+import { condense, judgedLines } from './judged-output.ts';
+import { folderWith } from './testing/project.ts';
 
 const numbers = (count: number): string[] => Array.from({ length: count }, (_, index) => String(index));
 
@@ -19,5 +20,15 @@ test('the start, the end, and a failure at any position are kept', () => {
     expect(kept.slice(-10)).toEqual(lines.slice(-10));
     expect(kept.join('\n')).toContain('panic: déjà vu\nmain.f()');
     expect(kept.length).toBeLessThan(120);
+  }
+});
+
+test('each long output is judged by its own lines', () => {
+  for (const failure of ['panic: one', 'panic: two']) {
+    const half = '.\n'.repeat(51_000);
+    const folder = folderWith({ log: `${half}${failure}\n${half}` });
+    const lines = [...judgedLines(folder, `${folder}/log`)];
+    expect(lines.filter((line) => line.startsWith('panic'))).toEqual([failure]);
+    expect(lines.length).toBeLessThan(101_000);
   }
 });

@@ -1,0 +1,118 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { TEST_REPORT_FILE } from '../../../tracer/index.ts';
+import { determineCommandOutcome } from '../command/command-findings.ts';
+import { EARLY_EXIT } from './formats/scripted-retries.ts';
+import { readTestResults, testContextWriter } from './read-reports.ts';
+import { withTestReport } from './runners.ts';
+import { folderWith } from './testing/project.ts';
+
+/** One folder is both the project and the run's folder. */
+function failedRun(output: string, argv = ['sh'], files: Record<string, string> = {}) {
+  const folder = folderWith({ 'output.log': output, ...files });
+  const run = { folder, outputFile: join(folder, 'output.log'), end: { kind: 'exited', code: 1 } } as const;
+  testContextWriter(folder, undefined)(argv, run);
+  return run;
+}
+const reportOf = (output: string) => readTestResults(failedRun(output)).reports[0]!;
+const PROVE_OUTPUT = readFileSync(join(import.meta.dirname, 'fixtures/prove.txt'), 'utf8');
+
+test('prove reports each failure once, and also a death and a wrong plan', () => {
+  expect(reportOf(PROVE_OUTPUT)).toMatchObject({
+    failures: [
+      { test: 't/a.t > total', detail: "got: '1', expected: '2'", places: [{ file: 't/a.t', line: 1 }] },
+      { test: 't/a.t > empty' },
+      { test: 't/a.t > cart' },
+      { test: 't/b.t', message: 'no stock at t/b.t line 1.' },
+      { test: 't/c.t > test 1' },
+      { test: 't/c.t', message: expect.stringContaining('Bad plan') },
+    ],
+    failureTotals: [3],
+    hasEndedEarly: true,
+  });
+});
+
+test('a runner with a format of its own is judged like a script unless it prints its totals', () => {
+  const isDirect = (output: string): boolean =>
+    readTestResults(failedRun(output, ['prove', '--formatter=Own'])).isDirect;
+  expect([PROVE_OUTPUT, 'failed'].map(isDirect)).toEqual([true, false]);
+});
+
+test('minitest without its totals, and Mocha without its last hook, have ended early', () => {
+  expect(reportOf('Run options: --seed 1\n\n# Running:\n\n..').hasEndedEarly).toBe(true);
+  expect(
+    readTestResults(failedRun('', ['sh'], { [TEST_REPORT_FILE]: `${EARLY_EXIT}\n` })).hasSilentRunner,
+  ).toBe(true);
+});
+
+const RSPEC_OUTPUT = `RSpec::Retry: 2nd try a_spec.rb:9
+An error occurred in an \`after(:suite)\` hook.
+Failure/Error: close
+  still open
+Pending: (Failures listed here are expected and do not affect your suite's status)
+  1) Cart ships
+Failures:
+  1) Cart adds
+     Got 2 failures:
+     1.1) Failure/Error: check
+            wrong
+          # ./a_spec.rb:1:in 'check'
+          # ./a_spec.rb:2:in 'block'
+     1.2) Failure/Error: check
+            wrong
+          # ./a_spec.rb:1:in 'check'
+          # ./a_spec.rb:3:in 'block'
+Finished in 0.1 seconds
+3 examples, 1 failure, 1 pending, 1 error occurred outside of examples
+`;
+
+test('RSpec reports retries, errors in hooks and each aggregated failure, but no pending example', () => {
+  expect(reportOf(RSPEC_OUTPUT)).toMatchObject({
+    retries: [{ places: [{ file: 'a_spec.rb', line: 9 }] }],
+    failures: ['still open', 'wrong', 'wrong'].map((message) => ({ message })),
+  });
+});
+
+test('two calls of one failing helper are two findings', () => {
+  const run = failedRun(RSPEC_OUTPUT, ['rspec'], { 'a_spec.rb': 'def check\ncheck total\ncheck count' });
+  const kinds = determineCommandOutcome(run, 1000, false).findings.map(({ kind }) => kind);
+  expect(new Set(kinds.filter((kind) => kind.startsWith('Cart adds'))).size).toBe(2);
+});
+
+test.each<[string, Record<string, string>, boolean]>([
+  ['npm test', { 'package.json': 'jest' }, true],
+  ['yarn test', { 'package.json': 'mocha' }, true],
+  ['pnpm test', { 'pnpm-workspace.yaml': '' }, true],
+  ['sh ci.sh', { 'package.json': 'vitest' }, true],
+  ['npm test', { 'package.json': 'ava' }, false],
+  ['cat ci.sh', { 'package.json': 'jest' }, false],
+])('whether `%s` with the files %j is made to list its retries: %s', (command, files, listsRetries) => {
+  const before = process.cwd();
+  onTestFinished(() => process.chdir(before));
+  process.chdir(folderWith(files));
+  expect(withTestReport(command.split(' ')).join().includes('NODE_OPTIONS')).toBe(listsRetries);
+});
+
+test.each([
+  ['2 / 4 ( 50%)', true],
+  ['4 / 4 (100%)', false],
+])('whether PHPUnit has stopped early at %s: %s', (progress, isEarly) => {
+  expect(reportOf(`.F ${progress}\nTests: 2, Assertions: 2, Failures: 1.`).hasAnnouncedEnd).toBe(isEarly);
+});
+
+test('a test of Jest that passed at its second attempt is reported', () => {
+  const json = readFileSync(join(import.meta.dirname, 'fixtures/jest-json.txt'), 'utf8');
+  const report = JSON.parse(json) as { testResults: { assertionResults: object[] }[] };
+  report.testResults[0]!.assertionResults.push({
+    ancestorTitles: [],
+    title: 'flaky',
+    status: 'passed',
+    invocations: 2,
+    failureMessages: [],
+  });
+  const { reports } = readTestResults(
+    failedRun('', ['jest'], { [TEST_REPORT_FILE]: JSON.stringify(report) }),
+  );
+  expect(reports[0]!.retries).toMatchObject([{ test: 'flaky' }]);
+});
