@@ -1,17 +1,31 @@
 /**
- * `npm run bench -- mutations [--seed 1] [--count 30] [--tests 12] [--in AREA|PATH] [--only ID,…]`: changes one condition at a time
+ * `npm run bench -- mutations [--seed 1] [--count 30] [--tests 4] [--nearest] [--in AREA|PATH] [--only ID,…]`: changes one condition at a time
  * in the code that decides a verdict, a gate or a cause, and counts how often a quick test fails.
  *
  * Each area gets an equal part of `--count`. `--in` draws only from one area or path, and `--only` repeats mutations
- * by their ids. Only the nearest `--tests` files run, and child processes use the unchanged bundle, so all of `npm test`
- * catches at least this share. The mutations are applied to a copy of the checkout.
+ * by their ids. The mutations are applied to a copy of the checkout.
+ *
+ * Running all quick tests for each mutation would take hours. Each therefore meets only its nearest `--tests` files first.
+ * Unless `--nearest` is given, all quick tests then run once with the survivors together, and the files that fail run
+ * again with each survivor alone. One survivor may mask another, and most child processes use the unchanged bundle, so
+ * `npm test` catches at least the reported share.
  */
 import { execa } from 'execa';
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { applyMutation, compile, drawSample, mutationsOf, type Mutation } from './mutations.ts';
+import { applyMutations, compile, drawSample, mutationsOf, type Mutation } from './mutations.ts';
 import { nearestTests } from './nearest-tests.ts';
 
 const AREAS: Readonly<Record<string, RegExp>> = {
@@ -21,16 +35,17 @@ const AREAS: Readonly<Record<string, RegExp>> = {
 };
 const BUILT_PATHS = ['dist', 'checkers/porcupine/dist', 'THIRD-PARTY-NOTICES.txt', 'bom.cdx.json'];
 const TEST_CODE = /\.test\.ts$|\/(testing|fixtures)\//;
-/** Most mutations fail one of the very nearest files, so these run first and alone. */
-const FIRST_TESTS = 2;
+/** Most mutations fail the nearest file, so it runs first and alone. */
+const FIRST_TESTS = 1;
 /** A mutation can make a loop endless, which counts as caught. */
-const LIMIT_SECONDS = 150;
+const limitSeconds = (files: number): number => 40 + Math.min(10 * files, 900);
 
 const { values: options } = parseArgs({
   options: {
     seed: { type: 'string', default: '1' },
     count: { type: 'string', default: '30' },
-    tests: { type: 'string', default: '12' },
+    tests: { type: 'string', default: '4' },
+    nearest: { type: 'boolean', default: false },
     in: { type: 'string', default: '' },
     only: { type: 'string' },
   },
@@ -46,7 +61,11 @@ const files = listed.stdout.filter((file) => existsSync(file));
 // With newer sources than the build, Vitest would build again and undo the mutation.
 for (const path of [...files, ...BUILT_PATHS])
   cpSync(path, join(copy, path), { recursive: true, preserveTimestamps: true });
-symlinkSync(resolve('node_modules'), join(copy, 'node_modules'));
+mkdirSync(join(copy, 'node_modules'));
+for (const name of readdirSync('node_modules')) {
+  const target = name === 'porcupine-ts' ? join(copy, 'checkers/porcupine') : resolve('node_modules', name);
+  symlinkSync(target, join(copy, 'node_modules', name));
+}
 
 const sources = new Map(
   files.filter((file) => file.endsWith('.ts')).map((file) => [file, readFileSync(join(copy, file), 'utf8')]),
@@ -54,22 +73,21 @@ const sources = new Map(
 const testsOf = nearestTests(sources);
 
 /** Returns the files that have failed, or all of them if they did not end. */
-async function failingTests(tests: readonly string[]): Promise<readonly string[]> {
+async function failingTests(tests: readonly string[], stopsAtFirst = false): Promise<readonly string[]> {
   if (tests.length === 0) return [];
   const vitest = [
     process.execPath,
     'node_modules/vitest/vitest.mjs',
     'run',
-    '--maxWorkers=1',
-    '--bail=1',
+    ...(stopsAtFirst ? ['--bail=1'] : []),
     ...tests,
   ];
   // Unlike execa's limit, `timeout` ends the whole process group.
-  const { failed, all } = await execa('timeout', ['-k', '5', String(LIMIT_SECONDS), ...vitest], {
+  const { failed, all } = await execa('timeout', ['-k', '5', String(limitSeconds(tests.length)), ...vitest], {
     cwd: copy,
     reject: false,
     all: true,
-    env: { NO_COLOR: '1' },
+    env: { NO_COLOR: '1', VITEST_MAX_WORKERS: '1' },
   });
   const named = tests.filter((test) =>
     all.split('\n').some((line) => line.includes('FAIL') && line.includes(test)),
@@ -77,30 +95,51 @@ async function failingTests(tests: readonly string[]): Promise<readonly string[]
   return named.length > 0 || !failed ? named : tests;
 }
 
+async function withMutations<T>(mutations: readonly Mutation[], action: () => Promise<T>): Promise<T> {
+  const originals = new Map<string, Buffer>();
+  for (const file of new Set(mutations.map((mutation) => mutation.file))) {
+    const built = file.startsWith('checkers/porcupine/') ? file.replace('/src/', '/dist/') : `dist/${file}`;
+    const path = join(copy, built.replace(/ts$/, 'js'));
+    originals.set(path, readFileSync(path));
+    const own = mutations.filter((mutation) => mutation.file === file);
+    writeFileSync(path, compile(applyMutations(sources.get(file)!, own)));
+  }
+  const result = await action();
+  for (const [path, original] of originals) writeFileSync(path, original);
+  return result;
+}
+
 const passingTests = new Set<string>();
 const brokenTests = new Set<string>();
 
-/** Returns the first test file that fails only with the mutation. */
-async function catchingTest(mutation: Mutation): Promise<string | undefined> {
-  const { file } = mutation;
-  const built = file.startsWith('checkers/porcupine/') ? file.replace('/src/', '/dist/') : `dist/${file}`;
-  const path = join(copy, built.replace(/ts$/, 'js'));
-  const original = readFileSync(path);
-  const tests = testsOf(file)
-    .filter((test) => !brokenTests.has(test))
-    .slice(0, Number(options.tests));
-  writeFileSync(path, compile(applyMutation(sources.get(file)!, mutation)));
-  let failing = await failingTests(tests.slice(0, FIRST_TESTS));
-  if (failing.length === 0) failing = await failingTests(tests.slice(FIRST_TESTS));
-  writeFileSync(path, original);
+/** Returns the first of the test files that fails only with the mutation. */
+async function catchingTest(mutation: Mutation, tests: readonly string[]): Promise<string | undefined> {
+  const usable = tests.filter((test) => !brokenTests.has(test));
+  const failing = await withMutations([mutation], () => failingTests(usable, true));
   const broken = await failingTests(failing.filter((test) => !passingTests.has(test)));
   if (broken.length > 0) {
     console.log(`left out, because it fails or times out without a mutation: ${broken.join(', ')}`);
     for (const test of broken) brokenTests.add(test);
-    return await catchingTest(mutation);
+    return await catchingTest(mutation, tests);
   }
   for (const test of failing) passingTests.add(test);
   return failing[0];
+}
+
+const nameOf = ({ id, file, line }: Mutation): string => `${id}  ${file}:${line}`;
+
+/** Prints the mutations that the chosen test files catch, and returns the others. */
+async function survivorsOf(
+  mutations: readonly Mutation[],
+  choose: (file: string) => readonly string[],
+): Promise<readonly Mutation[]> {
+  const left: Mutation[] = [];
+  for (const mutation of mutations) {
+    const test = await catchingTest(mutation, choose(mutation.file));
+    if (test === undefined) left.push(mutation);
+    else console.log(`${nameOf(mutation)}  caught by ${test}`);
+  }
+  return left;
 }
 
 const candidates = Object.entries(AREAS)
@@ -115,17 +154,32 @@ const candidates = Object.entries(AREAS)
       .filter(({ id }) => options.only?.split(',').includes(id) ?? true),
   }))
   .filter(({ mutations }) => mutations.length > 0);
-for (const { area, mutations } of candidates) {
-  const sample = drawSample(mutations, options.seed, Math.ceil(Number(options.count) / candidates.length));
-  let caught = 0;
-  for (const mutation of sample) {
-    const { id, file, line } = mutation;
-    const test = await catchingTest(mutation);
-    if (test !== undefined) caught++;
-    console.log(`${id}  ${file}:${line}  ${test === undefined ? 'SURVIVED' : `caught by ${test}`}`);
-    const lineOf = (text: string): string => text.split('\n')[line - 1]!.trim();
-    const text = sources.get(file)!;
-    if (test === undefined) console.log(`  - ${lineOf(text)}\n  + ${lineOf(applyMutation(text, mutation))}`);
-  }
-  console.log(`${area}: ${caught} of ${sample.length} caught, drawn from ${mutations.length}\n`);
+const samples = candidates.map(({ area, mutations }) => ({
+  area,
+  total: mutations.length,
+  sample: drawSample(mutations, options.seed, Math.ceil(Number(options.count) / candidates.length)),
+}));
+
+let survivors: readonly Mutation[] = samples.flatMap(({ sample }) => sample);
+survivors = await survivorsOf(survivors, (file) => testsOf(file).slice(0, FIRST_TESTS));
+survivors = await survivorsOf(survivors, (file) => testsOf(file).slice(FIRST_TESTS, Number(options.tests)));
+if (!options.nearest && survivors.length > 0) {
+  console.log(`running all quick tests with ${survivors.map(({ id }) => id).join()}`);
+  const all = files.filter((file) => /\.test\.tsx?$/.test(file));
+  const failing = await withMutations(survivors, () => failingTests(all));
+  if (failing.length === all.length)
+    console.log('the run named no failing file, so these count as survivors');
+  else survivors = await survivorsOf(survivors, () => failing);
+}
+
+for (const mutation of survivors) {
+  const lineOf = (text: string): string => text.split('\n')[mutation.line - 1]!.trim();
+  const text = sources.get(mutation.file)!;
+  console.log(
+    `${nameOf(mutation)}  SURVIVED\n  - ${lineOf(text)}\n  + ${lineOf(applyMutations(text, [mutation]))}`,
+  );
+}
+for (const { area, total, sample } of samples) {
+  const caught = sample.filter((mutation) => !survivors.includes(mutation));
+  console.log(`${area}: ${caught.length} of ${sample.length} caught, drawn from ${total}`);
 }

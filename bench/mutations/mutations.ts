@@ -60,8 +60,16 @@ export function drawSample(mutations: readonly Mutation[], seed: string, count: 
     .map(({ mutation }) => mutation);
 }
 
-export function applyMutation(text: string, { start, end, replacement }: Mutation): string {
-  return text.slice(0, start) + replacement + text.slice(end);
+/** Leaves out a mutation that overlaps an earlier one in the text. */
+export function applyMutations(text: string, mutations: readonly Mutation[]): string {
+  let result = '';
+  let copied = 0;
+  for (const { start, end, replacement } of mutations.toSorted((a, b) => a.start - b.start)) {
+    if (start < copied) continue;
+    result += text.slice(copied, start) + replacement;
+    copied = end;
+  }
+  return result + text.slice(copied);
 }
 
 /** Compiles one file without checking its types, which a mutation may break. */
