@@ -262,3 +262,16 @@ describe('record-append', () => {
     });
   });
 });
+
+test.each([
+  ['0 0 invoke append f', 'expected a record'],
+  ['0 0 invoke append f null', 'expected a record'],
+  ['0 0 invoke append f 1\n0 1 invoke append f 1', 'appended once'],
+  ['0 0 invoke records f\n0 0 ok records f [[0]]', '[offset, record]'],
+  ['0 0 invoke records f\n0 0 ok records f [["0",1]]', '[offset, record]'],
+])('the malformed history %j has no verdict', (history, reason) => {
+  expect(runCheckerOnHistory(createRecordAppendChecker(), parseOps(history))).toMatchObject({
+    verdict: 'unknown',
+    summary: expect.stringContaining(reason),
+  });
+});

@@ -250,3 +250,16 @@ test.each([
   const before = [completedOperation(PUT), completedOperation(GET)];
   expect(resultOf(...before, FINAL_READS_MARK, repeatedFailures(GET, error)).verdict).toBe(verdict);
 });
+
+test('a written list is a value of its key, and not the steps of a transaction', () => {
+  const write = completedOperation({ ...PUT, value: [1, 2] });
+  expect(
+    resultOf(
+      write,
+      fault('power-loss', {}),
+      FINAL_READS_MARK,
+      READ_OF_OTHER_KEY,
+      repeatedFailures(GET, LOST_CHUNK_ERROR),
+    ),
+  ).toMatchObject({ verdict: 'invalid' });
+});

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { kv, register, type Model } from 'porcupine-ts';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { simulate, type TrafficSettings } from '../../../bench/check/simulate.ts';
 import { injectStaleRead } from '../../../bench/check/stale-read.ts';
 import type { Op } from '../../../history/op.ts';
@@ -195,3 +195,15 @@ test.each([
     expect(await checkOnline(KV_MODEL, keys, options)).toMatchObject([{ verdict: online }]);
   },
 );
+
+test('a long history is not read again if no key has a window', async () => {
+  const rereadHistory = vi.fn(async () => undefined);
+  const keys = [{ label: 'x', operations: 1000 } as KeyProgress];
+  const { decidedPartitions } = await checkWindows(KV_MODEL, keys, {
+    size: 20,
+    timeLeft: () => Infinity,
+    rereadHistory,
+  });
+  expect(decidedPartitions).toEqual([]);
+  expect(rereadHistory).not.toHaveBeenCalled();
+});

@@ -13,6 +13,7 @@ import {
   type ScriptedOperation,
   type ScriptedRun,
 } from './testing/scripted-recording.ts';
+import { Trials } from './trials.ts';
 
 async function search(
   script: Script,
@@ -367,3 +368,22 @@ test('no run follows the replay of a seed if that has used up the budget', async
   expect(await causeOf(recording, FINDING, { budget: 0, signal })).toBeUndefined();
   expect(experiment).toHaveBeenCalledOnce();
 });
+
+test.each([
+  [{}, 1],
+  [{ listsFrom: 0 }, 2],
+  [{ listsCalls: true }, 2],
+] as const)(
+  'asking twice for the trial %j costs %i runs, because only short results are kept',
+  async (trial, runs) => {
+    const onRun = vi.fn();
+    const trials = new Trials(scriptedRecording(SHARED), FINDING, [HOLD], {
+      deadline: Infinity,
+      signal: new AbortController().signal,
+      onRun,
+    });
+    await trials.run(trial);
+    await trials.run(trial);
+    expect(onRun).toHaveBeenCalledTimes(runs);
+  },
+);

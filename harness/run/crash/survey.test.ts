@@ -30,3 +30,13 @@ test('a recovery gets second faults only if the check can run twice', async () =
     'No second fault was tried in the recovery, because the check fails when it runs twice.',
   ]);
 });
+
+test('a recovery that changes no file gets no second fault', async () => {
+  const trials = trialsWith([]);
+  const survey = await Survey.of(trials, ['crash']);
+  trials.recoveryFrom = async () =>
+    Object.create(LoggedRun.prototype, { history: { value: historyOf('a=o', 'print') } }) as LoggedRun;
+  expect(
+    await survey.followUps({ stop: { kind: 'crash', moment: 1 } }, { run: trials.normal } as never),
+  ).toBeUndefined();
+});

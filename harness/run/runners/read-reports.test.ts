@@ -116,3 +116,53 @@ test('a test of Jest that passed at its second attempt is reported', () => {
   );
   expect(reports[0]!.retries).toMatchObject([{ test: 'flaky' }]);
 });
+
+const BUILT = '[go test] a.test in .\n';
+const SUBTESTS = '--- PASS: TestA (0.00s)\n    --- SKIP: TestA/x (0.00s)\n';
+
+test.each<[string, string, object]>([
+  ['only skipped subtests', `${SUBTESTS}PASS`, { passed: 0, skipped: 1 }],
+  [
+    'a passed subtest',
+    `${SUBTESTS}    --- PASS: TestA/y (0.00s)\nPASS`,
+    { passed: 1, passedTests: [{ name: 'TestA' }], passedSubtests: new Set(['TestA/y']) },
+  ],
+  [
+    'a package that does not build',
+    'ok  \ta\t0.1s\nFAIL\tb [build failed]',
+    { passed: 1, programs: [{ name: 'b', from: 1, to: 2 }], failureTotals: [1], hasEndedEarly: true },
+  ],
+  [
+    'a failure after the last test',
+    `${SUBTESTS}PASS\nFAIL\ta\t0.1s`,
+    { programs: [{ name: 'a' }], hasEndedEarly: false },
+  ],
+  [
+    'an exit before the first test',
+    BUILT,
+    { notes: new Set(['a.test in . ended before it ran a test; see its TestMain.']) },
+  ],
+  ['an exit within a test', `${BUILT}=== RUN   TestA`, { notes: new Set(), hasEndedEarly: true }],
+])('the report of Go with %s', (_, output, report) => {
+  expect(reportOf(output)).toMatchObject(report);
+});
+
+test.each(['     Running tests/b.rs (target/b)', '[cargo test] b in .'])(
+  'a program of Rust that dies has ended early, although "%s" then passes',
+  (heading) => {
+    const passing = 'running 1 test\ntest b ... ok\ntest result: ok. 1 passed; 0 failed;';
+    const endsEarlyAfter = (first: string): boolean =>
+      readTestResults(failedRun(`${first}\n${heading}\n${passing}`)).reports.some((one) => one.hasEndedEarly);
+    expect(['running 3 tests', passing].map(endsEarlyAfter)).toEqual([true, false]);
+  },
+);
+
+test("pytest's report names the tests that passed, with their classes", () => {
+  const xml =
+    '<testsuites><testcase classname="shop" name="test_a"/><testcase classname="" name="test_b"/><testcase name="test_c"><skipped type="pytest.skip"/></testcase></testsuites>';
+  const { reports } = readTestResults(failedRun('', ['pytest'], { [TEST_REPORT_FILE]: xml }));
+  expect(reports[0]).toMatchObject({
+    passedTests: [{ name: 'shop.test_a' }, { name: 'test_b' }],
+    skipped: 1,
+  });
+});
