@@ -34,7 +34,7 @@ interface Cost {
 const VARIANTS: readonly Variant[] = [
   { name: 'steering', steer: true },
   { name: 'no steering', steer: false },
-  ...['vary', 'branch', 'at-mark'].map((without) => ({ name: `no ${without}`, steer: true, without })),
+  ...['vary', 'at-mark'].map((without) => ({ name: `no ${without}`, steer: true, without })),
 ];
 const SEED_LIMIT_MS = 600_000;
 

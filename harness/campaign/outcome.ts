@@ -21,8 +21,6 @@ export interface JudgedSeed extends Judged {
   readonly ops: number;
   readonly events: number;
   readonly marks: { readonly [mark: string]: number };
-  /** When each mark was first reached, in ms. Only simulations record this. */
-  readonly markTimes?: TrialRun['markTimes'];
   readonly observed?: RunObservations;
   readonly divergence?: Divergence;
   /** The program's blocks that earlier seeds had not reached, and its functions that fewer than `COMMON_SEEDS` had. */
@@ -53,7 +51,6 @@ export function outcomeOf(run: TrialRun, time = Infinity): SeedOutcome {
     undecided,
     ops,
     marks,
-    ...(run.markTimes && { markTimes: run.markTimes }),
     virtual,
     events,
     faults: faultsAndOverlaps(run.schedule),

@@ -26,8 +26,6 @@ export interface ParentSeed {
   readonly feature: Feature;
   /** Whether another run of the plan would be the same run. */
   readonly isRepeatable: boolean;
-  /** When the workload began, in ms of the history. */
-  readonly start: number;
 }
 
 const featureKey = ({ kind, name }: Feature): string => `${kind} ${name}`;
@@ -81,7 +79,7 @@ export class Corpus {
   /** Keeps a counted seed for the rarest of its features. Returns whether it has a rare one. */
   keepSeed(seed: Omit<ParentSeed, 'feature'>, features: readonly Feature[]): boolean {
     const rare = features
-      .filter((feature) => this.#isRare(featureKey(feature)) && (feature.time ?? Infinity) >= seed.start)
+      .filter((feature) => this.#isRare(featureKey(feature)))
       .sort(
         (a, b) => this.#countSeedsWithFeature(featureKey(a)) - this.#countSeedsWithFeature(featureKey(b)),
       );

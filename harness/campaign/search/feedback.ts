@@ -6,8 +6,6 @@ export interface Feature {
   /** `status`: a log template or a change of role. `files`: a sequence of file operations. */
   readonly kind: 'mark' | 'status' | 'files';
   readonly name: string;
-  /** When the run first reached it, in ms of the history, if that is known. */
-  readonly time?: number | undefined;
 }
 
 /** CPU time in ms, fitted to runs of etcd and of the built-in systems. Only the ratios within a campaign matter. */
@@ -17,10 +15,10 @@ const CPU_COST_MS = {
   realTime: { start: 2000, perMs: 0.3 },
 } as const;
 
-export function featuresOf({ marks, markTimes, observed }: JudgedSeed): Feature[] {
+export function featuresOf({ marks, observed }: JudgedSeed): Feature[] {
   const reached = Object.keys(marks).filter((name) => marks[name]! > 0);
   return [
-    ...reached.sort().map((name): Feature => ({ kind: 'mark', name, time: markTimes?.[name] })),
+    ...reached.sort().map((name): Feature => ({ kind: 'mark', name })),
     ...(observed?.features ?? []).map((name): Feature => ({ kind: 'status', name })),
     ...(observed?.sequences ?? []).map((steps): Feature => ({ kind: 'files', name: steps.join('\n') })),
   ];

@@ -180,7 +180,7 @@ describe('at-file-operation', () => {
     const earlier = freshCandidate(space, 1);
     const latest = freshCandidate(space, 2);
     for (const candidate of [earlier, latest])
-      mutator.learn(outcomeWith(SNAPSHOT), { candidate, isRepeatable: true, start: 0 });
+      mutator.learn(outcomeWith(SNAPSHOT), { candidate, isRepeatable: true });
     const parentWith = (hasRoom: ProposalRequest['hasRoom']) =>
       mutator.propose({ space, corpus: new Corpus(), hasRoom, seed: 3, source: 3, random: randomStream(3) })
         ?.parent;
@@ -199,7 +199,7 @@ describe('at-file-operation', () => {
       'sync b',
       'remove c',
     );
-    mutator.learn(outcomeWith({ observed: observed! }), { candidate: parent, isRepeatable: true, start: 0 });
+    mutator.learn(outcomeWith({ observed: observed! }), { candidate: parent, isRepeatable: true });
     const aimedFiles = [2, 3, 4, 5].map((seed) => {
       const request = { space, corpus: new Corpus(), hasRoom: () => true, seed, source: seed };
       const { candidate, onChosen, onOutcome } = mutator.propose({ ...request, random: randomStream(seed) })!;
@@ -257,16 +257,9 @@ describe('at-file-operation', () => {
 });
 
 describe('with a rare mark', DEEP_TEST_OPTIONS, () => {
-  const covered = ({ seed }: Plan): OutcomeOverrides =>
-    seed === 3 ? { marks: { asserted: 1 }, markTimes: { asserted: 4000 } } : {};
+  const covered = ({ seed }: Plan): OutcomeOverrides => (seed === 3 ? { marks: { asserted: 1 } } : {});
   let plans: Plan[];
   beforeAll(() => void (plans = searchedPlans('', 60, covered)));
-
-  test('a run that explore branches from an earlier one repeats it up to the time of the mark', () => {
-    const child = plans.find(({ branches }) => branches !== undefined)!;
-    expect(child).toMatchObject({ seeds: { faults: 3 }, branches: [{ at: 4000, seed: child.seed }] });
-    expect(child.nemesis).toEqual(plans[3]!.nemesis);
-  });
 
   test("explore's guided search generates the same plans when it is given the same outcomes", () => {
     expect(searchedPlans('', 20, covered)).toEqual(plans.slice(0, 20));

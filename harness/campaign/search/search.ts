@@ -130,13 +130,13 @@ export class Search implements Strategy {
     this.#addResult(mutator, gain, cost, unseen.length);
     onOutcome?.(outcome);
 
-    const { fallback, omitted, observed } = outcome;
+    const { fallback, omitted } = outcome;
     this.#hasRunWithoutFallback ||= fallback === undefined;
     // A child of any other seed would mostly end the same way, or fall back to real time at several times the cost.
     const isParent =
       status === 'valid' && omitted === undefined && !(fallback && this.#hasRunWithoutFallback);
     const isRepeatable = fallback === undefined && resolveExecutionMode(candidate.plan).isDeterministic;
-    const parent = isParent ? { candidate, isRepeatable, start: observed?.start ?? 0 } : undefined;
+    const parent = isParent ? { candidate, isRepeatable } : undefined;
     const isEarlier = mutator === EARLIER_CASES.parent;
     // An earlier campaign's counts tell which features of the first seed are rare.
     const telling = isFirst && !isEarlier ? [] : features;

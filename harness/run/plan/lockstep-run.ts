@@ -30,7 +30,7 @@ interface LockstepOptions extends Omit<SimulationOptions, 'onLog' | 'onFate' | '
 async function runPlanInLockstep(
   plan: Plan,
   options: LockstepOptions,
-): Promise<Omit<SimulationEnding, 'marks' | 'markTimes' | 'events'>> {
+): Promise<Omit<SimulationEnding, 'marks' | 'events'>> {
   const { directory, onEvent, nodeOptions, signal } = options;
   const system = await loadPlanSystem(plan.system);
   await prepareSystem(system, plan.system);

@@ -45,8 +45,6 @@ export interface SimulationEnding {
   readonly schedule: readonly RecordedFault[];
   /** How often each mark was reached. */
   readonly marks: { readonly [mark: string]: number };
-  /** When each mark was first reached, in ms. */
-  readonly markTimes: { readonly [mark: string]: number };
   /** Elapsed virtual time in ms. `events` is the number of simulation events in that time. */
   readonly virtual: number;
   readonly events: number;
@@ -90,7 +88,7 @@ export async function runSimulation(plan: Plan, options: SimulationOptions): Pro
   );
   options.onEnd?.(host);
   await host.stop();
-  return { ...ending, marks: host.marks, markTimes: host.markTimes, events: host.queue.executedCount };
+  return { ...ending, marks: host.marks, events: host.queue.executedCount };
 }
 
 /** State of online checking. `signal` also aborts at the first violation if the plan says to stop. */

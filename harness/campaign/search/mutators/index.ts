@@ -2,7 +2,6 @@ import type { SearchSpace } from '../../space/space.ts';
 import { FileOperationMutator } from './at-file-operation.ts';
 import { MarkTriggerMutator } from './at-mark.ts';
 import { UnsyncedFileMutator } from './at-unsynced-file.ts';
-import { branchMutator } from './branch.ts';
 import { FailoverMutator } from './failover.ts';
 import { FreshMutator } from './fresh.ts';
 import type { Mutator } from './mutator.ts';
@@ -12,7 +11,6 @@ import { variationMutator } from './vary.ts';
 export function mutatorsFor(space: SearchSpace): readonly Mutator[] {
   const optional = [
     variationMutator,
-    branchMutator,
     new MarkTriggerMutator(),
     new FileOperationMutator(),
     new UnsyncedFileMutator(),

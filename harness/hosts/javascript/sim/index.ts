@@ -82,7 +82,7 @@ export class SimHost implements Host {
   readonly #options: SimOptions;
   readonly #nodes = new Map<NodeId, SimNode>();
   readonly #requests: Requests;
-  readonly #marks = new Marks(() => this.queue.now);
+  readonly #marks = new Marks();
   readonly #crashRandomDraw: RandomDraw;
   readonly #branching: Branching | undefined;
   #isStopped = false;
@@ -158,11 +158,6 @@ export class SimHost implements Host {
   /** Advances virtual time until `work` settles, up to `limit` ms. */
   runUntilSettled<T>(limit: number, work: Promise<T>): Promise<T> {
     return driveSimulation(this.queue, this.timeline, limit, work);
-  }
-
-  /** When each mark was first reached, in ms. */
-  get markTimes(): Marks['firstReachedAt'] {
-    return { ...this.#marks.firstReachedAt };
   }
 
   /** Number of times each mark was reached by any node, sorted by name. */

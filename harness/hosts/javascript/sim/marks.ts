@@ -4,14 +4,6 @@ import { MarkWaiters } from '../../mark-waiters.ts';
 
 export class Marks extends MarkWaiters {
   readonly #counts = new Map<string, number>();
-  /** When each mark was first reached. */
-  readonly firstReachedAt: { [mark: string]: number } = Object.create(null) as Marks['firstReachedAt'];
-  readonly #now: () => number;
-
-  constructor(now: () => number) {
-    super();
-    this.#now = now;
-  }
 
   get counts(): { readonly [mark: string]: number } {
     return Object.fromEntries([...this.#counts].sort(([a], [b]) => (a < b ? -1 : 1)));
@@ -19,7 +11,6 @@ export class Marks extends MarkWaiters {
 
   override notifyReached(mark: string, node: NodeId): void {
     this.#counts.set(mark, (this.#counts.get(mark) ?? 0) + 1);
-    this.firstReachedAt[mark] ??= this.#now();
     if (!this.isEmpty) super.notifyReached(mark, node);
   }
 }

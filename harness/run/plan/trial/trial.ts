@@ -44,8 +44,6 @@ export interface TrialRun extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'>
   readonly code?: RunCoverage | undefined;
   /** How often each mark was reached, by any node. */
   readonly marks: { readonly [mark: string]: number };
-  /** When each mark was first reached, in ms, if the host records that. */
-  readonly markTimes?: { readonly [mark: string]: number };
   /** For each check that has failed on lines of the nodes' logs, a time by which they were printed, in ns. */
   readonly loggedTimes?: { readonly [checker: string]: number };
   /** Duration of the run on the host's clock, in ms. */
