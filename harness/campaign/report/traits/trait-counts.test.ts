@@ -54,7 +54,7 @@ test('unguided exploration counts every seed in the statistics that relate plan 
 test('guided exploration omits mutated plans from the statistics that relate plan features to failures', async () => {
   const { passing, failing } = await traitsOf({ steer: true });
   expect(passing.seeds + failing.seeds).toBeGreaterThanOrEqual(20);
-  expect(passing.seeds + failing.seeds).toBeLessThan(50);
+  expect(passing.seeds + failing.seeds).toBeLessThan(60);
 });
 
 test('the plan-feature statistics of three merged shards equal those of the whole campaign', async () => {

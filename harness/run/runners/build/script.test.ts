@@ -10,17 +10,15 @@ test.each([
   ['!false true', 0],
   ['!true true', 101],
 ])('the script of the programs "%s" exits with %i', (names, code) => {
-  const programs = names
-    .split(' ')
-    .map((name): TestProgram => ({
-      name,
-      file: name.replace('!', ''),
-      mustFail: name.startsWith('!'),
-      kind: 'doc test',
-      isKept: true,
-      cwd: '/',
-      args: [],
-      variables: {},
-    }));
+  const programs = names.split(' ').map((name): TestProgram => ({
+    name,
+    file: name.replace('!', ''),
+    mustFail: name.startsWith('!'),
+    kind: 'doc test',
+    isKept: true,
+    cwd: '/',
+    args: [],
+    variables: {},
+  }));
   expect(spawnSync('sh', ['-c', scriptFor(programs, '/', ({ file }) => file)]).status).toBe(code);
 });
