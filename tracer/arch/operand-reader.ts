@@ -5,7 +5,7 @@ export interface Access {
   readonly instruction: Instruction;
   /** The memory that the instruction reads or writes. */
   readonly address: number | undefined;
-  /** How many bytes it uses there. For an uncommon instruction this may be too few, but never too many. */
+  /** The number of bytes accessed at `address`. For an uncommon instruction, this is a lower bound. */
   readonly size: number;
   readonly isWrite: boolean;
 }

@@ -81,7 +81,7 @@ export interface SharedObject {
   readonly kind: 'memory' | 'descriptor' | 'path';
   /** An address, a number or a path. */
   readonly name: string;
-  /** The bytes of native memory, in a process or a shared mapping. Objects with different keys may overlap. */
+  /** The object's addresses in a process or a shared mapping. Two objects can overlap although their keys differ. */
   readonly range?: { readonly region: string; readonly start: number; readonly end: number };
 }
 

@@ -15,7 +15,7 @@ interface LoopWorld {
   readonly breakpoints: Breakpoints;
 }
 
-/** What loops need to know of holds. */
+/** The state of the held threads, for one of which a looping thread may be waiting. */
 export interface LoopContext {
   /** When the next hold in the thread's group ends, or Infinity. */
   nextHoldEnd(thread: Thread): number;
@@ -24,7 +24,7 @@ export interface LoopContext {
 }
 
 export class LoopControl {
-  /** A probe, which must see each hit after `Holds`. */
+  /** Interrupts endless loops at breakpoints. `Holds` must handle each breakpoint hit before this probe does. */
   readonly preemption: LoopPreemption | undefined;
   readonly #world: LoopWorld;
   readonly #options: HoldOptions['loops'];
@@ -75,7 +75,7 @@ export class LoopControl {
     return end;
   }
 
-  /** Call for a thread that has looped for `duration` ns without blocking. Returns until when it sleeps, if it must. */
+  /** Returns the wake-up time of a thread that has looped for `duration` ns without blocking, or undefined if it may keep running. */
   endOfSlowdown(thread: Thread, duration = PREEMPTED_SLICE): number | undefined {
     return this.#busyLoops?.sleepDeadline(thread, this.#world.clock.now, duration);
   }

@@ -61,7 +61,7 @@ export function instructionEffect(thread: Thread, { space, file, site }: Breakpo
   return { kind, objects: objectsAt([address], size), isReadOnly: kind === 'read' };
 }
 
-/** Returns undefined unless the instruction at this site has led the thread to an atomic operation that cannot be stepped. */
+/** Returns the memory access of the exclusive loop that the thread is about to enter, if any. Such a loop can hold no breakpoint. */
 export function atomicLoopEffect(thread: Thread, { space, file, site }: BreakpointHit): Effect | undefined {
   if ((file.binary.sites.flags[site]! & SITE_FLAGS.sync) === 0) return undefined;
   const register = (index: number): number => processor.readRegister(thread.tid, index);

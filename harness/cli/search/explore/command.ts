@@ -94,7 +94,7 @@ export function exploreCommand(): Command {
       'after',
       `
 Each seed picks a cluster size, clients, rate, keys, operation mix, system options, network, disks and
-faults within the limits of the plan's "explore" section. About half of the later seeds build on earlier
+faults within the limits of the plan's "explore" section. Some of the later seeds build on earlier
 seeds that reached rare code or marks (named code paths; see "faultline list marks").
 
 An external program, such as etcd, is explored in the same way, at 10 to 50 operations per second. For a

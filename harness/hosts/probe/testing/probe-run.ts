@@ -127,7 +127,7 @@ export class ProbeRun {
   }
 }
 
-/** Every check scans all observations. With `node` after the spread, V8 gives each its own hidden class, which makes that slow. */
+/** Puts `node` first, so that observations share a hidden class in V8. Otherwise the checks scan them slowly. */
 function observationOf(node: string, line: Omit<Observation, 'node'>): Observation {
   return { node, ...line };
 }

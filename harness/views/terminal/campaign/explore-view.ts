@@ -27,7 +27,7 @@ export function explorationHeader(
   const bugs = system.bugs.length > 0 ? chalk.yellow(` · seeded: ${system.bugs.join(', ')}`) : '';
   const local = trial.cost === 'thread' ? ` on ${plural(jobs, 'thread')}` : `, ${jobs} at a time`;
   const steering = steer
-    ? 'about half of the seeds build on earlier seeds that reached something rare; --no-steer turns this off'
+    ? 'some seeds build on earlier seeds that reached something rare; --no-steer turns this off'
     : 'each variation is generated from its seed alone';
   const withoutFaults =
     '`explore.faults: []` turns off the faults in `nemesis` too; to keep them, list them in `explore.nemesis` or remove `explore.faults`';
