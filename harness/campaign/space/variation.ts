@@ -14,10 +14,10 @@ import type { RunDimensions } from '../../plan/faults/drawing.ts';
 import type { Burst } from '../../plan/plan.ts';
 import type { StartupFaults } from '../../plan/schema/startup-field.ts';
 import { drawBurst } from './dense/burst.ts';
-import { drawCalmShares, drawCalmPeriods, endBeforeCalmPeriod } from './dense/calm.ts';
+import { drawCalmShares, drawCalmPeriods, endBeforeCalmPeriod, outsideLongFaults } from './dense/calm.ts';
 import { drawDenseFaults } from './dense/dense-faults.ts';
 import { drawStartup } from './dense/startup-faults.ts';
-import { drawFaults, drawLane, fitsRun } from './draw-faults.ts';
+import { drawCatchUpFaults, drawFaults, drawLane, fitsRun } from './draw-faults.ts';
 import type { SearchSpace } from './space.ts';
 
 export interface Variation {
@@ -49,10 +49,14 @@ const WRITE_FUNCTIONS = ['put', 'write', 'append', 'batch', 'add', 'enqueue', 's
 /** Returns the variation that `seed` alone determines. */
 export function drawVariation(space: SearchSpace, seed: number): Variation {
   const nodes = drawInteger(space.nodes, seed, 'nodes');
-  const time = drawInteger(space.time, seed, 'time');
+  const time = drawTime(space, seed, nodes);
   const opTimeout = drawNumber(space.opTimeout, seed, 'opTimeout');
   const { faults } = space;
   const scene = { nodes, time, opTimeout };
+  const nemesis = drawNemesis(space, seed, scene);
+  // A shortened seed has time for only two elections, which a calm period would use up.
+  const isShortened = space.isTimeFree === true && time < maxOfChoice(space.time);
+  const calmShares = isShortened ? [] : drawCalmShares(seed, time);
   return {
     nodes,
     clients: drawInteger(space.clients, seed, 'clients'),
@@ -63,11 +67,11 @@ export function drawVariation(space: SearchSpace, seed: number): Variation {
     options: drawSystemOptions(space, seed),
     ops: ensureWriteOperations(space, drawOps(space, seed)),
     sim: drawSim(space, seed),
-    nemesis: drawNemesis(space, seed, scene),
+    nemesis,
     ...(faults?.program?.dense && {
       burst: faults.program.dense.hasBursts ? drawBurst(seed, time) : undefined,
       startup: drawStartup(seed, faults, scene),
-      calmShares: drawCalmShares(seed, time),
+      calmShares: outsideLongFaults({ ...scene, nemesis, calmShares }),
     }),
   };
 }
@@ -87,7 +91,13 @@ export function mutate(space: SearchSpace, parent: Variation, seed: number): Var
     else child = { ...child, [part]: fresh[part] };
   }
   if (child.nodes !== parent.nodes && 'startup' in child) child = { ...child, startup: undefined };
-  return { ...child, nemesis: refitNemesis(space, child, seed).slice(-MAX_MUTATED_NEMESIS_ENTRIES) };
+  // The faults of a program were drawn to fill the parent's time.
+  if (space.isTimeFree === true) child = { ...child, time: parent.time };
+  child = { ...child, nemesis: refitNemesis(space, child, seed).slice(-MAX_MUTATED_NEMESIS_ENTRIES) };
+  const { calmShares } = child;
+  return calmShares === undefined
+    ? child
+    : { ...child, calmShares: outsideLongFaults({ ...child, calmShares }) };
 }
 
 /** Returns an ordinary plan, which runs the same way outside the exploration. */
@@ -133,6 +143,16 @@ export function planForVariation(
     seed,
     require: { ...base.require, okOps, ...(mayMiss && { faults: 'some' as const }) },
   };
+}
+
+/** A seed in which a node must fall far behind is not shortened, because the others need time to get ahead. */
+function drawTime({ time, isTimeFree, faults, lanes }: SearchSpace, seed: number, nodes: number): number {
+  const longest = maxOfChoice(time);
+  const needsLongest =
+    isTimeFree === true &&
+    faults !== undefined &&
+    drawCatchUpFaults(seed, drawInteger(lanes, seed, 'lanes'), faults, { nodes, time: longest }).length > 0;
+  return needsLongest ? longest : drawInteger(time, seed, 'time');
 }
 
 function drawSystemOptions({ options, counts }: SearchSpace, seed: number): OptionValues {

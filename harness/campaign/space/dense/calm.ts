@@ -13,6 +13,8 @@ const LAST_KINDS = ['idle', 'idle', 'loaded'] as const;
  * follow each other without a pause.
  */
 const EARLIER_PERIODS = { percent: 40, every: 10_000, most: 4 } as const;
+/** A fault is long if it lasts at least this share of the faults' time. */
+const LONG_FAULT_SHARE = 1 / 3;
 
 interface CalmScene extends RunDimensions {
   readonly nemesis: readonly NemesisEntry[];
@@ -45,6 +47,20 @@ export function drawCalmShares(seed: number, time: number): readonly number[] {
   const part = faultEndTime(time) / time / count;
   return Array.from({ length: count }, (_, nth) =>
     roundToThreeDigits(part * (nth + (30 + random.int(30)) / 100)),
+  );
+}
+
+/** A calm period heals all faults. One that began during a long fault would keep the node from falling far behind. */
+export function outsideLongFaults({ calmShares, nemesis, time }: CalmScene): readonly number[] {
+  const longFaults = nemesis.flatMap(({ timing }) =>
+    timing.kind === 'clock' &&
+    timing.after !== undefined &&
+    timing.for.min >= LONG_FAULT_SHARE * faultEndTime(time)
+      ? { from: timing.after, to: timing.after + timing.for.max }
+      : [],
+  );
+  return calmShares.filter(
+    (share) => !longFaults.some(({ from, to }) => from <= share * time && share * time < to),
   );
 }
 

@@ -77,9 +77,23 @@ test('some seeds also have calm periods between their faults, of alternating kin
   const sequences = plans.map(({ calmPeriods = [], calm }) =>
     [...calmPeriods.map(({ kind }) => kind), calm].join('>'),
   );
-  expect(joinDistinctSorted(sequences)).toBe('idle idle>loaded>idle loaded loaded>idle>loaded');
+  expect(joinDistinctSorted(sequences)).toBe(
+    'idle idle>loaded idle>loaded>idle loaded loaded>idle loaded>idle>loaded',
+  );
   const times = plans.flatMap(({ calmPeriods = [] }) => calmPeriods.map(({ at }) => at));
   expect([Math.min(...times) > 2000, Math.max(...times) < 12_000]).toEqual([true, true]);
+});
+
+test('no calm period cuts a long fault short', () => {
+  const longFaults = plans.flatMap(({ nemesis, calmPeriods = [] }) =>
+    nemesis.flatMap(({ timing }) =>
+      timing.kind === 'clock' && timing.for.min > 5000
+        ? [calmPeriods.filter(({ at }) => at > timing.after! && at < timing.after! + timing.for.min)]
+        : [],
+    ),
+  );
+  expect(longFaults.length).toBeGreaterThan(30);
+  expect(longFaults.flat()).toEqual([]);
 });
 
 test('explore generates every kind of fault trigger, constant jitter, load bursts, startup faults and varied timeouts', () => {
