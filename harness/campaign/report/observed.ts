@@ -6,7 +6,7 @@ import { parseNodeSample } from '../../../checkers/invariants/samples.ts';
 import { templateOf } from '../../../checkers/run/crashes/log-template.ts';
 import { getOwnProperty } from '../../../history/json.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
-import { mergeOperationKinds, type FileTraces } from '../../../nemesis/moments/file-trace.ts';
+import type { FileTraces } from '../../../nemesis/moments/file-trace.ts';
 import { isFileMoment, operationText } from '../../../nemesis/moments/moment.ts';
 import { readSummary, type SiteReaches } from '../../../tracer/index.ts';
 import { readFileOperations } from '../../store/file-operations.ts';
@@ -63,9 +63,6 @@ export function observeRun(path: string, { history, schedule }: TrialRun, time: 
   return {
     features: [...extractLogTemplates(readOutputLines(folder)), ...findRoleChanges(history)],
     ...findOperationSequences(traces, time),
-    writes: mergeOperationKinds(traces).flatMap((kind) =>
-      kind.operation === 'write' ? operationText(kind) : [],
-    ),
     fileTriggeredEntries: [
       ...new Set(schedule.flatMap(({ on, lane }) => (on && isFileMoment(on) && lane !== 'hand' ? lane : []))),
     ],
@@ -110,14 +107,15 @@ function findRoleChanges(history: readonly Op[]): ReadonlySet<string> {
 export function findOperationSequences(
   traces: FileTraces,
   until = Infinity,
-): Pick<RunObservations, 'operations' | 'sequences'> {
+): Pick<RunObservations, 'operations' | 'sequences' | 'writes'> {
   const operations: Record<string, number> = {};
   const sequences = new Map<string, readonly string[]>();
+  const writes = new Set<string>();
   for (const { kinds, sequence, times } of Object.values(traces)) {
+    const inTime = sequence.filter((_, at) => times[at]! <= until).map((index) => kinds[index]!);
+    for (const kind of new Set(inTime)) if (kind.operation === 'write') writes.add(operationText(kind));
     // Skip writes: a power loss undoes an unsynced write anyway, so cutting the power before a write tests nothing new.
-    const texts = sequence.flatMap((index, at) =>
-      kinds[index]!.operation === 'write' || times[at]! > until ? [] : operationText(kinds[index]!),
-    );
+    const texts = inTime.filter(({ operation }) => operation !== 'write').map(operationText);
     for (const [at, text] of texts.entries()) {
       operations[text] = (operations[text] ?? 0) + 1;
       const latest = texts.slice(Math.max(0, at + 1 - MAX_SEQUENCE_LENGTH), at + 1);
@@ -127,7 +125,7 @@ export function findOperationSequences(
   const rarestFirst = [...sequences.values()].sort(
     (a, b) => rarestOperationCount(a, operations) - rarestOperationCount(b, operations),
   );
-  return { operations, sequences: rarestFirst.slice(0, MAX_SEQUENCES) };
+  return { operations, sequences: rarestFirst.slice(0, MAX_SEQUENCES), writes: [...writes] };
 }
 
 /** Returns the count of the sequence's rarest operation. */

@@ -26,6 +26,8 @@ export interface ParentSeed {
   readonly feature: Feature;
   /** Whether another run of the plan would be the same run. */
   readonly isRepeatable: boolean;
+  /** Whether an earlier campaign had kept the seed. */
+  readonly isEarlier?: boolean;
 }
 
 const featureKey = ({ kind, name }: Feature): string => `${kind} ${name}`;

@@ -11,10 +11,13 @@ import { findOperationSequences, type RunObservations } from '../report/observed
 import { explore } from '../explore.ts';
 import type { JudgedSeed } from '../outcome.ts';
 import type { SearchSpace } from '../space/space.ts';
-import { freshCandidate } from '../strategy.ts';
+import { freshCandidate, type Candidate } from '../strategy.ts';
 import { buildSwarmSpace, type SwarmOptions } from '../space/swarm.ts';
+import { drawVariation, mutate } from '../space/variation.ts';
 import { Corpus } from './corpus.ts';
 import { FileOperationMutator } from './mutators/at-file-operation.ts';
+import { MarkTriggerMutator } from './mutators/at-mark.ts';
+import { variationMutator } from './mutators/vary.ts';
 import type { Mutator, ProposalRequest } from './mutators/mutator.ts';
 import { Search } from './search.ts';
 
@@ -113,6 +116,18 @@ describe('at-unsynced-file', () => {
     expect(blackoutsOf(searchedPlans('', 30, () => ({ observed })))).toEqual([
       { unsyncedStartup: false, loses: 'unsynced', file: 'layout' },
       { unsyncedStartup: false, loses: 'torn', file: 'layout' },
+    ]);
+  });
+
+  test('a file that is written and synced after the workload is not taken for one that is never synced', () => {
+    const tracer = new FileTracer();
+    tracer.add(parseOperation('write layout')!, 1000);
+    tracer.add(parseOperation('write snapshot')!, 1100);
+    tracer.add(parseOperation('sync snapshot')!, 1101);
+    const observed = findOperationSequences({ n1: tracer.trace }, 1000);
+    expect(blackoutsOf(searchedPlans('', 30, () => ({ observed }))).map(({ file }) => file)).toEqual([
+      'layout',
+      'layout',
     ]);
   });
 
@@ -274,6 +289,44 @@ test('explore triggers faults on coverage marks that a program prints, but not o
   expect(new Set(marks)).toEqual(new Set(['compacted']));
 });
 
+test('faults at marks do not pile up over the generations', () => {
+  const space = buildTestSpace();
+  const mutator = new MarkTriggerMutator();
+  const fresh = freshCandidate(space, 1);
+  const proposalAfter = (candidate: Candidate) => {
+    mutator.learn(outcomeWith({ marks: { compacted: 1 } }), { candidate, isRepeatable: true });
+    return mutator.propose({
+      space,
+      corpus: new Corpus(),
+      hasRoom: () => true,
+      seed: 3,
+      source: 3,
+      random: randomStream(3),
+    })!;
+  };
+  expect(proposalAfter(proposalAfter(fresh).candidate).parent).toBe(fresh);
+  const later = freshCandidate(space, 2);
+  expect(proposalAfter(later).parent).toBe(later);
+});
+
+test.each([
+  ['mark', false, true],
+  ['status', false, false],
+  ['files', false, false],
+  ['status', true, true],
+] as const)(
+  'a seed of a program with a rare %s (from an earlier campaign: %s) is varied: %s',
+  (kind, isEarlier, isVaried) => {
+    const space = buildTestSpace();
+    const corpus = new Corpus();
+    const features = [{ kind, name: 'rare' }];
+    corpus.recordFeatures(features);
+    corpus.keepSeed({ candidate: freshCandidate(space, 1), isRepeatable: true, isEarlier }, features);
+    const request = { space, corpus, hasRoom: () => true, seed: 3, source: 3, random: randomStream(3) };
+    expect(variationMutator.propose(request) !== undefined).toBe(isVaried);
+  },
+);
+
 test.each<[string, (isFirst: boolean, seed: number) => OutcomeOverrides]>([
   [
     'reaches more new features',
@@ -430,7 +483,7 @@ test(
       const isParent = seed === 1 || candidate.originSeed === undefined;
       search.learn(
         candidate,
-        outcomeWith({ verdict: isParent ? 'valid' : 'unknown', observed: { features: [`log ${seed}`] } }),
+        outcomeWith({ verdict: isParent ? 'valid' : 'unknown', marks: { [`asserted ${seed}`]: 1 } }),
       );
     }
     expect(100 - fresh()).toBe(15);
@@ -446,6 +499,19 @@ describe('the pace', () => {
   test('a system that elects slowly gets longer seeds, and every system some short ones', () => {
     expect(timesOf(laterPlans(1000))).toEqual([4000, 10_000]);
     expect(timesOf(laterPlans(6000))).toEqual([24_000, 40_000]);
+  });
+
+  test('a short seed has no calm period between its faults, and no node that must fall far behind', () => {
+    const space = { ...buildTestSpace(), time: [4000, 10_000] };
+    const variations = Array.from({ length: 60 }, (_, seed) => drawVariation(space, seed));
+    const needTime = variations.filter(
+      ({ calmShares, nemesis: [first] }) =>
+        calmShares!.length > 0 || (first?.fault === 'partition' && typeof first.target === 'object'),
+    );
+    expect(new Set(needTime.map(({ time }) => time))).toEqual(new Set([10_000]));
+    const childTimes = variations.map((parent, seed) => mutate(space, parent, 100 + seed).time);
+    expect(childTimes).toEqual(variations.map(({ time }) => time));
+    expect(childTimes).toContain(4000);
   });
 
   test('with `explore.time`, seeds keep their length, and only the faults of a slow system get longer', () => {

@@ -136,8 +136,8 @@ export class Search implements Strategy {
     const isParent =
       status === 'valid' && omitted === undefined && !(fallback && this.#hasRunWithoutFallback);
     const isRepeatable = fallback === undefined && resolveExecutionMode(candidate.plan).isDeterministic;
-    const parent = isParent ? { candidate, isRepeatable } : undefined;
     const isEarlier = mutator === EARLIER_CASES.parent;
+    const parent = isParent ? { candidate, isRepeatable, isEarlier } : undefined;
     // An earlier campaign's counts tell which features of the first seed are rare.
     const telling = isFirst && !isEarlier ? [] : features;
     const isKept = parent !== undefined && this.corpus.keepSeed(parent, telling);

@@ -15,7 +15,7 @@ interface MarkTarget {
 export class MarkTriggerMutator implements Mutator {
   readonly name = 'at-mark';
   readonly weight = 4;
-  /** The latest parent of each mark of a program, and how many faults were aimed at the mark. */
+  /** The parent of each mark of a program, and how many faults were aimed at the mark. */
   readonly #printedMarks = new Map<string, MarkTarget & { attemptCount: number }>();
 
   propose(request: ProposalRequest): Proposal | undefined {
@@ -41,12 +41,16 @@ export class MarkTriggerMutator implements Mutator {
   learn({ marks }: JudgedSeed, parent: Omit<ParentSeed, 'feature'> | undefined): void {
     if (parent?.candidate.space.isProgram !== true) return;
     // The marks of a program's own assertions cannot trigger faults.
-    for (const mark of parent.candidate.space.marks.filter((name) => (marks[name] ?? 0) > 0))
+    for (const mark of parent.candidate.space.marks.filter((name) => (marks[name] ?? 0) > 0)) {
+      const target = this.#printedMarks.get(mark);
+      // Each generation adds faults, until the system no longer serves. A child therefore replaces no earlier parent.
+      if (target !== undefined && parent.candidate.originSeed === undefined) continue;
       this.#printedMarks.set(mark, {
         mark,
         parent: parent.candidate,
-        attemptCount: this.#printedMarks.get(mark)?.attemptCount ?? 0,
+        attemptCount: target?.attemptCount ?? 0,
       });
+    }
   }
 
   /** A program has few marks, so its common ones get faults too. */
