@@ -51,8 +51,8 @@ export function milderField(
   return restart === 'none' ? { withoutRestart: summary } : { withoutPowerLoss: summary };
 }
 
-/** Why two findings may share a cause: one never occurred without the other, or neither without a power loss. */
-export const RELATION_REASONS = ['same seeds', 'power loss'] as const;
+/** Why two findings may share a cause. `related-findings.ts` has the rules. */
+export const RELATION_REASONS = ['same crash', 'same seeds', 'power loss'] as const;
 
 export interface Relation {
   /** Of a finding with at least as many seeds. */

@@ -35,3 +35,18 @@ test('among many findings, one shared seed is a coincidence', () => {
     withRelations(failures.groups, seedCount).at(-1)!.mayShareCauseWith?.signature;
   expect([relationAmong(40), relationAmong(80)]).toEqual([undefined, 'set: a']);
 });
+
+const FAILED_RESTART =
+  'n# could not restart on its own data at # s: it exited with code #: panic: no log (in load)';
+
+test.each([
+  [FAILED_RESTART, 'crash: panic: no log (in load)', 'same crash'],
+  ['crash: panic: no log (in load)', FAILED_RESTART, 'same crash'],
+  [FAILED_RESTART, 'crash: panic: no log (in save)', undefined],
+  [FAILED_RESTART, 'crash: log (in load)', undefined],
+])('"%s" and "%s" are related by: %s', (first, second, reason) => {
+  const failures = new Failures();
+  for (const [seed, kind] of [first, first, second].entries())
+    failures.add([{ checker: 'nodes', kind, summary: '' }], { seed });
+  expect(withRelations(failures.groups, 3)[1]!.mayShareCauseWith?.reason).toBe(reason);
+});
