@@ -289,10 +289,12 @@ test('explore triggers faults on coverage marks that a program prints, but not o
   expect(new Set(marks)).toEqual(new Set(['compacted']));
 });
 
-test('faults at marks do not pile up over the generations', () => {
+test('a fault at a mark is added to the latest fresh seed that reached it, or to a new plan if most do', () => {
   const space = buildTestSpace();
   const mutator = new MarkTriggerMutator();
   const fresh = freshCandidate(space, 1);
+  for (const seed of [4, 5])
+    mutator.learn(outcomeWith({}), { candidate: freshCandidate(space, seed), isRepeatable: true });
   const proposalAfter = (candidate: Candidate) => {
     mutator.learn(outcomeWith({ marks: { compacted: 1 } }), { candidate, isRepeatable: true });
     return mutator.propose({
@@ -307,6 +309,10 @@ test('faults at marks do not pile up over the generations', () => {
   expect(proposalAfter(proposalAfter(fresh).candidate).parent).toBe(fresh);
   const later = freshCandidate(space, 2);
   expect(proposalAfter(later).parent).toBe(later);
+  const { parent, candidate } = proposalAfter(later);
+  expect(parent).toBeUndefined();
+  expect(candidate.plan.workload).toEqual(freshCandidate(space, 3).plan.workload);
+  expect(candidate.variation.nemesis.at(-1)!.timing).toMatchObject({ mark: 'compacted' });
 });
 
 test.each([
