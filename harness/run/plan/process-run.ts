@@ -41,6 +41,27 @@ const VIRTUAL_FLUSH_MS = 200;
 
 type StartHost = (system: SystemTraits, options: HostOptions, plan: Plan) => Promise<Host>;
 
+interface RunContext {
+  readonly plan: Plan;
+  readonly folder: RunFolder;
+  readonly options: RunOptions;
+  readonly timeline: RealTime;
+  /** Ends the run early. */
+  readonly stop: AbortController;
+  /** Ends the run, which then rejects with the first such error. */
+  fail(error: unknown): void;
+  /** Makes the host report the statuses that it has collected, so that they precede the next op. */
+  reportPrintedStatuses(): void;
+}
+
+interface CheckedHistory extends Recorder {
+  /** Records something that happened `age` ms ago. */
+  recordWithAge(entry: Entry, age: number): Op;
+  length(): number;
+  seenViolation(): SeenViolation | undefined;
+  close(): Promise<void>;
+}
+
 export async function runInRealTime(
   startHost: StartHost,
   plan: Plan,
@@ -67,11 +88,66 @@ export async function runInRealTime(
   if (isProgram(system)) catchUncaughtErrors(userCode, fail);
   await prepareSystem(system, plan.system);
   const workload = await loadPlanWorkload(plan.workload);
-  const { model } = workload;
   const { isVirtual } = resolveExecutionMode(plan);
   const timeline = new RealTime();
-  const ms = (): number => timeline.now();
+  let host: Host | undefined;
+  const reportPrintedStatuses = (): void => host?.reportPrintedStatuses?.();
+  const run: RunContext = { plan, folder, options, timeline, stop, fail, reportPrintedStatuses };
+  const history = await openHistory(run, system, workload.model);
+  const statements = new StatementLog(folder, timeline, fail);
+  let strangers = 0;
+  let result: unknown;
+  try {
+    const hostOptions = hostOptionsOf(run, history, () => strangers++);
+    host = await startHost(system, hostOptions, plan);
+    onEvent({ kind: 'up', ms: timeline.now() });
+    const machine = measureMachineLoad();
+    if (options.task !== undefined) {
+      const { performTask } = await import('../sql/task.ts');
+      result = await performTask(options.task, system, host.clientEnv(0, 0, 0) as ProgramEnv, signal);
+    } else if (!signal.aborted && options.copy?.kind !== 'save') {
+      const happened = await runExperiment(
+        plan,
+        { system, workload, host, timeline, history, statements },
+        {
+          signal,
+          onEvent,
+          schedule,
+          liveControl,
+          cutOff: options.cutOff,
+          onFailure: (error) => fail(attributeErrorToUserCode(userCode, error)),
+        },
+      );
+      // In virtual time the machine's load has no effect, and recording the load would make every history different.
+      if (!isVirtual) history.record(machine());
+      folder.write(folder.schedule, `${JSON.stringify(happened, null, 2)}\n`);
+      writeFileOperations(folder, (await host.fileTraces?.()) ?? {});
+    }
+  } catch (error) {
+    const wasStartInterrupted = host === undefined && options.signal.aborted;
+    if (!wasStartInterrupted) fail(error);
+  } finally {
+    await saveMessageLog(host, folder, timeline).catch(fail);
+    reportPrintedStatuses();
+    await host?.stop();
+    if (strangers > 0) history.record({ process: 'host', type: 'info', f: 'strangers', value: strangers });
+    statements.close();
+    await history.close();
+  }
+  if (failure !== undefined) throw failure;
+  return { interrupted: options.signal.aborted, seen: history.seenViolation(), result };
+}
 
+/** Opens the history's file, and starts the online checks that follow it. */
+async function openHistory(
+  run: RunContext,
+  system: SystemTraits,
+  model: Parameters<typeof onlineChecks>[0]['model'],
+): Promise<CheckedHistory> {
+  const { plan, folder, timeline, stop, fail } = run;
+  const { onEvent, liveControl } = run.options;
+  const { isVirtual } = resolveExecutionMode(plan);
+  const ms = (): number => timeline.now();
   let seenViolation: SeenViolation | undefined;
   /** How many ms ago the status that is being recorded was printed. */
   let statusAge = 0;
@@ -101,12 +177,6 @@ export async function runInRealTime(
     statusAge = age;
     return checked.record(entry);
   };
-  const history: Recorder = {
-    record(entry) {
-      host?.reportPrintedStatuses?.();
-      return recordWithAge(entry, 0);
-    },
-  };
   const watch =
     checks && !isVirtual
       ? new OnlineThread(
@@ -127,94 +197,75 @@ export async function runInRealTime(
           },
         )
       : undefined;
-  const statements = new StatementLog(folder, timeline, fail);
-  let strangers = 0;
+  return {
+    record(entry) {
+      run.reportPrintedStatuses();
+      return recordWithAge(entry, 0);
+    },
+    recordWithAge,
+    length: () => file.length,
+    seenViolation: () => seenViolation,
+    async close() {
+      file.close();
+      process.off('exit', keep);
+      await watch?.close();
+    },
+  };
+}
+
+/** Tells the host what to start, and turns its reports into ops of the history and events of the run. */
+function hostOptionsOf(
+  run: RunContext,
+  history: CheckedHistory,
+  onForeignConnection: () => void,
+): HostOptions {
+  const { plan, folder, options, timeline, stop, fail } = run;
+  const { onEvent } = options;
+  const ms = (): number => timeline.now();
   const exited = new Set<string>();
-  let host: Host | undefined;
-  let result: unknown;
-  try {
-    const hostOptions: HostOptions = {
-      system: plan.system.name,
-      bugs: plan.system.bugs,
-      options: plan.system.options,
-      nodes: nodeNames(plan),
-      directory: folder.nodes,
-      seed: deriveStreamSeed(plan, 'nodes', 'nodes'),
-      branching: createBranching(plan.branches, ms),
-      onEvent: (event) => {
-        history.record(hostEventToEntry(event));
-        onEvent({ kind: 'host', event, ms: ms() });
-        // A node that exited by itself is never restarted, so end the run once all nodes have exited.
-        if (event.state === 'exited') exited.add(event.node);
-        if (exited.size === plan.system.nodes) stop.abort();
-      },
-      signal: options.signal,
-      marks: plan.require.marks ?? [],
-      onMark: (mark, node) => recordMark(history, mark, node),
-      onStatus: (node, status, age = 0) => {
-        if (shouldRecordStatuses(plan)) recordWithAge(statusEntry(node, 'up', status), age);
-      },
-      batchesStatuses: options.batchesStatuses,
-      onPrograms: (programs) => onEvent({ kind: 'programs', programs }),
-      position() {
-        host?.reportPrintedStatuses?.();
-        return { index: file.length, time: Math.round(ms() * 1e6) };
-      },
-      onNotice: (text) => onEvent({ kind: 'notice', text }),
-      onAttached: (prefix) =>
-        history.record({ process: 'host', type: 'info', f: 'attached', value: { prefix } }),
-      onLost: (reason) => {
-        history.record({ process: 'host', type: 'info', f: 'lost', error: reason });
-        stop.abort();
-      },
-      onSetupError: fail,
-      onForeignConnection: () => strangers++,
-      now: ms,
-      runStartupPhase: plan.startup && startupFaults(plan, { timeline, history, onEvent }),
-      onProtocolError: (node, description) => {
-        history.record({ process: 'host', type: 'info', f: 'node.misfit', node, error: description });
-        onEvent({ kind: 'misfit', node, what: description, ms: ms() });
-      },
-    };
-    host = await startHost(system, hostOptions, plan);
-    onEvent({ kind: 'up', ms: ms() });
-    const machine = measureMachineLoad();
-    if (options.task !== undefined) {
-      const { performTask } = await import('../sql/task.ts');
-      result = await performTask(options.task, system, host.clientEnv(0, 0, 0) as ProgramEnv, signal);
-    } else if (!signal.aborted && options.copy?.kind !== 'save') {
-      const happened = await runExperiment(
-        plan,
-        { system, workload, host, timeline, history, statements },
-        {
-          signal,
-          onEvent,
-          schedule,
-          liveControl,
-          cutOff: options.cutOff,
-          onFailure: (error) => fail(attributeErrorToUserCode(userCode, error)),
-        },
-      );
-      // In virtual time the machine's load has no effect, and recording the load would make every history different.
-      if (!isVirtual) history.record(machine());
-      folder.write(folder.schedule, `${JSON.stringify(happened, null, 2)}\n`);
-      writeFileOperations(folder, (await host.fileTraces?.()) ?? {});
-    }
-  } catch (error) {
-    const wasStartInterrupted = host === undefined && options.signal.aborted;
-    if (!wasStartInterrupted) fail(error);
-  } finally {
-    await saveMessageLog(host, folder, timeline).catch(fail);
-    host?.reportPrintedStatuses?.();
-    await host?.stop();
-    if (strangers > 0) history.record({ process: 'host', type: 'info', f: 'strangers', value: strangers });
-    statements.close();
-    file.close();
-    process.off('exit', keep);
-    await watch?.close();
-  }
-  if (failure !== undefined) throw failure;
-  return { interrupted: options.signal.aborted, seen: seenViolation, result };
+  return {
+    system: plan.system.name,
+    bugs: plan.system.bugs,
+    options: plan.system.options,
+    nodes: nodeNames(plan),
+    directory: folder.nodes,
+    seed: deriveStreamSeed(plan, 'nodes', 'nodes'),
+    branching: createBranching(plan.branches, ms),
+    onEvent: (event) => {
+      history.record(hostEventToEntry(event));
+      onEvent({ kind: 'host', event, ms: ms() });
+      // A node that exited by itself is never restarted, so end the run once all nodes have exited.
+      if (event.state === 'exited') exited.add(event.node);
+      if (exited.size === plan.system.nodes) stop.abort();
+    },
+    signal: options.signal,
+    marks: plan.require.marks ?? [],
+    onMark: (mark, node) => recordMark(history, mark, node),
+    onStatus: (node, status, age = 0) => {
+      if (shouldRecordStatuses(plan)) history.recordWithAge(statusEntry(node, 'up', status), age);
+    },
+    batchesStatuses: options.batchesStatuses,
+    onPrograms: (programs) => onEvent({ kind: 'programs', programs }),
+    position() {
+      run.reportPrintedStatuses();
+      return { index: history.length(), time: Math.round(ms() * 1e6) };
+    },
+    onNotice: (text) => onEvent({ kind: 'notice', text }),
+    onAttached: (prefix) =>
+      history.record({ process: 'host', type: 'info', f: 'attached', value: { prefix } }),
+    onLost: (reason) => {
+      history.record({ process: 'host', type: 'info', f: 'lost', error: reason });
+      stop.abort();
+    },
+    onSetupError: fail,
+    onForeignConnection,
+    now: ms,
+    runStartupPhase: plan.startup && startupFaults(plan, { timeline, history, onEvent }),
+    onProtocolError: (node, description) => {
+      history.record({ process: 'host', type: 'info', f: 'node.misfit', node, error: description });
+      onEvent({ kind: 'misfit', node, what: description, ms: ms() });
+    },
+  };
 }
 
 /** Writes the messages between nodes to the run folder, for hosts that provide them only at the end. */
