@@ -23,7 +23,7 @@ import type { ExaminationListener } from './examine-failures.ts';
 import { queuedTestExecutor, type TestExecutor } from './test-executor.ts';
 import { buildTestReport } from './test-report.ts';
 import { SuiteStrategy, type SuiteProgress } from './suite-strategy.ts';
-import { everyTestWithEverySeed, seedsOfShard, testCaseCodec } from './test-strategy.ts';
+import { everyTestWithEverySeed, seedsOfShard, testCaseCodec, type TestStrategy } from './test-strategy.ts';
 import { TimeLimit } from './time-limit.ts';
 import { withTimingTriage } from './timing-triage.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
@@ -134,10 +134,20 @@ export async function runTestCampaign<Details, Examined extends Examination, Pub
   });
 }
 
-async function runTests<Details>(context: Context<Details>): Promise<SearchResult> {
-  const { subject, settings, hooks, start, executor, journal } = context;
+interface Cases {
+  readonly strategy: TestStrategy;
+  /** Set if the command's tests are searched one by one. */
+  readonly suite: SuiteStrategy | undefined;
+  /** Set if the command runs with crashes or I/O errors. */
+  readonly crashes: CrashStrategy | undefined;
+  readonly carryOver: CarryOver<TestCase>;
+  /** The number of seeds of this shard. */
+  readonly seeds: number;
+}
+
+function chooseCases<Details>({ subject, settings, hooks, start }: Context<Details>): Cases {
   const { shard = WHOLE_CAMPAIGN, maxUnknown = MAX_UNKNOWN_FRACTION, for: duration = Infinity } = settings;
-  const { firstSeed = FIRST_SEED, earlier, request } = start;
+  const { firstSeed = FIRST_SEED, earlier } = start;
   const carryOver = new CarryOver(earlier?.findings ?? [], testCaseCodec(subject), shard);
   const range = { firstSeed, seeds: settings.seeds, shard };
   const suite =
@@ -155,6 +165,14 @@ async function runTests<Details>(context: Context<Details>): Promise<SearchResul
       })
     : undefined;
   const strategy = crashes ?? suite ?? everyTestWithEverySeed(subject.tests, range, carryOver);
+  return { strategy, suite, crashes, carryOver, seeds: seedsOfShard(range) };
+}
+
+async function runTests<Details>(context: Context<Details>): Promise<SearchResult> {
+  const { subject, settings, hooks, start, executor, journal } = context;
+  const { shard = WHOLE_CAMPAIGN, maxUnknown = MAX_UNKNOWN_FRACTION, for: duration = Infinity } = settings;
+  const cases = chooseCases(context);
+  const { strategy, suite, crashes, carryOver, seeds } = cases;
   const { total, required } = strategy;
   const holdNotes = subject.holdNotes?.emptyCopy();
   const account = new SuiteAccount(subject);
@@ -162,11 +180,11 @@ async function runTests<Details>(context: Context<Details>): Promise<SearchResul
   const hungTests = new Set<string>();
   const examinedCases = new Set<TestCase>();
   let tally = EMPTY_TALLY;
-  let nextSeed = firstSeed;
+  let nextSeed = start.firstSeed ?? FIRST_SEED;
   let keptRuns = 0;
   let isClosing = false;
   // A seed of a suite has many runs, whose number is not known in advance.
-  const limits = { total: suite ? seedsOfShard(range) : total, replayed: journal?.size ?? 0 };
+  const limits = { total: suite ? seeds : total, replayed: journal?.size ?? 0 };
   const showProgress = (): void =>
     hooks.listener.onProgress({
       ...limits,
@@ -251,6 +269,39 @@ async function runTests<Details>(context: Context<Details>): Promise<SearchResul
     showProgress,
     hasRequiredCases: () => isClosing || tally.seeds < required,
   });
+  return searchResult(context, cases, {
+    results,
+    tally,
+    account,
+    coverage,
+    holdNotes,
+    timeLimit,
+    nextSeed,
+    isClosing,
+  });
+}
+
+/** What a search has collected when it ends. */
+interface Collected {
+  readonly results: CampaignResults;
+  readonly tally: Tally;
+  readonly account: SuiteAccount;
+  readonly coverage: Coverage;
+  readonly holdNotes: TestSubject['holdNotes'];
+  readonly timeLimit: TimeLimit;
+  readonly nextSeed: number;
+  /** Whether the search went on to the tests that it had left out. */
+  readonly isClosing: boolean;
+}
+
+function searchResult<Details>(
+  context: Context<Details>,
+  { strategy: { total }, suite, crashes, carryOver }: Cases,
+  { results, tally, account, coverage, holdNotes, timeLimit, nextSeed, isClosing }: Collected,
+): SearchResult {
+  const { subject, settings, hooks, executor } = context;
+  const { shard = WHOLE_CAMPAIGN, maxUnknown = MAX_UNKNOWN_FRACTION } = settings;
+  const { firstSeed = FIRST_SEED, earlier, request } = context.start;
   const { command } = request;
   const fields = {
     maxUnknown,
