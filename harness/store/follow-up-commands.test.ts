@@ -4,7 +4,7 @@ import { join, relative } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { metadataText } from './about-run.ts';
 import { findRunFolder, RunFolder } from './run-folder.ts';
-import { followUpCommands } from './follow-up-commands.ts';
+import { followUpCommands, safeCommands } from './follow-up-commands.ts';
 
 let resultsFolder: string;
 beforeEach(() => {
@@ -81,4 +81,15 @@ test('only stored follow-up commands with a known subcommand are suggested, and 
   expect(followUpCommands(folder, [command, `faultline init ${relativePath(folder.path)}`])).toEqual([
     command,
   ]);
+});
+
+test.each([
+  ['--known known.yaml', true],
+  ['--cpus 2 --holds --holds-in save', true],
+  ['--no-holds', true],
+  ['--no-holds other.yaml', false],
+  ['--holds --out results', false],
+])('the command that runs a plan again with %s is suggested: %s', (options, isSuggested) => {
+  const command = `faultline run plan.yaml ${options} --seed 7`;
+  expect(safeCommands([command])).toEqual(isSuggested ? [command] : []);
 });

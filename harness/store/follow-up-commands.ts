@@ -11,14 +11,16 @@ import { RunFolder } from './run-folder.ts';
 interface Command {
   readonly verb: string;
   readonly path: string;
-  /** Alternating names and values. */
+  /** Names, each followed by its value if it has one. */
   readonly options: readonly string[];
 }
 
-/** The options that Faultline itself writes, by verb. Each takes one value. */
+const FLAGS = ['--holds', '--no-holds'];
+
+/** The options that Faultline itself writes, by verb. Each takes one value, unless it is among `FLAGS`. */
 const OPTIONS_BY_VERB = new Map([
   ['replay', ['--host', '-n']],
-  ['run', ['--set', '--time', '--host', '--bin', '--seed']],
+  ['run', ['--set', '--time', '--host', '--bin', '--cpus', '--holds-in', '--known', '--seed', ...FLAGS]],
 ]);
 
 /** The name of a built-in plan, such as `bugs/gfs/no-checksum`, works in every directory. */
@@ -70,9 +72,9 @@ function parseCommand(command: string): Command | undefined {
   const [program, verb = '', path, ...options] = words ?? [];
   const allowedOptions = OPTIONS_BY_VERB.get(verb);
   if (program !== 'faultline' || allowedOptions === undefined || path === undefined) return undefined;
-  const areKnown =
-    options.length % 2 === 0 && options.every((word, at) => at % 2 === 1 || allowedOptions.includes(word));
-  return areKnown ? { verb, path, options } : undefined;
+  let next = 0;
+  while (allowedOptions.includes(options[next] ?? '')) next += FLAGS.includes(options[next]!) ? 1 : 2;
+  return next === options.length ? { verb, path, options } : undefined;
 }
 
 function formatCommand({ verb, path, options }: Command): string {

@@ -1,9 +1,10 @@
 /** Compares the screen at the end of a run with the snapshots in `__screens__/`. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { SUMMARY_FILE } from '../../../tracer/index.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { staleRead, writeRun } from '../tui/inspect/fixtures/runs.ts';
@@ -87,5 +88,22 @@ test.each([
     ).toBe(true);
     expect(screen.at(-1)).toMatch(/^to (reproduce|run again): {2}npx faultline replay /);
     await expect(`${screen.join('\n')}\n`).toMatchFileSnapshot(`__screens__/${name}-${columns}x${rows}.txt`);
+  },
+);
+
+test.each([
+  [false, /faultline why \S+$/m],
+  [true, /faultline why \S+ --finding 'nodes: crash'$/m],
+])(
+  'the command that explains a traced run names its new finding only if the first is known (%s)',
+  async (isKnown, command) => {
+    writeFileSync(join(folder, SUMMARY_FILE), '');
+    const findings = [
+      { signature: 'linearizable: stale read', summary: '', ...(isKnown && { known: true as const }) },
+      { signature: 'nodes: crash', summary: '' },
+    ];
+    expect(
+      verdictLines({ ...(await verdictOf(`known-${isKnown}`, '1')), findings }, folder).join('\n'),
+    ).toMatch(command);
   },
 );

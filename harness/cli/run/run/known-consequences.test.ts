@@ -23,7 +23,18 @@ test.each([
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, 'plan.yaml'), PLAN);
   writeFileSync(join(folder, 'known.yaml'), JSON.stringify([signature]));
-  const run = await faultlineIn(folder, 'run', 'plan.yaml', '--known', 'known.yaml', '--seed', seed);
+  const run = await faultlineIn(
+    folder,
+    'run',
+    'plan.yaml',
+    '--known',
+    'known.yaml',
+    '--seed',
+    seed,
+    '--verbose',
+  );
   expect(run.stdout).toMatch(output);
+  // Without the option, the run would stop at the known finding.
+  if (exitCode === 1) expect(run.stdout).toContain(` run plan.yaml --known known.yaml --seed ${seed}`);
   expect(run.exitCode).toBe(exitCode);
 });
