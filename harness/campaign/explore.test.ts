@@ -4,6 +4,8 @@ import { deriveFindingKind, signatureOf } from '../judge/findings/finding.ts';
 import type { Plan } from '../plan/index.ts';
 import { MAX_SEEDS_IN_FLIGHT } from './seeds-in-flight.ts';
 import { explore, type ExploreOptions } from './explore.ts';
+import { drawVariation } from './space/variation.ts';
+import { validCandidate, freshCandidate } from './strategy.ts';
 import { catalogue, planFrom, SMALL_PLAN } from './workers/fixtures/plans.ts';
 import type { JudgedSeed, PlanSubject, SeedOutcome } from './outcome.ts';
 import { buildSpace } from './space/space.ts';
@@ -305,4 +307,85 @@ describe('a stall after two leaders of one term', () => {
     const { earlier } = await exploreDiverged({}, { earlier: { corpus, catalogue } });
     expect(earlier?.findings).toMatchObject([{ signature: stall, status: 'remains' }]);
   });
+});
+
+test('a seed that ran on another host or without its start-up faults is announced, and saved as it ran', async () => {
+  const events: string[] = [];
+  const outcomes: JudgedSeed[] = [
+    judgedSeed(),
+    judgedSeed({ omitted: { part: 'startup', why: 'no start' } }),
+    { ...invalidSeed('lost'), fallback: { host: 'process', why: 'no tracer' } },
+  ];
+  const { options } = setUpExploration(({ seed }) => outcomes[seed - 100]!, {
+    seeds: 3,
+    onFallback: ({ why }) => events.push(why),
+    onFailedStart: (seed, why) => events.push(`${seed}: ${why}`),
+    save: ({ host }) => (events.push(`saved for ${host}`), 'plan.yaml'),
+  });
+  const { corpus } = await explore(searchSpace, options);
+  expect(events).toEqual(['101: no start', 'saved for process', 'no tracer']);
+  expect(corpus).toMatchObject({ isShard: false, nextSeed: 103 });
+});
+
+test('the earlier findings are announced when the last of them has run again', async () => {
+  const { options } = setUpExploration(({ seed }) => invalidSeed(seed % 2 ? 'lost' : 'stale'), {
+    seeds: 2,
+    keepGoing: true,
+  });
+  const corpus = {
+    ...(await explore(searchSpace, options)).corpus,
+    command: 'explore',
+    subject: '',
+  } as const;
+  const events: unknown[] = [];
+  await explore(searchSpace, {
+    ...options,
+    seeds: 1,
+    earlier: { corpus, catalogue },
+    onRerun: () => events.push('announced'),
+    onSeed: ({ areRerunsDone }) => events.push(areRerunsDone),
+  });
+  expect(events).toEqual([false, 'announced', true, true]);
+});
+
+test('an invalid plan is drawn again fifty times, with other numbers than its seed', () => {
+  const variation = drawVariation(searchSpace, 7);
+  const numbers = new Set<number>();
+  expect(() =>
+    validCandidate(
+      { ...searchSpace, whyInvalid: () => 'too few nodes' },
+      7,
+      (seed) => (numbers.add(seed), variation),
+    ),
+  ).toThrow('too few nodes');
+  expect([...numbers]).toMatchObject({ 0: 7, length: 51 });
+});
+
+test('a candidate from another source has the variation of that source, and its own seed', () => {
+  expect(freshCandidate(searchSpace, 1, 2)).toMatchObject({
+    variation: freshCandidate(searchSpace, 2).variation,
+    plan: { seed: 1 },
+  });
+});
+
+test.each([
+  [1, 1],
+  [2, 0],
+])('shard %i of a campaign without time hands on %i earlier parents', async (index, count) => {
+  const { options } = setUpExploration(() => invalidSeed('lost'));
+  const first = (await explore(searchSpace, options)).corpus;
+  const corpus = {
+    ...first,
+    command: 'explore' as const,
+    subject: '',
+    findings: [],
+    parents: first.findings[0]!.cases,
+  };
+  const next = await explore(searchSpace, {
+    ...options,
+    duration: 0,
+    shard: { index, of: 2 },
+    earlier: { corpus, catalogue },
+  });
+  expect(next.corpus.parents).toHaveLength(count);
 });

@@ -33,3 +33,40 @@ test('if every saved run of a finding had a power loss, explore also saves the f
 test('if the first run with a finding had no node restart, explore saves only that run', () => {
   expect(buildFailureGroup(['none', 'process', 'none']).kept).toEqual([true, false, false]);
 });
+
+test('beyond their limits, seeds are only counted and findings share a group', () => {
+  const failures = new Failures({ seeds: 2, groups: 1 });
+  for (const [seed, kind] of [...'aaabc'].entries())
+    failures.add([{ checker: 'test', kind, summary: kind, place: 'a.go:1', wideEntries: ['test'] }], {
+      seed,
+      test: 'TestA',
+    });
+  expect(failures.groups).toEqual([
+    {
+      checker: 'test',
+      kind: 'a',
+      summary: 'a',
+      test: 'TestA',
+      place: 'a.go:1',
+      wideEntries: ['test'],
+      count: 3,
+      failures: [{ seed: 0 }, { seed: 1 }],
+    },
+    {
+      checker: 'test',
+      kind: 'of any other kind',
+      summary: 'b',
+      count: 2,
+      failures: [{ seed: 3 }, { seed: 4 }],
+    },
+  ]);
+});
+
+test.each([
+  ['TestA', undefined],
+  ['TestA/x', 'TestA/x'],
+])('a finding of %s in TestA has the subtest %s', (name, subtest) => {
+  const failures = new Failures();
+  failures.add([{ checker: 'test', kind: 'a', summary: 'a', test: name }], { seed: 1, test: 'TestA' });
+  expect(failures.groups[0]!.subtest).toBe(subtest);
+});

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { TrialRun } from '../../run/plan/trial/trial.ts';
-import { observeRun } from './observed.ts';
+import { observeRun, findOperationSequences } from './observed.ts';
 import { parseOps } from '../../../checkers/testing/ops.ts';
 import { folderWith } from '../../run/runners/testing/project.ts';
 
@@ -40,4 +40,25 @@ test("a run's features are its distinct log messages and its changes of role", (
     expect.stringMatching(/^log term/),
     'role follower to leader among follower leader',
   ]);
+});
+
+test('a sequence ends with a new operation or has four, and none reaches beyond the workload', () => {
+  const trace = {
+    kinds: [{ operation: 'sync', file: 'wal' }],
+    sequence: [0, 0, 0, 0, 0],
+    times: [1, 2, 3, 4, 5],
+  };
+  const lengthsUntil = (time: number) =>
+    findOperationSequences({ n1: trace as never }, time).sequences.map(({ length }) => length);
+  expect([3, 4].map(lengthsUntil)).toEqual([[1], [1, 4]]);
+});
+
+test('a run has at most 300 features from its log', () => {
+  const words = Array.from({ length: 301 }, (_, nth) =>
+    String(nth).replaceAll(/\d/g, (digit) => 'ghijklmnop'[Number(digit)]!),
+  );
+  const folder = folderWith({ 'nodes/n1/node.log': words.join('\n') });
+  expect(
+    observeRun(folder, { history: [], schedule: [{ lane: 0 }] } as unknown as TrialRun, 1000),
+  ).toMatchObject({ features: { length: 300 }, fileTriggeredEntries: [] });
 });

@@ -3,7 +3,8 @@ import { describe, expect, test } from 'vitest';
 import type { RecordedFault } from '../../../nemesis/index.ts';
 import { resolvePlan, type Plan } from '../../plan/index.ts';
 import { catalogue, planFrom, SMALL_PLAN } from '../workers/fixtures/plans.ts';
-import { faultsAndOverlaps, VariationCoverage } from './variation-coverage.ts';
+import { Coverage } from './coverage.ts';
+import { faultsAndOverlaps, VariationCoverage, unreachedCases } from './variation-coverage.ts';
 import { searchForMarks } from '../search/reach.ts';
 import { buildSpace } from '../space/space.ts';
 import { drawVariation, planForVariation } from '../space/variation.ts';
@@ -97,4 +98,41 @@ test('to reach a missed coverage mark, explore first changes a system option and
   expect(lease).toMatchObject({ by: '--set explore.options.leaseReads=true', seeds: 6, tried: 6 });
   expect(both!.by).toMatch(/^--set explore.options.leaseReads=true --set explore.faults=all/);
   expect(never).toMatchObject({ by: undefined, seeds: 0 });
+});
+
+test.each<[keys: number[] | { min: number; max: number }, value: number, buckets: Record<string, number>]>([
+  [[3], 3, {}],
+  [[3, 5], 3, { 3: 1, 5: 0 }],
+  [{ min: 1, max: 1000 }, 10, { '1 to 9': 0, '10 to 99': 1, '100 to 1000': 0 }],
+  [{ min: 0, max: 1000 }, 1000, { '0 to 9': 0, '10 to 99': 0, '100 to 1000': 1 }],
+  [{ min: 1, max: 2 }, 1, { 1: 1, 2: 0 }],
+  [{ min: 2, max: 2 }, 2, {}],
+  [{ min: 1, max: Infinity }, 2, {}],
+])('of the keys %j, the value %i covers %j', (keys, value, buckets) => {
+  const coverage = new VariationCoverage({ ...buildSpace(plan, catalogue), keys });
+  coverage.add({ ...plan, workload: { ...plan.workload, keys: value } }, []);
+  const items = coverage.items.filter(({ name }) => name.startsWith('keys '));
+  expect(Object.fromEntries(items.map(({ name, seeds }) => [name.slice('keys '.length), seeds]))).toEqual(
+    buckets,
+  );
+  for (const { name, reach } of items) expect(reach.includes('min:')).toBe(name.includes(' to '));
+});
+
+test('of the cases that no seed has reached, pairs of faults come last', () => {
+  const items = (['faults', 'value', 'faults', 'fault', 'value'] as const).map((kind, at) => ({
+    kind,
+    name: String(at),
+    seeds: Number(at === 4),
+    reach: '',
+  }));
+  expect(unreachedCases(items).map(({ name }) => name)).toEqual([...'1302']);
+});
+
+test('marks are ordered by seeds, hits and name, and at most a thousand are kept', () => {
+  const coverage = new Coverage({});
+  coverage.add({ a: 1, b: 9, d: 3, c: 3, e: 0 });
+  coverage.add({ a: 1, e: 0 });
+  expect(coverage.marks.map(({ mark }) => mark)).toEqual([...'ecdba']);
+  coverage.add(Object.fromEntries(Array.from({ length: 1000 }, (_, nth) => [nth, 1])));
+  expect(coverage.size).toBe(1000);
 });

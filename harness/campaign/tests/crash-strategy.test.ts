@@ -4,7 +4,7 @@ import type { Batch } from '../../run/crash/fault-list.ts';
 import { WHOLE_CAMPAIGN } from '../shards/shard.ts';
 import { CrashStrategy } from './crash-strategy.ts';
 
-type Answer = Batch | 'valid' | 'unknown';
+type Answer = Batch | 'valid' | 'unknown' | 'more findings';
 
 function batchOf(first: number, length: number, remaining = 0, isSecond = false): Batch {
   const stops = Array.from({ length }, (_, index) => ({ kind: 'crash', moment: first + index }) as const);
@@ -39,7 +39,8 @@ function search(
       findings: [],
       undecided: [{ checker: 'run', kind: 'odd', summary: 'it is odd' }],
       virtual: 0,
-      details: typeof answer === 'string' ? {} : { next: answer },
+      details:
+        typeof answer === 'string' ? { hasMoreFindings: answer === 'more findings' } : { next: answer },
     });
   }
   return strategy.searched;
@@ -98,3 +99,41 @@ test.each([
     expect(search(answerOf, { hasTimeLimit: true, cases }).problem).toBe(problem);
   },
 );
+
+test('a search ends at its first survey if that has no result', () => {
+  let surveys = 0;
+  search(() => (surveys++, 'unknown'), { seeds: 20 });
+  expect(surveys).toBe(1);
+});
+
+test.each([
+  [Infinity, 1],
+  [2, 2],
+])('with a time limit and %d seeds, the second survey is of seed %i', (seeds, surveyed) => {
+  expect(
+    search(({ crash }) => (crash?.fault ? 'valid' : batchOf(0, 1, 9)), {
+      seeds,
+      hasTimeLimit: true,
+      cases: 3,
+    }).seeds,
+  ).toBe(surveyed);
+});
+
+test.each([
+  [3, { tried: { recovery: 0 }, leftOut: 3 }],
+  [Infinity, { tried: { recovery: 3 }, leftOut: 0 }],
+])('the states that two recoveries share count once (%d cases)', (cases, expected) => {
+  const answerOf = ({ crash: { fault } = {} }: TestCase): Answer =>
+    fault === undefined ? batchOf(0, 2) : fault.secondStop ? 'valid' : batchOf(10, 3, 0, true);
+  expect(search(answerOf, { cases })).toMatchObject(expected);
+});
+
+test('a state with further findings runs again, and counts once', () => {
+  const repetitions: number[] = [];
+  const { tried } = search(({ crash: { fault, repetition = 0 } = {} }) => {
+    if (fault === undefined) return batchOf(0, 1);
+    repetitions.push(repetition);
+    return repetition < 2 ? 'more findings' : 'valid';
+  });
+  expect([repetitions, tried.crash]).toEqual([[0, 1, 2], 1]);
+});

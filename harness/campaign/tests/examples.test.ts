@@ -1,12 +1,18 @@
 /** Which runs of `exec` are examined, and how their findings are listed. */
-import { expect, test } from 'vitest';
+import { realpathSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect, test, describe } from 'vitest';
+import { OUTPUT_FILE, SUMMARY_FILE } from '../../../tracer/index.ts';
 import type { ShrunkSeed } from '../../diagnose/shrink/seed-holds.ts';
-import type { CommandDetails } from '../../run/command/subject.ts';
+import type { TestCase } from '../../run/command/engine.ts';
+import type { CommandDetails, CommandSubject } from '../../run/command/subject.ts';
+import { folderWith } from '../../run/runners/testing/project.ts';
 import type { Cause } from '../../store/cause.ts';
+import { COMMAND_FILE } from '../../store/seed-folders.ts';
 import type { FailureGroup } from '../report/failures.ts';
 import type { CampaignReport } from '../report/report.ts';
 import { EMPTY_TALLY, type Tally } from '../report/tally.ts';
-import { decisiveSeeds, type SeedResult } from './examine-command.ts';
+import { decisiveSeeds, type SeedResult, examineCommand } from './examine-command.ts';
 import { examplesOf, groupByCause, groupByKind, withCauses } from './shared-causes.ts';
 import { findingText, firstUnknownText, testFindings, uniqueBySignature } from './test-findings.ts';
 import { withCrashCauses } from './crash-causes.ts';
@@ -155,4 +161,87 @@ test('a seed whose faults fail several times in one way is listed once', () => {
   expect(failures).toMatchObject([
     { failures: [{ seed: 1 }, { seed: 2 }], excerpt: undefined, cause: undefined },
   ]);
+});
+
+describe('the examination of a suite', () => {
+  /** The folder shows no failure, so the examination does not replay it. */
+  function stored(seed: number, kinds: readonly string[], steps = 100): SeedResult {
+    const folder = folderWith({
+      [COMMAND_FILE]: JSON.stringify({ argv: ['suite'], cwd: '/', seed, settings: { timeout: 1, limit: 1 } }),
+      [SUMMARY_FILE]: JSON.stringify({ cpuMs: 100, end: { kind: 'exited', code: 0 } }),
+      [OUTPUT_FILE]: '',
+    });
+    const findings = kinds.map((kind) => ({ ...group(kind, []), summary: kind.replace(':', ' failed:') }));
+    return { ...run(seed, findings, { steps, output: join(folder, OUTPUT_FILE) }), result: 'invalid' };
+  }
+  const BOTH = stored(1, ['TestA: lost', 'TestA: late']);
+  const ONLY_IN_SUITE = stored(5, ['TestB: stuck']);
+  const ISOLATED = stored(2, ['TestA: lost', 'TestA: late']);
+
+  /** Alone, only `TestA` fails, and only with seed 2. */
+  async function examine(
+    results: readonly SeedResult[],
+    { canDivide = true, ...options }: { canDivide?: boolean; shrink?: boolean; isSingleSeed?: boolean },
+  ) {
+    const seedsOfA: number[] = [];
+    const subject = {
+      tests: ['suite'],
+      suite: canDivide ? { tests: [...'ABCD'].map((letter) => ({ name: `Test${letter}` })) } : undefined,
+      async run({ seed, selection }: TestCase) {
+        if (selection?.only === 'TestA') seedsOfA.push(seed);
+        return seed === 2
+          ? { kind: 'judged', verdict: 'invalid', findings: ISOLATED.findings, details: ISOLATED }
+          : { kind: 'judged', verdict: 'valid' };
+      },
+    } as unknown as CommandSubject;
+    const failures = results.flatMap(({ seed, output, findings }) =>
+      findings.map((finding) => ({ ...finding, count: 1, failures: [{ seed, output: output! }] })),
+    );
+    const out = folderWith({});
+    const { shown, examined, causes } = await examineCommand(
+      reportOf({ failures, elapsed: 0 }, { invalid: 1 }),
+      results,
+      {
+        subject,
+        out,
+        jobs: 1,
+        signal: new AbortController().signal,
+        listener: { onExamining() {}, clear() {} },
+        rerunCommand: () => '',
+        ...options,
+      },
+    );
+    return { seeds: shown.map(({ seed }) => seed), folders: [...examined.keys()], causes, seedsOfA, out };
+  }
+
+  test.each([
+    [{ shrink: true }, [2, 5], [1, 2]],
+    [{ shrink: false }, [1, 5], []],
+    [{ shrink: true, isSingleSeed: true }, [1, 5], []],
+    [{ shrink: true, canDivide: false }, [1, 5], []],
+  ])(
+    'with %j shows the seeds %j, after a test with two findings has run alone with %j',
+    async (options, seeds, seedsOfA) => {
+      expect(await examine([BOTH, ONLY_IN_SUITE], options)).toMatchObject({ seeds, seedsOfA });
+    },
+  );
+
+  test('takes short runs first, and last those that only repeat a message', async () => {
+    const results = [
+      stored(1, ['TestA: lost'], 900),
+      stored(2, ['TestB: lost'], 1),
+      stored(3, ['TestC: late'], 50),
+    ];
+    const [long, repeated, short] = results.map(({ output }) => dirname(output!));
+    const { folders, out } = await examine(results, {});
+    expect(folders).toEqual([short, long, repeated]);
+    expect(realpathSync(join(out, 'latest'))).toBe(realpathSync(long!));
+  });
+
+  test('without a new finding shows the first run that did not pass', async () => {
+    expect(await examine([stored(3, []), stored(4, [])], {})).toMatchObject({
+      seeds: [3],
+      causes: [{ findings: [] }],
+    });
+  });
 });

@@ -78,6 +78,12 @@ test.each<[string, string[], Run[]]>([
 test.each<[string, Run[], string[]]>([
   ['a test fails in every whole run', [whole(true, ['open'], 'read: lost')], ['all but read']],
   ['a whole run passes', [whole(true, ['open'], 'read: lost'), whole(true, ['open', 'read'])], []],
+  ['every listed test passes', [whole(true, ['open', 'read'], 'leak')], []],
+  [
+    'only a later run names its tests',
+    [whole(true, undefined, 'read: lost'), whole(true, ['open'], 'read: lost')],
+    ['all but read'],
+  ],
   ['no test passes', [whole(true, [], 'read: lost')], []],
 ])('the exit code of the other tests is checked apart if %s', async (_, runs, names) => {
   expect((await close(runs, [listed('open'), listed('read')])).names).toEqual(names);

@@ -10,6 +10,7 @@ import { SuiteStrategy, type SuiteProgress } from './suite-strategy.ts';
 
 /** A test behaves as its name says. */
 const COSTS: Readonly<Record<string, number>> = {
+  medium: 400,
   slow: 10_000,
   slow2: 10_000,
   long: 300_000,
@@ -56,7 +57,10 @@ async function search(
   } = {},
 ) {
   const suite = { tests: names.map(listed), listingMs: 0, canSkip: true, startsSlowly };
-  const strategy = new SuiteStrategy('suite', suite, { firstSeed: 1, seeds, shard }, reruns, () => undefined);
+  const notes: string[] = [];
+  const strategy = new SuiteStrategy('suite', suite, { firstSeed: 1, seeds, shard }, reruns, (line) =>
+    notes.push(line),
+  );
   const cases: TestCase[] = [];
   const progress: SuiteProgress[] = [];
   let spentMs = 0;
@@ -81,7 +85,7 @@ async function search(
   const counts = Object.fromEntries(
     rows.map(({ only, skip, seeds }) => [only ?? (skip ? 'rest' : 'whole'), seeds]),
   );
-  return { cases, progress, rows, counts, problem: whySuiteInconclusive(rows) };
+  return { cases, notes, progress, rows, counts, problem: whySuiteInconclusive(rows) };
 }
 
 test('a test with threads gets every seed, a quiet one two, and the whole suite every fourth', async () => {
@@ -212,4 +216,141 @@ test('the shards of a search give a test each seed once', async () => {
   expect([new Set(seeds).size, mergedSearches(shards.flatMap(({ rows }) => rows))[0]!.seeds]).toEqual([
     100, 100,
   ]);
+});
+
+test('each slow test is named once, and the last run of the whole suite is announced with its limit', async () => {
+  const { notes } = await search(['long', 'busy'], { seeds: 10 });
+  expect(notes).toEqual([
+    'long is slow, so it gets fewer seeds',
+    expect.stringContaining('for at most 10 minutes'),
+  ]);
+});
+
+test.each([
+  [8, 2],
+  [9, 0],
+])('in two seeds of %i compiled tests, each runs alone %i times', async (tests, runs) => {
+  expect((await search(busyTests(tests), { seeds: 2 })).counts['busy0']).toBe(runs);
+});
+
+test('a file is divided if its tests are exactly as many as can be afforded', async () => {
+  expect((await search([busyTests(8).join('+')], { seeds: 2 })).counts['busy0']).toBe(2);
+});
+
+test('a test is watched for activity and for its need of others only until a run has shown both', async () => {
+  const { cases } = await search(['busy', 'quiet'], { seeds: 2 });
+  expect(
+    cases.map(({ selection, confirmed, measuresActivity }) => [selection?.only, confirmed, measuresActivity]),
+  ).toEqual([
+    [undefined, undefined, undefined],
+    ['busy', [], true],
+    ['quiet', [], true],
+    ['busy', undefined, undefined],
+    ['quiet', undefined, true],
+  ]);
+});
+
+test.each([
+  [['quiet1', 'quiet2'], 8],
+  [['busy', 'dependent'], 8],
+  [['busy', 'quiet'], 2],
+])('in eight seeds, the tests %j run together %i times', async (names, runs) => {
+  expect((await search(names, { seeds: 8 })).counts['whole']).toBe(runs);
+});
+
+test('a search without new seeds runs only its earlier findings', async () => {
+  expect((await search(['busy'], { seeds: 0, reruns: [{ test: 'suite', seed: 5 }] })).cases).toMatchObject([
+    { seed: 5 },
+  ]);
+});
+
+test('the whole suite is not tried again before the end while one of its tests has never finished', async () => {
+  const { cases } = await search(['stress', 'busy'], { seeds: 40 });
+  expect(cases.flatMap(({ selection, limit }) => (selection ? [] : limit!.isFinal))).toEqual([false, true]);
+});
+
+/** Returns a strategy after its first run, which is one of the whole command. */
+function afterWholeRun(names: readonly string[], change: Partial<JudgedTest> = {}): SuiteStrategy {
+  const strategy = new SuiteStrategy(
+    'suite',
+    { tests: names.map(listed), listingMs: 0, canSkip: true },
+    { firstSeed: 1, seeds: 8, shard: WHOLE_CAMPAIGN },
+    [],
+    () => undefined,
+  );
+  const whole = strategy.caseAt()!;
+  strategy.add(whole, { ...outcomeOf(names, whole), ...change });
+  return strategy;
+}
+
+test('a failure of the whole suite counts at once in a test alone', () => {
+  const strategy = afterWholeRun(['a', 'b'], {
+    verdict: 'invalid',
+    findings: [{ checker: 'test', kind: 'a', summary: '' }],
+  });
+  expect(strategy.awaitsOutcomes()).toBe(true);
+  expect(strategy.caseAt()?.confirmed).toEqual(['test: a']);
+  expect(strategy.awaitsOutcomes()).toBe(false);
+});
+
+test('ten minutes are kept for a whole run that was cut short', () => {
+  expect(['busy', 'long'].map((name) => afterWholeRun([name]).closingMs)).toEqual([0, 600_000]);
+});
+
+test('a run that the strategy has not chosen changes no row', () => {
+  const strategy = afterWholeRun(['busy']);
+  const foreign = { test: 'suite', seed: 9 };
+  strategy.add(foreign, outcomeOf(['busy'], foreign));
+  expect(strategy.searched.map(({ seeds }) => seeds)).toEqual([0, 1]);
+});
+
+test('a suite needs a run without skipped tests, unless every unknown run is tolerated', () => {
+  const whole = { search: 'not run', seeds: 0, failed: 0, unknown: 0, cpuMs: 0 } as const;
+  const rows = [{ ...whole, skip: ['slow'], seeds: 3 }, whole];
+  expect([0.99, 1].map((share) => whySuiteInconclusive(rows, share))).toEqual([
+    expect.stringContaining('before the whole suite'),
+    undefined,
+  ]);
+});
+
+test.each([
+  [7, 0],
+  [8, 8],
+])('in %i seeds of nine compiled tests, each runs alone %i times', async (seeds, runs) => {
+  expect((await search(busyTests(9), { seeds })).counts['busy0']).toBe(runs);
+});
+
+test('progress has no share until each test has run alone', async () => {
+  expect((await search(['busy', 'busy2'], { seeds: 2 })).progress.map(({ share }) => share)).toEqual([
+    undefined,
+    undefined,
+    undefined,
+  ]);
+});
+
+test('the start of an interpreter does not make its tests slow', async () => {
+  const { rows } = await search(['slow', 'slow2'], { seeds: 16, startsSlowly: true });
+  expect(rows.map(({ search: how, seeds }) => [how, seeds > 4])).toEqual([
+    ['full', true],
+    ['full', true],
+    ['full', false],
+  ]);
+});
+
+test('a test of four times the usual cost gets fewer seeds only in a search by time', async () => {
+  const names = ['medium', 'busy', 'busy2'];
+  expect((await search(names, { seeds: 40 })).counts['medium']).toBe(40);
+  const { counts } = await search(names, { seeds: Infinity, duration: 20_000 });
+  expect(counts['medium']).toBeLessThan(0.8 * counts['busy']!);
+});
+
+test('the limit of a whole run grows with the number of its tests', async () => {
+  const limitOf = async (tests: number) =>
+    (await search(busyTests(tests), { seeds: 1 })).cases[0]!.limit!.cpuMs;
+  expect(await limitOf(3)).toBeGreaterThan(await limitOf(2));
+});
+
+test('no further run is finished once the whole suite has been given up', async () => {
+  const { cases } = await search(['stress', 'endless'], { seeds: 8 });
+  expect(cases.filter(({ limit }) => limit!.isFinal)).toHaveLength(1);
 });

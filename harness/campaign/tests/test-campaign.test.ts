@@ -2,10 +2,10 @@ import fc from 'fast-check';
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test, onTestFinished, vi } from 'vitest';
 import { hashOfFile } from '../../../tracer/index.ts';
 import type { SeedRun, TestCase } from '../../run/command/engine.ts';
-import { outcomeOfTest, type TestSubject } from '../../run/command/test-subject.ts';
+import { outcomeOfTest, type TestSubject, type JudgedTest } from '../../run/command/test-subject.ts';
 import { verdictOf } from '../report/campaign-result.ts';
 import { mergedReport } from '../report/merged-report.ts';
 import { runTestCampaign, type TestCampaignSettings } from './test-campaign.ts';
@@ -22,14 +22,21 @@ interface Setup extends Partial<TestCampaignSettings> {
   readonly timeout?: number;
   /** A file that each run reads. */
   readonly input?: string;
+  /** Replace parts of the subject, and of its outcomes. */
+  readonly parts?: Partial<TestSubject>;
+  readonly fieldsOf?: (testCase: TestCase) => Partial<JudgedTest>;
 }
 
 /** Runs the tests `a` and `b` with the seeds 5 to 7. */
 async function campaignOf(
   statusOf: StatusOf,
-  { signal = new AbortController().signal, timeout = 1, input, ...settings }: Setup = {},
+  { signal = new AbortController().signal, timeout = 1, input, parts, fieldsOf, ...settings }: Setup = {},
 ) {
   const order: string[] = [];
+  const notes: string[] = [];
+  const totals: number[] = [];
+  /** The number of runs that were counted whenever the earlier findings were announced. */
+  const announcedAt: number[] = [];
   const started: string[] = [];
   const runTest = async (testCase: TestCase, runSignal: AbortSignal): Promise<SeedRun> => {
     started.push(`${testCase.test}${testCase.seed}`);
@@ -51,8 +58,13 @@ async function campaignOf(
     tests: ['a', 'b'],
     folder: join(out, 'package'),
     run: (testCase, runSignal) =>
-      outcomeOfTest(runTest(testCase, runSignal), runSignal, () => ({ details: null, inputs })),
+      outcomeOfTest(runTest(testCase, runSignal), runSignal, () => ({
+        details: null,
+        inputs,
+        ...fieldsOf?.(testCase),
+      })),
     close: () => Promise.resolve(),
+    ...parts,
   };
   const { report } = await runTestCampaign(
     subject,
@@ -66,7 +78,13 @@ async function campaignOf(
     },
     {
       signal,
-      listener: { onNote() {}, onProgress() {}, onRerun() {}, onExamining() {}, clear() {} },
+      listener: {
+        onNote: (line) => notes.push(line),
+        onProgress: ({ total }) => totals.push(total),
+        onRerun: () => announcedAt.push(order.length),
+        onExamining() {},
+        clear() {},
+      },
       onRun: ({ testCase }) => void order.push(`${testCase.test}${testCase.seed}`),
       rerunCommand: () => '',
       notes: () => [],
@@ -75,7 +93,15 @@ async function campaignOf(
       publish: (campaign) => campaign,
     },
   );
-  return { ...report.tally, report, order: order.join(' '), started: started.join(' ') };
+  return {
+    ...report.tally,
+    report,
+    notes,
+    totals,
+    announcedAt,
+    order: order.join(' '),
+    started: started.join(' '),
+  };
 }
 
 const failingAt =
@@ -264,4 +290,165 @@ test.each([
   }));
   for (const order of [shards, shards.toReversed()])
     expect(mergedReport(order).earlier?.findings).toMatchObject([{ status, reruns: 2 }]);
+});
+
+test('earlier findings are announced once, when the last has run again', async () => {
+  const first = await campaignOf(failingAt('a6', 'b7'));
+  expect(first).toMatchObject({ announcedAt: [], notes: [], report: { earlier: undefined } });
+  expect((await campaignOf(failingAt(), { from: out })).announcedAt).toEqual([2]);
+});
+
+test('a first campaign says that it has nothing to start from, and the next continues after its only seed', async () => {
+  const setup = { from: out, seeds: 1, parts: { tests: ['a'] } };
+  expect(await campaignOf(failingAt(), setup)).toMatchObject({ order: 'a1', notes: { length: 1 } });
+  expect((await campaignOf(failingAt(), setup)).order).toBe('a2');
+});
+
+test('a campaign is not resumed after its sources have changed', async () => {
+  const stop = new AbortController();
+  await campaignOf(({ seed }) => (seed === 6 && stop.abort(), 'passed'), {
+    signal: stop.signal,
+    parts: { sources: 'one' },
+  });
+  await expect(campaignOf(failingAt(), { resume: true, parts: { sources: 'two' } })).rejects.toThrow(
+    'the source code',
+  );
+});
+
+test('a search by time has no total, and lists each failure with its output', async () => {
+  const { report, notes } = await campaignOf(() => 'hung', {
+    seeds: Infinity,
+    for: 600_000,
+    fieldsOf: () => ({ folder: 'run', output: 'run/log' }),
+  });
+  expect([report.tests?.total, notes]).toEqual([undefined, []]);
+  expect(report.failures[0]!.failures).toStrictEqual([
+    { seed: 5, plan: undefined, folder: 'run', output: 'run/log' },
+  ]);
+});
+
+test('the time limit ends a new seed that takes an hour, but not the rerun of a finding', async () => {
+  await campaignOf(failingAt('a6'));
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const slow: StatusOf = () => (vi.advanceTimersByTime(3_600_000), 'passed');
+  expect((await campaignOf(slow, { from: out, for: 1000 })).order).toBe('a6');
+  const { order, report } = await campaignOf(slow, { for: 1000 });
+  expect([order, report.tests?.overdue]).toEqual([
+    '',
+    expect.stringContaining('seed 5 of a was still running'),
+  ]);
+});
+
+describe('after a crash has ended every run of a suite early', () => {
+  const crashing = (names: readonly string[], setup: Setup) =>
+    campaignOf(({ selection }) => (selection ? 'passed' : 'failed'), {
+      seeds: 1,
+      parts: { tests: ['a'], listTests: async () => names.map((name) => ({ name, isQuiet: () => true })) },
+      fieldsOf: ({ selection }) => ({ account: { isComplete: selection !== undefined } }),
+      ...setup,
+    });
+
+  test.each<[name: string, setup: Setup, isAccounted: boolean]>([
+    ['is new', {}, false],
+    ['is known', { knownSignatures: new Set(['test: a']) }, true],
+    ['is about to be listed as known', { updateKnown: true }, true],
+    ['is about to be listed, but ends the search', { updateKnown: true, failFast: true }, false],
+  ])(
+    'the other tests must be accounted for only if the gate can pass: the crash %s',
+    async (_, setup, isAccounted) => {
+      const { valid, notes } = await crashing(['x', 'y'], setup);
+      expect([valid, notes.length]).toEqual(isAccounted ? [2, 1] : [0, 0]);
+      expect((await crashing([], setup)).report.tests?.gap !== undefined).toBe(isAccounted);
+    },
+  );
+});
+
+test.each<[setup: Setup, reduces: boolean[], total: number]>([
+  [{}, [true], 2],
+  [{ shrink: false }, [false], 2],
+  [{ for: 600_000 }, [true, true], Infinity],
+])('a search of crashes with %j tries faults that are reduced: %j', async (setup, expected, total) => {
+  const reduces: unknown[] = [];
+  const { totals } = await campaignOf(failingAt(), {
+    ...setup,
+    seeds: 1,
+    parts: { spec: { command: 'exec', argv: ['a'], settings: { timeout: 1, limit: 1, faults: ['crash'] } } },
+    fieldsOf({ crash: { fault, batch = 0, reduces: isReduced } = {} }) {
+      if (fault) reduces.push(isReduced);
+      const faults = [{ key: String(batch), fault: { stop: { kind: 'crash', moment: batch } } }];
+      return { details: fault ? {} : { next: { faults, remaining: 1 - batch } } };
+    },
+  });
+  expect([reduces, totals.at(-1)]).toEqual([expected, total]);
+});
+
+test('the problem of one shard is that of the merged report, and a shard without runs excuses none', async () => {
+  const { report } = await campaignOf(failingAt(), { isSingleSeed: true });
+  const { report: idle } = await campaignOf(failingAt(), { isSingleSeed: true, seeds: 0 });
+  const problems = { overdue: 'slow', finalRunProblem: 'failed', gap: 'untested', optionError: 'no effect' };
+  const troubled = { ...report, tests: { ...report.tests!, ...problems } };
+  expect(mergedReport([idle, troubled]).tests).toMatchObject(problems);
+  expect(mergedReport([report, troubled]).tests).toMatchObject({
+    ...problems,
+    gap: undefined,
+    optionError: undefined,
+  });
+  const { situations, mutators, known, reach, earlier, tests } = mergedReport([report, report]);
+  expect(new Set([situations, mutators, known, reach, earlier, tests?.searched])).toEqual(
+    new Set([undefined]),
+  );
+});
+
+test('a merged finding starts with its lowest seed, and only marks that no shard reached keep their advice', async () => {
+  const shard = async (failing: string, seeds: number) => ({
+    ...(await campaignOf(failingAt(failing), { isSingleSeed: true })).report,
+    marks: [
+      { mark: 'rare', hits: seeds, seeds },
+      { mark: 'never', hits: 0, seeds: 0 },
+    ],
+    reach: ['rare', 'never'].map((mark) => ({ mark, by: '', seeds, tried: 6 })),
+  });
+  expect(mergedReport([await shard('a7', 0), await shard('a6', 1)])).toMatchObject({
+    failures: [{ summary: 'failed with 6', count: 2 }],
+    reach: [{ mark: 'never', seeds: 1 }],
+  });
+});
+
+test.each([
+  [0, undefined],
+  [1, 'no effect'],
+])('after %i seeds, the error of an option for holds is %s', async (seeds, error) => {
+  const holdNotes = {
+    emptyCopy: () => ({ ineffectiveOptionError: 'no effect' }),
+  } as TestSubject['holdNotes'];
+  expect((await campaignOf(failingAt(), { seeds, parts: { holdNotes } })).report.tests?.optionError).toBe(
+    error,
+  );
+});
+
+test('a run that ends in an error is counted, but not passed on as a result', async () => {
+  expect(
+    await campaignOf(failingAt(), { parts: { run: async () => ({ kind: 'crashed', error: 'broken' }) } }),
+  ).toMatchObject({ crashed: 6, virtual: 0, order: '' });
+});
+
+test('a shard without seeds says nothing about the tests of a suite', async () => {
+  const { report } = await campaignOf(failingAt(), {
+    seeds: 1,
+    shard: { index: 2, of: 2 },
+    parts: { suite: { tests: [], listingMs: 0, canSkip: true } },
+  });
+  expect([report.tests?.searched, report.known]).toEqual([undefined, undefined]);
+});
+
+test("a merged finding points out another shard's run without a restart", async () => {
+  const { report } = await campaignOf(failingAt('a6', 'a7'), { isSingleSeed: true });
+  const restarted = {
+    ...report,
+    failures: [{ ...report.failures[0]!, failures: [{ seed: 5, restart: 'process' as const }] }],
+  };
+  expect(
+    mergedReport([restarted, report]).failures[0]!.failures.map(({ withoutRestart }) => withoutRestart),
+  ).toEqual([undefined, 'failed with 6', undefined]);
 });

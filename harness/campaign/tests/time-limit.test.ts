@@ -46,3 +46,14 @@ test.each([
   const [result] = await Promise.all([runAll(), vi.runAllTimersAsync()]);
   expect(result).toEqual(expected);
 });
+
+test.each([
+  [6000, [15], 'judged'],
+  [6000, [1, 14], 'aborted'],
+  [Infinity, [900], 'judged'],
+])('with a limit of %d ms, the last of the runs %j is %s', async (duration, seeds, kind) => {
+  const limited = new TimeLimit(duration).applyTo(subject, () => false);
+  const runs = seeds.map((seed) => limited.run({ test: 'a', seed }, new AbortController().signal));
+  await vi.runAllTimersAsync();
+  expect((await runs.at(-1))?.kind).toBe(kind);
+});

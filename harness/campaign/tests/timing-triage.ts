@@ -1,6 +1,7 @@
 /** For `--allow-timing`: examines each failing run at once, because one message can come from a timer in one seed and from a race in another. */
 import { explainSeed } from '../../diagnose/cause/explain-seed.ts';
 import { openSeed } from '../../diagnose/recording/open-seed.ts';
+import type { SeedRecording } from '../../diagnose/recording/seed-recording.ts';
 import { matchesAnySignature, signatureOf } from '../../judge/findings/finding.ts';
 import type { KnownSignatures } from '../../judge/findings/known.ts';
 import { readStoredSeed } from '../../run/stored-seed.ts';
@@ -19,6 +20,7 @@ export function withTimingTriage<Details>(
   subject: Subject<TestCase, JudgedTest<Details>>,
   known: KnownSignatures,
   examinedCases = new Set<TestCase>(),
+  open = (folder: string): Promise<SeedRecording> => openSeed(readStoredSeed(folder)),
 ): Subject<TestCase, JudgedTest<Details>> {
   if (!known.has(ANY_TIMING)) return subject;
   /** These already fail the gate, so their other runs need no experiments. */
@@ -34,7 +36,9 @@ export function withTimingTriage<Details>(
         if (!isSettled) examinedCases.add(testCase);
         const timing = isSettled
           ? undefined
-          : await asTiming(outcome.folder, finding, signal).finally(() => examinedCases.delete(testCase));
+          : await open(outcome.folder)
+              .then((recording) => asTiming(recording, finding, signal))
+              .finally(() => examinedCases.delete(testCase));
         if (signal.aborted) return { kind: 'aborted' };
         if (timing === undefined) unexcused.add(signatureOf(finding));
         findings.push(timing ?? finding);
@@ -44,12 +48,12 @@ export function withTimingTriage<Details>(
   };
 }
 
+/** Closes the recording. */
 async function asTiming(
-  folder: string,
+  recording: SeedRecording,
   finding: LocatedFinding,
   signal: AbortSignal,
 ): Promise<LocatedFinding | undefined> {
-  const recording = await openSeed(readStoredSeed(folder));
   try {
     recording.useOwnVariables();
     const { cause } = await explainSeed(recording, {
