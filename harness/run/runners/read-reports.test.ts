@@ -1,10 +1,11 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, existsSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { TEST_REPORT_FILE } from '../../../tracer/index.ts';
+import { TEST_REPORT_FILE, SCRIPTS_FILE } from '../../../tracer/index.ts';
 import { determineCommandOutcome } from '../command/command-findings.ts';
 import { EARLY_EXIT } from './formats/scripted-retries.ts';
-import { readTestResults, testContextWriter } from './read-reports.ts';
+import { ProjectFiles } from './project-files.ts';
+import { readTestResults, testContextWriter, readRunFile } from './read-reports.ts';
 import { withTestReport } from './runners.ts';
 import { folderWith } from './testing/project.ts';
 
@@ -165,4 +166,114 @@ test("pytest's report names the tests that passed, with their classes", () => {
     passedTests: [{ name: 'shop.test_a' }, { name: 'test_b' }],
     skipped: 1,
   });
+});
+
+const SOURCES = folderWith({
+  'a.go': '',
+  'x/a.go': '',
+  'y/a.go': 'TestY',
+  'deep/x/a.go': 'TestY',
+  'vendor/v.go': '',
+});
+
+test.each([
+  ['a.go', '', 'a.go'],
+  ['a.go', 'TestY', 'y/a.go'],
+  ['x/a.go', 'TestY', 'x/a.go'],
+  ['/then/y/a.go', '', 'y/a.go'],
+  ['v.go', '', undefined],
+])('the source %s with the test "%s" is %s', (name, word, path) => {
+  expect(new ProjectFiles(SOURCES).find(name, word)).toBe(path && join(SOURCES, path));
+});
+
+test('a retry that a script has listed belongs to its own runner', () => {
+  const { reports } = readTestResults(
+    failedRun('1 passed in 1s', ['sh'], { [TEST_REPORT_FILE]: '["Jest","flaky","","a.js"]\n' }),
+  );
+  expect(reports).toMatchObject([
+    { runner: { name: 'Jest' }, retries: [{ places: [{ file: 'a.js' }] }] },
+    { retries: [] },
+  ]);
+});
+
+test('a closing error is found after any amount of other output', () => {
+  expect(reportOf(`${'.\n'.repeat(200)}ok 1\nBail out!`).closingErrors).toHaveLength(1);
+});
+
+test.each([
+  ['t.Log(x)', false],
+  ['t.Error(x)', true],
+  ['t.Log(x)\nt.Fail()', true],
+  ['t.Log(x); t.FailNow()', true],
+  ['check(t)\nt.Logf("%s", x)', true],
+  ['check(t)\nt.Logf("lost %d", x)', false],
+])('a message of Go from %j is a failure: %s', (code, isFailure) => {
+  const run = failedRun('--- FAIL: TestA (0s)\n    a.go:2: first\n    a.go:3: lost 1\nFAIL', ['sh'], {
+    'a.go': `import "testing"\nt.Error(y)\n${code}`,
+  });
+  expect(readTestResults(run).reports[0]!.failures).toHaveLength(isFailure ? 2 : 1);
+});
+
+test('the failures of a runner that release 0.2 did not read are also known by their exit', () => {
+  const aliasesOf = (output: string) =>
+    determineCommandOutcome(failedRun(output), 1000, false).findings[0]!.aliases!;
+  expect(aliasesOf(RSPEC_OUTPUT)).toContainEqual(expect.stringMatching(/^exit: exit code 1/));
+  expect(aliasesOf('not ok 1 a')).not.toContainEqual(expect.stringMatching(/^exit/));
+});
+
+const findingsIn = (...run: Parameters<typeof failedRun>) =>
+  determineCommandOutcome(failedRun(...run), 1000, false).findings;
+
+test('a failure that is listed twice is one finding, whose details are cut after 120 characters', () => {
+  const summariesOf = (detail: string) =>
+    findingsIn(`not ok 1 a\n  error: |\n    lost\n    ${detail}\n`.repeat(2)).map(({ summary }) => summary);
+  const detail = 'x'.repeat(120);
+  expect([detail, `${detail}x`].flatMap(summariesOf)).toEqual([
+    `a failed: lost · ${detail}`,
+    `a failed: lost · ${detail}…`,
+  ]);
+});
+
+test("a failed step of a script is a finding beside the tests, unless it is the cause of the script's exit", () => {
+  const steps = [
+    ['migrate', 0, 1],
+    ['node', 1, 2],
+    ['lint', 2, 3],
+  ].map(([name, from, to]) => ({ name, ending: 3, from, to, isCaptured: false }));
+  const findings = findingsIn('error: no table\nnot ok 1 a\nerror: bad style\n', ['sh'], {
+    [SCRIPTS_FILE]: JSON.stringify([{ from: 0, to: 3, steps }]),
+  });
+  expect(findings.map(({ summary }) => summary).sort()).toEqual([
+    'a failed',
+    'exit code 1: error: bad style',
+    'migrate exited with 3: error: no table',
+  ]);
+});
+
+test('the replay of a recording that never asked the sources does not ask them either', () => {
+  const folder = folderWith({});
+  testContextWriter(folder, folder)(['sh'], { ...failedRun(''), folder });
+  expect(existsSync(join(folder, 'tests.json'))).toBe(false);
+});
+
+test("a report that is a link out of the run's folder is not read", () => {
+  const folder = folderWith({});
+  symlinkSync(join(folderWith({ other: 'text' }), 'other'), join(folder, 'report'));
+  expect(readRunFile(folder, 'report')).toBeUndefined();
+});
+
+test.each([
+  [0, false],
+  [1, true],
+])('after a long output and exit code %i, the sources are asked: %s', (code, isAsked) => {
+  const folder = folderWith({
+    log: `${'x'.repeat(1 << 20)}\n--- FAIL: TestA (0s)\n    a.go:1: lost`,
+    'a.go': 't.Error(x)',
+  });
+  testContextWriter(folder, undefined)(['sh'], {
+    folder,
+    outputFile: join(folder, 'log'),
+    end: { kind: 'exited', code },
+  });
+  expect(readRunFile(folder, 'tests.json')!.includes('a.go')).toBe(isAsked);
 });

@@ -307,6 +307,7 @@ test.each([
   ['npx jest a', 'npx jest --json --outputFile=FILE a'],
   ['vitest run --config own.js', 'vitest run --config own.js --retry=0'],
   ['vitest run --retry 2 a --outputFile=x', 'vitest run a --outputFile=x --retry=0'],
+  ['vitest list', 'vitest list'],
   ['mvn -q test', 'mvn test'],
   ['vitest run --reporter=junit', 'vitest run --reporter=junit --reporter=json --outputFile.json=FILE'],
   ['node --test a.js', 'node --test a.js'],

@@ -17,6 +17,7 @@ import { keepSeed } from '../../command/saved-command.ts';
 import { buildOf, listedOutside } from './build-store.ts';
 import { buildTests, needsBuildStep } from './build-tests.ts';
 import { THIS_PROCESS } from '../../../../platform/os/process-mark.ts';
+import { holdsInheritedValue } from './inherited-values.ts';
 
 const SECRET = 'made-up-value-5190';
 let project: string;
@@ -195,3 +196,22 @@ func TestA(t *testing.T) { t.Log(settings, port) }`,
     expect(textOfResults().includes(SECRET)).toBe(isPublic);
   },
 );
+
+test.each([
+  ['TOKEN', 'q7w8e9', true],
+  ['TOKEN', 'q7w8e', false],
+  ['TOKEN', '/q7w8e9', true],
+  ['TOKEN', '/dev/null', false],
+  ['GITHUB_JOB', 'q7w8e9', false],
+])('a program with the value of %s=%s is private: %s', (name, value, isPrivate) => {
+  vi.stubEnv(name, value);
+  expect([value, ''].map((text) => holdsInheritedValue(Buffer.from(text)))).toEqual([isPrivate, false]);
+});
+
+test.runIf(process.platform === 'linux').each([
+  [1, 'the build failed'],
+  [0, 'no tests to run'],
+])('a tool that starts no program and exits with %i is reported: %s', async (code, message) => {
+  write({ go: `#!/bin/sh\nexit ${code}` });
+  await expect(build(join(project, 'go'), 'test')).rejects.toThrow(message);
+});

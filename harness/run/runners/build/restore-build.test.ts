@@ -1,5 +1,5 @@
-/** Where the build of a recording is found. Making it again needs a compiler, and is tested in `build-tests.test.ts`. */
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+/** Where the build of a recording is found, and how a lost one is made again. */
+import { existsSync, mkdirSync, writeFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../../testing/temporary-folder.ts';
@@ -70,5 +70,38 @@ test.each([
     const other = temporaryFolder('rerun');
     shareBuild(argvIn(recordedRoot), join(resultsWith(INTACT), 'seed-1'), join(other, 'seed-1'));
     expect(existsSync(join(other, BUILD, 'test'))).toBe(isCopied);
+  },
+);
+
+/** Stands in for Go. Its program holds the arguments with which it was built. */
+const TOOL = `#!/bin/sh
+[ "$1" = test ] || { echo /go; echo /modules; exit; }
+echo "$@" > shop.test
+export ADDED=yes
+eval "$3" ./shop.test`;
+
+test.runIf(process.platform === 'linux').each([false, true])(
+  'lost programs are built again, for the paths that the recording saw (moved: %s)',
+  async (isMoved) => {
+    const root = resultsWith({ 'run.sh': 0o644 }, '/missing/cache/programs');
+    const shown = isMoved ? '/then' : root;
+    writeFileSync(join(root, 'go'), TOOL, { mode: 0o755 });
+    const recorded = {
+      argv: argvIn(shown),
+      builtBy: [join(root, 'go'), 'test'],
+      cwd: root,
+      folder: join(root, 'seed-1'),
+      project: isMoved ? { shown, real: root } : undefined,
+    };
+    const [program, script, entry] = (await restoreBuild(
+      recorded,
+      () => temporaryFolder('copies'),
+      () => undefined,
+    ))!;
+    expect(program!.shown).toMatch(/^\/missing\/cache\/faultline-\w+\/1\/shop.test$/);
+    expect(readFileSync(program!.real, 'utf8').includes('-toolexec')).toBe(isMoved);
+    for (const part of [`cd ${shown} `, 'ADDED=yes', program!.shown])
+      expect(readFileSync(script!.real, 'utf8')).toContain(part);
+    expect(entry!.shown).toBe(recorded.argv[1]);
   },
 );

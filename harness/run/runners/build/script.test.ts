@@ -22,3 +22,19 @@ test.each([
   }));
   expect(spawnSync('sh', ['-c', scriptFor(programs, '/', ({ file }) => file)]).status).toBe(code);
 });
+
+test('a program that is no test gets its variables, and no heading', () => {
+  const program: TestProgram = {
+    name: 'own',
+    file: 'printenv',
+    kind: undefined,
+    isKept: true,
+    cwd: '/',
+    args: ['SELF', 'LIST'],
+    variables: { LIST: 'a:' },
+    pathVariable: 'SELF',
+  };
+  expect(String(spawnSync('sh', ['-c', scriptFor([program], '/', ({ file }) => file)]).stdout)).toBe(
+    'printenv\na:\n',
+  );
+});

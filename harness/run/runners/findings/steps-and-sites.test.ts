@@ -26,6 +26,7 @@ test.each<[name: string, steps: object[], output: string, found: string[], scrip
   ['only the runner fails', [step('make', 0, 0, 3), RUNNER], COMPLAINT, []],
   ['an earlier step fails', [step('migrate', 3, 0, 3), RUNNER], '', ['migrate 0']],
   ['a later step fails', [step('runner', 1, 3, 4), step('lint', 1, 4, 5)], '', ['lint 4']],
+  ['the script is that of a build', [step('a.test', 3, 0, 3), RUNNER], '[go test] a.test in .', []],
   ['a probe fails', [step('grep', 1, 0, 0), RUNNER], '', []],
   [
     "the runner's output is captured and printed later",

@@ -55,3 +55,18 @@ test.each(['gradle run', 'gradle build -x test', 'gradle cleanTest'])(
     expect(withTestReport(command.split(' ')).join(' ')).toBe(command);
   },
 );
+
+test.each(['mvn package', 'mvn test verify', `${CONSOLE} --select-file a`])(
+  '`%s` runs tests that cannot be selected, so none is listed',
+  async (command) => {
+    expect(
+      await listTests(suiteOf(command.split(' '), '.')!, () => Promise.reject(new Error('it ran'))),
+    ).toEqual([]);
+  },
+);
+
+test('JUnitCore keeps its filters, and other programs of Java are no suites', () => {
+  const command = 'java org.junit.runner.JUnitCore --filter f a.T';
+  expect(selectTests(suiteOf(`${command} a.U`.split(' '), '.'), { only: 'a.T' }).join(' ')).toBe(command);
+  expect(suiteOf(['java', 'Main'], '.')).toBeUndefined();
+});

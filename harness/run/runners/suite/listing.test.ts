@@ -1,13 +1,15 @@
 /** Which tests are read from a runner's listing, and how the programs of a build are told apart. */
-import { writeFileSync } from 'node:fs';
+import { writeFileSync, chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../../testing/temporary-folder.ts';
 import type { TestBuild } from '../build/build-tests.ts';
 import type { TestProgram } from '../build/build-tool.ts';
 import { builtTests } from './built-suite.ts';
+import { CTEST_TESTS } from './ctest-tests.ts';
 import { nodeTests } from './node-tests.ts';
 import { pytestTests } from './pytest-tests.ts';
+import { builtSuite } from './suite.ts';
 import { GO_TESTS, rustTests, selectorOfProgram } from './test-programs.ts';
 import {
   isAtMost,
@@ -45,6 +47,7 @@ function program(name: string, contents: string): string {
 const GOOGLE_PROGRAM = program('google', '\x7fELF This program contains tests written using');
 const RUST_PROGRAM = program('rust', '\x7fELF argument for --test-threads');
 const SELECTORS = {
+  ctest: CTEST_TESTS,
   go: GO_TESTS,
   rust: rustTests(() => []),
   google: selectorOfProgram(GOOGLE_PROGRAM)!,
@@ -56,6 +59,8 @@ const GO_LIST = 'TestA\nBenchmarkB\nok';
 const PYTEST_LIST = 'a.py::f[1]\na.py::f[2]\na.py::g\nb.py::h\n\nb.py::warned';
 
 test.each<[runner: keyof typeof SELECTORS, args: string, output: string, tests: string]>([
+  ['ctest', '', '  Test #1: a', 'a'],
+  ['ctest', '--rerun-failed', '  Test #1: a', ''],
   ['go', '', GO_LIST, 'TestA'],
   ['go', '-test.run=A|B', GO_LIST, 'TestA'],
   ['go', '-test.run=A/x', GO_LIST, 'TestA'],
@@ -163,4 +168,32 @@ test.each<[build: keyof typeof BUILDS, name: string, only: string, except: strin
 
 test('a name without its program is refused with an example', () => {
   expect(() => selectorOfBuild('crates').only([], 'f')).toThrow('as in pool:f');
+});
+
+test('a test of Node.js is quiet unless it waits, and a file without tests is not', async () => {
+  const tests = await list(SELECTORS.node, '', listing('["a.js",[["f",true],["g",false]]]\n["b.js",[]]'));
+  expect(tests.map((one) => one.isQuiet(IDLE))).toEqual([false, true, false]);
+});
+
+test.each([
+  [20, '[id].js'],
+  [21, '[[]id].js'],
+])('Node.js %i gets the file [id].js as %s', (version, word) => {
+  const node = program(`node${version}`, `#!/bin/sh\necho v${version}.0.0`);
+  chmodSync(node, 0o755);
+  expect(nodeTests(node, folder).only([], '[id].js')).toEqual([word]);
+});
+
+test('a program of Rust that cannot list its tests is not run with a wrong filter', () => {
+  expect(() => selectorOfProgram(RUST_PROGRAM)!.except!(['a'], ['b'])).toThrow('cannot list the tests');
+});
+
+test.each([
+  ['go test', true],
+  [undefined, false],
+])('a build of the kind %s is a suite: %s', (kind, isSuite) => {
+  const build = {
+    programs: [{ kind, name: 'a', cwd: folder, args: [], variables: {} }],
+  } as unknown as TestBuild;
+  expect(builtSuite(build, folder) !== undefined).toBe(isSuite);
 });
