@@ -1,7 +1,7 @@
 /** Which seeds the search for a cause examines, and which delay it blames for a timeout. `refusals.test.ts` tests the proofs. */
 import { describe, expect, test } from 'vitest';
 import { temporaryFolder } from '../../../testing/temporary-folder.ts';
-import type { HeldThread, Hold, TimerRecord } from '../../../tracer/index.ts';
+import type { HeldThread, Hold, TimerRecord, Operation, OrderOptions } from '../../../tracer/index.ts';
 import { signatureOf, type Finding } from '../../judge/findings/finding.ts';
 import { commandFolder } from '../../run/command/command-engine.ts';
 import { readCause } from '../../store/cause.ts';
@@ -10,6 +10,8 @@ import { explainFindings } from './explain-findings.ts';
 import { causeOf, explainSeed } from './explain-seed.ts';
 import { findCause, type CauseResult } from './find-cause.ts';
 import { isolateStoredSeed } from './isolate-stored.ts';
+import { findSwap } from './swap.ts';
+import { operationLog } from './testing/operation-log.ts';
 import {
   FINDING,
   HELD,
@@ -18,6 +20,7 @@ import {
   type Script,
   type ScriptedRun,
 } from './testing/scripted-recording.ts';
+import { Trials } from './trials.ts';
 
 const { signal } = new AbortController();
 const search = (script: Script, recording = scriptedRecording(script)): Promise<CauseResult> =>
@@ -107,7 +110,8 @@ describe('a timeout', () => {
 
   /** Returns who was late, and in which function. */
   async function lateOne(script: Script): Promise<string | undefined> {
-    const { cause } = await search(script);
+    const { cause, error } = await search(script);
+    expect(error).toBeUndefined();
     return cause?.kind === 'timing'
       ? [cause.late.actor, ...cause.late.stack.map((frame) => frame.function)].join(' in ')
       : undefined;
@@ -146,6 +150,7 @@ describe('a timeout', () => {
   test.each<[timerAfterDelay: Partial<TimerRecord>, place: string]>([
     [{}, 'enter'],
     [{ time: 100 }, 'late'],
+    [{ time: 2.045 }, 'late'],
     [{ duration: 2.5 }, 'enter'],
     [{ duration: 2 }, 'late'],
     [{ actor: { pid: 1, thread: 3 } }, 'late'],
@@ -158,6 +163,35 @@ describe('a timeout', () => {
     });
     expect(await lateOne({ ...TIMEOUT, record })).toBe(`thread 1 in ${place}`);
   });
+
+  test.each<[name: string, change: Partial<Script>]>([
+    ['has no point', { relist: (operations) => operations.map((one) => ({ ...one, point: -1 })) }],
+    [
+      'can only be paused before the timer is set',
+      { record: (run) => ({ timers: isDelayed(run) ? [] : [{ ...TIMER, time: 1 }] }) },
+    ],
+  ])('has no cause if the late thread %s', async (_, change) => {
+    expect(await lateOne({ ...TIMEOUT, ...change })).toBeUndefined();
+  });
+
+  test.each([
+    [500, 0, 500],
+    [501, 0.03, 3],
+  ])(
+    'whose late thread starts at point %i is proven in a window from %f ms, at its point %i',
+    async (first, from, point) => {
+      const delays: OrderOptions[] = [];
+      await search({
+        ...TIMEOUT,
+        relist: (operations, { order }) =>
+          operations.map((one) =>
+            order.window?.from === 0 ? { ...one, point: one.point + first - 3 } : one,
+          ),
+        outcome: (run) => (isDelayed(run) && delays.push(run.order), TIMEOUT.outcome(run)),
+      });
+      expect(delays[0]).toMatchObject({ window: { from }, pauses: [{ point }] });
+    },
+  );
 
   test('has no cause if the delay keeps the timer from being set', async () => {
     expect(
@@ -284,4 +318,190 @@ describe('a stored seed', () => {
     expect(await isolateStoredSeed(recording, finding, { deadline: Infinity, signal })).toBeUndefined();
     expect(hasComparedInputs).toBe(isTried);
   });
+});
+
+describe('the points at which the search pauses a thread', () => {
+  /** Every run lists `log` and fails, unless a thread is paused. Returns the points of the pauses that `isCounted` accepts. */
+  async function pausedPoints(
+    log: readonly Operation[],
+    script: Partial<Script>,
+    isCounted: (order: OrderOptions) => boolean,
+  ): Promise<number[]> {
+    const points = new Set<number>();
+    await search({
+      ...RACE,
+      ...script,
+      relist: (_, { order }) => log.filter(({ call }) => call !== undefined || order.listsCalls !== true),
+      outcome(run) {
+        const [pause] = run.order.pauses ?? [];
+        if (pause !== undefined && isCounted(run.order)) points.add(pause.point);
+        return script.outcome?.(run) ?? (pause === undefined ? 'failed' : 'passed');
+      },
+    });
+    return [...points].sort();
+  }
+
+  test("for a race on a file are each side's own, from its first call to the last call on the file", async () => {
+    const { log } = operationLog('3 runs; 1 runs; 1 stat() /a; 3 runs; 2 unlink() /a; 1 runs; 2 runs');
+    expect(await pausedPoints(log, { hasNoHold: true }, ({ window }) => window?.isStepwise === true)).toEqual(
+      [2, 4],
+    );
+  });
+
+  test("for a reused descriptor are the new owner's calls on it, up to the stale use", async () => {
+    const { log } = operationLog('1 close() 5; 2 open() 5; 2 write() 6; 1 write() 5; 2 read() 5');
+    // The first pause only tests whether the window matters.
+    expect(await pausedPoints(log, { hasNoHold: true }, () => true)).toEqual([0, 1]);
+    expect(await pausedPoints(log, { hasNoHold: true, outcome: () => 'failed' }, () => true)).toEqual([0]);
+  });
+
+  // Thread 2 sets its timer at 5 ms, to expire at 15 ms.
+  test.each<[name: string, log: string, holds: Partial<HeldThread>[], points: number[]]>([
+    [
+      'are those of the other threads that run from its start on',
+      '3 runs @4; 4 runs @5; 2 runs @6',
+      [{ time: 50 }],
+      [1],
+    ],
+    ['include the first of a thread that is held until then', '1 runs @0', [{ time: 1, lasted: 4 }], [0]],
+    ['include one that is held from its end on', '1 runs @0', [{ time: 15 }], [0]],
+    ['leave out one whose hold is over', '1 runs @0', [{ time: 1, lasted: 3 }], []],
+    ['leave out the thread of that number in another process', '1 runs @0', [{ time: 6, pid: 9 }], []],
+  ])('for a timer %s', async (_, script, holds, points) => {
+    const timeout: Script = {
+      ...RACE,
+      timers: [{ number: 7, actor: { pid: 1, thread: 2 }, time: 5, duration: 10 }],
+      outcome: ({ order }) => (order.lengthens || order.pauses ? 'passed' : 'failed'),
+    };
+    expect(
+      await pausedPoints(
+        operationLog(script).log,
+        withHeld(timeout, ...holds.map((one) => held(one))),
+        ({ pauses }) => pauses![0]!.quiet === 0,
+      ),
+    ).toEqual(points);
+  });
+});
+
+describe('a swap', () => {
+  const swapOf = (script: Script, points: readonly number[]) =>
+    findSwap(new Trials(scriptedRecording(script), FINDING, [HOLD], { deadline: Infinity, signal }), {
+      window: { from: 0, until: 9 },
+      points,
+      quiet: 1,
+    });
+  const fillers = (prefix: string, length: number) =>
+    Array.from({ length }, (_, nth) => ({ name: `${prefix}${nth}`, writes: 'own' }));
+
+  test('is found if only a pause between a check and its action fails, however often the data is used afterwards', async () => {
+    const script: Script = {
+      threads: [
+        [
+          ...fillers('before', 10),
+          { name: 'check', reads: 'stock' },
+          { name: 'act', writes: 'stock' },
+          ...fillers('after', 20),
+        ],
+        [{ name: 'early', writes: 'stock' }, ...[...'abc'].map((name) => ({ name, writes: 'stock' }))],
+      ],
+      outcome: ({ paused }) => (paused[1] === 'act' ? 'failed' : 'passed'),
+    };
+    expect(await swapOf(script, [0])).toMatchObject({ latePoint: 12, tooLate: undefined });
+  });
+
+  test('needs a point, and another thread that runs during its pause', async () => {
+    const pauses: number[] = [];
+    const script: Script = {
+      threads: [[], RACE.threads[1]],
+      outcome: ({ order }) => (pauses.push(order.pauses!.length), 'passed'),
+    };
+    expect([await swapOf(script, []), await swapOf(script, [0]), pauses]).toEqual([
+      undefined,
+      undefined,
+      [1],
+    ]);
+  });
+});
+
+test('of the calls at one point, a race names the last that is more than a lookup', async () => {
+  const relist: Script['relist'] = (operations) =>
+    operations.flatMap((one) =>
+      one.call === undefined ? one : [one, { ...one, call: 'write(3)' }, { ...one, call: 'fstat(3)' }],
+    );
+  const { cause } = await search({ ...FILE_RACE, relist });
+  expect(
+    cause?.kind === 'race' && cause.steps.filter(({ isSwapped }) => isSwapped).map(({ action }) => action),
+  ).toEqual(['calls write(3)', 'calls write(3)']);
+});
+
+test('further findings are not examined if the first has no cause, and shrinking keeps a crash beside a test', async () => {
+  const scripted = scriptedRecording({
+    ...RACE,
+    outcome: () => 'failed',
+    hasOtherFinding: ({ isBefore }) => isBefore('early', 'late'),
+  });
+  const findings = [...scripted.findings, { checker: 'crash', kind: 'panic', summary: 'panic' }];
+  const recording = {
+    ...scripted,
+    findings,
+    seed: { held: [], isShrunk: false },
+  } as unknown as SeedRecording;
+  expect(
+    await explainFindings(recording, findings.map(signatureOf), { budget: 600_000, signal }),
+  ).toMatchObject({ furtherCauses: [], preserved: ['test: lost update', 'crash: panic'] });
+});
+
+test('a race at a decisive step is found if its early operation begins the window', async () => {
+  const { cause } = await search(
+    withHeld({
+      threads: [RACE.threads[0], RACE.threads[1].slice(1)],
+      outcome: (run) => (run.branchTime < 0.01 ? 'passed' : RACE.outcome(run)),
+    }),
+  );
+  expect(cause?.kind).toBe('race');
+});
+
+test('each step near the decisive one is paused at its own first point, and given up if the failure stays', async () => {
+  const points = new Set<number>();
+  let listings = 0;
+  await search(
+    withHeld({
+      ...RACE,
+      outcome({ order, branchTime }) {
+        for (const { point } of order.pauses ?? []) points.add(point);
+        if (order.listsFrom !== undefined) listings++;
+        return branchTime < 0.01 ? 'passed' : 'failed';
+      },
+    }),
+  );
+  expect([[...points], listings]).toEqual([[0], 1]);
+});
+
+test('a late operation that the failure prevents gets its place from the passing order', async () => {
+  const { cause } = await search({
+    ...RACE,
+    relist: (operations, run) =>
+      RACE.outcome(run) === 'failed' && run.paused.length === 2 ? operations.slice(0, -2) : operations,
+    record: (run) =>
+      run.paused[1] === 'late'
+        ? {
+            pauses: [
+              { actor: { pid: 1, thread: 2 }, time: 0.02, resumedAt: 4 },
+              { actor: { pid: 1, thread: 1 }, time: 0.04 },
+            ],
+          }
+        : {},
+  });
+  expect(cause?.kind === 'race' && cause.steps.at(-1)).toMatchObject({
+    isMissed: true,
+    stack: [{ function: 'late' }],
+  });
+});
+
+test('a failing order that loses its second pause when it is listed proves nothing', async () => {
+  const record: Script['record'] = ({ order }) =>
+    order.listsFrom !== undefined && order.pauses?.length === 2
+      ? { pauses: [{ actor: { pid: 1, thread: 2 }, time: 0 }] }
+      : {};
+  expect(await search({ ...RACE, record })).toEqual({ lack: 'unproved' });
 });

@@ -23,6 +23,7 @@ test.each([
   ['fails in the same way in its ninth seed', { 3: 'b', 9: 'a' }, 100, [9, 9]],
   ['never passes alone', { 1: 'a', 2: 'a', 3: 'a', 4: 'a' }, 100, [undefined, 4]],
   ['takes most of the time of its suite', { 9: 'a' }, 900, [undefined, 4]],
+  ['takes 60% of the time of its suite', { 9: 'a' }, 600, [9, 9]],
   ['never fails alone', {}, 100, [undefined, 80]],
 ])(
   'the seed that is examined, and the number of runs, for a test that %s',

@@ -1,8 +1,10 @@
 /** Where the search for a race looks, and which further operations its description shows. Numbers are positions in the log. */
 import { expect, test } from 'vitest';
 import type { TimerRecord } from '../../../tracer/index.ts';
-import { suspectOperations } from './decisive-step.ts';
+import { suspectOperations, findDecisiveStep } from './decisive-step.ts';
 import { callsOnFile, findFileConflicts } from './file-conflicts.ts';
+import { conflictOf } from './operations.ts';
+import { refusePair } from './refusals.ts';
 import { callsInReverse, relatedOperations } from './related.ts';
 import { firstOfPeers, suspectTimers } from './suspect-timers.ts';
 import { operationLog } from './testing/operation-log.ts';
@@ -104,6 +106,16 @@ test.each<[name: string, script: string, related: number[], data?: string]>([
     '1 writes n; 1 reads b; 1 reads c; 1 reads d; 1 reads e; <2 writes n; >1 runs',
     [0, 5],
   ],
+  [
+    'no other conflict if the shared object has a history',
+    '1 reads a; 1 writes n; 2 reads n; <2 writes a; >1 writes a',
+    [0],
+  ],
+  [
+    'no inner lock as guarded data',
+    '<2 call:lock m; 2 call:lock n; 2 call:unlock m; >1 call:lock m; 1 call:lock n',
+    [],
+  ],
   ['no conflict within one step', '1 writes n; +2 reads n; <2 writes a; >1 reads a', []],
   [
     'no guarded data after the unlock',
@@ -160,4 +172,49 @@ test.each<[timers: string, first: number[]]>([
 test('only the four nearest timers of one kind are suspects, and kinds take turns', () => {
   const timers = timersOf('1:0+1 1:1+1 1:2+1 1:3+1 1:4+1 2:0+50');
   expect(suspectTimers(timers, [5]).map(({ number }) => number)).toEqual([4, 5, 3, 2, 1]);
+});
+
+test('a failure needs no step if twelve schedules from the start have it', async () => {
+  let runs = 0;
+  expect([await findDecisiveStep({ fails: async () => ++runs > 0 }, [1, 2]), runs]).toEqual([undefined, 12]);
+});
+
+test.each([16, 400, 792])(
+  'step %i of 800 is decisive after at least six failing schedules from it, in under 30 runs',
+  async (step) => {
+    const starts: number[] = [];
+    const found = await findDecisiveStep(
+      { fails: async ({ reschedules }) => (starts.push(reschedules!.after), reschedules!.after >= step) },
+      Array.from({ length: 800 }, (_, index) => index + 1),
+    );
+    expect(found).toBe(step - 1);
+    expect(starts.filter((start) => start === step).length).toBeGreaterThanOrEqual(6);
+    expect(starts.length).toBeLessThan(30);
+  },
+);
+
+test('the last step needs no confirmation, because no schedule differs after it', async () => {
+  let runs = 0;
+  expect([await findDecisiveStep({ fails: async () => ++runs > 1 }, [1, 2]), runs]).toEqual([1, 1]);
+});
+
+test('two reads do not conflict, and a call on an address conflicts with an access to it', () => {
+  const [read, call] = operationLog('1 reads a; 2 call:free a').log;
+  const sized = {
+    ...read!,
+    objects: [{ ...read!.objects[0]!, range: { region: 'heap', start: 0, end: 8 } }],
+  };
+  expect(
+    [read!, call!, { ...sized, isReadOnly: false }].map((other) => conflictOf(sized, other)?.key),
+  ).toEqual([undefined, 'a', 'a']);
+});
+
+test.each([
+  [9, true],
+  [10, false],
+])('a conflict at %i ms only shifts a timer that expires at 10 ms: %s', (time, isRefused) => {
+  const { log, early, late } = operationLog('<2 writes a; >1 reads a');
+  expect(
+    refusePair({ pair: [early, late], log, suspected: undefined, time, timerExpiry: 10 }) !== undefined,
+  ).toBe(isRefused);
 });

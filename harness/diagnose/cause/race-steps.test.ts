@@ -94,3 +94,10 @@ test.each([
 ])('beside a thread of process 1, %j is %s', (actor, name) => {
   expect(actorName(actor, { pid: 1, thread: 1 })).toBe(name);
 });
+
+test('an access inside a library is described as the call that leads to it', () => {
+  expect(describe('<2 writes* a; >1 reads a').steps.map(({ action }) => action)).toEqual([
+    'calls f on a',
+    'reads a',
+  ]);
+});

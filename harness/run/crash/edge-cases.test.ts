@@ -39,6 +39,19 @@ test.each<[normal: string, faulty: string, error: ErrorOutcome, breaches: string
   [CONVERT, 'create b2; write b2 0 z; remove a', 'none', ['lost input']],
   [CONVERT, 'create b2; write b2 0 x; remove a', 'reported', ['lost input']],
   [CONVERT, 'remove a', 'reported', ['lost input']],
+  [CONVERT, 'create kept; write kept 0 oo; remove a', 'none', []],
+  [
+    'create t; write t 0 x; rename t b; remove a; truncate b 0; write b 0 y',
+    'create b; write b 0 x; remove a',
+    'none',
+    [],
+  ],
+  [
+    'truncate a 0; write a 0 x; truncate a 0; truncate a 0; write a 0 y',
+    'truncate a 0',
+    'none',
+    ['lost file'],
+  ],
   [CONVERT, 'rename a kept', 'none', []],
   [CONVERT, 'write a 0 z', 'none', []],
   ['create t; write t 0 x; rename t a; write a 1 y', 'create t; write t 0 z; rename t a', 'none', []],
@@ -165,4 +178,79 @@ test('only the values that were used last are kept', () => {
   const recent = new Recent<number>(2);
   let created = 0;
   expect([...'abacab'].map((key) => recent.get(key, () => ++created))).toEqual([1, 2, 1, 3, 1, 4]);
+});
+
+test('a file that stays in /tmp, or disappears from there, is no scratch file', () => {
+  expect(
+    ['create tmp/b', 'remove tmp/a'].map((script) => loggedRun('tmp/ tmp/a=o', script).changesFiles),
+  ).toEqual([true, true]);
+});
+
+test('a file that is shortened, but not emptied, is edited in place', () => {
+  expect(new Rules(runOf('truncate a 1'))).toMatchObject({ editedInPlace: ['/a'], guardsOldData: false });
+});
+
+test('a crash after the first call is blamed on that call, even if the state before it fails too', async () => {
+  expect(await findCrashCause(runOf('write a 0 x').history, { moment: 1 }, async () => true)).toEqual({
+    kind: 'not atomic',
+    operation: 0,
+  });
+});
+
+test('a removal after the crash is not the harm of an error', async () => {
+  const { history } = runOf('write a 0 x; remove a', { 0: REFUSED });
+  expect(await findCrashCause(history, { moment: 1 }, async ({ moment }) => moment === 2)).toEqual({
+    kind: 'unhandled error',
+    operation: 0,
+  });
+});
+
+test('of two unsynced writes, the last is torn if its loss alone does the harm', async () => {
+  const run = runOf('write a 0 x; write a 1 y');
+  expect(
+    await findCrashCause(run.history, { moment: 2, lost: [{ from: 0 }] }, failsUnless(run, /y/)),
+  ).toEqual({ kind: 'torn write', operation: 1 });
+});
+
+test('the loss of an append keeps the earlier writes that do not matter', async () => {
+  const { history } = runOf('write a 2 x; write a 3 y; print');
+  const fails = async (stop: Stop): Promise<boolean> =>
+    stop.moment === 3 && !stateText(history, stop).includes('y');
+  expect(stateText(history, await reduceStop(history, { moment: 3, lost: [{ from: 0 }] }, fails))).toContain(
+    'oox',
+  );
+});
+
+test.each<[script: string, doubts: string[]]>([
+  ['create b; create d; read a; write b 0 x; remove a; write d 0 y', ['/a /d']],
+  ['create b; create d; write b 0 x; read c; remove a; write d 0 y; remove c', ['/a /d']],
+  ['create b; create d; write b 0 x; remove a; read c; write d 0 y; remove c', []],
+])(
+  'an output may hold an input from its read until the first read after its removal: "%s"',
+  (script, doubts) => {
+    expect(
+      new Rules(runOf(script, {}, 'a=o c=p'))
+        .doubtfulInputs(false)
+        .map(({ input, output }) => `${input} ${output}`),
+    ).toEqual(doubts);
+  },
+);
+
+test('an output that is written just after the read makes up for its input', () => {
+  const run = runOf('create b; read a; write b 0 x; remove a');
+  expect(new Rules(run).breaches(run.initial, run.final, 'none')).toEqual([]);
+});
+
+test('a version that was complete when it was removed is no loss', () => {
+  const run = runOf('remove a; create a; write a 0 x; remove a; create a; write a 0 y');
+  expect(new Rules(run).breaches(run.initial, run.stoppedAt({ moment: 3 }).state, 'none')).toEqual([]);
+});
+
+test('a removal after an error in the first call is blamed on the error, also if a rule names the file', async () => {
+  const run = runOf('write a 0 x; remove a', { 0: REFUSED });
+  expect(await findCrashCause(run.history, { moment: 2 }, failsUnless(run, /a=/), '/a')).toEqual({
+    kind: 'ignored error',
+    operation: 0,
+    before: 1,
+  });
 });

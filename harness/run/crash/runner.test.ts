@@ -179,3 +179,26 @@ test('the cases of a seed list its faults, and record one new finding each', asy
     undefined,
   ]);
 });
+
+test('a rerun is judged by the check of its recording instead of the rules', async () => {
+  const trials = scriptedTrials({ files: FILES, script: REWRITE, accepted: /a=[on]/ });
+  const recorded = await examineFault(trials, crashAt(1), {
+    finding: undefined,
+    reduction: 'done',
+    explains: false,
+  });
+  const runs = withFault(tracedRuns({}), {
+    recorded,
+    command: COMMAND,
+    cpuMs: 1,
+    explains: false,
+    reducesFor: undefined,
+  });
+  const first = cpuLimits.length;
+  expect(await runs.run(['save'], 1, undefined, ({ folder }) => readCrash(folder))).toMatchObject({
+    check: 'check',
+    status: 'passed',
+  });
+  // Only a disk error can make the command itself slower.
+  expect(cpuLimits[first]).toBeUndefined();
+});

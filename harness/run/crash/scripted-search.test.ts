@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { signatureOf } from '../../judge/findings/finding.ts';
 import type { CrashRecord, Fault, FaultName } from '../../store/crash.ts';
 import { examineFault } from './examine.ts';
+import { Undecided } from './logged-run.ts';
 import { locateFault } from './recorded-fault.ts';
 import { Survey } from './survey.ts';
 import { scriptedTrials, type Frames, type ScriptedCommand } from './testing/scripted-command.ts';
@@ -320,4 +321,84 @@ test.each<[place: string | undefined, native: Frames, withOrigins?: Frames]>([
   const frames = (findsOrigins: boolean): Frames => (findsOrigins ? withOrigins : native);
   const { records } = await search(saving('remove a; create a; write a 0 x', { frames }), ['crash']);
   expect([...records.values()].map(({ explanation }) => explanation?.calls[0]?.place)).toEqual([place]);
+});
+
+test.each<[FaultName, boolean]>([
+  ['crash', true],
+  ['disk', false],
+])('under %s, an input that is removed between two outputs is noted: %s', async (name, isNoted) => {
+  const { notes } = await Survey.of(
+    scriptedTrials(saving('create b; write b 0 x; remove a; create c; write c 0 y')),
+    [name],
+  );
+  expect([...notes].join().includes('If c holds data of a')).toBe(isNoted);
+});
+
+test('a check that cannot run twice on the old files gets no second fault', async () => {
+  const recovery = (files: string): string => (files === 'a=oo' ? 'write a 0 z' : '');
+  expect((await search(saving(SAVE, { accepted: OLD_OR_NEW, recovery }), ['crash'])).notes).toEqual([
+    expect.stringContaining('runs twice'),
+  ]);
+});
+
+test('a recovery whose log is incomplete gets no second fault, and a note says so', async () => {
+  const trials = scriptedTrials(saving(SAVE, { accepted: OLD_OR_NEW }));
+  trials.recoveryFrom = async () => new Undecided('it writes too much');
+  const survey = await Survey.of(trials, ['crash']);
+  const stop = { kind: 'crash', moment: 1 } as const;
+  expect(await survey.followUps({ stop }, trials.normal.stoppedAt(stop))).toBeUndefined();
+  expect([...survey.notes]).toEqual(['Some recoveries got no second fault: it writes too much.']);
+});
+
+test.each([
+  [
+    'makes other calls',
+    scriptedTrials(saving(SAVE, { frames: () => [frame('p', 'save', 1)] })).runner.runCommand,
+  ],
+  ['has no result', () => Promise.reject(new Undecided('it spins'))],
+])('a finding has no places if the run for its stacks %s', async (_, runCommand) => {
+  const trials = scriptedTrials(saving('remove a; create a; write a 0 x'));
+  trials.runner.runCommand = runCommand;
+  const { explanation } = await examineFault(
+    trials,
+    { stop: { kind: 'crash', moment: 1 } },
+    { finding: undefined, reduction: 'done', explains: true },
+  );
+  expect(explanation?.calls).toMatchObject([{ place: undefined }]);
+});
+
+test('an error in the first call is shown with its time, however many calls follow', async () => {
+  const trials = scriptedTrials(
+    saving(`write a 0 x${'; print'.repeat(20)}`, { afterError: 'goes on', accepted: /a=x/ }),
+  );
+  const { explanation } = await examineFault(
+    trials,
+    { error: { trouble: 'fail', attempt: 0 } },
+    { finding: undefined, reduction: 'none', explains: true },
+  );
+  expect(explanation!.calls[0]).toMatchObject({ number: 1, time: explanation!.moments[0]!.time });
+});
+
+test('a fault that was recorded without the names of its calls is refused without them', async () => {
+  const record = await examineFault(
+    scriptedTrials(saving(SAVE)),
+    { stop: { kind: 'crash', moment: 1 } },
+    { finding: undefined, reduction: 'done', explains: false },
+  );
+  await expect(locateFault(scriptedTrials(saving('remove a')), record)).rejects.toThrow(
+    'the file operations before it have changed',
+  );
+});
+
+test('a failure before the first call is blamed on none', async () => {
+  const record = await examineFault(
+    scriptedTrials(saving(SAVE, { accepted: /a=xy/ })),
+    { stop: { kind: 'crash', moment: 0 } },
+    { finding: undefined, reduction: 'done', explains: true },
+  );
+  expect(record).toMatchObject({ status: 'failed', explanation: { cause: undefined } });
+});
+
+test('a search without a check runs none', async () => {
+  await expect(scriptedTrials(saving(SAVE)).verifyCheck()).resolves.toBeUndefined();
 });
