@@ -4,8 +4,8 @@
  *
  * The algorithm that found the history invalid may have looked ahead and stopped long before that completion, so
  * prefixes are checked separately. In a prefix, operations that return after its end have an unknown outcome, and
- * operations called after its end are dropped. A prefix of a linearizable history is linearizable, so bisection finds
- * the first invalid prefix.
+ * operations called after its end are dropped. So is one that returns later and has changed nothing, such as a failed cas.
+ * A prefix of a linearizable history is linearizable, so bisection finds the first invalid prefix.
  */
 import type { AlgorithmResult, Progress } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';

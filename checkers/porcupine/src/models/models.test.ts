@@ -9,7 +9,8 @@ import { ILLEGAL, type Effect, type Illegal, type Model } from '../model.ts';
 import { applyEffect, areStatesEqual } from '../testing/effects.ts';
 import { kv, type KvInput } from './kv.ts';
 import { register, type RegisterInput } from './register.ts';
-import type { Value } from './value.ts';
+import { entries, put, removeKey, sameMap, type TextMap } from './text-map.ts';
+import { type Value, describeValue, hashOfValue, sameValue } from './value.ts';
 import { caseCount } from '../testing/draws.ts';
 
 const anyValue: fc.Arbitrary<Value> = fc.oneof(
@@ -172,4 +173,26 @@ describe('updates of a key', () => {
       { numRuns: caseCount(2000) },
     );
   });
+});
+
+test('values are equal, and have one hash, exactly if they are the same JSON', () => {
+  const texts = ['null', '1', '2', '1.5', '"1"', 'true', 'false', '[]', '{}', '[1]', '{"0":1}', '[null]'];
+  const parse = (text: string) => JSON.parse(text) as Value;
+  for (const text of texts) {
+    expect(describeValue(parse(text))).toBe(text);
+    expect(texts.filter((other) => sameValue(parse(text), parse(other)))).toEqual([text]);
+    expect(texts.filter((other) => hashOfValue(parse(text)) === hashOfValue(parse(other)))).toEqual([text]);
+  }
+});
+
+test('a map without a key equals one that never had it, whatever the order of insertion', () => {
+  const keys = [...'abcdefgh'];
+  const mapOf = (some: readonly string[]) =>
+    some.reduce<TextMap<number>>((map, key) => put(map, key, 1), null);
+  for (const key of keys) {
+    const others = keys.filter((other) => other !== key);
+    const map = removeKey(mapOf(keys), key);
+    expect([...entries(map)].map(([name]) => name)).toEqual(others);
+    expect(sameMap(map, mapOf([...others].reverse()))).toBe(true);
+  }
 });

@@ -6,6 +6,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { Budget } from '../budget.ts';
+import { makeOutcomeUnknown } from '../counterexample/prefix.ts';
 import type { Model, Operation } from '../model.ts';
 import { kv } from '../models/kv.ts';
 import { register } from '../models/register.ts';
@@ -29,13 +30,31 @@ function expectBruteForceAgrees<S, I, O>(
   history: readonly Operation<I, O>[],
   tally: Tally,
 ): void {
-  const answer = createZonesAlgorithm(model, { operations: history }, new Budget({})).run();
+  const algorithm = createZonesAlgorithm(model, { operations: history }, new Budget({}));
+  const answer = algorithm.run();
   tally[answer.kind]++;
   if (answer.kind === 'undecided') return;
   const right = isLinearizable(model, history) ? 'valid' : 'invalid';
   expect(answer.kind, JSON.stringify(history)).toBe(right);
   if (answer.kind === 'valid') expect(verifyWitness(model, history, answer.witness)).toBeUndefined();
-  else expect(answer.suspects!.length).toBeGreaterThan(0);
+  else {
+    expect(answer.suspects!.length).toBeGreaterThan(0);
+    // A violation comes with the prefix that is still linearizable. These models always allow finding it.
+    const { explainedCount, isMaximal } = algorithm.progress();
+    const returns = history.map((one) => one.return).sort((a, b) => a - b);
+    const isValidUntil = (time = -Infinity): boolean =>
+      isLinearizable(
+        model,
+        history
+          .filter(({ call }) => call <= time)
+          .flatMap((one) => (one.return > time ? makeOutcomeUnknown(model, one) : one)),
+      );
+    const isRight =
+      isMaximal !== undefined &&
+      isValidUntil(returns[explainedCount - 1]) &&
+      !(isMaximal && isValidUntil(returns[explainedCount]));
+    if (!isRight) expect.fail(`${explainedCount} completions are explained of ${JSON.stringify(history)}`);
+  }
 }
 
 const OPERATION_MIXES: Readonly<Record<string, OperationWeights>> = {

@@ -1,0 +1,69 @@
+import { expect, test } from 'vitest';
+import type { Json } from '../../history/op.ts';
+import type { TransactionOptions } from './limits.ts';
+import { TransactionsChecker, type TransactionsDetails } from './transactions.ts';
+
+/** The transactions, such as `r:x:[1] append:x:2`, run one after another. */
+function check(history: string, options?: TransactionOptions) {
+  const checker = new TransactionsChecker('serializable', options);
+  for (const [process, steps] of history.split('; ').entries()) {
+    const value = steps
+      .split(' ')
+      .map((step) => step.split(':'))
+      .map(([f, key, json]) => [f!, key!, JSON.parse(json!) as Json]);
+    checker.push({
+      index: 2 * process,
+      time: 0,
+      process,
+      type: 'invoke',
+      f: 'txn',
+      value: value.map((step) => (step[0] === 'r' ? step.with(2, null) : step)),
+    });
+    checker.push({ index: 2 * process + 1, time: 0, process, type: 'ok', f: 'txn', value });
+  }
+  return checker.finish();
+}
+
+const proofOf = (history: string, initial?: Json): string =>
+  (check(history, { initial }).details as TransactionsDetails).broken[0]!.sentences.join('\n');
+
+test.each([
+  ['w:x:1; r:x:1 r:y:7; r:y:7 r:z:7', '7'],
+  ['w:x:1; r:y:7 r:z:8', `'{"y":7,"z":8}'`],
+  ['w:x:1; r:y:7 r:z:null', `'{"y":7}'`],
+  ['w:x:1; r:y:7; r:y:8', undefined],
+  ['w:x:1; r:y:7; r:y:null', undefined],
+  [`w:x:1; r:y:"${'v'.repeat(199)}"`, `'{"KEY": VALUE, …}'`],
+  ['append:x:1 append:y:1; r:x:[7,1]; r:x:[7]', "'[7]'"],
+  ['append:x:1; r:x:[7,1] r:y:[]', `'{"x":[7]}'`],
+  ['append:x:1; r:x:[1,7]', undefined],
+  ['append:x:1; r:x:[7,1]; r:x:[]', undefined],
+])('initial values are suggested only if they explain every unwritten value (%#)', (history, option) => {
+  expect(/--init (.*)\.$/.exec(proofOf(history))?.[1]).toBe(option);
+});
+
+test.each<[history: string, proof: RegExp, initial?: Json]>([
+  ['w:x:1; r:x:"1"', /wrote 1, which is a number and not a string/],
+  ['w:x:[1] w:y:2; r:x:"[1]"', /which is a list and not a string/],
+  ['w:y:1 w:x:2; r:x:"1"', /no transaction wrote that value to x\.$/, 5],
+  ['w:x:1; r:x:0', /never written reads `null`/],
+  ['w:x:1 r:x:null', /wrote 1 to x and then read null from it\.$/],
+  ['w:x:1 w:x:2 r:x:1', /wrote 2 to x and then read 1 from it\.$/],
+  ['w:x:1; r:x:null r:x:1', /read null from x and then 1, .*\n.* wrote 1 to x\.$/],
+  ['w:x:1; w:x:1; r:x:null r:x:1', /in between\.$/],
+  ['append:x:1; append:x:2; r:x:[1,2] r:x:[1,2] r:x:[1]', /twice, and 2 disappeared/],
+  ['append:x:1; append:x:2 r:x:[2,1]', /does not end that way/],
+  ['r:x:[]; append:x:1 append:x:2; r:x:[2,1]', /read x with 2 before 1/],
+  ['append:x:1; r:x:[1]; r:x:[1,1]', /read 1 from x twice/],
+  ['append:x:1; r:x:[1]', /does not start with the initial value/, [7]],
+])('the proof for "%s" says %s', (history, proof, initial) => {
+  expect(proofOf(history, initial)).toMatch(proof);
+});
+
+test('a valid history is summed up with the strongest level that holds', () => {
+  expect(['w:x:1; r:x:1', 'append:x:1'].map((history) => check(history).summary)).toEqual([
+    '2 transactions on 1 key are serializable, even strict-serializable',
+    '1 transaction on 1 key is serializable, even strict-serializable',
+  ]);
+  expect(new TransactionsChecker().finish().summary).toBe('there is no transaction to check');
+});
