@@ -124,3 +124,22 @@ test.each([
     new RegExp(`replica # has a quorum${suffix.replaceAll(/[()]/g, '.')}$`),
   );
 });
+
+const FAILED_LINE = assertionLine('always', 'terms grow', false);
+
+test.each<[name: string, lines: string[], verdict: string, warnings: number | undefined]>([
+  ['a failure', [FAILED_LINE], 'invalid', undefined],
+  ['a damaged line', ['damaged'], 'unknown', undefined],
+  ['both', ['damaged', FAILED_LINE], 'invalid', 1],
+  ['a last record that is cut off', [FAILED_LINE.slice(0, 30), ''], 'valid', 1],
+  ['a failure without a message', [FAILED_LINE.replace('message', 'other')], 'unknown', undefined],
+  ['an assertion without a condition', [FAILED_LINE.replace('condition', 'other')], 'unknown', undefined],
+  ['two records in one line', [assertionLine('always', 'fine', true) + FAILED_LINE], 'invalid', undefined],
+])('the verdict and the warnings of a file with %s', (_, lines, verdict, warnings) => {
+  const result = check(...lines);
+  expect([result.verdict, result.warnings?.length]).toEqual([verdict, warnings]);
+});
+
+test('an assertion that is only listed was not evaluated', () => {
+  expect(check(assertionLine('always', 'listed', false, false)).summary).toContain('0 evaluated');
+});

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { parseOps } from '../testing/ops.ts';
-import { faultSentences } from './fault-sentences.ts';
-import { FaultLog } from './faults.ts';
+import { faultSentences, firstStopBetween } from './fault-sentences.ts';
+import { FaultLog, type Fault } from './faults.ts';
 
 const fault = (name: string, from: number, until: number, start: object = { targets: ['n1'] }): string => `
   ${from} nemesis-0 invoke ${name}.start
@@ -39,3 +39,26 @@ test('no restart is claimed for a node that another fault keeps down', () => {
     'n1 had been killed by 1.000 s.',
   );
 });
+
+test.each<[fault: Partial<Fault>, node: string | undefined, from: number, until: number, isFound: boolean]>([
+  [{}, 'n1', 4, 6, true],
+  [{}, undefined, 4, 6, true],
+  [{}, 'n2', 4, 6, false],
+  [{}, 'n1', 5, 6, false],
+  [{}, 'n1', 4, 5, false],
+  [{ name: 'pause' }, 'n1', 4, 6, false],
+  [{ outcome: 'skipped' }, 'n1', 4, 6, false],
+  [{ tookEffect: false }, 'n1', 4, 6, true],
+])(
+  'a crash of n1 at op 5 with %j stops %s between the ops %i and %i: %s',
+  (change, node, from, until, isFound) => {
+    const fault = {
+      name: 'crash',
+      outcome: 'on',
+      targets: ['n1'],
+      started: { index: 5, time: 5 },
+      ...change,
+    } as Fault;
+    expect(firstStopBetween([fault], node, from, until) !== undefined).toBe(isFound);
+  },
+);

@@ -314,3 +314,101 @@ test.each([
   const { details } = runCheckerOnHistory(new NonVacuityChecker({ okOps: 1, faults: 1 }), history);
   expect(details).toMatchObject({ faults: { relevant } });
 });
+
+const resultOf = (text: string, require: Partial<Requirements> = {}) =>
+  runCheckerOnHistory(new NonVacuityChecker({ okOps: 1, faults: 0, ...require }), parseOps(text));
+const FAILED_FAULT = '\n20 nemesis-0 invoke pause.start\n21 nemesis-0 info pause.start !broken';
+const FINAL_READS = '\n30 runner info final-reads';
+
+test('faults are counted by what became of them', () => {
+  expect(
+    resultOf(SUCCESSFUL_PUT + PAUSE_FAULT + SKIPPED_FAULT + INEFFECTIVE_FAULT + FAILED_FAULT).details,
+  ).toHaveProperty('faults', { on: 1, observed: 1, skipped: 1, idle: 1, failed: 1 });
+});
+
+test.each([
+  ['has failed', FAILED_FAULT, true],
+  ['could not be healed', PAUSE_FAULT.replace(/ok +pause.stop.*/, 'info pause.stop !broken'), true],
+  ['had no visible effect', PAUSE_FAULT.replace('true', 'false'), false],
+  ['is still active', PAUSE_FAULT.split('\n', 3).join('\n'), false],
+  ['is still starting', PAUSE_FAULT.split('\n', 2).join('\n'), false],
+])('whether a fault that %s may be the cause of other doubts', (_, fault, isCause) => {
+  const { verdict, summary, details } = resultOf(SUCCESSFUL_PUT + fault);
+  expect([verdict, 'isCause' in (details as object), 'diagnosis' in (details as object)]).toEqual([
+    'unknown',
+    isCause,
+    false,
+  ]);
+  expect(summary).not.toContain('more');
+});
+
+test('only the entries of the host count strangers, reach marks and name the needed nodes', () => {
+  const entries = (process: string): string =>
+    `${SUCCESSFUL_PUT}\n2 ${process} info strangers 3\n3 ${process} info reached "leader"\n4 ${process} info needed ["n1"]\n5 host info other 4\n6 host info other "leader"`;
+  expect(resultOf(entries('host'), { marks: ['leader'] })).toMatchObject({
+    summary: '1 ok ops; connections from other programs closed: 3',
+    details: { faults: { relevant: 0 } },
+  });
+  expect(resultOf(entries('runner')).summary).toBe('1 ok ops');
+  expect(resultOf(entries('runner')).details).not.toHaveProperty('faults.relevant');
+  expect(resultOf(entries('runner'), { marks: ['leader'] }).verdict).toBe('unknown');
+});
+
+test.each([
+  ['get x', 'unknown'],
+  ['txn [["r",1,null]]', 'unknown'],
+  ['txn [["w",1,2]]', 'valid'],
+  ['add [["r"]]', 'valid'],
+  ['txn', 'valid'],
+])('without a plan, a history in which `%s` always fails is %s', (op, verdict) => {
+  expect(resultOf(`${SUCCESSFUL_PUT}\n2 0 invoke ${op}\n3 0 fail ${op} !refused`).verdict).toBe(verdict);
+});
+
+test.each([
+  ['is pending when the run is stopped', '', 'valid'],
+  ['is pending at the final reads', FINAL_READS, 'unknown'],
+  ['has failed when the run is stopped', '\n3 1 fail get x !refused', 'unknown'],
+])('a run whose only get %s', (_, rest, verdict) => {
+  expect(
+    resultOf(`${SUCCESSFUL_PUT}\n2 1 invoke get x${rest}`, { workload: { isScripted: false, operations: 2 } })
+      .verdict,
+  ).toBe(verdict);
+});
+
+test.each<[name: string, history: string, nodes: string[] | undefined, hints: boolean[]]>([
+  ['no success', '', ['n1'], [true]],
+  ['no success and no programs', '', undefined, [false]],
+  ['too few successes', SUCCESSFUL_PUT, ['n1'], [false]],
+  [
+    'a function that always fails',
+    `${SUCCESSFUL_PUT}\n2 1 invoke get x\n3 1 fail get x !refused`,
+    ['n1'],
+    [true, false],
+  ],
+])('which problems of a run with %s point to the logs', (_, history, nodes, hints) => {
+  const { lacks } = check(
+    { okOps: 2, faults: 0, workload: { isScripted: false, operations: 9, ...(nodes && { nodes }) } },
+    history,
+  );
+  expect(lacks.map((lack) => lack.includes('output.log'))).toEqual(hints);
+});
+
+test.each([
+  ['delay', 6, 'some', 'valid'],
+  ['delay', 6, undefined, 'unknown'],
+  ['do', 1, 'some', 'unknown'],
+  ['do', 2, 'some', 'valid'],
+  ['do', 5, 'some', 'valid'],
+  ['do', 6, 'some', 'unknown'],
+] as const)(
+  'beside a pause from 2 to 5 ms, a %s without effect at %i ms (lanes: %s) is %s',
+  (name, time, lanes, verdict) => {
+    const fault = PAUSE_FAULT.replaceAll(/\d nemesis-0/g, `${time} nemesis-1`)
+      .replaceAll('pause', name)
+      .replace('true', 'false');
+    const result = resultOf(SUCCESSFUL_PUT + (time <= 2 ? fault + PAUSE_FAULT : PAUSE_FAULT + fault), {
+      ...(lanes && { lanes }),
+    });
+    expect([result.verdict, result.warnings]).toEqual([verdict, undefined]);
+  },
+);

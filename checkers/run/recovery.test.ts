@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Op } from '../../history/op.ts';
+import { runCheckerOnHistory } from '../testing/judge.ts';
+import { parseOps } from '../testing/ops.ts';
 import { NodeCrashChecker } from './crashes/nodes.ts';
 import { RecoveryChecker } from './recovery.ts';
 import type { CheckResult } from '../types.ts';
@@ -232,4 +234,80 @@ test('a final write that fails on another node than the last successful one name
   expect(summary).toMatch(
     /on n2 ended with: not master; n1 accepted the last one at 1\.000 s, .* since is: timeout$/,
   );
+});
+
+const recoveryOf = (
+  script: string,
+  options?: ConstructorParameters<typeof RecoveryChecker>[0],
+): CheckResult => runCheckerOnHistory(new RecoveryChecker(options), parseOps(script.replaceAll('; ', '\n')));
+const STUCK = '9 runner info stuck {"within":1000}';
+
+test('a stall is described by the errors of the final reads, and by the last status of each node', () => {
+  const early =
+    '0 0 invoke get b; 0 0 fail get b !early; 0 host info node.status "leader" @n1; 0 host info machine 1';
+  const { anomalies, details } = recoveryOf(
+    `${early}; 1 runner info final-reads; 2 0 invoke get a; 3 0 fail get a !busy; ${STUCK}`,
+  );
+  expect(anomalies?.[0]?.summary).toMatch(/^stuck: 1 of 1 .*most common error: busy$/);
+  expect(details).toStrictEqual({
+    finalReads: 1,
+    unanswered: ['a'],
+    seconds: null,
+    stuck: { within: 1000, nodes: { n1: 'leader' } },
+  });
+});
+
+test('the time of a recovery ends with the first answer to each read', () => {
+  expect(
+    recoveryOf(
+      '0 runner info final-reads; 1 0 invoke get a; 1000 0 ok get a; 1001 runner info other; 2000 0 invoke get a; 3000 0 ok get a',
+    ).details,
+  ).toHaveProperty('seconds', 1);
+});
+
+test.each([
+  ['a', 'unknown'],
+  ['c', 'invalid'],
+])('if the key %s is unreadable, an unanswered transaction on a and b is %s', (key, verdict) => {
+  const unreadableKeysChecker = { keys: () => [{ key }] as never };
+  expect(
+    recoveryOf(`0 runner info final-reads; 1 0 invoke txn [["r","a"],["r","b"]]; ${STUCK}`, {
+      unreadableKeysChecker,
+    }).verdict,
+  ).toBe(verdict);
+});
+
+test.each([
+  ['n1', /ended with: busy$/],
+  ['n2', /n1 accepted the last one .* since is: full$/],
+])('after a pause, a final write that fails on %s leaves the run unknown', (node, summary) => {
+  const writes = '0 0 ok put a @n1; 1 0 invoke put a @n1; 1 1 invoke put a @n1; 2 0 fail put a !full @n1';
+  const pause = '3 nemesis-0 invoke pause.start; 3 nemesis-0 ok pause.start {"targets":["n1"]}';
+  expect(
+    recoveryOf(
+      `${writes}; ${pause}; 4 runner info final-reads; 5 0 invoke get a; 6 0 ok get a; 7 runner info final-write {"f":"put","outcome":"fail"} !busy @${node}`,
+    ),
+  ).toMatchObject({ verdict: 'unknown', summary: expect.stringMatching(summary) });
+});
+
+test.each([
+  ['catch-up', 'catchUp'],
+  ['calm', 'calm'],
+])("the runner's report `%s` is kept", (f, field) => {
+  expect(
+    recoveryOf(`0 host info ${f} 1; 1 runner info ${f} 2; 2 runner info other 3`).details,
+  ).toHaveProperty(field, 2);
+});
+
+test.each([
+  ['nemesis info heal {"settled":true}', 'no node exited unexpectedly'],
+  ['nemesis info heal', 'the history does not record node exits'],
+  ['host info attached', 'exits of nodes are not visible on a running system'],
+])('after `%s`, the check of nodes says: %s', (op, summary) => {
+  expect(runCheckerOnHistory(new NodeCrashChecker(), parseOps(`0 ${op}`))).toEqual({
+    checker: 'nodes',
+    verdict: 'valid',
+    summary,
+    details: { ended: [] },
+  });
 });

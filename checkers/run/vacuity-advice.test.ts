@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Json, Op } from '../../history/op.ts';
 import { bystanderWarnings } from './bystanders.ts';
 import type { Fault } from './faults.ts';
-import { parseMachineLoad } from './traffic-text.ts';
+import { parseMachineLoad, trafficText, type TrafficCounts } from './traffic-text.ts';
 import { explainIneffectiveFault, whyNeverActive } from './vacuity-advice.ts';
 
 const faultWith = (fields: Partial<Fault>): Fault => fields as Fault;
@@ -55,3 +55,36 @@ test.each<Json | undefined>([
 ])('the incomplete record %j says nothing about the load', (value) => {
   expect(parseMachineLoad({ value } as Op)).toBeUndefined();
 });
+
+test.each<[change: Partial<TrafficCounts>, failed: number, idle: number, ending: RegExp]>([
+  [{}, 10, 0, /too busy/],
+  [{}, 0, 0.1, /time=\d+s$/],
+  [{}, 11, 0, /refused$/],
+  [{ ok: 90 }, 10, 0, /refused$/],
+  [{ plannedCount: 99 }, 0, 0, /only 99 operations$/],
+  [{ nanoseconds: 9e7 }, 0, 0, /required$/],
+  [{ isStopped: true }, 0, 0, /stopped early$/],
+])(
+  '10 of 100 operations with %j, %i errors and the idle share %f are explained by %s',
+  (change, failed, idle, ending) => {
+    const errors = {
+      total: failed,
+      mostCommon: () => ({ error: 'refused', count: failed }),
+    } as TrafficCounts['errors'];
+    expect(
+      trafficText(
+        {
+          ok: 10,
+          finalReads: 0,
+          requiredCount: 100,
+          nanoseconds: 1e8,
+          plannedCount: 100,
+          errors,
+          isStopped: false,
+          ...change,
+        },
+        { idle, load: 9, processors: 1 },
+      ),
+    ).toMatch(ending);
+  },
+);

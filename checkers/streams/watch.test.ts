@@ -25,6 +25,9 @@ const BATCH = '0 batch [["x","c"],["y","d"]]; 0 ok 6';
 
 test.each([
   [poll(A, B), 'valid'],
+  [`${poll(A, B)}; 0 frobnicate; 0 ok`, 'unknown'],
+  [`${poll(A, B)}; 1 close @s; 1 ok; ${poll(A)}`, 'valid'],
+  [`2 open @t {"from":1}; 3 poll @t; 3 ok ${JSON.stringify([A, B])}; 2 ok`, 'valid'],
   [poll(), 'unknown'],
   [`2 poll @t; 2 ok ${JSON.stringify([B, A])}`, 'unknown'],
   [`${poll(A, B)}; 2 poll @t; 2 ok []`, 'valid'],

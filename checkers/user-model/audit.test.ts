@@ -150,3 +150,41 @@ describe.each(['linearizable', 'sequential'] as const)('%s with a user model', (
     expect((await check(model, adds(1))).verdict).toBe('invalid');
   });
 });
+
+async function auditOf(step: Model<unknown, Input, Output>['step'], script: string) {
+  const checker = checkersByName.linearizable.make({
+    model: wrapUserModel({ name: 'own', init: () => 0, step }),
+    timeout: 60_000,
+  });
+  for (const op of parseOps(script)) checker.push(op);
+  return checker.finish();
+}
+
+test.each(['7', 'true', '"a"', '[7]', '{"a":7}'])(
+  'a model that checks only the type of the result %s gets a warning, and one that compares it does not',
+  async (json) => {
+    const expected: unknown = JSON.parse(json);
+    const warningsIf = async (accepts: (value: unknown) => boolean) =>
+      (
+        await auditOf(
+          (state, _, output) =>
+            (output?.value ?? null) === null || accepts(output!.value) ? state : ILLEGAL,
+          `0 0 invoke read x\n1 0 ok read x ${json}`,
+        )
+      ).warnings;
+    expect(await warningsIf((value) => value!.constructor === expected!.constructor)).toEqual([
+      expect.stringContaining('made-up results'),
+    ]);
+    expect(await warningsIf((value) => JSON.stringify(value) === json)).toBeUndefined();
+  },
+);
+
+test('a model that rejects only the result of another operation gets no warning, nor does a history without results', async () => {
+  const step: Parameters<typeof auditOf>[0] = (state, { f }, output) =>
+    f === 'min' && output?.value === 9 ? ILLEGAL : state;
+  for (const script of [
+    '0 0 invoke min x\n1 0 ok min x 1\n2 0 invoke max x\n3 0 ok max x 9',
+    '0 0 invoke min x\n1 0 info min x',
+  ])
+    expect((await auditOf(step, script)).warnings).toBeUndefined();
+});

@@ -5,7 +5,7 @@ import type { Json, Op } from '../../history/op.ts';
 import { workloads } from '../../workloads/index.ts';
 import { withLinearizableAnomalies } from './explain/anomalies.ts';
 import { matchesAnySignature, signatureOf } from './findings/finding.ts';
-import { findingsOf, meetsExpectation } from './findings.ts';
+import { findingsOf, meetsExpectation, storedFindings } from './findings.ts';
 import { RunningCheck } from './judge.ts';
 
 /** An operation that begins after the previous one has ended: function, key, argument or result, and outcome. */
@@ -150,4 +150,23 @@ test('a crash matches its signature with or without the function, but not with a
       new Set([`nodes: crash: panic: nil map${suffix}`]),
     );
   expect([' (in main.get)', '', ' (in main.put)'].map(passes)).toEqual([true, true, false]);
+});
+
+test.each([
+  ['recovery', 'stuck (in wait)', 'stuck', true],
+  ['assertions', 'rule # (numbers 7)', 'rule #', true],
+  ['set', 'lost (in wait)', 'lost', false],
+  ['workload', 'overdrawn', 'workload violation', true],
+  ['set', 'lost', 'workload violation', false],
+])('for %s, "%s" is covered by the wider entry "%s": %s', (checker, kind, entry, isKnown) => {
+  const checks = [
+    { checker, verdict: 'invalid' as const, summary: 'broken', anomalies: [{ kind, summary: 'broken' }] },
+  ];
+  expect(storedFindings({ checks }, new Set([`${checker}: ${entry}`]))).toStrictEqual([
+    {
+      signature: `${checker}: ${kind}`,
+      summary: 'broken',
+      ...(isKnown && { known: true, wideEntries: [`${checker}: ${entry}`] }),
+    },
+  ]);
 });

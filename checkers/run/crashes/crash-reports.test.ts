@@ -155,3 +155,17 @@ test.each([
   ])
     expect(causesIn(before + report)).toEqual(isCrash ? [causesIn(report)[0]] : []);
 });
+
+const inThread = (gap: number, rest: string): string =>
+  `Exception in thread T:\n${'log\n'.repeat(gap)}Traceback (most recent call last):\n${rest}`;
+
+test.each([
+  [inThread(5, 'KeyError'), ['uncaught KeyError']],
+  [inThread(6, 'KeyError'), []],
+  [inThread(0, 'SystemExit'), []],
+  [inThread(0, 'KeyError\nlog\nDuring handling of the above\nOSError'), ['uncaught KeyError']],
+  ['panic: lost [recovered]\nlog\ngoroutine 1 [running]:', ['panic: lost [recovered]']],
+  ['panic: lost\nlog\nlog\ngoroutine 1 [running]:', []],
+])('among other lines, %j reports %j', (output, texts) => {
+  expect(findCrashReports(output.split('\n')).map(({ text }) => text)).toEqual(texts);
+});

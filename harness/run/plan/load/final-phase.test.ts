@@ -1,0 +1,45 @@
+import { expect, test } from 'vitest';
+import type { Plan } from '../../../plan/plan.ts';
+import { runFinalOperations, type FinalPhase } from './final-phase.ts';
+
+test.each<
+  [
+    host: Plan['host'],
+    fault: string,
+    state: string,
+    settle: number | undefined,
+    limit: number,
+    isStuck: boolean,
+  ]
+>([
+  ['lockstep', 'crash', 'up', undefined, 60_000, true],
+  ['lockstep', 'crash', 'up', 1000, 60_000, true],
+  ['lockstep', 'crash', 'up', 90_000, 90_000, true],
+  ['lockstep', 'crash', 'exited', 1000, 1000, false],
+  ['lockstep', 'flip', 'up', 1000, 1000, false],
+  ['netns', 'crash', 'up', undefined, 15_000, false],
+  ['sim', 'crash', 'up', 1000, 1000, true],
+])(
+  'on %s after a %s, with a node that is %s and settle %s, a final read gets %i ms (then stuck: %s)',
+  async (host, fault, state, settle, limit, isStuck) => {
+    const limits: number[] = [];
+    const phase = {
+      load: { finalReads: async (_: number, given: number) => (limits.push(given), [{ f: 'get' }]) },
+      writes: { functions: new Set() },
+      succeededFunctions: new Set(['get']),
+      host: { nodes: ['n1'], state: () => state },
+      timeline: { isVirtual: host === 'sim', now: () => 0 },
+      faults: [{ effect: { fault } }],
+      signal: new AbortController().signal,
+    } as unknown as FinalPhase;
+    const { stuckEntry } = await runFinalOperations(
+      { host, settle, checks: [] } as unknown as Plan,
+      phase,
+      async () => undefined,
+    );
+    expect([limits, stuckEntry?.value]).toEqual([
+      [limit],
+      isStuck ? { reads: ['get'], within: limit } : undefined,
+    ]);
+  },
+);
