@@ -129,6 +129,7 @@ const FAILED_LINE = assertionLine('always', 'terms grow', false);
 
 test.each<[name: string, lines: string[], verdict: string, warnings: number | undefined]>([
   ['a failure', [FAILED_LINE], 'invalid', undefined],
+  ['a failure of two lines', [FAILED_LINE.slice(0, -1), '}'], 'invalid', undefined],
   ['a damaged line', ['damaged'], 'unknown', undefined],
   ['both', ['damaged', FAILED_LINE], 'invalid', 1],
   ['a last record that is cut off', [FAILED_LINE.slice(0, 30), ''], 'valid', 1],

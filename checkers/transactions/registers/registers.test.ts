@@ -4,7 +4,9 @@ import { caseCount } from '../../../testing/same-draws.ts';
 import { type Level, LEVELS } from '../levels.ts';
 import { compareWithBruteForce, describeFirstDifference } from '../testing/compare.ts';
 import { randomTransactions } from '../testing/random-transactions.ts';
+import { recordingOf } from '../testing/recording-of.ts';
 import { TransactionsChecker, type TransactionsDetails } from '../transactions.ts';
+import { RegisterHistory } from './history.ts';
 
 function checkHistory(ops: readonly Op[], level?: Level) {
   const checker = new TransactionsChecker(level);
@@ -123,4 +125,10 @@ test('a violation that no single order of writes shows is proven case by case', 
     T8 read 1 from a, which T3 wrote, so T8 came after T3.
     … and 8 more steps."
   `);
+});
+
+test('a value that a failed and a committed transaction both wrote is no aborted read', () => {
+  expect(
+    new RegisterHistory(recordingOf('0! w:x:1; 1 w:x:1 w:x:2; 2 r:x:1')).versions.misreads,
+  ).toMatchObject([{ name: 'intermediate read', other: 1 }]);
 });

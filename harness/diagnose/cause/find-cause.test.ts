@@ -393,13 +393,15 @@ describe('a swap', () => {
   const fillers = (prefix: string, length: number) =>
     Array.from({ length }, (_, nth) => ({ name: `${prefix}${nth}`, writes: 'own' }));
 
-  test('is found if only a pause between a check and its action fails, however often the data is used afterwards', async () => {
+  test('is found if only a pause between a check and its action fails, and that is the third last conflict', async () => {
     const script: Script = {
       threads: [
         [
           ...fillers('before', 10),
           { name: 'check', reads: 'stock' },
           { name: 'act', writes: 'stock' },
+          { name: 'count', reads: 'stock' },
+          { name: 'report', reads: 'stock' },
           ...fillers('after', 20),
         ],
         [{ name: 'early', writes: 'stock' }, ...[...'abc'].map((name) => ({ name, writes: 'stock' }))],

@@ -8,7 +8,7 @@ import { describe, expect, test } from 'vitest';
 import { Budget } from '../budget.ts';
 import { makeOutcomeUnknown } from '../counterexample/prefix.ts';
 import type { Model, Operation } from '../model.ts';
-import { kv } from '../models/kv.ts';
+import { kv, type KvInput, type KvOutput } from '../models/kv.ts';
 import { register } from '../models/register.ts';
 import { isLinearizable } from '../testing/brute-force.ts';
 import { Random } from '../testing/random.ts';
@@ -90,4 +90,23 @@ describe.each(Object.entries(OPERATION_MIXES))('%s', (_, mix) => {
       expect(tally.invalid).toBeGreaterThan(RUNS / 20);
     },
   );
+});
+
+/** The operations run one after another. */
+const inSequence = <I, O>(...steps: readonly (readonly [I, O])[]): Operation<I, O>[] =>
+  steps.map(([input, output], id) => ({ id, process: 0, input, output, call: 2 * id, return: 2 * id + 1 }));
+
+test('a text that ends like two appends is decided if only one of them has a start that was written', () => {
+  const history = inSequence<KvInput, KvOutput>(
+    [{ f: 'append', value: 'abb' }, {}],
+    [{ f: 'get' }, { value: 'abb' }],
+    [{ f: 'append', value: 'b' }, {}],
+  );
+  expect(createZonesAlgorithm(kv(), { operations: history }, new Budget({})).run().kind).toBe('valid');
+});
+
+test('an effect that rejects a state which the model accepts proves no violation', () => {
+  const history = inSequence<KvInput, KvOutput>([{ f: 'cas', value: [null, 'a'] }, { ok: false }]);
+  const lenient: ReturnType<typeof kv> = { ...kv(), step: (state) => state };
+  expect(createZonesAlgorithm(lenient, { operations: history }, new Budget({})).run().kind).toBe('undecided');
 });

@@ -180,6 +180,11 @@ testReports(MOCHA, [
 
 testReports(NODE_TEST, [
   [
+    'diagnostics may be indented further than their marker',
+    'not ok 1 a\n  ---\n    message: lost',
+    { failures: [{ message: 'lost' }] },
+  ],
+  [
     'a plan counts its failures, but no expected one',
     'hello\n1..5\nok 1 a\nnot ok 2 b\nnot ok 3 c # TODO\nnot ok 4 d\nok',
     { passedTests: named('a'), failureTotals: [2], hasEndedEarly: false, ends: lines(2, 6) },
