@@ -19,6 +19,7 @@ import {
   noIdleStart,
   untilFailureMoves,
   untilTheFailure,
+  withoutLoad,
 } from './leaps.ts';
 import { fewerNodes } from './nodes.ts';
 import {
@@ -53,9 +54,13 @@ const LARGE_GAP_SHARE = 0.1;
 const FEW_OPERATIONS = 6;
 /** A run of a program that is shorter than this many ms costs only its start. */
 const SHORT_RUN_MS = 100;
+/** Up to this many ms, a run with few operations costs mostly its start, so shortening it saves later tries little. */
+const CHEAP_RUN_MS = 3000;
 
 /** Any removal changes the timing, so a candidate gets three runs. */
 const patiently = (pass: Pass): Pass => ({ ...pass, retries: 2 });
+
+const cosmetic = (pass: Pass): Pass => ({ ...pass, turn: 'cosmetic' });
 
 const onlyIf = (applies: (from: FailingRun) => boolean, ...passes: readonly Pass[]): readonly Pass[] =>
   passes.map((pass) => ({
@@ -121,15 +126,27 @@ export function selectShrinkPasses(
   ];
 }
 
-/** Returns the passes for a program under the tracer. Even its shortest run costs a start of the cluster, so each try counts. */
+/**
+ * Returns the passes for a program under the tracer. Even its shortest run costs a start of the cluster, so each try counts.
+ *
+ * Operations, faults and nodes are removed before the remaining faults are narrowed and shortened. A fault that has become
+ * barely sufficient needs operations that the original did not, and each such change would make all other passes try again.
+ */
 function tracedProgramPasses(finding: SoughtFinding, leastNodes: number): readonly Pass[] {
   const hasManyOperations = (from: FailingRun): boolean => measurePlanSize(from).ops > FEW_OPERATIONS;
   const hasSeveralFaults = (from: FailingRun): boolean => measurePlanSize(from).faults > 1;
   const isLong = ({ plan }: FailingRun): boolean => plan.time > SHORT_RUN_MS;
+  const isCostly = (from: FailingRun): boolean =>
+    from.plan.time > CHEAP_RUN_MS || (isLong(from) && hasManyOperations(from));
+  const hasFewOperations = (from: FailingRun): boolean => !hasManyOperations(from);
+  const hasOperations = (from: FailingRun): boolean => measurePlanSize(from).ops > 0;
   const drawsHolds = ({ plan: { holds } }: FailingRun): boolean =>
     holds === true || (typeof holds === 'object' && holds.list === undefined);
   return [
-    ...onlyIf((from) => isLong(from) || hasManyOperations(from), aroundTheFailure(finding, false)),
+    ...onlyIf(
+      (from) => (isLong(from) && hasOperations(from)) || hasManyOperations(from),
+      aroundTheFailure(finding, false),
+    ),
     untilTheFailure(finding),
     noHolds,
     ...onlyIf(drawsHolds, patiently(aroundTheFailure(finding, true))),
@@ -141,6 +158,7 @@ function tracedProgramPasses(finding: SoughtFinding, leastNodes: number): readon
     fewerLanes,
     patiently(fewerLanes),
     patiently(explicitPlanPass),
+    withoutLoad(finding),
     ...onlyIf(hasManyOperations, aroundTheProof(finding), thinAroundCounterexample),
     // Each change may move the failure, and what now comes after it would cost tries of its own.
     untilTheFailure(finding),
@@ -148,7 +166,7 @@ function tracedProgramPasses(finding: SoughtFinding, leastNodes: number): readon
     earlierMoments,
     fewerHolds,
     fewerBranches,
-    ...onlyIf(isLong, shorterRun),
+    ...onlyIf(isCostly, shorterRun),
     // A race between the operations of the proof may need several schedules, which are cheap for so short a plan.
     ...onlyIf(
       hasManyOperations,
@@ -158,16 +176,20 @@ function tracedProgramPasses(finding: SoughtFinding, leastNodes: number): readon
       everySecondOperation,
       fewerKeys,
     ),
-    ...onlyIf(isLong, closeGaps(LARGE_GAP_SHARE)),
-    simplerFaults,
+    ...onlyIf(isCostly, closeGaps(LARGE_GAP_SHARE)),
     ...onlyIf(hasManyOperations, untilFailureMoves(fewerOperations)),
-    ...onlyIf((from) => !hasManyOperations(from), eachOperation),
+    ...onlyIf(hasFewOperations, eachOperation),
     removeUnusedIds,
     fewerNodes(leastNodes),
     ...onlyIf(hasManyOperations, { ...fewerClients, turn: 'last' }),
     { ...patiently(fewerFaults), turn: 'last' },
-    { ...noIdleStart, turn: 'cosmetic' },
-    { ...roundAllTimes([100, 10, 1]), turn: 'cosmetic' },
+    cosmetic(simplerFaults),
+    ...onlyIf(isLong, cosmetic(shorterRun), cosmetic(closeGaps(LARGE_GAP_SHARE))),
+    // An operation may only have filled a gap.
+    ...onlyIf(hasFewOperations, { ...eachOperation, turn: 'last' }),
+    // In a long plan, `closeGaps` has tried this.
+    ...onlyIf((from) => !isLong(from), cosmetic(noIdleStart)),
+    cosmetic(roundAllTimes([100, 10, 1])),
   ];
 }
 

@@ -56,6 +56,16 @@ export const untilTheFailure = (finding: SoughtFinding): Pass => ({
   },
 });
 
+/** A broken invariant or a crash cites no operation, and faults alone often cause it. */
+export const withoutLoad = (finding: SoughtFinding): Pass => ({
+  name: 'no operations',
+  async shrink(from, attempt) {
+    const { operations = [] } = from.plan.workload;
+    const isWorthTrying = operations.length > 0 && proofOperations(from.run, finding).length === 0;
+    return (isWorthTrying ? await attempt(replaceOperations(from.plan, [])) : undefined) ?? from;
+  },
+});
+
 /** Keeps the operations of the proof, or those around them, at their times and with all faults. */
 export const aroundTheProof = (finding: SoughtFinding): Pass => ({
   name: 'all but the counterexample',
