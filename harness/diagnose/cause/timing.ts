@@ -195,10 +195,11 @@ async function proveDelayOf(
     holds,
     window,
     pauses: [{ point: own[index]!.point, quiet: 0, until }],
+    timers: { from: own[index]!.time, until },
   });
   /** A delay that is too early only postpones the timer. */
   const expiredTimer = async (index: number): Promise<TimerRecord | undefined> => {
-    const { timers } = await trials.run({ ...delayedAt(index), timers: { from: own[index]!.time, until } });
+    const { timers } = await trials.run(delayedAt(index));
     return timers
       .filter((other) => deadlineOf(other) < until && isAlike(other, timer, heldTime))
       .sort((one, other) => Math.abs(one.time - timer.time) - Math.abs(other.time - timer.time))[0];

@@ -12,7 +12,7 @@ export const ORDER_FILE = 'order.json';
 /** Stops the thread that reaches a point. That ends the pause before it, whose thread then runs first. */
 export interface Pause {
   readonly point: number;
-  /** The pause ends when no other thread has reached a point for this long. */
+  /** The pause ends when no other thread has reached a point for this long. With 0, only a listing has all later points. */
   readonly quiet: number;
   /** It does not end before this time. */
   readonly until?: number | undefined;
@@ -46,7 +46,7 @@ export interface OrderOptions {
   readonly lengthens?:
     | { readonly timer: number; readonly by: number; readonly withPeers?: boolean | undefined }
     | undefined;
-  /** Takes the stacks of the operations with these indices, and of the timer with this number. */
+  /** Takes the stacks of the operations with these indices, and of the timer with this number. Later operations may be missing. */
   readonly locates?: { readonly operations?: readonly number[]; readonly timer?: number } | undefined;
   readonly listsSteps?: boolean | undefined;
 }

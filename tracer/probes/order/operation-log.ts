@@ -34,11 +34,17 @@ export class OperationLog implements ThreadResumingTool {
   readonly #lastOperations = new WeakMap<Thread, Operation>();
   readonly #calls = new WeakMap<Thread, PendingCall>();
   #stopsInStretch = 0;
+  #locatedCount = 0;
 
   constructor(world: World, places: Places, located: readonly number[] = []) {
     this.#world = world;
     this.#places = places;
     this.#located = new Set(located);
+  }
+
+  /** Whether stacks were asked for, and all have been taken. */
+  get hasLocatedAll(): boolean {
+    return this.#located.size > 0 && this.#locatedCount === this.#located.size;
   }
 
   /** Call when a thread passes a point: a site, or else the system call that begins its step. */
@@ -109,8 +115,10 @@ export class OperationLog implements ThreadResumingTool {
     const actor = actorOf(thread, breakpoints.getAddressSpace(thread.process));
     const operation = { ...effect, actor, point, time: clock.now / MILLISECOND, step: log.steps };
     const data = effect.objects.find(({ kind }) => kind === 'memory');
-    if (this.#located.has(this.#operations.length))
+    if (this.#located.has(this.#operations.length)) {
       this.#places.take(operation, thread, effect.kind === 'syscall', data && Number(data.name));
+      this.#locatedCount++;
+    }
     if (this.#operations.length < MAX_OPERATIONS) this.#operations.push(operation);
     this.#lastOperations.set(thread, operation);
     return operation;

@@ -42,6 +42,11 @@ export class Pauses {
     );
   }
 
+  /** Whether no further point can begin or extend a pause. */
+  get areFixed(): boolean {
+    return this.#planned.length === 0 || this.#started[this.#planned.length - 1]?.quiet === 0;
+  }
+
   /** Call when a thread has reached a point. Returns whether it was paused before it. */
   onPoint(thread: Thread, point: number): boolean {
     const { now } = this.#world.clock;

@@ -143,6 +143,9 @@ export class Points implements Probe, Observer {
     const isLast = point >= 0 && thread.process.id === endsWith?.pid && thread.number === endsWith.thread;
     if (isLast || this.#pauses.areOver)
       this.#passesToEnd = Math.min(this.#passesToEnd, isLast || this.#log === undefined ? 0 : LAST_PASSES);
+    // Points are most of a run's cost, so they end once they can neither change the run nor add to its answer.
+    const isAnswered = this.#log === undefined ? this.#pauses.end >= 0 : this.#log.hasLocatedAll;
+    if (isAnswered && this.#pauses.areFixed) this.#passesToEnd = 0;
   }
 
   #updatePhase(): void {
