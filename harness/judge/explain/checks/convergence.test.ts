@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
+import { judgeCatchUp, type CatchUpReport } from '../../../../checkers/run/catch-up.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import type { Json, Op } from '../../../../history/op.ts';
+import { narrowToKind } from '../../findings/narrow.ts';
 import { CheckExplainer } from './index.ts';
 
 const LAG = {
@@ -11,7 +13,7 @@ const LAG = {
   reached: 3,
   target: 4,
   state: 'stalled',
-};
+} as const;
 const START = { process: 'nemesis-0', f: 'power-loss.start', time: 2e9 };
 const SILENT_LOSS_OF_LEADER: readonly Op[] = [
   { ...START, index: 0, type: 'invoke', value: { target: 'leader', silent: true } },
@@ -57,4 +59,22 @@ test.each<[string, string, Json, RegExp]>([
   const { pattern, sentences } = explainer.finish();
   expect(pattern).toBe(kind);
   expect(sentences.join(' ')).toMatch(text);
+});
+
+test.each([
+  ['node left behind', 'but n3 made no progress'],
+  ['node without a role', 'but n2 made no progress'],
+])('of two stalled nodes, “%s” is explained with its own', (kind, text) => {
+  const lagging = [LAG, { node: 'n2', leader: 'n1', role: null, state: 'stalled' }] as const;
+  const catchUp: CatchUpReport = { within: 60_000, isVirtual: true, lagging };
+  const check: CheckResult = {
+    checker: 'recovery',
+    verdict: 'valid',
+    summary: '',
+    details: { catchUp },
+    ...judgeCatchUp(catchUp),
+  };
+  const { pattern, sentences } = new CheckExplainer(narrowToKind(check, kind)!).finish();
+  expect(pattern).toBe(kind);
+  expect(sentences.join(' ')).toContain(text);
 });

@@ -3,15 +3,19 @@ import { detailsOf } from '../../../../checkers/details.ts';
 import { describeLag, type LaggingNode } from '../../../../checkers/run/catch-up.ts';
 import { describeDifference } from '../../../../checkers/run/replicas.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
+import { kindOfLag } from '../../findings/narrow.ts';
 import { capitalize, type ViolationExplainer } from './topic.ts';
 
 const MAX_SHOWN_KEYS = 3;
 
 export function catchUpExplainer(check: CheckResult): ViolationExplainer {
   const { lagging = [], within = 0 } = detailsOf([check], 'recovery')?.catchUp ?? {};
-  const stalled = lagging.filter(({ state }) => state === 'stalled');
+  const allStalled = lagging.filter(({ state }) => state === 'stalled');
+  // The check's first finding is that of its first node.
+  const [kind = ''] = allStalled.map(kindOfLag);
+  const stalled = allStalled.filter((one) => kindOfLag(one) === kind);
   const nodes = stalled.map(({ node }) => node);
-  return explainerOf(stalled.length > 0, 'node left behind', withLeaders(stalled), [
+  return explainerOf(stalled.length > 0, kind, withLeaders(stalled), [
     ...stalled.map((one) => `After the final write, ${describeLag(one)}.`),
     `The cluster accepted further writes, but ${nodes.join(' and ')} made no progress in ${within / 1000} s without a fault.`,
     'If such a node holds no data, give it a list of its own in `system.replicaGroups`.',
