@@ -1,5 +1,6 @@
 /** `why.json`: what `faultline why` found out about a run. Times are in ms since the start of the run. */
-import { readFileSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { causeSchema } from './cause.ts';
@@ -210,16 +211,37 @@ export function isDecided({ cause, broken, proof, timeline, factors }: WhyReport
   );
 }
 
-/** An interrupted analysis does not replace a complete one. Returns whether it was saved. Throws file system errors. */
+/** Returns the name of the file that keeps a finding's report once `why.json` is about another finding. */
+export const earlierWhyFile = (signature: string): string =>
+  `why-${createHash('sha256').update(signature).digest('hex').slice(0, 8)}.json`;
+
+/**
+ * `why.json` always gets the latest report, because scripts read it after the command. An interrupted analysis does not
+ * replace a complete one of its finding. Returns whether it was saved. Throws file system errors.
+ */
 export function saveWhy(folder: string, report: WhyReport): boolean {
-  if (report.interrupted && readWhy(folder)?.interrupted === false) return false;
-  replaceFileAtomically(join(folder, WHY_FILE), `${JSON.stringify(report, null, 2)}\n`);
+  const { signature } = report.finding;
+  if (report.interrupted && readWhy(folder, signature)?.interrupted === false) return false;
+  const write = (name: string, saved: WhyReport): void =>
+    replaceFileAtomically(join(folder, name), `${JSON.stringify(saved, null, 2)}\n`);
+  const previous = readWhy(folder);
+  if (previous !== undefined && previous.finding.signature !== signature)
+    write(earlierWhyFile(previous.finding.signature), previous);
+  write(WHY_FILE, report);
+  rmSync(join(folder, earlierWhyFile(signature)), { force: true });
   return true;
 }
 
-/** Returns undefined if `why` has not examined the run in `folder`, or if its file is damaged. */
-export function readWhy(folder: string): WhyReport | undefined {
-  const file = join(folder, WHY_FILE);
+/** Returns the report of the finding with this signature, or without one the latest. Undefined if it is missing or damaged. */
+export function readWhy(folder: string, signature?: string): WhyReport | undefined {
+  const latest = readReport(folder, WHY_FILE);
+  return signature === undefined || latest?.finding.signature === signature
+    ? latest
+    : readReport(folder, earlierWhyFile(signature));
+}
+
+function readReport(folder: string, name: string): WhyReport | undefined {
+  const file = join(folder, name);
   try {
     return isSafeFile(folder, file)
       ? whyReportSchema.parse(JSON.parse(readFileSync(file, 'utf8')))

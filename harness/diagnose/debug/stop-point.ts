@@ -18,6 +18,7 @@ import { RunFolder } from '../../store/run-folder.ts';
 import { formatWithCommas, formatRunTime as timeText } from '../../../platform/text/text.ts';
 import { nodeNames } from '../../plan/index.ts';
 import type { AnyRecording } from '../recording/open.ts';
+import { signatureOf } from '../../judge/findings/finding.ts';
 import { readWhy } from '../../store/why.ts';
 import { findBrokenInterval } from '../recording/broken-interval.ts';
 import type { PlanRecording } from '../recording/plan-recording.ts';
@@ -131,13 +132,14 @@ function brokenInvariant(
       (one) => (node ?? one.node) === one.node && (typeof at !== 'number' || Math.abs(at - one.from) < 1),
     );
   if (broken === undefined) return undefined;
-  const examined = readWhy(recording.folder)?.broken;
-  const isExamined = examined?.node === broken.node && examined.from === broken.from;
+  const examined = recording.findings
+    .map((finding) => readWhy(recording.folder, signatureOf(finding))?.broken)
+    .find((one) => one?.node === broken.node && one.from === broken.from);
   return {
     node: broken.node,
     moment: { time: broken.from },
     description: `${timeText(broken.from)}, before ${broken.node} breaks the invariant`,
-    hints: invariantHints(broken, isExamined ? examined.code : []),
+    hints: invariantHints(broken, examined === undefined ? [] : examined.code),
   };
 }
 

@@ -25,8 +25,8 @@ export async function replayNearby<Case extends BranchableCase>(
   onChanges(recording.changedInputs());
   recording.useOwnVariables();
   const anchor =
-    readWhy(recording.folder)?.timeline?.interval?.from.at ??
-    (recording.isDeterministic ? recording.failureTime() : 0);
+    (readWhy(recording.folder, signatureOf(finding)) ?? readWhy(recording.folder))?.timeline?.interval?.from
+      .at ?? (recording.isDeterministic ? recording.failureTime() : 0);
   const counts = { failed: 0, passed: 0, undecided: 0 };
   const kept: NearbyReplay['kept'][number][] = [];
   for (let seed = 1; seed <= count && !signal.aborted; seed++) {

@@ -10,7 +10,15 @@ import { analyze } from '../../../diagnose/why/analysis.ts';
 import { withTarget } from '../../../diagnose/why/targets.ts';
 import { signatureOf } from '../../../judge/findings/finding.ts';
 import { RunFolder } from '../../../store/run-folder.ts';
-import { isDecided, saveWhy, WHY_FILE, type WhyAnswers, type WhyReport } from '../../../store/why.ts';
+import {
+  earlierWhyFile,
+  isDecided,
+  readWhy,
+  saveWhy,
+  WHY_FILE,
+  type WhyAnswers,
+  type WhyReport,
+} from '../../../store/why.ts';
 import {
   changedInputLines,
   otherBuildLines,
@@ -129,9 +137,14 @@ export async function why(
 function saveAndDescribe(folder: string, path: string, report: WhyReport): string {
   try {
     const shown = realpathSync(path) === folder ? path : relative(process.cwd(), folder);
-    return saveWhy(folder, report)
-      ? `saved as ${join(shown, WHY_FILE)}`
-      : `${WHY_FILE} keeps the earlier result`;
+    const { signature } = report.finding;
+    const previous = readWhy(folder)?.finding.signature ?? signature;
+    if (!saveWhy(folder, report))
+      return `${previous === signature ? WHY_FILE : earlierWhyFile(signature)} keeps the earlier result`;
+    const saved = `saved as ${join(shown, WHY_FILE)}`;
+    return previous === signature
+      ? saved
+      : `${saved}; the result for ${shellWord(previous)} is now ${earlierWhyFile(previous)}`;
   } catch (error) {
     return `${WHY_FILE} could not be saved: ${(error as Error).message}`;
   }

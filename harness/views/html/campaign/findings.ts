@@ -43,8 +43,8 @@ export function listCampaignFindings(campaign: StoredCampaign): readonly Campaig
     const runs = listRecordedRuns(campaign, group);
     const shrunkCase = runs.map((run) => findShrunkCase(run, group)).find((found) => found !== undefined);
     const [examined] = [...runs, ...(shrunkCase ? [shrunkCase.run] : [])]
-      .map((run) => ({ run, whyReport: readWhy(run.folder.path) }))
-      .filter(({ whyReport }) => whyReport?.finding.signature === signature)
+      .map((run) => ({ run, whyReport: readWhy(run.folder.path, signature) }))
+      .filter(({ whyReport }) => whyReport !== undefined)
       .sort(
         (a, b) =>
           necessaryFactors(b).length - necessaryFactors(a).length || b.whyReport!.runs - a.whyReport!.runs,
