@@ -7,6 +7,7 @@
  */
 import { FaultLog, type Fault } from '../../../../checkers/run/faults.ts';
 import { ErrorCounts } from '../../../../checkers/run/function-outcomes.ts';
+import { isObject } from '../../../../history/json.ts';
 import { isClientOp, type Op } from '../../../../history/op.ts';
 import { DECLINED_ERRORS } from '../../../../systems/programs/kit/outcome.ts';
 
@@ -17,6 +18,15 @@ const HOPELESS = { errors: 20, span: 10e9 } as const;
 const RECENT_NS = 1e9;
 /** With these, the server has answered correctly. */
 const ANSWERS: ReadonlySet<string | undefined> = new Set([...Object.values(DECLINED_ERRORS), 'conflict']);
+
+/** A link that loses a larger share of its packets can act as a partition. */
+const MAX_MILD_LOSS = 0.1;
+
+/** A slow or slightly lossy link may last for the whole run, and does not explain why every attempt fails. */
+function isMild({ name, parameters }: Fault): boolean {
+  if (name !== 'packet') return name === 'delay';
+  return isObject(parameters) && Number(parameters['loss']) <= MAX_MILD_LOSS;
+}
 
 export interface ProspectListener {
   areAllNodesUp(): boolean;
@@ -57,8 +67,7 @@ export class Prospects {
   #pushFault(op: Op): void {
     const fault = this.#faultLog.push(op);
     if (fault === undefined) return;
-    // A slow link may last for the whole run, and does not explain an error.
-    if (['starting', 'on'].includes(fault.outcome) && fault.name !== 'delay') this.#activeFaults.add(fault);
+    if (['starting', 'on'].includes(fault.outcome) && !isMild(fault)) this.#activeFaults.add(fault);
     else this.#activeFaults.delete(fault);
     const isUnhealed =
       fault.outcome === 'stopped' && !fault.isUndone && fault.tookEffect !== true && !fault.isIdle;
