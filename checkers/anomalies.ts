@@ -30,11 +30,11 @@ const ANOMALY_BY_ELEMENT_CLASS = {
 
 export type ElementClass = keyof typeof ANOMALY_BY_ELEMENT_CLASS;
 
-/** Describes `count` elements of a class, such as `3 lost elements (7)`. */
+/** Describes `count` elements of a class, such as `3 lost elements (including 7)`. */
 export function elementAnomaly(name: ElementClass, count: number, example: Json): Anomaly {
   return {
     kind: ANOMALY_BY_ELEMENT_CLASS[name],
-    summary: `${plural(count, `${name} element`)} (${formatValue(example)})`,
+    summary: `${plural(count, `${name} element`)} (${count > 1 ? 'including ' : ''}${formatValue(example)})`,
   };
 }
 

@@ -100,7 +100,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      6 0 invoke drain
      7 0 ok     drain []`,
     'invalid',
-    /2 lost elements \(1\)/,
+    /2 lost elements \(including 1\)/,
   ],
   [
     'unknown: a drain of unknown outcome may have taken all',

@@ -96,6 +96,7 @@ test.each<[string, CheckerName, readonly Step[], readonly boolean[]]>([
     [true],
   ],
   ['set-full: …: # lost element (#)', 'set-full', LOST_ELEMENT_STEPS, [true]],
+  ['set-full: …: # phantom elements (#)', 'set-full', [['read', 'b', [8, 9]]], [true]],
   ['set-full: …: # lost element (#)', 'set-full', [...LOST_ELEMENT_STEPS, ['read', 'b', [9]]], [true, false]],
   [
     'set-full: …: # lost element (#), # phantom element (#)',

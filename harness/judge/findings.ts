@@ -64,6 +64,7 @@ export function findingsOf({ checks, explanation }: CheckedRun): readonly Findin
 function restoreLegacyWording(summary: string): string {
   return summary
     .replace(/^(not linearizable.*?): no valid order allows /s, '$1: nothing explains ')
+    .replaceAll(' elements (including ', ' elements (')
     .replace(/( generated more than once): id (.*) was returned /s, '$1: $2 ');
 }
 
