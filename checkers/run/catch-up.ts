@@ -27,6 +27,10 @@ export type CatchUpReport = {
   readonly lagging: readonly LaggingNode[];
 };
 
+/** Returns the kind of finding that the check `recovery` reports if this node has stalled. */
+export const kindOfLag = ({ field }: LaggingNode): string =>
+  field === undefined ? 'node without a role' : 'node left behind';
+
 /** Returns what the report changes in the result of a run that has otherwise recovered. */
 export function judgeCatchUp({
   within,
@@ -40,11 +44,11 @@ export function judgeCatchUp({
   const result = invalidResultFields(
     firstOfEachKind(
       stalled.map((one) => {
-        const kind = one.field === undefined ? 'node without a role' : 'node left behind';
+        const kind = kindOfLag(one);
         return {
           kind,
           summary: `${kind} ${period}: ${stalled
-            .filter(({ field }) => !field === !one.field)
+            .filter((other) => kindOfLag(other) === kind)
             .map(describeLag)
             .join('; ')}`,
         };

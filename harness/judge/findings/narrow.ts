@@ -1,16 +1,12 @@
 /** Separates the evidence of one finding from that of a check's other findings. */
 import { violationDetailsOf } from '../../../checkers/details.ts';
 import { resultSummary } from '../../../checkers/linearizable/details.ts';
-import type { LaggingNode } from '../../../checkers/run/catch-up.ts';
+import { kindOfLag } from '../../../checkers/run/catch-up.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 
 type Check = Pick<CheckResult, 'checker' | 'verdict' | 'summary' | 'anomalies'> & {
   readonly details: unknown;
 };
-
-/** Returns the kind of finding that the check `recovery` reports if this node has stalled. */
-export const kindOfLag = ({ field }: LaggingNode): string =>
-  field === undefined ? 'node without a role' : 'node left behind';
 
 /** Returns the check as if `kind` were its only finding, or undefined if its details mix that finding with others. */
 export function narrowToKind<T extends Check>(check: T, kind: string | undefined): T | undefined {

@@ -1,9 +1,8 @@
 /** Explains the nodes that did not converge by the end of a run. */
 import { detailsOf } from '../../../../checkers/details.ts';
-import { describeLag, type LaggingNode } from '../../../../checkers/run/catch-up.ts';
+import { describeLag, kindOfLag, type LaggingNode } from '../../../../checkers/run/catch-up.ts';
 import { describeDifference } from '../../../../checkers/run/replicas.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
-import { kindOfLag } from '../../findings/narrow.ts';
 import { capitalize, type ViolationExplainer } from './topic.ts';
 
 const MAX_SHOWN_KEYS = 3;
