@@ -8,6 +8,7 @@ import { NonVacuityChecker } from './non-vacuity.ts';
 test.each<[end: string, verdict: string, summary: string]>([
   ['', 'valid', '1 ok ops'],
   ['2 runner info cut-off', 'unknown', 'ended before its final operations had finished'],
+  ['2 runner info gave-up', 'unknown', 'the workload was ended early'],
   ['2 host info lost', 'unknown', 'lost control of a node'],
   ['2 nemesis-0 invoke pause.start', 'unknown', 'never became active'],
 ])('a run that ends with "%s" is %s', (end, verdict, summary) => {

@@ -98,6 +98,7 @@ export class NonVacuityChecker implements Checker {
   #endedEarly: number | undefined;
   #hasOverrun = false;
   #isCutOff = false;
+  #hasGivenUp = false;
   #lastOpTime = 0;
   /** Times of the first and the last client operation before the final reads. */
   #firstOpTime: number | undefined;
@@ -137,6 +138,7 @@ export class NonVacuityChecker implements Checker {
       this.#diagnosis.push(op);
       if (op.process === 'runner' && op.f === 'ended-early') this.#endedEarly = op.time;
       if (op.process === 'runner' && op.f === 'step-limit') this.#hasOverrun = true;
+      if (op.process === 'runner' && op.f === 'gave-up') this.#hasGivenUp = true;
       if (op.process === 'runner' && op.f === 'cut-off') this.#isCutOff = true;
       if (op.process === 'runner' && op.f === 'final-reads') this.#isInFinalReads = true;
       if (op.process === 'host' && (op.f === 'node.exited' || op.f === 'node.halted'))
@@ -180,6 +182,8 @@ export class NonVacuityChecker implements Checker {
       ...doubtful.filter((fault) => !isUnhealed(fault)).flatMap(missingEffectProblems),
       ...this.#missingMarks(),
     ];
+    if (this.#hasGivenUp && causes.length === 0)
+      lacks.unshift('the workload was ended early, because a fault could not be healed');
     if (this.#isCutOff && lacks.length === 0)
       lacks.push('the run was ended before its final operations had finished');
     const hasFailedAlways =

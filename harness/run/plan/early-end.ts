@@ -37,6 +37,10 @@ export function watchForEarlyEnd(
     history.record({ process: 'runner', type: 'info', f: 'cut-off' });
     abort();
   };
+  const giveUp = (): void => {
+    history.record({ process: 'runner', type: 'info', f: 'gave-up' });
+    endLoad();
+  };
   let isHopeless = false;
   let isLoadOver = false;
   const prospects = new Prospects({
@@ -46,7 +50,7 @@ export function watchForEarlyEnd(
       // In real time a slow machine may be the reason, and a plan that lists its operations may mean them to fail.
       if (isHopeless || !hosts[plan.host].isVirtual || plan.workload.operations !== undefined) return;
       isHopeless = true;
-      cancels.push(timeline.setImmediate(endLoad));
+      cancels.push(timeline.setImmediate(giveUp));
     },
   });
   if (cutOff?.at !== undefined) cancels.push(timeline.setTimer(cutOff.at - timeline.now(), cut));

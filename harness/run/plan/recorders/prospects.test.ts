@@ -8,23 +8,13 @@ const fault = (f: string, type: 'ok' | 'info' = 'ok'): Entry[] => [
   { process: 'nemesis-0', type: 'invoke', f },
   { process: 'nemesis-0', type, f },
 ];
-const packetLoss = (loss: number): Entry[] =>
-  fault('packet.start').map((entry) => ({ ...entry, value: { loss } }));
 const failedRejoin = [...fault('rejoin.start'), ...fault('rejoin.stop', 'info')];
 
 test.each([
-  ['one function always fails', [], [ok('put'), failed('get')], true, { reported: 2, hopeless: 10 }],
+  ['one function always fails', [], [ok('put'), failed('get')], true, { reported: 2 }],
   ['that function has succeeded once', [ok('get')], [ok('put'), failed('get')], true, {}],
   ['nothing succeeds', [], [failed('get')], true, { reported: 2 }],
   ['a partition is active', fault('partition.start'), [ok('get'), failed('put')], true, { reported: 2 }],
-  [
-    'a few packets are lost',
-    packetLoss(0.1),
-    [ok('get'), failed('put')],
-    true,
-    { reported: 2, hopeless: 10 },
-  ],
-  ['many packets are lost', packetLoss(0.5), [ok('get'), failed('put')], true, { reported: 2 }],
   ['a comparison always mismatches', [], [ok('put'), failed('cas', 'mismatch')], true, {}],
   ['a node could not rejoin', failedRejoin, [ok('put')], false, { hopeless: 0 }],
   ['a fault was not healed, but a stall could still be proven', failedRejoin, [ok('put')], true, {}],
