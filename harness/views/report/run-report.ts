@@ -4,11 +4,13 @@ import { join } from 'node:path';
 import { isClientOp } from '../../../history/op.ts';
 import { readOps } from '../../../history/reader.ts';
 import { OperationFinder } from '../../judge/explain/messages/asked.ts';
+import { findingsOf } from '../../judge/findings.ts';
+import { signatureOf } from '../../judge/findings/finding.ts';
 import { logEpochOf } from '../../store/log-epoch.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
-import { readWhy } from '../../store/why.ts';
+import { readWhy, type WhyReport } from '../../store/why.ts';
 import { formatWithCommas } from '../../../platform/text/text.ts';
 import { counterexampleOf, truncateText, modelOf } from './counterexample.ts';
 import { diagramsOf } from './diagrams.ts';
@@ -75,7 +77,7 @@ export async function renderRunReport(
       ...diagnosticCommands(folder, verdict),
     ],
     stacks: readStackLines(folder.path),
-    whyReport: readWhy(folder.path),
+    whyReport: whyOfFirstFinding(folder, verdict),
     proofs: proofsForHtmlReport(verdict.checks),
     logs: selectLogs(folder.nodes, logEpochOf(folder.path, verdict) ?? 0, timesOfInterest(run)),
     logLinks: Object.fromEntries(logLinks),
@@ -83,6 +85,11 @@ export async function renderRunReport(
     planText: readFileSync(folder.plan, 'utf8'),
     environment: verdict.environment,
   });
+}
+
+/** The page explains the first finding, so it shows the cause of another only if `why` has not examined that one. */
+function whyOfFirstFinding({ path }: RunFolder, verdict: RunVerdict): WhyReport | undefined {
+  return readWhy(path, findingsOf(verdict).map(signatureOf)[0]) ?? readWhy(path);
 }
 
 async function readRunHistory(

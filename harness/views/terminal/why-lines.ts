@@ -241,13 +241,19 @@ export function nextStepLines(
   const { from, to } = interval;
   const run = shellWord(path);
   const timeOf = (ms: number): string => `${Number(ms.toFixed(3))}ms`;
+  const nodeOption = (name: string | undefined): string =>
+    name === undefined ? '' : ` --node ${printableLine(shellWord(name))}`;
   // A node that a fault stops would next run after the fault, so `debug` then starts at the failing operation.
-  const moment =
-    !place && timeline!.events.some(({ kind }) => kind === 'fault') ? '' : ` --at ${timeOf(from.at)}`;
-  const node = broken ? ` --node ${printableLine(shellWord(broken.node))}` : '';
+  const hasFault = !place && timeline!.events.some(({ kind }) => kind === 'fault');
+  // By itself, `debug` may choose the node of another finding.
+  const operation = place
+    ? proof?.operations.find((one) => one.from === place.from)
+    : proof?.operations.at(-1);
+  const start = hasFault ? operation?.from : from.at;
+  const moment = start === undefined ? '' : ` --at ${timeOf(start)}`;
   return [
-    `timeline:      faultline trace ${run}${node} --time ${timeOf(from.at)}..${timeOf(to.at)}${isTraced ? ' --syscalls' : ''}`,
-    ...(isTraced ? debuggerLines(`${run}${node}${moment}`) : []),
+    `timeline:      faultline trace ${run}${nodeOption(broken?.node)} --time ${timeOf(from.at)}..${timeOf(to.at)}${isTraced ? ' --syscalls' : ''}`,
+    ...(isTraced ? debuggerLines(`${run}${nodeOption(broken?.node ?? operation?.node)}${moment}`) : []),
   ];
 }
 
