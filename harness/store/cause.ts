@@ -57,6 +57,8 @@ export const causeSchema = z.discriminatedUnion('kind', [
       call: z.string().optional(),
       duration: z.number(),
       lengthened: z.number(),
+      /** Set if the actor set several timers of this duration. */
+      isRepeated: z.boolean().optional(),
       stack: stackSchema,
     }),
     late: z.object({ actor: z.string(), stack: stackSchema }),

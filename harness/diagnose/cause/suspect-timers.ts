@@ -4,6 +4,7 @@ import { actorKey, isBy } from './operations.ts';
 
 const MAX_TIMERS = 8;
 const MAX_TIMERS_OF_KIND = 4;
+const MIN_REPETITIONS = 3;
 
 export type Suspect = TimerRecord & { readonly withPeers?: boolean };
 
@@ -43,4 +44,12 @@ export function firstOfPeers(timers: readonly TimerRecord[]): Suspect[] {
       (timer) => timers.some((one) => follows(one, timer)) && !timers.some((one) => follows(timer, one)),
     )
     .map((timer) => ({ ...timer, withPeers: true }));
+}
+
+/** Returns whether `timer` may be the pause of a polling loop. A longer pause then helps only because it outlasts the loop's limit. */
+export function isRepeated(timer: TimerRecord, timers: readonly TimerRecord[]): boolean {
+  const alike = timers.filter(
+    (one) => isBy(timer.actor)(one) && one.duration.toPrecision(2) === timer.duration.toPrecision(2),
+  );
+  return alike.length >= MIN_REPETITIONS;
 }

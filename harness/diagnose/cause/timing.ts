@@ -14,7 +14,7 @@ import {
 } from '../../../tracer/index.ts';
 import type { Proof, TimingCause } from '../../store/cause.ts';
 import { actorKey, actorName, isBy, delaysEvent, libraryCallOf, ownStack } from './operations.ts';
-import { deadlineOf, firstOfPeers, suspectTimers, type Suspect } from './suspect-timers.ts';
+import { deadlineOf, firstOfPeers, isRepeated, suspectTimers, type Suspect } from './suspect-timers.ts';
 import { refuseTiming } from './refusals.ts';
 import type { Trial, TrialResult, Trials } from './trials.ts';
 
@@ -75,6 +75,7 @@ export async function findTiming(
         call: libraryCallOf(place),
         duration,
         lengthened: duration + late.lengthenedBy,
+        ...(isRepeated(timer, timers) && { isRepeated: true }),
         stack: ownStack(place),
       },
       late: { actor: late.event ?? actorName(late.actor, actor), stack: late.stack },

@@ -45,6 +45,11 @@ function timingLines({ timer, late, proof }: TimingCause): string[] {
     ),
     ...(late.stack.length === 0 ? [] : placeLines(`  ${late.actor} is late`, late.stack)),
     proofLine(proof, 'with that delay', `if the timer lasts ${lengthened}`),
+    ...(timer.isRepeated
+      ? [
+          'The timer is set repeatedly. If it is the pause of a polling loop, the limit of that loop is what is too short.',
+        ]
+      : []),
     'Wait for the event itself, or allow more time. With --allow-timing, such failures pass.',
   ];
 }
