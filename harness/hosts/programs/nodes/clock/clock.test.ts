@@ -168,7 +168,7 @@ describe.runIf(isSupported)('a program’s clock', () => {
   test('the clock can be changed while a program reads it continuously', async () => {
     const busy = Array.from(
       { length: 12 },
-      () => startProgram('bash', '--norc', '-c', 'while :; do : $EPOCHREALTIME; done').pid,
+      () => startProgram('bash', '--norc', '-c', 'while kill -0 $PPID; do : $EPOCHREALTIME; done').pid,
     );
     const clock = createProgramClock(() => busy);
     await clock.set({ offset: 1, rate: 1 });
