@@ -78,7 +78,7 @@ function findUnfinished(request: StartRequest): StartOrProblem {
     resumed,
     firstSeed: head.seed,
     earlier,
-    note: `resuming ${relative(process.cwd(), folder)}: ${plural(resumed.size, request.command === 'explore' ? 'seed' : 'run')} known`,
+    note: `resuming ${relative(process.cwd(), folder)}: ${plural(resumed.size, request.command === 'explore' ? 'seed' : 'run')} done`,
   };
 }
 

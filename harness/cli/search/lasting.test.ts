@@ -105,7 +105,7 @@ describe('a campaign that is killed at three random moments and resumed', { tags
         const resumed = await start(argumentsFor(killed, '--jobs', '1', '--resume'));
         expect([resumed.exitCode, resumed.stdout]).toEqual([
           1,
-          expect.stringMatching(/resuming .*: \d+ (?:seed|run)s known/),
+          expect.stringMatching(/resuming .*: \d+ (?:seed|run)s done/),
         ]);
       }
       expect(resultsIn(killed)).toEqual(resultsIn(whole));

@@ -42,7 +42,7 @@ export function formatCodeCoverage(code: CodeReport, isVerbose: boolean): readon
     ...(packages.some(({ neverEntered }) => neverEntered.length > 0)
       ? [`  full list: ${join(folder, COVERAGE_FILE_NAMES.neverEntered)}`]
       : enteredFunctions < functions
-        ? ['  the others have no names; to see them, test a build that is not stripped']
+        ? ['  the others have no names; if the build is stripped, test one that is not']
         : []),
     ...(code.hasLcov ? [`  lines: ${join(folder, COVERAGE_FILE_NAMES.lcov)}`] : []),
   ].map((line) => chalk.dim(printableLine(line)));

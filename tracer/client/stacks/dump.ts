@@ -6,6 +6,8 @@ import { join } from 'node:path';
 export const STACKS_FILE = 'stacks.json';
 /** Holds what is needed to unwind the dumps. */
 export const DUMPS_FOLDER = 'dumps';
+const DROPPED_STACKS_MESSAGE =
+  'only the first seed with this message kept its stacks; run this seed alone to see its own';
 
 export interface Frame {
   readonly function?: string | undefined;
@@ -100,7 +102,10 @@ export function pruneDumps(folder: string, isKept: (dump: Dump) => boolean): voi
 
 /** Removes what only unwinding needs, and keeps the list of the dumps. */
 export function dropStackImages(folder: string): void {
-  const dumps = readDumps(folder).map(({ stackImage: _, copies: __, symbols: ___, ...dump }) => dump);
+  const dumps = readDumps(folder).map(({ stackImage, copies: _, symbols: __, ...dump }) => {
+    const losesStacks = stackImage !== undefined && !dump.threads.some(({ frames }) => frames);
+    return losesStacks ? { ...dump, problem: DROPPED_STACKS_MESSAGE } : dump;
+  });
   rmSync(join(folder, DUMPS_FOLDER), { recursive: true, force: true });
   if (dumps.length > 0) writeDumps(folder, dumps);
 }
