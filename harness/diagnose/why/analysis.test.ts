@@ -20,6 +20,8 @@ interface FailureModel {
   /** The time at which each part first acts. Removing one changes the run from `divergenceTime` on. */
   readonly partStartTime?: number;
   readonly divergenceTime?: number;
+  /** The parts that are settings. The others are faults. */
+  readonly settings?: readonly string[];
   readonly keepsPrefix?: boolean;
   readonly isCheap?: boolean;
   /** Makes runs undecided. */
@@ -60,7 +62,7 @@ async function analyzeModel(model: FailureModel): Promise<WhyReport> {
     };
   };
   const factors = parts.map((name): Factor<Case> => ({
-    kind: 'fault',
+    kind: model.settings?.includes(name) ? 'setting' : 'fault',
     id: name,
     name,
     at: partStartTime,
@@ -74,8 +76,15 @@ async function analyzeModel(model: FailureModel): Promise<WhyReport> {
     end: END_TIME,
     hasStopped: false,
     faultTimes: model.faultTimes ?? [],
-    reducers: [(from, attempt) => minimizeFactors(from, factors, attempt)],
-    settings: [],
+    reducers: [
+      (from, attempt) =>
+        minimizeFactors(
+          from,
+          factors.filter(({ kind }) => kind === 'fault'),
+          attempt,
+        ),
+    ],
+    settings: factors.filter(({ kind }) => kind === 'setting'),
     replay: async () => ({ case: recordedCase, observation: observe(recordedCase) }),
     withoutLaterHolds: (failure) => failure.case,
     run: async (run) => {
@@ -185,4 +194,19 @@ test('`why` leaves a causal factor undecided if removing it only changes the sch
     failureProbability,
   });
   expect(conclusionsOf(report)).toEqual({ a: 'undecided' });
+});
+
+test('a setting is necessary although an unnecessary fault reaches the same finding without it', async () => {
+  const { factors } = await analyzeModel({
+    parts: ['power loss', 'crash', 'no sync', 'small cache'],
+    settings: ['no sync', 'small cache'],
+    failureProbability: (parts) =>
+      Number(parts.includes('power loss') && (parts.includes('no sync') || parts.includes('crash'))),
+  });
+  expect(Object.fromEntries(factors.map(({ name, conclusion }) => [name, conclusion]))).toEqual({
+    'power loss': 'necessary',
+    'no sync': 'necessary',
+    crash: 'unnecessary',
+    'small cache': 'unnecessary',
+  });
 });

@@ -25,6 +25,8 @@ const SINGLE_FAILURE_TALLY: FailureTally = { runs: 1, failed: 1 };
 interface FactorTest<Case> {
   readonly factor: Factor<Case>;
   readonly context: Case;
+  /** Set if the context may not fail with other seeds at all. The test is then given up early. */
+  readonly isRetest?: boolean;
   /** The times at which the pairs may branch, the best first. Both runs must be the same until then. */
   times: readonly number[];
   pairs: number;
@@ -64,9 +66,19 @@ export async function necessaryFactors<Case extends BranchableCase>(
   await runTests(experiments, remaining);
   experiments.beginPhase('testing the settings', 1);
   await runTests(experiments, ofSettings);
+  // The removed faults may reach the same finding in another way, for which the setting does not matter.
+  const isReduced = isDeterministic && results.some(({ conclusion }) => conclusion === 'unnecessary');
+  const retests = ofSettings
+    .filter(({ without }) => isReduced && without.failed > 0)
+    .map(({ factor }) => ({ ...testOf(factor, failure.case), isRetest: true }));
+  await runTests(experiments, retests);
+  const contradicting = retests.filter((test) => test.with.failed > 0 && test.without.failed === 0);
+  const finalOfSettings = ofSettings.map(
+    (test) => contradicting.find(({ factor }) => factor === test.factor) ?? test,
+  );
   await runTests(experiments, remaining);
   return [
-    ...[...remaining, ...ofSettings].map((test) => factorResult(test.factor, test.with, test.without)),
+    ...[...remaining, ...finalOfSettings].map((test) => factorResult(test.factor, test.with, test.without)),
     ...results,
   ];
 }
@@ -90,10 +102,10 @@ async function runTests<Case extends BranchableCase>(
   experiments: Experiments<Case>,
   tests: readonly FactorTest<Case>[],
 ): Promise<void> {
-  const { failures, pairs } = experiments.target.isCheap ? RUN_COUNTS.cheap : RUN_COUNTS.costly;
+  const { tries, failures, pairs } = experiments.target.isCheap ? RUN_COUNTS.cheap : RUN_COUNTS.costly;
   const isOpen = (test: FactorTest<Case>): boolean =>
     test.without.failed === 0 &&
-    test.pairs < pairs &&
+    test.pairs < (test.isRetest === true && test.with.failed === 0 ? tries : pairs) &&
     !(test.with.failed >= failures && failsMoreOften(test.with, test.without));
   async function runRound(seed: number): Promise<void> {
     const shared = new Map<number, Observation | undefined>();

@@ -176,7 +176,9 @@ function factorLines(factors: readonly WhyFactor[]): readonly string[] {
     ...(unnecessary.length <= MAX_LISTED_FACTORS
       ? []
       : groupLines(unnecessary.filter(({ kind }) => kind !== 'setting'))),
-    ...(isReduced ? [chalk.dim('The unnecessary ones were removed before the others were tested.')] : []),
+    ...(isReduced
+      ? [chalk.dim('The unnecessary ones, except settings, were removed before the others were tested.')]
+      : []),
   ];
 }
 
