@@ -311,3 +311,13 @@ test.each([
     details: { ended: [] },
   });
 });
+
+test('a node that never became ready after its restart causes a warning', () => {
+  const notReady: Line = { process: 'runner', type: 'info', f: 'not-ready', node: 'n2', error: 'no status' };
+  expect(
+    runChecker(new RecoveryChecker(), [finalReadsMark, invoke(0, 'a'), ok(0, 'a'), notReady]),
+  ).toMatchObject({
+    verdict: 'valid',
+    warnings: ['n2 never became ready after its last restart: no status'],
+  });
+});

@@ -67,6 +67,7 @@ export class RecoveryChecker implements Checker {
   readonly #lastSuccesses = new Map<string, { readonly op: Op; errors?: ErrorCounts }>();
   #finalWrite: Op | undefined;
   readonly #calmReports: CalmReport[] = [];
+  readonly #readinessWarnings: string[] = [];
   #catchUp: CatchUpReport | undefined;
   #recoveryTimeoutOp: Op | undefined;
 
@@ -82,6 +83,8 @@ export class RecoveryChecker implements Checker {
     if (op.process === 'runner' && op.f === 'final-write') this.#finalWrite = op;
     if (op.process === 'runner' && op.f === 'catch-up') this.#catchUp = op.value as CatchUpReport;
     if (op.process === 'runner' && op.f === 'calm') this.#calmReports.push(op.value as CalmReport);
+    if (op.process === 'runner' && op.f === 'not-ready')
+      this.#readinessWarnings.push(`${op.node} never became ready after its last restart: ${op.error}`);
     this.#faults.push(op);
     if (op.process === 'runner' && op.f === 'stuck') this.#recoveryTimeoutOp = op;
     if (op.process === 'runner' && op.f === 'final-reads') this.#startTime = op.time;
@@ -102,7 +105,14 @@ export class RecoveryChecker implements Checker {
     this.#lastOk = op.time;
   }
 
+  /** A node that is not ready is only a warning, because a plan's `ready` may hold only for a first start. */
   finish(): CheckResult {
+    const result = this.#judge();
+    const warnings = [...(result.warnings ?? []), ...this.#readinessWarnings];
+    return warnings.length === 0 ? result : { ...result, warnings };
+  }
+
+  #judge(): CheckResult {
     const failedReads = [...this.#reads.values()].filter(({ isAnswered }) => !isAnswered);
     const unanswered = failedReads.map(({ key }) => key);
     const seconds =

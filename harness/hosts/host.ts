@@ -107,6 +107,8 @@ export interface Host extends NemesisHost {
   steps?(): number | undefined;
   /** Returns whether a node is down because it exited before a restart was complete. */
   hasExitedInRestart?(node: NodeId): boolean;
+  /** Checks a running node again whose last restart ended before it was ready. Resolves with the reason if it still is not. */
+  whyStillNotReady?(node: NodeId): Promise<string | undefined>;
   /** Ends every node and everything else the host started; resolves when all of it is gone. Never rejects. */
   stop(): Promise<void>;
 }

@@ -24,7 +24,7 @@ import { watchForEarlyEnd } from './early-end.ts';
 import type { RunEvent } from './events.ts';
 import type { CutOff } from './executor.ts';
 import { runCalmPeriods, runWithheldLoad } from './load/calm-periods.ts';
-import { runCalmPeriod, runFinalOperations, untilAborted } from './load/final-phase.ts';
+import { recordUnreadyNodes, runCalmPeriod, runFinalOperations, untilAborted } from './load/final-phase.ts';
 import { nodesNeededByClients } from './load/needed-nodes.ts';
 import type { LiveControl, RunHandle } from './live.ts';
 import type { Load } from './load/load.ts';
@@ -208,6 +208,8 @@ export async function runExperiment(
       if (stuckEntry !== undefined) history.record(stuckEntry);
       else if (calmKinds.includes('loaded') && write !== undefined)
         await runCalmPeriod(plan, 'loaded', phase, firstSuccessMs);
+      if (isProgram(stage.system) && stuckEntry === undefined && !signal.aborted)
+        await recordUnreadyNodes(phase);
     }
     return happened;
   } finally {

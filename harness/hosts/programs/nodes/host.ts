@@ -66,6 +66,7 @@ class ProgramHost implements Host {
   readonly #restartingNodes = new Set<NodeId>();
   /** The nodes whose latest restart ended with an exit. */
   readonly #failedRestarts = new Set<NodeId>();
+  readonly #unreadyNodes = new Set<NodeId>();
   #isUp = false;
   readonly #topology: Topology;
   #upgrades: ReadonlyMap<string, Release> = new Map();
@@ -249,11 +250,19 @@ class ProgramHost implements Host {
     await (process === undefined ? node.start() : node.releaseProcess(process));
     if (process !== undefined && node.state === 'halted') return;
     this.#restartingNodes.add(node.id);
-    await this.#readiness.awaitAfterRestart(node);
+    const problem = await this.#readiness.awaitAfterRestart(node);
+    if (problem === undefined) this.#unreadyNodes.delete(node.id);
+    else this.#unreadyNodes.add(node.id);
     this.#restartingNodes.delete(node.id);
     if (node.reason === undefined) return void this.#failedRestarts.delete(node.id);
     this.#failedRestarts.add(node.id);
     throw new Error(`${id} ended when it was started again: ${node.reason}`);
+  }
+
+  async whyStillNotReady(id: NodeId): Promise<string | undefined> {
+    if (!this.#unreadyNodes.has(id) || this.state(id) !== 'up') return undefined;
+    const problem = await this.#readiness.awaitAfterRestart(this.#node(id));
+    return problem && this.#redact(problem);
   }
 
   hasExitedInRestart(node: NodeId): boolean {

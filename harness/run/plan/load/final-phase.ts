@@ -133,6 +133,15 @@ export async function runCalmPeriod(
   return true;
 }
 
+/** Records the nodes that never became ready after their last restart. No operation shows that if clients do not use them. */
+export async function recordUnreadyNodes({ host, history, timeline, signal }: FinalPhase): Promise<void> {
+  const checking = Promise.all(
+    host.nodes.map(async (node) => ({ node, error: await host.whyStillNotReady?.(node) })),
+  );
+  for (const { node, error } of (await untilAborted(checking, signal, timeline)) ?? [])
+    if (error !== undefined) history.record({ process: 'runner', type: 'info', f: 'not-ready', node, error });
+}
+
 /** Returns undefined unless the system is a program with several nodes that must make progress. */
 export function calmCluster(
   plan: Plan,
