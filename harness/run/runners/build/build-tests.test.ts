@@ -139,6 +139,7 @@ test.runIf(isInstalled('cargo'))(
   'the programs of a crate get the variables of its configuration and build script, and its examples are judged as by rustdoc',
   { tags: ['deep'] },
   async () => {
+    const minorVersion = Number((await execa('cargo', ['--version'])).stdout.split('.')[1]);
     vi.stubEnv('TOKEN', SECRET);
     vi.stubEnv('CARGO_TARGET_DIR', join(project, 'target'));
     write({
@@ -160,10 +161,14 @@ fn variables() {
     expect(await run(command)).toMatchObject({ exitCode: 0, all: expect.stringContaining('1 passed') });
     expect(textOfResults()).not.toContain(SECRET.slice(5));
     vi.stubEnv('CALM', '1');
-    expect(await run(command)).toMatchObject({
-      exitCode: 101,
-      all: expect.stringContaining('did not panic'),
-    });
+    // Before 1.89, Cargo does not pass examples to a runner, so they run during the build.
+    if (minorVersion < 89)
+      await expect(build('cargo', 'test', '--offline', ...files)).rejects.toThrow('failed');
+    else
+      expect(await run(command)).toMatchObject({
+        exitCode: 101,
+        all: expect.stringContaining('did not panic'),
+      });
   },
 );
 
