@@ -66,7 +66,7 @@ export async function necessaryFactors<Case extends BranchableCase>(
   await runTests(experiments, remaining);
   experiments.beginPhase('testing the settings', 1);
   await runTests(experiments, ofSettings);
-  // The removed faults may reach the same finding in another way, for which the setting does not matter.
+  // A setting looks unnecessary if another fault causes the same finding without it, so test it again with only the needed faults.
   const isReduced = isDeterministic && results.some(({ conclusion }) => conclusion === 'unnecessary');
   const retests = ofSettings
     .filter(({ without }) => isReduced && without.failed > 0)

@@ -12,7 +12,7 @@ export const ORDER_FILE = 'order.json';
 /** Stops the thread that reaches a point. That ends the pause before it, whose thread then runs first. */
 export interface Pause {
   readonly point: number;
-  /** The pause ends when no other thread has reached a point for this long. With 0, only a listing has all later points. */
+  /** The pause ends when no other thread has reached a point for this long. With 0, later points may be skipped unless the run lists its operations. */
   readonly quiet: number;
   /** It does not end before this time. */
   readonly until?: number | undefined;

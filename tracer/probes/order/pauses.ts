@@ -42,7 +42,7 @@ export class Pauses {
     );
   }
 
-  /** Whether no further point can begin or extend a pause. */
+  /** Whether all planned pauses have begun, and nothing that other threads do can make one last longer. */
   get areFixed(): boolean {
     return this.#planned.length === 0 || this.#started[this.#planned.length - 1]?.quiet === 0;
   }

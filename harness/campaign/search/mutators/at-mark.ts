@@ -52,7 +52,7 @@ export class MarkTriggerMutator implements Mutator {
 
   learn({ marks }: JudgedSeed, parent: Omit<ParentSeed, 'feature'> | undefined): void {
     if (parent?.candidate.space.isProgram !== true) return;
-    // Only fresh seeds show how common a mark is.
+    // A mutated seed tends to reach its parent's marks, so counting it would make rare marks look common.
     const isFresh = parent.candidate.originSeed !== undefined;
     this.#seedCount += Number(isFresh);
     // The marks of a program's own assertions cannot trigger faults.
