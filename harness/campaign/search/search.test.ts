@@ -19,6 +19,7 @@ import { FileOperationMutator } from './mutators/at-file-operation.ts';
 import { MarkTriggerMutator } from './mutators/at-mark.ts';
 import { variationMutator } from './mutators/vary.ts';
 import type { Mutator, ProposalRequest } from './mutators/mutator.ts';
+import { ParentRoles } from './parents.ts';
 import { Search } from './search.ts';
 
 const catalogue = { ...loaded, hosts: { ...loaded.hosts, lockstep: loaded.hosts['netns']! } };
@@ -381,6 +382,62 @@ test.each([
     expect(steered).toBeGreaterThan(0);
   },
 );
+
+describe('a program whose seeds all fail', () => {
+  const SHALLOW = { checker: 'invariants', kind: 'match-never-decreases', summary: '' };
+  const failing = (overrides: OutcomeOverrides = {}): OutcomeOverrides => ({
+    verdict: 'invalid',
+    findings: [SHALLOW],
+    observed: { writes: ['write layout'] },
+    ...overrides,
+  });
+  const parentsOf = (plans: readonly Plan[]): number[] => plans.flatMap(({ seeds }) => seeds.network ?? []);
+
+  test('gets faults at its files, in repetitions of seeds that go past the finding', () => {
+    const children = searchedPlans('', 30, () => failing()).filter(isRepetition);
+    expect(children).toMatchObject(Array(2).fill({ onViolation: 'continue' }));
+    expect(children.map((plan) => momentsOf(plan).at(-1)!.file)).toEqual(['layout', 'layout']);
+  });
+
+  test('gets no repetition of a failing seed while every fourth seed is valid', () => {
+    expect(parentsOf(searchedPlans('', 16, ({ seed }) => (seed % 4 === 3 ? {} : failing())))).toEqual([]);
+  });
+
+  test.each<[string, Partial<Candidate>, Partial<Plan>, OutcomeOverrides, string]>([
+    ['ran to its end', {}, { maxSteps: 2 }, {}, 'substitute'],
+    ['reached its limit on steps', {}, { maxSteps: 1 }, {}, 'none'],
+    ['stopped at its finding', {}, { onViolation: 'stop' }, {}, 'none'],
+    ['has a parent itself', { originSeed: undefined! }, {}, {}, 'none'],
+    ['has no finding', {}, {}, { verdict: 'unknown', findings: [] }, 'none'],
+    ['lost a part of its plan', {}, {}, { omitted: { part: 'startup', why: '' } }, 'none'],
+  ])('the role of the fourth seed if it %s', (_, fields, planFields, overrides, role) => {
+    const fresh = freshCandidate(buildTestSpace(), 1);
+    const candidate: Candidate = {
+      ...fresh,
+      ...fields,
+      plan: { ...fresh.plan, onViolation: 'continue', ...planFields },
+    };
+    const roles = new ParentRoles();
+    const assigned = [1, 2, 3, 4].map(() =>
+      roles.assign(candidate, outcomeWith(failing(overrides)), 'invalid'),
+    );
+    expect(assigned).toEqual(['none', 'none', 'none', role]);
+  });
+
+  test('still gets fewer of the faults that a second finding needs', () => {
+    const restarts = ({ nemesis }: Plan): boolean => nemesis.some(({ fault }) => isRestart(fault));
+    const lateRestarts = (second: readonly (typeof SHALLOW)[]): number =>
+      searchedPlans('', 40, (plan) => ({
+        verdict: 'invalid',
+        findings: [SHALLOW, ...(restarts(plan) ? second : [])],
+      }))
+        .slice(10)
+        .filter(restarts).length;
+    const steered = lateRestarts([{ checker: 'set', kind: 'lost', summary: '' }]);
+    expect(steered).toBeLessThan(lateRestarts([]) / 2);
+    expect(steered).toBeGreaterThan(0);
+  });
+});
 
 test('in explore, a plan mutator whose plans all lead to a repeated finding still gets its share of the seeds', () => {
   const space = buildTestSpace();

@@ -20,6 +20,7 @@ import { Lineages } from './lineages.ts';
 import { mutatorsFor } from './mutators/index.ts';
 import type { Mutator, Proposal, ProposalRequest } from './mutators/mutator.ts';
 import { Pace } from './pace.ts';
+import { ParentRoles } from './parents.ts';
 import { MutatorWeights } from './shares.ts';
 import { StepLimits } from './step-limits.ts';
 import { WasteTracker } from './waste.ts';
@@ -28,6 +29,8 @@ import { WasteTracker } from './waste.ts';
 const PROPOSALS_PER_SEED = 5;
 /** The percentage of seeds that are never steered away, since a new bug may need the same faults as a known one. */
 const UNSTEERED_PERCENT = 15;
+/** A proposal is chosen this many times less often for each finding that it is sure to repeat. */
+const REPEAT_PENALTY = 20;
 /** A finding that no earlier seed showed is worth as much as about 250 new features. */
 const FINDING_GAIN = 8;
 
@@ -66,7 +69,7 @@ export class Search implements Strategy {
   readonly #proposals = new WeakMap<Candidate, MutatorProposal>();
   readonly #signatures = new Set<string>();
   readonly #results = new Map<string, MutatorResult>();
-  #hasRunWithoutFallback = false;
+  readonly #parentRoles = new ParentRoles();
   #learnedCount = 0;
 
   constructor(
@@ -116,7 +119,10 @@ export class Search implements Strategy {
     const { status, failures } = triage(outcome, this.#knownSignatures, candidate.space.documentedFindings);
     const unseen = failures.map(signatureOf).filter((signature) => !this.#signatures.has(signature));
     for (const signature of unseen) this.#signatures.add(signature);
-    this.#wasteTracker.add(candidate, status !== 'valid' || outcome.omitted !== undefined);
+    this.#wasteTracker.add(candidate, [
+      ...outcome.findings.map(signatureOf),
+      ...(status === 'unknown' || outcome.omitted !== undefined ? ['no verdict on the plan'] : []),
+    ]);
     this.#stepLimits.add(candidate, outcome);
     this.pace.add(outcome);
 
@@ -130,20 +136,17 @@ export class Search implements Strategy {
     this.#addResult(mutator, gain, cost, unseen.length);
     onOutcome?.(outcome);
 
-    const { fallback, omitted } = outcome;
-    this.#hasRunWithoutFallback ||= fallback === undefined;
-    // A child of any other seed would mostly end the same way, or fall back to real time at several times the cost.
-    const isParent =
-      status === 'valid' && omitted === undefined && !(fallback && this.#hasRunWithoutFallback);
-    const isRepeatable = fallback === undefined && resolveExecutionMode(candidate.plan).isDeterministic;
+    const role = this.#parentRoles.assign(candidate, outcome, status);
+    const isRepeatable =
+      outcome.fallback === undefined && resolveExecutionMode(candidate.plan).isDeterministic;
     const isEarlier = mutator === EARLIER_CASES.parent;
-    const parent = isParent ? { candidate, isRepeatable, isEarlier } : undefined;
+    const parent = { candidate, isRepeatable, isEarlier };
     // An earlier campaign's counts tell which features of the first seed are rare.
     const telling = isFirst && !isEarlier ? [] : features;
-    const isKept = parent !== undefined && this.corpus.keepSeed(parent, telling);
+    const isKept = role === 'parent' && this.corpus.keepSeed(parent, telling);
     if (isEarlier) this.earlierParents.rerun++;
     if (isEarlier && isKept) this.earlierParents.kept++;
-    for (const one of this.#mutators) one.learn?.(outcome, parent);
+    for (const one of this.#mutators) one.learn?.(outcome, role === 'none' ? undefined : parent);
   }
 
   /** Asks the mutators until one has a proposal. The mutator `fresh` always has one. */
@@ -166,7 +169,7 @@ export class Search implements Strategy {
     }
     return pickWeighted(
       proposals,
-      ({ candidate }) => (1 + this.#wasteTracker.wasteOddsOf(candidate)) ** -2,
+      ({ candidate }) => REPEAT_PENALTY ** -this.#wasteTracker.expectedRepeatsOf(candidate),
       request.random,
     );
   }

@@ -1,6 +1,9 @@
 /**
- * Predicts whether a seed would be wasted: whether it would end at a finding that is already known, or without a
- * verdict. The model is naive Bayes over a few properties of the plan, such as its types of fault.
+ * Predicts what a seed would only repeat. A seed is *wasted* for one or more *reasons*: each finding that it shows, or the lack of
+ * a verdict. Each reason has its own naive Bayes model over the *traits* of a plan, such as its types of fault.
+ *
+ * For example, a shallow bug breaks a rule in every seed, and a power loss also loses data. One model for both would learn only
+ * that all seeds fail. With one for each, the search still draws fewer power losses.
  */
 import { isRange } from '../../plan/faults/draw.ts';
 import { isRestart } from '../space/draw-faults.ts';
@@ -10,51 +13,83 @@ import type { Candidate } from '../strategy.ts';
 const DECAY_PER_SEED = 0.99;
 /** The share of wasted seeds from which the search avoids them. */
 const MAX_WASTED_SEED_FRACTION = 0.08;
-/** A property counts as neutral until about this many seeds say otherwise. */
+/** A trait counts as neutral until about this many seeds say otherwise. */
 const PRIOR_SEEDS = 2;
+/** A reason is forgotten when its count has decayed to this, so that the model stays small in a long campaign. */
+const FORGOTTEN_SEEDS = 0.1;
 
-interface Counts {
-  seeds: number;
-  wastedSeeds: number;
+type Traits = ReadonlySet<string>;
+
+/** Counts recent seeds, in total and for each trait. */
+class SeedCounts {
+  total = 0;
+  readonly byTrait = new Map<string, number>();
+
+  add(traits: Traits): void {
+    this.total++;
+    for (const trait of traits) this.byTrait.set(trait, (this.byTrait.get(trait) ?? 0) + 1);
+  }
+
+  decay(): void {
+    this.total *= DECAY_PER_SEED;
+    for (const [trait, count] of this.byTrait) this.byTrait.set(trait, count * DECAY_PER_SEED);
+  }
+
+  /** Returns how many seeds agree with `traits` in having or lacking `trait`. */
+  agreeingOn(trait: string, traits: Traits): number {
+    const having = this.byTrait.get(trait) ?? 0;
+    return traits.has(trait) ? having : this.total - having;
+  }
 }
 
 export class WasteTracker {
-  readonly #totalCounts: Counts = { seeds: 0, wastedSeeds: 0 };
-  readonly #countsByTrait = new Map<string, Counts>();
+  readonly #allSeeds = new SeedCounts();
+  readonly #seedsByReason = new Map<string, SeedCounts>();
+  #wastedCount = 0;
 
   get isWasteCommon(): boolean {
-    return this.#totalCounts.wastedSeeds > MAX_WASTED_SEED_FRACTION * this.#totalCounts.seeds;
+    return this.#wastedCount > MAX_WASTED_SEED_FRACTION * this.#allSeeds.total;
   }
 
-  add(candidate: Candidate, isWasted: boolean): void {
-    const properties = candidateTraits(candidate);
-    for (const name of properties)
-      if (!this.#countsByTrait.has(name)) this.#countsByTrait.set(name, { seeds: 0, wastedSeeds: 0 });
-    const update = (counts: Counts, has: boolean): void => {
-      counts.seeds = counts.seeds * DECAY_PER_SEED + Number(has);
-      counts.wastedSeeds = counts.wastedSeeds * DECAY_PER_SEED + Number(has && isWasted);
-    };
-    update(this.#totalCounts, true);
-    for (const [name, counts] of this.#countsByTrait) update(counts, properties.has(name));
-  }
-
-  /** Returns the odds that the candidate's seed is wasted. */
-  wasteOddsOf(candidate: Candidate): number {
-    const properties = candidateTraits(candidate);
-    const all = this.#totalCounts;
-    const share = (all.wastedSeeds + 0.5) / (all.seeds + 1);
-    const odds = ({ seeds, wastedSeeds }: Counts): number =>
-      (wastedSeeds + PRIOR_SEEDS * share) / (seeds - wastedSeeds + PRIOR_SEEDS * (1 - share));
-    let result = share / (1 - share);
-    for (const [name, counts] of this.#countsByTrait) {
-      const lacking = { seeds: all.seeds - counts.seeds, wastedSeeds: all.wastedSeeds - counts.wastedSeeds };
-      result *= odds(properties.has(name) ? counts : lacking) / odds(all);
+  add(candidate: Candidate, reasons: readonly string[]): void {
+    const traits = candidateTraits(candidate);
+    this.#wastedCount = this.#wastedCount * DECAY_PER_SEED + Number(reasons.length > 0);
+    this.#allSeeds.decay();
+    this.#allSeeds.add(traits);
+    for (const reason of reasons)
+      if (!this.#seedsByReason.has(reason)) this.#seedsByReason.set(reason, new SeedCounts());
+    for (const [reason, seeds] of this.#seedsByReason) {
+      seeds.decay();
+      if (reasons.includes(reason)) seeds.add(traits);
+      if (seeds.total < FORGOTTEN_SEEDS) this.#seedsByReason.delete(reason);
     }
-    return result;
+  }
+
+  /** Returns the expected number of earlier reasons that the candidate's seed would repeat. */
+  expectedRepeatsOf(candidate: Candidate): number {
+    const traits = candidateTraits(candidate);
+    return [...this.#seedsByReason.values()].reduce(
+      (sum, seeds) => sum + probabilityOf(seeds, this.#allSeeds, traits),
+      0,
+    );
   }
 }
 
-function candidateTraits({ space, variation, plan }: Candidate): ReadonlySet<string> {
+/** Returns the probability that a seed with `traits` ends like the seeds in `wasted`. */
+function probabilityOf(wasted: SeedCounts, all: SeedCounts, traits: Traits): number {
+  const share = wasted.total / all.total;
+  // What every seed shows depends on no trait.
+  if (share >= 1) return 1;
+  const oddsAmong = (seeds: number, wastedSeeds: number): number =>
+    (wastedSeeds + PRIOR_SEEDS * share) / (seeds - wastedSeeds + PRIOR_SEEDS * (1 - share));
+  const overall = share / (1 - share);
+  let odds = overall;
+  for (const trait of all.byTrait.keys())
+    odds *= oddsAmong(all.agreeingOn(trait, traits), wasted.agreeingOn(trait, traits)) / overall;
+  return 1 - 1 / (1 + odds);
+}
+
+function candidateTraits({ space, variation, plan }: Candidate): Traits {
   const { nemesis, system, workload, startup } = plan;
   const options = Object.entries(variation.options).filter(([name]) => !isRange(space.options[name]!));
   return new Set([
