@@ -8,6 +8,7 @@
 import type { JudgedSeed } from '../outcome.ts';
 import type { Candidate } from '../strategy.ts';
 import type { Triage } from '../triage.ts';
+import { reachedStepLimit } from './step-limits.ts';
 
 /** The number of seeds in a row that must not be valid before one is a substitute. */
 const SEEDS_BEFORE_SUBSTITUTE = 4;
@@ -31,9 +32,9 @@ export class ParentRoles {
   }
 }
 
-function canSubstitute({ space, plan, originSeed }: Candidate, { findings, observed }: JudgedSeed): boolean {
+function canSubstitute(candidate: Candidate, outcome: JudgedSeed): boolean {
+  const { space, plan, originSeed } = candidate;
   const isFresh = originSeed !== undefined;
-  const wentPastFinding = findings.length > 0 && plan.onViolation === 'continue';
-  const reachedStepLimit = (observed?.steps ?? 0) >= (plan.maxSteps ?? Infinity);
-  return space.isProgram && isFresh && wentPastFinding && !reachedStepLimit;
+  const wentPastFinding = outcome.findings.length > 0 && plan.onViolation === 'continue';
+  return space.isProgram && isFresh && wentPastFinding && !reachedStepLimit(candidate, outcome);
 }

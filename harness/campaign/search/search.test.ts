@@ -21,6 +21,7 @@ import { variationMutator } from './mutators/vary.ts';
 import type { Mutator, ProposalRequest } from './mutators/mutator.ts';
 import { ParentRoles } from './parents.ts';
 import { Search } from './search.ts';
+import { wasteReasonsOf } from './waste.ts';
 
 const catalogue = { ...loaded, hosts: { ...loaded.hosts, lockstep: loaded.hosts['netns']! } };
 const DEEP_TEST_OPTIONS = { tags: ['deep'] };
@@ -437,6 +438,26 @@ describe('a program whose seeds all fail', () => {
     expect(steered).toBeLessThan(lateRestarts([]) / 2);
     expect(steered).toBeGreaterThan(0);
   });
+});
+
+test.each<[OutcomeOverrides, string[]]>([
+  [{}, []],
+  [{ observed: { steps: 100 } }, []],
+  [{ omitted: { part: 'startup', why: '' } }, ['no verdict on the plan']],
+  [{ verdict: 'unknown', observed: { steps: 99 } }, ['no verdict on the plan']],
+  [
+    {
+      verdict: 'invalid',
+      findings: [{ checker: 'set', kind: 'lost', summary: '' }],
+      observed: { steps: 100 },
+    },
+    ['set: lost', 'storm'],
+  ],
+])('with a limit of 100 steps, the outcome %j wastes its seed for the reasons %j', (overrides, reasons) => {
+  const fresh = freshCandidate(buildTestSpace(), 1);
+  expect(
+    wasteReasonsOf({ ...fresh, plan: { ...fresh.plan, maxSteps: 100 } }, outcomeWith(overrides)),
+  ).toEqual(reasons);
 });
 
 test('in explore, a plan mutator whose plans all lead to a repeated finding still gets its share of the seeds', () => {

@@ -23,7 +23,7 @@ import { Pace } from './pace.ts';
 import { ParentRoles } from './parents.ts';
 import { MutatorWeights } from './shares.ts';
 import { StepLimits } from './step-limits.ts';
-import { WasteTracker } from './waste.ts';
+import { wasteReasonsOf, WasteTracker } from './waste.ts';
 
 /** While many seeds are wasted, a seed is chosen from this many proposals. */
 const PROPOSALS_PER_SEED = 5;
@@ -119,10 +119,7 @@ export class Search implements Strategy {
     const { status, failures } = triage(outcome, this.#knownSignatures, candidate.space.documentedFindings);
     const unseen = failures.map(signatureOf).filter((signature) => !this.#signatures.has(signature));
     for (const signature of unseen) this.#signatures.add(signature);
-    this.#wasteTracker.add(candidate, [
-      ...outcome.findings.map(signatureOf),
-      ...(status === 'unknown' || outcome.omitted !== undefined ? ['no verdict on the plan'] : []),
-    ]);
+    this.#wasteTracker.add(candidate, wasteReasonsOf(candidate, outcome));
     this.#stepLimits.add(candidate, outcome);
     this.pace.add(outcome);
 

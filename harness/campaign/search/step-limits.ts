@@ -16,11 +16,16 @@ export class StepLimits {
   /** The steps per virtual ms of recent seeds, for each size of cluster and combination of variants. */
   readonly #stepRatesByConfiguration = new Map<string, readonly number[]>();
 
-  add(candidate: Candidate, { observed, virtual, findings }: JudgedSeed): void {
+  add(candidate: Candidate, outcome: JudgedSeed): void {
+    const { observed, virtual, findings } = outcome;
     if (observed?.steps === undefined || !(virtual > 0)) return;
-    const { maxSteps = Infinity, time } = candidate.plan;
+    const { time } = candidate.plan;
     // A bug can cause a storm, which says nothing about the usual cost. If most of the run fitted, the limit was high enough.
-    if (findings.length > 0 && observed.steps >= maxSteps && virtual - (observed.start ?? 0) > time / 2)
+    if (
+      findings.length > 0 &&
+      reachedStepLimit(candidate, outcome) &&
+      virtual - (observed.start ?? 0) > time / 2
+    )
       return;
     const key = configurationKey(candidate);
     // A seed that its limit ended early must not raise the next limit to the full cost of its storm.
@@ -43,6 +48,10 @@ export class StepLimits {
     const maxSteps = Math.max(MIN_STEP_LIMIT, roundToThreeDigits(STEP_LIMIT_MULTIPLIER * median * time));
     return { ...candidate, plan: { ...plan, maxSteps } };
   }
+}
+
+export function reachedStepLimit({ plan }: Candidate, { observed }: JudgedSeed): boolean {
+  return (observed?.steps ?? 0) >= (plan.maxSteps ?? Infinity);
 }
 
 function initialLimit(time: number): number {

@@ -1,13 +1,17 @@
 /**
- * Predicts what a seed would only repeat. A seed is *wasted* for one or more *reasons*: each finding that it shows, or the lack of
- * a verdict. Each reason has its own naive Bayes model over the *traits* of a plan, such as its types of fault.
+ * Predicts what a seed would only repeat. A seed is *wasted* for one or more *reasons*: each finding that it shows, the lack of
+ * a verdict, and a storm of messages. Each reason has its own naive Bayes model over the *traits* of a plan, such as its
+ * types of fault.
  *
  * For example, a shallow bug breaks a rule in every seed, and a power loss also loses data. One model for both would learn only
  * that all seeds fail. With one for each, the search still draws fewer power losses.
  */
+import { signatureOf } from '../../judge/findings/finding.ts';
 import { isRange } from '../../plan/faults/draw.ts';
+import type { JudgedSeed } from '../outcome.ts';
 import { isRestart } from '../space/draw-faults.ts';
 import type { Candidate } from '../strategy.ts';
+import { reachedStepLimit } from './step-limits.ts';
 
 /** Each seed makes all earlier ones count this much less. */
 const DECAY_PER_SEED = 0.99;
@@ -17,6 +21,16 @@ const MAX_WASTED_SEED_FRACTION = 0.08;
 const PRIOR_SEEDS = 2;
 /** A reason is forgotten when its count has decayed to this, so that the model stays small in a long campaign. */
 const FORGOTTEN_SEEDS = 0.1;
+
+export function wasteReasonsOf(candidate: Candidate, outcome: JudgedSeed): readonly string[] {
+  const { findings, verdict, omitted } = outcome;
+  return [
+    ...findings.map(signatureOf),
+    ...(verdict === 'unknown' || omitted !== undefined ? ['no verdict on the plan'] : []),
+    // A valid seed may need its many steps for a burst of operations.
+    ...(verdict !== 'valid' && reachedStepLimit(candidate, outcome) ? ['storm'] : []),
+  ];
+}
 
 type Traits = ReadonlySet<string>;
 
