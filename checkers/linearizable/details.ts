@@ -19,6 +19,8 @@ export type LinearizableDetails = {
   readonly operations: number;
   /** Invalid keys come first, earliest violation first, followed by keys without a verdict. */
   readonly keys: readonly KeyDetails[];
+  /** The keys whose first violation is a read of an impossible value, checked again without such reads. */
+  readonly rechecked?: readonly KeyDetails[];
   /** The duration of the check in ms. */
   readonly elapsed: number;
   /** Set if the history was checked in segments, because it was too long to hold in memory. */

@@ -26,7 +26,12 @@ async function findingsIn(check: CheckerName, steps: readonly Step[]) {
   });
   for (const op of ops) judgement.push(op);
   const { checks } = await judgement.finish();
-  return findingsOf({ checks: await withLinearizableAnomalies(checks, (onOp) => ops.forEach(onOp)) });
+  return findingsOf({
+    checks: await withLinearizableAnomalies(checks, (onOp) => ops.forEach(onOp), {
+      workload: workloads['kv']!,
+      timeout: 60_000,
+    }),
+  });
 }
 
 const STALE_READ_STEPS: readonly Step[] = [
@@ -53,6 +58,38 @@ test.each<[string, CheckerName, readonly Step[], readonly string[]]>([
     'linearizable',
     [...STALE_READ_STEPS, ['get', 'a', '9']],
     ['stale read', 'phantom value'],
+  ],
+  [
+    'a stale read after phantoms on the same key',
+    'linearizable',
+    [['get', 'a', '9'], ['get', 'a', '8'], ...STALE_READ_STEPS],
+    ['phantom value', 'stale read'],
+  ],
+  [
+    'a stale read after a dirty read',
+    'linearizable',
+    [['put', 'a', '3', 'fail'], ['get', 'a', '3'], ...STALE_READ_STEPS],
+    ['dirty read', 'stale read'],
+  ],
+  [
+    'correct reads after a phantom',
+    'linearizable',
+    [
+      ['get', 'a', '9'],
+      ['put', 'a', '1'],
+      ['get', 'a', '1'],
+    ],
+    ['phantom value'],
+  ],
+  [
+    'a compare-and-set that meets a dirty value',
+    'linearizable',
+    [
+      ['put', 'a', '3', 'fail'],
+      ['get', 'a', '3'],
+      ['cas', 'a', ['3', '4']],
+    ],
+    ['dirty read'],
   ],
   [
     'a later dirty read',

@@ -6,17 +6,24 @@ import type { Json, Op } from '../../../history/op.ts';
 import { displayValue } from './value.ts';
 
 const SUPPORTED_MODELS = ['register', 'cas-register', 'kv', 'string-append'];
-const READ_FUNCTIONS = ['get', 'read'];
+export const READ_FUNCTIONS = ['get', 'read'];
+
+export interface ImpossibleReads {
+  readonly anomalies: readonly Anomaly[];
+  /** The indexes of the invocations and completions of those reads. */
+  readonly indexes: ReadonlySet<number>;
+}
 
 /** `ops` are the client ops of one key. */
 export function findImpossibleReads(
   { model, initial = '' }: LinearizableDetails,
   ops: readonly Op[],
-): readonly Anomaly[] {
+): ImpossibleReads {
+  const indexes = new Set<number>();
   const appends = ops.filter(({ f, type }) => f === 'append' && type === 'invoke');
   // Appended text can be traced to its writer only if each piece is a word of its own.
   const isTraceable = appends.every(({ value }) => typeof value === 'string' && value.startsWith(' '));
-  if (!SUPPORTED_MODELS.includes(model) || !isTraceable) return [];
+  if (!SUPPORTED_MODELS.includes(model) || !isTraceable) return { anomalies: [], indexes };
   /** How many writes of each word were invoked, and how many of them did not fail. */
   const writes = new Map<string, { invoked: number; possible: number }>();
   const open = new Map<Op['process'], readonly string[]>();
@@ -32,19 +39,23 @@ export function findImpossibleReads(
     }
   }
   const found = new Map<string, Anomaly>();
-  for (const { f, type, key = '', value, index } of ops) {
+  const invocations = new Map<Op['process'], number>();
+  for (const { f, type, key = '', value, index, process } of ops) {
+    if (type === 'invoke') invocations.set(process, index);
     if (type !== 'ok' || !READ_FUNCTIONS.includes(f)) continue;
     const times = new Map<string, number>();
     for (const word of tokensOf(value)) {
       times.set(word, (times.get(word) ?? 0) + 1);
       if (initial.includes(word)) continue;
       const [kind, reason] = classifyRead(writes.get(word), times.get(word)!, appends.length > 0) ?? [];
+      if (kind === undefined) continue;
+      indexes.add(index).add(invocations.get(process)!);
       const place = key === '' ? 'a read' : `a read of key ${displayValue(key)}`;
-      if (kind !== undefined && !found.has(kind))
+      if (!found.has(kind))
         found.set(kind, { kind, summary: `${place} returned ${displayValue(word)}${reason} (op ${index})` });
     }
   }
-  return [...found.values()];
+  return { anomalies: [...found.values()], indexes };
 }
 
 function classifyRead(

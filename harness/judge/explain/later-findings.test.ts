@@ -108,7 +108,10 @@ test.each([
     require: undefined,
     timeout: 60_000,
   });
-  const checks = await withLinearizableAnomalies(judged.checks, (onOp) => history.forEach(onOp));
+  const checks = await withLinearizableAnomalies(judged.checks, (onOp) => history.forEach(onOp), {
+    workload: kv,
+    timeout: 60_000,
+  });
   const stored = storedFindings({ checks }, new Set(['linearizable: stale read']));
   const findings = await withLaterExplanations(stored, checks as readonly CheckResult[], file, {});
   const { pattern, sentences } = explanationToShow({ findings, explanation: null })!;

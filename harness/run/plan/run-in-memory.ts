@@ -62,13 +62,18 @@ export async function simulate(plan: Plan, options: SimulateOptions = {}): Promi
     onEvent: undefined,
   });
   const ops = history?.ops ?? [];
-  const judgement = new RunningCheck({
+  const judgeOptions = {
     ...planJudgeOptions(plan, await loadPlanSystem(plan.system), await loadPlanWorkload(plan.workload)),
     timeout: checkTimeout,
     includesMeasurements: measured,
-  });
+  };
+  const judgement = new RunningCheck(judgeOptions);
   for (const op of ops) judgement.push(op);
   const judgeResult = withOnlineConfirmation(ending.onlineViolation, await judgement.finish());
-  const checks = await withLinearizableAnomalies(judgeResult.checks, (onOp) => ops.forEach(onOp));
+  const checks = await withLinearizableAnomalies(
+    judgeResult.checks,
+    (onOp) => ops.forEach(onOp),
+    judgeOptions,
+  );
   return { ...judgeResult, checks, history: ops, ...ending };
 }

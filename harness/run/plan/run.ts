@@ -71,8 +71,9 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
   const { withLaterExplanations } = await import('../../judge/explain/later-findings.ts');
   const { meetsExpectation, storedFindings } = await import('../../judge/findings.ts');
   const system = await loadPlanSystem(plan.system);
+  const judgeOptions = planJudgeOptions(plan, system, await loadPlanWorkload(plan.workload));
   const checked = await judge(folder.history, {
-    ...planJudgeOptions(plan, system, await loadPlanWorkload(plan.workload)),
+    ...judgeOptions,
     ...(invariants && { invariants }),
     wasCallRefused: abandoned?.includes(REFUSED_CALL_MESSAGE) === true,
   });
@@ -88,8 +89,10 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     {},
     { leaderRole: system.leaderRole },
   );
-  const checks = await withLinearizableAnomalies(judgeResult.checks, (onOp) =>
-    readMeant(folder.history, onOp, {}),
+  const checks = await withLinearizableAnomalies(
+    judgeResult.checks,
+    (onOp) => readMeant(folder.history, onOp, {}),
+    judgeOptions,
   );
   const result = { verdict: judgeResult.verdict, checks, explanation };
   const divergence = await options.findDivergence?.(result, folder.history);
