@@ -48,6 +48,7 @@ export interface LogPatternOptions {
 export const PANIC_PATTERN =
   "^panic: |^fatal error: |^thread '.*' panicked at |^Exception in thread \"|Assertion .* failed|ERROR: \\w+Sanitizer|Segmentation fault";
 
+/** After this many, only the first match of each template is listed. */
 const MAX_LISTED_MATCHES = 32;
 /** Limit on templates, for lines that vary in a way that a template does not remove. */
 const MAX_TEMPLATES = 100;
@@ -128,11 +129,12 @@ export class LogPatternChecker implements Checker {
     if (place.file === NODE_LOG) this.#copiedLineCounts.set(plainLine, copies + 1);
     else if (copies > 0) return void this.#copiedLineCounts.set(plainLine, copies - 1);
     this.#matches.count++;
-    if (this.#matches.first.length < MAX_LISTED_MATCHES) this.#matches.first.push(match);
     const template = anomalyKindFromOutput(plainLine);
+    const isNewKind = !this.#anomalies.has(template) && this.#anomalies.size < MAX_TEMPLATES;
+    if (isNewKind || this.#matches.first.length < MAX_LISTED_MATCHES) this.#matches.first.push(match);
     if (this.#anomalies.has(template)) return;
     const summary = describeLogMatch(match);
-    if (this.#anomalies.size < MAX_TEMPLATES)
+    if (isNewKind)
       // Name `node.log` in the kind, so that it does not depend on whether the line was copied there.
       this.#anomalies.set(template, {
         kind: anomalyKindFromOutput(describeLogMatch({ ...place, file: NODE_LOG, text: plainLine })),
@@ -140,6 +142,12 @@ export class LogPatternChecker implements Checker {
       });
     else this.#anomalies.set(TEMPLATE_OVERFLOW_TEXT, { kind: TEMPLATE_OVERFLOW_TEXT, summary });
   }
+}
+
+/** Returns the details with only the line that `anomaly` describes. */
+export function detailsOfLogLine(details: LogPatternDetails, { summary }: Anomaly): LogPatternDetails {
+  const first = details.matches.first.filter((match) => describeLogMatch(match) === summary);
+  return { ...details, matches: { count: 1, first } };
 }
 
 function describeLogMatch({ node, line, file, text }: LogMatch): string {

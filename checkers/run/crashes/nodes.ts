@@ -193,6 +193,15 @@ export class NodeCrashChecker implements Checker {
   }
 }
 
+/** Returns the details with only the exit or the report that `anomaly` describes. */
+export function detailsOfCrash(details: NodesDetails, { summary }: Anomaly): NodesDetails {
+  return {
+    ...details,
+    ended: details.ended.filter((end) => exitAnomaly(end).summary === summary),
+    logged: (details.logged ?? []).filter((crash) => describeLoggedCrash(crash) === summary),
+  };
+}
+
 function exitAnomaly({ node, how, time, reason, failedRestart }: NodeEnd): Anomaly {
   const description =
     failedRestart === undefined ? `${how} unexpectedly` : 'could not restart on its own data';
@@ -213,7 +222,12 @@ function loggedAnomalies(crash: LoggedCrash, traced: readonly TracedCrash[]): re
   }));
 }
 
-function describeLoggedCrash({ node, file, line, text }: LoggedCrash): string {
+function describeLoggedCrash({
+  node,
+  file,
+  line,
+  text,
+}: NonNullable<NodesDetails['logged']>[number]): string {
   return `a thread or process of ${node} crashed: ${text}; see nodes/${node}/${file}:${line}`;
 }
 

@@ -123,3 +123,17 @@ test('the summary of a failed restart keeps multi-line output from an older hist
   const { summary } = check([{ ...nodeExited, error: 'it exited with code 1; its last lines:\none\ntwo' }]);
   expect(summary).toContain('its last lines: one | two;');
 });
+
+test.each([
+  [[...restartOps, nodeExited, crashFault.stopped], false],
+  [[...crashFault.all, { ...nodeExited, value: { restarting: true } }], true],
+])(
+  'a failed restart names a request as a possible cause only if the node had started (%#)',
+  (lines, isNamed) => {
+    expect(
+      explainFailedRestart([check(lines)])!
+        .sentences.join()
+        .includes('may be a request'),
+    ).toBe(isNamed);
+  },
+);

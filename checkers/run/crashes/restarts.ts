@@ -16,6 +16,8 @@ export type FailedRestart = {
   readonly restartTime: number;
   /** Set if the node had already exited during a restart, and was started once more after all faults were healed. */
   readonly isSecond?: true;
+  /** Set if the restart had completed, so that clients could reach the node. */
+  readonly wasUp?: true;
 };
 
 interface Restart {
@@ -75,7 +77,14 @@ export class RestartTracker {
       getOwnProperty(end.value ?? null, 'restarting') ?? end.time <= (fault.endTime ?? Infinity);
     if (isRestarting !== true) return undefined;
     if (faults.some((other) => mayExplainFailure(other, node, restart))) return undefined;
-    return { fault: fault.name, faultTime: fault.from, restartTime: time, ...(isSecond && { isSecond }) };
+    const wasUp = isSecond !== true && fault.isUndone && (fault.endTime ?? Infinity) < end.time;
+    return {
+      fault: fault.name,
+      faultTime: fault.from,
+      restartTime: time,
+      ...(isSecond && { isSecond }),
+      ...(wasUp && { wasUp }),
+    };
   }
 }
 

@@ -57,6 +57,8 @@ export interface ExplorationListener extends Required<
   onRecorded(run: RunOutcome): void;
   /** Called for each recorded run that was not shrunk. */
   onUnshrunk(folder: string, signature: string | undefined): void;
+  /** Called for each finding whose first run was shrunk or shown for another finding. */
+  onFurtherFinding(folder: string, signature: string): void;
   onShrunkByWorker(
     shrunk: RunOutcome & { readonly report: ShrinkReport },
     smallest: Plan,

@@ -3,6 +3,7 @@ import { rmSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { uncheckedInvariantsOf } from '../../plan/system/chosen-invariants.ts';
 import { shellWord } from '../../../platform/text/shell-words.ts';
+import { signatureOf } from '../../judge/findings/finding.ts';
 import { MAX_UNKNOWN_FRACTION } from '../../judge/findings/gate.ts';
 import { systemEntryOf } from '../../plan/catalogue/system-entry.ts';
 import { formatProblems, loadPlan, type Catalogue, type Plan } from '../../plan/index.ts';
@@ -81,10 +82,14 @@ export async function runExploration(
     },
     onReport,
     async examine(report, executor) {
-      for (const { folder, signature, confirmed } of report.recorded) {
+      for (const { seed, folder, signature, confirmed } of report.recorded) {
         const isShrunk =
           confirmed && !signal.aborted && (await executor.shrink?.(resolve(folder), signature, signal));
         if (isShrunk !== true) listener.onUnshrunk(folder, signature);
+        // The findings of one run often share their cause, so the user decides whether to shrink for each.
+        for (const group of report.failures)
+          if (group.failures[0]?.seed === seed && signatureOf(group) !== signature)
+            listener.onFurtherFinding(folder, signatureOf(group));
       }
       return { report };
     },

@@ -43,6 +43,7 @@ test.each([
   [FAILED_RESTART, 'crash: panic: no log (in load)', 'same crash'],
   ['crash: panic: no log (in load)', FAILED_RESTART, 'same crash'],
   [FAILED_RESTART, 'crash: panic: no log (in save)', undefined],
+  [FAILED_RESTART, 'crash: panic: no log', 'same crash'],
   [FAILED_RESTART, 'crash: log (in load)', undefined],
 ])('"%s" and "%s" are related by: %s', (first, second, reason) => {
   const failures = new Failures();

@@ -2,6 +2,7 @@
  * Guesses which findings of an exploration share a cause: a crash and a failed restart with the same message, one that never
  * occurred without another, and those that never occurred without a power loss. One seed is too little evidence for the last.
  */
+import { kindWithoutFunction } from '../../../checkers/run/crashes/crashing-function.ts';
 import { CRASH_PREFIX } from '../../../checkers/run/crashes/exits.ts';
 import { signatureOf } from '../../judge/findings/finding.ts';
 import { hasVerdict, milderCaseOf, type FailureGroup, type Relation } from './failures.ts';
@@ -53,7 +54,9 @@ function endsWithCrashOf(restart: FailureGroup, crash: FailureGroup): boolean {
     restart.checker === 'nodes' &&
     crash.checker === 'nodes' &&
     crash.kind.startsWith(CRASH_PREFIX) &&
-    restart.kind.endsWith(`: ${crash.kind.slice(CRASH_PREFIX.length)}`)
+    [restart.kind, kindWithoutFunction(restart.kind)].some((kind) =>
+      kind.endsWith(`: ${crash.kind.slice(CRASH_PREFIX.length)}`),
+    )
   );
 }
 

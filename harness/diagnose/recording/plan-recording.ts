@@ -29,9 +29,10 @@ import type {
   RecordRequest,
   RerunComparison,
 } from './recording.ts';
+import { failureTimeOf } from './proof.ts';
 import { rareCodeOf } from './rare-code.ts';
 import { RerunContext } from './rerun-context.ts';
-import { planOutcome } from './same-failure.ts';
+import { matchingFinding, planOutcome } from './same-failure.ts';
 import type { RunOptions } from '../../run/plan/executor.ts';
 
 export interface StoredPlanRun {
@@ -76,13 +77,15 @@ export function planRecording(stored: StoredPlanRun): PlanRecording {
   const { run, plan, verdict } = stored;
   const trial = selectTrialRunner(plan);
   const context = new RerunContext(run.path);
+  const findings = verdict === undefined ? [] : findingsOf(verdict);
   let ops: readonly Op[] | undefined;
   const history = (): readonly Op[] => (ops ??= [...readHistory(run.history)]);
 
   function observe(result: TrialRun, steps?: Buffer): Experiment {
     const prefixUntil = (at: number): string => prefixFingerprint(result.history, steps, at);
     return {
-      outcomeOf: (finding) => planOutcome(result, finding),
+      outcomeOf: (finding) => planOutcome(result, finding, findings),
+      timeOf: (finding) => failureTimeOf(result, matchingFinding(result, finding) ?? finding) / 1e6,
       end: endTimeOf(result.history),
       isExact: () => prefixUntil(Infinity) === prefixFingerprint(history(), readStepLog(run.path), Infinity),
       prefixUntil,
@@ -95,7 +98,7 @@ export function planRecording(stored: StoredPlanRun): PlanRecording {
     ...stored,
     kind: 'plan',
     folder: run.path,
-    findings: verdict === undefined ? [] : findingsOf(verdict),
+    findings,
     build: recordedBuildOf(run.path) ?? verdict?.environment['faultline'],
     isDeterministic: trial.isDeterministic,
     summary: readSummary(run.path),

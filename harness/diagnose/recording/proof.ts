@@ -2,6 +2,7 @@
 import { violationDetailsOf } from '../../../checkers/details.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
 import { evidenceOf } from '../../judge/explain/evidence.ts';
+import { signatureOf } from '../../judge/findings/finding.ts';
 import { narrowToKind } from '../../judge/findings/narrow.ts';
 import type { TrialRun } from '../../run/plan/trial/trial.ts';
 
@@ -19,11 +20,10 @@ export interface CitedOperation {
   readonly completion: Op | undefined;
 }
 
-const evidenceFor = ({ checks }: CheckedHistory, { checker, kind }: SoughtFinding) =>
-  evidenceOf(
-    checks.filter((check) => check.checker === checker).map((check) => narrowToKind(check, kind) ?? check),
-    undefined,
-  );
+const checksFor = ({ checks }: CheckedHistory, { checker, kind }: SoughtFinding): CheckedHistory['checks'] =>
+  checks.filter((check) => check.checker === checker).map((check) => narrowToKind(check, kind) ?? check);
+const evidenceFor = (run: CheckedHistory, finding: SoughtFinding) =>
+  evidenceOf(checksFor(run, finding), undefined);
 
 /** Returns the client operations that a finding cites, or that wrote an element which it cites, in order of invocation. */
 export function proofOperations(run: CheckedHistory, finding: SoughtFinding): readonly CitedOperation[] {
@@ -46,8 +46,8 @@ export function proofOperations(run: CheckedHistory, finding: SoughtFinding): re
 export function failureTimeOf(run: CheckedHistory, finding: SoughtFinding): number {
   const { checker, kind } = finding;
   const end = run.history.at(-1)?.time ?? 0;
-  const exit = checker === 'nodes' ? run.history.findLast(({ f }) => f === 'node.exited')?.time : undefined;
-  const logged = run.loggedTimes?.[checker];
+  const exit = violationDetailsOf(checksFor(run, finding), 'nodes')?.ended.at(-1)?.time;
+  const logged = kind === undefined ? undefined : run.loggedTimes?.[signatureOf({ checker, kind })];
   if (exit !== undefined || logged !== undefined) return Math.min(end, Math.max(exit ?? 0, logged ?? 0));
   if (checker === 'invariants') {
     // A run that goes on after a violation may break other invariants much later.

@@ -37,6 +37,8 @@ export interface Rerun {
 export interface Experiment extends Rerun {
   /** The end of the run, in ms. */
   readonly end: number;
+  /** Returns the time by which the run had shown the finding, in ms. If absent, that is the end of the run. */
+  timeOf?(finding: Finding): number;
   /** Whether the run was the recorded one. */
   isExact(): boolean;
   /** Where a seed that should have been the recorded one differed. */

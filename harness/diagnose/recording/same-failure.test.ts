@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { matchingFinding, findingBySignature } from './same-failure.ts';
+import { matchingFinding, findingBySignature, planOutcome } from './same-failure.ts';
 
 const runWithAnomalies = (checker: string, ...kinds: string[]) => ({
   checks: [
@@ -43,5 +43,35 @@ test.each([
     expect(matchingFinding(runWithAnomalies(checker, foundKind), { checker, kind }) !== undefined).toBe(
       expected,
     );
+  },
+);
+
+const [VALID, INVALID] = [{ verdict: 'valid' }, { verdict: 'invalid' }];
+
+test.each([
+  ['invariants', {}, 'passed'],
+  ['assertions', {}, 'passed'],
+  ['log-pattern', { problems: [] }, 'passed'],
+  ['log-pattern', { problems: [{ error: 'EIO' }] }, 'undecided'],
+  ['nodes', { ended: [] }, 'passed'],
+  ['nodes', { ended: [{ because: null, reason: 'it exited with code 1' }] }, 'undecided'],
+  ['linearizable', { keys: [INVALID, VALID], rechecked: [VALID] }, 'passed'],
+  ['linearizable', { keys: [INVALID, INVALID], rechecked: [VALID] }, 'undecided'],
+  ['linearizable', { keys: [INVALID] }, 'undecided'],
+  ['recovery', {}, 'undecided'],
+])(
+  'a run in which %s reports only the recording’s other finding, with the details %j, is %s',
+  (checker, details, outcome) => {
+    const sought = { checker, kind: 'deep', summary: '' };
+    const companion = { ...sought, kind: 'phantom value' };
+    const run = {
+      checks: [{ ...runWithAnomalies(checker, companion.kind).checks[0]!, details }],
+      history: [
+        { index: 0, time: 0, process: 0, type: 'ok', f: 'get' },
+        { index: 1, time: 1, process: 'runner', type: 'info', f: 'final-reads' },
+      ] as const,
+    };
+    expect(planOutcome(run, sought, [companion, sought])).toBe(outcome);
+    expect(planOutcome(run, sought, [sought])).toBe('undecided');
   },
 );

@@ -6,11 +6,13 @@ import { detailsOf } from '../../../checkers/details.ts';
 import { kindWithoutFunction } from '../../../checkers/run/crashes/crashing-function.ts';
 import { kindOfCrash } from '../../../checkers/run/crashes/exits.ts';
 import { reasonLine } from '../../../checkers/run/crashes/nodes.ts';
-import { matchesAnySignature, type Finding } from '../../judge/findings/finding.ts';
+import { matchesAnySignature, signatureOf, type Finding } from '../../judge/findings/finding.ts';
 import { findingsOf, type CheckedRun } from '../../judge/findings.ts';
 import type { TrialRun } from '../../run/plan/trial/trial.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
 import type { FindingOutcome } from './recording.ts';
+
+type Check = TrialRun['checks'][number];
 
 /** The kinds of linearizability violation that a value shows by itself. All others are a matter of order. */
 const VALUE_VIOLATION_PATTERN = /^(phantom|early|dirty|duplicate) /;
@@ -47,15 +49,47 @@ export function matchingFinding(
   );
 }
 
-/** A run passes only if it went to its end, did some work, and the check of the finding had nothing to object. */
-export function planOutcome(run: Pick<TrialRun, 'checks' | 'history'>, finding: Finding): FindingOutcome {
+/**
+ * A run passes only if it went to its end, did some work, and the check of the finding had nothing to object. That check may
+ * still report the `companions`, which the recorded run had too, if they cannot hide the finding.
+ */
+export function planOutcome(
+  run: Pick<TrialRun, 'checks' | 'history'>,
+  finding: Finding,
+  companions: readonly Finding[] = [],
+): FindingOutcome {
   if (matchingFinding(run, finding) !== undefined) return 'failed';
-  const isClean = run.checks.every(
-    ({ checker, verdict }) => verdict === 'valid' || ![finding.checker, 'lockstep'].includes(checker),
-  );
+  const allowed = new Set(companions.map(signatureOf));
+  const hasOnlyCompanions = (check: Check): boolean =>
+    check.verdict === 'invalid' &&
+    reportsEveryKind(check) &&
+    findingsOf({ checks: [check] }).every((one) => allowed.has(signatureOf(one)));
+  const isClean = run.checks
+    .filter(({ checker }) => [finding.checker, 'lockstep'].includes(checker))
+    .every((check) => check.verdict === 'valid' || hasOnlyCompanions(check));
   const hasWorked = run.history.some((op) => isClientOp(op) && op.type === 'ok');
   const isCutShort = !hasReachedFinalReads(run.history) && findingsOf(run).length > 0;
   return isClean && hasWorked && !isCutShort ? 'passed' : 'undecided';
+}
+
+/** Returns whether an invalid check would also have reported any other kind of violation. */
+function reportsEveryKind(check: Check): boolean {
+  switch (check.checker) {
+    case 'assertions':
+    case 'invariants':
+      return true;
+    case 'log-pattern':
+      return detailsOf([check], 'log-pattern')?.problems.length === 0;
+    case 'nodes':
+      // A node that has exited cannot crash in another way.
+      return crashesOf({ checks: [check] }).length === 0;
+    case 'linearizable': {
+      const { keys, rechecked = [] } = detailsOf([check], 'linearizable')!;
+      return [...keys, ...rechecked].filter(({ verdict }) => verdict === 'valid').length === keys.length;
+    }
+    default:
+      return false;
+  }
 }
 
 export const hasReachedFinalReads = (history: readonly Op[]): boolean =>

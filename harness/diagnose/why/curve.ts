@@ -66,7 +66,7 @@ export class FailureCurve<Case extends BranchableCase> {
     if (run.prefixUntil(at) !== this.#originalFailure.observation.prefixUntil(at)) throw new DivergedError();
     this.#failures.set(at, [
       ...(this.#failures.get(at) ?? []),
-      run.outcome === 'failed' ? run.end : Infinity,
+      run.outcome === 'failed' ? (run.failedAt ?? run.end) : Infinity,
     ]);
   }
 }

@@ -14,6 +14,8 @@ export interface Observation extends Pick<
   'end' | 'prefixUntil' | 'held' | 'functions' | 'rareCode'
 > {
   readonly outcome: FindingOutcome;
+  /** The time of the finding in a run that may have gone on past it, in ms. */
+  readonly failedAt?: number | undefined;
 }
 
 export interface Failure<Case> {
@@ -59,7 +61,7 @@ export interface Target<Case extends BranchableCase> extends Pick<
   readonly isCheap: boolean;
   /** The end of the recording, in ms. */
   readonly end: number;
-  /** Whether the run ended as soon as its finding was seen. */
+  /** Whether a finding ended the run early, and other runs will tell when this finding occurred. */
   readonly hasStopped: boolean;
   /** The times at which faults started. */
   readonly faultTimes: readonly number[];

@@ -67,10 +67,12 @@ async function planTarget(recording: PlanRecording, finding: Finding): Promise<T
   const system = await loadPlanSystem(plan.system);
   const history = recording.history();
   const end = endTimeOf(history);
-  const hasStopped = !hasReachedFinalReads(history);
   const isCheap = selectTrialRunner(plan).cost === 'thread';
   const broken = findBrokenInterval(recording, finding);
   const checked = { checks: recording.verdict?.checks ?? [], history };
+  // A finding without a time of its own is dated by the end of the run, which another finding may have caused.
+  const isDated = recording.findings.length === 1 || cutOffAfter(checked, finding) !== undefined;
+  const hasStopped = isDated && !hasReachedFinalReads(history);
   const isProgram = runsPrograms(plan.host);
   const proof = isProgram && broken === undefined ? findProofInterval(checked, finding) : undefined;
   const interval = broken
@@ -128,7 +130,10 @@ function commonParts<Case extends BranchableCase>(
   | 'withoutLaterHolds'
 > {
   const { isDeterministic, recordedCase, events, holds } = recording;
-  const observe = (run: Experiment): Observation => ({ ...run, outcome: run.outcomeOf(finding) });
+  const observe = (run: Experiment): Observation => {
+    const outcome = run.outcomeOf(finding);
+    return { ...run, outcome, failedAt: outcome === 'failed' ? run.timeOf?.(finding) : undefined };
+  };
   return {
     finding,
     isConcurrent: recording.summary !== undefined,

@@ -19,7 +19,7 @@ export function explainFailedRestart(
   const end = violationDetailsOf(checks, 'nodes')?.ended.find(({ failedRestart }) => failedRestart);
   if (end?.failedRestart === undefined) return undefined;
   const { node, time, reason } = end;
-  const { fault, faultTime, restartTime, isSecond } = end.failedRestart;
+  const { fault, faultTime, restartTime, isSecond, wasUp } = end.failedRestart;
   const at = (ns: number): string => formatRunTime(ns / 1e6);
   const stop = `${node} was stopped by ${STOP_CAUSES[fault] ?? fault} that was requested at ${at(faultTime)}`;
   return {
@@ -30,6 +30,9 @@ export function explainFailedRestart(
         ? `${stop}, and exited during its restart. It was started once more at ${at(restartTime)}, after all faults were healed.`
         : `${stop}, and its restart was requested at ${at(restartTime)}.`,
       `It exited at ${at(time)}: ${reasonLine(reason)}`,
+      ...(wasUp
+        ? ['It had started, but had answered no client yet. The cause may be a request instead of its data.']
+        : []),
       `No fault made its disk fail during the restart, and no bit was flipped in its files. Its data is in nodes/${node}/data.`,
     ],
   };

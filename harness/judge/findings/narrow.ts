@@ -2,6 +2,8 @@
 import { violationDetailsOf } from '../../../checkers/details.ts';
 import { resultSummary } from '../../../checkers/linearizable/details.ts';
 import { kindOfLag } from '../../../checkers/run/catch-up.ts';
+import { detailsOfLogLine } from '../../../checkers/run/crashes/log-pattern.ts';
+import { detailsOfCrash } from '../../../checkers/run/crashes/nodes.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 
 type Check = Pick<CheckResult, 'checker' | 'verdict' | 'summary' | 'anomalies'> & {
@@ -25,10 +27,14 @@ export function narrowToKind<T extends Check>(check: T, kind: string | undefined
   const lagging = recovery?.catchUp?.lagging.filter((one) => kindOfLag(one) === kind) ?? [];
   if (lagging.length > 0)
     return { ...narrowed, details: { ...recovery, catchUp: { ...recovery?.catchUp, lagging } } };
+  const nodes = violationDetailsOf([check], 'nodes');
+  if (nodes !== undefined) return { ...narrowed, details: detailsOfCrash(nodes, anomaly) };
+  const logs = violationDetailsOf([check], 'log-pattern');
+  if (logs !== undefined) return { ...narrowed, details: detailsOfLogLine(logs, anomaly) };
   const orders = violationDetailsOf([check], 'linearizable');
   if (orders === undefined) return undefined;
-  // Only the first violation of a key has a counterexample, so a later one keeps no key.
-  const keys = orders.keys.filter(
+  // A later read of an impossible value has no counterexample, so it keeps no key.
+  const keys = [...orders.keys, ...(orders.rechecked ?? [])].filter(
     (key, place) =>
       key.verdict === 'invalid' &&
       (anomaly === anomalies[0]

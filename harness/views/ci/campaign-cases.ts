@@ -146,7 +146,7 @@ function summarizeFailureGroup(group: FailureGroup, { tally, recorded }: Campaig
   const read = folder === undefined ? undefined : readVerdict(new RunFolder(folder).verdict);
   const run =
     read !== undefined && 'verdict' in read
-      ? failureSummaryOf({ verdict: read.verdict, failure: undefined, folder })
+      ? failureSummaryOf({ verdict: read.verdict, failure: undefined, folder }, signatureOf(group))
       : NO_FAILURE;
   const summary = `${group.checker}: ${group.summary}`;
   return {

@@ -51,14 +51,13 @@ export function headlineOf(run: ReportedRun): string {
   return pattern === undefined ? headline : `${headline}: ${pattern}`;
 }
 
-export function failureSummaryOf({
-  verdict,
-  failure,
-  folder,
-}: Pick<ReportedRun, 'verdict' | 'failure' | 'folder'>): FailureSummary {
+export function failureSummaryOf(
+  { verdict, failure, folder }: Pick<ReportedRun, 'verdict' | 'failure' | 'folder'>,
+  signature?: string,
+): FailureSummary {
   if (verdict === undefined) return { reasons: failure?.split('\n') ?? [], proof: [], commands: [], folder };
   const failedChecks = unpassedChecks(verdict.checks as readonly CheckResult[]);
-  const explanation = explanationToShow(verdict);
+  const explanation = explanationToShow(verdict, signature);
   return {
     reasons: [
       ...failedChecks.flatMap(({ checker, summary, anomalies = [] }) =>
@@ -68,7 +67,7 @@ export function failureSummaryOf({
       ),
       ...(explanation === undefined || repeatsProof(explanation, failedChecks) ? [] : explanation.sentences),
     ],
-    proof: proofLines(unpassedChecks(checksToShow(verdict))).map(stripVTControlCharacters),
+    proof: proofLines(unpassedChecks(checksToShow(verdict, signature))).map(stripVTControlCharacters),
     commands: verdict.reproduce,
     folder,
   };

@@ -23,6 +23,11 @@ export function knownWarnings(known: readonly MatchedFinding[]): readonly string
     ...[...vague].map(
       (entry) => `the known finding '${entry}' names no test or function, so it may hide other defects`,
     ),
+    ...(known.some(({ signature }) => signature.startsWith('linearizable: '))
+      ? [
+          'a known violation of linearizability may hide later ones on the same key; with more keys, it hides fewer',
+        ]
+      : []),
   ].map((text) => chalk.yellow(`warning: ${printableLine(text)}`));
 }
 

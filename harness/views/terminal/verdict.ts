@@ -142,14 +142,14 @@ function findingLines(
     ...warningLines(run.checks as readonly CheckResult[], room),
     ...formatCheckResults(run.verdict, failedChecks, explanationToShow(run, signature), room),
     ...nodeLogLines(run, folder, failedChecks),
-    ...stackDumpLines(folder),
+    ...stackDumpLines(folder, failedChecks),
     ...signatureLines(run, room),
-    ...knownWarnings(run.findings ?? []),
+    ...knownWarnings(run.findings?.filter(({ known }) => known) ?? []),
   ];
 }
 
-function stackDumpLines(folder: string): readonly string[] {
-  const lines = readStackLines(folder);
+function stackDumpLines(folder: string, checks: readonly CheckResult[]): readonly string[] {
+  const lines = readStackLines(folder, checks);
   return lines.length === 0 ? [] : ['', ...lines];
 }
 

@@ -19,7 +19,7 @@ export function shrinkCommand(): Command {
     )
     .option(
       '--finding <signature>',
-      "the finding to preserve, such as 'set: lost element'; defaults to the run's first",
+      "the finding to preserve, such as 'set: lost element'; defaults to the run's first that is not known",
     )
     .addOption(experimentJobsOption())
     .addOption(binOption())

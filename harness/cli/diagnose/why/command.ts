@@ -13,7 +13,7 @@ export function whyCommand(): Command {
     )
     .option(
       '--finding <signature>',
-      "the finding to explain, such as 'set: lost element'; defaults to the run's first",
+      "the finding to explain, such as 'set: lost element'; defaults to the run's first that is not known",
     )
     .addOption(experimentJobsOption())
     .option('--bin <dir>', "the folder of the system's executables, if they have moved")

@@ -6,6 +6,7 @@ import { statusLine } from '../../../../platform/text/status-line.ts';
 import { plural } from '../../../../platform/text/text.ts';
 import { causeOf } from '../../../diagnose/cause/explain-seed.ts';
 import { chosenFinding } from '../../../diagnose/recording/open.ts';
+import { laterFindingToShow } from '../../../judge/findings/shown.ts';
 import { analyze } from '../../../diagnose/why/analysis.ts';
 import { withTarget } from '../../../diagnose/why/targets.ts';
 import { signatureOf } from '../../../judge/findings/finding.ts';
@@ -61,7 +62,8 @@ export async function why(
   let alone: SeedOfTestAlone | undefined;
   const code = await withRecording(given, options, (recording, path) =>
     interruptibly(async (signal) => {
-      const finding = chosenFinding(path, recording.findings, options.finding);
+      const firstNew = recording.kind === 'plan' ? laterFindingToShow(recording.verdict ?? {}) : undefined;
+      const finding = chosenFinding(path, recording.findings, options.finding ?? firstNew?.signature);
       const status = statusLine(stderr, { logEveryMs: LOG_EVERY_MS });
       stderr.lines([...changedInputLines(recording.changedInputs()), ...recordedBuildLines(recording)]);
       if (recording.kind === 'seed' && recording.seed.crash !== undefined)

@@ -1,5 +1,7 @@
 /** Finds when the lines were printed that a check has found in the nodes' logs. */
 import { violationDetailsOf } from '../../../../checkers/details.ts';
+import { signatureOf } from '../../../judge/findings/finding.ts';
+import { narrowToKind } from '../../../judge/findings/narrow.ts';
 import { logEpochOf } from '../../../store/log-epoch.ts';
 import { logFilesIn, logLines } from '../../../store/read-node-logs.ts';
 import { RunFolder } from '../../../store/run-folder.ts';
@@ -8,11 +10,10 @@ import type { RunOutcome } from '../run.ts';
 interface CitedLine {
   readonly node: string;
   readonly line: number;
-  readonly text: string;
 }
 
-/** Returns for each such check a time by which each kind of line had appeared, in ns. */
-export function readLoggedTimes({ folder, verdict }: RunOutcome): { readonly [checker: string]: number } {
+/** Returns for each such finding a time by which its line had appeared, in ns. */
+export function readLoggedTimes({ folder, verdict }: RunOutcome): { readonly [signature: string]: number } {
   /** The log with times omits empty lines, so its nth line is not earlier than that of the raw output. */
   const timeOf = ({ node, line }: CitedLine): number => {
     const log = logFilesIn(new RunFolder(folder).nodes).find((one) => one.node === node);
@@ -24,16 +25,15 @@ export function readLoggedTimes({ folder, verdict }: RunOutcome): { readonly [ch
     }
     return last;
   };
-  const cited: Record<string, readonly CitedLine[] | undefined> = {
-    nodes: violationDetailsOf(verdict.checks, 'nodes')?.logged,
-    'log-pattern': violationDetailsOf(verdict.checks, 'log-pattern')?.matches.first,
-  };
   return Object.fromEntries(
-    Object.entries(cited).flatMap(([checker, lines = []]) => {
-      const firstOfKinds = new Map(
-        lines.toReversed().map((line) => [line.text.replaceAll(/\d+/g, ''), line]),
-      );
-      return lines.length === 0 ? [] : [[checker, Math.max(...[...firstOfKinds.values()].map(timeOf))]];
-    }),
+    verdict.checks.flatMap((check) =>
+      (check.anomalies ?? []).flatMap(({ kind }) => {
+        const own = [narrowToKind(check, kind) ?? check];
+        const line =
+          violationDetailsOf(own, 'nodes')?.logged?.[0] ??
+          violationDetailsOf(own, 'log-pattern')?.matches.first[0];
+        return line === undefined ? [] : [[signatureOf({ checker: check.checker, kind }), timeOf(line)]];
+      }),
+    ),
   );
 }

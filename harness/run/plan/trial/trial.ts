@@ -44,8 +44,8 @@ export interface TrialRun extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'>
   readonly code?: RunCoverage | undefined;
   /** How often each mark was reached, by any node. */
   readonly marks: { readonly [mark: string]: number };
-  /** For each check that has failed on lines of the nodes' logs, a time by which they were printed, in ns. */
-  readonly loggedTimes?: { readonly [checker: string]: number };
+  /** For each finding that is a line of a node's log, a time by which it was printed, in ns. */
+  readonly loggedTimes?: { readonly [signature: string]: number };
   /** Duration of the run on the host's clock, in ms. */
   readonly virtual: number;
   /** Number of simulation events. */

@@ -22,6 +22,7 @@ import { whyContent } from '../why-section.ts';
 import { headingOf, extractTransactionProofs } from '../../../judge/explain/proofs.ts';
 import { diagnosticCommands } from '../../report/run-commands.ts';
 import { formatPathArgument } from '../../../store/follow-up-commands.ts';
+import { checksToShow } from '../../../judge/findings/shown.ts';
 import { readStackLines } from '../../report/stacks.ts';
 import { formatWithCommas, plural } from '../../../../platform/text/text.ts';
 import { comparisonHtml, isComparable } from './comparison-html.ts';
@@ -42,7 +43,10 @@ export function findingSection(finding: CampaignFinding, campaign: StoredCampaig
   const [first] = group.failures;
   const related = group.mayShareCauseWith;
   const page = example && links.run(example.folder.path);
-  const stacks = example === undefined ? [] : readStackLines(example.folder.path);
+  const stacks =
+    example === undefined
+      ? []
+      : readStackLines(example.folder.path, example.verdict && checksToShow(example.verdict, signature));
   const facts = [
     `${formatWithCommas(group.count)} of ${plural(tally.seeds, 'seed')}`,
     ...(first ? [`first seed ${first.seed}${first.variants ? ` (${first.variants.join(' ')})` : ''}`] : []),

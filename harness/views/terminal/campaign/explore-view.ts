@@ -3,6 +3,8 @@ import chalk from 'chalk';
 import { resolve } from 'node:path';
 import { milderCaseOf } from '../../../campaign/report/failures.ts';
 import { printableLine } from '../../../../platform/text/printable.ts';
+import { shellWord } from '../../../../platform/text/shell-words.ts';
+import { formatPathArgument } from '../../../store/follow-up-commands.ts';
 import { elidedSummary, plural } from '../../../../platform/text/text.ts';
 import type {
   Exploration,
@@ -91,6 +93,12 @@ export function explorationListener(
       const verdict = deferred.get(resolve(folder));
       if (verdict !== undefined) writeAll(['', ...verdictLines(verdict, folder, { signature })]);
     },
+    onFurtherFinding: (folder, signature) =>
+      write(
+        printableLine(
+          `also found:    faultline shrink ${formatPathArgument(folder)} --finding ${shellWord(signature)}`,
+        ),
+      ),
     onShrunkByWorker: (shrunk, smallest, { expect }) =>
       writeAll(shrinkLines(shrunk, smallest, { verbose, expect })),
   };
