@@ -1,0 +1,196 @@
+/**
+ * Records the work of each algorithm on seeded histories. A rule that no longer prunes changes no verdict, so only these
+ * counts show it. After an intended change, run `npx vitest run work.test -u` and check that no count has grown without reason.
+ * The verdicts are asserted separately, so updating the counts cannot accept a wrong one.
+ */
+import { describe, expect, test } from 'vitest';
+import { checkOperations } from './check.ts';
+import { ILLEGAL, type Model, type Operation } from './model.ts';
+import { kv } from './models/kv.ts';
+import { models } from './models/models.ts';
+import { online } from './online/online.ts';
+import type { OnlineOptions } from './online/result.ts';
+import type { CheckOptions } from './result.ts';
+import { isLinearizable } from './testing/brute-force.ts';
+import { createCollectionModel } from './testing/collection.ts';
+import { testDomainsByModel, type ModelTestDomain } from './testing/domains.ts';
+import { eventsOf } from './testing/events.ts';
+import { mutate, MUTATION_NAMES } from './testing/mutate.ts';
+import { Random } from './testing/random.ts';
+import { simulateCollection } from './testing/simulate-collection.ts';
+import { simulate, type KvOperation, type SimulationSettings } from './testing/simulate.ts';
+import { countWork } from './testing/work.ts';
+
+interface Case<I, O> {
+  readonly history: readonly Operation<I, O>[];
+  readonly isValid: boolean;
+}
+
+function workOfChecks<S, I, O>(
+  model: Model<S, I, O>,
+  cases: readonly Case<I, O>[],
+  options: CheckOptions,
+): string {
+  return countWork(model, (counted, count) => {
+    for (const [index, { history, isValid }] of cases.entries()) {
+      const { verdict, partitions } = checkOperations(counted, history, options);
+      expect(verdict, `history ${index}`).toBe(isValid ? 'valid' : 'invalid');
+      for (const { algorithm, verdict, longest = [], counterexample } of partitions) {
+        count(`${verdict} by ${algorithm.name}`);
+        count('in prefixes', longest.length);
+        count('in proofs', counterexample?.operations.length ?? 0);
+        for (const { pending } of counterexample?.configurations ?? []) count('pending', pending.length);
+      }
+    }
+  });
+}
+
+function workOfOnlineChecks<S, I, O>(
+  model: Model<S, I, O>,
+  cases: readonly Case<I, O>[],
+  options: OnlineOptions,
+): string {
+  return countWork(model, (counted, count) => {
+    for (const [index, { history, isValid }] of cases.entries()) {
+      const checker = online(counted, options);
+      for (const event of eventsOf(history, 10)) {
+        checker.push(event);
+        const { configurations, states, events } = checker.held();
+        count('retained', configurations + states + events);
+      }
+      const { verdict, keys } = checker.verdict();
+      expect(verdict, `history ${index}`).not.toBe(isValid ? 'invalid' : 'valid');
+      for (const { reason } of keys) count(reason ? `undecided (${reason.kind})` : 'decided');
+    }
+  });
+}
+
+/** Widens the intervals so that many share an endpoint. A valid history stays valid. */
+const withCoarseClock = <I, O>(history: readonly Operation<I, O>[]): Operation<I, O>[] =>
+  history.map((one) => ({
+    ...one,
+    process: one.id,
+    call: Math.floor(one.call / 4),
+    return: Math.floor(one.return / 4),
+  }));
+
+const WRITES = { get: 4, put: 4, cas: 0, append: 0, delete: 0 };
+const CAS = { get: 2, put: 3, cas: 4, append: 0, delete: 0 };
+const APPENDS = { get: 3, put: 1, cas: 0, append: 3, delete: 0 };
+const EVERYTHING = { get: 3, put: 2, cas: 3, append: 2, delete: 1 };
+
+describe.each<[string, Pick<SimulationSettings, 'weights' | 'values'>]>([
+  ['writes of unique values', { weights: WRITES }],
+  ['writes of four values', { weights: WRITES, values: 4 }],
+  ['cas of unique values', { weights: CAS }],
+  ['cas of three values', { weights: CAS, values: 3 }],
+  ['cas of eight values', { weights: CAS, values: 8 }],
+  ['appends of unique values', { weights: APPENDS }],
+  ['all functions with unique values', { weights: EVERYTHING }],
+  ['all functions with three values', { weights: EVERYTHING, values: 3 }],
+])('%s', (_, settings) => {
+  /** Every second history is mutated. The verdict of `jit` on it is the reference for the other algorithms. */
+  const casesOf = (
+    length: number,
+    operations: number,
+    clients: number,
+  ): Case<KvOperation['input'], NonNullable<KvOperation['output']>>[] =>
+    Array.from({ length }, (_, seed) => {
+      const random = new Random(seed);
+      const unknownOutcomeShare = [0, 0.1, 0.25][seed % 3]!;
+      const exact = simulate({ ...settings, seed, operations, clients, keys: 1, unknownOutcomeShare });
+      const valid = seed % 5 < 2 ? withCoarseClock(exact) : exact;
+      if (seed % 2 === 0) return { history: valid, isValid: true };
+      const history = mutate(mutate(valid, 'answer', random), random.pick(MUTATION_NAMES), random);
+      return {
+        history,
+        isValid: checkOperations(kv(), history, { algorithm: 'jit', longest: false }).verdict === 'valid',
+      };
+    });
+
+  test.each<[name: string, options: CheckOptions, histories: number, operations: number, clients: number]>([
+    ['the default choice', {}, 18, 40, 6],
+    ['jit', { algorithm: 'jit' }, 18, 40, 6],
+    ['general', { algorithm: 'general' }, 6, 20, 3],
+    ['the search for a counterexample', { counterexample: true }, 8, 20, 3],
+  ])('%s does the recorded work', (_, options, ...size) => {
+    expect(workOfChecks(kv(), casesOf(...size), options)).toMatchSnapshot();
+  });
+
+  test('the online check does the recorded work', () => {
+    expect(
+      workOfOnlineChecks(kv(), casesOf(9, 40, 4), { chunk: 8, maxConfigurations: 40 }),
+    ).toMatchSnapshot();
+  });
+});
+
+/** Runs seven overlapping operations on the model. The one at `guessed` gets a random answer. */
+function historyOfModel(model: Model, domain: ModelTestDomain, random: Random, guessed: number): Operation[] {
+  let state = model.init();
+  return Array.from({ length: 7 }, (_, id) => {
+    const input = random.pick(domain.inputs);
+    const answers = domain
+      .answers(input)
+      .filter((one) => id === guessed || model.step(state, input, one) !== ILLEGAL);
+    const output = answers.length === 0 || random.int(6) === 0 ? undefined : random.pick(answers);
+    const next = model.step(state, input, output);
+    if (next !== ILLEGAL) state = next;
+    return {
+      id,
+      process: id,
+      input,
+      output,
+      call: id + random.int(3),
+      return: output ? id + 2 + random.int(3) : Infinity,
+    };
+  });
+}
+
+test.each(Object.entries(testDomainsByModel))(
+  'checks with the model %s agree with brute force and do the recorded work',
+  (name, domain) => {
+    const model = models[name]!.make(domain.options);
+    const random = new Random(1);
+    const cases = Array.from({ length: 10 }, () => {
+      const history = historyOfModel(model, domain, random, 3 + random.int(4));
+      return { history, isValid: isLinearizable(model, history) };
+    });
+    expect({
+      auto: workOfChecks(model, cases, { counterexample: true }),
+      general: workOfChecks(model, cases, { algorithm: 'general' }),
+      ...(!model.partition && { online: workOfOnlineChecks(model, cases, { chunk: 4 }) }),
+    }).toMatchSnapshot();
+  },
+);
+
+test.each(['fifo', 'lifo', 'bag', 'set'] as const)(
+  'checks of a %s of distinct elements do the recorded work',
+  (kind) => {
+    const model = createCollectionModel(kind);
+    const weights =
+      kind === 'set' ? { insert: 3, remove: 0, whole: 2, contains: 2 } : { insert: 3, remove: 3, whole: 0 };
+    const cases = Array.from({ length: 24 }, (_, seed) => {
+      const random = new Random(seed);
+      const valid = withCoarseClock(
+        simulateCollection({
+          seed,
+          kind,
+          weights,
+          operations: 14,
+          clients: 2,
+          unknownOutcomeShare: (seed % 3) / 10,
+        }),
+      );
+      const [moved, time] = [random.pick(valid), random.pick(valid).call];
+      const history = valid.map((one) =>
+        one === moved && one.output ? { ...one, call: time, return: time } : one,
+      );
+      return {
+        history,
+        isValid:
+          checkOperations(model, history, { algorithm: 'general', longest: false }).verdict === 'valid',
+      };
+    });
+    expect(workOfChecks(model, cases, { counterexample: true })).toMatchSnapshot();
+  },
+);
