@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Plan } from '../../../plan/plan.ts';
-import { runFinalOperations, type FinalPhase } from './final-phase.ts';
+import { runFinalOperations, type FinalPhase, recordUnreadyNodes } from './final-phase.ts';
 
 test.each<
   [
@@ -43,3 +43,28 @@ test.each<
     ]);
   },
 );
+
+const refusesOnN2 = async (node: string) => (node === 'n2' ? 'connection refused' : undefined);
+
+test.each([
+  ['only a node that is still not ready is recorded', refusesOnN2, false, ['n2']],
+  ['no node is recorded if the host does not check readiness', undefined, false, []],
+  ['an interrupted run records no unready node', refusesOnN2, true, []],
+])('%s', async (_, whyStillNotReady, isAborted, nodes) => {
+  const entries: unknown[] = [];
+  await recordUnreadyNodes({
+    host: { nodes: ['n1', 'n2', 'n3'], whyStillNotReady },
+    history: { record: (entry: unknown) => entries.push(entry) },
+    timeline: { markSettled: () => {} },
+    signal: isAborted ? AbortSignal.abort() : new AbortController().signal,
+  } as unknown as FinalPhase);
+  expect(entries).toEqual(
+    nodes.map((node) => ({
+      process: 'runner',
+      type: 'info',
+      f: 'not-ready',
+      node,
+      error: 'connection refused',
+    })),
+  );
+});
