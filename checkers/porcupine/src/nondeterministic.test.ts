@@ -6,6 +6,7 @@
 import { describe, expect, test } from 'vitest';
 import { checkOperations } from './check.ts';
 import { ILLEGAL, type Operation } from './model.ts';
+import { kv } from './models/kv.ts';
 import { register, type RegisterInput, type RegisterOutput } from './models/register.ts';
 import { startingIn, toModel, type NondeterministicModel } from './nondeterministic.ts';
 import { isLinearizable } from './testing/brute-force.ts';
@@ -119,4 +120,14 @@ describe('sets of states', () => {
     expect(verdict).toBe('unknown');
     expect(partitions[0]!.reason).toMatchObject({ kind: 'internal' });
   });
+});
+
+test('a model with several initial states keeps the optional functions, and hashes its states in any order', () => {
+  const model = startingIn(['a', 'b'], kv());
+  expect(Object.keys(model)).toEqual(
+    expect.arrayContaining(['equal', 'hash', 'partition', 'describeOperation', 'describeState']),
+  );
+  const { hash } = toModel(model);
+  expect(hash!(['a', 'b'])).toBe(hash!(['b', 'a']));
+  expect(hash!(['a', 'b'])).not.toBe(hash!(['a', 'c']));
 });

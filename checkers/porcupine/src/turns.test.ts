@@ -1,6 +1,8 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { Budget } from './budget.ts';
-import { decideInTimeSlices } from './turns.ts';
+import { Budget, OutOfBudget } from './budget.ts';
+import { checkOperations } from './check.ts';
+import { kv } from './models/kv.ts';
+import { decideInTimeSlices, type TimeSliceOutcome } from './turns.ts';
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['performance'] }));
 afterEach(() => void vi.useRealTimers());
@@ -46,4 +48,69 @@ test('the linearizability check stops at the deadline, after every history parti
   });
   expect([...turns]).toEqual([0, 1, 2]);
   expect(budget.isPastDeadline).toBe(true);
+});
+
+test.each<[outcomes: TimeSliceOutcome[], order: string]>([
+  [['late', 'late', 'enough'], 'aba'],
+  [['late', 'late', 'late'], 'ababa'],
+  [['decided', 'late'], 'abb'],
+])('after the outcomes %j, two partitions have had the turns %s', (outcomes, order) => {
+  const turns: string[] = [];
+  decideInTimeSlices(
+    ['a', 'b'],
+    new Budget({ timeout: 100 }),
+    (part) => outcomes[turns.push(part) - 1] ?? 'decided',
+  );
+  expect(turns.join('')).toBe(order);
+});
+
+test('a budget allows exactly its work, memory and time, until its limits are disabled', () => {
+  const budget = new Budget({ timeout: 10, memory: 100 });
+  const part = budget.subBudgetByWork(512);
+  part.spend(512);
+  // Work is charged in batches of 512 units.
+  part.spend(511);
+  expect(() => part.tick()).toThrow(OutOfBudget);
+  expect(() => part.spend(512)).toThrow(OutOfBudget);
+  budget.checkMemory(100);
+  expect(() => budget.checkMemory(101)).toThrow(OutOfBudget);
+  vi.advanceTimersByTime(10);
+  expect(budget.isPastDeadline).toBe(true);
+  budget.checkLimits();
+  vi.advanceTimersByTime(1);
+  expect(() => budget.checkLimits()).toThrow(OutOfBudget);
+  budget.disableLimits();
+  budget.checkLimits();
+});
+
+test.each([
+  ['a', 'valid'],
+  ['b', 'invalid'],
+])('a partition that reads %s and outlasts its first turn is found %s in a later one', (value, verdict) => {
+  const operations = [
+    ...Array.from({ length: 600 }, () => ({ input: { f: 'put', value: 'a' } as const, output: {} })),
+    { input: { f: 'get' } as const, output: { value } },
+  ].flatMap((one, at) =>
+    ['x', 'y'].map((key, process) => ({
+      ...one,
+      id: 2 * at + process,
+      process,
+      input: { ...one.input, key },
+      call: 2 * at,
+      return: 2 * at + 1,
+    })),
+  );
+  const model = kv();
+  let isFirst = true;
+  const step: typeof model.step = (...values) => {
+    if (isFirst) vi.advanceTimersByTime(30);
+    isFirst = false;
+    return model.step(...values);
+  };
+  const { partitions } = checkOperations({ ...model, step }, operations, {
+    algorithm: 'general',
+    timeout: 100,
+    longest: false,
+  });
+  expect(partitions).toMatchObject([{ verdict }, { verdict }]);
 });

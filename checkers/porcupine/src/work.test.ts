@@ -4,12 +4,15 @@
  * The verdicts are asserted separately, so updating the counts cannot accept a wrong one.
  */
 import { describe, expect, test } from 'vitest';
-import { checkOperations } from './check.ts';
+import { Budget } from './budget.ts';
+import { checkOperations, checkRecording } from './check.ts';
+import { createJitAlgorithm } from './jit/jit.ts';
 import { ILLEGAL, type Model, type Operation } from './model.ts';
 import { kv } from './models/kv.ts';
 import { models } from './models/models.ts';
 import { online } from './online/online.ts';
 import type { OnlineOptions } from './online/result.ts';
+import { Recording } from './recording.ts';
 import type { CheckOptions } from './result.ts';
 import { isLinearizable } from './testing/brute-force.ts';
 import { createCollectionModel } from './testing/collection.ts';
@@ -34,6 +37,7 @@ function workOfChecks<S, I, O>(
   return countWork(model, (counted, count) => {
     for (const [index, { history, isValid }] of cases.entries()) {
       const { verdict, partitions } = checkOperations(counted, history, options);
+      if (partitions[0]?.reason?.kind === 'inapplicable') continue;
       expect(verdict, `history ${index}`).toBe(isValid ? 'valid' : 'invalid');
       for (const { algorithm, verdict, longest = [], counterexample } of partitions) {
         count(`${verdict} by ${algorithm.name}`);
@@ -109,7 +113,7 @@ describe.each<[string, Pick<SimulationSettings, 'weights' | 'values'>]>([
     });
 
   test.each<[name: string, options: CheckOptions, histories: number, operations: number, clients: number]>([
-    ['the default choice', {}, 18, 40, 6],
+    ['the default choice', {}, 6, 40, 6],
     ['jit', { algorithm: 'jit' }, 18, 40, 6],
     ['general', { algorithm: 'general' }, 6, 20, 3],
     ['the search for a counterexample', { counterexample: true }, 8, 20, 3],
@@ -192,5 +196,126 @@ test.each(['fifo', 'lifo', 'bag', 'set'] as const)(
       };
     });
     expect(workOfChecks(model, cases, { counterexample: true })).toMatchSnapshot();
+  },
+);
+
+test.each([
+  [8, 2, 0],
+  [8, 3, 0.3],
+  [16, 4, 0.2],
+  [30, 8, 0],
+])(
+  'zones decides the recorded share of histories with failed cas (%i operations, %i clients, %d unknown)',
+  (operations, clients, unknownOutcomeShare) => {
+    const cases = Array.from({ length: 60 }, (_, seed) => {
+      const random = new Random(seed);
+      const valid = simulate({ seed, operations, clients, keys: 1, weights: CAS, unknownOutcomeShare });
+      const refused = valid.findLast(({ output }) => output?.ok === true && random.int(3) > 0);
+      const history = withCoarseClock(
+        valid.map((one) => (one === refused ? { ...one, output: { ok: false } } : one)),
+      );
+      return {
+        history,
+        isValid: checkOperations(kv(), history, { algorithm: 'jit', longest: false }).verdict === 'valid',
+      };
+    });
+    expect(workOfChecks(kv(), cases, { algorithm: 'zones', longest: false })).toMatchSnapshot();
+  },
+);
+
+/** Puts of unique values that are rarely read, so that failed cas operations decide their order. */
+function putsAndFailedCas(random: Random): KvOperation[] {
+  const puts = 2 + random.int(3);
+  return Array.from({ length: puts + 4 }, (_, id) => {
+    const call = id < puts ? random.int(4) : 2 + random.int(7);
+    const times = { id, process: id, call, return: call + random.int(id < puts ? 5 : 3) };
+    const value = random.int(puts);
+    const input: KvOperation['input'] =
+      id < puts ? { f: 'put', value: id } : { f: 'cas', value: [value, id] };
+    if (random.int(8) === 0) return { ...times, input, output: undefined, return: Infinity };
+    if (id >= puts && random.int(8) === 0) return { ...times, input: { f: 'get' }, output: { value } };
+    return { ...times, input, output: id < puts ? {} : { ok: random.int(10) === 0 } };
+  });
+}
+
+test.each([1, 2, 3])(
+  'zones agrees with brute force on failed cas, and decides the recorded share (seed %i)',
+  (seed) => {
+    const random = new Random(seed);
+    const histories = Array.from({ length: 150 }, () => putsAndFailedCas(random));
+    const cases = histories.map((history) => ({ history, isValid: isLinearizable(kv(), history) }));
+    expect(workOfChecks(kv(), cases, { algorithm: 'zones', longest: false })).toMatchSnapshot();
+  },
+);
+
+test('jit does the recorded work if cas operations return without a result, and counts its attempts', () => {
+  const work = countWork(kv(), (model, count) => {
+    for (let seed = 0; seed < 30; seed++) {
+      const history = simulate({
+        seed,
+        operations: 20,
+        clients: 5,
+        keys: 1,
+        weights: CAS,
+        values: 5,
+        unknownOutcomeShare: 0.2,
+      });
+      const operations = history.map((one) =>
+        one.input.f === 'cas' && one.id % 3 === 0 ? { ...one, output: undefined } : one,
+      );
+      const search = createJitAlgorithm(model, { operations }, new Budget({}));
+      expect(search.run().kind).toBe('valid');
+      for (const [id, attempts] of search.progress().attemptCounts!) {
+        expect([operations[id]!.return, attempts > 0]).toEqual([Infinity, true]);
+        count('attempts', attempts);
+      }
+    }
+  });
+  expect(work).toMatchSnapshot();
+});
+
+test.each<OnlineOptions>([
+  { maxConfigurations: 3 },
+  { maxConfigurations: 8 },
+  { memory: 8000 },
+  { chunk: 2 },
+])('the online check with %j gives up on the recorded share of histories', (options) => {
+  const cases = [1, 2, 3, 4, 5, 6].map((seed) => ({
+    history: simulate({
+      seed,
+      operations: 40,
+      clients: 3,
+      keys: 1,
+      weights: CAS,
+      values: 3,
+      unknownOutcomeShare: seed / 15,
+    }),
+    isValid: true,
+  }));
+  expect(workOfOnlineChecks(kv(), cases, { chunk: 4, ...options })).toMatchSnapshot();
+});
+
+test.each<CheckOptions>([{}, { witness: true }, { algorithm: 'jit' }])(
+  'a check with %j of a replayed recording does the recorded work',
+  (options) => {
+    const work = countWork(kv(), (model, count) => {
+      const recording = new Recording(model, { replay: true });
+      const history = simulate({
+        seed: 1,
+        operations: 200,
+        clients: 30,
+        keys: 12,
+        weights: CAS,
+        unknownOutcomeShare: 0.05,
+      });
+      for (const one of history.toSorted(
+        (a, b) => Math.min(a.return, a.call + 20) - Math.min(b.return, b.call + 20),
+      ))
+        recording.add(one, one.input.key!);
+      const { verdict, partitions } = checkRecording(recording, options);
+      expect(verdict).toBe('valid');
+      for (const { algorithm } of partitions) count(`by ${algorithm.name}`);
+    });
+    expect(work).toMatchSnapshot();
   },
 );

@@ -1,9 +1,12 @@
-/** Tests the fallback for histories in which the search for a minimal counterexample runs out of its budget. */
+/** Tests the search for a minimal counterexample: its fallback if the budget runs out, and its treatment of a failed cas. */
 import { expect, test, vi } from 'vitest';
 import { Budget, OutOfBudget } from '../budget.ts';
 import type { Operation } from '../model.ts';
+import { kv, type KvInput } from '../models/kv.ts';
 import { modelOf } from '../testing/histories.ts';
+import { countWork } from '../testing/work.ts';
 import { buildCounterexample } from './counterexample.ts';
+import { rejectedOperationsAmong } from './rejects.ts';
 
 /** Operation 2n writes n, and the next reads it. The last one reads the overwritten value 18. */
 const operations = Array.from({ length: 41 }, (_, id): Operation => {
@@ -56,4 +59,59 @@ test('if no search finishes, the counterexample keeps all operations and claims 
     minimal: false,
     confirmed: false,
   });
+});
+
+test.each<[inputs: KvInput[], ids: number[]]>([
+  [[{ f: 'cas', value: ['a', 'b'] }], [1]],
+  [[{ f: 'cas', value: ['x', 'b'] }], []],
+  [
+    [
+      { f: 'cas', value: ['b', 'c'] },
+      { f: 'cas', value: ['a', 'b'] },
+    ],
+    [1, 2],
+  ],
+  [
+    [
+      { f: 'cas', value: ['x', 'b'] },
+      { f: 'put', value: 'x' },
+    ],
+    [1, 2],
+  ],
+  [
+    [
+      { f: 'cas', value: ['ax', 'b'] },
+      { f: 'append', value: 'x' },
+    ],
+    [1, 2],
+  ],
+])('of the unanswered operations %j, those with the ids %j may explain a failed cas', (inputs, ids) => {
+  const cas = (id: number, value: [string | null, string], ok: boolean) => ({
+    id,
+    process: id,
+    input: { f: 'cas' as const, value },
+    output: { ok },
+    call: id,
+    return: id + 1,
+  });
+  const unanswered = inputs.map((input, at) => ({
+    id: at + 1,
+    process: at + 1,
+    input,
+    output: undefined,
+    call: 2,
+    return: Infinity,
+  }));
+  const { changes } = rejectedOperationsAmong(
+    kv(),
+    [cas(0, [null, 'a'], true), ...unanswered, cas(9, ['a', 'z'], false)],
+    new Set([0, 9]),
+  );
+  expect(changes.filter(({ output }) => !output).map(({ id }) => id)).toEqual(ids);
+});
+
+test('the fallback does the recorded work without suspects, with the right ones and with a wrong one', () => {
+  expect(
+    [[], [36, 38], [2]].map((suspects) => countWork(kv(), () => counterexampleOf(suspects, 1))),
+  ).toMatchSnapshot();
 });

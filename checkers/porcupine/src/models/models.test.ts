@@ -6,8 +6,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ILLEGAL, type Effect, type Illegal, type Model } from '../model.ts';
+import { testDomainsByModel } from '../testing/domains.ts';
 import { applyEffect, areStatesEqual } from '../testing/effects.ts';
 import { kv, type KvInput } from './kv.ts';
+import { models } from './models.ts';
 import { register, type RegisterInput } from './register.ts';
 import { entries, put, removeKey, sameMap, type TextMap } from './text-map.ts';
 import { type Value, describeValue, hashOfValue, sameValue } from './value.ts';
@@ -195,4 +197,47 @@ test('a map without a key equals one that never had it, whatever the order of in
     expect([...entries(map)].map(([name]) => name)).toEqual(others);
     expect(sameMap(map, mapOf([...others].reverse()))).toBe(true);
   }
+});
+
+test.each(Object.entries(testDomainsByModel))(
+  'the model %s describes its operations and states',
+  (name, domain) => {
+    const model = models[name]!.make(domain.options);
+    let state = model.init();
+    const lines = [...new Map(domain.inputs.map((input) => [input.f, input])).values()].map((input) => {
+      const answers = domain.answers(input);
+      const legal = answers.find((answer) => model.step(state, input, answer) !== ILLEGAL);
+      state = model.step(state, input, legal);
+      return [
+        model.describeOperation?.(input, legal),
+        model.describeState?.(state),
+        model.describeOperation?.({ ...input, key: 'k' }, answers.at(-1)),
+        model.describeOperation?.(input, undefined),
+      ].join(' | ');
+    });
+    expect(lines).toMatchSnapshot();
+  },
+);
+
+test.each<[name: string, accepted: Value, refused: Value[]]>([
+  ['semaphore', 2, [-1, 1.5, '2']],
+  ['counter', -1, [1.5, '2']],
+  ['multi-register', { x: 1 }, [1, [1]]],
+])('a %s may start as %j, but not as any of %j', (name, accepted, refused) => {
+  expect(() => models[name]!.make({ initial: accepted })).not.toThrow();
+  for (const initial of refused)
+    expect(() => models[name]!.make({ initial })).toThrow('the initial value of');
+});
+
+test.each<[name: string, input: object, output: object]>([
+  ['semaphore', { f: 'acquire', value: 0 }, {}],
+  ['semaphore', { f: 'acquire', value: 1.5 }, {}],
+  ['owned-mutex', { f: 'acquire' }, {}],
+  ['priority-queue', { f: 'enqueue', value: 'a' }, {}],
+  ['set', { f: 'contains', value: 1 }, { value: 'yes' }],
+  ['multi-register', { f: 'swap', value: { x: 1 } }, {}],
+  ['multi-register', { f: 'read', value: { x: null } }, { value: 1 }],
+])('the model %s throws for %j with the answer %j', (name, input, output) => {
+  const model = models[name]!.make();
+  expect(() => model.step(model.init(), input, output)).toThrow(TypeError);
 });
