@@ -17,3 +17,28 @@ test.each([
   const history = parseOps([txn('"append","x",1'), ...later].join('\n'));
   expect(runCheckerOnHistory(new DurabilityChecker(), history).verdict).toBe(verdict);
 });
+
+const APPEND = txn('"append","x",1');
+const FINAL_READS = '0 runner info final-reads';
+
+test.each([
+  [[APPEND, FINAL_READS, READ], 'valid', '1 acknowledged append found in the final reads'],
+  [
+    [APPEND, txn('"append","y",1'), READ],
+    'valid',
+    '1 acknowledged append found in the final reads; 1 more went to keys without a final read',
+  ],
+  [
+    [APPEND, FINAL_READS, READ, '0 runner info interrupted'],
+    'unknown',
+    'the run ended before its final reads were complete',
+  ],
+  [[txn('"r","x",[]'), APPEND], 'unknown', 'no list was read after the last append'],
+  [[APPEND.replace(' ok ', ' fail '), FINAL_READS], 'valid', 'no append was acknowledged'],
+  [[txn('"append"')], 'unknown', 'no append was acknowledged'],
+])('the summary of durability says what was compared (%#)', (lines, verdict, summary) => {
+  expect(runCheckerOnHistory(new DurabilityChecker(), parseOps(lines.join('\n')))).toMatchObject({
+    verdict,
+    summary,
+  });
+});

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Json } from '../../history/op.ts';
+import { runCheckerOnHistory } from '../testing/judge.ts';
+import { parseOps } from '../testing/ops.ts';
 import type { TransactionOptions } from './limits.ts';
 import { TransactionsChecker, type TransactionsDetails } from './transactions.ts';
 
@@ -66,4 +68,40 @@ test('a valid history is summed up with the strongest level that holds', () => {
     '1 transaction on 1 key is serializable, even strict-serializable',
   ]);
   expect(new TransactionsChecker().finish().summary).toBe('there is no transaction to check');
+});
+
+test.each([
+  ['[] final-reads []', true],
+  ['[] started []', false],
+  ['[] [1] final-reads []', false],
+])('whether an append is called lost if it is followed by %s: %s', (later, isLost) => {
+  const txn = (step: string): string => `0 0 invoke txn [[${step}]]\n0 0 ok txn [[${step}]]`;
+  const lines = later
+    .split(' ')
+    .map((word) => (word.startsWith('[') ? txn(`"r","x",${word}`) : `0 runner info ${word}`));
+  const { verdict, summary } = runCheckerOnHistory(
+    new TransactionsChecker(),
+    parseOps([txn('"append","x",1'), ...lines].join('\n')),
+  );
+  expect([verdict, summary.includes('lost')]).toEqual(['invalid', isLost]);
+});
+
+test.each<[history: string, options: TransactionOptions, reason: string]>([
+  ['append:x:1', { memory: 1 }, 'the memory limit was reached'],
+  ['w:x:1', { memory: 1 }, 'the memory limit was reached'],
+  ['w:x:1', { timeout: 0 }, 'the search reached its limit'],
+])('the check of %s with %j says that %s', (history, options, reason) => {
+  expect(check(history, options)).toMatchObject({
+    verdict: 'unknown',
+    summary: expect.stringContaining(reason),
+  });
+});
+
+test.each([
+  ['w:x:1; r:x:1', []],
+  ['w:x:1; r:x:null', ['valid']],
+])('the verdict of %s is announced early only if other levels are still open', (history, expected) => {
+  const verdicts: string[] = [];
+  check(history, { onDecided: ({ verdict }) => verdicts.push(verdict) });
+  expect(verdicts).toEqual(expected);
 });
