@@ -1,7 +1,8 @@
 import { kv, type Model, type Operation } from 'porcupine-ts';
 import { describe, expect, test } from 'vitest';
 import type { Op } from '../../history/op.ts';
-import { OperationPairing, type Input, type Output } from './operations.ts';
+import { createModelByName } from './models.ts';
+import { OperationPairing, type Input, type Output, OperationReader } from './operations.ts';
 import { MalformedHistoryError } from '../pairing.ts';
 import { parseOps } from '../testing/ops.ts';
 
@@ -173,4 +174,34 @@ describe('a malformed history is rejected, naming the op', () => {
     const [op] = parseOps('0 0 invoke put x 1');
     expect(() => pairOperations([op!, { ...op!, process: 1 }])).toThrow('its index does not follow 0');
   });
+});
+
+test.each([
+  ['owned-mutex', 'acquire', { f: 'acquire', process: 3 }],
+  ['owned-mutex', 'acquire x 1', { f: 'acquire', process: 3, key: 'x', value: 1 }],
+  ['mutex', 'acquire', { f: 'acquire' }],
+])('the model %s receives "%s" as %j', (name, text, input) => {
+  expect(
+    new OperationReader(createModelByName(name)!).inputOf(parseOps(`0 3 invoke ${text}`)[0]!),
+  ).toStrictEqual(input);
+});
+
+test.each([
+  ['read null', 'none'],
+  ['read 1', 'known'],
+  ['write null', 'known'],
+])('if reads of null carry no information, the outcome of "%s" is %s', (text, kind) => {
+  const [invocation, completion] = parseOps(
+    `0 0 invoke ${text.replace(' ', ' x ')}\n0 0 ok ${text.replace(' ', ' x ')}`,
+  );
+  expect(
+    new OperationReader(createModelByName('register')!, 'unknown').outcomeOf(invocation!, completion!).kind,
+  ).toBe(kind);
+});
+
+test('a model is created by its name, with its initial value', () => {
+  expect(
+    ['etcd', 'kv', 'counter', 'absent'].map((name) => createModelByName(name, { initial: 5 })?.name),
+  ).toEqual(['etcd', 'kv', 'counter', undefined]);
+  expect(createModelByName('kv', { initial: 5 })!.init()).toBe(5);
 });

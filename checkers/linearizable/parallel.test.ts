@@ -1,8 +1,8 @@
-import { kv, Recording, type Model, type Operation } from 'porcupine-ts';
+import { kv, Recording, type Model, type Operation, checkPartitions } from 'porcupine-ts';
 import { expect, test } from 'vitest';
 import { builtModule } from '../../platform/node/built.ts';
 import { threadPool } from '../../platform/node/thread-pool.ts';
-import { checkInParallel, type PartitionThreads } from './parallel.ts';
+import { checkInParallel, type PartitionThreads, type ParallelOptions } from './parallel.ts';
 
 const startThreads =
   (module: string) =>
@@ -90,4 +90,29 @@ test('the linearizability check abandons a worker thread that does not answer by
     startThreads: () => ({ run: () => new Promise(() => {}), destroy: () => Promise.resolve() }),
   });
   expect([verdict, partitions[0]!.reason?.message]).toEqual(['unknown', 'no verdict within 60 s']);
+});
+
+test.each<[string, ParallelOptions, tasks: number, verdict: string]>([
+  ['that times out in a thread is sent again', {}, 2, 'invalid'],
+  ['with a distant deadline is awaited', { deadline: Infinity }, 2, 'invalid'],
+  ['that the first attempt decides needs no thread', { firstTry: 60_000 }, 0, 'invalid'],
+  ['that has its counterexample needs no thread', { firstTry: 60_000, counterexample: true }, 0, 'invalid'],
+  ['gets no thread if memory is short', { spareMemory: () => 2.5 * 2 ** 30 - 1 }, 0, 'invalid'],
+  ['gets a thread if there is memory for two', { spareMemory: () => 2.5 * 2 ** 30 }, 2, 'invalid'],
+  ['of an aborted check stays undecided', { signal: AbortSignal.abort(), firstTry: 60_000 }, 0, 'unknown'],
+])('a key %s', async (_, options, expectedTasks, verdict) => {
+  let [pools, tasks] = [0, 0];
+  const pool: PartitionThreads = {
+    run: async ({ partitions, options }) => {
+      expect(options.memory).toBe(2 ** 30);
+      return checkPartitions(kv() as Model, partitions, tasks++ === 0 ? { timeout: -1 } : {}).partitions;
+    },
+    destroy: async () => void pools++,
+  };
+  const result = await checkInParallel(historyOf({ a: operationsOnOneKey(4, true) }), {
+    firstTry: -1,
+    startThreads: () => pool,
+    ...options,
+  });
+  expect([result.verdict, tasks, pools]).toEqual([verdict, expectedTasks, Math.sign(expectedTasks)]);
 });

@@ -1,8 +1,9 @@
 /** @module-tag drawn */
 import fc from 'fast-check';
-import { ILLEGAL, kv, register } from 'porcupine-ts';
+import { ILLEGAL, kv, register, type Model } from 'porcupine-ts';
 import { describe, expect, test } from 'vitest';
 import { type Json, type Op } from '../../history/op.ts';
+import { findOrder, type ObjectOperation } from './sequential-search.ts';
 import { SequentialConsistencyChecker, type SequentialDetails } from './sequential.ts';
 import { runCheckerOnHistory } from '../testing/judge.ts';
 import { parseOps } from '../testing/ops.ts';
@@ -350,3 +351,31 @@ describe('properties of sequential', () => {
     );
   });
 });
+
+/** Three processes perform four operations each, of the first `kinds` among write, read, cas, failed cas and unanswered cas. */
+function sampleProcesses(kinds: number): ObjectOperation[][][] {
+  const steps = fc.array(fc.tuple(fc.nat(kinds - 1), fc.nat(2), fc.nat(3)), { minLength: 4, maxLength: 4 });
+  return fc.sample(fc.tuple(steps, steps, steps), { seed: 1, numRuns: 20, unbiased: true }).map((processes) =>
+    processes.map((own, process) =>
+      own.map(([kind, from, to], at) => ({
+        ...{ id: 4 * process + at, process, object: 0, call: 9 * at, return: 9 * at + to },
+        input: [{ f: 'write', value: to }, { f: 'read' }][kind] ?? { f: 'cas', value: [from, to] },
+        output: [{}, { value: from }, { ok: true }, { ok: false }][kind],
+      })),
+    ),
+  );
+}
+
+test.each([2, 3, 5])(
+  'with %i kinds of operations, pruning keeps the verdict and leaves the recorded work',
+  (kinds) => {
+    const model = register() as Model;
+    const limits = { deadline: Infinity, configurations: Infinity };
+    const work = sampleProcesses(kinds).map((processes) => {
+      const result = findOrder(model, processes, 1, limits);
+      expect(result.kind).toBe(findOrder({ ...model, effect: () => undefined }, processes, 1, limits).kind);
+      return `${result.configurations}/${('order' in result ? result.order : result.longestOrder).length}`;
+    });
+    expect(`configurations/ordered operations: ${work.join(' ')}`).toMatchSnapshot();
+  },
+);

@@ -80,3 +80,71 @@ test.each([
     ),
   ).toBe(text);
 });
+
+const EMPTY_RESULT = { entries: [], count: 0 };
+const REVOKE: EtcdRequest = { f: 'etcd.revoke', value: { lease: '7' } };
+const LEASED_PUT = txn({ put: 'a', value: '1', lease: '7' });
+
+test.each([
+  [{ key: 'a', version: 1 }, 'a has version 1', true],
+  [{ key: 'a', version: 2 }, 'a has version 2', false],
+  [{ key: 'a', revision: 2 }, 'a@2', true],
+  [{ key: 'a', revision: 0 }, 'no a', false],
+  [{ key: 'b', revision: 0 }, 'no b', true],
+])('after one put, the condition %j reads "%s" and is %s', (condition, text, isMet) => {
+  const request: EtcdRequest = {
+    f: 'etcd.txn',
+    value: { if: [condition], then: [{ delete: 'a' }], else: [{ get: { key: 'c' } }] },
+  };
+  const met: EtcdResponse = { revision: 3, results: [{ entries: [], count: 1 }] };
+  const unmet: EtcdResponse = { revision: 2, failed: true, results: [EMPTY_RESULT] };
+  const isLegal = (value: EtcdResponse): boolean =>
+    model.step(stateAfter(put('a')), request, { value }) !== ILLEGAL;
+  expect([met, unmet].map(isLegal)).toEqual([isMet, !isMet]);
+  const output = { value: isMet ? met : unmet };
+  expect(model.pure!(request, output)).toBe(!isMet);
+  expect(model.describeOperation!(request, output)).toBe(
+    `if ${text} then delete a else get c → ${isMet ? 'revision 3, condition true, deleted 1' : 'revision 2, condition false, []'}`,
+  );
+});
+
+const putAt = (revisions: number[]): EtcdRequest => ({
+  f: 'etcd.txn',
+  value: { if: [], then: [{ put: 'a', value: '1' }], else: [], revisions },
+});
+
+test.each<[string, EtcdRequest[], string]>([
+  ['a deletion removes only its key', [put('a'), put('b'), txn({ delete: 'a' })], 'revision 4: {b=1@3}'],
+  [
+    'a revocation removes only the keys of its lease',
+    [GRANT, LEASED_PUT, put('b'), REVOKE],
+    'revision 4: {b=1@3}',
+  ],
+  ['a revoked lease takes no key', [GRANT, REVOKE, LEASED_PUT], 'revision 1: {}'],
+  ['an unanswered put applies at a possible revision', [putAt([2])], 'revision 2: {a=1@2}'],
+  ['an unanswered put applies at no other revision', [putAt([3])], 'revision 1: {}'],
+])('%s', (_, requests, state) => {
+  expect(model.describeState!(stateAfter(...requests))).toBe(state);
+});
+
+test('an unanswered request is read-only if it is a range or has no possible revision', () => {
+  const requests: EtcdRequest[] = [{ f: 'etcd.range', value: { key: 'a' } }, putAt([]), putAt([2]), GRANT];
+  expect(requests.map((request) => model.pure!(request, undefined))).toEqual([true, true, false, false]);
+});
+
+test.each<[string, boolean, EtcdRequest, Partial<EtcdResponse>]>([
+  ['compact 1 → already compacted', true, compact(1), { refused: 'compacted' }],
+  ['compact 1 → ok', false, compact(1), {}],
+  ['compact 2 → ok', true, compact(2), {}],
+  ['put b=1 → revision 3', true, put('b'), { revision: 3, results: [EMPTY_RESULT] }],
+  [
+    'get a at revision 9 → future revision',
+    false,
+    { f: 'etcd.range', value: { key: 'a', revision: 9 } },
+    { revision: 1, refused: 'future' },
+  ],
+])('whether "%s" is legal after a put and a compaction: %s', (text, isLegal, request, response) => {
+  const output = { value: { revision: 2, results: [], ...response } };
+  expect(model.describeOperation!(request, output)).toBe(text);
+  expect(model.step(stateAfter(put('a'), compact(1)), request, output) !== ILLEGAL).toBe(isLegal);
+});

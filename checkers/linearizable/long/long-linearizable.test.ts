@@ -207,3 +207,39 @@ test('a long history is not read again if no key has a window', async () => {
   expect(decidedPartitions).toEqual([]);
   expect(rereadHistory).not.toHaveBeenCalled();
 });
+
+test.each([
+  [8, 0, false],
+  [8, 0.3, false],
+  [32, 0.1, false],
+  [8, 0.05, true],
+  [16, 0, true],
+])(
+  'segments of %i operations with a share of %d unknown outcomes take the recorded work (stale read: %s)',
+  async (size, unknownOutcomeFraction, isStale) => {
+    const valid = [
+      ...simulate({
+        ...SOAK_SETTINGS,
+        operations: 200,
+        clients: 4,
+        keys: 1,
+        unknownOutcomeFraction,
+        weights: { get: 4, put: 3, append: 0, cas: 2 },
+      }),
+    ];
+    const reads = valid.filter(({ type, f, value }) => type === 'ok' && f === 'get' && value !== null);
+    const history = valid.map((op) =>
+      isStale && op === reads.at(-3) ? { ...op, value: reads[0]!.value! } : op,
+    );
+    let calls = 0;
+    const model: Model = {
+      ...KV_MODEL,
+      effect: (input, output) => (calls++, KV_MODEL.effect!(input, output)),
+    };
+    const { verdict, summary, rereadCount, keys } = await checkInSegments(history, size, model);
+    expect(verdict).toBe(isStale ? 'invalid' : 'valid');
+    expect(
+      `${summary}; ${keys[0]!.algorithm.name}, ${calls} calls of the model, ${rereadCount} further passes`,
+    ).toMatchSnapshot();
+  },
+);
