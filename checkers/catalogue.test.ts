@@ -136,3 +136,55 @@ test('unsupportedFunctions lists the functions that a checker cannot handle', ()
   expect(unsupportedFunctions('set', ['add', 'remove'])).toEqual(['remove']);
   expect(unsupportedFunctions('sequential', ['anything'])).toEqual([]);
 });
+
+/** Each step is `invocation → completion` of one client, or else an entry of the runner. */
+test.each<[CheckerName, steps: string, verdict: string, text: string]>([
+  ['acked-queue', 'enqueue → ok', 'unknown', 'expected a message'],
+  ['acked-queue', 'enqueue 1 → fail', 'unknown', 'no enqueue succeeded'],
+  ['total-queue', 'enqueue → ok', 'unknown', 'expected an element'],
+  ['set-full', 'add → ok', 'unknown', 'expected an element'],
+  ['set-full', 'add 1 → ok; read → ok [1]; add 2 → ok', 'valid', '1 never read, 1 of them acknowledged'],
+  ['regular-set', 'add → ok', 'unknown', 'expected an element'],
+  ['regular-set', 'add 1 → ok; read → ok 1', 'unknown', 'expected a list'],
+  ['regular-register', 'write → ok', 'unknown', 'expected a value'],
+  ['regular-register', 'cas [1] → ok', 'unknown', 'expected'],
+  ['echo', 'echo 1 → fail', 'unknown', 'no request was answered'],
+  [
+    'bank',
+    'read → fail; read → ok {"0":0,"1":2}; transfer {"from":1,"to":0,"amount":1} → ok; read → ok {"0":1,"1":1}',
+    'valid',
+    '',
+  ],
+  ['counter', 'add 1.5 → ok', 'unknown', 'expected'],
+  ['final-sum', 'write 1 → ok', 'unknown', 'expected add or read'],
+  ['final-sum', 'add 1.5 → ok', 'unknown', 'expected'],
+  ['draws', 'final-reads', 'unknown', 'no operation to check'],
+  ['answers', 'final-reads; read → ok', 'valid', '1 responses'],
+  ['answers', 'read → ok; write → fail !busy', 'unknown', 'no `write` ever succeeded; last error: busy'],
+  ['lease', 'steal {"holder":"a"} → ok', 'unknown', 'expected'],
+  ['lease', 'acquire {"holder":"a"} → ok', 'unknown', 'expected'],
+  ['lease', 'release {"holder":1} → ok', 'unknown', 'expected'],
+  ['transactions', 'txn 1 → ok', 'unknown', 'list'],
+  ['transactions', 'txn [] → info; txn [] → ok', 'unknown', 'malformed history'],
+  ['transactions', 'txn [["w","x",1]] → ok [["append","x",1]]', 'unknown', ''],
+  ['transactions', 'txn [["w","x",1]] → ok [["r","x",1]]', 'unknown', ''],
+  ['transactions', 'txn [["w","x",1]] → ok []', 'unknown', ''],
+  ['linearizable', 'read x → ok x 1; read y → ok y 1; read z → ok z 1', 'invalid', 'and 2 more keys'],
+  ['linearizable', 'read x → ok x null; read y → ok y 1; read x → ok x 1', 'invalid', 'on key "y"'],
+])('the check %s finds "%s" %s', async (name, steps, verdict, text) => {
+  const lines = steps.split('; ').map((step) => {
+    const [invocation, completion] = step.split(' → ');
+    if (completion === undefined) return `0 runner info ${step}`;
+    return `0 0 invoke ${invocation}\n0 0 ${completion.replace(/^\w+/, `$& ${step.split(' ')[0]}`)}`;
+  });
+  const result = await runCheckerOnHistory(checkersByName[name].make(options), parseOps(lines.join('\n')));
+  expect(result).toMatchObject({ verdict, summary: expect.stringContaining(text) });
+});
+
+test.each(['counter', 'final-sum'] as const)('the check %s starts at the initial value', async (name) => {
+  const history = parseOps(
+    '0 0 invoke add 1\n0 0 ok add 1\n0 runner info final-reads\n0 0 invoke read\n0 0 ok read 6',
+  );
+  const checker = checkersByName[name].make({ ...options, modelOptions: { initial: 5 } });
+  expect((await runCheckerOnHistory(checker, history)).verdict).toBe('valid');
+});

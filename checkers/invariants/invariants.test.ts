@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { Json, Op } from '../../history/op.ts';
-import type { Invariant } from '../../systems/contract.ts';
+import { type Invariant, type NodeSample } from '../../systems/contract.ts';
 import { invariants } from '../../systems/raft-kv/invariants.ts';
 import { runCheckerOnHistory } from '../testing/judge.ts';
+import { parseOps } from '../testing/ops.ts';
 import { InvariantViolationTracker } from './breaches.ts';
 import { InvariantsChecker, type InvariantsDetails, type SystemInvariants } from './invariants.ts';
 
@@ -162,3 +163,24 @@ describe('a buggy invariant', () => {
     expect(second?.broken).toMatchObject({ nodes: [], evidence: null });
   });
 });
+
+test.each([
+  ['pause', 'n1', undefined, undefined],
+  ['rejoin', 'n1', true, true],
+  ['rejoin', 'n2', true, false],
+])(
+  'after a %s of %s, a frozen sample of n1 is marked as reconfigured (%s) and wiped (%s)',
+  (fault, target, ...marks) => {
+    const samples: NodeSample[] = [];
+    const tracker = new InvariantViolationTracker([
+      () => ({ name: 'mine', about: 'anything', observe: (sample) => void samples.push(sample) }),
+    ]);
+    const facts = { log: [null] };
+    const start = parseOps(
+      `0 nemesis-0 invoke ${fault}.start\n0 nemesis-0 ok ${fault}.start {"targets":["${target}"]}`,
+    );
+    for (const op of [...start, statusOp(2, 'n1', facts)]) tracker.push(op);
+    expect(samples.map(({ isReconfigured, mayBeWiped }) => [isReconfigured, mayBeWiped])).toEqual([marks]);
+    expect(Object.isFrozen(facts.log)).toBe(true);
+  },
+);

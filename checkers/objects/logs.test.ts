@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { runCheckerOnHistory } from '../testing/judge.ts';
 import { parseOps } from '../testing/ops.ts';
+import { JepsenLogsChecker } from './jepsen-logs.ts';
 import { MessageLogChecker } from './logs.ts';
 
 /** Each step is `function argument result`, and all steps run in order on one client. */
@@ -68,4 +69,63 @@ test('the logs check accepts offsets that are sparse or exceed the precision of 
 
 test('the logs check gives unknown for a poll with a malformed result', () => {
   expect(check('poll null {"k1":[7]}')).toMatch(/^unknown: op 1, poll: expected/);
+});
+
+test.each([
+  [['commit {} {}'], 'unknown: no message was polled'],
+  [['seek 1 1'], 'unknown: op 6, seek: expected send'],
+  [['poll null 5'], 'unknown: op 7, poll: expected {'],
+  [['poll null {"k1":5}'], 'unknown: op 7, poll: expected {'],
+  [['poll null {"k1":[[0]]}'], 'unknown: op 7, poll: expected {'],
+  [
+    ['poll null {"k1":[[0,7]]}'],
+    'valid: 1 message in 1 log, each at its acknowledged offset; no poll reached 2 more',
+  ],
+])('three sends and %j give "%s"', (steps, text) => {
+  expect(check(...SENDS, ...steps)).toContain(text);
+});
+
+/** Each step is `function argument type result`. As in Jepsen's `history.txt`, there are no times. */
+async function checkJepsen(steps: readonly string[]): Promise<string> {
+  const lines = steps.flatMap((step) => {
+    const [f, argument = 'null', type = 'ok', result = argument] = step.split(' ');
+    return [`0 0 invoke ${f} ${argument}`, `0 0 ${type} ${f} ${result}`].map((line) =>
+      line.replace(/ null$/, ''),
+    );
+  });
+  const history = parseOps(['0 nemesis info txn', ...lines].join('\n'));
+  return (await runCheckerOnHistory(new JepsenLogsChecker(new MessageLogChecker()), history)).verdict;
+}
+
+const SEND_TWO = 'txn [["send","k",7],["send","k",8]] ok [["send","k",[0,7]],["send","k",[1,8]]]';
+const POLL_FIRST = 'poll [["poll"]] ok [["poll",{"k":[[0,7]]}]]';
+const ASSIGN = 'assign ["k"]';
+
+test.each([
+  ['repeats a poll', 'invalid', [ASSIGN, POLL_FIRST, POLL_FIRST]],
+  [
+    'repeats a poll while subscribed',
+    'valid',
+    ['subscribe ["k"]', 'poll [["poll"]]', POLL_FIRST, POLL_FIRST],
+  ],
+  ['repeats a poll after an assign', 'valid', [POLL_FIRST, ASSIGN, POLL_FIRST]],
+  ['repeats a poll after a failed assign', 'invalid', [POLL_FIRST, `${ASSIGN} fail`, POLL_FIRST]],
+  ['repeats a poll after a timeout', 'valid', [POLL_FIRST, 'poll [["poll"]] info', POLL_FIRST]],
+  ['starts at an assigned offset', 'valid', [`${ASSIGN} ok {"k":1}`, 'poll null ok {"k":[[1,8]]}']],
+  ['stops before the last message', 'valid', [ASSIGN, 'debug-topic-partitions', POLL_FIRST]],
+  ['misses a message in its final polls', 'invalid', ['crash', ASSIGN, POLL_FIRST]],
+  ['has a final poll without a result', 'valid', ['crash', ASSIGN, POLL_FIRST, 'poll [["poll"]]']],
+  ['has no final poll', 'valid', [POLL_FIRST, 'crash', ASSIGN]],
+  ['sends again after a crash', 'valid', ['crash', ASSIGN, POLL_FIRST, 'send [["send","k",9]] fail']],
+])('the history of a Jepsen consumer that %s is %s', async (_, verdict, steps) => {
+  expect(await checkJepsen([SEND_TWO, ...steps])).toBe(verdict);
+});
+
+test.each([
+  ['txn []', 'a list of'],
+  ['txn [["read"]]', 'a list of'],
+  ['txn [["send","k",7]] ok [["poll"]]', 'the steps of its invocation'],
+  ['poll [["poll"]] ok [["poll",5]]', '[:poll {key'],
+])('the Jepsen operation %s is malformed', async (step, expected) => {
+  await expect(checkJepsen([step])).rejects.toThrow(`expected ${expected}`);
 });

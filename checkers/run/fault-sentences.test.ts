@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { parseOps } from '../testing/ops.ts';
-import { faultSentences, firstStopBetween } from './fault-sentences.ts';
+import { describeLostWrites, hasLostData, parseLosses, summarizeLosses } from './data-losses.ts';
+import { faultSentences, firstStopBetween, type ProofSpan } from './fault-sentences.ts';
 import { FaultLog, type Fault } from './faults.ts';
 
 const fault = (name: string, from: number, until: number, start: object = { targets: ['n1'] }): string => `
@@ -62,3 +63,48 @@ test.each<[fault: Partial<Fault>, node: string | undefined, from: number, until:
     expect(firstStopBetween([fault], node, from, until) !== undefined).toBe(isFound);
   },
 );
+
+const ACTIVE_PAUSE = {
+  name: 'pause',
+  outcome: 'on',
+  targets: ['n1'],
+  index: 4,
+  started: { index: 5, time: 0 },
+  evidence: null,
+  parameters: null,
+};
+const PAUSED = 'n1 was paused from op 5 on.';
+const STOPPED = { stopInvocation: { index: 7, time: 0 }, outcome: 'stopped' } as const;
+
+test.each<[Partial<Fault>, Partial<ProofSpan>, string | undefined]>([
+  [{}, { completionIndex: 5 }, PAUSED],
+  [{}, { completionIndex: 4 }, undefined],
+  [STOPPED, { from: 7 }, 'n1 was paused from op 5 to op 7.'],
+  [{}, { nodes: ['n2'] }, undefined],
+  [{}, { nodes: ['n2'], isLoss: true }, PAUSED],
+  [{}, { answeredBy: 'n1' }, undefined],
+  [{ name: 'delay', targets: [] }, { nodes: ['n2'] }, 'Messages were delayed from op 5 on.'],
+  [{ description: 'n1' }, {}, PAUSED],
+  [{ name: 'crash', evidence: { lost: { n1: { loses: 'unsynced' } } } }, {}, 'n1 had lost power by op 5.'],
+  [{ name: 'crash', ...STOPPED, isUndone: false }, {}, 'n1 had been killed by op 5.'],
+  [{ name: 'flip', description: 'log, truncated' }, {}, 'n1 had a file truncated by op 5.'],
+  [{ name: 'do', description: 'compact on n1' }, {}, 'n1 had run the action compact by op 5.'],
+  [{ name: 'do', tookEffect: false }, {}, undefined],
+])('a fault with %j and a proof with %j give the sentence %j', (change, span, sentence) => {
+  const faults = [{ ...ACTIVE_PAUSE, ...change } as Fault];
+  expect(faultSentences(faults, { from: 0, completionIndex: 9, nodes: [], ...span })[0]).toBe(sentence);
+});
+
+test.each([
+  [{}, 'nothing'],
+  [{ files: [{ file: 'log', bytes: 2 }], moreFiles: 1 }, '2 bytes of log, data of 1 more file'],
+  [{ names: ['a', 'b', 'c', 'd'] }, '“a”, “b”, “c”, 1 more name change'],
+])('the loss %j is described as %s', (lost, text) => {
+  const loss = parseLosses({ lost: { n1: { loses: 'unsynced', ...lost } } })[0]!;
+  expect([describeLostWrites(loss), hasLostData(loss), loss.missesSyncfs]).toEqual([
+    text,
+    text !== 'nothing',
+    false,
+  ]);
+  expect(summarizeLosses([loss])).toEqual([expect.stringContaining('1 power loss undid')]);
+});

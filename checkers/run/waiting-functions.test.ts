@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest';
-import { waitingFunctions } from './waiting-functions.ts';
+import {
+  waitingFunctions,
+  deadlockedGoFunctions,
+  deadlockedRubyMethods,
+  waitingScripts,
+} from './waiting-functions.ts';
 
 /** Each thread lists its functions, innermost first, and starts with `!` if it waits for a lock. */
 test.each([
@@ -30,3 +35,25 @@ function namesOf(threads: readonly string[]): string | undefined {
     })),
   );
 }
+
+test('a deadlock in Go is named after the goroutines that do not wait for a test', () => {
+  const stacks = [
+    'goroutine 1 [chan receive]:',
+    'testing.(*T).Run(0x1)',
+    'main.main()',
+    'goroutine 2 [select]:',
+    'main.flush()',
+  ];
+  expect(deadlockedGoFunctions('all goroutines are asleep', stacks)).toBe('main.flush');
+  expect(deadlockedGoFunctions('panic: boom', stacks)).toBeUndefined();
+});
+
+test('a deadlock in Ruby is named after a method that is neither native nor in a library', () => {
+  const stack = ["  /gems/pool.rb:9:in `take'", "  app.rb:3:in `pop'", "  app.rb:3:in `flush'"];
+  expect(deadlockedRubyMethods('No live threads left', stack)).toBe('flush');
+  expect(deadlockedRubyMethods('boom', stack)).toBeUndefined();
+});
+
+test('threads without functions are named after their scripts', () => {
+  expect([waitingScripts([{ script: 'a.sh' }]), waitingScripts([{}])]).toEqual(['script:a.sh', undefined]);
+});

@@ -244,3 +244,21 @@ test('the watch workload keeps receiving events although history trims often end
   for (let seed = 1; seed <= 30; seed++) simulate(seed, (batches) => (polls++, batches), { trim: 10 });
   expect(polls).toBeGreaterThan(300);
 });
+
+test.each([
+  [[A, B], 'valid', 'in order and without gaps'],
+  [[A, { progress: 4 }], 'unknown', 'stream s had not received position 5'],
+  [undefined, 'unknown', 'no stream had received position 5'],
+])('a final poll that returns %j makes the history %s', (items, verdict, text) => {
+  const ops = [...historyOf(`${SETUP_OPS}; ${poll(...(items ?? [A, B]))}`.split('; '))];
+  ops.splice(items ? -2 : ops.length, 0, {
+    index: 0,
+    time: 0,
+    process: 'runner',
+    type: 'info',
+    f: 'final-reads',
+  });
+  const checker = new WatchChecker();
+  for (const [index, op] of ops.entries()) checker.push({ ...op, index, time: index });
+  expect(checker.finish()).toMatchObject({ verdict, summary: expect.stringContaining(text) });
+});

@@ -2,8 +2,10 @@ import { ILLEGAL, type Model } from 'porcupine-ts';
 import { describe, expect, test } from 'vitest';
 import { checkersByName } from '../catalogue.ts';
 import type { Input, Output } from '../linearizable/operations.ts';
+import { runCheckerOnHistory } from '../testing/judge.ts';
 import { parseOps } from '../testing/ops.ts';
-import { wrapUserModel } from './user-model.ts';
+import { wrapWithModelAudit } from './audit.ts';
+import { wrapUserModel, ModelError } from './user-model.ts';
 
 const history = (read: number) => `
   0 0 invoke write x 1
@@ -188,3 +190,46 @@ test('a model that rejects only the result of another operation gets no warning,
   ])
     expect((await auditOf(step, script)).warnings).toBeUndefined();
 });
+
+test.each([
+  ['step', undefined, /threw for read x: no; output is undefined if the outcome is unknown$/],
+  ['step', { value: 1 }, /threw for read x → 1: no$/],
+  ['init', undefined, /threw: no$/],
+] as const)(
+  'an exception in %s with the output %j names what the model was given',
+  (method, output, message) => {
+    const error: unknown = 'no';
+    const model = wrapUserModel({
+      ...register(ILLEGAL),
+      [method]: () => {
+        throw error;
+      },
+    });
+    expect(() => model.step(model.init(), { f: 'read', key: 'x' }, output)).toThrow(message);
+  },
+);
+
+test.each(['push', 'finish'])(
+  'an exception in %s gives unknown only if the model has thrown it',
+  async (method) => {
+    const model = wrapUserModel({
+      ...register(ILLEGAL),
+      hash: () => {
+        throw new Error('no hash');
+      },
+    });
+    const check = async (fail: () => unknown) => {
+      const inner = checkersByName.answers.make({ model, timeout: 0 });
+      return runCheckerOnHistory(
+        wrapWithModelAudit('mine', model, Object.assign(inner, { [method]: fail })),
+        parseOps(history(1)),
+      );
+    };
+    expect(() => model.hash!(0)).toThrow(ModelError);
+    expect(await check(() => model.hash!(0))).toMatchObject({
+      verdict: 'unknown',
+      summary: expect.stringContaining('no hash'),
+    });
+    await expect(check(() => JSON.parse('{'))).rejects.toThrow(SyntaxError);
+  },
+);

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
 import { findCrashReports } from './crash-reports.ts';
+import { crashingFunction } from './crashing-function.ts';
+import { loggedCrashesIn } from './logged-crashes.ts';
 
 const causesIn = (output: string): readonly string[] =>
   findCrashReports(output.split('\n')).map(({ text }) => text);
@@ -168,4 +170,28 @@ test.each([
   ['panic: lost\nlog\nlog\ngoroutine 1 [running]:', []],
 ])('among other lines, %j reports %j', (output, texts) => {
   expect(findCrashReports(output.split('\n')).map(({ text }) => text)).toEqual(texts);
+});
+
+test.each([
+  ['panic: boom', [...Array<string>(8).fill(''), 'main.flush()'], 'main.flush'],
+  ['panic: boom', [...Array<string>(9).fill(''), 'main.flush()'], undefined],
+  ['panic: test timed out after 1s', ['running tests:', '\tTestB/case (1s)', '\tTestA (1s)'], 'TestA,TestB'],
+  ['panic: test timed out after 1s', ['other output', '\tTestA (1s)'], undefined],
+])('the function of "%s" before the lines %j is %s', (error, following, name) => {
+  expect(crashingFunction(error, following)).toBe(name);
+});
+
+test.each([
+  ['missing', undefined, ['node.log']],
+  ['complete', ['started'], []],
+  ['truncated', ['[faultline: this file exceeded 1 MB]'], ['node.log']],
+])('node.log is searched for crashes only without a complete output.log (%s)', (_, output, files) => {
+  const lines = ['panic: boom', '', 'goroutine 1 [running]:', 'main.flush()'].map((event) =>
+    JSON.stringify({ time: 1, incarnation: 1, event }),
+  );
+  const logs = [
+    { node: 'n1', file: 'node.log', lines },
+    ...(output ? [{ node: 'n1', file: 'output.log', lines: output }] : []),
+  ];
+  expect(loggedCrashesIn(() => logs).crashes.map(({ file }) => file)).toEqual(files);
 });
