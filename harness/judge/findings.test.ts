@@ -208,3 +208,33 @@ test.each([
     },
   ]);
 });
+
+const runWith = (...checks: (readonly [checker: string, summary: string])[]) => ({
+  verdict: 'invalid' as const,
+  checks: checks.map(([checker, summary]) => ({ checker, summary, verdict: 'invalid' as const })),
+  explanation: { pattern: 'stale read' },
+});
+
+test.each([
+  [runWith(['linearizable', '']), ['stale read']],
+  [runWith(['echo', ''], ['linearizable', '']), ['wrong echo', 'no order explains it']],
+  [runWith(['workload', '3 orders are missing']), ['# orders are missing']],
+  [runWith(['log-pattern', 'boom; see n1.log']), ['boom']],
+])(
+  'a check that lists no anomalies gets its kind from the explanation, the catalogue or its summary (%#)',
+  (run, kinds) => {
+    expect(findingsOf(run).map(({ kind }) => kind)).toEqual(kinds);
+  },
+);
+
+test.each([
+  ['valid', ['echo: wrong echo'], true],
+  ['valid', ['bank: total changed'], false],
+  ['invalid', ['echo: wrong echo'], false],
+  ['invalid', [], true],
+] as const)('a consequence is known only with its cause (expected %s, known %j)', (verdict, known, isMet) => {
+  const divergence = { cause: 'echo: wrong echo', consequences: ['bank: total changed'] };
+  expect(
+    meetsExpectation(runWith(['echo', ''], ['bank', '']), { expect: verdict }, new Set(known), divergence),
+  ).toBe(isMet);
+});

@@ -281,3 +281,22 @@ test.each<[TextOptions, RegExp]>([
     expect(await checkText(ednHistory('0 add 1', '0 read nil -> [1]'), options)).toMatch(expected);
   },
 );
+
+test.each([
+  ['observed', '', 'invalid'],
+  ['observed', ', :error :timeout', 'valid'],
+  ['mismatch', ', :error "mismatch"', 'invalid'],
+  ['dropped', ', :error "mismatch"', 'valid'],
+] as const)(
+  'with --failed-cas %s, a cas of the current value that fails with "%s" is %s',
+  async (failedCas, error, verdict) => {
+    const history = [
+      ednHistory('0 write 1', '0 read nil -> 1').replaceAll(/:(time|index) \d+,? ?/g, ''),
+      '{:process 0, :type :invoke, :f :cas, :value [1 2]}',
+      `{:process 0, :type :fail, :f :cas, :value [1 2]${error}}`,
+    ];
+    expect(await checkText(history.join('\n'), { model: 'cas-register', failedCas })).toMatch(
+      new RegExp(`^${verdict}`),
+    );
+  },
+);

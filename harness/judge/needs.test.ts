@@ -1,7 +1,9 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { createModelByName } from '../../checkers/linearizable/models.ts';
 import { loadCatalogue, loadPlan } from '../plan/index.ts';
-import { estimateNeeds, type AvailableResources, type ResourceNeeds } from './needs.ts';
+import { canSegment } from './long-history.ts';
+import { estimateNeeds, type AvailableResources, type ResourceNeeds, tooLongToShrink } from './needs.ts';
 
 const GB = 2 ** 30;
 const PLAN_PATH = fileURLToPath(new URL('../../plans/raft-kv.yaml', import.meta.url));
@@ -42,4 +44,21 @@ test('the memory estimate of a check that holds the whole history is compared wi
   expect((await estimateNeedsWithOverrides(held, { memory: 128 * GB }))!.lines[2]).toContain(
     '--max-old-space-size=54932',
   );
+});
+
+test('a run fits if exactly the estimated resources are available', async () => {
+  const held = [...SOAK_OVERRIDES, 'checks=[sequential]'];
+  const { disk, memory } = (await estimateNeedsWithOverrides(held))!;
+  const { fits, lines } = (await estimateNeedsWithOverrides(held, { disk, memory, heap: memory / 2 }))!;
+  expect([fits, lines[0]]).toEqual([true, expect.stringContaining('up to 144,000,000 operations')]);
+  expect([tooLongToShrink(1, 800), tooLongToShrink(1, 799)]).toEqual([undefined, expect.any(String)]);
+});
+
+test.each([
+  ['linearizable', 'kv', true],
+  ['linearizable', 'stack', false],
+  ['linearizable', 'absent', false],
+  ['sequential', 'kv', false],
+] as const)('whether %s can check the model %s in segments: %s', (check, model, expected) => {
+  expect(canSegment([check], createModelByName(model))).toBe(expected);
 });

@@ -1,7 +1,17 @@
 import { expect, test } from 'vitest';
 import type { CheckResult } from '../../../checkers/types.ts';
+import {
+  explainsUnknown,
+  fulfilsExpectation,
+  hasOnlyKnownFindings,
+  isDocumented,
+  isExpected,
+  type Expectation,
+} from './expectation.ts';
 import { verdictOfSeeds } from './gate.ts';
-import { lacksEvidence, undecidedChecks } from './undecided.ts';
+import { narrowToKind } from './narrow.ts';
+import { laterFindingToShow } from './shown.ts';
+import { lacksEvidence, undecidedChecks, unpassedChecks } from './undecided.ts';
 
 test.each([
   [10, 0, 0, undefined, 'valid'],
@@ -53,3 +63,105 @@ test.each([
 ])('whether %s lacks evidence after the warning %j is %s', (checker, warning, expected) => {
   expect(lacksEvidence({ ...unknown(checker), warnings: [warning] })).toBe(expected);
 });
+
+const STALE_READ = { checker: 'linearizable', kind: 'stale read', summary: '' };
+const CRASH = { checker: 'nodes', kind: 'crash: boom', summary: '' };
+const ANY_FINDING: Expectation = { expect: 'invalid' };
+const ONLY_CRASH: Expectation = { expect: 'invalid', expectedFindings: ['nodes: crash: boom'] };
+
+test.each([
+  [STALE_READ, { expect: 'valid' } as const, false, false],
+  [STALE_READ, ANY_FINDING, true, true],
+  [STALE_READ, ONLY_CRASH, false, false],
+  [CRASH, ANY_FINDING, false, false],
+  [CRASH, ONLY_CRASH, true, true],
+  [{ ...CRASH, kind: 'no restart' }, ANY_FINDING, true, false],
+])(
+  'the finding %j under %j is expected by a plan (%s) and by a variant (%s)',
+  (finding, expectation, ...expected) => {
+    expect([isExpected(finding, expectation), isDocumented(finding, expectation)]).toEqual(expected);
+  },
+);
+
+test.each([
+  [[], ANY_FINDING, false],
+  [[STALE_READ, CRASH], ANY_FINDING, true],
+  [[STALE_READ, CRASH], ONLY_CRASH, false],
+  [[CRASH], ONLY_CRASH, true],
+])(
+  'an expectation needs a finding, and a list of signatures allows no other (%#)',
+  (findings, expectation, isMet) => {
+    expect(fulfilsExpectation(findings, expectation)).toBe(isMet);
+  },
+);
+
+test.each([
+  ['set', 'no final read', true],
+  ['set', 'the checker crashed', false],
+  ['assertions', 'no record', false],
+])('whether a crash explains that %s reports "%s": %s', (checker, summary, isExplained) => {
+  expect(explainsUnknown([CRASH], [{ checker, summary }])).toBe(isExplained);
+});
+
+test.each([
+  ['valid', [{ known: true }], true],
+  ['valid', [{ known: true }, {}], false],
+  ['valid', [], false],
+  ['invalid', [{ known: true }], false],
+] as const)(
+  'whether a run that should be %s and has %j has only known findings: %s',
+  (verdict, findings, expected) => {
+    expect(hasOnlyKnownFindings({ expect: verdict, findings })).toBe(expected);
+  },
+);
+
+test('the check of the nodes comes first among those that did not pass', () => {
+  const verdicts = { stats: 'valid', set: 'invalid', bank: 'invalid', nodes: 'unknown' } as const;
+  const checks = Object.entries(verdicts).map(([checker, verdict]) => ({
+    checker,
+    verdict,
+    summary: '',
+    details: null,
+  }));
+  expect(unpassedChecks(checks).map(({ checker }) => checker)).toEqual(['nodes', 'set', 'bank']);
+});
+
+test('the requested finding is shown, or else the first that is not known', () => {
+  const findings = ['a', 'b', 'c'].map((signature) => ({
+    signature,
+    summary: '',
+    ...(signature === 'a' && { known: true as const }),
+  }));
+  expect([undefined, 'a', 'c'].map((one) => laterFindingToShow({ findings }, one)?.signature)).toEqual([
+    'b',
+    undefined,
+    'c',
+  ]);
+});
+
+const [KEY_X, KEY_Y] = ['x', 'y'].map((key) => ({ key, verdict: 'invalid' }));
+
+test.each<[checker: string, kind: string, details: object, narrowed: object | undefined]>([
+  ['invariants', 'b', { invariants: [{ name: 'a' }, { name: 'b' }] }, { invariants: [{ name: 'b' }] }],
+  ['invariants', 'absent', { invariants: [] }, undefined],
+  [
+    'recovery',
+    'node left behind',
+    { catchUp: { lagging: [{}, { field: 'commit' }] } },
+    { catchUp: { lagging: [{ field: 'commit' }] } },
+  ],
+  ['linearizable', 'a', { keys: [KEY_X, KEY_Y] }, { keys: [KEY_X] }],
+  ['linearizable', 'b', { keys: [KEY_X, KEY_Y] }, { keys: [KEY_Y] }],
+  ['set', 'b', {}, undefined],
+])(
+  'the details of %s are narrowed to the finding "%s" if they can be separated',
+  (checker, kind, details, narrowed) => {
+    const anomalies = ['a', 'b', 'node left behind'].map((name) => ({
+      kind: name,
+      summary: 'not linearizable on key "y"',
+    }));
+    const check = { checker, verdict: 'invalid' as const, summary: '', details, anomalies };
+    expect(narrowToKind(check, kind)?.details).toEqual(narrowed);
+    expect(narrowToKind({ ...check, anomalies: anomalies.slice(0, 1) }, kind)?.details).toBe(details);
+  },
+);
