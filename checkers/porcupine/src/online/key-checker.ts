@@ -98,7 +98,7 @@ export class KeyChecker<S, I, O> {
     this.#baseConfigurations = this.#frontier = [new Configuration([], [], path)];
   }
 
-  /** True once the verdict of this key is final. */
+  /** True once the verdict of this key is final. `return` and `fail` must not be called after that. */
   get hasFinalVerdict(): boolean {
     return this.#finalVerdict !== undefined;
   }
@@ -143,7 +143,6 @@ export class KeyChecker<S, I, O> {
   }
 
   return(operation: OnlineOperation<S, I>, output: O): void {
-    if (this.#finalVerdict) return;
     if (operation.status === 'unknown') {
       this.#recordLateCompletion(operation);
       return;
@@ -173,7 +172,6 @@ export class KeyChecker<S, I, O> {
 
   /** Marks an operation as certainly never having taken effect. */
   fail(operation: OnlineOperation<S, I>): void {
-    if (this.#finalVerdict) return;
     if (operation.status === 'unknown') {
       this.#recordLateCompletion(operation);
       return;
