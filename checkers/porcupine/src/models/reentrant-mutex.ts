@@ -40,6 +40,7 @@ export function reentrantMutex(maxHolds = Infinity): Model<ReentrantState, LockI
     partition: partitionByKey,
     keyOf,
     describeOperation: describeLocking,
-    describeState: ({ holder, holds }) => (holder === null ? 'free' : `held by ${holder} ${holds} times`),
+    describeState: ({ holder, holds }) =>
+      holder === null ? 'free' : `held by ${holder} ${holds === 1 ? 'once' : `${holds} times`}`,
   };
 }
