@@ -101,7 +101,8 @@ test.each<[string, ParallelOptions, tasks: number, verdict: string]>([
   ['gets a thread if there is memory for two', { spareMemory: () => 2.5 * 2 ** 30 }, 2, 'invalid'],
   ['of an aborted check stays undecided', { signal: AbortSignal.abort(), firstTry: 60_000 }, 0, 'unknown'],
 ])('a key %s', async (_, options, expectedTasks, verdict) => {
-  let [pools, tasks] = [0, 0];
+  let pools = 0;
+  let tasks = 0;
   const pool: PartitionThreads = {
     run: async ({ partitions, options }) => {
       expect(options.memory).toBe(2 ** 30);

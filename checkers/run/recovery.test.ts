@@ -2,6 +2,8 @@ import { expect, test } from 'vitest';
 import type { Op } from '../../history/op.ts';
 import { runCheckerOnHistory } from '../testing/judge.ts';
 import { parseOps } from '../testing/ops.ts';
+import { judgeProgress } from './calm.ts';
+import type { LaggingNode } from './catch-up.ts';
 import { NodeCrashChecker } from './crashes/nodes.ts';
 import { RecoveryChecker } from './recovery.ts';
 import type { CheckResult } from '../types.ts';
@@ -321,3 +323,26 @@ test('a node that never became ready after its restart causes a warning', () => 
     warnings: ['n2 never became ready after its last restart: no status'],
   });
 });
+
+test.each([
+  ['n2', 'stalled', ['node left behind'], 0],
+  ['n3', 'stalled', ['node left behind', 'node behind while idle'], 0],
+  ['n2', 'slow', ['node behind while idle'], 1],
+] as const)(
+  'if n2 lags while idle and %s is %s at the end, the findings are %j',
+  (node, state, kinds, warningCount) => {
+    const lag: LaggingNode = {
+      node: 'n2',
+      leader: 'n1',
+      role: 'follower',
+      field: 'commit',
+      state: 'stalled',
+    };
+    const { anomalies = [], warnings = [] } = judgeProgress([{ within: 1000, lagging: [lag], leaders: [] }], {
+      within: 1000,
+      isVirtual: true,
+      lagging: [{ ...lag, node, state }],
+    });
+    expect([anomalies.map(({ kind }) => kind), warnings.length]).toEqual([kinds, warningCount]);
+  },
+);

@@ -105,3 +105,11 @@ test.each([
   check(history, { onDecided: ({ verdict }) => verdicts.push(verdict) });
   expect(verdicts).toEqual(expected);
 });
+
+test('a long list in a proof shows only its end and the elements that the proof mentions', () => {
+  const elements = Array.from({ length: 20 }, (_, at) => at + 1);
+  const { details } = check(
+    `${elements.map((one) => `append:x:${one}`).join('; ')}; r:x:[${elements.toSpliced(5, 0, 99).join()}]`,
+  );
+  expect((details as TransactionsDetails).broken[0]!.transactions).toMatchSnapshot();
+});

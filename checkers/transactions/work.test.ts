@@ -17,7 +17,9 @@ import { TransactionsChecker, type TransactionsDetails } from './transactions.ts
 function countWork(): () => string {
   const { spend } = Budget.prototype;
   const { add, edgeTargetAt } = Graph.prototype;
-  let [units, edges, visits] = [0, 0, 0];
+  let units = 0;
+  let edges = 0;
+  let visits = 0;
   Budget.prototype.spend = function (work) {
     units += work;
     spend.call(this, work);

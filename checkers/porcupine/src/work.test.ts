@@ -185,7 +185,8 @@ test.each(['fifo', 'lifo', 'bag', 'set'] as const)(
           unknownOutcomeShare: (seed % 3) / 10,
         }),
       );
-      const [moved, time] = [random.pick(valid), random.pick(valid).call];
+      const moved = random.pick(valid);
+      const time = random.pick(valid).call;
       const history = valid.map((one) =>
         one === moved && one.output ? { ...one, call: time, return: time } : one,
       );

@@ -241,3 +241,18 @@ test.each<[name: string, input: object, output: object]>([
   const model = models[name]!.make();
   expect(() => model.step(model.init(), input, output)).toThrow(TypeError);
 });
+
+test('values of different types are never the same', () => {
+  const values: Value[] = [null, 0, '', false, [], {}, [null], { a: null }];
+  for (const one of values)
+    expect(values.filter((other) => sameValue(structuredClone(one), other))).toEqual([one]);
+});
+
+test('appended strings with the same hash are different states', () => {
+  const model = kv() as Model;
+  const [one, other] = ['costarring', 'liquid'].map((start) =>
+    model.step(start, { f: 'append', value: 'x'.repeat(300) }, {}),
+  );
+  expect(model.hash!(one)).toBe(model.hash!(other));
+  expect(model.equal!(one, other)).toBe(false);
+});
