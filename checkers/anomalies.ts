@@ -18,7 +18,7 @@ export function firstOfEachKind(anomalies: Iterable<Anomaly>): readonly Anomaly[
 }
 
 /** The kind of anomaly for each class of element that the checkers of sets and queues distinguish. */
-const ANOMALY_BY_ELEMENT_CLASS = {
+export const ANOMALY_BY_ELEMENT_CLASS = {
   lost: 'lost element',
   stale: 'stale read',
   phantom: 'phantom element',

@@ -13,6 +13,7 @@ import {
   type Finding,
 } from './findings/finding.ts';
 import type { KnownSignatures } from './findings/known.ts';
+import { uncheckedParts } from './findings/unchecked-parts.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 
 type CheckSummary = Pick<RunVerdict['checks'][number], 'checker' | 'verdict' | 'summary' | 'anomalies'>;
@@ -121,10 +122,10 @@ export function meetsExpectation(
       knownCauseOf(finding, findings, knownSignatures, divergence) === undefined,
   );
   if (expectation.expect === 'invalid') return fulfilsExpectation(fresh, expectation);
-  const isConclusive = explainsUnknown(
-    findings,
-    run.checks.filter(({ verdict }) => verdict === 'unknown'),
-  );
+  const isConclusive = explainsUnknown(findings, [
+    ...run.checks.filter(({ verdict }) => verdict === 'unknown'),
+    ...uncheckedParts(run.checks),
+  ]);
   return run.verdict !== 'unknown' && fresh.length === 0 && isConclusive;
 }
 

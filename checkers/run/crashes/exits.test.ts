@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { Fault } from '../faults.ts';
 import { crashingFunction, raisingFunction } from './crashing-function.ts';
 import { isOrderlyExit, isCrash } from './exits.ts';
+import { functionOfExit } from './logged-crashes.ts';
 
 test.each([
   ['it exited with code 1: bad flag', true],
@@ -36,4 +37,26 @@ test.each<[how: string, fault: Partial<Fault>, isViolation: boolean]>([
       { faults, hasServed: true, isRestartDisturbed: false, callErrors: [] },
     ),
   ).toBe(isViolation);
+});
+
+test.each([
+  ['compact', "1: KeyError: 'a'", true],
+  ['remove-member', "1: KeyError: 'a'", false],
+  ['compact', "0: KeyError: 'a'", false],
+  ['compact', '1: Error: stopping', false],
+])('after the action %s, an exit with code %s is a crash: %s', (run, end, isViolation) => {
+  const faults = [{ name: 'do', mayHalt: [], outcome: 'on', parameters: { run } } as unknown as Fault];
+  const exit = { node: 'n1', how: 'exited', time: 2, reason: `it exited with code ${end}` };
+  expect(isCrash(exit, { faults, hasServed: true, isRestartDisturbed: false, callErrors: [] })).toBe(
+    isViolation,
+  );
+});
+
+test.each([
+  ['exited with code 1', 'apply'],
+  ['was killed by SIGSEGV', undefined],
+])('if a node %s after a traceback, the function of its crash is %s', (end, name) => {
+  const lines = ['Traceback:', '  File "a.py", line 1, in apply', "KeyError: 'a'"];
+  const exit = { node: 'n1', how: 'exited', time: 2, reason: `it ${end}: KeyError: 'a'` };
+  expect(functionOfExit(exit, () => [{ node: 'n1', file: 'output.log', lines }])).toBe(name);
 });

@@ -1,4 +1,6 @@
 /** Decides whether a node's exit is a crash of the program, and names the crash. */
+import { getOwnProperty } from '../../../history/json.ts';
+import { mayChangeMembers } from '../membership.ts';
 import { isCrashHeading } from './crash-reports.ts';
 import { hasExternalCause, type CallErrors } from './excuses.ts';
 import { wasActive, type Fault } from '../faults.ts';
@@ -9,6 +11,8 @@ export const CRASH_PREFIX = 'crash: ';
 
 const EXIT_PATTERN = /^it (?:exited with code (\d+)|was killed by (SIG\w+))(?:: (.*))?/s;
 const FATAL_SIGNALS = ['SIGSEGV', 'SIGBUS', 'SIGILL', 'SIGFPE'];
+/** What Python and Node.js print before they exit with code 1 on an uncaught exception. */
+export const EXCEPTION_LINE = /^\w+(Error|Exception)(:|$)/;
 
 export interface Exit {
   readonly node: string;
@@ -31,7 +35,7 @@ export interface ExitContext {
 /**
  * Returns false if a correct program may exit in this situation. A panic or a fatal signal is a crash unless the disk
  * or the machine failed. An orderly exit is also allowed after an action, which may have removed the node from its
- * cluster, after an upgrade, and after a jump of the node's clock.
+ * cluster, after an upgrade, and after a jump of the node's clock. An action of maintenance does not excuse an uncaught exception.
  */
 export function isCrash(
   exit: Exit,
@@ -42,9 +46,10 @@ export function isCrash(
   const isDiskSuspect = ({ mayHalt, endTime }: Fault): boolean =>
     mayHalt.includes(node) && (how === 'halted' || endTime === undefined);
   if (faults.some(isDiskSuspect)) return false;
-  const [, , signal = '', cause = ''] = EXIT_PATTERN.exec(reason) ?? [];
+  const [, code, signal = '', cause = ''] = EXIT_PATTERN.exec(reason) ?? [];
   if (FATAL_SIGNALS.includes(signal) || isCrashHeading(cause)) return true;
-  return hasServed && !isRestartDisturbed && !faults.some((fault) => allowsExit(fault, node));
+  const isUncaught = code === '1' && EXCEPTION_LINE.test(cause);
+  return hasServed && !isRestartDisturbed && !faults.some((fault) => allowsExit(fault, node, isUncaught));
 }
 
 /** Returns whether a program chose to exit, whatever its exit code, instead of panicking or being killed. */
@@ -53,14 +58,21 @@ export function isOrderlyExit(reason: string): boolean {
   return code !== undefined && !isCrashHeading(cause);
 }
 
-function allowsExit(fault: Fault, node: string): boolean {
-  const { name, outcome, targets } = fault;
-  if (name === 'do') return outcome !== 'skipped';
+function allowsExit(fault: Fault, node: string, isUncaught: boolean): boolean {
+  const { name, outcome, targets, parameters } = fault;
+  if (name === 'do')
+    return (
+      outcome !== 'skipped' && (!isUncaught || mayChangeMembers(name, getOwnProperty(parameters, 'run')))
+    );
   if (name !== 'clock' && name !== 'upgrade') return false;
   return (
     outcome === 'starting' ||
     ((wasActive(fault) || outcome === 'failed') && (!Array.isArray(targets) || targets.includes(node)))
   );
+}
+
+export function isFatalSignal(reason: string): boolean {
+  return FATAL_SIGNALS.includes(EXIT_PATTERN.exec(reason)?.[2] ?? '');
 }
 
 /** Returns the program's output that a reason quotes as the cause of the exit. */

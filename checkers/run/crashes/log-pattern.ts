@@ -144,6 +144,18 @@ export class LogPatternChecker implements Checker {
   }
 }
 
+/** Returns why a forbidden line may be missing from the anomalies of an invalid check. */
+export function whyLinesAreUnchecked(
+  details: LogPatternDetails,
+  anomalies: readonly Anomaly[],
+): string | undefined {
+  if (anomalies.some(({ kind }) => kind === TEMPLATE_OVERFLOW_TEXT))
+    return `no verdict on further lines, because ${TEMPLATE_OVERFLOW_TEXT} match; exclude the frequent message from \`logPattern\``;
+  return details.problems.length === 0
+    ? undefined
+    : summaryOf({ ...details, matches: { count: 0, first: [] } });
+}
+
 /** Returns the details with only the line that `anomaly` describes. */
 export function detailsOfLogLine(details: LogPatternDetails, { summary }: Anomaly): LogPatternDetails {
   const first = details.matches.first.filter((match) => describeLogMatch(match) === summary);

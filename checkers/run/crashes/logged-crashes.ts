@@ -1,7 +1,7 @@
 /** Reads from the nodes' output the crashes of threads and child processes, and the function in which a node crashed. */
 import { stripVTControlCharacters } from 'node:util';
 import { crashingFunction, raisingFunction } from './crashing-function.ts';
-import { quotedCauseOf, type Exit } from './exits.ts';
+import { EXCEPTION_LINE, isFatalSignal, quotedCauseOf, type Exit } from './exits.ts';
 import { CONTEXT_LINES, findCrashReports, type CrashReport } from './crash-reports.ts';
 import { isRemovalNotice, NODE_LOG, extractOutputLine, type LogLines } from './log-lines.ts';
 
@@ -57,6 +57,8 @@ export function functionOfExit(
   const [error = '', ...stack] = reason.split('\n');
   const cause = quotedCauseOf(error);
   if (cause === undefined || logs === undefined) return crashingFunction(error, stack);
+  // An exception does not end in such a signal, so the program had handled it.
+  if (isFatalSignal(error) && EXCEPTION_LINE.test(cause)) return undefined;
   for (const log of logs()) {
     const name = log.node === node ? functionNextTo(cause, log) : undefined;
     if (name !== undefined) return name;

@@ -193,6 +193,15 @@ export class NodeCrashChecker implements Checker {
   }
 }
 
+/** Describes the first exit that is neither expected nor a violation. */
+export function describeUndecidedExit({ ended }: NodesDetails): string | undefined {
+  // A violation of the same node, as at its second start, has decided the exit.
+  const hasFailed = (node: string): boolean =>
+    ended.some((end) => end.node === node && (end.isCrash ?? end.failedRestart) !== undefined);
+  const exit = ended.find(({ node, because }) => because === null && !hasFailed(node));
+  return exit && `no verdict on an exit: ${exitAnomaly(exit).summary}`;
+}
+
 /** Returns the details with only the exit or the report that `anomaly` describes. */
 export function detailsOfCrash(details: NodesDetails, { summary }: Anomaly): NodesDetails {
   return {

@@ -9,7 +9,7 @@
  */
 import { detailsOf } from '../../../checkers/details.ts';
 import type { CONSENSUS_RULES } from '../../../checkers/invariants/consensus/rules.ts';
-import { failureTimeOf, type CheckedHistory } from '../../diagnose/recording/proof.ts';
+import { onsetOf, type CheckedHistory } from '../../diagnose/recording/proof.ts';
 import type { Divergence } from '../../judge/findings.ts';
 import { explainsUnknown } from '../../judge/findings/expectation.ts';
 import { signatureOf, type Finding } from '../../judge/findings/finding.ts';
@@ -44,7 +44,7 @@ export function findDivergence(run: CheckedHistory, findings: readonly Finding[]
   const isConsequence = (finding: Finding): boolean =>
     finding.checker === 'invariants'
       ? rules.indexOf(finding) > rules.indexOf(cause) && !LOCAL_RULES.includes(finding.kind)
-      : !REPORTS_OF_PROGRAM.includes(finding.checker) && failureTimeOf(run, finding) >= time;
+      : !REPORTS_OF_PROGRAM.includes(finding.checker) && onsetOf(run, finding) >= time;
   return { cause: signatureOf(cause), consequences: findings.filter(isConsequence).map(signatureOf) };
 }
 

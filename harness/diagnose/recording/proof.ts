@@ -1,5 +1,6 @@
 /** What the verdict of a run says about where its failure is: the operations of the proof, and the time. */
-import { violationDetailsOf } from '../../../checkers/details.ts';
+import { detailsOf, violationDetailsOf } from '../../../checkers/details.ts';
+import type { ElementDetails } from '../../../checkers/objects/set-full.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
 import { evidenceOf } from '../../judge/explain/evidence.ts';
 import { signatureOf } from '../../judge/findings/finding.ts';
@@ -60,4 +61,41 @@ export function failureTimeOf(run: CheckedHistory, finding: SoughtFinding): numb
   return proof.length === 0
     ? end
     : Math.max(...proof.map(({ invocation, completion = invocation }) => completion.time));
+}
+
+/**
+ * Returns the time of the first wrong result of a finding, in ns. That can precede `failureTimeOf`: only the last read proves
+ * that an element is lost, but an earlier one already lacks it.
+ */
+export function onsetOf(run: CheckedHistory, finding: SoughtFinding): number {
+  const provenAt = failureTimeOf(run, finding);
+  // These judge the state at the end of the run, whatever operations they cite.
+  if (['recovery', 'replicas', 'unreadable'].includes(finding.checker)) return provenAt;
+  const sets = detailsOf(checksFor(run, finding), 'set-full')?.objects ?? [];
+  const elementTimes = sets.flatMap(({ key, details }) =>
+    details === null
+      ? []
+      : [
+          ...details.lost.first.map((element) => firstAbsenceOf(element, key, run.history)),
+          ...[...details.phantom.first, ...details.refused.first, ...details.early.first].map(
+            ({ known }) => known?.time ?? Infinity,
+          ),
+        ],
+  );
+  // A lost element is cited by the write that added it, which was no wrong result.
+  const cited = evidenceFor(run, finding).values.length > 0 ? [] : proofOperations(run, finding);
+  const citedTimes = cited.map(({ invocation, completion = invocation }) => completion.time);
+  return Math.min(provenAt, ...elementTimes, cited.length === 0 ? Infinity : Math.max(...citedTimes));
+}
+
+/** Returns the end of the first successful read that began after the element was last known to be present. */
+function firstAbsenceOf({ known, lastPresent }: ElementDetails, key: string, history: readonly Op[]): number {
+  const presentUntil = Math.max(known?.index ?? 0, lastPresent?.index ?? 0);
+  const readers = new Set<Op['process']>();
+  for (const op of history) {
+    if (op.index <= presentUntil || op.f !== 'read' || (op.key ?? '') !== key) continue;
+    if (op.type === 'invoke') readers.add(op.process);
+    else if (op.type === 'ok' && readers.has(op.process)) return op.time;
+  }
+  return Infinity;
 }

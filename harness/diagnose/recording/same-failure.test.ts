@@ -46,7 +46,8 @@ test.each([
   },
 );
 
-const [VALID, INVALID] = [{ verdict: 'valid' }, { verdict: 'invalid' }];
+const VALID = { verdict: 'valid' };
+const INVALID = { verdict: 'invalid' };
 
 test.each([
   ['invariants', {}, 'passed'],

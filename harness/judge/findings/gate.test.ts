@@ -152,7 +152,7 @@ test.each<[checker: string, kind: string, details: object, narrowed: object | un
   ],
   ['linearizable', 'a', { keys: [KEY_X, KEY_Y] }, { keys: [KEY_X] }],
   ['linearizable', 'b', { keys: [KEY_X, KEY_Y] }, { keys: [KEY_Y] }],
-  ['set', 'b', {}, undefined],
+  ['bank', 'b', {}, undefined],
 ])(
   'the details of %s are narrowed to the finding "%s" if they can be separated',
   (checker, kind, details, narrowed) => {

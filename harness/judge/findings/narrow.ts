@@ -1,9 +1,13 @@
 /** Separates the evidence of one finding from that of a check's other findings. */
+import { ANOMALY_BY_ELEMENT_CLASS, type Anomaly } from '../../../checkers/anomalies.ts';
+import type { BreachDetails } from '../../../checkers/breaches.ts';
 import { violationDetailsOf } from '../../../checkers/details.ts';
 import { resultSummary } from '../../../checkers/linearizable/details.ts';
+import type { ObjectsDetails } from '../../../checkers/objects/objects.ts';
 import { kindOfLag } from '../../../checkers/run/catch-up.ts';
 import { detailsOfLogLine } from '../../../checkers/run/crashes/log-pattern.ts';
 import { detailsOfCrash } from '../../../checkers/run/crashes/nodes.ts';
+import { titleOf } from '../../../checkers/transactions/explain.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 
 type Check = Pick<CheckResult, 'checker' | 'verdict' | 'summary' | 'anomalies'> & {
@@ -15,31 +19,85 @@ export function narrowToKind<T extends Check>(check: T, kind: string | undefined
   const { anomalies = [] } = check;
   if (anomalies.length <= 1) return check;
   const anomaly = anomalies.find((one) => one.kind === kind);
-  if (anomaly === undefined) return undefined;
-  const narrowed = { ...check, summary: anomaly.summary, anomalies: [anomaly] };
-  const rules = violationDetailsOf([check], 'invariants');
-  if (rules !== undefined)
-    return {
-      ...narrowed,
-      details: { ...rules, invariants: rules.invariants.filter(({ name }) => name === kind) },
-    };
-  const recovery = violationDetailsOf([check], 'recovery');
-  const lagging = recovery?.catchUp?.lagging.filter((one) => kindOfLag(one) === kind) ?? [];
-  if (lagging.length > 0)
-    return { ...narrowed, details: { ...recovery, catchUp: { ...recovery?.catchUp, lagging } } };
-  const nodes = violationDetailsOf([check], 'nodes');
-  if (nodes !== undefined) return { ...narrowed, details: detailsOfCrash(nodes, anomaly) };
-  const logs = violationDetailsOf([check], 'log-pattern');
-  if (logs !== undefined) return { ...narrowed, details: detailsOfLogLine(logs, anomaly) };
-  const orders = violationDetailsOf([check], 'linearizable');
-  if (orders === undefined) return undefined;
-  // A later read of an impossible value has no counterexample, so it keeps no key.
-  const keys = [...orders.keys, ...(orders.rechecked ?? [])].filter(
-    (key, place) =>
-      key.verdict === 'invalid' &&
-      (anomaly === anomalies[0]
-        ? place === 0
-        : resultSummary({ ...orders, keys: [key] }) === anomaly.summary),
-  );
-  return { ...narrowed, details: { ...orders, keys } };
+  if (anomaly === undefined || check.details == null) return undefined;
+  const details = detailsOfAnomaly(check, anomaly);
+  return details && { ...check, summary: anomaly.summary, anomalies: [anomaly], details };
+}
+
+function detailsOfAnomaly(check: Check, anomaly: Anomaly): object | undefined {
+  const { checker } = check;
+  const { kind, summary } = anomaly;
+  switch (checker) {
+    case 'invariants': {
+      const rules = violationDetailsOf([check], checker)!;
+      return { ...rules, invariants: rules.invariants.filter(({ name }) => name === kind) };
+    }
+    case 'recovery': {
+      const recovery = violationDetailsOf([check], checker)!;
+      const lagging = recovery.catchUp?.lagging.filter((one) => kindOfLag(one) === kind) ?? [];
+      return lagging.length === 0 ? undefined : { ...recovery, catchUp: { ...recovery.catchUp, lagging } };
+    }
+    case 'nodes':
+      return detailsOfCrash(violationDetailsOf([check], checker)!, anomaly);
+    case 'log-pattern':
+      return detailsOfLogLine(violationDetailsOf([check], checker)!, anomaly);
+    case 'linearizable': {
+      const orders = violationDetailsOf([check], checker)!;
+      // A later read of an impossible value has no counterexample, so it keeps no key.
+      const keys = [...orders.keys, ...(orders.rechecked ?? [])].filter(
+        (key, place) =>
+          key.verdict === 'invalid' &&
+          (anomaly === check.anomalies![0]
+            ? place === 0
+            : resultSummary({ ...orders, keys: [key] }) === summary),
+      );
+      return { ...orders, keys };
+    }
+    case 'transactions': {
+      const levels = violationDetailsOf([check], checker)!;
+      const proof = [...levels.broken, ...levels.others].find((one) => titleOf(one) === kind);
+      return proof && { ...levels, broken: [proof], others: [] };
+    }
+    case 'watch':
+    case 'lease':
+      return breachOfKind(check.details, kind);
+    case 'regular-register':
+    case 'regular-set':
+    case 'acked-queue':
+    case 'acked-queue-strict':
+      return objectOfAnomaly(check.details, anomaly, breachOfKind);
+    case 'set':
+    case 'set-full':
+    case 'total-queue':
+      return objectOfAnomaly(check.details, anomaly, elementsOfKind);
+    default:
+      return undefined;
+  }
+}
+
+/** The summary of an object's anomaly begins with its key. */
+function objectOfAnomaly(
+  all: unknown,
+  { kind, summary }: Anomaly,
+  narrow: (details: unknown, kind: string) => object | undefined,
+): object | undefined {
+  const invalid = (all as ObjectsDetails).objects.filter(({ verdict }) => verdict === 'invalid');
+  const object =
+    invalid.find(({ key }) => summary.startsWith(`${JSON.stringify(key)}: `)) ??
+    invalid.find(({ key }) => key === '');
+  const details = object && narrow(object.details, kind);
+  return details && { objects: [{ ...object, summary, details }] };
+}
+
+function breachOfKind(details: unknown, kind: string): BreachDetails | undefined {
+  const { breaches, otherKinds = [] } = details as Partial<BreachDetails>;
+  const breach = [...(breaches?.first ?? []), ...otherKinds].find((one) => one.kind === kind);
+  return breach && { breaches: { count: 1, first: [breach] }, otherKinds: [] };
+}
+
+function elementsOfKind(details: unknown, kind: string): object {
+  const emptied = Object.entries(ANOMALY_BY_ELEMENT_CLASS)
+    .filter(([, other]) => other !== kind)
+    .map(([name]) => [name, { count: 0, first: [] }]);
+  return { ...(details as object), ...Object.fromEntries(emptied) };
 }

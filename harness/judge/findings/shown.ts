@@ -15,22 +15,26 @@ export function laterFindingToShow(
   return finding === findings[0] ? undefined : finding;
 }
 
-/** Returns the run's own explanation if the finding has none. */
+/** A later finding without an explanation gets its summary, because the run's own explanation is about the first. */
 export function explanationToShow(
   run: Pick<RunVerdict, 'findings' | 'explanation'>,
   signature?: string,
 ): NonNullable<RunVerdict['explanation']> | undefined {
-  return laterFindingToShow(run, signature)?.explanation ?? run.explanation ?? undefined;
+  const later = laterFindingToShow(run, signature);
+  if (later === undefined) return run.explanation ?? undefined;
+  return later.explanation ?? { pattern: later.signature, sentences: [`Result: ${later.summary}.`] };
 }
 
-/** Returns the checks with the summary and the proof of the finding in place of those of its check's first. */
+/** Returns the checks with the summary and the proof of the finding in place of those of the first. Other checks keep no proof. */
 export function checksToShow(
   run: Pick<RunVerdict, 'findings' | 'checks'>,
   signature?: string,
 ): readonly CheckResult[] {
   const shown = laterFindingToShow(run, signature)?.signature;
   return (run.checks as readonly CheckResult[]).map((check) => {
+    if (shown === undefined || check.verdict !== 'invalid') return check;
     const prefix = `${check.checker}: `;
-    return (shown?.startsWith(prefix) === true && narrowToKind(check, shown.slice(prefix.length))) || check;
+    if (!shown.startsWith(prefix)) return { ...check, details: null };
+    return narrowToKind(check, shown.slice(prefix.length)) ?? check;
   });
 }

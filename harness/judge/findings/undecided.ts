@@ -2,6 +2,7 @@
 import { detailsOf } from '../../../checkers/details.ts';
 import { MISSING_OUTPUT_TEXT } from '../../../checkers/run/crashes/nodes.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
+import { uncheckedParts } from './unchecked-parts.ts';
 
 /** Checks that are often unknown only because another is. */
 const SECONDARY_CHECKS = ['non-vacuity', 'recovery'];
@@ -18,15 +19,17 @@ export const isUnfinished = ({ checker, summary }: Pick<CheckResult, 'checker' |
 export const lacksEvidence = ({ checker, warnings = [] }: CheckResult): boolean =>
   warnings.some((warning) => checker === 'assertions' || warning.endsWith(MISSING_OUTPUT_TEXT));
 
-export function undecidedChecks<Check extends CheckResult>(checks: readonly Check[]): readonly Check[] {
+export function undecidedChecks(checks: readonly CheckResult[]): readonly CheckResult[] {
   const load = detailsOf(checks, 'non-vacuity');
-  const rank = ({ checker }: Check): number => {
+  const rank = ({ checker }: CheckResult): number => {
     if (checker === 'nodes' || checker === 'lockstep') return -2;
     // The diagnosis says why the other checks had no operations.
     if (checker === 'non-vacuity' && (load?.isCause === true || load?.diagnosis !== undefined)) return -1;
     return Number(SECONDARY_CHECKS.includes(checker));
   };
-  return checks.filter(({ verdict }) => verdict === 'unknown').sort((a, b) => rank(a) - rank(b));
+  return [...checks.filter(({ verdict }) => verdict === 'unknown'), ...uncheckedParts(checks)].sort(
+    (a, b) => rank(a) - rank(b),
+  );
 }
 
 /** Returns the checks that did not pass. A node that died usually explains the other findings, so it comes first. */

@@ -6,6 +6,7 @@ import { readOps } from '../../../history/reader.ts';
 import { OperationFinder } from '../../judge/explain/messages/asked.ts';
 import { findingsOf } from '../../judge/findings.ts';
 import { signatureOf } from '../../judge/findings/finding.ts';
+import { checksToShow, explanationToShow, laterFindingToShow } from '../../judge/findings/shown.ts';
 import { logEpochOf } from '../../store/log-epoch.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
@@ -48,10 +49,12 @@ export async function renderRunReport(
   links: Links = linksForSavedPage(join(folder.path, REPORT_FILE)),
 ): Promise<string> {
   const verdict = verdictOf(folder);
-  const { invoked, ...fromHistory } = await readRunHistory(folder, verdict);
+  const checks = checksToShow(verdict) as RunVerdict['checks'];
+  const explanation = explanationToShow(verdict) ?? null;
+  const { invoked, ...fromHistory } = await readRunHistory(folder, { ...verdict, checks, explanation });
   const run = {
     ...fromHistory,
-    counterexample: counterexampleOf(verdict.checks, await modelOf(folder)) ?? null,
+    counterexample: counterexampleOf(checks, await modelOf(folder)) ?? null,
   };
   const logLinks = logFilesIn(folder.nodes).map(({ node, file }) => [node, links.file(file)] as const);
   return runPageHtml({
@@ -67,7 +70,7 @@ export async function renderRunReport(
       ['Expected', verdict.expect],
       ['Started (UTC)', [formatUtc(new Date(verdict.started)), verdict.interrupted && ', interrupted']],
     ],
-    explanation: verdict.explanation,
+    explanation,
     checks: checksForRunPage(verdict, invoked),
     commands: [
       ...verdict.reproduce.map((line) => ({
@@ -76,9 +79,9 @@ export async function renderRunReport(
       })),
       ...diagnosticCommands(folder, verdict),
     ],
-    stacks: readStackLines(folder.path),
-    whyReport: whyOfFirstFinding(folder, verdict),
-    proofs: proofsForHtmlReport(verdict.checks),
+    stacks: readStackLines(folder.path, checks),
+    whyReport: whyOfShownFinding(folder, verdict),
+    proofs: proofsForHtmlReport(checks),
     logs: selectLogs(folder.nodes, logEpochOf(folder.path, verdict) ?? 0, timesOfInterest(run)),
     logLinks: Object.fromEntries(logLinks),
     files: filesSection(folder.path, links),
@@ -87,9 +90,12 @@ export async function renderRunReport(
   });
 }
 
-/** The page explains the first finding, so it shows the cause of another only if `why` has not examined that one. */
-function whyOfFirstFinding({ path }: RunFolder, verdict: RunVerdict): WhyReport | undefined {
-  return readWhy(path, findingsOf(verdict).map(signatureOf)[0]) ?? readWhy(path);
+/** The page explains the first new finding, so it shows the cause of another only if `why` has not examined that one. */
+function whyOfShownFinding({ path }: RunFolder, verdict: RunVerdict): WhyReport | undefined {
+  return (
+    readWhy(path, laterFindingToShow(verdict)?.signature ?? findingsOf(verdict).map(signatureOf)[0]) ??
+    readWhy(path)
+  );
 }
 
 async function readRunHistory(

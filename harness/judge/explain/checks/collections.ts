@@ -61,7 +61,7 @@ export function setExplainer(check: CheckResult): ViolationExplainer {
           !present.has(identityKey(add.value)) &&
           present.add(identityKey(add.value)),
       );
-      if (lost.length > 0) {
+      if (lost.length > 0 && (suspect === undefined || check.summary.includes('lost element'))) {
         const closing = `The last read${key && ` of key ${displayValue(key)}`} lacks ${lost.length === 1 ? displayValue(lost[0]!.value) : 'all of them'}: ${describeResponse(read)}.`;
         return explainLostElements(lost, closing, read);
       }

@@ -5,11 +5,9 @@ import { formatRunTime } from '../../../../platform/text/text.ts';
 import type { ViolationExplainer } from './topic.ts';
 
 export function crashExplainer(check: CheckResult): ViolationExplainer {
-  const { ended = [], logged = [] } = detailsOf([check], 'nodes') ?? {};
-  // An exit that is no violation must not be presented as the cause of another node's crash.
-  const [first, ...later] = ended.filter(
-    (end) => end.because === null && (end.isCrash || logged.some(({ node }) => node === end.node)),
-  );
+  const { ended = [] } = detailsOf([check], 'nodes') ?? {};
+  // An exit that is no violation must not be presented as part of another crash.
+  const [first, ...later] = ended.filter((end) => end.because === null && end.isCrash);
   return {
     retain: () => undefined,
     explain() {

@@ -1,0 +1,35 @@
+/**
+ * An invalid check can also have left a part of the run undecided. For example, a thread crashes, and the node later exits for
+ * a reason that may be harmless. That exit alone makes a run unknown, so it must not pass when the crash is known.
+ */
+import { detailsOf } from '../../../checkers/details.ts';
+import { resultSummary } from '../../../checkers/linearizable/details.ts';
+import { whyLinesAreUnchecked } from '../../../checkers/run/crashes/log-pattern.ts';
+import { describeUndecidedExit } from '../../../checkers/run/crashes/nodes.ts';
+import type { CheckResult } from '../../../checkers/types.ts';
+
+type Check = Pick<CheckResult, 'checker' | 'verdict' | 'summary' | 'anomalies'> & {
+  readonly details?: unknown;
+};
+
+/** Returns a result `unknown` for each invalid check with such a part. */
+export function uncheckedParts(checks: readonly Check[]): readonly CheckResult[] {
+  return checks.flatMap((check) => {
+    const summary = check.verdict === 'invalid' ? describeUncheckedPart(check) : undefined;
+    return summary === undefined
+      ? []
+      : { checker: check.checker, verdict: 'unknown', summary, details: null };
+  });
+}
+
+function describeUncheckedPart({ checker, details = null, anomalies = [] }: Check): string | undefined {
+  const checks = [{ checker, details }];
+  const nodes = detailsOf(checks, 'nodes');
+  if (nodes !== undefined) return describeUndecidedExit(nodes);
+  const logs = detailsOf(checks, 'log-pattern');
+  if (logs !== undefined) return whyLinesAreUnchecked(logs, anomalies);
+  const orders = detailsOf(checks, 'linearizable');
+  if (orders === undefined) return undefined;
+  const keys = [...orders.keys, ...(orders.rechecked ?? [])].filter(({ verdict }) => verdict === 'unknown');
+  return keys.length === 0 ? undefined : resultSummary({ ...orders, keys });
+}
