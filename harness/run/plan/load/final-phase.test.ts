@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Plan } from '../../../plan/plan.ts';
-import { runFinalOperations, type FinalPhase, recordUnreadyNodes } from './final-phase.ts';
+import { runFinalOperations, type FinalPhase, minPatienceOf, recordUnreadyNodes } from './final-phase.ts';
 
 test.each<
   [
@@ -68,3 +68,17 @@ test.each([
     })),
   );
 });
+
+test.each([
+  ['idle', {}, false, 60_000],
+  ['idle', { settle: 5000 }, false, 5000],
+  ['idle', { settle: 5000 }, true, 60_000],
+  ['idle', { time: 40_000 }, false, 80_000],
+  ['idle', { host: 'netns' }, false, 15_000],
+  ['loaded', {}, false, 15_000],
+] as const)(
+  'a period that is %s, with %j (half-open connections: %s), waits at least %i ms',
+  (kind, fields, hasHalfOpen, ms) => {
+    expect(minPatienceOf({ host: 'lockstep', time: 1000, ...fields } as Plan, kind, hasHalfOpen)).toBe(ms);
+  },
+);

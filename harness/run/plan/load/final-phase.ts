@@ -111,14 +111,13 @@ export async function runCalmPeriod(
   const { faults, writes, load, history, timeline, signal } = phase;
   const cluster = calmCluster(plan, phase);
   if (pace === undefined || cluster === undefined) return false;
-  // A peer may rely on TCP's keepalive, and its backoff may have grown for as long as a fault lasted.
   const hasHalfOpen = faults.some(({ effect }) => effect.fault === 'power-loss' && effect.silent === true);
   const watching = watchCalmPeriod({
     ...cluster,
     write:
       kind === 'loaded' ? () => runFinalWrite({ ...writes, load, timeline, limit: 0, signal }) : undefined,
     pace,
-    minPatience: Math.max(2 * plan.time, hasHalfOpen ? retryLimit(plan) : (plan.settle ?? SETTLE_MS)),
+    minPatience: minPatienceOf(plan, kind, hasHalfOpen),
     timeline,
     signal,
   });
@@ -131,6 +130,14 @@ export async function runCalmPeriod(
     value: { ...report, isRealTime: !hosts[plan.host].isVirtual },
   });
   return true;
+}
+
+/** Returns the least time for which a calm period waits for progress, in ms. */
+export function minPatienceOf(plan: Plan, kind: CalmKind, hasHalfOpen: boolean): number {
+  // The system's pace does not show its rare timers, such as TCP's keepalive or the one that sends a lost snapshot again.
+  const awaitsTimers = hasHalfOpen || (kind === 'idle' && plan.settle === undefined);
+  // A backoff may have grown for as long as a fault lasted.
+  return Math.max(2 * plan.time, awaitsTimers ? retryLimit(plan) : (plan.settle ?? SETTLE_MS));
 }
 
 /** Records the nodes that never became ready after their last restart. No operation shows that if clients do not use them. */
