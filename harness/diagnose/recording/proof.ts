@@ -47,7 +47,8 @@ export function proofOperations(run: CheckedHistory, finding: SoughtFinding): re
 export function failureTimeOf(run: CheckedHistory, finding: SoughtFinding): number {
   const { checker, kind } = finding;
   const end = run.history.at(-1)?.time ?? 0;
-  const exit = violationDetailsOf(checksFor(run, finding), 'nodes')?.ended.at(-1)?.time;
+  const { ended = [] } = violationDetailsOf(checksFor(run, finding), 'nodes') ?? {};
+  const exit = ended.findLast(({ isCrash, failedRestart }) => isCrash ?? failedRestart)?.time;
   const logged = kind === undefined ? undefined : run.loggedTimes?.[signatureOf({ checker, kind })];
   if (exit !== undefined || logged !== undefined) return Math.min(end, Math.max(exit ?? 0, logged ?? 0));
   if (checker === 'invariants') {

@@ -7,6 +7,7 @@ import { kindWithoutFunction } from '../../../checkers/run/crashes/crashing-func
 import { kindOfCrash } from '../../../checkers/run/crashes/exits.ts';
 import { reasonLine } from '../../../checkers/run/crashes/nodes.ts';
 import { matchesAnySignature, signatureOf, type Finding } from '../../judge/findings/finding.ts';
+import { uncheckedParts } from '../../judge/findings/unchecked-parts.ts';
 import { findingsOf, type CheckedRun } from '../../judge/findings.ts';
 import type { TrialRun } from '../../run/plan/trial/trial.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
@@ -79,7 +80,7 @@ function reportsEveryKind(check: Check): boolean {
     case 'invariants':
       return true;
     case 'log-pattern':
-      return detailsOf([check], 'log-pattern')?.problems.length === 0;
+      return uncheckedParts([check]).length === 0;
     case 'nodes':
       // A node that has exited cannot crash in another way.
       return crashesOf({ checks: [check] }).length === 0;

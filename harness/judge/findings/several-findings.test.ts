@@ -7,7 +7,7 @@ import type { CheckerName } from '../../../checkers/catalogue.ts';
 import { LogPatternChecker } from '../../../checkers/run/crashes/log-pattern.ts';
 import type { Json, Op } from '../../../history/op.ts';
 import { kv } from '../../../workloads/kv.ts';
-import { onsetOf } from '../../diagnose/recording/proof.ts';
+import { failureTimeOf, onsetOf } from '../../diagnose/recording/proof.ts';
 import { proofLines } from '../../views/terminal/verdict.ts';
 import { withLinearizableAnomalies } from '../explain/anomalies.ts';
 import { withLaterExplanations } from '../explain/later-findings.ts';
@@ -86,7 +86,7 @@ test.each<[CheckerName, string, string, number]>([
 
 const distinctLines = (length: number): string[] =>
   Array.from({ length }, (_, nth) => `BUG ${'x'.repeat(nth)}`);
-const invalid = (checker: string, details: Json) => ({
+const invalid = <Details>(checker: string, details: Details) => ({
   checker,
   verdict: 'invalid' as const,
   summary: 'known',
@@ -121,4 +121,16 @@ test.each([
 ])('a run with only known findings and %s passes: %s', (_, passes, check) => {
   const run = { verdict: 'invalid' as const, checks: [check] };
   expect(meetsExpectation(run, { expect: 'valid' }, new Set(findingsOf(run).map(signatureOf)))).toBe(passes);
+});
+
+test.each<[Record<string, boolean>, number]>([
+  [{}, 2],
+  [{ isCrash: true }, 5],
+])('a crash that was logged at time 2, before the exit %j at time 5, has the time %i', (fields, time) => {
+  const run = {
+    checks: [invalid('nodes', { ended: [{ ...EXIT, time: 5, ...fields }] })],
+    history: [{ index: 0, time: 9, process: 'runner', type: 'info', f: 'end' }] as const,
+    loggedTimes: { 'nodes: crash': 2 },
+  };
+  expect(failureTimeOf(run, { checker: 'nodes', kind: 'crash' })).toBe(time);
 });
