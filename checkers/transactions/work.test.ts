@@ -67,7 +67,7 @@ function summarize(results: readonly ReturnType<typeof check>[]): Record<string,
   };
 }
 
-/** Maps the written values to `count` different ones. Every level that held still holds. */
+/** Reduces the history to `count` distinct values, so that writes repeat. It still satisfies each isolation level that it did before. */
 function withRepeatedValues(history: readonly Op[], count: number): readonly Op[] {
   const fold = (value: Json): Json =>
     typeof value === 'number' ? 1 + (value % count) : Array.isArray(value) ? value.map(fold) : value;

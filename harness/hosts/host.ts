@@ -107,7 +107,7 @@ export interface Host extends NemesisHost {
   steps?(): number | undefined;
   /** Returns whether a node is down because it exited before a restart was complete. */
   hasExitedInRestart?(node: NodeId): boolean;
-  /** Checks a running node again whose last restart ended before it was ready. Resolves with the reason if it still is not. */
+  /** Repeats the readiness check of a running node that was not ready after its last restart. Resolves with the reason if it fails again. */
   whyStillNotReady?(node: NodeId): Promise<string | undefined>;
   /** Ends every node and everything else the host started; resolves when all of it is gone. Never rejects. */
   stop(): Promise<void>;

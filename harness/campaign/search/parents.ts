@@ -19,7 +19,7 @@ export class ParentRoles {
   #hasRunWithoutFallback = false;
   #seedsSinceValid = 0;
 
-  /** Must be called once for each seed, in seed order. */
+  /** Returns the role of a finished seed. The role depends on earlier seeds, so call this once for each, in seed order. */
   assign(candidate: Candidate, outcome: JudgedSeed, status: Triage['status']): ParentRole {
     const { fallback, omitted } = outcome;
     this.#hasRunWithoutFallback ||= fallback === undefined;

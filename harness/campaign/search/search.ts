@@ -29,7 +29,7 @@ import { wasteReasonsOf, WasteTracker } from './waste.ts';
 const PROPOSALS_PER_SEED = 5;
 /** The percentage of seeds that are never steered away, since a new bug may need the same faults as a known one. */
 const UNSTEERED_PERCENT = 15;
-/** A proposal is chosen this many times less often for each finding that it is sure to repeat. */
+/** The weight of a proposed plan is divided by this for each earlier finding that it is expected to repeat. */
 const REPEAT_PENALTY = 20;
 /** A finding that no earlier seed showed is worth as much as about 250 new features. */
 const FINDING_GAIN = 8;

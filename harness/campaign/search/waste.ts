@@ -19,7 +19,7 @@ const DECAY_PER_SEED = 0.99;
 const MAX_WASTED_SEED_FRACTION = 0.08;
 /** A trait counts as neutral until about this many seeds say otherwise. */
 const PRIOR_SEEDS = 2;
-/** A reason is forgotten when its count has decayed to this, so that the model stays small in a long campaign. */
+/** A reason is dropped when its decayed count of seeds falls below this, which keeps the model small in a long campaign. */
 const FORGOTTEN_SEEDS = 0.1;
 
 export function wasteReasonsOf(candidate: Candidate, outcome: JudgedSeed): readonly string[] {
@@ -92,7 +92,7 @@ export class WasteTracker {
 /** Returns the probability that a seed with `traits` ends like the seeds in `wasted`. */
 function probabilityOf(wasted: SeedCounts, all: SeedCounts, traits: Traits): number {
   const share = wasted.total / all.total;
-  // What every seed shows depends on no trait.
+  // If every seed so far was wasted for this reason, no trait can predict it, and the odds would be infinite.
   if (share >= 1) return 1;
   const oddsAmong = (seeds: number, wastedSeeds: number): number =>
     (wastedSeeds + PRIOR_SEEDS * share) / (seeds - wastedSeeds + PRIOR_SEEDS * (1 - share));

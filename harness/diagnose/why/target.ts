@@ -61,7 +61,7 @@ export interface Target<Case extends BranchableCase> extends Pick<
   readonly isCheap: boolean;
   /** The end of the recording, in ms. */
   readonly end: number;
-  /** Whether a finding ended the run early, and other runs will tell when this finding occurred. */
+  /** Whether a finding ended the run early. False if the run has several findings and this one has no time of its own. */
   readonly hasStopped: boolean;
   /** The times at which faults started. */
   readonly faultTimes: readonly number[];

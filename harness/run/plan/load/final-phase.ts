@@ -136,7 +136,7 @@ export async function runCalmPeriod(
 export function minPatienceOf(plan: Plan, kind: CalmKind, hasHalfOpen: boolean): number {
   // The system's pace does not show its rare timers, such as TCP's keepalive or the one that sends a lost snapshot again.
   const awaitsTimers = hasHalfOpen || (kind === 'idle' && plan.settle === undefined);
-  // A backoff may have grown for as long as a fault lasted.
+  // A node's delay between retries may have grown throughout the faults, so wait at least twice the plan's time.
   return Math.max(2 * plan.time, awaitsTimers ? retryLimit(plan) : (plan.settle ?? SETTLE_MS));
 }
 
