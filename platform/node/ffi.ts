@@ -33,3 +33,16 @@ export function isFfiInstalled(): boolean {
 export function loadFfi(): Ffi {
   return createRequire(import.meta.url)(FFI_PACKAGE) as Ffi;
 }
+
+function failWithoutFfi(): never {
+  throw new Error(`${FFI_PACKAGE} is not installed`);
+}
+
+/** Declares functions that throw when they are called. */
+export const MISSING_FFI: Ffi = {
+  load: () => ({ func: () => failWithoutFfi }),
+  errno: failWithoutFfi,
+  view: failWithoutFfi,
+  proto: failWithoutFfi,
+  call: failWithoutFfi,
+};

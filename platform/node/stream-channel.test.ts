@@ -12,7 +12,7 @@ test.each([1, 3, 7, 1000])(
     for (const message of messages) sender.postMessage(message);
     const received: unknown[] = [];
     new StreamChannel(input, new PassThrough()).on('message', (message) => received.push(message));
-    const bytes = wire.read() as Buffer;
+    const bytes = wire.read(wire.readableLength) as Buffer;
     for (let at = 0; at < bytes.length; at += size) input.emit('data', bytes.subarray(at, at + size));
     expect(received).toEqual(messages);
   },

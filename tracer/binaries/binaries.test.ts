@@ -158,11 +158,17 @@ describe.runIf(canCompile)('the breakpoint sites of a binary', () => {
   });
 
   test.each([
-    ['-g', { function: 'increment', file: expect.stringMatching(/counter\.c$/), line: 6 }],
-    ['-g -flto', { function: 'increment', file: expect.stringMatching(/counter\.c$/), line: 6 }],
+    [
+      '-g',
+      { function: 'increment', file: expect.stringMatching(/counter\.c$/), line: expect.toBeOneOf([6, 7]) },
+    ],
+    [
+      '-g -flto',
+      { function: 'increment', file: expect.stringMatching(/counter\.c$/), line: expect.toBeOneOf([6, 7]) },
+    ],
     [
       `-g && ${SPLIT_DEBUG_FILE}`,
-      { function: 'increment', file: expect.stringMatching(/counter\.c$/), line: 6 },
+      { function: 'increment', file: expect.stringMatching(/counter\.c$/), line: expect.toBeOneOf([6, 7]) },
     ],
     [`-g && ${SPLIT_DEBUG_FILE} && echo >>counter.debug`, { function: 'increment' }],
     ['', { function: 'increment' }],

@@ -6,6 +6,7 @@ import { listFunctions } from './functions.ts';
 import { GoTable } from './go-table.ts';
 import { cachedDigest, cachedSites, siteCacheFolder } from './site-cache.ts';
 import { findSites, SITE_FLAGS, type Sites } from './sites.ts';
+import { readDetail } from '../client/details.ts';
 
 const NO_SITES: Sites = { addresses: new Uint32Array(), flags: new Uint8Array(), bytes: new Uint8Array() };
 /** How many binaries `BinaryCache` keeps in memory. */
@@ -32,7 +33,10 @@ export class Binary {
     this.id = computeBinaryId(file, cacheFolder);
     this.isGo = file.sections.some(({ name }) => name === '.go.buildinfo' || name.endsWith('.gopclntab'));
     this.segments = file.segments;
-    this.sites = cachedSites(cacheFolder, this.id, () => sitesOrNone(file), file.fd);
+    this.sites =
+      readDetail('the code of a binary', () =>
+        cachedSites(cacheFolder, this.id, () => findSites(file), file.fd),
+      ) ?? NO_SITES;
   }
 
   /**
@@ -132,15 +136,6 @@ function hashOfCode(file: ElfFile): string {
   for (const section of file.sections)
     if (/^\.(?:eh_frame|strtab|dynstr)$|\.gopclntab$/.test(section.name)) hash.update(file.bytesOf(section));
   return hash.digest('hex').slice(0, 16);
-}
-
-function sitesOrNone(file: ElfFile): Sites {
-  try {
-    return findSites(file);
-  } catch (error) {
-    if (error instanceof RangeError) return NO_SITES;
-    throw error;
-  }
 }
 
 /** Changes whenever the file does. Undefined if it does not exist. */

@@ -13,6 +13,7 @@ import { GoTable, type SourcePosition } from './go-table.ts';
 import { debugPositions, isOwnPosition, withLambdaName } from './locate.ts';
 import { isSupportCode } from './native-names.ts';
 import { isOutlinedAtomic } from './sites.ts';
+import { readDetail } from '../client/details.ts';
 
 /** No instruction is longer, and no stub through which a library is called. */
 const MAX_DECODED_BYTES = 24;
@@ -60,6 +61,13 @@ export class CodeFile {
 
   /** Returns the frames of each address, with those of inlined calls. A runtime library is named only by its symbols. */
   framesAt(addresses: readonly number[], isRuntime: boolean): Map<number, CodeFrame[]> {
+    return (
+      readDetail('source lines', () => this.#readFrames(addresses, isRuntime)) ??
+      new Map(addresses.map((address) => [address, []]))
+    );
+  }
+
+  #readFrames(addresses: readonly number[], isRuntime: boolean): Map<number, CodeFrame[]> {
     const native = addresses.filter((address) => {
       const func = this.#functionAt(address);
       return !isRuntime && (func === undefined || !isGoFunction(func));

@@ -2,6 +2,7 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import type { Architecture } from '../arch/architecture.ts';
 import { arch } from '../arch/index.ts';
+import { readDetail } from '../client/details.ts';
 
 const HEADER_SIZE = 64;
 /** The magic number, then 64 bits and little endian. */
@@ -73,11 +74,7 @@ export class ElfFile {
       if (!fstatSync(fd).isFile() || readSync(fd, header, 0, HEADER_SIZE, 0) < HEADER_SIZE) return undefined;
       if (header.toString('hex', 0, 6) !== ELF_IDENT || header.readUInt16LE(18) !== architecture.elfMachine)
         return undefined;
-      return use(new ElfFile(fd, header, architecture));
-    } catch (error) {
-      // Buffers throw this when an offset in the file points outside it.
-      if (error instanceof RangeError) return undefined;
-      throw error;
+      return readDetail('the tables of a binary', () => use(new ElfFile(fd, header, architecture)));
     } finally {
       closeSync(fd);
     }

@@ -2,6 +2,7 @@
 import { Cursor } from './cursor.ts';
 import { readUint64, stringAt, type ElfFile, type FunctionRange } from './elf.ts';
 import type { LineRow } from './line-table.ts';
+import { noteMissingDetail, readDetail } from '../client/details.ts';
 
 /** The first byte of the table, by the Go release that introduced the format. */
 const FORMAT_BY_RELEASE = { go12: 0xfb, go116: 0xfa, go118: 0xf0, go120: 0xf1 } as const;
@@ -10,7 +11,11 @@ const HEADER_SIGNATURE_SUFFIX = Buffer.from('ffffff0000', 'hex');
 /** Lengths of code are multiples of the alignment of instructions. */
 const HEADER_OFFSETS = { alignment: 6, pointerSize: 7 } as const;
 /** Offsets in `runtime.moduledata`. */
-const MODULE_OFFSETS = { names: 8, lowestAddress: 160, functionData: 320 } as const;
+const MODULE_OFFSETS = { names: 8, lowestAddress: 160 } as const;
+/** Where `moduledata.gofunc` may be: at 320 in Go 1.20 to 1.26, and at 344 in Go 1.27. What it points to decides. */
+const FUNCTION_DATA_OFFSETS = Array.from({ length: 16 }, (_, index) => 304 + index * 8);
+const VALIDATED_TREES = 32;
+const UNKNOWN_LAYOUT = 'this release of Go has an unknown layout';
 /** Offsets in `runtime._func`, after the entry address. */
 const FUNC_OFFSETS = {
   name: 0,
@@ -45,6 +50,8 @@ export class GoTable {
   readonly #bytes: Buffer;
   readonly #format: number;
   readonly #moduleData: Buffer | undefined;
+  /** The address that the offsets of inline trees refer to. Null if it was not found. */
+  #functionData: number | null | undefined;
   /** The positions of the table's parts. */
   readonly #partOffsets: Readonly<Record<'names' | 'units' | 'files' | 'values' | 'functions', number>>;
 
@@ -52,7 +59,9 @@ export class GoTable {
   static fromElf(file: ElfFile): GoTable | undefined {
     const tableSection = file.section('.gopclntab') ?? file.section('.data.rel.ro.gopclntab');
     if (tableSection !== undefined)
-      return isHeader(file.bytesOf(tableSection), 0) ? new GoTable(file, tableSection.start) : undefined;
+      return isHeader(file.bytesOf(tableSection), 0)
+        ? new GoTable(file, tableSection.start)
+        : noteMissingDetail('the functions of a Go program', UNKNOWN_LAYOUT);
     // An external linker merges the table of a position-independent binary into another section.
     const merged = file.section('.go.buildinfo') && file.section('.data.rel.ro');
     if (merged === undefined) return undefined;
@@ -96,6 +105,10 @@ export class GoTable {
 
   /** Returns the position of an instruction, followed by the calls through which it was inlined into `func`. */
   positionsAt(func: GoFunction, address: number): SourcePosition[] {
+    return readDetail('the lines of a Go program', () => this.#readPositions(func, address)) ?? [];
+  }
+
+  #readPositions(func: GoFunction, address: number): SourcePosition[] {
     const tree = this.#inlineTree(func);
     const positions: SourcePosition[] = [];
     for (let offset = address - func.start; positions.length < 100;) {
@@ -142,16 +155,46 @@ export class GoTable {
     return this.#readValueTable(func, FUNC_OFFSETS.frames);
   }
 
+  #inlineTree(func: GoFunction): Buffer | undefined {
+    const offset = this.#inlineTreeOffset(func);
+    if (offset === undefined) return undefined;
+    if (this.#functionData === undefined) this.#functionData = this.#findFunctionData() ?? null;
+    return this.#functionData === null
+      ? noteMissingDetail('the inlined calls of a Go program', UNKNOWN_LAYOUT)
+      : this.#file.bytesAt(this.#functionData + offset);
+  }
+
+  /** At the right address, each tree starts with a call that has a name and lies inside its function. */
+  #findFunctionData(): number | undefined {
+    const samples = this.functions
+      .filter((func) => this.#inlineTreeOffset(func) !== undefined)
+      .slice(0, VALIDATED_TREES);
+    const { names, units } = this.#partOffsets;
+    const hasTree = (func: GoFunction, base: number): boolean => {
+      const tree = this.#file.bytesAt(base + this.#inlineTreeOffset(func)!);
+      if (tree.length < INLINED_CALL.size) return false;
+      const name = names + tree.readUInt32LE(INLINED_CALL.name);
+      return (
+        name > names &&
+        name < units &&
+        this.#bytes[name - 1] === 0 &&
+        tree.readUInt32LE(INLINED_CALL.caller) < func.end - func.start
+      );
+    };
+    // A few may name the first function, whose offset of 0 proves nothing.
+    return FUNCTION_DATA_OFFSETS.map((offset) => readUint64(this.#moduleData!, offset)).find(
+      (base) => samples.filter((func) => hasTree(func, base)).length > samples.length * 0.75,
+    );
+  }
+
   /** Returns undefined if nothing was inlined, and for binaries before Go 1.20. */
-  #inlineTree({ record }: GoFunction): Buffer | undefined {
+  #inlineTreeOffset({ record }: GoFunction): number | undefined {
     if (this.#format !== FORMAT_BY_RELEASE.go120 || this.#moduleData === undefined) return undefined;
     const tables = this.#bytes.readUInt32LE(record + FUNC_OFFSETS.tableCount);
     if (tables <= INLINE_INDEX_TABLE || this.#bytes[record + FUNC_OFFSETS.dataCount]! <= INLINE_TREE_DATA)
       return undefined;
     const offset = this.#bytes.readUInt32LE(record + FUNC_OFFSETS.tables + (tables + INLINE_TREE_DATA) * 4);
-    return offset === NO_OFFSET
-      ? undefined
-      : this.#file.bytesAt(readUint64(this.#moduleData, MODULE_OFFSETS.functionData) + offset);
+    return offset === NO_OFFSET ? undefined : offset;
   }
 
   #valueAt(func: GoFunction, table: number, offset: number): number {

@@ -152,6 +152,8 @@ export interface TracerSummary {
   readonly breakpointTrial?: BreakpointTrialResult | undefined;
   /** The store or the run's folder, if a call of the command failed because it was full. */
   readonly fullFolder?: string | undefined;
+  /** A sentence for each stack, line or coverage that could not be read. */
+  readonly missingDetails?: readonly string[] | undefined;
   /** Absent in the runs of earlier versions, which ran only on x86-64. */
   readonly architecture?: string;
   /** Absent if the clock started at `EPOCH`. */

@@ -1,6 +1,6 @@
 /** The tracer's own system calls. Each returns the kernel's result: a negative error number on failure. */
 import { constants } from 'node:os';
-import { loadFfi } from '../../platform/node/ffi.ts';
+import { loadFfi, isFfiInstalled, MISSING_FFI } from '../../platform/node/ffi.ts';
 import { syscallNumber } from '../client/syscall-names.ts';
 
 export const errno = constants.errno;
@@ -13,7 +13,8 @@ type ArgumentTypes<Shape extends string> = Shape extends `${infer First}${infer 
   : [];
 
 const C_TYPE_BY_LETTER: Readonly<Record<string, string>> = { n: 'long', p: 'void *', s: 'const char *' };
-const koffi = loadFfi();
+// Without the optional package, as on macOS, this module still loads, and only its calls fail.
+const koffi = isFfiInstalled() ? loadFfi() : MISSING_FFI;
 // The symbols of the running process, so that both glibc and musl work.
 const libc = koffi.load(null);
 

@@ -1,10 +1,12 @@
 /** The sizes of pages and addresses, which depend on how the kernel was built. */
 import { libcFunction } from './libc.ts';
+import { isFfiInstalled } from '../../platform/node/ffi.ts';
 
 const AT_PAGESZ = 6;
 /** Points into the stack, which lies at the top of the address space. */
 const AT_RANDOM = 25;
-const getauxval = libcFunction('long getauxval(long)');
+/** Without the foreign functions nothing is traced, so any size will do. */
+const getauxval = isFfiInstalled() ? libcFunction('long getauxval(long)') : () => 4096;
 
 export const PAGE_BYTES = getauxval(AT_PAGESZ);
 /** The power of two below which the kernel places mappings. */

@@ -53,6 +53,7 @@ import { statFields } from '../../platform/os/process-table.ts';
 import { OutsideLocks } from './outside-locks.ts';
 import { OutputCutter } from '../client/output-cutter.ts';
 import { SpaceWatch } from '../view/space-watch.ts';
+import { takeMissingDetails } from '../client/details.ts';
 
 /** A reusable driver starts this long before time 0, in ns, because Node.js rejects times before its own start. */
 const DRIVER_HEAD_START_NS = 10_000 * MILLISECOND;
@@ -189,6 +190,7 @@ export class Run {
       activity: activity?.result(world.processors.count),
       breakpointTrial: trial?.result(world.breakpoints.stepCount),
       fullFolder: space?.fullFolder,
+      missingDetails: takeMissingDetails(),
       architecture: arch.name,
       startTime: this.#options.startTime,
       virtualMs: clock.now / MILLISECOND,

@@ -8,6 +8,7 @@ import { isCode, mappingsOf, openInRoot, type Mapping } from '../kernel/maps.ts'
 import { readLong } from '../kernel/memory.ts';
 import { frameRegisters, generalRegisters } from '../kernel/registers.ts';
 import type { Thread } from '../world/thread.ts';
+import { readDetail } from '../client/details.ts';
 
 export const MAX_FRAMES = 48;
 const ELF_HEADER_BYTES = 64;
@@ -27,12 +28,14 @@ export class StackWalker {
   /** By path. The files stay open, because a run may delete them. */
   readonly #files = new Map<string, { readonly fd: number; readonly file: CodeFile | undefined }>();
 
-  /** Returns the frames, innermost first, or undefined if the thread is gone. */
+  /** Returns the frames, innermost first, or undefined if the thread is gone or its stack cannot be read. */
   walk(thread: Thread, isInCall: boolean): readonly StackFrame[] | undefined {
     const bytes = generalRegisters(thread.tid);
     if (bytes === undefined) return undefined;
     const registers = frameRegisters((index) => readLong(bytes, index * 8));
-    return this.walkFrom(registers, thread, mappingsOf(thread.tid).filter(isCode), isInCall);
+    return readDetail('a stack', () =>
+      this.walkFrom(registers, thread, mappingsOf(thread.tid).filter(isCode), isInCall),
+    );
   }
 
   /** Follows any stack in the process of `thread`, such as that of a goroutine. `mappings` are those of its code. */

@@ -49,8 +49,8 @@ export async function examineFailure(folder: string, options: ExamineOptions): P
       ...(isShrunk && (await explainFindings(recording, options.signatures ?? [], options))),
     };
   } catch (error) {
-    if (signal.aborted) return untested;
-    throw error;
+    // The finding stands without its explanation.
+    return signal.aborted ? untested : { ...untested, lack: 'error', error: (error as Error).message };
   } finally {
     await recording.close();
   }

@@ -31,6 +31,7 @@ interface EndedCommand {
   readonly end: TracerEnd;
   readonly folder: string;
   readonly outputFile: string;
+  readonly missingDetails?: readonly string[] | undefined;
 }
 
 export interface CommandOutcome extends Pick<SeedRun, 'missing' | 'marks'> {
@@ -44,6 +45,7 @@ export interface CommandOutcome extends Pick<SeedRun, 'missing' | 'marks'> {
   readonly skippedTests?: number;
   /** Sentences about tests that did not run or did not count. Present if the command used a known runner. */
   readonly testNotes?: readonly string[];
+  readonly missingDetails?: readonly string[];
   /** Present if the command used a known runner. */
   readonly account?: RunAccount | undefined;
 }
@@ -85,6 +87,7 @@ export function determineCommandOutcome(
   return {
     ...outcome,
     ...(missing !== undefined && { missing }),
+    ...(run.missingDetails && { missingDetails: run.missingDetails }),
     ...(asserted.marks && { marks: asserted.marks }),
     ...(hasFailed &&
       !tests.hasRunner &&

@@ -31,6 +31,7 @@ export class Survey {
         `the command changes no file${inMemory ? ` on a disk (${inMemory} is in memory)` : ''}, so nothing was tested`,
       );
     const survey = new Survey(trials, names);
+    for (const sentence of trials.normal.summary.missingDetails ?? []) survey.notes.add(sentence);
     if (inMemory)
       survey.notes.add(`Not judged, because in memory: the files in /dev/shm, such as ${inMemory}.`);
     if (trials.rules === undefined) await survey.#examineCheck();

@@ -19,7 +19,7 @@ import type { RunVerdict } from '../../store/verdict.ts';
 import { describeEnvironment, faultlineBuild } from './environment.ts';
 import { withOnlineConfirmation, withUnknownResult } from './confirm.ts';
 import { dropIrrelevantDumps, unwindRunStacks } from './sandbox/dumps.ts';
-import { withMissedHolds } from './missed-holds.ts';
+import { withTracerWarnings } from './tracer-warnings.ts';
 import { recordInputs } from './sandbox/inputs.ts';
 import type { ExecutionResult, RunExecutor, RunOptions } from './executor.ts';
 import type { SeenViolation } from '../../judge/online/online-protocol.ts';
@@ -104,7 +104,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     host: plan.host,
     started: startedAt.toISOString(),
     ...judgeResult,
-    checks: withMissedHolds(await addStatementsToProofs(checks, folder.history), plan, folder.path),
+    checks: withTracerWarnings(await addStatementsToProofs(checks, folder.history), plan, folder.path),
     findings: await withLaterExplanations(findings, checks as readonly CheckResult[], folder.history, {
       leaderRole: system.leaderRole,
     }),

@@ -8,7 +8,8 @@ interface MatchedFinding {
 }
 
 /** Signatures that say neither what has failed nor where. */
-const VAGUE_SIGNATURE = /^stall: (?!.*\(in (?!script:)\S+\)$)|unnamed failures? \(output@\w+\)$/;
+const VAGUE_SIGNATURE =
+  /^stall: (?!.*\(in (?!script:)\S+\)$)|^recovery: (?:writes )?stuck$|unnamed failures? \(output@\w+\)$/;
 
 export function knownWarnings(known: readonly MatchedFinding[]): readonly string[] {
   const wide = new Set(known.flatMap(({ wideEntries = [] }) => wideEntries));

@@ -1,5 +1,5 @@
 /** Moving bytes between two descriptors. Bytes reach files and TCP sockets through the same code as those of `write`. */
-import { fstatSync } from 'node:fs';
+import { fstatSync, constants } from 'node:fs';
 import { errno, POLLIN, POLLOUT, sys } from '../../kernel/libc.ts';
 import { encodeLongs, readLong } from '../../kernel/memory.ts';
 import type { Descriptor } from '../../world/descriptors.ts';
@@ -17,8 +17,10 @@ import {
   type HandlerTable,
 } from '../handler.ts';
 import { writeWithoutBlocking, writeStream } from './streams.ts';
+import { syscallNumber } from '../../client/syscall-names.ts';
 
 const SPLICE_F = { nonblock: 2, all: 15 } as const;
+const SENDFILE = syscallNumber('sendfile');
 const SEEK_SET = 0;
 const O_NONBLOCK = 0x800;
 /** The most bytes per call. Callers must expect fewer bytes than they ask for. */
@@ -51,9 +53,9 @@ export const spliceCalls: HandlerTable = {
   copy_file_range: stepHandler((thread, world) => {
     const move = parseTransfer(thread, world, 0, 2, offsetPointerArguments(thread));
     if (typeof move !== 'object') return move;
-    return move.source.kind === 'file' && move.target.kind === 'file' && thread.intArg(5) === 0
-      ? copyFile(thread, world, move)
-      : PASS_THROUGH;
+    if (move.source.kind !== 'file' || move.target.kind !== 'file' || thread.intArg(5) !== 0)
+      return PASS_THROUGH;
+    return crossesFileSystems(move) ? copyAcross(thread, world, move) : copyFile(thread, world, move);
   }),
   splice: stepHandler((thread, world) => {
     const move = parseTransfer(thread, world, 0, 2, offsetPointerArguments(thread));
@@ -186,6 +188,28 @@ function peekPipe({ fd }: Descriptor, length: number): Buffer | number {
 function copyFile(thread: Thread, world: World, move: Transfer): Outcome | Task {
   const bytes = peekSourceBytes(thread, move);
   return bytes.length === 0 ? PASS_THROUGH : runAsFileWrite(thread, world, move, bytes);
+}
+
+function crossesFileSystems({ source, target }: Transfer): boolean {
+  const [from, to] = [fstatSync(source.fd), fstatSync(target.fd)];
+  return from.isFile() && to.isFile() && from.dev !== to.dev && (target.flags & constants.O_APPEND) === 0;
+}
+
+/** The run's copy of a file may lie on another file system than its neighbors, which only `sendfile` accepts. */
+function* copyAcross(thread: Thread, world: World, move: Transfer): Task<number> {
+  const { target, targetPointer, sourcePointer } = move;
+  const position = fileOffsetOf(target);
+  const offset = offsetOf(thread, target, targetPointer);
+  if (sys.lseek(target.fd, offset, SEEK_SET) < 0) return -errno.EINVAL;
+  const length = Math.min(thread.arg(4) < 0 ? Infinity : thread.arg(4), MAX_BYTES.blocking);
+  const args = { 0: thread.intArg(2), 1: thread.intArg(0), 2: sourcePointer, 3: length };
+  const copied = yield* serveNestedCall(thread, SENDFILE, args, () =>
+    copyFile(thread, world, { ...move, targetPointer: 0, lengthArgument: 3 }),
+  );
+  if (targetPointer === 0) return copied;
+  sys.lseek(target.fd, position, SEEK_SET);
+  if (copied > 0) thread.memory.store(targetPointer, encodeLongs(offset + copied));
+  return copied;
 }
 
 function spliceToFile(thread: Thread, world: World, move: Transfer): number | Task<number> {

@@ -8,6 +8,7 @@ import { isRuntimeLibrary } from '../holds/scope.ts';
 import { StackWalker, type StackFrame } from '../stack-walker.ts';
 import type { World } from '../../world/world.ts';
 import { javaPlace } from './java-points.ts';
+import { readDetail } from '../../client/details.ts';
 
 export class Places {
   readonly #walker = new StackWalker();
@@ -21,6 +22,10 @@ export class Places {
 
   /** Takes the stack for `owner`. `data` is the address that the thread is about to use. */
   take(owner: object, thread: Thread, isInCall: boolean, data?: number): void {
+    readDetail('a stack', () => this.#take(owner, thread, isInCall, data));
+  }
+
+  #take(owner: object, thread: Thread, isInCall: boolean, data: number | undefined): void {
     const managed = javaPlace(this.#world, thread, isInCall) ?? this.#pythonPlace(thread);
     if (managed !== undefined) return void this.#managedPlaces.set(owner, managed);
     const frames = this.#walker.walk(thread, isInCall);

@@ -159,14 +159,14 @@ function noteRequests(
   function wrap(
     methods: Methods,
     names: RegExp,
-    around: (call: () => unknown, args: unknown[]) => unknown,
+    around: (call: () => unknown, args: unknown[], receiver: Methods) => unknown,
   ): void {
     for (const name in methods) {
       const method = names.test(name) ? methods[name] : undefined;
       if (typeof method !== 'function') continue;
-      methods[name] = function (this: unknown, ...args: unknown[]): unknown {
+      methods[name] = function (this: Methods, ...args: unknown[]): unknown {
         const call = (): unknown => (method as Method).apply(this, args);
-        return isNoting ? call() : around(call, args);
+        return isNoting ? call() : around(call, args, this);
       };
     }
   }
@@ -189,6 +189,17 @@ function noteRequests(
     }
     return result;
   });
+  // In Node.js 26, one job opens, reads or writes, and closes a whole file.
+  for (const name of Object.keys(files).filter((key) => key.endsWith('FileJob')))
+    wrap((files[name] as { prototype: Methods }).prototype, /^run$/, (call, [path], job) => {
+      const end = begin(String(path));
+      const ondone = job['ondone'] as Method;
+      job['ondone'] = (...results: unknown[]): unknown => {
+        end();
+        return ondone.apply(job, results);
+      };
+      return call();
+    });
   for (const stream of [binding('tcp_wrap')['TCP'], binding('tls_wrap')['TLSWrap']])
     wrap((stream as { prototype: Methods }).prototype, /^write(?:v|Buffer|\w+String)$/, inThisThread);
 }

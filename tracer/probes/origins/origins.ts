@@ -23,6 +23,8 @@ export type OriginLookup = (end: number) => Origin | undefined;
 export class Origins {
   readonly #clock: Clock;
   readonly #senders = new WeakMap<Thread, Sender>();
+  /** The last path that each thread has used. A job for a whole file goes on with a descriptor that the script never sees. */
+  readonly #lastPaths = new WeakMap<Thread, string>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -33,7 +35,7 @@ export class Origins {
     const path = pathOfFileCall(thread) ?? '';
     const note =
       path.startsWith(NOTE_PREFIX) && (parseObject(path.slice(NOTE_PREFIX.length)) as Note | undefined);
-    if (!note) return;
+    if (!note) return void (path !== '' && this.#lastPaths.set(thread, path));
     const sender: Sender = this.#senders.get(thread) ?? { openRequests: new Map() };
     this.#senders.set(thread, sender);
     if ('buffer' in note) sender.buffer = note.buffer;
@@ -56,9 +58,13 @@ export class Origins {
       return () => origin;
     }
     const target = pathOfFileCall(thread) ?? String(thread.intArg(0));
-    const candidates = [...thread.process.threads]
-      .flatMap((other) => [...(this.#senders.get(other)?.openRequests.values() ?? [])])
-      .filter((request) => request.target === target);
+    const open = [...thread.process.threads].flatMap((other) => [
+      ...(this.#senders.get(other)?.openRequests.values() ?? []),
+    ]);
+    const wanted = open.some((request) => request.target === target)
+      ? target
+      : (this.#lastPaths.get(thread) ?? target);
+    const candidates = open.filter((request) => request.target === wanted);
     return (end) => {
       // A request that was completed meanwhile is not the late one.
       const [first, ...others] = candidates

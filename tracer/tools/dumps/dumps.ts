@@ -17,6 +17,7 @@ import { copyIfTransient } from './copies.ts';
 import { TracedCrashes } from './traced-crashes.ts';
 import { writeCore, type CoreCause } from './core-file.ts';
 import { writeWaitingThreads } from './waiting-threads.ts';
+import { readDetail } from '../../client/details.ts';
 
 const [WRITE, LISTEN, EXIT_GROUP] = ['write', 'listen', 'exit_group'].map(syscallNumber);
 const STDERR = 2;
@@ -132,13 +133,10 @@ export class Dumps implements Observer {
   }
 
   #takeDump(process: Process, reason: DumpReason, culprit?: Thread): void {
-    try {
+    readDetail('the stacks of a process', () => {
       const dump = this.#createProcessDump(process, reason, culprit);
       this.#dumps.push(withJavaStacks(dump, this.#world.jvms.hotSpotOf(process), process));
-    } catch (error) {
-      // A full disk, for example, must not change the result of the run.
-      if (!(error instanceof Error && 'syscall' in error)) throw error;
-    }
+    });
   }
 
   #createProcessDump(process: Process, reason: DumpReason, culprit: Thread | undefined): Dump {

@@ -33,6 +33,8 @@ export function waitingGoroutines(
     .flatMap((mapping) => savedRegisters(thread, mapping))
     .map((registers) => walker.walkFrom(registers, thread, code, true))
     .filter(([top]) => top?.file.symbolAt(top.address, true).function === 'runtime.gopark');
+  // The runtime's own helpers are always parked.
+  if (parked.length === 0) throw new Error('the goroutines of this release of Go were not found');
   const { file } = running.flat().find((frame) => frame.file.isGo)!;
   const stacks = [...running, ...parked].map((frames) =>
     frames.filter((frame) => frame.file === file).map(({ address }) => address),

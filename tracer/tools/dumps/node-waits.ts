@@ -10,9 +10,12 @@ import type { StackFrame, StackWalker } from '../../probes/stack-walker.ts';
 import type { Thread } from '../../world/thread.ts';
 import { readWords, WORD_BYTES, type Memory } from './interpreter-memory.ts';
 import { FIRST_SPECIAL_TYPE, isObject, V8Functions } from './v8-functions.ts';
+import { knownRelease, NODE } from './releases.ts';
 
 /** The indices of words in the object of an asynchronous call. Its `state` is negative unless the call is suspended. */
 const CALL = { function: 3, resumeMode: 7, state: 8, words: 11 } as const;
+/** In Node.js 26, the object also keeps the two callbacks of its `await`. */
+const CALL_SIZES = [CALL.words, CALL.words + 2];
 /** The same for a `Timeout`. While it is pending, it is in a ring with other timers and their list. */
 const TIMER = { delay: 3, previous: 4, next: 5, callback: 7 } as const;
 const NEXT_OF_LIST = 3;
@@ -25,6 +28,7 @@ const MAX_SEARCHED_BYTES = 2 ** 31;
 
 export function nodeWaits(threads: readonly Thread[], walker: StackWalker): readonly WaitingThread[] {
   const { memory } = threads[0]!;
+  knownRelease(NODE, memory.tid);
   const v8 = new V8Functions(memory);
   const stacks = threads
     .map((thread) => functionsOnStack(memory, walker.walk(thread, false) ?? [], v8))
@@ -72,7 +76,7 @@ const isCount = (word: number): boolean => word >= 0 && word % 2 ** 32 === 0;
 function isSuspendedCall(word: Words, v8: V8Functions): boolean {
   if (word(1) !== word(2) || !isCount(word(CALL.resumeMode)) || !isCount(word(CALL.state))) return false;
   const shape = isObject(word(CALL.function)) ? v8.shapeOf(word(0)) : undefined;
-  return shape?.words === CALL.words && shape.type >= FIRST_SPECIAL_TYPE;
+  return shape !== undefined && CALL_SIZES.includes(shape.words) && shape.type >= FIRST_SPECIAL_TYPE;
 }
 
 function isPendingTimer(word: Words, object: number, v8: V8Functions): boolean {

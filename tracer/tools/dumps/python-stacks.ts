@@ -1,5 +1,5 @@
 /**
- * Reads the functions on the stacks of CPython 3.8 to 3.14. It needs no symbols: a waiting thread has the address of its
+ * Reads the functions on the stacks of CPython 3.8 to 3.15. It needs no symbols: a waiting thread has the address of its
  * `PyThreadState` on its native stack, and a layout is the right one if it leads from there to an object of type `code`.
  */
 import { basename } from 'node:path';
@@ -7,6 +7,8 @@ import type { Thread } from '../../world/thread.ts';
 import { follow, isPointer, stackPointers, WORD_BYTES, type Memory } from './interpreter-memory.ts';
 import { objectsOfType } from './python-heap.ts';
 import { lineAt } from './python-lines.ts';
+import { knownRelease, PYTHON } from './releases.ts';
+import { noteMissingDetail } from '../../client/details.ts';
 
 interface Layout {
   /** The offsets of the pointers that lead from a thread's state to its innermost frame. */
@@ -23,18 +25,20 @@ interface Layout {
 }
 
 const LAYOUTS: readonly Layout[] = [
-  { frame: [72], code: 0, caller: 8, text: 40, firstLine: 68, coroutine: { state: 67, code: 72 } }, // 3.13 and 3.14
+  { frame: [72], code: 0, caller: 8, text: 40, firstLine: 68, coroutine: { state: 67, code: 72 } }, // 3.13 to 3.15
   { frame: [56, 0], code: 0, caller: 8, text: 40, firstLine: 68, coroutine: { state: 67, code: 72 } }, // 3.12
   { frame: [56, 8], code: 32, caller: 48, text: 48, firstLine: 72, coroutine: { state: 75, code: 16 } }, // 3.11
   { frame: [24], code: 32, caller: 24, text: 48 }, // up to 3.10
 ];
 const STATE = { previous: 0, next: 8, interpreter: 16 } as const;
 const OBJECT = { type: 8, length: 16, typeName: 24, stringState: 32, basicSize: 32, bytes: 32 } as const;
-const COROUTINE = { frame: 16, isAwaiting: -1 } as const;
+const COROUTINE = { frame: 16 } as const;
+/** The state of a coroutine that is suspended at an `await`. */
+const awaitingState = (release: number): number => (release < 15 ? -1 : 2);
 const FRAME_INSTRUCTION = 56;
 const CODE_LINE_TABLE = 136;
 /** Since 3.11, a thread's state has the kernel's id of the thread at one of these offsets. */
-const STATE_THREAD_IDS = [144, 152, 160, 168];
+const STATE_THREAD_IDS = [144, 152, 160, 168, 176, 184];
 const MAX_LINE_TABLE_BYTES = 1 << 20;
 const SEARCHED_STACK_BYTES = 8192;
 /** The file and the name are the first two strings in a code object, somewhere in this range. */
@@ -46,18 +50,23 @@ const LIBRARY_FILE = /^<(?!string|stdin)|\/lib(?:64)?\/python[\d.]+t?\/|-package
 
 /**
  * Returns the program's own functions for each thread, innermost first, and for each coroutine that is suspended at an
- * `await`. Returns none for an unknown version.
+ * `await`. Throws for an unknown release.
  */
 export function pythonStacks(threads: readonly Thread[]): readonly (readonly string[])[] {
+  const awaiting = awaitingState(knownRelease(PYTHON, threads[0]!.tid));
   for (const thread of threads) {
     const found = findStates(thread);
     if (found === undefined) continue;
     const { memory } = thread;
     const stacks = found.states.map((state) => framesOf(memory, state, found.layout));
-    return [...stacks, ...awaitingCoroutines(memory, found.layout).map((frame) => [frame])].map((frames) =>
-      frames.map((frame) => `${basename(frame.file, '.py')}:${frame.function}`),
+    return [...stacks, ...awaitingCoroutines(memory, found.layout, awaiting).map((frame) => [frame])].map(
+      (frames) => frames.map((frame) => `${basename(frame.file, '.py')}:${frame.function}`),
     );
   }
+  noteMissingDetail(
+    'the stacks of a Python process',
+    'they were not found, as happens in a free-threaded build',
+  );
   return [];
 }
 
@@ -69,6 +78,7 @@ interface PythonFrame {
 
 /** Returns the program's own frames in one thread, innermost first. Returns none if its state cannot be told from the others. */
 export function pythonFramesOf(thread: Thread): readonly PythonFrame[] {
+  knownRelease(PYTHON, thread.tid);
   const found = findStates(thread);
   const isOwn = (state: number): boolean =>
     found!.states.length === 1 ||
@@ -131,11 +141,15 @@ function framesOf(memory: Memory, state: number, layout: Layout): readonly Pytho
   return frames;
 }
 
-function awaitingCoroutines(memory: Memory, layout: Layout): readonly Omit<PythonFrame, 'line'>[] {
+function awaitingCoroutines(
+  memory: Memory,
+  layout: Layout,
+  awaiting: number,
+): readonly Omit<PythonFrame, 'line'>[] {
   const { coroutine } = layout;
   const codeOfAwaiting = (object: number): number => {
     if (coroutine === undefined) return codeOf(memory, follow(memory, object, [COROUTINE.frame]), layout);
-    const isAwaiting = memory.readStruct(object + coroutine.state, 1).readInt8() === COROUTINE.isAwaiting;
+    const isAwaiting = memory.readStruct(object + coroutine.state, 1).readInt8() === awaiting;
     return isAwaiting ? codeOf(memory, object, { code: coroutine.code }) : 0;
   };
   const codes = new Set(

@@ -42,13 +42,7 @@ export class TracedCrashes {
   }
 
   #framesOf(thread: Thread): readonly StackFrame[] {
-    try {
-      return this.#walker.walk(thread, false) ?? [];
-    } catch (error) {
-      // An executable that cannot be read must not change the result of the run.
-      if (error instanceof Error && 'syscall' in error) return [];
-      throw error;
-    }
+    return this.#walker.walk(thread, false) ?? [];
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * Names the JavaScript functions in the heap of Node.js 20 to 24, whose V8 does not compress pointers. The fields that differ
+ * Names the JavaScript functions in the heap of Node.js 20 to 26, whose V8 does not compress pointers. The fields that differ
  * between versions are recognized by what they point to.
  */
 import { basename } from 'node:path';

@@ -14,6 +14,8 @@ import { nodeWaits } from './node-waits.ts';
 import { pythonStacks } from './python-stacks.ts';
 import { rubyStacks } from './ruby-stacks.ts';
 import { ownFunctions } from './traced-crashes.ts';
+import { noteMissingDetail, readDetail } from '../../client/details.ts';
+import { runsGo } from '../../schedule/go-monitor.ts';
 
 /** The native functions of these are the same for every program that they run. */
 const INTERPRETER = /^(?:bun|deno|perl|php|beam\.smp|erl_child_setup|ctest)[\d.]*$/;
@@ -23,24 +25,27 @@ const JAVA_LOCK = /^java\.util\.concurrent\.locks\..*\.lock(?:Interruptibly)?$/;
 /** An absolute path differs between machines, and may be that of a temporary file. */
 const SCRIPT = /^(?:\.\/)?((?![-/])[\w./-]+\.(?:t|pl|php|(?:ba)?sh|exs|[cm]?[jt]s))$/;
 const MAX_FUNCTIONS = 8;
+const DETAIL = 'where the program waits, so the signature may match other stalls';
 
 export function writeWaitingThreads(folder: string, processes: readonly Process[], world: World): void {
   const walker = new StackWalker();
-  try {
-    const threads = processes
-      .flatMap((process) => waitingThreads(process, world, walker))
-      .map((thread) => JSON.stringify({ ...thread, functions: thread.functions.slice(0, MAX_FUNCTIONS) }));
-    writeFileSync(join(folder, WAITING_FILE), `[${[...new Set(threads)].join(',\n')}]\n`);
-  } catch (error) {
-    // A full disk, for example, must not change the result of the run.
-    if (!(error instanceof Error && 'syscall' in error)) throw error;
-  } finally {
-    walker.close();
-  }
+  const write = (threadsOf: (process: Process) => readonly WaitingThread[]): boolean | undefined =>
+    readDetail(DETAIL, () => {
+      const threads = processes
+        .flatMap(threadsOf)
+        .map((thread) => JSON.stringify({ ...thread, functions: thread.functions.slice(0, MAX_FUNCTIONS) }));
+      writeFileSync(join(folder, WAITING_FILE), `[${[...new Set(threads)].join(',\n')}]\n`);
+      return true;
+    });
+  // With the functions of only some processes, a signature would look more specific than it is.
+  if (write((process) => waitingThreads(process, world, walker)) !== true) write(waitingScript);
+  walker.close();
 }
 
 function waitingThreads(process: Process, world: World, walker: StackWalker): readonly WaitingThread[] {
   const vm = world.jvms.hotSpotOf(process);
+  if (vm !== undefined && usesVirtualThreads(process))
+    noteMissingDetail(DETAIL, 'a virtual thread of Java that waits is on no stack');
   if (vm !== undefined)
     return [...readJavaThreads(vm, process).values()].map(({ frames: readFrames, blockedAt }) => {
       const frames = readFrames();
@@ -58,6 +63,7 @@ function waitingThreads(process: Process, world: World, walker: StackWalker): re
     return pythonStacks(threads).map((functions) => ({ functions, awaitsLock: false }));
   const stacks = threads.map((thread) => walker.walk(thread, false) ?? []);
   if (stacks.flat().some(({ file }) => file.isGo)) return waitingGoroutines(threads[0]!, stacks, walker);
+  if (runsGo(threads[0]!)) throw new Error('this release of Go has an unknown layout');
   return stacks.map((frames) => ({ functions: ownFunctions(frames), awaitsLock: frames.some(isNativeLock) }));
 }
 
@@ -69,3 +75,9 @@ function waitingScript({ memory }: Process): readonly WaitingThread[] {
 
 const isNativeLock = ({ file, address }: StackFrame): boolean =>
   NATIVE_LOCK.test(file.symbolAt(address, true).function ?? '');
+
+/** The JVM starts a helper with this name for its first virtual thread. */
+const usesVirtualThreads = ({ pid, threads }: Process): boolean =>
+  [...threads].some(({ tid }) =>
+    readFileSync(`/proc/${pid}/task/${tid}/comm`, 'utf8').startsWith('VirtualThread'),
+  );

@@ -144,7 +144,12 @@ async function runAndReport(
     signal,
     listener: progress,
     rerunCommand,
-    notes: () => [...crashNotes(results), ...skipNotes(results), ...testNotes(argv, results)],
+    notes: () => [
+      ...crashNotes(results),
+      ...skipNotes(results),
+      ...testNotes(argv, results),
+      ...new Set(results.flatMap(({ missingDetails = [] }) => missingDetails)),
+    ],
     onRun({ outcome: { details: run }, status }, { tally }) {
       // A night has millions of runs of single tests, and the report has counted them.
       if (run.selection === undefined || run.output !== undefined || run.ignoredCrash !== undefined)

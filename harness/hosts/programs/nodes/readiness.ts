@@ -6,6 +6,7 @@ import type { ProgramEnv, ProgramSystem, RunOn } from '../../../../systems/progr
 import { outputTail } from '../../../../platform/text/failure-cause.ts';
 import { SetupError } from '../../../../platform/node/setup-error.ts';
 import type { ProgramNode } from './program-node.ts';
+import { addressHint, certificateHint } from './hints.ts';
 
 /** The default timeout at the start, in ms. Setting up RabbitMQ takes a minute on a busy machine. */
 const START_TIMEOUT_MS = 120_000;
@@ -58,8 +59,9 @@ export class Readiness {
     this.#checkRunning(watched);
     if (problem === undefined) return;
     const output = unreadyNodes.map((node) => `${node.id}: ${outputTail(node.recentOutput) || 'no output'}`);
+    const hints = [...addressHint(problem), ...certificateHint([problem, ...output].join('\n'), Date.now())];
     throw new SetupError(
-      [`${system.name} did not serve after ${timeout / 1000} s: ${problem}`, ...output].join('\n'),
+      [`${system.name} did not serve after ${timeout / 1000} s: ${problem}`, ...output, ...hints].join('\n'),
     );
   }
 
