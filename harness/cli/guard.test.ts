@@ -32,7 +32,7 @@ seed: 5
 
 /** Runs the program with `preload` evaluated before it. */
 function faultline(preload: string, ...args: string[]): Promise<Result<{ reject: false }>> {
-  return runNode(['--import', createModuleDataUrl(preload), unbundledCliPath, ...args]);
+  return runNode(['--no-deprecation', '--import', createModuleDataUrl(preload), unbundledCliPath, ...args]);
 }
 
 function runNode(args: readonly string[]): Promise<Result<{ reject: false }>> {

@@ -1,5 +1,5 @@
 /** The layout of a run folder, `<out>/<plan>/<time>-<seed>/`. */
-import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync, lstatSync, unlinkSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { SetupError } from '../../platform/node/setup-error.ts';
 import { METADATA_FILE, rejectNewerFormat } from './about-run.ts';
@@ -109,12 +109,22 @@ export function createRunFolder(
 export function updateLatestLink(resultsFolder: string, path: string): void {
   const link = join(resultsFolder, 'latest');
   const draft = join(resultsFolder, `.latest-${process.pid}-${basename(path)}`);
-  symlinkSync(relative(resultsFolder, path), draft, 'dir');
   try {
+    symlinkSync(relative(resultsFolder, path), draft, 'dir');
     renameSync(draft, link);
   } catch {
-    // The user has a folder of that name. Keep it; a missing link must not fail the run.
     rmSync(draft, { force: true });
+    replaceByJunction(link, path);
+  }
+}
+
+/** Windows denies symbolic links to most accounts, and renames no link over another. */
+function replaceByJunction(link: string, path: string): void {
+  try {
+    if (lstatSync(link, { throwIfNoEntry: false })?.isSymbolicLink() === true) unlinkSync(link);
+    symlinkSync(path, link, 'junction');
+  } catch {
+    // The user has a folder of that name, or the file system has no links. Neither must fail the run.
   }
 }
 

@@ -24,3 +24,13 @@ export interface Diagnosis {
   readonly isUsable?: true;
   readonly limits?: readonly FaultLimit[];
 }
+
+/** For a host that pauses and kills processes, which takes POSIX signals and process groups. */
+export async function signalAvailability(): Promise<Availability> {
+  return process.platform === 'win32'
+    ? {
+        available: false,
+        why: 'real processes need Linux or macOS; use WSL 2, or --host sim for a JavaScript system',
+      }
+    : { available: true };
+}

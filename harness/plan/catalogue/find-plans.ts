@@ -57,9 +57,9 @@ function resolvePlanArgument(planArgument: string): readonly string[] {
   const kind = fileTypeAt(planArgument);
   if (kind === 'folder') {
     const found = findPlansInFolder(planArgument);
-    return found.length > 0 ? found : [planArgument];
+    if (found.length > 0) return found;
   }
-  if (kind !== undefined || YAML_EXTENSION.test(planArgument)) return [planArgument];
+  if (kind === 'file' || YAML_EXTENSION.test(planArgument)) return [planArgument];
   return [
     findWithExtension(planArgument) ??
       findWithExtension(join(PLANS_FOLDER, planArgument)) ??

@@ -44,6 +44,11 @@ const MAX_ERROR_LENGTH = 200;
 /** Returns one short line: the code of a system error, such as ECONNREFUSED, or else the code and the message. */
 export function errorText(error: unknown): string {
   if (!(error instanceof Error)) return shortLine(String(error));
+  // A name with several addresses, such as `localhost`, gives an error for each.
+  if (error instanceof AggregateError && error.message === '' && error.errors.length > 0)
+    return errorText(
+      error.errors.find((one: NodeJS.ErrnoException) => one?.code === 'ECONNREFUSED') ?? error.errors[0],
+    );
   const { code, syscall } = error as NodeJS.ErrnoException;
   if (typeof code === 'string' && (syscall !== undefined || code === 'ECONNRESET')) return code;
   const cause = error.cause instanceof Error ? `: ${errorText(error.cause)}` : '';

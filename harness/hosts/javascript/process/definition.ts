@@ -1,5 +1,6 @@
 /** Host `process`: each node of a JavaScript system is a process with real files and TCP connections. */
 import type { HostDefinition } from '../../definition.ts';
+import { signalAvailability } from '../../../../platform/os/availability.ts';
 
 export const processHost: HostDefinition = {
   runs: 'modules',
@@ -7,6 +8,7 @@ export const processHost: HostDefinition = {
   cutModes: ['stall', 'reset', 'discard'],
   isVirtual: false,
   isDeterministic: false,
+  available: signalAvailability,
   start: {
     kind: 'direct',
     host: async (options) => (await import('./index.ts')).startProcessHost(options),

@@ -1,5 +1,6 @@
 /** Host `attached`: the system is already running at the plan's addresses, and faults are the plan's own commands. */
 import type { HostDefinition } from '../../definition.ts';
+import { signalAvailability } from '../../../../platform/os/availability.ts';
 
 export const attached: HostDefinition = {
   runs: 'running',
@@ -10,6 +11,7 @@ export const attached: HostDefinition = {
   isVirtual: false,
   isDeterministic: false,
   diagnose: async () => ({ state: 'ok', found: 'a system that is already running needs only `system.at`' }),
+  available: signalAvailability,
   start: {
     kind: 'sandbox',
     async launch(argv) {

@@ -30,7 +30,7 @@ export function unmetRequirement(
   if (refusesOlderLinux && (major - linux[0] || minor - linux[1]) < 0)
     return {
       reason: `the tracer needs Linux ${linux.join('.')} or later on ${name}, and this is ${machine.release}`,
-      hint: 'update the kernel; in a container on macOS or Windows, update Docker Desktop',
+      hint: 'update the kernel; in a container on macOS or Windows, update the virtual machine of Docker Desktop, OrbStack or Colima',
     };
   const missing = Object.keys(features).find((feature) => !machine.hasFeature(feature));
   if (missing !== undefined)

@@ -1,6 +1,7 @@
 /** Host `ssh`: each node is an external program on a machine of its own, which the user's `ssh` reaches. */
 import type { HostDefinition } from '../../definition.ts';
 import { MAX_MACHINES } from '../../settings/machines.ts';
+import { signalAvailability } from '../../../../platform/os/availability.ts';
 
 export const ssh: HostDefinition = {
   runs: 'programs',
@@ -22,6 +23,7 @@ export const ssh: HostDefinition = {
         }
       : { state: 'ok', found: `plans with \`system.machines\` use ${path}; no machine was contacted` };
   },
+  available: signalAvailability,
   start: {
     kind: 'sandbox',
     async launch(argv) {
