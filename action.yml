@@ -1,6 +1,6 @@
 # Runs plans, or a command under many seeds, and fails at an unexpected result. On a runner with Node 20.19 or newer:
 #
-#   - uses: actions/checkout@v4
+#   - uses: actions/checkout@v7
 #   - uses: OWNER/faultline@TAG
 #     with:
 #       plans: plans/*.yaml

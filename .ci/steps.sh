@@ -1,5 +1,5 @@
 # The steps of .ci/run, which sources this file. Steps of each kind start in the order given here.
-PACKAGES=(iproute2 procps util-linux python3 nftables chromium etcd-server redis-server redis-sentinel postgresql-15 openssl
+PACKAGES=(git iproute2 procps util-linux python3 nftables chromium etcd-server redis-server redis-sentinel postgresql-15 openssl
   docker.io busybox-static socat openssh-server curl gcc g++ make rustc cargo default-jdk-headless sqlite3 libsqlite3-dev gdb elfutils lcov
   gcc-aarch64-linux-gnu g++-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-arm cpio e2fsprogs xz-utils)
 # From conda-forge, for the tests of `go-test` and the lab template.
@@ -155,6 +155,7 @@ pages() {
 step computes test "the README's test command" npm test
 step computes lint "lint rules, formatting, import rules and unused exports" npm run lint
 step computes deep 'slow tests, and property tests with all their cases' deep_tests
+step computes newest 'the newest Node.js, Go and Python' bash .ci/newest.sh "$scratch/newest"
 step computes packed 'the package, installed into an empty project' bash .ci/packed.sh
 step computes releases 'the fixtures of each release still work' \
   env FAULTLINE_TESTS=deep npx vitest run testing/installed/releases.test.ts
