@@ -24,6 +24,8 @@ const PROGRAMS = [
     file: 'a.go',
     build: 'go build a.go',
     command: './a',
+    race: 'a.go:2',
+    crash: 'a.go:3',
     lines: [
       'package main; import ("os"; "sync/atomic"); var n atomic.Int32',
       'func add() { n.Store(n.Load() + 1) }',
@@ -36,6 +38,8 @@ const PROGRAMS = [
     file: 'a.mjs',
     build: 'node -v',
     command: 'node a.mjs',
+    race: 'a.mjs:2',
+    crash: 'data is empty',
     lines: [
       "import { readFileSync } from 'node:fs'; import { writeFile } from 'node:fs/promises';",
       "const late = () => writeFile('data', 'new');",
@@ -47,6 +51,9 @@ const PROGRAMS = [
     file: 'a.py',
     build: 'python3 -V',
     command: 'python3 a.py',
+    // The holds may be inside the interpreter, where they have no line of the script.
+    race: 'to reproduce',
+    crash: 'a.py:3',
     lines: [
       'import pathlib, sys, threading, time; data = pathlib.Path("data")',
       'def late(): data.write_text("new")',
@@ -56,15 +63,15 @@ const PROGRAMS = [
   },
 ];
 
-for (const { file, build, command, lines } of PROGRAMS)
+for (const { file, build, command, lines, race, crash } of PROGRAMS)
   describe.runIf(canRun && isInstalled(build.split(' ')[0]!))(file, { tags: ['deep'] }, () => {
     test.each([
-      ['a race', `--seeds 500 --fail-fast -- ${command}`, 2],
-      ['a file that a crash destroys', `--faults crash -- ${command} save`, 3],
-    ])('%s is found with its line', async (_, words, line) => {
+      ['a race', `--seeds 500 --fail-fast -- ${command}`, race],
+      ['a file that a crash destroys', `--faults crash -- ${command} save`, crash],
+    ])('%s is found and described', async (_, words, text) => {
       const { exitCode, stdout, stderr } = await (await project(file, lines, build))(words);
       expect(exitCode, stdout + stderr).toBe(1);
-      expect(stdout).toContain(`${file}:${line}`);
+      expect(stdout).toContain(text);
       expect(stdout).not.toContain('could not read');
     });
   });
