@@ -58,6 +58,11 @@ const ROWS: Record<RuleName, readonly string[]> = {
     'a F 2 vote=x & {a|b} F 2 vote=y',
     'a F 2 vote=x; a F {2|3} vote=y',
     'a F 2 vote=x; a F 2 vote=y start={1|2}',
+    'b F 2 vote=x; a {L|candidate} 2 vote=x; a F 2 vote=none start=2',
+    'b F 2 vote=x; a L 2 vote=x; a F 2 vote={y|x} start=2',
+    'b F 2 vote=x; a L 2 vote=x; a F {2|3} vote=none start=2',
+    'b F 2 vote=x; a L 2 vote=x; a F 2 vote={x|none}; a F 2 vote=none start=2',
+    '{b|a} F 2 vote=x; a L 2 vote=x; a F 2 vote=none start=2',
   ],
   'applied-within-commit': [
     'a L 2 commit=5 applied=4; a L 2 commit=5 applied={6|5}',
