@@ -14,6 +14,7 @@ export const bugs = {
   'vote-not-persisted': 'term and vote are not written; a restarted node takes its term from its log',
   'log-not-fsynced': 'log entries are acknowledged without a sync',
   'vote-ignores-log': 'a vote is granted without comparing logs',
+  'longest-log-wins': 'a vote goes to any log that is at least as long, whatever its last term',
   'minority-quorum': 'half of the nodes, rounded down, count as a majority',
   'no-prev-check': 'a follower appends entries without checking the preceding one; gaps become no-ops',
   'keep-conflicting-suffix': 'a follower keeps conflicting entries but acknowledges the leader’s',

@@ -191,6 +191,7 @@ export class Election {
   #isCandidateUpToDate({ lastIndex, lastTerm }: RequestVoteMessage): boolean {
     const { log, bugs } = this.#member;
     if (bugs.has('vote-ignores-log')) return true;
+    if (bugs.has('longest-log-wins')) return lastIndex >= log.lastIndex;
     return lastTerm > log.lastTerm || (lastTerm === log.lastTerm && lastIndex >= log.lastIndex);
   }
 

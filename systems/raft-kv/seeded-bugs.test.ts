@@ -53,6 +53,14 @@ const plans: { readonly [bug in Bug]: Omit<FuzzOptions, 'seed' | 'bugs'> } = {
   },
   'log-not-fsynced': { faultWeights: { crashAll: 4 } },
   'vote-ignores-log': {},
+  'longest-log-wins': {
+    nodes: 3,
+    options: { ...FREQUENT_ELECTIONS, electionTimeout: 50, snapshotEvery: 10_000 },
+    isolateLeaderWithinMs: 30,
+    clients: 6,
+    faultWeights: { ...NO_FAULTS, pause: 1 },
+    operationWeights: APPEND_WEIGHTS,
+  },
   'minority-quorum': {},
   'no-prev-check': {},
   'keep-conflicting-suffix': {
