@@ -138,6 +138,10 @@ export interface NodeStatus extends ProgramStatus {
   readonly logEnd: number;
   readonly commit: number;
   readonly applied: number;
+  /** Further columns of the cluster view, such as `{ lease: 'n2' }`. Keep the values short. */
+  readonly details?: { readonly [name: string]: string | number | boolean | null };
+  /** The first position of each of the log's latest terms, in order. The cluster view draws the log from them. */
+  readonly logTerms?: readonly (readonly [first: number, term: number])[];
 }
 
 export interface Node {
@@ -148,7 +152,8 @@ export interface Node {
   /** Handles a client request. Call `env.reply(request, …)` immediately, later or never. */
   onRequest(request: RequestId, body: Message): void;
   onDisk(completion: DiskCompletion): void;
-  status(): NodeStatus;
+  /** Must not change the node. `details` and `logTerms` are needed only if `isShown`, which a search never sets. */
+  status(isShown?: boolean): NodeStatus;
 }
 
 /** One sample of a node's status, as recorded in the history. */

@@ -124,5 +124,11 @@ export { STACKS_FILE, dropStackImages, pruneDumps, readDumps, type Dump } from '
 export { coreLines, stackLines } from './client/stacks/stack-text.ts';
 export { unwindDumps } from './client/stacks/unwind.ts';
 export { checksumUntil, hasHashAt, storedStep, type LoggedStep } from './client/step-log.ts';
-export { TIMELINE_FILE, type EntryOrigin, type TimelineEntry } from './client/timeline-entry.ts';
+export {
+  TIMELINE_FILE,
+  WRITES_FILE,
+  type WriteEntry,
+  type EntryOrigin,
+  type TimelineEntry,
+} from './client/timeline-entry.ts';
 export { HEAP_FLAGS } from './client/tracer-process.ts';

@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { getOwnProperty } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { SetupError } from '../../platform/node/setup-error.ts';
-import { isSafeFile } from './run-files.ts';
+import { isSafeFile, replaceFileAtomically } from './run-files.ts';
 
 /** Increment if an older reader would misread the folder. Additions alone do not need a new version. */
 const FORMAT_VERSION = 1;
@@ -20,10 +20,21 @@ interface RunMetadata {
   readonly faultline: string | undefined;
   /** Path of the user's system module, if any, relative to the run folder and to the working directory. */
   readonly module: { readonly fromFolder: string; readonly fromProject: string } | undefined;
+  /** In real time: the time 0 of the history, in ms since 1970. */
+  readonly timeOrigin: number | undefined;
 }
 
 export function metadataText(faultline: string, module: RunMetadata['module']): string {
   return `${JSON.stringify({ format: FORMAT_VERSION, faultline, module }, null, 2)}\n`;
+}
+
+export function recordTimeOrigin(folder: string, timeOrigin: number): void {
+  const metadata = { format: FORMAT_VERSION, ...readRunMetadata(folder), timeOrigin };
+  replaceFileAtomically(join(folder, METADATA_FILE), `${JSON.stringify(metadata, null, 2)}\n`);
+}
+
+export function recordedTimeOriginOf(folder: string): number | undefined {
+  return readRunMetadata(folder)?.timeOrigin;
 }
 
 /** Returns the build of Faultline that recorded the run, if the folder says. */
@@ -76,9 +87,11 @@ function parseRunMetadata(metadata: Json): RunMetadata | undefined {
   const fromProject = getOwnProperty(module, 'fromProject');
   const hasModule = typeof fromFolder === 'string' && typeof fromProject === 'string';
   const faultline = getOwnProperty(metadata, 'faultline');
+  const timeOrigin = getOwnProperty(metadata, 'timeOrigin');
   return {
     format,
     faultline: typeof faultline === 'string' ? faultline : undefined,
     module: hasModule ? { fromFolder, fromProject } : undefined,
+    timeOrigin: typeof timeOrigin === 'number' ? timeOrigin : undefined,
   };
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { EPOCH, readSummary, SUMMARY_FILE } from '../../tracer/index.ts';
 import { isVirtual } from '../hosts/registry.ts';
 import type { RunVerdict } from './verdict.ts';
+import { recordedTimeOriginOf } from './about-run.ts';
 
 /** Returns the logs' time at the start of the run in ms since 1970, or undefined if the logs count from that start. */
 export function logEpochOf(
@@ -11,5 +12,6 @@ export function logEpochOf(
   { host, started }: Pick<RunVerdict, 'host' | 'started'>,
 ): number | undefined {
   if (existsSync(join(folder, SUMMARY_FILE))) return (readSummary(folder)?.startTime ?? EPOCH) * 1000;
-  return isVirtual(host) ? undefined : Date.parse(started);
+  // Earlier releases stored only `started`, which precedes the history by the time that the host takes to load.
+  return isVirtual(host) ? undefined : (recordedTimeOriginOf(folder) ?? Date.parse(started));
 }

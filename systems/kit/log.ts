@@ -50,6 +50,9 @@ export class Log<Entry extends LogEntry> {
   #pendingFlush: { readonly token: DiskToken; upTo: number } | undefined;
   #isDirty = false;
   #mustRewrite = false;
+  /** The last result of `termStarts`, and the index up to which it still holds. */
+  #termStarts: readonly (readonly [number, number])[] = [];
+  #scannedIndex = 0;
 
   /** If `fsync` is false, written entries count as durable without a sync. */
   constructor(disk: Disk, kind: EntryTraits<Entry>, fsync = true) {
@@ -112,9 +115,21 @@ export class Log<Entry extends LogEntry> {
     return this.#startPosition.index + 1 + low;
   }
 
+  /** Returns the first index of each run of entries with one term. The position before the first entry counts too. */
+  termStarts(): readonly (readonly [first: number, term: number])[] {
+    const start = Math.max(1, this.#startPosition.index);
+    if (this.#scannedIndex < start) this.#termStarts = [];
+    const starts = this.#termStarts.filter(([first]) => first <= this.#scannedIndex);
+    for (let index = Math.max(start, this.#scannedIndex + 1); index <= this.lastIndex; index++)
+      if (this.termAt(index) !== starts.at(-1)?.[1]) starts.push([index, this.termAt(index)!]);
+    this.#scannedIndex = this.lastIndex;
+    return (this.#termStarts = starts);
+  }
+
   /** Replaces the log from index `from` onwards with `entries`. They are not durable until `durableIndex` covers them. */
   write(from: number, entries: readonly Entry[]): void {
     this.#truncateAfter(from - 1);
+    this.#scannedIndex = Math.min(this.#scannedIndex, from - 1);
     for (const entry of entries) this.#entries.push(entry);
     this.#disk.append(LOG_FILE, encodeEntriesRecord(from, entries));
     this.#isDirty = true;
@@ -159,6 +174,7 @@ export class Log<Entry extends LogEntry> {
   reset(position: Position): void {
     this.#entries = [];
     this.#durableIndex = position.index;
+    this.#scannedIndex = 0;
     // The rewrite must not wait for a sync in progress, or a run appended in the meantime would follow a gap in the old
     // file. The completion of that sync is ignored.
     this.#pendingFlush = undefined;

@@ -126,7 +126,7 @@ export class Coordinator implements Node {
       this.#schedule();
   }
 
-  status(): NodeStatus {
+  status(isShown = false): NodeStatus {
     const registry = this.#jobRegistry;
     const ledger = this.#writeAheadLog;
     const env = this.#env;
@@ -143,6 +143,7 @@ export class Coordinator implements Node {
         open: registry.openJobs.length,
         running: scheduler.runningAttempts.map(({ number, worker, task }) => ({ number, worker, ...task })),
       },
+      ...(isShown && { details: registry.openJobs[0]?.details ?? {} }),
     };
   }
 

@@ -50,6 +50,16 @@ export class JobState {
     return [...this.#publishedParts].sort((a, b) => a.partition - b.partition);
   }
 
+  /** For the cluster view. */
+  get details(): { readonly job: number; readonly maps: string; readonly reduces: string } {
+    const { splits, reducers } = this.spec;
+    return {
+      job: this.number,
+      maps: `${this.#mapsDone}/${splits}`,
+      reduces: `${this.#publishedParts.length}/${reducers}`,
+    };
+  }
+
   get counters(): Counters {
     const lines = this.#lineCount;
     const pairs = this.#pairCount;

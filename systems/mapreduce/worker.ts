@@ -81,7 +81,7 @@ export class Worker implements Node {
     if (error !== undefined) this.#env.halt(`the disk failed: ${error}`);
   }
 
-  status(): NodeStatus {
+  status(isShown = false): NodeStatus {
     const task = this.#task;
     const lastAttempt = this.#lastAttempt;
     const place = this.#context;
@@ -93,6 +93,8 @@ export class Worker implements Node {
       commit: lastAttempt,
       applied: lastAttempt,
       facts: { running: task === undefined ? null : extendObject(task.name, { attempt: task.attempt }) },
+      ...(isShown &&
+        task && { details: { job: task.name.job, task: `${task.name.phase} ${task.name.task}` } }),
     };
   }
 

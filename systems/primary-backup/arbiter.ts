@@ -66,9 +66,17 @@ export class Arbiter implements Node {
     else this.#durableRecord.onDiskCompletion(token);
   }
 
-  status(): NodeStatus {
-    const { epoch, primary } = this.#record;
-    return { role: 'arbiter', term: epoch, leader: primary, logEnd: 0, commit: 0, applied: 0 };
+  status(isShown = false): NodeStatus {
+    const { epoch, primary, backup } = this.#record;
+    return {
+      role: 'arbiter',
+      term: epoch,
+      leader: primary,
+      logEnd: 0,
+      commit: 0,
+      applied: 0,
+      ...(isShown && { details: { backup } }),
+    };
   }
 
   #serveWaiting(): void {

@@ -59,6 +59,14 @@ export class OutputQueue {
     return this.#heldOutputs.length - this.#firstHeldIndex;
   }
 
+  /** For the cluster view: the position that the backup has acknowledged, and that of the last reply. */
+  get details(): { readonly backupHas: number | null; readonly replied: number } {
+    return {
+      backupHas: this.failoverBackup?.acknowledgedPosition ?? null,
+      replied: this.lastReleasedPosition,
+    };
+  }
+
   add(position: number, request: RequestId, outcome: Outcome): void {
     this.#heldOutputs.push({ position, request, outcome });
   }

@@ -125,7 +125,7 @@ export class Replica implements Node {
     );
   }
 
-  status(): NodeStatus {
+  status(isShown = false): NodeStatus {
     const { store } = this;
     const role = this.#role;
     const leader = this.#leader;
@@ -137,6 +137,7 @@ export class Replica implements Node {
       commit: role === 'primary' ? this.#primary.output.releasablePosition : store.log.durableIndex,
       applied: store.appliedIndex,
       facts: { served: this.#servedEpochs, digests: store.digests.recentDigests } satisfies StatusFacts,
+      ...(isShown && role === 'primary' && { details: this.#primary.output.details }),
     };
   }
 

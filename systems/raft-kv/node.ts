@@ -18,6 +18,8 @@ import { Replication } from './replication.ts';
 import type { Machine, ReplicatedService } from './replicated.ts';
 import type { Settings } from './settings.ts';
 
+const SHOWN_TERMS = 8;
+
 /** Number of recent terms as leader that a node reports. */
 const MAX_REPORTED_TERMS = 16;
 
@@ -149,7 +151,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
     else if (this.member.log.onDiskCompletion(token)) this.#logFlushed();
   }
 
-  status(): NodeStatus {
+  status(isShown = false): NodeStatus {
     const { role, term, leader, log, commit, appliedIndex } = this.member;
     return {
       role,
@@ -159,6 +161,16 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
       commit,
       applied: appliedIndex,
       facts: this.#statusFacts(),
+      ...(isShown && this.#shownStatus()),
+    };
+  }
+
+  #shownStatus(): Pick<NodeStatus, 'details' | 'logTerms'> {
+    const { hardState, log, membership } = this.member;
+    const members = membership.isFixed ? null : membership.members.join(' ');
+    return {
+      details: { vote: hardState.vote, logStart: log.start.index || null, members },
+      logTerms: log.termStarts().slice(-SHOWN_TERMS),
     };
   }
 

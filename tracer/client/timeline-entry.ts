@@ -36,3 +36,22 @@ export type EntryDetails =
   | { readonly kind: 'output'; readonly size: number };
 
 export type TimelineEntry = EntryOrigin & EntryDetails;
+
+/** Has one `WriteEntry` in each line, in the order in which the fates were decided. */
+export const WRITES_FILE = 'writes.jsonl';
+
+/** A write to a TCP connection, or a datagram, between two nodes or between a node and the clients. */
+export interface WriteEntry {
+  readonly from: string;
+  readonly to: string;
+  /** The virtual times of the write, and of its arrival or loss, in ns. */
+  readonly sent: number;
+  readonly at: number;
+  /** `ok`: it reached the receiver's socket. `closed`: there was none. `pending`: the run ended first. */
+  readonly fate: 'ok' | 'cut' | 'lost' | 'down' | 'closed' | 'pending';
+  readonly step: number;
+  /** 0 for a connection attempt that a fault has blocked. */
+  readonly size: number;
+  /** The first bytes, in Base64. */
+  readonly data: string;
+}

@@ -7,6 +7,7 @@ import type { Observer } from '../schedule/observer.ts';
 import { Timeline } from '../tools/timeline/timeline.ts';
 import type { World } from '../world/world.ts';
 import { evidenceObservers } from './evidence.ts';
+import { WriteLog } from '../tools/timeline/write-log.ts';
 
 /** Returns the tools, which must observe the run. */
 export function attachTools(world: World, options: TracerOptions): Observer[] {
@@ -15,5 +16,6 @@ export function attachTools(world: World, options: TracerOptions): Observer[] {
   if (tools.debugSocket !== undefined) world.tool = new Debuggee(world, tools.debugSocket);
   else if (tools.timeline !== undefined) world.tool = new Timeline(world, folder, tools.timeline, isDriver);
   const order = tools.order && new OrderExperiment(world, folder, tools.order);
-  return [world.dumps ?? [], order ?? [], world.tool ?? [], evidenceObservers(world, options)].flat();
+  const writes = tools.timeline?.hasWrites === true ? new WriteLog(world, folder) : [];
+  return [world.dumps ?? [], writes, order ?? [], world.tool ?? [], evidenceObservers(world, options)].flat();
 }

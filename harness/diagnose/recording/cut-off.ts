@@ -28,5 +28,8 @@ const TIMELINE_MARGIN_MS = 110;
 /** Returns the time after which a replay has nothing more to list, in ms. */
 export function endOfTimeline({ timeline }: ToolOptions): number | undefined {
   const { until = Infinity } = timeline ?? {};
-  return until === Infinity ? undefined : Math.ceil(until) + TIMELINE_MARGIN_MS;
+  // A partition can decide the fate of a write much later.
+  return until === Infinity || timeline?.hasWrites === true
+    ? undefined
+    : Math.ceil(until) + TIMELINE_MARGIN_MS;
 }

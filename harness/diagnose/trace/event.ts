@@ -1,6 +1,6 @@
-/** The events of `faultline trace`. Each is also a line of its JSON output. */
+/** The events of a run, which `faultline trace` and the cluster view show. Each is also a line of `trace --json`. */
 
-export const KINDS = ['op', 'fault', 'hold', 'log', 'event', 'status', 'syscall'] as const;
+export const KINDS = ['op', 'fault', 'hold', 'log', 'event', 'message', 'status', 'mark', 'syscall'] as const;
 export type Kind = (typeof KINDS)[number];
 /** The others are listed only on request. */
 export const DEFAULT_KINDS: readonly Kind[] = ['op', 'fault', 'hold', 'log', 'event'];
@@ -13,6 +13,8 @@ export interface TraceEvent {
   readonly nodes: readonly string[];
   readonly text: string;
   readonly step?: number;
+  /** In the replay of a simulation, orders the events of one instant. For a message, it places the arrival. */
+  readonly order?: number | undefined;
   /** Further fields depend on the kind. */
   readonly [field: string]: unknown;
 }

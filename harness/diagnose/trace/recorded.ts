@@ -35,8 +35,11 @@ export function startedFaults(history: Iterable<Op>): readonly StartedFault[] {
   return started;
 }
 
-/** `readOps` is called more than once, because a history says some things only when an operation completes. */
-export function* historyEvents(readOps: () => Iterable<Op>): Generator<HistoryEvent> {
+/** `readOps` is called more than once, because a history says some things only when an operation completes. `orders` has the `order` of each op. */
+export function* historyEvents(
+  readOps: () => Iterable<Op>,
+  orders: readonly number[] = [],
+): Generator<HistoryEvent> {
   const answeredBy = new Map<number, string>();
   const started = startedFaults(notingNodes(readOps(), answeredBy));
   const faultStarts = new Map(started.map(({ fault, op }) => [fault.index, op]));
@@ -48,7 +51,8 @@ export function* historyEvents(readOps: () => Iterable<Op>): Generator<HistoryEv
     const op = faultStarts.get(recorded.index) ?? recorded;
     const { time, node = answeredBy.get(op.index) } = recorded;
     const nodes = node === undefined ? [] : [node];
-    if (isClientOp(op)) yield { time, kind: 'op', nodes, text: operationText(op), op };
+    const order = orders[recorded.index];
+    if (isClientOp(op)) yield { time, kind: 'op', nodes, text: operationText(op), op, order };
     else if (isFault(op)) {
       // Only the start of a fault names its targets.
       const listed = getOwnProperty(op.value, 'targets');
@@ -57,7 +61,7 @@ export function* historyEvents(readOps: () => Iterable<Op>): Generator<HistoryEv
       const lag =
         op.time - time < MIN_SHOWN_LAG_NS ? '' : ` (requested; in effect by ${formatRunTime(op.time / 1e6)})`;
       if (text !== undefined)
-        yield { time, kind: 'fault', nodes: targets.get(op.process) ?? [], text: text + lag, op };
+        yield { time, kind: 'fault', nodes: targets.get(op.process) ?? [], text: text + lag, op, order };
     } else
       yield {
         time,
@@ -65,6 +69,7 @@ export function* historyEvents(readOps: () => Iterable<Op>): Generator<HistoryEv
         nodes,
         text: joinParts(op.f, valueText(op), op.error),
         op,
+        order,
       };
   }
 }

@@ -6,14 +6,18 @@ import { compareRuns, readHolds, type Comparison } from '../../../tracer/index.t
 import { logEpochOf } from '../../store/log-epoch.ts';
 import { listNodes } from '../../store/node-logs.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
-import type { RunFolder } from '../../store/run-folder.ts';
+import { RunFolder } from '../../store/run-folder.ts';
 import { needsNativeRun } from '../recording/locate.ts';
 import { isWasm, type AnyRecording } from '../recording/open.ts';
 import { untilExact } from '../recording/recording.ts';
 import { mergeByTime, type Kind, type TraceEvent } from './event.ts';
-import { dumpEvents, historyEvents, holdEvents, logEvents } from './recorded.ts';
+import { type HistoryEvent, dumpEvents, historyEvents, holdEvents, logEvents } from './recorded.ts';
 import { replayedEvents } from './replayed.ts';
 import { withCrashEvents } from './crash-events.ts';
+import { storedMessages } from './messages.ts';
+import { StateTracker } from './states.ts';
+import { MessageSecrets } from '../../run/plan/recorders/message-secrets.ts';
+import { isClient } from '../../judge/explain/messages/recorded.ts';
 
 export interface EventFilter {
   readonly node?: readonly string[];
@@ -31,6 +35,7 @@ export function nodesOf(run: RunFolder, filter: EventFilter): readonly string[] 
   return nodes;
 }
 
+/** The events of a run's folder, without its messages. */
 export function storedTimeline(run: RunFolder, filter: EventFilter): Iterable<TraceEvent> {
   return selected(storedEvents(run), filter);
 }
@@ -43,6 +48,7 @@ export async function replayTimeline(
   use: (events: Iterable<TraceEvent>) => Promise<void>,
 ): Promise<Comparison | undefined> {
   const hasCalls = filter.kinds.includes('syscall');
+  const hasWrites = recording.kind === 'plan' && filter.kinds.includes('message');
   if (isWasm(recording)) {
     if (hasCalls) throw needsNativeRun('--kind syscall');
     const { comparison, lines } = await recording.timedReplay(signal);
@@ -59,7 +65,7 @@ export async function replayTimeline(
   }
   const attempt = (): Promise<Comparison | undefined> =>
     recording.examine(
-      { timeline: { hasCalls, nodes: filter.node, ...filter.time } },
+      { timeline: { hasCalls, hasWrites, nodes: filter.node, ...filter.time } },
       signal,
       async (folder) => {
         signal.throwIfAborted();
@@ -71,7 +77,10 @@ export async function replayTimeline(
             ? storedEvents(recording.run)
             : [holdEvents(readHolds(folder)?.held), dumpEvents(recording.folder)];
         const crash = recording.kind === 'seed' ? recording.seed.crash : undefined;
-        const sources = [replayedEvents(folder), ...stored];
+        const messages = hasWrites
+          ? [...storedMessages(new RunFolder(folder))].sort((a, b) => a.time - b.time)
+          : [];
+        const sources = [replayedEvents(folder), ...stored, messages];
         await use(selected(crash === undefined ? sources : withCrashEvents(sources, crash), filter));
         return comparison;
       },
@@ -87,23 +96,30 @@ function storedEvents(run: RunFolder): readonly Iterable<TraceEvent>[] {
   return [
     holdEvents(readHolds(run.path)?.held),
     dumpEvents(run.path),
-    historyEvents(() => readHistory(run.history)),
+    withStates(historyEvents(() => readHistory(run.history))),
     ...listNodes(run.nodes).map((node) => logEvents(run, node, epoch)),
   ];
 }
 
-function* selected(
-  sources: readonly Iterable<TraceEvent>[],
-  { node, time, kinds }: EventFilter,
-): Generator<TraceEvent> {
-  const { from = 0, until = Infinity } = time ?? {};
-  for (const event of mergeByTime(sources)) {
-    // A fault or an event without nodes concerns them all.
-    const isOfNode =
-      node === undefined ||
-      event.nodes.some((eventNode) => node.includes(eventNode)) ||
-      (event.nodes.length === 0 && event.kind !== 'op');
-    if (isOfNode && kinds.includes(event.kind) && event.time >= from * 1e6 && event.time <= until * 1e6)
-      yield event;
+function* withStates(events: Iterable<HistoryEvent>): Generator<TraceEvent> {
+  const secrets = new MessageSecrets();
+  const states = new StateTracker((text) => secrets.hide(text));
+  for (const event of events) {
+    const { kind, time, op } = event;
+    yield kind === 'status' ? { ...states.next(time, op.node ?? '', op.value), op } : event;
   }
+}
+
+function* selected(sources: readonly Iterable<TraceEvent>[], filter: EventFilter): Generator<TraceEvent> {
+  for (const event of mergeByTime(sources)) if (matchesFilter(event, filter)) yield event;
+}
+
+export function matchesFilter(event: TraceEvent, { node, time, kinds }: EventFilter): boolean {
+  const { from = 0, until = Infinity } = time ?? {};
+  // A fault or an event without nodes concerns them all.
+  const isOfNode =
+    node === undefined ||
+    event.nodes.some((name) => node.includes(name) || (isClient(name) && node.includes(CLIENTS))) ||
+    (event.nodes.length === 0 && event.kind !== 'op');
+  return isOfNode && kinds.includes(event.kind) && event.time >= from * 1e6 && event.time <= until * 1e6;
 }

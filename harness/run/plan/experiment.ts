@@ -104,19 +104,14 @@ export async function runExperiment(
   const needed = nodesNeededByClients(plan, stage.system);
   if (needed !== undefined) history.record({ process: 'host', type: 'info', f: 'needed', value: needed });
   const start = ms();
-  const isRecorded = shouldRecordStatuses(plan);
+  const isRecorded = shouldRecordStatuses(plan) || liveControl !== undefined;
   const interval = needsFrequentPolls(plan) || liveControl ? POLL_INTERVAL_MS : TRACE_EVERY_MS;
   const endController = new AbortController();
   const onPolled =
     liveControl && ((polledNode: PolledNode) => onEvent({ kind: 'look', look: polledNode, ms: ms() }));
-  const asking =
-    isRecorded || liveControl
-      ? pollStatuses(
-          stage,
-          { record: isRecorded, intervalMs: interval, onPolled },
-          AbortSignal.any([signal, endController.signal]),
-        )
-      : Promise.resolve();
+  const asking = isRecorded
+    ? pollStatuses(stage, { intervalMs: interval, onPolled }, AbortSignal.any([signal, endController.signal]))
+    : Promise.resolve();
   asking.catch(() => undefined); // awaited below; avoids an unhandled rejection until then
   // Aborted at the step limit, in a hopeless run, or when the user ends the run from the dashboard.
   const earlyEndController = new AbortController();

@@ -21,7 +21,10 @@ import {
 } from './simulation.ts';
 import type { StdioNodeOptions } from './stdio-options.ts';
 
-interface LockstepOptions extends Omit<SimulationOptions, 'onLog' | 'onFate' | 'trace' | 'onEnd'> {
+interface LockstepOptions extends Omit<
+  SimulationOptions,
+  'onLog' | 'onFate' | 'onMark' | 'onChange' | 'trace' | 'onEnd'
+> {
   /** Parent directory of the nodes' folders. */
   readonly directory: string;
   readonly nodeOptions: StdioNodeOptions;

@@ -35,6 +35,9 @@ import type { SeenViolation } from '../../judge/online/online-protocol.ts';
 import { shouldRecordStatuses, statusEntry } from './recorders/statuses.ts';
 import { startupFaults } from './startup-faults.ts';
 import { StatementLog } from './recorders/statement-log.ts';
+import { recordTimeOrigin } from '../../store/about-run.ts';
+import { machineTime } from '../../../platform/os/node-log.ts';
+import { MessageSecrets } from './recorders/message-secrets.ts';
 
 /** In virtual time no check waits for the history's file, and each flush wakes the driver. */
 const VIRTUAL_FLUSH_MS = 200;
@@ -90,6 +93,7 @@ export async function runInRealTime(
   const workload = await loadPlanWorkload(plan.workload);
   const { isVirtual } = resolveExecutionMode(plan);
   const timeline = new RealTime();
+  if (!isVirtual) recordTimeOrigin(folder.path, machineTime() - timeline.now());
   let host: Host | undefined;
   const reportPrintedStatuses = (): void => host?.reportPrintedStatuses?.();
   const run: RunContext = { plan, folder, options, timeline, stop, fail, reportPrintedStatuses };
@@ -127,7 +131,7 @@ export async function runInRealTime(
     const wasStartInterrupted = host === undefined && options.signal.aborted;
     if (!wasStartInterrupted) fail(error);
   } finally {
-    await saveMessageLog(host, folder, timeline).catch(fail);
+    await saveMessageLog(host, run).catch(fail);
     reportPrintedStatuses();
     await host?.stop();
     if (strangers > 0) history.record({ process: 'host', type: 'info', f: 'strangers', value: strangers });
@@ -269,15 +273,16 @@ function hostOptionsOf(
 }
 
 /** Writes the messages between nodes to the run folder, for hosts that provide them only at the end. */
-async function saveMessageLog(host: Host | undefined, folder: RunFolder, timeline: RealTime): Promise<void> {
+async function saveMessageLog(host: Host | undefined, { plan, folder, timeline }: RunContext): Promise<void> {
   const messages = await host?.messages?.();
   if (messages === undefined) return;
   const start = performance.now() - timeline.now();
   const nanoseconds = (ms: number): number => Math.max(0, Math.round((ms - start) * 1e6));
   let failure: unknown;
   const file = new LineFile(folder.messages, Infinity, (error) => (failure = error));
+  const secrets = new MessageSecrets(plan.system);
   for (const { fate, sent, at, message, process } of messages)
-    file.write(messageLine(fate, nanoseconds(sent), nanoseconds(at), message, process));
+    file.write(messageLine(fate, nanoseconds(sent), nanoseconds(at), secrets.hideInJson(message), process));
   file.close();
   if (failure !== undefined) throw failure;
 }

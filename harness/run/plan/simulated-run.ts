@@ -7,10 +7,11 @@ import type { SimHost } from '../../hosts/javascript/sim/index.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import { LatestLines } from './recorders/latest-lines.ts';
 import { LineFile } from './recorders/line-file.ts';
-import { messageLine } from './recorders/message-line.ts';
+import { messageJson, messageLine } from './recorders/message-line.ts';
 import type { RunExecutor } from './executor.ts';
 import { runSimulation } from './simulation.ts';
 import type { SeenViolation } from '../../judge/online/online-protocol.ts';
+import { MessageSecrets } from './recorders/message-secrets.ts';
 
 /** Size limits of a node's log and of the trace, in characters. */
 const MAX_LOG_CHARS = 64 * 1024 * 1024;
@@ -36,6 +37,7 @@ export const simulationExecutor: RunExecutor = async (plan, folder, options) => 
   };
   const trace = options.trace ? new LineFile(folder.trace, MAX_TRACE_CHARS, fail) : undefined;
   const messages = new LatestLines(MAX_MESSAGES);
+  const secrets = new MessageSecrets(plan.system);
   let history: HistoryWriter | undefined;
   let now = (): number => 0;
   let seenViolation: SeenViolation | undefined;
@@ -51,7 +53,9 @@ export const simulationExecutor: RunExecutor = async (plan, folder, options) => 
       schedule,
       onLog: (node, time, event, data) => logOf(node).write(JSON.stringify({ time, event, data })),
       onFate: (fate, sent, src, dest, body) =>
-        messages.push(messageLine(fate, Math.round(sent * 1e6), now(), { src, dest, body })),
+        messages.push(
+          messageLine(fate, Math.round(sent * 1e6), now(), secrets.hideInJson(messageJson(src, dest, body))),
+        ),
       trace: trace && ((line) => trace.write(line)),
       onEnd: (host) => writeDisks(host, folder),
     });

@@ -9,7 +9,7 @@ import type { Json, NodeId } from '../../../systems/contract.ts';
 import type { Recorder } from '../../../history/recorder.ts';
 import type { TraceListener } from '../../hosts/javascript/sim/draws.ts';
 import { prepareSystem } from '../../hosts/prepare.ts';
-import { SimHost, type FateListener } from '../../hosts/javascript/sim/index.ts';
+import { SimHost, type FateListener, type SimOptions } from '../../hosts/javascript/sim/index.ts';
 import { loadModuleSystem } from '../../hosts/system.ts';
 import { loadPlanWorkload, type Plan } from '../../plan/index.ts';
 import type { RunEvent } from './events.ts';
@@ -23,7 +23,7 @@ import { OnlineRecorder } from './recorders/online-recorder.ts';
 /** Slack after the longest possible run, ms of virtual time; past it the simulation counts as hung. */
 const MARGIN_MS = 300_000;
 
-export interface SimulationOptions {
+export interface SimulationOptions extends Pick<SimOptions, 'onMark' | 'onChange'> {
   /** Creates the recorder. `now` returns ns since the start. */
   readonly recorder: (now: () => number) => Recorder;
   /** Whether to check the history as it grows. The first violation ends the run if the plan says so. */
@@ -53,7 +53,7 @@ export interface SimulationEnding {
 }
 
 export async function runSimulation(plan: Plan, options: SimulationOptions): Promise<SimulationEnding> {
-  const { onEvent, onLog, onFate, trace } = options;
+  const { onEvent, onLog, onFate, onMark, onChange, trace } = options;
   const system = await loadModuleSystem(plan.system.name);
   await prepareSystem(system, plan.system);
   const workload = await loadPlanWorkload(plan.workload);
@@ -74,6 +74,8 @@ export async function runSimulation(plan: Plan, options: SimulationOptions): Pro
     },
     ...(onLog && { onLog: (node, event, data) => onLog(node, timeline.now(), event, data) }),
     ...(onFate && { onFate }),
+    ...(onMark && { onMark }),
+    onChange,
     ...(trace && { trace }),
   });
   const { timeline } = host;

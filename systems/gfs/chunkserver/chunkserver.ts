@@ -22,6 +22,7 @@ import { ChunkserverState } from './holdings.ts';
 import { ChunkPrimary } from './primary.ts';
 import { Replica } from './replica.ts';
 import { ClientRequestHandler } from './client-requests.ts';
+import { replicaDetails } from '../details.ts';
 
 export class Chunkserver implements Node {
   readonly serverState: ChunkserverState;
@@ -109,7 +110,7 @@ export class Chunkserver implements Node {
     for (const { file } of this.serverState.chunks.values()) if (file.onDiskCompletion(token)) return;
   }
 
-  status(): NodeStatus {
+  status(isShown = false): NodeStatus {
     const chunks = [...this.serverState.chunks.values()];
     const sum = (select: (chunk: (typeof chunks)[number]) => number): number =>
       chunks.reduce((total, chunk) => total + select(chunk), 0);
@@ -122,6 +123,7 @@ export class Chunkserver implements Node {
       commit,
       applied: commit,
       facts: factsOfChunks(this.serverState, this.#servedVersions),
+      ...(isShown && { details: replicaDetails(this.serverState) }),
     };
   }
 

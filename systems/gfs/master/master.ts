@@ -26,6 +26,7 @@ import { MetadataStore } from './ledger.ts';
 import { Lookups } from './lookups.ts';
 import { NamespaceHandler } from './names.ts';
 import { ChunkserverRegistry } from './servers.ts';
+import { masterDetails } from '../details.ts';
 
 export class Master implements Node {
   readonly metadataStore: MetadataStore;
@@ -113,7 +114,7 @@ export class Master implements Node {
     this.#afterChange();
   }
 
-  status(): NodeStatus {
+  status(isShown = false): NodeStatus {
     const { log, tables } = this.metadataStore;
     const leases = this.leases.facts.map(([handle, { version, primary }]): [string, Json] => [
       String(handle),
@@ -127,6 +128,7 @@ export class Master implements Node {
       commit: log.durableIndex,
       applied: log.durableIndex,
       facts: { leases: Object.fromEntries(leases.slice(-MAX_LEASES)) },
+      ...(isShown && { details: masterDetails(tables, new Map(this.leases.facts)) }),
     };
   }
 

@@ -79,7 +79,11 @@ export class InProcessCalls implements RecordListener<Process> {
     const lateLength = this.#sendLate(thread);
     const length = lateLength ?? thread.execute();
     if (length <= 0) return length;
-    const hash = hashOfBytes(thread.memory.read(thread.arg(1), length));
+    const bytes = thread.memory.read(thread.arg(1), length);
+    const hash = hashOfBytes(bytes);
+    const target = thread.descriptor(0);
+    if (lateLength === undefined && target?.kind === 'socket')
+      this.#world.network.reportSent(target, bytes, length);
     if (lateLength === undefined) this.onWrite(thread.process, thread.intArg(0), length, hash);
     else this.#world.log.hashChecksum(hash);
     return length;

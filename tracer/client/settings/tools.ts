@@ -29,6 +29,8 @@ export type BreakpointTrialResult = Readonly<Record<'sites' | 'hits' | 'steps', 
 export interface TimelineOptions {
   /** Whether to list system calls. The output of a command is always listed. */
   readonly hasCalls: boolean;
+  /** Whether to write `WRITES_FILE`. */
+  readonly hasWrites?: boolean | undefined;
   /** Limits the calls to these nodes. */
   readonly nodes?: readonly string[] | undefined;
   /** Limits the calls to a span of virtual time, in ms. */

@@ -19,11 +19,11 @@ import { connectionKey, keepHalfOpen } from './half-open.ts';
 import { LateSends } from './late-sends.ts';
 import { Links, type LinkState } from './links.ts';
 import { NetworkMoments } from './network-moments.ts';
-import { Outbox, type LateData } from './outbox.ts';
+import { Outbox, type LateData, type ReportFate } from './outbox.ts';
 import { encodeEndpoint } from './endpoints.ts';
 import { LocalNames } from './local-names.ts';
 import { Router, type Path } from './router.ts';
-import { awaitDelivery, disconnect, send, socketTypeOf } from './sockets.ts';
+import { awaitDelivery, disconnect, send, socketTypeOf, wasReset } from './sockets.ts';
 import type { Timers } from '../timers.ts';
 
 /** What TCP takes to resend a lost segment, and how long a reordered datagram is held, in ms. */
@@ -46,6 +46,8 @@ export class Network {
   readonly moments = new NetworkMoments(this.links);
   readonly datagrams: DelayedDatagrams;
   readonly lateSends: LateSends;
+  /** Called for each write to a link, and without bytes for each blocked connection attempt, if a tool lists them. */
+  onWrite: ((link: LinkState, bytes: Buffer) => ReportFate) | undefined;
   readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #random: Random;
@@ -55,6 +57,8 @@ export class Network {
   #pendingConnects: ConnectAttempt[] = [];
   /** The machines that have lost power and answer no other node. */
   readonly #silentMachines = new Set<string>();
+  /** The inodes of the sockets whose other end has lost power. */
+  readonly #halfOpenSockets = new Set<string>();
   readonly #halfOpenWatches: (() => void)[] = [];
 
   constructor(clock: Clock, timers: Timers, random: Random) {
@@ -88,6 +92,7 @@ export class Network {
     const outboxes = [...this.#outboxes.values()].filter(({ socket }) => isDeadEnd(socket));
     const peers = byConnection(sockets.filter((socket) => linkOf(socket)?.to === machine));
     const deadEnds = byConnection([...sockets.filter(isDeadEnd), ...outboxes.map(({ socket }) => socket)]);
+    for (const { inode } of peers.values()) this.#halfOpenSockets.add(inode);
     for (const [key, socket] of deadEnds) {
       const link = linkOf(socket)!;
       const reachesMachine = (): boolean => this.cutModeEitherWay(link) !== 'stall';
@@ -127,6 +132,8 @@ export class Network {
   }
 
   countHandshake(link: LinkState): void {
+    if (this.cutModeEitherWay(link) !== undefined)
+      this.onWrite?.(link, Buffer.alloc(0))(this.#isSilent(link) ? 'down' : 'cut');
     link.offeredBytes += SEGMENT_HEADER_SIZE;
     if (link.cutMode !== undefined) return;
     link.deliveredBytes += SEGMENT_HEADER_SIZE;
@@ -152,6 +159,7 @@ export class Network {
     if (link === undefined) return this.lateSends.send(socket, bytes);
     if (link.cutMode === 'reset') {
       link.offeredBytes += bytes.length;
+      this.#beginWrite(socket, link, bytes)?.('cut');
       disconnect(socket);
       return -errno.ECONNRESET;
     }
@@ -160,6 +168,7 @@ export class Network {
       return bytes.length;
     }
     const sent = send(socket, bytes);
+    this.reportSent(socket, bytes, sent);
     link.offeredBytes += Math.max(0, sent);
     link.deliveredBytes += Math.max(0, sent);
     return sent;
@@ -173,7 +182,7 @@ export class Network {
     // A fault that begins meanwhile then treats the data as it does that of a slow link.
     const outbox = this.#outboxOf(socket, link);
     link.offeredBytes += bytes.length - sent;
-    return outbox.addLate(bytes.subarray(sent), end);
+    return outbox.addLate(bytes.subarray(sent), end, this.#beginWrite(socket, link, bytes.subarray(sent)));
   }
 
   /** Returns whether the socket is a TCP connection to another node on which no fault holds data back. */
@@ -193,6 +202,13 @@ export class Network {
     link.deliveredBytes += length;
   }
 
+  /** Tells `onWrite` that the kernel has taken the first `length` bytes. */
+  reportSent(socket: Descriptor, bytes: Buffer, length: number): void {
+    const link = this.onWrite && length > 0 ? this.links.linkOfConnection(socket) : undefined;
+    if (link !== undefined)
+      this.#beginWrite(socket, link, bytes.subarray(0, length))?.(wasReset(socket) ? 'closed' : 'ok');
+  }
+
   /** Returns a negative error number on failure. Each machine of a group gets its copy over its own link. */
   sendDatagram(socket: Descriptor, bytes: Buffer, path: Path, flags: number): number {
     const results = this.router.recipients(socket, path).map((machine) => {
@@ -200,7 +216,15 @@ export class Network {
         this.router.deliver(sender, bytes, path, machine, flags);
       const link = this.links.linkOf(path, this.router.machineAt(path) === undefined ? machine : undefined);
       if (link === undefined) return deliver(socket);
+      const report = this.#beginWrite(socket, link, bytes);
       const arrive = (sender: Descriptor): number => {
+        report?.(
+          link.cutMode !== undefined
+            ? 'cut'
+            : this.router.bindings.findAll(machine, path.peer).length > 0
+              ? 'ok'
+              : 'closed',
+        );
         const sent = link.cutMode === undefined && !this.#isSilent(link) ? deliver(sender) : 0;
         link.deliveredBytes += Math.max(0, sent);
         return sent;
@@ -208,7 +232,10 @@ export class Network {
       const { shape } = link;
       link.offeredBytes += bytes.length;
       if (shape === null || link.cutMode !== undefined) return arrive(socket);
-      if (this.#faultOccurs(link, shape.loss)) return 0;
+      if (this.#faultOccurs(link, shape.loss)) {
+        report?.('lost');
+        return 0;
+      }
       for (let copies = this.#faultOccurs(link, shape.duplicate) ? 2 : 1; copies > 0; copies--) {
         const { min, max } = LATE_DELAY_MS;
         const lateness = this.#faultOccurs(link, shape.late) ? min + this.#random.int(max - min) : 0;
@@ -244,6 +271,23 @@ export class Network {
     return this.#outboxes.size > 0 || this.links.hasFaults || !this.lateSends.isEmpty;
   }
 
+  #beginWrite({ inode }: Descriptor, link: LinkState, content: Buffer | number): ReportFate | undefined {
+    const report =
+      typeof content === 'number' || content.length === 0 ? undefined : this.onWrite?.(link, content);
+    if (report === undefined) return undefined;
+    // The tracer keeps the sockets of a machine that has lost power, so the kernel accepts data for them.
+    return (fate) =>
+      report(
+        fate !== 'ok'
+          ? fate
+          : this.#isSilent(link)
+            ? 'down'
+            : this.#halfOpenSockets.has(inode)
+              ? 'closed'
+              : 'ok',
+      );
+  }
+
   #isSilent({ from, to }: Link): boolean {
     return (
       (this.#silentMachines.has(from) || this.#silentMachines.has(to)) && from !== CLIENTS && to !== CLIENTS
@@ -275,7 +319,11 @@ export class Network {
     this.#faultOccurs(link, shape?.duplicate);
     const extra =
       (isLost ? RESEND_DELAY_MS : 0) + (this.#faultOccurs(link, shape?.reorder) ? REORDER_DELAY_MS : 0);
-    outbox.add(content, shape === null ? this.#clock.now : this.#arrivalTime(shape, extra));
+    outbox.add(
+      content,
+      shape === null ? this.#clock.now : this.#arrivalTime(shape, extra),
+      this.#beginWrite(socket, link, content),
+    );
     return true;
   }
 

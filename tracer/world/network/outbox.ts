@@ -3,15 +3,19 @@ import { MILLISECOND, type Clock } from '../clock.ts';
 import type { Descriptor } from '../descriptors.ts';
 import { errno, sys } from '../../kernel/libc.ts';
 import type { LinkState } from './links.ts';
-import { disconnect, send } from './sockets.ts';
+import { disconnect, send, wasReset } from './sockets.ts';
 import type { Timers } from '../timers.ts';
+import type { WriteEntry } from '../../client/timeline-entry.ts';
 
 type OutboxLink = Pick<LinkState, 'cutMode' | 'deliveredBytes'>;
+
+export type ReportFate = (fate: WriteEntry['fate']) => void;
 
 interface OutboxItem {
   at: number;
   /** A number is the argument of `shutdown`. Empty bytes only keep the socket open, which delays its FIN. */
   content: Buffer | number;
+  readonly report: ReportFate | undefined;
 }
 
 export interface LateData {
@@ -38,13 +42,13 @@ export class Outbox {
     this.#onEmpty = onEmpty;
   }
 
-  add(content: Buffer | number, at: number): void {
-    if (this.#items.push({ at, content }) === 1) this.#flushAt(at);
+  add(content: Buffer | number, at: number, report?: ReportFate): void {
+    if (this.#items.push({ at, content, report }) === 1) this.#flushAt(at);
   }
 
   /** Adds the data of a late event to an empty outbox. */
-  addLate(bytes: Buffer, at: number): LateData {
-    this.add(bytes, at);
+  addLate(bytes: Buffer, at: number, report?: ReportFate): LateData {
+    this.add(bytes, at, report);
     const [item] = this.#items;
     return { hasten: (end) => this.hasten(end), isPending: () => this.#items[0] === item };
   }
@@ -67,8 +71,10 @@ export class Outbox {
         this.#items.splice(0, delivered);
         return this.#flushAt(item.at > this.#clock.now ? item.at : this.#clock.now + MILLISECOND);
       }
+      item.report?.(wasReset(this.#socket) ? 'closed' : 'ok');
       delivered++;
     }
+    this.#items.splice(0, delivered);
     this.discard();
   }
 
@@ -78,7 +84,8 @@ export class Outbox {
 
   /** Drops the data that has not arrived, and closes the outbox. */
   discard(): void {
-    this.#items.length = 0;
+    for (const { report } of this.#items.splice(0))
+      report?.(this.#link.cutMode === undefined ? 'lost' : 'cut');
     this.#cancelTimer?.();
     this.#socket.close();
     this.#onEmpty();

@@ -31,6 +31,7 @@ export const SOCKET_OPTION = {
   keepIdle: [IPPROTO_TCP, 4],
   keepInterval: [IPPROTO_TCP, 5],
   keepCount: [IPPROTO_TCP, 6],
+  info: [IPPROTO_TCP, 11],
   userTimeout: [IPPROTO_TCP, 18],
   ipv6Only: [IPPROTO_IPV6, 26],
 } as const;
@@ -41,6 +42,7 @@ const SIOCOUTQ = 0x5411;
 const SIOCOUTQNSD = 0x894b;
 /** The size in bytes above which the kernel may still be delivering a write after the system call has returned. */
 const LARGE_WRITE_BYTES = 16 * 1024;
+const TCP_CLOSE = 7;
 const MAX_YIELDS = 8;
 /** Longer than the kernel delays an acknowledgement. */
 const MAX_ACKNOWLEDGEMENT_WAIT_MS = 250;
@@ -87,6 +89,9 @@ export function readSocketTimeout(
   return readLong(value) * SECOND + readLong(value, 8) * 1000 || Infinity;
 }
 
+/** Unlike reading the socket's error, this leaves the error for the program. */
+export const wasReset = (socket: Socket): boolean =>
+  readSocketOption(socket, SOCKET_OPTION.info)[0] === TCP_CLOSE;
 export const isListening = (socket: Socket): boolean => hasSocketOption(socket, SOCKET_OPTION.listens);
 export const hasSocketOption = (socket: Socket, option: SocketOption): boolean =>
   readIntegerOption(socket, option) !== 0;

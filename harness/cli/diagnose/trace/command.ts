@@ -6,7 +6,7 @@ import type { TraceOptions } from './trace.ts';
 
 export function traceCommand(): Command {
   return new Command('trace')
-    .description("print a run's operations, faults, holds, log lines and system calls as one timeline")
+    .description("print a run's operations, faults, logs, messages, states and system calls as one timeline")
     .argument('[run]', 'folder of a run, or of a failing seed of exec or go-test', 'results/latest')
     .option('--node <names>', 'only these nodes, separated by commas', (text, earlier: string[] = []) => [
       ...earlier,
@@ -23,7 +23,8 @@ export function traceCommand(): Command {
     .addHelpText(
       'after',
       `
-Without --kind, all kinds are listed but status and syscall. System calls, and the times of a command's output,
+Without --kind, all kinds are listed but message, status, mark and syscall. A message is listed when it is sent.
+System calls, the messages of programs and the times of a command's output
 come from a replay, so they need a run on host lockstep or a seed. A call is listed when it returns,
 or with the result ? when its thread ends.
 "faultline debug" can stop at the time, step or op of any line.
@@ -31,6 +32,7 @@ or with the result ? when its thread ends.
 Examples:
   faultline trace results/latest | less
   faultline trace results/latest --kind fault,log --node n1,n2
+  faultline trace results/latest --kind message,status --time ..300ms
   faultline trace results/latest --syscalls --node n2 --time 1.5s..1.52s
   faultline trace results/latest --kind syscall --json | jq 'select(.call == "fsync")'
 

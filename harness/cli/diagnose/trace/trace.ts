@@ -17,6 +17,8 @@ import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { stderr, stdout } from '../../output.ts';
 import { withRecording } from '../with-recording.ts';
 import { interruptibly } from '../../interruption.ts';
+import { hasTracedWrites, readRunEvents } from '../../../diagnose/trace/run-events.ts';
+import { isStatus } from '../../../diagnose/trace/states.ts';
 
 export interface TraceOptions extends Omit<EventFilter, 'kinds'> {
   readonly kind?: readonly Kind[];
@@ -34,8 +36,17 @@ export async function trace(path: string, options: TraceOptions): Promise<ExitCo
     0,
     ...(stored.kind === 'plan' ? nodesOf(stored.run, filter) : []).map(({ length }) => length),
   );
-  if (stored.kind === 'plan' && !filter.kinds.includes('syscall'))
-    return printEvents(storedTimeline(stored.run, filter), json, width).then(() => EXIT.met);
+  const wants = (wanted: Kind): boolean => filter.kinds.includes(wanted);
+  if (stored.kind === 'plan' && !wants('syscall') && !(wants('message') && hasTracedWrites(stored.run))) {
+    if (filter.kinds.every((one) => DEFAULT_KINDS.includes(one)))
+      return printEvents(storedTimeline(stored.run, filter), json, width).then(() => EXIT.met);
+    return interruptibly(async (signal) => {
+      const { events, gaps } = await readRunEvents(stored.run, { ...filter, mayExecute: true, signal });
+      await printEvents(events, json, width, signal);
+      stderr.lines(gaps);
+      return EXIT.met;
+    });
+  }
   return withRecording(path, { needsTracer: true }, (recording) =>
     interruptibly(async (signal) => {
       const showStatus = (text: string): void => (stderr.isTerminal ? stderr.status(text) : undefined);
@@ -88,6 +99,7 @@ async function printEvents(
         );
   let isEmpty = true;
   for (const event of events) {
+    if (!json && isStatus(event) && event.changed.length === 0) continue;
     isEmpty = false;
     if (batch.push(event) < LINES_PER_WRITE) continue;
     flush();

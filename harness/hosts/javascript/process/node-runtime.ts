@@ -110,7 +110,7 @@ export class NodeRuntime implements Env {
 
   /** Returns undefined if the node has ended. */
   status(): NodeStatus | undefined {
-    return this.#runHandler((node) => node.status());
+    return this.#runHandler((node) => node.status(true));
   }
 
   now(): number {

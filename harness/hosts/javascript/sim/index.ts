@@ -32,7 +32,7 @@ import { driveSimulation } from './drive.ts';
 import { EventQueue } from './event-queue.ts';
 import { Marks } from './marks.ts';
 import { Network, type LinkState } from './network.ts';
-import { SimNode } from './node.ts';
+import { SimNode, type ChangeListener } from './node.ts';
 import { Requests } from './requests.ts';
 import { CLOSE_MESSAGE, serialise } from './serialise.ts';
 import type { SimSeeds, SimSettings } from './settings.ts';
@@ -49,6 +49,7 @@ export interface SimOptions {
   readonly onLog?: (node: NodeId, event: string, data: { readonly [key: string]: Json }) => void;
   readonly onMark?: (node: NodeId, mark: string) => void;
   readonly onFate?: FateListener;
+  readonly onChange?: ChangeListener | undefined;
   /** Called for every event and every random draw. */
   readonly trace?: TraceListener;
   /** If true, node timers fire only through `SimNode.fireTimer`. */
@@ -133,6 +134,7 @@ export class SimHost implements Host {
         send: (_, to, message) => this.#send(routes, to, message),
         reply: (from, request, response) => this.#requests.reply(from, request, response),
         onLog: options.onLog,
+        onChange: options.onChange,
         onMark: (node, mark) => {
           options.onMark?.(node, mark);
           this.#marks.notifyReached(mark, node);

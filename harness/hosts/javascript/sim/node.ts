@@ -27,6 +27,9 @@ import { runAsHarness, runAsNode, NondeterminismError, assertInHandler } from '.
 /** Maximum events queued for a paused node. Further events are dropped. */
 const MAX_QUEUED_EVENTS = 1_000_000;
 
+/** `status` is undefined while the node is down. */
+export type ChangeListener = (node: NodeId, state: NodeState, status: NodeStatus | undefined) => void;
+
 export interface SimNodeOptions {
   readonly id: NodeId;
   readonly peers: readonly NodeId[];
@@ -42,6 +45,8 @@ export interface SimNodeOptions {
   readonly onMark: (node: NodeId, mark: string) => void;
   /** Called when the node ends on its own, because a handler threw or called `env.halt`. */
   readonly onEnd: (node: NodeId, state: 'halted' | 'exited', reason: string) => void;
+  /** Called whenever the node's state or status may have changed. */
+  readonly onChange?: ChangeListener | undefined;
   /** If true, timers fire only through `fireTimer`. */
   readonly hasManualTimers?: boolean;
 }
@@ -129,11 +134,13 @@ export class SimNode {
   pause(): void {
     if (this.#state !== 'up') throw new Error(`${this.id} is ${this.#state}: nothing to pause`);
     this.#state = 'paused';
+    this.#reportChange();
   }
 
   resume(): void {
     if (this.#state !== 'paused') throw new Error(`${this.id} is ${this.#state}: nothing to resume`);
     this.#state = 'up';
+    this.#reportChange();
     const waiting = this.#deferredEvents;
     this.#deferredEvents = [];
     for (const callback of waiting) callback();
@@ -143,6 +150,7 @@ export class SimNode {
   crash(survival: CrashSurvival): void {
     this.#endIncarnation('down');
     this.disk.crash(survival);
+    this.#reportChange();
   }
 
   /** Runs `handler` on the node, or queues it while the node is paused. Does nothing if the node is down. */
@@ -220,7 +228,12 @@ export class SimNode {
       if (error instanceof NondeterminismError) throw error;
       if (this.#generation === generation) this.#fail(error);
     }
+    this.#reportChange();
     if (this.#pendingDiskFailures.length > 0) this.#deliverDiskFailures();
+  }
+
+  #reportChange(): void {
+    this.#options.onChange?.(this.id, this.#state, this.#node?.status(true));
   }
 
   /**

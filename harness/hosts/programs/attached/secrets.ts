@@ -71,7 +71,7 @@ function longestMatchLength(forms: readonly string[], lengthOf: (form: string) =
 }
 
 /** Returns the length of the longest end of `left` that is also the start of `right`. */
-function overlapLength(left: string, right: string): number {
+export function overlapLength(left: string, right: string): number {
   let length = Math.min(left.length, right.length);
   while (length > 0 && !right.startsWith(left.slice(-length))) length--;
   return length;

@@ -7,7 +7,7 @@ import { jsonText } from '../../../../history/numbers.ts';
 import type { Json } from '../../../../history/op.ts';
 import { formatMilliseconds, formatRunTime, plural } from '../../../../platform/text/text.ts';
 import { leafValues } from './payload-matcher.ts';
-import { isClient, isService } from './recorded.ts';
+import { isClient, isService, lossText } from './recorded.ts';
 import type { TracedMessage, MessageTrace } from './trace.ts';
 
 export interface DrawnLine {
@@ -121,7 +121,7 @@ function describeDelivery({ sent, at, fate, again, message }: TracedMessage): st
   const transitMs = (at - sent) / 1e6;
   if (fate === 'ok')
     return transitMs < MIN_SHOWN_TRANSIT_MS ? '' : ` (${formatMilliseconds(transitMs)} in transit)`;
-  const fateText = { cut: 'partition', lost: 'lost in transit', down: `${message.dest} was down` }[fate];
+  const fateText = lossText(fate, message.dest);
   const repeatSuffix =
     again === undefined ? '' : `, and ${again.times} more until ${formatRunTime(again.last / 1e6)}`;
   return ` ✗ ${fateText}${repeatSuffix}`;
@@ -133,6 +133,7 @@ export function bodyText(body: Json, words: ReadonlySet<number | string> = new S
   const { msg_id: _, in_reply_to: __, ...payload } = body;
   const kind = ['type', 'f'].find((name) => typeof payload[name] === 'string');
   const isAbout = (value: Json): boolean =>
+    words.size > 0 &&
     [...leafValues(value, '')].some(([, leaf]) => leaf !== null && words.has(identityKey(leaf)));
   const parts = Object.entries(payload)
     .filter(([name]) => name !== kind)

@@ -5,12 +5,16 @@ import type { Json } from '../../../../history/op.ts';
 import { parseExact } from '../../../hosts/stdio/exact-json.ts';
 import { isSafeFile } from '../../../store/run-files.ts';
 import { MESSAGES_FILE } from '../../../store/run-folder.ts';
+import type { WriteEntry } from '../../../../tracer/index.ts';
 
 export interface RecordedMessage {
   /** Send time in ns since the start of the run. `at` is the time the message arrived or was lost. */
   readonly sent: number;
   readonly at: number;
-  readonly fate: 'ok' | 'cut' | 'lost' | 'down';
+  readonly fate: WriteEntry['fate'];
+  /** For a program's write, whose body is text: its length in bytes, and the step that made it. */
+  readonly size?: number;
+  readonly step?: number;
   /** The sending or receiving client's process in the history. Not all hosts record this. */
   readonly process?: number;
   readonly message: { readonly src: string; readonly dest: string; readonly body: Json };
@@ -52,4 +56,15 @@ export function isClient(name: string): boolean {
 
 export function isService(name: string): boolean {
   return /^(lin|seq|lww)-/.test(name);
+}
+
+/** Says why a message to `receiver` did not arrive. */
+export function lossText(fate: Exclude<RecordedMessage['fate'], 'ok'>, receiver: string): string {
+  return {
+    cut: 'partition',
+    lost: 'lost in transit',
+    down: `${receiver} was down`,
+    closed: `the socket of ${receiver} was closed`,
+    pending: 'in transit at the end',
+  }[fate];
 }

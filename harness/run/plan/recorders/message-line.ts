@@ -3,19 +3,18 @@ import { bytesOf, type Message } from '../../../../systems/contract.ts';
 import type { RecordedMessage } from '../../../judge/explain/messages/recorded.ts';
 
 /**
- * `sent` and `at` are in ns since the start of the run. `message` is an object or its JSON string. `process` is the
+ * `sent` and `at` are in ns since the start of the run. `message` is JSON text. `process` is the
  * logical process of the sending or receiving client, if known.
  */
 export function messageLine(
   fate: RecordedMessage['fate'],
   sent: number,
   at: number,
-  message: string | { readonly src: string; readonly dest: string; readonly body: Message },
+  message: string,
   process?: number,
 ): string {
-  const text = typeof message === 'string' ? message : JSON.stringify(message, replaceBytesWithLength);
   const processField = process === undefined ? '' : `"process":${process},`;
-  return `{"sent":${formatNanoseconds(sent)},"at":${formatNanoseconds(at)},"fate":"${fate}",${processField}"message":${text}}`;
+  return `{"sent":${formatNanoseconds(sent)},"at":${formatNanoseconds(at)},"fate":"${fate}",${processField}"message":${message}}`;
 }
 
 /** Formats `ns` in two halves, which is much faster for large numbers. */
@@ -24,9 +23,12 @@ function formatNanoseconds(ns: number): string {
   return ms === 0 ? `${ns}` : `${ms}${`${1e6 + (ns - ms * 1e6)}`.slice(1)}`;
 }
 
-/** JSON replacer that substitutes the length for the file contents in a message body. */
-function replaceBytesWithLength(name: string, value: unknown): unknown {
-  if (name !== 'body') return value;
-  const bytes = bytesOf(value as Message);
-  return bytes === undefined ? value : { ...(value as object), bytes: bytes.length };
+/** Substitutes their length for the file contents in a body. */
+export function messageJson(src: string, dest: string, body: Message): string {
+  const bytes = bytesOf(body);
+  return JSON.stringify({
+    src,
+    dest,
+    body: bytes === undefined ? body : { ...(body as object), bytes: bytes.length },
+  });
 }

@@ -76,8 +76,6 @@ async function pollNode(
 }
 
 export interface PollOptions {
-  /** Whether to record statuses in the history. */
-  readonly record: boolean;
   /** Interval in ms. Defaults to `POLL_INTERVAL_MS`. */
   readonly intervalMs?: number;
   /** Called for each node as soon as it has responded or failed to respond. */
@@ -87,14 +85,13 @@ export interface PollOptions {
 /** Polls all nodes in non-overlapping rounds until `signal` aborts. */
 export async function pollStatuses(
   scene: StatusContext & { timeline: Timeline },
-  { record, intervalMs = POLL_INTERVAL_MS, onPolled }: PollOptions,
+  { intervalMs = POLL_INTERVAL_MS, onPolled }: PollOptions,
   signal: AbortSignal,
 ): Promise<void> {
-  const { timeline, host } = scene;
+  const { timeline } = scene;
   for (;;) {
     await timeline.sleepUntil(timeline.now() + intervalMs, signal);
     if (signal.aborted) return;
-    if (record) await recordStatuses(scene, onPolled);
-    else await Promise.all(host.nodes.map((node) => pollNode(host, node, onPolled ?? (() => {}))));
+    await recordStatuses(scene, onPolled);
   }
 }

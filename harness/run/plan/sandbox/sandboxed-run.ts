@@ -30,6 +30,8 @@ import { buildSandboxRun, sandboxStartForPlan } from './sandbox-run-of.ts';
 import { setUpSandbox } from './sandbox-setup.ts';
 import { recordSurroundings } from './surroundings.ts';
 import { protectUserFiles, tracedUserFiles } from './user-files.ts';
+import { MessageSecrets } from '../recorders/message-secrets.ts';
+import { saveWritesAsMessages } from '../recorders/program-writes.ts';
 
 /** How many characters of the sandbox's output are kept to explain a crash. */
 const OUTPUT_TAIL_CHARS = 20_000;
@@ -91,6 +93,8 @@ export const sandboxExecutor: RunExecutor = async (plan, folder, options) => {
   clearTimeout(endTimer);
   peer.close(new Error('the sandbox has ended'));
   redactLogs(folder.path, secretsInLogs(fields));
+  if (options.tools?.timeline?.hasWrites === true)
+    saveWritesAsMessages(folder, new MessageSecrets(sandbox.plan.system));
   if (reason !== undefined) {
     const realTimeHost = (await hosts.netns.available?.())?.available === false ? 'proxies' : 'netns';
     const advice =

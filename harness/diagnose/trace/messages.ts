@@ -1,0 +1,72 @@
+/** The messages of a run as events. */
+import { isObject } from '../../../history/json.ts';
+import type { Json } from '../../../history/op.ts';
+import { parseExact } from '../../hosts/stdio/exact-json.ts';
+import { bodyText } from '../../judge/explain/messages/diagram.ts';
+import type { RecordedMessage } from '../../judge/explain/messages/recorded.ts';
+import { readLogLines } from '../../judge/logs.ts';
+import { MessageSecrets } from '../../run/plan/recorders/message-secrets.ts';
+import { isSafeFile } from '../../store/run-files.ts';
+import type { RunFolder } from '../../store/run-folder.ts';
+import type { TraceEvent } from './event.ts';
+
+/** Its `time` is when it was sent, and its `text` is its content. */
+export interface MessageEvent extends TraceEvent, Pick<RecordedMessage, 'at' | 'fate' | 'size'> {
+  readonly kind: 'message';
+  readonly from: string;
+  readonly to: string;
+  /** The fields of a message, or the text of a program's write. */
+  readonly body: Json;
+}
+
+export const isMessage = (event: TraceEvent): event is MessageEvent => event.kind === 'message';
+
+export function messageEvent(
+  { sent, at, fate, size, step, message }: RecordedMessage,
+  order?: number,
+): MessageEvent {
+  const { src: from, dest: to, body } = message;
+  const text = typeof body === 'string' ? body : bodyText(body);
+  const event: MessageEvent = {
+    time: sent,
+    kind: 'message',
+    nodes: [from, to],
+    text,
+    from,
+    to,
+    at,
+    fate,
+    body,
+    order,
+  };
+  return size === undefined || step === undefined ? event : { ...event, size, step };
+}
+
+export const hasMessageLog = (run: RunFolder): boolean => isSafeFile(run.path, run.messages);
+
+/** Yields the messages in order of arrival. Calls `onOmitted` for a line that is no message, as at the log's size limit. */
+export function* storedMessages(run: RunFolder, onOmitted?: () => void): Generator<MessageEvent> {
+  if (!hasMessageLog(run)) return;
+  // Earlier releases stored messages as they were.
+  const secrets = new MessageSecrets();
+  for (const line of readLogLines(run.path, run.messages)) {
+    const message = parseMessage(line, secrets);
+    if (message === undefined) onOmitted?.();
+    else yield messageEvent(message);
+  }
+}
+
+function parseMessage(line: string, secrets: MessageSecrets): RecordedMessage | undefined {
+  try {
+    const json = parseExact(secrets.hideInJson(line));
+    if (!isObject(json) || !isObject(json['message'])) return undefined;
+    const { src, dest, body } = json['message'];
+    const isComplete =
+      [json['sent'], json['at']].every(Number.isFinite) &&
+      [json['fate'], src, dest].every((text) => typeof text === 'string') &&
+      body !== undefined;
+    return isComplete ? (json as unknown as RecordedMessage) : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,166 @@
+/**
+ * The one list of the events of a plan's run, with its messages and changes of state. They come from an exact replay
+ * where there is one, so that a search need not record them, and otherwise from the run's folder.
+ */
+import { setImmediate } from 'node:timers/promises';
+import { SetupError } from '../../../platform/node/setup-error.ts';
+import { formatRunTime } from '../../../platform/text/text.ts';
+import { readSummary } from '../../../tracer/index.ts';
+import { resolveExecutionMode } from '../../hosts/execution.ts';
+import { loadSystem } from '../../hosts/system.ts';
+import { isSystemPath, readPlan } from '../../judge/recorded-plan.ts';
+import type { Plan } from '../../plan/index.ts';
+import type { RunFolder } from '../../store/run-folder.ts';
+import { openRecording } from '../recording/open.ts';
+import { EventBuffer } from './event-buffer.ts';
+import type { TraceEvent } from './event.ts';
+import { hasMessageLog, storedMessages } from './messages.ts';
+import { simulateEvents } from './simulated.ts';
+import { matchesFilter, replayTimeline, storedTimeline, type EventFilter } from './timeline.ts';
+import type { HistoryEvent } from './recorded.ts';
+
+export interface EventRequest extends EventFilter {
+  /** Whether a replay may execute the programs and modules that the folder names. Built-in simulations need none. */
+  readonly mayExecute: boolean;
+  /** The time whose details are kept if the run has too many, in ns. */
+  readonly focus?: number;
+  readonly signal: AbortSignal;
+}
+
+export interface RunEvents {
+  /** In order of time. */
+  readonly events: readonly TraceEvent[];
+  /** Whether every change of state is listed, and not only samples. */
+  readonly hasEveryState: boolean;
+  /** Whether `mayExecute` would add details. */
+  readonly needsReplay: boolean;
+  /** Sentences that say what the list lacks. */
+  readonly gaps: readonly string[];
+}
+
+/** A screen stays responsive if it gets a turn after this many events. */
+const EVENTS_PER_TURN = 5000;
+
+/** Whether the messages of a run are writes of programs, which only a replay under the tracer lists. */
+export const hasTracedWrites = (run: RunFolder): boolean =>
+  readSummary(run.path) !== undefined && !hasMessageLog(run);
+
+export async function readRunEvents(run: RunFolder, request: EventRequest): Promise<RunEvents> {
+  const read = await readPlan(run.plan);
+  const plan = 'plan' in read ? read.plan : undefined;
+  const mode = plan && resolveExecutionMode(plan);
+  const isSimulated = mode?.start.kind === 'simulation';
+  const isTraced = mode?.isTraced === true && hasTracedWrites(run) && request.kinds.includes('message');
+  if (!isSimulated && !isTraced) return readStored(run, request);
+  if (!request.mayExecute && (isTraced || (await namesModule(plan!))))
+    return { ...(await readStored(run, request)), needsReplay: true };
+  try {
+    return await replay(run, request, isSimulated);
+  } catch (error) {
+    request.signal.throwIfAborted();
+    const stored = await readStored(run, request);
+    const reason = (error instanceof Error ? error.message : String(error)).split('\n')[0];
+    return {
+      ...stored,
+      gaps: [`Only recorded events are shown, because the replay failed: ${reason}.`, ...stored.gaps],
+    };
+  }
+}
+
+async function namesModule({ system, workload }: Plan): Promise<boolean> {
+  if (isSystemPath(system.name) || isSystemPath(workload.name)) return true;
+  try {
+    // An option can name one too, such as a job of MapReduce.
+    await (await loadSystem(system.name)).prepare?.(system, () => Promise.reject(new Error('not loaded')));
+    return false;
+  } catch {
+    return true;
+  }
+}
+
+const bufferFor = ({ focus, time }: EventRequest): EventBuffer =>
+  new EventBuffer(focus ?? (time?.from ?? 0) * 1e6);
+
+async function replay(run: RunFolder, request: EventRequest, isSimulated: boolean): Promise<RunEvents> {
+  const { signal } = request;
+  const buffer = bufferFor(request);
+  const recording = await openRecording(run.path);
+  try {
+    const isExact =
+      isSimulated && recording.kind === 'plan'
+        ? await simulateEvents(
+            recording,
+            signal,
+            (event) => matchesFilter(event, request) && buffer.push(event),
+          )
+        : (
+            await replayTimeline(recording, request, signal, (events) =>
+              forEach(events, signal, (event) => buffer.push(event)),
+            )
+          )?.isExact;
+    if (isExact !== true) throw new SetupError('it differs from the recording');
+    return finish(buffer, request, isSimulated, []);
+  } finally {
+    await recording.close();
+  }
+}
+
+async function readStored(run: RunFolder, request: EventRequest): Promise<RunEvents> {
+  const { kinds, signal } = request;
+  const buffer = bufferFor(request);
+  const gaps = new Set<string>();
+  let firstAnswer = Infinity;
+  await forEach(storedTimeline(run, { kinds: [...kinds, 'op'] }), signal, (event) => {
+    if (event.kind === 'op' && (event as HistoryEvent).op.type === 'ok')
+      firstAnswer = Math.min(firstAnswer, event.time);
+    if (matchesFilter(event, request)) buffer.push(event);
+  });
+  if (kinds.includes('message')) {
+    let firstArrival = Infinity;
+    const messages = storedMessages(run, () => gaps.add('The message log is incomplete.'));
+    await forEach(messages, signal, (event) => {
+      firstArrival = Math.min(firstArrival, event.at);
+      if (matchesFilter(event, request)) buffer.push(event);
+    });
+    if (!hasMessageLog(run) && !hasTracedWrites(run))
+      gaps.add("This run recorded no messages; a program's messages need host lockstep.");
+    else if (firstArrival > firstAnswer && firstArrival < Infinity)
+      gaps.add(`Messages before ${formatRunTime(firstArrival / 1e6)} were not kept.`);
+  }
+  return finish(buffer, request, false, [...gaps]);
+}
+
+function finish(
+  buffer: EventBuffer,
+  { kinds, time }: EventRequest,
+  hasEveryState: boolean,
+  gaps: string[],
+): RunEvents {
+  const events = buffer.sorted();
+  const span = buffer.completeSpan?.map((ns) => formatRunTime(ns / 1e6));
+  if (span !== undefined)
+    gaps.push(
+      `The run has too many events: they are complete only from ${span.join(' to ')}. "trace --time" selects others.`,
+    );
+  if (!hasEveryState && kinds.includes('status'))
+    gaps.push(
+      time !== undefined || events.some(({ kind }) => kind === 'status')
+        ? 'States are samples: a change may show late, and a brief one not at all.'
+        : 'This run recorded no states; "traceStatus: true" in the plan samples them.',
+    );
+  else if (!hasEveryState && kinds.includes('mark'))
+    gaps.push('Only the replay of a simulation lists marks.');
+  return { events, hasEveryState, needsReplay: false, gaps };
+}
+
+async function forEach<Event>(
+  events: Iterable<Event>,
+  signal: AbortSignal,
+  use: (event: Event) => void,
+): Promise<void> {
+  let count = 0;
+  for (const event of events) {
+    use(event);
+    if (++count % EVENTS_PER_TURN === 0) await setImmediate(undefined, { signal });
+  }
+}

@@ -1,0 +1,102 @@
+/** Turns the statuses of nodes into events that say what has changed. */
+import { isList, isObject } from '../../../history/json.ts';
+import { jsonText } from '../../../history/numbers.ts';
+import type { Json } from '../../../history/op.ts';
+import type { TraceEvent } from './event.ts';
+
+/** A status without nesting. `state` is the host's view, such as `up`; `logTerms` is like `1@1 3@7`, for TERM@FIRST. */
+export type StateFields = { readonly [name: string]: string | number | boolean };
+
+export interface StatusEvent extends TraceEvent {
+  readonly kind: 'status';
+  readonly fields: StateFields;
+  /** The fields that differ from the node's previous status. */
+  readonly changed: readonly string[];
+}
+
+export const isStatus = (event: TraceEvent): event is StatusEvent => event.kind === 'status';
+
+/** Whether the event starts a new section of its node's band. */
+export const changesRole = ({ changed }: StatusEvent): boolean =>
+  changed.some((name) => name === 'state' || name === 'role' || name === 'term');
+
+/** Fields that say how a status was obtained. */
+const OMITTED_FIELDS = new Set(['isPrinted', 'lines', 'incarnation']);
+
+export class StateTracker {
+  readonly #latest = new Map<string, StateFields>();
+  readonly #hide: (text: string) => string;
+
+  constructor(hideSecrets: (text: string) => string) {
+    this.#hide = hideSecrets;
+  }
+
+  /** `status` is the value of a `node.status` op. */
+  next(time: number, node: string, status: Json | undefined, order?: number): StatusEvent {
+    const before = this.#latest.get(node) ?? {};
+    const reported = this.#flatten(status);
+    // A paused node cannot answer, and cannot change either.
+    const fields = reported['state'] === 'paused' ? { ...before, ...reported } : reported;
+    const changed = changedFields(before, fields);
+    this.#latest.set(node, fields);
+    return {
+      time,
+      kind: 'status',
+      nodes: [node],
+      text: changeText(before, fields, changed),
+      fields,
+      changed,
+      order,
+    };
+  }
+
+  #flatten(status: Json | undefined): StateFields {
+    const fields: Record<string, StateFields[string]> = {};
+    const add = (name: string, value: Json | undefined): void => {
+      if (value === null || value === undefined || name in fields) return;
+      const flat = typeof value === 'object' ? jsonText(value) : value;
+      fields[name] = typeof flat === 'string' ? this.#hide(flat) : flat;
+    };
+    for (const [name, value] of isObject(status) ? Object.entries(status) : []) {
+      if (name === 'details' || name === 'facts') {
+        // Nested facts are material for invariants, and too long to show.
+        for (const [inner, item] of isObject(value) ? Object.entries(value) : [])
+          if (name === 'details' || typeof item !== 'object') add(inner, item);
+      } else if (name === 'logTerms' && isList(value))
+        add(
+          name,
+          value
+            .filter(isList)
+            .map(([first, term]) => `${Number(term)}@${Number(first)}`)
+            .join(' ') || null,
+        );
+      else if (!OMITTED_FIELDS.has(name)) add(name, value);
+    }
+    return fields;
+  }
+}
+
+export function changedFields(before: StateFields, after: StateFields): string[] {
+  const changed = Object.keys(after).filter((name) => after[name] !== before[name]);
+  for (const name in before) if (!(name in after)) changed.push(name);
+  return changed;
+}
+
+function changeText(before: StateFields, after: StateFields, changed: readonly string[]): string {
+  const { state = 'up' } = after;
+  if (after['role'] === undefined && Object.keys(after).length <= 1)
+    return state === 'up' ? 'up, no answer' : String(state);
+  if (changed.length === 0) return 'unchanged';
+  const isFirst = Object.keys(before).length <= 1;
+  return changed
+    .map((name) => {
+      if (name === 'state') return state;
+      if (isFirst) return `${name} ${after[name]}`;
+      if (name === 'logTerms') return `log ends in ${lastTermText(after[name])}`;
+      return `${name} ${before[name] ?? 'none'} → ${after[name] ?? 'none'}`;
+    })
+    .join(', ');
+}
+
+const lastTermText = (logTerms: StateFields[string] = '0@0'): string =>
+  String(logTerms).replace(/^(?:.* )?(.*)@(.*)$/, 'term $1 since entry $2');
