@@ -31,9 +31,6 @@ export class JepsenLogsChecker implements Checker {
   readonly #logsChecker: Checker;
   readonly #consumers = new Map<ProcessId, ConsumerState>();
   readonly #invocations = new Map<ProcessId, Op>();
-  /** The process numbers of a process's open sends. `logs` allows one send per process, so each step gets its own. */
-  readonly #senders = new Map<ProcessId, readonly number[]>();
-  #nextSender = -1;
   #lastSend = -1;
   #lastCrash = -1;
 
@@ -78,25 +75,18 @@ export class JepsenLogsChecker implements Checker {
   #recordTransaction(op: Op, invokedOps: readonly MicroOp[]): void {
     const sends = invokedOps.filter(isSend);
     if (sends.length > 0) this.#lastSend = op.index;
-    if (op.type === 'invoke') {
-      const senders = sends.map(() => this.#nextSender--);
-      this.#senders.set(op.process, senders);
-      for (const [at, [, key, value = null]] of sends.entries())
-        this.#logsChecker.push({
-          ...op,
-          process: senders[at]!,
-          f: 'send',
-          key: formatAsName(key ?? null),
-          value,
-        });
-      return;
-    }
+    const invokeSend = ([, key = null, value = null]: MicroOp): void =>
+      this.#logsChecker.push({ ...op, type: 'invoke', f: 'send', key: formatAsName(key), value });
+    if (op.type === 'invoke') return sends.forEach(invokeSend);
     const completed = op.type === 'ok' ? parseMicroOps(op.value) : invokedOps;
     const sent = completed?.filter(isSend);
     if (completed === undefined || sent?.length !== sends.length)
       throw malformedError(op, 'the steps of its invocation, with their results');
-    for (const [at, process] of (this.#senders.get(op.process) ?? []).entries())
-      this.#logsChecker.push({ ...op, process, f: 'send', value: sent[at]![2] ?? null });
+    for (const [at, send] of sends.entries()) {
+      // `logs` pairs a completion with the latest invocation of its process.
+      invokeSend(send);
+      this.#logsChecker.push({ ...op, f: 'send', value: sent[at]![2] ?? null });
+    }
     for (const step of completed) if (!isSend(step)) this.#recordPoll(op, step);
   }
 

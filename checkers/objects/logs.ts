@@ -7,7 +7,7 @@
  *  - *refused*: a polled message whose `send` failed;
  *  - *phantom*: a polled message that was never sent;
  *  - *disorder*: offsets that fall, repeat or skip a known message, within a poll or between two polls of one client
- *    without an `assign` in between.
+ *    without an `assign` in between; or a `send` that got a lower offset than the same client's previous one.
  *
  * Offsets may be sparse and of any width. Cycles between several keys are not checked.
  *
@@ -60,6 +60,8 @@ export class MessageLogChecker implements Checker {
   readonly #polls: PolledKey[] = [];
   readonly #positions = new Map<ProcessId, Map<string, ConsumerPosition>>();
   readonly #invocations = new Map<ProcessId, Op>();
+  /** The latest acknowledged send, by process and key. */
+  readonly #lastSends = new Map<string, { readonly offset: bigint; readonly index: number }>();
   readonly #anomalies: { readonly [kind in LogAnomalyKind]: string[] } = {
     moved: [],
     lost: [],
@@ -140,7 +142,15 @@ export class MessageLogChecker implements Checker {
     const message = this.#getOrCreateLog(key).getOrCreateMessage(value);
     message.send = op;
     const offset = op.type === 'ok' && isList(op.value) ? parseInteger(op.value[0]) : undefined;
-    if (offset !== undefined) this.#recordOffset(key, message, offset, op);
+    if (offset === undefined) return;
+    this.#recordOffset(key, message, offset, op);
+    const sender = `${op.process} ${key}`;
+    const last = this.#lastSends.get(sender);
+    if (last !== undefined && offset < last.offset)
+      this.#anomalies.disorder.push(
+        `a send to ${key} got offset ${offset} (op ${op.index}) after the same client's send had got ${last.offset} (op ${last.index})`,
+      );
+    this.#lastSends.set(sender, { offset, index: op.index });
   }
 
   /** The result of an `assign` maps each key to the offset at which the next poll begins. */
