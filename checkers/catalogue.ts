@@ -96,7 +96,12 @@ const checkerDefinitions = {
     functions: undefined,
     make: ({ model, segmentation, ...options }) =>
       segmentation === undefined
-        ? wrapWithModelAudit('linearizable', model, new LinearizabilityChecker(requireModel(model), options))
+        ? wrapWithModelAudit(
+            'linearizable',
+            model,
+            new LinearizabilityChecker(requireModel(model), options),
+            options.timeout,
+          )
         : new LongHistoryChecker(requireModel(model), options, segmentation),
   },
   sequential: {

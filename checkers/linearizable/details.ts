@@ -3,6 +3,7 @@ import type {
   CheckedPartition,
   Counterexample,
   FinalConfiguration,
+  InFlightOperation,
   Model,
   UnknownReason,
 } from 'porcupine-ts';
@@ -53,6 +54,8 @@ export type CounterexampleDetails = {
   readonly blocked: number;
   /** The possible states when the blocked operation completes. Operations are given by invocation index. */
   readonly configurations: readonly FinalConfiguration[];
+  /** What the operations in flight would do in those states. */
+  readonly inFlight?: readonly InFlightOperation[];
   readonly more: boolean;
   readonly minimal: boolean;
   readonly confirmed: boolean;
@@ -139,13 +142,23 @@ export function keyDetails(
 }
 
 function counterexampleDetails(
-  { operations, configurations, more, minimal, confirmed }: Counterexample,
+  { operations, configurations, ...rest }: Counterexample,
   blocked: number,
   all: RecordedOperations,
   model: Model,
 ): CounterexampleDetails {
+  const recorded = all.findAll(new Set(operations.map(({ id }) => id)));
   const details = operations.map(({ id, outcome, needed, description }): OperationDetails => {
-    const { process, input, output, call, return: returned, invokedAt, completedAt, node } = all.find(id);
+    const {
+      process,
+      input,
+      output,
+      call,
+      return: returned,
+      invokedAt,
+      completedAt,
+      node,
+    } = recorded.get(id)!;
     return {
       invoke: call,
       complete: returned === Infinity ? null : returned,
@@ -169,7 +182,7 @@ function counterexampleDetails(
     };
   });
   const shownConfigurations = configurations.map((one) => ({ ...one, state: withoutTags(one.state) }));
-  return { operations: details, blocked, configurations: shownConfigurations, more, minimal, confirmed };
+  return { operations: details, blocked, configurations: shownConfigurations, ...rest };
 }
 
 export function resultSummary({ keys, operations, segmented }: LinearizableDetails): string {

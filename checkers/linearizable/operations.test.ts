@@ -104,11 +104,11 @@ describe('pairing', () => {
     const pairing = new OperationPairing(kv() as Model);
     for (const op of history) pairing.push(op);
     const operations = pairing.finish();
-    expect([0, 2].map((id) => operations.find(id))).toMatchObject([
+    expect([0, 2].map((id) => operations.findAll(new Set([id])).get(id))).toMatchObject([
       { input: { value: 1 }, invokedAt: 1e6, completedAt: 3e6, node: 'n2' },
       { input: { value: 2 }, invokedAt: 4e6, completedAt: null, node: null },
     ]);
-    expect(() => operations.find(1)).toThrow('there is no operation 1');
+    expect(operations.findAll(new Set([1])).size).toBe(0);
   });
 });
 

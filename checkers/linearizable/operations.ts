@@ -20,6 +20,7 @@ import {
   type InputReader,
   type Output,
 } from './recorded-operations.ts';
+import { isUserModel } from '../user-model/user-model.ts';
 
 /** Whether a read of nil observed null, or carries no information as in Knossos. */
 export type NullReads = 'null' | 'unknown';
@@ -67,8 +68,10 @@ export class OperationReader implements InputReader {
     if (this.#nullReads === 'unknown' && (value ?? null) === null && this.#isReadOnly(invocation))
       return NO_EFFECT;
     if (value === undefined) return NO_OUTPUT;
-    // Keep a read's result even if its invocation has the same value.
-    return value === invocation.value && !this.#isReadOnly(invocation)
+    // The result of a read, or of an update that returns the counter, can equal the argument by chance.
+    return value === invocation.value &&
+      !this.#isReadOnly(invocation) &&
+      this.#model.name !== 'atomic-counter'
       ? NO_OUTPUT
       : { kind: 'known', output: { value } };
   }
@@ -99,7 +102,12 @@ export class OperationPairing {
 
   constructor(model: Model, nullReads?: NullReads) {
     this.#reader = new OperationReader(model, nullReads);
-    this.#operations = new RecordedOperations(this.#reader, model as Model<unknown, Input, Output>);
+    // Replay runs before the timeout starts, and a user's `step` can take any time.
+    this.#operations = new RecordedOperations(
+      this.#reader,
+      model as Model<unknown, Input, Output>,
+      !isUserModel(model),
+    );
   }
 
   /** Throws `MalformedHistoryError`, after which this instance is unusable. */

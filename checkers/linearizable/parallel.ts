@@ -5,6 +5,7 @@
  */
 import { availableParallelism } from 'node:os';
 import {
+  betterResult,
   checkRecording,
   type CheckedHistory,
   type CheckedPartition,
@@ -92,7 +93,9 @@ export async function checkInParallel<S, I, O>(
     ...(onProgress && { onProgress: ({ decided }) => onProgress(decided, keys) }),
   });
   const results = [...first.partitions];
-  const open = [...results.keys()].filter((key) => needsMoreTime(results[key]!, options));
+  const open = [...results.keys()].filter((key) =>
+    needsMoreTime(results[key]!, options, first.elapsed >= firstTry),
+  );
   if (threaded && open.length > 0 && firstTry < timeout) {
     const threads = Math.min(availableParallelism(), open.length, Math.floor(spare / THREAD_MEMORY_BYTES));
     const memory = memoryFor(threads);
@@ -124,7 +127,7 @@ export async function checkInParallel<S, I, O>(
         const after = (await Promise.race([checkInThread(pool, task, before, signal), overdue])) ?? before;
         const isTimeLeft = performance.now() - start < timeout;
         group.forEach((key, i) => {
-          if (before[i]!.verdict !== 'invalid' || after[i]!.verdict === 'invalid') results[key] = after[i]!;
+          results[key] = betterResult(before[i], after[i]!);
           const { kind, message } = after[i]!.reason ?? {};
           // A single key may have killed the thread, so retry each key of the group separately.
           const isAgain = kind === 'timeout' || (message?.startsWith(THREAD_EXITED) && group.length > 1);
@@ -192,12 +195,14 @@ function reportOverallLimit(
   return { ...result, reason: { ...reason, message: 'the search does not fit in the memory limit' } };
 }
 
-/** Whether a key timed out, or is invalid but still lacks the requested counterexample. */
+/** Whether a key timed out, or is invalid but had no time to finish the requested counterexample. */
 function needsMoreTime(
   { verdict, reason, counterexample }: CheckedPartition,
   { counterexample: wanted }: CheckOptions,
+  wasTimeUp: boolean,
 ): boolean {
-  if (verdict === 'invalid') return wanted === true && counterexample === undefined;
+  if (verdict === 'invalid')
+    return wanted === true && (counterexample === undefined || (wasTimeUp && !counterexample.minimal));
   return reason?.kind === 'timeout';
 }
 

@@ -85,7 +85,7 @@ test.each([kv(), ownedMutex()] as Model<unknown, Input, Output>[])(
           expect(candidates).toEqual(expected.filter((_, i) => label(i) === key));
 
         const { invocation, completion } = all.at(-1)!;
-        expect(operations.find(invocation.index)).toEqual({
+        expect(operations.findAll(new Set([invocation.index])).get(invocation.index)).toEqual({
           ...expected.at(-1),
           invokedAt: invocation.time,
           completedAt: completion?.time ?? null,

@@ -128,9 +128,9 @@ export class RecordedOperations {
   #length = 0;
 
   /** `model` is the sequential specification of a single key. */
-  constructor(reader: InputReader, model: Model<unknown, Input, Output>) {
+  constructor(reader: InputReader, model: Model<unknown, Input, Output>, replay = true) {
     this.#reader = reader;
-    this.recording = new Recording(model, { operations: this, replay: true });
+    this.recording = new Recording(model, { operations: this, replay });
   }
 
   get length(): number {
@@ -195,21 +195,23 @@ export class RecordedOperations {
     return this.#reader.inputOf({ f: this.#functionNames[functionNumber]!, key, value, process });
   }
 
-  /** Returns the operation whose invocation has the index `id`. Takes linear time. */
-  find(id: number): Operation<Input, Output> & OperationTiming {
-    for (let i = 0; i < this.#length; i++) {
+  /** Returns the operations whose invocations have these indexes, by index. Takes linear time. */
+  findAll(ids: ReadonlySet<number>): ReadonlyMap<number, Operation<Input, Output> & OperationTiming> {
+    const found = new Map<number, Operation<Input, Output> & OperationTiming>();
+    for (let i = 0; i < this.#length && found.size < ids.size; i++) {
       const { floats, ints } = this.#chunks[Math.floor(i / CHUNK_CAPACITY)]!;
       const at = i % CHUNK_CAPACITY;
-      if (floats[FLOATS_PER_ROW * at + CALL_COLUMN] !== id) continue;
+      const id = floats[FLOATS_PER_ROW * at + CALL_COLUMN]!;
+      if (!ids.has(id)) continue;
       const completed = floats[FLOATS_PER_ROW * at + COMPLETED_COLUMN]!;
-      return {
+      found.set(id, {
         ...this.at(i),
         invokedAt: floats[FLOATS_PER_ROW * at + INVOKED_COLUMN]!,
         completedAt: Number.isNaN(completed) ? null : completed,
         node: this.#nodes.texts[ints[INTS_PER_ROW * at + NODE_COLUMN]!] ?? null,
-      };
+      });
     }
-    throw new RangeError(`there is no operation ${id}`);
+    return found;
   }
 }
 

@@ -1,5 +1,5 @@
 /** Numbers the states of a model. Two states share a number exactly if the model considers them equal. */
-import type { Model } from 'porcupine-ts';
+import { hashOfContent, sameContent, type Model } from 'porcupine-ts';
 
 export class StateInterner {
   readonly #states: unknown[] = [];
@@ -12,9 +12,9 @@ export class StateInterner {
 
   intern(state: unknown): number {
     const { hash, equal } = this.#model;
-    const areEqual = equal ?? Object.is;
+    const areEqual = equal ?? sameContent;
     // A model with `equal` but no `hash` uses a single bucket.
-    const place = hash ? hash(state) : equal ? 0 : state;
+    const place = hash ? hash(state) : equal ? 0 : hashOfContent(state);
     let bucket = this.#numbersByHash.get(place);
     if (!bucket) this.#numbersByHash.set(place, (bucket = []));
     const existing = bucket.find((number) => areEqual(this.#states[number], state));

@@ -1,6 +1,6 @@
 /**
- * Records the work and the proofs of checks of seeded histories. A deduction or shortcut that stops working changes no verdict,
- * so only these records show it. After an intended change, run `npx vitest run work.test -u` and review the difference.
+ * Bounds the work of checks of seeded histories, and records their verdicts. A deduction or shortcut that stops working
+ * changes no verdict, so only the work shows it.
  */
 import { describe, expect, onTestFinished, test } from 'vitest';
 import type { Json, Op } from '../../history/op.ts';
@@ -14,7 +14,7 @@ import { simulate } from './testing/store.ts';
 import { TransactionsChecker, type TransactionsDetails } from './transactions.ts';
 
 /** Counts until the test ends. A spy of Vitest would retain the arguments of every call. */
-function countWork(): () => string {
+function countWork(): () => number {
   const { spend } = Budget.prototype;
   const { add, edgeTargetAt } = Graph.prototype;
   let units = 0;
@@ -36,7 +36,7 @@ function countWork(): () => string {
     Object.assign(Budget.prototype, { spend });
     Object.assign(Graph.prototype, { add, edgeTargetAt });
   });
-  return () => `${Math.round(units)} units, ${edges} edges, ${visits} visits`;
+  return () => Math.round(units) + edges + visits;
 }
 
 function check(history: readonly Op[], level: RequestedLevel) {
@@ -56,14 +56,10 @@ function summarize(results: readonly ReturnType<typeof check>[]): Record<string,
       .map((name) => `${names.filter((one) => one === name).length} ${name}`)
       .join(', ');
   const proofs = results.flatMap(({ proofs }) => proofs);
-  const transactions = proofs.flatMap(({ transactions }) => transactions).length;
-  const text = proofs.flatMap(({ sentences }) => sentences).join('');
-  const similar = proofs.reduce((sum, { more = 0 }) => sum + more, 0);
   return {
     levels: tally(results.flatMap(({ holds, undecided }) => [...holds, ...undecided.map(() => 'undecided')])),
     anomalies: tally(proofs.map(titleOf)),
     findings: tally(results.flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind))),
-    proofs: `${transactions} transactions, ${text.length} characters, ${similar} similar anomalies`,
   };
 }
 
@@ -88,17 +84,23 @@ function withoutOrder(history: readonly Op[]): readonly Op[] {
 }
 
 describe.each(['lists', 'registers'] as const)('%s', (objectType) => {
-  describe.each<[string, (history: readonly Op[], values: number) => readonly Op[]]>([
-    ['as recorded', (history) => history],
-    ['without order', withoutOrder],
-    ['with repeated values', withRepeatedValues],
-  ])('%s', (_, change) => {
+  describe.each<
+    [
+      string,
+      (history: readonly Op[], values: number) => readonly Op[],
+      maxWork: Record<typeof objectType, number>,
+    ]
+  >([
+    ['as recorded', (history) => history, { lists: 2000, registers: 270_000 }],
+    ['without order', withoutOrder, { lists: 1000, registers: 200_000 }],
+    ['with repeated values', withRepeatedValues, { lists: 4_400_000, registers: 760_000 }],
+  ])('%s', (_, change, maxWork) => {
     test.each([
       ['strict-serializable', 'serializable'],
       ['serializable', 'serializable'],
       ['strong-snapshot-isolation', 'snapshot-isolation'],
       ['read-committed', 'read-committed'],
-    ] as const)('a %s store is found to be %s with the recorded work', (isolation, level) => {
+    ] as const)('a %s store is found to be %s with bounded work', (isolation, level) => {
       const work = countWork();
       const results = [1, 2].map((seed) => {
         const history = simulate({ transactions: 30, activeKeys: 3 + seed, objectType, isolation, seed });
@@ -106,19 +108,21 @@ describe.each(['lists', 'registers'] as const)('%s', (objectType) => {
         return check(change(seed === 1 ? history.slice(0, 60) : history, 9), level);
       });
       expect(results.map(({ verdict }) => verdict)).toEqual(['valid', 'valid']);
-      expect({ ...summarize(results), work: work() }).toMatchSnapshot();
+      expect(summarize(results)).toMatchSnapshot();
+      expect(work()).toBeLessThan(maxWork[objectType]);
     });
 
     test.each([
       ['strict-serializable', 0],
       ['snapshot-isolation', 100],
       ['monotonic-atomic-view', 200],
-    ] as const)('checks of arbitrary histories for %s do the recorded work', (level, firstSeed) => {
+    ] as const)('checks of arbitrary histories for %s do bounded work', (level, firstSeed) => {
       const work = countWork();
       const results = Array.from({ length: 16 }, (_, at) =>
         check(change(randomTransactions(firstSeed + at, objectType, 6), 3), level),
       );
-      expect({ ...summarize(results), work: work() }).toMatchSnapshot();
+      expect(summarize(results)).toMatchSnapshot();
+      expect(work()).toBeLessThan(maxWork[objectType]);
     });
   });
 

@@ -11,9 +11,12 @@ import { Pairing } from '../pairing.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { MissingRejections } from './missing-rejections.ts';
 import { describeOperation, isUserModel, ModelError, type UserModel } from './user-model.ts';
+import { EqualAdvice } from './equal-advice.ts';
 
 /** Operations sampled for each function. */
 const SAMPLE_SIZE = 50;
+/** A slow model gets a smaller sample: as much as fits in this share of the timeout. */
+const PROBE_TIME_SHARE = 0.25;
 
 interface SampledOperation {
   readonly input: Input;
@@ -21,14 +24,21 @@ interface SampledOperation {
 }
 
 /** Returns `checker` itself for a built-in model. */
-export function wrapWithModelAudit(name: string, model: Model | undefined, checker: Checker): Checker {
-  return isUserModel(model) ? new ModelAuditChecker(name, model, checker) : checker;
+export function wrapWithModelAudit(
+  name: string,
+  model: Model | undefined,
+  checker: Checker,
+  timeout = Infinity,
+): Checker {
+  return isUserModel(model) ? new ModelAuditChecker(name, model, checker, timeout) : checker;
 }
 
 class ModelAuditChecker implements Checker {
   readonly #name: string;
   readonly #model: UserModel;
   readonly #checker: Checker;
+  readonly #timeout: number;
+  readonly #equalAdvice: EqualAdvice;
   readonly #reader: OperationReader;
   readonly #pairing = new Pairing();
   readonly #samples: SampledOperation[] = [];
@@ -37,14 +47,19 @@ class ModelAuditChecker implements Checker {
   #error: ModelError | undefined;
   #isMalformed = false;
 
-  constructor(name: string, model: Model & UserModel, checker: Checker) {
+  constructor(name: string, model: Model & UserModel, checker: Checker, timeout: number) {
+    this.#timeout = timeout;
+    this.#equalAdvice = new EqualAdvice(model.source);
     this.#name = name;
     this.#model = model;
     this.#checker = checker;
     this.#reader = new OperationReader(model);
     try {
       this.#missingRejections = new MissingRejections(model.init());
-      model.onStep = this.#missingRejections.observe;
+      model.onStep = (state, input, output, next) => {
+        this.#missingRejections!.observe(state, input, output, next);
+        this.#equalAdvice.observeStep(state);
+      };
     } catch {
       // The search calls `init` again, and reports the exception.
     }
@@ -53,6 +68,7 @@ class ModelAuditChecker implements Checker {
 
   push(op: Op): void {
     if (this.#error) return;
+    if (op.type === 'invoke') this.#equalAdvice.countOperation();
     try {
       this.#checker.push(op);
     } catch (error) {
@@ -79,9 +95,16 @@ class ModelAuditChecker implements Checker {
     // A verdict that the search reached despite an exception, such as one in describeState(), still holds.
     if (result === undefined || (error !== undefined && result.verdict === 'unknown'))
       return this.#unknownResult(error!.message);
-    if (result.verdict === 'unknown') return result;
+    if (result.verdict === 'unknown') {
+      const advice = this.#equalAdvice.text;
+      return advice === undefined ? result : { ...result, summary: `${result.summary}; ${advice}` };
+    }
     const subject = `step() of your model "${this.#model.source.name}"`;
-    const { mutationExample, hasRejected, hasForged, substitute } = probeModel(this.#model, this.#samples);
+    const { mutationExample, hasRejected, hasForged, substitute } = probeModel(
+      this.#model,
+      this.#samples,
+      performance.now() + PROBE_TIME_SHARE * this.#timeout,
+    );
     if (mutationExample !== undefined)
       return this.#unknownResult(
         `${subject} modified its state for ${mutationExample}; return a new state instead`,
@@ -127,7 +150,7 @@ interface AuditFindings {
   substitute?: string;
 }
 
-function probeModel(model: UserModel, samples: readonly SampledOperation[]): AuditFindings {
+function probeModel(model: UserModel, samples: readonly SampledOperation[], deadline: number): AuditFindings {
   const findings: AuditFindings = { hasRejected: false, hasForged: false };
   const attempt = (state: unknown, input: Input, output: Output | undefined): unknown => {
     const before = serializeState(state);
@@ -157,7 +180,7 @@ function probeModel(model: UserModel, samples: readonly SampledOperation[]): Aud
     const secondResult = attempt(next, input, output);
     if (typeof secondResult === 'symbol' || secondResult instanceof Promise)
       findings.substitute ??= `${describeState(secondResult)} for ${describeOperation(input, output)}`;
-    if (findings.mutationExample !== undefined) break;
+    if (findings.mutationExample !== undefined || performance.now() > deadline) break;
     state = next;
   }
   model.takeError();

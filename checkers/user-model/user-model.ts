@@ -44,6 +44,8 @@ export function wrapUserModel(originalModel: Model<unknown, never, never> | Mode
       try {
         return call.apply(source, args);
       } catch (cause) {
+        // The deadline passed within a step of a nondeterministic model.
+        if (cause instanceof Error && cause.name === 'OutOfBudget') throw cause;
         const error = new ModelError(errorMessage(source.name, method, args, cause));
         firstError ??= error;
         throw error;

@@ -74,7 +74,7 @@ export interface LinearizableOptions {
 
 export interface Judged {
   readonly verdict: Verdict;
-  /** The verdict, its explanation, a minimal counterexample, and a command that repeats the check. */
+  /** The verdict, its explanation, a counterexample, and a command that repeats the check. */
   readonly message: string;
 }
 
@@ -171,7 +171,12 @@ async function checkOps(
       historyJudgeOptions(interpretation, undefined, checkRequest.timeout, checkRequest.ownModel),
     );
     const translatedOps = translateOps(ops, readOptions?.translation);
-    const linearizable = { ...judgeOptions.linearizable, memory: checkRequest.memory, explain };
+    const linearizable = {
+      ...judgeOptions.linearizable,
+      memory: checkRequest.memory,
+      explain,
+      longest: explain,
+    };
     const judgement = new RunningCheck({ ...judgeOptions, linearizable });
     for (const op of translatedOps) judgement.push(op);
     const { verdict, checks, ops: operations } = await judgement.finish();

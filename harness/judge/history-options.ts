@@ -71,6 +71,7 @@ function translationSettingsOf(
     hasLateArguments,
     readsHaveValues,
     hasAmounts,
+    echoingUpdates,
     isNilZero,
     nilReads,
   }: Interpretation,
@@ -92,7 +93,9 @@ function translationSettingsOf(
     keys:
       keys.value.from === 'value' ? 'in values' : keys.value.from === 'steps' ? 'in steps' : 'as they are',
     hasLateArguments,
-    convertOp: [failedCasConversion(failedCas.value), nil, words].reduce(chainConversions),
+    convertOp: [failedCasConversion(failedCas.value), nil, echoConversion(echoingUpdates), words].reduce(
+      chainConversions,
+    ),
     problemOf:
       !isOwn && model !== undefined && Object.hasOwn(MODELS, name) ? unsupportedOpDetector(name) : undefined,
   };
@@ -110,6 +113,19 @@ function dropReadArgument(op: Op): Op {
   if (op.type !== 'invoke' || op.value === undefined || (op.f !== 'read' && op.f !== 'get')) return op;
   const { value: _, ...rest } = op;
   return rest;
+}
+
+/** Returns the conversion that removes a repeated argument from the completions of `functions`. */
+function echoConversion(functions: readonly string[]): OpConversion | undefined {
+  if (functions.length === 0) return undefined;
+  const argumentsByProcess = new Map<Op['process'], Op['value']>();
+  return (op) => {
+    if (!functions.includes(op.f)) return op;
+    const { value, ...rest } = op;
+    if (op.type !== 'invoke') return value === argumentsByProcess.get(op.process) ? rest : op;
+    argumentsByProcess.set(op.process, value);
+    return op;
+  };
 }
 
 /** Returns the conversion that applies `--failed-cas`, if one is needed. */

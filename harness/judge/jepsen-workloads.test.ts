@@ -89,8 +89,29 @@ describe('counters', () => {
     ['increments with amounts', ['0 increment 3', '0 decrement 1', '0 read nil -> 2'], /^valid/],
     ['results that are new values', ['0 inc nil -> 1', '0 inc nil -> 2'], /^valid.*atomic-counter/],
     ['results that are old values', ['0 inc nil -> 0', '0 inc nil -> 1'], /^valid/],
+    [
+      'a repeated result that equals the argument',
+      ['0 add 1 -> 1', '0 add 1 -> 1'],
+      /^invalid/,
+      { model: 'atomic-counter' },
+    ],
+    [
+      'a wrong result that equals the argument',
+      ['0 add 1 -> 1', '0 add 1 -> 2', '0 add 1 -> 1'],
+      /^invalid/,
+      { model: 'counter' },
+    ],
+    [
+      'one function that repeats its argument',
+      ['0 inc nil -> 1', '0 add 5 -> 5', '0 inc nil -> 7'],
+      /^valid/,
+    ],
     ['a repeated result', ['0 add 5 -> 15', '0 add 5 -> 15'], /^invalid/, { model: 'counter', init: 10 }],
   ]);
+  test('increments whose results are maps are not taken for one counter', async () => {
+    const history = ednHistory('0 inc 0 -> {0 1}', '0 inc 1 -> {1 1}', '1 read nil -> {0 1, 1 1}');
+    expect(await checkText(history, {}).catch(String)).toMatch(/cannot tell which model.*maps as results/);
+  });
   test("a counter history in Jepsen's history.txt format is checked", async () => {
     const history = (last: number): string =>
       toTextFormat(ednHistory(...adds, '1 read nil -> 0', '0 read nil -> -3', `1 read nil -> ${last}`));
@@ -163,6 +184,22 @@ describe('kafka', () => {
     [
       'polls in order',
       ['2 crash nil | info', '1 assign [7]', ...sends, poll('[0 :a]'), poll('[2 :b]')],
+      /^valid/,
+    ],
+    [
+      'a send that goes back',
+      [
+        ...[
+          [5, 1],
+          [3, 2],
+        ].map(([offset, value]) => `0 send [[:send 7 ${value}]] -> [[:send 7 [${offset} ${value}]]]`),
+        poll('[3 2] [5 1]'),
+      ],
+      /^invalid.*got offset 3/s,
+    ],
+    [
+      'sends to two keys',
+      ['0 txn [[:send 7 1] [:send 8 2]] -> [[:send 7 [5 1]] [:send 8 [3 2]]]', poll('[5 1]')],
       /^valid/,
     ],
     ['a lost message', ['1 assign [7]', ...sends, poll('[2 :b]')], /^invalid.*lost: :a/s],

@@ -73,7 +73,7 @@ export async function judgePreparedHistory(
       const hinted = await judge(preparedHistory.history, {
         ...recheckOptions,
         ...supervised(() => {}),
-        linearizable: { ...linearizable, explain: false },
+        linearizable: { ...linearizable, explain: false, longest: false },
       });
       return hinted.verdict;
     });

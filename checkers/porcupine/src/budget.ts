@@ -22,8 +22,9 @@ export class Budget {
   readonly #options: CheckOptions;
   readonly #deadline: number;
   readonly #onClockRead: (now: number) => void;
-  #ticks = 0;
-  #ticksLeft: number;
+  /** Shared with all sub-budgets, so that their work also counts against this budget. */
+  #meter = { work: 0, nextClockRead: TICKS_PER_CLOCK_READ };
+  readonly #maxWork: number;
   #areLimitsDisabled = false;
 
   /** `ticks` limits the units of work. `onLook` is called with the current time on each budget check. */
@@ -35,19 +36,33 @@ export class Budget {
   ) {
     this.#options = options;
     this.#deadline = deadline;
-    this.#ticksLeft = ticks;
+    this.#maxWork = ticks;
     this.#onClockRead = onLook;
   }
 
   /** Returns a sub-budget limited to `ticks` units of work, for a task that may fail without harm. */
   subBudgetByWork(ticks: number): Budget {
-    return new Budget(this.#options, this.#deadline, ticks, this.#onClockRead);
+    return this.#subBudget(this.#deadline, Math.min(this.work + ticks, this.#maxWork));
   }
 
   /** Returns a sub-budget limited to `ms` milliseconds. */
   subBudgetByTime(ms: number): Budget {
-    const deadline = Math.min(performance.now() + ms, this.#deadline);
-    return new Budget(this.#options, deadline, Infinity, this.#onClockRead);
+    return this.#subBudget(Math.min(performance.now() + ms, this.#deadline), this.#maxWork);
+  }
+
+  #subBudget(deadline: number, maxWork: number): Budget {
+    const budget = new Budget(this.#options, deadline, maxWork, this.#onClockRead);
+    budget.#meter = this.#meter;
+    return budget;
+  }
+
+  /** The units of work that the whole check has done so far. */
+  get work(): number {
+    return this.#meter.work;
+  }
+
+  get isSpent(): boolean {
+    return this.work > this.#maxWork || this.isPastDeadline || this.#options.signal?.aborted === true;
   }
 
   /** Remaining time in ms. */
@@ -61,18 +76,20 @@ export class Budget {
 
   /** Counts one unit of work: a branch, a model step or an operation read. */
   tick(): void {
-    if (++this.#ticks < TICKS_PER_CLOCK_READ) return;
-    this.#ticks = 0;
-    this.#ticksLeft -= TICKS_PER_CLOCK_READ;
-    this.checkLimits();
+    this.spend(1);
+  }
+
+  /** Call before a step of the model. A step can take any time, so no count of steps can stand in for the clock. */
+  checkDeadline(): void {
+    if (this.#deadline !== Infinity && this.isPastDeadline) this.checkLimits();
   }
 
   /** Counts several units at once, for work that is too cheap to count individually. */
   spend(units: number): void {
-    this.#ticks += units;
-    if (this.#ticks < TICKS_PER_CLOCK_READ) return;
-    this.#ticksLeft -= this.#ticks;
-    this.#ticks = 0;
+    const meter = this.#meter;
+    meter.work += units;
+    if (meter.work < meter.nextClockRead) return;
+    meter.nextClockRead = meter.work + TICKS_PER_CLOCK_READ;
     this.checkLimits();
   }
 
@@ -81,12 +98,16 @@ export class Budget {
     this.#areLimitsDisabled = true;
   }
 
+  get areLimitsDisabled(): boolean {
+    return this.#areLimitsDisabled;
+  }
+
   checkLimits(): void {
     if (this.#areLimitsDisabled) return;
     if (this.#options.signal?.aborted) throw new OutOfBudget('aborted', 'the check was aborted');
     const now = performance.now();
     this.#onClockRead(now);
-    if (this.#ticksLeft < 0 || now > this.#deadline) {
+    if (this.work > this.#maxWork || now > this.#deadline) {
       throw new OutOfBudget('timeout', `no verdict within ${this.#options.timeout} ms`);
     }
   }
@@ -98,4 +119,22 @@ export class Budget {
       throw new OutOfBudget('memory', `the search needs more than ${Math.round(maxBytes / 2 ** 20)} MiB`);
     }
   }
+}
+
+let currentBudget: Budget | undefined;
+
+/** Runs `task`, during which `checkCurrentDeadline` refers to `budget`. */
+export function withCurrentBudget<T>(budget: Budget, task: () => T): T {
+  const outer = currentBudget;
+  currentBudget = budget;
+  try {
+    return task();
+  } finally {
+    currentBudget = outer;
+  }
+}
+
+/** Like `Budget.checkDeadline`, for public functions that take no budget. Does nothing outside a check. */
+export function checkCurrentDeadline(): void {
+  currentBudget?.checkDeadline();
 }

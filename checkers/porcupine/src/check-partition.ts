@@ -1,6 +1,6 @@
 /** Checks one partition, verifies the witness of a valid one, and explains an invalid or undecided one. */
 import type { AlgorithmResult, Progress, HistoryOrUndecided } from './algorithm.ts';
-import { Budget, OutOfBudget } from './budget.ts';
+import { Budget, OutOfBudget, withCurrentBudget } from './budget.ts';
 import { algorithmsForSubhistory, chooseAlgorithms } from './choose.ts';
 import { costliestOperations } from './costly.ts';
 import { isUnknown } from './jit/compile.ts';
@@ -16,6 +16,11 @@ import type { LazyPartition } from './split.ts';
 import { verifyRowLinearization } from './verify-rows.ts';
 import { verificationErrors, verifyWitness } from './verify.ts';
 import { wrongHintReason, historyFromRows } from './zones/history.ts';
+import { adviceOnEqual, hashOfIdentity } from './structures/content.ts';
+
+/** Work budget of the search that compares states by identity. */
+const IDENTITY_TICKS_PER_OPERATION = 20;
+const IDENTITY_BASE_TICKS = 2000;
 
 export function checkPartition<S, I, O>(
   model: Model<S, I, O>,
@@ -25,7 +30,36 @@ export function checkPartition<S, I, O>(
   budget: Budget,
   scratch: ScratchArena,
 ): CheckedPartition {
+  return withCurrentBudget(budget, () => {
+    const result = decidePartition(model, part, rows, options, budget, scratch);
+    if (model.equal || model.effect || (result.verdict !== 'invalid' && result.reason?.kind !== 'internal'))
+      return result;
+    // A model may tell apart objects with the same content, such as two constants `{}`. A verified linearization
+    // outranks the search that merged them.
+    const byIdentity: Model<S, I, O> = {
+      name: model.name,
+      init: () => model.init(),
+      step: (state, input, output) => model.step(state, input, output),
+      equal: Object.is,
+      hash: hashOfIdentity,
+    };
+    const allowed = budget.subBudgetByWork(IDENTITY_BASE_TICKS + IDENTITY_TICKS_PER_OPERATION * part.length);
+    const verdictOnly = { ...options, longest: false, counterexample: false };
+    const second = decidePartition(byIdentity, part, undefined, verdictOnly, allowed, scratch);
+    return second.verdict === 'valid' ? second : result;
+  });
+}
+
+function decidePartition<S, I, O>(
+  model: Model<S, I, O>,
+  part: LazyPartition<I, O>,
+  rows: Rows<S, I, O> | undefined,
+  options: CheckOptions,
+  budget: Budget,
+  scratch: ScratchArena,
+): CheckedPartition {
   const start = performance.now();
+  const workBefore = budget.work;
   const read = rows && ((): HistoryOrUndecided<S, I, O> => historyFromRows(rows, model, part, scratch));
   const decision = new FirstToDecide(chooseAlgorithms(options.algorithm), model, part, budget, read);
   // Avoid `{ ...about, ...more }`: each object would get its own hidden class, and there may be a million objects.
@@ -51,7 +85,10 @@ export function checkPartition<S, I, O>(
       }
       case 'invalid': {
         if (options.longest === false && !options.counterexample) return result({ verdict: 'invalid' });
-        return result(whyInvalid(model, part.operations, decision, answer.suspects ?? [], options, budget));
+        const work = budget.work - workBefore;
+        return result(
+          whyInvalid(model, part.operations, decision, answer.suspects ?? [], options, budget, work),
+        );
       }
       case 'undecided': {
         const reason = buildUnknownReason('inapplicable', answer.why, model, part, NO_PROGRESS);
@@ -62,11 +99,21 @@ export function checkPartition<S, I, O>(
     if (error instanceof OutOfBudget) {
       budget.disableLimits();
       const progress = decision.progress();
-      const reason = buildUnknownReason(error.kind, error.message, model, part, progress);
+      const advice = model.equal || error.kind === 'aborted' ? undefined : adviceOnInitialState(model);
+      const message = advice === undefined ? error.message : `${error.message}\n${advice}`;
+      const reason = buildUnknownReason(error.kind, message, model, part, progress);
       return result({ verdict: 'unknown', reason, longest: progress.longestLinearization });
     }
     const message = error instanceof Error ? (error.stack ?? error.message) : String(error);
     return result(internalErrorResult(model, part, message));
+  }
+}
+
+function adviceOnInitialState(model: Pick<Model, 'init'>): string | undefined {
+  try {
+    return adviceOnEqual(model.init());
+  } catch {
+    return undefined; // A check with more time reports the model's error.
   }
 }
 
@@ -112,19 +159,23 @@ function whyInvalid<S, I, O>(
   suspects: readonly number[],
   options: CheckOptions,
   budget: Budget,
+  verdictWork: number,
 ): Pick<CheckedPartition, 'longest' | 'blocked' | 'counterexample'> & { verdict: 'invalid' } {
   let progress = NO_PROGRESS;
   try {
     progress = decision.progress();
     const choices = algorithmsForSubhistory(decision.chosenAlgorithm);
-    const decide = (prefix: readonly Operation<I, O>[]): AlgorithmResult =>
-      new FirstToDecide(choices, model, { operations: prefix }, budget).run();
+    const decide = (prefix: readonly Operation<I, O>[], allowed: Budget): AlgorithmResult =>
+      new FirstToDecide(choices, model, { operations: prefix }, allowed).run();
     const violation = firstViolation(model, operations, progress, suspects, decide, budget);
+    const lacksSupplier = decision.chosenAlgorithm.name === 'jit' && violation.suspects.length > 0;
     return {
       verdict: 'invalid',
       longest: violation.longestLinearization,
       blocked: violation.blockedOperation.id,
-      ...(options.counterexample && { counterexample: buildCounterexample(model, violation, budget) }),
+      ...(options.counterexample && {
+        counterexample: buildCounterexample(model, { ...violation, lacksSupplier }, budget, verdictWork),
+      }),
     };
   } catch (error) {
     if (!(error instanceof OutOfBudget)) throw error;

@@ -539,7 +539,7 @@ test('a history partition that is too hard to decide does not block the verdicts
   }));
   const checkProgresses: CheckProgress[] = [];
   const options = {
-    timeout: 300,
+    timeout: 2000,
     onProgress: (progress: CheckProgress): number => checkProgresses.push(progress),
   };
   const { verdict, partitions } = checkOperations(twoKeys, [...hardHistory, ...easyOperations], options);

@@ -151,8 +151,7 @@ function checkWithScratch<S, I, O>(
     const part = partitions[i]!;
     progress.label = part.label;
     const result = checkPartition(model, part, rowsOfPart(i), options, share, scratch);
-    // Keep an `invalid` verdict, even if a retry of the partition runs out of time before finding the violation again.
-    if (results[i]?.verdict !== 'invalid' || result.verdict === 'invalid') results[i] = result;
+    results[i] = betterResult(results[i], result);
     if (hasTimedOut(result, options) && share.isPastDeadline) return 'late';
     progress.decidedCount++;
     return options.exhaustive === false && result.verdict === 'invalid' ? 'enough' : 'decided';
@@ -168,11 +167,22 @@ function checkWithScratch<S, I, O>(
   };
 }
 
-/** Returns whether the partition timed out before its verdict, or its requested counterexample, was found. */
+/** Chooses between two checks of a partition. A retry may run out of time before it gets as far as the first attempt. */
+export function betterResult(first: CheckedPartition | undefined, retry: CheckedPartition): CheckedPartition {
+  if (first?.verdict !== 'invalid') return retry;
+  const sizeOf = ({ counterexample }: CheckedPartition): number =>
+    counterexample?.operations.filter(({ needed }) => needed).length ?? Infinity;
+  return retry.verdict === 'invalid' && sizeOf(retry) <= sizeOf(first) ? retry : first;
+}
+
+/** Returns whether more time could give the partition a verdict, or a smaller counterexample. */
 function hasTimedOut({ verdict, reason, counterexample }: CheckedPartition, options: CheckOptions): boolean {
-  if (verdict === 'invalid') return options.counterexample === true && counterexample === undefined;
+  if (verdict === 'invalid') return options.counterexample === true && counterexample?.minimal !== true;
   return reason?.kind === 'timeout';
 }
+
+/** Writing a row tests the declared effect with the model's `step`, which may be slow. */
+const ROWS_PER_CLOCK_READ = 16;
 
 /**
  * Makes the first pass over all operations: validates them if still necessary and, if `isAsked`, writes them to numeric
@@ -195,6 +205,7 @@ function validateAndBuildRows<S, I, O>(
     if (!rows || partition >= rows.length) return;
     try {
       budget.tick();
+      if (budget.work % ROWS_PER_CLOCK_READ === 0) budget.checkDeadline();
       rows[partition]!.write(operation);
     } catch (error) {
       if (!(error instanceof OutOfBudget)) throw error;

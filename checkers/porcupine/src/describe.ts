@@ -5,3 +5,18 @@ import type { Model } from './model.ts';
 export function describeOperation<S, I, O>(model: Model<S, I, O>, input: I, output: O | undefined): string {
   return model.describeOperation?.(input, output) ?? JSON.stringify([input, output ?? '?']);
 }
+
+/** Defaults to JSON, in which a `Map` or `Set` appears as the list of its entries. */
+export function describeState<S>(model: Pick<Model<S>, 'describeState'>, state: S): string {
+  if (model.describeState) return model.describeState(state);
+  try {
+    return JSON.stringify(state, toJsonValue) ?? String(state);
+  } catch {
+    return 'a circular state';
+  }
+}
+
+function toJsonValue(_: string, value: unknown): unknown {
+  if (value instanceof Map || value instanceof Set) return [...value];
+  return typeof value === 'bigint' ? String(value) : value;
+}

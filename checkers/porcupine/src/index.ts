@@ -1,5 +1,5 @@
 export { MalformedAnnotation, type Annotation } from './annotation.ts';
-export { checkEvents, checkOperations, checkPartitions, checkRecording } from './check.ts';
+export { betterResult, checkEvents, checkOperations, checkPartitions, checkRecording } from './check.ts';
 export { MalformedHistory, type Event } from './events.ts';
 export { ILLEGAL } from './model.ts';
 export type { Effect, Illegal, Model, Operation, Operations, Partition, Verdict } from './model.ts';
@@ -50,8 +50,10 @@ export type {
   CostlyOperation,
   Counterexample,
   FinalConfiguration,
+  InFlightOperation,
   KeptOperation,
   UnknownReason,
 } from './result.ts';
 export { Recording, type RecordingOptions } from './recording.ts';
 export { verifyWitness } from './verify.ts';
+export { adviceOnEqual, hashOfContent, sameContent } from './structures/content.ts';

@@ -21,7 +21,7 @@ export interface Model<S = unknown, I = unknown, O = unknown> {
    * not have returned `output`. An undefined `output` means that the result is unknown, so any result is allowed.
    */
   step(state: S, input: I, output: O | undefined): S | Illegal;
-  /** Compares two states. Defaults to `Object.is`. */
+  /** Compares two states. By default, their content is compared (`structures/content.ts`). */
   equal?(a: S, b: S): boolean;
   /**
    * Hashes a state. Equal states must have equal hashes. With `equal` but no `hash`, states are compared one by one.

@@ -6,6 +6,10 @@
  * both models accept exactly the same orders of operations.
  */
 import { ILLEGAL, type Illegal, type Model } from './model.ts';
+import { checkCurrentDeadline } from './budget.ts';
+import { describeState } from './describe.ts';
+import { scatterHash } from './models/hash.ts';
+import { stateComparer, stateHasher } from './structures/states.ts';
 
 export interface NondeterministicModel<S = unknown, I = unknown, O = unknown> extends Pick<
   Model<S, I, O>,
@@ -28,43 +32,43 @@ export type States<S> = readonly S[];
  * because an operation that leaves every state unchanged can still change the set by ruling states out.
  */
 export function toModel<S, I, O>(model: NondeterministicModel<S, I, O>): Model<States<S>, I, O> {
-  const equal = model.equal?.bind(model) ?? Object.is;
-  const includes = (states: States<S>, state: S): boolean => states.some((other) => equal(other, state));
-  const union = (groups: readonly States<S>[]): States<S> => {
+  const equal = stateComparer(model);
+  const hash = stateHasher(model);
+  // A set can grow without bound, so the deadline is checked for each of its states.
+  const union = (states: States<S>, successors = (state: S): States<S> => [state]): States<S> => {
     const all: S[] = [];
-    for (const group of groups) for (const state of group) if (!includes(all, state)) all.push(state);
+    const buckets = new Map<number, S[]>();
+    for (const state of states) {
+      checkCurrentDeadline();
+      for (const next of successors(state)) {
+        const key = hash(next);
+        const bucket = buckets.get(key);
+        if (bucket?.some((other) => equal(other, next))) continue;
+        if (bucket) bucket.push(next);
+        else buckets.set(key, [next]);
+        all.push(next);
+      }
+    }
     return all;
   };
   return {
     name: model.name,
     init() {
-      const states = union([model.init()]);
+      const states = union(model.init());
       if (states.length === 0) throw new TypeError(`the model ${model.name} has no initial state`);
       return states;
     },
     step(states, input, output): States<S> | Illegal {
-      const next = union(states.map((state) => model.step(state, input, output)));
+      const next = union(states, (state) => model.step(state, input, output));
       return next.length === 0 ? ILLEGAL : next;
     },
     // Neither set has duplicates, so equal size and inclusion imply equality.
-    equal: (a, b) => a.length === b.length && a.every((state) => includes(b, state)),
-    hash: (states) => hashOf(states, model),
+    equal: (a, b) => a.length === b.length && union([...a, ...b]).length === a.length,
+    hash: (states) => states.reduce((sum, state) => (sum + scatterHash(hash(state))) | 0, states.length),
     ...(model.partition && { partition: model.partition.bind(model) }),
     ...(model.describeOperation && { describeOperation: model.describeOperation.bind(model) }),
     describeState: (states) => states.map((state) => describeState(model, state)).join(' or '),
   };
-}
-
-/** Hashes a set of states, independently of their order. */
-function hashOf<S>(states: States<S>, model: Pick<NondeterministicModel<S>, 'hash'>): string {
-  // Without a state hash, size is the only property that equal sets are known to share.
-  if (!model.hash) return String(states.length);
-  const hashes = states.map((state) => String(model.hash?.(state)));
-  return hashes.sort().join();
-}
-
-function describeState<S>(model: Pick<NondeterministicModel<S>, 'describeState'>, state: S): string {
-  return model.describeState?.(state) ?? JSON.stringify(state) ?? String(state);
 }
 
 /**

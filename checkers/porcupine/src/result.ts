@@ -81,7 +81,8 @@ export interface CheckedPartition {
   readonly longest?: readonly number[];
   /**
    * Id of the first completion that no order of operations explains. Set if the partition is invalid, unless the
-   * `longest` option disabled the search or time ran out.
+   * `longest` option disabled the search or time ran out. If the history before a proven violation is too hard to
+   * decide, this is that violation, and there may be an earlier one.
    */
   readonly blocked?: number;
   readonly counterexample?: Counterexample;
@@ -123,6 +124,8 @@ export interface Counterexample {
   readonly operations: readonly KeptOperation[];
   /** The possible states just before the failing completion, each with its pending operations. */
   readonly configurations: readonly FinalConfiguration[];
+  /** The failing operation, and those pending in any of `configurations`. Absent if there are no configurations. */
+  readonly inFlight?: readonly InFlightOperation[];
   /** True when there are more configurations than were kept. */
   readonly more: boolean;
   /** True if no single needed operation can be removed. False if the budget ran out before that was shown. */
@@ -139,6 +142,12 @@ export interface KeptOperation {
   readonly needed: boolean;
   readonly description: string;
 }
+
+export type InFlightOperation = {
+  readonly id: number;
+  /** In the configurations in which it is pending, it is always `illegal`, `changes` some state, or `keeps` them all. */
+  readonly step: 'illegal' | 'keeps' | 'changes';
+};
 
 export type FinalConfiguration = {
   readonly state: string;

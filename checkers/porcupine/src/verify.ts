@@ -1,6 +1,7 @@
 /** Verifies a linearization against the model and real-time order, independently of the search. */
 import { buildIdIndex, UNKNOWN_ID } from './structures/ids.ts';
 import { ILLEGAL, type Model, type Operation } from './model.ts';
+import { checkCurrentDeadline } from './budget.ts';
 
 /**
  * Returns why `order` (ids) is not a linearization of `operations`, or undefined if it is one. In a linearization,
@@ -24,6 +25,7 @@ export function verifyWitness<S, I, O>(
     const { input, output, call, return: end } = operations[place]!;
     calls[i] = call;
     returns[i] = end;
+    checkCurrentDeadline();
     const next = model.step(state, input, output);
     if (next === ILLEGAL) return verificationErrors.illegal(order[i]!);
     state = next;

@@ -5,7 +5,7 @@
 import { getOwnProperty } from '../../../history/json.ts';
 import { FaultLog, isFaultlineFault, type Fault } from '../../../checkers/run/faults.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../../history/op.ts';
-import { canonicalText } from './value.ts';
+import { isSameValue } from './value.ts';
 
 /** An operation on the key: its invocation and its completion, if any. */
 export interface KeyOperation {
@@ -30,8 +30,9 @@ export class ViolationContext {
   readonly #openOperations = new Map<ProcessId, KeyOperation>();
   readonly #faults = new FaultLog();
   readonly #reportedRoles = new Map<string, ReportedRole[]>();
-  /** Maps each value written to other keys to the first such key. */
-  readonly #otherKeyByValue = new Map<string, string>();
+  /** The values written to other keys, and those keys. They are rarely searched, so an index would not pay. */
+  readonly #otherValues: Json[] = [];
+  readonly #otherKeys: string[] = [];
 
   /** `key` is the violated key: '' if ops have no keys, undefined if all keys form one object. */
   constructor(key: string | undefined) {
@@ -62,7 +63,7 @@ export class ViolationContext {
 
   /** Returns another key to which `value` was written, if any. */
   otherKeyWithValue(value: Json): string | undefined {
-    return this.#otherKeyByValue.get(canonicalText(value));
+    return this.#otherKeys[this.#otherValues.findIndex((other) => isSameValue(other, value))];
   }
 
   #recordClientOp(op: Op): void {
@@ -74,6 +75,7 @@ export class ViolationContext {
       this.#openOperations.set(op.process, happening);
       return;
     }
+    if (this.#openOperations.size === 0) return;
     const happening = this.#openOperations.get(op.process);
     this.#openOperations.delete(op.process);
     if (happening !== undefined) happening.completion = op;
@@ -82,8 +84,8 @@ export class ViolationContext {
   #recordWrite({ key = '', value }: Op): void {
     const written = Array.isArray(value) ? (value as readonly Json[])[1] : value;
     if (written === undefined || written === null) return;
-    const name = canonicalText(written);
-    if (!this.#otherKeyByValue.has(name)) this.#otherKeyByValue.set(name, key);
+    this.#otherValues.push(written);
+    this.#otherKeys.push(key);
   }
 
   #recordRole({ node = '', time, value }: Op): void {

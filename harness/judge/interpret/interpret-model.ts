@@ -87,6 +87,11 @@ function inferModel(profile: HistoryProfile, { map = new Map(), init }: UserOpti
       `${AMBIGUOUS_MODEL_MESSAGE} (${listed}): the values read do not resemble the values written; choose a model, such as --model set --map add=${shellWord([...functions.keys()].find(nameOrSynonymNeedsArgument) ?? 'write')} for rows that are read together, or --model register`,
     );
   }
+  if (fits.length === 1 && fits[0] === 'counter' && shapes('resultShapes', 'map')) {
+    throw new AmbiguousHistoryError(
+      `${AMBIGUOUS_MODEL_MESSAGE} (${listed}, with maps as results): a counter returns numbers; record each counter under its own key, or pass a model of your own to assertLinearizable`,
+    );
+  }
   if (fits.length === 1) return fits[0]!;
   const options =
     suggestOptions(profile, map) ??

@@ -129,6 +129,13 @@ function interpretWithoutAliases(
       userOptions.nilReads !== 'unknown' &&
       (userOptions.init ?? 0) === 0 &&
       /counter$|^final-sum$/.test(model?.value ?? checks[0]!),
+    echoingUpdates:
+      model?.value === 'atomic-counter' && model.from === 'history'
+        ? [...profile.functions.keys()]
+            .filter((f) => !profile.functionsReturningNumbers.has(f))
+            .map((f) => names.get(f) ?? f)
+            .filter((f) => f !== 'read')
+        : [],
     hasAmounts:
       model?.value.endsWith('counter') === true &&
       [...profile.functions].some(

@@ -3,7 +3,7 @@
  * reach in as many steps, and why each remaining operation can or cannot come next. An operation is blocked if another
  * remaining one completed before it began, or if the model rejects its result.
  */
-import { ILLEGAL, type Model } from 'porcupine-ts';
+import { ILLEGAL, sameContent, type Model } from 'porcupine-ts';
 import { withoutTags } from '../../../history/notation.ts';
 import type { CounterexampleDetails, OperationDetails } from '../../../checkers/linearizable/linearizable.ts';
 import type { LinearizationOrder, OrderStep } from '../page/data.ts';
@@ -97,7 +97,7 @@ function reachableStates(
   const layers: OrderStep['reachable'][] = [];
   let beginnings: readonly OrderPrefix[] = [{ state: model.init(), remainingOperations: operations }];
   let hasMore = false;
-  const isSame = model.equal?.bind(model) ?? Object.is;
+  const isSame = model.equal?.bind(model) ?? sameContent;
   while (beginnings.length > 0) {
     const states = [...new Set(beginnings.map(({ state }) => describeState(model, state)))];
     layers.push({ states: states.slice(0, MAX_STATES), more: hasMore || states.length > MAX_STATES });

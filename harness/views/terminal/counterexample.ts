@@ -3,14 +3,16 @@
  * are shown as recorded, including those of operations that are only there for context.
  */
 import chalk from 'chalk';
-import type { FinalConfiguration } from 'porcupine-ts';
+import type { FinalConfiguration, InFlightOperation } from 'porcupine-ts';
 import type { KeyDetails, OperationDetails } from '../../../checkers/linearizable/linearizable.ts';
 import { printableLine } from '../../../platform/text/printable.ts';
 import { formatWithCommas, elideMiddle } from '../../../platform/text/text.ts';
 import { UNLIMITED_SIZE, wrapText } from './terminal-size.ts';
 
 /** Limits on what is printed. The verdict's JSON has the full counterexample. */
-const MAX_OPERATIONS = 25;
+const MAX_OPERATIONS = 12;
+/** Of a longer counterexample, only this many operations around the failing one are shown. */
+const MAX_OPERATIONS_AT_PLACE = 7;
 const MAX_CONFIGURATIONS = 5;
 const ROWS_FOR_STATES = 30;
 const COLUMNS_FOR_REMARKS = 100;
@@ -52,7 +54,19 @@ export function counterexampleLines(
   const needed = keptOperations.filter(isNeededForViolation).length;
   const sorted = [...keptOperations].sort((a, b) => a.invoke - b.invoke);
   const distinct = collapseIdenticalOperations(sorted);
-  const shownOperations = distinct.slice(-MAX_OPERATIONS);
+  const object = Object.hasOwn(OBJECT_NOUNS, model) ? OBJECT_NOUNS[model]! : 'object';
+  if (distinct.length > MAX_OPERATIONS) {
+    const heading = `The proof takes ${formatWithCommas(sorted.length)} of the ${formatWithCommas(operations)} operations${keyPhrase(key, keptOperations, model)}. Every order of them fails by this point:`;
+    return [
+      ...wrapText(heading, columns),
+      ...placeLines(sorted, counterexample),
+      ...stateLines(
+        counterexample,
+        `In those orders, when op ${counterexample.blocked} completed, the ${object}`,
+      ),
+    ];
+  }
+  const contextRemark = columns < COLUMNS_FOR_REMARKS ? 'context' : 'context only';
   const collapsedCount = sorted.length - distinct.length;
   const sufficiencyText = needed === 1 ? 'is enough to show it' : 'are enough to show it';
   const size = !counterexample.minimal
@@ -67,20 +81,60 @@ export function counterexampleLines(
         : `${formatWithCommas(keptOperations.length)} of the ${formatWithCommas(operations)} operations${keyPhrase(key, keptOperations, model)} are enough to show it; the proof needs ${formatWithCommas(needed)}, and the rest give context:`,
       columns,
     ),
-    ...(distinct.length > shownOperations.length
-      ? [
-          chalk.dim(
-            `  … ${formatWithCommas(distinct.length - shownOperations.length)} earlier ones, in the verdict's JSON`,
-          ),
-        ]
-      : []),
-    ...operationTable(shownOperations, counterexample.blocked, columns),
+    ...operationTable(distinct, counterexample.blocked, (op) => [
+      formatInterval(op),
+      printableLine(op.node ?? ''),
+      isNeededForViolation(op) ? '' : chalk.dim(contextRemark),
+    ]),
     ...(collapsedCount > 0
       ? [chalk.dim(`  … and ${formatWithCommas(collapsedCount)} more like these, in the verdict's JSON`)]
       : []),
     // Omit the list of states on a small screen, where it would push the verdict out of view.
     ...(needed > 1 && rows >= ROWS_FOR_STATES
-      ? stateLines(counterexample, Object.hasOwn(OBJECT_NOUNS, model) ? OBJECT_NOUNS[model]! : 'object')
+      ? stateLines(
+          counterexample,
+          `After only these operations, when op ${counterexample.blocked} completed, the ${object}`,
+        )
+      : []),
+  ];
+}
+
+const IN_FLIGHT_REMARKS: { readonly [step in InFlightOperation['step']]: string } = {
+  illegal: 'in flight; cannot come next',
+  keeps: 'in flight; changes nothing',
+  changes: 'in flight; placing it first does not help',
+};
+
+/** Lists the failing operation, the latest ones in flight with the reason why they do not help, and the last completed. */
+function placeLines(
+  sorted: readonly OperationDetails[],
+  { blocked, inFlight = [] }: NonNullable<KeyDetails['counterexample']>,
+): readonly string[] {
+  const steps = new Map(inFlight.map(({ id, step }) => [id, step]));
+  const others = sorted.filter(({ invoke }) => invoke !== blocked);
+  const completed = others
+    .filter(({ outcome }) => outcome === 'known')
+    .sort((a, b) => a.complete! - b.complete!);
+  const open = others
+    .filter(({ outcome }) => outcome === 'unknown')
+    .sort((a, b) => Number(steps.has(a.invoke)) - Number(steps.has(b.invoke)));
+  const shown = new Set([...completed, ...open].slice(1 - MAX_OPERATIONS_AT_PLACE));
+  const remarkOn = ({ invoke, outcome }: OperationDetails): string => {
+    const step = steps.get(invoke);
+    if (invoke === blocked)
+      return step === 'illegal' ? 'its result fits no state below' : 'its result fits no order';
+    if (outcome === 'known') return 'already completed';
+    return step === undefined ? 'in flight' : IN_FLIGHT_REMARKS[step];
+  };
+  const hiddenCount = open.filter((op) => !shown.has(op)).length;
+  return [
+    ...operationTable(
+      sorted.filter((op) => shown.has(op) || op.invoke === blocked),
+      blocked,
+      (op) => [...(sorted[0]!.node === null ? [] : [printableLine(op.node ?? '')]), remarkOn(op)],
+    ),
+    ...(hiddenCount > 0
+      ? [chalk.dim(`  … and ${formatWithCommas(hiddenCount)} more in flight, in the verdict's JSON`)]
       : []),
   ];
 }
@@ -117,15 +171,17 @@ function keyPhrase(key: string, keptOperations: readonly OperationDetails[], mod
 
 /** Lists the states that the object could have had after only these operations. */
 function stateLines(
-  { configurations, more, blocked }: NonNullable<KeyDetails['counterexample']>,
-  object: string,
+  { configurations, more }: NonNullable<KeyDetails['counterexample']>,
+  subject: string,
 ): readonly string[] {
-  // Remove duplicates, because different linearizations can give the same line.
-  const lines = [...new Set(configurations.map(configurationLine))];
+  // Remove duplicates, because different linearizations can give the same state.
+  const lines = configurations
+    .filter(({ state }, at) => configurations.findIndex((one) => one.state === state) === at)
+    .map(configurationLine);
   if (lines.length === 0) return [];
   return [
     '',
-    `After only these operations, when op ${blocked} completed, the ${object} could only have been:`,
+    `${subject} could only have been:`,
     ...lines.slice(0, MAX_CONFIGURATIONS),
     ...(more || lines.length > MAX_CONFIGURATIONS ? [chalk.dim("  … and more, in the verdict's JSON")] : []),
   ];
@@ -145,17 +201,14 @@ function isNeededForViolation({ needed, outcome }: OperationDetails): boolean {
 function operationTable(
   operations: readonly OperationDetails[],
   blocked: number,
-  columns: number,
+  lastCells: (operation: OperationDetails) => readonly string[],
 ): readonly string[] {
-  const remark = columns < COLUMNS_FOR_REMARKS ? 'context' : 'context only';
   const rows = operations.map((op) => [
     op.invoke === blocked ? chalk.red('✗') : ' ',
     `op ${op.invoke}`,
     `process ${op.process}`,
     printableLine(elideMiddle(op.description)),
-    formatInterval(op),
-    op.node === null ? '' : printableLine(op.node),
-    isNeededForViolation(op) ? '' : chalk.dim(remark),
+    ...lastCells(op),
   ]);
   const widths = rows.reduce<number[]>(
     (widths, row) => row.map((cell, i) => Math.max(widths[i] ?? 0, visibleLength(cell))),

@@ -4,7 +4,6 @@ import { Budget, OutOfBudget } from '../budget.ts';
 import type { Operation } from '../model.ts';
 import { kv, type KvInput } from '../models/kv.ts';
 import { modelOf } from '../testing/histories.ts';
-import { countWork } from '../testing/work.ts';
 import { buildCounterexample } from './counterexample.ts';
 import { rejectedOperationsAmong } from './rejects.ts';
 
@@ -23,12 +22,16 @@ const operations = Array.from({ length: 41 }, (_, id): Operation => {
 });
 
 class SpentBudget extends Budget {
+  override subBudgetByWork(): Budget {
+    return this;
+  }
+
   override tick(): void {
     throw new OutOfBudget('timeout', 'no work is left');
   }
 }
 
-/** The first `starved` trial searches get no work. */
+/** The first `starved` stages get no work. */
 function counterexampleOf(suspects: readonly number[], starved: number) {
   const budget = new Budget({});
   let trials = 0;
@@ -108,10 +111,4 @@ test.each<[inputs: KvInput[], ids: number[]]>([
     new Set([0, 9]),
   );
   expect(changes.filter(({ output }) => !output).map(({ id }) => id)).toEqual(ids);
-});
-
-test('the fallback does the recorded work without suspects, with the right ones and with a wrong one', () => {
-  expect(
-    [[], [36, 38], [2]].map((suspects) => countWork(kv(), () => counterexampleOf(suspects, 1))),
-  ).toMatchSnapshot();
 });

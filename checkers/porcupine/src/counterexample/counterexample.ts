@@ -1,58 +1,47 @@
 /**
- * Reduces an invalid history to a part that shows the violation. See `minimal.ts` for the main method.
- *
- * If the history is too large for that method, it is *weakened* by steps that preserve every linearization. So if the
- * weakened history is invalid, the original is invalid too. The steps are:
- * - Drop operations called after the first unexplainable completion, and give an unknown outcome to operations that
- *   return after it. A prefix of a linearizable history is linearizable.
- * - Drop an operation that does not change the state.
- * - Replace a known outcome with an unknown outcome.
- * - Drop an operation of unknown outcome that is never observed (see `compile`).
- *
- * A weakened operation that could not be dropped gets its outcome back, for readability. Adding information to an
- * invalid history leaves it invalid, provided that the operations it then observes are present too.
- *
- * Each step makes more histories linearizable, never fewer. So an operation that cannot be dropped now cannot be
- * dropped after others were. The exception is an observed operation, which may be droppable once its observers are
- * gone.
+ * Reduces an invalid history to a part that shows the violation (`minimal.ts`, or else `weaken.ts`), and describes the
+ * place at which every order of that part fails. The work is limited in proportion to that of the verdict.
  */
 import { OutOfBudget, type Budget } from '../budget.ts';
-import { minimalCounterexample, type MinimalCounterexample } from './minimal.ts';
-import { describeOperation } from '../describe.ts';
+import { minimalCounterexample } from './minimal.ts';
+import { describeOperation, describeState } from '../describe.ts';
 import { compile, isUnknown, keptOperations, type CompiledProblem } from '../jit/compile.ts';
 import type { Model, Operation } from '../model.ts';
-import { reducedHistory } from './observed.ts';
-import { makeOutcomeUnknown, type FirstViolation } from './prefix.ts';
-import type { Counterexample, FinalConfiguration, KeptOperation } from '../result.ts';
+import { CounterexampleShrinker } from './weaken.ts';
+import { NO_STATE } from '../jit/classes.ts';
+import type { FirstViolation } from './prefix.ts';
+import type { Counterexample, FinalConfiguration, InFlightOperation, KeptOperation } from '../result.ts';
 import { Search } from '../jit/search.ts';
 import { linearize } from '../jit/witness.ts';
 
-/**
- * Work budget of one trial search: an amount per operation plus a fixed amount. A trial that exceeds the budget counts
- * as not having found a violation.
- */
-const TICKS_PER_OPERATION = 50;
+/** Work budget of each method of reduction: a fixed amount, an amount per operation, and a multiple of the verdict's work. */
 const BASE_TICKS = 200_000;
+const TICKS_PER_OPERATION = 50;
+const VERDICT_WORK_FACTOR = 2;
+/** Each configuration lists a whole linearization, so a long counterexample gets only a few. */
+const LONG_COUNTEREXAMPLE = 5000;
+const FEW_CONFIGURATIONS = 8;
 /** Work budget of the confirming search, which has no hints and may have to try every order of the operations. */
 const TICKS_TO_CONFIRM = 500_000;
 
-/** A search and its compiled input. */
-interface CompiledSearch<S, I, O> {
-  readonly compiledProblem: CompiledProblem<S, I, O>;
-  readonly search: Search;
-}
+type FinalPlace = Pick<Counterexample, 'configurations' | 'more' | 'inFlight'>;
+
+const UNKNOWN_PLACE: FinalPlace = { configurations: [], more: true };
 
 /** Thrown if a search finds a linearization of a supposed counterexample. */
 class NoCounterexample extends Error {}
 
-/** Builds a counterexample. Does not throw if the budget runs out. */
+/** `verdictWork` is the work that it took to find the history invalid. Does not throw if the budget runs out. */
 export function buildCounterexample<S, I, O>(
   model: Model<S, I, O>,
   violation: FirstViolation<I, O>,
   budget: Budget,
+  verdictWork = 0,
 ): Counterexample {
+  const extraWork = TICKS_PER_OPERATION * violation.operations.length + VERDICT_WORK_FACTOR * verdictWork;
+  const reductionBudget = (): Budget => budget.subBudgetByWork(BASE_TICKS + extraWork);
   const blocked = violation.blockedOperation.id;
-  const minimalResult = tryMinimizeCounterexample(model, violation, budget);
+  const minimalResult = minimalCounterexample(model, violation, reductionBudget());
   if (minimalResult !== undefined) {
     const { neededOperations, otherOperations, isMinimal } = minimalResult;
     try {
@@ -63,6 +52,7 @@ export function buildCounterexample<S, I, O>(
         blocked,
         isMinimal,
         budget,
+        extraWork,
       );
     } catch (error) {
       // `NoCounterexample` means that a model hint is wrong. The verdict is unaffected, so fall back to dropping
@@ -70,154 +60,19 @@ export function buildCounterexample<S, I, O>(
       if (!(error instanceof NoCounterexample)) throw error;
     }
   }
-  const counterexampleShrinker = new CounterexampleShrinker(model, violation, budget);
+  const counterexampleShrinker = new CounterexampleShrinker(model, violation, reductionBudget());
   const minimal = counterexampleShrinker.run();
   const { operations } = counterexampleShrinker;
   const knownOperations = operations.filter((operation) => !isUnknown(operation));
-  return describeCounterexample(model, operations, new Set(knownOperations), blocked, minimal, budget);
-}
-
-function tryMinimizeCounterexample<S, I, O>(
-  model: Model<S, I, O>,
-  violation: FirstViolation<I, O>,
-  budget: Budget,
-): MinimalCounterexample<I, O> | undefined {
-  try {
-    return minimalCounterexample(model, violation, budget);
-  } catch (error) {
-    if (error instanceof OutOfBudget) return undefined;
-    throw error;
-  }
-}
-
-class CounterexampleShrinker<S, I, O> {
-  readonly #model: Model<S, I, O>;
-  readonly #budget: Budget;
-  readonly #blockedOperation: Operation<I, O>;
-  readonly #suspects: readonly number[];
-  #operations: readonly Operation<I, O>[];
-  #isComplete = true;
-
-  constructor(
-    model: Model<S, I, O>,
-    { operations, blockedOperation, suspects }: FirstViolation<I, O>,
-    budget: Budget,
-  ) {
-    this.#model = model;
-    this.#budget = budget;
-    this.#blockedOperation = blockedOperation;
-    this.#suspects = suspects;
-    this.#operations = operations;
-  }
-
-  get operations(): readonly Operation<I, O>[] {
-    return this.#operations;
-  }
-
-  /**
-   * Shrinks the invalid history by dropping operations and outcomes. Returns whether every trial search finished within
-   * its budget.
-   */
-  run(): boolean {
-    const isObserver = (operation: Operation<I, O>): boolean =>
-      makeOutcomeUnknown(this.#model, operation).length === 0;
-    try {
-      if (!this.#keepSuspects()) {
-        this.#operations = keptOperations(compile(this.#model, this.#operations, this.#budget));
-        this.#keepLatest();
-      }
-      this.#dropInBatches(isObserver);
-      while (this.#dropInBatches((operation) => !isObserver(operation)));
-      return this.#isComplete;
-    } catch (error) {
-      if (error instanceof OutOfBudget) return false;
-      throw error;
-    }
-  }
-
-  /**
-   * Tries to reduce the history to the operations that the algorithm reported as showing the violation. Returns whether
-   * that succeeded.
-   */
-  #keepSuspects(): boolean {
-    if (this.#suspects.length === 0) return false;
-    const keptIds = new Set([...this.#suspects, this.#blockedOperation.id]);
-    const candidates = reducedHistory(this.#model, this.#operations, keptIds, this.#budget);
-    if (!candidates) return false;
-    const compiled = this.#compileIfInvalid(candidates);
-    if (compiled) this.#operations = keptOperations(compiled);
-    return compiled !== undefined;
-  }
-
-  /** Tries to keep only the latest 8, 16, 32, … operations, since most violations involve only a few. */
-  #keepLatest(): void {
-    const all = this.#removalCandidates();
-    for (let keptCount = 8; keptCount < all.length; keptCount *= 2) {
-      if (this.#omitOperations(all.slice(0, -keptCount))) return;
-    }
-  }
-
-  /**
-   * Tries to drop operations in ever smaller batches. Starts with the latest operations, because earlier operations are
-   * kept to explain later ones. Returns whether any operation was dropped.
-   */
-  #dropInBatches(predicate: (operation: Operation<I, O>) => boolean): boolean {
-    const before = this.#operations.length;
-    for (
-      let size = this.#removalCandidates().filter(predicate).length;
-      size >= 1;
-      size = Math.floor(size / 2)
-    ) {
-      const candidates = this.#removalCandidates().filter(predicate);
-      for (let end = candidates.length; end > 0; end -= size)
-        this.#omitOperations(candidates.slice(Math.max(0, end - size), end));
-    }
-    return this.#operations.length < before;
-  }
-
-  #removalCandidates(): Operation<I, O>[] {
-    return this.#operations
-      .filter((operation) => !isUnknown(operation) && operation !== this.#blockedOperation)
-      .sort((a, b) => a.return - b.return);
-  }
-
-  /**
-   * Makes the outcomes of `candidates` unknown and drops the operations that become irrelevant, provided that the history
-   * stays invalid. Returns whether the history stayed invalid.
-   */
-  #omitOperations(candidates: readonly Operation<I, O>[]): boolean {
-    let omittedIds = new Set(candidates.map(({ id }) => id));
-    const candidate = (): Operation<I, O>[] =>
-      this.#operations.flatMap((operation) =>
-        omittedIds.has(operation.id) ? makeOutcomeUnknown(this.#model, operation) : [operation],
-      );
-    let compiled = this.#compileIfInvalid(candidate());
-    if (!compiled) return false;
-    // Restore the outcome of each remaining operation. If it then observes a dropped operation, keep that one too.
-    for (;;) {
-      const left = new Set(keptOperations(compiled).map(({ id }) => id));
-      const stillOmittedIds = new Set([...omittedIds].filter((id) => !left.has(id)));
-      if (stillOmittedIds.size === omittedIds.size) break;
-      omittedIds = stillOmittedIds;
-      compiled = compile(this.#model, candidate(), this.#budget);
-    }
-    this.#operations = keptOperations(compiled);
-    return true;
-  }
-
-  /** Returns the compiled operations if they are invalid, or undefined if they are valid or the budget runs out. */
-  #compileIfInvalid(operations: readonly Operation<I, O>[]): CompiledProblem<S, I, O> | undefined {
-    const budget = this.#budget.subBudgetByWork(BASE_TICKS + TICKS_PER_OPERATION * operations.length);
-    try {
-      const compiled = compile(this.#model, operations, budget);
-      return new Search(compiled, budget).run() ? undefined : compiled;
-    } catch (error) {
-      if (!(error instanceof OutOfBudget)) throw error;
-      this.#budget.checkLimits();
-      this.#isComplete = false;
-      return undefined;
-    }
-  }
+  return describeCounterexample(
+    model,
+    operations,
+    new Set(knownOperations),
+    blocked,
+    minimal,
+    budget,
+    extraWork,
+  );
 }
 
 function describeCounterexample<S, I, O>(
@@ -227,17 +82,18 @@ function describeCounterexample<S, I, O>(
   blocked: number,
   minimal: boolean,
   budget: Budget,
+  extraWork: number,
 ): Counterexample {
-  const firstRecheck = recheckCounterexample(model, operations, budget, false);
-  const recheck = firstRecheck ?? recheckCounterexample(model, operations, budget, true);
-  const found = recheck && collectFinalConfigurations(model, recheck, blocked);
+  const search = (ticks: number, hints: boolean): FinalPlace | undefined =>
+    recheckCounterexample(model, operations, blocked, budget.subBudgetByWork(ticks), hints);
+  const withoutHints = search(TICKS_TO_CONFIRM + (model.effect ? 0 : extraWork), false);
+  const place = withoutHints ?? (model.effect && search(BASE_TICKS + extraWork, true)) ?? UNKNOWN_PLACE;
   const ordered = [...operations].sort((a, b) => a.call - b.call);
   return {
     operations: ordered.map((operation) => toKeptOperation(model, operation, needed.has(operation))),
-    configurations: found?.configurations ?? [],
-    more: found?.hasMore ?? true,
+    ...place,
     minimal,
-    confirmed: firstRecheck !== undefined,
+    confirmed: withoutHints !== undefined,
   };
 }
 
@@ -245,18 +101,19 @@ function describeCounterexample<S, I, O>(
 function recheckCounterexample<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
-  totalBudget: Budget,
+  blocked: number,
+  budget: Budget,
   hints: boolean,
-): CompiledSearch<S, I, O> | undefined {
-  const budget = totalBudget.subBudgetByWork(hints ? BASE_TICKS : TICKS_TO_CONFIRM);
+): FinalPlace | undefined {
   try {
     const compiledProblem = compile(model, operations, budget, hints);
-    const search = new Search(compiledProblem, budget, true);
+    const position = keptOperations(compiledProblem).findIndex(({ id }) => id === blocked);
+    const search = new Search(compiledProblem, budget, compiledProblem.returnedAt[position]);
     if (search.run())
       throw new NoCounterexample(
         `a search ${hints ? 'with' : 'without'} hints finds the counterexample valid`,
       );
-    return { compiledProblem, search };
+    return describeFinalPlace(model, compiledProblem, search, blocked);
   } catch (error) {
     if (error instanceof OutOfBudget) return undefined;
     throw error;
@@ -273,11 +130,12 @@ function toKeptOperation<S, I, O>(
   return { id, outcome: isUnknown(operation) ? 'unknown' : 'known', needed, description };
 }
 
-function collectFinalConfigurations<S, I, O>(
+function describeFinalPlace<S, I, O>(
   model: Model<S, I, O>,
-  { compiledProblem, search }: CompiledSearch<S, I, O>,
+  compiledProblem: CompiledProblem<S, I, O>,
+  search: Search,
   last: number,
-): { configurations: FinalConfiguration[]; hasMore: boolean } | undefined {
+): FinalPlace {
   const { paths, hasMore } = search.samples;
   const called: number[] = [];
   for (let e = 0; e < search.furthestEvent; e++)
@@ -286,17 +144,29 @@ function collectFinalConfigurations<S, I, O>(
   const operations = keptOperations(compiledProblem);
   const idOf = (operation: number): number => operations[operation]!.id;
   // With the other operations removed, the search may fail at an earlier operation than the original search did.
-  if (idOf(blocked) !== last) return undefined;
+  if (idOf(blocked) !== last) return UNKNOWN_PLACE;
   const distinct = new Map<string, FinalConfiguration>();
-  for (const path of paths) {
+  const steps = new Map<number, InFlightOperation['step']>();
+  const shownPaths = operations.length > LONG_COUNTEREXAMPLE ? paths.slice(0, FEW_CONFIGURATIONS) : paths;
+  for (const path of shownPaths) {
     const { order, state } = linearize(compiledProblem, path);
     const done = new Set(order);
-    const pending = called.filter((operation) => !done.has(operation) && operation !== blocked).map(idOf);
-    const value = compiledProblem.states.get(state);
-    const described = model.describeState?.(value) ?? JSON.stringify(value) ?? String(value);
-    const key = `${state} ${pending.join()}`;
+    const open = called.filter((operation) => !done.has(operation));
+    for (const operation of open) {
+      const id = idOf(operation);
+      const next = compiledProblem.classes.nextState(state, compiledProblem.classOf[operation]!);
+      if (next === NO_STATE) steps.set(id, steps.get(id) ?? 'illegal');
+      else if (steps.get(id) !== 'changes') steps.set(id, next === state ? 'keeps' : 'changes');
+    }
+    const pending = open.filter((operation) => operation !== blocked).map(idOf);
+    const described = describeState(model, compiledProblem.states.get(state));
+    const key = `${described} ${pending.join()}`;
     if (!distinct.has(key))
       distinct.set(key, { state: described, linearized: Array.from(order, idOf), pending });
   }
-  return { configurations: [...distinct.values()], hasMore };
+  return {
+    configurations: [...distinct.values()],
+    more: hasMore || shownPaths.length < paths.length,
+    inFlight: Array.from(steps, ([id, step]) => ({ id, step })),
+  };
 }

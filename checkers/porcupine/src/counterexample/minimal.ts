@@ -11,7 +11,9 @@ import { OutOfBudget, type Budget } from '../budget.ts';
 import { helperOperationsFor } from './elements.ts';
 import { rejectedOperationsAmong } from './rejects.ts';
 import { fewestExplainingOperations } from './search.ts';
-import { isUnknown } from '../jit/compile.ts';
+import { compile, isUnknown, type CompiledProblem } from '../jit/compile.ts';
+import { findUnsuppliedState } from '../jit/supply.ts';
+import { stateComparer } from '../structures/states.ts';
 import type { Collection, ElementKey, Model, Operation } from '../model.ts';
 import { reducedHistory } from './observed.ts';
 import type { FirstViolation } from './prefix.ts';
@@ -51,6 +53,7 @@ class MinimalSearch<S, I, O> {
   readonly #knownOperations: readonly Operation<I, O>[];
   #remainingWork = MAX_EXAMINED_OPERATIONS;
   #isComplete = true;
+  #compiled: CompiledProblem<S, I, O> | undefined;
 
   constructor(model: Model<S, I, O>, violation: FirstViolation<I, O>, budget: Budget) {
     this.#model = model;
@@ -69,6 +72,7 @@ class MinimalSearch<S, I, O> {
     let needed = candidates;
     for (let size = needed.length; size >= 1; size = Math.floor(size / 2)) {
       for (let end = needed.length; end > 0; end -= size) {
+        if (this.#remainingWork < 0) break;
         const rest = [...needed.slice(0, Math.max(0, end - size)), ...needed.slice(end)];
         if (this.#showsViolation(rest)) needed = rest;
       }
@@ -118,6 +122,15 @@ class MinimalSearch<S, I, O> {
     try {
       this.#remainingWork -= operations.length;
       if (this.#remainingWork < 0) throw new OutOfBudget('timeout', 'too many checks');
+      // With few values, nearly every operation is relevant to every other, and the searches below would not finish.
+      if (this.#violation.lacksSupplier) {
+        const compiled = (this.#compiled ??= compile(this.#model, operations, budget));
+        if (findUnsuppliedState(compiled, (at) => keptIds.has(operations[compiled.positions[at]!]!.id)))
+          return undefined;
+        const few = new Set([...candidates, ...candidates.flatMap((one) => this.#latestWriteFor(one) ?? [])]);
+        const writes = fewestExplainingOperations(this.#model, [...few], keptIds, budget);
+        if (writes) return writes;
+      }
       const { collection } = this.#model;
       const helpers = collection && helperOperationsFor(collection, operations, keptIds);
       if (helpers)
@@ -143,10 +156,22 @@ class MinimalSearch<S, I, O> {
       return quick ?? explainedBy(changes);
     } catch (error) {
       if (!(error instanceof OutOfBudget)) throw error;
-      this.#budget.checkLimits();
+      if (this.#budget.isSpent) this.#remainingWork = -1;
       this.#isComplete = false;
       return null;
     }
+  }
+
+  /** Returns the last write of the state that `observer` found, of those called before it returned. */
+  #latestWriteFor(observer: Operation<I, O>): Operation<I, O> | undefined {
+    const observed = this.#model.effect?.(observer.input, observer.output);
+    if (observed?.kind !== 'read' && observed?.kind !== 'cas') return undefined;
+    const state = 'from' in observed ? observed.from : observed.state;
+    const equal = stateComparer(this.#model);
+    return this.#violation.operations.findLast(({ input, output, call }) => {
+      const effect = this.#model.effect!(input, output);
+      return call <= observer.return && effect?.kind === 'write' && equal(effect.state, state);
+    });
   }
 
   /**

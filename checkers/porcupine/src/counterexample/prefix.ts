@@ -6,9 +6,11 @@
  * prefixes are checked separately. In a prefix, operations that return after its end have an unknown outcome, and
  * operations called after its end are dropped. So is one that returns later and has changed nothing, such as a failed cas.
  * A prefix of a linearizable history is linearizable, so bisection finds the first invalid prefix.
+ *
+ * A violation that was proved without a search is reported even if the prefix before it is too hard to decide.
  */
 import type { AlgorithmResult, Progress } from '../algorithm.ts';
-import type { Budget } from '../budget.ts';
+import { OutOfBudget, type Budget } from '../budget.ts';
 import { isUnknown } from '../jit/compile.ts';
 import type { Model, Operation } from '../model.ts';
 
@@ -21,10 +23,15 @@ export interface FirstViolation<I, O> {
   readonly longestLinearization: readonly number[];
   /** Ids of operations that are probably enough to show the violation. */
   readonly suspects: readonly number[];
+  /** True if `jit/supply.ts` proved the violation. */
+  readonly lacksSupplier?: boolean;
 }
 
 /** Number of single steps backward before the step size starts to double. */
 const LINEAR_SEARCH_STEPS = 8;
+/** The work allowed for checking the prefix before a violation that is already located. */
+const BASE_TICKS = 500_000;
+const TICKS_PER_OPERATION = 100;
 
 /** Returns the operation with an unknown outcome, or an empty array if the operation is read-only. */
 export function makeOutcomeUnknown<S, I, O>(
@@ -47,16 +54,16 @@ export function firstViolation<S, I, O>(
   operations: readonly Operation<I, O>[],
   progress: Progress,
   suspects: readonly number[],
-  decide: (operations: readonly Operation<I, O>[]) => AlgorithmResult,
+  decide: (operations: readonly Operation<I, O>[], budget: Budget) => AlgorithmResult,
   budget: Budget,
 ): FirstViolation<I, O> {
   const completed = operations.filter((operation) => !isUnknown(operation));
   completed.sort((a, b) => a.return - b.return);
   let { longestLinearization } = progress;
   let shownBy = suspects;
-  const isExplained = (last: number): boolean => {
+  const isExplained = (last: number, allowed: Budget): boolean => {
     budget.checkLimits();
-    const answer = decide(historyPrefix(model, operations, completed[last]!));
+    const answer = decide(historyPrefix(model, operations, completed[last]!), allowed);
     if (answer.kind === 'undecided') throw new Error(`a prefix was not decided: ${answer.why}`);
     if (answer.kind === 'invalid') shownBy = answer.suspects ?? [];
     else longestLinearization = answer.witness;
@@ -65,9 +72,20 @@ export function firstViolation<S, I, O>(
   // Invariant: the prefix up to completed[low - 1] is valid, and the prefix up to completed[high] is invalid.
   let low = Math.min(progress.explainedCount, completed.length - 1);
   let high = completed.length - 1;
+  const shown = (): number => {
+    const last = lastReturnOf(shownBy, operations);
+    return last === undefined ? -1 : completed.findLastIndex((operation) => operation.return <= last);
+  };
   const narrow = (probe: number): void => {
-    if (isExplained(probe)) low = probe + 1;
-    else high = probe;
+    const isLocated = shown() === high;
+    const work = isLocated ? BASE_TICKS + TICKS_PER_OPERATION * operations.length : Infinity;
+    try {
+      if (isExplained(probe, budget.subBudgetByWork(work))) low = probe + 1;
+      else high = probe;
+    } catch (error) {
+      if (!(error instanceof OutOfBudget) || !isLocated || budget.isSpent) throw error;
+      low = high;
+    }
   };
   if (progress.isMaximal && progress.suspects) {
     high = low;
@@ -75,10 +93,6 @@ export function firstViolation<S, I, O>(
   } else if (progress.isMaximal && low < high) narrow(low);
   // Start at the likely position: the last return among the operations reported as showing the violation, or just after
   // the prefix known to be linearizable.
-  const shown = (): number => {
-    const last = lastReturnOf(shownBy, operations);
-    return last === undefined ? -1 : completed.findLastIndex((operation) => operation.return <= last);
-  };
   if (low < high && shown() >= low) {
     // An invalid prefix may show a violation among operations that returned earlier. Proving a prefix valid takes
     // longer than proving it invalid, so the first steps backward are small.

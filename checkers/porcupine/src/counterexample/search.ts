@@ -9,9 +9,12 @@
  * All configurations advance together from one return to the next. A configuration is a possible state plus the
  * operations that took effect but have not returned. A kept operation must take effect by its return.
  */
-import type { Budget } from '../budget.ts';
+import { OutOfBudget, type Budget } from '../budget.ts';
 import { ILLEGAL, type Model, type Operation } from '../model.ts';
 import { StateTable } from '../structures/states.ts';
+
+/** With more configurations, nearly every subset of the other operations has its own state, and the search is hopeless. */
+const MAX_CONFIGURATIONS = 1000;
 
 /** Linked list of the operations outside the candidate counterexample that took effect, latest first. */
 interface UsedOperation<I, O> {
@@ -123,6 +126,7 @@ class Search<S, I, O> {
     }
     this.#pendingPositions.delete(position);
     this.#dropSubsumed(next);
+    if (next.size > MAX_CONFIGURATIONS) throw new OutOfBudget('memory', 'too many configurations');
     this.#configurations = next;
   }
 
@@ -196,8 +200,11 @@ class Search<S, I, O> {
   #applyOperation(configuration: Configuration<I, O>, position: number): Configuration<I, O> | undefined {
     const operation = this.#operations[position]!;
     const state = this.#states.get(configuration.state);
+    this.#budget.checkDeadline();
     const result = this.#model.step(state, operation.input, operation.output);
     if (result === ILLEGAL) return undefined;
+    // Without a hash, the state is compared with all others.
+    if (this.#model.equal && !this.#model.hash) this.#budget.spend(this.#states.size >> 4);
     const isOther = !this.#keptIds.has(operation.id);
     const { linearizedPending, others, usedOperations } = configuration;
     return {

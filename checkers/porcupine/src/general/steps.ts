@@ -64,6 +64,7 @@ export class TransitionCache<S, I, O> {
 
   #computeStep(state: number, classNumber: number): number {
     this.#budget.tick();
+    this.#budget.checkDeadline();
     const { input, output } = this.#sampleOperations[classNumber]!;
     const before = this.#states.get(state);
     const next = this.#model.step(before, input, output);

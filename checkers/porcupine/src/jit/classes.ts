@@ -18,11 +18,14 @@ import {
 } from '../structures/kinds.ts';
 import { ILLEGAL, type Model, type Operation } from '../model.ts';
 import { ABSENT, type StateTable } from '../structures/states.ts';
+import { IntPairMap, NO_ENTRY } from '../structures/pairs.ts';
 
 /** The result of a step that is not allowed. */
 export const NO_STATE = -1;
 /** The result of a step that leads to a state without a number. No operation observes such a state. */
 const UNNUMBERED_STATE = -2;
+const FEW_CLASSES = 512;
+const FEW_STATES = 256;
 
 export class OperationClasses<S, I, O> {
   readonly kind: number[] = [];
@@ -39,7 +42,7 @@ export class OperationClasses<S, I, O> {
   #byStates = new Int32Array(1 << 6);
   #tableEntryCount = 0;
   readonly #keys = new KeyInterner();
-  readonly #results = new Map<number, number>();
+  readonly #results = new IntPairMap();
   readonly #model: Model<S, I, O>;
   readonly #states: StateTable<S>;
   readonly #budget: Budget;
@@ -58,7 +61,7 @@ export class OperationClasses<S, I, O> {
 
   /** Approximate bytes used by the cached steps and the classes. */
   get bytes(): number {
-    return this.#results.size * 40 + this.size * 100;
+    return this.#results.bytes + this.size * 100;
   }
 
   classify(operation: Operation<I, O>): number {
@@ -83,8 +86,14 @@ export class OperationClasses<S, I, O> {
       }
       case 'update':
         return this.#classByKey(UPDATE, operation, effect.shows?.bind(effect));
-      case undefined:
-        return this.#classByKey(this.#model.pure?.(input, output) ? PURE : OPAQUE, operation, undefined);
+      case undefined: {
+        const kind = this.#model.pure?.(input, output) ? PURE : OPAQUE;
+        // The search treats only operations of unknown outcome as interchangeable. For the others, finding an equal
+        // operation costs more than the steps that it saves, unless there are few different ones.
+        return operation.return === Infinity || this.size < FEW_CLASSES
+          ? this.#classByKey(kind, operation, undefined)
+          : this.#createClass(kind, NONE, NONE, operation, undefined);
+      }
     }
   }
 
@@ -113,28 +122,46 @@ export class OperationClasses<S, I, O> {
    * instead of assigning the state a number.
    */
   peekNextState(state: number, classNumber: number): number {
-    return this.kind[classNumber] === UPDATE
-      ? this.#applyClass(state, classNumber, false)
-      : this.nextState(state, classNumber);
+    const kind = this.kind[classNumber];
+    if (kind !== UPDATE && kind !== OPAQUE && kind !== PURE) return this.nextState(state, classNumber);
+    // The report after a timeout must not wait for the model. It needs no step that the search has not taken.
+    if (this.#budget.areLimitsDisabled && this.#results.get(state, classNumber) === NO_ENTRY) return NO_STATE;
+    return this.#applyClass(state, classNumber, kind !== UPDATE);
   }
 
   #applyClass(state: number, classNumber: number, name: boolean): number {
-    const key = state * this.size + classNumber;
-    const cached = this.#results.get(key);
-    if (cached !== undefined) return cached;
+    const cached = this.#results.get(state, classNumber);
+    if (cached !== NO_ENTRY) return cached;
     this.#budget.tick();
+    this.#budget.checkDeadline();
     const { input, output } = this.sampleOperations[classNumber]!; // only classes with a sample operation need the model's `step`
-    const next = this.#model.step(this.#states.get(state), input, output);
+    const before = this.#states.get(state);
+    const next = this.#model.step(before, input, output);
     let result: number;
     if (next === ILLEGAL) result = NO_STATE;
-    else if (name) result = this.#states.intern(next);
+    else if (typeof next === 'object' && next === before) result = state;
+    else if (name) result = this.#numberOf(next, state, classNumber);
     else {
       result = this.#states.find(next);
       // Not cached, because the state may get a number later.
       if (result === ABSENT) return UNNUMBERED_STATE;
     }
-    this.#results.set(key, result);
+    this.#results.add(state, classNumber, result);
     return result;
+  }
+
+  /**
+   * With `equal` but no `hash`, comparing all states takes quadratic time. A state is then compared only with the other
+   * results of its class, so two orders of the same operations merge one step later. Equal states may get different
+   * numbers, which is harmless unless effects refer to states.
+   */
+  #numberOf(next: S, previous: number, classNumber: number): number {
+    const model = this.#model;
+    if (!model.equal || model.hash || model.effect || this.#states.size < FEW_STATES)
+      return this.#states.intern(next);
+    return model.equal(this.#states.get(previous), next)
+      ? previous
+      : this.#states.intern(next, classNumber + 1);
   }
 
   /**

@@ -12,6 +12,7 @@ import type { History } from '../zones/history.ts';
 import { compile, compileFromRows, isUnknown, keptOperations, type CompiledProblem } from './compile.ts';
 import { Search } from './search.ts';
 import { linearize } from './witness.ts';
+import { findUnsuppliedState } from './supply.ts';
 
 /** Creates the algorithm. `read` returns the numeric history, if the operations were already recorded as rows. */
 export function createJitAlgorithm<S, I, O>(
@@ -49,6 +50,11 @@ class JitAlgorithm<S, I, O> implements Algorithm {
       ? compileFromRows(this.#model, history, this.#budget)
       : compile(this.#model, this.#givenOperations.operations, this.#budget);
     this.#compiledProblem = compiled;
+    const proof = findUnsuppliedState(compiled);
+    if (proof) {
+      const positions = Int32Array.from(proof, (operation) => compiled.positions[operation]!);
+      return { kind: 'invalid', suspects: idsOf(compiled, positions) };
+    }
     this.#search = new Search(compiled, this.#budget);
     if (!this.#search.run()) return { kind: 'invalid' };
     const order = positionsOf(compiled, this.#search.choices);

@@ -43,18 +43,17 @@ export class Search {
   /** A path that ended at `#furthestEvent`, and the number of choices that the current path shares with it. */
   #longestPath = new Stack();
   #sharedPrefixLength = 0;
-  /** If true, the search collects paths to the configurations at the furthest return reached. */
-  readonly #isSampling: boolean;
-  #sampledEvent = -1;
-  #samples: SearchPath[] = [];
+  /** The event at which the search collects the paths to its configurations, or -1. */
+  readonly #sampledEvent: number;
+  readonly #samples: SearchPath[] = [];
   #hasMoreSamples = false;
   /** For each class, the number of times an operation of unknown outcome was linearized. */
   readonly attemptCounts: Float64Array;
 
-  constructor(problem: SearchProblem, budget: Budget, isSampling = false) {
+  constructor(problem: SearchProblem, budget: Budget, sampledEvent = -1) {
     this.#problem = problem;
     this.#budget = budget;
-    this.#isSampling = isSampling;
+    this.#sampledEvent = sampledEvent;
     this.#position = new SearchPosition(problem);
     this.#branches = new Branches(this.#position);
     this.#memo = new Memo(this.#position.wordCount, this.#position.multisetTable);
@@ -75,7 +74,7 @@ export class Search {
     return this.#position.event > this.#furthestEvent ? this.#choices.copy() : this.#longestPath.copy();
   }
 
-  /** Up to `MAX_SAMPLES` paths to configurations at `furthestEvent`. `hasMore` is true if there were more paths. */
+  /** Up to `MAX_SAMPLES` paths to configurations at the sampled event. `hasMore` is true if there were more paths. */
   get samples(): { readonly paths: readonly SearchPath[]; readonly hasMore: boolean } {
     return { paths: this.#samples, hasMore: this.#hasMoreSamples };
   }
@@ -91,7 +90,7 @@ export class Search {
     const branches = this.#branches;
     while (position.advance()) {
       this.#budget.tick();
-      if (this.#isSampling) this.#samplePath();
+      if (position.event === this.#sampledEvent) this.#samplePath();
       branches.collect();
       if (branches.count === 1) this.#applyChoice(branches.choices[0]!);
       else if (branches.count > 1 && !this.#wasVisited()) {
@@ -186,13 +185,6 @@ export class Search {
   }
 
   #samplePath(): void {
-    const { event } = this.#position;
-    if (event < this.#sampledEvent) return;
-    if (event > this.#sampledEvent) {
-      this.#sampledEvent = event;
-      this.#samples = [];
-      this.#hasMoreSamples = false;
-    }
     if (this.#samples.length < MAX_SAMPLES) this.#samples.push(this.#choices.copy());
     else this.#hasMoreSamples = true;
   }

@@ -4,6 +4,7 @@
  * gets a new object, which cannot be confused with the old object because that is no longer referenced.
  */
 import type { Model } from '../model.ts';
+import { stateComparer, stateHasher } from '../structures/states.ts';
 
 export class State<S> {
   readonly value: S;
@@ -23,9 +24,8 @@ export class StatePool<S> {
   readonly #getBucketKey: (state: S) => unknown;
 
   constructor(model: Pick<Model<S>, 'equal' | 'hash'>) {
-    this.#equal = model.equal?.bind(model) ?? Object.is;
-    // A Map treats 0 and -0 as one key. `equal` then distinguishes them.
-    this.#getBucketKey = model.hash?.bind(model) ?? (model.equal ? () => 0 : (state) => state);
+    this.#equal = stateComparer(model);
+    this.#getBucketKey = model.hash?.bind(model) ?? stateHasher(model);
   }
 
   get size(): number {

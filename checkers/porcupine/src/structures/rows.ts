@@ -28,7 +28,7 @@ import {
   WRITE,
 } from './kinds.ts';
 import { ILLEGAL, type Effect, type Model, type Operation } from '../model.ts';
-import { stateHasher, StateTable } from './states.ts';
+import { stateComparer, stateHasher, StateTable } from './states.ts';
 import type { ScratchArena } from './scratch.ts';
 
 export const ROW_BYTES = 32;
@@ -146,7 +146,7 @@ export class Rows<S, I, O> {
     { count, makeChunk, scratch, hash = stateHasher(model) }: RowsOptions<S>,
   ) {
     this.#model = model;
-    this.#equal = model.equal?.bind(model) ?? Object.is;
+    this.#equal = stateComparer(model);
     this.#hashState = hash;
     this.#makeChunk = makeChunk;
     // Size the state table for half the row count: about half of all operations produce a new state.

@@ -5,6 +5,7 @@
 import type { Model } from '../model.ts';
 import { EMPTY_HASH, extendHash, scatterHash } from '../models/hash.ts';
 import type { ScratchArena } from './scratch.ts';
+import { hashOfContent, sameContent } from './content.ts';
 
 /** Returned by `find` if the state is not in the table. */
 export const ABSENT = -1;
@@ -43,7 +44,7 @@ export class StateTable<S> {
     this.#makeSlots = makeSlots;
     this.#slots = this.#makeSlots(SLOT_SIZE * slots);
     this.#mask = slots - 1;
-    this.#equal = model.equal?.bind(model) ?? Object.is;
+    this.#equal = stateComparer(model);
     this.#hash = hash;
   }
 
@@ -96,10 +97,11 @@ export class StateTable<S> {
   }
 }
 
-/**
- * Returns a function that maps equal states of the model to the same integer. Functions from separate calls may return
- * different integers for the same state.
- */
+export function stateComparer<S>(model: Pick<Model<S>, 'equal'>): (a: S, b: S) => boolean {
+  return model.equal?.bind(model) ?? sameContent;
+}
+
+/** Returns a function that maps equal states of the model to the same integer. */
 export function stateHasher<S>(model: Pick<Model<S>, 'equal' | 'hash'>): (state: S) => number {
   const modelHash = model.hash?.bind(model);
   if (modelHash) {
@@ -108,13 +110,6 @@ export function stateHasher<S>(model: Pick<Model<S>, 'equal' | 'hash'>): (state:
       return typeof hash === 'number' ? hash | 0 : extendHash(EMPTY_HASH, hash);
     };
   }
-  // Put all states in one bucket, so that they are compared one by one.
-  if (model.equal) return () => 0;
-  // A Map gives 0 and -0 the same hash. `Object.is` then distinguishes them.
-  const seen = new Map<S, number>();
-  return (state) => {
-    const stateNumber = seen.get(state) ?? seen.size;
-    if (stateNumber === seen.size) seen.set(state, stateNumber);
-    return stateNumber;
-  };
+  // The model's `equal` may ignore any part of the content, so all states share one bucket.
+  return model.equal ? () => 0 : hashOfContent;
 }

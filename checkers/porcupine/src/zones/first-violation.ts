@@ -6,6 +6,7 @@ import type { Violation } from './evidence.ts';
 import type { Model } from '../model.ts';
 import type { History, UndecidedResult } from './history.ts';
 import { CAS, NOOP, READ, FAILED_CAS, UPDATE, WRITE } from '../structures/kinds.ts';
+import { stateComparer } from '../structures/states.ts';
 
 /** The result for a prefix. A valid prefix gives the positions of its operations in linearization order. */
 export type PrefixResult = Int32Array | Violation | UndecidedResult;
@@ -97,7 +98,7 @@ export function pendingEffectsAreUnchanged<S, I, O>(
   { givenOperations: { operations }, kindOf, to, call, return: end, states }: History<S, I, O>,
   until: number,
 ): boolean {
-  const equal = model.equal?.bind(model) ?? Object.is;
+  const equal = stateComparer(model);
   for (let i = 0; i < operations.length; i++) {
     if (call[i]! > until || end[i]! <= until || end[i] === Infinity) continue;
     const open = model.effect?.(operations[i]!.input, undefined);

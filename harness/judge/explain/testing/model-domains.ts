@@ -94,7 +94,11 @@ export const modelDomains: { readonly [model: string]: ModelDomain } = {
   },
   'atomic-counter': {
     steps: [{ f: 'read' }, { f: 'read' }, { f: 'inc' }, ...stepsWithValues('add', 2)],
-    answers: { read: answersWithValues(0, 1, 2, 3, 5), inc: answersWithValues(0, 1, 2, 3) },
+    answers: {
+      read: answersWithValues(0, 1, 2, 3, 5),
+      inc: answersWithValues(0, 1, 2, 3),
+      add: answersWithValues(0, 1, 2, 3, 4, 5, 6, 7),
+    },
   },
   counter: {
     steps: [{ f: 'read' }, { f: 'read' }, { f: 'inc' }, { f: 'dec' }, ...stepsWithValues('add', 1, 2)],
