@@ -1,6 +1,6 @@
 /**
- * `npm run bench -- check`: the checker's time and memory, case by case. Cases named `faultline check: …` are timed
- * from the command to the verdict; the others time the search alone. Figures are medians.
+ * `npm run bench -- check`: the checker's time and memory, case by case. Cases named `faultline check: …` or
+ * `custom model…` are timed from the command to the verdict; the others time the search alone. Figures are medians.
  *
  *     npm run bench -- check --only '^faultline check' --peer ./my-checker
  */

@@ -23,10 +23,10 @@ interface NamedCase {
 }
 
 export interface HistorySpec {
-  readonly model: 'register' | 'kv' | 'queue' | 'set';
+  readonly model: 'register' | 'kv' | 'queue' | 'set' | 'accounts';
   readonly traffic: TrafficSettings;
-  /** Position of an injected stale read, as a fraction of the history's length. */
-  readonly staleReadPosition?: number;
+  /** Position of a wrong read, as a fraction of the history's length. It is stale if values are unique, or else impossible. */
+  readonly wrongReadPosition?: number;
 }
 
 /** Checks one history repeatedly in one process. */
@@ -47,9 +47,11 @@ export interface DecidedShareCase extends NamedCase {
   readonly seconds: number;
 }
 
-/** Times the `faultline check` command, including reading the file. */
+/** Times the `faultline check` command, or an assertion for the custom model `accounts`, including reading the file. */
 export interface CommandCase extends NamedCase {
   readonly kind: 'command';
+  /** Whether the custom model has `equal` and `hash`. */
+  readonly hasEqual?: boolean;
   readonly file: HistorySpec;
 }
 
@@ -83,7 +85,7 @@ function collectionHistory(model: 'queue' | 'set', traffic: TrafficOverrides): H
 }
 
 /** Returns a case name such as `register, 5 values, 10 clients, 5 % unknown, 100k ops`. */
-function formatCaseName({ model, traffic, staleReadPosition }: HistorySpec): string {
+function formatCaseName({ model, traffic, wrongReadPosition }: HistorySpec): string {
   const { keys, values, clients, unknownOutcomeFraction, operations, weights } = traffic;
   return [
     model,
@@ -93,9 +95,11 @@ function formatCaseName({ model, traffic, staleReadPosition }: HistorySpec): str
     `${clients} clients`,
     ...(unknownOutcomeFraction > 0 ? [`${unknownOutcomeFraction * 100} % unknown`] : []),
     `${formatCount(operations)} ops`,
-    ...(staleReadPosition === undefined
+    ...(wrongReadPosition === undefined
       ? []
-      : [`stale read ${staleReadPosition === 0.5 ? 'in the middle' : 'at the end'}`]),
+      : [
+          `${values === 'unique' ? 'stale' : 'impossible'} read ${wrongReadPosition === 0.5 ? 'in the middle' : 'at the end'}`,
+        ]),
   ].join(', ');
 }
 
@@ -132,11 +136,28 @@ function onlineCase(file: HistorySpec, goals: Goals = { eventsPerSecond: 200_000
 }
 
 function staleReadCase(file: HistorySpec, part: number, goals: Goals): CheckCase {
-  return createCheckCase({ ...file, staleReadPosition: part }, goals);
+  return createCheckCase({ ...file, wrongReadPosition: part }, goals);
 }
 
 function commandCase(file: HistorySpec, goals: Goals): CommandCase {
   return { kind: 'command', name: `faultline check: ${formatCaseName(file)}`, file, goals };
+}
+
+function validAndInvalid(file: HistorySpec): readonly HistorySpec[] {
+  return [file, { ...file, wrongReadPosition: 0.8 }];
+}
+
+function accountsHistory(operations: number): HistorySpec {
+  const weights = { read: 1, transfer: 1 };
+  return {
+    model: 'accounts',
+    traffic: { seed: 1, keys: 1, clients: 5, values: 80, unknownOutcomeFraction: 0, operations, weights },
+  };
+}
+
+function customModelCase(file: HistorySpec, hasEqual: boolean): CommandCase {
+  const name = `custom model${hasEqual ? ' with equal' : ''}: ${formatCaseName(file)}`;
+  return { kind: 'command', name, file, goals: {}, hasEqual };
 }
 
 function decidedShareCase(clients: number, operations: number): DecidedShareCase {
@@ -276,7 +297,17 @@ export const cases: readonly Case[] = [
 
   commandCase(kvHistory({ keys: 1, clients: 10, unknownOutcomeFraction: 0, operations: 2 }), {}),
   commandCase(kvHistory({ keys: 10_000, clients: 10, unknownOutcomeFraction: 0, operations: 100_000 }), {}),
-  commandCase(kvHistory({ keys: 100, clients: 10, unknownOutcomeFraction: 0, operations: 500_000 }), {}),
+  ...[
+    ...[100_000, 500_000].map((operations) =>
+      kvHistory({ keys: 100, clients: 10, unknownOutcomeFraction: 0, operations }),
+    ),
+    registerHistory({ clients: 30, unknownOutcomeFraction: 0.05, operations: 2000 }),
+  ]
+    .flatMap(validAndInvalid)
+    .map((file) => commandCase(file, {})),
+  ...[...validAndInvalid(accountsHistory(1000)), accountsHistory(200_000)].flatMap((file) =>
+    [false, true].map((hasEqual) => customModelCase(file, hasEqual)),
+  ),
   commandCase(kvHistory({ keys: 100, clients: 10, unknownOutcomeFraction: 0, operations: MILLION }), {
     seconds: 4,
   }),
@@ -296,7 +327,7 @@ export const cases: readonly Case[] = [
   commandCase(
     {
       ...kvHistory({ keys: 5, clients: 10, unknownOutcomeFraction: 0.001, operations: 30 * MILLION }),
-      staleReadPosition: 0.99,
+      wrongReadPosition: 0.99,
     },
     { megabytes: 1000 },
   ),

@@ -6,14 +6,23 @@ import { childrenCpuMs, processTreeOf, readResidentMemory } from './proc.ts';
 import type { Round } from './round.ts';
 
 const CLI_PATH = fileURLToPath(new URL('../../harness/cli/main.js', import.meta.url));
+const ACCOUNTS_PATH = fileURLToPath(new URL('./accounts.js', import.meta.url));
 const POLL_INTERVAL_MS = 20;
 /** Verdicts indexed by exit code. */
 const VERDICTS = ['valid', 'invalid'] as const;
 
+export function runCheckCommand(history: string, ...options: readonly string[]): Promise<Round> {
+  return runScript([CLI_PATH, 'check', history, ...options]);
+}
+
+export function runCustomModel(history: string, hasEqual = false): Promise<Round> {
+  return runScript([ACCOUNTS_PATH, history, ...(hasEqual ? ['equal'] : [])]);
+}
+
 /** Copies the output to stderr if the history is not valid, so that the explanation can be read. */
-export async function runCheckCommand(history: string, ...options: readonly string[]): Promise<Round> {
+async function runScript(args: readonly string[]): Promise<Round> {
   const output: Buffer[] = [];
-  const round = await timeCommand(process.execPath, [CLI_PATH, 'check', history, ...options], output);
+  const round = await timeCommand(process.execPath, args, output);
   if (round.verdict !== 'valid') process.stderr.write(Buffer.concat(output));
   return round;
 }

@@ -5,6 +5,7 @@ import type { HistorySpec } from './cases.ts';
 import { simulate } from './simulate.ts';
 import { injectStaleRead } from './stale-read.ts';
 import { writeHistory } from './write-history.ts';
+import { injectImpossibleRead } from './impossible-read.ts';
 
 export class HistoryFiles {
   readonly #folder: string;
@@ -18,17 +19,16 @@ export class HistoryFiles {
   /** Calls `use` with the path of the history. */
   async withHistoryFile<T>(file: HistorySpec, use: (path: string) => Promise<T>): Promise<T> {
     const path = join(this.#folder, `${slugOf(file)}.jsonl`);
-    let hasStaleRead = false;
+    let hasWrongRead = false;
     const history = simulate(file.traffic);
     // Each operation has two ops: its invocation and its completion.
-    const from = Math.floor((file.staleReadPosition ?? 0) * file.traffic.operations * 2);
+    const from = Math.floor((file.wrongReadPosition ?? 0) * file.traffic.operations * 2);
+    const inject = file.traffic.values === 'unique' ? injectStaleRead : injectImpossibleRead;
     writeHistory(
       path,
-      file.staleReadPosition === undefined
-        ? history
-        : injectStaleRead(history, from, () => (hasStaleRead = true)),
+      file.wrongReadPosition === undefined ? history : inject(history, from, () => (hasWrongRead = true)),
     );
-    if (file.staleReadPosition !== undefined && !hasStaleRead)
+    if (file.wrongReadPosition !== undefined && !hasWrongRead)
       throw new Error(`no read of ${path} could be spoilt`);
     try {
       return await use(path);
@@ -38,7 +38,7 @@ export class HistoryFiles {
   }
 }
 
-function slugOf({ model, traffic, staleReadPosition }: HistorySpec): string {
+function slugOf({ model, traffic, wrongReadPosition }: HistorySpec): string {
   const { operations, clients, keys, values, unknownOutcomeFraction, weights, seed } = traffic;
   const mix = Object.entries(weights).map(([f, weight]) => `${f}${weight}`);
   const parts = [
@@ -51,5 +51,5 @@ function slugOf({ model, traffic, staleReadPosition }: HistorySpec): string {
     ...mix,
     seed,
   ];
-  return [...parts, ...(staleReadPosition === undefined ? [] : [`stale${staleReadPosition}`])].join('-');
+  return [...parts, ...(wrongReadPosition === undefined ? [] : [`stale${wrongReadPosition}`])].join('-');
 }

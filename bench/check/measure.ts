@@ -8,7 +8,7 @@ import {
   type Goals,
   type DecidedShareCase,
 } from './cases.ts';
-import { runCheckCommand, runPeer } from './check-command.ts';
+import { runCheckCommand, runCustomModel, runPeer } from './check-command.ts';
 import { runContestant, type ContestOutcome, type Limits, type ContestResult } from './contest.ts';
 import type { HistoryFiles } from './files.ts';
 import type { Round } from './round.ts';
@@ -76,6 +76,7 @@ const MODEL_EXPORT_NAMES: Readonly<Record<HistorySpec['model'], readonly string[
   kv: ['kv'],
   queue: ['queue', 'fifoQueue', 'fifo'],
   set: ['set', 'growOnlySet'],
+  accounts: [],
 };
 const OUR_CHECKER_PATH = fileURLToPath(new URL('./ours.js', import.meta.url));
 
@@ -110,8 +111,8 @@ function ourCommandFor(
   rounds: number,
   seconds: number,
 ): Command {
-  const { model, staleReadPosition } = file;
-  const explain = staleReadPosition !== undefined && rounds > 0;
+  const { model, wrongReadPosition } = file;
+  const explain = wrongReadPosition !== undefined && rounds > 0;
   const options = {
     models: MODEL_EXPORT_NAMES[model],
     online,
@@ -208,7 +209,11 @@ async function measureCommand(
   const runs: Round[] = [];
   const peerRuns: Round[] = [];
   for (let i = 0; i < options.repetitions; i++) {
-    runs.push(await runCheckCommand(path, '--workload', file.model));
+    runs.push(
+      await (file.model === 'accounts'
+        ? runCustomModel(path, one.hasEqual)
+        : runCheckCommand(path, '--workload', file.model)),
+    );
     if (options.peer !== undefined) peerRuns.push(await runPeer(options.peer, path));
   }
   const ourMeasurements = medianCommandMeasurements(runs);
@@ -235,12 +240,12 @@ function medianCommandMeasurements(runs: readonly Round[]): MedianMeasurements {
   return { end: { kind: 'finished' }, verdict: runs[0]!.verdict, cold, commandCpuMs };
 }
 
-/** Verifies the verdicts. The simulated store is correct, so a history is invalid exactly if it has a stale read. */
+/** Verifies the verdicts. The simulated store is correct, so a history is invalid exactly if it has a wrong read. */
 function findWrongVerdict(
-  { staleReadPosition }: HistorySpec,
+  { wrongReadPosition }: HistorySpec,
   medianMeasurements: readonly MedianMeasurements[],
 ): Pick<CaseMeasurement, 'wrong'> {
-  const right = staleReadPosition === undefined ? 'valid' : 'invalid';
+  const right = wrongReadPosition === undefined ? 'valid' : 'invalid';
   const other = medianMeasurements.find(({ verdict }) => verdict !== undefined && verdict !== right);
   const failed = medianMeasurements.find(({ end }) => end.kind === 'failed')?.end;
   if (other) return { wrong: `the history is ${right}, but a checker says ${other.verdict}` };

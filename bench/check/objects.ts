@@ -20,6 +20,7 @@ export interface SimulatedObject {
 /** Returns an object that supports these operations. */
 export function createSimulatedObject(functions: readonly string[]): SimulatedObject {
   if (functions.includes('enqueue')) return new Queue();
+  if (functions.includes('transfer')) return new Accounts();
   return functions.includes('add') ? new GrowingSet() : new SimulatedRegister();
 }
 
@@ -70,6 +71,27 @@ class GrowingSet implements SimulatedObject {
   apply(f: string, value: Json | undefined): ObjectResponse {
     if (f === 'read') return { type: 'ok', value: [...this.#elements] };
     this.#elements.add(value ?? null);
+    return OK_ANSWER;
+  }
+}
+
+export const ACCOUNT_COUNT = 4;
+
+/** The digits of `transfer` in base `ACCOUNT_COUNT` give the source, the destination and the amount. */
+export function applyTransfer(balances: readonly number[], transfer: number): readonly number[] {
+  const from = transfer % ACCOUNT_COUNT;
+  const to = Math.floor(transfer / ACCOUNT_COUNT) % ACCOUNT_COUNT;
+  const amount = 1 + Math.floor(transfer / ACCOUNT_COUNT ** 2);
+  return balances.map((balance, at) => balance + amount * (Number(at === to) - Number(at === from)));
+}
+
+/** Accounts that may be overdrawn. A read returns all balances. */
+class Accounts implements SimulatedObject {
+  #balances: readonly number[] = new Array<number>(ACCOUNT_COUNT).fill(0);
+
+  apply(f: string, value: Json | undefined): ObjectResponse {
+    if (f === 'read') return { type: 'ok', value: this.#balances };
+    this.#balances = applyTransfer(this.#balances, Number(value));
     return OK_ANSWER;
   }
 }
