@@ -93,7 +93,11 @@ export class CheckerSet {
 }
 
 function stripSummaryTags(result: CheckResult): CheckResult {
-  const anomalies = result.anomalies?.map(({ kind, summary }) => ({ kind, summary: withoutTags(summary) }));
+  const anomalies = result.anomalies?.map(({ kind, summary, stopsService }) => ({
+    kind,
+    summary: withoutTags(summary),
+    ...(stopsService && { stopsService }),
+  }));
   return { ...result, summary: withoutTags(result.summary), ...(anomalies && { anomalies }) };
 }
 

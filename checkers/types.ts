@@ -2,6 +2,7 @@
 import type { Verdict } from 'porcupine-ts';
 import type { Json, Op } from '../history/op.ts';
 import type { Anomaly } from './anomalies.ts';
+import type { Omission } from './omissions.ts';
 
 export type { Verdict };
 
@@ -13,6 +14,10 @@ export interface CheckResult<Details extends Json = Json> {
   readonly summary: string;
   /** Limits of what the verdict covers. Printed even if the verdict is valid. */
   readonly warnings?: readonly string[];
+  /** What an excuse kept from being checked. `warnings` says it in words. */
+  readonly leftOut?: readonly Omission[];
+  /** Set if the verdict is unknown only because too few operations succeeded, as after a crash of the service. */
+  readonly lacksOperations?: true;
   /** One entry for each kind of violation, earliest first. A checker that knows only one kind omits it. */
   readonly anomalies?: readonly Anomaly[];
   /** Checker-specific JSON, which `details.ts` reads by the checker's name. */
@@ -26,6 +31,13 @@ export interface CheckResult<Details extends Json = Json> {
 export interface Checker {
   push(op: Op): void;
   finish(): CheckResult | Promise<CheckResult>;
+}
+
+/** Marks a result, if it is unknown, as one that more successful operations would have decided. */
+export function forLackOfOperations<const Result extends { readonly verdict: Verdict }>(
+  result: Result,
+): Result {
+  return result.verdict === 'unknown' ? { ...result, lacksOperations: true } : result;
 }
 
 /**

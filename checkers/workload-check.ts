@@ -7,7 +7,7 @@
 import { inspect } from 'node:util';
 import type { Json, Op, ProcessId } from '../history/op.ts';
 import { Pairing } from './pairing.ts';
-import type { Checker, CheckResult, Verdict } from './types.ts';
+import { forLackOfOperations, type Checker, type CheckResult, type Verdict } from './types.ts';
 
 const VERDICTS: readonly unknown[] = ['valid', 'invalid', 'unknown'] satisfies Verdict[];
 const MAX_CITED_OPS = 20;
@@ -107,12 +107,12 @@ function parseCheckResult(returned: unknown): CheckResult {
   const conflict = cited
     .slice(0, MAX_CITED_OPS)
     .flatMap((one) => (typeof one?.invoked === 'number' ? [{ invoke: one.invoked }] : []));
-  return {
+  return forLackOfOperations({
     checker: 'workload',
     verdict,
     summary,
     details: { conflict, found: coerceDetailsToJson(details) },
-  };
+  });
 }
 
 /** Details that cannot be saved must not hide the verdict. */

@@ -26,7 +26,7 @@ async function faultsAroundCalm(
   const run = schedule ? runSchedule({ ...context, schedule }) : runNemesis({ ...context, entries, seed: 1 });
   const [faults] = await clock.run(Promise.all([run, period]));
   fixture.expectHealed();
-  expect([calm.hasActiveFaults, calm.endedFaults]).toEqual([false, faults]);
+  expect(calm.hasActiveFaults).toBe(false);
   const skipped = fixture.transcript().flatMap((line) => /"skipped":"(.*)"/.exec(line)?.[1] ?? []);
   const times = faults.map(({ at, until }) => `${Math.round(at / 100)}-${Math.round(until / 100)}`);
   return [...times, ...skipped].join(' ');

@@ -1,8 +1,6 @@
 /** Keeps faults out of the calm periods of a run. The lanes ask it before they start a fault, and report each start and end. */
-import type { RecordedFault } from './recorded.ts';
 
 export class CalmGate {
-  readonly #endedFaults: RecordedFault[] = [];
   #healController = new AbortController();
   #period: AbortController | undefined;
   #activeCount = 0;
@@ -19,10 +17,6 @@ export class CalmGate {
 
   get hasActiveFaults(): boolean {
     return this.#activeCount > 0;
-  }
-
-  get endedFaults(): readonly RecordedFault[] {
-    return this.#endedFaults;
   }
 
   /** Begins a period, and asks the lanes to heal their faults. Returns its `periodSignal`. */
@@ -46,9 +40,7 @@ export class CalmGate {
     this.endPeriod();
   }
 
-  /** `fault` is undefined if it failed to start. */
-  onFaultEnd(fault?: RecordedFault): void {
+  onFaultEnd(): void {
     this.#activeCount--;
-    if (fault !== undefined) this.#endedFaults.push(fault);
   }
 }

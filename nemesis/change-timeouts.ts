@@ -43,8 +43,10 @@ export function withChangeTimeouts(host: NemesisHost, clock: Clock): NemesisHost
     counters: (links) => withTimeout('reading counters', host.counters(links)),
     pause: (node) => withTimeout(`pausing ${node}`, host.pause(node)),
     resume: (node) => withTimeout(`resuming ${node}`, host.resume(node)),
-    crash: (node) =>
-      withTimeout<unknown>(`crashing ${node}`, host.crash(node)) as ReturnType<NemesisHost['crash']>,
+    crash: (node, keepsWrites) =>
+      withTimeout<unknown>(`crashing ${node}`, host.crash(node, keepsWrites)) as ReturnType<
+        NemesisHost['crash']
+      >,
     ...(host.powerLoss && {
       powerLoss: (node, loses, seed, isSilent) =>
         withTimeout(`cutting the power of ${node}`, host.powerLoss!(node, loses, seed, isSilent)),

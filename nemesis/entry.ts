@@ -2,6 +2,7 @@
 import type { NodeId } from '../systems/contract.ts';
 import type { CutMode, DiskFault, Losses } from './host.ts';
 import type { Moment } from './moments/moment.ts';
+import { LOSS_MODES } from './loss-modes.ts';
 
 /** A duration in ms, sampled uniformly from [min, max] on each use. Fixed if `min` equals `max`. */
 export interface Span {
@@ -88,14 +89,7 @@ export type LinkSet = (typeof LINK_SETS)[number];
 export const CLOCK_MODES = ['bump', 'drift', 'strobe'] as const;
 export type ClockMode = (typeof CLOCK_MODES)[number];
 
-export const DATA_LOSS_KINDS = [
-  'unsynced',
-  'torn',
-  'names',
-  'pages',
-  'folders',
-  'any',
-] as const satisfies readonly Losses[];
+export const DATA_LOSS_KINDS = Object.keys(LOSS_MODES) as readonly Losses[];
 
 /** The kinds of `DiskFault`, for parsers. */
 export const DISK_FAULT_KINDS = [

@@ -7,6 +7,7 @@
 import type { Json, NodeId, ProgramStatus } from '../systems/contract.ts';
 import type { FileTraces } from './moments/file-trace.ts';
 import type { HeldNode, Moment } from './moments/moment.ts';
+import type { Losses } from './loss-modes.ts';
 
 /** An end of a link: a node, or `CLIENTS` for all clients of the harness together. */
 export type Endpoint = NodeId;
@@ -67,16 +68,7 @@ export type DiskFault =
   | { readonly kind: 'broken' }
   | { readonly kind: 'full' };
 
-/**
- * What a power loss may undo.
- *  - `unsynced`: everything written to a file since its last sync.
- *  - `torn`: the same, except for some of the first pages.
- *  - `names`: as `torn`, and the last creations, removals and renames that no sync has committed.
- *  - `pages`: any of the unsynced pages.
- *  - `any`: as `pages` and `names` together.
- *  - `folders`: as `names`, but only a sync of its folder makes a name durable.
- */
-export type Losses = 'unsynced' | 'torn' | 'names' | 'pages' | 'any' | 'folders';
+export type { Losses };
 
 /** What a crash or a power loss undid on one node. */
 export type DataLoss = {
@@ -135,8 +127,11 @@ export interface NemesisHost {
   /** Stops a node's process; resolves when every thread of it has stopped. */
   pause(node: NodeId): Promise<void>;
   resume(node: NodeId): Promise<void>;
-  /** Kills a node and resolves when it is gone. Unsynced writes are lost, unless the host returns what was lost. */
-  crash(node: NodeId): Promise<void> | Promise<DataLoss>;
+  /**
+   * Kills a node and resolves when it is gone. Unsynced writes are lost, unless the host returns what was lost. With
+   * `keepsWrites`, a host of programs loses none.
+   */
+  crash(node: NodeId, keepsWrites?: boolean): Promise<void> | Promise<DataLoss>;
   /** Kills a node if it runs, and undoes what its disk had not made durable. `seed` chooses what survives. A silent loss closes no connection to another node. */
   powerLoss?(node: NodeId, loses: Losses, seed: number, isSilent?: boolean): Promise<DataLoss>;
   /** Shuts a node down gracefully, or kills it on timeout. Resolves when the node has exited. No writes are lost. */

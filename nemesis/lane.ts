@@ -346,7 +346,7 @@ export class Lane {
           };
     const fault = { lane: this.#name, ...period, effect };
     onFault(fault);
-    calm?.onFaultEnd(fault);
+    calm?.onFaultEnd();
     const { observed, idle, evidence } = active.observe();
     this.#record(
       failure === undefined ? 'ok' : 'info',

@@ -27,6 +27,7 @@ import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from '../objects/objects.ts';
 import { plural } from '../../history/wording.ts';
 import { MAX_STALENESS_NS } from './staleness.ts';
+import { forLackOfOperations } from '../types.ts';
 
 export const REGION_FUNCTIONS = ['read', 'write'] as const;
 
@@ -160,7 +161,8 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
         details,
       };
     }
-    if (this.#readCount === 0) return { verdict: 'unknown', summary: 'no read succeeded', details };
+    if (this.#readCount === 0)
+      return forLackOfOperations({ verdict: 'unknown', summary: 'no read succeeded', details });
     const summary = `${plural(this.#readCount, 'read')}, each with an allowed value`;
     return { verdict: 'valid', summary, details };
   }

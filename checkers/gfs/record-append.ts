@@ -20,6 +20,7 @@ import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from '../objects/objects.ts';
 import { plural } from '../../history/wording.ts';
 import { MAX_STALENESS_NS } from './staleness.ts';
+import { forLackOfOperations } from '../types.ts';
 
 export const RECORD_FUNCTIONS = ['append', 'records'] as const;
 
@@ -132,7 +133,8 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
         details,
       };
     }
-    if (this.#readCount === 0) return { verdict: 'unknown', summary: 'no read succeeded', details };
+    if (this.#readCount === 0)
+      return forLackOfOperations({ verdict: 'unknown', summary: 'no read succeeded', details });
     const summary = `${plural(this.#acknowledgedAppends.length, 'record')} acknowledged and found at their offsets, in ${plural(this.#readCount, 'read')}`;
     return { verdict: 'valid', summary, details };
   }

@@ -7,12 +7,13 @@
  */
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { getOwnProperty, listAt } from '../../history/json.ts';
+import { listAt } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import type { Broken, Invariant, NodeSample } from '../../systems/contract.ts';
-import { mayChangeMembers } from '../run/membership.ts';
+import { mayChangeMembers, memberChangeExcuse } from '../run/membership.ts';
 import { parseNodeSample } from './samples.ts';
 import { toExactJson } from './status/exact-numbers.ts';
+import type { Excuse } from '../omissions.ts';
 
 export type MakeInvariant = () => Invariant;
 
@@ -34,7 +35,8 @@ export interface InvariantState {
 export class InvariantViolationTracker {
   readonly #invariantStates: { -readonly [K in keyof InvariantState]: InvariantState[K] }[];
   readonly #statusCountByNode = new Map<string, number>();
-  #isReconfigured = false;
+  /** Set from the first fault on that may have changed the members. */
+  memberChange: Excuse | undefined;
   readonly #rejoinedNodes = new Set<Json>();
 
   constructor(invariants: readonly MakeInvariant[]) {
@@ -57,16 +59,15 @@ export class InvariantViolationTracker {
   /** Takes the next op of the history and returns any new violations. */
   push(op: Op): readonly InvariantViolation[] {
     if (typeof op.process === 'number') return [];
-    if (op.type === 'invoke' && op.f.endsWith('.start'))
-      this.#isReconfigured ||= mayChangeMembers(
-        op.f.slice(0, -'.start'.length),
-        getOwnProperty(op.value, 'run'),
-      );
+    if (op.type === 'invoke' && op.f.endsWith('.start')) {
+      const fault = { name: op.f.slice(0, -'.start'.length), parameters: op.value ?? null };
+      if (mayChangeMembers(fault)) this.memberChange ??= memberChangeExcuse(fault);
+    }
     if (op.f === 'rejoin.start')
       for (const node of listAt(op.value, 'targets')) this.#rejoinedNodes.add(node);
     const sample = parseNodeSample(op);
     if (sample === undefined) return [];
-    if (!this.#isReconfigured) return this.#observeSample(sample);
+    if (this.memberChange === undefined) return this.#observeSample(sample);
     return this.#observeSample({
       ...sample,
       isReconfigured: true,

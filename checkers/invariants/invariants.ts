@@ -9,9 +9,11 @@
  */
 import type { Json, Op } from '../../history/op.ts';
 import { MalformedHistoryError, Pairing } from '../pairing.ts';
-import type { Checker, CheckResult } from '../types.ts';
+import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
 import { InvariantViolationTracker, type InvariantViolation, type MakeInvariant } from './breaches.ts';
 import { PerGroupInvariant } from './status/in-groups.ts';
+import { withOmissions } from '../omissions.ts';
+import { isRuleOverPeers } from './consensus/rules.ts';
 
 const MAX_LISTED_NAMES = 10;
 
@@ -25,6 +27,8 @@ export interface SystemInvariants {
 }
 
 export type InvariantsDetails = {
+  /** Why an invariant has no verdict, if another is broken. */
+  readonly undecided?: string;
   readonly system: string | null;
   /** The number of status responses per node. */
   readonly answers: { readonly [node: string]: number };
@@ -72,6 +76,18 @@ export class InvariantsChecker implements Checker {
   }
 
   finish(): CheckResult {
+    const { states, memberChange } = this.#breaches;
+    const part = states
+      .map(({ invariant }) => invariant.name)
+      .filter(isRuleOverPeers)
+      .join(', ');
+    return withOmissions(
+      this.#judge(),
+      memberChange && part !== '' ? [{ ...memberChange, check: 'invariants', part }] : [],
+    );
+  }
+
+  #judge(): CheckResult {
     if (this.#malformedReason !== undefined) return this.#buildResult('unknown', this.#malformedReason, null);
     const { states, responseCounts } = this.#breaches;
     const details: InvariantsDetails = {
@@ -90,10 +106,14 @@ export class InvariantsChecker implements Checker {
       kind: breach.invariant,
       summary: describeViolations([breach]),
     }));
-    if (breaches.length > 0)
-      return { ...this.#buildResult('invalid', describeViolations(breaches), details), anomalies };
-    const reason = this.#whyInconclusive();
-    if (reason !== undefined) return this.#buildResult('unknown', reason, details);
+    const problem = this.#whyUnusable();
+    if (breaches.length > 0) {
+      const partial = { ...details, ...(problem !== undefined && { undecided: problem }) };
+      return { ...this.#buildResult('invalid', describeViolations(breaches), partial), anomalies };
+    }
+    if (problem !== undefined) return this.#buildResult('unknown', problem, details);
+    const lack = this.#missingStatuses();
+    if (lack !== undefined) return forLackOfOperations(this.#buildResult('unknown', lack, details));
     const samples = [...responseCounts.values()].reduce((sum, n) => sum + n, 0);
     const untested = this.#untestedInvariants();
     const satisfiedNames = states
@@ -128,9 +148,9 @@ export class InvariantsChecker implements Checker {
     );
   }
 
-  /** Returns the reason why the check is inconclusive, if any. */
-  #whyInconclusive(): string | undefined {
-    const { states, responseCounts } = this.#breaches;
+  /** Returns why an invariant could not be applied. One that had nothing to check may name a wrong field. */
+  #whyUnusable(): string | undefined {
+    const { states } = this.#breaches;
     const faulty = states.find(({ bug }) => bug !== undefined);
     if (faulty !== undefined) return `the invariant ${faulty.invariant.name} has a bug: ${faulty.bug}`;
     if (this.#systemInvariants?.loadProblem !== undefined) return this.#systemInvariants.loadProblem;
@@ -140,7 +160,11 @@ export class InvariantsChecker implements Checker {
         : `${this.#systemInvariants.system} has no invariants`;
     }
     const requested = [...this.#untestedInvariants()].find(([, { isDefault }]) => !isDefault);
-    if (requested !== undefined) return `${requested[0]} was not checked: ${requested[1].why}`;
+    return requested && `${requested[0]} was not checked: ${requested[1].why}`;
+  }
+
+  #missingStatuses(): string | undefined {
+    const { states, responseCounts } = this.#breaches;
     if (states.every(({ invariant }) => invariant instanceof PerGroupInvariant)) return undefined;
     if (responseCounts.size === 0) return 'no node status was sampled';
     const answering = [...responseCounts].flatMap(([node, n]) => (n > 0 ? [node] : []));

@@ -7,11 +7,16 @@ import type { Op } from '../../history/op.ts';
 import { resultForBreaches } from '../breaches.ts';
 import { MalformedOpError } from '../objects/objects.ts';
 import { Pairing } from '../pairing.ts';
-import type { Checker, CheckResult } from '../types.ts';
+import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
 import { plural } from '../../history/wording.ts';
 import { replayResourceAccesses, type Guard } from './guard.ts';
 import { LeaseLog } from './leases.ts';
 import { findPrematureGrants, hasToken, findTokenViolations } from './rules.ts';
+import { withOmissions, type Omission } from '../omissions.ts';
+import { FaultLog, type Fault } from '../run/faults.ts';
+import { clockJumpsOf } from '../run/fault-excuses.ts';
+import { traitsOfFault } from '../../history/fault-traits.ts';
+import { getOwnProperty } from '../../history/json.ts';
 
 export interface LeaseOptions {
   /** If set, the holders also update a resource with this guard, which must lose no update. */
@@ -22,7 +27,7 @@ export class LeaseChecker implements Checker {
   readonly #guard: Guard | undefined;
   readonly #pairing = new Pairing();
   readonly #log = new LeaseLog();
-  #hasClockFaults = false;
+  readonly #faults = new FaultLog();
   #problem: string | undefined;
 
   constructor({ guard }: LeaseOptions = {}) {
@@ -30,7 +35,7 @@ export class LeaseChecker implements Checker {
   }
 
   push(op: Op): void {
-    this.#hasClockFaults ||= op.f === 'clock.start';
+    this.#faults.push(op);
     const paired = this.#pairing.push(op);
     if (paired === undefined || this.#problem !== undefined) return;
     try {
@@ -42,23 +47,41 @@ export class LeaseChecker implements Checker {
   }
 
   finish(): CheckResult {
+    const ttl = [...this.#log.locks.values()]
+      .flat()
+      .reduce((longest, lease) => Math.max(longest, lease.ttl), 0);
+    const slack = clockSlack(this.#faults.faults, ttl);
+    const isTimed = slack === 0 || slack < ttl;
+    const omission: Omission = {
+      check: 'lease',
+      part: isTimed ? 'the last moments of each lease' : 'the duration of leases',
+      cause: 'clock-jump',
+      reason: 'a wrong clock may end a lease early',
+      remedy: 'run without `clock`',
+    };
+    return withOmissions(this.#judge(slack, isTimed), slack === 0 ? [] : [omission]);
+  }
+
+  #judge(slack: number, isTimed: boolean): CheckResult {
     if (this.#problem !== undefined) return createCheckResult('unknown', this.#problem);
     const locks = [...this.#log.locks.values()];
     const guard = this.#guard;
-    const isTimed = !this.#hasClockFaults;
     const hasTokens = locks.flat().every(hasToken);
     const canReplay = guard === 'none' || (guard === 'token' && hasTokens);
     const resources = canReplay ? locks.map((leases) => replayResourceAccesses(leases, guard)) : [];
     const breaches = [
       ...locks.flatMap((leases) => [
         ...findTokenViolations(leases),
-        ...(isTimed ? findPrematureGrants(leases) : []),
+        ...(isTimed
+          ? findPrematureGrants(leases.map((lease) => ({ ...lease, ttl: lease.ttl - slack })))
+          : []),
       ]),
       ...resources.flatMap((resource) => resource.breaches),
     ];
     if (breaches.length > 0) return resultForBreaches('lease', breaches);
     const handovers = locks.reduce((sum, leases) => sum + leases.length - 1, 0);
-    if (handovers === 0) return createCheckResult('unknown', 'no lock was acquired twice');
+    if (handovers === 0)
+      return forLackOfOperations(createCheckResult('unknown', 'no lock was acquired twice'));
     if (guard === 'token' && !hasTokens)
       return createCheckResult('unknown', '`guard: token` needs tokens, and acquire returned none');
     const refused = resources.reduce((sum, resource) => sum + resource.refusedWriteCount, 0);
@@ -74,11 +97,26 @@ export class LeaseChecker implements Checker {
         'unknown',
         'with clock faults only tokens can be checked, and acquire returned none',
       );
-    return {
-      ...createCheckResult('valid', `${count} with rising tokens${guarded}`),
-      warnings: ['the duration of leases was not checked, because the run had clock faults'],
-    };
+    return createCheckResult('valid', `${count} with rising tokens${guarded}`);
   }
+}
+
+/** Returns by how many ns the clock faults within `ttl` ns can shorten a lease. One node may be behind, and another ahead. */
+function clockSlack(faults: readonly Fault[], ttl: number): number {
+  const clocks = faults.filter(
+    (fault) => traitsOfFault(fault.name).leaves === 'clock-jump' && fault.outcome !== 'skipped',
+  );
+  const errorOf = (fault: Fault): number => {
+    const jumps = [...clockJumpsOf(fault).values()];
+    return jumps.length === 0
+      ? Infinity
+      : 2e6 * Math.max(...jumps) * Number(getOwnProperty(fault.evidence, 'jumps') ?? 1);
+  };
+  const errorUntil = ({ from }: Fault): number =>
+    clocks
+      .filter((other) => other.from <= from && (other.endTime ?? Infinity) + ttl >= from)
+      .reduce((sum, other) => sum + errorOf(other), 0);
+  return Math.max(0, ...clocks.map(errorUntil));
 }
 
 function createCheckResult(verdict: CheckResult['verdict'], summary: string): CheckResult {

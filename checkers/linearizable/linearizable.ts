@@ -7,7 +7,7 @@
 import type { Model } from 'porcupine-ts';
 import type { Op } from '../../history/op.ts';
 import { MalformedHistoryError } from '../pairing.ts';
-import type { Checker, CheckResult } from '../types.ts';
+import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
 import { keyDetails, buildCheckResult, createUnknownResult } from './details.ts';
 import { checkByElement } from './elements.ts';
 import { OperationPairing } from './operations.ts';
@@ -49,7 +49,7 @@ export class LinearizabilityChecker implements Checker {
     if (this.#malformedError)
       return createUnknownResult(`malformed history: ${this.#malformedError.message}`);
     const operations = this.#pairing.finish();
-    if (operations.length === 0) return createUnknownResult('no operation to check');
+    if (operations.length === 0) return forLackOfOperations(createUnknownResult('no operation to check'));
     const { explain = true, ...options } = this.#options;
     const checked = await checkByElement(operations.recording, (recording) =>
       checkInParallel(recording, { ...options, counterexample: explain }),

@@ -11,6 +11,7 @@ import type { Json, Op } from '../../history/op.ts';
 import { describeDifference, parseResult, type Result } from './mapreduce-result.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from '../objects/objects.ts';
 import { plural } from '../../history/wording.ts';
+import { forLackOfOperations } from '../types.ts';
 
 export const MAPREDUCE_FUNCTIONS = ['run', 'run-module', 'output', 'sequential'] as const;
 
@@ -110,7 +111,8 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
     const wasRead = this.#responses.some(
       ({ answeredBy, invocationIndex }) => answeredBy === 'output' && invocationIndex > (finalReads ?? 0),
     );
-    if (details.runs > 0 && !wasRead) return unknown('the output was not read after the last run');
+    if (details.runs > 0 && !wasRead)
+      return forLackOfOperations(unknown('the output was not read after the last run'));
     if (results.length === 0) return { verdict: 'valid', summary: 'never completed', details };
     const summary = `${plural(details.runs, 'run')} and ${plural(details.outputs, 'output read')}, all equal to the sequential run`;
     return { verdict: 'valid', summary, details };

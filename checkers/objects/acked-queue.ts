@@ -18,6 +18,7 @@ import { identityKey } from '../identity.ts';
 import { plural } from '../../history/wording.ts';
 import { Additions } from './additions.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
+import { forLackOfOperations } from '../types.ts';
 
 export const ACKED_QUEUE_FUNCTIONS = ['enqueue', 'receive', 'ack', 'nack'] as const;
 
@@ -114,9 +115,15 @@ class AckedQueueJudge implements ObjectJudge {
           ? 'no final receive found the queue empty'
           : `the queue was not seen empty for ${REDELIVERY_WAIT_MS / 1000} s; a longer \`settle\` waits for redelivery`;
       const summary = `${plural(missing.length, 'message')} (${formatValue(missing[0]!.element)}) may still be in the queue: ${reason}`;
-      return { verdict: 'unknown', summary, details: null };
+      return {
+        verdict: 'unknown',
+        summary,
+        details: null,
+        ...(drain === undefined && { lacksOperations: true }),
+      };
     }
-    if (confirmed.length === 0) return { verdict: 'unknown', summary: 'no enqueue succeeded', details: null };
+    if (confirmed.length === 0)
+      return forLackOfOperations({ verdict: 'unknown', summary: 'no enqueue succeeded', details: null });
     const summary = `nothing lost of ${plural(confirmed.length, 'message')}; redeliveries: ${this.#redeliveryCount}; messages delivered after their ack: ${afterAck.length}`;
     return { verdict: 'valid', summary, details: null };
   }

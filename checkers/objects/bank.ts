@@ -10,6 +10,7 @@ import type { Json, Op } from '../../history/op.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import { plural } from '../../history/wording.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
+import { forLackOfOperations } from '../types.ts';
 
 export const BANK_FUNCTIONS = ['transfer', 'read'] as const;
 
@@ -78,7 +79,8 @@ class BankJudge implements ObjectJudge<BankDetails> {
       first: first ?? null,
       errors: toTruncatedList(this.#errors, (read) => read),
     };
-    if (first === undefined) return { verdict: 'unknown', summary: 'the accounts were never read', details };
+    if (first === undefined)
+      return forLackOfOperations({ verdict: 'unknown', summary: 'the accounts were never read', details });
     if (worst) {
       const others = this.#errors.length > 1 ? `, and ${this.#errors.length - 1} more reads differ` : '';
       const before =
@@ -86,7 +88,8 @@ class BankJudge implements ObjectJudge<BankDetails> {
       const summary = `the total changed: ${before}, then ${worst.total} (op ${worst.completed})${others}`;
       return { verdict: 'invalid', summary, details };
     }
-    if (this.#transferCount === 0) return { verdict: 'unknown', summary: 'no transfer succeeded', details };
+    if (this.#transferCount === 0)
+      return forLackOfOperations({ verdict: 'unknown', summary: 'no transfer succeeded', details });
     const negative = this.#hasNegative ? '; some balances are negative, which this check allows' : '';
     const summary = `a total of ${first.total} in all of ${plural(this.#readCount, 'read')}${negative}`;
     return { verdict: 'valid', summary, details };

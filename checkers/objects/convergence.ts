@@ -12,7 +12,7 @@ import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op
 import { elementAnomaly, invalidResultFields } from '../anomalies.ts';
 import { identityKey } from '../identity.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
-import type { Checker, CheckResult } from '../types.ts';
+import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
 import { plural } from '../../history/wording.ts';
 import type { ObjectsDetails } from './objects.ts';
 import type { Quantiles } from './quantiles.ts';
@@ -106,15 +106,17 @@ export class ConvergenceChecker implements Checker {
         );
       const [late] = missing;
       if (late !== undefined)
-        return result(
-          'unknown',
-          unsettledSummary(`the last read of ${late.missing[0]} lacks ${formatValue(late.element)}`),
+        return forLackOfOperations(
+          result(
+            'unknown',
+            unsettledSummary(`the last read of ${late.missing[0]} lacks ${formatValue(late.element)}`),
+          ),
         );
       if (unread === undefined)
-        return result(found.stable === 0 ? 'unknown' : 'valid', stabilitySummary(found));
+        return forLackOfOperations(result(found.stable === 0 ? 'unknown' : 'valid', stabilitySummary(found)));
     }
-    if (unread !== undefined) return result('unknown', unreadSummary(unread));
-    if (this.#knownElements.size === 0) return result('unknown', 'nothing was added');
+    if (unread !== undefined) return forLackOfOperations(result('unknown', unreadSummary(unread)));
+    if (this.#knownElements.size === 0) return forLackOfOperations(result('unknown', 'nothing was added'));
     return result(
       'valid',
       convergedText(this.#knownElements.size, nodes.length, found.stableLatency) + summarySuffix,

@@ -20,6 +20,7 @@ import type { Op, ProcessId } from '../../history/op.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import { plural } from '../../history/wording.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
+import { forLackOfOperations } from '../types.ts';
 
 export const COUNTER_FUNCTIONS = ['add', 'read'] as const;
 
@@ -136,7 +137,8 @@ class CounterJudge implements ObjectJudge<CounterDetails> {
     }
     const worst = errors[0];
     if (worst) return { verdict: 'invalid', summary: describeBadRead(worst, errors.length), details };
-    if (reads === 0) return { verdict: 'unknown', summary: 'the counter was never read', details };
+    if (reads === 0)
+      return forLackOfOperations({ verdict: 'unknown', summary: 'the counter was never read', details });
     return { verdict: 'valid', summary: `${plural(reads, 'read')} within bounds`, details };
   }
 }

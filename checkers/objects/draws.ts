@@ -21,7 +21,7 @@ import type { Json, Op } from '../../history/op.ts';
 import { identityKey } from '../identity.ts';
 import { LinearizabilityChecker, type LinearizableOptions } from '../linearizable/linearizable.ts';
 import { MalformedHistoryError, Pairing } from '../pairing.ts';
-import type { Checker, CheckResult, Verdict } from '../types.ts';
+import { forLackOfOperations, type Checker, type CheckResult, type Verdict } from '../types.ts';
 import { plural } from '../../history/wording.ts';
 
 export const DRAWS_FUNCTIONS = ['read', 'draw'] as const;
@@ -70,7 +70,8 @@ export class TokenDrawChecker implements Checker {
 
   async finish(): Promise<CheckResult> {
     if (this.#malformedReason !== undefined) return createCheckResult('unknown', this.#malformedReason);
-    if (this.#history.length === 0) return createCheckResult('unknown', 'no operation to check');
+    if (this.#history.length === 0)
+      return forLackOfOperations(createCheckResult('unknown', 'no operation to check'));
     for (const open of this.#pairing.pendingInvocations())
       if (open.f === 'draw') this.#stateOfKey(open).unknownDraws.push(open);
     for (const [name, key] of this.#keys) this.#assignTokensToDraws(name, key);

@@ -18,10 +18,15 @@ import type { Checker, CheckResult } from '../types.ts';
 import { plural } from '../../history/wording.ts';
 import { SetObservations, type Acknowledgement, type NodeName } from './set-observations.ts';
 import type { ElementLoss, SetOptions } from './set.ts';
+import { faultsWith } from '../../history/fault-traits.ts';
 
-const STOP_FAULTS = ['crash', 'power-loss'];
-/** Faults during which a node cannot sync. */
-const SYNC_BLOCKING_FAULTS = ['pause', 'disk', ...STOP_FAULTS];
+const KILLING_FAULTS: readonly string[] = faultsWith(
+  ({ ends, leaves }) => ends === 'kill' && leaves === 'nothing',
+);
+/** Faults during which a node cannot sync. One that shuts down has the time to. */
+const SYNC_BLOCKING_FAULTS: readonly string[] = faultsWith(
+  ({ blocks, ends }) => (blocks === 'disk' || blocks === 'process') && ends !== 'shutdown',
+);
 
 export interface DurableAfterOptions {
   /** The time in ms after which an element must be durable. By default no element may be lost. */
@@ -76,7 +81,7 @@ class DelayedDurabilityChecker implements Checker {
     const missed = this.#observations.completionOf(loss.missed);
     const crashes = this.#faultLog.faults.filter(
       (fault) =>
-        STOP_FAULTS.includes(fault.name) &&
+        KILLING_FAULTS.includes(fault.name) &&
         fault.outcome !== 'skipped' &&
         fault.tookEffect !== false &&
         fault.index < missed,

@@ -5,6 +5,7 @@ import { identityKey } from '../identity.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import { plural } from '../../history/wording.ts';
 import { PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
+import { forLackOfOperations } from '../types.ts';
 
 export const ECHO_FUNCTIONS = ['echo'] as const;
 
@@ -52,7 +53,8 @@ class EchoJudge implements ObjectJudge<EchoDetails> {
       const summary = `${wrongAnswers.count} of ${plural(this.#answeredCount, 'answer')} did not match the request: ${node ?? 'a node'} answered ${formatValue(said)} with ${formatValue(answered)} (op ${index})`;
       return { verdict: 'invalid', summary, details };
     }
-    if (this.#answeredCount === 0) return { verdict: 'unknown', summary: 'no request was answered', details };
+    if (this.#answeredCount === 0)
+      return forLackOfOperations({ verdict: 'unknown', summary: 'no request was answered', details });
     return {
       verdict: 'valid',
       summary: `${plural(this.#answeredCount, 'answer')}, each equal to its request`,

@@ -6,7 +6,7 @@
  */
 import { excerpt } from '../../history/notation.ts';
 import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
-import type { Checker, CheckResult } from '../types.ts';
+import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
 import { FinalReads, unreadSummary, unsettledSummary } from './final-reads.ts';
 import { PossibleSums } from './possible-sums.ts';
 
@@ -70,12 +70,13 @@ export class FinalSumChecker implements Checker {
     if (wrongNodes.length > 0) {
       const found = wrongNodes.map((node) => `${last.get(node)!.value} on ${node}`).join(', ');
       const problem = `the additions total ${expected}, but the final reads returned ${found}`;
-      return isSettled
-        ? result('invalid', problem + summarySuffix)
-        : result('unknown', unsettledSummary(problem));
+      return forLackOfOperations(
+        isSettled ? result('invalid', problem + summarySuffix) : result('unknown', unsettledSummary(problem)),
+      );
     }
-    if (last.size === 0 || !isComplete) return result('unknown', 'the counter has no final read');
-    if (unread !== undefined) return result('unknown', unreadSummary(unread));
+    if (last.size === 0 || !isComplete)
+      return forLackOfOperations(result('unknown', 'the counter has no final read'));
+    if (unread !== undefined) return forLackOfOperations(result('unknown', unreadSummary(unread)));
     const nodesText = last.size === 1 ? 'the only node' : `all ${last.size} nodes`;
     return result('valid', `${nodesText} reached the total ${expected}${summarySuffix}`);
   }

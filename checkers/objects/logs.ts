@@ -18,7 +18,7 @@ import { parseInteger, jsonText } from '../../history/numbers.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
 import { invalidResultFields } from '../anomalies.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
-import type { Checker, CheckResult } from '../types.ts';
+import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
 import { plural } from '../../history/wording.ts';
 import { KnownLog, type LogMessage } from './known-log.ts';
 
@@ -117,7 +117,7 @@ export class MessageLogChecker implements Checker {
         : [{ kind: ANOMALY_NAME_BY_KIND[kind], summary: `${found.length} ${kind}: ${found[0]}` }];
     });
     if (problems.length > 0) return { checker: 'logs', ...invalidResultFields(problems, '; '), details };
-    if (polled === 0) return result('unknown', 'no message was polled');
+    if (polled === 0) return forLackOfOperations(result('unknown', 'no message was polled'));
     const rest = unpolled === 0 ? '' : `; no poll reached ${unpolled} more`;
     return result(
       'valid',

@@ -10,12 +10,19 @@
 import type { Json, Op } from '../../history/op.ts';
 import { firstOfEachKind, type Anomaly } from '../anomalies.ts';
 import { MalformedHistoryError, Pairing } from '../pairing.ts';
-import { composeVerdicts, type Checker, type CheckResult, type Verdict } from '../types.ts';
+import {
+  composeVerdicts,
+  forLackOfOperations,
+  type Checker,
+  type CheckResult,
+  type Verdict,
+} from '../types.ts';
 
 export interface Judgement<Details extends Json = Json> {
   readonly verdict: Verdict;
   readonly summary: string;
   readonly anomalies?: readonly Anomaly[];
+  readonly lacksOperations?: true;
   readonly details: Details;
 }
 
@@ -33,6 +40,7 @@ export type ObjectsDetails<Details extends Json = Json> = {
   readonly objects: readonly {
     /** '' for ops without a key. */
     readonly key: string;
+    readonly lacksOperations?: true;
     readonly verdict: Verdict;
     readonly summary: string;
     /** Null if an op of this object was not understood. */
@@ -90,7 +98,8 @@ export class PerObjectChecker implements Checker {
 
   finish(): CheckResult {
     if (this.#malformedReason !== undefined) return this.#buildResult('unknown', this.#malformedReason, null);
-    if (this.#objects.size === 0) return this.#buildResult('unknown', 'no operation to check', null);
+    if (this.#objects.size === 0)
+      return forLackOfOperations(this.#buildResult('unknown', 'no operation to check', null));
     const found: Anomaly[] = [];
     const judged = [...this.#objects].map(([key, { judge, malformedError }]) => {
       const { anomalies = [], ...result } = malformedError
@@ -106,7 +115,10 @@ export class PerObjectChecker implements Checker {
     objects.sort((a, b) => VERDICTS_WORST_FIRST.indexOf(a.verdict) - VERDICTS_WORST_FIRST.indexOf(b.verdict));
     const verdict = composeVerdicts(objects.map((object) => object.verdict));
     const result = this.#buildResult(verdict, summaryOf(objects), { objects });
-    return found.length === 0 ? result : { ...result, anomalies: firstOfEachKind(found) };
+    if (found.length > 0) return { ...result, anomalies: firstOfEachKind(found) };
+    return objects.every((one) => one.verdict !== 'unknown' || one.lacksOperations)
+      ? forLackOfOperations(result)
+      : result;
   }
 
   #isUnused(key: string): boolean {

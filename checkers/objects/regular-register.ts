@@ -17,6 +17,7 @@ import { judgementOfBreaches, type RuleViolation } from '../breaches.ts';
 import { identityKey } from '../identity.ts';
 import { plural } from '../../history/wording.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
+import { forLackOfOperations } from '../types.ts';
 
 export const REGULAR_REGISTER_FUNCTIONS = ['read', 'write', 'get', 'put', 'cas', 'delete'] as const;
 
@@ -85,7 +86,8 @@ class RegularRegisterJudge implements ObjectJudge {
   }
 
   finish(): Judgement {
-    if (this.#reads.length === 0) return { verdict: 'unknown', summary: 'no read succeeded', details: null };
+    if (this.#reads.length === 0)
+      return forLackOfOperations({ verdict: 'unknown', summary: 'no read succeeded', details: null });
     /** For each value, the write so far that a read has the best claim to. */
     const sources = new Map<string | number, Write>();
     const breaches: RuleViolation[] = [];

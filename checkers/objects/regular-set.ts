@@ -14,6 +14,7 @@ import { plural } from '../../history/wording.ts';
 import { Additions } from './additions.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
 import { SET_FUNCTIONS } from './set.ts';
+import { forLackOfOperations } from '../types.ts';
 
 export function createRegularSetChecker(): PerObjectChecker {
   return new PerObjectChecker({
@@ -58,7 +59,8 @@ class RegularSetJudge implements ObjectJudge {
   }
 
   finish(finalReads = Infinity): Judgement {
-    if (this.#readCount === 0) return { verdict: 'unknown', summary: 'no read succeeded', details: null };
+    if (this.#readCount === 0)
+      return forLackOfOperations({ verdict: 'unknown', summary: 'no read succeeded', details: null });
     const misses = [...this.#acknowledged.values()].flatMap(
       ({ element, start, firstMiss, lastMiss = -1 }): RuleViolation[] => {
         if (firstMiss === undefined) return [];

@@ -44,6 +44,7 @@ import {
   type ElementTimeline,
 } from './set-timeline.ts';
 import { SET_FUNCTIONS, type SetOptions } from './set.ts';
+import { forLackOfOperations } from '../types.ts';
 
 export interface SetFullOptions extends SetOptions {
   /** Requires each read to contain every element known at its invocation. Defaults to false. */
@@ -138,7 +139,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
     const violations = this.#anomaliesOf(details);
     if (violations.length > 0) return { ...invalidResultFields(violations), details };
     const summary = stabilitySummary(details);
-    return { verdict: details.stable === 0 ? 'unknown' : 'valid', summary, details };
+    return forLackOfOperations({ verdict: details.stable === 0 ? 'unknown' : 'valid', summary, details });
   }
 
   #recordRead(invocation: Op, completion: Op): void {

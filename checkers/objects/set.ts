@@ -93,7 +93,12 @@ class SetJudge implements ObjectJudge<SetDetails> {
 
   finish(finalReads: number | undefined): Judgement<SetDetails> {
     const details = this.#buildDetails();
-    const unknown = (summary: string): Judgement<SetDetails> => ({ verdict: 'unknown', summary, details });
+    const unknown = (summary: string): Judgement<SetDetails> => ({
+      verdict: 'unknown',
+      summary,
+      details,
+      lacksOperations: true,
+    });
     if (details.read === null) return unknown('the set was never read');
     if (finalReads !== undefined && details.read < finalReads) return unknown('no final read succeeded');
     const violations = this.#anomaliesOf(details);

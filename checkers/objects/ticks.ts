@@ -12,6 +12,7 @@ import type { Op } from '../../history/op.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import { plural } from '../../history/wording.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
+import { forLackOfOperations } from '../types.ts';
 
 export const TICKS_FUNCTIONS = ['tick'] as const;
 
@@ -79,7 +80,7 @@ class TicksJudge implements ObjectJudge<TicksDetails> {
       return { verdict: 'invalid', summary, details };
     }
     if (this.#acknowledgedCount === 0)
-      return { verdict: 'unknown', summary: 'no timestamp was returned', details };
+      return forLackOfOperations({ verdict: 'unknown', summary: 'no timestamp was returned', details });
     return {
       verdict: 'valid',
       summary: `${plural(this.#acknowledgedCount, 'timestamp')}, none decreasing`,

@@ -25,6 +25,7 @@ import { identityKey } from '../identity.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import { plural } from '../../history/wording.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
+import { forLackOfOperations } from '../types.ts';
 
 export const QUEUE_FUNCTIONS = ['enqueue', 'dequeue', 'drain'] as const;
 
@@ -137,14 +138,19 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
     if (violations.length > 0) return { ...invalidResultFields(violations), details };
     if (lost > 0) {
       const countText = `${plural(lost, 'acknowledged element')} never dequeued`;
-      return judgement('unknown', `${countText}; dequeues with an unknown outcome may have removed them`);
+      return forLackOfOperations(
+        judgement('unknown', `${countText}; dequeues with an unknown outcome may have removed them`),
+      );
     }
     const remaining = this.#sumOverTallies((tally) => this.#remainingCopies(tally));
     if (remaining > 0) {
       const countText = `${plural(remaining, 'acknowledged element')} never dequeued`;
-      return judgement('unknown', `${countText}; no later drain shows whether they are still queued`);
+      return forLackOfOperations(
+        judgement('unknown', `${countText}; no later drain shows whether they are still queued`),
+      );
     }
-    if (details.acknowledged === 0) return judgement('unknown', 'no enqueue was acknowledged');
+    if (details.acknowledged === 0)
+      return forLackOfOperations(judgement('unknown', 'no enqueue was acknowledged'));
     return judgement('valid', summaryOf(details));
   }
 

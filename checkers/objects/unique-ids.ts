@@ -10,6 +10,7 @@ import { identityKey } from '../identity.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import { plural } from '../../history/wording.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
+import { forLackOfOperations } from '../types.ts';
 
 export const UNIQUE_IDS_FUNCTIONS = ['generate'] as const;
 
@@ -95,7 +96,8 @@ class UniqueIdsJudge implements ObjectJudge<UniqueIdsDetails> {
       const summary = `${plural(duplicates.length, 'id')} generated more than once: id ${formatValue(worst.id)} was returned ${worst.times} times (ops ${to}${worst.times > worst.to.length ? ', …' : ''})`;
       return { verdict: 'invalid', summary, details };
     }
-    if (this.#acknowledgedCount === 0) return { verdict: 'unknown', summary: 'no id was generated', details };
+    if (this.#acknowledgedCount === 0)
+      return forLackOfOperations({ verdict: 'unknown', summary: 'no id was generated', details });
     return {
       verdict: 'valid',
       summary: `${plural(this.#acknowledgedCount, 'id')}, all distinct`,

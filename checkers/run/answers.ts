@@ -5,7 +5,7 @@
  */
 import { isClientOp, type Op } from '../../history/op.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
-import type { Checker, CheckResult } from '../types.ts';
+import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
 
 export const WRONG_ANSWER = 'wrong answer: ';
 
@@ -65,9 +65,9 @@ export class AnswersChecker implements Checker {
     const [untested] = neverSucceeded;
     if (untested !== undefined) {
       const [f, error = 'no answer'] = untested;
-      return result('unknown', `no \`${f}\` ever succeeded; last error: ${error}`);
+      return forLackOfOperations(result('unknown', `no \`${f}\` ever succeeded; last error: ${error}`));
     }
-    if (this.#answeredCount === 0) return result('unknown', 'no request was sent');
+    if (this.#answeredCount === 0) return forLackOfOperations(result('unknown', 'no request was sent'));
     return result('valid', `${this.#answeredCount} responses, all well-formed`);
   }
 }

@@ -16,6 +16,7 @@ import type { Checker, CheckResult } from '../types.ts';
 import type { LogLines } from './crashes/log-lines.ts';
 import { anomalyKindFromOutput } from './crashes/log-template.ts';
 import { readSdkRecords, type SdkAssertion } from './sdk-records.ts';
+import type { Omission } from '../omissions.ts';
 
 export type FailedAssertion = {
   readonly node: string;
@@ -28,6 +29,8 @@ export type FailedAssertion = {
 };
 
 export type AssertionsDetails = {
+  /** Why some records have no verdict, if an assertion has failed. */
+  readonly undecided?: string;
   /** The first failure of each assertion. */
   readonly failed: readonly FailedAssertion[];
   /** Number of process starts that reached each mark. */
@@ -41,6 +44,14 @@ const MAX_FAILED_ASSERTIONS = 500;
 const MAX_REACHED_ASSERTIONS = 1000;
 const MAX_DETAILS_LENGTH = 300;
 const MAX_SHOWN_UNMET = 5;
+
+const MISSING_RECORDS: Omission = {
+  check: 'assertions',
+  part: 'some records',
+  cause: 'missing-output',
+  reason: 'they were cut off or removed',
+  remedy: 'make the program write fewer records, each in one call',
+};
 
 export class AssertionsChecker implements Checker {
   readonly #outputLogs: readonly LogLines[];
@@ -89,10 +100,15 @@ export class AssertionsChecker implements Checker {
       ),
       marks: Object.fromEntries(marks),
       ...(unmet.length > 0 && { unmet }),
+      ...(failed.size > 0 && unreadable !== undefined && { undecided: unreadable }),
     };
     const [first] = details.failed;
     if (first !== undefined && unreadable !== undefined) warnings.unshift(unreadable);
-    const common = { checker: 'assertions', details, ...(warnings.length > 0 && { warnings }) };
+    const common = {
+      checker: 'assertions',
+      details,
+      ...(warnings.length > 0 && { warnings, leftOut: [MISSING_RECORDS] }),
+    };
     if (first === undefined) {
       const passed = `none of the program's ${evaluated.size} evaluated assertions failed${unmetText(unmet)}`;
       return {

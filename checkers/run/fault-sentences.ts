@@ -9,6 +9,7 @@ import { formatNsAsSeconds } from '../wording.ts';
 import { plural, joinWithAnd } from '../../history/wording.ts';
 import { parseLosses } from './data-losses.ts';
 import { wasActive, type Fault, type OpPosition } from './faults.ts';
+import { isPlainRestart, traitsOfFault } from '../../history/fault-traits.ts';
 
 /** The part of a history that a proof covers. Positions are op indices. */
 export interface ProofSpan {
@@ -32,11 +33,6 @@ export interface ProofSpan {
 type StartedFault = Fault & { readonly started: OpPosition };
 
 const MAX_FAULTS = 3;
-/** Faults that end a node's process. */
-const STOP_KINDS = ['crash', 'power-loss', 'shutdown'] as const;
-const STOP_FAULTS: readonly string[] = STOP_KINDS;
-/** Faults whose effect is never undone. */
-const PERMANENT_FAULTS = ['flip'];
 
 const NODE_FAULT_PHRASES: { readonly [fault: string]: readonly [one: string, several: string] } = {
   partition: ['was cut off', 'were cut off'],
@@ -87,7 +83,7 @@ export function firstStopBetween(
     .filter(hasStarted)
     .find(
       (fault) =>
-        STOP_FAULTS.includes(fault.name) &&
+        isPlainRestart(fault.name) &&
         fault.started.index > from &&
         fault.started.index < until &&
         (node === undefined || targetsOf(fault).includes(node)),
@@ -95,9 +91,13 @@ export function firstStopBetween(
 }
 
 /** Returns how a fault ended its targets' processes, if it did. A crash that dropped unsynced data is a power loss. */
-export function stopKindOf({ name, evidence }: Fault): (typeof STOP_KINDS)[number] | undefined {
-  if (name === 'crash' && parseLosses(evidence).some(({ loses }) => loses !== 'nothing')) return 'power-loss';
-  return STOP_KINDS.find((kind) => kind === name);
+export function stopKindOf({ name, evidence }: Fault): 'crash' | 'power-loss' | 'shutdown' | undefined {
+  if (!isPlainRestart(name)) return undefined;
+  const { ends, needs } = traitsOfFault(name);
+  if (ends === 'shutdown') return ends;
+  return needs === 'disks' || parseLosses(evidence).some(({ loses }) => loses !== 'nothing')
+    ? 'power-loss'
+    : 'crash';
 }
 
 function hasStarted(fault: Fault): fault is StartedFault {
@@ -107,12 +107,13 @@ function hasStarted(fault: Fault): fault is StartedFault {
 
 function overlapsProof(fault: StartedFault, span: ProofSpan): boolean {
   const { from, completionIndex, answeredBy = span.reportedBy } = span;
+  const { blocks, leaves } = traitsOfFault(fault.name);
   const stopping = fault.stopInvocation?.index ?? Infinity;
   if (fault.started.index > completionIndex) return false;
-  if (stopping < from && !PERMANENT_FAULTS.includes(fault.name)) return false;
+  if (stopping < from && leaves !== 'damaged-data') return false;
   // Ignore a stop or pause of the responding node that lasted until the response arrived: the node must have responded
   // before the fault.
-  const silences = STOP_FAULTS.includes(fault.name) || fault.name === 'pause';
+  const silences = blocks === 'process' && leaves === 'nothing';
   const hitsAnswer = answeredBy !== undefined && targetsOf(fault).includes(answeredBy);
   return !(silences && hitsAnswer && stopping > completionIndex);
 }
@@ -130,7 +131,7 @@ function describeFault(fault: StartedFault, startedFaults: readonly StartedFault
   const isOne = targets.length === 1;
   const subject =
     isOne && targets[0] === span.answeredBy ? `${targets[0]}, which gave this answer,` : joinWithAnd(targets);
-  if (STOP_FAULTS.includes(name)) {
+  if (isPlainRestart(name)) {
     const stopPhrase = {
       shutdown: 'had been shut down',
       crash: 'had been killed',
@@ -169,7 +170,7 @@ function describeRestart(
   const isHeld = startedFaults.some(
     (other) =>
       other !== fault &&
-      STOP_FAULTS.includes(other.name) &&
+      isPlainRestart(other.name) &&
       other.index < stopInvocation.index &&
       (other.stopInvocation?.index ?? Infinity) > stopInvocation.index &&
       targetsOf(other).some((node) => targets.includes(node)),

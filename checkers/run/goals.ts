@@ -5,7 +5,7 @@
 import { isClientOp, type Json, type Op } from '../../history/op.ts';
 import { ConvergenceChecker } from '../objects/convergence.ts';
 import type { Quantiles } from '../objects/quantiles.ts';
-import type { Checker, CheckResult } from '../types.ts';
+import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
 
 export interface Goals {
   /** Messages between nodes per client operation, including reads. */
@@ -76,7 +76,7 @@ export class GoalsChecker implements Checker {
       isKnown ? [{ kind: goal, summary: text }] : [],
     );
     const details: GoalsDetails = { ...found, missed: missed.map(({ text }) => text) };
-    return {
+    return forLackOfOperations({
       checker: 'goals',
       ...(anomalies.length > 0 && { anomalies }),
       verdict: missed.length === 0 ? 'valid' : isOpen ? 'unknown' : 'invalid',
@@ -84,7 +84,7 @@ export class GoalsChecker implements Checker {
         [...missed, ...lines.filter(({ isMet }) => isMet)].map(({ text }) => text).join('; ') ||
         'the plan sets no goals, and the run ended before messages were counted',
       details,
-    };
+    });
   }
 }
 

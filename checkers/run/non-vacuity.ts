@@ -16,7 +16,7 @@ import { isClientOp, CAS_MISMATCH_ERROR, type Op } from '../../history/op.ts';
 import { bystanderWarnings, mayAffect } from './bystanders.ts';
 import { Diagnosis } from './diagnosis.ts';
 import { FaultLog, isImportedFault, displayedStartTime, wasActive, type Fault } from './faults.ts';
-import type { Checker, CheckResult } from '../types.ts';
+import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
 import { ErrorCounts, FunctionOutcomes, type FailedFunction } from './function-outcomes.ts';
 import type { LogLines } from './crashes/log-lines.ts';
 import { UnobservedNodeTracker } from './node-use.ts';
@@ -28,9 +28,12 @@ import {
 } from './vacuity-advice.ts';
 import { parseMachineLoad, neverSucceededText, trafficText, type MachineLoad } from './traffic-text.ts';
 import { WorkloadPauses } from './workload-pauses.ts';
+import { errorKind } from './error-kind.ts';
 
 /** A compare-and-set that always mismatches is reported only if it was invoked at least this often. */
 const MIN_CAS_ATTEMPTS = 10;
+/** A function that had failed this often while others succeeded was broken already. */
+const MIN_EARLIER_FAILURES = 10;
 const READ_FUNCTION =
   /^(?:(?:final|strong)[-_])?(?:r|read|get|fetch|lookup|query|range|scan|select|contains|peek|poll|receive|dequeue|drain)(?:$|[-_])/i;
 const OVERRUN_TEXT =
@@ -104,7 +107,8 @@ export class NonVacuityChecker implements Checker {
   #firstOpTime: number | undefined;
   #endTime = 0;
   #isInFinalReads = false;
-  #hasLostNode = false;
+  /** The functions that were broken when the first node ended. Undefined if none has. */
+  #brokenBeforeExit: readonly string[] | undefined;
   #machineLoad: MachineLoad | undefined;
   /** Why the host lost control of a node. */
   #controlLossReason: string | undefined;
@@ -142,7 +146,10 @@ export class NonVacuityChecker implements Checker {
       if (op.process === 'runner' && op.f === 'cut-off') this.#isCutOff = true;
       if (op.process === 'runner' && op.f === 'final-reads') this.#isInFinalReads = true;
       if (op.process === 'host' && (op.f === 'node.exited' || op.f === 'node.halted'))
-        this.#hasLostNode = true;
+        this.#brokenBeforeExit ??= this.#functionOutcomes
+          .neverSucceeded()
+          .filter(({ error }) => this.#okOps > 0 && (error?.count ?? 0) >= MIN_EARLIER_FAILURES)
+          .map(({ name }) => name);
       if (op.process === 'host' && op.f === 'lost')
         this.#controlLossReason = op.error ?? 'lost control of a node';
       if (op.process === 'host' && op.f === 'needed' && Array.isArray(op.value))
@@ -224,7 +231,18 @@ export class NonVacuityChecker implements Checker {
         : []),
     ];
     const verdict = lacks.length > 0 ? 'unknown' : 'valid';
-    return { checker: 'non-vacuity', verdict, summary, ...(warnings.length > 0 && { warnings }), details };
+    const result: CheckResult = {
+      checker: 'non-vacuity',
+      verdict,
+      summary,
+      ...(warnings.length > 0 && { warnings }),
+      details,
+    };
+    const isBroken = ({ name, error }: FailedFunction): boolean =>
+      errorKind(error?.error) === 'definite' || this.#brokenBeforeExit?.includes(name) === true;
+    return this.#controlLossReason !== undefined || untested.some(isBroken)
+      ? result
+      : forLackOfOperations(result);
   }
 
   /**
@@ -286,7 +304,7 @@ export class NonVacuityChecker implements Checker {
       errors: this.#errors,
       isStopped,
     };
-    const isLoadPossible = functions.length === 0 && !this.#hasLostNode;
+    const isLoadPossible = functions.length === 0 && this.#brokenBeforeExit === undefined;
     const lacks = [
       ...functions,
       ...(ok >= requiredCount ? [] : [trafficText(traffic, isLoadPossible ? this.#machineLoad : undefined)]),

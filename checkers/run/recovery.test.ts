@@ -296,9 +296,11 @@ test.each([
   ['catch-up', 'catchUp'],
   ['calm', 'calm'],
 ])("the runner's report `%s` is kept", (f, field) => {
+  const report = { lagging: [{ node: 'n2' }] };
   expect(
-    recoveryOf(`0 host info ${f} 1; 1 runner info ${f} 2; 2 runner info other 3`).details,
-  ).toHaveProperty(field, 2);
+    recoveryOf(`0 host info ${f} 1; 1 runner info ${f} ${JSON.stringify(report)}; 2 runner info other 3`)
+      .details,
+  ).toHaveProperty(field, report);
 });
 
 test.each([

@@ -8,7 +8,7 @@
  *
  * A cluster that has recovered may still have left a node behind (`catch-up.ts`), or have made no progress for a while (`calm.ts`).
  *
- * A system may refuse writes after its disk has failed, as RocksDB and Redis do. That is only a warning.
+ * `final-omissions.ts` applies the excuses. For example, a node may refuse writes after its disk has failed, as Redis does.
  *
  * Exception: if the plan expects a violation and no client operation ever succeeded, the verdict is `unknown`. Such a
  * plan is meant to find a wrong result, and the system more likely never started or did not understand the requests.
@@ -16,15 +16,19 @@
  * `details`: `RecoveryDetails`.
  */
 import { isClientOp, type Json, type Op } from '../../history/op.ts';
-import type { Checker, CheckResult } from '../types.ts';
+import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
 import { formatNsAsSeconds } from '../wording.ts';
 import { judgeProgress, type CalmReport } from './calm.ts';
 import type { CatchUpReport } from './catch-up.ts';
-import { reportsAbsence } from './error-kind.ts';
-import { FaultLog } from './faults.ts';
+import { reportsAbsence, errorKind } from './error-kind.ts';
+import { FaultLog, type Fault } from './faults.ts';
 import { ErrorCounts } from './function-outcomes.ts';
 import type { UnreadableKeysChecker } from './unreadable.ts';
 import { kindWithFunction } from './crashes/crashing-function.ts';
+import { traitsOfFault } from '../../history/fault-traits.ts';
+import { withOmissions } from '../omissions.ts';
+import { FinalOmissions, type FinalChecks } from './final-omissions.ts';
+import type { ReplicaReport } from './replicas.ts';
 
 export type RecoveryDetails = {
   readonly finalReads: number;
@@ -43,6 +47,7 @@ export type RecoveryDetails = {
 };
 
 interface RecoveryOptions {
+  readonly finalChecks?: FinalChecks | undefined;
   readonly isViolationExpected?: boolean;
   /** The run's check for unreadable data. A system that answers with an error for lost data is not stuck. */
   readonly unreadableKeysChecker?: Pick<UnreadableKeysChecker, 'keys'>;
@@ -54,6 +59,12 @@ export class RecoveryChecker implements Checker {
   readonly #isViolationExpected: boolean;
   readonly #unreadableKeysChecker: Pick<UnreadableKeysChecker, 'keys'> | undefined;
   readonly #stuckIn: RecoveryOptions['stuckIn'];
+  readonly #finalChecks: FinalChecks;
+  /** The nodes that have ended by themselves, and were not started again. */
+  readonly #endedNodes = new Set<string>();
+  /** The nodes on which each function has succeeded. */
+  readonly #servers = new Map<string, Set<string | undefined>>();
+  #replicas: ReplicaReport | undefined;
   #startTime: number | undefined;
   #lastOk: number | undefined;
   /** Whether each final read succeeded, keyed by function, key and requested node. */
@@ -71,7 +82,13 @@ export class RecoveryChecker implements Checker {
   #catchUp: CatchUpReport | undefined;
   #recoveryTimeoutOp: Op | undefined;
 
-  constructor({ isViolationExpected = false, unreadableKeysChecker, stuckIn }: RecoveryOptions = {}) {
+  constructor({
+    isViolationExpected = false,
+    unreadableKeysChecker,
+    stuckIn,
+    finalChecks = {},
+  }: RecoveryOptions = {}) {
+    this.#finalChecks = finalChecks;
     this.#stuckIn = stuckIn;
     this.#unreadableKeysChecker = unreadableKeysChecker;
     this.#isViolationExpected = isViolationExpected;
@@ -85,7 +102,8 @@ export class RecoveryChecker implements Checker {
     if (op.process === 'runner' && op.f === 'calm') this.#calmReports.push(op.value as CalmReport);
     if (op.process === 'runner' && op.f === 'not-ready')
       this.#readinessWarnings.push(`${op.node} never became ready after its last restart: ${op.error}`);
-    this.#faults.push(op);
+    if (op.process === 'runner' && op.f === 'replicas') this.#replicas = op.value as ReplicaReport;
+    if (!isClientOp(op)) this.#trackEndedNodes(op, this.#faults.push(op));
     if (op.process === 'runner' && op.f === 'stuck') this.#recoveryTimeoutOp = op;
     if (op.process === 'runner' && op.f === 'final-reads') this.#startTime = op.time;
     if (this.#startTime === undefined || typeof op.process !== 'number') return;
@@ -107,12 +125,21 @@ export class RecoveryChecker implements Checker {
 
   /** A node that is not ready is only a warning, because a plan's `ready` may hold only for a first start. */
   finish(): CheckResult {
-    const result = this.#judge();
+    const omissions = new FinalOmissions(this.#finalChecks, this.#faults.faults, [...this.#endedNodes]);
+    const result = this.#judge(omissions);
+    const hasServed =
+      [...this.#reads.values()].every(({ isAnswered }) => isAnswered) &&
+      this.#describeFailedFinalWrite() === undefined;
+    if (!hasServed && result.verdict === 'unknown') omissions.addUndecidedStall();
+    if (this.#startTime !== undefined) omissions.addSkipped(hasServed, this.#replicas);
     const warnings = [...(result.warnings ?? []), ...this.#readinessWarnings];
-    return warnings.length === 0 ? result : { ...result, warnings };
+    return withOmissions(warnings.length === 0 ? result : { ...result, warnings }, omissions.all);
   }
 
-  #judge(): CheckResult {
+  #judge(omissions: FinalOmissions): CheckResult {
+    const lagging = omissions.unexcusedLag(this.#catchUp?.lagging ?? []);
+    const catchUp = lagging.length === 0 ? undefined : { ...this.#catchUp!, lagging };
+    const calmReports = this.#calmReports.flatMap((report) => omissions.unexcusedCalm(report));
     const failedReads = [...this.#reads.values()].filter(({ isAnswered }) => !isAnswered);
     const unanswered = failedReads.map(({ key }) => key);
     const seconds =
@@ -125,8 +152,8 @@ export class RecoveryChecker implements Checker {
       unanswered,
       seconds,
       ...(this.#finalWrite && { write: this.#finalWrite.value ?? null }),
-      ...(this.#catchUp && { catchUp: this.#catchUp }),
-      ...(this.#calmReports[0] && { calm: this.#calmReports[0] }),
+      ...(catchUp && { catchUp }),
+      ...(calmReports[0] && { calm: calmReports[0] }),
       stuck: this.#recoveryTimeoutOp === undefined ? null : { within: timeLimit, nodes: this.#nodes },
     };
     const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
@@ -135,17 +162,20 @@ export class RecoveryChecker implements Checker {
       summary,
       details,
     });
-    if (this.#startTime === undefined) return result('unknown', 'the run ended before its final reads');
+    if (this.#startTime === undefined)
+      return forLackOfOperations(result('unknown', 'the run ended before its final reads'));
     const writeFailure = this.#describeFailedFinalWrite();
     const limit = `within ${Number(timeLimit) / 1000} s of virtual time after all faults were healed`;
     if (this.#recoveryTimeoutOp !== undefined && writeFailure !== undefined) {
       const summary = `writes stuck: reads are answered, but no write succeeded ${limit}; ${writeFailure}`;
       return {
         ...result('invalid', summary),
-        anomalies: [{ kind: kindWithFunction('writes stuck', this.#stuckIn?.()), summary }],
+        anomalies: [
+          { kind: kindWithFunction('writes stuck', this.#stuckIn?.()), summary, stopsService: true },
+        ],
       };
     }
-    if (this.#reads.size === 0) return result('unknown', 'there were no final reads');
+    if (this.#reads.size === 0) return forLackOfOperations(result('unknown', 'there were no final reads'));
     if (
       this.#recoveryTimeoutOp !== undefined &&
       this.#lastSuccesses.size === 0 &&
@@ -161,9 +191,11 @@ export class RecoveryChecker implements Checker {
     // A store that has lost its table also says so for the keys that were never written.
     const isLoss = failedReads.every(({ key, lastError }) => isLost(key) || reportsAbsence(lastError));
     if (isLoss && unanswered.some(isLost))
-      return result(
-        'unknown',
-        `${unanswered.length} of ${this.#reads.size} final reads failed on unreadable data`,
+      return forLackOfOperations(
+        result(
+          'unknown',
+          `${unanswered.length} of ${this.#reads.size} final reads failed on unreadable data`,
+        ),
       );
     if (this.#recoveryTimeoutOp !== undefined) {
       const summary = `stuck: ${unanswered.length} of ${this.#reads.size} final reads were not answered ${limit}`;
@@ -171,28 +203,51 @@ export class RecoveryChecker implements Checker {
       const cause = error === undefined ? '' : `; most common error: ${error}`;
       return {
         ...result('invalid', summary),
-        anomalies: [{ kind: kindWithFunction('stuck', this.#stuckIn?.()), summary: summary + cause }],
+        anomalies: [
+          {
+            kind: kindWithFunction('stuck', this.#stuckIn?.()),
+            summary: summary + cause,
+            stopsService: true,
+          },
+        ],
       };
     }
     if (unanswered.length > 0) {
-      return result(
+      const unread = result(
         'unknown',
         `${unanswered.length} of ${this.#reads.size} final reads were never answered after everything was healed`,
       );
+      // A service that has stopped gives no definite answers.
+      return failedReads.some(({ lastError }) => errorKind(lastError) === 'definite')
+        ? unread
+        : forLackOfOperations(unread);
     }
     const answered = `${this.#reads.size === 1 ? 'the final read' : `all ${this.#reads.size} final reads`} answered within ${Math.max(0.01, seconds!).toFixed(2)} s of the last heal`;
     if (writeFailure === undefined)
       return {
         ...result('valid', answered + (this.#finalWrite ? ', and a final write succeeded' : '')),
-        ...judgeProgress(this.#calmReports, this.#catchUp),
+        ...judgeProgress(calmReports, catchUp),
       };
     const unwritable = `reads are answered, but no write succeeded after everything was healed; ${writeFailure}${this.#describeLastWriter()}`;
-    if (!this.#faults.faults.some(({ mayHalt }) => mayHalt.length > 0)) return result('unknown', unwritable);
-    return { ...result('valid', answered), warnings: [`${unwritable}; a disk fault may explain this`] };
+    const writers = this.#servers.get(String(getJsonField(this.#finalWrite?.value, 'f'))) ?? [];
+    if (!omissions.excusesWrite([this.#finalWrite?.node, ...writers]))
+      return forLackOfOperations(result('unknown', unwritable));
+    return { ...result('valid', answered), ...judgeProgress(calmReports, catchUp), warnings: [unwritable] };
+  }
+
+  #trackEndedNodes({ process, f, type, node = '' }: Op, fault: Fault | undefined): void {
+    if (process === 'host' && (f === 'node.exited' || f === 'node.halted')) this.#endedNodes.add(node);
+    if (process === 'runner' && f === 'second-restart') this.#endedNodes.delete(node);
+    // Healing a disk restarts the nodes that its errors have halted.
+    if (type === 'invoke' && fault?.stopInvocation && traitsOfFault(fault.name).leaves === 'disk-error')
+      for (const halted of fault.mayHalt) this.#endedNodes.delete(String(halted));
   }
 
   #addOutcome(op: Op): void {
-    if (op.type === 'ok') return void this.#lastSuccesses.set(op.f, { op });
+    if (op.type === 'ok') {
+      this.#servers.set(op.f, (this.#servers.get(op.f) ?? new Set<string | undefined>()).add(op.node));
+      return void this.#lastSuccesses.set(op.f, { op });
+    }
     const last = this.#lastSuccesses.get(op.f);
     if (last !== undefined && last.op.node === op.node) (last.errors ??= new ErrorCounts()).add(op.error);
   }

@@ -102,7 +102,7 @@ export class UnreadableKeysChecker implements Checker {
       checker: 'unreadable',
       verdict: 'invalid',
       summary,
-      anomalies: [{ kind: 'unreadable data', summary }],
+      anomalies: [{ kind: 'unreadable data', summary, stopsService: true }],
       details,
     };
   }

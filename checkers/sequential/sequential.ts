@@ -30,7 +30,7 @@ import {
   type SearchResult,
   type FurthestPoint,
 } from './sequential-search.ts';
-import type { Checker, CheckResult, Verdict } from '../types.ts';
+import { forLackOfOperations, type Checker, type CheckResult, type Verdict } from '../types.ts';
 import { plural } from '../../history/wording.ts';
 
 export interface SequentialOptions {
@@ -119,7 +119,8 @@ export class SequentialConsistencyChecker implements Checker {
     if (this.#malformedError)
       return createCheckResult('unknown', `malformed history: ${this.#malformedError.message}`, null);
     const { recording } = this.#pairing.finish();
-    if (recording.length === 0) return createCheckResult('unknown', 'no operation to check', null);
+    if (recording.length === 0)
+      return forLackOfOperations(createCheckResult('unknown', 'no operation to check', null));
     const { timeout, deadline, configurations, memory = Infinity } = this.#limits;
     return new SequentialCheck(recording, {
       ...this.#limits,

@@ -10,7 +10,7 @@ import { resultForBreaches, type RuleViolation } from '../breaches.ts';
 import { MalformedOpError } from '../objects/objects.ts';
 import { Pairing } from '../pairing.ts';
 import { FaultLog, wasActive } from '../run/faults.ts';
-import type { Checker, CheckResult } from '../types.ts';
+import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
 import { plural } from '../../history/wording.ts';
 import { ChangeTracker } from './changes.ts';
 import { parseItems, parsePosition, type StreamItem } from './items.ts';
@@ -79,7 +79,8 @@ export class WatchChecker implements Checker {
     const events = this.#recordPolledEvents();
     const { streams, finalStreams, spans, stray } = this.#followStreams();
     if (this.#breaches.length > 0) return resultForBreaches('watch', this.#breaches);
-    if (events === 0) return createCheckResult('unknown', 'no stream delivered an event');
+    if (events === 0)
+      return forLackOfOperations(createCheckResult('unknown', 'no stream delivered an event'));
     if (stray !== undefined)
       return createCheckResult(
         'unknown',
@@ -90,21 +91,25 @@ export class WatchChecker implements Checker {
       ([, { isOpen, nextPosition }]) => isOpen && nextPosition <= last,
     );
     if (laggingStream !== undefined)
-      return createCheckResult(
-        'unknown',
-        `stream ${laggingStream[0]} had not received position ${last} by the end of the run`,
+      return forLackOfOperations(
+        createCheckResult(
+          'unknown',
+          `stream ${laggingStream[0]} had not received position ${last} by the end of the run`,
+        ),
       );
     if (
       this.#finalReads < Infinity &&
       ![...finalStreams.values()].some(({ nextPosition }) => nextPosition > last)
     )
-      return createCheckResult('unknown', `no stream had received position ${last} by the end of the run`);
+      return forLackOfOperations(
+        createCheckResult('unknown', `no stream had received position ${last} by the end of the run`),
+      );
     const faults = this.#faults.faults.filter(wasActive);
     if (
       faults.length > 0 &&
       !faults.some(({ index }) => spans.some(([from, until]) => from < index && index < until))
     )
-      return createCheckResult('unknown', 'no stream was open when a fault began');
+      return forLackOfOperations(createCheckResult('unknown', 'no stream was open when a fault began'));
     const changes = plural(this.#changes.knownPositions.size, 'change');
     const repeats = streams.reduce((sum, stream) => sum + stream.redeliveryCount, 0);
     const gaps = streams.reduce((sum, stream) => sum + stream.excusedGaps, 0);

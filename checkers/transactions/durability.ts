@@ -13,7 +13,7 @@ import type { Json, Op } from '../../history/op.ts';
 import { identityKey } from '../identity.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import { Pairing } from '../pairing.ts';
-import type { Checker, CheckResult } from '../types.ts';
+import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
 import { plural } from '../../history/wording.ts';
 import { keyOf, type RawStep } from './steps.ts';
 
@@ -102,7 +102,7 @@ export class DurabilityChecker implements Checker {
       details,
     });
     if (this.#isInterrupted || (this.#isFaultlineRun && !this.#hasFinalReadsMark))
-      return result('unknown', 'the run ended before its final reads were complete');
+      return forLackOfOperations(result('unknown', 'the run ended before its final reads were complete'));
     const [first] = lost;
     if (first !== undefined) {
       const example = `${formatValue(first.element)} in ${first.key} (op ${first.op})`;
@@ -112,8 +112,11 @@ export class DurabilityChecker implements Checker {
       );
     }
     if (acknowledged === 0)
-      return result(this.#hasFinalReadsMark ? 'valid' : 'unknown', 'no append was acknowledged');
-    if (unread === acknowledged) return result('unknown', 'no list was read after the last append');
+      return forLackOfOperations(
+        result(this.#hasFinalReadsMark ? 'valid' : 'unknown', 'no append was acknowledged'),
+      );
+    if (unread === acknowledged)
+      return forLackOfOperations(result('unknown', 'no list was read after the last append'));
     const rest = unread === 0 ? '' : `; ${unread} more went to keys without a final read`;
     return result(
       'valid',

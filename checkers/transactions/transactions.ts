@@ -11,7 +11,7 @@ import type { Op } from '../../history/op.ts';
 import { OutOfBudget, catchOutOfBudget } from '../budget.ts';
 import { MalformedHistoryError, type PairingEvent, Pairing } from '../pairing.ts';
 import { FaultLog } from '../run/faults.ts';
-import type { Checker, CheckResult } from '../types.ts';
+import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
 import { plural } from '../../history/wording.ts';
 import type { LevelAnomaly } from './anomalies.ts';
 import { titleOf } from './explain.ts';
@@ -87,7 +87,7 @@ export class TransactionsChecker implements Checker {
       this.#recording.recordUncommitted(one, -1, UNKNOWN);
     if (problem !== undefined) return this.#buildResult('unknown', problem, null);
     if (this.#recording.length === 0)
-      return this.#buildResult('unknown', 'there is no transaction to check', null);
+      return forLackOfOperations(this.#buildResult('unknown', 'there is no transaction to check', null));
     const { onDecided } = this.#options;
     const onEarlyResult =
       onDecided &&
@@ -129,14 +129,17 @@ export class TransactionsChecker implements Checker {
       return { ...this.#buildResult('invalid', `${anomalies[0]!.summary}; ${others}`, details), anomalies };
     }
     if (decision.outcome === 'undecided') {
+      const hasRepeats = this.#recording.repeatedWrites.size > 0 || this.#recording.isRegisterHistory;
       const reason = judgement.exhaustedResource
         ? LIMIT_MESSAGES[judgement.exhaustedResource]
-        : this.#recording.repeatedWrites.size > 0 || this.#recording.isRegisterHistory
+        : hasRepeats
           ? 'values were written more than once, so reads do not show which write they returned; write unique values'
           : 'the order of appends that no read returned is unknown; end with a read of every key';
-      return this.#buildResult('unknown', `${this.#level} is not decided: ${reason}`, details);
+      const result = this.#buildResult('unknown', `${this.#level} is not decided: ${reason}`, details);
+      return judgement.exhaustedResource || hasRepeats ? result : forLackOfOperations(result);
     }
-    if (committed === 0) return this.#buildResult('unknown', 'no transaction committed', details);
+    if (committed === 0)
+      return forLackOfOperations(this.#buildResult('unknown', 'no transaction committed', details));
     const rest =
       transactions > committed ? `; ${transactions - committed} more failed or have an unknown outcome` : '';
     const isStrongest = details.holds.some((level) => level === this.#level || level === 'read-committed');

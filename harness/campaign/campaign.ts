@@ -15,6 +15,7 @@ import { Failures, type Failure, type GroupLimits } from './report/failures.ts';
 import type { RestartKind } from './report/history/disruptions.ts';
 import { addToTally, EMPTY_TALLY, type Tally } from './report/tally.ts';
 import { triage, type Finished, type Triage } from './triage.ts';
+import { addOmissionsOfSeed, type CountedOmission } from './report/left-out.ts';
 
 /** Without a `lag`, this many finished cases may wait for an earlier one. */
 const MAX_WAITING_CASES = 4096;
@@ -40,6 +41,7 @@ export interface CountedCase<Case, Result extends Judged> extends Triage {
 
 export interface CampaignResults {
   tally: Tally;
+  leftOut?: readonly CountedOmission[];
   /** New findings, and seeds without a verdict. */
   readonly failures: Failures;
   /** Seeds with a finding that is known, or that the seed's variant expects. */
@@ -120,11 +122,12 @@ export async function runCampaign<Case, Result extends Judged>(
   };
 
   function count(counted: CountedCase<Case, Result>): void {
-    const { outcome, status, failures, knownFindings } = counted;
+    const { outcome, status, failures, knownFindings, doubt, leftOut = [] } = counted;
     const judged = outcome.kind === 'judged' ? outcome : undefined;
     results.tally = addToTally(results.tally, outcome, status);
+    if (leftOut.length > 0) results.leftOut = addOmissionsOfSeed(results.leftOut ?? [], leftOut);
     const { plan, ...seed } = { ...options.describe(counted), folder: folderOf(outcome) };
-    const reasons = status === 'unknown' ? [judged?.undecided[0] ?? UNKNOWN_VERDICT_FINDING] : [];
+    const reasons = status === 'unknown' ? [doubt ?? UNKNOWN_VERDICT_FINDING] : [];
     const isKept = [
       results.failures.add(failures, { ...seed, plan }, judged && options.restartOf?.(judged)),
       results.knownFailures.add(knownFindings, seed),

@@ -266,9 +266,11 @@ describe('a stall after two leaders of one term', () => {
     verdict: 'invalid',
     findings: [
       { checker: 'invariants', kind: 'one-leader-a-term', summary: 'two leaders' },
-      { checker: 'recovery', kind: 'stuck', summary: 'no answer' },
+      { checker: 'recovery', kind: 'stuck', summary: 'no answer', stopsService: true },
     ],
-    undecided: [{ checker: 'non-vacuity', kind: 'no read', summary: 'no read succeeded' }],
+    undecided: [
+      { checker: 'non-vacuity', kind: 'no read', summary: 'no read succeeded', lacksOperations: true },
+    ],
     divergence: { cause, consequences: [stall] },
   });
   const exploreDiverged = (fields: Partial<Plan>, overrides: Partial<ExploreOptions> = {}) =>

@@ -2,7 +2,7 @@
 import { detailsOf } from '../../checkers/details.ts';
 import { deriveFindingKind } from '../judge/findings/finding.ts';
 import type { RunCoverage } from '../../tracer/index.ts';
-import { findingsOf, type Divergence } from '../judge/findings.ts';
+import { findingsOf } from '../judge/findings.ts';
 import { firstCheckCrash } from '../judge/failed-check.ts';
 import type { Plan } from '../plan/index.ts';
 import type { TrialRun } from '../run/plan/trial/trial.ts';
@@ -10,7 +10,8 @@ import type { Judged, Outcome, Subject } from '../run/subject.ts';
 import { faultsAndOverlaps } from './report/variation-coverage.ts';
 import { observeRun, type RunObservations } from './report/observed.ts';
 import { findDivergence } from './search/consequences.ts';
-import { lacksEvidence, undecidedChecks } from '../judge/findings/undecided.ts';
+import { undecidedChecks } from '../judge/findings/undecided.ts';
+import type { Divergence } from '../judge/findings/decision.ts';
 
 export type SeedOutcome = Outcome<JudgedSeed>;
 
@@ -36,13 +37,15 @@ export function outcomeOf(run: TrialRun, time = Infinity): SeedOutcome {
   const failure = verdict === 'unknown' ? firstCheckCrash(checks) : undefined;
   if (failure !== undefined) return { kind: 'crashed', error: failure.message };
   const load = detailsOf(checks, 'non-vacuity');
-  const undecided = undecidedChecks(checks).map(({ checker, summary }) => ({
+  const undecided = undecidedChecks(checks).map(({ checker, summary, lacksOperations }) => ({
     checker,
+    ...(lacksOperations && { lacksOperations }),
     kind: deriveFindingKind(summary),
     summary: [summary, ...(checker === 'non-vacuity' ? (load?.diagnosis ?? []) : [])].join('; '),
   }));
   const findings = findingsOf({ checks, explanation: recording?.verdict.explanation });
   const divergence = findDivergence(run, findings);
+  const leftOut = checks.flatMap((check) => check.leftOut ?? []);
   return {
     kind: 'judged',
     verdict,
@@ -55,7 +58,7 @@ export function outcomeOf(run: TrialRun, time = Infinity): SeedOutcome {
     events,
     faults: faultsAndOverlaps(run.schedule),
     ...(load?.faults.relevant === 0 && load.faults.on > 0 && { hitOnlyBystanders: true }),
-    ...(checks.some(lacksEvidence) && { isPartlyRead: true }),
+    ...(leftOut.length > 0 && { leftOut }),
     ...(run.code && { code: run.code }),
     ...(recording && { observed: observeRun(recording.folder, run, time) }),
   };

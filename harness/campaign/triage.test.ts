@@ -2,14 +2,14 @@ import { expect, test } from 'vitest';
 import type { Finding } from '../judge/findings/finding.ts';
 import type { Judged } from '../run/subject.ts';
 import { coverageWarnings } from './report/campaign-result.ts';
-import { addToTally, EMPTY_TALLY } from './report/tally.ts';
+import { runCampaign } from './campaign.ts';
 import { triage } from './triage.ts';
 
 const finding = (checker: string, kind: string): Finding => ({ checker, kind, summary: kind });
 const LOST = finding('set', 'lost element');
 const STALE = finding('set', 'stale element');
-const CRASH = finding('nodes', 'crash: killed by SIGSEGV');
-const NO_READ = finding('set', 'the set was never read');
+const CRASH = { ...finding('nodes', 'crash: killed by SIGSEGV'), stopsService: true } as const;
+const NO_READ = { ...finding('set', 'the set was never read'), lacksOperations: true } as const;
 const KNOWN = new Set(['set: lost element', 'nodes: crash: killed by SIGSEGV', 'stall: timeout']);
 
 function seed(findings: readonly Finding[], undecided: readonly Finding[] = []): Judged {
@@ -32,18 +32,12 @@ test.each<[string, Judged, string]>([
   expect(triage(outcome, KNOWN, undefined).status).toBe(status);
 });
 
-test.each([
-  ['assertions', 'line 3 of nodes/n1/assertions/0.jsonl cannot be read, and may be a failed assertion'],
-  ['linearizable', 'no verdict on key "x": timeout; 3 of 9 completions explained'],
-  ['transactions', 'the search reached its limit; allow more time with faultline check --timeout'],
-  ['set', 'the checker crashed: undefined is not a function'],
-  ['set', 'malformed history: op 3 (line 4 of the history): its time is before 7'],
-  ['bank', 'op 3 (line 4 of the history), read: expected a map of accounts to balances'],
-  ['workload', "the workload's check() threw TypeError: x"],
-  ['invariants', 'the invariant sorted has a bug: TypeError: x'],
-  ['log-pattern', 'output.log of n1 could not be read: it is a symbolic link'],
-])('a known crash does not excuse the check %s if it says: %s', (checker, summary) => {
-  expect(triage(seed([CRASH], [finding(checker, summary)]), KNOWN, undefined).status).toBe('unknown');
+test('a seed is unknown for the first check that its known crash does not explain', () => {
+  const timeout = finding('linearizable', 'timeout');
+  expect(triage(seed([CRASH], [NO_READ, timeout]), KNOWN, undefined)).toMatchObject({
+    status: 'unknown',
+    doubt: timeout,
+  });
 });
 
 test('findings are divided, and only one that is known through an alias names a wide entry', () => {
@@ -72,11 +66,29 @@ test.each([{ kind: 'hung', limit: 1000 } as const, { kind: 'crashed', error: 'lo
   },
 );
 
-test('a campaign names the seeds that passed with missing evidence', () => {
-  const outcome = { ...seed([]), isPartlyRead: true } as const;
-  const tally = (['valid', 'known', 'invalid'] as const).reduce(
-    (sum, status) => addToTally(sum, outcome, status),
-    addToTally(EMPTY_TALLY, seed([]), 'valid'),
-  );
-  expect(coverageWarnings({ tally })).toEqual([expect.stringMatching(/^2 seeds passed although/)]);
+test('a campaign counts each omission once for each seed that passed with it', async () => {
+  const leftOutOn = (...nodes: string[]) => ({
+    leftOut: nodes.map(
+      (node) =>
+        ({ check: 'replicas', nodes: [node], cause: 'disk-error', reason: 'R', remedy: 'M' }) as const,
+    ),
+  });
+  const outcomes = [
+    { ...seed([]), ...leftOutOn('n1', 'n3') },
+    { ...seed([CRASH], [NO_READ]), ...leftOutOn('n2') },
+    { ...seed([STALE]), ...leftOutOn('n4') },
+  ];
+  const results = await runCampaign<Judged, Judged>({
+    subject: { run: async (outcome) => outcome },
+    strategy: { caseAt: (index) => outcomes[index] },
+    jobs: 1,
+    duration: Infinity,
+    signal: new AbortController().signal,
+    knownSignatures: KNOWN,
+    describe: ({ index }) => ({ seed: index }),
+  });
+  expect(coverageWarnings(results)).toEqual([
+    'in 2 seeds that passed, not checked: replicas on n1, n2 and n3, because R; to check it, M',
+    expect.stringMatching(/^in 1 seed that passed, not checked: set, because .*SIGSEGV/),
+  ]);
 });

@@ -1,9 +1,11 @@
-/** Divides the findings of a seed into new and known ones, and decides how the seed is counted. */
-import { explainsUnknown, isDocumented, type Expectation } from '../judge/findings/expectation.ts';
-import { matchesAnySignature, wideEntriesOf, type Finding } from '../judge/findings/finding.ts';
+/** Turns the decision on a seed into what a campaign counts. */
+import type { Expectation } from '../judge/findings/expectation.ts';
+import { wideEntriesOf } from '../judge/findings/finding.ts';
 import type { KnownSignatures } from '../judge/findings/known.ts';
 import { describeSeedError } from './report/failures.ts';
 import type { Judged, LocatedFinding, Outcome } from '../run/subject.ts';
+import { decidePass, isOpen, omissionsOf } from '../judge/findings/decision.ts';
+import type { Omission } from '../../checkers/omissions.ts';
 
 export type Finished<Result extends Judged = Judged> =
   | Result
@@ -15,6 +17,10 @@ export interface Triage {
   /** The new findings, or the error of a seed without a verdict. */
   readonly failures: readonly LocatedFinding[];
   readonly knownFindings: readonly LocatedFinding[];
+  /** For an unknown seed, the first check that keeps it from passing. */
+  readonly doubt?: LocatedFinding | undefined;
+  /** For a seed that passed, what it did not check. */
+  readonly leftOut?: readonly Omission[];
 }
 
 /** `variant` is what the seed's variant expects, if anything. */
@@ -25,19 +31,20 @@ export function triage(
 ): Triage {
   if (outcome.kind !== 'judged')
     return { status: outcome.kind, failures: [describeSeedError(outcome)], knownFindings: [] };
-  const { verdict, findings, undecided } = outcome;
-  const isKnown = (finding: Finding): boolean =>
-    matchesAnySignature(finding, knownSignatures) ||
-    (variant !== undefined && isDocumented(finding, variant));
+  const decision = decidePass(outcome, { known: knownSignatures, variant });
   const divided = {
-    failures: findings.filter((finding) => !isKnown(finding)),
-    knownFindings: findings.filter(isKnown).map((finding) => {
-      const wideEntries = wideEntriesOf(finding, knownSignatures);
-      return wideEntries.length === 0 ? finding : { ...finding, wideEntries };
-    }),
+    failures: decision.findings.filter(isOpen).map(({ subject }) => subject),
+    knownFindings: decision.findings
+      .filter((ruling) => !isOpen(ruling))
+      .map(({ subject: finding }) => {
+        const wideEntries = wideEntriesOf(finding, knownSignatures);
+        return wideEntries.length === 0 ? finding : { ...finding, wideEntries };
+      }),
   };
-  if (divided.failures.length > 0) return { status: 'invalid', ...divided };
+  if (decision.status === 'failed') return { status: 'invalid', ...divided };
   if (outcome.isSkipped) return { status: 'skipped', ...divided };
-  if (findings.length === 0) return { status: verdict === 'valid' ? 'valid' : 'unknown', ...divided };
-  return { status: explainsUnknown(findings, undecided) ? 'known' : 'unknown', ...divided };
+  if (decision.status === 'unknown')
+    return { status: 'unknown', ...divided, doubt: outcome.undecided[decision.undecided.findIndex(isOpen)] };
+  const leftOut = [...(outcome.leftOut ?? []), ...omissionsOf(decision)];
+  return { status: outcome.findings.length === 0 ? 'valid' : 'known', ...divided, leftOut };
 }

@@ -5,7 +5,7 @@ import type { Json, Op } from '../../history/op.ts';
 import { workloads } from '../../workloads/index.ts';
 import { withLinearizableAnomalies } from './explain/anomalies.ts';
 import { matchesAnySignature, signatureOf } from './findings/finding.ts';
-import { findingsOf, meetsExpectation, storedFindings } from './findings.ts';
+import { decideRun, findingsOf, storedFindings } from './findings.ts';
 import { RunningCheck } from './judge.ts';
 
 /** An operation that begins after the previous one has ended: function, key, argument or result, and outcome. */
@@ -167,11 +167,7 @@ test('a run passes only if all of its findings are known and its other checks ar
   ]);
   const bothSignatures = ['watch: missed event', 'watch: phantom event'];
   const meets = (knownSignatures: string[], ...extraChecks: (typeof watch)[]): boolean =>
-    meetsExpectation(
-      { verdict: 'invalid', checks: [watch, ...extraChecks] },
-      { expect: 'valid' },
-      new Set(knownSignatures),
-    );
+    decideRun({ checks: [watch, ...extraChecks] }, { known: new Set(knownSignatures) }).status === 'passed';
   expect([meets([]), meets(bothSignatures.slice(0, 1)), meets(bothSignatures)]).toEqual([false, false, true]);
   expect(
     meets(bothSignatures, { checker: 'linearizable', verdict: 'unknown', summary: 'timeout', details: null }),
@@ -182,11 +178,7 @@ test('a crash matches its signature with or without the function, but not with a
   const anomalies = [{ kind: 'crash: panic: nil map (in main.get)', summary: 'n1 exited' }];
   const checks = [{ checker: 'nodes', verdict: 'invalid' as const, summary: 'n1 exited', anomalies }];
   const passes = (suffix: string): boolean =>
-    meetsExpectation(
-      { verdict: 'invalid', checks },
-      { expect: 'valid' },
-      new Set([`nodes: crash: panic: nil map${suffix}`]),
-    );
+    decideRun({ checks }, { known: new Set([`nodes: crash: panic: nil map${suffix}`]) }).status === 'passed';
   expect([' (in main.get)', '', ' (in main.put)'].map(passes)).toEqual([true, true, false]);
 });
 
@@ -200,10 +192,12 @@ test.each([
   const checks = [
     { checker, verdict: 'invalid' as const, summary: 'broken', anomalies: [{ kind, summary: 'broken' }] },
   ];
-  expect(storedFindings({ checks }, new Set([`${checker}: ${entry}`]))).toStrictEqual([
+  expect(storedFindings({ checks }, { known: new Set([`${checker}: ${entry}`]) })).toStrictEqual([
     {
       signature: `${checker}: ${kind}`,
       summary: 'broken',
+      status: isKnown ? 'accepted' : 'open',
+      reason: isKnown ? 'known' : 'new',
       ...(isKnown && { known: true, wideEntries: [`${checker}: ${entry}`] }),
     },
   ]);
@@ -235,6 +229,10 @@ test.each([
 ] as const)('a consequence is known only with its cause (expected %s, known %j)', (verdict, known, isMet) => {
   const divergence = { cause: 'echo: wrong echo', consequences: ['bank: total changed'] };
   expect(
-    meetsExpectation(runWith(['echo', ''], ['bank', '']), { expect: verdict }, new Set(known), divergence),
+    decideRun(runWith(['echo', ''], ['bank', '']), {
+      plan: { expect: verdict },
+      known: new Set(known),
+      divergence,
+    }).status === 'passed',
   ).toBe(isMet);
 });

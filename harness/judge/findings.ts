@@ -1,20 +1,15 @@
-/** Turns the results of a run's checks into its findings, and compares these with what the plan expects. */
+/** Turns the results of a run's checks into its findings, and into the decision that `verdict.json` stores. */
 import { kindWithoutNumbers } from '../../checkers/run/assertions.ts';
 import { kindWithoutFunction } from '../../checkers/run/crashes/crashing-function.ts';
 import { checkersByName, type CheckerName } from '../../checkers/catalogue.ts';
 import { anomalyKindFromOutput } from '../../checkers/run/crashes/log-template.ts';
 import { GENERAL_PATTERNS } from './explain/checks/cited.ts';
-import { explainsUnknown, fulfilsExpectation, type Expectation } from './findings/expectation.ts';
-import {
-  matchesAnySignature,
-  deriveFindingKind,
-  signatureOf,
-  wideEntriesOf,
-  type Finding,
-} from './findings/finding.ts';
-import type { KnownSignatures } from './findings/known.ts';
-import { uncheckedParts } from './findings/unchecked-parts.ts';
+import { deriveFindingKind, signatureOf, wideEntriesOf, type Finding } from './findings/finding.ts';
+import { undecidedChecks } from './findings/undecided.ts';
 import type { RunVerdict } from '../store/verdict.ts';
+import { decidePass, omissionsOf, type Decision, type Policy } from './findings/decision.ts';
+import { withOmissions } from '../../checkers/omissions.ts';
+import { composeVerdicts, type CheckResult } from '../../checkers/types.ts';
 
 type CheckSummary = Pick<RunVerdict['checks'][number], 'checker' | 'verdict' | 'summary' | 'anomalies'>;
 
@@ -90,61 +85,47 @@ function legacyCatchAllKinds({ checker, summary }: CheckSummary): readonly strin
     : [general];
 }
 
-/** The signature of a finding, and those of the findings of the same run that follow from it. */
-export interface Divergence {
-  readonly cause: string;
-  readonly consequences: readonly string[];
-}
-
-/** Returns the signature of the known finding from which `finding` follows, if there is one. */
-function knownCauseOf(
-  finding: Finding,
-  findings: readonly Finding[],
-  knownSignatures: KnownSignatures,
-  divergence: Divergence | undefined,
-): string | undefined {
-  if (divergence?.consequences.includes(signatureOf(finding)) !== true) return undefined;
-  const cause = findings.find((one) => signatureOf(one) === divergence.cause);
-  return cause && matchesAnySignature(cause, knownSignatures) ? divergence.cause : undefined;
-}
-
-/** Returns whether a run passes: its findings are those that the plan expects, apart from the known ones and their consequences. */
-export function meetsExpectation(
-  run: CheckedRun & Pick<RunVerdict, 'verdict'>,
-  expectation: Expectation,
-  knownSignatures: KnownSignatures = new Set(),
-  divergence?: Divergence,
-): boolean {
-  const findings = findingsOf(run);
-  const fresh = findings.filter(
-    (finding) =>
-      !matchesAnySignature(finding, knownSignatures) &&
-      knownCauseOf(finding, findings, knownSignatures, divergence) === undefined,
-  );
-  if (expectation.expect === 'invalid') return fulfilsExpectation(fresh, expectation);
-  const isConclusive = explainsUnknown(findings, [
-    ...run.checks.filter(({ verdict }) => verdict === 'unknown'),
-    ...uncheckedParts(run.checks),
-  ]);
-  return run.verdict !== 'unknown' && fresh.length === 0 && isConclusive;
+export function decideRun(run: CheckedRun, policy: Policy): Decision {
+  const verdict = composeVerdicts(run.checks.map((check) => check.verdict));
+  const undecided = undecidedChecks(run.checks as readonly CheckResult[]);
+  return decidePass({ verdict, findings: findingsOf(run), undecided }, policy);
 }
 
 /** Returns the findings as `verdict.json` stores them. */
-export function storedFindings(
-  run: CheckedRun,
-  knownSignatures: KnownSignatures = new Set(),
-  divergence?: Divergence,
-): NonNullable<RunVerdict['findings']> {
-  return findingsOf(run).map((finding, _, findings) => {
-    const isListed = matchesAnySignature(finding, knownSignatures);
-    const follows = isListed ? undefined : knownCauseOf(finding, findings, knownSignatures, divergence);
-    const wideEntries = wideEntriesOf(finding, knownSignatures);
+export function storedFindings(run: CheckedRun, policy: Policy = {}): NonNullable<RunVerdict['findings']> {
+  return decideRun(run, policy).findings.map(({ subject, ...ruling }) => {
+    const wideEntries = wideEntriesOf(subject, policy.known ?? new Set());
     return {
-      signature: signatureOf(finding),
-      summary: finding.summary,
-      ...((isListed || follows !== undefined) && { known: true as const }),
-      ...(follows !== undefined && { follows }),
+      signature: signatureOf(subject),
+      summary: subject.summary,
+      ...ruling,
+      ...((ruling.reason === 'known' || ruling.reason === 'consequence') && { known: true as const }),
       ...(wideEntries.length > 0 && { wideEntries }),
     };
   });
+}
+
+/** Returns the other fields of `verdict.json` that depend on the decision. */
+export function storedDecision(
+  run: CheckedRun & Pick<RunVerdict, 'checks'>,
+  policy: Policy,
+): Pick<RunVerdict, 'met' | 'checks' | 'undecided' | 'leftOut'> {
+  const decision = decideRun(run, policy);
+  const omissions = omissionsOf(decision);
+  const checks = (run.checks as RunVerdict['checks']).map((result) =>
+    withOmissions(
+      result,
+      omissions.filter(({ check }) => check === result.checker),
+    ),
+  );
+  return {
+    met: decision.status === 'passed',
+    checks,
+    undecided: decision.undecided.map(({ subject: { checker, summary }, ...ruling }) => ({
+      checker,
+      summary,
+      ...ruling,
+    })),
+    leftOut: checks.flatMap(({ leftOut = [] }) => leftOut),
+  };
 }

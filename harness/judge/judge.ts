@@ -43,8 +43,17 @@ import type { FormatName, TornLine } from '../../history/reader.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { readTranslatedOps, type TranslatedReadOptions } from './interpret/operations/read-translated.ts';
 import { waitingFunctions } from '../../checkers/run/waiting-functions.ts';
+import type { FinalChecks } from '../../checkers/run/final-omissions.ts';
+import { withOmissions, type Omission } from '../../checkers/omissions.ts';
 
 const PARTITION_WORKER = builtModule(import.meta.url, '../../checkers/linearizable/partition-worker');
+
+const NO_LOGS: Omission = {
+  check: 'log-pattern',
+  cause: 'no-logs',
+  reason: 'simulated seeds keep no logs',
+  remedy: 'use `faultline run`',
+};
 
 export interface JudgeOptions {
   /** The model defines correct results. `missing` returns the reason why a model could not be loaded. */
@@ -59,6 +68,7 @@ export interface JudgeOptions {
    * Undefined for a third-party history.
    */
   readonly require: Requirements | undefined;
+  readonly finalChecks?: FinalChecks;
   /** The verdict that the plan expects. Defaults to `valid`. */
   readonly expect?: 'valid' | 'invalid';
   /** Limits on messages, latency and availability. Undefined if they are not measured. */
@@ -205,10 +215,12 @@ export class RunningCheck {
   #ops = 0;
   /** Whether this is the history of a run that has not reached its final reads. */
   #endedEarly: boolean;
+  readonly #omissions: readonly Omission[];
   #onPartial: PartialResultListener | undefined;
 
   constructor(judgeOptions: Omit<JudgeOptions, 'readOptions'>, long?: LongHistoryOptions) {
     this.#endedEarly = judgeOptions.require !== undefined;
+    this.#omissions = judgeOptions.checks.includes('log-pattern') && !judgeOptions.logs ? [NO_LOGS] : [];
     const onDecided = (result: CheckResult): void => {
       this.#checkers.setProvisional(result.checker, result);
       this.#reportPartial();
@@ -245,10 +257,12 @@ export class RunningCheck {
 
   #visibleChecks(checkResults: readonly CheckResult[]): RunVerdict['checks'] {
     // `unreadable` only names a cause of unanswered reads, so it appears only if it found one.
-    const results = checkResults.filter(
-      ({ checker, verdict, details }) =>
-        (checker !== 'unreadable' || verdict === 'invalid') && (checker !== 'replicas' || details !== null),
-    );
+    const results = checkResults
+      .filter(
+        ({ checker, verdict, details }) =>
+          (checker !== 'unreadable' || verdict === 'invalid') && (checker !== 'replicas' || details !== null),
+      )
+      .map((result) => (result.checker === 'non-vacuity' ? withOmissions(result, this.#omissions) : result));
     // The cast is safe: the details are JSON, but zod gives them another type.
     return (this.#endedEarly ? adjustForEarlyEnd(results) : results) as RunVerdict['checks'];
   }
@@ -262,6 +276,7 @@ function checkersFor(
     checks,
     require,
     goals,
+    finalChecks,
     expect,
     logPattern,
     durableAfter,
@@ -314,7 +329,7 @@ function checkersFor(
     ),
     ...(assertions.length > 0 && { assertions: new AssertionsChecker(assertions) }),
     'non-vacuity': new NonVacuityChecker(require ?? { okOps: 1, faults: 0 }, logs),
-    ...(require && finalPhaseCheckers(expect === 'invalid', stuckIn)),
+    ...(require && finalPhaseCheckers(expect === 'invalid', finalChecks, stuckIn)),
     ...(goals && { goals: new GoalsChecker(goals) }),
     nodes: new NodeCrashChecker({
       logs: wasCallRefused === true ? undefined : logs,
@@ -328,6 +343,7 @@ function checkersFor(
 
 function finalPhaseCheckers(
   isViolationExpected: boolean,
+  finalChecks: FinalChecks | undefined,
   stuckIn?: () => string | undefined,
 ): {
   recovery: RecoveryChecker;
@@ -336,7 +352,7 @@ function finalPhaseCheckers(
 } {
   const unreadableKeysChecker = new UnreadableKeysChecker();
   return {
-    recovery: new RecoveryChecker({ isViolationExpected, unreadableKeysChecker, stuckIn }),
+    recovery: new RecoveryChecker({ isViolationExpected, unreadableKeysChecker, stuckIn, finalChecks }),
     unreadable: unreadableKeysChecker,
     replicas: new ReplicasChecker(),
   };

@@ -8,18 +8,20 @@ import { hosts, runsPrograms } from '../hosts/registry.ts';
 import { planTopology } from '../plan/node-names.ts';
 import type { JudgeOptions } from './judge.ts';
 import { CHECK_TIMEOUT_MS } from './limits.ts';
+import type { FinalChecks } from '../../checkers/run/final-omissions.ts';
+import { replicasOf } from '../plan/system/replica-groups.ts';
 
 /** `system` and `workload` must be the ones that the plan names. */
 export function planJudgeOptions(
   plan: Plan,
-  system: Pick<SystemTraits, 'name' | 'invariants'>,
+  system: Pick<SystemTraits, 'name' | 'invariants' | 'operations'>,
   workload: Workload,
 ): JudgeOptions {
   return {
     workload,
     invariants: { system: system.name, invariants: system.invariants ?? [] },
     checks: plan.checks,
-    ...sharedOptionsOf(plan),
+    ...sharedOptionsOf(plan, system.operations),
     expect: plan.expect,
     ...(plan.isolation && { level: plan.isolation }),
     timeout: plan.checkTimeout ?? CHECK_TIMEOUT_MS,
@@ -30,16 +32,39 @@ export function planJudgeOptions(
 /** The options that `run` and `check` both take from a plan, so that they reach the same verdict. */
 export function sharedOptionsOf(
   plan: Plan,
-): Pick<JudgeOptions, 'require' | 'goals' | 'logPattern' | 'durableAfter' | 'delivery' | 'guard'> {
+  operations?: readonly string[],
+): Pick<
+  JudgeOptions,
+  'require' | 'finalChecks' | 'goals' | 'logPattern' | 'durableAfter' | 'delivery' | 'guard'
+> {
   const { logPattern, durableAfter, delivery, guard } = plan;
   const goals = goalsOf(plan);
   return {
     require: requirementsOf(plan),
+    finalChecks: finalChecksOf(plan, operations),
     ...(goals && { goals }),
     logPattern,
     durableAfter,
     delivery,
     guard,
+  };
+}
+
+/** `check` does not load the system, and then knows only the `operations` that the plan names. */
+function finalChecksOf(plan: Plan, operations: readonly string[] | undefined): FinalChecks {
+  const { settle, host, calm = 'none' } = plan;
+  const { isVirtual, runs } = hosts[host];
+  const { described } = plan.system;
+  const replicas = runs === 'programs' || runs === 'running' ? [...replicasOf(plan).values()] : [];
+  const isReplicated = new Set(replicas.map(({ group }) => group)).size < replicas.length;
+  const awaitsCatchUp =
+    isReplicated && (described === undefined || replicas.some(({ status }) => status !== undefined));
+  return {
+    settle,
+    findsStalls: isVirtual,
+    awaitsCatchUp,
+    hasCalmPeriod: awaitsCatchUp && calm !== 'none',
+    comparesReplicas: isReplicated && (operations ?? Object.keys(described?.client ?? {})).includes('local'),
   };
 }
 

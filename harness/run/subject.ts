@@ -5,6 +5,8 @@
 import type { Verdict } from '../../checkers/types.ts';
 import type { Finding } from '../judge/findings/finding.ts';
 import type { InputDigests } from '../store/inputs.ts';
+import type { Undecided } from '../judge/findings/decision.ts';
+import type { Omission } from '../../checkers/omissions.ts';
 
 export interface Subject<Case, Result extends Judged> {
   /** Resolves with `aborted` if `signal` aborts. A rejection is an error in Faultline, which ends the campaign. */
@@ -35,7 +37,7 @@ export interface Judged {
   readonly verdict: Verdict;
   readonly findings: readonly LocatedFinding[];
   /** The reasons for an unknown verdict. The most likely cause of the others comes first. */
-  readonly undecided: readonly Finding[];
+  readonly undecided: readonly (Finding & Undecided)[];
   /** Set if no test ran. Such a run counts neither for nor against a campaign. */
   readonly isSkipped?: true;
   /** Virtual time in ms. */
@@ -47,8 +49,7 @@ export interface Judged {
   readonly faults?: readonly string[];
   /** Set if faults were injected, but none reached a node that clients depend on. */
   readonly hitOnlyBystanders?: true;
-  /** Set if a part of the nodes' assertions or output was missing. */
-  readonly isPartlyRead?: true;
+  readonly leftOut?: readonly Omission[];
   /** The recording of a run that was not valid. A simulation has none, because it is cheap to repeat. */
   readonly folder?: string;
   /** Digests of the programs and files that the run read, by path. Those of the subject's earlier runs are left out. */

@@ -1,5 +1,6 @@
 /** Schema of `verdict.json`: a run's verdict and the reasons for it. Every display of a verdict uses this data. */
 import { z } from 'zod';
+import { EXCUSE_CAUSES } from '../../checkers/omissions.ts';
 
 const explanationSchema = z.strictObject({
   pattern: z.string().describe('The kind of violation, such as stale read or lost write.'),
@@ -7,6 +8,32 @@ const explanationSchema = z.strictObject({
 });
 
 const verdictNameSchema = z.enum(['valid', 'invalid', 'unknown']);
+
+const statusSchema = z.enum(['accepted', 'open']).describe('A run passes only if nothing is open.');
+const findingReasonSchema = z.enum(['new', 'known', 'consequence', 'variant', 'expected', 'beside-expected']);
+export type FindingReason = z.infer<typeof findingReasonSchema>;
+const undecidedReasonSchema = z.enum([
+  'no-verdict',
+  'too-few-operations',
+  'service-stopped',
+  'allowed',
+  'beside-expected',
+]);
+export type UndecidedReason = z.infer<typeof undecidedReasonSchema>;
+
+export const omissionSchema = z.strictObject({
+  check: z.string(),
+  part: z.string().optional().describe('The part of the check that was left out, unless all of it was.'),
+  nodes: z.array(z.string()).readonly().optional().describe('The nodes that were left out, unless all were.'),
+  cause: z.enum(EXCUSE_CAUSES),
+  reason: z.string(),
+  remedy: z.string().describe('How to turn the check on.'),
+});
+const leftOutSchema = z
+  .array(omissionSchema)
+  .readonly()
+  .optional()
+  .describe('What an excuse kept from being checked.');
 
 export const runVerdictSchema = z.strictObject({
   format: z.literal(1).describe('Version of this format.'),
@@ -38,8 +65,15 @@ export const runVerdictSchema = z.strictObject({
       verdict: verdictNameSchema,
       summary: z.string().describe('A one-line summary.'),
       warnings: z.array(z.string()).optional().describe('Limits of what the verdict covers.'),
+      leftOut: leftOutSchema,
+      lacksOperations: z
+        .literal(true)
+        .optional()
+        .describe('Set if it is unknown only because too few operations succeeded.'),
       anomalies: z
-        .array(z.strictObject({ kind: z.string(), summary: z.string() }))
+        .array(
+          z.strictObject({ kind: z.string(), summary: z.string(), stopsService: z.literal(true).optional() }),
+        )
         .readonly()
         .optional()
         .describe('One entry for each kind of violation, if the check distinguishes several.'),
@@ -51,6 +85,8 @@ export const runVerdictSchema = z.strictObject({
       z.strictObject({
         signature: z.string().describe('Identifies the finding across runs, as `CHECK: KIND`.'),
         summary: z.string(),
+        status: statusSchema.optional(),
+        reason: findingReasonSchema.optional(),
         known: z
           .literal(true)
           .optional()
@@ -68,6 +104,19 @@ export const runVerdictSchema = z.strictObject({
     )
     .optional()
     .describe('One entry for each kind of anomaly, log template, assertion, crash or stall.'),
+  undecided: z
+    .array(
+      z.strictObject({
+        checker: z.string(),
+        summary: z.string(),
+        status: statusSchema,
+        reason: undecidedReasonSchema,
+        follows: z.string().optional().describe('The finding that stopped the service.'),
+      }),
+    )
+    .optional()
+    .describe('One entry for each check, or part of one, that has no verdict.'),
+  leftOut: leftOutSchema,
   explanation: explanationSchema
     .nullable()
     .default(null)

@@ -1,5 +1,5 @@
 /**
- * Simulates bit rot: kills a node, flips one bit of its durable data and restarts the node.
+ * Simulates bit rot: kills a node, flips one bit of its stored data and restarts the node.
  *
  * A node that detects corruption must halt, and then stays down. At most a minority of the nodes is therefore hit in a
  * whole run; otherwise the system could not be expected to serve requests. A node can also recover, if the bit was
@@ -75,7 +75,8 @@ export const flip: Fault<FlipEntry, z.infer<typeof effectSchema>> = {
     const { flip } = host;
     if (flip === undefined) throw new Error('this host cannot flip bits');
     for (const node of nodes) holds.markCorrupt(node, host.nodes.length);
-    const release = await holds.holdNodes(nodes, 'down');
+    // A program that syncs lazily would otherwise have nothing left to damage.
+    const release = await holds.holdNodes(nodes, 'down', (node) => host.crash(node, true));
     const places: Record<NodeId, { readonly file: string; readonly offset: number } | null> = {};
     try {
       for (const node of nodes) {

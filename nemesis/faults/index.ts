@@ -1,6 +1,6 @@
 /**
  * The catalogue of all faults. To add a fault, write a file that defines its plan entry, its effect and how to start
- * and observe the effect, and list the fault here.
+ * and observe the effect, declare its traits in `history/fault-traits.ts`, and list it here.
  */
 import { z } from 'zod';
 import type { Json } from '../../systems/contract.ts';
@@ -28,6 +28,7 @@ import { rejoin } from './rejoin.ts';
 import { shutdown } from './shutdown.ts';
 import { stall } from './stall.ts';
 import { upgrade } from './upgrade.ts';
+import type { FaultName } from '../../history/fault-traits.ts';
 
 const faultDefinitions = {
   partition,
@@ -46,9 +47,9 @@ const faultDefinitions = {
   stall,
   hold,
   rejoin,
-};
+} satisfies Record<FaultName, unknown>;
 
-export type FaultName = keyof typeof faultDefinitions;
+export type { FaultName };
 export type EntryOf<N extends FaultName> = Parameters<(typeof faultDefinitions)[N]['resolveEffect']>[0];
 export type EffectOf<N extends FaultName> = Parameters<(typeof faultDefinitions)[N]['start']>[0];
 /** `among` names the nodes, kinds or processes to which the fault is limited. */

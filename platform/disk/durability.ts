@@ -13,6 +13,7 @@ import { contentsBefore, lossTest } from './log/state.ts';
 import { drawStop, type UndoneChanges } from './losses.ts';
 import { NameLog } from './name-log.ts';
 import { PAGE_BYTES, readPage, ZERO_PAGE } from './pages.ts';
+import { LOSS_MODES } from '../../nemesis/loss-modes.ts';
 
 export interface DurabilityOptions {
   readonly logsNames?: boolean;
@@ -53,7 +54,8 @@ export class Durability {
     const inodes = this.#inodes;
     const random = randomStream(seed, 'power-loss');
     const { history, files, positions } = this.log.read();
-    const byFolders = loses === 'folders' ? this.nameLog.drawLossByFolders(random) : undefined;
+    const byFolders =
+      LOSS_MODES[loses].names === 'by-folder' ? this.nameLog.drawLossByFolders(random) : undefined;
     const earliestCut = countWhile(positions, (position) => position < (byFolders?.afterKept ?? 0));
     const stop = drawStop(history, loses, random, earliestCut);
     const isLost = lossTest(stop);

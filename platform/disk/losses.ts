@@ -5,6 +5,7 @@ import type { DiskHistory, PageVersion } from './log/disk-history.ts';
 import type { LostWrites, Stop } from './log/operations.ts';
 import { groupBy } from './log/order.ts';
 import { combinationsAt, cutsAt, lossOfPage } from './log/stops.ts';
+import { LOSS_MODES, type LossMode } from '../../nemesis/loss-modes.ts';
 
 /** How many files and names the history lists for one power loss. */
 const MAX_LISTED_LOSSES = 10;
@@ -22,10 +23,11 @@ export function drawStop(
   earliestCut = 0,
 ): Stop & { readonly cut: number } {
   const moment = history.end;
-  const cuts = allowedCuts(history, loses, random).filter((cut) => cut >= earliestCut);
+  const mode = LOSS_MODES[loses];
+  const cuts = allowedCuts(history, mode, random).filter((cut) => cut >= earliestCut);
   const cut = cuts[random.int(cuts.length)]!;
-  if (loses === 'unsynced') return { moment, cut, lost: [{ from: 0 }], keepsSizes: true };
-  if (loses === 'any') {
+  if (mode.data === 'all') return { moment, cut, lost: [{ from: 0 }], keepsSizes: true };
+  if (mode.data === 'versions') {
     const { lost } = combinationsAt(history, moment)((count) => random.int(count));
     return { moment, cut, lost, keepsSizes: random.int(2) === 0 };
   }
@@ -33,28 +35,29 @@ export function drawStop(
   return {
     moment,
     cut,
-    lost: files.flatMap((versions) => lostPages(versions, loses, random)),
+    lost: files.flatMap((versions) => lostPages(versions, mode, random)),
     keepsSizes: true,
   };
 }
 
-function allowedCuts(history: DiskHistory, loses: Losses, random: Random): readonly number[] {
+function allowedCuts(history: DiskHistory, mode: LossMode, random: Random): readonly number[] {
   const all = [...cutsAt(history, history.end), history.end];
   // Appends are usually the majority, and losing their pages has nearly the same effect as a cut among them.
   const cuts = all.filter((cut) => history.operations[cut]?.kind !== 'write');
-  if (loses === 'any') return random.int(2) === 0 ? cuts : all;
-  if (loses === 'folders') return cuts;
+  if (mode.names === 'any') return random.int(2) === 0 ? cuts : all;
+  if (mode.names === 'by-folder') return cuts;
   const names = history.nameChanges.filter((index) => index >= all[0]!);
-  const kept = loses === 'names' && names.length > 0 ? random.int(names.length) : names.length;
+  const kept = mode.names === 'last' && names.length > 0 ? random.int(names.length) : names.length;
   const between = cuts.filter((cut) => cut > (names[kept - 1] ?? -1) && cut <= (names[kept] ?? history.end));
-  return loses === 'unsynced' ? between.slice(0, 1) : between;
+  return mode.data === 'all' ? between.slice(0, 1) : between;
 }
 
 /** Each page of one file keeps all of its unsynced versions, or none. One that a failed sync has dropped keeps none. */
-function lostPages(versions: readonly PageVersion[], loses: Losses, random: Random): readonly LostWrites[] {
+function lostPages(versions: readonly PageVersion[], mode: LossMode, random: Random): readonly LostWrites[] {
   const pages = groupBy(versions, ({ number }) => number).toSorted(([a], [b]) => a.number - b.number);
   const keptCount = random.int(pages.length + 1);
-  const isLost = (place: number): boolean => (loses === 'pages' ? random.int(2) === 0 : place >= keptCount);
+  const isLost = (place: number): boolean =>
+    mode.data === 'pages' ? random.int(2) === 0 : place >= keptCount;
   return pages
     .filter((page, place) => page.at(-1)!.droppedAt !== undefined || isLost(place))
     .map(([oldest]) => lossOfPage(oldest));

@@ -115,3 +115,9 @@ export const CONSENSUS_RULES = {
   'commits-own-term': { needs: ['commitTerm', RAFT_FIELDS], create: (role) => new CommitsOwnTerm(role) },
   'states-match': { needs: ['applied', 'stateHash'], create: () => new StatesMatch() },
 } as const satisfies Record<string, ConsensusRule>;
+
+/** Returns whether a rule reads what a leader knows of its peers, and so ends when the members may have changed. */
+export function isRuleOverPeers(name: string): boolean {
+  const rule = (CONSENSUS_RULES as Partial<Record<string, ConsensusRule>>)[name];
+  return rule?.needs?.some((field) => field === 'matchIndex' || field === 'nextIndex') === true;
+}

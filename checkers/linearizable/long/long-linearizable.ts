@@ -7,7 +7,7 @@
 import type { Model, UnknownReason } from 'porcupine-ts';
 import type { Op } from '../../../history/op.ts';
 import { MalformedHistoryError } from '../../pairing.ts';
-import type { Checker, CheckResult } from '../../types.ts';
+import { forLackOfOperations, type Checker, type CheckResult } from '../../types.ts';
 import { keyDetails, buildCheckResult, createUnknownResult, type KeyDetails } from '../details.ts';
 import type { LinearizableOptions } from '../linearizable.ts';
 import {
@@ -73,7 +73,7 @@ export class LongHistoryChecker implements Checker {
     if (this.#malformedError)
       return createUnknownResult(`malformed history: ${this.#malformedError.message}`);
     const keys = this.#segments.finish();
-    if (keys.length === 0) return createUnknownResult('no operation to check');
+    if (keys.length === 0) return forLackOfOperations(createUnknownResult('no operation to check'));
     const rechecked = await this.#recheckKeys(keys.filter(({ failure }) => failure !== undefined));
     return buildCheckResult(this.#model, {
       operations: keys.reduce((sum, { operations }) => sum + operations, 0),

@@ -1,10 +1,10 @@
 /** Decides whether a node's exit is a crash of the program, and names the crash. */
-import { getOwnProperty } from '../../../history/json.ts';
 import { mayChangeMembers } from '../membership.ts';
 import { isCrashHeading } from './crash-reports.ts';
 import { hasExternalCause, type CallErrors } from './excuses.ts';
 import { wasActive, type Fault } from '../faults.ts';
 import { anomalyKindFromOutput } from './log-template.ts';
+import { traitsOfFault } from '../../../history/fault-traits.ts';
 
 /** The prefix of the kind of every crash. */
 export const CRASH_PREFIX = 'crash: ';
@@ -34,8 +34,8 @@ export interface ExitContext {
 
 /**
  * Returns false if a correct program may exit in this situation. A panic or a fatal signal is a crash unless the disk
- * or the machine failed. An orderly exit is also allowed after an action, which may have removed the node from its
- * cluster, after an upgrade, and after a jump of the node's clock. An action of maintenance does not excuse an uncaught exception.
+ * or the machine failed. Any other exit is allowed after an action that may have removed the node from its cluster. The target
+ * of an upgrade or a clock jump may exit too, and so may that of another action, unless an exception went uncaught.
  */
 export function isCrash(
   exit: Exit,
@@ -59,12 +59,13 @@ export function isOrderlyExit(reason: string): boolean {
 }
 
 function allowsExit(fault: Fault, node: string, isUncaught: boolean): boolean {
-  const { name, outcome, targets, parameters } = fault;
-  if (name === 'do')
-    return (
-      outcome !== 'skipped' && (!isUncaught || mayChangeMembers(name, getOwnProperty(parameters, 'run')))
-    );
-  if (name !== 'clock' && name !== 'upgrade') return false;
+  const { name, outcome, targets, isIdle } = fault;
+  const { leaves } = traitsOfFault(name);
+  if (leaves === 'action') {
+    if (outcome === 'skipped' || isIdle) return false;
+    if (mayChangeMembers(fault)) return true;
+    if (isUncaught) return false;
+  } else if (leaves !== 'clock-jump' && leaves !== 'new-release') return false;
   return (
     outcome === 'starting' ||
     ((wasActive(fault) || outcome === 'failed') && (!Array.isArray(targets) || targets.includes(node)))

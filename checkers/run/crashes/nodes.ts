@@ -21,6 +21,9 @@ import type { LogLines } from './log-lines.ts';
 import { anomalyKindFromOutput } from './log-template.ts';
 import { functionOfExit, loggedCrashesIn, type LoggedCrash } from './logged-crashes.ts';
 import { RestartTracker, type FailedRestart } from './restarts.ts';
+import { traitsOfFault } from '../../../history/fault-traits.ts';
+import type { Excuse, Omission } from '../../omissions.ts';
+import { coversNode, excusesOf, isDiskExcuse } from '../fault-excuses.ts';
 
 export type NodeEnd = {
   readonly node: string;
@@ -60,9 +63,11 @@ export interface NodesOptions {
 
 /** A crash explains a node's exit if it is at most this much earlier, in ns. A wrapper script exits after its child. */
 const MAX_EXIT_DELAY = 1e9;
-export const MISSING_OUTPUT_TEXT = 'is missing, so a crashed thread may go unnoticed';
-/** Faults whose effect is never undone. */
-const PERMANENT_FAULTS = ['flip'];
+const MISSING_OUTPUT: Excuse = {
+  cause: 'missing-output',
+  reason: 'a part of the output is missing',
+  remedy: 'make the program print less',
+};
 
 export class NodeCrashChecker implements Checker {
   readonly #options: NodesOptions;
@@ -72,6 +77,8 @@ export class NodeCrashChecker implements Checker {
   /** Whether Faultline recorded the history. Histories of other tools do not record node exits. */
   #isFaultlineRun = false;
   #isAttached = false;
+  /** The nodes that clients depend on, if the run has others. */
+  #neededNodes: readonly unknown[] | undefined;
   #hasSuccessfulOp = false;
 
   constructor(options: NodesOptions = {}) {
@@ -88,6 +95,7 @@ export class NodeCrashChecker implements Checker {
     this.#isFaultlineRun ||=
       isFaultlineFault(op) || (op.f === 'heal' && getOwnProperty(op.value, 'settled') === true);
     this.#isAttached ||= op.process === 'host' && op.f === 'attached';
+    if (op.process === 'host' && op.f === 'needed' && Array.isArray(op.value)) this.#neededNodes = op.value;
     if (op.process !== 'host' || (op.f !== 'node.halted' && op.f !== 'node.exited')) return;
     const { faults } = this.#faults;
     const exit = {
@@ -114,7 +122,7 @@ export class NodeCrashChecker implements Checker {
   finish(): CheckResult {
     const ended = this.#nodeExits.map((end) => ({ ...end, because: this.#whyExitIsExpected(end) }));
     const losses = collectDataLosses(this.#faults.faults);
-    const { crashes, warnings } = this.#crashesInLogs();
+    const { crashes, warnings, leftOut } = this.#crashesInLogs();
     const logged = crashes.map(({ node, file, line, text }) => ({ node, file, line, text }));
     const details: NodesDetails = {
       ended,
@@ -126,6 +134,7 @@ export class NodeCrashChecker implements Checker {
       verdict,
       summary,
       ...(warnings.length > 0 && { warnings }),
+      ...(leftOut.length > 0 && { leftOut }),
       details,
     });
     const unexcused = ended.filter(({ because }) => because === null);
@@ -138,7 +147,8 @@ export class NodeCrashChecker implements Checker {
         ({ node, time }) => node === end.node && time <= end.time && time >= end.time - MAX_EXIT_DELAY,
       );
       const name = functionOfExit(end, this.#options.logs) ?? tracedFunctions(kind, recent.slice(-1))[0];
-      return { kind: kindWithFunction(kind, name), summary };
+      const isNeeded = this.#neededNodes?.includes(end.node) !== false;
+      return { kind: kindWithFunction(kind, name), summary, ...(isNeeded && { stopsService: true }) };
     };
     const anomalies = firstOfEachKind([
       ...unexcused.filter(({ failedRestart }) => failedRestart !== undefined).map(crashAnomaly),
@@ -162,25 +172,36 @@ export class NodeCrashChecker implements Checker {
   }
 
   /** Returns the crashes in the logs that are violations, and warnings about the others. */
-  #crashesInLogs(): { readonly crashes: readonly LoggedCrash[]; readonly warnings: readonly string[] } {
+  #crashesInLogs(): {
+    readonly crashes: readonly LoggedCrash[];
+    readonly warnings: readonly string[];
+    readonly leftOut: readonly Omission[];
+  } {
     const { logs, reportedPattern } = this.#options;
-    if (logs === undefined || !this.#isFaultlineRun) return { crashes: [], warnings: [] };
+    if (logs === undefined || !this.#isFaultlineRun) return { crashes: [], warnings: [], leftOut: [] };
     const found = loggedCrashesIn(logs);
     const isReported = ({ node, heading }: LoggedCrash): boolean =>
       reportedPattern?.test(heading) === true ||
       this.#nodeExits.some((end) => end.node === node && end.reason.includes(heading.slice(0, 100)));
     const crashes: LoggedCrash[] = [];
     const warnings = new Map<string, string>();
-    for (const crash of found.crashes.filter((one) => !isReported(one))) {
+    const unreported = found.crashes.filter((one) => !isReported(one));
+    for (const crash of unreported) {
       const allowed = this.#whyCrashIsAllowed(crash);
       if (allowed === undefined) crashes.push(crash);
       else if (!warnings.has(allowed))
         warnings.set(allowed, `not counted, because ${allowed}: ${describeLoggedCrash(crash)}`);
     }
     const unread = found.nodesWithIncompleteOutput.map(
-      (node) => `part of the output of ${node} ${MISSING_OUTPUT_TEXT}`,
+      (node) => `part of the output of ${node} is missing, so a crashed thread may go unnoticed`,
     );
-    return { crashes, warnings: [...warnings.values(), ...unread] };
+    const leftOut = [
+      ...excusesOf(this.#faults.faults).filter(
+        (excuse) => isDiskExcuse(excuse) && unreported.some(({ node }) => coversNode(excuse, node)),
+      ),
+      ...(unread.length > 0 ? [{ ...MISSING_OUTPUT, nodes: found.nodesWithIncompleteOutput }] : []),
+    ].map((excuse) => ({ check: 'nodes', part: 'crashed threads', ...excuse }));
+    return { crashes, warnings: [...warnings.values(), ...unread], leftOut };
   }
 
   #whyCrashIsAllowed({ node, text, isDisconnect }: LoggedCrash): string | undefined {
@@ -251,7 +272,7 @@ function faultExplainsExit(
   { node, time }: NodeEnd,
 ): boolean {
   if (!mayHalt.includes(node) || time < from) return false;
-  if (PERMANENT_FAULTS.includes(name)) return true;
+  if (traitsOfFault(name).leaves === 'damaged-data') return true;
   return outcome === 'on' || (isUndone && endTime !== undefined && time <= endTime);
 }
 

@@ -7,6 +7,7 @@ import { isClientOp, type Op } from '../../../history/op.ts';
 import { hasExternalCause, type CallErrors } from './excuses.ts';
 import { wasActive, type Fault } from '../faults.ts';
 import { mayChangeMembers } from '../membership.ts';
+import { isPlainRestart, traitsOfFault } from '../../../history/fault-traits.ts';
 
 export type FailedRestart = {
   /** The fault that brought the node down. */
@@ -26,8 +27,6 @@ interface Restart {
   readonly isSecond?: true;
 }
 
-export const STOP_FAULTS = ['crash', 'power-loss', 'shutdown'];
-
 export class RestartTracker {
   /** The latest restart of each node that has not answered a client since. */
   readonly #latestRestarts = new Map<string, Restart>();
@@ -46,8 +45,7 @@ export class RestartTracker {
     } else if (fault !== undefined && op.type === 'invoke' && op.f.endsWith('.stop')) {
       for (const node of targetsOf(fault)) {
         const hasHalted = fault.mayHalt.includes(node) && (this.#lastHalt.get(node) ?? -1) >= fault.from;
-        if (STOP_FAULTS.includes(fault.name) || hasHalted)
-          this.#latestRestarts.set(node, { fault, time: op.time });
+        if (isPlainRestart(fault.name) || hasHalted) this.#latestRestarts.set(node, { fault, time: op.time });
       }
     }
   }
@@ -91,17 +89,18 @@ export class RestartTracker {
 function mayExplainFailure(other: Fault, node: string, restart: Restart): boolean {
   if (!wasActive(other) && other.outcome !== 'starting') return false;
   const isHit = other.outcome === 'starting' || targetsOf(other).includes(node);
-  if (other.name === 'flip') return isHit;
+  const { leaves, hinders } = traitsOfFault(other.name);
+  if (leaves === 'damaged-data') return isHit;
   if (other === restart.fault) return false;
   // An action may have removed the node from its cluster while it was down.
-  const mayRemove = other.name === 'do' && mayChangeMembers('do', getOwnProperty(other.parameters, 'run'));
+  const mayRemove = leaves === 'action' && mayChangeMembers(other);
   const startTime = mayRemove ? restart.fault.from : restart.time;
   const { endTime = Infinity } = other;
   // In virtual time, a second restart can follow the last heal at the same instant.
   const isOver = restart.isSecond ? endTime <= startTime : endTime < startTime;
-  if (isOver || other.name === 'delay') return false;
-  if (other.name === 'disk') return other.outcome === 'starting' || other.mayHalt.includes(node);
-  return other.name !== 'clock' || isHit;
+  if (isOver || hinders === 'none') return false;
+  if (leaves === 'disk-error') return other.outcome === 'starting' || other.mayHalt.includes(node);
+  return hinders === 'any' || isHit;
 }
 
 function targetsOf({ targets }: Fault): readonly string[] {

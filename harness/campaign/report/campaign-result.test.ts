@@ -136,7 +136,6 @@ test.each<[tally: Partial<Tally>, warning?: string]>([
   [{ faultless: 9, hung: 1 }, 'no fault was injected'],
   [{ offTarget: 3 }, 'in 3 of 10 seeds, no fault reached'],
   [{ offTarget: 3, faultless: 7 }, 'no fault reached'],
-  [{ partlyRead: 2 }, '2 seeds passed although'],
 ])('ten seeds with %j give the warning: %s', (tally, warning) => {
   const starts = coverageWarnings(reportOf(tally)).map((text) => text.slice(0, warning?.length));
   expect(starts).toEqual(warning === undefined ? [] : [warning]);

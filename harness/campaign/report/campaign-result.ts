@@ -6,6 +6,7 @@ import { formatWithCommas, plural } from '../../../platform/text/text.ts';
 import { hasVerdict, USER_CODE_CHECKER } from './failures.ts';
 import { unitOf, type CampaignReport } from './report.ts';
 import { whySuiteInconclusive } from './searched-tests.ts';
+import { describeOmission } from '../../../checkers/omissions.ts';
 
 export type VerdictFields = Pick<
   CampaignReport,
@@ -83,15 +84,12 @@ function searchResult(report: VerdictFields): CampaignResult | undefined {
 
 /** Returns what the campaign did not test, although its seeds were conclusive. */
 export function coverageWarnings(
-  report: Pick<CampaignReport, 'tally' | 'uncheckedInvariants'>,
+  report: Pick<CampaignReport, 'tally' | 'uncheckedInvariants' | 'leftOut'>,
 ): readonly string[] {
-  return [...faultWarnings(report), ...invariantWarnings(report), ...evidenceWarnings(report)];
-}
-
-function evidenceWarnings({ tally: { partlyRead } }: Pick<CampaignReport, 'tally'>): readonly string[] {
-  return partlyRead === undefined
-    ? []
-    : [`${plural(partlyRead, 'seed')} passed although a part of the nodes' assertions or output was missing`];
+  const omissions = (report.leftOut ?? []).map(
+    (one) => `in ${plural(one.seeds, 'seed')} that passed, ${describeOmission(one)}`,
+  );
+  return [...faultWarnings(report), ...invariantWarnings(report), ...omissions];
 }
 
 /** Lists each invariant under the last field that it lacks. */

@@ -16,6 +16,7 @@ import { withRelations } from './related-findings.ts';
 import { mergedSearches } from './searched-tests.ts';
 import type { Tally } from './tally.ts';
 import { mergedTraits } from './traits/trait-report.ts';
+import { sumOmissions } from './left-out.ts';
 
 /** Requires at least one report. The campaigns ran in parallel, so the elapsed time is the maximum. */
 export function mergedReport(
@@ -28,8 +29,10 @@ export function mergedReport(
   const knownGroups = mergedGroups(reports.flatMap((report) => report.known ?? []));
   const failures = mergedGroups(reports.flatMap((report) => report.failures));
   const situations = mergeCoveredItems(reports.flatMap((report) => report.situations ?? []));
+  const leftOut = sumOmissions(reports.flatMap((report) => report.leftOut ?? []));
   return {
     ...reports[0]!,
+    ...(leftOut.length > 0 && { leftOut }),
     interrupted: reports.some(({ interrupted }) => interrupted),
     jobs: reports.reduce((sum, { jobs }) => sum + jobs, 0),
     tally,

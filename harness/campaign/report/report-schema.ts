@@ -7,6 +7,7 @@ import type { CampaignReport } from './report.ts';
 import { searchedTestSchema, selectionSchema } from './searched-tests.ts';
 import { traitReportSchema } from './traits/trait-report.ts';
 import { searchedStatesSchema } from './searched-states.ts';
+import { omissionSchema } from '../../store/verdict.ts';
 
 const wholeNumber = z.number().int().min(0);
 const groupSchema = z.object({
@@ -46,6 +47,10 @@ export const campaignReportSchema = z.object({
   expect: z.enum(['valid', 'invalid']),
   expectedFindings: z.array(z.string()).readonly().optional(),
   maxUnknown: z.number().min(0).max(1).optional(),
+  leftOut: z
+    .array(omissionSchema.extend({ seeds: wholeNumber }))
+    .readonly()
+    .optional(),
   uncheckedInvariants: z
     .array(z.object({ name: z.string(), fields: z.array(z.string()).readonly() }))
     .readonly()

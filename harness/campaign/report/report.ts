@@ -14,6 +14,7 @@ import type { SearchedTest } from './searched-tests.ts';
 import type { Tally } from './tally.ts';
 import type { TraitReport } from './traits/trait-report.ts';
 import type { SearchedStates } from './searched-states.ts';
+import type { CountedOmission } from './left-out.ts';
 
 /** A failing seed with a run folder. A simulated seed is run again to get one. */
 export interface RecordedFailure {
@@ -82,6 +83,8 @@ export interface CampaignReport {
   readonly uncheckedInvariants?:
     | readonly { readonly name: string; readonly fields: readonly string[] }[]
     | undefined;
+  /** What seeds that passed did not check. Absent if there is nothing. */
+  readonly leftOut?: readonly CountedOmission[] | undefined;
   readonly host: string;
   /** The first of the consecutive seeds. */
   readonly first: number;
@@ -131,7 +134,7 @@ export interface CampaignReport {
 type CountedFields = 'tally' | 'unknowns' | 'failures' | 'known' | 'seedsPerSecond' | 'virtualPerWall';
 
 export function buildReport(
-  { tally, failures, unknownSeeds, knownFailures }: CampaignResults,
+  { tally, failures, unknownSeeds, knownFailures, leftOut }: CampaignResults,
   fields: Omit<CampaignReport, CountedFields | 'peakMemory'>,
 ): CampaignReport {
   return {
@@ -141,6 +144,7 @@ export function buildReport(
     ...computeThroughput(tally, fields.elapsed),
     // maxRSS is in KiB and includes all threads.
     peakMemory: process.resourceUsage().maxRSS * 1024,
+    ...(leftOut && { leftOut }),
     unknowns: unknownSeeds.groups,
     failures: fields.tests ? failures.groups : withRelations(failures.groups, tally.seeds),
     ...(knownFailures.count > 0 && { known: knownFailures.groups }),

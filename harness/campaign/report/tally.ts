@@ -42,7 +42,8 @@ export const EMPTY_TALLY: Tally = {
 export function addToTally(tally: Tally, outcome: Finished, status: Triage['status']): Tally {
   const next = { ...tally, seeds: tally.seeds + 1, [status]: (tally[status] ?? 0) + 1 };
   if (outcome.kind !== 'judged') return next;
-  const { ops = 0, virtual, events = 0, faults, hitOnlyBystanders, isPartlyRead } = outcome;
+  const { ops = 0, virtual, events = 0, faults, hitOnlyBystanders, leftOut = [] } = outcome;
+  const isPartlyRead = leftOut.some(({ cause }) => cause === 'missing-output');
   const hasPassed = status === 'valid' || status === 'known';
   return {
     ...next,

@@ -10,8 +10,7 @@
 import { detailsOf } from '../../../checkers/details.ts';
 import type { CONSENSUS_RULES } from '../../../checkers/invariants/consensus/rules.ts';
 import { onsetOf, type CheckedHistory } from '../../diagnose/recording/proof.ts';
-import type { Divergence } from '../../judge/findings.ts';
-import { explainsUnknown } from '../../judge/findings/expectation.ts';
+import type { Divergence } from '../../judge/findings/decision.ts';
 import { signatureOf, type Finding } from '../../judge/findings/finding.ts';
 import type { Judged } from '../../run/subject.ts';
 
@@ -53,18 +52,18 @@ export function withoutConsequences<Seed extends Judged & { readonly divergence?
   seed: Seed,
   isNew: (finding: Finding) => boolean,
 ): Seed {
-  const { divergence, findings, undecided } = seed;
+  const { divergence, findings } = seed;
   const removed = findings.filter((one) => divergence?.consequences.includes(signatureOf(one)) && isNew(one));
   if (removed.length === 0) return seed;
   const suffix = `; followed by ${removed.map(signatureOf).join(', ')}`;
+  // A removed stall still explains why other checks lacked operations.
+  const stop = removed.some(({ stopsService }) => stopsService) && { stopsService: true };
   return {
     ...seed,
     findings: findings
       .filter((one) => !removed.includes(one))
       .map((one) =>
-        signatureOf(one) === divergence!.cause ? { ...one, summary: one.summary + suffix } : one,
+        signatureOf(one) === divergence!.cause ? { ...one, ...stop, summary: one.summary + suffix } : one,
       ),
-    // A removed stall still explains why other checks lacked operations.
-    undecided: explainsUnknown(removed, undecided) ? [] : undecided,
   };
 }

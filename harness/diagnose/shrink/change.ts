@@ -9,6 +9,7 @@ import {
   type Plan,
   type PlanOperation,
 } from '../../plan/index.ts';
+import { faultsWith } from '../../../history/fault-traits.ts';
 
 export type Fault = NonNullable<Plan['schedule']>[number];
 
@@ -165,15 +166,7 @@ export function fitsInRun({ time, schedule = [], workload }: Plan): boolean {
 }
 
 /** Faults that take effect even with a duration of zero. */
-const INSTANT_FAULTS: readonly Effect['fault'][] = [
-  'crash',
-  'power-loss',
-  'shutdown',
-  'upgrade',
-  'rejoin',
-  'do',
-  'flip',
-];
+const INSTANT_FAULTS = faultsWith(({ ends, leaves }) => ends !== 'no' || leaves === 'action');
 
 export function hasValidTimes({ at, until, effect }: Fault, time: number): boolean {
   return at >= 0 && at < time && until <= time && (until > at || INSTANT_FAULTS.includes(effect.fault));

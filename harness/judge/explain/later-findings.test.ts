@@ -65,7 +65,12 @@ async function explainedRun(known: readonly string[]) {
   const { pattern, sentences } = (await explainFile(file, checks))!;
   return {
     explanation: { pattern, sentences: [...sentences] },
-    findings: await withLaterExplanations(storedFindings({ checks }, new Set(known)), checks, file, {}),
+    findings: await withLaterExplanations(
+      storedFindings({ checks }, { known: new Set(known) }),
+      checks,
+      file,
+      {},
+    ),
   };
 }
 
@@ -112,7 +117,7 @@ test.each([
     workload: kv,
     timeout: 60_000,
   });
-  const stored = storedFindings({ checks }, new Set(['linearizable: stale read']));
+  const stored = storedFindings({ checks }, { known: new Set(['linearizable: stale read']) });
   const findings = await withLaterExplanations(stored, checks as readonly CheckResult[], file, {});
   const { pattern, sentences } = explanationToShow({ findings, explanation: null })!;
   expect([pattern, sentences.join(' ')]).toEqual(['phantom value', expect.stringContaining('"9"')]);

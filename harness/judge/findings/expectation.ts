@@ -1,7 +1,6 @@
-/** Decides which findings a plan or a variant expects, and whether a run with known findings tested enough. */
+/** Decides which findings a plan or a variant expects. */
 import { CRASH_PREFIX } from '../../../checkers/run/crashes/exits.ts';
 import { matchesAnySignature, type Finding } from './finding.ts';
-import { isUnfinished } from './undecided.ts';
 
 export interface Expectation {
   readonly expect: 'valid' | 'invalid';
@@ -11,8 +10,6 @@ export interface Expectation {
 
 /** The checks that report a failure of the program itself instead of a wrong result. */
 const PROGRAM_FAILURE_CHECKS = ['nodes', 'log-pattern', 'assertions', 'recovery'];
-/** The checks whose findings leave the other checks without the operations that they need. */
-const PREREQUISITE_CHECKS = ['nodes', 'recovery', 'unreadable'];
 
 /** A bare `expect: invalid` in a plan stands for any finding except a crash, which would hide the intended one. */
 export function isExpected(finding: Finding, { expect, expectedFindings }: Expectation): boolean {
@@ -34,15 +31,6 @@ export function fulfilsExpectation(findings: readonly Finding[], expectation: Ex
   return (
     expected.length > 0 && (expectation.expectedFindings === undefined || expected.length === findings.length)
   );
-}
-
-/** Returns whether the findings of a run explain why its `undecided` checks have no verdict. A crash explains only a lack of operations. */
-export function explainsUnknown(
-  findings: readonly Finding[],
-  undecided: readonly Pick<Finding, 'checker' | 'summary'>[],
-): boolean {
-  if (undecided.some(isUnfinished)) return false;
-  return undecided.length === 0 || findings.some(({ checker }) => PREREQUISITE_CHECKS.includes(checker));
 }
 
 /** Returns whether a run that should be valid has findings, all of which `--known` lists. */

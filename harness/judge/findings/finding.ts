@@ -10,6 +10,8 @@ export interface Finding {
   readonly kind: string;
   /** A one-line description of this occurrence. */
   readonly summary: string;
+  /** See `Anomaly`. */
+  readonly stopsService?: true | undefined;
   /** The signatures that earlier releases gave to it, which files of known findings may still list. */
   readonly aliases?: readonly string[] | undefined;
 }

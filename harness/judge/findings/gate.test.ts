@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import type { CheckResult } from '../../../checkers/types.ts';
 import {
-  explainsUnknown,
   fulfilsExpectation,
   hasOnlyKnownFindings,
   isDocumented,
@@ -11,7 +10,7 @@ import {
 import { verdictOfSeeds } from './gate.ts';
 import { narrowToKind } from './narrow.ts';
 import { laterFindingToShow } from './shown.ts';
-import { lacksEvidence, undecidedChecks, unpassedChecks } from './undecided.ts';
+import { undecidedChecks, unpassedChecks } from './undecided.ts';
 
 test.each([
   [10, 0, 0, undefined, 'valid'],
@@ -56,14 +55,6 @@ test.each([
   ).toBe(order);
 });
 
-test.each([
-  ['assertions', 'line 3 of 0.jsonl is cut off, and may be a failed assertion', true],
-  ['nodes', 'part of the output of n1 is missing, so a crashed thread may go unnoticed', true],
-  ['nodes', 'not counted, because a peer closed the connection', false],
-])('whether %s lacks evidence after the warning %j is %s', (checker, warning, expected) => {
-  expect(lacksEvidence({ ...unknown(checker), warnings: [warning] })).toBe(expected);
-});
-
 const STALE_READ = { checker: 'linearizable', kind: 'stale read', summary: '' };
 const CRASH = { checker: 'nodes', kind: 'crash: boom', summary: '' };
 const ANY_FINDING: Expectation = { expect: 'invalid' };
@@ -94,14 +85,6 @@ test.each([
     expect(fulfilsExpectation(findings, expectation)).toBe(isMet);
   },
 );
-
-test.each([
-  ['set', 'no final read', true],
-  ['set', 'the checker crashed', false],
-  ['assertions', 'no record', false],
-])('whether a crash explains that %s reports "%s": %s', (checker, summary, isExplained) => {
-  expect(explainsUnknown([CRASH], [{ checker, summary }])).toBe(isExplained);
-});
 
 test.each([
   ['valid', [{ known: true }], true],

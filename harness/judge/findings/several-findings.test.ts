@@ -11,7 +11,7 @@ import { failureTimeOf, onsetOf } from '../../diagnose/recording/proof.ts';
 import { proofLines } from '../../views/terminal/verdict.ts';
 import { withLinearizableAnomalies } from '../explain/anomalies.ts';
 import { withLaterExplanations } from '../explain/later-findings.ts';
-import { findingsOf, meetsExpectation, storedFindings } from '../findings.ts';
+import { decideRun, findingsOf, storedFindings } from '../findings.ts';
 import { judge } from '../judge.ts';
 import { signatureOf } from './finding.ts';
 import { narrowToKind } from './narrow.ts';
@@ -117,10 +117,13 @@ test.each([
     invalid('nodes', { ended: [EXIT, { ...EXIT, node: 'n2', isCrash: true }] }),
   ],
   ['an undecided key', false, invalid('linearizable', { keys: [{ verdict: 'invalid' }, UNDECIDED_KEY] })],
+  ['an undecided set', false, invalid('set', { objects: [{ key: 'b', verdict: 'unknown', summary: '' }] })],
   ['only decided keys', true, invalid('linearizable', { keys: [{ verdict: 'invalid' }] })],
 ])('a run with only known findings and %s passes: %s', (_, passes, check) => {
   const run = { verdict: 'invalid' as const, checks: [check] };
-  expect(meetsExpectation(run, { expect: 'valid' }, new Set(findingsOf(run).map(signatureOf)))).toBe(passes);
+  expect(decideRun(run, { known: new Set(findingsOf(run).map(signatureOf)) }).status).toBe(
+    passes ? 'passed' : 'unknown',
+  );
 });
 
 test.each<[Record<string, boolean>, number]>([

@@ -6,7 +6,8 @@ import { detailsOf } from '../../../checkers/details.ts';
 import { resultSummary } from '../../../checkers/linearizable/details.ts';
 import { whyLinesAreUnchecked } from '../../../checkers/run/crashes/log-pattern.ts';
 import { describeUndecidedExit } from '../../../checkers/run/crashes/nodes.ts';
-import type { CheckResult } from '../../../checkers/types.ts';
+import { forLackOfOperations, type CheckResult } from '../../../checkers/types.ts';
+import type { ObjectsDetails } from '../../../checkers/objects/objects.ts';
 
 type Check = Pick<CheckResult, 'checker' | 'verdict' | 'summary' | 'anomalies'> & {
   readonly details?: unknown;
@@ -15,10 +16,16 @@ type Check = Pick<CheckResult, 'checker' | 'verdict' | 'summary' | 'anomalies'> 
 /** Returns a result `unknown` for each invalid check with such a part. */
 export function uncheckedParts(checks: readonly Check[]): readonly CheckResult[] {
   return checks.flatMap((check) => {
-    const summary = check.verdict === 'invalid' ? describeUncheckedPart(check) : undefined;
-    return summary === undefined
-      ? []
-      : { checker: check.checker, verdict: 'unknown', summary, details: null };
+    if (check.verdict !== 'invalid') return [];
+    const { objects = [] } = (check.details ?? {}) as Partial<ObjectsDetails>;
+    const keys = objects.filter(({ verdict }) => verdict === 'unknown');
+    const key = keys.find(({ lacksOperations }) => !lacksOperations) ?? keys[0];
+    const summary = key
+      ? `no verdict on key ${JSON.stringify(key.key)}: ${key.summary}`
+      : describeUncheckedPart(check);
+    if (summary === undefined) return [];
+    const part = { checker: check.checker, verdict: 'unknown', summary, details: null } as const;
+    return key?.lacksOperations ? forLackOfOperations(part) : part;
   });
 }
 
@@ -29,7 +36,8 @@ function describeUncheckedPart({ checker, details = null, anomalies = [] }: Chec
   const logs = detailsOf(checks, 'log-pattern');
   if (logs !== undefined) return whyLinesAreUnchecked(logs, anomalies);
   const orders = detailsOf(checks, 'linearizable');
-  if (orders === undefined) return undefined;
+  if (orders === undefined)
+    return (detailsOf(checks, 'invariants') ?? detailsOf(checks, 'assertions'))?.undecided;
   const keys = [...orders.keys, ...(orders.rechecked ?? [])].filter(({ verdict }) => verdict === 'unknown');
   return keys.length === 0 ? undefined : resultSummary({ ...orders, keys });
 }

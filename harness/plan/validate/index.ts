@@ -41,6 +41,7 @@ import { describesProgram } from '../system/fields/fields.ts';
 import { parseDuration } from '../fields/units.ts';
 import { inlineWorkloadOf, workloadEntryOf } from '../catalogue/workload-entry.ts';
 import type { OptionSpec } from '../../../systems/contract.ts';
+import { checkDeclaredChanges } from './membership.ts';
 
 export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[] {
   const system = ownProperty(data, 'system');
@@ -78,6 +79,7 @@ export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[
       planHostOrDefault(data, knownSystem, catalogue.hosts),
       catalogue,
     ),
+    ...(knownSystem ? checkDeclaredChanges(system, knownSystem.actions ?? []) : []),
     ...checkNemesis(data, knownSystem, catalogue),
     ...checkExplore(data, knownSystem, knownWorkload, catalogue, checkOption),
     ...checkStartup(data, knownSystem, catalogue),

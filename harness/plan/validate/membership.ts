@@ -1,5 +1,5 @@
-/** Validates where `system.membership` can be used. `probes.ts` validates its steps. */
-import { ownProperty, type Diagnostic } from '../fields/diagnostic.ts';
+/** Validates `system.changesMembers`, and where `system.membership` can be used. `probes.ts` validates its steps. */
+import { ownProperty, unknownNameDiagnostic, type Diagnostic } from '../fields/diagnostic.ts';
 import { checkPlaceholders } from '../placeholders.ts';
 import { hasImages } from '../system/fields/container-fields.ts';
 
@@ -16,4 +16,13 @@ export function checkMembership(system: unknown, words: readonly string[]): Diag
   return ['command', 'args'].flatMap((field) =>
     checkPlaceholders([...PATH, field], ownProperty(membership, field), words),
   );
+}
+
+export function checkDeclaredChanges(system: unknown, actions: readonly string[]): Diagnostic[] {
+  return Object.keys(ownProperty(system, 'changesMembers') ?? {})
+    .filter((name) => !actions.includes(name))
+    .map((name) => ({
+      ...unknownNameDiagnostic(['system', 'changesMembers', name], 'action', name, actions),
+      at: 'name',
+    }));
 }

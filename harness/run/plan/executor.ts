@@ -2,7 +2,7 @@
 import type { RecordedFault } from '../../../nemesis/index.ts';
 import type { ClusterCopy } from '../../hosts/programs/nodes/cluster-copy.ts';
 import type { CoverageOptions, ToolOptions } from '../../../tracer/index.ts';
-import type { CheckedRun, Divergence } from '../../judge/findings.ts';
+import type { CheckedRun } from '../../judge/findings.ts';
 import type { KnownSignatures } from '../../judge/findings/known.ts';
 import type { Plan } from '../../plan/index.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
@@ -11,6 +11,7 @@ import type { LogSource, RunEvent } from './events.ts';
 import type { LiveControl } from './live.ts';
 import type { SeenViolation } from '../../judge/online/online-protocol.ts';
 import type { SqlTask } from '../sql/task.ts';
+import type { Divergence } from '../../judge/findings/decision.ts';
 
 export interface ReplaySettings {
   /** The folder of the run that this one repeats exactly. Programs get its environment and paths. */

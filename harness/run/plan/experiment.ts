@@ -42,6 +42,11 @@ import {
   TRACE_EVERY_MS,
   type PolledNode,
 } from './recorders/statuses.ts';
+import type { Excuse } from '../../../checkers/omissions.ts';
+import { excusesOf } from '../../../checkers/run/fault-excuses.ts';
+import { FaultLog } from '../../../checkers/run/faults.ts';
+import { actionOf } from '../../../checkers/run/membership.ts';
+import { isObject } from '../../../history/json.ts';
 
 export interface ExperimentOptions {
   /** Ends the experiment early. Faults are healed, and the final reads are skipped. */
@@ -134,6 +139,8 @@ export async function runExperiment(
           onLimit: endEarly,
           onOverrun: () => overrun.abort(),
         });
+  const faultLog = new FaultLog();
+  const excuses = (): readonly Excuse[] => excusesOf(faultLog.faults, plan.settle);
   let manualFaults: ManualFaults | undefined;
   try {
     seconds?.start(timeline, (second) => onEvent({ kind: 'second', second, ms: ms() }));
@@ -144,7 +151,7 @@ export async function runExperiment(
         : undefined;
     const breaking = injectFaults(
       plan,
-      stage,
+      { ...stage, faultLog },
       { ...options, onEvent, signal: stopSignal },
       { replies, clients: load.holds, calm: gate },
       (controls) => (manualFaults = controls),
@@ -158,7 +165,8 @@ export async function runExperiment(
     const loadEnd = plan.calm === 'idle' ? timeUp.then(() => void load.pause()) : timeUp;
     const pace = (): number => firstSuccessMs ?? ms();
     const calming =
-      gate && runCalmPeriods(plan, { ...stage, gate, load, start, timeUp, pace, countSuccessfulWrites });
+      gate &&
+      runCalmPeriods(plan, { ...stage, gate, load, start, timeUp, pace, countSuccessfulWrites, excuses });
     const [happened, , unfinishedCalm] = await Promise.all([breaking, loadEnd, calming]);
     if (host.hasExitedInRestart !== undefined && haveAllNodesEnded(host))
       await restartAgain(host, happened, history);
@@ -172,7 +180,7 @@ export async function runExperiment(
       const traffic = host.traffic?.();
       if (traffic !== undefined)
         history.record({ process: 'host', type: 'info', f: 'traffic', value: traffic });
-      const phase = { ...stage, load, writes, succeededFunctions, faults: happened, signal };
+      const phase = { ...stage, load, writes, succeededFunctions, faults: happened, excuses, signal };
       // A run that has ended early has few steps left, or nothing more to show.
       const calmKinds = earlyEndController.signal.aborted ? [] : [plan.calm, unfinishedCalm?.kind];
       const hasFinding =
@@ -224,7 +232,7 @@ function haveAllNodesEnded(host: Host): boolean {
 /** Injects the faults of the plan or of a recorded schedule. Resolves when all faults are healed. */
 function injectFaults(
   plan: Plan,
-  { system, host, timeline, history }: RunContext,
+  { system, host, timeline, history, faultLog }: RunContext & { readonly faultLog: FaultLog },
   {
     signal,
     onEvent,
@@ -248,7 +256,8 @@ function injectFaults(
       sleepUntil: (ms: number, signal: AbortSignal) => timeline.sleepUntil(start + ms, signal),
     },
     record: (entry: Entry) => {
-      const op = history.record(entry);
+      const op = history.record(withDeclaredChange(entry, plan));
+      faultLog.push(op);
       onEvent({ kind: 'fault', op });
       if (liveControl === undefined || op.type === 'invoke') return;
       const states = host.nodes.map((node) => ({ node, state: host.state(node) }));
@@ -263,6 +272,14 @@ function injectFaults(
   return schedule
     ? runSchedule({ schedule, ...setting })
     : runNemesis({ entries: plan.nemesis, seed: deriveStreamSeed(plan, 'faults', 'nemesis'), ...setting });
+}
+
+/** Records with the start of an action whether it changes the members, if the plan says so. */
+function withDeclaredChange(entry: Entry, { system }: Plan): Entry {
+  const { f, type, value } = entry;
+  if (f !== 'do.start' || type !== 'invoke' || !isObject(value)) return entry;
+  const changesMembers = (system.described ?? system.extension)?.changesMembers?.[actionOf(value)];
+  return typeof changesMembers === 'boolean' ? { ...entry, value: { ...value, changesMembers } } : entry;
 }
 
 /** Creates the dashboard's control handle. Commands that take effect are recorded in the history. */

@@ -69,7 +69,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     await import('../../judge/interpret/operations/read-translated.ts');
   const { withLinearizableAnomalies } = await import('../../judge/explain/anomalies.ts');
   const { withLaterExplanations } = await import('../../judge/explain/later-findings.ts');
-  const { meetsExpectation, storedFindings } = await import('../../judge/findings.ts');
+  const { storedDecision, storedFindings } = await import('../../judge/findings.ts');
   const system = await loadPlanSystem(plan.system);
   const judgeOptions = planJudgeOptions(plan, system, await loadPlanWorkload(plan.workload));
   const checked = await judge(folder.history, {
@@ -95,8 +95,19 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     judgeOptions,
   );
   const result = { verdict: judgeResult.verdict, checks, explanation };
-  const divergence = await options.findDivergence?.(result, folder.history);
-  const findings = storedFindings(result, options.knownSignatures, divergence);
+  const policy = {
+    plan,
+    known: options.knownSignatures,
+    divergence: await options.findDivergence?.(result, folder.history),
+    // An interrupted run proves nothing.
+    allowsUnknown: plan.onUnknown === 'pass' && !interrupted,
+  };
+  const findings = storedFindings(result, policy);
+  const shownChecks = withTracerWarnings(
+    await addStatementsToProofs(checks, folder.history),
+    plan,
+    folder.path,
+  );
   const verdict: RunVerdict = {
     format: 1,
     plan: plan.name,
@@ -104,15 +115,12 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     host: plan.host,
     started: startedAt.toISOString(),
     ...judgeResult,
-    checks: withTracerWarnings(await addStatementsToProofs(checks, folder.history), plan, folder.path),
+    ...storedDecision({ checks: shownChecks, explanation }, policy),
     findings: await withLaterExplanations(findings, checks as readonly CheckResult[], folder.history, {
       leaderRole: system.leaderRole,
     }),
     rate: plannedRateOf(plan),
     expect: plan.expect,
-    met:
-      meetsExpectation(result, plan, options.knownSignatures, divergence) ||
-      isUnknownAllowed(judgeResult.verdict, interrupted, plan),
     interrupted,
     seen: seen === undefined ? null : recordedViolation(seen),
     explanation: explanation === undefined ? null : { ...explanation, sentences: [...explanation.sentences] },
@@ -178,15 +186,6 @@ export async function runPlanWithoutChecking(plan: Plan, options: RunOptions): P
 /** Returns the requested rate, or null if the rate is unlimited or the plan lists operations with their times. */
 function plannedRateOf({ workload }: Plan): number | null {
   return workload.operations === undefined && workload.rate !== Infinity ? workload.rate : null;
-}
-
-/** Returns whether the plan accepts an `unknown` verdict. An interrupted run proves nothing and is never accepted. */
-function isUnknownAllowed(
-  verdict: RunVerdict['verdict'],
-  interrupted: boolean,
-  { onUnknown }: Plan,
-): boolean {
-  return verdict === 'unknown' && onUnknown === 'pass' && !interrupted;
 }
 
 /** Omits the explanation, which the check of the full history supplies. */

@@ -5,7 +5,7 @@
 import type { Recorder } from '../../../history/recorder.ts';
 import type { RecordedFault } from '../../../nemesis/index.ts';
 import type { Host } from '../../hosts/host.ts';
-import { STOP_FAULTS } from '../../../checkers/run/crashes/restarts.ts';
+import { isPlainRestart } from '../../../history/fault-traits.ts';
 
 /** Restarts such nodes if all other nodes are up. Faults of one lane never overlap, so they leave no doubt. */
 export async function restartAgain(
@@ -24,6 +24,6 @@ export async function restartAgain(
 }
 
 function stopsAll({ effect }: RecordedFault, nodes: readonly string[]): boolean {
-  const stopped = STOP_FAULTS.includes(effect.fault) && 'nodes' in effect ? effect.nodes : [];
+  const stopped = isPlainRestart(effect.fault) && 'nodes' in effect ? effect.nodes : [];
   return nodes.every((node) => stopped.includes(node));
 }

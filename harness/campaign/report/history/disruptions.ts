@@ -2,6 +2,7 @@
 import { getOwnProperty, listAt } from '../../../../history/json.ts';
 import type { Json, Op } from '../../../../history/op.ts';
 import type { FaultName } from '../../../../nemesis/faults/index.ts';
+import { FAULT_TRAITS, faultsWith } from '../../../../history/fault-traits.ts';
 
 /** Times are in ms of the history. */
 export interface Disruption {
@@ -16,9 +17,11 @@ export interface Disruption {
 export const RESTART_KINDS = ['none', 'process', 'power-loss'] as const;
 export type RestartKind = (typeof RESTART_KINDS)[number];
 
-const RESTART_FAULTS: readonly FaultName[] = ['crash', 'power-loss', 'shutdown', 'upgrade', 'rejoin'];
 const FAULT_BY_OPERATION = new Map(
-  [...RESTART_FAULTS, ...(['partition', 'pause'] as const)].map((fault) => [`${fault}.start`, fault]),
+  faultsWith(({ blocks }) => blocks === 'process' || blocks === 'links').map((fault) => [
+    `${fault}.start`,
+    fault,
+  ]),
 );
 
 /** Returns them in order of their start. */
@@ -44,5 +47,5 @@ export function findDisruptions(history: readonly Op[]): readonly Disruption[] {
 
 export function harshestRestart(disruptions: readonly Disruption[]): RestartKind {
   if (disruptions.some(({ fault }) => fault === 'power-loss')) return 'power-loss';
-  return disruptions.some(({ fault }) => RESTART_FAULTS.includes(fault)) ? 'process' : 'none';
+  return disruptions.some(({ fault }) => FAULT_TRAITS[fault].ends !== 'no') ? 'process' : 'none';
 }

@@ -6,6 +6,7 @@ import { isClientOp, type Op } from '../../../../history/op.ts';
 import { isRead } from '../../../../systems/programs/kit/outcome.ts';
 import type { Disruption } from './disruptions.ts';
 import type { Takeover } from './leaders.ts';
+import { FAULT_TRAITS } from '../../../../history/fault-traits.ts';
 
 /** In ms. Each is absent if the run did not show it. */
 export interface ReactionTimes {
@@ -67,7 +68,7 @@ function electionAfter(
   const { fault, targets, from, until } = loss;
   const next = takeovers.findIndex(({ at }) => at > from);
   // A leader that leaves in good order hands over without waiting for a timeout.
-  if (next < 1 || fault === 'shutdown' || fault === 'rejoin' || fault === 'upgrade') return undefined;
+  if (next < 1 || FAULT_TRAITS[fault].ends === 'shutdown') return undefined;
   const leader = takeovers[next - 1]!;
   const successor = takeovers[next]!;
   if (targets.length !== 1 || targets[0] !== leader.node) return undefined;

@@ -1,5 +1,5 @@
 /** Finds which of the situations that a test of a replicated system should reach occurred in a run. */
-import { mayChangeMembers } from '../../../../checkers/run/membership.ts';
+import { mayChangeMembers, actionOf } from '../../../../checkers/run/membership.ts';
 import { getOwnProperty } from '../../../../history/json.ts';
 import { isClientOp, type Op } from '../../../../history/op.ts';
 import type { NodeSample } from '../../../../systems/contract.ts';
@@ -47,19 +47,19 @@ function* inStatuses(samples: readonly NodeSample[], isReplicated: boolean): Gen
 }
 
 function* inOperations(history: readonly Op[]): Generator<Sighting> {
-  const actions = new Map<Op['process'], string>();
+  const actions = new Map<Op['process'], Op['value']>();
   for (const op of history) {
     const { process, type, f, value } = op;
     if (type === 'invoke') {
-      if (f === 'do.start') actions.set(process, String(getOwnProperty(value, 'run')));
+      if (f === 'do.start') actions.set(process, value);
     } else if (isClientOp(op)) yield [`operation ${f}`, type === 'ok'];
     else if (f === 'rejoin.stop') yield ['member removed', getOwnProperty(value, 'observed') === true];
     else if (f === 'do.stop') {
       const answers = getOwnProperty(getOwnProperty(value, 'evidence'), 'answers');
-      const action = actions.get(process);
+      const parameters = actions.get(process) ?? null;
       const hasSucceeded = Object.keys(answers ?? {}).length > 0;
-      yield [`action ${action}`, hasSucceeded];
-      if (hasSucceeded && mayChangeMembers('do', action)) yield ['member removed', true];
+      yield [`action ${actionOf(parameters)}`, hasSucceeded];
+      if (hasSucceeded && mayChangeMembers({ name: 'do', parameters })) yield ['member removed', true];
     }
   }
 }

@@ -2,6 +2,8 @@
 import type { NemesisEntry } from '../../../../nemesis/faults/index.ts';
 import { isFileMoment, type Moment } from '../../../../nemesis/moments/moment.ts';
 import type { ScheduledFault } from '../../../../nemesis/recorded.ts';
+import { FAULT_TRAITS } from '../../../../history/fault-traits.ts';
+import { LOSS_MODES } from '../../../../nemesis/loss-modes.ts';
 
 /**
  * The duration of a sync in ms if a fault is triggered by replies: long enough for a premature reply to overtake the
@@ -38,11 +40,11 @@ export function diskPlanOf(
 ): DiskPlan {
   const faults = planned.map((entry) => ('effect' in entry ? entry.effect : entry));
   const moments = plannedMoments(planned);
-  const hasDiskFaults = faults.some(({ fault }) => fault === 'disk' || fault === 'flip');
+  const hasDiskFaults = faults.some(({ fault }) => FAULT_TRAITS[fault].needs === 'disks');
   const losses = faults.flatMap((entry) => (entry.fault === 'power-loss' ? [entry.loses] : []));
   return {
-    areMounted: traceFiles || hasDiskFaults || losses.length > 0 || moments.some(isFileMoment),
-    logsNames: losses.includes('names') || losses.includes('folders'),
+    areMounted: traceFiles || hasDiskFaults || moments.some(isFileMoment),
+    logsNames: losses.some((loses) => LOSS_MODES[loses].names !== 'none'),
     syncLatency: moments.some(({ operation }) => operation === 'reply') ? SYNC_LATENCY_MS : 0,
     isCrashPowerLoss: hasDiskFaults && losses.length === 0,
   };

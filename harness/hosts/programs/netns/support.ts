@@ -4,9 +4,10 @@ import type { Availability, FaultLimit, MachineNeeds } from '../../../../platfor
 import { findExecutable } from '../../../../platform/os/executables.ts';
 import { sandboxEnvironment } from '../../../../platform/sandbox/enter.ts';
 import { resolveSandboxRuntime } from '../containers/place.ts';
+import { faultsWith } from '../../../../history/fault-traits.ts';
 
-const DISK_FAULTS = ['power-loss', 'disk', 'flip'];
-const LINK_FAULTS = ['delay', 'packet'];
+const DISK_FAULTS = faultsWith(({ needs }) => needs === 'disks');
+const LINK_FAULTS = faultsWith(({ needs }) => needs === 'packets');
 
 export async function netnsAvailability(needs: MachineNeeds): Promise<Availability> {
   const place = await resolveSandboxRuntime(needs);

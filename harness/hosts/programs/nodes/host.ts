@@ -208,10 +208,12 @@ class ProgramHost implements Host {
     await (process === undefined ? node.resume() : node.releaseProcess(process));
   }
 
-  async crash(id: NodeId): Promise<DataLoss> {
+  async crash(id: NodeId, keepsWrites = false): Promise<DataLoss> {
     const { node, process } = this.#resolveNodeAndProcess(id);
     if (process === undefined)
-      return this.#options.disks.isCrashPowerLoss ? this.powerLoss(id, 'unsynced', 0) : node.kill();
+      return this.#options.disks.isCrashPowerLoss && !keepsWrites
+        ? this.powerLoss(id, 'unsynced', 0)
+        : node.kill();
     await node.endProcess(process, 'kill');
     return { loses: 'nothing', bytes: 0, files: [], names: [] };
   }

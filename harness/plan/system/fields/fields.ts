@@ -355,6 +355,12 @@ export const programFields = {
     .describe(
       'Actions for the `do` fault, each an HTTP request, a command, a line of text or SQL, or a list of steps.',
     ),
+  changesMembers: z
+    .record(z.string(), z.boolean({ error: 'true or false' }), { error: 'a mapping such as { gc: false }' })
+    .optional()
+    .describe(
+      'Whether each action can [add or remove a member](checks.md#excuses). Defaults to a guess from its name.',
+    ),
   membership: membershipSchema
     .optional()
     .describe(

@@ -130,7 +130,12 @@ describe('catching up', () => {
 
   test('only actions that are known as maintenance leave the members as they are', () => {
     const actions = ['snapshot', 'transfer-leader', 'shrink', 'restore-snapshot'];
-    expect(actions.map((action) => mayChangeMembers('do', action))).toEqual([false, false, true, true]);
+    expect(actions.map((run) => mayChangeMembers({ name: 'do', parameters: { run } }))).toEqual([
+      false,
+      false,
+      true,
+      true,
+    ]);
   });
 });
 

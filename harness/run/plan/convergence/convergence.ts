@@ -10,7 +10,7 @@ import { runFinalWrite, type FinalWrite, type WriteSource } from '../load/final-
 import type { Load } from '../load/load.ts';
 import { POLL_INTERVAL_MS, recordStatuses } from '../recorders/statuses.ts';
 import { awaitCatchUp, exactStatuses, membersBehind } from './catch-up.ts';
-import { hasExemptRole, type Member } from './members.ts';
+import { hasExemptRole, isExcusedBy, type Member } from './members.ts';
 import { ReplicaReads } from './replica-reads.ts';
 
 interface ConvergenceOptions {
@@ -55,8 +55,10 @@ export class Convergence {
     const invoke = async (invocation: Invocation) =>
       (await load.invokeUnrecorded([{ client: 0, invocation, isLocal: true }]))[0];
     this.#keyCount = reads.length;
-    this.#createReads = () => new ReplicaReads(members, { reads, invoke, isUnordered, timeline, signal });
-    if (reads.length > 0 && members.length > 1) this.#replicas = this.#createReads();
+    // After a large clock jump, a node may wait for a timer that is due only after the run.
+    const compared = members.filter((member) => !isExcusedBy(member, 'clock-jump'));
+    this.#createReads = () => new ReplicaReads(compared, { reads, invoke, isUnordered, timeline, signal });
+    if (reads.length > 0 && compared.length > 1) this.#replicas = this.#createReads();
   }
 
   /**
@@ -125,8 +127,11 @@ export class Convergence {
   }
 
   async #compareReplicas(lagging: readonly NodeId[]): Promise<ReplicaReport | undefined> {
-    const { limit } = this.#options;
-    const report = await this.#replicas?.settle([...this.#exemptNodes(), ...lagging], limit);
+    const { limit, members } = this.#options;
+    // A damaged node need not catch up, but then it must not serve its copy.
+    const damaged = members.filter((member) => isExcusedBy(member, 'damaged-data')).map(({ node }) => node);
+    const skipped = lagging.filter((node) => !damaged.includes(node));
+    const report = await this.#replicas?.settle([...this.#exemptNodes(), ...skipped], limit);
     if (
       !report?.differences.length ||
       !report.differences.every((one) => mayStemFrom(one, this.#finalWrites))

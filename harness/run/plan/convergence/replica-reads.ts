@@ -4,6 +4,7 @@
  *
  * A node also fails the read of a key that it does not hold. Its failures therefore leave the result in doubt only if the
  * copies differed before, if its error suggests damage, or if it has returned no key and its error does not say that the key is elsewhere.
+ * A node with damaged data or a failed disk may refuse every read.
  */
 import { identityKey } from '../../../../checkers/identity.ts';
 import type { ReplicaDifference, ReplicaReport } from '../../../../checkers/run/replicas.ts';
@@ -12,6 +13,7 @@ import type { Completion, Invocation, Json, NodeId } from '../../../../systems/c
 import type { Timeline } from '../../../hosts/timeline.ts';
 import type { Member } from './members.ts';
 import { Patience } from './patience.ts';
+import { isDiskExcuse } from '../../../../checkers/run/fault-excuses.ts';
 
 interface ReplicaReadOptions {
   readonly reads: readonly Invocation[];
@@ -131,6 +133,7 @@ export class ReplicaReads {
       const hasDiffered = this.#differingNodes(last) !== undefined;
       for (const node of this.#unreadNodes(hasDiffered ? copies : last)) {
         unread.add(node);
+        if (this.#members.some((one) => one.node === node && one.excuses?.some(isDiskExcuse))) continue;
         const mayLackKey = this.#answered.has(node) && !DAMAGED.test(this.#errors.get(node) ?? '');
         isInDoubt ||= hasDiffered || !(mayLackKey || this.#pointsElsewhere(node));
       }

@@ -14,7 +14,7 @@ const MAX_WATCH_SHARE = 1 / 8;
 
 export interface CalmPeriodsOptions extends Pick<
   FinalPhase,
-  'system' | 'host' | 'load' | 'history' | 'timeline'
+  'system' | 'host' | 'load' | 'history' | 'timeline' | 'excuses'
 > {
   readonly gate: CalmGate;
   /** The value of `timeline.now()` at the start of the workload, from which a period's `at` counts. */
@@ -84,8 +84,9 @@ async function watchPeriod(
   const { gate, timeline, countSuccessfulWrites } = options;
   while (gate.hasActiveFaults && !signal.aborted)
     await timeline.sleepUntil(timeline.now() + HEAL_POLL_MS, signal);
-  const cluster = calmCluster(plan, { ...options, faults: gate.endedFaults });
-  if (cluster === undefined) return;
+  const cluster = calmCluster(plan, options);
+  // An excused node may never make progress, and would keep the faults away for the rest of the run.
+  if (cluster === undefined || options.excuses().length > 0) return;
   const writeCount = countSuccessfulWrites();
   await awaitProgress({
     ...cluster,

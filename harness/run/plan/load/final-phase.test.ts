@@ -29,7 +29,7 @@ test.each<
       succeededFunctions: new Set(['get']),
       host: { nodes: ['n1'], state: () => state },
       timeline: { isVirtual: host === 'sim', now: () => 0 },
-      faults: [{ effect: { fault } }],
+      excuses: () => (fault === 'flip' ? [{ cause: 'damaged-data' }] : []),
       signal: new AbortController().signal,
     } as unknown as FinalPhase;
     const { stuckEntry } = await runFinalOperations(

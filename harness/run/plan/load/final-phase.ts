@@ -10,12 +10,12 @@ import type { Timeline } from '../../../hosts/timeline.ts';
 import type { CalmKind, Plan } from '../../../plan/plan.ts';
 import { watchCalmPeriod, type CalmCluster } from '../convergence/calm.ts';
 import { Convergence } from '../convergence/convergence.ts';
-import { remainingMembers, type Member } from '../convergence/members.ts';
+import { remainingMembers } from '../convergence/members.ts';
 import { runFinalWrite, type FinalWrite, type WriteSource } from './final-write.ts';
 import type { Load } from './load.ts';
+import type { Excuse } from '../../../../checkers/omissions.ts';
+import { excusesStall, SETTLE_MS } from '../../../../checkers/run/fault-excuses.ts';
 
-/** Default time allowed for answering all final reads after the last heal, and again for the final write, in ms. */
-const SETTLE_MS = 15_000;
 /** A program in virtual time gets at least this long before it counts as stuck, because its timeouts may be long. */
 const STALL_MS = 60_000;
 
@@ -29,6 +29,8 @@ export interface FinalPhase {
   readonly history: Recorder;
   readonly timeline: Timeline;
   readonly faults: readonly RecordedFault[];
+  /** Returns what the faults so far excuse. */
+  readonly excuses: () => readonly Excuse[];
   readonly signal: AbortSignal;
 }
 
@@ -74,11 +76,14 @@ export async function runFinalOperations(
       stuckEntry: isStuck ? unansweredReadsEntry(unanswered, limit) : undefined,
     };
   }
-  const members = (): readonly Member[] =>
-    hasLastingFault(phase) ? [] : remainingMembers(plan, phase.host, phase.faults);
   const convergence =
     isProgram(phase.system) && hosts[plan.host].runs !== 'maelstrom'
-      ? new Convergence(plan, { ...phase, members: members(), limit: retryLimit(plan), isVirtual })
+      ? new Convergence(plan, {
+          ...phase,
+          members: remainingMembers(plan, phase.host, phase.excuses()),
+          limit: retryLimit(plan),
+          isVirtual,
+        })
       : undefined;
   if (convergence !== undefined) await untilAborted(convergence.begin(), signal, timeline);
   const write = await (convergence
@@ -122,7 +127,7 @@ export async function runCalmPeriod(
     signal,
   });
   const report = await untilAborted(watching, signal, timeline);
-  if (report === undefined || !mustRecover(phase)) return false;
+  if (report === undefined || !areAllUp(phase.host)) return false;
   history.record({
     process: 'runner',
     type: 'info',
@@ -152,11 +157,11 @@ export async function recordUnreadyNodes({ host, history, timeline, signal }: Fi
 /** Returns undefined unless the system is a program with several nodes that must make progress. */
 export function calmCluster(
   plan: Plan,
-  phase: Pick<FinalPhase, 'system' | 'host' | 'faults'>,
+  phase: Pick<FinalPhase, 'system' | 'host' | 'excuses'>,
 ): CalmCluster | undefined {
-  const { system, host, faults } = phase;
-  if (!isProgram(system) || !mustRecover(phase)) return undefined;
-  const members = remainingMembers(plan, host, faults);
+  const { system, host, excuses } = phase;
+  if (!isProgram(system) || !areAllUp(host)) return undefined;
+  const members = remainingMembers(plan, host, excuses());
   if (members.length < 2) return undefined;
   return {
     members,
@@ -167,19 +172,11 @@ export function calmCluster(
 }
 
 /** Returns false if a correct system may stay unavailable: a node is down, or a fault may have had a lasting effect. */
-function mustRecover(phase: Pick<FinalPhase, 'host' | 'faults'>): boolean {
-  const { host } = phase;
-  return host.nodes.every((node) => host.state(node) === 'up') && !hasLastingFault(phase);
+function mustRecover({ host, excuses }: FinalPhase): boolean {
+  return areAllUp(host) && !excuses().some(excusesStall);
 }
 
-function hasLastingFault({ faults }: Pick<FinalPhase, 'faults'>): boolean {
-  return faults.some(
-    ({ effect }) =>
-      effect.fault === 'flip' ||
-      effect.fault === 'clock' ||
-      (effect.fault === 'disk' && effect.trouble.kind !== 'slow'),
-  );
-}
+const areAllUp = (host: Host): boolean => host.nodes.every((node) => host.state(node) === 'up');
 
 /** Returns how long a final operation that fails is retried at most, in ms. */
 function retryLimit({ host, settle = SETTLE_MS }: Plan): number {

@@ -81,7 +81,7 @@ export function explorationListener(
     },
     onRecorded({ verdict: stored, folder }) {
       // A seed is judged without the known findings of its campaign.
-      const findings = storedFindings(stored, knownSignatures).map((one, at) => ({
+      const findings = storedFindings(stored, { known: knownSignatures }).map((one, at) => ({
         ...stored.findings?.[at],
         ...one,
       }));

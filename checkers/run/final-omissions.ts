@@ -1,0 +1,109 @@
+/** Applies the excuses of a run to the checks at its end, and lists what they left out. */
+import type { Excuse, Omission } from '../omissions.ts';
+import type { CalmReport } from './calm.ts';
+import type { LaggingNode } from './catch-up.ts';
+import { coversNode, excusesOf, excusesStall, isDiskExcuse } from './fault-excuses.ts';
+import type { Fault } from './faults.ts';
+import type { ReplicaReport } from './replicas.ts';
+
+/** What a plan checks at the end of a run in which nothing is excused. */
+export interface FinalChecks {
+  readonly settle?: number | undefined;
+  readonly findsStalls?: boolean;
+  readonly awaitsCatchUp?: boolean;
+  readonly hasCalmPeriod?: boolean;
+  readonly comparesReplicas?: boolean;
+}
+
+const NODE_DOWN: Excuse = {
+  cause: 'node-down',
+  reason: 'a node had ended',
+  remedy: 'remove the cause of its exit',
+};
+const NO_FINAL_WRITE: Excuse = {
+  cause: 'no-final-write',
+  reason: 'the final operations failed',
+  remedy: 'remove the cause of their failure',
+};
+
+export class FinalOmissions {
+  readonly #planned: FinalChecks;
+  readonly #excuses: readonly Excuse[];
+  readonly #down: readonly Excuse[];
+  readonly #omissions = new Map<string, Omission>();
+
+  constructor(planned: FinalChecks, faults: readonly Fault[], endedNodes: readonly string[]) {
+    this.#planned = planned;
+    this.#excuses = excusesOf(faults, planned.settle);
+    this.#down = endedNodes.length === 0 ? [] : [{ ...NODE_DOWN, nodes: endedNodes }];
+  }
+
+  get all(): readonly Omission[] {
+    return [...this.#omissions.values()];
+  }
+
+  /** Returns the lagging nodes that count. A node may lag if it or its leader is excused. */
+  unexcusedLag(lagging: readonly LaggingNode[]): readonly LaggingNode[] {
+    return lagging.filter(({ node, leader }) => {
+      const excuse = this.#excuses.find((one) => coversNode(one, node) || coversNode(one, leader));
+      if (excuse !== undefined) this.#add(excuse, 'recovery', 'catching up', [node]);
+      return excuse === undefined;
+    });
+  }
+
+  /** Returns what counts of a calm period. Any excused node may depose leaders. */
+  unexcusedCalm(report: CalmReport): readonly CalmReport[] {
+    const [excuse] = this.#excuses;
+    if (excuse === undefined) return [report];
+    if (report.leaders.length > 0) this.#add(excuse, 'recovery', 'stable leaders');
+    const lagging = this.unexcusedLag(report.lagging);
+    return lagging.length === 0 ? [] : [{ ...report, lagging, leaders: [] }];
+  }
+
+  /** Returns whether the final write may fail, given the nodes that take writes. Undefined stands for any node. */
+  excusesWrite(writers: readonly (string | undefined)[]): boolean {
+    const excuse = this.#excuses.find(
+      (one) => isDiskExcuse(one) && writers.some((node) => node === undefined || coversNode(one, node)),
+    );
+    if (excuse !== undefined) this.#add(excuse, 'recovery', 'the final write');
+    return excuse !== undefined;
+  }
+
+  /** Lists why final operations that never succeeded are no stall. */
+  addUndecidedStall(): void {
+    const excuse = this.#excuses.find(excusesStall);
+    if (excuse !== undefined && this.#planned.findsStalls) this.#add(excuse, 'recovery', 'stalls');
+  }
+
+  /** Lists the checks that the runner did not perform, and the excused nodes whose copies it did not compare. */
+  addSkipped(hasServed: boolean, replicas: ReplicaReport | undefined): void {
+    const { awaitsCatchUp, hasCalmPeriod, comparesReplicas } = this.#planned;
+    const changes = this.#excuses.filter(({ cause }) => cause === 'member-change');
+    const general = hasServed ? changes : [NO_FINAL_WRITE];
+    for (const excuse of general) {
+      if (awaitsCatchUp) this.#add(excuse, 'recovery', 'catching up');
+      if (comparesReplicas) this.#add(excuse, 'replicas');
+    }
+    if (hasCalmPeriod)
+      for (const excuse of [...changes, ...this.#down]) this.#add(excuse, 'recovery', 'calm periods');
+    if (!comparesReplicas || general.length > 0) return;
+    const listed = new Set(replicas?.nodes);
+    for (const excuse of [...this.#excuses, ...this.#down, ...this.all]) {
+      const nodes = excuse.nodes?.filter((node) => !listed.has(node)) ?? [];
+      for (const node of nodes) listed.add(node);
+      if (nodes.length > 0) this.#add(excuse, 'replicas', undefined, replicas && nodes);
+    }
+  }
+
+  #add({ cause, reason, remedy }: Excuse, check: string, part?: string, nodes?: readonly string[]): void {
+    const omission = {
+      check,
+      ...(part !== undefined && { part }),
+      ...(nodes && { nodes }),
+      cause,
+      reason,
+      remedy,
+    };
+    this.#omissions.set(JSON.stringify(omission), omission);
+  }
+}
