@@ -25,7 +25,7 @@ fails() {
   report=$(node "$main" exec --seeds "$1" --fail-fast ${3:-} -- "$2")
   [ $? = 1 ] || { echo "$2 did not fail within $1 seeds"; return 1; }
   echo "$2: $report"
-  seed=$(sed -nE 's/^to reproduce:.* --seed ([0-9]+) .*/\1/p' <<<"$report")
+  seed=$(sed -nE 's/^to reproduce:.*\/seed-([0-9]+).*/\1/p' <<<"$report")
   node "$main" exec --seed "$seed" -- "$2" | grep 'the same .* steps and the same bytes' ||
     { echo "seed $seed of $2 does not repeat"; return 1; }
 }

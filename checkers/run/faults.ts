@@ -66,9 +66,8 @@ export class FaultLog {
   /** Returns the fault that the op belongs to, if any. */
   push(op: Op): Fault | undefined {
     if (typeof op.process !== 'string') return undefined;
-    const foreign = this.#jepsenNemesis.convertOp(op);
-    if (foreign !== undefined) return this.#recordOp(foreign, foreign.process as string);
-    return LANE_PATTERN.test(op.process) ? this.#recordOp(op, op.process) : undefined;
+    if (LANE_PATTERN.test(op.process)) return this.#recordOp(op, op.process);
+    return this.#jepsenNemesis.convertOp(op).map((one) => this.#recordOp(one, one.process as string))[0];
   }
 
   #recordOp(op: Op, lane: string): Fault | undefined {

@@ -91,6 +91,12 @@ test.each([
   ['isolate_leader', 'reconnect', 'partition'],
   ['partition-start', 'partition-stop', 'partition'],
   ['start_partition', 'stop_partition', 'partition'],
+  ['minority-kill', 'minority-start', 'crash'],
+  ['node-kill-all', 'node-restart-all', 'crash'],
+  ['leader-pause', 'leader-resume', 'pause'],
+  ['majority-partition', 'undo-partition', 'partition'],
+  ['one-way-partition', 'partition-heal', 'partition'],
+  ['leader-bump-clock', 'reset-clock', 'clock'],
   ['clock-skew', 'reset-clock', 'clock'],
 ])('the nemesis actions %s and %s start and stop the fault %s', (start, stop, fault) => {
   expect(windowsOf(nemesisHistory(start, stop))).toEqual([[fault, null, 10, 40]]);
@@ -100,4 +106,13 @@ test('the availability check lists a Jepsen restart that follows no crash as not
   expect(
     runCheckerOnHistory(new AvailabilityChecker(), parseOps(nemesisHistory('restart'))).summary,
   ).toContain('not counted as faults: restart');
+});
+
+test('different kills count separately, and one restart ends them all', () => {
+  expect(
+    windowsOf(nemesisHistory('leader-kill', 'minority-kill', 'range-split', 'check-partition', 'start')),
+  ).toEqual([
+    ['crash', null, 10, 100],
+    ['crash', null, 30, 100],
+  ]);
 });

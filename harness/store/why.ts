@@ -62,6 +62,8 @@ const factorSchema = z.object({
    * without it failed. `undecided`: neither.
    */
   conclusion: z.enum(['necessary', 'unnecessary', 'undecided']),
+  /** For an undecided fault: another that did not take place without it, so that those runs show nothing. */
+  leadsTo: z.string().optional(),
   with: tallySchema,
   without: tallySchema,
 });

@@ -97,6 +97,7 @@ export class Run {
     this.#stopWaiter = new ThreadStopWaiter(spinLimit);
     this.#world = new World({
       seed,
+      hasRealRandomness: start.usesRealFiles,
       branches: options.branches,
       cpus,
       startedAt,

@@ -1,4 +1,5 @@
 /** Everything that the tracer simulates or controls. Handlers of system calls work on this state. */
+import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import { createBranching, type Branch, type Branching } from '../../nemesis/branching.ts';
 import { createRandom, subSeed, type Random } from '../../nemesis/random.ts';
@@ -44,6 +45,8 @@ const binaryCache = new BinaryCache();
 
 export interface WorldOptions {
   readonly seed: number;
+  /** Set if programs get unpredictable bytes, because the names and keys that they make outlast the run. */
+  readonly hasRealRandomness?: boolean | undefined;
   readonly branches: readonly Branch[] | undefined;
   /** The number of processors. Defaults to one that the seed picks. */
   readonly cpus: number | undefined;
@@ -123,7 +126,9 @@ export class World {
     this.fileStatus = new FileStatus(this.clock, startedAt, options.referenceTime);
     this.network = new Network(this.clock, this.timers, this.streams.links);
     const bytesOf = (process: number): Random =>
-      createRandom(subSeed(seed, `bytes/${process}`), this.branching);
+      options.hasRealRandomness === true
+        ? { int: (bound) => randomInt(bound) }
+        : createRandom(subSeed(seed, `bytes/${process}`), this.branching);
     this.threads = new Threads(
       stops,
       queue,

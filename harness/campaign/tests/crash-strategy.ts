@@ -140,11 +140,12 @@ export class CrashStrategy implements TestStrategy {
   #addSurvey(testCase: TestCase, { details, undecided }: JudgedTest): void {
     const { seed, crash: { batch = 0 } = {} } = testCase;
     const { shard, reruns, seeds, hasTimeLimit } = this.#search;
-    const { next, operations = 0 } = details as CrashDetails;
+    const { next, problem, operations = 0 } = details as CrashDetails;
     if (next === undefined) {
       this.#problem ??= `${seeds > 1 ? `with seed ${seed}, ` : ''}${undecided[0]?.summary}`;
       return;
     }
+    this.#problem ??= problem;
     const isRerun = reruns.includes(testCase);
     this.#operations = Math.max(this.#operations, operations);
     this.#unlisted.set(seed, next.remaining);

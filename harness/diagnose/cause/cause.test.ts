@@ -39,7 +39,7 @@ const LANGUAGES = [
     source: 'files.c',
     build: 'cc -g -O1 -o program files.c',
     args: (name: string) => [name],
-    races: ['folder --no-holds', 'draft --no-holds'],
+    races: ['folder --no-holds', 'draft --no-holds', 'entry --no-holds'],
     timeouts: [],
   },
   {

@@ -1,8 +1,9 @@
 /**
  * Finds the calls of a run that may race on a file: two threads or processes use one path at nearly the same time, and one of
  * them may change it. A conflict near a call that returned an error comes first, because such a race usually ends in one,
- * as when both sides find a folder missing and the second `mkdir` fails.
+ * as when both sides find a folder missing and the second `mkdir` fails. A call on a folder also conflicts with those on its files.
  */
+import { dirname } from 'node:path';
 import type { Operation, SharedObject } from '../../../tracer/index.ts';
 import { isBy, uses } from './operations.ts';
 
@@ -24,23 +25,45 @@ export interface FileConflict {
 const hasFailed = ({ call = '' }: Operation): boolean => / = E[A-Z]+$/.test(call);
 export const namesPath = ({ call = '' }: Operation): boolean => /"[^", ]/.test(call.replaceAll('""', ''));
 
+/** Returns up to `limit` conflicts on one path, and then as many between a folder and its files. */
 export function findFileConflicts(log: readonly Operation[], limit: number): readonly FileConflict[] {
+  const pathsOf = ({ objects }: Operation): readonly SharedObject[] =>
+    objects.filter(({ kind, key }) => kind === 'path' && /^\/(?!dev\/(?!shm)|proc\/|sys\/)/.test(key));
   const byPath = new Map<string, { readonly object: SharedObject; readonly calls: Operation[] }>();
+  const byFolder: typeof byPath = new Map();
+  for (const object of log.flatMap(pathsOf)) {
+    if (!byPath.has(object.key)) byPath.set(object.key, { object, calls: [] });
+    if (object.includesEntries) byFolder.set(object.key, { object, calls: [] });
+  }
   for (const operation of log)
-    for (const object of operation.objects) {
-      if (object.kind !== 'path' || !/^\/(?!dev\/(?!shm)|proc\/|sys\/)/.test(object.key)) continue;
-      if (!byPath.has(object.key)) byPath.set(object.key, { object, calls: [] });
-      byPath.get(object.key)!.calls.push(operation);
+    for (const { key } of pathsOf(operation)) {
+      byPath.get(key)!.calls.push(operation);
+      for (let path = key; path !== '/'; path = dirname(path)) byFolder.get(path)?.calls.push(operation);
     }
+  const isWithFolder = ({ object, calls }: FileConflict): boolean => {
+    const onFolder = calls.filter((call) =>
+      pathsOf(call).some(({ key, includesEntries }) => includesEntries && key === object.key),
+    );
+    const onFiles = calls.filter((call) => pathsOf(call).some(({ key }) => key.startsWith(`${object.key}/`)));
+    return onFolder.some(({ actor }) => !onFiles.every(isBy(actor)));
+  };
+  return [
+    ...rankedConflicts([...byPath.values()]).slice(0, limit),
+    ...rankedConflicts([...byFolder.values()])
+      .filter(isWithFolder)
+      .slice(0, limit),
+  ];
+}
+
+function rankedConflicts(paths: readonly FileConflict[]): readonly FileConflict[] {
   const rank = ({ calls }: FileConflict): number => Number(calls.some(hasFailed));
-  return [...byPath.values()]
+  return paths
     .flatMap(({ object, calls }) => {
       const near = callsAroundSwitch(calls);
       const isChanged = near.some(({ call = '' }) => CHANGING_CALL.test(call));
       return isChanged || (near.some(hasFailed) && !near.every(hasFailed)) ? [{ object, calls: near }] : [];
     })
-    .sort((a, b) => rank(b) - rank(a) || b.calls.at(-1)!.step - a.calls.at(-1)!.step)
-    .slice(0, limit);
+    .sort((a, b) => rank(b) - rank(a) || b.calls.at(-1)!.step - a.calls.at(-1)!.step);
 }
 
 /** Returns the calls around the quick change of actor that is nearest to the last error, or else around the last. */

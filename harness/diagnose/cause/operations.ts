@@ -26,9 +26,14 @@ export const isBy =
   (operation: Pick<Operation, 'actor'>): boolean =>
     actorKey(operation.actor) === actorKey(actor);
 
+const contains = (folder: SharedObject, { key }: SharedObject): boolean =>
+  folder.includesEntries === true && key.startsWith(`${folder.key}/`);
+
 /** A compiler may merge the accesses to adjacent fields, so two uses of a field can start at different addresses. */
-function overlaps({ key, range }: SharedObject, other: SharedObject): boolean {
-  if (range === undefined || other.range === undefined) return key === other.key;
+function overlaps(one: SharedObject, other: SharedObject): boolean {
+  const { key, range } = one;
+  if (range === undefined || other.range === undefined)
+    return key === other.key || contains(one, other) || contains(other, one);
   return (
     range.start < other.range.end && other.range.start < range.end && range.region === other.range.region
   );

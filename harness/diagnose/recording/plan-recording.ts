@@ -32,7 +32,7 @@ import type {
 import { failureTimeOf } from './proof.ts';
 import { rareCodeOf } from './rare-code.ts';
 import { RerunContext } from './rerun-context.ts';
-import { matchingFinding, planOutcome } from './same-failure.ts';
+import { matchingFinding, planOutcome, missedFaultsOf } from './same-failure.ts';
 import type { RunOptions } from '../../run/plan/executor.ts';
 
 export interface StoredPlanRun {
@@ -87,6 +87,7 @@ export function planRecording(stored: StoredPlanRun): PlanRecording {
       outcomeOf: (finding) => planOutcome(result, finding, findings),
       timeOf: (finding) => failureTimeOf(result, matchingFinding(result, finding) ?? finding) / 1e6,
       end: endTimeOf(result.history),
+      missedFaults: missedFaultsOf(result.history),
       isExact: () => prefixUntil(Infinity) === prefixFingerprint(history(), readStepLog(run.path), Infinity),
       prefixUntil,
       held: result.held ?? [],

@@ -39,6 +39,8 @@ export interface Experiment extends Rerun {
   readonly end: number;
   /** Returns the time by which the run had shown the finding, in ms. If absent, that is the end of the run. */
   timeOf?(finding: Finding): number;
+  /** The fault of each lane of a plan that never injected one, for example because its moment never came. */
+  readonly missedFaults?: readonly string[];
   /** Whether the run was the recorded one. */
   isExact(): boolean;
   /** Where a seed that should have been the recorded one differed. */

@@ -12,6 +12,7 @@ import { findingsOf, type CheckedRun } from '../../judge/findings.ts';
 import type { TrialRun } from '../../run/plan/trial/trial.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
 import type { FindingOutcome } from './recording.ts';
+import { FaultLog, wasActive } from '../../../checkers/run/faults.ts';
 
 type Check = TrialRun['checks'][number];
 
@@ -91,6 +92,14 @@ function reportsEveryKind(check: Check): boolean {
     default:
       return false;
   }
+}
+
+export function missedFaultsOf(history: readonly Op[]): readonly string[] {
+  const log = new FaultLog();
+  for (const op of history) log.push(op);
+  const byLane = new Map(log.faults.map(({ lane, name }) => [lane, name]));
+  for (const { lane } of log.faults.filter(wasActive)) byLane.delete(lane);
+  return [...byLane.values()];
 }
 
 export const hasReachedFinalReads = (history: readonly Op[]): boolean =>

@@ -23,6 +23,7 @@ import { replayNearby, type NearbyReplay } from './nearby.ts';
 import type { ReplayRequest } from './request.ts';
 import { replayRepeatedly, type RepeatedReplay } from './repeated.ts';
 import { missedEvents, type MissedEvents, failsWithoutHolds } from './missed-events.ts';
+import { unrestoredFiles } from '../../store/files/differences.ts';
 
 export interface SingleReplay extends RerunComparison {
   /** `once`: the run is in real time, so it is not expected to be the same. */
@@ -34,6 +35,8 @@ export interface SingleReplay extends RerunComparison {
   readonly knownChanges: readonly ChangedInput[];
   /** The files that the recording read, and that this machine lacks. */
   readonly missing: readonly string[];
+  /** The data files whose recorded contents the replay did not get. A pass is then no evidence of a fix. */
+  readonly unrestored: readonly string[];
   /** The recording's first finding, and whether the replay has it. */
   readonly finding: {
     readonly signature: string;
@@ -107,22 +110,27 @@ async function replayExactly<Case extends object>(
   request.onChanges(knownChanges);
   // A binary may differ only in its debug information, so it can still repeat the run.
   if (knownChanges.some(({ kind }) => kind === 'file')) recording.useOwnVariables();
+  let closest: SingleReplay | undefined;
   return untilExact(
     recording,
-    async () =>
-      describe(
-        'exact',
-        recording,
-        await recording.record(recording.recordedCase, { ...request, purpose: 'replay' }),
-        knownChanges,
-        needsNoHolds,
-      ),
+    async () => {
+      const rerun = await recording.record(recording.recordedCase, { ...request, purpose: 'replay' });
+      const replay = await describe('exact', recording, rerun, knownChanges, needsNoHolds);
+      if (closest === undefined || !isCloser(closest, replay)) closest = replay;
+      return closest;
+    },
     ({ isExact }) => isExact || request.signal.aborted,
     () =>
       request.onNote(
         "not identical with stand-ins for the variables that differ here; trying this machine's values",
       ),
   );
+}
+
+/** Returns whether `one` shows the same of the finding as `other`, and follows the recording for longer. */
+function isCloser(one: SingleReplay, other: SingleReplay): boolean {
+  const stepOf = ({ schedule }: SingleReplay): number => schedule?.difference?.step ?? Infinity;
+  return one.finding?.outcome === other.finding?.outcome && stepOf(one) > stepOf(other);
 }
 
 async function describe(
@@ -136,9 +144,15 @@ async function describe(
   const outcome = first && rerun.outcomeOf(first);
   const missed =
     outcome === 'passed' && !needsNoHolds ? missedEvents(recorded, folder, 'same run') : undefined;
+  const unrestored = unrestoredFiles(recorded);
+  const isInDoubt = missed !== undefined || (outcome === 'passed' && unrestored.length > 0);
   const finding =
     first && outcome
-      ? { signature: signatureOf(first), outcome: missed ? 'undecided' : outcome, ...(missed && { missed }) }
+      ? {
+          signature: signatureOf(first),
+          outcome: isInDoubt ? 'undecided' : outcome,
+          ...(missed && { missed }),
+        }
       : null;
   const comparison = await rerun.compare();
   const isExact = comparison.isExact && outcome !== 'passed';
@@ -149,6 +163,7 @@ async function describe(
     ...(verdict && { verdict }),
     knownChanges,
     missing,
+    unrestored: isExact ? [] : unrestored,
     finding,
     ...comparison,
     isExact,

@@ -30,6 +30,8 @@ interface FactorTest<Case> {
   /** The times at which the pairs may branch, the best first. Both runs must be the same until then. */
   times: readonly number[];
   pairs: number;
+  /** See `WhyFactor.leadsTo`. */
+  leadsTo?: string;
   with: FailureTally;
   without: FailureTally;
 }
@@ -78,7 +80,9 @@ export async function necessaryFactors<Case extends BranchableCase>(
   );
   await runTests(experiments, remaining);
   return [
-    ...[...remaining, ...finalOfSettings].map((test) => factorResult(test.factor, test.with, test.without)),
+    ...[...remaining, ...finalOfSettings].map((test) =>
+      factorResult(test.factor, test.with, test.without, test.leadsTo),
+    ),
     ...results,
   ];
 }
@@ -105,6 +109,7 @@ async function runTests<Case extends BranchableCase>(
   const { tries, failures, pairs } = experiments.target.isCheap ? RUN_COUNTS.cheap : RUN_COUNTS.costly;
   const isOpen = (test: FactorTest<Case>): boolean =>
     test.without.failed === 0 &&
+    !(test.leadsTo !== undefined && test.without.runs === 0 && test.pairs >= failures) &&
     test.pairs < (test.isRetest === true && test.with.failed === 0 ? tries : pairs) &&
     !(test.with.failed >= failures && failsMoreOften(test.with, test.without));
   async function runRound(seed: number): Promise<void> {
@@ -133,6 +138,9 @@ function recordPairedRuns<Case>(
   const at = test.times[0]!;
   test.pairs++;
   if (without?.outcome === 'failed') return void (test.without = addToTally(test.without, true));
+  const [missed] = test.factor.kind === 'fault' ? (without?.missedFaults ?? []) : [];
+  if (missed !== undefined && without!.missedFaults!.length > (withIt?.missedFaults?.length ?? 0))
+    return void (test.leadsTo = missed);
   // Runs without a common prefix are independent, so one counts even if the other decided nothing.
   if (at > 0 && (withIt === undefined || without === undefined)) return;
   // Only the run with the factor would have the prefix that is known to lead to the failure.
@@ -146,8 +154,18 @@ function factorResult(
   { kind, id, name, at }: Omit<Factor<never>, 'remove'>,
   withIt: FailureTally,
   without: FailureTally,
+  leadsTo?: string,
 ): WhyFactor {
   const conclusion =
     without.failed > 0 ? 'unnecessary' : failsMoreOften(withIt, without) ? 'necessary' : 'undecided';
-  return { kind, id, name, ...(at !== undefined && { at }), conclusion, with: withIt, without };
+  return {
+    kind,
+    id,
+    name,
+    ...(at !== undefined && { at }),
+    conclusion,
+    ...(conclusion === 'undecided' && leadsTo !== undefined && { leadsTo }),
+    with: withIt,
+    without,
+  };
 }

@@ -11,7 +11,7 @@ import type {
 
 export interface Observation extends Pick<
   Experiment,
-  'end' | 'prefixUntil' | 'held' | 'functions' | 'rareCode'
+  'end' | 'prefixUntil' | 'held' | 'functions' | 'rareCode' | 'missedFaults'
 > {
   readonly outcome: FindingOutcome;
   /** The time of the finding in a run that may have gone on past it, in ms. */

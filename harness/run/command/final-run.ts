@@ -13,6 +13,8 @@ import { fromBytePath, hashOfFile, type FileChange } from '../../../tracer/index
 export type Obstacle =
   /** The command would fail halfway. */
   | { readonly kind: 'no space'; readonly path: string; readonly needed: number; readonly free: number }
+  /** The user has given input, which a traced command does not get, as in `sort -o FILE < INPUT`. */
+  | { readonly kind: 'emptied without input'; readonly path: string }
   /** A traced command cannot see other processes, so it would take their lock files for stale. */
   | { readonly kind: 'live lock file'; readonly path: string; readonly pid: number };
 
@@ -25,7 +27,12 @@ export function isRealChange({ before, after, looksUnchanged }: FileChange): boo
   return hashOfFile(fromBytePath(before!.source)) !== hashOfFile(fromBytePath(after!.source));
 }
 
-export function findObstacle(changes: readonly FileChange[]): Obstacle | undefined {
+export function findObstacle(changes: readonly FileChange[], lacksInput = false): Obstacle | undefined {
+  const emptied = changes.find(
+    ({ before, after }) => before?.kind === 'file' && before.size > 0 && after?.size === 0,
+  );
+  if (lacksInput && emptied !== undefined)
+    return { kind: 'emptied without input', path: fromBytePath(emptied.path) };
   return changes.map(liveLockFile).find((obstacle) => obstacle !== undefined) ?? fullFileSystem(changes);
 }
 

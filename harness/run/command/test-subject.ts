@@ -93,20 +93,30 @@ export async function outcomeOfTest<Run extends SeedRun, Details>(
     if (signal.aborted) return { kind: 'aborted' };
     throw error;
   }
-  const { status, findings, reason = status, virtualMs, marks } = run;
-  const doubt = status === 'unknown' ? reason : run.missing;
-  const hasFailed = status === 'failed' || status === 'hung';
-  if (hasFailed && findings.length === 0) throw new Error('a failed run has no finding');
+  const { status, virtualMs, marks } = run;
   return {
     kind: 'judged',
-    verdict: hasFailed ? 'invalid' : status === 'passed' ? 'valid' : 'unknown',
-    findings,
-    undecided:
-      doubt === undefined ? [] : [{ checker: 'run', kind: deriveFindingKind(doubt), summary: doubt }],
+    ...evidenceOf(run),
     ...(marks && { marks }),
     virtual: virtualMs,
     ...(status === 'skipped' && { isSkipped: true }),
     ...(status === 'hung' && { isHung: true }),
     ...describe(run),
+  };
+}
+
+/** Returns what decides whether a run passes. */
+export function evidenceOf(
+  run: Pick<SeedRun, 'status' | 'findings' | 'reason' | 'missing'>,
+): Pick<Judged, 'verdict' | 'findings' | 'undecided'> {
+  const { status, findings, reason = status } = run;
+  const doubt = status === 'unknown' ? reason : run.missing;
+  const hasFailed = status === 'failed' || status === 'hung';
+  if (hasFailed && findings.length === 0) throw new Error('a failed run has no finding');
+  return {
+    verdict: hasFailed ? 'invalid' : status === 'passed' ? 'valid' : 'unknown',
+    findings,
+    undecided:
+      doubt === undefined ? [] : [{ checker: 'run', kind: deriveFindingKind(doubt), summary: doubt }],
   };
 }

@@ -108,7 +108,7 @@ export interface TracedRuns {
     use: RunCallback<T>,
     variation?: RunVariation,
   ): Promise<T>;
-  /** Runs a seed once more, on the real files and at the real time. */
+  /** Runs a seed once more, with the real files, time and random bytes. */
   runOnRealFiles<T>(run: WholeRun, signal: AbortSignal, use: RunCallback<T>): Promise<T>;
   close(): Promise<void>;
 }
@@ -118,7 +118,9 @@ export function createTracedRuns(
   { parent, cwd, onOutput, dumps, substitutes, ...replaying }: TracedRunOptions,
 ): TracedRuns {
   makeFolder(parent);
-  const surroundings = recordCommandSurroundings(cwd ?? process.cwd(), parent, replaying);
+  // A check reads the command's output as acknowledgements, which Python would hold back until its exit.
+  const variables = settings.check === undefined ? undefined : { PYTHONUNBUFFERED: '1' };
+  const surroundings = recordCommandSurroundings(cwd ?? process.cwd(), parent, replaying, variables);
   const { env, alias, project, referenceTime } = surroundings;
   const sharesFiles = settings.shareFiles === true && replaying.recording === undefined;
   const options = {

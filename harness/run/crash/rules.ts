@@ -37,9 +37,25 @@ interface NormalRun {
 const regularFiles = (state: DiskState): DiskState =>
   new Map([...state].filter(([, { kind }]) => kind === 'file'));
 
+function changesOldBytes({ files, operations }: DiskHistory, node: NodeId): boolean {
+  const { initial, changes } = files[node]!;
+  return changes.some(({ index, sizeAfter }) => {
+    const operation = operations[index]!;
+    const start =
+      operation.kind === 'write'
+        ? operation.offset
+        : operation.kind === 'hole'
+          ? operation.range.from
+          : sizeAfter;
+    return start < initial.size;
+  });
+}
+
 export class Rules {
   /** The files that the rules cannot judge. */
   readonly editedInPlace: readonly string[];
+  /** Those of them in which old bytes change, so that a crash can destroy data. The others only grow, as a log does. */
+  readonly overwritten: readonly string[];
   /** Whether a new file is made from one that stays, such as a copy. The source then makes up for its loss. */
   readonly keepsSource: boolean;
   /** Whether the command renames files, and leaves the contents of all as they are. */
@@ -83,6 +99,7 @@ export class Rules {
       ([path, file]) => (isWritten(file) && !isReplaced(path)) || this.#editedLater.has(path),
     );
     this.editedInPlace = edited.map(([path]) => path);
+    this.overwritten = edited.filter(([, { node }]) => changesOldBytes(history, node)).map(([path]) => path);
     const remaining = new Set([...final.values()].map(({ node }) => node));
     this.onlyMoves =
       outputs.length + edited.length === 0 &&

@@ -28,6 +28,8 @@ const KEPT_SEEDS = 2;
 export interface CrashDetails {
   readonly next?: Batch | undefined;
   readonly notes?: readonly string[];
+  /** See `Survey.problem`. */
+  readonly problem?: string | undefined;
   /** The number of file operations of a surveyed seed. */
   readonly operations?: number;
   /** Set if the state has further new findings. An outcome carries one recording, so the case must run again. */
@@ -127,13 +129,13 @@ export class CrashCases {
     return Survey.of(new Trials(runner, seed, holds, normal), settings.faults ?? []);
   }
 
-  async #list({ faults, notes, trials: { normal } }: Survey, batch: number): Promise<CaseResult> {
+  async #list({ faults, notes, problem, trials: { normal } }: Survey, batch: number): Promise<CaseResult> {
     const next = await faults.batch(batch, this.#runner.signal);
     const operations = normal.history.operations.filter(({ kind }) => kind !== 'print').length;
     return {
       status: 'passed',
       virtualMs: normal.summary.virtualMs,
-      details: { next, notes: [...notes], operations },
+      details: { next, notes: [...notes], problem, operations },
     };
   }
 

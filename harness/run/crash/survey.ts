@@ -19,6 +19,8 @@ export class Survey {
   readonly faults: FaultList;
   /** Sentences about what the search does not test. */
   readonly notes = new Set<string>();
+  /** Why the search cannot pass, although it can still find a violation in other files. */
+  problem: string | undefined;
   readonly #names: readonly FaultName[];
   #interruptsCheck = false;
 
@@ -74,6 +76,14 @@ export class Survey {
     await trials.verifyCheck();
     if (record.errorOutput !== 0 && history.printedAt(history.end).length === 0)
       this.notes.add("The check's input was always empty: the command printed only to standard error.");
+    const lastCall = history.operations.findLastIndex(({ kind }) => kind !== 'print');
+    if (
+      history.printedAt(lastCall).length === 0 &&
+      history.printedAt(history.end).subarray(0, -1).includes('\n')
+    )
+      this.notes.add(
+        "The check's input was empty until the last file operation. If the command prints acknowledgements, it must flush each line.",
+      );
     if (this.#names.every((name) => name === 'disk')) return;
     this.#interruptsCheck = (await this.#passesTwice(history.end)) && (await this.#passesTwice(0));
     if (!this.#interruptsCheck)
@@ -93,7 +103,7 @@ export class Survey {
     );
   }
 
-  #examineRules({ editedInPlace, guardsOldData, keepsSource, onlyMoves, outputs }: Rules): void {
+  #examineRules({ editedInPlace, overwritten, guardsOldData, keepsSource, onlyMoves, outputs }: Rules): void {
     const { normal } = this.trials;
     if (onlyMoves)
       this.notes.add('The command only moves files. Whether it may stop halfway, only --check can judge.');
@@ -103,6 +113,7 @@ export class Survey {
       (outputs.length > 0 && this.#names.includes('disk')) ||
       (keepsSource && editedInPlace.length === 0);
     if (!isAnyJudged) throw new Undecided(this.#whyUnjudged(editedInPlace, outputs));
+    if (overwritten.length > 0) this.problem = this.#whyUnjudged(overwritten, outputs);
     if (editedInPlace.length > 0)
       this.notes.add(`Not judged without --check, because edited in place: ${this.#list(editedInPlace)}.`);
     const newFiles = outputs.filter((path) => !normal.initial.has(path));

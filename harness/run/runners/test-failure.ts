@@ -23,7 +23,7 @@ export interface TestFailure {
   readonly crashes?: readonly string[];
   /** Set if the message may be only a line of the test's log. */
   readonly isUncertain?: boolean;
-  /** The name without the parameters of a subtest, which release 0.2 left out. */
+  /** The less specific name that release 0.2 used, such as one without the parameters of a subtest. */
   readonly wholeTest?: string;
   /** The test's name in the signatures of earlier releases, if it differs. */
   readonly releasedName?: string;

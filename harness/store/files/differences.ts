@@ -9,6 +9,8 @@ import { readRecordedFiles, targetOf, type RecordedFile } from './recorded-files
 
 export type Difference = { readonly path: string } & (
   | { readonly kind: 'hide' | 'unlist' }
+  /** The recording has read other contents, which are not in this machine's cache. */
+  | { readonly kind: 'lost' }
   | { readonly kind: 'backdate'; readonly modified: Timespec }
   /** A regular file without `blob` was never read, so only its size matters. */
   | { readonly kind: 'restore'; readonly file: RecordedFile; readonly blob?: string | undefined }
@@ -58,7 +60,8 @@ export function differencesFromRecording(recording: string): Difference[] {
     if (kind !== 'file' || isProgram) return [];
     const blob = sha256 === undefined ? undefined : findBlob(sha256);
     const isKnown = sha256 === undefined ? file.size !== undefined && !hasChangedProgram : blob !== undefined;
-    return isKnown ? [{ path, kind: 'restore', file, blob }] : [];
+    if (isKnown) return [{ path, kind: 'restore', file, blob }];
+    return sha256 === undefined ? [] : [{ path, kind: 'lost' }];
   }
 
   return [...files]
@@ -71,6 +74,11 @@ export function restoredFiles(recording: string): readonly string[] {
   return differencesFromRecording(recording).flatMap((one) =>
     one.kind === 'restore' && one.blob ? [one.path] : [],
   );
+}
+
+/** Returns the paths of the data files that differ from the recording, and that a replay cannot restore. */
+export function unrestoredFiles(recording: string): readonly string[] {
+  return differencesFromRecording(recording).flatMap(({ kind, path }) => (kind === 'lost' ? path : []));
 }
 
 function isAsRecorded(

@@ -146,13 +146,17 @@ const formatPreciseSeconds = (ms: number): string => `${(ms / 1000).toFixed(ms <
 
 function factorsContent(factors: readonly WhyFactor[]): Content {
   const order = Object.keys(STATUS_BY_CONCLUSION);
-  const untested = factors.filter((factor) => factor.with.runs + factor.without.runs === 0);
+  const untested = factors.filter(
+    (factor) => factor.with.runs + factor.without.runs === 0 && factor.leadsTo === undefined,
+  );
   const rows = factors
     .filter((factor) => !untested.includes(factor))
     .toSorted((a, b) => order.indexOf(a.conclusion) - order.indexOf(b.conclusion))
     .map((factor) => [
       factor.kind,
-      factor.name,
+      factor.leadsTo === undefined
+        ? factor.name
+        : `${factor.name} (without it, the ${factor.leadsTo} did not take place)`,
       badge(STATUS_BY_CONCLUSION[factor.conclusion]),
       ...[factor.with, factor.without].map(({ failed, runs }) =>
         runs === 0 ? note('no runs') : ratioBar(failed, runs, 'invalid'),

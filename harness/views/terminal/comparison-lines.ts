@@ -15,7 +15,7 @@ export function comparisonLines(
   if (isExact) return [`the same ${plural(steps, 'step')} and the same bytes as ${earlier} (${extent})`];
   const guess =
     variables.length > 0
-      ? `These environment variables differ: ${elideMiddle(variables.join(', '))}`
+      ? `The cause is not known. These environment variables differ, which may not matter: ${elideMiddle(variables.join(', '))}`
       : 'Look for a program, a library or a file that differs. Those under /usr, /etc and /var are not all recorded.';
   return [...differentStepLines(comparison, earlier), ...(causes.length > 0 ? causes : [guess])];
 }

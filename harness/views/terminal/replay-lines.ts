@@ -73,7 +73,18 @@ function exactLines(replay: SingleReplay, recording: AnyRecording, advice: strin
       'not identical: the run took the same steps, but its findings differ',
       ...findingLines(replay, advice),
     ];
-  const missing = missingInputLines(replay.missing);
+  const named = new Set([...replay.missing, ...changed.map(({ path }) => path)]);
+  const unnamed = replay.unrestored
+    .filter((path) => !named.has(path))
+    .map((path) => relative(process.cwd(), path));
+  const missing = [
+    ...missingInputLines(replay.missing),
+    ...(unnamed.length === 0
+      ? []
+      : [
+          `Missing or different here, and not part of the results: ${printableLine(elideMiddle(unnamed.join(', ')))}`,
+        ]),
+  ];
   if (changed.length > 0) {
     const { knownChanges } = replay;
     return [
@@ -101,7 +112,10 @@ function exactLines(replay: SingleReplay, recording: AnyRecording, advice: strin
   ];
 }
 
-function findingLines({ changed, knownChanges, finding }: SingleReplay, advice: string): readonly string[] {
+function findingLines(
+  { changed, knownChanges, unrestored, finding }: SingleReplay,
+  advice: string,
+): readonly string[] {
   const furtherLines = changedInputLines(
     changed.filter(({ path }) => !knownChanges.some((input) => input.path === path)),
   );
@@ -126,7 +140,7 @@ function findingLines({ changed, knownChanges, finding }: SingleReplay, advice: 
       `One passing schedule proves little. ${advice}`,
     ],
     undecided: [
-      `This run was unknown or had another finding, so it does not show whether this one is gone: ${signature}`,
+      `This run ${unrestored.length > 0 ? 'did not start from the recorded files' : 'was unknown or had another finding'}, so it does not show whether this one is gone: ${signature}`,
       advice,
     ],
   }[finding.outcome];

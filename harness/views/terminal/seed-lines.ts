@@ -15,7 +15,7 @@ import type { ExplainedSeed } from '../../diagnose/cause/explain-seed.ts';
 import { quotedSignature } from '../../judge/findings/finding.ts';
 import { excerptOf } from '../../run/command/excerpt.ts';
 import { shrunkHoldsOf, type StoredSeed } from '../../run/stored-seed.ts';
-import { formatPathArgument } from '../../store/follow-up-commands.ts';
+import { formatPathArgument, replayCommandFor } from '../../store/follow-up-commands.ts';
 import { seedCommands } from '../report/seed-commands.ts';
 import { readStackLines } from '../report/stacks.ts';
 import { readCause } from '../../store/cause.ts';
@@ -130,7 +130,8 @@ export function failedSeedLines(
     ...explanationLines(examined),
     ...(status === 'failed' ? repetitionLines(examined, `seed ${seed}`) : []),
     `output:        ${output}`,
-    `${repeats === 'exactly' ? 'to reproduce: ' : 'to run again: '} ${repeat}`,
+    // Only a replay starts from the recorded files, which the final run may have changed.
+    repeats === 'exactly' ? `to reproduce:  ${replayCommandFor(folder)}` : `to run again:  ${repeat}`,
     ...(differs ? [] : debugLines(folder)),
     ...(canShrink && !differs ? [`to shrink:     faultline shrink ${formatPathArgument(folder)}`] : []),
   ];

@@ -150,9 +150,11 @@ function factorLines(factors: readonly WhyFactor[]): readonly string[] {
   const having = (conclusion: WhyFactor['conclusion']): readonly WhyFactor[] =>
     factors.filter((factor) => factor.conclusion === conclusion);
   const counts = (factor: WhyFactor): string =>
-    factor.without.failed > 0 && factor.with.runs === 0
-      ? 'a run without it failed'
-      : `runs that failed: ${formatFailureRatio(factor.with)} with it, ${formatFailureRatio(factor.without)} without`;
+    factor.leadsTo !== undefined
+      ? `without it, the ${safeText(factor.leadsTo)} did not take place`
+      : factor.without.failed > 0 && factor.with.runs === 0
+        ? 'a run without it failed'
+        : `runs that failed: ${formatFailureRatio(factor.with)} with it, ${formatFailureRatio(factor.without)} without`;
   const line = (label: string, factor: WhyFactor): string =>
     `${label}  ${safeText(factor.name)}  ${chalk.dim(`(${counts(factor)})`)}`;
   const unnecessary = having('unnecessary');
@@ -161,11 +163,13 @@ function factorLines(factors: readonly WhyFactor[]): readonly string[] {
   const isReduced =
     unnecessary.some(isPartOfRun) &&
     factors.some((factor) => isPartOfRun(factor) && factor.with.runs > 0 && factor.without.failed === 0);
-  const untested = undecided.filter((factor) => factor.with.runs === 0);
+  const untested = undecided.filter((factor) => factor.with.runs === 0 && factor.leadsTo === undefined);
   return [
     ...having('necessary').map((factor) => line(chalk.bold('necessary  '), factor)),
-    ...undecided.filter((factor) => factor.with.runs > 0).map((factor) => line('undecided  ', factor)),
-    ...(untested.length === 0 && undecided.length > 0 ? [chalk.dim('A larger --budget may decide.')] : []),
+    ...undecided.filter((factor) => !untested.includes(factor)).map((factor) => line('undecided  ', factor)),
+    ...(untested.length === 0 && undecided.some(({ leadsTo }) => leadsTo === undefined)
+      ? [chalk.dim('A larger --budget may decide.')]
+      : []),
     ...(untested.length === 0
       ? []
       : [`not tested   ${summarizeFactors(untested)}  ${chalk.dim('(a larger --budget may decide)')}`]),

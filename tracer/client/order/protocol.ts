@@ -81,6 +81,8 @@ export interface SharedObject {
   readonly kind: 'memory' | 'descriptor' | 'path';
   /** An address, a number or a path. */
   readonly name: string;
+  /** Set for a path whose call also concerns the files in it, if it is a folder: it creates, removes, renames or lists it. */
+  readonly includesEntries?: true;
   /** The object's addresses in a process or a shared mapping. Two objects can overlap although their keys differ. */
   readonly range?: { readonly region: string; readonly start: number; readonly end: number };
 }

@@ -19,6 +19,8 @@ const CREATING_CALLS =
 const READ_ONLY_CALLS =
   callSet(`stat lstat fstat newfstatat statx statfs fstatfs access faccessat faccessat2 readlink
   readlinkat pread64 preadv execve`);
+const FOLDER_CALLS = callSet('mkdir mkdirat rmdir unlinkat rename renameat renameat2');
+const LISTING_CALLS = callSet('getdents getdents64');
 const PROCESS_CALLS = callSet('exit_group kill');
 /** Idle loops and allocators make these all the time. */
 const IGNORED_CALLS = callSet('epoll_wait epoll_pwait epoll_pwait2 mmap');
@@ -51,7 +53,12 @@ export function callEffect(thread: Thread, syscall: number): (result?: number) =
       objects.push(descriptor(fd));
       // The command's output goes to a file of the run, whose path means nothing to the user.
       if (/^\/|^pipe:/.test(target) && fd > 2)
-        objects.push({ kind: 'path', key: target, name: target.replace(/^pipe:.*/, 'a pipe') });
+        objects.push({
+          kind: 'path',
+          key: target,
+          name: target.replace(/^pipe:.*/, 'a pipe'),
+          ...(LISTING_CALLS.has(syscall) && { includesEntries: true }),
+        });
       texts.push(String(fd));
     } else if (letter === 'p') {
       const path = memory.readString(readLong(registers, offset));
@@ -61,6 +68,7 @@ export function callEffect(thread: Thread, syscall: number): (result?: number) =
         objects.push({
           kind: 'path',
           name: path,
+          ...(FOLDER_CALLS.has(syscall) && { includesEntries: true }),
           key: whole(start.startsWith('/') ? start : linkOf(tid, 'cwd')),
         });
       texts.push(JSON.stringify(path));

@@ -77,7 +77,7 @@ test.runIf(available)(
       'identical, byte for byte',
     );
     await expect(faultline(laptop, { INHERITED: 'changed' }, 'replay', artifact)).rejects.toMatchObject({
-      stdout: expect.stringMatching(/not exact[^]*variables differ: INHERITED, TOKEN\n/),
+      stdout: expect.stringMatching(/not exact[^]*variables differ.*: INHERITED, TOKEN\n/),
     });
   },
 );

@@ -98,6 +98,7 @@ function jsonOf(result: Replay, { build }: AnyRecording, seed: StoredSeed | unde
         reason: seed?.reason,
         changed,
         missing: result.missing,
+        unrestored: result.unrestored,
         finding,
         verdict,
       };

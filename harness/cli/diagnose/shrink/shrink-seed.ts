@@ -82,10 +82,12 @@ export async function shrinkStoredSeed(
       makeFolder(options.out);
       updateLatestLink(resolve(options.out), shrunk.folder);
       const repeat = repeatCommandOf(recording, shrunk, options.out);
+      const replay = replayCommandFor(shrunk.folder);
       humanOutput(options.json).lines([
         shrinkHeadline(shrunk),
         ...explanationLines({ shrunk, ...result }),
-        `to reproduce:  ${repeat}`,
+        `to reproduce:  ${replay}`,
+        ...(repeat === replay ? [] : [`to run again:  ${repeat}`]),
         `to explain:    faultline why ${formatPathArgument(shrunk.folder)}`,
       ]);
       if (options.json === true)

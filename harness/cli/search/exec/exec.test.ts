@@ -67,7 +67,7 @@ describe.runIf(available)('faultline exec', () => {
         'shrink',
         dirname(JSON.parse(found.stdout).failures[0].output),
       );
-      expect(shrunk.stdout).toMatch(/to reproduce: .* exec --fail-on-crash /);
+      expect(shrunk.stdout).toMatch(/to run again: .* exec --fail-on-crash /);
     },
   );
 

@@ -19,7 +19,7 @@ import { humanOutput, printError, stderr, stdout } from '../../output.ts';
 import { runSettingsOf, type SeedOptions } from '../../options/seed-options.ts';
 import { campaignErrorExitCode } from '../campaign-exit.ts';
 import { campaignSettingsOf, finishTestCampaign } from '../test-campaign.ts';
-import { runOnRealFiles, type FileOptions } from './final-run.ts';
+import { runOnRealFiles, hasRedirectedInput, knownFailureNotes, type FileOptions } from './final-run.ts';
 import { faultOptionsProblem, type FaultOptions } from './fault-options.ts';
 import { formatExecCommand } from './rerun-command.ts';
 import { execJson } from '../../../views/terminal/campaign/exec-json.ts';
@@ -58,6 +58,8 @@ export async function exec(argv: readonly string[], given: ExecOptions): Promise
   const interrupt = listenForInterruption((line) => stderr.line(line));
   const { signal } = interrupt;
   const output = humanOutput(options.json);
+  if (hasRedirectedInput())
+    stderr.line("The command gets no standard input. To give it a file, run sh -c 'COMMAND < FILE'.");
   let subject: CommandSubject | undefined;
   try {
     const { failOnCrash, shareFiles, only, skip, faults, check } = options;
@@ -148,6 +150,7 @@ async function runAndReport(
       ...crashNotes(results),
       ...skipNotes(results),
       ...testNotes(argv, results),
+      ...knownFailureNotes(results, options, settings.seeds),
       ...new Set(results.flatMap(({ missingDetails = [] }) => missingDetails)),
     ],
     onRun({ outcome: { details: run }, status }, { tally }) {
@@ -169,7 +172,7 @@ async function runAndReport(
       const examined = await examineCommand(report, results, context);
       const finalRunProblem = report.interrupted
         ? undefined
-        : await runOnRealFiles(subject, results, options, context);
+        : await runOnRealFiles(subject, results, options, { ...context, lacksInput: hasRedirectedInput() });
       if (finalRunProblem === undefined) return examined;
       return { ...examined, report: { ...examined.report, tests: { ...report.tests!, finalRunProblem } } };
     },

@@ -1,17 +1,18 @@
 /** Ends `exec` with one run on the real files, so that the command's output files appear. */
+import { fstatSync } from 'node:fs';
 import { printableLine } from '../../../../platform/text/printable.ts';
 import { formatWithCommas, plural } from '../../../../platform/text/text.ts';
 import type { SeedResult } from '../../../campaign/tests/examine-command.ts';
-import { matchesAnySignature } from '../../../judge/findings/finding.ts';
+import { decidePass } from '../../../judge/findings/decision.ts';
 import type { KnownSignatures } from '../../../judge/findings/known.ts';
 import { determineCommandOutcome } from '../../../run/command/command-findings.ts';
 import { findObstacle, type Obstacle } from '../../../run/command/final-run.ts';
 import { lastLines } from '../../../run/command/output-file.ts';
-import type { WholeRun } from '../../../run/command/seed-files.ts';
 import type { CommandSubject } from '../../../run/command/subject.ts';
 import type { TracedRun } from '../../../run/command/traced-runs.ts';
 import type { SeedOptions } from '../../options/seed-options.ts';
 import { humanOutput, printError, stderr } from '../../output.ts';
+import { evidenceOf } from '../../../run/command/test-subject.ts';
 
 const SHOWN_LINES = 10;
 /** After an interruption, a short command may still finish, instead of leaving its files half written. */
@@ -28,6 +29,29 @@ interface Context {
   readonly seeds: number;
   readonly knownSignatures: KnownSignatures;
   readonly signal: AbortSignal;
+  /** See `hasRedirectedInput`. */
+  readonly lacksInput: boolean;
+}
+
+/** Returns whether the user seems to have given input, which commands do not get. CI servers attach a pipe to every step. */
+export function hasRedirectedInput(): boolean {
+  const input = fstatSync(0);
+  return input.isFile() ? input.size > 0 : input.isFIFO() && process.env['CI'] === undefined;
+}
+
+/** Warns that a gate which passes with a known failure in every run has not seen the whole command. */
+export function knownFailureNotes(
+  results: readonly SeedResult[],
+  { discardChanges, shareFiles }: FileOptions,
+  seeds: number,
+): readonly string[] {
+  const whole = results.filter(({ selection }) => selection === undefined);
+  if (!whole.some(({ result }) => result === 'known') || whole.some(({ status }) => status === 'passed'))
+    return [];
+  const lacksFiles = seeds > 1 && discardChanges !== true && shareFiles !== true;
+  return [
+    `No run of the whole command passed, so its later steps may not have run${lacksFiles ? ', and it wrote no file' : ''}.`,
+  ];
 }
 
 /** Returns why the files that a later step may expect were not written, or undefined if there is no such problem. */
@@ -35,7 +59,7 @@ export async function runOnRealFiles(
   subject: CommandSubject,
   results: readonly SeedResult[],
   options: FinalRunOptions,
-  { seeds, knownSignatures, signal }: Context,
+  { seeds, knownSignatures, signal, lacksInput }: Context,
 ): Promise<string | undefined> {
   if (options.discardChanges === true || options.shareFiles === true) return undefined;
   // The changes of the seeds from before `--resume` are no longer known.
@@ -46,20 +70,26 @@ export async function runOnRealFiles(
   if (chosen === undefined || chosen.changes.length === 0) return undefined;
   if (signal.aborted) return 'no file was changed, because exec was interrupted';
   const { seed, changes, end } = chosen;
-  const obstacle = findObstacle(changes);
+  const obstacle = findObstacle(changes, lacksInput);
   if (obstacle !== undefined) return announce(`no file was changed, because ${obstacleText(obstacle)}`);
   if (end.kind === 'unsupported')
     return announce('no file was changed, because the tracer cannot run the command to its end');
-  if (seeds > 1)
-    humanOutput(options.json).line(
-      `running seed ${seed} once more on the real files, because it changes ${plural(changes.length, 'file')}`,
-    );
+  const caveat = seeds === 1 ? '; its times and random values will differ from those above' : '';
+  humanOutput(options.json).line(
+    `running seed ${seed} once more on the real files, because it changes ${plural(changes.length, 'file')}${caveat}`,
+  );
+  // If the campaign has reported that the seed did not pass, an end that is no worse adds nothing.
+  const { result = 'valid' } = results.find((one) => one.seed === seed && one.selection === undefined) ?? {};
+  const isReported = (run: TracedRun): boolean =>
+    result !== 'valid' &&
+    result !== 'known' &&
+    (run.hasPassed || (!chosen.hasPassed && run.end.kind === end.kind));
   const killer = new AbortController();
   let grace: NodeJS.Timeout | undefined;
   signal.addEventListener('abort', () => void (grace = setTimeout(() => killer.abort(), GRACE_MS).unref()));
   try {
     return await subject.runs.runOnRealFiles(chosen, killer.signal, (run) =>
-      judgeFinalRun(run, chosen, options, knownSignatures),
+      isReported(run) ? undefined : judgeFinalRun(run, seed, options, knownSignatures),
     );
   } catch (error) {
     if (!killer.signal.aborted) throw error;
@@ -71,21 +101,15 @@ export async function runOnRealFiles(
 
 function judgeFinalRun(
   run: TracedRun,
-  chosen: WholeRun,
+  seed: number,
   { timeout, failOnCrash = false }: FinalRunOptions,
   known: KnownSignatures,
 ): string | undefined {
-  if (run.hasPassed || (!chosen.hasPassed && run.end.kind === chosen.end.kind)) return undefined;
-  const { status, reason, findings, missing } = determineCommandOutcome(run, timeout, failOnCrash);
-  // The real time and paths can give the seed another schedule, in which a known flaky test fails.
-  if (
-    status === 'failed' &&
-    missing === undefined &&
-    findings.every((one) => matchesAnySignature(one, known))
-  )
-    return undefined;
+  const outcome = determineCommandOutcome(run, timeout, failOnCrash);
+  // The real time, paths and random bytes can give the seed another schedule, in which a known flaky test fails.
+  if (decidePass(evidenceOf(outcome), { known }).status === 'passed') return undefined;
   const problem = announce(
-    `seed ${chosen.seed} failed when it ran once more on the real files (${reason}), which are as it left them`,
+    `seed ${seed} failed when it ran once more on the real files (${outcome.reason}), which are as it left them`,
   );
   for (const line of lastLines(run.outputFile, SHOWN_LINES)) stderr.printProgramOutput(line);
   return problem;
@@ -97,6 +121,8 @@ function announce(problem: string): string {
 }
 
 function obstacleText(obstacle: Obstacle): string {
+  if (obstacle.kind === 'emptied without input')
+    return `the command gets no input, and would empty ${obstacle.path}`;
   if (obstacle.kind === 'live lock file')
     return `the command would change ${obstacle.path}, which names the running process ${obstacle.pid}`;
   return `the command needs ${formatWithCommas(obstacle.needed)} bytes of space in ${obstacle.path}, where ${formatWithCommas(obstacle.free)} are free`;

@@ -52,9 +52,7 @@ describe.runIf((await lockstepAvailability()).available)('exec on a suite', { ta
       const cwd = copyShop();
       const command = [...GO_TEST, '-run', 'Close|Pair'];
       const found = await faultlineIn(cwd, 'exec', '--seeds', '2', '--no-holds', '--no-shrink', ...command);
-      expect(found.stdout).toMatch(
-        /to reproduce: .* exec --only TestClose --seed 1 --no-holds --date \S+ -- go/,
-      );
+      expect(found.stdout).toMatch(/to reproduce: +faultline replay \S*seed-1/);
       const again = await faultlineIn(
         cwd,
         'exec',

@@ -84,13 +84,14 @@ export function recordCommandSurroundings(
   cwd: string,
   folder: string,
   replaySettings: ReplaySettings,
+  defaults: EnvironmentVariables = {},
 ): CommandSurroundings {
   const { surroundings, project, alias } = locateProjectFor(cwd, {
     ...replaySettings,
     folder,
     isTraced: true,
   });
-  const inherited = applyFolderAlias(commandEnvironment(), alias);
+  const inherited = applyFolderAlias({ ...defaults, ...commandEnvironment() }, alias);
   const own = inherited['TMPDIR'] ?? '';
   const isOwnUsable = surroundings === undefined && /^\/[^/]/.test(own) && existsSync(own);
   const temporaryFolder = isOwnUsable ? own : surroundings?.temporaryFolder;

@@ -67,6 +67,8 @@ function readResults({ lines, sources }: RunnerOutput, report: TestReport): void
   const tap = { planned: 0, ended: 0, failed: 0 };
   /** Node.js also counts a test that has failed only through its subtests. */
   let failedParents = 0;
+  /** The test of tape to which the following results belong. */
+  let group: string | undefined;
   for (const block of blocksOf(lines, (text) =>
     [TAP_RESULT, SPEC_RESULT, OTHER_HEADING].some((one) => one.test(text)),
   )) {
@@ -74,6 +76,8 @@ function readResults({ lines, sources }: RunnerOutput, report: TestReport): void
     const [, total, count] = TOTAL.exec(text) ?? [];
     const result = FAILURE_LIST.test(text) ? undefined : parseResult(text);
     const isFile = result !== undefined && TEST_FILE.test(result.name) && !text.startsWith(' ');
+    const inGroup = (name: string): string =>
+      group !== undefined && /^(?:not )?ok \d+ (?!- )/.test(text) ? `${group} > ${name}` : name;
     tap.planned += Number(/^1\.\.(\d+)(?: #|$)/.exec(text)?.[1] ?? 0);
     if (result?.isTap === true && !/^\s/.test(text)) tap.ended++;
     if (result?.status === 'failed' && text.startsWith('not ok')) tap.failed++;
@@ -101,12 +105,17 @@ function readResults({ lines, sources }: RunnerOutput, report: TestReport): void
         failures.push({
           ...failure,
           message,
+          ...(inGroup(failure.test) !== failure.test && {
+            test: inGroup(failure.test),
+            wholeTest: failure.test,
+          }),
           ...(isFile && { test: basename(result.name), releasedName: result.name }),
         });
       if (previous?.heading.text.startsWith('test at ') === true) runStart = failures.length;
     } else if (result !== undefined) {
       counted[result.status]++;
-      if (result.status === 'pass') report.pass(result.isTap ? unescapeTap(result.name) : result.name);
+      if (result.status === 'pass')
+        report.pass(result.isTap ? inGroup(unescapeTap(result.name)) : result.name);
       if (isFile && result.status === 'pass' && !isPlainScript(result.name, sources)) report.passed--;
     }
     if (result !== undefined) printedError = '';
@@ -117,6 +126,7 @@ function readResults({ lines, sources }: RunnerOutput, report: TestReport): void
     // The plan of TAP may come first, and then nothing marks the end. Diagnostics belong to the line before them.
     if (number > 0) report.end(number + linesBefore(block.body, /^[^\s#]/).length);
     previous = block;
+    group = groupAfter(block, group);
   }
   for (const failure of failures) report.fail(failure);
   // In `spec`, a plan can only be the output of a test.
@@ -128,6 +138,16 @@ function readResults({ lines, sources }: RunnerOutput, report: TestReport): void
     report.passed = report.passed + counted.pass;
     report.skipped = counted.skipped;
   }
+}
+
+/** tape reports each assertion as a result, and names its tests in comments, the first right after the version. */
+function groupAfter({ heading, body }: Block, before: string | undefined): string | undefined {
+  const lines = [heading.text, ...body];
+  return lines.reduce<string | undefined>((group, line, at) => {
+    if (/^1\.\.\d/.test(line)) return undefined;
+    const isTape = group !== undefined || lines[at - 1]?.startsWith('TAP version ') === true;
+    return (isTape ? /^# (\S.*)/.exec(line)?.[1] : undefined) ?? group;
+  }, before);
 }
 
 /** Returns how many failures must have been read. `spec` does not show how many of the total are `parents`. */
