@@ -8,6 +8,7 @@ import { inputsMissingFrom, inputsMissingOnDisk, type ChangedInput } from '../..
 import { isWithin } from '../../store/project.ts';
 import { readSurroundings } from '../../store/surroundings.ts';
 import { untilExact, type Recording } from '../recording/recording.ts';
+import { lacksAncestors } from '../../store/files/differences.ts';
 
 export interface LocalRecording {
   readonly folder: string;
@@ -40,6 +41,7 @@ function differsByMachine(recording: Pick<Recording, 'folder' | 'changedInputs'>
   const { folder } = recording;
   const project = readSurroundings(folder)?.project;
   if (project === undefined) return false;
+  if (lacksAncestors(folder)) return true;
   const paths = [...recording.changedInputs().map(({ path }) => path), ...inputsMissingOnDisk(folder)];
   const isMoved = project.runFolder !== folder;
   return paths.some((path) => isMoved || (isWithin(path, homedir()) && !isWithin(path, project.path)));

@@ -26,6 +26,7 @@ interface FailureModel {
   readonly isCheap?: boolean;
   /** Makes runs undecided. */
   readonly isUndecided?: (run: Case) => boolean;
+  readonly missedFaults?: (parts: readonly string[]) => readonly string[];
   readonly faultTimes?: readonly number[];
   /** The budget, as a number of runs. */
   readonly runs?: number;
@@ -58,6 +59,7 @@ async function analyzeModel(model: FailureModel): Promise<WhyReport> {
       outcome,
       end: END_TIME,
       held: [],
+      missedFaults: model.missedFaults?.(run.parts) ?? [],
       prefixUntil: (at) => (at > END_TIME ? 'whole' : prefixUntil(at)),
     };
   };
@@ -172,6 +174,18 @@ test('`why` calls a causal factor necessary only if no run fails without it', as
     b: 'unnecessary',
     c: 'necessary',
   });
+});
+
+test('a fault that only leads to the moment of another is not called necessary', async () => {
+  const { factors } = await analyzeModel({
+    parts: ['crash', 'power-loss'],
+    failureProbability: (parts) => Number(parts.length === 2),
+    missedFaults: (parts) => (parts.includes('crash') ? [] : parts),
+  });
+  expect(factors).toMatchObject([
+    { conclusion: 'undecided', leadsTo: 'power-loss' },
+    { conclusion: 'necessary' },
+  ]);
 });
 
 test('`why` still finds a causal factor necessary if one run of each compared pair is inconclusive', async () => {

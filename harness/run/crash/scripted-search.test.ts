@@ -7,6 +7,7 @@ import { Undecided } from './logged-run.ts';
 import { locateFault } from './recorded-fault.ts';
 import { Survey } from './survey.ts';
 import { scriptedTrials, type Frames, type ScriptedCommand } from './testing/scripted-command.ts';
+import { randomStream, shuffled } from '../../../nemesis/random.ts';
 
 /** Tries every fault, and explains the first state of each finding. */
 async function search(command: ScriptedCommand, names: readonly FaultName[]) {
@@ -25,7 +26,7 @@ async function search(command: ScriptedCommand, names: readonly FaultName[]) {
         await examineFault(trials, fault, { finding, reduction: 'wanted', explains: true }),
       );
   }
-  return { faults, records, notes: [...survey.notes] };
+  return { faults, records, notes: [...survey.notes], problem: survey.problem };
 }
 
 function textOf({ reason, explanation }: CrashRecord): string {
@@ -401,4 +402,33 @@ test('a failure before the first call is blamed on none', async () => {
 
 test('a search without a check runs none', async () => {
   await expect(scriptedTrials(saving(SAVE)).verifyCheck()).resolves.toBeUndefined();
+});
+
+const UNRELATED_STEPS = [
+  'create log; write log 0 l',
+  'write journal 1 j',
+  'create u; write u 0 q; fsync u; rename u config',
+  'create scratch; write scratch 0 s; remove scratch',
+  'rename note done',
+];
+
+test.each([
+  ['write a 0 x', 'unknown'],
+  ['write a 1 xy', 'unknown'],
+  ['truncate a 1', 'unknown'],
+  ['truncate a 0; write a 0 xy', 'failed'],
+  ['create t; write t 0 xy; rename t a', 'failed'],
+  ['write b 0 x; truncate a 0; write a 0 xy', 'failed'],
+  [SAVE, 'passed'],
+])('whatever else the command writes, "%s" is %s', async (script, expected) => {
+  for (let seed = 0; seed < 6; seed++) {
+    const random = randomStream(seed, script);
+    const steps = shuffled([script, ...shuffled(UNRELATED_STEPS, random).slice(0, 2)], random).join('; ');
+    const command = { files: 'a=oo b=b journal=i config=p note=n', script: steps };
+    const status = await search(command, ['crash', 'power-loss', 'disk']).then(
+      ({ records, problem }) => (records.size > 0 ? 'failed' : problem === undefined ? 'passed' : 'unknown'),
+      (error: unknown) => (error instanceof Undecided ? 'unknown' : error),
+    );
+    expect(status, steps).toBe(expected);
+  }
 });

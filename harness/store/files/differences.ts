@@ -5,7 +5,7 @@ import { findBlob, hashOfFile, type Timespec } from '../../../tracer/index.ts';
 import { locateProject } from '../project.ts';
 import { readSurroundings } from '../surroundings.ts';
 import { isProgramFile } from './program-files.ts';
-import { readRecordedFiles, targetOf, type RecordedFile } from './recorded-files.ts';
+import { readRecordedFiles, targetOf, readListedAncestors, type RecordedFile } from './recorded-files.ts';
 
 export type Difference = { readonly path: string } & (
   | { readonly kind: 'hide' | 'unlist' }
@@ -21,8 +21,11 @@ export type Difference = { readonly path: string } & (
  * may need files that the recording lacked, so further programs and folders stay visible, and no contents are invented.
  */
 export function differencesFromRecording(recording: string): Difference[] {
-  const project = readSurroundings(recording)?.project;
-  const files = readRecordedFiles(recording, project && locateProject(project, recording));
+  const root = projectRootOf(recording);
+  const files = new Map([
+    ...readRecordedFiles(recording, root),
+    ...(readListedAncestors(recording, root) ?? []),
+  ]);
   const hasChangedProgram = [...files].some(
     ([path, { isProgram, sha256 }]) =>
       isProgram && sha256 !== undefined && (hashOfFile(path) ?? sha256) !== sha256,
@@ -79,6 +82,15 @@ export function restoredFiles(recording: string): readonly string[] {
 /** Returns the paths of the data files that differ from the recording, and that a replay cannot restore. */
 export function unrestoredFiles(recording: string): readonly string[] {
   return differencesFromRecording(recording).flatMap(({ kind, path }) => (kind === 'lost' ? path : []));
+}
+
+/** Returns whether a seed has listed folders above its project, whose entries a replay here cannot restore. */
+export const lacksAncestors = (recording: string): boolean =>
+  readListedAncestors(recording, projectRootOf(recording)) === undefined;
+
+function projectRootOf(recording: string): string | undefined {
+  const project = readSurroundings(recording)?.project;
+  return project && locateProject(project, recording);
 }
 
 function isAsRecorded(

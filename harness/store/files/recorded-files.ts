@@ -50,9 +50,13 @@ const filesSchema = z.array(z.tuple([z.string(), fileSchema]));
 const recordSchema = z.object({
   project: filesSchema,
   outside: hashSchema.optional(),
+  /** The entries of the folders above the project, if the seed has listed any, as esbuild does to resolve an import. */
+  ancestors: hashSchema.optional(),
   /** The hidden entries that the home folder lacked. Another user's must not configure a replay. */
   absentFromHome: z.array(z.string()).optional(),
 });
+
+const ancestorsSchema = z.object({ root: z.string(), folders: filesSchema });
 
 export type RecordedFile = z.infer<typeof fileSchema>;
 
@@ -92,6 +96,7 @@ export function recordFiles(
   };
   const project: [string, RecordedFile][] = [];
   const outside: [string, RecordedFile][] = [];
+  const folders: [string, RecordedFile][] = [];
   for (const observation of readObservations(store).slice(0, LIMITS.paths)) {
     const path = fromBytePath(observation.path);
     if (
@@ -103,19 +108,48 @@ export function recordFiles(
     if (root !== undefined && isWithin(path, root))
       project.push([relative(root, path), describe(observation, path)]);
     else if (root === undefined || !isWithin(root, path)) outside.push([path, describe(observation, path)]);
+    else if (observation.entries !== undefined)
+      folders.push([path, { kind: 'folder', entries: describe(observation, path).entries }]);
   }
   const home = realPathOf(homedir());
   const absentFromHome = outside
     .filter(([path, { kind }]) => kind === undefined && path.startsWith(`${home}/.`))
     .map(([path]) => relative(home, path))
     .filter((path) => !holdsVariableValue(path));
-  const list = join(store, 'outside.json');
-  writeFileSync(list, JSON.stringify(outside));
-  const hash = hashOfFile(list)!;
-  writeFileSync(
-    join(folder, FILES_FILE),
-    `${JSON.stringify({ project, outside: saveBlob(list, hash) && hash, absentFromHome })}\n`,
-  );
+  const savePrivately = (name: string, value: unknown): string | undefined => {
+    const file = join(store, name);
+    writeFileSync(file, JSON.stringify(value));
+    const hash = hashOfFile(file)!;
+    return saveBlob(file, hash) && hash;
+  };
+  const record = {
+    project,
+    outside: savePrivately('outside.json', outside),
+    ancestors: folders.length === 0 ? undefined : savePrivately('ancestors.json', { root, folders }),
+    absentFromHome,
+  };
+  writeFileSync(join(folder, FILES_FILE), `${JSON.stringify(record)}\n`);
+}
+
+/** Returns the folders above the project that a seed has listed, or undefined if it did so on another machine or in another place. */
+export function readListedAncestors(
+  folder: string,
+  root: string | undefined,
+): readonly [string, RecordedFile][] | undefined {
+  const file = join(folder, FILES_FILE);
+  try {
+    if (!isSafeFile(folder, file)) return [];
+    const { ancestors } = recordSchema
+      .pick({ ancestors: true })
+      .parse(JSON.parse(readFileSync(file, 'utf8')));
+    if (ancestors === undefined) return [];
+    const blob = findBlob(ancestors);
+    if (blob === undefined) return undefined;
+    const listed = ancestorsSchema.parse(JSON.parse(readFileSync(blob, 'utf8')));
+    return listed.root === root ? listed.folders : undefined;
+  } catch {
+    return [];
+  }
 }
 
 /** Returns the files by their paths, with the project at `root`. Returns none for a damaged record or an earlier release. */

@@ -17,6 +17,7 @@ import { isProgramFile } from '../../store/files/program-files.ts';
 import { formatPathArgument } from '../../store/follow-up-commands.ts';
 import { changedInputLines, missingInputLines, otherBuildLines } from './change-lines.ts';
 import { comparisonLines, differentStepLines, divergenceLines } from './comparison-lines.ts';
+import { lacksAncestors } from '../../store/files/differences.ts';
 
 const SUGGESTED_RUNS = 20;
 
@@ -79,6 +80,9 @@ function exactLines(replay: SingleReplay, recording: AnyRecording, advice: strin
     .map((path) => relative(process.cwd(), path));
   const missing = [
     ...missingInputLines(replay.missing),
+    ...(lacksAncestors(recording.folder)
+      ? ['The command lists the folders above the project, which may have other entries here.']
+      : []),
     ...(unnamed.length === 0
       ? []
       : [

@@ -39,6 +39,37 @@ function createProject(script = '', parent = tmpdir()) {
 describe.runIf(available)('the files of exec', { tags: ['deep'] }, () => {
   const APPEND = ['--', 'sh', '-c', 'echo run >>log; mkdir lock'];
 
+  test('each final run gets other random bytes', async () => {
+    const { shell, faultline } = createProject();
+    for (let run = 0; run < 2; run++)
+      await faultline('exec', '--', 'sh', '-c', 'od -An -N12 /dev/urandom >>ids');
+    expect(shell('sort -u ids | wc -l').trim()).toBe('2');
+  });
+
+  test('a replay lists the folder above the project as it was', async () => {
+    const { shell, faultline, record } = createProject('touch ../old');
+    const seed = await record('--no-shrink', '--', 'sh', '-c', 'echo ../*; false');
+    shell('mv ../old ../newer');
+    expect((await faultline('replay', seed)).stdout).toContain('identical, byte for byte');
+  });
+
+  test('a replay names the store that it cannot restore, and does not call the finding gone', async () => {
+    const { shell, faultline, record } = createProject('echo 7 >store');
+    const seed = await record('--no-shrink', '--', 'sh', '-c', 'read n <>store; echo 1 >store; [ $n = 1 ]');
+    shell('rm -r ../cache/faultline/files');
+    expect((await faultline('replay', seed)).stdout).toMatch(
+      /store\n[^]*did not start from the recorded files/,
+    );
+  });
+
+  test('an overwritten store is unknown, although the command also writes a log', async () => {
+    const { faultline } = createProject('echo old >store');
+    const command = ['sh', '-ec', 'echo new 1<>store; echo saved >log'];
+    expect(await faultline('exec', '--faults', 'crash,disk', '--', ...command)).toMatchObject({
+      exitCode: 2,
+    });
+  });
+
   test.for([
     [['--seeds', '4', '--jobs', '2'], 0, 'old\nrun\n'],
     [['--seeds', '2', '--discard-changes'], 0, 'old\n'],

@@ -33,6 +33,37 @@ test.skipIf(!available)(
   },
 );
 
+test.skipIf(!available).each([
+  ['gc', {}, /^VALID[^]*not checked: replicas, because the action gc[^]*changesMembers/m],
+  ['gc', { gc: false }, /replicas differ/],
+  ['compact', { compact: true }, /^VALID[^]*not checked: replicas/m],
+  ['gc', { cg: false }, /unknown action/],
+])(
+  'after the action %s with changesMembers %j, a run says %s',
+  { tags: ['deep'] },
+  async (run, changesMembers, result) => {
+    const get = { do: 'GET /{key}', ok: { 200: 'text', 404: null } };
+    const faultline = smallStore({
+      system: {
+        nodes: 3,
+        command: `python3 ${SERVER_PATH} {node}`,
+        ready: { port: 8080 },
+        client: { to: 'n1', http: 8080, get, local: get, put: { do: 'POST /{key}/{value}', ok: 200 } },
+        actions: { [run]: { command: 'true' } },
+        changesMembers,
+      },
+      plan: {
+        host: 'lockstep',
+        seed: 1,
+        time: '2s',
+        workload: { name: 'kv', keys: 1, clients: 1, rate: '10/s' },
+        schedule: [{ fault: 'do', run, nodes: ['n2'], at: '500ms', for: '0ms' }],
+      },
+    });
+    expect((await faultline('run', 'plan.yaml')).all).toMatch(result);
+  },
+);
+
 const subscribers = (bug: string) => ({
   nodes: 3,
   command: `python3 -S ${fileURLToPath(new URL('../fixtures/subscribers.py', import.meta.url))} {node} ${bug}`,

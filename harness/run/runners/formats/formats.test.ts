@@ -336,3 +336,16 @@ testReports(PROVE, [
     { passed: 3, failureTotals: [0] },
   ],
 ]);
+
+testReports(NODE_TEST, [
+  [
+    'tape names its tests in comments',
+    'TAP version 13\n# refund\nok 1 a\nnot ok 2 equal\n# invoice\nnot ok 3 equal\n1..3',
+    { failures: [{ test: 'refund > equal', wholeTest: 'equal' }, { test: 'invoice > equal' }] },
+  ],
+  [
+    'other comments name no test',
+    '1..2\nnot ok 1 a\n# took 3 ms\nnot ok 2 b',
+    { failures: ofTests('a', 'b') },
+  ],
+]);
