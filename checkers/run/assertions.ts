@@ -49,8 +49,8 @@ const MISSING_RECORDS: Omission = {
   check: 'assertions',
   part: 'some records',
   cause: 'missing-output',
-  reason: 'they were cut off or removed',
-  remedy: 'make the program write fewer records, each in one call',
+  reason: 'they are missing or cut off',
+  remedy: 'make the program flush each record, and write fewer',
 };
 
 export class AssertionsChecker implements Checker {

@@ -29,6 +29,7 @@ import {
 import { parseMachineLoad, neverSucceededText, trafficText, type MachineLoad } from './traffic-text.ts';
 import { WorkloadPauses } from './workload-pauses.ts';
 import { errorKind } from './error-kind.ts';
+import { getOwnProperty } from '../../history/json.ts';
 
 /** A compare-and-set that always mismatches is reported only if it was invoked at least this often. */
 const MIN_CAS_ATTEMPTS = 10;
@@ -96,6 +97,7 @@ export class NonVacuityChecker implements Checker {
   /** The nodes that clients depend on, if the run has others. */
   #neededNodes: readonly string[] | undefined;
   #hasRead = false;
+  #hasFinalWrite = false;
   #okOps = 0;
   #okFinalReads = 0;
   #endedEarly: number | undefined;
@@ -142,6 +144,8 @@ export class NonVacuityChecker implements Checker {
       this.#diagnosis.push(op);
       if (op.process === 'runner' && op.f === 'ended-early') this.#endedEarly = op.time;
       if (op.process === 'runner' && op.f === 'step-limit') this.#hasOverrun = true;
+      if (op.process === 'runner' && op.f === 'final-write')
+        this.#hasFinalWrite = getOwnProperty(op.value, 'outcome') === 'ok';
       if (op.process === 'runner' && op.f === 'gave-up') this.#hasGivenUp = true;
       if (op.process === 'runner' && op.f === 'cut-off') this.#isCutOff = true;
       if (op.process === 'runner' && op.f === 'final-reads') this.#isInFinalReads = true;
@@ -238,8 +242,11 @@ export class NonVacuityChecker implements Checker {
       ...(warnings.length > 0 && { warnings }),
       details,
     };
+    // A stop of the service does not explain a function that failed while the service worked.
     const isBroken = ({ name, error }: FailedFunction): boolean =>
-      errorKind(error?.error) === 'definite' || this.#brokenBeforeExit?.includes(name) === true;
+      this.#hasFinalWrite ||
+      errorKind(error?.error) === 'definite' ||
+      this.#brokenBeforeExit?.includes(name) === true;
     return this.#controlLossReason !== undefined || untested.some(isBroken)
       ? result
       : forLackOfOperations(result);

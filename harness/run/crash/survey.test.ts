@@ -12,6 +12,7 @@ function trialsWith(findingsOfSecondCheck: readonly string[]): Trials {
     normal: {
       history,
       changesFiles: true,
+      summary: {},
       record: { errorOutput: 0 },
       stoppedAt: () => undefined,
       shapeUntil: () => '',
@@ -39,4 +40,19 @@ test('a recovery that changes no file gets no second fault', async () => {
   expect(
     await survey.followUps({ stop: { kind: 'crash', moment: 1 } }, { run: trials.normal } as never),
   ).toBeUndefined();
+});
+
+test.each([
+  ['write a 0 n; print', 'one\ntwo\n', 1],
+  ['write a 0 n; print', 'done\n', 0],
+  ['print; write a 0 n', 'one\ntwo\n', 0],
+])('"%s" with the output %j gets %i notes about buffering', async (script, output, count) => {
+  const trials = trialsWith([]);
+  const history = historyOf('a=o', script);
+  const printed = history.operations.findIndex(({ kind }) => kind === 'print');
+  history.printedAt = (moment) => Buffer.from(moment > printed ? output : '');
+  Object.assign(trials.normal, { history });
+  expect(
+    [...(await Survey.of(trials, ['crash'])).notes].filter((note) => note.includes('flush')),
+  ).toHaveLength(count);
 });

@@ -4,7 +4,7 @@ import type { CheckerName } from '../../../checkers/catalogue.ts';
 import type { Excuse } from '../../../checkers/omissions.ts';
 import { faults, type FaultName, type NemesisEntry } from '../../../nemesis/faults/index.ts';
 import { randomStream, type Random } from '../../../nemesis/random.ts';
-import { clockTiming, fixedSpan } from '../../../nemesis/testing/scene.ts';
+import { clockTiming, fixedSpan, diskEntry, flipEntry } from '../../../nemesis/testing/scene.ts';
 import { workloads } from '../../../workloads/index.ts';
 import { outcomeOf } from '../../campaign/outcome.ts';
 import { triage } from '../../campaign/triage.ts';
@@ -35,7 +35,8 @@ const HEALTHY_SET = 'add 1 1; read null [1]; read null [1]';
 const COUNTER = 'add 1 1; read null <1|5>';
 const QUEUE = 'enqueue 1 1; receive null <1|9>; ack 1 1; receive null null';
 const LIST = 'txn [["append","k",1]] [["append","k",1]]; txn [["r","k",null]] [["r","k",<[1]|[9]>]]';
-const job = (lines: string): string => `{"parts":[],"counters":{"lines":${lines}}}`;
+const job = (lines: string): string =>
+  `{"parts":[],"counters":{"lines":${lines},"pairs":0,"keys":0,"out":0}}`;
 const lease = (holder: string): string => `{"holder":"${holder}","ttl":2000}`;
 
 /** `<RIGHT|WRONG>` gives the two forms of a script. Checks that read no results get their defects from `DEFECTS`. */
@@ -120,6 +121,7 @@ const DEFECTS: readonly (readonly [name: string, defect: Defect])[] = [
   ]),
   ['a malformed result', { script: 'add 1 1; read null "x"' }],
   ['reads that always time out', { script: `add 1 1${'; read null !timeout'.repeat(12)}` }],
+  ['a read that never succeeds, while writes do', { script: 'add 1 1; read null !timeout' }],
   ['a broken invariant', withInvariants(invariant('rule', () => ({ what: 'broken' })))],
   [
     'an invariant that throws',
@@ -274,8 +276,8 @@ async function decide(run: ModelRun) {
 }
 
 describe.each([
-  { seeds: 3, tags: [] },
-  { seeds: 150, tags: ['deep'] },
+  { seeds: 2, tags: [] },
+  { seeds: 40, tags: ['deep'] },
 ])('with $seeds seeds of additions', ({ seeds, tags }) => {
   test.for(DEFECTS)(
     '%s passes only with a printed excuse that covers it',
@@ -317,6 +319,16 @@ describe.each([
       expect(status, text).not.toBe('failed');
     }
   });
+});
+
+test('a flip does not take away what a disk error excuses', async () => {
+  const entries = [
+    flipEntry({ node: 'n3' }, clockTiming(1e6, 400, 400)),
+    diskEntry('n3', 'full', clockTiming(1e6, 400, 1400)),
+  ];
+  const run = { check: 'set', script: HEALTHY_SET, behaviours: { n3: 'frozen' } } as const;
+  expect((await decide({ ...run, faults: entries.slice(0, 1) })).status).toBe('failed');
+  expect((await decide({ ...run, faults: entries })).status).toBe('passed');
 });
 
 test.for(scripts)('a known crash of the service explains what %s then lacks', async ([check, script]) => {

@@ -128,8 +128,10 @@ export class Convergence {
 
   async #compareReplicas(lagging: readonly NodeId[]): Promise<ReplicaReport | undefined> {
     const { limit, members } = this.#options;
-    // A damaged node need not catch up, but then it must not serve its copy.
-    const damaged = members.filter((member) => isExcusedBy(member, 'damaged-data')).map(({ node }) => node);
+    // A damaged node need not catch up, but then it must not serve its copy. One whose disk has failed may be read-only.
+    const damaged = members
+      .filter((member) => isExcusedBy(member, 'damaged-data') && !isExcusedBy(member, 'disk-error'))
+      .map(({ node }) => node);
     const skipped = lagging.filter((node) => !damaged.includes(node));
     const report = await this.#replicas?.settle([...this.#exemptNodes(), ...skipped], limit);
     if (

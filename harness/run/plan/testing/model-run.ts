@@ -164,7 +164,8 @@ export async function runModel(plan: Plan, run: ModelRun): Promise<readonly Chec
     checks: [run.check],
     includesMeasurements: false,
     logs: () => host.nodes.map((node) => ({ node, file: 'output.log', lines: run.output?.[node] ?? [] })),
-    sdkOutputs: () => [{ node: 'n1', file: '0.jsonl', lines: run.assertions ?? [] }],
+    sdkOutputs: () =>
+      run.assertions?.length ? [{ node: 'n1', file: '0.jsonl', lines: run.assertions }] : [],
     ...run.options,
   });
   for (const op of history.ops) judgement.push(op);
