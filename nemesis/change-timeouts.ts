@@ -63,6 +63,7 @@ export function withChangeTimeouts(host: NemesisHost, clock: Clock): NemesisHost
     status: (node, timeout) => host.status(node, timeout),
     reached: (mark, signal) => host.reached(mark, signal),
     ...(host.holdAt && { holdAt: (...args) => host.holdAt!(...args) }),
+    ...(host.sendKinds && { sendKinds: () => host.sendKinds!() }),
     ...(host.fileTraces && { fileTraces: () => withTimeout('reading file operations', host.fileTraces!()) }),
     ...(host.skew && {
       skew: (node, skew) => withTimeout(`setting the clock of ${node}`, host.skew!(node, skew)),

@@ -8,6 +8,7 @@ import type { Json, NodeId, ProgramStatus } from '../systems/contract.ts';
 import type { FileTraces } from './moments/file-trace.ts';
 import type { HeldNode, Moment } from './moments/moment.ts';
 import type { Losses } from './loss-modes.ts';
+import type { SendKind } from './moments/sends.ts';
 
 /** An end of a link: a node, or `CLIENTS` for all clients of the harness together. */
 export type Endpoint = NodeId;
@@ -158,6 +159,8 @@ export interface NemesisHost {
   holdAt?(moment: Moment, signal: AbortSignal, isUrgent?: boolean): Promise<HeldNode | undefined>;
   /** Returns the file operations of each node since all nodes became ready. Empty if the run does not trace them. */
   fileTraces?(): Promise<FileTraces>;
+  /** Returns what the nodes have sent to each other since the first wait for a send. */
+  sendKinds?(): readonly SendKind[];
   /** Saves the stacks of the nodes' threads in the run's folder, if the host can. */
   dumpNodes?(): void;
   /** Skews a node's clock; `null` restores the true time immediately. Survives restarts. Timers are not affected. */

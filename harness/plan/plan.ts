@@ -69,6 +69,10 @@ export interface Plan {
   readonly isolation?: RequestedLevel | undefined;
   /** Records file operations even if no fault needs the disk. */
   readonly traceFiles?: boolean | undefined;
+  /** Records the kinds of send even if no fault waits for one. */
+  readonly traceSends?: boolean | undefined;
+  /** The scenarios from which `explore` generated the plan. */
+  readonly scenarios?: readonly string[] | undefined;
   /** Lets a power loss undo what the program wrote during start-up and `prepare`. */
   readonly unsyncedStartup?: boolean | undefined;
   /** Starts the nodes from a copy of the data folders of a prepared cluster. */

@@ -18,6 +18,7 @@ import { formatDuration } from './fields/units.ts';
 
 /** Fields that are written in flow style, on one line. */
 const FLOW_STYLE_FIELDS = [
+  'scenarios',
   'bugs',
   'ops',
   'checks',
@@ -57,6 +58,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
   // The key order here is the order in the output.
   const written: SchemaValidPlan = {
     name: plan.name,
+    ...(plan.scenarios && { scenarios: plan.scenarios }),
     system: { ...system, bugs: [...system.bugs], options },
     host: plan.host,
     sim: plan.sim,
@@ -89,6 +91,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     ...(plan.holds !== undefined && { holds: serializeHolds(plan.holds) }),
     ...(plan.inherit !== undefined && { inherit: [...plan.inherit] }),
     ...(plan.unsyncedStartup !== undefined && { unsyncedStartup: plan.unsyncedStartup }),
+    ...(plan.traceSends !== undefined && { traceSends: plan.traceSends }),
     ...(plan.traceFiles !== undefined && { traceFiles: plan.traceFiles }),
     ...(plan.durableAfter !== undefined && { durableAfter: plan.durableAfter }),
     ...(plan.delivery !== undefined && { delivery: plan.delivery }),

@@ -1,7 +1,8 @@
-/** Reads and writes `file-operations.json`, the file operations of each node of a run. */
+/** Reads and writes what a fault can interrupt in a run: each node's file operations, and its kinds of send. */
 import { existsSync, readFileSync } from 'node:fs';
 import type { FileTraces } from '../../nemesis/moments/file-trace.ts';
 import type { RunFolder } from './run-folder.ts';
+import type { SendKind } from '../../nemesis/moments/sends.ts';
 
 export function writeFileOperations(folder: RunFolder, traces: FileTraces): void {
   if (Object.keys(traces).length > 0) folder.write(folder.fileOperations, `${JSON.stringify(traces)}\n`);
@@ -11,4 +12,12 @@ export function writeFileOperations(folder: RunFolder, traces: FileTraces): void
 export function readFileOperations(folder: RunFolder): FileTraces {
   if (!existsSync(folder.fileOperations)) return {};
   return JSON.parse(readFileSync(folder.fileOperations, 'utf8')) as FileTraces;
+}
+
+export function writeSendKinds(folder: RunFolder, kinds: readonly SendKind[]): void {
+  if (kinds.length > 0) folder.write(folder.sends, `${JSON.stringify(kinds)}\n`);
+}
+
+export function readSendKinds({ sends }: RunFolder): readonly SendKind[] {
+  return existsSync(sends) ? (JSON.parse(readFileSync(sends, 'utf8')) as SendKind[]) : [];
 }

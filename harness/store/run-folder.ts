@@ -48,6 +48,10 @@ export class RunFolder {
   get fileOperations(): string {
     return join(this.path, 'file-operations.json');
   }
+  /** The kinds of send between nodes, in runs that watch them. */
+  get sends(): string {
+    return join(this.path, 'sends.json');
+  }
   /** What SQL clients sent for each operation. */
   get statements(): string {
     return join(this.path, STATEMENTS_FILE);

@@ -1,10 +1,11 @@
 /** Moments: exact points in a node's execution that can trigger a fault. */
 import type { NodeId } from '../../systems/contract.ts';
+import { ANY_REQUEST, type SendKind } from './sends.ts';
 
 export const FILE_OPERATIONS = ['create', 'write', 'sync', 'rename', 'remove'] as const;
 
 /** Operations on connections between nodes. `transfer`: the node has sent `bytes` in a row, and is about to send more. */
-const NETWORK_OPERATIONS = ['connect', 'accept', 'transfer'] as const;
+const NETWORK_OPERATIONS = ['connect', 'accept', 'transfer', 'send'] as const;
 /** Events that the harness sees itself. `reply`: a client has received the acknowledgement of a write. */
 const HARNESS_EVENTS = ['reply', 'action', 'role-change', 'term-change'] as const;
 /** `enter`: a thread has called `function`. */
@@ -26,6 +27,9 @@ export interface Moment {
   readonly operation: (typeof OPERATIONS)[number];
   readonly bytes?: number | undefined;
   readonly function?: string | undefined;
+  /** Limits `send` to the requests with this name (`sends.ts`), or to the replies to them. */
+  readonly request?: string | undefined;
+  readonly replyTo?: string | undefined;
   /** A file pattern (`file-pattern.ts`). Without `to`, it matches either name of a rename. */
   readonly file?: string | undefined;
   /** The destination of a rename, or the new role. */
@@ -51,6 +55,12 @@ export const isHarnessMoment = ({ operation }: HasOperation): boolean =>
 export const isThreadMoment = ({ operation }: HasOperation): boolean =>
   operation === 'enter' || includesOperation(NETWORK_OPERATIONS, operation);
 
+export const momentOfSend = ({ side, name }: SendKind): Moment => ({
+  when: 'before',
+  operation: 'send',
+  [side]: name,
+});
+
 /** A node that has reached a moment and waits there. */
 export interface HeldNode {
   readonly node: NodeId;
@@ -63,12 +73,15 @@ export interface HeldNode {
 /** Returns a node that has reached a moment but does not wait there. */
 export const unheldNode = (node: NodeId): HeldNode => ({ node, release: () => Promise.resolve() });
 
-/** Formats an operation as `sync wal/0.wal` or `rename db.tmp to db`. */
-export function operationText({ operation, file, to }: Pick<Moment, 'operation' | 'file' | 'to'>): string {
+/** Formats an operation as `sync wal/0.wal`, `rename db.tmp to db` or `send reply to 'COMMIT'`. */
+export function operationText({ operation, file, to, request, replyTo }: Omit<Moment, 'when'>): string {
+  const name = request ?? replyTo;
+  if (name !== undefined)
+    return `send ${request === undefined ? 'reply to ' : ''}${name === ANY_REQUEST ? 'a request' : `'${name}'`}`;
   return [operation, file, to === undefined ? undefined : `to ${to}`].filter(Boolean).join(' ');
 }
 
-/** The inverse of `operationText`. Returns undefined if `text` does not have that form. */
+/** The inverse of `operationText` for files. Returns undefined if `text` does not have that form. */
 export function parseOperation(text: string): FileOperation | undefined {
   const [, name, rest] = /^(\w+) (.+)$/.exec(text) ?? [];
   const operation = FILE_OPERATIONS.find((knownName) => knownName === name);

@@ -11,6 +11,8 @@ export const momentSchema = z
     operation: z.enum(OPERATIONS),
     bytes: z.int().positive().optional(),
     function: z.string().optional(),
+    request: z.string().optional(),
+    replyTo: z.string().optional(),
     file: z.string().optional(),
     to: z.string().optional(),
     following: z.array(z.string()).readonly().optional(),

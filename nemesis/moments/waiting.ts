@@ -3,9 +3,17 @@
  */
 import type { NemesisHost } from '../host.ts';
 import { mergeOperationKinds } from './file-trace.ts';
-import { isFileMoment, momentText, operationText, type HeldNode, type Moment } from './moment.ts';
+import {
+  isFileMoment,
+  momentText,
+  operationText,
+  type HeldNode,
+  type Moment,
+  momentOfSend,
+} from './moment.ts';
 import type { Occurrences } from './occurrences.ts';
 import { nextStatusChange, type StatusSource } from './status-changes.ts';
+import { mergeSendKinds } from './sends.ts';
 
 /** The maximum number of operation kinds listed in the message about a moment that no node reached. */
 const MAX_LISTED_KINDS = 30;
@@ -36,14 +44,16 @@ export async function waitForNodeAtMoment(
 export async function unreachedMomentText(moment: Moment, { host, replies }: MomentSources): Promise<string> {
   if (moment.operation === 'enter')
     return `the moment "${momentText(moment)}" never came; calls that the compiler has inlined do not count`;
-  if (!isFileMoment(moment) && moment.operation !== 'reply')
+  if (!isFileMoment(moment) && moment.operation !== 'reply' && moment.operation !== 'send')
     return `the moment "${momentText(moment)}" never came`;
   const isCounted = (node: string): boolean => (moment.node ?? node) === node;
   const traces = (await host.fileTraces?.().catch(() => undefined)) ?? {};
   const acknowledged = [...(replies?.counts ?? [])].flatMap(([node, count]) =>
     isCounted(node) ? count : [],
   );
+  const sends = mergeSendKinds(host.sendKinds?.().filter(({ node }) => isCounted(node)) ?? []);
   const seen = [
+    ...sends.map((kind) => ({ ...momentOfSend(kind), count: kind.count })),
     ...mergeOperationKinds(Object.fromEntries(Object.entries(traces).filter(([node]) => isCounted(node)))),
     ...(acknowledged.length > 0 ? [{ operation: 'reply' as const, count: Math.max(...acknowledged) }] : []),
   ].sort((a, b) => Number(b.operation === moment.operation) - Number(a.operation === moment.operation));

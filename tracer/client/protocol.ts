@@ -24,6 +24,7 @@ import type { FlippedBit } from '../../platform/disk/flip.ts';
 import type { Isolation } from '../../platform/sandbox/isolation.ts';
 import type { SetupResult } from '../../platform/sandbox/setup-command.ts';
 import type { BreakpointTrialResult, ToolOptions } from './settings/tools.ts';
+import type { SendKind } from '../../nemesis/moments/sends.ts';
 
 /** The default wall clock at the start of a run, in seconds since 1970: 2030-01-01T00:00:00Z. */
 export const EPOCH = 1_893_456_000;
@@ -235,6 +236,7 @@ export interface TracerControl {
   release(node: string, id: number | null): void;
   /** Returns the watches that have ended since the last call. */
   takeMoments(): readonly (readonly [id: number, operation: FileOperation | null])[];
+  sendKinds(): readonly SendKind[];
   fileTrace(node: string): FileTrace;
 }
 

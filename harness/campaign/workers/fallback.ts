@@ -70,7 +70,7 @@ function withFallbackError(seed: SeedOutcome, host: Plan['host'], error: string)
 
 /** Returns the plan as it runs on `host`, which has no tracer. */
 export function planOnFallbackHost(
-  { holds: _, cpus: __, maxSteps: ___, date: ____, ...plan }: Plan,
+  { holds: _, cpus: __, maxSteps: ___, date: ____, traceSends: _____, ...plan }: Plan,
   host: Plan['host'],
 ): Plan {
   const { faults } = hosts[host];

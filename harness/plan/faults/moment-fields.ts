@@ -7,6 +7,7 @@ import { GROUP_NAME } from '../../hosts/topology.ts';
 
 const FILE_PATTERN_ERROR_TEXT = "a file pattern such as '*.wal'";
 const OPERATION_ERROR_TEXT = "an operation other than write, such as 'sync *.wal' or 'rename db.tmp to db'";
+const REQUEST_ERROR_TEXT = "the first words of a request, such as COMMIT or 'SET*'";
 const MAX_OCCURRENCE = 1_000_000_000;
 
 const operationSchema = z
@@ -16,7 +17,12 @@ const operationSchema = z
   });
 
 export const momentFields = strictObjectSchema({
-  before: z.enum(FILE_OPERATIONS).optional().describe('Holds a node just before this file operation.'),
+  before: z
+    .enum([...FILE_OPERATIONS, 'send'])
+    .optional()
+    .describe(
+      'Holds a node just before this file operation, or in lockstep before it writes to another node.',
+    ),
   after: z
     .enum([...FILE_OPERATIONS, 'reply', 'connect', 'accept', 'role-change', 'term-change'])
     .optional()
@@ -32,6 +38,12 @@ export const momentFields = strictObjectSchema({
   bytes: boundedIntegerSchema(1, MAX_OCCURRENCE)
     .optional()
     .describe('How much of a transfer is sent before the moment. Defaults to 4096.'),
+  request: nonEmptyStringSchema(REQUEST_ERROR_TEXT)
+    .optional()
+    .describe('Limits `send` to requests with these first words. A final `*` is any text.'),
+  replyTo: nonEmptyStringSchema(REQUEST_ERROR_TEXT)
+    .optional()
+    .describe('Limits `send` to the replies to such requests.'),
   enter: nonEmptyStringSchema('the name of a function, such as WAL.Save')
     .optional()
     .describe(

@@ -52,7 +52,7 @@ export function needsHoldingHost(data: unknown): boolean {
     ...STARTUP_PHASES.flatMap((phase) => ownProperty(ownProperty(data, 'startup'), phase) ?? []),
   ];
   return (
-    Boolean(ownProperty(data, 'holds')) ||
+    ['holds', 'traceSends'].some((field) => ownProperty(data, field)) ||
     entries.some(
       (entry) =>
         ownProperty(entry, 'fault') === 'hold' ||

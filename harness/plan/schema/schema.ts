@@ -235,6 +235,15 @@ export const planSchema = strictObjectSchema({
     .describe(
       "Records the file operations of a program's nodes in the run folder, even if no fault needs the disk.",
     ),
+  traceSends: z
+    .boolean({ error: 'true or false' })
+    .optional()
+    .describe('Records the kinds of send between nodes on `lockstep`, even if no fault waits for one.'),
+  scenarios: z
+    .array(z.string(), { error: 'a list of names' })
+    .readonly()
+    .optional()
+    .describe('A label: the scenarios from which `explore` generated this plan.'),
   unsyncedStartup: z
     .boolean({ error: 'true or false' })
     .optional()

@@ -31,6 +31,7 @@ interface MomentContext {
 const OPTIONAL_FIELDS_BY_OPERATION: { readonly [operation: string]: readonly string[] } = {
   rename: ['file', 'to', 'following'],
   transfer: ['bytes'],
+  send: ['request', 'replyTo'],
   'role-change': ['to'],
 };
 
@@ -68,11 +69,17 @@ export function checkMoment(path: Path, entry: object, setting: MomentContext): 
   const isFile = isFileMoment({ operation });
   const allowedFields =
     lookup(OPTIONAL_FIELDS_BY_OPERATION, operation) ?? (isFile ? ['file', 'following'] : []);
-  const unused = ['file', 'to', 'following', 'bytes'].filter((field) => !allowedFields.includes(field));
+  const unused = ['file', 'to', 'following', 'bytes', 'request', 'replyTo'].filter(
+    (field) => !allowedFields.includes(field),
+  );
   const mistakes = unused
     .filter(has)
     .map((field) =>
       diagnosticFor(field, `${inBackticks(String(operation))} takes no \`${field}\``, 'remove this field'),
+    );
+  if (has('request') && has('replyTo'))
+    mistakes.push(
+      diagnosticFor('replyTo', '`request` and `replyTo` are mutually exclusive', 'keep one of them'),
     );
   for (const field of ['file', 'to']) {
     if (!/^(\/|\{data\})/.test(String(ownProperty(moment, field)))) continue;

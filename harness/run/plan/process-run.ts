@@ -18,7 +18,7 @@ import {
   describeUserModules,
 } from '../../plan/system/user-code.ts';
 import { nodeNames, loadPlanWorkload, type Plan } from '../../plan/index.ts';
-import { writeFileOperations } from '../../store/file-operations.ts';
+import { writeFileOperations, writeSendKinds } from '../../store/file-operations.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import { runExperiment, hostEventToEntry } from './experiment.ts';
 import { LineFile } from './recorders/line-file.ts';
@@ -110,6 +110,12 @@ export async function runInRealTime(
       const { performTask } = await import('../sql/task.ts');
       result = await performTask(options.task, system, host.clientEnv(0, 0, 0) as ProgramEnv, signal);
     } else if (!signal.aborted && options.copy?.kind !== 'save') {
+      // The first wait for a send starts the trace. This one never ends.
+      if (plan.traceSends === true)
+        void host.holdAt?.(
+          { when: 'before', operation: 'send', nth: Number.MAX_SAFE_INTEGER },
+          new AbortController().signal,
+        );
       const happened = await runExperiment(
         plan,
         { system, workload, host, timeline, history, statements },
@@ -125,6 +131,7 @@ export async function runInRealTime(
       // In virtual time the machine's load has no effect, and recording the load would make every history different.
       if (!isVirtual) history.record(machine());
       folder.write(folder.schedule, `${JSON.stringify(happened, null, 2)}\n`);
+      writeSendKinds(folder, host.sendKinds?.() ?? []);
       writeFileOperations(folder, (await host.fileTraces?.()) ?? {});
     }
   } catch (error) {

@@ -52,23 +52,26 @@ export function* writeStream(
     );
   const { moments } = world.network;
   const isWatched =
-    moments.isWatched(thread, 'transfer') && stream.kind === 'socket' && socketTypeOf(stream).isInternet;
-  const pause = isWatched
-    ? moments.writeInterruption(thread, stream, bytes.length, world.clock.now)
-    : undefined;
-  const outcome = yield* pause === undefined
-    ? write(bytes)
-    : keepOpenDuring(stream, writeWithInterruption(pause, bytes, write));
+    moments.watchesWrites(thread) && stream.kind === 'socket' && socketTypeOf(stream).isInternet;
+  const outcome = yield* isWatched
+    ? keepOpenDuring(stream, writeWatched(thread, world, stream, bytes, write))
+    : write(bytes);
   // Let the kernel run the call, so that the thread also gets SIGPIPE.
   return outcome === -errno.EPIPE && !stream.isDetached ? PASS_THROUGH : outcome;
 }
 
-/** Writes the first `after` bytes, runs `task`, and writes the rest. */
-function* writeWithInterruption(
-  { after, task }: { readonly after: number; readonly task: Task<void> },
+/** Waits at any moment that comes before the write or within it. */
+function* writeWatched(
+  thread: Thread,
+  { network: { moments }, clock }: World,
+  socket: Descriptor,
   bytes: Buffer,
   write: (part: Buffer) => Task<number>,
 ): Task<number> {
+  yield* moments.beforeSend(thread, socket, bytes);
+  const pause = moments.writeInterruption(thread, socket, bytes.length, clock.now);
+  if (pause === undefined) return yield* write(bytes);
+  const { after, task } = pause;
   const first = after === 0 ? 0 : yield* write(bytes.subarray(0, after));
   if (first < after) return first;
   yield* task;

@@ -148,7 +148,7 @@ export function nameOfSend(
   const link = network.links.linkOfConnection(socket);
   if (link === undefined)
     return network.lateSends.has(socket) ? undefined : `TCP descriptor ${thread.intArg(0)}`;
-  const isFree = network.leadsDirectlyToNode(socket) && !network.moments.isWatched(thread, 'transfer');
+  const isFree = network.leadsDirectlyToNode(socket) && !network.moments.watchesWrites(thread);
   return isFree ? `a connection to ${link.to}` : undefined;
 }
 

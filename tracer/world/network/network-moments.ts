@@ -1,10 +1,12 @@
-/** Holds a thread after it has connected to or accepted another node, or in the middle of a transfer to one. */
+/** Holds a thread after it has connected to or accepted another node, before it sends to one, or in the middle of a transfer. */
 import { CLIENTS } from '../../../nemesis/host.ts';
 import { TRANSFER_BYTES, type Moment } from '../../../nemesis/moments/moment.ts';
 import { MILLISECOND } from '../clock.ts';
 import type { Descriptor } from '../descriptors.ts';
 import type { Links } from './links.ts';
 import type { Task, Thread } from '../thread.ts';
+import { SendTrace } from './send-trace.ts';
+import { matchesRequest } from '../../../nemesis/moments/sends.ts';
 
 /** Writes to a connection belong to one transfer if they are at most this far apart. */
 const MAX_WRITE_GAP_NS = 2 * MILLISECOND;
@@ -23,14 +25,18 @@ interface MomentWatch {
 }
 
 export class NetworkMoments {
+  readonly sends = new SendTrace();
   readonly #links: Links;
   readonly #watches = new Map<number, MomentWatch>();
+  /** Stays set after a watch, because a reply takes its name from an earlier write of another node. */
+  #tracesSends = false;
 
   constructor(links: Links) {
     this.#links = links;
   }
 
   watch(id: number, node: string, moment: Moment, onReached: () => void): void {
+    this.#tracesSends ||= moment.operation === 'send';
     this.#watches.set(id, {
       node,
       moment,
@@ -49,6 +55,24 @@ export class NetworkMoments {
 
   isWatched(thread: Thread, operation: Moment['operation']): boolean {
     return this.#watches.size > 0 && this.#watchesOf(thread, operation).length > 0;
+  }
+
+  /** Returns whether `beforeSend` and `writeInterruption` must see each write of the thread. */
+  watchesWrites(thread: Thread): boolean {
+    return this.#tracesSends || this.isWatched(thread, 'transfer');
+  }
+
+  /** Waits if the write of `bytes` reaches a moment. */
+  *beforeSend(thread: Thread, socket: Descriptor, bytes: Buffer): Task<void> {
+    const from =
+      this.#tracesSends && this.#leadsToNode(socket) ? this.#links.linkOfConnection(socket)!.from : CLIENTS;
+    if (from === CLIENTS) return;
+    const { side, name } = this.sends.add(from, socket, bytes);
+    for (const watch of this.#watchesOf(thread, 'send')) {
+      const { request, replyTo, [side]: pattern } = watch.moment;
+      if (pattern === undefined ? (request ?? replyTo) === undefined : matchesRequest(pattern, name))
+        yield* this.#reachMoment(watch, thread);
+    }
   }
 
   /** Call after `socket` was connected or accepted. Waits if that reaches a moment. */

@@ -24,6 +24,7 @@ export class LockstepBackend extends SandboxedNodes implements Backend {
   readonly #momentWatches = new MomentWatches();
   readonly functions: Backend['functions'] = {
     watch: (node, moment, isUrgent) => this.#momentWatches.watch(node, moment, isUrgent),
+    sendKinds: () => request('sendKinds'),
     problemWith: (name, nodes) => request('problemWithFunction', name, nodes) ?? undefined,
   };
 

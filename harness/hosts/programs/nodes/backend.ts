@@ -9,6 +9,7 @@ import type { Disk, DiskOptions } from '../fuse/disk.ts';
 import type { NodeMachine } from './machine.ts';
 import type { NodeProcesses } from './node-processes.ts';
 import type { Release, ReleaseChoice } from './release.ts';
+import type { SendKind } from '../../../../nemesis/moments/sends.ts';
 
 export interface NodeClock {
   /** Sets the skew; null restores the true time. */
@@ -32,6 +33,7 @@ export interface NodeFunctionWatcher {
   watch(node: NodeId, moment: Moment, isUrgent?: boolean): MomentWatch;
   /** Returns why the function cannot be watched on any of the running nodes, or undefined if it can. */
   problemWith(name: string, nodes: readonly NodeId[]): string | undefined;
+  sendKinds(): readonly SendKind[];
 }
 
 /** The state of a node's machine that lasts until the machine loses power. */

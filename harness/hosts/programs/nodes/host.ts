@@ -44,6 +44,7 @@ import type { ProgramNode } from './program-node.ts';
 import { Readiness } from './readiness.ts';
 import type { Release } from './release.ts';
 import { startInOrder } from './start-order.ts';
+import type { SendKind } from '../../../../nemesis/moments/sends.ts';
 
 /** Starts every node and resolves when the system is ready. Stops everything before rejecting. */
 export async function startProgramHost(backend: Backend, options: ProgramHostOptions): Promise<Host> {
@@ -373,6 +374,11 @@ class ProgramHost implements Host {
 
   dumpNodes(): void {
     this.#backend.dumpNodes?.();
+  }
+
+  sendKinds(): readonly SendKind[] {
+    const kinds = this.#backend.functions?.sendKinds() ?? [];
+    return kinds.filter(({ name }) => this.#options.mayRevealSecret?.(name) !== true);
   }
 
   async fileTraces(): Promise<FileTraces> {

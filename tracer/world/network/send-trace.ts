@@ -1,0 +1,35 @@
+/** Names and counts what nodes write to each other on TCP connections. */
+import { ANY_REQUEST, requestName, type SendKind } from '../../../nemesis/moments/sends.ts';
+import type { Descriptor } from '../descriptors.ts';
+import { connectionKey } from './half-open.ts';
+
+/** The first words of a request may be data. */
+const MAX_KINDS = 500;
+
+export class SendTrace {
+  /** The inodes of the sockets that have connected, not accepted. */
+  readonly #openers = new Set<string>();
+  readonly #connections = new WeakMap<Descriptor, string>();
+  readonly #lastRequests = new Map<string, string>();
+  readonly #kinds = new Map<string, SendKind>();
+
+  onConnect({ inode }: Descriptor): void {
+    this.#openers.add(inode);
+  }
+
+  add(node: string, socket: Descriptor, bytes: Buffer): SendKind {
+    const connection = this.#connections.get(socket) ?? connectionKey(socket);
+    this.#connections.set(socket, connection);
+    const side = this.#openers.has(socket.inode) ? 'request' : 'replyTo';
+    if (side === 'request') this.#lastRequests.set(connection, requestName(bytes));
+    const name = this.#lastRequests.get(connection) ?? ANY_REQUEST;
+    const key = `${node} ${side} ${name}`;
+    const kind: SendKind = { node, side, name, count: (this.#kinds.get(key)?.count ?? 0) + 1 };
+    if (kind.count > 1 || this.#kinds.size < MAX_KINDS) this.#kinds.set(key, kind);
+    return kind;
+  }
+
+  get kinds(): readonly SendKind[] {
+    return [...this.#kinds.values()];
+  }
+}
