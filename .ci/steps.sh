@@ -52,7 +52,7 @@ other_seeds() {
 }
 seeded_bugs() {
   local bugs=plans/bugs plans
-  mapfile -t plans < <(rotate $bugs/raft-kv/*.yaml \
+  mapfile -t plans < <(rotate $(grep -L '^host: sim' $bugs/raft-kv/*.yaml) \
     $bugs/primary-backup/{no-output-rule,loser-keeps-serving}.yaml \
     $bugs/txn-kv/{reads-unchecked,retry-commits-twice,checkpoint-splits-commit}.yaml \
     $bugs/gfs/{ack-before-secondaries,no-append-dedup}.yaml \

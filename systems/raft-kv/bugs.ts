@@ -29,6 +29,14 @@ export const bugs = {
     'a membership change starts before the previous one, or any entry of the leader’s term, is committed',
   'snapshot-loses-members':
     'a snapshot omits the membership, so a node that restores it uses the initial members',
+  'old-term-append': 'a follower accepts entries from the leader of an earlier term',
+  'read-before-first-commit': 'a new leader serves reads before an entry of its own term is committed',
+  'ack-replaced-entry': 'a former leader acknowledges a write when any entry is applied at its index',
+  'follower-acks-before-sync': 'a follower acknowledges entries while their sync is still in progress',
+  'old-snapshot-installed':
+    'a follower installs a snapshot that is older than its commit index, and discards its log',
+  'prev-term-unchecked': 'a follower checks that it has the preceding entry, but not the term of that entry',
+  'append-truncates': 'a late or repeated append removes the entries that follow its own',
 } as const;
 
 export type Bug = keyof typeof bugs;

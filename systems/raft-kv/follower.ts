@@ -37,24 +37,31 @@ export class Follower {
     // The seeded bug skips the consistency check for entries that it wrongly kept. Otherwise the next append would
     // reveal the conflict.
     const keepsSuffix = bugs.has('keep-conflicting-suffix') && prevIndex <= this.#verifiedIndex;
-    if (!agrees && !keepsSuffix && !bugs.has('no-prev-check')) {
+    const ignoresTerm = bugs.has('prev-term-unchecked') && prevIndex <= log.lastIndex;
+    if (!agrees && !keepsSuffix && !ignoresTerm && !bugs.has('no-prev-check')) {
       this.#refuse(leader, append.prevIndex);
       return;
     }
     const entries = compactedCount > 0 ? append.entries.slice(compactedCount) : append.entries;
     if (!covered && !this.#mergeEntries(prevIndex, append.prevTerm, entries)) return;
     this.#verifiedIndex = Math.max(this.#verifiedIndex, prevIndex + entries.length);
-    this.#member.commitTo(Math.min(append.commit, this.#verifiedIndex));
+    this.#member.commitTo(Math.min(append.commit, this.#verifiedIndex, log.lastIndex));
     // A heartbeat only confirms leadership and needs no sync; entries are acknowledged after their sync.
-    if (append.entries.length === 0 || log.durableIndex >= this.#verifiedIndex) this.#acknowledge();
+    if (append.entries.length === 0 || this.#storedIndex >= this.#verifiedIndex) this.#acknowledge();
     else this.#isAckPending = true;
+  }
+
+  /** Seeded bug: stores and acknowledges the entries of a leader that has been replaced. */
+  onStaleAppend(leader: NodeId, { term, prevIndex, prevTerm, entries, round }: AppendMessage): void {
+    if (this.#member.log.termAt(prevIndex) === prevTerm && this.#mergeEntries(prevIndex, prevTerm, entries))
+      this.#member.send(leader, { type: 'ack', term, match: prevIndex + entries.length, round });
   }
 
   onSnapshot(leader: NodeId, chunk: SnapshotChunk): void {
     const member = this.#member;
     this.#enterTerm(chunk.term);
     this.#round = Math.max(this.#round, chunk.round);
-    if (chunk.index <= member.commit) {
+    if (chunk.index <= member.commit && !member.bugs.has('old-snapshot-installed')) {
       this.#verifiedIndex = Math.max(this.#verifiedIndex, chunk.index);
       this.#acknowledge();
       return;
@@ -80,6 +87,11 @@ export class Follower {
     if (this.#isAckPending && this.#term === this.#member.term) this.#acknowledge();
   }
 
+  get #storedIndex(): number {
+    const { log, bugs } = this.#member;
+    return bugs.has('follower-acks-before-sync') ? log.lastIndex : log.durableIndex;
+  }
+
   #enterTerm(term: number): void {
     if (term === this.#term) return;
     this.#term = term;
@@ -102,6 +114,8 @@ export class Follower {
       matchingLength++;
     if (bugs.has('keep-conflicting-suffix'))
       matchingLength = Math.max(matchingLength, log.lastIndex - prevIndex);
+    if (bugs.has('append-truncates') && matchingLength > 0 && prevIndex + matchingLength > commit)
+      matchingLength = Math.min(matchingLength, entries.length - 1);
     if (matchingLength >= entries.length) return true;
     const from = prevIndex + 1 + matchingLength;
     if (from <= log.lastIndex) {
@@ -123,9 +137,9 @@ export class Follower {
   #acknowledge(): void {
     const member = this.#member;
     const { term, leader } = member;
-    this.#isAckPending = member.log.durableIndex < this.#verifiedIndex;
+    this.#isAckPending = this.#storedIndex < this.#verifiedIndex;
     if (leader === null || leader === member.env.id) return;
-    const match = Math.min(this.#verifiedIndex, member.log.durableIndex);
+    const match = Math.min(this.#verifiedIndex, this.#storedIndex);
     const ack: AckMessage = { type: 'ack', term, match, round: this.#round };
     if (member.hardState.isSaved) member.send(leader, ack);
     else this.#acknowledgeLater(leader, ack);

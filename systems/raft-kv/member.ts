@@ -152,13 +152,14 @@ export class Member<M extends Machine = Machine> {
   install({ position: { index, term } }: Snapshot, state: SnapshotContent): boolean {
     this.#snapshotIndex = Math.max(this.#snapshotIndex, index);
     this.snapshots.clearInbox();
-    if (index <= this.#commitIndex) return false;
+    const isOld = index <= this.#commitIndex;
+    if (isOld && !this.bugs.has('old-snapshot-installed')) return false;
     this.machine.restore(state);
     this.commitChain.resume({ index, term }, state.chain);
     this.#commitIndex = index;
     this.#appliedIndex = index;
     // Keep the entries after the snapshot if the log matches it (paper, figure 13, step 6).
-    const isLogKept = this.log.termAt(index) === term;
+    const isLogKept = !isOld && this.log.termAt(index) === term;
     if (isLogKept) this.log.compact(index);
     else this.log.reset({ index, term });
     this.membership.restore(index, state.members, isLogKept);

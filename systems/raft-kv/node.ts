@@ -190,8 +190,11 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
         return;
       case 'append':
       case 'snapshot':
-        if (message.term < member.term) this.#rejectStaleLeader(from);
-        else if (member.role === 'leader')
+        if (message.term < member.term) {
+          if (member.bugs.has('old-term-append') && message.type === 'append' && member.role === 'follower')
+            this.#follower.onStaleAppend(from, message);
+          else this.#rejectStaleLeader(from);
+        } else if (member.role === 'leader')
           this.env.log('another leader of the same term', { from, term: message.term });
         else {
           this.#becomeFollower(message.term, from);

@@ -65,10 +65,11 @@ export class Proposals {
    * still commit it.
    */
   abandon(): void {
-    const pending = [...this.#callbacksByIndex.values()];
+    const keepsWaiting = this.#member.bugs.has('ack-replaced-entry');
+    const pending = keepsWaiting ? [] : [...this.#callbacksByIndex.values()];
     const gathered = this.#queuedCommands;
     if (pending.length > 0) this.#member.env.reached('fate-unknown');
-    this.#callbacksByIndex.clear();
+    if (!keepsWaiting) this.#callbacksByIndex.clear();
     this.#queuedCommands = [];
     for (const answer of pending) answer({ unknown: 'lost-leadership' });
     for (const { answer } of gathered) answer({ refused: 'not-leader', leader: null });

@@ -62,8 +62,8 @@ export class ReadQueue {
 
   /** Whether an entry of the current term is committed, which means that the commit index is up to date. */
   get #hasCommittedInTerm(): boolean {
-    const { log, commit, term } = this.#member;
-    return log.termAt(commit) === term;
+    const { log, commit, term, bugs } = this.#member;
+    return log.termAt(commit) === term || bugs.has('read-before-first-commit');
   }
 
   /** Refuses all reads after losing leadership. Reads have no effect, so the failure is definite. */

@@ -13,6 +13,7 @@ import { fuzz, NO_FAULTS, type FuzzOptions } from './testing/fuzz.ts';
 const APPEND_WEIGHTS = { get: 4, append: 6 };
 /** Options that cause constant elections: a short timeout, no pre-vote and no quorum check. */
 const FREQUENT_ELECTIONS = { electionTimeout: 40, heartbeat: 10, preVote: false, checkQuorum: false };
+const CHURN = { nodes: 3, clients: 8, options: { ...FREQUENT_ELECTIONS, maxBatch: 2 }, faultWeights: { isolateLeader: 8 }, operationWeights: APPEND_WEIGHTS };
 
 const plans: { readonly [bug in Bug]: Omit<FuzzOptions, 'seed' | 'bugs'> } = {
   'stale-read': {
@@ -63,6 +64,13 @@ const plans: { readonly [bug in Bug]: Omit<FuzzOptions, 'seed' | 'bugs'> } = {
   },
   'minority-quorum': {},
   'no-prev-check': {},
+  'old-term-append': CHURN,
+  'read-before-first-commit': CHURN,
+  'ack-replaced-entry': CHURN,
+  'follower-acks-before-sync': { faultWeights: { crashAll: 4 } },
+  'old-snapshot-installed': CHURN,
+  'prev-term-unchecked': CHURN,
+  'append-truncates': CHURN,
   'keep-conflicting-suffix': {
     nodes: 3,
     options: { checkQuorum: false, snapshotEvery: 10_000, electionTimeout: 100 },
