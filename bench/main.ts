@@ -26,7 +26,7 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   'lockstep-memory': { measures: 'the memory of a long deterministic campaign' },
   'go-test': { measures: 'Go tests in virtual time' },
   explore: { measures: 'the threads of a campaign' },
-  steering: { measures: 'what steering and each mutator gain in simulation' },
+  search: { measures: 'the work until plain plans find the seeded bugs', node: [built('search/main.js')] },
   workers: { measures: 'workers on a rare bug' },
   queue: { measures: 'the cores that one queue keeps busy' },
   shrink: { measures: 'how far seeded bugs shrink' },

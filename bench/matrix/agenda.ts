@@ -86,7 +86,7 @@ function findSwarmPlanForBug(
   return (dedicatedSwarm ?? defaultSwarm)?.file;
 }
 
-function readPlanFile(file: string, catalogue: Catalogue): Plan {
+export function readPlanFile(file: string, catalogue: Catalogue): Plan {
   const loaded = loadPlan(file, {}, catalogue);
   if ('problems' in loaded) throw new BadPlan(formatProblems(loaded.problems));
   return loaded.plan;

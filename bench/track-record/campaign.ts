@@ -35,7 +35,7 @@ export async function runCampaign(
   const common = ['--jobs', '1', '--keep-going', '--no-shrink', '--for', '24h', '--out', outputFolder];
   const main = join(build, 'dist/harness/cli/main.js');
   const command = execa(process.execPath, [main, 'explore', ...args, ...common], {
-    env: { NO_COLOR: '1', FAULTLINE_WITHOUT_MUTATOR: withoutMutator },
+    env: { NO_COLOR: '1', FAULTLINE_SEARCH_WITHOUT: withoutMutator },
     all: true,
     reject: false,
   });

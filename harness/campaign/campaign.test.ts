@@ -52,7 +52,7 @@ test('a strategy learns from each verdict exactly `lag` cases later, and from th
     subject: { run: async (seed) => (seed === 1 ? { kind: 'hung', limit: 1 } : PASSED) },
     strategy: {
       caseAt: (index) => (events.push(`choose ${index}`), upTo(3)(index)),
-      learning: { lag: 2, learn: (seed) => events.push(`learn ${seed}`) },
+      learning: { lagAt: () => 2, learn: (seed) => events.push(`learn ${seed}`) },
     },
   });
   expect(events.join(', ')).toBe('choose 0, choose 1, learn 0, choose 2, choose 3, learn 2');

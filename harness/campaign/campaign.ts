@@ -3,7 +3,7 @@
  * and `go-test` differ in their subjects, their strategies and their rules for stopping. README.md has the policy and a scenario.
  *
  * Results do not depend on timing: outcomes are counted in order, and the strategy chooses case n after it has learned
- * from exactly the cases up to n - `lag`. A killed campaign therefore resumes by replaying its journal.
+ * from exactly the cases up to n - `lagAt(n)`. A killed campaign therefore resumes by replaying its journal.
  */
 import type { Expectation } from '../judge/findings/expectation.ts';
 import type { Finding } from '../judge/findings/finding.ts';
@@ -17,7 +17,7 @@ import { addToTally, EMPTY_TALLY, type Tally } from './report/tally.ts';
 import { triage, type Finished, type Triage } from './triage.ts';
 import { addOmissionsOfSeed, type CountedOmission } from './report/left-out.ts';
 
-/** Without a `lag`, this many finished cases may wait for an earlier one. */
+/** Without learning, this many finished cases may wait for an earlier one. */
 const MAX_WAITING_CASES = 4096;
 /** The limits for the groups of known findings and of unknown seeds. */
 const BRIEF_GROUPS: GroupLimits = { seeds: 10 };
@@ -28,7 +28,9 @@ export interface CaseStrategy<Case, Result extends Judged> {
   caseAt(index: number): Case | undefined;
   /** Returns whether the next case depends on the outcomes of all earlier ones, which `onCase` then gets first. */
   awaitsOutcomes?(): boolean;
-  readonly learning?: { readonly lag: number; learn(testCase: Case, outcome: Result): void } | undefined;
+  readonly learning?:
+    | { readonly lagAt: (index: number) => number; learn(testCase: Case, outcome: Result): void }
+    | undefined;
   /** The number of cases at the start that run whatever they show and however long they take. */
   readonly required?: number;
 }
@@ -141,12 +143,12 @@ export async function runCampaign<Case, Result extends Judged>(
   const loop: LoopOptions<Case, Outcome<Result>> = {
     jobs: options.jobs,
     signal: options.signal,
-    window: learning?.lag ?? MAX_WAITING_CASES,
+    window: learning?.lagAt ?? MAX_WAITING_CASES,
     awaitsResults: () => strategy.awaitsOutcomes?.() === true,
     required,
     caseAt(index) {
       if (index >= untimed && isTimeUp()) return undefined;
-      if (learning !== undefined && index >= learning.lag) learnNext();
+      if (learning !== undefined && taken - unlearned.length <= index - learning.lagAt(index)) learnNext();
       return strategy.caseAt(index);
     },
     async run(testCase, signal, index) {

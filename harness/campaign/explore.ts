@@ -36,6 +36,7 @@ import {
 import { triage, type Triage } from './triage.ts';
 import { planOnFallbackHost } from './workers/fallback.ts';
 import { omitPlanPart } from './workers/omissions.ts';
+import { addExposure, type Exposure } from './report/history/course.ts';
 
 /** The parents of an earlier campaign take at most this many seeds, and at most half of all. */
 const MAX_EARLIER_PARENTS = 64;
@@ -95,6 +96,7 @@ export interface ExplorationResult extends CampaignResults {
 
 export interface FinishedExploration extends ExplorationResult {
   readonly mutators: readonly MutatorResult[];
+  readonly exposure: Exposure | undefined;
   readonly pace: PaceReport | undefined;
   readonly situations: readonly CoveredSituation[];
   readonly earlier: EarlierReport | undefined;
@@ -125,6 +127,7 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
     .flatMap((saved) => restore(saved) ?? [])
     .slice(0, Math.min(MAX_EARLIER_PARENTS, Math.floor(options.seeds / 2)));
   let seedCount = 0;
+  let exposure: Exposure | undefined;
 
   function candidateAt(index: number): Candidate | undefined {
     const place = placeInCampaign(shard, index);
@@ -151,6 +154,7 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
     const { plan } = candidate;
     if (outcome.fallback !== undefined) options.onFallback?.(outcome.fallback);
     if (outcome.omitted?.part === 'startup') options.onFailedStart?.(plan.seed, outcome.omitted.why);
+    exposure = addExposure(exposure, outcome.course);
     observed.coverage.add(outcome.marks);
     if (outcome.observed !== undefined) situations.add(outcome.observed);
     traits.addBlocks(observed.code.add(outcome.code ?? [], outcome.observed?.firstDisruption));
@@ -171,6 +175,11 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
     );
   }
 
+  const { steeringLag = MAX_SEEDS_IN_FLIGHT } = options;
+  // The lag of a simulation suits any number of jobs. It starts small, so that a short campaign is steered too.
+  const lagAt = (index: number): number =>
+    space.isProgram ? steeringLag : Math.min(steeringLag, 4 + Math.floor(index / 2));
+
   const results = await runCampaign<Candidate, JudgedSeed>({
     ...options,
     knownSignatures,
@@ -178,9 +187,7 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
     strategy: {
       caseAt: candidateAt,
       required: reruns.length,
-      learning: steer
-        ? { lag: options.steeringLag ?? MAX_SEEDS_IN_FLIGHT, learn: strategy.learn.bind(strategy) }
-        : undefined,
+      learning: steer ? { lagAt, learn: strategy.learn.bind(strategy) } : undefined,
     },
     documentedFindings: (candidate) => candidate.space.documentedFindings,
     describe: ({
@@ -193,6 +200,7 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
     }) => ({
       seed: plan.seed,
       ...(variants && { variants }),
+      ...(plan.scenarios && { scenarios: plan.scenarios }),
       ...(failures.length > 0 && {
         plan: options.save(outcome.kind === 'judged' ? planAsExecuted(plan, outcome) : plan),
       }),
@@ -211,6 +219,7 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
     ...results,
     ...observed,
     mutators: search.results,
+    exposure,
     pace: search.pace.reportFor(space),
     situations: situations.items,
     earlier: earlier && { findings: carryOver.earlierFindings, parents: search.earlierParents },

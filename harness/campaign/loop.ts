@@ -15,7 +15,7 @@ export interface LoopOptions<Case, Result> {
   readonly drop?: (result: Result) => void;
   readonly jobs: number;
   /** A case starts only after the one that is this many places earlier has been taken. */
-  readonly window?: number;
+  readonly window?: number | ((index: number) => number);
   /** Returns whether the next case can be chosen only after all earlier ones have been taken. */
   readonly awaitsResults?: () => boolean;
   /** The number of cases that run even if an earlier one ends the loop. */
@@ -40,8 +40,9 @@ export async function runInOrder<Case, Result>(options: LoopOptions<Case, Result
   let last = Infinity;
   let waiting: (() => void)[] = [];
 
+  const windowAt = typeof window === 'number' ? () => window : window;
   const isOpen = (): boolean => next <= last && signal?.aborted !== true;
-  const mustWait = (): boolean => started.size >= (options.awaitsResults?.() === true ? 1 : window);
+  const mustWait = (): boolean => started.size >= (options.awaitsResults?.() === true ? 1 : windowAt(next));
   const wake = (): void => {
     for (const resume of waiting) resume();
     waiting = [];
@@ -80,7 +81,7 @@ export async function runInOrder<Case, Result>(options: LoopOptions<Case, Result
   }
 
   signal?.addEventListener('abort', interrupt, { once: true });
-  const workers = Array.from({ length: Math.max(1, Math.min(jobs, window)) }, () =>
+  const workers = Array.from({ length: Math.max(1, Math.min(jobs, windowAt(Infinity))) }, () =>
     work().catch((error: unknown) => {
       errors.push(error);
       endAfter(-1);

@@ -7,6 +7,7 @@ import { firstCheckCrash } from '../judge/failed-check.ts';
 import type { Plan } from '../plan/index.ts';
 import type { TrialRun } from '../run/plan/trial/trial.ts';
 import type { Judged, Outcome, Subject } from '../run/subject.ts';
+import { courseOf, type Course } from './report/history/course.ts';
 import { faultsAndOverlaps } from './report/variation-coverage.ts';
 import { observeRun, type RunObservations } from './report/observed.ts';
 import { findDivergence } from './search/consequences.ts';
@@ -22,6 +23,7 @@ export interface JudgedSeed extends Judged {
   readonly ops: number;
   readonly events: number;
   readonly marks: { readonly [mark: string]: number };
+  readonly course?: Course;
   readonly observed?: RunObservations;
   readonly divergence?: Divergence;
   /** The program's blocks that earlier seeds had not reached, and its functions that fewer than `COMMON_SEEDS` had. */
@@ -54,6 +56,7 @@ export function outcomeOf(run: TrialRun, time = Infinity): SeedOutcome {
     undecided,
     ops,
     marks,
+    course: courseOf(run),
     virtual,
     events,
     faults: faultsAndOverlaps(run.schedule),

@@ -22,6 +22,7 @@ import type { Exploration, ExplorationListener, ExplorationSettings } from './ex
 import { recordFailures, withReproduction } from './record.ts';
 import { discoverFaultMoments } from './survey.ts';
 import { saveSeedPlan } from './seed-plan.ts';
+import { bestAddition } from '../report/best-addition.ts';
 
 export interface ExplorationHooks {
   readonly signal: AbortSignal;
@@ -191,6 +192,8 @@ async function reportOf(
     ...(mutators.length > 0 && { mutators }),
     ...(situations.length > 0 && { situations }),
     ...(pace && { pace }),
+    exposure: explored.exposure,
+    bestAddition: bestAddition(context.space, situations),
     traits: traits.report,
     earlier,
   });

@@ -3,9 +3,9 @@
  * (moments) at which the later runs inject a power loss.
  */
 import { rmSync } from 'node:fs';
-import { momentText } from '../../../nemesis/moments/moment.ts';
+import { momentText, isFileMoment } from '../../../nemesis/moments/moment.ts';
 import type { ExploreOptions } from '../explore.ts';
-import { withPowerLossAt, candidateMoments, momentStrategy } from '../search/moments.ts';
+import { withFaultAt, candidateMoments, momentStrategy } from '../search/moments.ts';
 import { folderOf } from '../../run/subject.ts';
 import type { PlanSubject, SeedOutcome } from '../outcome.ts';
 import { UnexplorableError } from '../space/space.ts';
@@ -15,6 +15,7 @@ import { whyNotCopied } from '../../run/plan/sandbox/from-copy.ts';
 import { printableLine } from '../../../platform/text/printable.ts';
 import { plural } from '../../../platform/text/text.ts';
 import type { Exploration, ExplorationSettings } from './exploration.ts';
+import { canHoldThreads } from '../../plan/schema/holds-field.ts';
 
 export type MomentSurveyResult = Required<Pick<ExploreOptions, 'strategy' | 'runner' | 'seeds'>>;
 
@@ -33,10 +34,15 @@ export async function discoverFaultMoments(
   const fresh = freshCandidate(space, written.seed);
   const isVaried = Object.keys(written.explore ?? {}).some((field) => field !== 'coverage');
   // Generated startup faults would only disturb the copy from which every run starts.
-  const traced = { ...(isVaried ? fresh.plan : written), startup: written.startup, traceFiles: true };
+  const traced = {
+    ...(isVaried ? fresh.plan : written),
+    startup: written.startup,
+    traceFiles: true,
+    ...(canHoldThreads(written.host) && { traceSends: true }),
+  };
   if (traced.schedule !== undefined)
     throw new UnexplorableError('--moments needs `nemesis` instead of `schedule`');
-  const problem = space.whyInvalid?.(withPowerLossAt(traced, { when: 'before', operation: 'sync' }, loses));
+  const problem = space.whyInvalid?.(withFaultAt(traced, { when: 'before', operation: 'sync' }, loses));
   if (problem !== undefined) throw new UnexplorableError(`--moments: ${problem}`);
 
   const { plan, outcome } = await runBaselinePlan(traced, (next) => runner.run(next, signal), write);
@@ -45,7 +51,8 @@ export async function discoverFaultMoments(
   if (observed !== undefined) write(`the first run showed ${plural(moments.length, 'kind')} of moment:`);
   for (const [index, moment] of moments.entries())
     write(`  seed ${(plan.seed + index + 1) >>> 0}: ${printableLine(momentText(moment))}`);
-  if (moments.length === 1) write('no node changed a file in its data folder, {data}');
+  if (observed !== undefined && !moments.some(isFileMoment))
+    write('no node changed a file in its data folder, {data}');
   return {
     strategy: momentStrategy({ ...fresh, plan }, moments, loses),
     // This first run counts towards `--seeds`.

@@ -14,6 +14,7 @@ export interface Failure {
   readonly folder?: string | undefined;
   /** The file with the output of a test. */
   readonly output?: string | undefined;
+  readonly scenarios?: readonly string[] | undefined;
   /** The seed's choices from `explore.variants`, each as `dimension=choice`. */
   readonly variants?: readonly string[] | undefined;
   /**

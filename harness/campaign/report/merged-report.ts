@@ -12,6 +12,7 @@ import {
 } from './report.ts';
 import type { MutatorResult } from '../search/search.ts';
 import { mergedStates } from './searched-states.ts';
+import { addExposure } from './history/course.ts';
 import { withRelations } from './related-findings.ts';
 import { mergedSearches } from './searched-tests.ts';
 import type { Tally } from './tally.ts';
@@ -43,6 +44,7 @@ export function mergedReport(
     reach: mergeMarkSearches(reports, marks),
     met: mergeCoveredItems(reports.flatMap(({ met }) => met)),
     situations: situations.length > 0 ? situations : undefined,
+    exposure: reports.map(({ exposure }) => exposure).reduce(addExposure),
     pace: reports.find(({ pace }) => pace !== undefined)?.pace,
     mutators: reports[0]!.mutators && mergedMutators(reports.flatMap(({ mutators }) => mutators ?? [])),
     unknowns: mergedGroups(reports.flatMap(({ unknowns }) => unknowns)),

@@ -9,14 +9,14 @@ import { isClientOp, type Op } from '../../../history/op.ts';
 import type { FileTraces } from '../../../nemesis/moments/file-trace.ts';
 import { isFileMoment, operationText } from '../../../nemesis/moments/moment.ts';
 import { readSummary, type SiteReaches } from '../../../tracer/index.ts';
-import { readFileOperations } from '../../store/file-operations.ts';
+import { readFileOperations, readSendKinds } from '../../store/file-operations.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { readOutputLines } from '../../run/plan/trial/marks.ts';
 import type { TrialRun } from '../../run/plan/trial/trial.ts';
 import { findDisruptions, harshestRestart, type RestartKind } from './history/disruptions.ts';
 import { findTakeovers } from './history/leaders.ts';
-import { measureReactions, type ReactionTimes } from './history/reaction-times.ts';
 import { findSituations, type Situations } from './history/situations.ts';
+import { mergeSendKinds, type SendKind } from '../../../nemesis/moments/sends.ts';
 
 export interface RunObservations {
   /** The distinct log messages (without their variable parts) and changes of role that the run showed. */
@@ -32,7 +32,7 @@ export interface RunObservations {
   readonly restart?: RestartKind;
   /** When the first node or link was taken away, in ms of the history. */
   readonly firstDisruption?: number | undefined;
-  readonly reactions?: ReactionTimes;
+  readonly sends?: readonly SendKind[];
   readonly situations?: Situations;
   /** When the first operation was invoked, in ms of the history. */
   readonly start?: number;
@@ -68,7 +68,7 @@ export function observeRun(path: string, { history, schedule }: TrialRun, time: 
     ],
     restart: harshestRestart(disruptions),
     firstDisruption: disruptions[0]?.from,
-    reactions: measureReactions(history, disruptions, takeovers),
+    sends: mergeSendKinds(readSendKinds(folder)),
     situations: findSituations(history, samples, takeovers),
     start: (history.find(isClientOp)?.time ?? 0) / 1e6,
     steps: summary?.steps,

@@ -31,6 +31,7 @@ const groupSchema = z.object({
         plan: z.string().optional(),
         folder: z.string().optional(),
         output: z.string().optional(),
+        scenarios: z.array(z.string()).readonly().optional(),
         variants: z.array(z.string()).readonly().optional(),
         withoutRestart: z.string().optional(),
         withoutPowerLoss: z.string().optional(),
@@ -100,6 +101,15 @@ export const campaignReportSchema = z.object({
   situations: z
     .array(z.object({ name: z.string(), seeds: wholeNumber, gap: z.string(), advice: z.string() }))
     .readonly()
+    .optional(),
+  bestAddition: z.string().optional(),
+  exposure: z
+    .object({
+      leaderChanges: wholeNumber.optional(),
+      restarts: wholeNumber,
+      requests: z.array(z.string()).readonly(),
+      fileOperations: z.array(z.string()).readonly(),
+    })
     .optional(),
   pace: z
     .object({

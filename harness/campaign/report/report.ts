@@ -7,6 +7,7 @@ import type { FailureGroup } from './failures.ts';
 import type { CoveredItem } from './variation-coverage.ts';
 import type { MarkSearchResult } from '../search/reach.ts';
 import type { MutatorResult } from '../search/search.ts';
+import type { Exposure } from './history/course.ts';
 import type { PaceReport } from '../search/pace.ts';
 import type { CoveredSituation } from './situation-coverage.ts';
 import { withRelations } from './related-findings.ts';
@@ -107,6 +108,10 @@ export interface CampaignReport {
   readonly met: readonly CoveredItem[];
   /** For a program: how many seeds had a new leader, a snapshot and so on. */
   readonly situations?: readonly CoveredSituation[] | undefined;
+  /** What the faults of all seeds did. */
+  readonly exposure?: Exposure | undefined;
+  /** The change to the plan that would check most. */
+  readonly bestAddition?: string | undefined;
   /** What the search measured of a program, and how it fitted the seeds. After `merge`, that of one shard. */
   readonly pace?: PaceReport | undefined;
   /** The seeds of each mutator of the search. Absent without steering, and in reports of earlier releases. */

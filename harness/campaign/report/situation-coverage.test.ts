@@ -38,7 +38,7 @@ test.each([
   const coverage = new SituationCoverage({
     isProgram: true,
     base: { system: { described: { actions: { drawn: {}, omitted: {} } } } },
-    faults: { families: [], program: { dense: { actions: ['drawn'] } } },
+    faults: { families: [], dense: { actions: ['drawn'] } },
   } as unknown as SearchSpace);
   coverage.add({ features: [], operations: {}, sequences: [], restart });
   expect(untestedSituations(coverage.items)).toMatchObject([

@@ -33,7 +33,7 @@ export class SituationCoverage {
       ...Object.fromEntries(actions.map((action) => [`action ${action}`, false])),
       ...situations,
       // Other hosts may be unable to restart a node.
-      ...(faults?.program?.dense && { restart: restart !== 'none', 'power loss': restart === 'power-loss' }),
+      ...(faults?.dense && { restart: restart !== 'none', 'power loss': restart === 'power-loss' }),
     };
     for (const [name, hasOccurred] of Object.entries(all) as [Name, boolean][])
       this.#seeds.set(name, (this.#seeds.get(name) ?? 0) + Number(hasOccurred));
@@ -90,7 +90,7 @@ function describeGap(name: Name, { base, faults }: SearchSpace): readonly [gap: 
     return [subject.replace(/^A /, 'a ').replace(/\.$/, ''), 'races in that code were probably missed'];
   if (name.startsWith('operation '))
     return [`no \`${subject}\` succeeded`, 'run the plan once, and look at its errors in the history'];
-  const isNeverDrawn = subject in (own?.actions ?? {}) && !faults?.program?.dense?.actions.includes(subject);
+  const isNeverDrawn = subject in (own?.actions ?? {}) && !faults?.dense?.actions.includes(subject);
   return [
     `the action \`${subject}\` never succeeded`,
     isNeverDrawn ? 'add it to `explore.actions`' : 'run more seeds, or try the fault `do` in a single run',

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { FileTracer } from '../../../nemesis/moments/file-trace.ts';
 import { momentText, parseOperation } from '../../../nemesis/moments/moment.ts';
 import { planFrom, SMALL_PLAN } from '../workers/fixtures/plans.ts';
-import { withPowerLossAt, candidateMoments } from './moments.ts';
+import { withFaultAt, candidateMoments } from './moments.ts';
 import { findOperationSequences } from '../report/observed.ts';
 
 test('explore --moments tries a crash at each kind of file operation, and again at a common kind that follows a rare one', () => {
@@ -36,6 +36,6 @@ test('explore --moments tries a crash at each kind of file operation, and again 
 });
 
 test('explore --moments aims each fault at the node that performed the triggering file operation', () => {
-  const { nemesis } = withPowerLossAt(planFrom(SMALL_PLAN), { when: 'before', operation: 'sync' }, 'torn');
+  const { nemesis } = withFaultAt(planFrom(SMALL_PLAN), { when: 'before', operation: 'sync' }, 'torn');
   expect(nemesis).toMatchObject([{ fault: 'power-loss', loses: 'torn', target: 'trigger' }]);
 });

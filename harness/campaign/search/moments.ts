@@ -1,18 +1,24 @@
 /**
- * The strategy of `explore --moments`. A first run records which kinds of file operation the program performs. Each
+ * The strategy of `explore --moments`. A first run records which kinds of file operation and send the program performs. Each
  * later run injects a fault just before or after one of those operations (a *moment*).
  */
 import type { Losses } from '../../../nemesis/host.ts';
-import { parseOperation, type Moment } from '../../../nemesis/moments/moment.ts';
+import { parseOperation, type Moment, momentOfSend } from '../../../nemesis/moments/moment.ts';
 import { momentToPlanFields } from '../../plan/faults/moment-fields.ts';
 import { nemesisEntry, type Plan } from '../../plan/index.ts';
 import type { RunObservations } from '../report/observed.ts';
 import { repeatPlanAsSeed, type Candidate, type Strategy } from '../strategy.ts';
+import { MAX_SEND_KINDS } from './mutators/at-send.ts';
 
 const AFTER_REPLY_MOMENT: Moment = { when: 'after', operation: 'reply' };
 
 /** Returns the moments at which to inject faults: the most common file operation first, and then the rarest ones. */
-export function candidateMoments({ operations, sequences, writes = [] }: RunObservations): readonly Moment[] {
+export function candidateMoments({
+  operations,
+  sequences,
+  writes = [],
+  sends = [],
+}: RunObservations): readonly Moment[] {
   const count = (text: string): number => operations[text] ?? 0;
   const at = (phase: Moment['when'], text: string): Moment => ({ when: phase, ...parseOperation(text)! });
   const kinds = Object.keys(operations).sort((a, b) => count(a) - count(b));
@@ -35,13 +41,15 @@ export function candidateMoments({ operations, sequences, writes = [] }: RunObse
     ...kinds.map((text) => at('after', text)),
     // Inject only after a write: the state just before a write equals the state after the previous operation.
     ...writes.map((text) => at('after', text)),
+    ...sends.slice(0, MAX_SEND_KINDS).map(momentOfSend),
   ];
 }
 
-/** Returns the plan with a power loss at `moment`. With `loses: 'nothing'`, the fault only kills the process. */
-export function withPowerLossAt(plan: Plan, moment: Moment, loses: Losses | 'nothing'): Plan {
+/** Returns the plan with a power loss at `moment`. With `loses: 'nothing'`, the fault only kills the process. A reply is lost by a reset instead. */
+export function withFaultAt(plan: Plan, moment: Moment, loses: Losses | 'nothing'): Plan {
+  const stop = loses === 'nothing' ? { fault: 'crash' } : { fault: 'power-loss', loses };
   const fault = nemesisEntry({
-    ...(loses === 'nothing' ? { fault: 'crash' } : { fault: 'power-loss', loses }),
+    ...(moment.replyTo === undefined ? stop : { fault: 'partition', shape: 'one', mode: 'reset' }),
     on: momentToPlanFields(moment),
     for: '100ms',
     every: '1s',
@@ -61,7 +69,7 @@ export function momentStrategy(
       if (seed === originalSeed) return survey;
       // Seeds wrap around at 2^32.
       const moment = moments[((seed - originalSeed) >>> 0) - 1]!;
-      return { ...survey, plan: repeatPlanAsSeed(withPowerLossAt(survey.plan, moment, loses), seed) };
+      return { ...survey, plan: repeatPlanAsSeed(withFaultAt(survey.plan, moment, loses), seed) };
     },
     learn: () => undefined,
   };

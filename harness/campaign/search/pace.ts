@@ -6,9 +6,8 @@ import { clamp, roundToThreeDigits } from '../../plan/faults/draw.ts';
 import type { JudgedSeed } from '../outcome.ts';
 import type { ReactionTimes } from '../report/history/reaction-times.ts';
 import type { SearchSpace } from '../space/space.ts';
+import { usualPace } from '../space/scenarios/draw.ts';
 
-/** Unscaled faults suit elections of half to twice this time, in ms. */
-const USUAL_ELECTION_MS = 1200;
 const FAULT_SCALES = { min: 0.5, max: 8 } as const;
 /** A seed lasts at most this many times the plan's `time`. */
 export const MAX_TIME_SCALE = 4;
@@ -18,6 +17,8 @@ const CYCLES = { short: 2, long: 8 } as const;
 const MIN_SHORT_MS = 3000;
 /** Later seeds are not measured, so that the fit settles. */
 const MAX_SAMPLES = 9;
+/** If the leader has not changed in this many seeds, no node can take over. */
+const FIXED_LEADER_SEEDS = 6;
 
 export interface PaceReport extends ReactionTimes {
   /** The factor on the length of faults and on the time between them. */
@@ -31,9 +32,12 @@ export class Pace {
   readonly #recoveries: number[] = [];
   /** How long a restart interrupts the service if no other node can take over. */
   readonly #outages: number[] = [];
+  #seedsWithOneLeader = 0;
 
-  add({ observed, findings }: JudgedSeed): void {
-    const { election, recovery, restart } = observed?.reactions ?? {};
+  add({ course, findings }: JudgedSeed): void {
+    const { election, recovery, restart } = course?.reactions ?? {};
+    if (course?.leaderChanges !== undefined)
+      this.#seedsWithOneLeader += course.leaderChanges > 0 ? -Infinity : 1;
     if (election !== undefined && this.#elections.length < MAX_SAMPLES) this.#elections.push(election);
     // A system that is stuck is not slow.
     const isStuck = findings.some(({ checker }) => checker === 'recovery' || checker === 'nodes');
@@ -49,12 +53,13 @@ export class Pace {
     const outage = base.system.nodes === 1 ? median(this.#outages) : undefined;
     // Recoveries differ much with the fault, so one says little.
     const recovery = outage ?? (this.#recoveries.length > 1 ? median(this.#recoveries) : undefined);
-    if (faults?.program?.dense === undefined || (election ?? recovery) === undefined) return undefined;
+    if (faults?.dense === undefined || (election ?? recovery) === undefined) return undefined;
+    const usual = usualPace(faults);
     // A cluster serves while one node recovers. A single node needs as long again to serve.
-    const reaction = Math.max(election ?? USUAL_ELECTION_MS, (recovery ?? 0) / 2, 2 * (outage ?? 0));
-    const scale = clamp(powerOfTwo(reaction / USUAL_ELECTION_MS), FAULT_SCALES.min, FAULT_SCALES.max);
+    const reaction = Math.max(election ?? usual, (recovery ?? 0) / 2, 2 * (outage ?? 0));
+    const scale = clamp(powerOfTwo(reaction / usual), FAULT_SCALES.min, FAULT_SCALES.max);
     if (isTimeFree !== true) return { election, recovery, scale };
-    const cycle = (election ?? USUAL_ELECTION_MS) + (recovery ?? election!);
+    const cycle = (election ?? usual) + (recovery ?? election!);
     const stretch = Math.min(powerOfTwo((CYCLES.long * cycle) / base.time), scale, MAX_TIME_SCALE);
     const long = base.time * Math.max(1, stretch);
     const short = roundToThreeDigits(Math.max(long / 3, CYCLES.short * cycle, MIN_SHORT_MS));
@@ -74,11 +79,13 @@ export class Pace {
   #fitOne(space: SearchSpace): SearchSpace {
     const report = this.reportFor(space);
     if (report === undefined) return space;
-    const { scale, times } = report;
+    const { scale, times, election } = report;
+    const pace = scale * usualPace(space.faults!);
+    const hasFixedLeader = this.#seedsWithOneLeader >= FIXED_LEADER_SEEDS;
     // Two seeds in three are long, because logs need time to fill up to a snapshot.
     return {
       ...space,
-      faults: { ...space.faults!, scale },
+      faults: { ...space.faults!, pace, election: election && Math.max(election, pace / 3), hasFixedLeader },
       time: times ? [...times, times.at(-1)!] : space.time,
     };
   }

@@ -5,7 +5,7 @@ import { parseOperation, type Moment } from '../../../nemesis/moments/moment.ts'
 import { randomStream } from '../../../nemesis/random.ts';
 import { formatProblems, type Plan } from '../../plan/index.ts';
 import { resolvePlan } from '../../plan/resolve.ts';
-import { isRestart } from '../space/draw-faults.ts';
+import { isRestart } from '../space/scenarios/scene.ts';
 import { catalogue as loaded } from '../workers/fixtures/plans.ts';
 import { findOperationSequences, type RunObservations } from '../report/observed.ts';
 import { explore } from '../explore.ts';
@@ -184,11 +184,11 @@ describe('at-file-operation', () => {
     expect(searchedPlans('', 30, () => SNAPSHOT).filter(isRepetition)).toHaveLength(3);
   });
 
-  test('a power loss at a common sequence of file operations ends before the last quarter of the run, and one at a rare sequence need not', () => {
+  test('a power loss at a common sequence of file operations ends before the last eighth of the run, and one at a rare sequence need not', () => {
     const added = searchedPlans('', 30, isHit)
       .filter(isRepetition)
       .map(({ nemesis }) => nemesis.at(-1)!);
-    expect(added.map(({ timing }) => timing.until)).toEqual([7500, undefined, undefined]);
+    expect(added.map(({ timing }) => timing.until)).toEqual([8750, undefined, undefined]);
   });
 
   test('explore aims at a file-operation sequence by mutating an earlier plan if the latest has used up its share of seeds', () => {
@@ -514,6 +514,39 @@ test.each(['put', 'enqueue'])(
   },
 );
 
+test('each kind of request is interrupted in each way within a few seeds', () => {
+  const names = ['GET', 'SET lock', 'COMMIT'];
+  const sends = names.flatMap((name) =>
+    (['request', 'replyTo'] as const).map((side) => ({ node: 'n2', side, name, count: 9 })),
+  );
+  const tried = searchedPlans('', 9, () => ({ observed: { sends } }))
+    .flatMap(({ nemesis }) => nemesis)
+    .map(
+      ({ fault, timing }) =>
+        timing.kind === 'moment' && `${fault} ${timing.moment.request ?? `reply ${timing.moment.replyTo}`}`,
+    );
+  expect(tried).toEqual(
+    expect.arrayContaining(
+      names.flatMap((name) => [`crash ${name}`, `pause ${name}`, `partition reply ${name}`]),
+    ),
+  );
+});
+
+test('a configuration that no host can run is never drawn', () => {
+  const text = `${SERVER}explore: { variants: { keys: { few: { workload.keys: 1 }, many: { workload.keys: 9 } } } }`;
+  const resolve: SwarmOptions['resolve'] = (set) => resolvePlan(text, 'p.yaml', { set }, catalogue);
+  const whyUnrunnable = ({ workload }: Plan) => (workload.keys === 9 ? 'it spins' : undefined);
+  const { configure } = buildSwarmSpace((resolve([]) as { plan: Plan }).plan, {
+    catalogue,
+    host: 'lockstep',
+    resolve,
+    whyUnrunnable,
+  });
+  expect(new Set(Array.from({ length: 20 }, (_, seed) => configure!(seed).variants).flat())).toEqual(
+    new Set(['keys=few']),
+  );
+});
+
 describe('step limits', () => {
   const usual: OutcomeOverrides = { virtual: 12_000, observed: { steps: 60_000 } };
 
@@ -574,11 +607,15 @@ test(
   },
 );
 
+const courseWith = (reactions: object) => ({ reactions, restarts: 0, requests: [], fileOperations: [] });
+
 describe('the pace', () => {
   const laterPlans = (election: number, text = ''): Plan[] =>
-    searchedPlans(text, 25, () => ({ observed: { reactions: { election, recovery: election } } })).slice(1);
+    searchedPlans(text, 25, () => ({ course: courseWith({ election, recovery: election }) })).slice(1);
   const timesOf = (plans: readonly Plan[]): number[] =>
-    [...new Set(plans.map(({ time }) => time))].sort((a, b) => a - b);
+    [
+      ...new Set(plans.filter(({ scenarios }) => scenarios![0] !== 'long-outage').map(({ time }) => time)),
+    ].sort((a, b) => a - b);
 
   test('a system that elects slowly gets longer seeds, and every system some short ones', () => {
     expect(timesOf(laterPlans(1000))).toEqual([4000, 10_000]);
@@ -628,7 +665,7 @@ test.each([
 ])('a restart of 5 s spreads the faults of %i node(s) as %j', (nodes, fit) => {
   const space = buildTestSpace();
   const { pace } = new Search(space, new Set());
-  pace.add(outcomeWith({ observed: { reactions: { restart: 5000 } } }));
+  pace.add(outcomeWith({ course: courseWith({ restart: 5000 }) }));
   const report = pace.reportFor({
     ...space,
     base: { ...space.base, system: { ...space.base.system, nodes } },

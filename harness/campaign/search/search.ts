@@ -24,6 +24,7 @@ import { ParentRoles } from './parents.ts';
 import { MutatorWeights } from './shares.ts';
 import { StepLimits } from './step-limits.ts';
 import { wasteReasonsOf, WasteTracker } from './waste.ts';
+import { isLeftOut } from '../ablation.ts';
 
 /** While many seeds are wasted, a seed is chosen from this many proposals. */
 const PROPOSALS_PER_SEED = 5;
@@ -92,15 +93,20 @@ export class Search implements Strategy {
   candidateFor(seed: number): Candidate {
     const random = randomStream(seed, 'explore', 'steer');
     const { hasRoom } = this.#lineages;
-    const space = this.pace.fit(this.#space);
+    const space = isLeftOut('pace') ? this.#space : this.pace.fit(this.#space);
     const request = { space, corpus: this.corpus, hasRoom, seed, source: seed, random };
     const first = this.#firstProposal(request);
-    const isSteered = this.#wasteTracker.isWasteCommon && !chance(UNSTEERED_PERCENT, random);
+    const isSteered =
+      this.#wasteTracker.isWasteCommon && !isLeftOut('waste') && !chance(UNSTEERED_PERCENT, random);
     const chosen = isSteered ? this.#avoidWastefulProposal(first, request) : first;
     chosen.onChosen?.();
+    const named =
+      chosen.mutator.name === 'fresh'
+        ? chosen.candidate
+        : withScenario(chosen.candidate, chosen.mutator.name);
     // After the first finding, a seed that stopped at a violation would mostly stop at the same one.
     const candidate = this.#stepLimits.apply(
-      this.#signatures.size > 0 ? goingPastFindings(chosen.candidate, this.#space) : chosen.candidate,
+      this.#signatures.size > 0 ? goingPastFindings(named, this.#space) : named,
     );
     this.#lineages.add(candidate, chosen.parent);
     this.#proposals.set(candidate, chosen);
@@ -129,7 +135,7 @@ export class Search implements Strategy {
     const isFirst = ++this.#learnedCount === 1;
     const gain = isFirst ? 0 : Math.log2(1 + novelty) + FINDING_GAIN * unseen.length;
     const cost = estimateCpuCost(outcome);
-    if (!isFirst) this.#mutatorWeights.add(mutator, gain, cost);
+    if (!isFirst && !isLeftOut('shares')) this.#mutatorWeights.add(mutator, gain, cost);
     this.#addResult(mutator, gain, cost, unseen.length);
     onOutcome?.(outcome);
 
@@ -181,4 +187,9 @@ export class Search implements Strategy {
       findings: (before.findings ?? 0) + findings,
     });
   }
+}
+
+function withScenario(candidate: Candidate, name: string): Candidate {
+  const { plan } = candidate;
+  return { ...candidate, plan: { ...plan, scenarios: [...new Set([...(plan.scenarios ?? []), name])] } };
 }

@@ -9,7 +9,7 @@
 import { signatureOf } from '../../judge/findings/finding.ts';
 import { isRange } from '../../plan/faults/draw.ts';
 import type { JudgedSeed } from '../outcome.ts';
-import { isRestart } from '../space/draw-faults.ts';
+import { isRestart } from '../space/scenarios/scene.ts';
 import type { Candidate } from '../strategy.ts';
 import { reachedStepLimit } from './step-limits.ts';
 

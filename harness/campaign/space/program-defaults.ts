@@ -4,7 +4,7 @@ import { roundToThreeDigits } from '../../plan/faults/draw.ts';
 import type { FaultSpace } from '../../plan/faults/drawing.ts';
 import { faultDefinitions } from '../../plan/faults/index.ts';
 import type { HostEntry, SystemEntry } from '../../plan/fields/catalogue.ts';
-import { findHost, runsPrograms } from '../../hosts/registry.ts';
+import { findHost, isSimulator, runsPrograms } from '../../hosts/registry.ts';
 import { canHoldThreads } from '../../plan/schema/holds-field.ts';
 import type { Exploration, Plan } from '../../plan/index.ts';
 
@@ -48,8 +48,11 @@ function alternativeOptions(plan: Plan, { options }: SystemEntry): NonNullable<E
   );
 }
 
-/** Returns how the faults of a program are generated. `plan` is the plan without the defaults. */
-export function programFaults(plan: Plan, system: SystemEntry): NonNullable<FaultSpace['program']> {
+/** Returns what the scenarios may do besides faults of the families. `plan` is the plan without the defaults. */
+export function scenarioSpace(
+  plan: Plan,
+  system: SystemEntry,
+): Pick<FaultSpace, 'hasRoles' | 'program' | 'dense'> {
   const { explore = {}, nemesis, host } = plan;
   const namesNoFaults = explore.faults === undefined && nemesis.length === 0;
   const { actions = {}, membership } = plan.system.described ?? plan.system.extension ?? {};
@@ -61,22 +64,27 @@ export function programFaults(plan: Plan, system: SystemEntry): NonNullable<Faul
     hasDatagrams: runsPrograms(host),
     stopsThreads: canHoldThreads(host),
     hasStartup: runsPrograms(host) && plan.startup === undefined && plan.fromCopy !== true,
-    hasBursts: explore.rate === undefined && (plan.workload.operations ?? plan.workload.burst) === undefined,
+    hasRegisters: ['kv', 'register'].includes(plan.workload.name),
+    // A simulation keeps the plan's rate, which is usually high already.
+    hasBursts:
+      system.isProgram === true &&
+      explore.rate === undefined &&
+      (plan.workload.operations ?? plan.workload.burst) === undefined,
   };
   return {
     hasRoles: system.roles?.length !== 0,
-    isMild: namesNoFaults,
+    ...(system.isProgram === true && { program: { isMild: namesNoFaults } }),
     ...(usesDenseFaults(plan) && { dense }),
   };
 }
 
 /** A system that is already running may need long for each fault, and a goal of availability assumes few faults. */
 function usesDenseFaults({ explore, host, require }: Plan): boolean {
-  return explore?.dense ?? (runsPrograms(host) && require.availability === undefined);
+  return explore?.dense ?? ((runsPrograms(host) || isSimulator(host)) && require.availability === undefined);
 }
 
 /** Returns whether the plan's checks rely on the clocks of the nodes or on the timeout of its clients. */
-function dependsOnTime({ checks, durableAfter, workload }: Plan): boolean {
+export function dependsOnTime({ checks, durableAfter, workload }: Plan): boolean {
   return checks.includes('lease') || durableAfter !== undefined || 'acquire' in workload.ops;
 }
 

@@ -21,6 +21,8 @@ const CHANGEABLE_FIELDS = [
   'seeds',
   'branches',
   'traceFiles',
+  'traceSends',
+  'scenarios',
   'traceStatus',
   'calm',
   'calmPeriods',

@@ -22,14 +22,16 @@ import {
 import { clamp, isRange, roundToThreeDigits } from '../../plan/faults/draw.ts';
 import type { FaultSpace } from '../../plan/faults/drawing.ts';
 import { faultDefinitions } from '../../plan/faults/index.ts';
-import { fitsRun } from './draw-faults.ts';
-import { programDefaults, programFaults } from './program-defaults.ts';
+import { fitsRun } from './scenarios/scene.ts';
+import { dependsOnTime, programDefaults, scenarioSpace } from './program-defaults.ts';
 import { revalidate } from '../../plan/revalidate.ts';
 
 export interface SearchSpace {
   readonly base: Plan;
   /** Whether the nodes are an external program. */
   readonly isProgram: boolean;
+  /** The fields of `explore` that no scenario may override. */
+  readonly chosenFields: readonly string[];
   readonly nodes: Choice<number>;
   readonly clients: Choice<number>;
   readonly rate: Choice<number>;
@@ -104,10 +106,7 @@ export function buildSpace(givenPlan: Plan, catalogue: Catalogue, host: Plan['ho
   const { workload } = plan;
   const time = explore.time ?? [plan.time];
   const families = faultSpaceOf(plan, system, hostEntry);
-  const faults =
-    families && isProgram
-      ? { ...families, program: programFaults({ ...givenPlan, host }, system) }
-      : families;
+  const faults = families && { ...families, ...scenarioSpace({ ...givenPlan, host }, system) };
   const { min, max } = system.nodes;
   const sizes = [...new Set([...CLUSTER_SIZES.map((n) => clamp(n, min, max)), plan.system.nodes])].sort(
     (a, b) => a - b,
@@ -116,6 +115,7 @@ export function buildSpace(givenPlan: Plan, catalogue: Catalogue, host: Plan['ho
   return {
     base,
     isProgram,
+    chosenFields: [...Object.keys(givenPlan.explore ?? {}), ...(dependsOnTime(plan) ? ['opTimeout'] : [])],
     nodes: explore.nodes ?? (faults ? sizes : filterClusterSizes(base, sizes)),
     clients: explore.clients ?? { min: Math.min(2, workload.clients), max: 2 * workload.clients },
     rate:
@@ -157,7 +157,11 @@ function widenSpan({ min, max }: Span): Span {
 }
 
 /** Returns the faults to generate from. A plan with its own faults keeps them unless `explore.faults` is set. */
-function faultSpaceOf(plan: Plan, system: SystemEntry, host: HostEntry): FaultSpace | undefined {
+function faultSpaceOf(
+  plan: Plan,
+  system: SystemEntry,
+  host: HostEntry,
+): Pick<FaultSpace, 'families' | 'modes' | 'triggers'> | undefined {
   const requestedFaults = plan.explore?.faults;
   if (
     requestedFaults === undefined

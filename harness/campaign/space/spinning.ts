@@ -2,24 +2,24 @@
 import { realpathSync } from 'node:fs';
 import { basename } from 'node:path';
 import { isProgram } from '../../../systems/program.ts';
-import { resolveRelease, type Release } from '../../hosts/programs/nodes/release.ts';
+import { resolveRelease } from '../../hosts/programs/nodes/release.ts';
 import type { Plan } from '../../plan/index.ts';
 import { loadPlanSystem } from '../../plan/system/system-of.ts';
 
-/** Returns a function that gives the reason if the program of a plan is known to spin. It asks each release only once. */
-export function createBusyLoopPredictor(): (plan: Plan) => Promise<string | undefined> {
-  const releases = new Map<string, Promise<Release | undefined>>();
-  return async ({ system: settings }) => {
-    // The run itself reports a system or a release that cannot be loaded.
-    const system = await loadPlanSystem(settings).catch(() => undefined);
-    if (system === undefined || !isProgram(system) || system.program.whySpins === undefined) return undefined;
-    const { name, bin, program, options } = settings;
-    const key = JSON.stringify([name, bin, program]);
-    const release = (): Promise<Release | undefined> =>
-      resolveRelease(system.program.needs, { bin, program }).catch(() => undefined);
-    if (!releases.has(key)) releases.set(key, release());
-    const { version, programs: [first] = [] } = (await releases.get(key)) ?? {};
-    // Valkey also installs a link named `redis-server`.
-    return system.program.whySpins(options, version, first && basename(realpathSync(first.path)));
-  };
+/** Returns the reason if the program of a plan is known to spin. */
+export type BusyLoopPredictor = (plan: Plan) => string | undefined;
+
+/** The predictor knows only the release of `plan`. */
+export async function createBusyLoopPredictor({ system: settings }: Plan): Promise<BusyLoopPredictor> {
+  // The run itself reports a system or a release that cannot be loaded.
+  const system = await loadPlanSystem(settings).catch(() => undefined);
+  if (system === undefined || !isProgram(system) || system.program.whySpins === undefined) return () => undefined;
+  const { bin, program } = settings;
+  const { version, programs: [first] = [] } = (await resolveRelease(system.program.needs, { bin, program }).catch(() => undefined)) ?? {};
+  // Valkey also installs a link named `redis-server`.
+  const executable = first && basename(realpathSync(first.path));
+  return (other) =>
+    releaseKey(other.system) === releaseKey(settings) ? system.program.whySpins!(other.system.options, version, executable) : undefined;
 }
+
+export const releaseKey = ({ name, bin, program }: Plan['system']): string => JSON.stringify([name, bin, program]);

@@ -11,6 +11,7 @@ export function loadSwarmSpace(
   catalogue: Catalogue,
   { set = [], ...overrides }: Overrides,
   pinnedChoices: SwarmOptions['pinnedChoices'] = {},
+  whyUnrunnable?: SwarmOptions['whyUnrunnable'],
 ): SearchSpace | { readonly problem: string } {
   const { host, seed } = plan;
   const fixedPaths = set.map((setting) => setting.split('=', 1)[0]!.trim());
@@ -19,6 +20,7 @@ export function loadSwarmSpace(
       catalogue,
       host,
       pinnedChoices,
+      whyUnrunnable,
       skipsInvalidChoices:
         isBuiltInSwarm(file) && lackedFaults(neededFaults(plan), catalogue.hosts[host]).length > 0,
       resolve: (settings) =>

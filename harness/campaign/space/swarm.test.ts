@@ -8,7 +8,7 @@ import { catalogue } from '../workers/fixtures/plans.ts';
 import type { JudgedSeed, SeedOutcome } from '../outcome.ts';
 import type { SearchSpace } from './space.ts';
 import { freshCandidate } from '../strategy.ts';
-import { isRestart } from './draw-faults.ts';
+import { isRestart } from './scenarios/scene.ts';
 import { buildSwarmSpace, type SwarmOptions } from './swarm.ts';
 
 const SERVER_PLAN = `

@@ -18,6 +18,8 @@ export interface SwarmOptions {
   readonly pinnedChoices?: PinnedChoices;
   /** Set for a built-in swarm whose host lacks some of its faults. */
   readonly skipsInvalidChoices?: boolean;
+  /** Returns why no host of this machine can run a configuration. Such a one is not drawn. */
+  readonly whyUnrunnable?: ((plan: Plan) => string | undefined) | undefined;
   /** The paths that the user set. Choices that would change them are left out. */
   readonly fixedPaths?: readonly string[];
   /** Whether the command line sets the length of a run. */
@@ -147,6 +149,8 @@ class Swarm {
     settings.push(...this.#subsetSettings(plan, isFull ? undefined : random));
     const resolved = this.#resolveSettings(settings);
     if ('problems' in resolved) return invalid(firstProblem(resolved));
+    const unrunnable = isFull ? undefined : this.#options.whyUnrunnable?.(resolved.plan);
+    if (unrunnable !== undefined) return invalid(unrunnable);
     const { expectedFindings, ...chosenPlan } = resolved.plan;
     const { nemesis, expect } = chosenPlan;
     const isDocumented = expect === 'invalid' && this.#plan.expect === 'valid';

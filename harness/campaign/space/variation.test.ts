@@ -194,7 +194,7 @@ describe('the required number of operations', () => {
     const space = buildSpace(planFrom(text), catalogue);
     return planForVariation(space, { ...drawVariation(space, 1), rate, time }, 1).require.okOps;
   };
-  const text = `${SMALL_PLAN}require: { okOps: 400 }\n`; // the plan invokes 2000 operations
+  const text = `${SMALL_PLAN}require: { okOps: 400 }\nexplore: { dense: false }\n`; // the plan invokes 2000 operations
 
   test("explore scales the required number of successful operations with the load, up to the plan's own value", () => {
     expect(okOps(text, 200, 10_000)).toBe(400);

@@ -10,17 +10,12 @@ import type { SimSettings } from '../../hosts/javascript/sim/settings.ts';
 import { canHoldThreads } from '../../plan/schema/holds-field.ts';
 import type { Choice, Plan } from '../../plan/index.ts';
 import { drawChoice, clamp, isRange, logUniform, pick, roundToThreeDigits } from '../../plan/faults/draw.ts';
-import type { RunDimensions } from '../../plan/faults/drawing.ts';
-import type { Burst } from '../../plan/plan.ts';
-import type { StartupFaults } from '../../plan/schema/startup-field.ts';
-import { drawBurst } from './dense/burst.ts';
-import { drawCalmShares, drawCalmPeriods, endBeforeCalmPeriod, outsideLongFaults } from './dense/calm.ts';
-import { drawDenseFaults } from './dense/dense-faults.ts';
-import { drawStartup } from './dense/startup-faults.ts';
-import { drawCatchUpFaults, drawFaults, drawLane, fitsRun } from './draw-faults.ts';
+import { drawCalmPeriods, endBeforeCalmPeriod, outsideLongFaults } from './calm.ts';
+import { drawScenarios } from './scenarios/draw.ts';
+import { fitsRun, type Draft, type Scenario } from './scenarios/scene.ts';
 import type { SearchSpace } from './space.ts';
 
-export interface Variation {
+export interface Variation extends Pick<Draft, 'burst' | 'startup' | 'calmShares'> {
   readonly nodes: number;
   readonly clients: number;
   readonly rate: number;
@@ -31,14 +26,22 @@ export interface Variation {
   readonly ops: { readonly [f: string]: number };
   readonly sim: SimSettings;
   readonly nemesis: readonly NemesisEntry[];
-  /** Only variations with dense faults have these parts. */
-  readonly burst?: Burst | undefined;
-  readonly startup?: StartupFaults | undefined;
-  /** When calm periods begin during the run, as shares of `time`. */
-  readonly calmShares?: readonly number[] | undefined;
+  /** Absent if the plan has its own faults, and in what earlier releases saved. */
+  readonly scenarios?: readonly string[];
 }
-type VariationPart = keyof Variation;
 
+const MUTATED_PARTS = [
+  'nodes',
+  'clients',
+  'rate',
+  'keys',
+  'opTimeout',
+  'time',
+  'options',
+  'ops',
+  'sim',
+  'nemesis',
+] as const;
 /** Mutations add no nemesis entry to a plan that has this many. */
 export const MAX_MUTATED_NEMESIS_ENTRIES = 10;
 /** The share of the operations that is expected to succeed under dense faults. */
@@ -46,33 +49,44 @@ const DENSE_FAULTS_SUCCESS_FRACTION = 0.25;
 /** Functions that give an empty key a value. */
 const WRITE_FUNCTIONS = ['put', 'write', 'append', 'batch', 'add', 'enqueue', 'send'];
 
-/** Returns the variation that `seed` alone determines. */
-export function drawVariation(space: SearchSpace, seed: number): Variation {
-  const nodes = drawInteger(space.nodes, seed, 'nodes');
-  const time = drawTime(space, seed, nodes);
-  const opTimeout = drawNumber(space.opTimeout, seed, 'opTimeout');
-  const { faults } = space;
-  const scene = { nodes, time, opTimeout };
-  const nemesis = drawNemesis(space, seed, scene);
-  // A shortened seed has time for only two elections, which a calm period would use up.
-  const isShortened = space.isTimeFree === true && time < maxOfChoice(space.time);
-  const calmShares = isShortened ? [] : drawCalmShares(seed, time);
-  return {
-    nodes,
+/** Returns the variation that `seed` alone determines. `aim` replaces the scenarios that it would draw. */
+export function drawVariation(space: SearchSpace, seed: number, aim?: Scenario): Variation {
+  const { base, faults, chosenFields } = space;
+  const variation = {
+    nodes: drawInteger(space.nodes, seed, 'nodes'),
     clients: drawInteger(space.clients, seed, 'clients'),
     rate: drawNumber(space.rate, seed, 'rate'),
     keys: drawInteger(space.keys, seed, 'keys'),
-    opTimeout,
-    time,
+    opTimeout: drawNumber(space.opTimeout, seed, 'opTimeout'),
+    time: drawInteger(space.time, seed, 'time'),
     options: drawSystemOptions(space, seed),
     ops: ensureWriteOperations(space, drawOps(space, seed)),
     sim: drawSim(space, seed),
-    nemesis,
-    ...(faults?.program?.dense && {
-      burst: faults.program.dense.hasBursts ? drawBurst(seed, time) : undefined,
-      startup: drawStartup(seed, faults, scene),
-      calmShares: outsideLongFaults({ ...scene, nemesis, calmShares }),
-    }),
+    nemesis: base.nemesis,
+  };
+  if (faults === undefined) return variation;
+  const lanes = drawInteger(space.lanes, seed, 'lanes');
+  const fullTime = space.isTimeFree === true ? maxOfChoice(space.time) : undefined;
+  const {
+    nemesis = [],
+    calmShares = [],
+    ...drawn
+  } = drawScenarios(seed, faults, { ...variation, lanes, fullTime }, aim);
+  const setting = (name: 'clients' | 'rate' | 'keys' | 'opTimeout'): number =>
+    chosenFields.includes(name) || drawn[name] === undefined
+      ? variation[name]
+      : roundToThreeDigits(drawn[name]);
+  // In a simulation, `explore.lanes` limits all entries. For a program, it counts only the periodic ones.
+  const limit = !space.isProgram && chosenFields.includes('lanes') ? lanes : undefined;
+  return {
+    ...variation,
+    ...drawn,
+    clients: Math.max(variation.clients, setting('clients')),
+    rate: setting('rate'),
+    keys: setting('keys'),
+    opTimeout: setting('opTimeout'),
+    nemesis: nemesis.slice(0, limit),
+    calmShares: outsideLongFaults({ ...variation, ...drawn, nemesis, calmShares }),
   };
 }
 
@@ -82,7 +96,7 @@ export function mutate(space: SearchSpace, parent: Variation, seed: number): Var
   const fresh = drawVariation(space, seed);
   let child = parent;
   for (let changes = 1 + random.int(3); changes > 0; changes--) {
-    const part = pick(Object.keys(parent) as VariationPart[], random); // the cast is safe: a variation has no other keys
+    const part = pick(MUTATED_PARTS, random);
     // Replace only some options and faults, so that the child still resembles the parent.
     if (part === 'options')
       child = { ...child, options: mutateSystemOptions(child.options, fresh.options, random.int) };
@@ -93,7 +107,11 @@ export function mutate(space: SearchSpace, parent: Variation, seed: number): Var
   if (child.nodes !== parent.nodes && 'startup' in child) child = { ...child, startup: undefined };
   // The faults of a program were drawn to fill the parent's time.
   if (space.isTimeFree === true) child = { ...child, time: parent.time };
-  child = { ...child, nemesis: refitNemesis(space, child, seed).slice(-MAX_MUTATED_NEMESIS_ENTRIES) };
+  if (space.faults !== undefined)
+    child = {
+      ...child,
+      nemesis: child.nemesis.filter((entry) => fitsRun(entry, child)).slice(-MAX_MUTATED_NEMESIS_ENTRIES),
+    };
   const { calmShares } = child;
   return calmShares === undefined
     ? child
@@ -106,8 +124,20 @@ export function planForVariation(
   variation: Variation,
   seed: number,
 ): Plan {
-  const { nodes, options, ops, sim, nemesis, time, burst, startup, calmShares = [], ...workload } = variation;
-  const isDense = faults?.program?.dense !== undefined;
+  const {
+    nodes,
+    options,
+    ops,
+    sim,
+    nemesis,
+    time,
+    burst,
+    startup,
+    calmShares = [],
+    scenarios = [],
+    ...workload
+  } = variation;
+  const isDense = faults?.dense !== undefined;
   // Only in virtual time is a lack of progress a finding.
   const checksProgress = isDense && nodes > 1 && canHoldThreads(base.host);
   const { precedingFaults = [], ...calm } = checksProgress
@@ -123,11 +153,10 @@ export function planForVariation(
   const extra = extraFaults.filter((entry) => fitsRun(entry, variation));
   // Do not require every generated fault to occur: one may wait for a mark that is never reached, or find its target
   // already down.
-  const mayMiss =
-    extra.length > 0 ||
-    (faults !== undefined && (isProgram || nemesis.some(({ timing }) => timing.kind === 'mark')));
+  const mayMiss = extra.length > 0 || faults !== undefined;
   return {
     ...base,
+    ...(scenarios.length > 0 && { scenarios }),
     system: { ...base.system, nodes, options: { ...base.system.options, ...options } },
     sim: isProgram ? base.sim : sim,
     workload: { ...base.workload, ...workload, ops, ...(burst && { burst }) },
@@ -143,16 +172,6 @@ export function planForVariation(
     seed,
     require: { ...base.require, okOps, ...(mayMiss && { faults: 'some' as const }) },
   };
-}
-
-/** A seed in which a node must fall far behind is not shortened, because the others need time to get ahead. */
-function drawTime({ time, isTimeFree, faults, lanes }: SearchSpace, seed: number, nodes: number): number {
-  const longest = maxOfChoice(time);
-  const needsLongest =
-    isTimeFree === true &&
-    faults !== undefined &&
-    drawCatchUpFaults(seed, drawInteger(lanes, seed, 'lanes'), faults, { nodes, time: longest }).length > 0;
-  return needsLongest ? longest : drawInteger(time, seed, 'time');
 }
 
 function drawSystemOptions({ options, counts }: SearchSpace, seed: number): OptionValues {
@@ -178,14 +197,10 @@ function drawOps({ ops }: SearchSpace, seed: number): Variation['ops'] {
 
 /**
  * A compare-and-set expects a written value, so without a function that writes it could never succeed. Any other mix
- * without one only reads and deletes empty keys, which wastes seconds of a program's campaign.
+ * without one only reads and deletes empty keys.
  */
-function ensureWriteOperations(
-  { ops, isProgram }: SearchSpace,
-  drawnWeights: Variation['ops'],
-): Variation['ops'] {
-  if (!(isProgram || 'cas' in drawnWeights) || WRITE_FUNCTIONS.some((f) => f in drawnWeights))
-    return drawnWeights;
+function ensureWriteOperations({ ops }: SearchSpace, drawnWeights: Variation['ops']): Variation['ops'] {
+  if (WRITE_FUNCTIONS.some((f) => f in drawnWeights)) return drawnWeights;
   const write = WRITE_FUNCTIONS.find((f) => ops[f] !== undefined && maxOfChoice(ops[f]) > 0);
   return write === undefined ? drawnWeights : { ...drawnWeights, [write]: maxOfChoice(ops[write]!) };
 }
@@ -207,28 +222,6 @@ function drawSim({ sim }: SearchSpace, seed: number): SimSettings {
     reorder: share(sim.reorder, 'reorder'),
     fsync: span(sim.fsync, 'fsync'),
   };
-}
-
-function drawNemesis(space: SearchSpace, seed: number, dimensions: RunDimensions): readonly NemesisEntry[] {
-  const { base, faults, lanes } = space;
-  if (faults === undefined) return base.nemesis;
-  const draw = faults.program?.dense === undefined ? drawFaults : drawDenseFaults;
-  return draw(seed, drawInteger(lanes, seed, 'lanes'), faults, dimensions);
-}
-
-/** Replaces the entries that no longer fit the variation. */
-function refitNemesis(
-  space: SearchSpace,
-  { nemesis, nodes, time }: Variation,
-  seed: number,
-): readonly NemesisEntry[] {
-  const { faults } = space;
-  if (faults === undefined) return nemesis;
-  return nemesis.flatMap((entry, lane) =>
-    fitsRun(entry, { nodes, time })
-      ? entry
-      : drawLane(faults.families, faults, { nodes, time }, randomStream(seed, 'explore', 'refit', lane)),
-  );
 }
 
 function mutateSystemOptions(

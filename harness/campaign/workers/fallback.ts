@@ -4,7 +4,7 @@ import { isFileMoment, isThreadMoment } from '../../../nemesis/moments/moment.ts
 import { hosts } from '../../hosts/registry.ts';
 import type { Plan } from '../../plan/index.ts';
 import type { SeedOutcome } from '../outcome.ts';
-import { createBusyLoopPredictor } from '../space/spinning.ts';
+import { createBusyLoopPredictor, releaseKey, type BusyLoopPredictor } from '../space/spinning.ts';
 
 type RunSeed = (plan: Plan, signal: AbortSignal) => Promise<SeedOutcome>;
 
@@ -20,9 +20,11 @@ export function withFallback(
   let hasWorked = false;
   let failures = 0;
   let fallbackReason = '';
-  const whySpins = createBusyLoopPredictor();
+  const predictors = new Map<string, Promise<BusyLoopPredictor>>();
   return async (plan, signal) => {
-    const predicted = await whySpins(plan);
+    const key = releaseKey(plan.system);
+    if (!predictors.has(key)) predictors.set(key, createBusyLoopPredictor(plan));
+    const predicted = (await predictors.get(key)!)(plan);
     let unfinished: SeedOutcome | undefined;
     if (predicted === undefined && (hasWorked || failures < MAX_INITIAL_FALLBACKS)) {
       const outcome = await run(plan, signal);

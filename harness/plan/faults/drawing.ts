@@ -26,16 +26,19 @@ export interface FaultSpace {
   readonly modes: readonly CutMode[];
   /** Marks that a fault may wait for. */
   readonly triggers: readonly string[];
-  /** The factor on the length of dense faults and on the time between them. Defaults to 1. */
-  readonly scale?: number;
+  /** False if no fault can find the leader. */
+  readonly hasRoles: boolean;
+  /** Set once a campaign has seen that no node takes over from the leader. */
+  readonly hasFixedLeader?: boolean;
+  /** The measured time in which the system reacts to a fault, and in which it elects a leader, in ms. */
+  readonly pace?: number | undefined;
+  readonly election?: number | undefined;
+  /** Present unless each seed is to have only periodic faults. */
+  readonly dense?: DenseSpace;
   /** Present for an external program. */
   readonly program?: {
-    /** False if no fault can find the leader. */
-    readonly hasRoles: boolean;
     /** Whether the plan has not asked for its faults. Disks are then only slow, and clocks jump only a little. */
     readonly isMild?: boolean;
-    /** Present unless each seed is to have only a few faults. */
-    readonly dense?: DenseSpace;
   };
 }
 
@@ -52,6 +55,8 @@ interface DenseSpace {
   /** Whether the plan says how to remove and add a member. */
   readonly hasMembership?: boolean;
   readonly hasBursts: boolean;
+  /** Whether a write replaces the value of its key, and with it any trace of earlier damage. */
+  readonly hasRegisters: boolean;
 }
 
 export interface FaultDrawContext {

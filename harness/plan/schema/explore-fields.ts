@@ -118,7 +118,7 @@ export const exploreSchema = strictObjectSchema({
     .boolean({ error: 'true or false' })
     .optional()
     .describe(
-      "Whether a program's seeds range up to several faults a second, with slow links, bursts, other timeouts and faults at moments. With `false`, a seed has a few faults. Defaults to true.",
+      'Whether seeds draw from all scenarios, with up to several faults a second. With `false`, a seed has only the faults of its lanes. Defaults to true.',
     ),
   realTime: z
     .boolean({ error: 'true or false' })

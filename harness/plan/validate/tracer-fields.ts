@@ -4,7 +4,7 @@ import { resolveExecutionMode } from '../../hosts/execution.ts';
 import { hosts, HOST_NAMES } from '../../hosts/registry.ts';
 import { threadHoldingHost } from '../schema/holds-field.ts';
 
-const SUBJECTS = { cpus: 'the number of processors', date: 'the date' };
+const SUBJECTS = { cpus: 'the number of processors', date: 'the date', traceSends: 'a trace of sends' };
 
 /** `given` is the unvalidated host of the raw plan `data`. */
 export function checkTracerFields(data: unknown, given: unknown): Diagnostic[] {

@@ -8,7 +8,7 @@ import type { Random } from '../../../../nemesis/random.ts';
 import { pick } from '../../../plan/faults/draw.ts';
 import { formatRoundedDuration } from '../../../plan/faults/drawing.ts';
 import { nemesisEntry } from '../../../plan/index.ts';
-import { endBeforeCalmPeriod } from '../../space/dense/calm.ts';
+import { endBeforeCalmPeriod } from '../../space/calm.ts';
 import { rarestOperationCount, type RunObservations } from '../../report/observed.ts';
 import type { JudgedSeed } from '../../outcome.ts';
 import type { Candidate } from '../../strategy.ts';

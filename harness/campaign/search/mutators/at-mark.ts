@@ -4,12 +4,14 @@
  * of one that has passed.
  */
 import { chance, pick, pickWeighted } from '../../../plan/faults/draw.ts';
-import { drawLane, isRestart } from '../../space/draw-faults.ts';
+import { fitsRun, isRestart } from '../../space/scenarios/scene.ts';
 import type { JudgedSeed } from '../../outcome.ts';
 import { validCandidate, type Candidate } from '../../strategy.ts';
 import { drawVariation, MAX_MUTATED_NEMESIS_ENTRIES, mutate } from '../../space/variation.ts';
 import type { ParentSeed } from '../corpus.ts';
 import { withTracing, type Mutator, type Proposal, type ProposalRequest } from './mutator.ts';
+import { atMark } from '../../space/scenarios/moments.ts';
+import { sceneOf } from '../../space/scenarios/draw.ts';
 
 interface MarkTarget {
   readonly mark: string;
@@ -39,7 +41,9 @@ export class MarkTriggerMutator implements Mutator {
       const draw = salted === seed ? source : salted;
       const child = isCommon ? drawVariation(space, draw) : mutate(space, variation, draw);
       const others = child.nemesis.filter(({ timing }) => timing.kind !== 'mark' || timing.mark !== mark);
-      const lane = drawLane(families, faults, child, random, mark);
+      const lane = [atMark(pick(families, random), mark, sceneOf(faults, child, random))].filter((one) =>
+        fitsRun(one, child),
+      );
       return { ...child, nemesis: [...others.slice(0, MAX_MUTATED_NEMESIS_ENTRIES - 1), ...lane] };
     });
     const printed = this.#printedMarks.get(mark);

@@ -2,17 +2,10 @@
  * Takes the leader away for most of a run, if the first seeds have shown no undisturbed election. Their faults may all
  * have been shorter than the system's timeout, which `Pace` would then never learn.
  */
-import { formatRoundedDuration } from '../../../plan/faults/drawing.ts';
-import { nemesisEntry } from '../../../plan/index.ts';
 import type { JudgedSeed } from '../../outcome.ts';
-import { drawVariation, planForVariation } from '../../space/variation.ts';
-import { withTracing, type Mutator, type Proposal, type ProposalRequest } from './mutator.ts';
+import { allowed, entry, once, takeAway, type Draft, type Scene } from '../../space/scenarios/scene.ts';
+import { aimedCandidate, type Mutator, type Proposal, type ProposalRequest } from './mutator.ts';
 
-const LEADER_FAULTS = [
-  { fault: 'pause', target: 'leader' },
-  { fault: 'partition', shape: 'isolate-leader' },
-  { fault: 'crash', target: 'leader' },
-] as const;
 /** Ordinary seeds come first, because they often show an election, or a shallow bug. */
 const MIN_SEEDS = 3;
 /** The length of each attempt, as a multiple of the plan's. */
@@ -31,29 +24,18 @@ export class FailoverMutator implements Mutator {
     return this.#seedCount >= MIN_SEEDS && !this.#isDone && !this.#isRunning;
   }
 
-  propose({ space: root, seed, source }: ProposalRequest): Proposal | undefined {
+  propose(request: ProposalRequest): Proposal | undefined {
+    const { base, isTimeFree } = request.space;
     const scale = TIME_SCALES[this.#attemptCount];
-    if (!this.isUrgent() || scale === undefined) return undefined;
-    const space = root.configure?.(source) ?? root;
-    const { faults, base, isTimeFree } = space;
-    const fields = LEADER_FAULTS.find(({ fault }) => faults?.families.includes(fault));
-    if (!fields || !faults?.program?.dense || (scale > 1 && isTimeFree !== true)) return undefined;
-    const drawn = drawVariation(space, source);
-    const time = isTimeFree === true ? scale * base.time : drawn.time;
-    const share = (part: number): string => formatRoundedDuration(part * time);
-    const nemesis = [nemesisEntry({ ...fields, after: share(0.15), for: share(0.6), every: share(2) })];
-    const variation = {
-      ...drawn,
-      time,
-      nemesis,
-      burst: undefined,
-      startup: undefined,
-      calmShares: undefined,
-    };
-    const plan = planForVariation(space, variation, seed);
-    if (drawn.nemesis.length === 0 || space.whyInvalid?.(plan) !== undefined) return undefined;
+    if (!this.isUrgent() || scale === undefined || (scale > 1 && isTimeFree !== true)) return undefined;
+    const candidate = aimedCandidate(request, {
+      name: this.name,
+      time: () => scale * base.time,
+      draw: failover,
+    });
+    if (candidate === undefined) return undefined;
     return {
-      candidate: withTracing({ space, variation, plan }),
+      candidate,
       onChosen: () => {
         this.#attemptCount++;
         this.#isRunning = true;
@@ -66,8 +48,14 @@ export class FailoverMutator implements Mutator {
     };
   }
 
-  learn({ observed }: JudgedSeed): void {
+  learn({ observed, course }: JudgedSeed): void {
     if (observed?.situations?.['new leader'] !== undefined) this.#seedCount++;
-    this.#isDone ||= observed?.reactions?.election !== undefined;
+    this.#isDone ||= course?.reactions.election !== undefined;
   }
+}
+
+function failover(scene: Scene): Draft {
+  const timing = once(scene, 0.15 * scene.time, 0.6 * scene.time);
+  const faults = allowed(scene, 'pause', 'partition', 'crash').slice(0, 1);
+  return { nemesis: faults.map((fault) => entry({ ...takeAway(fault, 'leader', scene), ...timing })) };
 }

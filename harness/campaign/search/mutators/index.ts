@@ -6,6 +6,8 @@ import { FailoverMutator } from './failover.ts';
 import { FreshMutator } from './fresh.ts';
 import type { Mutator } from './mutator.ts';
 import { variationMutator } from './vary.ts';
+import { isLeftOut } from '../../ablation.ts';
+import { SendMutator } from './at-send.ts';
 
 /** Returns the mutators of one search. Those whose feedback a system lacks never make a proposal. */
 export function mutatorsFor(space: SearchSpace): readonly Mutator[] {
@@ -14,9 +16,7 @@ export function mutatorsFor(space: SearchSpace): readonly Mutator[] {
     new MarkTriggerMutator(),
     new FileOperationMutator(),
     new UnsyncedFileMutator(),
-    ...(space.isProgram ? [new FailoverMutator()] : []),
+    ...(space.isProgram ? [new FailoverMutator(), new SendMutator(space)] : []),
   ];
-  // The ablation in `bench/track-record/` measures what each one gains.
-  const omitted = process.env['FAULTLINE_WITHOUT_MUTATOR'];
-  return [new FreshMutator(space), ...optional.filter(({ name }) => name !== omitted)];
+  return [new FreshMutator(space), ...optional.filter(({ name }) => !isLeftOut(name))];
 }

@@ -4,7 +4,8 @@ import type { Random } from '../../../../nemesis/random.ts';
 import type { JudgedSeed } from '../../outcome.ts';
 import type { SearchSpace } from '../../space/space.ts';
 import { repeatPlanAsSeed, type Candidate } from '../../strategy.ts';
-import { MAX_MUTATED_NEMESIS_ENTRIES } from '../../space/variation.ts';
+import { MAX_MUTATED_NEMESIS_ENTRIES, drawVariation, planForVariation } from '../../space/variation.ts';
+import type { Scenario } from '../../space/scenarios/scene.ts';
 import type { Corpus, ParentSeed } from '../corpus.ts';
 
 export interface Mutator {
@@ -75,7 +76,20 @@ export function withTracing(candidate: Candidate): Candidate {
   if (!space.isProgram) return candidate;
   const traces = {
     ...(toleratedFaultTypes(space).includes('power-loss') && { traceFiles: true }),
-    ...(space.faults?.program?.hasRoles === true && { traceStatus: true }),
+    ...(space.faults?.hasRoles === true && { traceStatus: true }),
   };
   return { ...candidate, plan: { ...traces, ...plan } };
+}
+
+/** Returns a fresh plan that has only the scenario `aim`, or undefined if that gives no valid plan with a fault. */
+export function aimedCandidate(
+  { space: root, seed, source }: ProposalRequest,
+  aim: Scenario,
+): Candidate | undefined {
+  const space = root.configure?.(source) ?? root;
+  if (space.faults?.dense === undefined) return undefined;
+  const variation = drawVariation(space, source, aim);
+  const plan = planForVariation(space, variation, seed);
+  const isValid = variation.nemesis.length > 0 && space.whyInvalid?.(plan) === undefined;
+  return isValid ? withTracing({ space, variation, plan }) : undefined;
 }

@@ -19,6 +19,10 @@ import { loadOnBestHost, withLockstepPreferred, type HostedPlan } from '../../op
 import { fileOfPlan } from '../../options/plan-files.ts';
 import { DEFAULTS, type ExploreCliOptions } from './options.ts';
 import { whyNoTrend } from '../../../views/terminal/campaign/trend-lines.ts';
+import { MAX_CHURN_STRETCH } from '../../../campaign/space/scenarios/table.ts';
+import { LONG_OUTAGES_MS } from '../../../campaign/space/scenarios/timed.ts';
+import { createBusyLoopPredictor, type BusyLoopPredictor } from '../../../campaign/space/spinning.ts';
+import { lackedFaults, neededFaults } from '../../../plan/needed-faults.ts';
 
 /** Returns undefined after printing an error. */
 export async function loadCampaign(
@@ -57,7 +61,7 @@ export async function loadCampaign(
   if ('problem' in start) return void printError(start.problem);
   if (start.firstSeed === undefined && !checkSharedSeed([hosted], options.shard)) return undefined;
   const plan = { ...hosted.plan, seed: start.firstSeed ?? seed };
-  const space = loadSwarmSpace(file, plan, hosted.catalogue, overrides, options.variant);
+  const space = loadSwarmSpace(file, plan, hosted.catalogue, overrides, options.variant, await unrunnablePlans(hosted));
   if ('problem' in space) return void printError(`${file}: ${space.problem}`);
   if (space.omittedVariants?.length)
     stderr.line(
@@ -79,11 +83,23 @@ export async function loadCampaign(
   };
 }
 
+/** A program that spins needs a host in real time. Returns undefined if this machine has one, or if every seed would spin. */
+async function unrunnablePlans({ plan, catalogue, fallback }: HostedPlan): Promise<BusyLoopPredictor | undefined> {
+  const other = fallback && catalogue.hosts[fallback];
+  const canFallBack = other?.available === true && other.lacks === undefined && lackedFaults(neededFaults(plan), other).length === 0;
+  if (!hosts[plan.host].isDeterministic || canFallBack) return undefined;
+  const whySpins = await createBusyLoopPredictor(plan);
+  return whySpins(plan) === undefined ? whySpins : undefined;
+}
+
 function whyOptionsConflict({ moments, loses, trend, reporter }: ExploreCliOptions): string | undefined {
   if (loses !== undefined && !moments) return '--loses requires --moments';
   return whyUnwritable(reporter) ?? whyNoTrend(trend);
 }
 
 function maxRunTime({ time, isTimeFree }: SearchSpace): number {
-  return ('max' in time ? time.max : Math.max(...time)) * (isTimeFree === true ? MAX_TIME_SCALE : 1);
+  const longest = 'max' in time ? time.max : Math.max(...time);
+  if (isTimeFree !== true) return longest;
+  const full = MAX_TIME_SCALE * longest;
+  return Math.max(MAX_CHURN_STRETCH * full, full + Math.max(...LONG_OUTAGES_MS));
 }

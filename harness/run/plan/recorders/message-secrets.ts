@@ -47,6 +47,13 @@ export class MessageSecrets {
     return text.replace(this.#pattern, HIDDEN);
   }
 
+  /** Returns whether a secret has one of `words`, as `correct-horse` has `horse`. */
+  hasAnyWord(words: readonly string[]): boolean {
+    return this.#forms.some((form) =>
+      form.split(/\W/).some((part) => words.some((word) => isPartOf(word, part) || isPartOf(part, word))),
+    );
+  }
+
   /** Changes only strings, so the result is still JSON. */
   hideInJson(json: string): string {
     // Some encoders escape more characters than JavaScript does.
@@ -70,6 +77,10 @@ export class MessageSecrets {
     return rest;
   }
 }
+
+/** A word may be cut off, or begin with the byte of a length. */
+const isPartOf = (part: string, whole: string): boolean =>
+  part === whole || (part.length >= MIN_PART_LENGTH && whole.includes(part));
 
 /** Returns the values of the fields and settings whose names suggest a secret, at any depth. */
 function namedSecrets(value: unknown, name = ''): string[] {

@@ -19,6 +19,7 @@ import type { RunExecutor, RunOptions } from '../executor.ts';
 import { runInRealTime } from '../process-run.ts';
 import type { RunRequest, SandboxApi, SandboxOwner } from './sandbox-protocol.ts';
 import { buildSandboxRun, sandboxStartForPlan, listUpgradeFolders } from './sandbox-run-of.ts';
+import { MessageSecrets } from '../recorders/message-secrets.ts';
 
 restoreCertificates();
 let stopController = new AbortController();
@@ -60,6 +61,7 @@ async function startHost(
     directory: options.directory,
     onForeignConnection,
   });
+  let secrets: MessageSecrets | undefined;
   return startProgramHost(backend, {
     ...options,
     system,
@@ -67,6 +69,7 @@ async function startHost(
     portOf,
     aliasesOf: (node) => run.identities[node]?.aliases ?? [],
     redact: createRedactor(described ?? extension ?? {}),
+    mayRevealSecret: (words) => (secrets ??= new MessageSecrets(plan.system)).hasAnyWord(words.split(' ')),
     upgrades: listUpgradeFolders(run.faults),
     executable: program,
     bin: plan.system.bin,

@@ -21,6 +21,7 @@ import {
 import type { VerboseOptions } from '../verbose.ts';
 import { knownWarnings } from '../known-lines.ts';
 import { unmetLines } from './test-lines.ts';
+import { worthLines } from './worth-lines.ts';
 
 /** Limits on what is printed. `report.json` has the full lists. */
 const MAX_SEEDS = 10;
@@ -51,7 +52,9 @@ export function explorationLines(
     ...(verbose && hasMarks ? ['', ...formatMarkCoverage(report)] : []),
     ...(verbose ? unreachedCoverageLines(report) : []),
     ...(!verbose && hasMarks && failures.length === 0 ? [coverageLine(report)] : []),
-    ...(verbose || failures.length === 0 ? [...paceLines(report), ...untestedLines(report)] : []),
+    ...(verbose || failures.length === 0
+      ? [...paceLines(report), ...worthLines(report), ...untestedLines(report)]
+      : []),
     ...(report.code && (verbose || failures.length === 0) ? formatCodeCoverage(report.code, verbose) : []),
     ...(report.reach === undefined ? [] : ['', ...formatMarkSearchResults(report.reach)]),
     ...groups.flatMap((group) => [
@@ -193,6 +196,13 @@ function formatFailureGroup(group: FailureGroup, maxSeeds: number): readonly str
       ({ seed, plan, variants, label }) =>
         `    seed ${seed}${variants === undefined ? '' : ` (${variants.join(' ')})`}${label === undefined ? '' : `, ${label}`}${plan === undefined ? '' : `:  faultline run ${printableLine(shellWord(plan))}`}`,
     ),
+    ...(failures[0]?.scenarios
+      ? [
+          chalk.dim(
+            `    scenarios of seed ${failures[0].seed}: ${printableLine(failures[0].scenarios.join(', '))}`,
+          ),
+        ]
+      : []),
     ...(omittedCount > 0
       ? [chalk.dim(`    … and ${plural(omittedCount, 'more seed')}, in report.json`)]
       : []),

@@ -1,18 +1,13 @@
 /** Draws the periods without faults, in which a system can show that it makes progress. Every seed with dense faults ends with one. */
-import type { NemesisEntry } from '../../../../nemesis/faults/index.ts';
-import { randomStream, type Random } from '../../../../nemesis/random.ts';
-import { chance, clamp, pick, roundToThreeDigits } from '../../../plan/faults/draw.ts';
-import { formatRoundedDuration, type FaultSpace, type RunDimensions } from '../../../plan/faults/drawing.ts';
-import { nemesisEntry } from '../../../plan/index.ts';
-import type { CalmKind, Plan } from '../../../plan/plan.ts';
+import type { NemesisEntry } from '../../../nemesis/faults/index.ts';
+import { randomStream, type Random } from '../../../nemesis/random.ts';
+import { pick, roundToThreeDigits } from '../../plan/faults/draw.ts';
+import { formatRoundedDuration, type FaultSpace, type RunDimensions } from '../../plan/faults/drawing.ts';
+import { nemesisEntry } from '../../plan/index.ts';
+import type { CalmKind, Plan } from '../../plan/plan.ts';
 
-const CALM_PERIOD = { share: 0.25, most: 6000 } as const;
+const CALM_PERIOD = { share: 0.125, most: 3000 } as const;
 const LAST_KINDS = ['idle', 'idle', 'loaded'] as const;
-/**
- * The percentage of seeds that also have periods during the run, and the time per period. Other bugs need faults that
- * follow each other without a pause.
- */
-const EARLIER_PERIODS = { percent: 40, every: 10_000, most: 4 } as const;
 /** A fault is long if it lasts at least this share of the faults' time. */
 const LONG_FAULT_SHARE = 1 / 3;
 
@@ -39,17 +34,6 @@ export function endBeforeCalmPeriod(entry: NemesisEntry, time: number): NemesisE
   return { ...entry, timing: { ...timing, until } };
 }
 
-/** Returns when the periods during a run begin, as shares of its time. Each has the middle of an equal part of the faults' time. */
-export function drawCalmShares(seed: number, time: number): readonly number[] {
-  const random = randomStream(seed, 'explore', 'calm shares');
-  if (!chance(EARLIER_PERIODS.percent, random)) return [];
-  const count = clamp(Math.floor(time / EARLIER_PERIODS.every), 1, EARLIER_PERIODS.most);
-  const part = faultEndTime(time) / time / count;
-  return Array.from({ length: count }, (_, nth) =>
-    roundToThreeDigits(part * (nth + (30 + random.int(30)) / 100)),
-  );
-}
-
 /** A calm period heals all faults. One that began during a long fault would keep the node from falling far behind. */
 export function outsideLongFaults({ calmShares, nemesis, time }: CalmScene): readonly number[] {
   const longFaults = nemesis.flatMap(({ timing }) =>
@@ -68,7 +52,7 @@ export function outsideLongFaults({ calmShares, nemesis, time }: CalmScene): rea
 export function drawCalmPeriods(base: Plan, space: FaultSpace, scene: CalmScene, seed: number): CalmParts {
   const { time, calmShares } = scene;
   const random = randomStream(seed, 'explore', 'calm');
-  const calm = space.program?.hasRoles === true ? (base.calm ?? pick(LAST_KINDS, random)) : undefined;
+  const calm = space.hasRoles ? (base.calm ?? pick(LAST_KINDS, random)) : undefined;
   const last = drawLastFault(space, scene, calm === 'idle', random);
   if (calm === undefined) return { precedingFaults: last };
   if (calm === 'none' || base.calmPeriods !== undefined || calmShares.length === 0)
@@ -94,7 +78,7 @@ function drawLastFault(space: FaultSpace, scene: CalmScene, isIdle: boolean, ran
   const { nemesis, time } = scene;
   if (!nemesis.some(({ fault }) => fault === 'power-loss'))
     return isIdle ? drawAbsence(space, scene, time, random) : [];
-  const target = space.program?.hasRoles === true ? pick(['leader', 'one'], random) : 'one';
+  const target = space.hasRoles ? pick(['leader', 'one'], random) : 'one';
   return [nemesisEntry({ fault: 'power-loss', target, silent: true, ...timingAround(time, time) })];
 }
 
@@ -116,7 +100,7 @@ function drawAbsence(
 
 /** Returns the timing of one fault that starts shortly before `end` and is still active then. */
 function timingAround(end: number, time: number): Record<'after' | 'for' | 'every', string> {
-  const length = Math.min(end, (time - faultEndTime(time)) / 4);
+  const length = Math.min(end, (time - faultEndTime(time)) / 2);
   return {
     after: formatRoundedDuration(end - length),
     for: formatRoundedDuration(2 * length),

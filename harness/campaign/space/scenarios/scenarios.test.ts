@@ -13,6 +13,7 @@ import type { SeedOutcome } from '../../outcome.ts';
 import { revalidate } from '../../../plan/revalidate.ts';
 import { buildSpace } from '../space.ts';
 import { drawVariation, planForVariation } from '../variation.ts';
+import { ADDITIONS, MAIN_SCENARIOS } from './table.ts';
 
 const catalogue = { ...loaded, hosts: { ...loaded.hosts, lockstep: loaded.hosts['netns']! } };
 
@@ -35,7 +36,7 @@ time: 20s`;
   );
 }
 
-const plans = drawPlans();
+const plans = drawPlans(['explore.time=20s'], 400);
 const collectNemesisEntries = (some: readonly Plan[]): NemesisEntry[] =>
   some.flatMap(({ nemesis }) => nemesis);
 const joinDistinctSorted = (values: readonly string[]): string => [...new Set(values)].sort().join(' ');
@@ -56,7 +57,7 @@ test('generated seeds range from one fault to more than one a second, and all en
   expect(Math.min(...counts)).toBeLessThanOrEqual(1);
   expect(Math.max(...counts)).toBeGreaterThan(15);
   const allButLast = plans.flatMap(({ nemesis }) => nemesis.slice(0, -1));
-  expect(joinDistinctSorted(allButLast.map(({ timing }) => String(timing.until)))).toBe('15000');
+  expect(joinDistinctSorted(allButLast.map(({ timing }) => String(timing.until)))).toBe('17500');
 });
 
 test('a seed with power losses ends with a silent one, and another seed with an absence only before an idle period', () => {
@@ -81,13 +82,13 @@ test('some seeds also have calm periods between their faults, of alternating kin
     'idle idle>loaded idle>loaded>idle loaded loaded>idle loaded>idle>loaded',
   );
   const times = plans.flatMap(({ calmPeriods = [] }) => calmPeriods.map(({ at }) => at));
-  expect([Math.min(...times) > 2000, Math.max(...times) < 12_000]).toEqual([true, true]);
+  expect([Math.min(...times) > 2000, Math.max(...times) < 14_000]).toEqual([true, true]);
 });
 
 test('no calm period cuts a long fault short', () => {
   const longFaults = plans.flatMap(({ nemesis, calmPeriods = [] }) =>
     nemesis.flatMap(({ timing }) =>
-      timing.kind === 'clock' && timing.for.min > 5000
+      timing.kind === 'clock' && timing.for.min > 6000
         ? [calmPeriods.filter(({ at }) => at > timing.after! && at < timing.after! + timing.for.min)]
         : [],
     ),
@@ -98,16 +99,16 @@ test('no calm period cuts a long fault short', () => {
 
 test('explore generates every kind of fault trigger, constant jitter, load bursts, startup faults and varied timeouts', () => {
   expect(formatTriggerOperations(plans)).toBe(
-    'accept action connect create remove rename reply role-change sync term-change transfer write',
+    'accept action connect create remove rename reply role-change send sync term-change transfer write',
   );
   const constant = collectNemesisEntries(plans).filter(({ timing }) => timing.kind === 'always');
-  expect(joinDistinctSorted(constant.map(({ fault }) => fault))).toBe('delay packet');
+  expect(joinDistinctSorted(constant.map(({ fault }) => fault))).toBe('delay disk packet');
   expect(plans.some(({ workload }) => (workload.burst?.rate ?? 0) >= 200)).toBe(true);
   expect(joinDistinctSorted(plans.flatMap(({ startup = {} }) => Object.keys(startup)))).toBe(
     'forming preparing',
   );
-  expect(joinDistinctSorted(plans.map(({ workload }) => String(workload.opTimeout)))).toBe(
-    '1000 3000 400 6000',
+  expect(plans.map(({ workload }) => workload.opTimeout)).toEqual(
+    expect.arrayContaining([400, 1000, 3000, 6000]),
   );
 });
 
@@ -182,3 +183,38 @@ test.each([
     expect(await run(plan, new AbortController().signal)).toMatchObject(expected);
   },
 );
+
+test('each seed names one main scenario, and every scenario that applies occurs', () => {
+  const namesOf = (rows: typeof ADDITIONS, absent: string) =>
+    joinDistinctSorted(rows.map(({ name }) => name).filter((name) => name !== absent));
+  expect(joinDistinctSorted(plans.map(({ scenarios }) => scenarios![0]!))).toBe(
+    namesOf(MAIN_SCENARIOS, 'long-outage'),
+  );
+  expect(joinDistinctSorted(plans.flatMap(({ scenarios }) => scenarios!.slice(1)))).toBe(
+    namesOf(ADDITIONS, 'rejoin'),
+  );
+  const churning = plans.filter(({ scenarios }) => scenarios![0]!.startsWith('churn'));
+  expect(Math.abs(churning.length / plans.length - 0.3)).toBeLessThan(0.1);
+});
+
+test('no scenario overrides what the section `explore` says', () => {
+  const drawn = drawPlans(['explore={ clients: 2, keys: 3, rate: 7/s, opTimeout: 2s, time: 9s }'], 80);
+  const settings = drawn.map(({ time, workload: { clients, keys, rate, opTimeout } }) =>
+    [clients, keys, rate, opTimeout, time].join(),
+  );
+  expect(joinDistinctSorted(settings)).toBe('2,3,7,2000,9000');
+});
+
+test('a service gets outages that are longer than its plan, and that end before the seed does', () => {
+  const outages = drawPlans(
+    [
+      'system={ nodes: 2, command: server, ready: { port: 80 }, client: { program: client, operations: [get, put] } }',
+    ],
+    80,
+  )
+    .filter(({ scenarios }) => scenarios![0] === 'long-outage')
+    .map(
+      ({ time, nemesis: [first] }) => `${first!.timing.kind === 'moment' && first!.timing.for.min}/${time}`,
+    );
+  expect(joinDistinctSorted(outages)).toBe('120000/140000 15000/35000 40000/60000');
+});

@@ -1,0 +1,27 @@
+/** Chooses the one change to the plan of a program with which its campaigns would check most. */
+import { ownProperty } from '../../plan/fields/diagnostic.ts';
+import { uncheckedInvariantsOf } from '../../plan/system/chosen-invariants.ts';
+import type { SearchSpace } from '../space/space.ts';
+import { untestedSituations, type CoveredSituation } from './situation-coverage.ts';
+
+/** A check that is missing comes before a situation that is: without it, the harm of any situation can go unseen. */
+export function bestAddition(
+  { base, faults }: SearchSpace,
+  situations: readonly CoveredSituation[],
+): string | undefined {
+  const { described, nodes } = base.system;
+  const lacked = uncheckedInvariantsOf(base)?.flatMap(({ fields }) => fields) ?? [];
+  const hasEqualPeers =
+    nodes > 2 && ownProperty(described, 'command') !== undefined && described?.protocol === undefined;
+  if (hasEqualPeers && faults?.hasRoles === false)
+    return 'if the nodes elect a leader, add `system.status`, so that faults can depose it and the rules of consensus apply';
+  const client = ownProperty(described, 'client');
+  const readsLocally =
+    ownProperty(client, 'local') !== undefined ||
+    [ownProperty(client, 'operations')].flat().includes('local');
+  if (described !== undefined && lacked.includes('stateHash') && !readsLocally)
+    return "the replicas' data was never compared; add `stateHash` to `system.status`, or the operation `local` to the client";
+  const count = (field: string): number => lacked.filter((other) => other === field).length;
+  const [field] = lacked.toSorted((a, b) => count(b) - count(a));
+  return untestedSituations(situations)[0]?.advice ?? (field && `add \`${field}\` to \`system.status\``);
+}

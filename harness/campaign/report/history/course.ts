@@ -1,0 +1,66 @@
+/** What the faults of a run did, in the same form for simulations and programs. */
+import { parseNodeSample } from '../../../../checkers/invariants/samples.ts';
+import { maskNumbers } from '../../../../nemesis/moments/file-pattern.ts';
+import { isFileMoment } from '../../../../nemesis/moments/moment.ts';
+import { getOwnProperty } from '../../../../history/json.ts';
+import type { TrialRun } from '../../../run/plan/trial/trial.ts';
+import { findDisruptions, harshestRestart } from './disruptions.ts';
+import { findTakeovers } from './leaders.ts';
+import { measureReactions, type ReactionTimes } from './reaction-times.ts';
+
+/** Measuring a reaction takes time in proportion to the history, so only the start of a long one is used. */
+const MEASURED_RECORDS = 5000;
+const MAX_KINDS = 200;
+
+/** The sums of these say what a campaign without findings is worth. */
+export interface Exposure {
+  /** Undefined if no status showed a leader. */
+  readonly leaderChanges?: number | undefined;
+  readonly restarts: number;
+  /** The kinds at which a fault started. */
+  readonly requests: readonly string[];
+  readonly fileOperations: readonly string[];
+}
+
+export interface Course extends Exposure {
+  readonly reactions: ReactionTimes;
+}
+
+export function courseOf({ history, schedule }: TrialRun): Course {
+  const takeovers = findTakeovers(history.flatMap((op) => parseNodeSample(op) ?? []));
+  const start = history.slice(0, MEASURED_RECORDS);
+  const restarts = findDisruptions(history).filter((one) => harshestRestart([one]) !== 'none');
+  const moments = schedule.flatMap(({ on }) => on ?? []);
+  // The history names the file that matched, as in `before sync wal/0.wal on n1`.
+  const reached = moments.some(isFileMoment)
+    ? history.map(({ value }) => String(getOwnProperty(value, 'moment')).split(' ').slice(1, -2))
+    : [];
+  return {
+    reactions: measureReactions(start, findDisruptions(start), takeovers),
+    leaderChanges: takeovers.length === 0 ? undefined : takeovers.length - 1,
+    restarts: restarts.flatMap(({ targets }) => targets).length,
+    requests: distinct(
+      moments
+        .filter(({ operation }) => operation === 'send')
+        .map(({ request, replyTo }) => request ?? replyTo ?? '*'),
+    ),
+    fileOperations: distinct(
+      reached
+        .filter(([operation]) => isFileMoment({ operation }))
+        .map(([operation, ...names]) => `${operation} ${maskNumbers(names.join(' '))}`),
+    ),
+  };
+}
+
+export function addExposure(sum: Exposure | undefined, more: Exposure | undefined): Exposure | undefined {
+  if (more === undefined) return sum;
+  return {
+    leaderChanges:
+      more.leaderChanges === undefined ? sum?.leaderChanges : more.leaderChanges + (sum?.leaderChanges ?? 0),
+    restarts: more.restarts + (sum?.restarts ?? 0),
+    requests: distinct([...(sum?.requests ?? []), ...more.requests]),
+    fileOperations: distinct([...(sum?.fileOperations ?? []), ...more.fileOperations]),
+  };
+}
+
+const distinct = (kinds: readonly string[]): readonly string[] => [...new Set(kinds)].slice(0, MAX_KINDS);

@@ -1,0 +1,84 @@
+/** Interrupts each kind of request in each way. Its first seed only counts requests, and so shows their kinds. */
+import { mergeSendKinds, type SendKind } from '../../../../nemesis/moments/sends.ts';
+import type { JudgedSeed } from '../../outcome.ts';
+import { atRequests, canInterrupt, INTERRUPTIONS } from '../../space/scenarios/moments.ts';
+import type { SearchSpace } from '../../space/space.ts';
+import { aimedCandidate, type Mutator, type Proposal, type ProposalRequest } from './mutator.ts';
+
+/** Only the most frequent kinds are tried, because the first words of a request may be data. */
+export const MAX_SEND_KINDS = 48;
+
+export class SendMutator implements Mutator {
+  readonly name = 'at-send';
+  readonly weight: number;
+  readonly #isService: boolean;
+  #kinds: readonly SendKind[] = [];
+  #seedCount = 0;
+  #ownSeedCount = 0;
+  /** The seeds of each interruption, and of each interruption with a kind. */
+  readonly #attempts = new Map<string, number>();
+
+  /** A consensus protocol is built to survive the loss of any one message, and a service often is not. */
+  constructor({ faults }: SearchSpace) {
+    this.#isService = faults?.hasRoles === false;
+    this.weight = this.#isService ? 6 : 0.5;
+  }
+
+  /** Every other seed of a service is one of these, until each kind has been tried. */
+  isUrgent(request: ProposalRequest): boolean {
+    return this.#isService && 2 * this.#ownSeedCount < this.#seedCount && this.#next(request)?.round === 0;
+  }
+
+  propose(request: ProposalRequest): Proposal | undefined {
+    const { way, kinds = [] } = this.#next(request) ?? {};
+    if (way === undefined) return undefined;
+    const names = kinds.length > 0 ? kinds.map(({ name }) => name) : undefined;
+    const candidate = aimedCandidate(request, {
+      name: way.name,
+      time: (full) => full,
+      draw: (scene) =>
+        scene.nodes > 1 && canInterrupt(way, scene) ? atRequests(way, scene, names, kinds[0]?.node) : {},
+    });
+    const onChosen = (): void => {
+      this.#ownSeedCount++;
+      for (const key of [way.name, ...kinds.map(({ name }) => `${way.name} ${name}`)])
+        this.#attempts.set(key, this.#count(key) + 1);
+    };
+    return candidate && { candidate, onChosen };
+  }
+
+  learn({ observed }: JudgedSeed): void {
+    this.#seedCount++;
+    this.#kinds = mergeSendKinds([...this.#kinds, ...(observed?.sends ?? [])]).slice(0, MAX_SEND_KINDS);
+  }
+
+  #count(key: string): number {
+    return this.#attempts.get(key) ?? 0;
+  }
+
+  /** Returns the interruption whose turn it is, with the kinds that it has tried least, and how often that is. */
+  #next({ space: { faults: space } }: ProposalRequest): Turn | undefined {
+    // The nodes of some systems never write to each other.
+    if (space === undefined || (this.#kinds.length === 0 && this.#ownSeedCount > 0)) return undefined;
+    const turns = INTERRUPTIONS.filter((way) => canInterrupt(way, { space })).map((way): Turn => {
+      const roundOf = ({ name }: SendKind): number => this.#count(`${way.name} ${name}`);
+      const kinds = this.#kinds
+        .filter(({ side }) => side === way.side)
+        .sort((a, b) => roundOf(a) - roundOf(b));
+      return {
+        way,
+        kinds: kinds.slice(0, way.perSeed),
+        round: kinds[0] ? roundOf(kinds[0]) : this.#count(way.name),
+      };
+    });
+    // An interruption that fits fewer kinds into a seed needs more seeds.
+    const tried = ({ way }: Turn): number => this.#count(way.name) * way.perSeed;
+    return turns.sort((a, b) => a.round - b.round || tried(a) - tried(b))[0];
+  }
+}
+
+interface Turn {
+  readonly way: (typeof INTERRUPTIONS)[number];
+  readonly kinds: readonly SendKind[];
+  readonly round: number;
+}

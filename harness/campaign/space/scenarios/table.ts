@@ -1,0 +1,103 @@
+/**
+ * The scenarios of simulations and programs. A seed has one main scenario, drawn by weight from those that apply, and each
+ * addition with its weight as a percentage. `npm run bench -- search --without NAME` measures what one gains.
+ */
+import { pick } from '../../../plan/faults/draw.ts';
+import { action, bursts, calmPeriods, jitter, lossyLinks, rejoin, crowd, slowDisks } from './background.ts';
+import { churn, churnAtReplies, churnWithPauses, churnWithRestarts, CHURN_ELECTIONS } from './churn.ts';
+import { atRequests, canInterrupt, INTERRUPTIONS, moment, startup } from './moments.ts';
+import { allowed, kills, type Scenario, type Scene, isRestart } from './scene.ts';
+import { absence, blackout, catchUp, longOutage, LONG_OUTAGES_MS, periodic, sparse, isolations } from './timed.ts';
+
+type Condition = (scene: Scene) => boolean;
+
+export interface Row extends Scenario {
+  readonly weight: number;
+  readonly needs: readonly Condition[];
+}
+
+/** A seed with churn lasts at most this many times as long as others. */
+export const MAX_CHURN_STRETCH = 3;
+
+const allows =
+  (...families: Scene['families']): Condition =>
+  (scene) =>
+    allowed(scene, ...families).length > 0;
+const hasMain =
+  (...wanted: string[]): Condition =>
+  ({ names }) =>
+    wanted.includes(names[0]!);
+const has =
+  (feature: keyof NonNullable<Scene['space']['dense']>): Condition =>
+  ({ space }) =>
+    space.dense?.[feature] === true;
+const isDense: Condition = ({ space }) => space.dense !== undefined;
+const hasPeers: Condition = ({ nodes }) => nodes > 1;
+const canSpareNode: Condition = ({ nodes }) => nodes > 2;
+const hasRoles: Condition = ({ space }) => space.hasRoles;
+const lacksRoles: Condition = ({ space }) => !space.hasRoles;
+const canKill: Condition = (scene) => kills(scene).length > 0;
+const hasKills: Condition = (scene) => scene.families.some(isRestart) || hasMain('blackout')(scene);
+const isTimeFree: Condition = ({ fullTime }) => fullTime !== undefined;
+/** The other main scenarios set their own conditions, which further faults would disturb. */
+const isGeneral = hasMain('periodic', 'sparse', 'catch-up', 'blackout');
+
+const CHURN = [isDense, hasRoles, canSpareNode, allows('partition')];
+const churnTime: Scenario['time'] = (full, { election }) =>
+  Math.max(full, Math.min(CHURN_ELECTIONS * election, MAX_CHURN_STRETCH * full));
+const OUTAGE = [has('stopsThreads'), hasPeers, isTimeFree, allows('crash', 'partition', 'pause')];
+const outageTime: Scenario['time'] = (full, { random }) => full + pick(LONG_OUTAGES_MS, random);
+
+const row = (
+  name: string,
+  weight: number,
+  draw: Scenario['draw'],
+  needs: Row['needs'],
+  time?: Scenario['time'],
+): Row => ({ name, weight, draw, needs, ...(time && { time }) });
+
+export const MAIN_SCENARIOS: readonly Row[] = [
+  row('periodic', 32, periodic, [(scene) => isDense(scene) || scene.space.program === undefined]),
+  row('sparse', 6, sparse, []),
+  row(
+    'catch-up',
+    15,
+    catchUp,
+    [canSpareNode, canKill, allows('partition'), ({ lanes }) => lanes > 1],
+    (full) => full,
+  ),
+  row('isolations', 8, isolations, [isDense, hasRoles, canSpareNode, allows('partition')]),
+  row('blackout', 10, blackout, [isDense, canKill]),
+  row('churn', 12, churn, CHURN, churnTime),
+  row('churn-with-pauses', 8, churnWithPauses, [...CHURN, allows('pause')], churnTime),
+  row('churn-with-restarts', 8, churnWithRestarts, [...CHURN, canKill], churnTime),
+  row('churn-at-replies', 8, churnAtReplies, CHURN, churnTime),
+  ...INTERRUPTIONS.map((one) =>
+    row(one.name, 2, (scene) => atRequests(one, scene), [hasPeers, (scene) => canInterrupt(one, scene)]),
+  ),
+  row('long-outage', 20, longOutage, [...OUTAGE, lacksRoles], outageTime),
+  // Heartbeats and status probes make an idle minute of a cluster cost as much as several seeds.
+  row('long-outage', 1, longOutage, [...OUTAGE, hasRoles], outageTime),
+];
+
+/** Only seeds with dense faults have additions. */
+export const ADDITIONS: readonly Row[] = [
+  row('absence', 20, absence, [hasMain('periodic'), canSpareNode]),
+  row('jitter', 55, jitter, [isGeneral, hasPeers, allows('delay')]),
+  row('lossy-links', 30, lossyLinks, [isGeneral, hasPeers, allows('packet')]),
+  row('slow-disks', 40, slowDisks, [isGeneral, allows('disk'), hasKills]),
+  row('crowd', 30, crowd, [hasRoles]),
+  row('action', 50, action, [({ space }) => space.dense!.actions.length > 0]),
+  row('rejoin', 50, rejoin, [isGeneral, canSpareNode, has('hasMembership')]),
+  row('moment', 60, moment, [isGeneral]),
+  row('startup', 20, startup, [hasPeers, has('hasStartup'), allows('partition', 'pause')]),
+  row('bursts', 30, bursts, [isGeneral, has('hasBursts')]),
+  row('many-keys', 25, () => ({ keys: 200 }), [hasRoles, has('hasRegisters')]),
+  // A shortened seed has time for only two elections, which a calm period would use up.
+  row('calm-periods', 40, calmPeriods, [
+    isGeneral,
+    hasRoles,
+    has('stopsThreads'),
+    ({ time, fullTime = time }) => time >= fullTime,
+  ]),
+];

@@ -1,0 +1,174 @@
+/** The scenarios whose faults start at drawn times. */
+import type { FaultName, NemesisEntry } from '../../../../nemesis/faults/index.ts';
+import { chance, pick } from '../../../plan/faults/draw.ts';
+import { longestDelay } from '../../../plan/faults/drawing.ts';
+import { faultDefinitions } from '../../../plan/faults/index.ts';
+import { afterReply, atFileOperation, atMark } from './moments.ts';
+import {
+  allowed,
+  anyFault,
+  between,
+  entry,
+  isRestart,
+  kills,
+  once,
+  takeAway,
+  type Draft,
+  type Scene,
+} from './scene.ts';
+
+/** The mean time between the starts of a seed's faults, in paces. */
+const INTERVALS = [2.5, 1.7, 1.2, 0.8, 0.8, 0.6];
+/** Targets that leave no majority, so that nothing happens during the fault. */
+const MAJORITY_TARGETS: readonly unknown[] = ['majority', 'all', 'followers', 'random'];
+
+/** Draws each lane with a family of its own. Some wait for one of `explore.triggers` instead. */
+function lanesOf(count: number, scene: Scene, draw: (fault: FaultName) => NemesisEntry): NemesisEntry[] {
+  const { families, space, random } = scene;
+  return Array.from({ length: count }, () => pick(families, random)).map((fault) =>
+    space.triggers.length > 0 && chance(40, random)
+      ? atMark(fault, pick(space.triggers, random), scene)
+      : draw(fault),
+  );
+}
+
+/** An instant restart loses unsynced data before the other nodes notice. A fault of the traffic must outlast a message. */
+function lengthOf(fault: FaultName, length: number, scene: Scene): number {
+  if (isRestart(fault) && chance(30, scene.random)) return 0;
+  return faultDefinitions[fault].exploration.takesEffectAtOnce
+    ? length
+    : Math.max(length, 4 * longestDelay(scene));
+}
+
+export function periodic(scene: Scene): Draft {
+  const { space, nodes, lanes, pace, window, time, random } = scene;
+  const mean = lanes * pace * pick(INTERVALS, random);
+  // Most seeds begin calmly, so that some operations succeed even if the system never recovers between faults.
+  const start = pick([0, 1, 1, 1, 1], random) * Math.min(time / 12, 2 * pace);
+  const lane = (fault: FaultName): NemesisEntry => {
+    const interval = Math.min(window - start, mean * between(0.7, 1.5, scene));
+    // A node is idle at nearly all times, so a kill at a drawn time rarely interrupts a change of its files.
+    if (kills(scene).includes(fault) && space.families.includes('power-loss') && chance(60, random))
+      return atFileOperation(fault, interval, scene);
+    const draws = [0, 1, 2].map(() => anyFault(fault, scene));
+    const hitsLeader = fault === 'partition' && nodes > 1 && space.hasRoles && chance(30, random);
+    // Short faults break connections and lose messages. Long ones outlast election timeouts.
+    const longest = Math.min(
+      0.65 * interval,
+      lengthOf(fault, interval * pick([0.1, 0.65, 0.65, 0.65], random), scene),
+    );
+    return entry({
+      ...(hitsLeader
+        ? takeAway(fault, 'leader', scene)
+        : (draws.find(({ target }) => !MAJORITY_TARGETS.includes(target)) ?? draws[0])),
+      after: start + (interval * random.int(60)) / 100,
+      every: [0.7 * interval, 1.3 * interval],
+      for: [longest / 5, longest],
+    });
+  };
+  return { nemesis: lanesOf(lanes, scene, lane) };
+}
+
+/** One to three faults in each lane, each short, medium or long. */
+export function sparse(scene: Scene): Draft {
+  const { window, random } = scene;
+  const lane = (fault: FaultName): NemesisEntry => {
+    if (faultDefinitions[fault].exploration.mayBeAlways === true && chance(25, random))
+      return entry({ ...anyFault(fault, scene, { isAlwaysActive: true }), always: true });
+    const length = lengthOf(
+      fault,
+      window * pick([0.02, 0.15, 0.4], random) * between(0.7, 1.3, scene),
+      scene,
+    );
+    const after = (window * (5 + random.int(65))) / 100;
+    // Recovery differs if no running node is left to copy data from.
+    const starts = [
+      { after },
+      { after },
+      { after },
+      { after, target: 'all' },
+      { ...afterReply(scene), target: 'trigger' },
+    ];
+    const every = length + window * pick([1, 1, 1, 0.45, 0.3], random);
+    return entry({
+      ...anyFault(fault, scene),
+      ...(isRestart(fault) ? pick(starts, random) : { after }),
+      for: length,
+      every,
+    });
+  };
+  return { nemesis: lanesOf(scene.lanes, scene, lane) };
+}
+
+/**
+ * Cuts off one node for half of the run, and meanwhile restarts its peers. They lose what they kept for it in memory, so it
+ * usually needs a full state transfer. The node itself mostly keeps running, with its clients and caches.
+ */
+export function catchUp(scene: Scene): Draft {
+  const { nodes, lanes, window, random } = scene;
+  const names = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
+  const absent = pick(names, random);
+  const restart = {
+    fault: pick(kills(scene), random),
+    ...once(scene, window * between(0.45, 0.55, scene), 0),
+  };
+  const away = once(scene, window * between(0.05, 0.1, scene), window * between(0.55, 0.65, scene));
+  return {
+    nemesis: [
+      entry({ fault: 'partition', shape: 'one', target: absent, ...away }),
+      ...(chance(30, random) ? ['all'] : names.filter((name) => name !== absent)).map((target) =>
+        entry({ ...restart, target }),
+      ),
+      // More would rarely let the others make progress without the node.
+      ...sparse({ ...scene, lanes: Math.min(1, lanes - 2) }).nemesis!,
+    ],
+  };
+}
+
+/** Takes one node away for long, so that it needs a snapshot while the other faults continue. */
+export function absence(scene: Scene): Draft {
+  const { families, window, random } = scene;
+  const faults = families.filter((family) => family === 'partition' || isRestart(family));
+  if (faults.length === 0) return {};
+  const timing = once(scene, window * between(0.1, 0.2, scene), window * between(0.35, 0.6, scene));
+  return { nemesis: [entry({ ...takeAway(pick(faults, random), 'one', scene), ...timing })] };
+}
+
+/** Cuts off one node after another from its peers, for longer than their leases, while its clients stay. */
+export function isolations(scene: Scene): Draft {
+  const every = (0.9 * scene.window) / pick([1, 2, 2, 3], scene.random);
+  const timing = { after: 0.1 * scene.window, for: 0.9 * every, every };
+  return { nemesis: [entry({ ...takeAway('partition', 'one', scene), ...timing })], clients: 20, opTimeout: Math.min(scene.opTimeout, scene.pace) };
+}
+
+/** Kills all nodes at once, again and again, so that no peer can repair what one has lost. */
+export function blackout(scene: Scene): Draft {
+  const { pace, window, random } = scene;
+  const every = Math.min(window / 2, pace * between(3, 6, scene));
+  const start = pick([afterReply(scene), { after: every / 2 }], random);
+  return {
+    nemesis: [
+      entry({
+        ...takeAway(pick(kills(scene), random), 'all', scene),
+        ...start,
+        for: 0,
+        every: [0.7 * every, every],
+      }),
+    ],
+  };
+}
+
+/** The lengths of a long outage, in ms. Libraries give up, expire leases and deliver again after such times. */
+export const LONG_OUTAGES_MS = [15_000, 40_000, 120_000] as const;
+
+/** One node is away for the time by which the seed is longer than usual. Few operations keep that time cheap. */
+export function longOutage(scene: Scene): Draft {
+  const { time, fullTime = time, random } = scene;
+  const fault = pick(allowed(scene, 'crash', 'crash', 'partition', 'pause'), random);
+  // The node that replies is the one that others depend on. The one that asks may hold a lock.
+  const on = { before: 'send', [fault === 'pause' ? 'request' : 'replyTo']: '*', nth: 5 + random.int(10) };
+  return {
+    rate: 4,
+    nemesis: [entry({ ...takeAway(fault, 'trigger', scene), on, for: time - fullTime, every: 2 * time })],
+  };
+}

@@ -1,0 +1,29 @@
+/** Says what a campaign without findings has put the system through, and how it could check more. */
+import type { CampaignReport } from '../../../campaign/report/report.ts';
+import { printableLine } from '../../../../platform/text/printable.ts';
+import { plural } from '../../../../platform/text/text.ts';
+
+/** `report.json` has all. */
+const MAX_KINDS = 5;
+
+export function worthLines({
+  exposure,
+  bestAddition,
+}: Pick<CampaignReport, 'exposure' | 'bestAddition'>): readonly string[] {
+  if (exposure === undefined) return [];
+  const { leaderChanges, restarts, requests, fileOperations } = exposure;
+  const named = requests.filter((name) => name !== '*');
+  return [
+    `tested: ${leaderChanges === undefined ? '' : `${plural(leaderChanges, 'change')} of leader and `}${plural(restarts, 'restart')}`,
+    ...(requests.length > 0 && named.length === 0
+      ? ['  requests interrupted by count only']
+      : kindLines('request', named)),
+    ...kindLines('file operation', fileOperations),
+    ...(bestAddition === undefined ? [] : [`to check more: ${bestAddition}`]),
+  ].map(printableLine);
+}
+
+function kindLines(noun: string, kinds: readonly string[]): readonly string[] {
+  const list = [...kinds.slice(0, MAX_KINDS), ...(kinds.length > MAX_KINDS ? ['…'] : [])].join(', ');
+  return kinds.length === 0 ? [] : [`  ${plural(kinds.length, 'kind')} of ${noun} interrupted: ${list}`];
+}
