@@ -69,11 +69,6 @@ function exactLines(replay: SingleReplay, recording: AnyRecording, advice: strin
   const { isExact, schedule, difference, changed, isPartial } = replay;
   if (isExact)
     return [...(schedule ? comparisonLines(schedule, 'the recording') : []), 'identical, byte for byte'];
-  if (schedule?.isExact === true && !difference)
-    return [
-      'not identical: the run took the same steps, but its findings differ',
-      ...findingLines(replay, advice),
-    ];
   const named = new Set([...replay.missing, ...changed.map(({ path }) => path)]);
   const unnamed = replay.unrestored
     .filter((path) => !named.has(path))
@@ -89,6 +84,12 @@ function exactLines(replay: SingleReplay, recording: AnyRecording, advice: strin
           `Missing or different here, and not part of the results: ${printableLine(elideMiddle(unnamed.join(', ')))}`,
         ]),
   ];
+  if (schedule?.isExact === true && !difference)
+    return [
+      'not identical: the run took the same steps, but its findings differ',
+      ...missing,
+      ...findingLines(replay, advice),
+    ];
   if (changed.length > 0) {
     const { knownChanges } = replay;
     return [
