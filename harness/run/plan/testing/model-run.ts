@@ -70,7 +70,7 @@ function createCluster({ haltsOnDamage = false }: ModelRun): {
 
 /** `plan` must describe three nodes of a program on `lockstep`, with a `status` and `local` reads. */
 export async function runModel(plan: Plan, run: ModelRun): Promise<readonly CheckResult[]> {
-  const { behaviours = {}, exits = {}, faults: entries = [] } = run;
+  const { exits = {}, faults: entries = [] } = run;
   const { fixture, context } = createCluster(run);
   const { clock, host } = fixture;
   const history = new MemoryHistory(() => clock.now() * 1e6);
@@ -116,7 +116,7 @@ export async function runModel(plan: Plan, run: ModelRun): Promise<readonly Chec
       });
     for (const [node, error] of Object.entries(exits))
       history.record({ process: 'host', type: 'info', f: 'node.exited', node, error });
-    const replicas = createReplicas(behaviours);
+    const replicas = createReplicas(run);
     const finalRead = steps.at(-1)!;
     const phase = {
       system,
@@ -173,7 +173,7 @@ export async function runModel(plan: Plan, run: ModelRun): Promise<readonly Chec
 }
 
 /** The replicas share a log, which the final writes extend. */
-function createReplicas(behaviours: NonNullable<ModelRun['behaviours']>) {
+function createReplicas({ behaviours = {}, exits = {} }: ModelRun) {
   const log = [1, 2, 3];
   const commitOf = (node: string): number => {
     const behaviour = behaviours[node];
@@ -182,6 +182,7 @@ function createReplicas(behaviours: NonNullable<ModelRun['behaviours']>) {
       : log.length;
   };
   const answer = ({ f, node = 'n1' }: Invocation) => {
+    if (node in exits) return { type: 'fail', node, error: 'ECONNREFUSED' };
     if (behaviours[node] === (f === 'add' ? 'read-only' : 'closed'))
       return { type: 'fail', node, error: 'status 500' };
     if (f === 'add') log.push(log.length + 1);
