@@ -81,9 +81,15 @@ export class TokenDrawChecker implements Checker {
       const written = this.#toRegisterOp(op);
       if (written !== undefined) registers.push(written);
     }
-    const { verdict, summary, details } = await registers.finish();
+    const { verdict, summary, details, lacksOperations } = await registers.finish();
     const tokens = plural(this.#drawByToken.size, 'token');
-    return { checker: 'draws', verdict, summary: `${tokens} drawn; ${summary}`, details };
+    return {
+      checker: 'draws',
+      verdict,
+      summary: `${tokens} drawn; ${summary}`,
+      details,
+      ...(lacksOperations && { lacksOperations }),
+    };
   }
 
   #onCompletion(invocation: Op, completion: Op): void {

@@ -126,7 +126,7 @@ async function finalRunOf({
       ...context,
     },
   );
-  const isAnnounced = writes[0]!.mock.calls.some(([text]) => String(text).includes('on the real files'));
+  const isAnnounced = writes[1]!.mock.calls.some(([text]) => String(text).startsWith('running seed 1'));
   return { isRun: runs.runOnRealFiles.mock.calls.length > 0, isAnnounced, problem };
 }
 

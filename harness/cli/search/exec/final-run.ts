@@ -75,7 +75,8 @@ export async function runOnRealFiles(
   if (end.kind === 'unsupported')
     return announce('no file was changed, because the tracer cannot run the command to its end');
   const caveat = seeds === 1 ? '; its times and random values will differ from those above' : '';
-  humanOutput(options.json).line(
+  // A script may read the output of a single seed.
+  (seeds === 1 ? stderr : humanOutput(options.json)).line(
     `running seed ${seed} once more on the real files, because it changes ${plural(changes.length, 'file')}${caveat}`,
   );
   // If the campaign has reported that the seed did not pass, an end that is no worse adds nothing.
