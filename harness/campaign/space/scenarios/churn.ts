@@ -46,9 +46,10 @@ function churning(scene: Scene, ...faults: readonly Fields[]): Draft {
 }
 
 export function churn(scene: Scene): Draft {
-  const every = scene.election * between(1.2, 2.4, scene);
+  // With a shorter cut, the leader is back before it has a successor.
+  const length = scene.election * between(1, 2, scene);
   const direction = pick(['both', 'both', 'both', 'both', 'in', 'out'], scene.random);
-  return churning(scene, { ...isolation(scene, every, every * between(0.55, 0.8, scene)), direction });
+  return churning(scene, { ...isolation(scene, length * between(1.05, 1.5, scene), length), direction });
 }
 
 /** The leader sleeps through an election and wakes up still cut off, so that only its clients reach it. */
