@@ -244,7 +244,7 @@ describe('steering', () => {
       const steered = await plansOf(4, true);
       const unsteered = await plansOf(4, false);
       expect(rare(steered)).toBeGreaterThan(2 * rare(unsteered));
-      expect(steered.slice(0, MAX_SEEDS_IN_FLIGHT)).toEqual(unsteered.slice(0, MAX_SEEDS_IN_FLIGHT));
+      expect(steered.slice(0, 4)).toEqual(unsteered.slice(0, 4));
     },
   );
 

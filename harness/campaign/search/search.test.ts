@@ -184,11 +184,11 @@ describe('at-file-operation', () => {
     expect(searchedPlans('', 30, () => SNAPSHOT).filter(isRepetition)).toHaveLength(3);
   });
 
-  test('a power loss at a common sequence of file operations ends before the last eighth of the run, and one at a rare sequence need not', () => {
+  test('a power loss at a common sequence of file operations ends before the calm end of the run, and one at a rare sequence need not', () => {
     const added = searchedPlans('', 30, isHit)
       .filter(isRepetition)
       .map(({ nemesis }) => nemesis.at(-1)!);
-    expect(added.map(({ timing }) => timing.until)).toEqual([8750, undefined, undefined]);
+    expect(added.map(({ timing }) => timing.until)).toEqual([8000, undefined, undefined]);
   });
 
   test('explore aims at a file-operation sequence by mutating an earlier plan if the latest has used up its share of seeds', () => {
@@ -332,33 +332,6 @@ test.each([
     corpus.keepSeed({ candidate: freshCandidate(space, 1), isRepeatable: true, isEarlier }, features);
     const request = { space, corpus, hasRoom: () => true, seed: 3, source: 3, random: randomStream(3) };
     expect(variationMutator.propose(request) !== undefined).toBe(isVaried);
-  },
-);
-
-test.each<[string, (isFirst: boolean, seed: number) => OutcomeOverrides]>([
-  [
-    'reaches more new features',
-    (isFirst, seed) => ({ observed: { features: isFirst ? [`log ${seed}`] : [] } }),
-  ],
-  [
-    'costs less',
-    (isFirst, seed) => ({ observed: { features: [`log ${seed}`], steps: isFirst ? 1 : 100_000 } }),
-  ],
-])(
-  'in explore, the plan mutator that %s gets most of the seeds, and the other one still gets some',
-  (_, answer) => {
-    const space = buildTestSpace();
-    const base = freshCandidate(space, 1);
-    const mutators = ['first', 'second'].map((name): Mutator => ({
-      name,
-      weight: 1,
-      propose: ({ seed }) => ({ candidate: { ...base, plan: { ...base.plan, name, seed } } }),
-    }));
-    const search = new Search(space, new Set(), mutators);
-    collectSearchPlans(search, 200, ({ name, seed }) => answer(name === 'first', seed));
-    const [first, second] = search.results.map(({ seeds }) => seeds);
-    expect(first).toBeGreaterThan(2 * second!);
-    expect(second).toBeGreaterThan(10);
   },
 );
 

@@ -1,7 +1,6 @@
 /**
  * Chooses the plan of each seed, for simulations and programs alike. A mutator proposes the plan, often from a parent in
- * the corpus. The features that the seed then reaches decide whether it becomes a parent, and how often its mutator is
- * asked in future.
+ * the corpus. The features that the seed then reaches decide whether it becomes a parent.
  *
  * The search learns in seed order and never reads a clock, so the same outcomes always give the same plans.
  */
@@ -21,7 +20,6 @@ import { mutatorsFor } from './mutators/index.ts';
 import type { Mutator, Proposal, ProposalRequest } from './mutators/mutator.ts';
 import { Pace } from './pace.ts';
 import { ParentRoles } from './parents.ts';
-import { MutatorWeights } from './shares.ts';
 import { StepLimits } from './step-limits.ts';
 import { wasteReasonsOf, WasteTracker } from './waste.ts';
 import { isLeftOut } from '../ablation.ts';
@@ -59,7 +57,6 @@ export class Search implements Strategy {
   readonly #space: SearchSpace;
   readonly #knownSignatures: KnownSignatures;
   readonly #mutators: readonly Mutator[];
-  readonly #mutatorWeights: MutatorWeights;
   readonly corpus: Corpus;
   readonly pace = new Pace();
   /** How many parents of an earlier campaign have run again, and how many were kept. */
@@ -83,7 +80,6 @@ export class Search implements Strategy {
     this.#space = space;
     this.#knownSignatures = knownSignatures;
     this.#mutators = mutators;
-    this.#mutatorWeights = new MutatorWeights(mutators.filter(({ weight }) => weight > 0));
   }
 
   get results(): readonly MutatorResult[] {
@@ -135,7 +131,6 @@ export class Search implements Strategy {
     const isFirst = ++this.#learnedCount === 1;
     const gain = isFirst ? 0 : Math.log2(1 + novelty) + FINDING_GAIN * unseen.length;
     const cost = estimateCpuCost(outcome);
-    if (!isFirst && !isLeftOut('shares')) this.#mutatorWeights.add(mutator, gain, cost);
     this.#addResult(mutator, gain, cost, unseen.length);
     onOutcome?.(outcome);
 
@@ -155,11 +150,12 @@ export class Search implements Strategy {
   /** Asks the mutators until one has a proposal. The mutator `fresh` always has one. */
   #firstProposal(request: ProposalRequest): MutatorProposal {
     const urgent = this.#mutators.filter((mutator) => mutator.isUrgent?.(request) === true);
-    for (const mutator of [...urgent, ...this.#mutatorWeights.inWeightedOrder(request.random)]) {
+    for (let left = this.#mutators; ;) {
+      const mutator = urgent.shift() ?? pickWeighted(left, ({ weight }) => weight, request.random);
       const proposal = mutator.propose(request);
       if (proposal !== undefined) return { ...proposal, mutator };
+      left = left.filter((other) => other !== mutator);
     }
-    throw new Error('no mutator proposed a plan');
   }
 
   /** All alternatives come from the same mutator, or one that always adds a restart would lose its share of the seeds. */

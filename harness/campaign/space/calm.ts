@@ -1,12 +1,13 @@
 /** Draws the periods without faults, in which a system can show that it makes progress. Every seed with dense faults ends with one. */
 import type { NemesisEntry } from '../../../nemesis/faults/index.ts';
 import { randomStream, type Random } from '../../../nemesis/random.ts';
-import { pick, roundToThreeDigits } from '../../plan/faults/draw.ts';
-import { formatRoundedDuration, type FaultSpace, type RunDimensions } from '../../plan/faults/drawing.ts';
-import { nemesisEntry } from '../../plan/index.ts';
+import { clamp, pick, roundToThreeDigits } from '../../plan/faults/draw.ts';
+import type { FaultSpace, RunDimensions } from '../../plan/faults/drawing.ts';
 import type { CalmKind, Plan } from '../../plan/plan.ts';
+import { entry, once, type Fields } from './scenarios/scene.ts';
 
-const CALM_PERIOD = { share: 0.125, most: 3000 } as const;
+/** The end of the workload has no faults, so that operations can succeed: a share of its time, within limits in ms. */
+const CALM_PERIOD = { share: 0.125, least: 2000, most: 4000, shareOfShortRun: 0.25 } as const;
 const LAST_KINDS = ['idle', 'idle', 'loaded'] as const;
 /** A fault is long if it lasts at least this share of the faults' time. */
 const LONG_FAULT_SHARE = 1 / 3;
@@ -23,15 +24,16 @@ interface CalmParts extends Pick<Plan, 'calm' | 'calmPeriods'> {
 
 /** Returns the time at which the generated faults of a run end, in ms. */
 export function faultEndTime(time: number): number {
-  return roundToThreeDigits(time - Math.min(CALM_PERIOD.share * time, CALM_PERIOD.most));
+  const { share, least, most, shareOfShortRun } = CALM_PERIOD;
+  return roundToThreeDigits(time - Math.min(shareOfShortRun * time, clamp(share * time, least, most)));
 }
 
 /** Makes an entry end where the calm period begins, unless it would then never start. */
-export function endBeforeCalmPeriod(entry: NemesisEntry, time: number): NemesisEntry {
-  const { timing } = entry;
+export function endBeforeCalmPeriod(fault: NemesisEntry, time: number): NemesisEntry {
+  const { timing } = fault;
   const until = faultEndTime(time);
-  if (timing.kind === 'clock' && (timing.after ?? timing.every.max) >= until) return entry;
-  return { ...entry, timing: { ...timing, until } };
+  if (timing.kind === 'clock' && (timing.after ?? timing.every.max) >= until) return fault;
+  return { ...fault, timing: { ...timing, until } };
 }
 
 /** A calm period heals all faults. One that began during a long fault would keep the node from falling far behind. */
@@ -65,7 +67,7 @@ export function drawCalmPeriods(base: Plan, space: FaultSpace, scene: CalmScene,
   const absences = calmPeriods
     .filter(({ kind }) => kind === 'idle')
     .flatMap(({ at }) => drawAbsence(space, scene, at, random))
-    .map((entry) => endBeforeCalmPeriod(entry, time));
+    .map((fault) => endBeforeCalmPeriod(fault, time));
   return { calm, calmPeriods, precedingFaults: [...absences, ...last] };
 }
 
@@ -79,31 +81,23 @@ function drawLastFault(space: FaultSpace, scene: CalmScene, isIdle: boolean, ran
   if (!nemesis.some(({ fault }) => fault === 'power-loss'))
     return isIdle ? drawAbsence(space, scene, time, random) : [];
   const target = space.hasRoles ? pick(['leader', 'one'], random) : 'one';
-  return [nemesisEntry({ fault: 'power-loss', target, silent: true, ...timingAround(time, time) })];
+  return [entry({ fault: 'power-loss', target, silent: true, ...timingAround(time, scene) })];
 }
 
 /** Makes one node miss the last writes before `end`, if the cluster can spare it. */
-function drawAbsence(
-  { modes }: FaultSpace,
-  { nemesis, nodes, time }: CalmScene,
-  end: number,
-  random: Random,
-): NemesisEntry[] {
+function drawAbsence({ modes }: FaultSpace, scene: CalmScene, end: number, random: Random): NemesisEntry[] {
+  const { nemesis, nodes } = scene;
   const absences = nemesis
     .map(({ fault }) => fault)
     .filter((fault) => ['partition', 'crash', 'shutdown'].includes(fault));
   if (nodes < 3 || absences.length === 0) return [];
   const fault = pick(absences, random);
   const shape = fault === 'partition' && { shape: 'one', mode: pick(modes, random) };
-  return [nemesisEntry({ fault, ...shape, target: 'one', ...timingAround(end, time) })];
+  return [entry({ fault, ...shape, target: 'one', ...timingAround(end, scene) })];
 }
 
 /** Returns the timing of one fault that starts shortly before `end` and is still active then. */
-function timingAround(end: number, time: number): Record<'after' | 'for' | 'every', string> {
-  const length = Math.min(end, (time - faultEndTime(time)) / 2);
-  return {
-    after: formatRoundedDuration(end - length),
-    for: formatRoundedDuration(2 * length),
-    every: formatRoundedDuration(time),
-  };
+function timingAround(end: number, scene: CalmScene): Fields {
+  const length = Math.min(end, (scene.time - faultEndTime(scene.time)) / 3);
+  return once(scene, end - length, 2 * length);
 }

@@ -64,7 +64,6 @@ export function scenarioSpace(
     hasDatagrams: runsPrograms(host),
     stopsThreads: canHoldThreads(host),
     hasStartup: runsPrograms(host) && plan.startup === undefined && plan.fromCopy !== true,
-    hasRegisters: ['kv', 'register'].includes(plan.workload.name),
     // A simulation keeps the plan's rate, which is usually high already.
     hasBursts:
       system.isProgram === true &&

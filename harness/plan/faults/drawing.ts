@@ -55,8 +55,6 @@ interface DenseSpace {
   /** Whether the plan says how to remove and add a member. */
   readonly hasMembership?: boolean;
   readonly hasBursts: boolean;
-  /** Whether a write replaces the value of its key, and with it any trace of earlier damage. */
-  readonly hasRegisters: boolean;
 }
 
 export interface FaultDrawContext {

@@ -10,7 +10,7 @@ import type { Corpus, ParentSeed } from '../corpus.ts';
 
 export interface Mutator {
   readonly name: string;
-  /** Its initial share of the seeds, relative to the other mutators that have a proposal. With 0, only `isUrgent` counts. */
+  /** Its share of the seeds, relative to the other mutators that have a proposal. With 0, only `isUrgent` counts. */
   readonly weight: number;
   /** Returns undefined if it has nothing to try. Must not change any state, because the search may drop the proposal. */
   propose(request: ProposalRequest): Proposal | undefined;

@@ -95,8 +95,21 @@ export function calmPeriods({ time, window, random }: Scene): Draft {
 
 /** Widens the time between a write and its sync, in which a kill can lose it. */
 export function slowDisks(scene: Scene): Draft {
-  return { nemesis: [entry({ fault: 'disk', trouble: 'slow', target: 'all', delay: scene.pace * between(0.01, 0.08, scene), always: true })] };
+  return {
+    nemesis: [
+      entry({
+        fault: 'disk',
+        trouble: 'slow',
+        target: 'all',
+        delay: scene.pace * between(0.005, 0.05, scene),
+        always: true,
+      }),
+    ],
+  };
 }
 
 /** Many patient clients, so that operations are in flight at each fault, are retried, and still get their results. */
-export const crowd = ({ pace, opTimeout }: Scene): Draft => ({ clients: 20, opTimeout: Math.max(opTimeout, 6 * pace) });
+export const crowd = ({ pace, opTimeout }: Scene): Draft => ({
+  clients: 20,
+  opTimeout: Math.max(opTimeout, 6 * pace),
+});

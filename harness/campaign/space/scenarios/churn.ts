@@ -68,7 +68,7 @@ export function churnWithPauses(scene: Scene): Draft {
 /** Nodes restart at once during the elections, with syncs slow enough to be interrupted. */
 export function churnWithRestarts(scene: Scene): Draft {
   const { election, random } = scene;
-  const every = election * between(0.7, 2.4, scene);
+  const every = election * between(1, 3, scene);
   const slowDisk = { trouble: 'slow', target: 'all', delay: election * between(0.01, 0.03, scene) };
   return churning(
     scene,

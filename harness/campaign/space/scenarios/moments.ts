@@ -14,6 +14,7 @@ import {
   type Draft,
   type Fields,
   type Scene,
+  once,
 } from './scene.ts';
 
 /** Every durable program syncs, whereas some never rename or remove a file. */
@@ -103,6 +104,10 @@ export function canInterrupt({ fields }: Interruption, scene: Pick<Scene, 'space
   return isAllowed && scene.space.dense?.stopsThreads === true;
 }
 
+/** Equal peers often reply on connections of their own, so their sends are counted together. */
+export const sendsNamed = (side: Interruption['side'], name: string, { space }: Scene): Fields =>
+  name === ANY_REQUEST && space.hasRoles ? {} : { [side]: name };
+
 /** Interrupts the requests with each of `names`, or else counts requests. Pauses hit only `node`, whose peers must keep running. */
 export function atRequests(
   { side, fields, perSeed }: Interruption,
@@ -119,18 +124,23 @@ export function atRequests(
   const nemesis = names.map((name) => {
     const on = {
       before: 'send',
-      [side]: name,
+      ...sendsNamed(side, name, scene),
       nth: 1 + random.int(name === ANY_REQUEST ? 8 : 3),
       ...(isPause && node !== undefined && { node }),
     };
     return entry({ ...fields, on, ...timing });
   });
+  nemesis.push(inCaseOfSilence(fields, scene));
   // A pause does harm only if another client uses the same key meanwhile.
   return {
     nemesis,
     ...(isPause && { keys: 1, clients: 8, opTimeout: Math.min(scene.opTimeout, window / 10) }),
   };
 }
+
+/** A brief, late fault. A seed without any is unknown, and the nodes may never send what the others wait for. */
+export const inCaseOfSilence = (fields: Fields, scene: Scene): NemesisEntry =>
+  entry({ ...fields, target: 'one', ...once(scene, 0.98 * scene.window, scene.pace / 10) });
 
 /** Faults while the cluster forms, and while `prepare` runs. */
 export function startup(scene: Scene): Draft {

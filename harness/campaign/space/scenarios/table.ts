@@ -7,7 +7,7 @@ import { action, bursts, calmPeriods, jitter, lossyLinks, rejoin, crowd, slowDis
 import { churn, churnAtReplies, churnWithPauses, churnWithRestarts, CHURN_ELECTIONS } from './churn.ts';
 import { atRequests, canInterrupt, INTERRUPTIONS, moment, startup } from './moments.ts';
 import { allowed, kills, type Scenario, type Scene, isRestart } from './scene.ts';
-import { absence, blackout, catchUp, longOutage, LONG_OUTAGES_MS, periodic, sparse, isolations } from './timed.ts';
+import { absence, blackout, catchUp, longOutage, LONG_OUTAGES_MS, periodic, sparse } from './timed.ts';
 
 type Condition = (scene: Scene) => boolean;
 
@@ -58,7 +58,7 @@ const row = (
 
 export const MAIN_SCENARIOS: readonly Row[] = [
   row('periodic', 32, periodic, [(scene) => isDense(scene) || scene.space.program === undefined]),
-  row('sparse', 6, sparse, []),
+  row('sparse', 8, sparse, []),
   row(
     'catch-up',
     15,
@@ -66,7 +66,6 @@ export const MAIN_SCENARIOS: readonly Row[] = [
     [canSpareNode, canKill, allows('partition'), ({ lanes }) => lanes > 1],
     (full) => full,
   ),
-  row('isolations', 8, isolations, [isDense, hasRoles, canSpareNode, allows('partition')]),
   row('blackout', 10, blackout, [isDense, canKill]),
   row('churn', 12, churn, CHURN, churnTime),
   row('churn-with-pauses', 8, churnWithPauses, [...CHURN, allows('pause')], churnTime),
@@ -92,7 +91,6 @@ export const ADDITIONS: readonly Row[] = [
   row('moment', 60, moment, [isGeneral]),
   row('startup', 20, startup, [hasPeers, has('hasStartup'), allows('partition', 'pause')]),
   row('bursts', 30, bursts, [isGeneral, has('hasBursts')]),
-  row('many-keys', 25, () => ({ keys: 200 }), [hasRoles, has('hasRegisters')]),
   // A shortened seed has time for only two elections, which a calm period would use up.
   row('calm-periods', 40, calmPeriods, [
     isGeneral,

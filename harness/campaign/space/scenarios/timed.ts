@@ -3,7 +3,7 @@ import type { FaultName, NemesisEntry } from '../../../../nemesis/faults/index.t
 import { chance, pick } from '../../../plan/faults/draw.ts';
 import { longestDelay } from '../../../plan/faults/drawing.ts';
 import { faultDefinitions } from '../../../plan/faults/index.ts';
-import { afterReply, atFileOperation, atMark } from './moments.ts';
+import { afterReply, atFileOperation, atMark, inCaseOfSilence, sendsNamed } from './moments.ts';
 import {
   allowed,
   anyFault,
@@ -134,13 +134,6 @@ export function absence(scene: Scene): Draft {
   return { nemesis: [entry({ ...takeAway(pick(faults, random), 'one', scene), ...timing })] };
 }
 
-/** Cuts off one node after another from its peers, for longer than their leases, while its clients stay. */
-export function isolations(scene: Scene): Draft {
-  const every = (0.9 * scene.window) / pick([1, 2, 2, 3], scene.random);
-  const timing = { after: 0.1 * scene.window, for: 0.9 * every, every };
-  return { nemesis: [entry({ ...takeAway('partition', 'one', scene), ...timing })], clients: 20, opTimeout: Math.min(scene.opTimeout, scene.pace) };
-}
-
 /** Kills all nodes at once, again and again, so that no peer can repair what one has lost. */
 export function blackout(scene: Scene): Draft {
   const { pace, window, random } = scene;
@@ -166,9 +159,16 @@ export function longOutage(scene: Scene): Draft {
   const { time, fullTime = time, random } = scene;
   const fault = pick(allowed(scene, 'crash', 'crash', 'partition', 'pause'), random);
   // The node that replies is the one that others depend on. The one that asks may hold a lock.
-  const on = { before: 'send', [fault === 'pause' ? 'request' : 'replyTo']: '*', nth: 5 + random.int(10) };
+  const on = {
+    before: 'send',
+    ...sendsNamed(fault === 'pause' ? 'request' : 'replyTo', '*', scene),
+    nth: 5 + random.int(10),
+  };
   return {
     rate: 4,
-    nemesis: [entry({ ...takeAway(fault, 'trigger', scene), on, for: time - fullTime, every: 2 * time })],
+    nemesis: [
+      entry({ ...takeAway(fault, 'trigger', scene), on, for: time - fullTime, every: 2 * time }),
+      inCaseOfSilence(takeAway(fault, 'one', scene), scene),
+    ],
   };
 }
