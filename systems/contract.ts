@@ -138,7 +138,7 @@ export interface NodeStatus extends ProgramStatus {
   readonly logEnd: number;
   readonly commit: number;
   readonly applied: number;
-  /** Further columns of the cluster view, such as `{ lease: 'n2' }`. Keep the values short. */
+  /** Further columns of the cluster view, such as `{ lease: 'n2' }`. Null hides a field, also one of the above. */
   readonly details?: { readonly [name: string]: string | number | boolean | null };
   /** The first position of each of the log's latest terms, in order. The cluster view draws the log from them. */
   readonly logTerms?: readonly (readonly [first: number, term: number])[];

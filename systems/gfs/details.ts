@@ -17,7 +17,7 @@ export function masterDetails(
     const lease = leases.get(handle);
     return [`chunk${handle}`, `v${inForce}${lease === undefined ? '' : ` lease ${lease.primary}`}`];
   });
-  return { files: files.size, ...Object.fromEntries(columns) };
+  return { term: null, leader: null, applied: null, files: files.size, ...Object.fromEntries(columns) };
 }
 
 /** `#7` is the serial number of the last committed mutation. */

@@ -26,6 +26,7 @@ import { OutputStore } from './output-store.ts';
 import { JobRegistry } from './registry.ts';
 import { isSameTask, Scheduler } from './scheduler.ts';
 import type { Settings } from './settings.ts';
+import { WITHOUT_LOG } from '../kit/without-log.ts';
 
 export class Coordinator implements Node {
   readonly #env: MarkingEnv;
@@ -143,7 +144,7 @@ export class Coordinator implements Node {
         open: registry.openJobs.length,
         running: scheduler.runningAttempts.map(({ number, worker, task }) => ({ number, worker, ...task })),
       },
-      ...(isShown && { details: registry.openJobs[0]?.details ?? {} }),
+      ...(isShown && { details: { ...WITHOUT_LOG, ...registry.openJobs[0]?.details } }),
     };
   }
 

@@ -21,6 +21,7 @@ import {
 import { ReduceTask } from './reduce-task.ts';
 import type { RunningTask, TaskContext } from './running-task.ts';
 import type { Settings } from './settings.ts';
+import { WITHOUT_LOG } from '../kit/without-log.ts';
 
 export class Worker implements Node {
   readonly #env: MarkingEnv;
@@ -93,8 +94,16 @@ export class Worker implements Node {
       commit: lastAttempt,
       applied: lastAttempt,
       facts: { running: task === undefined ? null : extendObject(task.name, { attempt: task.attempt }) },
-      ...(isShown &&
-        task && { details: { job: task.name.job, task: `${task.name.phase} ${task.name.task}` } }),
+      ...(isShown && {
+        details: {
+          ...WITHOUT_LOG,
+          ...(task && {
+            job: task.name.job,
+            task: `${task.name.phase} ${task.name.task}`,
+            attempt: task.attempt,
+          }),
+        },
+      }),
     };
   }
 

@@ -75,7 +75,7 @@ export class Arbiter implements Node {
       logEnd: 0,
       commit: 0,
       applied: 0,
-      ...(isShown && { details: { backup } }),
+      ...(isShown && { details: { term: null, logEnd: null, commit: null, applied: null, epoch, backup } }),
     };
   }
 

@@ -129,15 +129,18 @@ export class Replica implements Node {
     const { store } = this;
     const role = this.#role;
     const leader = this.#leader;
+    const epoch = role === 'primary' ? store.epoch : this.#latestEpoch;
     return {
       role,
-      term: role === 'primary' ? store.epoch : this.#latestEpoch,
+      term: epoch,
       leader,
       logEnd: store.log.lastIndex,
       commit: role === 'primary' ? this.#primary.output.releasablePosition : store.log.durableIndex,
       applied: store.appliedIndex,
       facts: { served: this.#servedEpochs, digests: store.digests.recentDigests } satisfies StatusFacts,
-      ...(isShown && role === 'primary' && { details: this.#primary.output.details }),
+      ...(isShown && {
+        details: { term: null, epoch, ...(role === 'primary' && this.#primary.output.details) },
+      }),
     };
   }
 

@@ -12,6 +12,7 @@ import { timestampedLogPath } from '../../store/node-logs.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import { parseLogEntry } from '../../../platform/os/node-log.ts';
 import type { TraceEvent } from './event.ts';
+import { isSafeFile } from '../../store/run-files.ts';
 
 /** A fault that takes effect this long after its request, as when it first looks for the leader, shows both times. */
 const MIN_SHOWN_LAG_NS = 20e6;
@@ -99,7 +100,8 @@ const joinParts = (...parts: readonly (string | undefined)[]): string => parts.f
 
 /** `epoch` is the logs' time at the start of the run, in ms. */
 export function* logEvents(run: RunFolder, node: string, epoch: number): Generator<TraceEvent> {
-  for (const line of readLogLines(run.path, timestampedLogPath(join(run.nodes, node)))) {
+  const file = timestampedLogPath(join(run.nodes, node));
+  for (const line of isSafeFile(run.path, file) ? readLogLines(run.path, file) : []) {
     const entry = parseLogEntry(line);
     if (entry === undefined) continue;
     const { time, event, data } = entry;

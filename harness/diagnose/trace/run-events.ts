@@ -34,6 +34,8 @@ export interface RunEvents {
   readonly hasEveryState: boolean;
   /** Whether `mayExecute` would add details. */
   readonly needsReplay: boolean;
+  /** Set if details outside this span of time were dropped, in ns. */
+  readonly completeSpan: EventBuffer['completeSpan'];
   /** Sentences that say what the list lacks. */
   readonly gaps: readonly string[];
 }
@@ -150,7 +152,7 @@ function finish(
     );
   else if (!hasEveryState && kinds.includes('mark'))
     gaps.push('Only the replay of a simulation lists marks.');
-  return { events, hasEveryState, needsReplay: false, gaps };
+  return { events, hasEveryState, needsReplay: false, completeSpan: buffer.completeSpan, gaps };
 }
 
 async function forEach<Event>(

@@ -15,11 +15,17 @@ import { StateTracker, type StatusEvent } from './states.ts';
 
 /** Calls `add` with all events of the run, in no particular order. Returns false if the replay is not the recorded run. */
 export async function simulateEvents(
-  { plan, run }: PlanRecording,
+  { plan, run, findings }: PlanRecording,
   signal: AbortSignal,
   add: (event: TraceEvent) => void,
 ): Promise<boolean> {
-  const { marks = {} } = await loadModuleSystem(plan.system.name);
+  const { marks = {}, invariants = [] } = await loadModuleSystem(plan.system.name);
+  // The run saw these broken in a sample. Here they see every state, which shows when they broke.
+  const watched = new Set(
+    invariants
+      .map((create) => create())
+      .filter(({ name }) => findings.some(({ checker, kind }) => checker === 'invariants' && kind === name)),
+  );
   const secrets = new MessageSecrets(plan.system);
   const states = new StateTracker((text) => secrets.hide(text));
   const recorded = readHistory(run.history)[Symbol.iterator]();
@@ -54,7 +60,29 @@ export async function simulateEvents(
       onChange(node, state, status) {
         const event = states.next(now(), node, { state, ...status } as Json, order++);
         latest.set(node, event);
-        if (event.changed.length > 0) add(event);
+        if (event.changed.length === 0) return;
+        add(event);
+        for (const invariant of watched) {
+          const copy = status && (JSON.parse(JSON.stringify(status)) as typeof status);
+          const broken = invariant.observe({
+            node,
+            time: now(),
+            index: opOrders.length,
+            state,
+            status: copy,
+          });
+          if (broken === undefined) continue;
+          watched.delete(invariant);
+          const text = secrets.hide(`${invariant.name} is broken: ${broken.what}`);
+          add({
+            time: now(),
+            kind: 'event',
+            nodes: broken.nodes,
+            text,
+            invariant: invariant.name,
+            order: order++,
+          });
+        }
       },
       onMark(node, mark) {
         const text = Object.hasOwn(marks, mark) ? `${mark}: ${marks[mark]}` : mark;

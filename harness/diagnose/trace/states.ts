@@ -1,5 +1,5 @@
 /** Turns the statuses of nodes into events that say what has changed. */
-import { isList, isObject } from '../../../history/json.ts';
+import { getOwnProperty, isList, isObject } from '../../../history/json.ts';
 import { jsonText } from '../../../history/numbers.ts';
 import type { Json } from '../../../history/op.ts';
 import type { TraceEvent } from './event.ts';
@@ -18,7 +18,7 @@ export const isStatus = (event: TraceEvent): event is StatusEvent => event.kind 
 
 /** Whether the event starts a new section of its node's band. */
 export const changesRole = ({ changed }: StatusEvent): boolean =>
-  changed.some((name) => name === 'state' || name === 'role' || name === 'term');
+  changed.some((name) => ['state', 'role', 'term', 'epoch'].includes(name));
 
 /** Fields that say how a status was obtained. */
 const OMITTED_FIELDS = new Set(['isPrinted', 'lines', 'incarnation']);
@@ -57,6 +57,7 @@ export class StateTracker {
       const flat = typeof value === 'object' ? jsonText(value) : value;
       fields[name] = typeof flat === 'string' ? this.#hide(flat) : flat;
     };
+    const details = getOwnProperty(status, 'details');
     for (const [name, value] of isObject(status) ? Object.entries(status) : []) {
       if (name === 'details' || name === 'facts') {
         // Nested facts are material for invariants, and too long to show.
@@ -70,7 +71,7 @@ export class StateTracker {
             .map(([first, term]) => `${Number(term)}@${Number(first)}`)
             .join(' ') || null,
         );
-      else if (!OMITTED_FIELDS.has(name)) add(name, value);
+      else if (!OMITTED_FIELDS.has(name) && !(isObject(details) && name in details)) add(name, value);
     }
     return fields;
   }

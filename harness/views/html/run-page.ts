@@ -18,6 +18,8 @@ import { badge, pageHtml, type Page, type Section, type Status } from './documen
 import { markup } from './markup.ts';
 import { counterexampleSection, historySection, logsSection, proofSection } from './violation-sections.ts';
 import { whyChart, whySection } from './why-section.ts';
+import { clusterSection } from './cluster-section.ts';
+import type { ClusterData } from '../page/cluster/data.ts';
 
 export interface RunPage extends Pick<Page, 'kind' | 'title' | 'facts' | 'home'>, RunData {
   readonly status: Status;
@@ -32,6 +34,7 @@ export interface RunPage extends Pick<Page, 'kind' | 'title' | 'facts' | 'home'>
   /** The stacks of crashed or stuck threads. */
   readonly stacks?: readonly string[];
   readonly whyReport?: WhyReport | undefined;
+  readonly cluster?: ClusterData | undefined;
   readonly proofs: readonly TransactionProof[];
   /** Message diagrams of the most relevant operations. Empty if no messages were recorded. */
   readonly diagrams: readonly Diagram[];
@@ -47,11 +50,12 @@ const MAX_FAULT_ROWS = 12;
 const VERDICT_ORDER: readonly Verdict[] = ['invalid', 'unknown', 'valid'];
 
 export function runPageHtml(run: RunPage): string {
-  const { status, explanation, counterexample, history, series, faults, logs, whyReport } = run;
+  const { status, explanation, counterexample, history, series, faults, logs, cluster, whyReport } = run;
   const timeline = whyChart(whyReport);
   const excerpt = history === null ? undefined : historySection(history, counterexample === null);
   const isExcerptTheProof =
     counterexample === null && run.proofs.length === 0 && history !== null && history.involved.length > 0;
+  const clusterView = cluster && clusterSection(cluster);
   return pageHtml({
     ...run,
     introduction: explanation && callout(status.tone, explanation.pattern, explanation.sentences),
@@ -61,7 +65,9 @@ export function runPageHtml(run: RunPage): string {
       run.stacks?.length ? { id: 'stacks', title: 'Stacks', body: codeBlock(run.stacks) } : undefined,
       whyReport && whySection(whyReport),
       isExcerptTheProof ? excerpt : undefined,
+      status.tone === 'unknown' ? undefined : clusterView,
       checksSection(run),
+      status.tone === 'unknown' ? clusterView : undefined,
       run.commands.length === 0
         ? undefined
         : {
@@ -77,7 +83,11 @@ export function runPageHtml(run: RunPage): string {
       run.files,
       planSection(run),
     ],
-    data: { run: { counterexample, history, series, faults, logs }, why: timeline ? [timeline] : [] },
+    data: {
+      run: { counterexample, history, series, faults, logs },
+      cluster,
+      why: timeline ? [timeline] : [],
+    },
   });
 }
 

@@ -1,7 +1,9 @@
 /** The data that pages embed as JSON for their script. Times are in ms since the start of the run. */
+import type { ClusterData } from './cluster/data.ts';
 
 export interface ScriptData {
   readonly run?: RunData;
+  readonly cluster?: ClusterData | undefined;
   readonly why?: readonly WhyChart[];
   readonly growth?: readonly GrowthChart[];
 }

@@ -26,6 +26,7 @@ interface Row {
 
 /** The number of rows that are rendered at first on each side of the selection's start, and added on request. */
 const ROWS_PER_PAGE = 200;
+const CURSOR_NAME = 'the cursor';
 
 export class LogView {
   readonly #logs: NodeLogs;
@@ -33,6 +34,11 @@ export class LogView {
   readonly #panel = byId('logs');
   readonly #frame = byId('log-lines');
   readonly #nodeCheckboxes = queryAll<HTMLInputElement>('input[data-node]');
+  readonly #visibility: IntersectionObserver = new IntersectionObserver((entries) => {
+    if (!entries.some(({ isIntersecting }) => isIntersecting)) return;
+    this.#visibility.disconnect();
+    this.#draw();
+  });
   #selection: Selection | undefined;
 
   constructor(logs: NodeLogs, faults: readonly FaultWindow[], initial: Selection | undefined) {
@@ -58,6 +64,12 @@ export class LogView {
     this.#draw();
   }
 
+  /** Shows the lines at the cursor of the cluster view. Drawing waits until the panel is in view. */
+  follow(time: number): void {
+    this.#selection = { name: CURSOR_NAME, node: null, from: time, until: time };
+    this.#visibility.observe(this.#frame);
+  }
+
   #setPinned(isPinned: boolean): void {
     this.#panel.classList.toggle('pinned', isPinned);
     byId('logs-close').hidden = !isPinned;
@@ -76,13 +88,14 @@ export class LogView {
       const time = Math.max(from, Math.min(until, selection?.from ?? from));
       return { time, node, text, kind: 'gap' };
     });
+    const isCursor = selection?.name === CURSOR_NAME;
     // The sort is stable, so lines at the time of a boundary fall between the boundaries.
     return [
-      ...boundary(selection?.from, 'begins'),
+      ...(isCursor ? [] : boundary(selection?.from, 'begins')),
       ...this.#faults,
       ...lines.filter(isShown).map((line): Row => ({ ...line, kind: 'line' })),
       ...omissions,
-      ...boundary(selection?.until, 'ends'),
+      ...boundary(selection?.until, isCursor ? 'is here' : 'ends'),
     ].sort((a, b) => a.time - b.time);
   }
 
@@ -127,6 +140,7 @@ export class LogView {
   #renderTitle(rows: readonly Row[]): (Node | string)[] {
     if (this.#selection === undefined) return [];
     const { name, text, node, from, until } = this.#selection;
+    if (name === CURSOR_NAME) return [`At the cursor, ${formatSeconds(from)}`];
     const lines = rows.filter((row) => row.kind === 'line' && this.#isInSelection(row)).length;
     const isPartial = rows.some((row) => row.kind === 'gap' && this.#isInSelection(row));
     const amount = `${lines === 0 ? 'No' : lines} ${isPartial ? 'included ' : ''}line${lines === 1 ? '' : 's'}`;

@@ -7,17 +7,22 @@ import { queryAll, byId } from './dom.ts';
 import { filterResults } from './filter.ts';
 import { HistoryView } from './history-view.ts';
 import { LogView, type SelectionListener } from './log-view.ts';
+import { ClusterView } from './cluster-view.ts';
 
 /** How long a button confirms that it has copied, in ms. */
 const CONFIRMATION_MS = 1500;
 
-function showRun(run: RunData): void {
+function showRun(run: RunData, cluster: ScriptData['cluster']): void {
   const { counterexample, history, faults, logs } = run;
   const focus = [...(history?.involved ?? []), ...(history?.operations ?? [])].find(
     ({ id }) => id === history?.focus,
   );
   const logView = logs && new LogView(logs, faults, focus && operationToSelection(focus));
-  const onSelect: SelectionListener = (selection) => logView?.select(selection);
+  const clusterView = cluster && new ClusterView(cluster, (time) => logView?.follow(time));
+  const onSelect: SelectionListener = (selection) => {
+    logView?.select(selection);
+    clusterView?.moveToTime(selection.until ?? selection.from);
+  };
   if (counterexample !== null) new CounterexampleView(counterexample, faults, onSelect).show();
   if (history !== null) new HistoryView(run, history, onSelect).show();
   performanceCharts(run, onSelect);
@@ -35,8 +40,8 @@ async function copyToClipboard(button: HTMLElement): Promise<void> {
   }
 }
 
-const { run, why = [], growth = [] } = JSON.parse(byId('data').textContent) as ScriptData;
-if (run !== undefined) showRun(run);
+const { run, cluster, why = [], growth = [] } = JSON.parse(byId('data').textContent) as ScriptData;
+if (run !== undefined) showRun(run, cluster);
 for (const chart of why) whyChart(chart, run);
 for (const chart of growth) growthChart(chart);
 filterResults();

@@ -32,6 +32,8 @@ import { diagnosticCommands } from './run-commands.ts';
 import { Series } from './series.ts';
 import { truncatedHistoryWarning } from './shorter.ts';
 import { readStackLines } from './stacks.ts';
+import { loadCluster } from '../cluster/load.ts';
+import { abridge } from '../cluster/abridge.ts';
 
 /** The number of message diagrams for a violation without a counterexample. Each one reads the whole message log. */
 const MAX_DIAGRAMS = 3;
@@ -43,10 +45,13 @@ export class NoRunError extends Error {
   override readonly name = 'NoRunError';
 }
 
+export type ReplayPermission = Parameters<typeof loadCluster>[2];
+
 /** Returns the run's page as HTML. Throws `NoRunError`, `HistoryFormatError` and file system errors. */
 export async function renderRunReport(
   folder: RunFolder,
   links: Links = linksForSavedPage(join(folder.path, REPORT_FILE)),
+  replay: ReplayPermission = { mayExecute: false, signal: new AbortController().signal },
 ): Promise<string> {
   const verdict = verdictOf(folder);
   const checks = checksToShow(verdict) as RunVerdict['checks'];
@@ -81,6 +86,7 @@ export async function renderRunReport(
     ],
     stacks: readStackLines(folder.path, checks),
     whyReport: whyOfShownFinding(folder, verdict),
+    cluster: await clusterForPage(folder, verdict, replay),
     proofs: proofsForHtmlReport(checks),
     logs: selectLogs(folder.nodes, logEpochOf(folder.path, verdict) ?? 0, timesOfInterest(run)),
     logLinks: Object.fromEntries(logLinks),
@@ -88,6 +94,14 @@ export async function renderRunReport(
     planText: readFileSync(folder.plan, 'utf8'),
     environment: verdict.environment,
   });
+}
+
+async function clusterForPage(...request: Parameters<typeof loadCluster>): Promise<RunPage['cluster']> {
+  const cluster = await loadCluster(...request);
+  const hint = `"faultline report --replay" adds all messages and states; it executes the run's programs or modules.`;
+  return (
+    cluster && abridge({ ...cluster, notes: [...cluster.notes, ...(cluster.needsReplay ? [hint] : [])] })
+  );
 }
 
 /** The page explains the first new finding, so it shows the cause of another only if `why` has not examined that one. */

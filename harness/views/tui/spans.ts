@@ -17,10 +17,17 @@ export type Style =
   | 'unsure'
   | 'chart'
   | 'shaded'
-  | 'chosen';
+  | 'chosen'
+  /** Filled boxes: the sections of a role band, and log entries by term. */
+  | 'leader'
+  | 'candidate'
+  | 'member'
+  | 'hit'
+  | 'hitLeader'
+  | `term${0 | 1 | 2 | 3 | 4}`;
 
 /** Fast path: text made only of printable characters that are one cell wide. */
-const SINGLE_WIDTH_TEXT = /^[\x20-\x7e·×–—‖…←-↓─-▟■-◯✓✗]*$/;
+const SINGLE_WIDTH_TEXT = /^[\x20-\x7e·×–—‖…←-↓↵─-▟■-◯✓✗]*$/;
 
 export class Span {
   readonly text: string;

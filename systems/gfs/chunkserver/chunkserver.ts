@@ -23,6 +23,7 @@ import { ChunkPrimary } from './primary.ts';
 import { Replica } from './replica.ts';
 import { ClientRequestHandler } from './client-requests.ts';
 import { replicaDetails } from '../details.ts';
+import { WITHOUT_LOG } from '../../kit/without-log.ts';
 
 export class Chunkserver implements Node {
   readonly serverState: ChunkserverState;
@@ -123,7 +124,7 @@ export class Chunkserver implements Node {
       commit,
       applied: commit,
       facts: factsOfChunks(this.serverState, this.#servedVersions),
-      ...(isShown && { details: replicaDetails(this.serverState) }),
+      ...(isShown && { details: { ...WITHOUT_LOG, ...replicaDetails(this.serverState) } }),
     };
   }
 

@@ -6,11 +6,15 @@ import type { InspectCliOptions } from './inspect.ts';
 
 export function inspectCommand(names: InterpretationNames): Command {
   const command = new Command('inspect')
-    .description('browse the verdict, operations, faults and counterexample of a run')
+    .description('browse the verdict, operations, faults, counterexample and cluster of a run')
     .argument(
       '[run]',
       'folder of a run or failing seed, history file or directory of runs; defaults to the list of all runs',
     )
+    .option('--cluster', "open the cluster view: the nodes' roles, states and messages")
+    .option('--at <time>', 'open the cluster view at this time instead of at the violation')
+    .option('--outline', 'open the cluster view with only faults, roles, marks and log lines')
+    .option('--replay', "open the cluster view after a replay that executes the run's programs or modules")
     .option('--diff <run>', 'compare with another run')
     .option('--messages <op>', 'show the messages or SQL statements of the operation with this index')
     .option('--ops', 'print the operations that match the filters')
@@ -28,6 +32,7 @@ The y key shows the command that reopens a run, and copies it if the terminal su
 Examples:
   faultline inspect                                        # list all runs
   faultline inspect results/latest
+  faultline inspect results/latest --cluster --at 1.5s --filter 'n2 vote'
   faultline inspect store/latest/history.edn.gz            # check and browse a Jepsen history
   faultline inspect locks.edn --model mutex                # takes the same options as "check"
   faultline inspect results/latest --fault partition --type info     # operations during a partition

@@ -22,8 +22,10 @@ import { findSeedFolder, isSeedFolder } from '../../../store/seed-folders.ts';
 import { storedSeedLines } from '../../../views/terminal/seed-lines.ts';
 import { describeSeed } from '../../../views/tui/inspect/answer.ts';
 import { seedPane } from '../../../views/tui/inspect/panes/seed-pane.ts';
+import { clusterOptionsOf, printCluster, type ClusterCliOptions } from './inspect-cluster.ts';
 
-export interface InspectCliOptions extends FilterOptions, Omit<UserOptions, 'key'> {
+export interface InspectCliOptions
+  extends FilterOptions, Omit<ClusterCliOptions, 'filter'>, Omit<UserOptions, 'key'> {
   readonly keys?: string;
   readonly out: string;
   readonly ops?: boolean;
@@ -34,6 +36,14 @@ export interface InspectCliOptions extends FilterOptions, Omit<UserOptions, 'key
 
 export async function inspect(path: string | undefined, options: InspectCliOptions): Promise<ExitCode> {
   try {
+    const cluster = clusterOptionsOf(options);
+    if (cluster !== undefined) {
+      const run = openRun(runPathOrLatest(path, options.out));
+      if (!isInteractiveTerminal()) return await printCluster(run, cluster);
+      return (await openInspector((host) => new RunPane(run, host, '', cluster)))
+        ? EXIT.interrupted
+        : EXIT.met;
+    }
     const filter = buildFilterExpression(options);
     const isPrinted = options.json === true || options.ops === true || options.messages !== undefined;
     const seed = chosenSeed(path, filter, options);

@@ -11,7 +11,7 @@ import { CHECK_MEMORY_BYTES, CHECK_TIMEOUT_MS } from '../../../judge/limits.ts';
 import { AmbiguousHistoryError } from '../../../judge/interpret/operations/ambiguous-history-error.ts';
 import { reportOfHistory } from '../../../views/report/history-report.ts';
 import { REPORT_FILE, linksForSavedPage } from '../../../views/html/links.ts';
-import { NoRunError } from '../../../views/report/run-report.ts';
+import { NoRunError, type ReplayPermission } from '../../../views/report/run-report.ts';
 import { replaceFileAtomically } from '../../../store/run-files.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { formatCheckArguments } from '../../options/interpretation-options.ts';
@@ -19,15 +19,17 @@ import { openInBrowser } from './open-in-browser.ts';
 import { printError, stderr, stdout } from '../../output.ts';
 import { findRecording, locateRecording, type StoredRecording } from '../../../diagnose/recording/locate.ts';
 import { renderRecording } from '../../../views/report/recording-report.ts';
+import { interruptibly } from '../../interruption.ts';
 
 export interface ReportCliOptions extends UserOptions {
   readonly out?: string;
   readonly open?: boolean;
+  readonly replay?: boolean;
 }
 
 export async function report(
   run: string,
-  { out, open = false, ...userOptions }: ReportCliOptions,
+  { out, open = false, replay = false, ...userOptions }: ReportCliOptions,
 ): Promise<number> {
   if (run !== '-' && !existsSync(run)) {
     printError(
@@ -46,16 +48,23 @@ export async function report(
     printError(`${typed[0]} applies to a history, and ${run} is a seed of ${stored.seed.madeBy}`);
     return EXIT.usage;
   }
-  try {
+  if (replay && (stored?.kind !== 'plan' || typed.length > 0)) {
+    printError("--replay applies to the folder of a plan's run, without options of a check");
+    return EXIT.usage;
+  }
+  const write = async (permission?: ReplayPermission): Promise<typeof EXIT.met> => {
     const file =
       campaign !== undefined
         ? await writeCampaignReport(campaign, out)
         : stored !== undefined && typed.length === 0
-          ? await writeRunReport(stored, out ?? join(shownFolderOf(stored, run), REPORT_FILE))
+          ? await writeRunReport(stored, out ?? join(shownFolderOf(stored, run), REPORT_FILE), permission)
           : await writeHistoryReport(run, out, userOptions, typed);
     stdout.line(relative(process.cwd(), file) || file);
     if (open) await openInBrowser(file);
     return EXIT.met;
+  };
+  try {
+    return await (replay ? interruptibly((signal) => write({ mayExecute: true, signal })) : write());
   } catch (error) {
     const isUsageError =
       error instanceof NoRunError ||
@@ -73,9 +82,13 @@ function shownFolderOf(stored: StoredRecording, named: string): string {
   return [named, dirname(named)].find((path) => realpathSync(path) === folder) ?? folder;
 }
 
-async function writeRunReport(stored: StoredRecording, outputFile: string): Promise<string> {
+async function writeRunReport(
+  stored: StoredRecording,
+  outputFile: string,
+  replay?: ReplayPermission,
+): Promise<string> {
   const real = join(realpathSync(dirname(outputFile)), basename(outputFile));
-  replaceFileAtomically(outputFile, await renderRecording(stored, linksForSavedPage(real)));
+  replaceFileAtomically(outputFile, await renderRecording(stored, linksForSavedPage(real), replay));
   return outputFile;
 }
 

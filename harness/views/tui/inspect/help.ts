@@ -4,7 +4,7 @@ import { line, span, wrapText, type Line } from '../spans.ts';
 const KEY_BINDINGS: readonly (readonly [string, string])[] = [
   ['↑ ↓  j k', 'move one row; PgUp and PgDn move a page; Home, End'],
   ['Enter', 'open the selected run, op or fault'],
-  ['Tab  1 – 4', 'summary, ops, faults, counterexample'],
+  ['Tab  1 – 5', 'summary, ops, faults, counterexample, cluster'],
   ['/', 'filter the ops; x clears the filter'],
   ['g', 'go to a time (12.5s) or an op (#2630)'],
   ['v', 'go to the failing op; press again for the next one'],
@@ -13,6 +13,20 @@ const KEY_BINDINGS: readonly (readonly [string, string])[] = [
   ['d', 'in the run list: mark a run, then press on another to compare them'],
   ['y', 'show and copy the command that reproduces the run'],
   ['Esc  q', 'go back; quit'],
+];
+
+const CLUSTER_HELP: readonly (readonly [string, string])[] = [
+  ['↑ ↓  ← →', 'step by one event; move along the bands'],
+  ['n  N', 'jump to the next or previous fault or change of role'],
+  ['v', 'go to the violation; press again for the operations of its proof'],
+  ['f', 'list events with repeats folded, as an outline, or all'],
+  ['/  x', 'filter by words, such as n2 vote|append -clients; clear the filter'],
+  ['Enter', 'unfold repeats, or show the whole event and every field of the states'],
+  ['+ -  b', 'zoom the bands; hide them'],
+  ['o  l', 'show the ops or the node logs at this time'],
+  ['─▶ ╌▷ ╌✗', 'a message arrives; is sent and arrives much later; is lost'],
+  ['● ○ ◇ ▪ ■', 'a change of state; an operation; a mark; a log line; a fault'],
+  ['2 (2) ·', 'in a log: an entry of term 2; not yet committed; in a snapshot'],
 ];
 
 const FILTER_EXAMPLES: readonly (readonly [string, string])[] = [
@@ -33,6 +47,9 @@ export function helpLines(width: number): readonly Line[] {
     [],
     line('Filters', 'title'),
     ...twoColumnLines(FILTER_EXAMPLES, width),
+    [],
+    line('Cluster view', 'title'),
+    ...twoColumnLines(CLUSTER_HELP, width),
     [],
     line('Signs', 'title'),
     ...twoColumnLines(

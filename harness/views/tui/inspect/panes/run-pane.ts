@@ -1,4 +1,4 @@
-/** The inspector pane for one run, with tabs for its summary, ops, faults and counterexample. */
+/** The inspector pane for one run, with tabs for its summary, ops, faults, counterexample and cluster. */
 import type { KeyHint } from '../../key-bar.ts';
 import type { KeyName } from '../../keys.ts';
 import { makeCommandsRunnable } from '../../../../../platform/text/own-name.ts';
@@ -13,8 +13,9 @@ import { ProofPane } from './proof-pane.ts';
 import { summaryLines } from '../summary.ts';
 import { TextPane } from './text-pane.ts';
 import { verdictSpan } from '../words.ts';
+import { ClusterPane, type ClusterOptions } from './cluster-pane.ts';
 
-const TABS = ['summary', 'ops', 'faults', 'counterexample'] as const;
+const TABS = ['summary', 'ops', 'faults', 'counterexample', 'cluster'] as const;
 type Tab = (typeof TABS)[number];
 
 export class RunPane implements Pane {
@@ -24,11 +25,14 @@ export class RunPane implements Pane {
   readonly #summary: TextPane;
   readonly #faults: FaultsPane;
   #counterexamplePane: Pane | undefined;
+  readonly #clusterOptions: ClusterOptions;
+  #clusterPane: ClusterPane | undefined;
   #tab: Tab;
   #isJudging = false;
 
-  /** Starts loading the history. If `filter` is given, the pane opens on the filtered ops. */
-  constructor(run: Run, host: PaneHost, filter = '') {
+  /** Starts loading the history. If `filter` is given, the pane opens on the filtered ops; with `cluster`, on that view. */
+  constructor(run: Run, host: PaneHost, filter = '', cluster?: ClusterOptions) {
+    this.#clusterOptions = cluster ?? {};
     this.#run = run;
     this.#host = host;
     this.#opsPane = new OpsPane(run, host, filter);
@@ -39,7 +43,7 @@ export class RunPane implements Pane {
       this.#tab = 'ops';
       this.#opsPane.filterBy(`fault=#${number}`);
     });
-    this.#tab = run.verdict === undefined || filter !== '' ? 'ops' : 'summary';
+    this.#tab = cluster ? 'cluster' : run.verdict === undefined || filter !== '' ? 'ops' : 'summary';
     void this.#load();
   }
 
@@ -116,6 +120,7 @@ export class RunPane implements Pane {
 
   close(): void {
     this.#opsPane.close();
+    this.#clusterPane?.close();
     this.#run.close();
   }
 
@@ -128,8 +133,21 @@ export class RunPane implements Pane {
       case 'faults':
         return this.#faults;
       case 'counterexample':
-        return this.#ensureCounterexamplePane();
+        // The proof of a broken invariant is the nodes' states.
+        return this.#run.verdict?.checks.find(({ verdict }) => verdict === 'invalid')?.checker ===
+          'invariants'
+          ? this.#ensureClusterPane()
+          : this.#ensureCounterexamplePane();
+      case 'cluster':
+        return this.#ensureClusterPane();
     }
+  }
+
+  #ensureClusterPane(): Pane {
+    return (this.#clusterPane ??= new ClusterPane(this.#run, this.#host, this.#clusterOptions, (ns) => {
+      this.#tab = 'ops';
+      this.#opsPane.goTo({ kind: 'time', ns });
+    }));
   }
 
   #ensureCounterexamplePane(): Pane {

@@ -1,0 +1,160 @@
+/** The cluster view of a page. One cursor selects the time of the bands, the states, the events, the operations and the logs. */
+import { ClusterBands } from './cluster-bands.ts';
+import { ClusterEvents } from './cluster-events.ts';
+import { describeState } from './cluster/bands.ts';
+import { ClusterCursor, type Detail } from './cluster/cursor.ts';
+import { CLIENT_LANE, type ClusterData } from './cluster/data.ts';
+import { logGrid, type LogCell } from './cluster/log-grid.ts';
+import { cellText } from './cluster/states.ts';
+import { bindKeyActions, byId, element, onResize, queryAll } from './dom.ts';
+
+const LOG_COLUMNS = 12;
+const LOG_LINES = 4;
+const MAX_OPERATIONS = 6;
+const PAGE_ROWS = 15;
+
+const formatTime = (ms: number): string => `${(ms / 1000).toFixed(4)} s`;
+
+export class ClusterView {
+  readonly #cursor: ClusterCursor;
+  readonly #bands: ClusterBands;
+  readonly #events: ClusterEvents;
+
+  /** `onMove` is called with the time whenever the user moves the cursor here. */
+  constructor(data: ClusterData, onMove: (time: number) => void) {
+    const cursor = (this.#cursor = new ClusterCursor(data));
+    const drawn =
+      <Args extends unknown[]>(change: (...args: Args) => unknown) =>
+      (...args: Args): void => {
+        change(...args);
+        this.#draw();
+        onMove(cursor.row.time);
+      };
+    const step = (count: number) => drawn(() => cursor.moveTo(cursor.position + count));
+    const actions: Record<string, () => void> = {
+      ArrowUp: step(-1),
+      ArrowDown: step(1),
+      PageUp: step(-PAGE_ROWS),
+      PageDown: step(PAGE_ROWS),
+      Home: step(-Infinity),
+      End: step(Infinity),
+      ArrowLeft: drawn(() => cursor.moveAlongBands(-0.01)),
+      ArrowRight: drawn(() => cursor.moveAlongBands(0.01)),
+      n: drawn(() => cursor.jump(1)),
+      N: drawn(() => cursor.jump(-1)),
+      v: drawn(() => cursor.followProof()),
+      '+': drawn(() => cursor.zoomBy(2)),
+      '-': drawn(() => cursor.zoomBy(0.5)),
+    };
+    const select = drawn((position: number) => {
+      cursor.moveTo(position);
+      cursor.unfold();
+    });
+    this.#bands = new ClusterBands(
+      byId('cluster-bands'),
+      cursor,
+      drawn((time) => cursor.moveToTime(time)),
+    );
+    this.#events = new ClusterEvents(byId('cluster-events'), cursor, select);
+    bindKeyActions(byId('cluster-bands'), actions);
+    bindKeyActions(byId('cluster-events'), { ...actions, Enter: () => select(cursor.position) });
+    for (const button of queryAll('[data-cluster]')) {
+      button.addEventListener('click', actions[button.dataset['cluster']!]!);
+      bindKeyActions(button, actions);
+    }
+    const detail = byId<HTMLSelectElement>('cluster-detail');
+    const filter = byId<HTMLInputElement>('cluster-filter');
+    for (const input of [detail, filter])
+      input.addEventListener(
+        'input',
+        drawn(() => cursor.show(detail.value as Detail, filter.value)),
+      );
+    onResize(byId('cluster'), () => this.#draw());
+    this.#draw();
+  }
+
+  moveToTime(time: number): void {
+    this.#cursor.moveToTime(time);
+    this.#draw();
+  }
+
+  #draw(): void {
+    const cursor = this.#cursor;
+    const { row, circumstances, position, length } = cursor;
+    byId('cluster-time').replaceChildren(element('b', {}, formatTime(row.time)), circumstances.join(' · '));
+    byId('cluster-place').textContent =
+      `Event ${(position + 1).toLocaleString('en')} of ${length.toLocaleString('en')}`;
+    if (cursor.data.bands.some((band) => band.length > 0))
+      byId('cluster-states').replaceChildren(stateTable(cursor));
+    byId('cluster-context').replaceChildren(...contextPanel(cursor));
+    this.#bands.draw();
+    this.#events.draw();
+  }
+}
+
+function stateTable({ data, state, row }: ClusterCursor): HTMLElement {
+  const nodes = state.fields.slice(1, data.bands.length + 1);
+  const grid = logGrid(nodes, LOG_COLUMNS);
+  const log = (cellOf: (column: (typeof grid)[number]) => HTMLElement | undefined): HTMLElement[] =>
+    grid.flatMap((column) => {
+      const cell = cellOf(column);
+      return cell === undefined
+        ? []
+        : column.followsGap
+          ? [element('span', { class: 'skip' }, '…'), cell]
+          : cell;
+    });
+  const header = element(
+    'tr',
+    {},
+    ...['node', ...state.columns].map((name) => element('th', {}, name)),
+    element('th', { class: 'entries' }, ...log(({ index }) => element('span', {}, String(index)))),
+  );
+  const lines = nodes.map((fields, at) => {
+    const node = data.lanes[at + 1]!;
+    const changes = (row.kind === 'status' && row.changes?.find(([lane]) => lane === at + 1)?.[1]) || {};
+    const isAccused = row.kind === 'violation' && row.lanes.includes(at + 1);
+    return element(
+      'tr',
+      { class: `is-${describeState(node, fields).tone}${isAccused ? ' is-accused' : ''}` },
+      element('td', {}, isAccused ? `${node} ✗` : node),
+      ...state.columns.map((name) =>
+        element('td', name in changes ? { class: 'changed' } : {}, cellText(fields, name)),
+      ),
+      element('td', { class: 'entries' }, ...log(({ cells }) => cells[at] && logEntry(cells[at]))),
+    );
+  });
+  const hint = grid.length === 0 ? '\u00a0' : 'Log entries show their term; dashed ones are not committed.';
+  return element('table', {}, element('caption', {}, hint), header, ...lines);
+}
+
+function logEntry({ term, isCommitted }: LogCell): HTMLElement {
+  if (term === undefined) return element('span', { title: 'in a snapshot' }, '·');
+  return element('span', { class: `entry node-${term % 5}${isCommitted ? ' committed' : ''}` }, String(term));
+}
+
+function contextPanel(cursor: ClusterCursor): HTMLElement[] {
+  const { data, row, state } = cursor;
+  const { kind, lanes, text, sent, remark = sent === undefined ? '' : `sent at ${formatTime(sent)}` } = row;
+  const names = lanes.map((lane) => data.lanes[lane]).join(kind === 'message' ? ' → ' : ', ');
+  const open = Object.values(state.fields[CLIENT_LANE]!).map(String);
+  const logs = cursor
+    .latestLogs(LOG_LINES)
+    .map((line) => `${formatTime(line.time)} ${data.lanes[line.lanes[0]!]}: ${line.text}`);
+  const section = (title: string, texts: readonly string[]): HTMLElement[] => [
+    element('h4', {}, title),
+    ...(texts.length === 0
+      ? [element('p', { class: 'soft' }, 'none')]
+      : texts.map((one) => element('p', {}, one))),
+  ];
+  return [
+    ...section(`${kind} ${names}`, [text, remark].filter(Boolean)),
+    ...section(
+      'Open operations',
+      open.length > MAX_OPERATIONS
+        ? [...open.slice(0, MAX_OPERATIONS), `and ${open.length - MAX_OPERATIONS} more`]
+        : open,
+    ),
+    ...section('Latest log lines', logs),
+  ];
+}
