@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { writeForwardingPages } from './moved-pages.js';
 import { bundlePage } from './page.js';
 import { BUNDLED, ROOT } from './paths.js';
+import { fasterInk } from './faster-ink.js';
 
 const MANIFEST = join(BUNDLED, 'precompiled.json');
 const INPUTS = [
@@ -43,6 +44,7 @@ async function bundle() {
     plugins: [
       directTracerImports(),
       lazyChildProcess,
+      fasterInk,
       productionReact,
       importMeta,
       plugin,

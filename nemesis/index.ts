@@ -5,7 +5,7 @@ import { targets as targetsByName } from './targets.ts';
 
 export type { BrokenLink } from './broken-links.ts';
 export { CalmGate } from './calm-gate.ts';
-export { MANUAL_LANE_NAME, type ManualFaults } from './manual.ts';
+export { isManualLane, type ManualFaults } from './manual.ts';
 export { assignLanes, parseSchedule, type RecordedFault, type ScheduledFault } from './recorded.ts';
 export { runNemesis, runSchedule } from './nemesis.ts';
 

@@ -35,7 +35,6 @@ test('a manual fault is recorded, observed and healed like any other, as its own
   const fixture = new NemesisFixture(4000, 3);
   const happened = await runWithManualFaults(fixture, [
     [1000, (manualFaults) => expect(manualFaults.start(pauseNodeEntry('n2', alwaysTiming))).toBe(true)],
-    [1500, (manualFaults) => expect(manualFaults.start(pauseNodeEntry('n1', alwaysTiming))).toBe(false)],
     [2000, (manualFaults) => manualFaults.heal()],
     [2500, (manualFaults) => manualFaults.start(partitionEntry(alwaysTiming, { target: { node: 'n1' } }))],
   ]);
@@ -78,6 +77,26 @@ test('a manual fault is recorded, observed and healed like any other, as its own
   expect(again.transcript().filter((line) => line.includes('nemesis-hand'))).toHaveLength(8);
   expect(offeredFaults).toEqual([]);
   again.expectHealed();
+});
+
+test('several manual faults can be active, and are healed from the latest to the first', async () => {
+  const fixture = new NemesisFixture(4000, 3);
+  const happened = await runWithManualFaults(
+    fixture,
+    [
+      [1000, (manualFaults) => manualFaults.start(partitionEntry(alwaysTiming, { target: { node: 'n1' } }))],
+      [1500, (manualFaults) => manualFaults.start(crashEntry('n2', alwaysTiming))],
+      [2000, (manualFaults) => manualFaults.heal()],
+      [2500, (manualFaults) => manualFaults.heal()],
+    ],
+    [],
+  );
+  expect(happened.map(({ lane, at, until }) => [lane, at, until])).toEqual([
+    ['hand', 1000, 2500],
+    ['hand2', 1500, 2000],
+  ]);
+  expect(parseSchedule(JSON.stringify(happened))).toEqual({ schedule: happened });
+  fixture.expectHealed();
 });
 
 test('a manual fault that is healed while it waits for a leader never starts', async () => {

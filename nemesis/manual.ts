@@ -1,17 +1,33 @@
-import type { NemesisEntry } from './faults/index.ts';
 /**
- * Manual faults, which a user starts and heals during a run. They run one at a time in their own lane, `nemesis-hand`,
- * so they are recorded, observed and undone like planned faults but remain distinguishable from those.
+ * Manual faults, which a user starts and heals during a run. Each active one has a lane of its own, so they are recorded,
+ * observed and undone like planned faults but remain distinguishable from those.
  */
+import type { NemesisEntry } from './faults/index.ts';
 
-/** The name of the manual lane in schedules. Its process in the history is `nemesis-hand`. */
-export const MANUAL_LANE_NAME = 'hand';
+/** The names of the manual lanes in schedules. Their processes in the history are `nemesis-hand`, `nemesis-hand2`, …. */
+export const MANUAL_LANES = ['hand', 'hand2', 'hand3', 'hand4', 'hand5', 'hand6', 'hand7', 'hand8'] as const;
+
+/** Takes the name of a lane or of its process. */
+export const isManualLane = (name: string | number): boolean => /^(nemesis-)?hand\d?$/.test(String(name));
 
 export interface ManualFaults {
-  /** Starts a fault now, ignoring the timing of `entry`. Returns false and does nothing if another fault is active. */
+  /** Starts a fault now, ignoring the timing of `entry`. Returns false and does nothing if no lane is free. */
   start(entry: NemesisEntry): boolean;
-  /** Ends the active or starting fault, if any. */
+  /** Ends the latest fault that is active or starting, if any. */
   heal(): void;
+}
+
+/** Gives each fault to the first free queue. */
+export function distributeFaults(queues: readonly ManualFaultQueue[]): ManualFaults {
+  let byStart: readonly ManualFaultQueue[] = [];
+  return {
+    start(entry) {
+      const queue = queues.find((one) => one.start(entry));
+      if (queue !== undefined) byStart = [...byStart.filter((one) => one !== queue), queue];
+      return queue !== undefined;
+    },
+    heal: () => byStart.findLast(({ canHeal }) => canHeal)?.heal(),
+  };
 }
 
 export interface ManualFault {
@@ -31,6 +47,10 @@ export class ManualFaultQueue implements ManualFaults {
     this.#activeFault = { entry, heal, healSignal: heal.signal };
     this.#onArrival();
     return true;
+  }
+
+  get canHeal(): boolean {
+    return this.#activeFault?.healSignal.aborted === false;
   }
 
   heal(): void {

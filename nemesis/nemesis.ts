@@ -3,7 +3,7 @@
  * all faults at the end.
  *
  * Each entry of the plan is a lane with a process of its own, `nemesis-0`, `nemesis-1`, …, so faults of
- * several lanes overlap; manual faults use the lane `nemesis-hand`. A lane records:
+ * several lanes overlap; manual faults use `nemesis-hand`, `nemesis-hand2`, …. A lane records:
  *
  *     invoke partition.start  {shape, direction, mode, for}      the requested parameters
  *     ok     partition.start  {about, targets, links}            active (links: partitions only;
@@ -24,7 +24,13 @@ import type { CalmGate } from './calm-gate.ts';
 import type { Clients } from './clients.ts';
 import type { Clock } from './clock.ts';
 import type { NemesisEntry } from './faults/index.ts';
-import { MANUAL_LANE_NAME, ManualFaultQueue, type ManualFaults } from './manual.ts';
+import {
+  distributeFaults,
+  isManualLane,
+  MANUAL_LANES,
+  ManualFaultQueue,
+  type ManualFaults,
+} from './manual.ts';
 import { Holds } from './holds.ts';
 import type { NemesisHost } from './host.ts';
 import { Lane, type NemesisRecord } from './lane.ts';
@@ -88,8 +94,9 @@ export function runSchedule({ schedule, ...setting }: ReplayOptions): Promise<re
     lanes.set(fault.lane, [...(lanes.get(fault.lane) ?? []), fault]);
   }
   const { onManualFaults, ...rest } = setting;
-  return runLanesThenHeal({ ...rest, ...(!lanes.has(MANUAL_LANE_NAME) && { onManualFaults }) }, (nemesis) =>
-    [...lanes].map(([index, faults]) => nemesis.lane(index).replay(faults)),
+  return runLanesThenHeal(
+    { ...rest, ...(![...lanes.keys()].some(isManualLane) && { onManualFaults }) },
+    (nemesis) => [...lanes].map(([index, faults]) => nemesis.lane(index).replay(faults)),
   );
 }
 
@@ -100,7 +107,7 @@ async function runLanesThenHeal(
 ): Promise<readonly RecordedFault[]> {
   const nemesis = new Nemesis(setting);
   try {
-    const lanes = [...startLanes(nemesis), ...nemesis.startManualLane()].map((lane) =>
+    const lanes = [...startLanes(nemesis), ...nemesis.startManualLanes()].map((lane) =>
       lane.catch((error: unknown) => {
         nemesis.end();
         throw error;
@@ -162,19 +169,19 @@ class Nemesis {
   }
 
   /**
-   * Starts the lane for manual faults, which lasts until the run ends. Returns no lane if `onManualFaults` is not set.
+   * Starts the lanes for manual faults, which last until the run ends. Returns no lane if `onManualFaults` is not set.
    */
-  startManualLane(): readonly Promise<void>[] {
+  startManualLanes(): readonly Promise<void>[] {
     const { onManualFaults } = this.context;
     if (onManualFaults === undefined) return [];
-    const queue = new ManualFaultQueue();
-    onManualFaults(queue);
-    return [this.#runManualLane(queue, this.lane(MANUAL_LANE_NAME))];
+    const queues = MANUAL_LANES.map(() => new ManualFaultQueue());
+    onManualFaults(distributeFaults(queues));
+    return MANUAL_LANES.map((name, at) => this.#runManualLane(queues[at]!, this.lane(name)));
   }
 
   async #runManualLane(queue: ManualFaultQueue, lane: Lane): Promise<void> {
     for (let count = 0; ; count++) {
-      const manualFault = await queue.waitForFault(this.signal);
+      const manualFault = await queue.waitForFault(AbortSignal.any([this.signal]));
       if (manualFault === undefined) return;
       await lane.inject(manualFault.entry, {
         duration: Infinity,
@@ -213,7 +220,7 @@ class Nemesis {
   }
 }
 
-/** Sort key that puts the manual lane last. */
+/** Sort key that puts the manual lanes last. */
 function laneSortKey(lane: LaneName): number {
-  return lane === MANUAL_LANE_NAME ? Infinity : lane;
+  return typeof lane === 'string' ? Number.MAX_SAFE_INTEGER : lane;
 }

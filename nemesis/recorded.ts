@@ -1,14 +1,14 @@
 /** The recorded fault schedule of a run, which is stored in `schedule.json` and executed by a replay. */
 import { effectSchema } from './faults/index.ts';
 import { z } from 'zod';
-import { MANUAL_LANE_NAME } from './manual.ts';
+import { MANUAL_LANES } from './manual.ts';
 import { errorText } from './holds.ts';
 import { momentSchema } from './moments/schema.ts';
 
 /** One fault: its lane (`hand` if manual), its start and end in ms since the start of the run, and its effect. */
 const recordedFaultSchema = z
   .strictObject({
-    lane: z.union([z.int().nonnegative(), z.literal(MANUAL_LANE_NAME)]),
+    lane: z.union([z.int().nonnegative(), z.enum(MANUAL_LANES)]),
     at: z.number().nonnegative(),
     until: z.number().nonnegative(),
     /** If present, the fault waits for this moment, starting at the time `at`, and then lasts for `until - at` ms. */

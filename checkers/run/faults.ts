@@ -50,9 +50,9 @@ export interface Fault {
 /** `starting` lasts until the start completes. `skipped` and `failed` faults were never active. */
 export type FaultOutcome = 'starting' | 'on' | 'stopped' | 'skipped' | 'failed';
 
-const LANE_PATTERN = /^nemesis-(\d+|hand)$/;
+const LANE_PATTERN = /^nemesis-(\d+|hand\d?)$/;
 /** Matches the lanes that `jepsen-faults.ts` creates for Jepsen's nemesis. */
-const IMPORTED_LANE_PATTERN = /^nemesis-(?!\d+$|hand$)/;
+const IMPORTED_LANE_PATTERN = /^nemesis-(?!\d+$|hand\d?$)/;
 const PHASE_PATTERN = /^(.+)\.(start|stop)$/;
 
 /** Takes all ops of a history in order. */

@@ -64,7 +64,9 @@ export function observeRun(path: string, { history, schedule }: TrialRun, time: 
     features: [...extractLogTemplates(readOutputLines(folder)), ...findRoleChanges(history)],
     ...findOperationSequences(traces, time),
     fileTriggeredEntries: [
-      ...new Set(schedule.flatMap(({ on, lane }) => (on && isFileMoment(on) && lane !== 'hand' ? lane : []))),
+      ...new Set(
+        schedule.flatMap(({ on, lane }) => (on && isFileMoment(on) && typeof lane === 'number' ? lane : [])),
+      ),
     ],
     restart: harshestRestart(disruptions),
     firstDisruption: disruptions[0]?.from,

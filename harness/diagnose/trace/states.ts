@@ -34,7 +34,7 @@ export class StateTracker {
   /** `status` is the value of a `node.status` op. */
   next(time: number, node: string, status: Json | undefined, order?: number): StatusEvent {
     const before = this.#latest.get(node) ?? {};
-    const reported = this.#flatten(status);
+    const reported = flattenStatus(status, this.#hide);
     // A paused node cannot answer, and cannot change either.
     const fields = reported['state'] === 'paused' ? { ...before, ...reported } : reported;
     const changed = changedFields(before, fields);
@@ -49,32 +49,35 @@ export class StateTracker {
       order,
     };
   }
+}
 
-  #flatten(status: Json | undefined): StateFields {
-    const fields: Record<string, StateFields[string]> = {};
-    const add = (name: string, value: Json | undefined): void => {
-      if (value === null || value === undefined || name in fields) return;
-      const flat = typeof value === 'object' ? jsonText(value) : value;
-      fields[name] = typeof flat === 'string' ? this.#hide(flat) : flat;
-    };
-    const details = getOwnProperty(status, 'details');
-    for (const [name, value] of isObject(status) ? Object.entries(status) : []) {
-      if (name === 'details' || name === 'facts') {
-        // Nested facts are material for invariants, and too long to show.
-        for (const [inner, item] of isObject(value) ? Object.entries(value) : [])
-          if (name === 'details' || typeof item !== 'object') add(inner, item);
-      } else if (name === 'logTerms' && isList(value))
-        add(
-          name,
-          value
-            .filter(isList)
-            .map(([first, term]) => `${Number(term)}@${Number(first)}`)
-            .join(' ') || null,
-        );
-      else if (!OMITTED_FIELDS.has(name) && !(isObject(details) && name in details)) add(name, value);
-    }
-    return fields;
+export function flattenStatus(
+  status: Json | undefined,
+  hideSecrets = (text: string): string => text,
+): StateFields {
+  const fields: Record<string, StateFields[string]> = {};
+  const add = (name: string, value: Json | undefined): void => {
+    if (value === null || value === undefined || name in fields) return;
+    const flat = typeof value === 'object' ? jsonText(value) : value;
+    fields[name] = typeof flat === 'string' ? hideSecrets(flat) : flat;
+  };
+  const details = getOwnProperty(status, 'details');
+  for (const [name, value] of isObject(status) ? Object.entries(status) : []) {
+    if (name === 'details' || name === 'facts') {
+      // Nested facts are material for invariants, and too long to show.
+      for (const [inner, item] of isObject(value) ? Object.entries(value) : [])
+        if (name === 'details' || typeof item !== 'object') add(inner, item);
+    } else if (name === 'logTerms' && isList(value))
+      add(
+        name,
+        value
+          .filter(isList)
+          .map(([first, term]) => `${Number(term)}@${Number(first)}`)
+          .join(' ') || null,
+      );
+    else if (!OMITTED_FIELDS.has(name) && !(isObject(details) && name in details)) add(name, value);
   }
+  return fields;
 }
 
 export function changedFields(before: StateFields, after: StateFields): string[] {

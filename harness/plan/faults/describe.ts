@@ -3,7 +3,7 @@ import { isObject } from '../../../history/json.ts';
 import type { Json, Op } from '../../../history/op.ts';
 import type { Span, Timing } from '../../../nemesis/entry.ts';
 import type { NemesisEntry } from '../../../nemesis/faults/index.ts';
-import { MANUAL_LANE_NAME } from '../../../nemesis/index.ts';
+import { isManualLane } from '../../../nemesis/index.ts';
 import { definitionOf, faultDefinitions } from './index.ts';
 import { lookup } from '../fields/diagnostic.ts';
 import { formatMilliseconds } from '../../../platform/text/text.ts';
@@ -38,7 +38,7 @@ const NOTICEABLE_LAG_NS = 1e8;
 /** Describes a nemesis op when a fault starts, ends, is skipped or fails. Returns undefined for invocations. */
 export function describeFault(op: Op): string | undefined {
   const [name, step] = op.f.split('.');
-  const fault = op.process === `nemesis-${MANUAL_LANE_NAME}` ? `${name} by hand` : name;
+  const fault = isManualLane(op.process) ? `${name} by hand` : name;
   const value = objectOrEmpty(op.value);
   if (op.type === 'info' || op.type === 'fail') return `✗ ${op.f}: ${op.error ?? 'did not work'}`;
   if (op.type === 'invoke') return undefined;

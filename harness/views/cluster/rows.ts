@@ -112,6 +112,8 @@ class RowBuilder {
     else {
       row.sent = sent / 1e6;
       if (at - sent >= LONG_TRANSIT_NS) row.remark = `sent at ${formatRunTime(sent / 1e6)}`;
+      else if (this.#hasEveryState && this.#fields[row.lanes[1]!]?.['state'] === 'paused')
+        row.remark = `${to} is paused`;
       this.#received[row.lanes[1]!] = row;
     }
     // Heartbeats carry counters and clocks. Those can be ignored only where every change of state would show.

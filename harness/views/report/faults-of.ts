@@ -2,7 +2,7 @@
 import { detailsOf } from '../../../checkers/details.ts';
 import { FaultLog } from '../../../checkers/run/faults.ts';
 import type { Op } from '../../../history/op.ts';
-import { MANUAL_LANE_NAME } from '../../../nemesis/index.ts';
+import { isManualLane } from '../../../nemesis/index.ts';
 import type { Json } from '../../../systems/contract.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { truncateText } from './counterexample.ts';
@@ -44,7 +44,7 @@ export function faultsOf(
       return {
         name: fault,
         targets: names,
-        about: `${description}${lane === `nemesis-${MANUAL_LANE_NAME}` ? ' (by hand)' : ''}`,
+        about: `${description}${isManualLane(lane) ? ' (by hand)' : ''}`,
         from: (started ?? from) / 1e6,
         until:
           (until ?? Math.max(descriptions.end, ...windows.map((other) => other.until ?? other.from))) / 1e6,

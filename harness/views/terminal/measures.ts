@@ -4,7 +4,7 @@ import { detailsOf } from '../../../checkers/details.ts';
 import type { AvailabilityDetails } from '../../../checkers/run/availability.ts';
 import type { StatsDetails } from '../../../checkers/run/stats.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
-import { MANUAL_LANE_NAME } from '../../../nemesis/manual.ts';
+import { isManualLane } from '../../../nemesis/manual.ts';
 import { printableLine } from '../../../platform/text/printable.ts';
 import { formatWithCommas, formatMilliseconds } from '../../../platform/text/text.ts';
 
@@ -40,7 +40,7 @@ function formatFaultWindows({ windows, inside, outside }: AvailabilityDetails): 
   const rows = windows
     .slice(0, MAX_WINDOWS)
     .map((window) => [
-      `${window.fault}${window.lane === `nemesis-${MANUAL_LANE_NAME}` ? ' by hand' : ''} ${seconds(window.started ?? window.from)} – ${window.until === null ? 'end' : seconds(window.until)} s`,
+      `${window.fault}${isManualLane(window.lane) ? ' by hand' : ''} ${seconds(window.started ?? window.from)} – ${window.until === null ? 'end' : seconds(window.until)} s`,
       formatWithCommas(window.ok),
       formatWithCommas(window.fail),
       formatWithCommas(window.info),

@@ -7,11 +7,11 @@ import type { RunView, WriteLine } from '../terminal/run/run-view.ts';
 import type { VerboseOptions } from '../terminal/verbose.ts';
 
 /** `runNumber` is the 1-based number of this run out of `runCount`. */
-export function dashboardView(
+export async function dashboardView(
   { runNumber, runCount }: { readonly runNumber: number; readonly runCount: number },
   write: WriteLine,
   format: VerboseOptions,
-): RunView {
+): Promise<RunView> {
   const print = plainPrinter(write, format);
   const keptEvents: RunEvent[] = [];
   let open: OpenDashboard | undefined;
@@ -28,7 +28,7 @@ export function dashboardView(
   };
   // In raw mode the terminal does not turn Ctrl-C into SIGINT, so send the signal here.
   const onInterrupt = (): void => void process.kill(process.pid, 'SIGINT');
-  const { dashboard } = (open = openDashboard({ runNumber, runCount, onInterrupt }, broken));
+  const { dashboard } = (open = await openDashboard({ runNumber, runCount, onInterrupt }, broken));
   return {
     onEvent(event) {
       if (open === undefined) return print(event);

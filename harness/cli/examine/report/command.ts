@@ -14,6 +14,7 @@ export function reportCommand(names: InterpretationNames): Command {
     .option('--out <file>', 'output file; defaults to report.html in the folder or next to the history');
   command.option('--open', 'open the report in a browser');
   return addInterpretationOptions(command, names)
+    .option('--replay', "replay the run for its cluster view, which executes the run's programs or modules")
     .addHelpText(
       'after',
       `

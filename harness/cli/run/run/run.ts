@@ -155,7 +155,7 @@ export async function runLoadedPlans(
       const place = { runNumber: turns.indexOf(turn) + 1, runCount: turns.length };
       const isLive = !options.plain && !options.json && canShowDashboard(turn.plan, process);
       view = isLive
-        ? (await import('../../../views/tui/dashboard-view.ts')).dashboardView(place, write, options)
+        ? await (await import('../../../views/tui/dashboard-view.ts')).dashboardView(place, write, options)
         : plainView(stderr, write, options);
       const outcome = await runOne(turn, options, knownSignatures, signal, view);
       view = undefined;

@@ -3,6 +3,7 @@ import type { ClusterData, Fields } from './data.ts';
 
 /** Bounds the rows that one lookup applies. */
 const CHECKPOINT_ROWS = 2048;
+const byName = new Intl.Collator('en', { numeric: true }).compare;
 const FIRST_COLUMNS = ['role', 'term', 'epoch', 'logEnd', 'commit', 'applied', 'leader'];
 
 export interface ClusterState {
@@ -33,17 +34,10 @@ export class StateHistory {
 
   after(row: number): ClusterState {
     const { lanes, changedAt } = this.#applyUntil(row);
-    const names = new Set(lanes.slice(1).flatMap((fields) => [...fields.keys()]));
-    if (names.has('state')) names.add('role');
-    const first = FIRST_COLUMNS.filter((name) => names.has(name));
-    const others = [...names].filter(
-      (name) => !first.includes(name) && name !== 'state' && name !== 'logTerms',
-    );
-    return {
-      fields: lanes.map((fields) => Object.fromEntries(fields)),
-      columns: [...first, ...others.sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))],
-      byImportance: [...first, ...others.sort((a, b) => changedAt.get(b)! - changedAt.get(a)!)],
-    };
+    const fields = lanes.map((one) => Object.fromEntries(one));
+    const columns = columnsOf(fields.slice(1));
+    const rank = (name: string): number => (FIRST_COLUMNS.includes(name) ? row + 1 : changedAt.get(name)!);
+    return { fields, columns, byImportance: columns.toSorted((a, b) => rank(b) - rank(a)) };
   }
 
   #applyUntil(last: number): Checkpoint {
@@ -68,4 +62,12 @@ export function cellText(fields: Fields, column: string): string {
   const { state = 'up', role } = fields;
   if (column !== 'role' || state === 'up') return String(fields[column] ?? '');
   return role === undefined ? String(state) : `${role}, ${state}`;
+}
+
+export function columnsOf(nodes: readonly Fields[]): readonly string[] {
+  const names = new Set(nodes.flatMap((fields) => Object.keys(fields)));
+  names.delete('logTerms');
+  if (names.delete('state')) names.add('role');
+  const first = FIRST_COLUMNS.filter((name) => names.delete(name));
+  return [...first, ...[...names].sort(byName)];
 }

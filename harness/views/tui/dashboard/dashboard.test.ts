@@ -28,7 +28,7 @@ function showScene(
   return terminal;
 }
 
-/** Types keys and waits for the resulting frame. Keys typed before Ink has loaded are buffered. */
+/** Types keys and waits for the resulting frame. */
 async function pressKeys(terminal: Terminal, keys: string, shows: string | RegExp): Promise<string> {
   terminal.type(keys);
   return terminal.frame(shows);
@@ -67,12 +67,13 @@ describe('screens', () => {
     const terminal = showScene('partition');
     const small = await terminal.frame('▼ pause by hand n2');
     for (const [columns, rows, shows] of [
-      [120, 40, '^C abort'],
-      [60, 16, 'a taller terminal shows them'],
+      [160, 50, '─ roles'],
+      [60, 16, '▼ pause by hand n2'],
     ] as const) {
       terminal.resize(columns, rows);
       // Wait for a frame of the full width, because the old frame stays in the upper left of a larger screen.
-      const isFull = (text: string): boolean => text.slice(0, text.indexOf('\n')).length === columns;
+      const isFull = (text: string): boolean =>
+        text.split('\n')[1]!.trimEnd().length === columns - 1 && / panels .*$/.test(text);
       const screen = await terminal.frame((text) => text.includes(shows) && isFull(text));
       await expect(screen).toMatchFileSnapshot(`__screens__/partition-${columns}x${rows}.txt`);
     }
@@ -83,7 +84,7 @@ describe('screens', () => {
 });
 
 /** The only escape sequences that the dashboard may emit: cursor position, styles and screen modes. */
-const ALLOWED_ESCAPES = /\x1b\[(\?(1049|25|7|2026)[hl]|2J|\d+;\d+H|[\d;]*m)/g;
+const ALLOWED_ESCAPES = /\x1b\[(\?(1049|25|7|2026)[hl]|2J|\d*[AEGHK]|[\d;]*m)/g;
 
 describe('what reaches the terminal', () => {
   test(
@@ -97,7 +98,7 @@ describe('what reaches the terminal', () => {
       await interruptAndWait(terminal);
       const raw = terminal.rawOutput();
       expect(raw.split('\x1b[2J')).toHaveLength(2);
-      expect(raw).not.toMatch(/\x1b\[\d*K/);
+      expect(raw).not.toMatch(/\x1b\[[12]K/);
       const frames = raw.split('\x1b[?2026h').slice(1);
       for (const frame of frames) expect(frame).toContain('\x1b[?2026l');
       // The main screen, the cursor and line wrapping are each restored last.

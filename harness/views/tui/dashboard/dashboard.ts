@@ -1,14 +1,13 @@
 /**
- * The live dashboard. It consumes a run's events, renders the resulting state and handles keys. Events trigger at most
- * ten redraws per second; a key press redraws immediately.
+ * The live dashboard. It consumes a run's events, keeps the state that `ink/dashboard-screen.tsx` draws, and handles keys.
+ * It is redrawn at a steady rate, and at once after a key press, a violation or a change of phase.
  */
 import type { RunEvent } from '../../../run/plan/events.ts';
 import type { LiveControl, RunHandle } from '../../../run/plan/live.ts';
 import { loadPlanSystem } from '../../../plan/system/system-of.ts';
-import type { Size, View } from '../screen.ts';
+import type { View } from '../screen.ts';
 import type { KeyName } from '../keys.ts';
-import type { Line } from '../spans.ts';
-import { renderFrame, type Frame } from './frame.ts';
+import type { RunPosition } from './header.ts';
 import type { ManualFaultKind } from '../../../plan/faults/manual.ts';
 import { faultMenu } from './fault-menu.ts';
 import { LogTail } from './log-tail.ts';
@@ -17,12 +16,14 @@ import {
   INITIAL_UI,
   handleKey,
   focusFirstViolation,
+  type ScreenContext,
   type UiAction,
   type ViolationDecision,
   type UiState,
 } from './ui.ts';
 
-const FRAME_MS = 100;
+/** Each frame delays the clients of this process. */
+const FRAME_MS = 500;
 /** How long to wait for the user's decision after a violation before following the plan, in ms. */
 const DECISION_TIMEOUT_MS = 10_000;
 
@@ -36,12 +37,27 @@ export interface DashboardOptions {
   readonly clock?: (() => number) | undefined;
 }
 
+type ScrollExtent = Pick<ScreenContext, 'length' | 'height'>;
+
+export interface FrameInput extends RunPosition {
+  readonly state: DashboardState;
+  readonly ui: UiState;
+  readonly menu: readonly ManualFaultKind[];
+  /** Returns the selected node's log. */
+  readonly readLog: () => readonly string[];
+  /** The start of the run as a Unix time in ms. */
+  readonly epoch: number;
+  /** The ms until the run stops automatically after a violation. */
+  readonly autoStopMs: number | undefined;
+  readonly onScrollable: (extent: ScrollExtent) => void;
+}
+
 export class Dashboard implements View {
   readonly #options: DashboardOptions;
   #state: DashboardState = INITIAL_STATE;
   #ui: UiState = INITIAL_UI;
   #menu: readonly ManualFaultKind[] = [];
-  #frame: Pick<Frame, 'length' | 'height'> = { length: 0, height: 0 };
+  #scrollable: ScrollExtent = { length: 0, height: 0 };
   #logTail: LogTail | undefined;
   #runHandle: RunHandle | undefined;
   readonly #clock: () => number;
@@ -51,8 +67,6 @@ export class Dashboard implements View {
   #pendingPrompt: { readonly deadline: number; readonly resolve: (ends: boolean) => void } | undefined;
   #version = 0;
   #onChange: () => void = () => {};
-  #lastDrawTime = -Infinity;
-  #nextFrameTimer: NodeJS.Timeout | undefined;
   readonly #tickTimer: NodeJS.Timeout;
 
   readonly liveControl: LiveControl = {
@@ -81,7 +95,7 @@ export class Dashboard implements View {
     if ('ms' in event) this.#startTime = this.#clock() - event.ms;
     // Do not stop a run that is already finishing, because its final reads may reveal more about the violation.
     if (event.kind === 'ending' || event.kind === 'final-reads') this.#answerPrompt(false);
-    this.#redraw();
+    if (event.kind === 'violation' || this.#state.phase !== before.phase) this.#redraw();
   };
 
   /** Adds a CLI message to the timeline, since nothing can be printed while the dashboard is open. */
@@ -94,40 +108,33 @@ export class Dashboard implements View {
   /** Stops redrawing. A pending violation prompt is answered with "stop". */
   close(): void {
     clearInterval(this.#tickTimer);
-    clearTimeout(this.#nextFrameTimer);
     this.#answerPrompt(true);
   }
 
-  frame({ columns, rows }: Size): readonly Line[] {
+  frameInput(): FrameInput {
     const { runNumber, runCount } = this.#options;
-    const picture = this.#state;
-    const node = picture.nodes[this.#ui.node]?.node;
-    const isLogShown = this.#ui.tab === 'log' || columns >= 120;
-    const frame = renderFrame(
-      {
-        runNumber,
-        runCount,
-        state: picture,
-        ui: this.#ui,
-        menu: this.#menu,
-        now: picture.phase === 'judging' || picture.phase === 'judged' ? picture.ms : this.#elapsedMs(),
-        log: (isLogShown && node !== undefined && this.#logTail?.linesOf(node)) || [],
-        epoch: Date.now() - this.#elapsedMs(),
-        autoStopMs: this.#pendingPrompt && this.#pendingPrompt.deadline - performance.now(),
-      },
-      columns,
-      rows,
-    );
-    this.#frame = frame;
-    return frame.lines;
+    const state = this.#state;
+    const node = state.nodes[this.#ui.node]?.node;
+    return {
+      runNumber,
+      runCount,
+      state,
+      ui: this.#ui,
+      menu: this.#menu,
+      now: state.phase === 'judging' || state.phase === 'judged' ? state.ms : this.#elapsedMs(),
+      readLog: () => (node !== undefined && this.#logTail?.linesOf(node)) || [],
+      epoch: Date.now() - this.#elapsedMs(),
+      autoStopMs: this.#pendingPrompt && this.#pendingPrompt.deadline - performance.now(),
+      onScrollable: (extent) => void (this.#scrollable = extent),
+    };
   }
 
   key(name: KeyName): void {
-    const seen = { state: this.#state, menu: this.#menu, ...this.#frame };
+    const seen = { state: this.#state, menu: this.#menu, ...this.#scrollable };
     const { ui, action } = handleKey(this.#ui, name, seen);
     this.#ui = ui;
     if (action !== undefined) this.#performAction(action);
-    this.#draw();
+    this.#redraw();
   }
 
   readonly subscribe = (changed: () => void): (() => void) => {
@@ -208,15 +215,6 @@ export class Dashboard implements View {
   }
 
   #redraw(): void {
-    const wait = this.#lastDrawTime + FRAME_MS - performance.now();
-    if (wait <= 0) this.#draw();
-    else this.#nextFrameTimer ??= setTimeout(() => this.#draw(), wait);
-  }
-
-  #draw(): void {
-    clearTimeout(this.#nextFrameTimer);
-    this.#nextFrameTimer = undefined;
-    this.#lastDrawTime = performance.now();
     this.#version++;
     this.#onChange();
   }

@@ -1,49 +1,28 @@
 /** Tracks the faults of a run for the dashboard: their nemesis entry, type and time span. */
-import { getOwnProperty } from '../../../../history/json.ts';
-import { MANUAL_LANE_NAME } from '../../../../nemesis/index.ts';
+import { getOwnProperty, listAt } from '../../../../history/json.ts';
+import { isManualLane } from '../../../../nemesis/index.ts';
 import type { Op } from '../../../../history/op.ts';
+import type { BandFault } from '../../page/cluster/data.ts';
 
 const MAX_FAULTS = 2000;
 
 export interface FaultView {
-  /** The index of the nemesis entry, or `MANUAL_LANE_NAME` for a manual fault. */
-  readonly lane: number | typeof MANUAL_LANE_NAME;
+  /** The index of the nemesis entry, or the name of a manual lane. */
+  readonly lane: number | string;
   readonly name: string;
   /** Times in ms since the start of the run. `endTime` is undefined while the fault is active. */
   readonly from: number;
   readonly endTime: number | undefined;
   /** A description of the fault's targets. Undefined until the fault has taken effect. */
   readonly description: string | undefined;
+  readonly nodes?: readonly string[];
 }
 
-/** The one-letter symbol of each fault type in the charts. */
-const FAULT_LETTERS: Readonly<Record<string, string>> = {
-  partition: 'P',
-  pause: '‖',
-  crash: 'C',
-  shutdown: 'S',
-  delay: 'D',
-  packet: 'L',
-  clock: 'T',
-  disk: 'F',
-  flip: 'B',
-  do: 'A',
-  'power-loss': 'W',
-  quiet: 'Q',
-  stall: 'X',
-  hold: 'H',
-};
-
-/** The legend for the fault letters, split to fit a small terminal. */
-export const FAULT_LEGEND_LINES: readonly string[] = [0, 7].map((from) =>
-  Object.entries(FAULT_LETTERS)
-    .slice(from, from + 7)
-    .map(([name, letter]) => `${letter} ${name}`)
-    .join('  '),
-);
-
-export function faultLetter(name: string): string {
-  return FAULT_LETTERS[name] ?? '?';
+/** Returns the faults that have taken effect. Active ones last until `now`. */
+export function bandFaults(faults: readonly FaultView[], now: number): readonly BandFault[] {
+  return faults.flatMap(({ name, description, from, endTime = now, nodes = [] }) =>
+    description === undefined ? [] : { from, until: endTime, text: `${name} ${description}`, nodes },
+  );
 }
 
 /** Returns the fault list updated with a nemesis op. */
@@ -65,7 +44,11 @@ export function applyNemesisOp(before: readonly FaultView[], op: Op): readonly F
   // Remove a fault that was skipped or failed to start.
   if (op.type !== 'ok' || getOwnProperty(op.value, 'skipped') !== undefined) return before.toSpliced(at, 1);
   const description = getOwnProperty(op.value, 'about');
-  return before.with(at, { ...fault, description: typeof description === 'string' ? description : '' });
+  return before.with(at, {
+    ...fault,
+    nodes: listAt(op.value, 'targets').map(String),
+    description: typeof description === 'string' ? description : '',
+  });
 }
 
 /** A fault must overlap a chart column by at least this many ms to be shown in it. */
@@ -89,7 +72,6 @@ export function faultsDuring(
 }
 
 function laneOf({ process }: Op): FaultView['lane'] | undefined {
-  const name = /^nemesis-(\d+|hand)$/.exec(String(process))?.[1];
-  if (name === undefined) return undefined;
-  return name === MANUAL_LANE_NAME ? MANUAL_LANE_NAME : Number(name);
+  const name = /^nemesis-(.+)$/.exec(String(process))?.[1];
+  return name === undefined || isManualLane(name) ? name : Number(name);
 }

@@ -20,7 +20,7 @@ const PHASE_LABELS: Readonly<Record<Phase, string>> = {
   judged: 'judged',
 };
 
-const BAR_WIDTH = 12;
+const BAR_WIDTH = 8;
 
 export function headerLines(
   picture: DashboardState,
@@ -56,10 +56,10 @@ export function headerLines(
       [
         span('ok ', 'dim'),
         span(formatWithCommas(ok), 'good'),
-        span('  fail ', 'dim'),
-        span(formatWithCommas(fail), 'fault'),
-        span('  info ', 'dim'),
-        span(`${formatWithCommas(info)} `, 'unsure'),
+        span('  no effect ', 'dim'),
+        span(formatWithCommas(fail)),
+        span('  unknown ', 'dim'),
+        span(formatWithCommas(info), 'unsure'),
       ],
       width,
     ),

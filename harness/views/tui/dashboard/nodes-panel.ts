@@ -1,76 +1,55 @@
-/** The dashboard's table of nodes: state, role, term, commit position and known leader. */
-import { formatWithCommas } from '../../../../platform/text/text.ts';
-import { cell, numberCell, span, type Line, type Span, type Style } from '../spans.ts';
+/** The dashboard's table of the nodes' statuses, and the label of each node's band. */
+import { columnsOf } from '../../page/cluster/states.ts';
+import { logLines } from '../cluster/state-lines.ts';
+import { cell, span, widthOf, type Line, type Style } from '../spans.ts';
 import type { NodeView, DashboardState } from './state.ts';
 import { connectivityOf, type Connectivity } from './connectivity.ts';
 
-type Status = NonNullable<NodeView['status']>;
-
-interface StatusColumn {
-  readonly title: string;
-  readonly render: (text: string, style: Style) => Span;
-  /** Returns undefined if the node does not report this value. */
-  readonly textOf: (status: Status, node: NodeView) => string | undefined;
-}
-
-const STATUS_COLUMNS: readonly StatusColumn[] = [
-  {
-    title: 'role',
-    render: (text, style) => cell(text, 11, style),
-    textOf: ({ role }, { isResponsive }) => `${role}${isResponsive ? '' : '?'}`,
-  },
-  {
-    title: 'term',
-    render: (text, style) => numberCell(text, 6, style),
-    textOf: ({ term }) => formatNumber(term),
-  },
-  {
-    title: 'commit',
-    render: (text, style) => numberCell(text, 9, style),
-    textOf: ({ commit }) => formatNumber(commit),
-  },
-  {
-    title: 'follows',
-    render: (text, style) => cell(`  ${text}`, 10, style),
-    textOf: ({ leader }, node) => leaderLabel(node, leader),
-  },
-];
-
-/** Returns the header and one line per node. Columns for which no node has a value are omitted. */
-export function nodeTable({ nodes, links, phase }: DashboardState): readonly Line[] {
-  const names = nodes.map(({ node }) => node);
-  const columns = STATUS_COLUMNS.filter(({ textOf }) =>
-    nodes.some((node) => node.status !== undefined && textOf(node.status, node) !== undefined),
-  );
-  const header = [span('  '), cell('node', 5, 'title'), cell('state', 12, 'title')];
-  const rows = nodes.map((node): Line => {
-    const { sign, word, style } =
-      phase === 'starting'
-        ? STARTING_STATE
-        : describeNodeState(node, connectivityOf(node.node, names, links));
-    // The last status of an unresponsive node is dimmed, because it may be out of date.
-    const statusStyle: Style = node.isResponsive ? 'plain' : 'dim';
-    return [
-      span(`${sign} `, style),
-      cell(node.node, 5, 'bold'),
-      cell(word, 12, style),
-      ...columns.map(({ render, textOf }) =>
-        render((node.status && textOf(node.status, node)) ?? '', statusStyle),
-      ),
-    ];
-  });
-  return [[...header, ...columns.map(({ title, render }) => render(title, 'title'))], ...rows];
-}
-
+const MAX_COLUMN_WIDTH = 20;
+/** Fits `candidate?`, so that an election does not move the columns. */
+const ROLE_WIDTH = 10;
 const STARTING_STATE = { sign: '·', word: 'starting', style: 'dim' } as const;
 
-function formatNumber(value: number | undefined): string | undefined {
-  return value === undefined ? undefined : formatWithCommas(value);
+/** Returns the header and one line per node, with as many fields and log entries as fit. */
+export function nodeTable({ nodes }: DashboardState, width: number): readonly Line[] {
+  const statuses = nodes.map(({ fields }) => fields);
+  const textOf = ({ fields, isResponsive }: NodeView, name: string): string =>
+    name in fields ? `${fields[name]}${name === 'role' && !isResponsive ? '?' : ''}` : '';
+  const nameWidth = Math.max(4, ...nodes.map(({ node }) => span(node).width)) + 3;
+  let room = width - nameWidth;
+  const columns = columnsOf(statuses)
+    .map((name) => {
+      const widths = [name, ...nodes.map((node) => textOf(node, name))].map((text) => span(text).width);
+      return {
+        name,
+        size: Math.min(MAX_COLUMN_WIDTH, Math.max(name === 'role' ? ROLE_WIDTH : 0, ...widths)) + 2,
+      };
+    })
+    .filter(({ size }) => (room -= size) >= 0);
+  const header = [
+    cell(' node', nameWidth, 'title'),
+    ...columns.map(({ name, size }) => cell(name, size, 'title')),
+  ];
+  const rows = nodes.map((node): Line => {
+    // The last status of an unresponsive node is dimmed, because it may be out of date.
+    const style = !node.isResponsive ? 'dim' : node.band.at(-1)?.tone === 'leader' ? 'bold' : 'plain';
+    return [
+      cell(` ${node.node}`, nameWidth, 'bold'),
+      ...columns.map(({ name, size }) => cell(textOf(node, name), size, style)),
+    ];
+  });
+  const logs = room < MAX_COLUMN_WIDTH ? [] : logLines(statuses, width - widthOf(header));
+  return [header, ...rows].map((line, at) => [...line, ...(logs[at] ?? [])]);
 }
 
-function leaderLabel({ node }: NodeView, leader: string | null): string {
-  if (leader === null) return 'none';
-  return leader === node ? 'itself' : leader;
+export function nodeLabel(node: NodeView, { nodes, links, phase }: DashboardState): Line {
+  const connectivity = connectivityOf(
+    node.node,
+    nodes.map((one) => one.node),
+    links,
+  );
+  const { sign, word, style } = phase === 'starting' ? STARTING_STATE : describeNodeState(node, connectivity);
+  return [span(` ${sign} `, style), span(node.node, 'bold'), span(` ${word}`, style)];
 }
 
 function describeNodeState(

@@ -1,5 +1,5 @@
 /** Opens the dashboard on this process's terminal. */
-import { openFullScreen, type FullScreen } from '../full-screen.ts';
+import { loadInk } from '../load-ink.ts';
 import { Dashboard, type DashboardOptions } from './dashboard.ts';
 
 export interface OpenDashboard {
@@ -12,22 +12,21 @@ export interface OpenDashboard {
  * Opens the dashboard. After a rendering error, restores the terminal and calls `onBroken`; the run continues without
  * the dashboard.
  */
-export function openDashboard(options: DashboardOptions, onBroken: (error: unknown) => void): OpenDashboard {
+export async function openDashboard(
+  options: DashboardOptions,
+  onBroken: (error: unknown) => void,
+): Promise<OpenDashboard> {
+  const { showDashboard } = await loadInk();
   const dashboard = new Dashboard(options);
-  let isClosed = false;
-  // `screen` is still unset if the first frame throws.
-  const shown: { screen?: FullScreen } = {};
-  const close = (): void => {
-    if (isClosed) return;
-    isClosed = true;
+  const closeScreen = showDashboard(dashboard, (error) => {
     dashboard.close();
-    shown.screen?.close();
-  };
-  shown.screen = openFullScreen(dashboard, (error) => {
-    if (isClosed) return;
-    close();
     onBroken(error);
   });
-  if (isClosed) shown.screen.close();
-  return { dashboard, close };
+  return {
+    dashboard,
+    close() {
+      dashboard.close();
+      closeScreen();
+    },
+  };
 }

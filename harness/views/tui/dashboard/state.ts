@@ -12,10 +12,14 @@ import type { Plan } from '../../../plan/index.ts';
 import type { RunEvent, SecondStats } from '../../../run/plan/events.ts';
 import type { SeenViolation, OnlineThreadProgress } from '../../../judge/online/online-protocol.ts';
 import { applyNemesisOp, type FaultView } from './fault-views.ts';
+import type { BandSection, Fields } from '../../page/cluster/data.ts';
+import { nextSection } from '../../page/cluster/bands.ts';
+import { flattenStatus } from '../../../diagnose/trace/states.ts';
 
-/** Limits on the per-second samples and timeline lines that are kept. */
+/** Limits on the per-second samples, timeline lines and sections of a band that are kept. */
 const MAX_RETAINED_SECONDS = 7200;
 const MAX_LINES = 10_000;
+const MAX_SECTIONS = 500;
 
 export type Phase = 'starting' | 'running' | 'ending' | 'final-reads' | 'judging' | 'judged';
 
@@ -25,6 +29,9 @@ export interface NodeView {
   /** The node's last reported status, and whether it responded to the latest probe. */
   readonly status: ProgramStatus | undefined;
   readonly isResponsive: boolean;
+  /** That status as a table shows it. */
+  readonly fields: Fields;
+  readonly band: readonly BandSection[];
 }
 
 /** The statistics of one second. `ms` is the end of that second. */
@@ -36,7 +43,7 @@ export interface PerSecondSample extends SecondStats {
 export interface TimelineLine {
   readonly ms: number;
   readonly text: string;
-  readonly tone: 'start' | 'stop' | 'bad' | 'note';
+  readonly tone: 'start' | 'stop' | 'bad' | 'note' | 'leader';
 }
 
 export interface ShownViolation extends SeenViolation {
@@ -89,7 +96,30 @@ export const INITIAL_STATE: DashboardState = {
 export function nextDashboardState(before: DashboardState, event: RunEvent): DashboardState {
   const after = applyEvent(before, event);
   const ms = 'ms' in event ? event.ms : event.kind === 'fault' ? event.op.time / 1e6 : before.ms;
-  return { ...after, ms: Math.max(before.ms, ms) };
+  const timed = { ...after, ms: Math.max(before.ms, ms) };
+  return after.nodes === before.nodes || after.phase === 'starting'
+    ? timed
+    : after.nodes.reduce(extendBand, timed);
+}
+
+/** Starts a new section of a node's band if its role has changed, and notes a change of leader in the timeline. */
+function extendBand(before: DashboardState, view: NodeView, at: number): DashboardState {
+  const { node, state, fields, isResponsive, band } = view;
+  const section = nextSection(band.at(-1), before.ms, node, { ...(isResponsive && fields), state });
+  if (section === undefined) return before;
+  const after = {
+    ...before,
+    nodes: before.nodes.with(at, { ...view, band: [...band.slice(-MAX_SECTIONS + 1), section] }),
+  };
+  const hasRole = ({ tone }: BandSection): boolean =>
+    tone === 'leader' || tone === 'candidate' || tone === 'member';
+  const previous = band.findLast(hasRole);
+  if (!hasRole(section) || section.labels[0] === previous?.labels[0]) return after;
+  if (section.tone === 'leader')
+    return addTimelineNote(after, before.ms, `◆ ${node} is ${section.labels[0]}`, 'leader');
+  return previous?.tone === 'leader'
+    ? addTimelineNote(after, before.ms, `◇ ${node} no longer leads: ${section.labels[0]}`)
+    : after;
 }
 
 function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
@@ -100,6 +130,8 @@ function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
         state: 'down',
         status: undefined,
         isResponsive: false,
+        fields: {},
+        band: [],
       }));
       return { ...before, plan: event.plan, folder: event.folder, nodes };
     }
@@ -144,7 +176,12 @@ function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
       const { node, state, status } = event.look;
       const nodes = before.nodes.map((one) =>
         one.node === node
-          ? { node, state, status: status ?? one.status, isResponsive: status !== undefined }
+          ? {
+              ...one,
+              state,
+              ...(status && { status, fields: flattenStatus({ ...status, ...status.exact, exact: null }) }),
+              isResponsive: status !== undefined,
+            }
           : one,
       );
       return { ...before, nodes };
@@ -224,9 +261,9 @@ function addTimelineNote(
   return { ...before, timeline: [...before.timeline.slice(-MAX_LINES + 1), line] };
 }
 
-/** Returns the manual fault that is starting or active, if any. */
+/** Returns the latest manual fault that is starting or active, if any. */
 export function activeManualFault({ faults }: DashboardState): FaultView | undefined {
-  return faults.findLast(({ lane, endTime }) => lane === 'hand' && endTime === undefined);
+  return faults.findLast(({ lane, endTime }) => typeof lane === 'string' && endTime === undefined);
 }
 
 /** Formats a violation, such as `violation on key "k1": no valid order allows get k1 → "9" (op 3432)`. */

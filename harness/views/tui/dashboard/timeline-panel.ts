@@ -7,6 +7,7 @@ const STYLES: Readonly<Record<TimelineLine['tone'], Style>> = {
   start: 'fault',
   stop: 'good',
   bad: 'bad',
+  leader: 'title',
   note: 'plain',
 };
 

@@ -33,8 +33,8 @@ function pressKeys(
 test('number keys and Tab select dashboard panels, and the violation panel appears only after a violation', () => {
   const calmState = stateOfScene('calm');
   expect(pressKeys(calmState, ['2']).ui.tab).toBe('log');
-  expect(pressKeys(calmState, ['4']).ui.tab).toBe('faults');
-  expect(pressKeys(calmState, ['tab', 'tab', 'tab']).ui.tab).toBe('faults');
+  expect(pressKeys(calmState, ['4']).ui.tab).toBe('timeline');
+  expect(pressKeys(calmState, ['tab', 'tab', 'tab']).ui.tab).toBe('timeline');
   expect(pressKeys(calmState, ['shift-tab']).ui.tab).toBe('checks');
   expect(pressKeys(stateOfScene('violation'), ['shift-tab']).ui.tab).toBe('violation');
 });
@@ -44,7 +44,7 @@ test('each dashboard panel keeps its scroll position, and the log resets when an
   expect(ui).toMatchObject({
     tab: 'log',
     node: 1,
-    scrolls: { faults: { kind: 'at', top: 89 }, log: { kind: 'follow' } },
+    scrolls: { timeline: { kind: 'at', top: 89 }, log: { kind: 'follow' } },
   });
   expect(pressKeys(stateOfScene('calm'), ['left']).ui.node).toBe(4);
 });
@@ -58,9 +58,9 @@ test('the dashboard key `p` pauses and resumes the workload only while it is run
   expect(over.ui).toMatchObject({ hint: 'the run is already ending', overlay: { kind: 'none' } });
 });
 
-test('the dashboard asks for the kind and target of a manual fault, `h` heals it, and only one can be active', () => {
+test('the dashboard asks for the kind and target of a manual fault, `h` heals it, and another can follow', () => {
   const calmState = stateOfScene('calm');
-  const { ui, actions } = pressKeys(calmState, ['f', 'down', 'return', '3', 'return']);
+  const { ui, actions } = pressKeys(calmState, ['f', 'down', 'return', '3']);
   expect(actions).toEqual([
     { kind: 'start', entry: { fault: 'pause', target: { node: 'n2' }, timing: { kind: 'always' } } },
   ]);
@@ -71,7 +71,7 @@ test('the dashboard asks for the kind and target of a manual fault, `h` heals it
     cursor: 0,
   });
   const on = stateOfScene('partition');
-  expect(pressKeys(on, ['f']).ui.hint).toContain('h heals it');
+  expect(pressKeys(on, ['f']).ui.overlay.kind).toBe('menu');
   expect(pressKeys(on, ['h']).actions).toEqual([{ kind: 'heal' }]);
   expect(pressKeys(calmState, ['h'])).toMatchObject({
     actions: [],

@@ -8,7 +8,7 @@ import { FOLLOW_END, applyScrollKey, AT_TOP, type Scroll } from '../scroll.ts';
 import type { ManualFaultKind } from '../../../plan/faults/manual.ts';
 import { activeManualFault, type DashboardState } from './state.ts';
 
-const TABS = ['faults', 'log', 'checks', 'violation'] as const;
+const TABS = ['timeline', 'log', 'checks', 'violation'] as const;
 export type Tab = (typeof TABS)[number];
 
 export type Overlay =
@@ -33,8 +33,8 @@ export interface UiState {
 }
 
 export const INITIAL_UI: UiState = {
-  tab: 'faults',
-  scrolls: { faults: FOLLOW_END, log: FOLLOW_END, checks: AT_TOP, violation: AT_TOP },
+  tab: 'timeline',
+  scrolls: { timeline: FOLLOW_END, log: FOLLOW_END, checks: AT_TOP, violation: AT_TOP },
   node: 0,
   overlay: { kind: 'none' },
   decision: 'asked',
@@ -107,8 +107,6 @@ function pressWithoutOverlay(ui: UiState, key: KeyName, screenContext: ScreenCon
       return { ui, action: { kind: state.isPaused ? 'resume' : 'pause' } };
     case 'f':
       if (state.phase !== 'running') return { ui: { ...ui, hint: 'no fault can be started now' } };
-      if (activeManualFault(state))
-        return { ui: { ...ui, hint: 'a manual fault is already active: h heals it' } };
       return { ui: { ...ui, overlay: { kind: 'menu', of: undefined, cursor: 0 } } };
     case 'h':
       if (activeManualFault(state)) return { ui, action: { kind: 'heal' } };
@@ -144,8 +142,9 @@ function handleMenuKey(
   ui: UiState,
   menu: Extract<Overlay, { kind: 'menu' }>,
   key: KeyName,
-  { menu: kinds, state }: ScreenContext,
+  screenContext: ScreenContext,
 ): KeyResult {
+  const { menu: kinds, state } = screenContext;
   const choices = menu.of === undefined ? kinds : kinds[menu.of]!.choices;
   const at = (cursor: number): KeyResult => ({
     ui: { ...ui, overlay: { ...menu, cursor: (cursor + choices.length) % choices.length } },
@@ -168,11 +167,13 @@ function handleMenuKey(
       if (state.phase !== 'running')
         return { ui: { ...closeOverlay(ui), hint: 'no fault can be started now' } };
       const { entry } = kinds[menu.of]!.choices[menu.cursor]!;
-      return { ui: { ...closeOverlay(ui), tab: 'faults' }, action: { kind: 'start', entry } };
+      return { ui: { ...closeOverlay(ui), tab: 'timeline' }, action: { kind: 'start', entry } };
     }
     default: {
       const digit = /^[1-9]$/.test(key) ? Number(key) - 1 : -1;
-      return digit >= 0 && digit < choices.length ? at(digit) : { ui };
+      return digit >= 0 && digit < choices.length
+        ? handleMenuKey(ui, { ...menu, cursor: digit }, 'return', screenContext)
+        : { ui };
     }
   }
 }

@@ -1,6 +1,6 @@
 /** The inspector's top-level view: a stack of panes, an input prompt, a message line and the key bar. */
 import { printableLine } from '../../../../platform/text/printable.ts';
-import type { Size, View } from '../screen.ts';
+import type { LineView, Size } from '../screen.ts';
 import { keyBar, type KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
 import { line, span, widthOf, wrapText, type Line } from '../spans.ts';
@@ -28,7 +28,7 @@ export interface InspectorOptions {
   onClosed(): void;
 }
 
-export class Inspector implements View, PaneHost {
+export class Inspector implements LineView, PaneHost {
   readonly #options: InspectorOptions;
   readonly #panes: Pane[] = [];
   #prompt: Prompt | undefined;

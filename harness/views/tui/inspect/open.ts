@@ -1,5 +1,5 @@
 /** Runs the inspector on this terminal until the user quits. */
-import { openFullScreen } from '../full-screen.ts';
+import { loadInk } from '../load-ink.ts';
 import { Inspector } from './inspector.ts';
 import type { Pane, PaneHost } from './panes/pane.ts';
 
@@ -10,6 +10,7 @@ const SIGNALS = ['SIGTERM', 'SIGHUP', 'SIGINT'] as const;
  * with the signal that closed it, if any. If a pane throws, restores the terminal and rejects.
  */
 export async function openInspector(first: (host: PaneHost) => Pane): Promise<NodeJS.Signals | undefined> {
+  const { showLines } = await loadInk();
   const ending: { finish?: (done: () => void) => void } = {};
   const inspector = new Inspector({
     send: (text) => void process.stdout.write(text),
@@ -22,16 +23,13 @@ export async function openInspector(first: (host: PaneHost) => Pane): Promise<No
       if (isOver) return;
       isOver = true;
       for (const signal of SIGNALS) process.off(signal, onSignal);
-      screen.close();
+      closeScreen();
       inspector.end();
       done();
     };
     const onSignal = (signal: NodeJS.Signals): void => finish(() => resolve(signal));
     ending.finish = () => finish(() => resolve(undefined));
     for (const signal of SIGNALS) process.on(signal, onSignal);
-    // Defer the error handler, because `screen` is not assigned yet if the first frame throws.
-    const screen = openFullScreen(inspector, (error) =>
-      queueMicrotask(() => finish(() => reject(error as Error))),
-    );
+    const closeScreen = showLines(inspector, (error) => finish(() => reject(error as Error)));
   });
 }

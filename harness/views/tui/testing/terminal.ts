@@ -8,7 +8,7 @@ import type { EventEmitter } from 'node:events';
 import { readSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
 
-/** The sequence with which `harness/views/tui/painter.ts` ends each frame. */
+/** The sequence with which `harness/views/tui/ink/full-screen.tsx` ends each frame. */
 const END_FRAME = '\x1b[?2026l';
 
 export interface TerminalOptions {
