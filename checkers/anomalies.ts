@@ -8,6 +8,8 @@ export type Anomaly = {
   readonly kind: string;
   /** A one-line description of its first occurrence. */
   readonly summary: string;
+  /** The kind that earlier releases gave to it, if that was another. */
+  readonly formerKind?: string | undefined;
   /** Set if it kept clients from being served, which can leave other checks without operations. */
   readonly stopsService?: true;
 };

@@ -131,6 +131,17 @@ function describeFault(fault: StartedFault, startedFaults: readonly StartedFault
   const isOne = targets.length === 1;
   const subject =
     isOne && targets[0] === span.answeredBy ? `${targets[0]}, which gave this answer,` : joinWithAnd(targets);
+  // A schedule lists single links, so its targets may still reach other nodes.
+  if (
+    name === 'partition' &&
+    (getOwnProperty(fault.parameters, 'replay') !== undefined ||
+      getOwnProperty(fault.parameters, 'shape') === 'clients')
+  ) {
+    const others = about?.split(' | ')[1]?.split(' ');
+    return others === undefined
+      ? `${subject} had links cut ${formatPeriod(fault)}${detail}.`
+      : `${subject} had no link to ${others.join(' or ')} ${formatPeriod(fault)}.`;
+  }
   if (isPlainRestart(name)) {
     const stopPhrase = {
       shutdown: 'had been shut down',

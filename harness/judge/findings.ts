@@ -38,6 +38,7 @@ export function findingsOf({ checks, explanation }: CheckedRun): readonly Findin
         const isPattern = place === 0 && !anomalies.some(({ kind }) => kind === pattern);
         const former = [
           ...legacyCatchAllKinds(check),
+          ...(anomaly.formerKind === undefined ? [] : [anomaly.formerKind]),
           ...(checker === 'nodes' || checker === 'recovery'
             ? [kindWithoutFunction(anomaly.kind)].filter((kind) => kind !== anomaly.kind)
             : []),

@@ -72,7 +72,12 @@ export const runVerdictSchema = z.strictObject({
         .describe('Set if it is unknown only because too few operations succeeded.'),
       anomalies: z
         .array(
-          z.strictObject({ kind: z.string(), summary: z.string(), stopsService: z.literal(true).optional() }),
+          z.strictObject({
+            kind: z.string(),
+            formerKind: z.string().optional(),
+            summary: z.string(),
+            stopsService: z.literal(true).optional(),
+          }),
         )
         .readonly()
         .optional()

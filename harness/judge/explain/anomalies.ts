@@ -52,11 +52,17 @@ export async function withLinearizableAnomalies<T extends CheckWithDetails>(
       : [];
   });
   const rechecked = await checkKeys(remainingOps, options);
-  const anomalies = firstOfEachKind([
+  const all = [
     ...keys.map(anomalyOf),
     ...[...impossible.values()].flatMap((reads) => reads.anomalies),
     ...rechecked.filter(failsAtRead).map(anomalyOf),
-  ]);
+  ];
+  // A former name must not excuse a violation that never had it.
+  const anomalies = firstOfEachKind(all).map(({ formerKind, ...anomaly }) =>
+    formerKind !== undefined && all.every((one) => one.kind !== anomaly.kind || one.formerKind === formerKind)
+      ? { ...anomaly, formerKind }
+      : anomaly,
+  );
   const added = { anomalies, ...(rechecked.length > 0 && { details: { ...details, rechecked } }) };
   return checks.map((one) => (one.checker === 'linearizable' ? { ...one, ...added } : one));
 }
@@ -84,5 +90,7 @@ function firstAnomaly(linearizableDetails: LinearizableDetails, key: KeyDetails,
   const details = { ...linearizableDetails, keys: [key] };
   const explainer = Explainer.forFirstKey(details);
   for (const op of ops.sort((a, b) => a.index - b.index)) explainer?.push(op);
-  return { kind: explainer?.finish().pattern ?? 'no order explains it', summary: resultSummary(details) };
+  const kind = explainer?.finish().pattern ?? 'no order explains it';
+  const formerKind = explainer?.formerPattern;
+  return { kind, summary: resultSummary(details), ...(formerKind !== undefined && { formerKind }) };
 }

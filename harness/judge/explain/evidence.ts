@@ -1,5 +1,5 @@
 /** Finds the operations that a violation refers to, whichever check found it. */
-import { isObject } from '../../../history/json.ts';
+import { getOwnProperty, listAt, isObject } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { violationDetailsOf } from '../../../checkers/details.ts';
@@ -37,7 +37,9 @@ export function evidenceOf(
   const others = failed.filter(({ checker }) =>
     checker === 'linearizable' ? invalidKeys(checks).length === 0 : checker !== 'transactions',
   );
-  const details = others.map((check) => (check.details ?? null) as Json);
+  const details = others.map((check) =>
+    check.checker === 'invariants' ? citedSamples(check) : ((check.details ?? null) as Json),
+  );
   const mentioned = [...(explanation?.sentences ?? []), ...others.map(({ summary }) => summary)].flatMap(
     parseOpIndexes,
   );
@@ -54,6 +56,18 @@ export function evidenceOf(
 export function invalidKeys(checks: RunVerdict['checks']): readonly KeyDetails[] {
   const keys = violationDetailsOf(checks, 'linearizable')?.keys ?? [];
   return keys.filter(({ verdict }) => verdict === 'invalid');
+}
+
+/** An invariant's evidence is the system's own data, in which an `index` may be a position in a log. */
+function citedSamples(check: RunVerdict['checks'][number]): Json {
+  return (violationDetailsOf([check], 'invariants')?.invariants ?? []).flatMap(({ broken }) => {
+    const observations = listAt(broken?.evidence, 'observations').filter(
+      (one) => isObject(one) && 'fields' in one,
+    );
+    return broken === null
+      ? []
+      : [broken, ...observations].map((sample) => ({ index: getOwnProperty(sample, 'index') ?? null }));
+  });
 }
 
 function parseOpIndexes(text: string): number[] {

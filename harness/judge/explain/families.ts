@@ -9,19 +9,21 @@ import { explainDuplicateId } from './objects/ids.ts';
 import { explainFencedMutex, explainMutex, explainOwnedMutex, explainSemaphore } from './objects/locks.ts';
 import { explainLog } from './objects/logs.ts';
 import { explainQueue, type RemovalOrder } from './objects/queues.ts';
-import { explainMismatch, explainObservation } from './objects/registers.ts';
+import { explainOverwrittenValue, explainMismatch, explainObservation } from './objects/registers.ts';
 import { formatCompletionTime, type ViolationText } from './phrases.ts';
 import { explainSet } from './objects/sets.ts';
 import { explainText } from './objects/texts.ts';
 import { explainTransaction } from './objects/transactions.ts';
 import { displayValue } from './value.ts';
-import { valueObservedBy, collectValueVersions } from './versions.ts';
+import { possibleWriters, valueObservedBy, collectValueVersions } from './versions.ts';
 
 interface ModelFamily {
   /** Describes the result, such as `read 7 from n2`. `at` is the phrase that gives the node and time. */
   describeResult(failingOperation: ObservedOperation, at: string): string | undefined;
   /** Returns the first explanation that applies, or undefined. */
   findExplanation(subject: ViolationInput): ViolationText | undefined;
+  /** Tried next. Up to version 0.2.0 these violations had no name, and files of known findings may list them so. */
+  findFurtherExplanation?(subject: ViolationInput): ViolationText | undefined;
 }
 
 const registerFamily: ModelFamily = {
@@ -43,6 +45,22 @@ const registerFamily: ModelFamily = {
     const isText = operations.some(({ f }) => f === 'append');
     if (isText && typeof readValue === 'string') return explainText(readValue, subject);
     return explainObservation({ operation: failingOperation, observedValue: readValue }, versions, context);
+  },
+  findFurtherExplanation(subject) {
+    const { failingOperation: operation, operations, context } = subject;
+    const observedValue = valueObservedBy(operation);
+    const appends = operations.filter(({ f }) => f === 'append');
+    if (typeof observedValue !== 'string' || appends.length === 0) return undefined;
+    const ofText = explainText(observedValue, subject, true);
+    if (ofText !== undefined || appends.some(({ value }) => observedValue.endsWith(String(value))))
+      return ofText;
+    // No append can have produced this value, so it was written whole, as in a register.
+    const versions = collectValueVersions(
+      operations.filter(({ f }) => f !== 'append'),
+      context.initialValue,
+    );
+    if (possibleWriters(observedValue, versions, operation).length === 0) return undefined;
+    return explainOverwrittenValue({ operation, observedValue }, versions, context);
   },
 };
 

@@ -50,6 +50,8 @@ const KEYLESS_MODEL = 'multi-register';
 
 /** Explains a linearizability violation in a second pass over the history. */
 export class Explainer {
+  /** After `finish`: the pattern that earlier releases gave to this violation, if it was another. */
+  formerPattern: string | undefined;
   readonly #violationContext: ViolationContext;
   readonly #details: LinearizableDetails;
   readonly #key: KeyDetails;
@@ -106,9 +108,11 @@ export class Explainer {
         firstStopBetween(scene.faults, write.node, write.end, read.end)?.index,
       otherKeyWithValue: (value: Json) => scene.otherKeyWithValue(value),
     };
-    const { pattern, sentences } =
-      family?.findExplanation({ failingOperation, operations: acts, context: objectContext }) ??
-      GENERAL_EXPLANATION;
+    const subject = { failingOperation, operations: acts, context: objectContext };
+    const first = family?.findExplanation(subject);
+    const further = first === undefined ? family?.findFurtherExplanation?.(subject) : undefined;
+    const { pattern, sentences } = first ?? further ?? GENERAL_EXPLANATION;
+    this.formerPattern = further && GENERAL_EXPLANATION.pattern;
     const key = objectKeyOf(this.#key, this.#details) ?? '';
     const keyPrefix = key === '' ? '' : `key ${displayValue(key)}: `;
     const faultContext = faultContextOf(this.#key.counterexample!, scene, this.#options.leaderRole);

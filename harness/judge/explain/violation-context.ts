@@ -40,7 +40,9 @@ export class ViolationContext {
   }
 
   push(op: Op): void {
-    this.isFaultlineRun ||= isFaultlineFault(op);
+    // A run without faults that stops at its violation has only the nemesis's last op.
+    this.isFaultlineRun ||=
+      isFaultlineFault(op) || (op.f === 'heal' && getOwnProperty(op.value, 'settled') === true);
     if (isClientOp(op)) this.#recordClientOp(op);
     else if (op.process === 'runner' && op.f === 'final-reads') this.finalReads = op.index;
     else if (op.process === 'host' && op.f === 'node.status') this.#recordRole(op);

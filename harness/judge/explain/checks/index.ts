@@ -68,7 +68,10 @@ export class CheckExplainer {
   }
 
   push(op: Op): void {
-    if (!isClientOp(op)) return void this.#faults.push(op);
+    if (!isClientOp(op)) {
+      for (const { topic } of this.#explainers) topic.observe?.(op);
+      return void this.#faults.push(op);
+    }
     if (op.type === 'invoke') return void this.#openOperations.set(op.process, op);
     const invocation = this.#openOperations.get(op.process);
     this.#openOperations.delete(op.process);

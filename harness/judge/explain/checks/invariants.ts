@@ -1,26 +1,46 @@
-/** Explains a broken invariant of a program by the observations that contradict each other. */
+/** Explains a broken invariant by the observations that contradict each other. */
 import { jsonText } from '../../../../history/numbers.ts';
 import { detailsOf } from '../../../../checkers/details.ts';
 import type { CitedObservation } from '../../../../checkers/invariants/status/observation.ts';
 import { CONSENSUS_RULES } from '../../../../checkers/invariants/consensus/rules.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
-import { listAt } from '../../../../history/json.ts';
+import { getOwnProperty, listAt } from '../../../../history/json.ts';
 import { elideMiddle } from '../../../../platform/text/text.ts';
 import { capitalize, type ViolationExplainer } from './topic.ts';
+import type { Op } from '../../../../history/op.ts';
 
 const MAX_FIELDS_TEXT_LENGTH = 300;
 const REPLICA_GROUPS_HINT =
   'If these fields are not those of one consensus group, set `system.replicaGroups`.';
 
 export function invariantsExplainer(check: CheckResult): ViolationExplainer {
+  const [first] = (detailsOf([check], 'invariants')?.invariants ?? [])
+    .flatMap(({ name, about, broken }) => (broken === null ? [] : [{ name, about, ...broken }]))
+    .sort((a, b) => a.index - b.index);
+  const statuses = new Map<string, Op>();
   return {
     retain: () => undefined,
+    observe(op) {
+      const isCited =
+        op.f === 'node.status' && first?.nodes.includes(op.node!) === true && op.index <= first.index;
+      if (isCited && getOwnProperty(op.value, 'role') !== undefined) statuses.set(op.node!, op);
+    },
     explain() {
-      const [first] = (detailsOf([check], 'invariants')?.invariants ?? [])
-        .flatMap(({ name, about, broken }) => (broken === null ? [] : [{ name, about, ...broken }]))
-        .sort((a, b) => a.index - b.index);
       const observations = listAt(first?.evidence, 'observations') as readonly CitedObservation[];
-      if (first === undefined || observations[0]?.fields === undefined) return undefined;
+      if (first === undefined) return undefined;
+      // A system's own invariant cites no observations, so the nodes' last statuses stand for them.
+      if (observations[0]?.fields === undefined) {
+        return {
+          pattern: 'broken invariant',
+          sentences: [
+            `The invariant \`${first.name}\` requires: ${first.about}.`,
+            `But ${first.what}.`,
+            ...[...statuses.values()].map(statusSentence),
+          ],
+          citedOperations: [],
+          span: { from: 0, completionIndex: first.index, nodes: first.nodes },
+        };
+      }
       const inOrder = observations.toSorted((a, b) => a.index - b.index);
       const one = inOrder[0]!;
       const other = inOrder.at(-1)!;
@@ -49,10 +69,23 @@ export function invariantsExplainer(check: CheckResult): ViolationExplainer {
   };
 }
 
-function observationSentence({ node, time, index, isPrinted, fields }: CitedObservation): string {
+function observationSentence({
+  node,
+  time,
+  index,
+  isPrinted,
+  fields,
+}: Omit<CitedObservation, 'incarnation'>): string {
   const fieldTexts = Object.entries(fields).map(
     ([name, value]) => `${name} ${typeof value === 'string' ? value : jsonText(value)}`,
   );
   const text = elideMiddle(fieldTexts.join(', '), MAX_FIELDS_TEXT_LENGTH);
   return `At ${(time / 1e9).toFixed(3)} s, ${node} ${isPrinted ? 'printed' : 'reported'} ${text} (op ${index}).`;
+}
+
+function statusSentence({ node = '', time, index, value }: Op): string {
+  const fields = Object.entries(value as object).filter(
+    ([name, field]) => name !== 'state' && typeof field !== 'object',
+  );
+  return observationSentence({ node, time, index, isPrinted: false, fields: Object.fromEntries(fields) });
 }

@@ -4,6 +4,7 @@ import type { ObservedOperation } from '../operation.ts';
 import { formatCompletionTime, describeOperation, type ViolationText } from '../phrases.ts';
 import type { ProofPeriod } from '../power-losses.ts';
 import { isSameValue, displayValue } from '../value.ts';
+import type { Op } from '../../../../history/op.ts';
 
 export interface CheckExplanation extends ViolationText {
   /** The operations that the sentences cite. Faults between the first and the last of them are reported. */
@@ -18,6 +19,8 @@ export interface CheckExplanation extends ViolationText {
 export interface ViolationExplainer {
   /** Called as each operation ends. Returns the operation to retain, if any. `completion` is an op index. */
   retain(operation: ObservedOperation, completion: number | undefined): ObservedOperation | undefined;
+  /** Called with each op that is not a client's. */
+  observe?(op: Op): void;
   /** Builds the explanation from `operations`, the retained operations in invocation order. */
   explain(operations: readonly ObservedOperation[]): CheckExplanation | undefined;
 }

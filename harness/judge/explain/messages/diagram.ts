@@ -25,17 +25,17 @@ const MIN_SHOWN_TRANSIT_MS = 5;
 export function drawTrace(messageTrace: MessageTrace, width: number): readonly DrawnLine[] {
   const { hops, isSure, missing } = messageTrace;
   const first = hops[0]!.sent;
-  const shownHops = hops.slice(0, MAX_LINES);
+  const folded = foldHops(hops);
+  const shownHops = folded.filter((hop) => typeof hop !== 'string');
   const lifelines = new Lifelines(shownHops, width - TIME_WIDTH - MIN_TEXT_WIDTH);
   const room = width - TIME_WIDTH - lifelines.width - 4;
-  const lines = shownHops.map((hop): DrawnLine => {
+  const lines = folded.map((hop): DrawnLine => {
+    if (typeof hop === 'string') return { text: `${' '.repeat(TIME_WIDTH)}  ${hop}`, kind: 'note' };
     const time = formatMilliseconds((hop.sent - first) / 1e6).padStart(TIME_WIDTH);
     const text = `${time}  ${lifelines.arrow(hop)}  ${messageLabel(hop, messageTrace.words, room)}`;
     return { text: text.trimEnd(), kind: hop.fate === 'ok' ? 'message' : 'lost' };
   });
-  const omittedCount = hops.length - shownHops.length;
   const notes = [
-    ...(omittedCount > 0 ? [`and ${plural(omittedCount, 'more message')}`] : []),
     ...(missing.length > 0 ? [`It never reached ${missing.join(', ')}.`] : []),
     ...(isSure || hops.every(involvesClient)
       ? []
@@ -46,6 +46,26 @@ export function drawTrace(messageTrace: MessageTrace, width: number): readonly D
     ...lines,
     ...notes.map((text): DrawnLine => ({ text: `${' '.repeat(TIME_WIDTH)}  ${text}`, kind: 'note' })),
   ];
+}
+
+/** Shortens a long trace, with a note in place of repeats and then of its middle. The end has the answer, so it stays. */
+function foldHops(hops: readonly TracedMessage[]): readonly (TracedMessage | string)[] {
+  if (hops.length <= MAX_LINES) return hops;
+  const keys = hops.map(
+    ({ fate, message: { src, dest, body } }) => `${fate} ${src} ${dest} ${bodyText(body)}`,
+  );
+  const lastOf = new Map(keys.map((key, at) => [key, at]));
+  const firstOf = new Map(keys.map((key, at) => [key, at] as const).reverse());
+  const distinct = keys.flatMap((key, at) => (firstOf.get(key) === at || lastOf.get(key) === at ? at : []));
+  const answer = hops.findLastIndex(involvesClient);
+  const kept = distinct.filter(
+    (at, nth) => nth < MAX_LINES / 2 || nth >= distinct.length - MAX_LINES / 2 || at === answer,
+  );
+  const noun = kept.length < distinct.length ? 'more message' : 'repeated message';
+  return kept.flatMap((at, nth) => {
+    const omitted = at - (kept[nth - 1] ?? -1) - 1;
+    return omitted === 0 ? [hops[at]!] : [`… ${plural(omitted, noun)}`, hops[at]!];
+  });
 }
 
 class Lifelines {

@@ -105,9 +105,8 @@ function explainImpossibleValue(
   return { pattern: 'dirty read', sentences: describeFailedWithEffect(inTime[0]!, writersText) };
 }
 
-/** Formats a value as a shell argument. */
 /** Detects that a later write, acknowledged before `last` began, had overwritten the observed value. */
-function explainOverwrittenValue(
+export function explainOverwrittenValue(
   last: ValueObservation,
   versions: Versions,
   objectContext: ObjectContext,

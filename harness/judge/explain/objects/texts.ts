@@ -9,8 +9,13 @@ import type { ViolationInput } from '../object-context.ts';
 import { displayValue } from '../value.ts';
 import { valueObservedBy } from '../versions.ts';
 
-/** Explains why the operation `last` cannot have read the string `readText`. */
-export function explainText(readText: string, subject: ViolationInput): ViolationText | undefined {
+/** Explains why the operation `last` cannot have read the string `readText`. With `putsOnlyLead`, a put's value counts only
+ * at the start of a string, so that "12" is not also the puts "1" and "2". */
+export function explainText(
+  readText: string,
+  subject: ViolationInput,
+  putsOnlyLead = false,
+): ViolationText | undefined {
   const { failingOperation, operations, context } = subject;
   const adders = operations.filter(
     ({ f, value }) => (f === 'append' || f === 'put') && typeof value === 'string' && value !== '',
@@ -19,6 +24,9 @@ export function explainText(readText: string, subject: ViolationInput): Violatio
     ({ f, outcome }) => (f === 'put' || f === 'delete' || f === 'cas') && outcome !== 'mismatch',
   );
   const pieces = new Set(adders.map(({ value }) => value as string));
+  const laterPieces = putsOnlyLead
+    ? new Set(adders.flatMap(({ f, value }) => (f === 'append' ? (value as string) : [])))
+    : pieces;
   const lossOf = (write: ObservedOperation): string | undefined => {
     const hasWrite = (text: Json): boolean =>
       typeof text === 'string' && text.includes(write.value as string);
@@ -34,11 +42,11 @@ export function explainText(readText: string, subject: ViolationInput): Violatio
   // Split the string only if all its text came from known writes: a compare-and-set or an initial value adds other
   // text.
   if (!resets.some(({ f }) => f === 'cas') && (context.initialValue ?? '') === '') {
-    const parts = decomposeText(readText, pieces);
+    const parts = decomposeText(readText, pieces, pieces);
     if ('rest' in parts) return explainUnwrittenText(readText, parts.rest);
     const seen = (operation: ObservedOperation): Sequence | undefined => {
       const text = operation === failingOperation ? readText : valueObservedBy(operation);
-      const found = typeof text === 'string' ? decomposeText(text, pieces) : undefined;
+      const found = typeof text === 'string' ? decomposeText(text, pieces, laterPieces) : undefined;
       return found !== undefined && 'only' in found ? { pieces: found.only, from: 0 } : undefined;
     };
     const finding = explainSequence({
@@ -99,8 +107,12 @@ type TextDecomposition =
   /** The string cannot be split. `rest` is the length of the longest prefix that can be split. */
   | { readonly rest: number };
 
-/** Splits `text` into consecutive members of `pieces`. */
-function decomposeText(text: string, pieces: ReadonlySet<string>): TextDecomposition {
+/** Splits `text` into one of `pieces`, followed by any of `laterPieces`, which are among them. */
+function decomposeText(
+  text: string,
+  pieces: ReadonlySet<string>,
+  laterPieces: ReadonlySet<string>,
+): TextDecomposition {
   const lengths = [...new Set([...pieces].map(({ length }) => length))];
   /** For each position: the number of ways to split the prefix, capped at 2, and the length of a last piece. */
   const decompositionCounts = new Uint8Array(text.length + 1);
@@ -112,7 +124,7 @@ function decomposeText(text: string, pieces: ReadonlySet<string>): TextDecomposi
     furthest = at;
     for (const length of lengths) {
       const end = at + length;
-      if (end > text.length || !pieces.has(text.slice(at, end))) continue;
+      if (end > text.length || !(at === 0 ? pieces : laterPieces).has(text.slice(at, end))) continue;
       decompositionCounts[end] = Math.min(2, decompositionCounts[end]! + decompositionCounts[at]!);
       last[end] = length;
     }
