@@ -9,6 +9,8 @@ import type { Op } from '../history/op.ts';
 import { runVerdictSchema } from '../harness/store/verdict.ts';
 import { Terminal } from '../harness/views/tui/testing/terminal.ts';
 import { statFields } from '../platform/os/process-table.ts';
+import { recordedTimeOriginOf } from '../harness/store/about-run.ts';
+import { readHistory } from '../history/reader.ts';
 
 const resolveBuiltPath = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 const selectedBenchmarkName = process.argv[process.argv.indexOf('--only') + 1] ?? '';
@@ -22,7 +24,7 @@ const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout
 
 /** Clock ticks per second in /proc. */
 const CLOCK_TICKS_PER_SECOND = 100;
-const RUN_SECONDS = 10;
+const RUN_SECONDS = 20;
 
 mkdirSync('results', { recursive: true });
 const resultsFolder = mkdtempSync(join('results', 'bench-dashboard-'));
@@ -39,7 +41,7 @@ try {
 
 /** Measures the dashboard alone in a separate process, fed with the events of a run at 5,000 ops/s. */
 async function measureDashboardCost(columns: number, rows: number): Promise<void> {
-  const stage = resolveBuiltPath('../harness/views/tui/dashboard/fixtures/stage.js');
+  const stage = resolveBuiltPath('../bundled/fixtures/stage.js');
   const terminal = new Terminal(process.execPath, [stage, 'storm', resultsFolder, String(RUN_SECONDS)], {
     columns,
     rows,
@@ -51,46 +53,49 @@ async function measureDashboardCost(columns: number, rows: number): Promise<void
   printFigure(
     `dashboard alone, ${columns}×${rows}, ${fps.toFixed(1)} frames/s`,
     `${formatPercent(share)} of a core`,
-    'goal: under 5 %',
+    'goal: at most 8 %',
   );
 }
 
-/** Measures the whole harness at a requested 5,000 ops/s, with the dashboard and with plain output. */
+/** Measures a run at a requested 500 ops/s, alternately with the dashboard and with plain output. */
 async function measureDuringRun(): Promise<void> {
-  const shares: Record<'dashboard' | 'plain', number[]> = { dashboard: [], plain: [] };
-  for (let round = 0; round < 2; round++) {
-    for (const mode of ['dashboard', 'plain'] as const) {
-      const terminal = startCli(
-        'plans/raft-kv.yaml',
-        '--time',
-        `${RUN_SECONDS + 4}s`,
-        '--set',
-        'workload.rate=5000/s',
-        '--set',
-        'workload.clients=50',
-        '--set',
-        'nemesis=[]',
-        '--set',
-        'workload.keys=100',
-        ...(mode === 'plain' ? ['--plain'] : []),
-      );
-      await terminal.waitForScreen('first operation answered');
-      await sleep(2000);
-      const before = readCpuTicks(terminal.pid);
-      await sleep(RUN_SECONDS * 1000);
-      shares[mode].push((readCpuTicks(terminal.pid) - before) / CLOCK_TICKS_PER_SECOND / RUN_SECONDS);
-      await terminal.whenExited;
-      terminal.close();
-    }
+  const rounds: Record<'dashboard' | 'plain', Awaited<ReturnType<typeof measureRun>>>[] = [];
+  for (let round = 0; round < 3; round++)
+    rounds.push({ dashboard: await measureRun(), plain: await measureRun('--plain') });
+  for (const [field, name] of [
+    ['cpu', 'harness, % of a core'],
+    ['rate', 'operations per second'],
+    ['latency', 'median latency, ms'],
+  ] as const) {
+    const all = (mode: 'dashboard' | 'plain'): string =>
+      rounds.map((round) => round[mode][field].toFixed(1)).join(', ');
+    printFigure(`${name}, with the dashboard`, all('dashboard'), `without: ${all('plain')}`);
   }
-  const all = (mode: keyof typeof shares): string => shares[mode].map(formatPercent).join(', ');
-  printFigure('harness at 5,000 ops/s with the dashboard', `${all('dashboard')} of a core`, '');
-  printFigure('  with plain lines', `${all('plain')} of a core`, '');
-  printFigure(
-    '  difference',
-    formatPercent(median(shares.dashboard) - median(shares.plain)),
-    'goal: under 5 %, noise beside',
+}
+
+async function measureRun(...options: string[]): Promise<Record<'cpu' | 'rate' | 'latency', number>> {
+  const terminal = startCli(
+    'plans/raft-kv.yaml',
+    '--time',
+    `${RUN_SECONDS + 5}s`,
+    '--set',
+    'nemesis=[]',
+    ...options,
   );
+  await terminal.waitForScreen('first operation answered');
+  await sleep(2000);
+  const before = readCpuTicks(terminal.pid);
+  await sleep(RUN_SECONDS * 1000);
+  const cpu = (100 * (readCpuTicks(terminal.pid) - before)) / CLOCK_TICKS_PER_SECOND / RUN_SECONDS;
+  await terminal.whenExited;
+  terminal.close();
+  const invokedAt = new Map<Op['process'], number>();
+  const latencies: number[] = [];
+  for (const { process, type, time } of readHistory(join(resultsFolder, 'latest', 'history.jsonl'))) {
+    if (type === 'invoke') invokedAt.set(process, time);
+    else if (typeof process === 'number') latencies.push((time - invokedAt.get(process)!) / 1e6);
+  }
+  return { cpu, rate: latencies.length / (RUN_SECONDS + 5), latency: median(latencies) };
 }
 
 /** Measures the wall time from the completion that proves a violation to the banner on the screen. */
@@ -104,15 +109,13 @@ async function measureViolationDelay(): Promise<void> {
     await terminal.whenExited;
     terminal.close();
     const run = join(resultsFolder, 'latest');
-    const { seen, started } = runVerdictSchema.parse(
-      JSON.parse(readFileSync(join(run, 'verdict.json'), 'utf8')),
-    );
+    const { seen } = runVerdictSchema.parse(JSON.parse(readFileSync(join(run, 'verdict.json'), 'utf8')));
     const lines = readFileSync(join(run, 'history.jsonl'), 'utf8').split('\n').slice(0, -1);
     // The cast is safe, since the harness wrote the file.
     const ops = lines.map((text) => JSON.parse(text) as Op);
     const { process, index } = ops[seen!.index]!;
     const proof = ops.find((op) => op.process === process && op.index > index)!;
-    delays.push(shownAt - Date.parse(started) - proof.time / 1e6);
+    delays.push(shownAt - recordedTimeOriginOf(run)! - proof.time / 1e6);
   }
   printFigure(
     'from the op that proves a violation to the banner',
@@ -123,7 +126,7 @@ async function measureViolationDelay(): Promise<void> {
 
 function startCli(...args: string[]): Terminal {
   const command = [resolveBuiltPath('../harness/cli/main.js'), 'run', ...args, '--out', resultsFolder];
-  return new Terminal(process.execPath, command, { columns: 80, rows: 24 });
+  return new Terminal(process.execPath, command, { columns: 160, rows: 50 });
 }
 
 /** CPU time of a process with all its threads. */

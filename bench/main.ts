@@ -32,6 +32,7 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   shrink: { measures: 'how far seeded bugs shrink' },
   why: { measures: 'how often `why` finds a known cause' },
   dashboard: { measures: 'the dashboard' },
+  cluster: { measures: 'the cluster view of 300,000 messages' },
   inspect: { measures: 'the inspector on a long run' },
   report: { measures: 'the page of a long run' },
   gfs: { measures: 'the throughput of GFS' },

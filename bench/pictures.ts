@@ -6,13 +6,13 @@ import { execaSync } from 'execa';
 import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { chromium } from 'playwright-core';
+import { chromium, type Locator, type Page } from 'playwright-core';
 import { renderSvg } from '../harness/views/tui/testing/svg.ts';
 import { Terminal } from '../harness/views/tui/testing/terminal.ts';
 
 const CLI_PATH = fileURLToPath(new URL('../harness/cli/main.js', import.meta.url));
 const PICTURES_FOLDER = join('docs', 'pictures');
-const TERMINAL_SIZE = { columns: 110, rows: 32 };
+const TERMINAL_SIZE = { columns: 110, rows: 36 };
 
 // Use a typical results folder, since its path appears in the pictures.
 const resultsFolder = join('results', 'pictures');
@@ -35,6 +35,8 @@ try {
       { expectedScreen: 'it could come next', keys: 'q' },
     ],
   );
+  execaSync(process.execPath, [CLI_PATH, 'run', 'scenes/longest-log', '--out', resultsFolder]);
+  await capturePageScreenshot('cluster', join(resultsFolder, 'latest'), 1100, showLastElection);
   await capturePageScreenshot('report', run, 1750);
   await capturePageScreenshot('campaign', recordCampaign(), 1400);
 } finally {
@@ -84,8 +86,20 @@ function recordCampaign(): string {
   return join(parent, name);
 }
 
-/** Captures the top of the page of a run or campaign in a browser. */
-async function capturePageScreenshot(name: string, folder: string, height: number): Promise<void> {
+async function showLastElection(page: Page): Promise<Locator> {
+  while (!(await page.locator('.is-selected').textContent())!.includes('→ leader'))
+    await page.locator('[data-cluster=N]').click();
+  await page.locator('#cluster h2').click();
+  return page.locator('#cluster');
+}
+
+/** Captures the top of the page of a run or campaign, or the chosen part, in a browser. */
+async function capturePageScreenshot(
+  name: string,
+  folder: string,
+  height: number,
+  choose?: (page: Page) => Promise<Locator>,
+): Promise<void> {
   const executablePath = execaSync('which', ['chromium'], { reject: false }).stdout;
   if (executablePath === '') {
     console.log(`no chromium here: ${name}.png stays as it is`);
@@ -96,7 +110,7 @@ async function capturePageScreenshot(name: string, folder: string, height: numbe
   try {
     const page = await browser.newPage({ viewport: { width: 1100, height }, colorScheme: 'light' });
     await page.goto(pathToFileURL(join(folder, 'report.html')).href);
-    await page.screenshot({ path: join(PICTURES_FOLDER, `${name}.png`) });
+    await ((await choose?.(page)) ?? page).screenshot({ path: join(PICTURES_FOLDER, `${name}.png`) });
     // The package contains the pictures, and a palette takes a third of the space. `pngquant` is optional.
     execaSync('pngquant', ['--force', '--ext', '.png', '64', join(PICTURES_FOLDER, `${name}.png`)], {
       reject: false,

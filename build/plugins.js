@@ -17,6 +17,8 @@ export const INPUT_OPTIONS = {
   // Every other imported package is bundled, and so belongs in `devDependencies`. Users install Vitest themselves.
   external: [...installed, 'vitest'],
   logLevel: 'warn',
+  // A module that begins with an inlined constant would lose the marker that names it.
+  optimization: { inlineConst: false },
 };
 
 /** Comments are a third of the code. The markers that name each module stay, for `harness/cli/place.ts`. */

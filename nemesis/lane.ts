@@ -29,6 +29,7 @@ import {
 import { randomDuration, createRandom, subSeed, type Random } from './random.ts';
 import type { LaneName, RecordedFault } from './recorded.ts';
 import { timeSlots } from './schedule.ts';
+import { resolveRoles, rolesIn } from './roles.ts';
 
 /** Node.js can fire a timer up to this many ms early, which must not move an action to before a branch. */
 const TIMER_TOLERANCE_MS = 2;
@@ -111,7 +112,7 @@ export class Lane {
       const f = `${effect.fault}.start`;
       if (moment === undefined) {
         this.#record('invoke', f, { replay: effect.about, until });
-        await this.#runFault(effect, () => until);
+        await this.#runScheduled(effect, (_, waited) => until + waited);
         continue;
       }
       const heldNode = await waitForNodeAtMoment(
@@ -134,11 +135,40 @@ export class Lane {
           trigger: heldNode.node,
           moment: formatReachedMoment(reachedMoment),
         });
-        await this.#runFault(effect, (now) => now + until - at, { reachedMoment });
+        await this.#runScheduled(effect, (now) => now + until - at, reachedMoment);
       } finally {
         await heldNode.release();
       }
     }
+  }
+
+  /** `until` also gets the ms that it took to find the nodes with the fault's roles. */
+  #runScheduled(
+    effect: Effect,
+    until: (now: number, waited: number) => number,
+    reachedMoment?: ReachedMoment,
+  ): Promise<void> {
+    const { host, clock, leaderRole = 'leader' } = this.#context;
+    const run = (exact: Effect, waited: number): Promise<void> =>
+      this.#runFault(exact, (now) => until(now, waited), reachedMoment && { reachedMoment });
+    if (rolesIn(effect, host).length === 0) return run(effect, 0);
+    const start = clock.now();
+    return resolveRoles(effect, {
+      host: reachedMoment === undefined ? host : releaseIfUnresponsive(host, reachedMoment.heldNode),
+      // The same choice in every lane, so that removing one fault does not move the others.
+      random: createRandom(0),
+      clock,
+      signal: this.#signal,
+      trigger: undefined,
+      leaderRole,
+    }).then(
+      (target) =>
+        'skipped' in target
+          ? this.#record('ok', `${effect.fault}.start`, target)
+          : run(target.effect, clock.now() - start),
+      (error: unknown) =>
+        this.#record('info', `${effect.fault}.start`, { about: effect.about }, errorText(error)),
+    );
   }
 
   /** Chooses the targets of one fault, injects it, and heals it. */

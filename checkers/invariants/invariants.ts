@@ -3,7 +3,7 @@
  *
  * - `invalid`: an invariant was violated. The summary gives the first violation.
  * - `unknown`: the nodes were never queried, fewer than two responded, an invariant found nothing to compare
- *   between nodes, or an invariant has a bug. A program's invariant that the plan did not ask for causes only a warning.
+ *   between nodes, or an invariant has a bug. An invariant that the plan did not ask for causes only a warning.
  *
  * `details`: `InvariantsDetails`, or null if the history is malformed.
  */
@@ -23,6 +23,8 @@ export interface SystemInvariants {
   readonly invariants: readonly MakeInvariant[];
   /** The reason why the system's invariants could not be loaded. */
   readonly loadProblem?: string;
+  /** Set if the plan did not ask for them, so that too few statuses or a `loadProblem` cause only a warning. */
+  readonly isOptional?: boolean;
   readonly warnings?: readonly string[];
 }
 
@@ -111,8 +113,14 @@ export class InvariantsChecker implements Checker {
       const partial = { ...details, ...(problem !== undefined && { undecided: problem }) };
       return { ...this.#buildResult('invalid', describeViolations(breaches), partial), anomalies };
     }
-    if (problem !== undefined) return this.#buildResult('unknown', problem, details);
     const lack = this.#missingStatuses();
+    const omission = problem === undefined ? lack : this.#systemInvariants?.loadProblem;
+    if (omission !== undefined && this.#systemInvariants?.isOptional === true)
+      return {
+        ...this.#buildResult('valid', 'no violation was seen', details),
+        warnings: [`not every invariant was checked: ${omission}`],
+      };
+    if (problem !== undefined) return this.#buildResult('unknown', problem, details);
     if (lack !== undefined) return forLackOfOperations(this.#buildResult('unknown', lack, details));
     const samples = [...responseCounts.values()].reduce((sum, n) => sum + n, 0);
     const untested = this.#untestedInvariants();

@@ -19,7 +19,11 @@ export function planJudgeOptions(
 ): JudgeOptions {
   return {
     workload,
-    invariants: { system: system.name, invariants: system.invariants ?? [] },
+    invariants: {
+      system: system.name,
+      invariants: system.invariants ?? [],
+      isOptional: plan.require.comparisons === false,
+    },
     checks: plan.checks,
     ...sharedOptionsOf(plan, system.operations),
     expect: plan.expect,

@@ -27,10 +27,15 @@ export async function loadRecordedInvariants(plan: Plan, verdictFile: string): P
   if (ofProgram !== undefined) return ofProgram;
   if (!isSystemPath(name)) {
     const { invariants = [] } = await loadSystem(name);
-    return { system: name, invariants };
+    return { system: name, invariants, isOptional: plan.require.comparisons === false };
   }
+  const read = readVerdict(verdictFile);
+  const hasHeld =
+    'verdict' in read &&
+    read.verdict.checks.some(({ checker, verdict }) => checker === 'invariants' && verdict === 'valid');
   return {
     system: systemDisplayPath(name),
+    isOptional: hasHeld && plan.require.comparisons === false,
     invariants: [],
     loadProblem: whyNotCheckedAgain('invariants', name, verdictFile),
   };

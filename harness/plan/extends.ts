@@ -11,6 +11,7 @@ import { planNames } from './catalogue/plan-names.ts';
 import type { PlanProblem } from './problem.ts';
 import { readText } from './read-text.ts';
 import { locateField, parseYaml, toLineAndColumn, documentToPlainData, type YamlSource } from './source.ts';
+import { expandShortForms } from './short-forms.ts';
 
 /** Limits the work for files that extend the same bases many times. */
 const MAX_BASES = 64;
@@ -33,11 +34,12 @@ export interface BasePlans {
   readonly problems: readonly PlanProblem[];
 }
 
-/** Adds the inherited fields to `plan.doc`, and removes its `extends`. */
+/** Adds the inherited fields to `plan.doc`, removes its `extends`, and expands its short forms. */
 export function applyBases(plan: YamlSource): BasePlans {
   const sources: YamlSource[] = [];
   const problems: PlanProblem[] = [];
   const visit = ({ file, text, doc }: YamlSource, chain: readonly string[]): void => {
+    expandShortForms(doc);
     const { contents } = doc;
     if (!isMap(contents) || !contents.has('extends')) return;
     const content = documentToPlainData(doc);

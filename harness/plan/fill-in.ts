@@ -43,9 +43,12 @@ export function fillInDefaults(
   const { explore, expect, ...rest } = plan;
   const checks = plan.checks?.map((check) => (typeof check === 'string' ? check : 'transactions'));
   const isolation = plan.isolation ?? isolationLevelIn(plan.checks);
+  const addsInvariants =
+    checks === undefined && systemEntry?.hasInvariants === true && systemEntry.isProgram !== true;
   return {
     ...(workload.settle !== undefined && { settle: workload.settle }),
     ...rest,
+    ...(addsInvariants && { require: { comparisons: false, ...plan.require } }),
     ...(typeof expect === 'string' ? { expect } : { expect: 'invalid', expectedFindings: expect }),
     name,
     host: planHostOrDefault(wellFormed, systemEntry, hosts) as Plan['host'],
@@ -76,7 +79,8 @@ export function fillInDefaults(
     checks: withImpliedChecks(checks ?? workload.checks, {
       transactions: isolation,
       'log-pattern': plan.logPattern,
-      invariants: (checks ? asksForInvariants(plan.system) : hasInvariants(plan.system)) || undefined,
+      invariants:
+        (checks ? asksForInvariants(plan.system) : addsInvariants || hasInvariants(plan.system)) || undefined,
     }),
     ...(schedule !== undefined && { schedule: schedule.map(scheduleEntryToFault) }),
     ...(startup && { startup: mapStartupFaults(startup, fieldsToEntry) }),
@@ -179,8 +183,8 @@ export function nemesisEntry(fields: unknown): NemesisEntry {
 function planNameFromFile(file: string): string {
   const name = basename(file)
     .replace(/\.ya?ml$/i, '')
-    .replaceAll(/[^A-Za-z0-9._-]+/g, '-')
-    .replace(/^[^A-Za-z0-9]+/, '')
-    .slice(0, 100);
-  return isPlanName(name) ? name : 'plan';
+    .replaceAll(/[^\p{L}\p{M}\p{N}._-]+/gu, '-')
+    .replace(/^[^\p{L}\p{N}]+/u, '')
+    .normalize();
+  return [100, 50].map((length) => [...name].slice(0, length).join('')).find(isPlanName) ?? 'plan';
 }

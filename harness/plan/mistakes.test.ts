@@ -289,7 +289,7 @@ describe('schedule', () => {
     ['fields of a generated fault', '{ at: 1s, for: 1s, fault: pause, target: leader }'],
     ['an empty list of nodes', '{ at: 1s, for: 1s, fault: crash, nodes: [] }'],
     ['an unknown node', '{ at: 1s, for: 1s, fault: crash, nodes: [n1, n6] }'],
-    ['no node', '{ at: 1s, for: 1s, fault: crash, nodes: [leader] }'],
+    ['no node', '{ at: 1s, for: 1s, fault: crash, nodes: [boss] }'],
     ['a link to an unknown node', '{ at: 1s, for: 1s, fault: partition, links: [n1-n2, n7>n1] }'],
     ['malformed links', '{ at: 1s, for: 1s, fault: partition, links: [n1, n1>n1, "n1 > n2", 7] }'],
     ['one link', '{ at: 1s, for: 1s, fault: partition, links: n1-n2 }'],
@@ -405,7 +405,7 @@ describe('options of the command line', () => {
     expect(problemsOf(`${VALID_PLAN}hots: process\n`, { set: ['workload.rate=fast'], seed: '-1' }))
       .toMatchInlineSnapshot(`
         "3:1 hots unknown field \`hots\`
-            expected one of extends, name, system, host, sim, network, workload, nemesis, schedule, startup, time, settle, seed, seeds, branches, checks, checkTimeout, isolation, calm, calmPeriods, traceStatus, traceFiles, unsyncedStartup, fromCopy, cpus, date, maxSteps, holds, inherit, durableAfter, delivery, guard, logPattern, require, expect, onUnknown, onViolation, explore
+            expected one of extends, name, system, host, sim, network, workload, nemesis, schedule, startup, time, settle, seed, seeds, branches, checks, checkTimeout, isolation, calm, calmPeriods, traceStatus, traceFiles, traceSends, scenarios, unsyncedStartup, fromCopy, cpus, date, maxSteps, holds, inherit, durableAfter, delivery, guard, logPattern, require, expect, onUnknown, onViolation, explore
             did you mean \`host\`?
         --set workload.rate=fast: expected a rate such as 500/s, or max, found \`fast\`
         --seed -1: expected an integer from 0 to 4294967295, found \`-1\`"

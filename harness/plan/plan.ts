@@ -110,6 +110,8 @@ export interface Plan {
     readonly faults?: 'each' | 'some';
     /** Marks that some node must have reached (`env.reached`) at least once. */
     readonly marks?: readonly string[];
+    /** If false, invariants that had nothing to compare cause only a warning. */
+    readonly comparisons?: boolean | undefined;
   };
   readonly expect: 'valid' | 'invalid';
   /** The signatures that `expect` lists in place of `invalid`. */

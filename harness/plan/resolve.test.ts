@@ -199,8 +199,8 @@ test('a minimal plan is completed with defaults', () => {
     },
     nemesis: [],
     time: 30_000,
-    checks: ['linearizable'],
-    require: { okOps: 1 },
+    checks: ['linearizable', 'invariants'],
+    require: { okOps: 1, comparisons: false },
     expect: 'valid',
     onViolation: 'stop',
   });

@@ -3,6 +3,7 @@ import type { z } from 'zod';
 import { faultDefinitions, scheduleEntrySchema, nemesisEntrySchema } from './faults/index.ts';
 import {
   didYouMean,
+  lookup,
   missingField,
   formatAlternatives,
   ownProperty,
@@ -28,6 +29,34 @@ const VALUE_NOUNS_BY_FIELD: { readonly [field: string]: string } = {
   links: 'set of links',
   trouble: 'disk fault',
   expect: 'verdict',
+};
+
+/** What other tools call a field, by the path of the mapping in which it is written. */
+const USUAL_FIELDS: { readonly [parent: string]: { readonly [word: string]: string } } = {
+  '': {
+    faults: 'nemesis',
+    duration: 'time',
+    'time-limit': 'time',
+    concurrency: 'workload.clients',
+    clients: 'workload.clients',
+    rate: 'workload.rate',
+    nodes: 'system.nodes',
+    bugs: 'system.bugs',
+    checkers: 'checks',
+  },
+  system: { replicas: 'system.nodes' },
+  workload: { concurrency: 'clients', threads: 'clients', duration: 'time', timeout: 'opTimeout' },
+  nemesis: { duration: 'for', interval: 'every', type: 'fault' },
+  schedule: { duration: 'for', time: 'at', type: 'fault' },
+};
+const USUAL_FAULTS: { readonly [word: string]: string } = {
+  kill: 'crash',
+  restart: 'crash',
+  freeze: 'pause',
+  isolate: 'partition',
+  latency: 'delay',
+  drop: 'packet',
+  skew: 'clock',
 };
 
 export function checkShape(data: unknown): {
@@ -108,10 +137,24 @@ function prefixPath(path: readonly PropertyKey[], issue: Issue): Issue {
 }
 
 function unknownFieldDiagnostic(path: Path, field: string, knownNames: readonly string[]): Diagnostic {
+  const parent = path
+    .slice(0, -1)
+    .filter((step) => typeof step === 'string')
+    .join('.');
+  const meant = lookup(lookup(USUAL_FIELDS, parent) ?? {}, field);
+  const message = `unknown field ${inBackticks(field)}`;
+  if (meant !== undefined) return { path, at: 'name', message, hint: `did you mean ${inBackticks(meant)}?` };
+  if (parent === 'schedule' && field === 'target')
+    return {
+      path,
+      at: 'name',
+      message,
+      hint: 'write a role in place of a node, as in `nodes: [leader]` or `links: [leader-followers]`',
+    };
   return {
     path,
     at: 'name',
-    message: `unknown field ${inBackticks(field)}`,
+    message,
     expected: formatAlternatives(knownNames),
     ...didYouMean(field, knownNames),
   };
@@ -121,6 +164,14 @@ function notOneOfError(path: Path, value: unknown, words: readonly string[]): Di
   if (value === undefined) return missingField(path, formatAlternatives(words));
   if (typeof value !== 'string') return wrongValue(path, value, formatAlternatives(words));
   const field = String(path.findLast((step) => typeof step === 'string'));
+  const meant = field === 'fault' ? lookup(USUAL_FAULTS, value) : undefined;
+  if (meant !== undefined)
+    return {
+      path,
+      at: 'value',
+      message: `unknown fault ${inBackticks(value)}`,
+      hint: `did you mean ${inBackticks(meant)}?`,
+    };
   return unknownNameDiagnostic(path, VALUE_NOUNS_BY_FIELD[field] ?? field, value, words);
 }
 
@@ -129,8 +180,6 @@ function invalidValueHint(path: Path, value: unknown): string | undefined {
   if (typeof value === 'string' && /^\d[\d_, ]*$/.test(value))
     return `write ${value.replace(/\D/g, '')}, without quotes`;
   if (typeof value === 'number' && field === 'name') return `write "${value}", in quotes`;
-  if (typeof value === 'string' && (field === 'system' || field === 'workload'))
-    return `write ${field}: { name: … }`;
   if (typeof value === 'string' && (field === 'bugs' || field === 'checks'))
     return `write ${field}: [${value}]`;
   if (Array.isArray(value) && (field === 'every' || field === 'for'))

@@ -101,6 +101,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
       okOps: plan.require.okOps,
       ...(plan.require.faults && { faults: plan.require.faults }),
       ...(plan.require.marks && { marks: [...plan.require.marks] }),
+      ...(plan.require.comparisons !== undefined && { comparisons: plan.require.comparisons }),
       ...goalsOf(plan),
     },
     expect: plan.expect === 'invalid' && plan.expectedFindings ? [...plan.expectedFindings] : plan.expect,

@@ -19,7 +19,7 @@ test('the isolation level can be given with the check or in its own field', () =
   expect(resolveWithExtraYaml('checks: [{ transactions: serializable }]')).toEqual(serializable);
   expect(resolveWithExtraYaml('isolation: serializable')).toEqual({
     ...serializable,
-    checks: ['transactions', 'durability'],
+    checks: ['transactions', 'durability', 'invariants'],
   });
   expect(resolveWithExtraYaml('checks: [{ transactions: serializable }]\nisolation: serializable')).toEqual(
     serializable,
@@ -38,6 +38,6 @@ test.each([
 });
 
 test('the bank workload uses transactions if the client has no transfer', () => {
-  expect(resolveWithExtraYaml('', 'bank')).toMatchObject({ checks: ['bank'] });
+  expect(resolveWithExtraYaml('', 'bank')).toMatchObject({ checks: ['bank', 'invariants'] });
   expect(resolveWithExtraYaml('', 'queue')).toEqual([expect.stringMatching(/does not support/)]);
 });

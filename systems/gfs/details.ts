@@ -22,7 +22,7 @@ export function masterDetails(
 
 /** `#7` is the serial number of the last committed mutation. */
 export function replicaDetails({ chunks, primaries }: ChunkserverState): Details {
-  return Object.fromEntries(
+  const columns = Object.fromEntries(
     [...chunks.values()]
       .slice(-MAX_CHUNKS)
       .map(({ handle, version, commit, isDamaged, isAwaitingContent }) => {
@@ -31,4 +31,7 @@ export function replicaDetails({ chunks, primaries }: ChunkserverState): Details
         return [`chunk${handle}`, `v${version} #${commit}${lease}${condition}`];
       }),
   );
+  return [...primaries.values()].some(({ hasValidLease }) => hasValidLease)
+    ? { role: 'leaseholder', ...columns }
+    : columns;
 }

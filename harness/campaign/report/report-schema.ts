@@ -43,7 +43,7 @@ const groupSchema = z.object({
 
 export const campaignReportSchema = z.object({
   // Restrict the plan's name, because `merge` creates a folder of that name.
-  plan: z.string().regex(/^[A-Za-z0-9][\w.-]*$/),
+  plan: z.string().regex(/^[A-Za-z0-9\u00aa-\uffff][\w.\u00aa-\uffff-]*$/),
   file: z.string(),
   expect: z.enum(['valid', 'invalid']),
   expectedFindings: z.array(z.string()).readonly().optional(),

@@ -18,6 +18,9 @@ import { hasMessageLog, storedMessages } from './messages.ts';
 import { simulateEvents } from './simulated.ts';
 import { matchesFilter, replayTimeline, storedTimeline, type EventFilter } from './timeline.ts';
 import type { HistoryEvent } from './recorded.ts';
+import { readVerdict } from '../../store/read-verdict.ts';
+import { findingsOf } from '../../judge/findings.ts';
+import type { PlanRecording } from '../recording/plan-recording.ts';
 
 export interface EventRequest extends EventFilter {
   /** Whether a replay may execute the programs and modules that the folder names. Built-in simulations need none. */
@@ -42,6 +45,9 @@ export interface RunEvents {
 
 /** A screen stays responsive if it gets a turn after this many events. */
 const EVENTS_PER_TURN = 5000;
+/** A longer simulation takes minutes to replay, so that needs `mayExecute` too. */
+const MAX_UNASKED_OPS = 50_000;
+const DIVERGED = 'it differs from the recording';
 
 /** Whether the messages of a run are writes of programs, which only a replay under the tracer lists. */
 export const hasTracedWrites = (run: RunFolder): boolean =>
@@ -54,10 +60,19 @@ export async function readRunEvents(run: RunFolder, request: EventRequest): Prom
   const isSimulated = mode?.start.kind === 'simulation';
   const isTraced = mode?.isTraced === true && hasTracedWrites(run) && request.kinds.includes('message');
   if (!isSimulated && !isTraced) return readStored(run, request);
-  if (!request.mayExecute && (isTraced || (await namesModule(plan!))))
-    return { ...(await readStored(run, request)), needsReplay: true };
+  const recorded = readVerdict(run.verdict);
+  const verdict = 'verdict' in recorded ? recorded.verdict : undefined;
+  const isHarmless =
+    isSimulated && verdict !== undefined && verdict.ops <= MAX_UNASKED_OPS && !(await namesModule(plan!));
+  if (!isHarmless && !request.mayExecute) return { ...(await readStored(run, request)), needsReplay: true };
   try {
-    return await replay(run, request, isSimulated);
+    // Opening a recording loads the modules that any of its files name, so this uses only the plan that was examined.
+    if (isHarmless)
+      return await replaySimulation({ run, plan: plan!, findings: findingsOf(verdict) }, request);
+    const recording = (await openRecording(run.path)) as PlanRecording;
+    return await (isSimulated ? replaySimulation : replayPrograms)(recording, request).finally(() =>
+      recording.close(),
+    );
   } catch (error) {
     request.signal.throwIfAborted();
     const stored = await readStored(run, request);
@@ -83,28 +98,28 @@ async function namesModule({ system, workload }: Plan): Promise<boolean> {
 const bufferFor = ({ focus, time }: EventRequest): EventBuffer =>
   new EventBuffer(focus ?? (time?.from ?? 0) * 1e6);
 
-async function replay(run: RunFolder, request: EventRequest, isSimulated: boolean): Promise<RunEvents> {
+async function replaySimulation(
+  recording: Parameters<typeof simulateEvents>[0],
+  request: EventRequest,
+): Promise<RunEvents> {
+  const buffer = bufferFor(request);
+  const isExact = await simulateEvents(
+    recording,
+    request.signal,
+    (event) => matchesFilter(event, request) && buffer.push(event),
+  );
+  if (!isExact) throw new SetupError(DIVERGED);
+  return finish(buffer, request, true, []);
+}
+
+async function replayPrograms(recording: PlanRecording, request: EventRequest): Promise<RunEvents> {
   const { signal } = request;
   const buffer = bufferFor(request);
-  const recording = await openRecording(run.path);
-  try {
-    const isExact =
-      isSimulated && recording.kind === 'plan'
-        ? await simulateEvents(
-            recording,
-            signal,
-            (event) => matchesFilter(event, request) && buffer.push(event),
-          )
-        : (
-            await replayTimeline(recording, request, signal, (events) =>
-              forEach(events, signal, (event) => buffer.push(event)),
-            )
-          )?.isExact;
-    if (isExact !== true) throw new SetupError('it differs from the recording');
-    return finish(buffer, request, isSimulated, []);
-  } finally {
-    await recording.close();
-  }
+  const comparison = await replayTimeline(recording, request, signal, (events) =>
+    forEach(events, signal, (event) => buffer.push(event)),
+  );
+  if (comparison?.isExact !== true) throw new SetupError(DIVERGED);
+  return finish(buffer, request, false, []);
 }
 
 async function readStored(run: RunFolder, request: EventRequest): Promise<RunEvents> {

@@ -15,7 +15,7 @@ import { StateTracker, type StatusEvent } from './states.ts';
 
 /** Calls `add` with all events of the run, in no particular order. Returns false if the replay is not the recorded run. */
 export async function simulateEvents(
-  { plan, run, findings }: PlanRecording,
+  { plan, run, findings }: Pick<PlanRecording, 'plan' | 'run' | 'findings'>,
   signal: AbortSignal,
   add: (event: TraceEvent) => void,
 ): Promise<boolean> {

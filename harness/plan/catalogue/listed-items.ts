@@ -1,4 +1,5 @@
 /** The names that plans and commands accept, each with a description. */
+import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
 import { models } from 'porcupine-ts';
 import { checkersByName } from '../../../checkers/catalogue.ts';
@@ -22,6 +23,7 @@ export interface ListItem {
   readonly about: string;
   /** For a bug, the plan file that demonstrates it. */
   readonly plan?: string;
+  readonly planName?: string;
   /** For a plan, its path. */
   readonly file?: string;
 }
@@ -42,7 +44,7 @@ export async function listItems(systemPath: string | undefined): Promise<Record<
         return {
           name: bug,
           about: `${name}: ${description}`,
-          ...(plan !== undefined && { plan: relative(process.cwd(), plan) }),
+          ...(plan !== undefined && { plan: relative(process.cwd(), plan), planName: `bugs/${name}/${bug}` }),
         };
       }),
     ),
@@ -89,6 +91,7 @@ export async function listItems(systemPath: string | undefined): Promise<Record<
 }
 
 async function loadCustomSystem(path: string): Promise<SystemTraits> {
+  if (Object.hasOwn(systems, path) && !existsSync(path)) return loadSystem(path);
   const system = await loadSystem(resolveSystemPath(`./${path}`.replace(/^\.\/(?=[./\\])/, ''), '.'));
   const problem = systemProblemText(system);
   if (problem !== undefined) throw new SetupError(`--system ${path}: ${problem}`);

@@ -117,7 +117,7 @@ export function commonScheduleFields<Name extends FaultName>(fault: Name, positi
 export const scheduledNodesSchema = z
   .array(z.string().regex(GROUP_NAME, { error: 'a node such as n1' }), { error: 'a list of nodes' })
   .min(1, { error: 'at least one node' })
-  .describe('The nodes to affect.');
+  .describe('The nodes to affect, by name or by role.');
 
 /** Reports `field` if it is present, for a field that only another mode accepts. */
 export function rejectFieldOfOtherMode(

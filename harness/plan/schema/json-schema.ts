@@ -39,5 +39,8 @@ export function planJsonSchema(catalogue?: Catalogue) {
   if (catalogue === undefined) return { title: 'Faultline plan', ...schema };
   // No field is required, because a plan can inherit any field with `extends`.
   const { required: _, ...rest } = schema;
+  // A name alone is short for `{ name }`.
+  for (const field of ['system', 'workload'])
+    Object.assign(rest.properties![field]!, { type: ['object', 'string'] });
   return { title: 'Faultline plan', ...rest };
 }

@@ -1,5 +1,5 @@
 /**
- * Converts between `ScheduledFault` and the entries of a plan's `schedule`, which fix every time, node and link:
+ * Converts between `ScheduledFault` and the entries of a plan's `schedule`, which fix every time, and name nodes or roles:
  *
  *     - { at: 1200ms, for: 300ms, fault: partition, links: [n1-n2, n1-n3], mode: stall }
  *     - { at: 2s, for: 1s, fault: pause, nodes: [n3] }

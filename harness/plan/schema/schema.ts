@@ -42,7 +42,9 @@ import { DATE_FORMS, parseStartDate } from '../fields/start-date.ts';
 
 const MAX_OPS = 1_000_000_000;
 const MAX_SEED = 2 ** 32 - 1;
-const NAME_PATTERN = /^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$/;
+const NAME_PATTERN = /^[\p{L}\p{N}][\p{L}\p{M}\p{N}._-]{0,99}$/u;
+/** File systems allow 255 bytes, and some files add to the name. */
+const MAX_NAME_BYTES = 200;
 const PLAN_NAME_ERROR_TEXT = 'a name made of letters, digits, ".", "_" and "-"';
 /** Names reserved in the results directory. */
 const RESERVED_NAMES = ['latest', 'README.md'];
@@ -52,7 +54,9 @@ export const DEFAULTS = { time: '30s', clients: 10, rate: 500 } as const;
 
 /** Returns whether `name` is valid as a plan name, which is also used as a directory name. */
 export function isPlanName(name: string): boolean {
-  return NAME_PATTERN.test(name) && !RESERVED_NAMES.includes(name);
+  return (
+    NAME_PATTERN.test(name) && Buffer.byteLength(name) <= MAX_NAME_BYTES && !RESERVED_NAMES.includes(name)
+  );
 }
 
 /** A check name, or `{ transactions: LEVEL }`, which also sets the isolation level. */
@@ -74,7 +78,8 @@ export const planSchema = strictObjectSchema({
     ),
   name: z
     .string({ error: PLAN_NAME_ERROR_TEXT })
-    .regex(NAME_PATTERN, { error: PLAN_NAME_ERROR_TEXT })
+    // The patterns of a JSON Schema cannot rely on Unicode properties.
+    .regex(/^[A-Za-z0-9\u00aa-\uffff][\w.\u00aa-\uffff-]*$/, { error: PLAN_NAME_ERROR_TEXT })
     .refine(isPlanName, { error: PLAN_NAME_ERROR_TEXT })
     .optional()
     .describe('Plan name, also used as the directory for its runs. Defaults to the file name.'),
@@ -312,6 +317,12 @@ export const planSchema = strictObjectSchema({
       .min(1, { error: 'at least one mark' })
       .optional()
       .describe('Marks that some node must reach (`faultline list marks`).'),
+    comparisons: z
+      .boolean({ error: 'true or false' })
+      .optional()
+      .describe(
+        "Whether a JavaScript system's invariants must find statuses to compare. Defaults to true if the plan has `checks`.",
+      ),
     messagesPerOp: z
       .number({ error: 'a number such as 30' })
       .positive({ error: 'a number above 0' })

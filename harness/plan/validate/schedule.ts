@@ -3,7 +3,7 @@ import { faultDefinitions } from '../faults/index.ts';
 import { CLIENTS } from '../../../nemesis/host.ts';
 import { parseLinkEnds } from '../fields/links.ts';
 import type { Topology } from '../../hosts/topology.ts';
-import { checkProcesses } from './targets.ts';
+import { checkProcesses, type TargetContext } from './targets.ts';
 import { checkMoment } from './moments.ts';
 import { validationContextOf, checkHostSupport, nemesisContextOf } from './nemesis.ts';
 import { nodeRange } from '../node-names.ts';
@@ -11,6 +11,8 @@ import { lookup, ownProperty, inBackticks, type Diagnostic, type Path } from '..
 import { correctedFaultName } from '../shape.ts';
 import { checkFitsInRun } from './timing.ts';
 import type { Catalogue, SystemEntry } from '../fields/catalogue.ts';
+import { NODE_ID, ROLE_PATTERN } from '../fields/fields.ts';
+import { NAMED_TARGETS } from '../../../nemesis/entry.ts';
 
 export function checkSchedule(
   data: unknown,
@@ -41,15 +43,29 @@ export function checkSchedule(
     mistakes.push(
       ...(definition?.validateScheduled?.(entry, validationContextOf(path, entry, setting)) ?? []),
     );
-    if (setting.topology) mistakes.push(...checkNodes(path, fault ?? '', entry, setting.topology));
+    if (setting.topology) mistakes.push(...checkNodes(path, fault ?? '', entry, setting.topology, setting));
     mistakes.push(...checkMoment(path, entry, setting));
     mistakes.push(...checkFitsInRun(path, entry, ownProperty(data, 'time')));
   }
   return mistakes;
 }
 
-/** Reports unknown nodes in `nodes`, `links` and `skews`. */
-function checkNodes(path: Path, fault: string, entry: object, { nodes, groups }: Topology): Diagnostic[] {
+/** Reports unknown nodes and roles in `nodes`, `links` and `skews`. */
+function checkNodes(
+  path: Path,
+  fault: string,
+  entry: object,
+  { nodes, groups }: Topology,
+  { roles, isSilent }: TargetContext,
+): Diagnostic[] {
+  const knownRoles = isSilent ? [] : [...new Set(['leader', 'followers', ...(roles ?? [])])];
+  const isRole = (name: string): boolean =>
+    knownRoles.includes(name) ||
+    (!isSilent &&
+      roles === undefined &&
+      ROLE_PATTERN.test(name) &&
+      !NODE_ID.test(name) &&
+      !NAMED_TARGETS.some((target) => target === name));
   const skews = ownProperty(entry, 'skews');
   const skewed = typeof skews === 'object' && skews !== null ? Object.keys(skews) : [];
   const inSkews = skewed.map((node) => ['skews', node, node] as const);
@@ -63,9 +79,9 @@ function checkNodes(path: Path, fault: string, entry: object, { nodes, groups }:
     const ends = typeof text !== 'string' ? [] : field === 'links' ? (parseLinkEnds(text) ?? []) : [text];
     const isNode = (end: string): boolean =>
       groups.get(end)?.[0] === end || (field === 'links' && end === CLIENTS);
-    const missing = ends.find((end) => !isNode(end));
+    const missing = ends.find((end) => !isNode(end) && !isRole(end));
     if (missing === undefined) return checkProcesses([...path, field, index], fault, String(text), ends);
-    const expected = nodeRange(nodes);
+    const expected = `${nodeRange(nodes)}${knownRoles.length === 0 ? '' : `, or a role: ${knownRoles.join(', ')}`}`;
     return [
       {
         path: [...path, field, index],

@@ -36,8 +36,7 @@ function distancesOf({ rows, focus }: ClusterData): Float64Array {
       ) {
         if (rows[index]!.weight === weight) nearest = index;
         // Of too many faults, those near the violation remain.
-        const distance =
-          Math.abs(index - nearest) / REACH[weight] + (20 * Math.abs(index - focus)) / rows.length;
+        const distance = Math.abs(index - nearest) / REACH[weight] + Math.abs(index - focus) / rows.length;
         distances[index] = Math.min(distances[index]!, distance);
       }
     }

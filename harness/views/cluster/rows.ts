@@ -40,8 +40,13 @@ export function clusterRows(
     const { time, order = 0 } = event;
     const arrives = isMessage(event) && event.fate === 'ok';
     if (!arrives || event.at - time >= LONG_TRANSIT_NS) placed.push({ time, order, event });
-    // At its arrival, a message stands directly above the change that it causes.
-    if (arrives) placed.push({ time: event.at, order, event });
+    // At its arrival, a message stands directly above the change that it causes, and an answer above its operation's end.
+    if (arrives)
+      placed.push({
+        time: event.at,
+        order: event.order ?? -Number(event.to === CLIENTS || isClient(event.to)),
+        event,
+      });
   }
   const builder = new RowBuilder(nodes, cited, hasEveryState);
   for (const { time, event } of placed.sort((a, b) => a.time - b.time || a.order - b.order))
@@ -147,10 +152,9 @@ class RowBuilder {
     const invocation =
       type === 'invoke' ? { index, row } : (this.#invocations.get(process) ?? { index, row });
     this.#invocations.set(process, invocation);
-    // Proofs name an operation by its invocation.
-    row.text =
-      row.text.replace(/^op \d+/, `op ${invocation.index}`) +
-      (type !== 'invoke' && node ? `, from ${node}` : '');
+    // Proofs name an operation by its invocation. The process comes last, where a narrow screen can spare it.
+    const source = type !== 'invoke' && node !== undefined ? ` from ${node}` : '';
+    row.text = `${row.text.replace(/^[^:]*/, `op ${invocation.index}`)}${source} (process ${process})`;
     row.lanes = [CLIENT_LANE];
     row.changes = [
       [CLIENT_LANE, { [process]: type === 'invoke' ? row.text.replace(' invoke', '').slice(0, 120) : null }],

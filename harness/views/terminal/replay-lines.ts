@@ -44,9 +44,9 @@ export function replayLines(
       return nearbyLines(replay);
     case 'repeated': {
       const { runs, finding, host } = replay;
-      const text = printableLine(finding === undefined ? 'a violation' : violationText(finding));
+      const text = finding === undefined ? 'a violation' : `it: ${printableLine(violationText(finding))},`;
       return [
-        `${runs.filter(({ shown }) => shown).length} of ${plural(runs.length, 'run')} showed it: ${text}, on host ${host}`,
+        `${runs.filter(({ shown }) => shown).length} of ${plural(runs.length, 'run')} showed ${text} on host ${host}`,
       ];
     }
     case 'messages':

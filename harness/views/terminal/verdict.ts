@@ -82,6 +82,7 @@ export function verdictLines(
     ...findingLines(run, folder, terminalSize, signature),
     ...formatCheckResults('valid', decisive, undefined, terminalSize),
     '',
+    ...viewLines(run, folder),
     ...formatReproduceCommands(run, 1),
     ...debugLinesOf(run, folder, signature),
   ];
@@ -101,6 +102,16 @@ export function fullVerdictLines(
     ...debugLinesOf(run, folder, signature),
     ...messagesLine(run, folder),
     chalk.dim(`run folder:    ${printable(relative(process.cwd(), folder) || '.')}`),
+  ];
+}
+
+function viewLines({ verdict, reproduce }: RunVerdict, folder: string): readonly string[] {
+  if (verdict !== 'invalid' || reproduce.length === 0) return [];
+  const path = printable(shellWord(relative(process.cwd(), folder) || '.'));
+  const option = existsSync(join(folder, SUMMARY_FILE)) ? ' --replay' : '';
+  return [
+    `to look at:    faultline inspect ${path}${option}`,
+    `as a page:     faultline report ${path}${option}`,
   ];
 }
 
@@ -136,7 +147,17 @@ function findingLines(
   signature: string | undefined,
 ): readonly string[] {
   const verdictText = VERDICT_COLOURS[run.verdict](chalk.bold(run.verdict.toUpperCase()));
-  const failedChecks = unpassedChecks(checksToShow(run, signature));
+  const failedChecks = unpassedChecks(checksToShow(run, signature)).filter(
+    // A run that stops at its violation never gets to show recovery.
+    ({ checker, verdict }) =>
+      !(
+        checker === 'recovery' &&
+        verdict === 'unknown' &&
+        run.seen !== null &&
+        run.verdict === 'invalid' &&
+        !hasOnlyKnownFindings(run)
+      ),
+  );
   return [
     `${verdictText}, ${expectationText(run)} · ${plural(run.ops, 'operation')}${lowRateWarning(run)}${run.interrupted ? chalk.yellow(' · interrupted') : ''}`,
     ...warningLines(run.checks as readonly CheckResult[], room),

@@ -27,7 +27,7 @@ export type Style =
   | `term${0 | 1 | 2 | 3 | 4}`;
 
 /** Fast path: text made only of printable characters that are one cell wide. */
-const SINGLE_WIDTH_TEXT = /^[\x20-\x7e·×–—‖…←-↓↵─-▟■-◯✓✗]*$/;
+const SINGLE_WIDTH_TEXT = /^[\x20-\x7e·×–—‖…←-↓↛↵─-▟■-◯✓✗]*$/;
 
 export class Span {
   readonly text: string;

@@ -68,7 +68,7 @@ function readLatestHistory(): Op[] {
 /** Returns the links that the dashboard's matrix shows as cut, such as `n1→n2`. */
 function cutLinks(screen: string): readonly string[] {
   const lines = screen.split('\n');
-  const head = lines.find((line) => line.includes('follows'));
+  const head = lines.find((line) => / node .*→/.test(line));
   if (head === undefined) return [];
   const at = head.indexOf('→');
   const ends = head
@@ -95,17 +95,15 @@ test(
     terminal.type('p');
     await terminal.waitForScreen('‖ workload paused');
     // Wait until the pause has lasted long enough to appear in the chart.
-    await terminal.waitForScreen(/^ faults +.*·/m);
+    await terminal.waitForScreen(/^ (ok\/s| top) .*·/m);
     terminal.type('p');
     await terminal.waitForScreen('workload resumed');
 
     terminal.type('f');
     await terminal.waitForScreen('Start a fault by hand');
-    terminal.type('2\r');
+    terminal.type('2');
     await terminal.waitForScreen('─ pause: stop processes');
     terminal.type('3');
-    await terminal.waitForScreen('▶ 3 n2');
-    terminal.type('\r');
     await terminal.waitForScreen(/‖ n2 +paused/);
     terminal.type('h');
     await terminal.waitForScreen('▲ pause by hand over');

@@ -6,8 +6,8 @@ import { KINDS, type Kind } from '../../../plan/catalogue/list-kinds.ts';
 export function listCommand(): Command {
   return new Command('list')
     .description('list the built-in plans, systems, workloads, faults, checks and more')
-    .addArgument(new Argument('[what]', 'category to list; defaults to all').choices(KINDS))
-    .option('--system <path>', 'describe your own system instead of the built-in ones, such as ./system')
+    .addArgument(new Argument('[what]', 'category to list; without it, an overview').choices(KINDS))
+    .option('--system <name>', 'describe only this system: a built-in one, or your own, such as ./system')
     .option('--json', 'print JSON')
     .addHelpText(
       'after',
@@ -23,7 +23,7 @@ Some categories:
 Examples:
   faultline list
   faultline list plans                        # run one by name: faultline run raft-kv
-  faultline list bugs
+  faultline list bugs --system raft-kv
   faultline list bugs --system ./system
   faultline list faults --json`,
     )

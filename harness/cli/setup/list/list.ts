@@ -2,29 +2,52 @@
 import chalk from 'chalk';
 import { printableLine } from '../../../../platform/text/printable.ts';
 import { KINDS, type Kind } from '../../../plan/catalogue/list-kinds.ts';
-import { listItems } from '../../../plan/catalogue/listed-items.ts';
+import { listItems, type ListItem } from '../../../plan/catalogue/listed-items.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { stdout } from '../../output.ts';
+import { wrapText } from '../../../views/terminal/terminal-size.ts';
 
 export interface ListCliOptions {
   readonly system?: string;
   readonly json?: boolean;
 }
 
+/** The overview shows only examples of a larger category. */
+const MAX_NAMES = 30;
+const EXAMPLE_NAMES = 6;
+const OVERVIEW_WIDTH = 80;
+const INDENT = ' '.repeat(12);
+
 export async function list(what: Kind | undefined, options: ListCliOptions): Promise<ExitCode> {
   const all = await listItems(options.system);
-  const kinds = what === undefined ? KINDS.filter((kind) => kind !== 'statements') : [what];
   if (options.json) {
     stdout.json(what === undefined ? all : all[what]);
     return EXIT.met;
   }
-  for (const kind of kinds) {
-    if (what === undefined) stdout.line(chalk.bold(kind));
-    const width = Math.max(0, ...all[kind].map(({ name }) => name.length));
-    for (const { name, about, plan } of all[kind]) {
-      const displayText = printableLine(plan === undefined ? about : `${about} · ${plan}`);
-      stdout.line(`  ${printableLine(name).padEnd(width)}  ${chalk.dim(displayText)}`);
-    }
-  }
+  stdout.lines(what === undefined ? overviewLines(all) : itemLines(all[what]));
   return EXIT.met;
+}
+
+function overviewLines(all: Record<Kind, readonly ListItem[]>): readonly string[] {
+  const lines = KINDS.flatMap((kind) => {
+    const names = [...new Set(all[kind].map(({ name }) => printableLine(name)))];
+    const shown =
+      names.length > MAX_NAMES ? [...names.slice(0, EXAMPLE_NAMES), `… (${all[kind].length} in all)`] : names;
+    const [first = '', ...rest] = wrapText(`${INDENT}${shown.join(', ') || 'none'}`, OVERVIEW_WIDTH, INDENT);
+    return [chalk.bold(kind) + first.slice(kind.length), ...rest];
+  });
+  return [
+    ...lines,
+    '',
+    'To describe a category: faultline list plans',
+    'For one system:         faultline list bugs --system raft-kv',
+  ];
+}
+
+function itemLines(items: readonly ListItem[]): readonly string[] {
+  const width = Math.max(0, ...items.map(({ name }) => name.length));
+  return items.map(({ name, about, planName }) => {
+    const text = printableLine(planName === undefined ? about : `${about} · ${planName}`);
+    return `  ${printableLine(name).padEnd(width)}  ${chalk.dim(text)}`;
+  });
 }

@@ -22,7 +22,7 @@ export function saveWritesAsMessages(folder: RunFolder, secrets: MessageSecrets)
   for (const line of readLogLines(folder.path, writes)) {
     const { from, to, data, ...write } = JSON.parse(line) as WriteEntry;
     const body =
-      write.size === 0 ? '(connection attempt)' : writeText(Buffer.from(data, 'base64'), write.size, secrets);
+      write.size === 0 ? 'connection attempt' : writeText(Buffer.from(data, 'base64'), write.size, secrets);
     file.write(
       JSON.stringify({ ...write, message: { src: from, dest: to, body } } satisfies RecordedMessage),
     );

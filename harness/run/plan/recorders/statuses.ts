@@ -49,16 +49,17 @@ export function statusEntry(node: NodeId, state: NodeState, status: ProgramStatu
   return { process: 'host', type: 'info', f: 'node.status', node, value: { state, ...rounded, ...exact } };
 }
 
-export function shouldRecordStatuses({ checks, traceStatus }: Plan): boolean {
-  return checks.includes('invariants') || traceStatus === true;
+/** On host `process`, a status costs little, and no replay could supply it to the cluster view. */
+export function shouldRecordStatuses({ checks, traceStatus, host }: Plan): boolean {
+  return checks.includes('invariants') || traceStatus === true || host === 'process';
 }
 
-/** Returns whether invariants depend on frequent requests. They do not if the nodes print every change. */
-export function needsFrequentPolls({ checks, system }: Plan): boolean {
+/** Returns whether invariants or role bands depend on frequent requests. They do not if the nodes print every change. */
+export function needsFrequentPolls({ checks, system, host }: Plan): boolean {
   const statuses = statusSettingsOf(system.described ?? system.extension);
   const isPrinted =
     statuses.length > 0 && statuses.every((status) => ownProperty(status, 'log') !== undefined);
-  return checks.includes('invariants') && !isPrinted;
+  return host === 'process' || (checks.includes('invariants') && !isPrinted);
 }
 
 async function pollNode(

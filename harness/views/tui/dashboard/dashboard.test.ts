@@ -129,7 +129,8 @@ describe('what reaches the terminal', () => {
     writeFileSync(join(logs, 'node.log'), `${lines.join('\n')}\n`);
     const terminal = showScene('hostile');
     expect(await terminal.frame('stale read')).toContain('\\x1b]0;owned\\x07\\x1b[2J');
-    await pressKeys(terminal, '1', /n3 exited: \\x1b/);
+    await pressKeys(terminal, '1', '[1: timeline]');
+    await pressKeys(terminal, '\x1b[5~', /n3 exited: \\x1b/);
     await pressKeys(terminal, '3', 'live checking stopped');
     await pressKeys(terminal, '2', 'no JSON at all');
     await interruptAndWait(terminal);

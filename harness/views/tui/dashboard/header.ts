@@ -66,7 +66,7 @@ export function headerLines(
   ];
 }
 
-function progressBar({ plan, nodesUpAt, phase }: DashboardState, now: number): Line {
+function progressBar({ plan, nodesUpAt, phase, isPaused, violation }: DashboardState, now: number): Line {
   const time = plan?.time ?? 0;
   const elapsed = nodesUpAt === undefined ? 0 : Math.max(0, now - nodesUpAt);
   const full = time > 0 ? Math.min(BAR_WIDTH, Math.round((elapsed / time) * BAR_WIDTH)) : 0;
@@ -76,7 +76,9 @@ function progressBar({ plan, nodesUpAt, phase }: DashboardState, now: number): L
     span('░'.repeat(BAR_WIDTH - full), 'dim'),
     // Both times are on the clock of the timeline below, which includes the start of the nodes.
     span(` ${seconds(now)} s`),
-    ...(phase === 'running' ? [span(`, until ${seconds((nodesUpAt ?? now) + time)} s`, 'dim')] : []),
+    ...(phase === 'running' && !isPaused && !violation
+      ? [span(`, until ${seconds((nodesUpAt ?? now) + time)} s`, 'dim')]
+      : []),
   ];
 }
 

@@ -63,7 +63,9 @@ test('the dashboard shows a fault as active from its start to its stop, and a sk
     fault(2.1, 'nemesis-0', 'ok', 'pause.stop', { observed: true }),
     fault(3, 'nemesis', 'invoke', 'heal', {}),
   ]);
-  expect(picture.faults).toEqual([{ lane: 0, name: 'pause', from: 1000, endTime: 2100, description: 'n1' }]);
+  expect(picture.faults).toMatchObject([
+    { lane: 0, name: 'pause', from: 1000, endTime: 2100, description: 'n1' },
+  ]);
   expect(picture.timeline.map(({ text }) => text)).toEqual([
     '▼ pause n1',
     '· crash skipped: no node leads',
@@ -124,4 +126,19 @@ test('the dashboard does not show a node with a slow link as isolated', () => {
     { link: { from: 'n2', to: 'n1' }, shape },
   ];
   expect(connectivityOf('n1', ['n1', 'n2'], links)).toBe('whole');
+});
+
+test('the timeline notes each change of leader once, and a pause is none', () => {
+  const { timeline } = [
+    ...sceneEvents('calm', plan, '/run'),
+    { kind: 'look', look: { node: 'n1', state: 'paused', status: undefined }, ms: 9000 } as const,
+    statusEvent('n2', 9100, { role: 'leader', term: 4, leader: 'n2' }),
+    statusEvent('n1', 9200, {}),
+    statusEvent('n1', 9300, { role: 'follower', term: 4, leader: 'n2' }),
+  ].reduce(nextDashboardState, INITIAL_STATE);
+  expect(timeline.slice(2).map(({ text }) => text)).toEqual([
+    '◆ n1 is leader, term 3',
+    '◆ n2 is leader, term 4',
+    '◇ n1 no longer leads: follower, term 4',
+  ]);
 });

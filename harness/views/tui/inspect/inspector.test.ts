@@ -73,7 +73,7 @@ test('the inspector navigates from the list of runs to the counterexample, and s
   const terminal = startInspector();
   await expectSnapshot(await terminal.frame('* is the latest'), 'runs');
   terminal.type(DOWN);
-  await terminal.frame(/▶ .*7  sim/);
+  await terminal.frame(/▶ .*7$/m);
   terminal.type('\r');
   await expectSnapshot(await terminal.frame('[1: summary]'), 'summary');
   terminal.type('c');
@@ -138,7 +138,7 @@ test(
     terminal.type('d');
     await terminal.frame('marked');
     terminal.type(DOWN);
-    await terminal.frame(/▶ .*7  sim/);
+    await terminal.frame(/▶ .*7$/m);
     terminal.type('d');
     await expectSnapshot(await terminal.frame('histories'), 'compare');
     const diffTerminal = startInspector([EARLIER_RUN, '--diff', LATER_RUN], { columns: 100, rows: 40 });

@@ -69,8 +69,7 @@ export class RunsPane implements Pane {
       cell('verdict', VERDICT_WIDTH + EXPECTATION_WIDTH, 'dim'),
       cell('plan', widths.plan, 'dim'),
       numberCell('seed', SEED_WIDTH, 'dim'),
-      cell('  host', HOST_WIDTH, 'dim'),
-      numberCell('ops', OPS_WIDTH, 'dim'),
+      ...(widths.isWide ? [cell('  host', HOST_WIDTH, 'dim'), numberCell('ops', OPS_WIDTH, 'dim')] : []),
     ];
     return [
       title,
@@ -162,8 +161,9 @@ export class RunsPane implements Pane {
             cell(plan, widths.plan, planStyle),
           ]),
       numberCell(String(seed), SEED_WIDTH),
-      cell(`  ${host}`, HOST_WIDTH),
-      numberCell(isSeed ? '' : formatWithCommas(ops), OPS_WIDTH),
+      ...(widths.isWide
+        ? [cell(`  ${host}`, HOST_WIDTH), numberCell(isSeed ? '' : formatWithCommas(ops), OPS_WIDTH)]
+        : []),
       ...(pattern === null || !widths.isWide ? [] : [span(`  ${pattern}`)]),
       ...(interrupted && widths.isWide ? [span('  interrupted', 'unsure')] : []),
     ];
@@ -195,13 +195,16 @@ const SEED_WIDTH = 7;
 const HOST_WIDTH = 9;
 const OPS_WIDTH = 9;
 
-/** Computes the column widths. Narrow terminals omit the year. */
+/** Computes the column widths. Narrow terminals omit the year, the host and the number of operations. */
 function widthsFor(columns: number): ColumnWidths {
-  const isWide = columns >= 100;
+  const isWide = columns >= 115;
   const startTimeWidth = isWide ? 17 : 12;
-  const rest =
-    columns - 3 - startTimeWidth - VERDICT_WIDTH - EXPECTATION_WIDTH - SEED_WIDTH - HOST_WIDTH - OPS_WIDTH;
-  return { startTime: startTimeWidth, plan: Math.max(12, Math.min(32, rest - (isWide ? 24 : 0))), isWide };
+  const rest = columns - 3 - startTimeWidth - VERDICT_WIDTH - EXPECTATION_WIDTH - SEED_WIDTH;
+  return {
+    startTime: startTimeWidth,
+    plan: Math.max(12, Math.min(32, rest - (isWide ? HOST_WIDTH + OPS_WIDTH + 18 : 0))),
+    isWide,
+  };
 }
 
 /** Formats a date in the local time zone. */
