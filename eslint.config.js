@@ -39,7 +39,7 @@ const EXECUTION = {
 };
 
 export default tseslint.config(
-  { ignores: ['**/dist/**', 'results/**', 'node_modules/**'] },
+  { ignores: ['**/dist/**', 'results/**', 'templates/service/**', 'node_modules/**'] },
   ...tseslint.configs.strict,
   {
     rules: {

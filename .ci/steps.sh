@@ -145,10 +145,16 @@ readme() {
   mapfile -t plans < <(grep -E '^\|.*`bugs/' README.md | grep -oE '`[^`]+`' | tr -d '`')
   node .ci/tutorial.mjs README.md && faultline run "${plans[@]}" --host sim --seed 1 --out "$scratch/readme"
 }
-# The README and the two tutorials have their own steps, which also compare the output.
+# The starter runs TypeScript without a build, which the oldest supported Node.js cannot.
+services() {
+  node -e 'process.exit(process.features.typescript ? 0 : 1)' ||
+    micromamba create -q -y -p "$scratch/node" --override-channels -c conda-forge nodejs=24 || return
+  PATH=$scratch/node/bin:$PATH node .ci/tutorial.mjs docs/guides/services.md
+}
+# The README and the three tutorials have their own steps, which also compare the output.
 pages() {
   local page pages=()
-  for page in docs/{guides,reference}/*.md; do [[ $page =~ /(tutorial|javascript)\.md$ ]] || pages+=("$page"); done
+  for page in docs/{guides,reference}/*.md; do [[ $page =~ /(tutorial|javascript|services)\.md$ ]] || pages+=("$page"); done
   node .ci/pages.mjs systems/README.md "${pages[@]}"
 }
 
@@ -162,6 +168,7 @@ step computes releases 'the fixtures of each release still work' \
 step computes matrix 'seeded bugs are found in simulation' niced matrix
 step computes explored 'correct systems have no violation in simulation' niced explored
 step computes lockstep 'real programs repeat exactly, and none outlives the harness' lockstep
+step computes services 'the guide for services prints what it shows' services
 step computes arm64 'the tracer works in an emulated arm64 machine' arm64
 step computes travel 'a finding replays in another path, as another user and from another installation' bash .ci/travel.sh
 step computes campaign 'a campaign on a queue survives the loss of a worker, the client and Redis' bash .ci/campaign.sh

@@ -42,6 +42,7 @@ import { WorkloadCheck, type HistoryCheck } from './workload-check.ts';
 import { addDurableAfterOption, type DurableAfterOptions } from './objects/durable-after.ts';
 import { WellFormednessGuard } from './well-formed.ts';
 import { UNIQUE_IDS_FUNCTIONS, createUniqueIdsChecker } from './objects/unique-ids.ts';
+import { SettledStateChecker } from './run/settled-state.ts';
 
 /** The options of all checkers. Each checker uses a subset. */
 export interface CheckerOptions
@@ -254,6 +255,12 @@ const checkerDefinitions = {
     summary: 'the statuses that nodes report satisfy the invariants of their system',
     functions: 'any',
     make: ({ invariants }) => new InvariantsChecker(invariants),
+  },
+  'settled-state': {
+    name: 'settled-state',
+    summary: 'the queries, commands and requests in `system.invariants` return no rows at the end',
+    functions: 'any',
+    make: () => new WellFormednessGuard('settled-state', new SettledStateChecker()),
   },
   'mapreduce-output': {
     name: 'mapreduce-output',

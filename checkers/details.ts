@@ -29,6 +29,7 @@ import type { SequentialDetails } from './sequential/sequential.ts';
 import type { DurabilityDetails } from './transactions/durability.ts';
 import type { TransactionsDetails } from './transactions/transactions.ts';
 import type { CheckResult } from './types.ts';
+import type { SettledState } from './run/settled-state.ts';
 
 /** The details of one object, for the checkers that judge each key separately. */
 interface ObjectDetailsByChecker {
@@ -65,6 +66,7 @@ type DetailsByChecker = {
   recovery: RecoveryDetails;
   replicas: ReplicaReport;
   sequential: SequentialDetails;
+  'settled-state': SettledState;
   stats: StatsDetails;
   transactions: TransactionsDetails;
   watch: BreachDetails;

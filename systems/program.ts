@@ -179,6 +179,10 @@ export interface NodeProgram {
   readyAfterRestart?(env: ProgramEnv, node: NodeId, runOn: RunOn): Promise<boolean>;
   /** A regular expression that a line of the program's output must also match before the node counts as ready. */
   readonly says?: string;
+  /** Set if `ready` is true as soon as the node runs. */
+  readonly lacksReadyCheck?: boolean;
+  /** Set for a server that is not under test, to the name of its executable. Its code gets no holds and no coverage. */
+  readonly dependency?: string;
   /** Startup timeout in ms. Defaults to two minutes. */
   readonly within?: number;
   /**
@@ -205,6 +209,8 @@ export interface Kind extends NodeProgram {
   readonly after?: readonly string[];
   /** The kinds and jobs that must have been started before this kind starts. */
   readonly afterStart?: readonly string[];
+  /** Set if a supervisor restarts the nodes, so that they may need any other kind to start without naming it. */
+  readonly isSupervised?: boolean;
 }
 
 /** A command that runs once, in a container of its own, and must succeed before the first operation. */
@@ -254,6 +260,8 @@ export interface Program extends NodeProgram {
    */
   readonly ports?: readonly number[];
   readonly actions?: { readonly [name: string]: Action };
+  /** Resolves with the rows that break a rule on the settled state. Rejects if the rule cannot be evaluated. */
+  offendingRows?(rule: string, env: ProgramEnv, runOn: RunOn): Promise<readonly string[]>;
   /** Called once for each `rejoin` fault, with the node that it replaces. */
   membership?(env: ProgramEnv, node: NodeId, runOn: RunOn): MembershipSteps;
   /** Returns the reason if release `to` is documented not to start on the data of release `from`. */

@@ -120,7 +120,14 @@ export {
   type TracedCrash,
   type WaitingThread,
 } from './client/stacks/traced-crashes.ts';
-export { STACKS_FILE, dropStackImages, pruneDumps, readDumps, type Dump } from './client/stacks/dump.ts';
+export {
+  STACKS_FILE,
+  dropStackImages,
+  pruneDumps,
+  readDumps,
+  writeDumps,
+  type Dump,
+} from './client/stacks/dump.ts';
 export { coreLines, stackLines } from './client/stacks/stack-text.ts';
 export { unwindDumps } from './client/stacks/unwind.ts';
 export { checksumUntil, hasHashAt, storedStep, type LoggedStep } from './client/step-log.ts';

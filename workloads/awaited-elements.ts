@@ -9,6 +9,10 @@ type Elements = Set<number | string>;
 /** A read is settled once it has every element that was acknowledged, or that an earlier read returned. */
 export function withSetVisibilityWait(generator: Generator): Generator {
   const known = new Map<string | undefined, Elements>();
+  const countMissing: NonNullable<Generator['countMissing']> = ({ f, key }, { value }) => {
+    const present = new Set(listOf(value).map(identityKey));
+    return f === 'read' ? [...(known.get(key) ?? [])].filter((element) => !present.has(element)).length : 0;
+  };
   return withWait(generator, {
     completed({ f, key, value = null }, completion) {
       if (completion.type !== 'ok') return;
@@ -17,10 +21,8 @@ export function withSetVisibilityWait(generator: Generator): Generator {
       for (const element of f === 'add' ? [value] : listOf(completion.value))
         elements.add(identityKey(element));
     },
-    isSettled({ f, key }, { value }) {
-      const present = new Set(listOf(value).map(identityKey));
-      return f !== 'read' || [...(known.get(key) ?? [])].every((element) => present.has(element));
-    },
+    isSettled: (read, completion) => countMissing(read, completion) === 0,
+    countMissing,
   });
 }
 
@@ -51,7 +53,7 @@ export function withQueueDeliveryWait(generator: Generator): Generator {
 
 function withWait(
   generator: Generator,
-  wait: Required<Pick<Generator, 'completed' | 'isSettled'>>,
+  wait: Required<Pick<Generator, 'completed' | 'isSettled'>> & Pick<Generator, 'countMissing'>,
 ): Generator {
   return {
     ...(generator.takesTurns !== undefined && { takesTurns: generator.takesTurns }),
@@ -63,6 +65,7 @@ function withWait(
       wait.completed(invocation, completion);
     },
     isSettled: wait.isSettled,
+    ...(wait.countMissing && { countMissing: wait.countMissing }),
   };
 }
 

@@ -58,7 +58,10 @@ class SetGenerator implements Generator {
     return { f, key, value };
   }
 
-  listed({ key }: Invocation): void {
+  listed({ key, value }: Invocation): void {
+    // The final write must add a new element.
+    const set = this.#activeSets.find((active) => active.key === key);
+    if (set !== undefined && typeof value === 'number') set.addedCount = Math.max(set.addedCount, value);
     this.#setCount = Math.max(this.#setCount, keyNumber(key));
   }
 

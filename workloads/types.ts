@@ -41,6 +41,8 @@ export interface Generator {
    * retried while time remains. Defaults to true.
    */
   isSettled?(invocation: Invocation, completion: Completion): boolean;
+  /** Returns how much such a read lacks. A run of programs waits for as long as that number falls. */
+  countMissing?(invocation: Invocation, completion: Completion): number;
 }
 
 /** The functions that translate invocations to a client's format and completions back. */

@@ -9,7 +9,11 @@ import { templateOf } from './crashes/log-template.ts';
 
 /** A timeout with a value, or at the end of a longer name, is a setting, which many programs print at every start. */
 const PROBLEM_PATTERN =
-  /error|fail|refus|denied|reject|mismatch|unknown|invalid|unable|cannot|(?<![_.-])timed? ?out(?![\w-]*(?: ?=|":))|exception|warn/i;
+  /error|fail|refus|denied|reject|mismatch|unknown|invalid|unable|cannot|(?<![_.-])timed? ?out(?![\w-]*(?: ?=|":))|exception|warn|no such|not (?:known|found|exist)|unreachable|reset by|connection (?:is )?(?:lost|closed|terminated)/i;
+/** Node.js often prints only a call and its code, as in `getaddrinfo EAI_AGAIN db`. */
+const ERROR_CODE =
+  /\bE(?:AI_[A-Z]+|CONN[A-Z]+|ADDR[A-Z]+|[A-Z]+UNREACH|NOTFOUND|NOENT|PIPE|ACCES)\b|\b(?:ERR|NOAUTH|WRONG[A-Z]+)\b/;
+const MIN_DOMINANCE = 4;
 const MAX_LINES = 50_000;
 const MAX_LINE_LENGTH = 200;
 const MAX_LISTED_ERRORS = 3;
@@ -105,7 +109,11 @@ function quoteCommonLogLine(logs: Iterable<LogLines>): readonly string[] {
     }
   }
   const sorted = [...kinds.values()].sort((a, b) => b.count - a.count);
-  const problem = sorted.find(({ line }) => PROBLEM_PATTERN.test(line));
+  const found = sorted.find(({ line }) => PROBLEM_PATTERN.test(line) || ERROR_CODE.test(line));
+  // A warning at each start says less than a line in unknown words that comes with every request.
+  const isMinor =
+    found !== undefined && /warn/i.test(found.line) && sorted[0]!.count >= MIN_DOMINANCE * found.count;
+  const problem = isMinor ? undefined : found;
   const quoted = problem ?? sorted[0];
   if (quoted === undefined) return hasOutputFile ? ['the nodes printed nothing'] : [];
   const { node, line, count } = quoted;

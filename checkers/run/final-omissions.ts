@@ -13,6 +13,7 @@ export interface FinalChecks {
   readonly awaitsCatchUp?: boolean;
   readonly hasCalmPeriod?: boolean;
   readonly comparesReplicas?: boolean;
+  readonly hasStateRules?: boolean;
 }
 
 const NODE_DOWN: Excuse = {

@@ -29,6 +29,15 @@ import { traitsOfFault } from '../../history/fault-traits.ts';
 import { withOmissions } from '../omissions.ts';
 import { FinalOmissions, type FinalChecks } from './final-omissions.ts';
 import type { ReplicaReport } from './replicas.ts';
+import { formatWait, type Waited } from './waited.ts';
+
+/** A final write to a set that was acknowledged, but that no read returned. */
+export type UnappliedWrite = {
+  readonly element: Json;
+  readonly waited: Waited;
+  /** False if a slow machine, a fault, an ended node or a failed read may be the reason. */
+  readonly isCertain: boolean;
+};
 
 export type RecoveryDetails = {
   readonly finalReads: number;
@@ -38,6 +47,7 @@ export type RecoveryDetails = {
   readonly seconds: number | null;
   /** The final write: its `f`, `key`, `outcome` and number of `attempts`. Absent if none is recorded. */
   readonly write?: Json;
+  readonly unapplied?: UnappliedWrite;
   /** Set if a node did not catch up with its leader. */
   readonly catchUp?: CatchUpReport;
   /** Set if the cluster made no progress in its calm period. */
@@ -77,6 +87,7 @@ export class RecoveryChecker implements Checker {
   /** The last success of each function, and the errors of that function on the same node since. */
   readonly #lastSuccesses = new Map<string, { readonly op: Op; errors?: ErrorCounts }>();
   #finalWrite: Op | undefined;
+  #unapplied: UnappliedWrite | undefined;
   readonly #calmReports: CalmReport[] = [];
   readonly #readinessWarnings: string[] = [];
   #catchUp: CatchUpReport | undefined;
@@ -98,6 +109,7 @@ export class RecoveryChecker implements Checker {
     if (op.type !== 'invoke' && isClientOp(op)) this.#addOutcome(op);
     if (op.process === 'host' && op.f === 'node.status') this.#nodes[op.node ?? ''] = op.value ?? null;
     if (op.process === 'runner' && op.f === 'final-write') this.#finalWrite = op;
+    if (op.process === 'runner' && op.f === 'write-not-applied') this.#unapplied = op.value as UnappliedWrite;
     if (op.process === 'runner' && op.f === 'catch-up') this.#catchUp = op.value as CatchUpReport;
     if (op.process === 'runner' && op.f === 'calm') this.#calmReports.push(op.value as CalmReport);
     if (op.process === 'runner' && op.f === 'not-ready')
@@ -152,6 +164,7 @@ export class RecoveryChecker implements Checker {
       unanswered,
       seconds,
       ...(this.#finalWrite && { write: this.#finalWrite.value ?? null }),
+      ...(this.#unapplied && { unapplied: this.#unapplied }),
       ...(catchUp && { catchUp }),
       ...(calmReports[0] && { calm: calmReports[0] }),
       stuck: this.#recoveryTimeoutOp === undefined ? null : { within: timeLimit, nodes: this.#nodes },
@@ -165,9 +178,10 @@ export class RecoveryChecker implements Checker {
     if (this.#startTime === undefined)
       return forLackOfOperations(result('unknown', 'the run ended before its final reads'));
     const writeFailure = this.#describeFailedFinalWrite();
+    const readsText = this.#reads.size === 0 ? '' : 'reads are answered, but ';
     const limit = `within ${Number(timeLimit) / 1000} s of virtual time after all faults were healed`;
     if (this.#recoveryTimeoutOp !== undefined && writeFailure !== undefined) {
-      const summary = `writes stuck: reads are answered, but no write succeeded ${limit}; ${writeFailure}`;
+      const summary = `writes stuck: ${readsText}no write succeeded ${limit}; ${writeFailure}`;
       return {
         ...result('invalid', summary),
         anomalies: [
@@ -175,7 +189,9 @@ export class RecoveryChecker implements Checker {
         ],
       };
     }
-    if (this.#reads.size === 0) return forLackOfOperations(result('unknown', 'there were no final reads'));
+    const onlyWrites = this.#finalChecks.hasStateRules === true && this.#finalWrite !== undefined;
+    if (this.#reads.size === 0 && !onlyWrites)
+      return forLackOfOperations(result('unknown', 'there were no final reads'));
     if (
       this.#recoveryTimeoutOp !== undefined &&
       this.#lastSuccesses.size === 0 &&
@@ -222,17 +238,33 @@ export class RecoveryChecker implements Checker {
         ? unread
         : forLackOfOperations(unread);
     }
-    const answered = `${this.#reads.size === 1 ? 'the final read' : `all ${this.#reads.size} final reads`} answered within ${Math.max(0.01, seconds!).toFixed(2)} s of the last heal`;
+    const answered =
+      this.#reads.size === 0
+        ? 'the plan has no reads'
+        : `${this.#reads.size === 1 ? 'the final read' : `all ${this.#reads.size} final reads`} answered within ${Math.max(0.01, seconds!).toFixed(2)} s of the last heal`;
+    const progress = judgeProgress(calmReports, catchUp);
+    if (
+      this.#unapplied !== undefined &&
+      progress?.verdict !== 'invalid' &&
+      !omissions.excusesWrite([undefined])
+    ) {
+      const summary = `write not applied: the final add was acknowledged, but no read returned it within ${formatWait(this.#unapplied.waited)}`;
+      return this.#unapplied.isCertain
+        ? { ...result('invalid', summary), anomalies: [{ kind: 'write not applied', summary }] }
+        : forLackOfOperations(
+            result('unknown', `${summary}; the workers may have stopped, or need a longer \`settle\``),
+          );
+    }
     if (writeFailure === undefined)
       return {
         ...result('valid', answered + (this.#finalWrite ? ', and a final write succeeded' : '')),
-        ...judgeProgress(calmReports, catchUp),
+        ...progress,
       };
-    const unwritable = `reads are answered, but no write succeeded after everything was healed; ${writeFailure}${this.#describeLastWriter()}`;
+    const unwritable = `${readsText}no write succeeded after everything was healed; ${writeFailure}${this.#describeLastWriter()}`;
     const writers = this.#servers.get(String(getJsonField(this.#finalWrite?.value, 'f'))) ?? [];
     if (!omissions.excusesWrite([this.#finalWrite?.node, ...writers]))
       return forLackOfOperations(result('unknown', unwritable));
-    return { ...result('valid', answered), ...judgeProgress(calmReports, catchUp), warnings: [unwritable] };
+    return { ...result('valid', answered), ...progress, warnings: [unwritable] };
   }
 
   #trackEndedNodes({ process, f, type, node = '' }: Op, fault: Fault | undefined): void {

@@ -13,6 +13,7 @@ import type {
 } from '../../systems/contract.ts';
 import type { ProgramVersion } from '../../systems/program.ts';
 import type { NemesisHost, NodeState, PastPoint } from '../../nemesis/host.ts';
+import type { RequestLogContents } from '../../nemesis/moments/requests.ts';
 
 /** `forming` lasts from the start of a program's nodes until they are ready, and `preparing` while `prepare` runs. */
 export const STARTUP_PHASES = ['forming', 'preparing'] as const;
@@ -31,6 +32,9 @@ export interface HostOptions {
   readonly branching?: Branching | undefined;
   /** Called when a node ends by itself. */
   readonly onEvent: (event: HostEvent) => void;
+  /** Called instead if the node will be started again when the nodes that it needs are back. `onRestarted` follows then. */
+  readonly onWaiting?: (node: NodeId, reason: string) => void;
+  readonly onRestarted?: (node: NodeId) => void;
   /** Called with the versions of the external programs that the nodes run, and again if a fault changes them. */
   readonly onPrograms?: (programs: readonly ProgramVersion[]) => void;
   /** Called with something that the user should know about the run. */
@@ -73,6 +77,8 @@ export interface HostEvent {
   readonly reason: string;
   /** Whether the node ended before a restart was complete. Undefined if the host does not know. */
   readonly isRestarting?: boolean;
+  /** Set if the node was ready before a node that it needs went away. */
+  readonly wasServing?: true;
 }
 
 /** Outcome of sending a message. `down` means that the receiver was down. */
@@ -109,6 +115,10 @@ export interface Host extends NemesisHost {
   hasExitedInRestart?(node: NodeId): boolean;
   /** Repeats the readiness check of a running node that was not ready after its last restart. Resolves with the reason if it fails again. */
   whyStillNotReady?(node: NodeId): Promise<string | undefined>;
+  /** Evaluates a rule on the settled state of a program. Rejects if that is impossible. */
+  offendingRows?(rule: string): Promise<readonly string[]>;
+  /** Starts the log of the requests between nodes, or returns what it has so far. Only `lockstep` has one. */
+  logRequests?(): RequestLogContents | undefined;
   /** Ends every node and everything else the host started; resolves when all of it is gone. Never rejects. */
   stop(): Promise<void>;
 }

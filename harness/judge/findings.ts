@@ -19,7 +19,7 @@ export interface CheckedRun {
 }
 
 /** Checks whose summary quotes the program's output. */
-const CHECKS_QUOTING_OUTPUT = ['nodes', 'log-pattern', 'assertions'];
+const CHECKS_QUOTING_OUTPUT = ['nodes', 'log-pattern', 'assertions', 'settled-state'];
 
 /** Returns one finding for each anomaly of each invalid check, in the order of the checks. */
 export function findingsOf({ checks, explanation }: CheckedRun): readonly Finding[] {

@@ -65,6 +65,7 @@ function finalChecksOf(plan: Plan, operations: readonly string[] | undefined): F
     isReplicated && (described === undefined || replicas.some(({ status }) => status !== undefined));
   return {
     settle,
+    hasStateRules: plan.checks.includes('settled-state'),
     findsStalls: isVirtual,
     awaitsCatchUp,
     hasCalmPeriod: awaitsCatchUp && calm !== 'none',

@@ -13,7 +13,7 @@ import { createSystemEntry, programSpecOrExtension } from './catalogue/program.t
 import { fieldsToEntry } from './schema/fault-fields.ts';
 import { defaultTargetToTrigger } from './validate/moments.ts';
 import type { PlanOperation } from './schema/operation-fields.ts';
-import { defaultSupportedWeights } from './catalogue/offered.ts';
+import { defaultSupportedWeights, onlyWrites } from './catalogue/offered.ts';
 import { convertOptionValue } from './schema/option-value.ts';
 import type { CheckName, Plan, PlanWorkload } from './plan.ts';
 import { scheduleEntryToFault } from './schema/schedule-fields.ts';
@@ -42,6 +42,7 @@ export function fillInDefaults(
     : (workloads[plan.workload.name!] ?? placeholderWorkloadEntry(plan));
   const { explore, expect, ...rest } = plan;
   const checks = plan.checks?.map((check) => (typeof check === 'string' ? check : 'transactions'));
+  const defaultChecks = systemEntry && onlyWrites(workload, systemEntry) ? [] : workload.checks;
   const isolation = plan.isolation ?? isolationLevelIn(plan.checks);
   const addsInvariants =
     checks === undefined && systemEntry?.hasInvariants === true && systemEntry.isProgram !== true;
@@ -76,8 +77,9 @@ export function fillInDefaults(
     },
     nemesis: plan.nemesis.map(fieldsToEntry),
     ...(isolation !== undefined && { isolation }),
-    checks: withImpliedChecks(checks ?? workload.checks, {
+    checks: withImpliedChecks(checks ?? defaultChecks, {
       transactions: isolation,
+      'settled-state': systemEntry?.hasStateRules,
       'log-pattern': plan.logPattern,
       invariants:
         (checks ? asksForInvariants(plan.system) : addsInvariants || hasInvariants(plan.system)) || undefined,

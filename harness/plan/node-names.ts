@@ -37,6 +37,7 @@ export function resolveNodeLayout(
     const count = ownProperty(fields, 'nodes');
     const length = typeof count === 'number' ? Math.min(count, MAX_NODES) : nodes.default;
     const prefix = /\d$/.test(name) ? `${name}-` : name;
+    if (ownProperty(fields, 'name') !== undefined) return { name, nodes: [name], processes: [] };
     return {
       name,
       nodes: explicitNodeNames(fields) ?? Array.from({ length }, (_, index) => `${prefix}${index + 1}`),

@@ -60,9 +60,10 @@ const operations = [
   { client: 0, at: '20ms', f: 'get', key: 'k1' },
 ];
 const programPlan =
-  (client: Fields) =>
+  (client: Fields, invariants?: Fields) =>
   (isBuggy: boolean): Fields => ({
     system: {
+      invariants,
       nodes: 1,
       command: `${nodeExecutable} http-server.js {ip} ${isBuggy ? 'forgets' : ''}`,
       ports: [8080],
@@ -81,6 +82,17 @@ const PROGRAM_CASES: readonly Case[] = [
       http: 8080,
       get: { do: 'GET /{key}', ok: { 200: 'text', 404: null } },
       put: { do: 'PUT /{key}', body: '{value}', ok: 204 },
+    }),
+  ],
+  [
+    'settled-state',
+    'settled-state',
+    (isBuggy) => ({
+      ...programPlan(
+        { module: './client-module.js', operations: ['get', 'put'] },
+        { kept: { http: 'GET :8080/dropped' } },
+      )(isBuggy),
+      settle: '2s',
     }),
   ],
   [

@@ -25,6 +25,7 @@ import type { Isolation } from '../../platform/sandbox/isolation.ts';
 import type { SetupResult } from '../../platform/sandbox/setup-command.ts';
 import type { BreakpointTrialResult, ToolOptions } from './settings/tools.ts';
 import type { SendKind } from '../../nemesis/moments/sends.ts';
+import type { RequestLogContents } from '../../nemesis/moments/requests.ts';
 
 /** The default wall clock at the start of a run, in seconds since 1970: 2030-01-01T00:00:00Z. */
 export const EPOCH = 1_893_456_000;
@@ -193,6 +194,10 @@ export interface TracerControl {
   runSetup(argv: readonly string[], input: string): SetupResult;
   /** Gives each node its address and host name. */
   setNetwork(layout: NetworkLayout): void;
+  /** Sets `Group.isDependency`. */
+  markDependency(node: string): void;
+  /** Starts the log of the requests between nodes, or returns what it has so far. */
+  logRequests(): RequestLogContents;
   processesOf(node: string): readonly number[];
   /** Notes the writes to the driver's open file `fd`, and changes the file `bell` when they should be read. */
   followOutput(fd: number, bell: string, patterns: readonly string[]): void;

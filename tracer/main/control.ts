@@ -11,6 +11,7 @@ import type { MemoryFolders } from '../world/files/memory-folders.ts';
 import { streamSocketsOf } from '../world/network/half-open.ts';
 import { onSignalSent } from '../world/signals.ts';
 import type { World } from '../world/world.ts';
+import { RequestLog } from '../world/network/request-log.ts';
 
 /** While one operation is held at a moment, the node's other threads have this long to send their replies. */
 const REPLY_GRACE_PERIOD_NS = 5 * MILLISECOND;
@@ -77,6 +78,8 @@ function createControlMethods(
       for (const end of Object.values(layout.endpoints))
         if (end !== CLIENTS) threads.group(end).hostName = end;
     },
+    markDependency: (node) => void (threads.group(node).isDependency = true),
+    logRequests: () => (network.requests ??= new RequestLog(world.clock, network.moments)).contents,
     processesOf: (node) =>
       [...threads.processes.values()].filter(({ group }) => group.name === node).map(({ id }) => id),
     followOutput: (fd, bell, patterns) =>

@@ -1,6 +1,6 @@
 /** The state that the tracer keeps for threads, processes and groups of processes. */
 import { readFileSync } from 'node:fs';
-import type { Skew } from '../../nemesis/host.ts';
+import { CLIENTS, type Skew } from '../../nemesis/host.ts';
 import type { Random } from '../../nemesis/random.ts';
 import { Descriptors, type Descriptor } from './descriptors.ts';
 import { Memory } from '../kernel/memory.ts';
@@ -52,9 +52,15 @@ export interface Group {
   /** How often it has restarted. */
   restarts: number;
   hostName: string;
+  /** Set for a server that the program under test only uses. */
+  isDependency?: boolean;
   /** The numbers of the errors that the tracer has seen calls fail with. */
   readonly errors: Set<number>;
 }
+
+/** Returns whether the group's code gets holds and coverage. */
+export const isExamined = ({ name, isDependency }: Group): boolean =>
+  name !== CLIENTS && isDependency !== true;
 
 /** Is told of every change that affects whether a thread can run. */
 export interface ThreadQueue {

@@ -74,6 +74,8 @@ export class NodeCrashChecker implements Checker {
   readonly #faults = new FaultLog();
   readonly #restarts = new RestartTracker();
   readonly #nodeExits: NodeEnd[] = [];
+  /** The exits of nodes that could not start without another node, and were to be started again. */
+  readonly #supervisedExits: Pick<NodeEnd, 'node' | 'reason'>[] = [];
   /** Whether Faultline recorded the history. Histories of other tools do not record node exits. */
   #isFaultlineRun = false;
   #isAttached = false;
@@ -96,6 +98,8 @@ export class NodeCrashChecker implements Checker {
       isFaultlineFault(op) || (op.f === 'heal' && getOwnProperty(op.value, 'settled') === true);
     this.#isAttached ||= op.process === 'host' && op.f === 'attached';
     if (op.process === 'host' && op.f === 'needed' && Array.isArray(op.value)) this.#neededNodes = op.value;
+    if (op.process === 'host' && op.f === 'node.waiting')
+      this.#supervisedExits.push({ node: op.node ?? '', reason: op.error ?? '' });
     if (op.process !== 'host' || (op.f !== 'node.halted' && op.f !== 'node.exited')) return;
     const { faults } = this.#faults;
     const exit = {
@@ -106,7 +110,8 @@ export class NodeCrashChecker implements Checker {
       index: op.index,
       ...(getOwnProperty(op.value, 'restarting') === true && { isRestarting: true as const }),
     };
-    const isRestartDisturbed = this.#restarts.isRestartDisturbed(exit.node, faults);
+    const isRestartDisturbed =
+      getOwnProperty(op.value, 'serving') !== true && this.#restarts.isRestartDisturbed(exit.node, faults);
     const isSecondRestart = this.#restarts.isSecondRestart(exit.node);
     const callErrors = this.#options.callErrorsOf?.(exit.node);
     const failedRestart = this.#restarts.failedRestart(op, faults, callErrors);
@@ -160,9 +165,20 @@ export class NodeCrashChecker implements Checker {
     if (unexcused[0] !== undefined) return result('unknown', exitAnomaly(unexcused[0]).summary + moreSuffix);
     if (this.#isAttached) return result('valid', 'exits of nodes are not visible on a running system');
     if (!this.#isFaultlineRun) return result('valid', 'the history does not record node exits');
+    const waited = [
+      ...new Set(
+        this.#supervisedExits.map(
+          ({ node }) => `${node} could not start while a node that it needs was away`,
+        ),
+      ),
+    ];
     return result(
       'valid',
-      [`no node exited unexpectedly${describeExpectedExits(ended)}`, ...summarizeLosses(losses)].join('; '),
+      [
+        `no node exited unexpectedly${describeExpectedExits(ended)}`,
+        ...waited,
+        ...summarizeLosses(losses),
+      ].join('; '),
     );
   }
 
@@ -182,7 +198,9 @@ export class NodeCrashChecker implements Checker {
     const found = loggedCrashesIn(logs);
     const isReported = ({ node, heading }: LoggedCrash): boolean =>
       reportedPattern?.test(heading) === true ||
-      this.#nodeExits.some((end) => end.node === node && end.reason.includes(heading.slice(0, 100)));
+      [...this.#nodeExits, ...this.#supervisedExits].some(
+        (end) => end.node === node && end.reason.includes(heading.slice(0, 100)),
+      );
     const crashes: LoggedCrash[] = [];
     const warnings = new Map<string, string>();
     const unreported = found.crashes.filter((one) => !isReported(one));

@@ -42,6 +42,9 @@ export class RestartTracker {
     } else if (op.process === 'runner' && op.f === 'second-restart' && op.node !== undefined) {
       const first = this.#restartsBeforeExit.get(op.node);
       if (first !== undefined) this.#latestRestarts.set(op.node, { ...first, time: op.time, isSecond: true });
+    } else if (op.process === 'host' && op.f === 'node.restarted' && op.node !== undefined) {
+      const first = this.#latestRestarts.get(op.node);
+      if (first !== undefined) this.#latestRestarts.set(op.node, { ...first, time: op.time });
     } else if (fault !== undefined && op.type === 'invoke' && op.f.endsWith('.stop')) {
       for (const node of targetsOf(fault)) {
         const hasHalted = fault.mayHalt.includes(node) && (this.#lastHalt.get(node) ?? -1) >= fault.from;

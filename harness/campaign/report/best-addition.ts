@@ -3,6 +3,8 @@ import { ownProperty } from '../../plan/fields/diagnostic.ts';
 import { uncheckedInvariantsOf } from '../../plan/system/chosen-invariants.ts';
 import type { SearchSpace } from '../space/space.ts';
 import { untestedSituations, type CoveredSituation } from './situation-coverage.ts';
+import { dependencyKindsOf } from '../../plan/system/service.ts';
+import { stateRulesOf } from '../../plan/system/fields/invariant-fields.ts';
 
 /** A check that is missing comes before a situation that is: without it, the harm of any situation can go unseen. */
 export function bestAddition(
@@ -15,6 +17,8 @@ export function bestAddition(
     nodes > 2 && ownProperty(described, 'command') !== undefined && described?.protocol === undefined;
   if (hasEqualPeers && faults?.hasRoles === false)
     return 'if the nodes elect a leader, add `system.status`, so that faults can depose it and the rules of consensus apply';
+  if (dependencyKindsOf(described).length > 0 && stateRulesOf(described).length === 0)
+    return 'only the responses were checked; add a rule on the stored data to `system.invariants`, such as a query for orders without a shipment';
   const client = ownProperty(described, 'client');
   const readsLocally =
     ownProperty(client, 'local') !== undefined ||

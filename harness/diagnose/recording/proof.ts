@@ -71,7 +71,7 @@ export function failureTimeOf(run: CheckedHistory, finding: SoughtFinding): numb
 export function onsetOf(run: CheckedHistory, finding: SoughtFinding): number {
   const provenAt = failureTimeOf(run, finding);
   // These judge the state at the end of the run, whatever operations they cite.
-  if (['recovery', 'replicas', 'unreadable'].includes(finding.checker)) return provenAt;
+  if (['recovery', 'replicas', 'settled-state', 'unreadable'].includes(finding.checker)) return provenAt;
   const sets = detailsOf(checksFor(run, finding), 'set-full')?.objects ?? [];
   const elementTimes = sets.flatMap(({ key, details }) =>
     details === null

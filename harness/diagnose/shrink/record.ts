@@ -15,6 +15,7 @@ import { confirmInRealTime } from './confirm.ts';
 import { buildShrinkReport, type ShrinkReport } from './report.ts';
 import type { ShrinkResult } from './shrink.ts';
 import { matchingFinding, violationText } from '../recording/same-failure.ts';
+import { withRequestLines } from './request-lines.ts';
 
 export interface RecordOptions {
   /** The parent directory of run folders. */
@@ -50,7 +51,7 @@ export async function recordShrunkRun(shrunk: ShrinkResult, options: RecordOptio
   );
   const report = { ...buildShrinkReport(shrunk), ...(confirmation && { confirmation }) };
   folder.write(folder.shrink, `${JSON.stringify(report, null, 2)}\n`);
-  return { ...recording, report };
+  return { ...(await withRequestLines(recording, shrunk.smallestRun.plan, resultsFolder, signal)), report };
 }
 
 async function rerunAndRecord(

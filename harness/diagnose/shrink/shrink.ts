@@ -23,6 +23,9 @@ import { selectShrinkPasses } from './passes/index.ts';
 import { search, type SearchResult, type Progress } from './search.ts';
 import { withOrigins } from '../recording/origins.ts';
 import { matchingFinding, findingBySignature } from '../recording/same-failure.ts';
+import { isServicePlan } from '../../plan/system/service.ts';
+import type { Waited } from '../../../checkers/run/waited.ts';
+import { detailsOf } from '../../../checkers/details.ts';
 
 /** Limits for shrinking each kind of violation that an exploration finds. */
 export const FINDING_SHRINK_LIMITS = {
@@ -72,7 +75,9 @@ class StaleRecording extends Error {}
 class OnlyLag extends Error {}
 
 /** The final reads of these checks are repeated while an element is missing, so a run that fails waits out all of `settle`. */
-const WAITING_CHECKS = ['set', 'set-full', 'total-queue', 'durability'];
+const WAITING_CHECKS = ['set', 'set-full', 'total-queue', 'durability', 'settled-state'];
+/** The workers of a service may look for jobs only every few seconds. In ms. */
+const SERVICE_SETTLE_MS = 5000;
 
 /**
  * Preserves the first finding that the plan's `expect` lists, or else the first one that the plan shows. Returns undefined
@@ -114,13 +119,14 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
       if (isTraced) cutOff = cutOffAfter(smaller.run, finding);
     };
     onFailing(start);
+    const settle = isServicePlan(plan) ? SERVICE_SETTLE_MS + lastProgressOf(start.run) : SETTLE_MS;
     const isHasty =
       isTraced &&
       options.waitsInFull !== true &&
-      WAITING_CHECKS.includes(finding.checker) &&
-      (failing.settle ?? Infinity) > SETTLE_MS;
+      (WAITING_CHECKS.includes(finding.checker) || finding.kind === 'write not applied') &&
+      (failing.settle ?? Infinity) > settle;
     const tryCandidate = (candidate: Plan, runSignal: AbortSignal): Promise<TrialRun> =>
-      run(isHasty ? { ...candidate, settle: SETTLE_MS } : candidate, { signal: runSignal, cutOff });
+      run(isHasty ? { ...candidate, settle } : candidate, { signal: runSignal, cutOff });
     const passes = selectShrinkPasses(system, finding, trial);
     const found = await search(start, (trialRun) => findingIn(trialRun) !== undefined, {
       async run(candidate, runSignal) {
@@ -189,6 +195,15 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
     await closeTracers();
     keptRuns.removeAllBut(result);
   }
+}
+
+/** Returns for how many ms the missing work shrank at the end of a run. A shorter wait would take that backlog for the failure. */
+function lastProgressOf({ history, checks }: TrialRun): number {
+  const ofReads = history.findLast(({ process, f }) => process === 'runner' && f === 'waited')?.value as
+    | Waited
+    | undefined;
+  const { total = 0, idle = 0 } = ofReads ?? detailsOf(checks, 'settled-state')?.waited ?? {};
+  return total - idle;
 }
 
 function storedFailure(

@@ -25,6 +25,7 @@ import type { ViolationText } from './phrases.ts';
 import { ViolationContext } from './violation-context.ts';
 import { faultContextOf } from './surroundings.ts';
 import { displayValue } from './value.ts';
+import { serviceSentences } from './service/index.ts';
 
 export interface Explanation {
   /**
@@ -153,9 +154,17 @@ export async function explainFile(
 ): Promise<Explanation | undefined> {
   const found = await explainViolation(...args);
   if (found === undefined) return undefined;
-  const [, checks] = args;
+  const [file, checks] = args;
   const { pattern, sentences, period = WHOLE_RUN } = found;
-  return { pattern, sentences: [...sentences, ...powerLossSentences(checks, period)] };
+  const check = checks.find(({ verdict }) => verdict === 'invalid')!;
+  return {
+    pattern,
+    sentences: [
+      ...sentences,
+      ...serviceSentences(file, check, period),
+      ...powerLossSentences(checks, period),
+    ],
+  };
 }
 
 type TimedExplanation = Explanation & { readonly period?: ProofPeriod };

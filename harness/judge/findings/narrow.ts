@@ -32,6 +32,10 @@ function detailsOfAnomaly(check: Check, anomaly: Anomaly): object | undefined {
       const rules = violationDetailsOf([check], checker)!;
       return { ...rules, invariants: rules.invariants.filter(({ name }) => name === kind) };
     }
+    case 'settled-state': {
+      const state = violationDetailsOf([check], checker)!;
+      return { ...state, rules: state.rules.filter(({ name }) => name === kind) };
+    }
     case 'recovery': {
       const recovery = violationDetailsOf([check], checker)!;
       const lagging = recovery.catchUp?.lagging.filter((one) => kindOfLag(one) === kind) ?? [];

@@ -8,6 +8,7 @@ import { whyLinesAreUnchecked } from '../../../checkers/run/crashes/log-pattern.
 import { describeUndecidedExit } from '../../../checkers/run/crashes/nodes.ts';
 import { forLackOfOperations, type CheckResult } from '../../../checkers/types.ts';
 import type { ObjectsDetails } from '../../../checkers/objects/objects.ts';
+import { describeUnevaluatedRule } from '../../../checkers/run/settled-state.ts';
 
 type Check = Pick<CheckResult, 'checker' | 'verdict' | 'summary' | 'anomalies'> & {
   readonly details?: unknown;
@@ -33,6 +34,8 @@ function describeUncheckedPart({ checker, details = null, anomalies = [] }: Chec
   const checks = [{ checker, details }];
   const nodes = detailsOf(checks, 'nodes');
   if (nodes !== undefined) return describeUndecidedExit(nodes);
+  const state = detailsOf(checks, 'settled-state');
+  if (state !== undefined) return describeUnevaluatedRule(state);
   const logs = detailsOf(checks, 'log-pattern');
   if (logs !== undefined) return whyLinesAreUnchecked(logs, anomalies);
   const orders = detailsOf(checks, 'linearizable');

@@ -47,7 +47,8 @@ export function checkSupportedOperations(
     entry.needs.every((word) => supportsOperation(system, word, entry));
   const isLeftOpen =
     rawOperationWeights(given) === undefined && !Array.isArray(ownProperty(given, 'operations'));
-  const lacks = (isLeftOpen ? workload.needs : invokedOperations(given, workload)).filter(
+  const used = onlyWrites(workload, system) ? withoutFinalReads(workload) : workload;
+  const lacks = (isLeftOpen ? used.needs : invokedOperations(given, used)).filter(
     (word) => !supportsOperation(system, word, workload),
   );
   if (lacks.length === 0) return [];
@@ -70,6 +71,23 @@ export function checkSupportedOperations(
           }),
     },
   ];
+}
+
+/** Returns whether rules on the settled state replace the workload's final reads and checks, because the client cannot read. */
+export function onlyWrites(
+  workload: WorkloadEntry,
+  system: Pick<SystemEntry, 'operations' | 'hasStateRules'>,
+): boolean {
+  return (
+    system.hasStateRules === true &&
+    workload.check === undefined &&
+    workload.finalReads.some((f) => !supportsOperation(system, clientFunctionName(f, workload), workload))
+  );
+}
+
+function withoutFinalReads(workload: WorkloadEntry): WorkloadEntry {
+  const reads = workload.finalReads.map((f) => clientFunctionName(f, workload));
+  return { ...workload, needs: workload.needs.filter((word) => !reads.includes(word)), finalReads: [] };
 }
 
 /** Returns the client operations that a run invokes, including the final reads. */

@@ -18,6 +18,8 @@ import { ownProperty } from '../fields/diagnostic.ts';
 import { resolveNodeLayout } from '../node-names.ts';
 import { mappingEntries } from '../placeholders.ts';
 import type { SchemaValidPlan } from '../schema/schema.ts';
+import { dependencyKindsOf } from '../system/service.ts';
+import { stateRulesOf } from '../system/fields/invariant-fields.ts';
 
 /**
  * Returns the entry for a raw, possibly invalid section. `namedEntry` is the entry of the system that the section names,
@@ -65,6 +67,8 @@ function extendSystemEntry(system: unknown, namedEntry: SystemEntry): SystemEntr
     ...(!isRunning && withNodePerMachine(system, base)),
     ...(count !== undefined && { nodes: { default: count, min: count, max: count } }),
     ...(ownProperty(system, 'ports') !== undefined && { hasPorts: true }),
+    ...(dependencyKindsOf(system).length > 0 && { hasPorts: false, hasDependencies: true }),
+    ...(stateRulesOf(system).length > 0 && { hasStateRules: true }),
     ...(hasImages(system) && { hasImages: true }),
     ...(isRunning && {
       isRunning,
@@ -119,7 +123,15 @@ function programShapeOf(system: unknown): ProgramShape {
       { nodes: { ...NODE_COUNT_LIMITS, default: 1 }, processes: processesOf(hasCommand ? kind : system) },
     ];
   });
-  if (kinds.length > 0) return { kinds: Object.fromEntries(kinds), needsKinds: true };
+  const ownKinds = kinds
+    .map(([name]) => name as string)
+    .filter((name) => !dependencyKindsOf(system).includes(name));
+  if (kinds.length > 0)
+    return {
+      kinds: Object.fromEntries(kinds),
+      needsKinds: true,
+      ...(ownKinds.length < kinds.length && { clientsTo: ownKinds }),
+    };
   return processesOf(system).length > 0 ? { processes: processesOf(system) } : {};
 }
 

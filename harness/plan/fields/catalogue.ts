@@ -35,6 +35,10 @@ export type SystemEntry = Pick<
   readonly isProgram?: boolean;
   /** True if the program's ports are known, so that it can run behind proxies without a network namespace. */
   readonly hasPorts?: boolean;
+  /** True if a kind is a built-in server. */
+  readonly hasDependencies?: boolean;
+  /** True if the plan has a rule on the settled state. */
+  readonly hasStateRules?: boolean;
   /** The protocol that the nodes use on stdin and stdout. Such nodes run on the `stdio` host. */
   readonly protocol?: 'maelstrom' | 'labrpc';
   /** True if the plan gives the addresses of running nodes. */

@@ -1,6 +1,6 @@
-/** The starter projects of `faultline init`. They have no runtime dependencies, so they work without an install step. */
+/** The starter projects of `faultline init`. Only the service has a dependency to install. */
 
-export type InitKind = 'system' | 'program' | 'go-lab';
+export type InitKind = 'system' | 'program' | 'service' | 'go-lab';
 
 interface StarterProject {
   /** A directory in `templates/`. */
@@ -36,6 +36,18 @@ const SYSTEM_PROJECT: StarterProject = {
   ],
 };
 
+const SERVICE_PROJECT: StarterProject = {
+  template: 'service',
+  formatInstructions: (folder) => [
+    `created ${folder}: an order service in TypeScript on PostgreSQL, with one bug and a test plan`,
+    '',
+    `  cd ${folder} && npm install`,
+    '  faultline explore plan.yaml       # finds and explains the bug',
+    '',
+    `It needs PostgreSQL's server and Node.js 22.18 or later. See ${folder}/README.md to test your own service.`,
+  ],
+};
+
 const GO_LAB_PROJECT: StarterProject = {
   template: 'go-lab',
   formatInstructions: (folder) => [
@@ -49,9 +61,10 @@ const GO_LAB_PROJECT: StarterProject = {
   ],
 };
 
-/** The starter projects: a JavaScript system, a Python server, and Go lab code. */
+/** The starter projects: a JavaScript system, a Python server, a TypeScript service, and Go lab code. */
 export const STARTER_PROJECTS: { readonly [kind in InitKind]: StarterProject } = {
   system: SYSTEM_PROJECT,
   program: PROGRAM_PROJECT,
+  service: SERVICE_PROJECT,
   'go-lab': GO_LAB_PROJECT,
 };

@@ -1,6 +1,7 @@
 /** Decides which consensus invariants apply to a program. `system` is the plan's section, parsed or raw. */
 import { CONSENSUS_RULES } from '../../../checkers/invariants/consensus/rules.ts';
 import { ownProperty } from '../fields/diagnostic.ts';
+import { isStateRule } from './fields/invariant-fields.ts';
 
 export type ConsensusName = keyof typeof CONSENSUS_RULES;
 export const CONSENSUS_NAMES = Object.keys(CONSENSUS_RULES) as readonly ConsensusName[];
@@ -79,9 +80,11 @@ export function consensusInvariantsOf(system: unknown): readonly ConsensusName[]
   return CONSENSUS_NAMES.filter((name) => statuses.some((status) => invariantApplies(name, status, system)));
 }
 
-/** Returns whether the plan declares a rule or turns one on. */
+/** Returns whether the plan declares a rule over statuses or turns one on. */
 export function asksForInvariants(system: unknown): boolean {
-  return Object.values(ownProperty(system, 'invariants') ?? {}).some((rule) => rule !== false);
+  return Object.values(ownProperty(system, 'invariants') ?? {}).some(
+    (rule) => rule !== false && !isStateRule(rule),
+  );
 }
 
 export function hasInvariants(system: unknown): boolean {

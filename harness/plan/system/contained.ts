@@ -94,6 +94,8 @@ function programFromComposeServices(
       nodes: { default: names.length, min: names.length, max: names.length },
       after: [...(launch?.after ?? []), ...[after].flat()],
       afterStart: launch?.afterStart ?? [],
+      isSupervised: launch?.isSupervised === true,
+      lacksReadyCheck: launch?.health === undefined && !(isServer && (hooks.ready ?? status)),
       async ready(env, nodes, runOn) {
         await checkHealth(launch, nodes, runOn);
         if (areAllStarted && isSentinel)
@@ -154,7 +156,12 @@ function containerizeProgram(
     const argv = [...launch.entrypoint, ...(kindFields.args?.length ? [] : launch.command)];
     const ready: NodeProgram['ready'] = (_, nodes, runOn) =>
       checkHealth(launch, nodes, runOn).then(() => true);
-    return { ...node, ...containerNodeProgram(launch, kindFields, argv), ready };
+    return {
+      ...node,
+      ...containerNodeProgram(launch, kindFields, argv),
+      ready,
+      lacksReadyCheck: launch.health === undefined,
+    };
   };
   const kinds = Object.entries(program.kinds ?? {}).map(([name, kind]) => [name, inImage(kind, name)]);
   const isAllInImages = fields.image !== undefined;

@@ -8,6 +8,7 @@ import { fieldsOfKind, type NodeFields } from './extended-node.ts';
 import { extendedSystem, type PlanProgramFields } from './extended.ts';
 import { expandTemplate } from './template-vars.ts';
 import { expandCommand } from './node-templates.ts';
+import { dependencyKindsOf, dependencyOf } from './service.ts';
 
 export const NODE_COUNT_LIMITS = { default: 3, min: 1, max: 250 };
 /** Matches shells, whose versions are not worth recording. */
@@ -26,14 +27,11 @@ export function createSystemFromSpec(
   launches?: LaunchSpecs,
 ): ProgramSystem {
   const { name, leader = 'leader', kinds } = programSpec;
-  const parts = Object.entries(kinds ?? {}).map(([kind, { after = [] }]): [string, Kind] => [
-    kind,
-    {
-      ...commandsOf(fieldsOfKind(programSpec, kind)),
-      nodes: { ...NODE_COUNT_LIMITS, default: 1 },
-      after: [after].flat(),
-    },
-  ]);
+  const parts = Object.keys(kinds ?? {}).map((kind) => [kind, kindOf(programSpec, kind)] as const);
+  // `system.bin` holds a release of the program under test, which need not include these.
+  const servers = [
+    ...new Set(Object.values(kinds ?? {}).flatMap((kind) => dependencyOf(kind)?.needs ?? [])),
+  ].map((need) => ({ ...need, isTool: true }));
   const commands = (programSpec.at ?? programSpec.compose) === undefined ? commandLinesOf(programSpec) : [];
   const bareSystem: ProgramSystem = {
     name,
@@ -52,13 +50,29 @@ export function createSystemFromSpec(
       throw new Error(`the plan defines no client for ${name}`);
     },
     program: {
-      needs: executablesOf(commands, programSpec),
+      needs: [...executablesOf(commands, programSpec), ...servers],
       ports: [],
       ...(kinds ? { kinds: Object.fromEntries(parts) } : commandsOf(programSpec)),
     },
   };
   const fields = { ...programSpec, args };
   return extendedSystem(containerizeSystem(bareSystem, fields, launches, true), fields);
+}
+
+function kindOf(programSpec: ProgramSpec, name: string): Kind {
+  const fields = programSpec.kinds![name]!;
+  const dependency = dependencyOf(fields);
+  if (dependency !== undefined)
+    return {
+      ...dependency.program,
+      dependency: dependency.needs[0].name,
+      nodes: { default: 1, min: 1, max: 1 },
+    };
+  return {
+    ...commandsOf(fieldsOfKind(programSpec, name)),
+    nodes: { ...NODE_COUNT_LIMITS, default: 1 },
+    after: [fields.after ?? dependencyKindsOf(programSpec)].flat(),
+  };
 }
 
 function commandsOf(fields: NodeFields): NodeProgram {
@@ -74,6 +88,7 @@ function commandsOf(fields: NodeFields): NodeProgram {
 function commandLinesOf(programSpec: ProgramSpec): readonly (readonly string[])[] {
   const kinds = programSpec.kinds === undefined ? [undefined] : Object.keys(programSpec.kinds);
   return kinds
+    .filter((kind) => !dependencyKindsOf(programSpec).includes(kind ?? ''))
     .map((kind) => fieldsOfKind(programSpec, kind))
     .filter(({ image }) => image === undefined)
     .flatMap(({ command = [], processes }) =>

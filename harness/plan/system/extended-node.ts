@@ -15,6 +15,7 @@ export type NodeFields = ProgramFields & TemplateFields & Pick<KindFields, 'args
 export function fieldsOfKind(system: NodeFields, kind: string | undefined): NodeFields {
   const kindFields = kind === undefined ? undefined : system.kinds?.[kind];
   if (kindFields === undefined) return system;
+  if (kindFields.name !== undefined) return { folder: system.folder, lists: system.lists, ...kindFields };
   const hasCommand = (kindFields.command ?? kindFields.processes) !== undefined;
   return {
     ...system,
@@ -108,4 +109,11 @@ async function checkReady(
   if (status !== undefined && hasProbe(status)) await sendProbe(status, probeTarget);
   else if (client?.http !== undefined && servesClients)
     await acceptsConnections(env.reach(node, client.http));
+}
+
+/** Returns whether `checkReady` tests anything on the nodes of a kind. */
+export function checksReadiness({ ready = {}, status, client }: NodeFields, kind: string): boolean {
+  const { port, http, command, log } = ready;
+  const servesHttp = client?.http !== undefined && [client.to ?? kind].flat().includes(kind);
+  return servesHttp || (port ?? http ?? command ?? log ?? status) !== undefined;
 }

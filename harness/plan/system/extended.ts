@@ -7,11 +7,12 @@ import { SetupError } from '../../../platform/node/setup-error.ts';
 import { supportedClientOperations, prepareClients } from './clients/index.ts';
 import type { CreateClient } from './clients/module-client.ts';
 import { hasImages } from './fields/container-fields.ts';
-import { extendedNode, fieldsOfKind, type NodeFields } from './extended-node.ts';
+import { extendedNode, fieldsOfKind, type NodeFields, checksReadiness } from './extended-node.ts';
 import { definesClient, type ProgramFields } from './fields/fields.ts';
 import { portsOf } from './ports.ts';
 import { NodeSteps } from './steps/node-steps.ts';
 import { findPlaceholders } from './template-vars.ts';
+import { findOffendingRows } from './steps/state-rules.ts';
 
 /** The program fields of a plan. */
 export interface PlanProgramFields extends ProgramFields {
@@ -56,7 +57,12 @@ function extendedProgram(
 ): Program {
   const kinds = Object.entries(program.kinds ?? {}).map(([name, kind]) => [
     name,
-    extendedNode(kind, fieldsOfKind(fields, name), leaderRole),
+    {
+      ...extendedNode(kind, fieldsOfKind(fields, name), leaderRole),
+      lacksReadyCheck:
+        (kind.lacksReadyCheck ?? (kind.ready ?? kind.says ?? kind.status) === undefined) &&
+        !checksReadiness(fieldsOfKind(fields, name), name),
+    },
   ]);
   const actions = Object.entries(fields.actions ?? {})
     .map(([name, action]) => [name, [action].flat()] as const)
@@ -79,6 +85,7 @@ function extendedProgram(
     ...(ports && { ports: [...new Set([...(program.ports ?? []), ...ports])] }),
     shows: { ...program.shows, ...fields.marks },
     actions: { ...program.actions, ...Object.fromEntries(actions) },
+    offendingRows: (rule, env, runOn) => findOffendingRows(rule, fields, nodeSteps, env, runOn),
     ...(fields.membership && { membership: (env, node, runOn) => nodeSteps.membership(env, node, runOn) }),
     ...(program.copied === undefined && usesPreparedValues(fields) && { copied: 'before-prepare' as const }),
     async prepare(env, runOn, options) {

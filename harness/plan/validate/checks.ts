@@ -27,6 +27,10 @@ export function validateChecksField(
           : '`faultline list invariants` shows the built-in ones; a custom system exports its own as `invariants`',
       };
     }
+    if (check === 'settled-state' && system?.hasStateRules !== true)
+      return {
+        message: `check ${inBackticks(check)} needs a rule with \`sql\`, \`command\` or \`http\` in \`system.invariants\``,
+      };
     if (check === 'workload' && ownCheck === undefined)
       return {
         message: `check ${inBackticks(check)} does not apply: this workload has no \`check\` function`,

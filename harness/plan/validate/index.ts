@@ -42,6 +42,7 @@ import { parseDuration } from '../fields/units.ts';
 import { inlineWorkloadOf, workloadEntryOf } from '../catalogue/workload-entry.ts';
 import type { OptionSpec } from '../../../systems/contract.ts';
 import { checkDeclaredChanges } from './membership.ts';
+import { checkDependencies } from './dependencies.ts';
 
 export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[] {
   const system = ownProperty(data, 'system');
@@ -56,6 +57,7 @@ export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[
   return [
     ...(describesProgram(system) ? [] : checkSystemName(system, catalogue)),
     ...checkContainers(data, lookUpNearest(catalogue.systems, systemName), catalogue.isForReading === true),
+    ...(catalogue.isForReading ? [] : checkDependencies(data)),
     ...checkProgram(system, knownSystem),
     ...checkAttached(data, lookUpNearest(catalogue.systems, systemName)),
     ...checkMachines(system, knownSystem, catalogue.isForReading === true),
@@ -302,7 +304,9 @@ function checkHost(name: unknown, system: SystemEntry | undefined, { hosts }: Ca
                 : system.hasImages
                   ? 'its nodes run from images'
                   : runsPrograms(String(name))
-                    ? 'the ports of its nodes are unknown; set `ports`'
+                    ? system.hasDependencies
+                      ? 'a built-in server needs a host name of its own'
+                      : 'the ports of its nodes are unknown; set `ports`'
                     : 'an external program needs real time and its own network';
     const message = `host ${inBackticks(String(name))} cannot run this system: ${reason}`;
     return [{ path: ['host'], at: 'value', message, ...choices }];

@@ -6,13 +6,28 @@ import {
   unknownNameDiagnostic,
   type Diagnostic,
   type Path,
+  formatAlternatives,
+  missingField,
 } from '../fields/diagnostic.ts';
 import { asksForInvariants, CONSENSUS_NAMES, statusSettingsOf } from '../system/chosen-invariants.ts';
 import { rawTopology } from '../node-names.ts';
 import { isMapping } from '../paths.ts';
 import { mappingEntries } from '../placeholders.ts';
+import { isStateRule } from '../system/fields/invariant-fields.ts';
+import { sqlKindsOf } from '../system/service.ts';
+import { checkRequest } from './probes.ts';
 
-const RULE_FORMS = ['neverDecreases', 'unique', 'equal', 'module'];
+/** The forms of a rule, each with the fields that may accompany it. */
+const RULE_FIELDS: { readonly [form: string]: readonly string[] } = {
+  neverDecreases: ['per', 'when', 'durable'],
+  unique: ['per', 'when'],
+  equal: ['per', 'when'],
+  module: [],
+  sql: ['on', 'database'],
+  command: ['on', 'match'],
+  http: ['on', 'match', 'body', 'json', 'headers'],
+};
+const RULE_FORMS = Object.keys(RULE_FIELDS);
 
 export function checkInvariants(system: unknown, systemEntry: SystemEntry): Diagnostic[] {
   const path = ['system', 'invariants'];
@@ -20,9 +35,10 @@ export function checkInvariants(system: unknown, systemEntry: SystemEntry): Diag
   if (lacksStatus && asksForInvariants(system))
     return [{ path, at: 'name', message: 'invariants need the statuses of the nodes', hint: 'add `status`' }];
   return [
-    ...mappingEntries(ownProperty(system, 'invariants')).flatMap(([name, rule]) =>
-      checkRule([...path, name], name, rule),
-    ),
+    ...mappingEntries(ownProperty(system, 'invariants')).flatMap(([name, rule]) => [
+      ...checkRule([...path, name], name, rule),
+      ...checkStateRule([...path, name], rule, system),
+    ]),
     ...checkGroups(system, systemEntry),
   ];
 }
@@ -39,7 +55,7 @@ function checkRule(path: Path, name: string, rule: unknown): Diagnostic[] {
       forms.length === 0
         ? 'the rule is missing'
         : `${forms.map(inBackticks).join(' and ')} are mutually exclusive`;
-    return [{ path, at: 'value', message, expected: 'neverDecreases, unique, equal or module' }];
+    return [{ path, at: 'value', message, expected: formatAlternatives(RULE_FORMS) }];
   }
   const rounded = mappingEntries(rule['when']).find(
     ([, value]) => typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER,
@@ -53,10 +69,9 @@ function checkRule(path: Path, name: string, rule: unknown): Diagnostic[] {
         hint: 'put it in quotes',
       },
     ];
-  const unused = [
-    ...(forms[0] === 'module' ? ['per', 'when'] : []),
-    ...(forms[0] === 'neverDecreases' ? [] : ['durable']),
-  ];
+  const unused = [...new Set(Object.values(RULE_FIELDS).flat())].filter(
+    (field) => !RULE_FIELDS[forms[0]!]!.includes(field),
+  );
   return unused
     .filter((field) => rule[field] !== undefined)
     .map((field) => ({
@@ -64,6 +79,26 @@ function checkRule(path: Path, name: string, rule: unknown): Diagnostic[] {
       at: 'name',
       message: `${inBackticks(field)} has no effect with ${inBackticks(forms[0]!)}`,
     }));
+}
+
+function checkStateRule(path: Path, rule: unknown, system: unknown): Diagnostic[] {
+  if (!isStateRule(rule)) return [];
+  if (ownProperty(system, 'at') !== undefined)
+    return [{ path, at: 'name', message: 'a rule on the settled state needs nodes that the plan starts' }];
+  if (ownProperty(rule, 'sql') === undefined) return checkRequest(path, rule);
+  const on = ownProperty(rule, 'on');
+  const servers = sqlKindsOf(system).filter((name) => name === (on ?? name));
+  if (servers.length === 1) return [];
+  if (servers.length > 1) return [missingField([...path, 'on'], formatAlternatives(servers))];
+  const message = '`sql` runs on a kind with `name: postgres` or `name: mysql`';
+  return [
+    {
+      path: [...path, 'sql'],
+      at: 'name',
+      message,
+      hint: 'for another server, use a `command` such as psql -Atc "QUERY"',
+    },
+  ];
 }
 
 function checkGroups(system: unknown, systemEntry: SystemEntry): Diagnostic[] {

@@ -79,9 +79,11 @@ function checkPlanDefinedKind(name: string, kind: unknown, system: unknown): Dia
     [ownProperty(ownProperty(kinds, other), 'after') ?? []].flat().map(String);
   const earlier = new Set(afterOf(name));
   for (const other of earlier) for (const next of afterOf(other)) earlier.add(next);
-  const hasCommand = [kind, system].some((part) =>
-    ['command', 'processes', 'image', 'compose'].some((field) => ownProperty(part, field) !== undefined),
-  );
+  const hasCommand =
+    ownProperty(kind, 'name') !== undefined ||
+    [kind, system].some((part) =>
+      ['command', 'processes', 'image', 'compose'].some((field) => ownProperty(part, field) !== undefined),
+    );
   const cycle: Diagnostic = {
     path: [...path, 'after'],
     at: 'value',
@@ -178,6 +180,9 @@ function checkReferences(system: unknown, { nodes, kinds }: Topology): Diagnosti
           : [unknownNameDiagnostic(path, noun, name, knownNames)],
       );
   const steps = [
+    ...mappingEntries(ownProperty(system, 'invariants')).flatMap(([name, rule]) =>
+      listSteps(['system', 'invariants', name], rule),
+    ),
     ...listSteps(['system', 'prepare'], ownProperty(system, 'prepare')),
     ...mappingEntries(ownProperty(system, 'actions')).flatMap(([name, action]) =>
       listSteps(['system', 'actions', name], action),

@@ -138,7 +138,7 @@ export function checkStatus(path: Path, status: unknown): Diagnostic[] {
   ];
 }
 
-function checkRequest(path: Path, probe: unknown): Diagnostic[] {
+export function checkRequest(path: Path, probe: unknown): Diagnostic[] {
   const lacksPort = ownProperty(probe, 'send') !== undefined && ownProperty(probe, 'port') === undefined;
   return [
     ...checkRequestLine([...path, 'http'], ownProperty(probe, 'http')),

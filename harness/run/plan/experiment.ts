@@ -24,7 +24,13 @@ import { watchForEarlyEnd } from './early-end.ts';
 import type { RunEvent } from './events.ts';
 import type { CutOff } from './executor.ts';
 import { runCalmPeriods, runWithheldLoad } from './load/calm-periods.ts';
-import { recordUnreadyNodes, runCalmPeriod, runFinalOperations, untilAborted } from './load/final-phase.ts';
+import {
+  recordUnreadyNodes,
+  runCalmPeriod,
+  runFinalOperations,
+  untilAborted,
+  recordSettledState,
+} from './load/final-phase.ts';
 import { nodesNeededByClients } from './load/needed-nodes.ts';
 import type { LiveControl, RunHandle } from './live.ts';
 import type { Load } from './load/load.ts';
@@ -47,6 +53,7 @@ import { excusesOf } from '../../../checkers/run/fault-excuses.ts';
 import { FaultLog } from '../../../checkers/run/faults.ts';
 import { actionOf } from '../../../checkers/run/membership.ts';
 import { isObject } from '../../../history/json.ts';
+import { isServicePlan } from '../../plan/system/service.ts';
 
 export interface ExperimentOptions {
   /** Ends the experiment early. Faults are healed, and the final reads are skipped. */
@@ -69,8 +76,10 @@ interface EventReporter {
 const doNothing = (): void => {};
 
 /** Converts a host event about a node that ended by itself to a history entry. */
-export function hostEventToEntry({ node, state, reason, isRestarting }: HostEvent): Entry {
-  const value = isRestarting !== undefined && { value: { restarting: isRestarting } };
+export function hostEventToEntry({ node, state, reason, isRestarting, wasServing }: HostEvent): Entry {
+  const value = isRestarting !== undefined && {
+    value: { restarting: isRestarting, ...(wasServing && { serving: true }) },
+  };
   return { process: 'host', type: 'info', f: `node.${state}`, node, error: reason, ...value };
 }
 
@@ -136,6 +145,7 @@ export async function runExperiment(
           steps: () => host.steps!()!,
           timeline,
           history,
+          freeStepsPerMs: () => (!load.isRunning && isServicePlan(plan) ? limit / plan.time : 0),
           onLimit: endEarly,
           onOverrun: () => overrun.abort(),
         });
@@ -206,6 +216,8 @@ export async function runExperiment(
       });
       if (write !== undefined) history.record(write);
       for (const entry of convergenceEntries) history.record(entry);
+      if (isProgram(stage.system) && stuckEntry === undefined && !signal.aborted)
+        await recordSettledState(plan, phase);
       if (stuckEntry !== undefined) host.dumpNodes?.();
       if (stuckEntry !== undefined && !hasStatuses) await recordStatuses(stage);
       if (stuckEntry !== undefined) history.record(stuckEntry);

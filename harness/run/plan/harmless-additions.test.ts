@@ -40,7 +40,10 @@ const job = (lines: string): string =>
 const lease = (holder: string): string => `{"holder":"${holder}","ttl":2000}`;
 
 /** `<RIGHT|WRONG>` gives the two forms of a script. Checks that read no results get their defects from `DEFECTS`. */
-const SCRIPTS: Record<Exclude<CheckerName, 'invariants' | 'log-pattern' | 'workload'>, string> = {
+const SCRIPTS: Record<
+  Exclude<CheckerName, 'invariants' | 'log-pattern' | 'settled-state' | 'workload'>,
+  string
+> = {
   linearizable: REGISTER,
   sequential: REGISTER,
   'regular-register': REGISTER,

@@ -38,6 +38,8 @@ import { StatementLog } from './recorders/statement-log.ts';
 import { recordTimeOrigin } from '../../store/about-run.ts';
 import { machineTime } from '../../../platform/os/node-log.ts';
 import { MessageSecrets } from './recorders/message-secrets.ts';
+import { callsOtherKinds } from '../../plan/system/service.ts';
+import { writeRequests } from '../../store/requests.ts';
 
 /** In virtual time no check waits for the history's file, and each flush wakes the driver. */
 const VIRTUAL_FLUSH_MS = 200;
@@ -116,6 +118,7 @@ export async function runInRealTime(
           { when: 'before', operation: 'send', nth: Number.MAX_SAFE_INTEGER },
           new AbortController().signal,
         );
+      const logsRequests = callsOtherKinds(plan) && host.logRequests?.() !== undefined;
       const happened = await runExperiment(
         plan,
         { system, workload, host, timeline, history, statements },
@@ -132,6 +135,10 @@ export async function runInRealTime(
       if (!isVirtual) history.record(machine());
       folder.write(folder.schedule, `${JSON.stringify(happened, null, 2)}\n`);
       writeSendKinds(folder, host.sendKinds?.() ?? []);
+      if (logsRequests) {
+        const secrets = new MessageSecrets(plan.system);
+        writeRequests(folder.path, host.logRequests!()!, (text) => secrets.hideInWrite(text));
+      }
       writeFileOperations(folder, (await host.fileTraces?.()) ?? {});
     }
   } catch (error) {
@@ -249,6 +256,9 @@ function hostOptionsOf(
       if (event.state === 'exited') exited.add(event.node);
       if (exited.size === plan.system.nodes) stop.abort();
     },
+    onWaiting: (node, error) =>
+      history.record({ process: 'host', type: 'info', f: 'node.waiting', node, error }),
+    onRestarted: (node) => history.record({ process: 'host', type: 'info', f: 'node.restarted', node }),
     signal: options.signal,
     marks: plan.require.marks ?? [],
     onMark: (mark, node) => recordMark(history, mark, node),

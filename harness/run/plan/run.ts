@@ -18,7 +18,7 @@ import { followUpCommands } from '../../store/follow-up-commands.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { describeEnvironment, faultlineBuild } from './environment.ts';
 import { withOnlineConfirmation, withUnknownResult } from './confirm.ts';
-import { dropIrrelevantDumps, unwindRunStacks } from './sandbox/dumps.ts';
+import { dropIrrelevantDumps, unwindRunStacks, addExceptionStacks } from './sandbox/dumps.ts';
 import { withTracerWarnings } from './tracer-warnings.ts';
 import { recordInputs } from './sandbox/inputs.ts';
 import type { ExecutionResult, RunExecutor, RunOptions } from './executor.ts';
@@ -26,6 +26,9 @@ import type { SeenViolation } from '../../judge/online/online-protocol.ts';
 import { recordProject } from './sandbox/surroundings.ts';
 import { addStatementsToProofs } from './recorders/statement-log.ts';
 import { makeNamesPortable } from '../../store/portable-names.ts';
+import { dependencyOf } from '../../plan/system/service.ts';
+import { hasImages } from '../../plan/system/fields/container-fields.ts';
+import { removeRequests } from '../../store/requests.ts';
 
 export interface RunOutcome {
   readonly folder: string;
@@ -130,7 +133,9 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
   // Delete the nodes' data after a valid run of a program: it is large, and useful only for explaining a failure.
   if (runsPrograms(plan.host) && judgeResult.verdict === 'valid') folder.dropData(nodeNames(plan));
   if (runsPrograms(plan.host)) makeNamesPortable(folder.nodes);
+  if (judgeResult.verdict === 'valid') removeRequests(folder.path);
   dropIrrelevantDumps(folder.path, verdict);
+  addExceptionStacks(folder.path, verdict);
   if (options.unwindsStacks !== false) await unwindRunStacks(folder.path);
   const save = (): void => folder.write(folder.verdict, `${JSON.stringify(verdict, null, 2)}\n`);
   save();
@@ -164,8 +169,12 @@ export async function runPlanWithoutChecking(plan: Plan, options: RunOptions): P
   const nodes = nodeNames(plan);
   options.onEvent({ kind: 'started', plan, nodes, folder: folder.path });
   const executor = await loadExecutor(hosts[plan.host].start);
+  const { described } = plan.system;
+  const setsUpServer =
+    !hasImages(described) &&
+    Object.values(described?.kinds ?? {}).some((kind) => dependencyOf(kind)?.program.setup !== undefined);
   const running =
-    plan.fromCopy === true
+    (plan.fromCopy ?? setsUpServer)
       ? (await import('./sandbox/from-copy.ts')).createClusterCopyExecutor(executor)
       : executor;
   const programs: ProgramVersion[] = [];

@@ -12,6 +12,8 @@ export interface StepLimitOptions {
   readonly steps: () => number;
   readonly timeline: Pick<Timeline, 'setTimer'>;
   readonly history: Pick<Recorder, 'record'>;
+  /** The rate up to which steps do not count now. A long wait for a backlog is no storm. */
+  readonly freeStepsPerMs?: () => number;
   /** Ends the workload and the faults. */
   readonly onLimit: () => void;
   /** Ends the run without its final operations. */
@@ -22,11 +24,13 @@ export interface StepLimitOptions {
 export function watchSteps(options: StepLimitOptions): () => void {
   const { limit, steps, timeline, history, onLimit, onOverrun } = options;
   let reachedAt: number | undefined;
+  let freeSteps = 0;
   let cancel = timeline.setTimer(POLL_INTERVAL_MS, poll);
   return () => cancel();
 
   function poll(): void {
-    const count = steps();
+    freeSteps += (options.freeStepsPerMs?.() ?? 0) * POLL_INTERVAL_MS;
+    const count = steps() - freeSteps;
     if (reachedAt !== undefined && count >= reachedAt + (OVERRUN_FACTOR - 1) * limit) {
       history.record({ process: 'runner', type: 'info', f: 'step-limit', value: limit });
       return onOverrun();

@@ -17,7 +17,7 @@ import {
   type Server,
 } from '../sql/system.ts';
 import { followPrimary, promote, queryRows } from './replication.ts';
-import { buildServerCommand, INIT_FILE, setUp } from './server.ts';
+import { buildServerCommand, INIT_FILE, setUp, MYSQLD } from './server.ts';
 
 const mysqlServer: Server = {
   name: 'mysql',
@@ -57,15 +57,7 @@ const mysqlServer: Server = {
       (!operations.some((f) => ['get', 'read', 'txn'].includes(f)) && 'this workload has no reads'),
   }),
   program: {
-    needs: [
-      {
-        name: 'mysqld',
-        aliases: ['mariadbd'],
-        version: ['--version'],
-        paths: ['/usr/sbin'],
-        package: 'mariadb-server',
-      },
-    ],
+    needs: [MYSQLD],
     ports: [mysql.login.port],
     user: 'mysql',
     within: 300_000,

@@ -1,8 +1,16 @@
 /** Initializes and starts `mysqld`. Options with the prefix `--loose-` exist only in some releases. */
-import type { Command, ProgramNode } from '../../program.ts';
+import type { Command, Executable, ProgramNode } from '../../program.ts';
 import { isAtLeast } from '../kit/version.ts';
 import { mysql } from '../sql/mysql/index.ts';
 import { serverSettings } from '../sql/system.ts';
+
+export const MYSQLD: Executable = {
+  name: 'mysqld',
+  aliases: ['mariadbd'],
+  version: ['--version'],
+  paths: ['/usr/sbin'],
+  package: 'mariadb-server',
+};
 
 /** An option file that makes a node read-only. Promotion empties it, so that the role survives a restart. */
 export const ROLE_FILE = 'role.cnf';

@@ -19,16 +19,13 @@ import {
   withSqlClient,
   type Server,
 } from '../sql/system.ts';
+import { BINARY_FOLDERS } from './executables.ts';
 
 const POSTGRES_PORT = 5432;
 const USER = 'faultline';
 const LOGIN = { port: POSTGRES_PORT, user: USER, database: 'postgres' };
 /** Probe timeout in ms, generous for slow machines. */
 const TIMEOUT_MS = 3000;
-/** Debian's binary directories for each version, newest first so that the newest installed version is used. */
-const BINARY_FOLDERS = [18, 17, 16, 15, 14, 13, 12, 11, 10, 9.6, 9.5].map(
-  (version) => `/usr/lib/postgresql/${version}/bin`,
-);
 
 const postgresServer: Server = {
   name: 'postgres',

@@ -47,9 +47,11 @@ export function* writeStream(
   flags = 0,
 ): Task {
   const write = (part: Buffer): Task<number> =>
-    writeInParts(thread, world, stream, { length: part.length, flags }, (done) =>
-      writeWithoutBlocking(thread, world, stream, part.subarray(done)),
-    );
+    writeInParts(thread, world, stream, { length: part.length, flags }, (done) => {
+      const { requests } = world.network;
+      if (requests !== undefined) requests.origin = world.holds?.origins?.lookupFor(thread)(world.clock.now);
+      return writeWithoutBlocking(thread, world, stream, part.subarray(done));
+    });
   const { moments } = world.network;
   const isWatched =
     moments.watchesWrites(thread) && stream.kind === 'socket' && socketTypeOf(stream).isInternet;

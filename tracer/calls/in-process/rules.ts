@@ -82,5 +82,9 @@ function isUnobservedConnection(socket: Descriptor, thread: Thread, { control, n
   const { isInternet, isStream } = socketTypeOf(socket);
   // A command has no links.
   if (control === undefined) return isInternet && isStream;
-  return network.leadsDirectlyToNode(socket) && !network.moments.watchesWrites(thread);
+  return (
+    network.requests === undefined &&
+    network.leadsDirectlyToNode(socket) &&
+    !network.moments.watchesWrites(thread)
+  );
 }

@@ -1,13 +1,12 @@
 /** Records which blocks run, by a breakpoint on each that is removed at its first hit. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { CLIENTS } from '../../../nemesis/host.ts';
 import { COVERAGE_FILE, type CoverageOptions, type RunCoverage } from '../../client/coverage/run-coverage.ts';
 import type { AddressSpace } from '../breakpoints/address-space.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import type { BreakpointHit, Probe } from '../breakpoints/probe.ts';
 import { MILLISECOND, type Clock } from '../../world/clock.ts';
-import type { Thread } from '../../world/thread.ts';
+import { type Thread, isExamined } from '../../world/thread.ts';
 import { CoveredBinary } from './covered-binary.ts';
 import { coversFile, coversProgram } from './scope.ts';
 
@@ -49,7 +48,7 @@ export class Coverage implements Probe {
   prepare({ process, memory }: Thread, space: AddressSpace, owner: number): void {
     let state = this.#stateByAddressSpace.get(space);
     if (state === undefined) {
-      const isIncluded = process.group.name !== CLIENTS && coversProgram(space.executable);
+      const isIncluded = isExamined(process.group) && coversProgram(space.executable);
       const path = (isIncluded && invokedPathOf(process.pid)) || space.executable;
       this.#stateByAddressSpace.set(space, (state = { isIncluded, path, version: -1, hits: 0 }));
     }

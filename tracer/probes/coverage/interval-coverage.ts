@@ -4,7 +4,6 @@
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { CLIENTS } from '../../../nemesis/host.ts';
 import { SITE_FLAGS } from '../../binaries/sites.ts';
 import { COVERAGE_FILE, type RunCoverage } from '../../client/coverage/run-coverage.ts';
 import {
@@ -13,7 +12,7 @@ import {
   type CoverageOptions,
 } from '../../client/settings/coverage.ts';
 import { MILLISECOND, type Clock } from '../../world/clock.ts';
-import type { Thread } from '../../world/thread.ts';
+import { type Thread, isExamined } from '../../world/thread.ts';
 import type { AddressSpace } from '../breakpoints/address-space.ts';
 import type { BreakpointHit, Probe } from '../breakpoints/probe.ts';
 import { CoveredBinary } from './covered-binary.ts';
@@ -42,7 +41,7 @@ export class IntervalCoverage implements Probe {
     }
     if (this.#versions.get(space) === space.version) return;
     this.#versions.set(space, space.version);
-    if (process.group.name === CLIENTS || !coversProgram(space.executable)) return;
+    if (!isExamined(process.group) || !coversProgram(space.executable)) return;
     for (const file of space.scan(coversFile)) {
       if (file.wasAddedBy(owner) && !this.#recordsCommon) continue;
       const { covered, runs } = this.#binaries.get(file.binary.id) ?? {

@@ -5,7 +5,6 @@
  */
 import { basename } from 'node:path';
 import type { Branching } from '../../../nemesis/branching.ts';
-import { CLIENTS } from '../../../nemesis/host.ts';
 import { writeHolds, type Hold, type HoldOptions, type HoldSummary } from '../../client/holds/hold.ts';
 import type { SiteReach } from '../../client/holds/unheld-programs.ts';
 import { syscallNumber } from '../../client/syscall-names.ts';
@@ -17,7 +16,7 @@ import { isMonitorSleep } from '../../schedule/go-monitor.ts';
 import type { Observer, ObservedStep } from '../../schedule/observer.ts';
 import { MILLISECOND, type Clock } from '../../world/clock.ts';
 import type { RandomStreams } from '../../world/streams.ts';
-import type { Group, Thread } from '../../world/thread.ts';
+import { type Group, type Thread, isExamined } from '../../world/thread.ts';
 import type { Threads } from '../../world/threads.ts';
 import type { Timers } from '../../world/timers.ts';
 import { hasProgramThreads, type Jvms } from '../../java/jvms.ts';
@@ -380,7 +379,7 @@ export class Holds implements Probe, Observer {
   #getAddressSpaceState(space: AddressSpace, { process }: Thread): AddressSpaceState {
     let state = this.#addressSpaces.get(space);
     if (state === undefined) {
-      const isIncluded = process.group.name !== CLIENTS && this.#scope.includesProgram(space.executable);
+      const isIncluded = isExamined(process.group) && this.#scope.includesProgram(space.executable);
       if (isCompiler(space.executable)) this.#compilers.add(basename(space.executable));
       this.#addressSpaces.set(space, (state = { isIncluded, version: -1, validUntil: 0, files: [] }));
     }

@@ -118,7 +118,9 @@ export class Dumps implements Observer {
 
   /** Takes the first process of each node, then the second, and so on. */
   #dumpAllProcesses(reason: DumpReason): void {
-    const all = [...this.#world.threads.processes.values()].filter((process) => this.#isUnderTest(process));
+    const all = [...this.#world.threads.processes.values()].filter(
+      (process) => this.#isUnderTest(process) && process.group.isDependency !== true,
+    );
     const programProcesses = all.filter(
       (process) => !isLauncher(executableOf(process.memory.tid)) && !this.#world.jvms.runsOnlyTools(process),
     );

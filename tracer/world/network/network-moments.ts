@@ -62,6 +62,11 @@ export class NetworkMoments {
     return this.#tracesSends || this.isWatched(thread, 'transfer');
   }
 
+  /** Counts a write that `beforeSend` has not seen, so that the first run of a service already shows its kinds of send. */
+  noteSend(node: string, socket: Descriptor, bytes: Buffer): void {
+    if (!this.#tracesSends) this.sends.add(node, socket, bytes);
+  }
+
   /** Waits if the write of `bytes` reaches a moment. */
   *beforeSend(thread: Thread, socket: Descriptor, bytes: Buffer): Task<void> {
     const from =

@@ -25,6 +25,7 @@ import { LocalNames } from './local-names.ts';
 import { Router, type Path } from './router.ts';
 import { awaitDelivery, disconnect, send, socketTypeOf, wasReset } from './sockets.ts';
 import type { Timers } from '../timers.ts';
+import type { RequestLog } from './request-log.ts';
 
 /** What TCP takes to resend a lost segment, and how long a reordered datagram is held, in ms. */
 const RESEND_DELAY_MS = 200;
@@ -48,6 +49,7 @@ export class Network {
   readonly lateSends: LateSends;
   /** Called for each write to a link, and without bytes for each blocked connection attempt, if a tool lists them. */
   onWrite: ((link: LinkState, bytes: Buffer) => ReportFate) | undefined;
+  requests: RequestLog | undefined;
   readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #random: Random;
@@ -204,7 +206,8 @@ export class Network {
 
   /** Tells `onWrite` that the kernel has taken the first `length` bytes. */
   reportSent(socket: Descriptor, bytes: Buffer, length: number): void {
-    const link = this.onWrite && length > 0 ? this.links.linkOfConnection(socket) : undefined;
+    const link =
+      (this.onWrite ?? this.requests) && length > 0 ? this.links.linkOfConnection(socket) : undefined;
     if (link !== undefined)
       this.#beginWrite(socket, link, bytes.subarray(0, length))?.(wasReset(socket) ? 'closed' : 'ok');
   }
@@ -271,10 +274,12 @@ export class Network {
     return this.#outboxes.size > 0 || this.links.hasFaults || !this.lateSends.isEmpty;
   }
 
-  #beginWrite({ inode }: Descriptor, link: LinkState, content: Buffer | number): ReportFate | undefined {
-    const report =
-      typeof content === 'number' || content.length === 0 ? undefined : this.onWrite?.(link, content);
-    if (report === undefined) return undefined;
+  #beginWrite(socket: Descriptor, link: LinkState, content: Buffer | number): ReportFate | undefined {
+    if (typeof content === 'number' || content.length === 0 || (this.onWrite ?? this.requests) === undefined)
+      return undefined;
+    const { inode } = socket;
+    const reports = [this.onWrite?.(link, content), this.requests?.onWrite(socket, link, content)];
+    const report: ReportFate = (fate) => reports.forEach((one) => one?.(fate));
     // The tracer keeps the sockets of a machine that has lost power, so the kernel accepts data for them.
     return (fate) =>
       report(

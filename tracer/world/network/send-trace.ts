@@ -17,10 +17,14 @@ export class SendTrace {
     this.#openers.add(inode);
   }
 
+  hasConnected({ inode }: Descriptor): boolean {
+    return this.#openers.has(inode);
+  }
+
   add(node: string, socket: Descriptor, bytes: Buffer): SendKind {
     const connection = this.#connections.get(socket) ?? connectionKey(socket);
     this.#connections.set(socket, connection);
-    const side = this.#openers.has(socket.inode) ? 'request' : 'replyTo';
+    const side = this.hasConnected(socket) ? 'request' : 'replyTo';
     if (side === 'request') this.#lastRequests.set(connection, requestName(bytes));
     const name = this.#lastRequests.get(connection) ?? ANY_REQUEST;
     const key = `${node} ${side} ${name}`;

@@ -20,6 +20,7 @@ import {
   type Proposal,
   type ProposalRequest,
 } from './mutator.ts';
+import { dependencyKindsOf } from '../../../plan/system/service.ts';
 
 /** A file that is lost entirely and one that is lost in part take different paths through recovery. */
 const LOSSES = ['unsynced', 'torn'] as const;
@@ -62,7 +63,9 @@ export class UnsyncedFileMutator implements Mutator {
     if (!toleratedFaultTypes(candidate.space).includes('power-loss') || !canAddFaults(candidate)) return;
     // The start-up of a built-in system is not the user's to change, and a copy of the data folders is durable.
     const hasOwnStartup = candidate.plan.system.described !== undefined && candidate.plan.fromCopy !== true;
-    const triesStartup = hasOwnStartup && candidate.plan.unsyncedStartup !== false;
+    const keepsDataElsewhere =
+      dependencyKindsOf(candidate.plan.system.described).length > 0 && !observed.writes?.length;
+    const triesStartup = hasOwnStartup && !keepsDataElsewhere && candidate.plan.unsyncedStartup !== false;
     for (const file of [...(triesStartup ? [undefined] : []), ...findUnsyncedFiles(observed)]) {
       const target = this.#targets.get(file);
       if (target !== undefined) target.parents = [...target.parents, candidate].slice(-MAX_PARENTS);

@@ -5,7 +5,7 @@ const LAB_NAME = 'faultline-lab';
 
 interface InitOptions {
   readonly program?: boolean;
-  readonly for?: 'go-lab';
+  readonly for?: 'service' | 'go-lab';
   readonly from?: readonly string[];
   readonly service?: readonly string[];
   readonly profile?: readonly string[];
@@ -28,8 +28,8 @@ export function initCommand(): Command {
     .addOption(
       new Option(
         '--for <what>',
-        'create a Go project instead, with the RPC and persister packages that MIT 6.5840 (6.824) labs use',
-      ).choices(['go-lab']),
+        'create a TypeScript service on PostgreSQL instead, or a Go project with the RPC and persister packages that MIT 6.5840 (6.824) labs use',
+      ).choices(['service', 'go-lab']),
     )
     .addOption(
       new Option(
@@ -70,6 +70,7 @@ Examples:
   cd demo && faultline run plan.yaml && faultline run bug.yaml
   faultline init systems/ledger
   faultline init mine --program && cd mine && faultline run plan.yaml
+  faultline init shop --for service && cd shop && npm install && faultline explore plan.yaml
   faultline init --from compose.yaml && faultline run
   faultline init --from compose.yaml --from compose.ci.yaml --profile cluster
   faultline init mylab --for go-lab && cd mylab && go build -o server . && faultline run plan.yaml
@@ -78,6 +79,8 @@ Examples:
     .action(async (argument: string | undefined, options: InitOptions, command: Command) => {
       const { program, for: projectKind, from: paths = [] } = options;
       const [from] = paths;
+      if (projectKind === 'service' && (from !== undefined || program === true))
+        command.error('error: --for service cannot be combined with --from or --program');
       if (
         from !== undefined &&
         projectKind === undefined &&

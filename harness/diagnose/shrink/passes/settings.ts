@@ -156,7 +156,7 @@ export const onlyFailingCheck = (check: string): Pass => ({
     // A stored plan that declares invariants checks them, and the status requests are part of the run.
     const isKept = asksForInvariants(plan.system.described ?? plan.system.extension);
     const checks = plan.checks.filter(
-      (name: CheckName) => name === check || (isKept && name === 'invariants'),
+      (name: CheckName) => name === check || name === 'settled-state' || (isKept && name === 'invariants'),
     );
     if (!checks.some((name) => name === check) || checks.length === plan.checks.length) return from;
     return (await firstFailingCandidate(from, [{ ...plan, checks }], attempt)) ?? from;

@@ -14,6 +14,8 @@ const SYNC_LATENCY_MS = 20;
 export interface DiskPlan {
   /** Whether data folders get a FUSE disk. */
   readonly areMounted: boolean;
+  /** Set if no fault needs the disks. */
+  readonly areOnlyTraced?: boolean;
   readonly logsNames: boolean;
   /** The duration of a sync on a healthy disk, in ms. */
   readonly syncLatency: number;
@@ -41,9 +43,11 @@ export function diskPlanOf(
   const faults = planned.map((entry) => ('effect' in entry ? entry.effect : entry));
   const moments = plannedMoments(planned);
   const hasDiskFaults = faults.some(({ fault }) => FAULT_TRAITS[fault].needs === 'disks');
+  const areNeeded = hasDiskFaults || moments.some(isFileMoment);
   const losses = faults.flatMap((entry) => (entry.fault === 'power-loss' ? [entry.loses] : []));
   return {
-    areMounted: traceFiles || hasDiskFaults || moments.some(isFileMoment),
+    areMounted: traceFiles || areNeeded,
+    ...(traceFiles && !areNeeded && { areOnlyTraced: true }),
     logsNames: losses.some((loses) => LOSS_MODES[loses].names !== 'none'),
     syncLatency: moments.some(({ operation }) => operation === 'reply') ? SYNC_LATENCY_MS : 0,
     isCrashPowerLoss: hasDiskFaults && losses.length === 0,

@@ -18,6 +18,7 @@ import {
   batchOutput,
   request,
 } from '../../../../tracer/index.ts';
+import type { RequestLogContents } from '../../../../nemesis/moments/requests.ts';
 
 export class LockstepBackend extends SandboxedNodes implements Backend {
   readonly startsAtOnce = true;
@@ -118,6 +119,14 @@ export class LockstepBackend extends SandboxedNodes implements Backend {
 
   steps(): number {
     return request('steps');
+  }
+
+  markDependency(node: NodeId): void {
+    request('markDependency', node);
+  }
+
+  logRequests(): RequestLogContents {
+    return request('logRequests');
   }
 
   dumpNodes(): void {

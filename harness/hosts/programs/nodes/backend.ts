@@ -10,6 +10,7 @@ import type { NodeMachine } from './machine.ts';
 import type { NodeProcesses } from './node-processes.ts';
 import type { Release, ReleaseChoice } from './release.ts';
 import type { SendKind } from '../../../../nemesis/moments/sends.ts';
+import type { RequestLogContents } from '../../../../nemesis/moments/requests.ts';
 
 export interface NodeClock {
   /** Sets the skew; null restores the true time. */
@@ -87,6 +88,10 @@ export interface Backend extends Pick<NemesisHost, 'cut' | 'heal' | 'shape' | 'c
   readonly functions?: NodeFunctionWatcher | undefined;
   /** Defined if the host can save the stacks of the nodes' threads. */
   dumpNodes?(): void;
+  /** Starts the log of the requests between nodes, or returns what it has so far. Only `lockstep` has one. */
+  logRequests?(): RequestLogContents;
+  /** Keeps the node's code out of holds and coverage, on a host that has them. */
+  markDependency?(node: NodeId): void;
   /** Returns how many steps the nodes have run. Defined only in lockstep. */
   steps?(): number;
   /** Defined if nodes can run from images. Call after `setUp`. */

@@ -3,11 +3,15 @@ import type { Program } from '../../../../systems/program.ts';
 import type { Backend } from './backend.ts';
 import type { ProgramNode } from './program-node.ts';
 
-export type ClusterCopy =
-  /** Starts the cluster and shuts it down again. */
+export type ClusterCopy = /** Starts the cluster and shuts it down again. */
+(
   | { readonly kind: 'save' }
   /** `nodes` is the folder `nodes` of the run that saved the cluster. */
-  | { readonly kind: 'restore'; readonly nodes: string };
+  | { readonly kind: 'restore'; readonly nodes: string }
+) & {
+  /** Set if the copy holds only what the setup of the built-in servers wrote. No node has run on it. */
+  readonly isOfDependencies?: boolean;
+};
 
 /** How far the clocks of a saved cluster are behind a virtual clock, in ms. Longer than any startup. */
 const BACKDATING_MS = 3_600_000;
@@ -17,6 +21,7 @@ export function startupSteps(
   { copied }: Program,
   copy: ClusterCopy | undefined,
 ): { readonly settle: boolean; readonly prepare: boolean } {
+  if (copy?.isOfDependencies === true) return { settle: true, prepare: true };
   const prepares = copied === 'before-prepare' ? 'restore' : 'save';
   return { settle: copy?.kind !== 'restore', prepare: copy === undefined || copy.kind === prepares };
 }

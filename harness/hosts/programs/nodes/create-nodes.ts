@@ -8,7 +8,7 @@ import { copyTree } from '../../../../platform/os/copy-tree.ts';
 import { rethrowAsSetupError } from '../../prepare.ts';
 import type { Backend, NodeDisk } from './backend.ts';
 import type { ProgramHostOptions } from './host-options.ts';
-import { ProgramNode } from './program-node.ts';
+import { ProgramNode, type ProgramNodeOptions } from './program-node.ts';
 import { resolveRunReleases, type Release } from './release.ts';
 import { SdkOutput } from './sdk-output.ts';
 import { createStartSpacer } from './start-spacing.ts';
@@ -19,6 +19,7 @@ export interface NodeListeners {
   readonly onCreated: (node: ProgramNode, disk: NodeDisk | undefined) => void;
   readonly onLine: (node: NodeId, line: string, incarnation: number | undefined, age?: number) => void;
   readonly onEnd: (event: HostEvent) => void;
+  readonly supervise: ProgramNodeOptions['supervise'];
 }
 
 /** The releases that `upgrade` faults switch to, by folder. */
@@ -29,7 +30,7 @@ export async function createNodes(
   backend: Backend,
   hostOptions: ProgramHostOptions,
   { kinds }: Topology,
-  { onCreated, onLine, onEnd }: NodeListeners,
+  { onCreated, onLine, onEnd, supervise }: NodeListeners,
 ): Promise<UpgradeReleases> {
   const nodesById = new Map<string, ProgramNode>();
   const lifeOf = (id: string): number => nodesById.get(id)?.life ?? 1;
@@ -50,9 +51,13 @@ export async function createNodes(
     const logs = join(directory, id);
     mkdirSync(join(logs, 'data'), { recursive: true });
     const data = await backend.shortPathTo(join(logs, 'data'), id);
-    if (copy?.kind === 'restore') copyTree(join(copy.nodes, id, 'data'), data);
+    const isDependency = nodeProgram.dependency !== undefined;
+    if (isDependency) backend.markDependency?.(id);
+    const isRestored = copy?.kind === 'restore' && (isDependency || copy.isOfDependencies !== true);
+    if (isRestored) copyTree(join(copy.nodes, id, 'data'), data);
     await user?.takeOwnership([data]);
-    const disk = disks.areMounted ? await rethrowAsSetupError(backend.disk(data, disks, id)) : undefined;
+    const hasDisk = disks.areMounted && !(isDependency && disks.areOnlyTraced === true);
+    const disk = hasDisk ? await rethrowAsSetupError(backend.disk(data, disks, id)) : undefined;
     const boot = disk && backend.boot && (await rethrowAsSetupError(backend.boot(id)));
     const node = new ProgramNode({
       program: nodeProgram,
@@ -64,7 +69,8 @@ export async function createNodes(
       hasUnsyncedStartup: disks.hasUnsyncedStartup === true,
       boot,
       backingFolder: resolve(logs, 'data'),
-      isRestored: copy?.kind === 'restore',
+      isRestored,
+      supervise,
       logs,
       sdkOutput: new SdkOutput(logs, (folder) => backend.linkTo?.(folder, `.${id}-assertions`)),
       awaitTurn,

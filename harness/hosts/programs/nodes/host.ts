@@ -45,6 +45,8 @@ import { Readiness } from './readiness.ts';
 import type { Release } from './release.ts';
 import { startInOrder } from './start-order.ts';
 import type { SendKind } from '../../../../nemesis/moments/sends.ts';
+import { Supervisor } from './supervisor.ts';
+import type { RequestLogContents } from '../../../../nemesis/moments/requests.ts';
 
 /** Starts every node and resolves when the system is ready. Stops everything before rejecting. */
 export async function startProgramHost(backend: Backend, options: ProgramHostOptions): Promise<Host> {
@@ -64,6 +66,7 @@ class ProgramHost implements Host {
   readonly #stopController = new AbortController();
   readonly #signal: AbortSignal;
   readonly #readiness: Readiness;
+  readonly #supervisor: Supervisor;
   readonly #restartingNodes = new Set<NodeId>();
   /** The nodes whose latest restart ended with an exit. */
   readonly #failedRestarts = new Set<NodeId>();
@@ -97,6 +100,16 @@ class ProgramHost implements Host {
       hasStatus: async (node, timeout) => (await this.status(node, timeout)) !== undefined,
       signal: this.#signal,
     });
+    const { kinds = {}, jobs = {} } = options.system.program;
+    this.#supervisor = new Supervisor({
+      kinds,
+      jobs,
+      nodes: () => [...this.#nodes.values()],
+      probe: (node) => this.#readiness.probe(this.#node(node)),
+      onWaiting: (node, reason) => options.onWaiting?.(node, this.#redact(reason)),
+      onRestarted: (node) => options.onRestarted?.(node),
+      signal: this.#signal,
+    });
     this.#marks = new Marks(options.system.program.shows ?? {});
     for (const mark of options.marks ?? []) {
       void this.#marks.waitForMark(mark, this.#stopController.signal).then((node) => {
@@ -122,11 +135,16 @@ class ProgramHost implements Host {
         if (incarnation === undefined || this.#stopController.signal.aborted) return;
         this.#statuses.addPrintedLine(id, { text: line, incarnation, age }, env);
       },
+      supervise: (node) => this.#supervisor.supervise(node),
       // An exit during startup is reported as a startup failure instead.
       onEnd: (event) =>
         this.#isUp &&
         this.#options.onEvent(
-          this.#restartingNodes.has(event.node) ? { ...event, isRestarting: true } : event,
+          this.#supervisor.wasServing(event.node)
+            ? { ...event, isRestarting: false, wasServing: true }
+            : this.#restartingNodes.has(event.node)
+              ? { ...event, isRestarting: true }
+              : event,
         ),
     });
     const nodes = [...this.#nodes.values()];
@@ -139,6 +157,7 @@ class ProgramHost implements Host {
       if (problem) throw new SetupError(`on.enter: ${problem}`);
     }
     this.#isUp = true;
+    this.#supervisor.noteUp();
     this.#statuses.start();
   }
 
@@ -148,6 +167,10 @@ class ProgramHost implements Host {
     const steps = startupSteps(program, copy);
     const env = this.#programEnv(0, 'harness');
     if (copy?.kind === 'save') await backdateFiles(nodes, this.#backend);
+    if (copy?.kind === 'save' && copy.isOfDependencies === true) {
+      for (const node of nodes) if (node.program.dependency !== undefined) await node.setUp();
+      return;
+    }
     const watching = async (step: Promise<void> | undefined): Promise<void> =>
       step &&
       this.#readiness.awaitWhileAlive(
@@ -184,11 +207,13 @@ class ProgramHost implements Host {
   }
 
   cut(links: readonly Link[], mode: CutMode): Promise<void> {
+    this.#supervisor.noteLinks(links, true);
     return this.#backend.cut(links, mode);
   }
 
-  heal(links: readonly Link[]): Promise<void> {
-    return this.#backend.heal(links);
+  async heal(links: readonly Link[]): Promise<void> {
+    await this.#backend.heal(links);
+    this.#supervisor.noteLinks(links, false);
   }
 
   shape(links: readonly Link[], shape: Shape | null): Promise<void> {
@@ -201,16 +226,19 @@ class ProgramHost implements Host {
 
   async pause(id: NodeId): Promise<void> {
     const { node, process } = this.#resolveNodeAndProcess(id);
+    this.#supervisor.noteChange(node.id);
     await (process === undefined ? node.pause() : node.pauseProcess(process));
   }
 
   async resume(id: NodeId): Promise<void> {
     const { node, process } = this.#resolveNodeAndProcess(id);
     await (process === undefined ? node.resume() : node.releaseProcess(process));
+    this.#supervisor.noteChange();
   }
 
   async crash(id: NodeId, keepsWrites = false): Promise<DataLoss> {
     const { node, process } = this.#resolveNodeAndProcess(id);
+    this.#supervisor.noteChange(node.id);
     if (process === undefined)
       return this.#options.disks.isCrashPowerLoss && !keepsWrites
         ? this.powerLoss(id, 'unsynced', 0)
@@ -221,6 +249,7 @@ class ProgramHost implements Host {
 
   async powerLoss(id: NodeId, loses: Losses, seed: number, isSilent = false): Promise<DataLoss> {
     const node = this.#node(id);
+    this.#supervisor.noteChange(node.id);
     const loss = await node.powerLoss(loses, seed, isSilent);
     this.#containers.afterPowerLoss(node);
     return loss;
@@ -228,6 +257,7 @@ class ProgramHost implements Host {
 
   shutdown(id: NodeId): Promise<ShutdownResult> {
     const { node, process } = this.#resolveNodeAndProcess(id);
+    this.#supervisor.noteChange(node.id);
     return process === undefined ? node.shutdown() : node.endProcess(process, 'shutdown');
   }
 
@@ -327,6 +357,11 @@ class ProgramHost implements Host {
     }
   }
 
+  offendingRows(rule: string): Promise<readonly string[]> {
+    const env = { ...this.#programEnv(0, 'harness'), nodes: this.#topology.clientNodes };
+    return this.#options.system.program.offendingRows!(rule, env, this.#runOnNode);
+  }
+
   beginMemberChange(id: NodeId): MemberChange {
     const node = this.#node(id);
     const steps = this.#options.system.program.membership?.(
@@ -372,6 +407,10 @@ class ProgramHost implements Host {
     return this.#backend.steps?.();
   }
 
+  logRequests(): RequestLogContents | undefined {
+    return this.#backend.logRequests?.();
+  }
+
   dumpNodes(): void {
     this.#backend.dumpNodes?.();
   }
@@ -382,7 +421,9 @@ class ProgramHost implements Host {
   }
 
   async fileTraces(): Promise<FileTraces> {
-    const traces = [...this.#disks].map(async ([node, disk]) => [node, await disk.trace()] as const);
+    const traces = [...this.#disks]
+      .filter(([node]) => this.#node(node).program.dependency === undefined)
+      .map(async ([node, disk]) => [node, await disk.trace()] as const);
     return Object.fromEntries(await Promise.all(traces));
   }
 

@@ -19,6 +19,7 @@ import { parseVersion, VERSION_TIMEOUT_MS, type Release } from './release.ts';
 import type { NodeBoot, NodeDisk, NodeSandbox } from './backend.ts';
 import type { SdkOutput } from './sdk-output.ts';
 import type { User } from './user.ts';
+import { SupervisedProcess, type RestartPolicy } from './supervised-process.ts';
 
 /** Timeout of a setup step, in ms. `initdb` has taken 14 s on a busy machine. */
 const SETUP_TIMEOUT_MS = 120_000;
@@ -56,8 +57,14 @@ export interface ProgramNodeOptions {
   readonly urgentLines: readonly string[] | undefined;
   /** Called when the program ends without the host asking it to. */
   readonly onEnd: (event: HostEvent) => void;
+  /** Called before each start of a process. Returns undefined if every exit is final. */
+  readonly supervise: (node: ProgramNode) => RestartPolicy | undefined;
   /** Hides the plan's secrets in the output that explains an exit. */
   readonly redact?: ((text: string) => string) | undefined;
+}
+
+interface SpawnOptions extends Pick<ProgramProcessOptions, 'incarnation' | 'output' | 'onEnd'> {
+  readonly sandbox: NodeSandbox;
 }
 
 export class ProgramNode {
@@ -74,6 +81,8 @@ export class ProgramNode {
   expectedExit: string | undefined;
   /** Grows by one each time that the node returns as a new member. */
   life = 1;
+  /** Whether a readiness check has passed since a process of the node last started. */
+  isReady = false;
   readonly clockAndDisk: ClockAndDisk;
   readonly #processFaultStates: ProcessFaultStates = new Map();
   readonly #options: ProgramNodeOptions;
@@ -138,7 +147,12 @@ export class ProgramNode {
 
   /** The information from which the node's next start is built. */
   get description(): Described {
-    const { executables, version } = this.release;
+    const { executables, programs } = this.release;
+    const { dependency } = this.program;
+    const { version } =
+      (dependency === undefined
+        ? this.release
+        : programs.find(({ path }) => path === executables.get(dependency))) ?? {};
     const pathOf = (name: string): string => executables.get(name) ?? name;
     const { description, isRestored = false } = this.#options;
     return {
@@ -369,12 +383,21 @@ export class ProgramNode {
     return process instanceof ProcessSet ? process : undefined;
   }
 
-  #spawn(
-    givenCommand: Command,
-    options: Pick<ProgramProcessOptions, 'incarnation' | 'output' | 'onEnd'> & {
-      readonly sandbox: NodeSandbox;
-    },
-  ): NodeProcess {
+  #spawn(command: Command, options: SpawnOptions): NodeProcess {
+    this.isReady = false;
+    const policy = this.#options.supervise(this);
+    if (policy === undefined) return this.#spawnOnce(command, options);
+    const spawn = (onEnd: SpawnOptions['onEnd']): NodeProcess => {
+      this.isReady = false;
+      this.#startedAt = performance.now();
+      return this.#spawnOnce(command, { ...options, onEnd });
+    };
+    const allowsExit = (reason: string): boolean =>
+      this.membership === 'member' && !this.clockAndDisk.mayHalt && policy.allowsExit(reason);
+    return new SupervisedProcess(spawn, { ...policy, allowsExit }, options.onEnd);
+  }
+
+  #spawnOnce(givenCommand: Command, options: SpawnOptions): NodeProcess {
     const { description, logs, disk, onLine, sandbox, urgentLines } = this.#options;
     const { argv, env } = this.#commandInNode(givenCommand, options.sandbox);
     this.#spawnCount++;

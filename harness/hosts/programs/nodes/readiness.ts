@@ -53,6 +53,7 @@ export class Readiness {
           (await whyNotReady(() => program.ready?.(env, ids, runOn))) ??
           describeMissingReadyLines(unreadyNodes);
         if (problem !== undefined) return problem;
+        for (const node of unreadyNodes) node.isReady = true;
       }
       return undefined;
     });
@@ -81,19 +82,26 @@ export class Readiness {
 
   /** Resolves when the node is ready, has ended, or has used up the timeout, and then with the last problem. */
   async awaitAfterRestart(node: ProgramNode): Promise<string | undefined> {
+    const timeout = Math.min(Math.max(node.program.within ?? 0, RESTART_TIMEOUT_MS), MAX_RESTART_TIMEOUT_MS);
+    return this.#poll([node], timeout, async () => {
+      // Stop waiting if a fault has killed or paused the node or one of its processes, because it cannot become ready.
+      if (node.state === 'down' || node.state === 'paused' || node.hasHeldProcess) return undefined;
+      return this.probe(node, timeout);
+    });
+  }
+
+  /** Checks one node once. Resolves with the reason if it is not ready. */
+  async probe(node: ProgramNode, timeout = RESTART_TIMEOUT_MS): Promise<string | undefined> {
     const { env, runOn, hasStatus } = this.#options;
-    const { program, id } = node;
-    const timeout = Math.min(Math.max(program.within ?? 0, RESTART_TIMEOUT_MS), MAX_RESTART_TIMEOUT_MS);
+    const { program, id, incarnation } = node;
     const asksReady = program.status === undefined || program.isReadyAfterRestart === true;
     const isReady = (): Promise<boolean> | undefined =>
       program.readyAfterRestart?.(env, id, runOn) ??
       (asksReady ? program.ready?.(env, [id], runOn) : undefined);
-    return this.#poll([node], timeout, async () => {
-      // Stop waiting if a fault has killed or paused the node or one of its processes, because it cannot become ready.
-      if (node.state === 'down' || node.state === 'paused' || node.hasHeldProcess) return undefined;
-      if (program.status !== undefined && !(await hasStatus(id, timeout))) return 'no status';
-      return (await whyNotReady(isReady)) ?? describeMissingReadyLines([node]);
-    });
+    if (program.status !== undefined && !(await hasStatus(id, timeout))) return 'no status';
+    const problem = (await whyNotReady(isReady)) ?? describeMissingReadyLines([node]);
+    node.isReady ||= problem === undefined && node.incarnation === incarnation;
+    return problem;
   }
 
   /** Returns the last problem, or undefined once `probe` finds none. Does not wait for a probe that hangs. */

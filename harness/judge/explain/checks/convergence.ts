@@ -66,7 +66,7 @@ export function replicasExplainer(check: CheckResult): ViolationExplainer {
 }
 
 /** Any fault of the run may be the cause, so the explanation spans all of it. */
-function explainerOf(
+export function explainerOf(
   applies: boolean,
   pattern: string,
   nodes: readonly string[],

@@ -19,6 +19,8 @@ import { drawsCheckExplainer, sequentialExplainer } from './orders.ts';
 import { echoExplainer, ticksCheckExplainer, uniqueIdsExplainer } from './responses.ts';
 import { stallExplainer } from './stalls.ts';
 import type { CheckExplanation, ViolationExplainer } from './topic.ts';
+import { settledStateExplainer, unappliedWriteExplainer } from './settling.ts';
+import { waitSentence, type Waited } from '../../../../checkers/run/waited.ts';
 
 type ExplainerFactory = (check: CheckResult) => ViolationExplainer;
 
@@ -42,10 +44,14 @@ const EXPLAINER_BY_CHECKER: { readonly [checker: string]: ExplainerFactory | rea
   'acked-queue': ruleViolationExplainer,
   'acked-queue-strict': ruleViolationExplainer,
   invariants: invariantsExplainer,
-  recovery: [catchUpExplainer, calmExplainer, stallExplainer],
+  'settled-state': settledStateExplainer,
+  recovery: [unappliedWriteExplainer, catchUpExplainer, calmExplainer, stallExplainer],
   nodes: crashExplainer,
   replicas: replicasExplainer,
 };
+
+/** A read can show these long after the fault, and on any node. */
+const LASTING_PATTERNS = ['impossible count', 'duplicate element'];
 
 /** Takes all ops of the history in order. */
 export class CheckExplainer {
@@ -56,6 +62,7 @@ export class CheckExplainer {
   }[];
   readonly #openOperations = new Map<ProcessId, Op>();
   readonly #faults = new FaultLog();
+  #waited: Waited | undefined;
   /** The time span of the operations that the explanation cites. Set by `finish`. */
   period: ProofPeriod = WHOLE_RUN;
 
@@ -69,6 +76,7 @@ export class CheckExplainer {
 
   push(op: Op): void {
     if (!isClientOp(op)) {
+      if (op.process === 'runner' && op.f === 'waited') this.#waited = op.value as Waited;
       for (const { topic } of this.#explainers) topic.observe?.(op);
       return void this.#faults.push(op);
     }
@@ -86,9 +94,10 @@ export class CheckExplainer {
       undefined,
     )!;
     this.period = account.period ?? periodOf(account.citedOperations);
+    const wait = account.isLoss === true && this.#waited !== undefined ? [waitSentence(this.#waited)] : [];
     return {
       pattern: account.pattern,
-      sentences: [...account.sentences, ...details, ...this.#faultSentences(account)],
+      sentences: [...account.sentences, ...details, ...wait, ...this.#faultSentences(account)],
     };
   }
 
@@ -100,10 +109,10 @@ export class CheckExplainer {
     }
   }
 
-  #faultSentences({ citedOperations, isLoss = false, span }: CheckExplanation): readonly string[] {
+  #faultSentences({ pattern, citedOperations, isLoss = false, span }: CheckExplanation): readonly string[] {
     if (span !== undefined) return faultSentences(this.#faults.faults, { ...span, isLoss });
     if (citedOperations.length === 0) return [];
-    return faultSentences(this.#faults.faults, {
+    const cited = {
       from: citedOperations.reduce((first, { op }) => Math.min(first, op), Infinity),
       completionIndex: citedOperations.reduce(
         (last, { op, end }) => Math.max(last, end === Infinity ? op : end),
@@ -111,6 +120,10 @@ export class CheckExplainer {
       ),
       nodes: [...new Set(citedOperations.flatMap(({ node }) => node ?? []))],
       isLoss,
-    });
+    };
+    const sentences = faultSentences(this.#faults.faults, cited);
+    return sentences.length === 0 && LASTING_PATTERNS.includes(pattern)
+      ? faultSentences(this.#faults.faults, { ...cited, from: 0, nodes: [] })
+      : sentences;
   }
 }

@@ -6,7 +6,7 @@ const wordSet = (text: string): ReadonlySet<string> => new Set(text.trim().split
 const SUPPORTED_KEYS = wordSet(`
   image build platform pull_policy profiles command entrypoint environment env_file user group_add working_dir hostname
   domainname container_name links extra_hosts networks sysctls volumes tmpfs configs secrets depends_on healthcheck scale
-  deploy stop_signal`);
+  deploy stop_signal restart`);
 
 /** Keys that only describe a service to people or to other tools. */
 const DESCRIPTIVE_KEYS = wordSet(
@@ -14,7 +14,7 @@ const DESCRIPTIVE_KEYS = wordSet(
 );
 
 const IGNORED_KEYS = wordSet(`
-  ports restart tty stdin_open init read_only stop_grace_period cap_add cap_drop security_opt dns dns_opt dns_search
+  ports tty stdin_open init read_only stop_grace_period cap_add cap_drop security_opt dns dns_opt dns_search
   mac_address ulimits shm_size pids_limit blkio_config storage_opt cgroup_parent oom_kill_disable oom_score_adj mem_limit
   mem_reservation mem_swappiness memswap_limit cpus cpuset cpu_count cpu_percent cpu_shares cpu_quota cpu_period
   cpu_rt_period cpu_rt_runtime cgroup userns_mode isolation runtime external_links`);
@@ -51,9 +51,7 @@ export function classifyKeys(service: ServiceModel): ClassifiedKeys {
   const isIgnored = (key: string): boolean =>
     IGNORED_KEYS.has(key) ||
     (Object.hasOwn(IGNORED_VALUES, key) && IGNORED_VALUES[key]!.test(String(service[key])));
-  const isDefault = (key: string): boolean =>
-    (key === 'restart' && service.restart === 'no') ||
-    (key === 'network_mode' && service.network_mode !== 'none');
+  const isDefault = (key: string): boolean => key === 'network_mode' && service.network_mode !== 'none';
   const sysctls = Object.keys(service.sysctls).filter((name) => !isNodeSysctl(name));
   const hasIpv6 = Object.values(service.networks).some((network) => network?.['ipv6_address'] !== undefined);
   return {

@@ -32,9 +32,7 @@ test('each ignored compose key is listed once, and services without replicas are
     c: { deploy: { replicas: 2, resources: { limits: { memory: '1' } }, placement: {} } },
     off: { scale: 0, privileged: true },
   });
-  expect(notes).toEqual([
-    'ignored in the compose file: deploy.resources, ports, restart, the separation of networks',
-  ]);
+  expect(notes).toEqual(['ignored in the compose file: deploy.resources, ports, the separation of networks']);
   expect(services.map(({ kind, replicas }) => [kind, replicas])).toEqual([
     ['a', 1],
     ['b', 1],

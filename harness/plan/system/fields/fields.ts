@@ -277,10 +277,18 @@ const nodeFields = {
 };
 
 const kindSchema = strictObjectSchema({
+  name: z
+    .enum(['postgres', 'mysql', 'redis'])
+    .optional()
+    .describe(
+      'Makes the kind one [built-in server](../guides/services.md#the-plan), with the name of the kind as its host name.',
+    ),
   nodes: boundedIntegerSchema(1, MAX_NODES)
     .optional()
     .describe('Number of nodes of this kind. Defaults to 1, or to what the built-in system defines.'),
-  after: oneOrMore('a kind').optional().describe('Kinds that must be ready before this kind starts.'),
+  after: oneOrMore('a kind')
+    .optional()
+    .describe('Kinds that must be ready before this kind starts. Defaults to the built-in servers.'),
   args: commandLineSchema.optional().describe('Extra arguments for the nodes of this kind.'),
   ...nodeFields,
 });

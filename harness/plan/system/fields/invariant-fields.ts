@@ -1,6 +1,8 @@
 /** Schemas of the fields that select and declare the invariants of a program. */
 import { z } from 'zod';
 import { strictObjectSchema, oneOrMore, nonEmptyStringSchema } from '../../fields/fields.ts';
+import { probeFields } from './probe-fields.ts';
+import { ownProperty } from '../../fields/diagnostic.ts';
 
 const NAME_ERROR_TEXT = 'a name made of letters, digits, "-" and "_"';
 const statusFieldSchema = nonEmptyStringSchema('a field of the status').optional();
@@ -33,6 +35,27 @@ const ruleSchema = strictObjectSchema({
     .boolean({ error: 'true or false' })
     .optional()
     .describe('With `true`, `neverDecreases` also holds across restarts.'),
+  sql: nonEmptyStringSchema('an SQL query')
+    .optional()
+    .describe('A query that returns no rows once the run has settled.'),
+  database: nonEmptyStringSchema('the name of a database')
+    .optional()
+    .describe('The database for `sql`. Defaults to `postgres`, or `test` for MySQL.'),
+  command: probeFields.command.describe(
+    'A command that exits with 0 and prints the offending rows, one per line.',
+  ),
+  http: probeFields.http.describe('A request that returns the offending rows, as lines or a JSON list.'),
+  body: probeFields.body,
+  json: probeFields.json,
+  headers: probeFields.headers,
+  match: probeFields.match.describe(
+    'A regular expression that the response must match, instead of being empty.',
+  ),
+  on: nonEmptyStringSchema('a node or kind')
+    .optional()
+    .describe(
+      "The node or kind to ask. Defaults to the built-in SQL server for `sql`, and otherwise to the clients' first node.",
+    ),
 });
 export type RuleFields = z.output<typeof ruleSchema>;
 
@@ -48,7 +71,7 @@ export const invariantFields = {
     )
     .optional()
     .describe(
-      'Rules over the statuses of the nodes, by name. `true` or `false` turns a consensus invariant on or off.',
+      'Rules over the statuses of the nodes or the [settled state](../guides/services.md#rules), by name. `true` or `false` turns a consensus invariant on or off.',
     ),
   replicaGroups: z
     .array(z.array(nonEmptyStringSchema('a node or kind'), { error: 'a list of nodes or kinds' }), {
@@ -62,9 +85,23 @@ export const invariantFields = {
 
 type RulesByName = { readonly [name: string]: boolean | RuleFields };
 
+const STATE_RULE_FORMS = ['sql', 'command', 'http'];
+
+/** Returns whether a rule, parsed or raw, is about the settled state instead of statuses. */
+export const isStateRule = (rule: unknown): boolean =>
+  STATE_RULE_FORMS.some((form) => ownProperty(rule, form) !== undefined);
+
+/** Returns the names of those rules in a plan's `system`. */
+export function stateRulesOf(system: unknown): readonly string[] {
+  return Object.entries(ownProperty(system, 'invariants') ?? {}).flatMap(([name, rule]) =>
+    isStateRule(rule) ? name : [],
+  );
+}
+
+/** Returns the rules over statuses. */
 export function declaredRules(rules: RulesByName = {}): readonly (readonly [string, RuleFields])[] {
   return Object.entries(rules).flatMap(([name, rule]) =>
-    typeof rule === 'boolean' ? [] : [[name, rule] as const],
+    typeof rule === 'boolean' || isStateRule(rule) ? [] : [[name, rule] as const],
   );
 }
 

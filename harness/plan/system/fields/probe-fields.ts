@@ -43,7 +43,7 @@ const endpointSchema = z
   .string({ error: 'a request such as GET :8080/status' })
   .regex(ENDPOINT_PATTERN, { error: 'a request such as GET :8080/status' });
 
-const probeFields = {
+export const probeFields = {
   http: endpointSchema.optional().describe('A request that must succeed, such as `GET :8080/status`.'),
   body: nonEmptyStringSchema('a string').optional().describe('Body of the `http` request.'),
   json: jsonSchema.optional().describe('JSON body of the `http` request.'),

@@ -11,10 +11,16 @@ import type { CalmKind, Plan } from '../../../plan/plan.ts';
 import { watchCalmPeriod, type CalmCluster } from '../convergence/calm.ts';
 import { Convergence } from '../convergence/convergence.ts';
 import { remainingMembers } from '../convergence/members.ts';
-import { runFinalWrite, type FinalWrite, type WriteSource } from './final-write.ts';
+import { runFinalWrite, type FinalWrite, type WriteSource, awaitElement } from './final-write.ts';
 import type { Load } from './load.ts';
 import type { Excuse } from '../../../../checkers/omissions.ts';
 import { excusesStall, SETTLE_MS } from '../../../../checkers/run/fault-excuses.ts';
+import { BacklogWait } from './backlog-wait.ts';
+import { BACKLOG_CHECKS } from '../../../../checkers/run/waited.ts';
+import { awaitSettledState, type StateRules } from './settled-state.ts';
+import { stateRulesOf } from '../../../plan/system/fields/invariant-fields.ts';
+import { MessageSecrets } from '../recorders/message-secrets.ts';
+import type { UnappliedWrite } from '../../../../checkers/run/recovery.ts';
 
 /** A program in virtual time gets at least this long before it counts as stuck, because its timeouts may be long. */
 const STALL_MS = 60_000;
@@ -76,21 +82,21 @@ export async function runFinalOperations(
       stuckEntry: isStuck ? unansweredReadsEntry(unanswered, limit) : undefined,
     };
   }
-  const convergence =
-    isProgram(phase.system) && hosts[plan.host].runs !== 'maelstrom'
-      ? new Convergence(plan, {
-          ...phase,
-          members: remainingMembers(plan, phase.host, phase.excuses()),
-          limit: retryLimit(plan),
-          isVirtual,
-        })
-      : undefined;
+  const convergence = hasServers(plan, phase)
+    ? new Convergence(plan, {
+        ...phase,
+        members: remainingMembers(plan, phase.host, phase.excuses()),
+        limit: retryLimit(plan),
+        isVirtual,
+      })
+    : undefined;
   if (convergence !== undefined) await untilAborted(convergence.begin(), signal, timeline);
   const write = await (convergence
     ? untilAborted(convergence.write(limit), signal, timeline)
     : attemptWrite(limit));
   if (write === undefined) return { write: undefined, stuckEntry: undefined };
   const hasFailed = write.completion.type !== 'ok';
+  if (!hasFailed && convergence !== undefined) await readBack(plan, write, phase, isDecided);
   return {
     // A simulation must reproduce the histories of earlier releases, which have no final write.
     write: hasFailed || !timeline.isVirtual ? finalWriteEntry(write) : undefined,
@@ -100,6 +106,48 @@ export async function runFinalOperations(
         ? undefined
         : await untilAborted(convergence.finish(), signal, timeline),
   };
+}
+
+const hasServers = (plan: Plan, { system }: FinalPhase): boolean =>
+  isProgram(system) && hosts[plan.host].runs !== 'maelstrom';
+
+/** Records a final write to a set that no read returns. The built-in systems have no workers that could have stopped. */
+async function readBack(
+  plan: Plan,
+  { invocation }: FinalWrite,
+  phase: FinalPhase,
+  isDecided: () => boolean,
+): Promise<void> {
+  const isSet = plan.checks.includes('set') || plan.checks.includes('set-full');
+  if (!isSet || invocation.f !== 'add' || plan.system.described === undefined) return;
+  const { history, timeline, signal } = phase;
+  const wait = new BacklogWait(plan, timeline);
+  const absence = await untilAborted(awaitElement(invocation, wait, phase), signal, timeline);
+  if (absence === undefined && !signal.aborted) return;
+  const value: UnappliedWrite = {
+    element: invocation.value ?? null,
+    waited: wait.waited,
+    isCertain: absence?.isAnswered === true && isDecided(),
+  };
+  history.record({ process: 'runner', type: 'info', f: 'write-not-applied', value });
+}
+
+/** Evaluates the plan's rules on the settled state, and records their last answers. */
+export async function recordSettledState(
+  plan: Plan,
+  { host, history, timeline, signal }: FinalPhase,
+): Promise<void> {
+  const names = stateRulesOf(plan.system.described ?? plan.system.extension);
+  if (names.length === 0) return;
+  const secrets = new MessageSecrets(plan.system);
+  const rules: StateRules = {
+    names,
+    offendingRows: (name) => host.offendingRows!(name),
+    hideSecrets: (text) => secrets.hide(text),
+  };
+  const settling = awaitSettledState(rules, new BacklogWait(plan, timeline), timeline, signal);
+  const value = await untilAborted(settling, signal, timeline);
+  if (value !== undefined) history.record({ process: 'runner', type: 'info', f: 'settled-state', value });
 }
 
 /**
@@ -185,14 +233,18 @@ function retryLimit({ host, settle = SETTLE_MS }: Plan): number {
 }
 
 /** Performs the final reads, as often as the plan's checks require. Resolves with those that never succeeded. */
-async function runFinalReads(
-  plan: Plan,
-  { load, timeline, signal }: FinalPhase,
-  limit: number,
-): Promise<readonly Invocation[]> {
+async function runFinalReads(plan: Plan, phase: FinalPhase, limit: number): Promise<readonly Invocation[]> {
   const { settle = SETTLE_MS } = plan;
-  const read = async (): Promise<readonly Invocation[]> =>
-    (await untilAborted(load.finalReads(settle, limit), signal, timeline)) ?? [];
+  const { load, history, timeline, signal } = phase;
+  const awaitsBacklog =
+    hasServers(plan, phase) && plan.checks.some((check) => BACKLOG_CHECKS.includes(check));
+  const read = async (): Promise<readonly Invocation[]> => {
+    const backlog = awaitsBacklog ? new BacklogWait(plan, timeline) : undefined;
+    const failed = await untilAborted(load.finalReads(settle, limit, backlog), signal, timeline);
+    if (backlog?.hasGivenUp === true)
+      history.record({ process: 'runner', type: 'info', f: 'waited', value: backlog.waited });
+    return failed ?? [];
+  };
   let unanswered = await read();
   const { after, times } = extraReadRounds(plan);
   if (unanswered.length === 0 && times > 0) await timeline.sleepUntil(timeline.now() + after, signal);

@@ -1,6 +1,7 @@
 /** The final reads that are still to be invoked, and when a failed or incomplete one is repeated. */
 import type { Invocation } from '../../../../systems/contract.ts';
 import type { Timeline } from '../../../hosts/timeline.ts';
+import type { BacklogWait } from './backlog-wait.ts';
 
 /** The pause after a failed read, which avoids a busy loop against a system that fails immediately. */
 const RETRY_PAUSE_MS = 20;
@@ -20,6 +21,8 @@ export class FinalReadQueue {
   #retryDeadline = 0;
   readonly #incompleteCounts = new Map<Invocation, number>();
   #delayedCount = 0;
+  #limit = 0;
+  #backlog: BacklogWait | undefined;
 
   /** `onDue` is called when a delayed read becomes due. */
   constructor(timeline: Timeline, onDue: () => void) {
@@ -27,8 +30,13 @@ export class FinalReadQueue {
     this.#onDue = onDue;
   }
 
-  /** Starts a round of reads. Failed reads are retried for at most `limit` ms, and slowly after `timeout` ms. */
-  begin(reads: Invocation[], timeout: number, limit: number): void {
+  /**
+   * Starts a round of reads. Failed reads are retried for at most `limit` ms, and slowly after `timeout` ms.
+   * Incomplete ones are repeated for as long as `backlog` says, or else for `timeout` ms.
+   */
+  begin(reads: Invocation[], timeout: number, limit: number, backlog?: BacklogWait): void {
+    this.#limit = limit;
+    this.#backlog = backlog;
     this.#dueReads = reads;
     this.#startTime = this.#timeline.now();
     this.#deadline = this.#startTime + timeout;
@@ -69,17 +77,27 @@ export class FinalReadQueue {
     return Math.max(RETRY_PAUSE_MS, Math.ceil(backoff / readsPerClient));
   }
 
-  /** Repeats an incomplete read with exponential backoff, until the deadline. */
-  repeatIncomplete(read: Invocation): void {
-    const count = this.#incompleteCounts.get(read) ?? 0;
-    const wait = Math.min(MAX_PAUSE_MS, FIRST_BACKOFF_MS * 2 ** count);
-    if (this.#timeline.now() + wait >= this.#deadline) return;
-    this.#incompleteCounts.set(read, count + 1);
+  /** Repeats a successful read if something is missing from it. */
+  onAnswer(read: Invocation, missing: number, result: unknown): void {
+    this.#backlog?.note(read, missing, result);
+    if (missing === 0) return;
+    const wait = this.#backlog === undefined ? this.#nextBackoff(read) : this.#backlog.nextPause();
+    if (wait === undefined) return;
+    // One failure late in a long wait is no stall.
+    if (this.#backlog !== undefined) this.#retryDeadline = this.#timeline.now() + wait + this.#limit;
     this.#delayedCount++;
     this.#timeline.setTimer(wait, () => {
       this.#delayedCount--;
       this.#dueReads.push(read);
       this.#onDue();
     });
+  }
+
+  #nextBackoff(read: Invocation): number | undefined {
+    const count = this.#incompleteCounts.get(read) ?? 0;
+    const wait = Math.min(MAX_PAUSE_MS, FIRST_BACKOFF_MS * 2 ** count);
+    if (this.#timeline.now() + wait >= this.#deadline) return undefined;
+    this.#incompleteCounts.set(read, count + 1);
+    return wait;
   }
 }

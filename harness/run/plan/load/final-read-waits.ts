@@ -19,3 +19,12 @@ export function withSettlingFinalReads(generator: Generator, plan: Plan): Genera
   if (checks.includes('set') || checks.includes('set-full')) return withSetVisibilityWait(generator);
   return checks.includes('total-queue') ? withQueueDeliveryWait(generator) : generator;
 }
+
+export function withoutFinalReads(generator: Generator): Generator {
+  return {
+    next: (process) => generator.next(process),
+    listed: (invocation) => generator.listed?.(invocation),
+    completed: (invocation, completion) => generator.completed?.(invocation, completion),
+    final: () => [],
+  };
+}

@@ -6,6 +6,9 @@ import type { Completion, Invocation } from '../../../../systems/contract.ts';
 import type { Generator } from '../../../../workloads/types.ts';
 import type { Timeline } from '../../../hosts/timeline.ts';
 import type { Load } from './load.ts';
+import type { BacklogWait } from './backlog-wait.ts';
+import { identityKey } from '../../../../checkers/identity.ts';
+import { isList } from '../../../../history/json.ts';
 
 /** How many operations are drawn for a client before it is assumed to have no write. */
 const MAX_GENERATE_ATTEMPTS = 200;
@@ -90,6 +93,28 @@ export async function runFinalWrite(options: FinalWriteOptions): Promise<FinalWr
       await timeline.sleepUntil(timeline.now() + Math.min(MAX_PAUSE_MS, 20 * 2 ** round), signal);
   }
   return undefined;
+}
+
+/**
+ * Reads a set until it has the element that the final write added, because a queue acknowledges a job without any worker. Resolves with
+ * undefined if the element appears, and otherwise with whether the last read was answered.
+ */
+export async function awaitElement(
+  { key, value = null }: Invocation,
+  wait: BacklogWait,
+  { load, timeline, signal }: Pick<FinalWriteOptions, 'load' | 'timeline' | 'signal'>,
+): Promise<{ readonly isAnswered: boolean } | undefined> {
+  const invocation = { f: 'read', ...(key !== undefined && { key }) };
+  for (let round = 0; ; round++) {
+    const client = round % load.clientProcessNumbers.length;
+    const [read] = await load.invokeUnrecorded([{ client, invocation, isFinalRead: true }]);
+    const elements = read?.type === 'ok' && isList(read.value) ? read.value : undefined;
+    if (elements?.some((element) => identityKey(element) === identityKey(value))) return undefined;
+    if (elements !== undefined) wait.note(key, 1, elements.length);
+    const pause = signal.aborted ? undefined : wait.nextPause();
+    if (pause === undefined) return { isAnswered: elements !== undefined };
+    await timeline.sleepUntil(timeline.now() + pause, signal);
+  }
 }
 
 function nextWrite(

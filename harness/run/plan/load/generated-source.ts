@@ -79,6 +79,10 @@ export class GeneratedSource implements OperationSource {
     return this.#generator.final();
   }
 
+  countMissing(invocation: Invocation, completion: Completion): number | undefined {
+    return this.#generator.countMissing?.(invocation, completion);
+  }
+
   isSettled(invocation: Invocation, completion: Completion): boolean {
     return this.#generator.isSettled?.(invocation, completion) ?? true;
   }

@@ -7,7 +7,7 @@ import type { Generator } from '../../../../workloads/types.ts';
 import type { PlanOperation } from '../../../plan/index.ts';
 import type { IdleClient, NextOperation, OperationSource } from './source.ts';
 
-type FinalSource = Pick<Generator, 'final' | 'hasLateFinal' | 'completed' | 'isSettled'>;
+type FinalSource = Pick<Generator, 'final' | 'hasLateFinal' | 'completed' | 'isSettled' | 'countMissing'>;
 
 export class ScriptedSource implements OperationSource {
   /** Operations not yet invoked, sorted by time. Ties keep the plan's order. */
@@ -43,6 +43,10 @@ export class ScriptedSource implements OperationSource {
 
   finalInvocations(): readonly Invocation[] {
     return this.#finalOperations ?? this.#generator.final();
+  }
+
+  countMissing(invocation: Invocation, completion: Completion): number | undefined {
+    return this.#generator.countMissing?.(invocation, completion);
   }
 
   isSettled(invocation: Invocation, completion: Completion): boolean {

@@ -6,6 +6,7 @@ import type { LoadOptions } from './load-options.ts';
 import type { NextOperation } from './source.ts';
 import { type ClientOperation, invokeUnrecorded } from './unrecorded-operations.ts';
 import { GRACE_MS, NO_ANSWER, type PendingOperation, type Worker, WorkerPool } from './worker-pool.ts';
+import type { BacklogWait } from './backlog-wait.ts';
 
 /** Maximum number of consecutive dispatches before yielding to the event loop. */
 const MAX_CONSECUTIVE_DISPATCHES = 256;
@@ -86,13 +87,13 @@ export class Load {
    * Invokes the workload's final reads and retries each until it is `ok`, for at most `limit` ms, and slowly after
    * `timeout` ms. Resolves with the reads that never succeeded.
    */
-  async finalReads(timeout: number, limit = timeout): Promise<readonly Invocation[]> {
+  async finalReads(timeout: number, limit = timeout, backlog?: BacklogWait): Promise<readonly Invocation[]> {
     this.#phase = 'final';
     const { source, finalReadNodes } = this.#options;
     const reads = source
       .finalInvocations()
       .flatMap((read) => finalReadNodes?.map((node) => ({ ...read, node })) ?? [read]);
-    this.#finalReads.begin(reads, timeout, limit);
+    this.#finalReads.begin(reads, timeout, limit, backlog);
     this.#pump();
     await this.#waitUntilAllIdle();
     return this.#finalReads.pendingReads;
@@ -253,8 +254,12 @@ export class Load {
       this.#options.timeline.setTimer(pause, () => this.#pool.release(worker));
       return;
     }
-    if (isFinalRead && this.#options.source.isSettled?.(invocation, completion) === false)
-      this.#finalReads.repeatIncomplete(invocation);
+    if (isFinalRead) {
+      const { source } = this.#options;
+      const isIncomplete = source.isSettled?.(invocation, completion) === false;
+      const missing = isIncomplete ? (source.countMissing?.(invocation, completion) ?? 1) : 0;
+      this.#finalReads.onAnswer(invocation, missing, completion.value);
+    }
     this.#pool.release(worker);
   }
 

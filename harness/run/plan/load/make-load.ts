@@ -13,12 +13,14 @@ import type { Timeline } from '../../../hosts/timeline.ts';
 import type { Plan } from '../../../plan/index.ts';
 import type { StatementLog } from '../recorders/statement-log.ts';
 import { deriveStreamSeed } from '../seeds.ts';
-import { withSettlingFinalReads } from './final-read-waits.ts';
+import { withSettlingFinalReads, withoutFinalReads } from './final-read-waits.ts';
 import type { WriteSource } from './final-write.ts';
 import { GeneratedSource } from './generated-source.ts';
 import { ScriptedSource } from './listed-source.ts';
 import { Load } from './load.ts';
 import type { PerSecondStats } from './per-second-stats.ts';
+import { onlyWrites } from '../../../plan/catalogue/offered.ts';
+import { workloadEntryOf } from '../../../plan/catalogue/workload-entry.ts';
 
 export interface RunContext {
   readonly system: SystemTraits;
@@ -63,7 +65,11 @@ export function makeLoad(
     plan.workload,
     createRandom(deriveStreamSeed(plan, 'workload', 'workload'), branching),
   );
-  const generator = withSettlingFinalReads(baseGenerator, plan);
+  const hasStateRules = plan.checks.includes('settled-state');
+  const generator =
+    hasStateRules && onlyWrites(workloadEntryOf(asked), { ...system, hasStateRules })
+      ? withoutFinalReads(baseGenerator)
+      : withSettlingFinalReads(baseGenerator, plan);
   for (const { f, key, value } of operations ?? []) {
     generator.listed?.({ f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) });
   }

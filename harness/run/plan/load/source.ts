@@ -25,4 +25,6 @@ export interface OperationSource {
   finalInvocations(): readonly Invocation[];
   /** Returns false if a successful final read lacks expected data and must be retried. */
   isSettled?(invocation: Invocation, completion: Completion): boolean;
+  /** Returns how much such a read lacks, if the workload can tell. */
+  countMissing?(invocation: Invocation, completion: Completion): number | undefined;
 }

@@ -9,6 +9,7 @@ export interface ClientOperation {
   readonly invocation: Invocation;
   /** Asks for the own copy of the invocation's `node`. */
   readonly isLocal?: boolean;
+  readonly isFinalRead?: boolean;
 }
 
 /** The parts of the load generator that unrecorded operations share with recorded ones. */
@@ -53,11 +54,12 @@ export function invokeUnrecorded(
         operations.forEach((_, index) => runGuarded(() => complete(index, NO_ANSWER))),
       ),
     );
-    for (const [index, { client, invocation, isLocal }] of operations.entries())
+    for (const [index, { client, invocation, isLocal, isFinalRead }] of operations.entries())
       runGuarded(() =>
         pool.workers[client]!.connection.invoke(
           {
             ...pool.addObjectType(workload.toClient(invocation)),
+            ...(isFinalRead && { final: true }),
             ...(isLocal && { node: invocation.node!, final: true, local: true }),
           },
           opTimeout,

@@ -1,8 +1,10 @@
 /**
  * Starts the runs of a plan with `fromCopy` from the data folders of a preparation run. Runs of the same system in one
  * process share that preparation. Its seed is fixed, so a replay in lockstep prepares the same bytes again.
+ * Without `fromCopy`, only the plan's built-in servers are prepared.
  */
 import { chmodSync, existsSync, lutimesSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { isProgram } from '../../../../systems/program.ts';
 import { EPOCH } from '../../../../tracer/index.ts';
@@ -45,7 +47,7 @@ export async function whyNotCopied({ system: settings }: Plan): Promise<string |
 
 export function createClusterCopyExecutor(runExecutor: RunExecutor): RunExecutor {
   return async (plan, folder, options) => {
-    const problem = await whyNotCopied(plan);
+    const problem = plan.fromCopy === true ? await whyNotCopied(plan) : undefined;
     if (problem !== undefined) throw new SetupError(`\`fromCopy\` is not possible: ${problem}`);
     const preparation = getOrStartPreparation(runExecutor, await preparationPlan(plan), options);
     let isUsable = false;
@@ -61,7 +63,11 @@ export function createClusterCopyExecutor(runExecutor: RunExecutor): RunExecutor
         folder.write(folder.history, '');
         return ending;
       }
-      const copy = { kind: 'restore', nodes: preparation.folder.nodes } as const;
+      const copy = {
+        kind: 'restore',
+        nodes: preparation.folder.nodes,
+        isOfDependencies: plan.fromCopy !== true,
+      } as const;
       return await runExecutor(plan, folder, { ...options, copy });
     } finally {
       if (!isUsable) forgetPreparation(preparation);
@@ -94,12 +100,17 @@ async function preparationPlan(plan: Plan): Promise<Plan> {
   };
 }
 
+/** The files of a new server are small, and the replays of a campaign, which have other results folders, share them too. */
+const parentFolderOf = ({ fromCopy }: Plan, resultsFolder: string): string =>
+  fromCopy === true ? resolve(resultsFolder) : tmpdir();
+
 function getOrStartPreparation(runExecutor: RunExecutor, plan: Plan, options: RunOptions): Preparation {
   const key = JSON.stringify([
-    resolve(options.resultsFolder),
+    parentFolderOf(plan, options.resultsFolder),
     plan.host,
     plan.system,
     plan.date,
+    plan.fromCopy,
     options.usesOwnVariables,
   ]);
   const earlier = keptPreparations.get(key);
@@ -123,7 +134,7 @@ function startPreparation(
   key: string,
   { resultsFolder, signal, onEvent, recording, usesOwnVariables, rerun }: RunOptions,
 ): Preparation {
-  const folder = new RunFolder(mkdtempSync(join(resultsFolder, '.prepared-')));
+  const folder = new RunFolder(mkdtempSync(join(parentFolderOf(plan, resultsFolder), '.prepared-')));
   // A program that runs as another user needs permission to reach its data folder.
   chmodSync(folder.path, 0o711);
   const ending = runExecutor(plan, folder, {
@@ -134,7 +145,7 @@ function startPreparation(
     rerun,
     onEvent: (event) => event.kind === 'notice' && onEvent(event),
     reproduce: () => [],
-    copy: { kind: 'save' },
+    copy: { kind: 'save', isOfDependencies: plan.fromCopy !== true },
   }).then((result) => {
     if (hosts[plan.host].isVirtual && existsSync(folder.nodes)) normalizeFileTimes(folder.nodes);
     return result;

@@ -1,0 +1,64 @@
+/**
+ * Judges the `settled-state` entry, with which the runner records the last answers to the plan's rules on the settled state. A rule
+ * without an answer is `unknown`.
+ *
+ * `details`: `SettledState`, or null if the history has no such entry.
+ */
+import type { Op } from '../../history/op.ts';
+import { joinWithAnd, plural } from '../../history/wording.ts';
+import { invalidResultFields } from '../anomalies.ts';
+import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
+import { formatLogLine } from './crashes/log-lines.ts';
+import type { Waited } from './waited.ts';
+
+export type RuleResult = {
+  readonly name: string;
+  /** The number of offending rows, and the first of them. */
+  readonly count: number;
+  readonly rows: readonly string[];
+  /** Why the rule could not be evaluated. */
+  readonly error?: string;
+};
+
+export type SettledState = { readonly rules: readonly RuleResult[]; readonly waited: Waited };
+
+export class SettledStateChecker implements Checker {
+  #state: SettledState | undefined;
+
+  push({ process, f, value }: Op): void {
+    if (process === 'runner' && f === 'settled-state') this.#state = value as SettledState;
+  }
+
+  finish(): CheckResult {
+    const checker = 'settled-state';
+    const details = this.#state;
+    if (details === undefined)
+      return forLackOfOperations({
+        checker,
+        verdict: 'unknown',
+        summary: 'the run ended before its rules were evaluated',
+        details: null,
+      });
+    const anomalies = details.rules
+      .filter(({ count }) => count > 0)
+      .map(({ name, count, rows }) => ({
+        kind: name,
+        summary: `${name} is broken by ${plural(count, 'row')}${count > 1 ? ', including' : ':'} ${formatLogLine(rows[0]!)}`,
+      }));
+    if (anomalies.length > 0) return { checker, ...invalidResultFields(anomalies, '; '), details };
+    const problem = describeUnevaluatedRule(details);
+    if (problem !== undefined) return { checker, verdict: 'unknown', summary: problem, details };
+    const names = details.rules.map(({ name }) => name);
+    return {
+      checker,
+      verdict: 'valid',
+      summary: `${joinWithAnd(names)} ${names.length === 1 ? 'holds' : 'hold'}`,
+      details,
+    };
+  }
+}
+
+export function describeUnevaluatedRule({ rules }: SettledState): string | undefined {
+  const rule = rules.find(({ error }) => error !== undefined);
+  return rule && `${rule.name} could not be evaluated: ${formatLogLine(rule.error!)}`;
+}

@@ -1,0 +1,23 @@
+/** How long the end of a run waited in vain for missing work. Times are in ms. */
+export type Waited = {
+  readonly total: number;
+  /** The last part of `total`, in which the missing work did not shrink. */
+  readonly idle: number;
+  readonly isVirtual: boolean;
+};
+
+/** The checks whose final reads are repeated while something is missing. */
+export const BACKLOG_CHECKS: readonly string[] = ['set', 'set-full', 'total-queue', 'durability', 'workload'];
+
+const seconds = (ms: number): string =>
+  `${ms < 10_000 ? Number((ms / 1000).toFixed(1)) : Math.round(ms / 1000)} s`;
+
+export const formatWait = ({ total, isVirtual }: Waited): string =>
+  `${seconds(total)}${isVirtual ? ' of virtual time' : ''}`;
+
+export function waitSentence(waited: Waited): string {
+  const { total, idle } = waited;
+  const progress = seconds(idle) === seconds(total) ? '' : `, the last ${seconds(idle)}`;
+  const minutes = Math.ceil(total / 60_000 - 0.1) * 10 || 2;
+  return `The run waited ${formatWait(waited)}${progress} without progress. If the system needs longer, as to deliver a job again, set \`settle\` to more than that: --set settle=${minutes}m.`;
+}

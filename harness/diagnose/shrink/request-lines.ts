@@ -1,0 +1,46 @@
+/** Adds to the explanation of a shrunk run the lines of JavaScript or Python that send the requests which it names. */
+import { rmSync } from 'node:fs';
+import { joinWithAnd } from '../../../history/wording.ts';
+import type { Plan } from '../../plan/index.ts';
+import { runPlanWithoutChecking, type RunOutcome } from '../../run/plan/run.ts';
+import { readRequests } from '../../store/requests.ts';
+import { RunFolder } from '../../store/run-folder.ts';
+
+/** Finding origins changes the schedule, so it takes a run of its own, and requests are matched by name. */
+export async function withRequestLines(
+  outcome: RunOutcome,
+  plan: Plan,
+  resultsFolder: string,
+  signal: AbortSignal,
+): Promise<RunOutcome> {
+  const { explanation } = outcome.verdict;
+  const names = [...new Set(readRequests(outcome.folder).map(({ name }) => name))].filter((name) =>
+    explanation?.sentences.some((sentence) => sentence.includes(`\`${name}\``)),
+  );
+  if (!explanation || names.length === 0 || signal.aborted) return outcome;
+  let rerun: string | undefined;
+  // The finding stands without its lines.
+  await runPlanWithoutChecking(
+    { ...plan, settle: 1000, holds: { list: [], findsOrigins: true } },
+    {
+      resultsFolder,
+      signal,
+      isLatest: false,
+      reproduce: () => [],
+      onEvent: (event) => void (event.kind === 'started' && (rerun = event.folder)),
+    },
+  ).catch(() => undefined);
+  if (rerun === undefined) return outcome;
+  const requests = readRequests(rerun);
+  rmSync(rerun, { recursive: true, force: true, maxRetries: 3 });
+  const places = names.flatMap((name) => {
+    const origins = new Set(requests.flatMap((request) => (request.name === name && request.origin) || []));
+    return origins.size === 0 ? [] : `\`${name}\` at ${[...origins].join(' or ')}`;
+  });
+  if (places.length === 0) return outcome;
+  const sentences = [...explanation.sentences, `The source sends ${joinWithAnd(places, places.length)}.`];
+  const verdict = { ...outcome.verdict, explanation: { ...explanation, sentences } };
+  const folder = new RunFolder(outcome.folder);
+  folder.write(folder.verdict, `${JSON.stringify(verdict, null, 2)}\n`);
+  return { ...outcome, verdict };
+}

@@ -1,0 +1,98 @@
+/** A process that is started again after some exits. In between, the node counts as running, and faults can hit it. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { ShutdownResult } from '../../../../nemesis/host.ts';
+import { deferred } from '../../../../platform/os/deferred.ts';
+import type { NodeProcess } from './machine.ts';
+
+const POLL_INTERVAL_MS = 250;
+
+type OnEnd = (reason: string | undefined) => void;
+
+export interface RestartPolicy {
+  /** Returns whether another start follows this exit. */
+  allowsExit(reason: string): boolean;
+  onExit(reason: string): void;
+  mayStart(): Promise<boolean>;
+  onStarted(): void;
+}
+
+export class SupervisedProcess implements NodeProcess {
+  readonly #ended = deferred<void>();
+  readonly gone = this.#ended.promise;
+  readonly #spawn: (onEnd: OnEnd) => NodeProcess;
+  readonly #policy: RestartPolicy;
+  readonly #onEnd: OnEnd;
+  #process: NodeProcess | undefined;
+  #lastExit = '';
+  #isPaused = false;
+  #isOver = false;
+
+  constructor(spawn: (onEnd: OnEnd) => NodeProcess, policy: RestartPolicy, onEnd: OnEnd) {
+    this.#spawn = spawn;
+    this.#policy = policy;
+    this.#onEnd = onEnd;
+    this.#start();
+  }
+
+  get recentOutput(): readonly string[] {
+    return this.#process?.recentOutput ?? [this.#lastExit];
+  }
+
+  readOutputBatch(): void {
+    this.#process?.readOutputBatch?.();
+  }
+
+  observe(): 'running' | 'stopped' | 'ended' {
+    if (this.#isOver) return 'ended';
+    const state = this.#process?.observe();
+    // Whether an exit ends the node is decided only when it is reported.
+    if (state !== undefined && state !== 'ended') return state;
+    return this.#isPaused ? 'stopped' : 'running';
+  }
+
+  async pause(): Promise<void> {
+    this.#isPaused = true;
+    await this.#process?.pause();
+  }
+
+  async resume(): Promise<void> {
+    this.#isPaused = false;
+    await this.#process?.resume();
+  }
+
+  async kill(): Promise<void> {
+    if (this.#process === undefined) this.#finish(undefined);
+    else await this.#process.kill();
+  }
+
+  async end(signal: NodeJS.Signals, limit: number): Promise<ShutdownResult> {
+    if (this.#process !== undefined) return this.#process.end(signal, limit);
+    this.#finish(undefined);
+    return { how: 'it was waiting to be started again', isKilled: false };
+  }
+
+  #start(): void {
+    this.#process = this.#spawn((reason) => {
+      this.#process = undefined;
+      if (reason === undefined || !this.#policy.allowsExit(reason)) return this.#finish(reason);
+      this.#lastExit = reason;
+      this.#policy.onExit(reason);
+      this.#startAgain().catch((error: unknown) => this.#finish(`it could not be started: ${String(error)}`));
+    });
+  }
+
+  async #startAgain(): Promise<void> {
+    do await sleep(POLL_INTERVAL_MS);
+    while (!this.#isOver && (!(await this.#policy.mayStart()) || this.#isPaused));
+    if (this.#isOver) return;
+    this.#start();
+    this.#policy.onStarted();
+  }
+
+  #finish(reason: string | undefined): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#onEnd(reason);
+    this.#ended.resolve();
+  }
+}

@@ -1,0 +1,39 @@
+/** Explains the work that a service had not done by the end of a run. */
+import { detailsOf } from '../../../../checkers/details.ts';
+import { formatLogLine } from '../../../../checkers/run/crashes/log-lines.ts';
+import { waitSentence } from '../../../../checkers/run/waited.ts';
+import type { CheckResult } from '../../../../checkers/types.ts';
+import { plural } from '../../../../history/wording.ts';
+import { displayValue } from '../value.ts';
+import { explainerOf } from './convergence.ts';
+import type { ViolationExplainer } from './topic.ts';
+
+export function settledStateExplainer(check: CheckResult): ViolationExplainer {
+  const { rules, waited } = detailsOf([check], 'settled-state')!;
+  const { name, count, rows } = rules.find((rule) => rule.count > 0)!;
+  return explainerOf(
+    true,
+    'broken rule',
+    [],
+    [
+      `At the end of the run, ${name} returned ${plural(count, 'row')}${count > rows.length ? ', starting with' : ''}: ${rows.map(formatLogLine).join('; ')}.`,
+      waitSentence(waited),
+    ],
+  );
+}
+
+export function unappliedWriteExplainer(check: CheckResult): ViolationExplainer {
+  const { unapplied } = detailsOf([check], 'recovery') ?? {};
+  const kind = 'write not applied';
+  return explainerOf(
+    check.anomalies?.[0]?.kind === kind,
+    kind,
+    [],
+    unapplied === undefined
+      ? []
+      : [
+          `After all faults were healed, the addition of ${displayValue(unapplied.element)} was acknowledged, but no read returned it. The workers may have stopped.`,
+          waitSentence(unapplied.waited),
+        ],
+  );
+}

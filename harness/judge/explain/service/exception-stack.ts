@@ -1,0 +1,78 @@
+/** Reads the stack of an uncaught JavaScript or Python exception from a node's output. */
+import { basename } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
+import { quotedCauseOf } from '../../../../checkers/run/crashes/exits.ts';
+import { NODE_LOG } from '../../../../checkers/run/crashes/log-lines.ts';
+import type { NodeEnd } from '../../../../checkers/run/crashes/nodes.ts';
+import { RunFolder } from '../../../store/run-folder.ts';
+import { readRunLogs } from '../../logs.ts';
+
+export interface SourceFrame {
+  readonly function: string | undefined;
+  readonly file: string;
+  readonly line: number;
+}
+
+const TAIL_LINES = 1000;
+const MAX_SHOWN_FRAMES = 4;
+const NODE_FRAME = /^ {4}at (?:async )?(?:(.+?) \()?(.+?):(\d+):\d+\)?(?: \{)?$/;
+const PYTHON_FRAME = /^ {2}File "(.+)", line (\d+), in (.+)$/;
+const LIBRARY_FILE = /^node:|^<|\/node_modules\/|\/lib\/python[\d.]*\//;
+
+/** Returns the frames, innermost first, if the output ends with the runtime's report of an uncaught exception. */
+export function parseExceptionStack(output: readonly string[]): readonly SourceFrame[] {
+  const lines = output.map(stripVTControlCharacters).filter((line) => line.trim() !== '');
+  if (/^Node\.js v\d/.test(lines.at(-1) ?? '')) {
+    // The report begins with the line that threw, and a mark below it.
+    const report = lines.slice(lines.findLastIndex((line) => /^\s*\^+$/.test(line)));
+    const end = report.findIndex((line) => line.startsWith("Emitted 'error' event"));
+    return report.slice(0, end < 0 ? undefined : end).flatMap((text) => {
+      const [, name, file, line] = NODE_FRAME.exec(text) ?? [];
+      return file === undefined ? [] : { function: name, file, line: Number(line) };
+    });
+  }
+  const report = lines.slice(lines.lastIndexOf('Traceback (most recent call last):'));
+  // Only the heading and the exception are not indented. More output means that the program went on.
+  if (report.filter((line) => /^(?!DETAIL|CONTEXT|HINT|LINE)\S/.test(line)).length !== 2) return [];
+  return report.toReversed().flatMap((text) => {
+    const [, file, line, name] = PYTHON_FRAME.exec(text) ?? [];
+    return file === undefined ? [] : { function: name, file, line: Number(line) };
+  });
+}
+
+/** `folder` is that of the run. */
+export function readExceptionStack(
+  folder: string,
+  { node, reason }: Pick<NodeEnd, 'node' | 'reason'>,
+): readonly SourceFrame[] {
+  if (!reason.startsWith('it exited')) return [];
+  const cause = quotedCauseOf(reason)?.slice(0, 40) ?? '';
+  try {
+    for (const log of readRunLogs(new RunFolder(folder).history)) {
+      if (log.node !== node || log.file === NODE_LOG) continue;
+      const tail: string[] = [];
+      for (const line of log.lines) if (tail.push(line) === 2 * TAIL_LINES) tail.splice(0, TAIL_LINES);
+      const frames = tail.some((line) => line.includes(cause)) ? parseExceptionStack(tail) : [];
+      if (frames.length > 0) return frames;
+    }
+  } catch {
+    // The finding stands without its stack.
+  }
+  return [];
+}
+
+/** Shows the innermost frame, and then those of the program's own code if there are any. */
+export function exceptionSentences(folder: string, exit: NodeEnd): readonly string[] {
+  const [innermost, ...callers] = readExceptionStack(folder, exit);
+  if (innermost === undefined) return [];
+  const own = callers.filter(({ file }) => !LIBRARY_FILE.test(file));
+  const shown = own.length > 0 ? own : callers.filter(({ file }) => !file.startsWith('node:'));
+  return [
+    `The exception came from ${[innermost, ...shown].slice(0, MAX_SHOWN_FRAMES).map(frameText).join(', within ')}.`,
+  ];
+}
+
+function frameText({ function: name, file, line }: SourceFrame): string {
+  const place = `${/^node:.*|(?<=\/(?:node_modules|(?:site|dist)-packages)\/).*/.exec(file)?.[0] ?? basename(file)}:${line}`;
+  return name === undefined ? place : `${name} (${place})`;
+}

@@ -1,0 +1,142 @@
+/** Finds the requests of a service that faults interrupted, and says what it sent next. The sentences do not claim a cause. */
+import { stopKindOf } from '../../../../checkers/run/fault-sentences.ts';
+import { wasActive, type Fault } from '../../../../checkers/run/faults.ts';
+import { formatNsAsSeconds } from '../../../../checkers/wording.ts';
+import { getOwnProperty, isList } from '../../../../history/json.ts';
+import { joinWithAnd } from '../../../../history/wording.ts';
+import type { LoggedRequest } from '../../../../nemesis/moments/requests.ts';
+import { ANY_REQUEST } from '../../../../nemesis/moments/sends.ts';
+
+export interface Interruption {
+  readonly request: LoggedRequest;
+  /** When the fault hit it, in ns. */
+  readonly time: number;
+  /** The requests, this one or those just before it on its connection, whose bytes were sent again. */
+  readonly repeats: readonly LoggedRequest[];
+  /** Whether the peer may have acted on it. */
+  readonly hasArrived: boolean;
+  readonly text: string;
+}
+
+/** Shorter requests, such as `BEGIN`, hold no data, so equal bytes mean nothing. */
+const MIN_DATA_BYTES = 21;
+/** Bytes that are sent more often are a poll or a login. */
+const MAX_COPIES = 3;
+/** So many requests on a connection may belong to one transaction. */
+const TRANSACTION_LENGTH = 6;
+/** A node that has sent nothing for this many ns was idle when it was stopped. */
+const MAX_GAP_NS = 200e6;
+const MAX_NAMES = 3;
+const STOP_PHRASES = { crash: 'was killed', 'power-loss': 'lost power', shutdown: 'was shut down' };
+
+const quote = ({ name }: LoggedRequest): string => (name === ANY_REQUEST ? 'a request' : `\`${name}\``);
+const hits = ({ targets }: Fault, node: string): boolean => isList(targets) && targets.includes(node);
+const startOf = ({ started, from }: Fault): number => started?.time ?? from;
+const phraseOf = (fault: Fault): string =>
+  fault.name === 'pause' ? 'was paused' : STOP_PHRASES[stopKindOf(fault)!];
+
+export function findInterruptions(
+  requests: readonly LoggedRequest[],
+  allFaults: readonly Fault[],
+): readonly Interruption[] {
+  const faults = allFaults.filter(wasActive);
+  const halts = faults.filter((fault) => stopKindOf(fault) !== undefined || fault.name === 'pause');
+  const log = new RequestIndex(requests);
+  const found = new Map<LoggedRequest, Interruption>();
+  const add = (request: LoggedRequest, time: number, event: string): void => {
+    const { node, peer, sent, outcome } = request;
+    const repeats = log.repeatsOf(request, time);
+    const text = `${node} sent ${quote(request)} to ${peer} at ${formatNsAsSeconds(sent)}${event}. ${log.describeSequel(request, time, repeats)}`;
+    if (!found.has(request))
+      found.set(request, { request, time, repeats, hasArrived: outcome !== 'lost', text: text.trimEnd() });
+  };
+  for (const fault of halts)
+    for (const node of isList(fault.targets) ? fault.targets : []) {
+      const time = startOf(fault);
+      const last = requests.findLast((request) => request.node === node && request.sent <= time);
+      if (last === undefined || time - last.sent > MAX_GAP_NS) continue;
+      const end =
+        fault.name === 'pause' && fault.stopInvocation
+          ? ` until ${formatNsAsSeconds(fault.stopInvocation.time)}`
+          : '';
+      add(last, time, `, and ${phraseOf(fault)}${end} before its next request`);
+    }
+  for (const request of requests) {
+    const { node, peer, sent, at, outcome, name } = request;
+    const overlaps = ({ from, endTime = Infinity }: Fault): boolean => from <= at && endTime >= sent;
+    if (outcome === 'arrived') {
+      // A goodbye has no words, and gets no reply.
+      const stop = halts.find((fault) => fault.name !== 'pause' && hits(fault, peer) && startOf(fault) >= at);
+      if (stop !== undefined && name !== ANY_REQUEST)
+        add(request, stop.from, `, and ${peer} ${phraseOf(stop)} before it replied`);
+      continue;
+    }
+    const halt = halts.find((fault) => overlaps(fault) && [node, peer].some((end) => hits(fault, end)));
+    const cut = faults.find((fault) => fault.name === 'partition' && overlaps(fault));
+    const cutText = `during a partition${getOwnProperty(cut?.parameters, 'mode') === 'reset' ? ' that reset connections' : ''}`;
+    const haltText = halt && `after ${hits(halt, peer) ? peer : node} ${phraseOf(halt)}`;
+    const context = [cut && cutText, haltText].filter(Boolean).join(' and ');
+    if (context === '') continue;
+    if (outcome === 'lost') add(request, sent, `, but it was lost ${context}`);
+    else if (outcome === 'reply-lost') add(request, sent, `. It arrived, but the reply was lost ${context}`);
+    else if (log.repeatsOf(request, sent).some((repeat) => repeat.sent < at))
+      add(request, sent, `. It waited ${context}, and the reply came only at ${formatNsAsSeconds(at)}`);
+  }
+  return [...found.values()];
+}
+
+class RequestIndex {
+  readonly #requests: readonly LoggedRequest[];
+  readonly #byContent = new Map<number, LoggedRequest[]>();
+  readonly #byConnection = new Map<number, LoggedRequest[]>();
+
+  constructor(requests: readonly LoggedRequest[]) {
+    this.#requests = requests;
+    for (const request of requests) {
+      if (!this.#byContent.get(request.content)?.push(request))
+        this.#byContent.set(request.content, [request]);
+      if (!this.#byConnection.get(request.connection)?.push(request))
+        this.#byConnection.set(request.connection, [request]);
+    }
+  }
+
+  repeatsOf(request: LoggedRequest, time: number): readonly LoggedRequest[] {
+    const onConnection = this.#byConnection.get(request.connection)!;
+    const end = onConnection.indexOf(request) + 1;
+    return onConnection.slice(Math.max(0, end - TRANSACTION_LENGTH), end).flatMap((earlier) => {
+      const copies = this.#byContent.get(earlier.content)!;
+      const next = copies.find((copy) => copy.sent > time);
+      if (next === undefined || earlier.size < MIN_DATA_BYTES) return [];
+      if (
+        earlier === request &&
+        next.connection !== request.connection &&
+        this.#nextOf(request, time).includes(next)
+      )
+        return [next];
+      // The first request on a connection is usually a login.
+      const isLogin = earlier !== request && earlier === onConnection[0];
+      return copies[0] === earlier && copies.length <= MAX_COPIES && !isLogin ? [next] : [];
+    });
+  }
+
+  describeSequel(request: LoggedRequest, time: number, repeats: readonly LoggedRequest[]): string {
+    const [first] = repeats;
+    if (first !== undefined) {
+      const names = repeats
+        .filter(({ node }) => node === first.node)
+        .map((one) => quote(one).replace(/^a /, ''));
+      return `At ${formatNsAsSeconds(first.sent)}, ${first.node} sent the same ${joinWithAnd([...new Set(names)])} again.`;
+    }
+    const next = this.#nextOf(request, time);
+    return next.length === 0
+      ? ''
+      : `From ${formatNsAsSeconds(next[0]!.sent)}, ${request.node} went on with ${joinWithAnd(next.map(quote))}.`;
+  }
+
+  #nextOf({ node }: LoggedRequest, time: number): readonly LoggedRequest[] {
+    const next: LoggedRequest[] = [];
+    for (const request of this.#requests)
+      if (request.sent > time && request.node === node && next.push(request) === MAX_NAMES) break;
+    return next;
+  }
+}

@@ -1,0 +1,92 @@
+import { spawnSync } from 'node:child_process';
+import { describe, expect, test } from 'vitest';
+import type { Fault } from '../../../../checkers/run/faults.ts';
+import type { LoggedRequest } from '../../../../nemesis/moments/requests.ts';
+import { parseExceptionStack } from './exception-stack.ts';
+import { findInterruptions } from './interruptions.ts';
+
+describe('interrupted requests', () => {
+  const request = (
+    seconds: number,
+    name: string,
+    content: number,
+    more: Partial<LoggedRequest> = {},
+  ): LoggedRequest => ({
+    node: 'app',
+    peer: 'db',
+    connection: Math.floor(seconds / 3),
+    content,
+    name,
+    size: name.includes(' ') ? 50 : 12,
+    sent: seconds * 1e9,
+    at: seconds * 1e9,
+    outcome: 'answered',
+    ...more,
+  });
+  const fault = (name: string, node: string): Fault =>
+    ({
+      name,
+      targets: [node],
+      from: 2e9,
+      endTime: 2.5e9,
+      outcome: 'stopped',
+      evidence: null,
+    }) as Partial<Fault> as Fault;
+  const describeCommit = (
+    outcome: LoggedRequest['outcome'],
+    faults: readonly Fault[],
+    nextContent = 1,
+  ): readonly string[] =>
+    findInterruptions(
+      [
+        request(0, 'BEGIN', 0),
+        request(1, 'INSERT a', 1),
+        request(2, 'COMMIT', 2, { outcome }),
+        request(3, 'BEGIN', 0),
+        request(4, 'INSERT a', nextContent),
+      ],
+      faults,
+    ).map(({ text }) => text);
+
+  test.each([
+    ['reply-lost', 'partition', 'db', '. It arrived, but the reply was lost during a partition'],
+    ['lost', 'partition', 'db', ', but it was lost during a partition'],
+    ['arrived', 'crash', 'db', ', and db was killed before it replied'],
+    ['answered', 'crash', 'app', ', and was killed before its next request'],
+  ] as const)('%s at a %s of %s', (outcome, name, node, event) => {
+    expect(describeCommit(outcome, [fault(name, node)])).toEqual([
+      `app sent \`COMMIT\` to db at 2.000 s${event}. At 4.000 s, app sent the same \`INSERT a\` again.`,
+    ]);
+  });
+
+  test('a request with other bytes is not the same', () => {
+    expect(describeCommit('reply-lost', [fault('partition', 'db')], 9)[0]).toContain(
+      'went on with `BEGIN` and `INSERT a`',
+    );
+  });
+
+  test('nothing is interrupted without a fault, or by one that missed it', () => {
+    expect(describeCommit('reply-lost', [])).toEqual([]);
+    expect(describeCommit('answered', [fault('partition', 'db'), fault('crash', 'other')])).toEqual([]);
+  });
+});
+
+describe('the stack of an exception', () => {
+  const stackOf = (program: string, ...args: string[]) =>
+    parseExceptionStack(spawnSync(program, args, { encoding: 'utf8' }).stderr.split('\n'));
+
+  test('is that of the uncaught one in Node.js', () => {
+    const handled = 'console.error(new Error("handled"));\n';
+    expect(
+      stackOf(process.execPath, '-e', `${handled}function pay() { throw new Error("no"); } pay();`)[0],
+    ).toMatchObject({ function: 'pay', line: 2 });
+    expect(stackOf(process.execPath, '-e', `${handled}process.exit(1);`)).toEqual([]);
+  });
+
+  test.runIf(spawnSync('python3', ['-V']).status === 0)('has the innermost frame first in Python', () => {
+    expect(stackOf('python3', '-c', 'def pay(): 1 / 0\npay()')).toMatchObject([
+      { function: 'pay', line: 1 },
+      { line: 2 },
+    ]);
+  });
+});
