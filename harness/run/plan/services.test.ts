@@ -59,7 +59,7 @@ function isInstalled(name: keyof typeof DEPENDENCIES): boolean {
 test.each([
   [['system.kinds.db.nodes=2'], 'a built-in server is one node'],
   [['system.kinds.db.command=redis-server'], 'takes no `command`'],
-  [['system.kinds.db.name=postgresql'], 'postgres, mysql or redis'],
+  [['system.kinds.db.name=postgresql'], 'one of postgres, mysql, redis'],
   [['system.client.to=db'], 'does not answer HTTP'],
   [['host=proxies'], 'needs a host name'],
   [['system.name=redis', 'system.kinds={ app: { command: node queue.cjs } }'], 'does not start redis'],

@@ -389,6 +389,7 @@ export class ProgramNode {
     if (policy === undefined) return this.#spawnOnce(command, options);
     const spawn = (onEnd: SpawnOptions['onEnd']): NodeProcess => {
       this.isReady = false;
+      this.#hasLoggedReadyLine &&= this.program.processes !== undefined;
       this.#startedAt = performance.now();
       return this.#spawnOnce(command, { ...options, onEnd });
     };

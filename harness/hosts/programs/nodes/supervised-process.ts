@@ -5,6 +5,8 @@ import { deferred } from '../../../../platform/os/deferred.ts';
 import type { NodeProcess } from './machine.ts';
 
 const POLL_INTERVAL_MS = 250;
+/** The pause before a start doubles with each exit, up to this many ms. */
+const MAX_BACKOFF_MS = 4000;
 
 type OnEnd = (reason: string | undefined) => void;
 
@@ -24,6 +26,7 @@ export class SupervisedProcess implements NodeProcess {
   readonly #onEnd: OnEnd;
   #process: NodeProcess | undefined;
   #lastExit = '';
+  #exitCount = 0;
   #isPaused = false;
   #isOver = false;
 
@@ -82,8 +85,9 @@ export class SupervisedProcess implements NodeProcess {
   }
 
   async #startAgain(): Promise<void> {
-    do await sleep(POLL_INTERVAL_MS);
-    while (!this.#isOver && (!(await this.#policy.mayStart()) || this.#isPaused));
+    await sleep(Math.min(POLL_INTERVAL_MS * 2 ** this.#exitCount++, MAX_BACKOFF_MS));
+    while (!this.#isOver && (!(await this.#policy.mayStart()) || this.#isPaused))
+      await sleep(POLL_INTERVAL_MS);
     if (this.#isOver) return;
     this.#start();
     this.#policy.onStarted();

@@ -10,8 +10,8 @@ import { isServicePlan } from '../../../plan/system/service.ts';
 const REDELIVERY_MS = 180_000;
 /** An answer that changes without improving may be progress or a timestamp. It extends the wait to this many times the limit. */
 const MAX_LIMITS_WITH_CHANGES = 3;
-/** The pause between two looks is a share of the wait so far, within limits in ms. */
-const PAUSE = { share: 0.5, least: 25, mostReal: 1000, mostVirtual: 30_000 } as const;
+/** The pause between two looks is a share of the wait so far, within limits in ms. In virtual time it grows further while nothing changes. */
+const PAUSE = { share: 0.5, least: 25, most: 1000, mostIdle: 30_000 } as const;
 
 export class BacklogWait {
   readonly #timeline: Pick<Timeline, 'now'>;
@@ -65,7 +65,8 @@ export class BacklogWait {
         : this.#start + this.#settle;
     this.#hasGivenUp ||= now >= deadline;
     if (now >= deadline) return undefined;
-    const most = this.#isVirtual ? PAUSE.mostVirtual : PAUSE.mostReal;
-    return Math.ceil(Math.min(Math.max(least, (now - this.#start) * PAUSE.share), most, deadline - now));
+    const idlePause = this.#isVirtual ? Math.min((now - this.#changedAt) * PAUSE.share, PAUSE.mostIdle) : 0;
+    const usualPause = Math.min((now - this.#start) * PAUSE.share, PAUSE.most);
+    return Math.ceil(Math.min(Math.max(least, usualPause, idlePause), deadline - now));
   }
 }

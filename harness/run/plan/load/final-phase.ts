@@ -237,7 +237,7 @@ async function runFinalReads(plan: Plan, phase: FinalPhase, limit: number): Prom
   const { settle = SETTLE_MS } = plan;
   const { load, history, timeline, signal } = phase;
   const awaitsBacklog =
-    hasServers(plan, phase) && plan.checks.some((check) => BACKLOG_CHECKS.includes(check));
+    plan.checks.some((check) => BACKLOG_CHECKS.includes(check)) && hasServers(plan, phase);
   const read = async (): Promise<readonly Invocation[]> => {
     const backlog = awaitsBacklog ? new BacklogWait(plan, timeline) : undefined;
     const failed = await untilAborted(load.finalReads(settle, limit, backlog), signal, timeline);
