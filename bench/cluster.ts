@@ -67,13 +67,22 @@ async function measurePage(file: string): Promise<void> {
   try {
     const page = await browser.newPage();
     await page.goto(pathToFileURL(file).href);
+    const session = await page.context().newCDPSession(page);
+    await session.send('Performance.enable');
+    const cpuMs = async (): Promise<number> =>
+      1000 *
+      (await session.send('Performance.getMetrics')).metrics.find(({ name }) => name === 'ThreadTime')!.value;
+    const before = await cpuMs();
     // Reading a height forces the layout.
     const ms = await page.evaluate<number>(`(() => {
       const start = performance.now();
       for (let step = 0; step < ${STEPS}; step++) document.querySelector('[data-cluster=ArrowDown]').click(), document.body.offsetHeight;
       return (performance.now() - start) / ${STEPS};
     })()`);
-    print('page: step', `${ms.toFixed(0)} ms; goal: under 100 ms`);
+    print(
+      'page: step',
+      `${ms.toFixed(0)} ms, ${(((await cpuMs()) - before) / STEPS).toFixed(0)} CPU ms; goal: under 100 ms`,
+    );
   } finally {
     await browser.close();
   }

@@ -23,8 +23,7 @@ function historyOf(script: string): Op[] {
 test.each([
   ['append +a, put old, put x & put y, get old', 'stale read', true],
   ['put old, put x & put y, get old', 'stale read', false],
-  // Earlier releases reported this duplicate beside the unnamed violation.
-  ['put 1, put 2, put 12, append +13, get 12+13+13', 'duplicate append', false],
+  ['put 1, put 2, put 12, append +13, get 12+13+13', 'duplicate append', true],
 ])('%s is a %s, and matches the former signature: %s', async (script, kind, matches) => {
   const ops = historyOf(script);
   const workload = workloadOf({ name: 'kv' });

@@ -88,7 +88,8 @@ test('an abridged view keeps its limit, its faults, and the state at every row',
   expect(JSON.stringify(short.rows).length).toBeLessThanOrEqual(60_000);
   expect(short.rows[short.focus]).toBe(data.rows[data.focus]);
   expect(short.rows.filter(({ kind }) => kind === 'fault')).toHaveLength(2);
-  const [all, kept] = [new StateHistory(data), new StateHistory(short)];
+  const all = new StateHistory(data);
+  const kept = new StateHistory(short);
   expect(kept.after(short.rows.length - 1).fields).toEqual(all.after(data.rows.length - 1).fields);
   short.rows.forEach((row, at) => {
     if (row.kind === 'status')

@@ -70,7 +70,9 @@ export async function loadCluster(
   );
   focus ??=
     rows.find(({ kind, time }) => kind === 'fault' && time > firstLeader) ??
-    rows.find(({ kind, time }) => kind === 'status' && time >= firstLeader);
+    rows.find(({ kind, time }) => kind === 'status' && time >= firstLeader) ??
+    rows.find(({ kind }) => kind === 'fault') ??
+    rows.find(({ kind }) => kind === 'op');
   return {
     lanes,
     bands,

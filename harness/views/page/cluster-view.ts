@@ -81,14 +81,15 @@ export class ClusterView {
   #draw(): void {
     const cursor = this.#cursor;
     const { row, circumstances, position, length } = cursor;
+    // These measure their frames, which is cheap only before the tables have changed.
+    this.#bands.draw();
+    this.#events.draw();
     byId('cluster-time').replaceChildren(element('b', {}, formatTime(row.time)), circumstances.join(' · '));
     byId('cluster-place').textContent =
       `Event ${(position + 1).toLocaleString('en')} of ${length.toLocaleString('en')}`;
     if (cursor.data.bands.some((band) => band.length > 0))
       byId('cluster-states').replaceChildren(stateTable(cursor));
     byId('cluster-context').replaceChildren(...contextPanel(cursor));
-    this.#bands.draw();
-    this.#events.draw();
   }
 }
 

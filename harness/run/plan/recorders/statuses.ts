@@ -13,6 +13,7 @@ import type { Plan } from '../../../plan/index.ts';
 import { statusSettingsOf } from '../../../plan/system/chosen-invariants.ts';
 import type { Host } from '../../../hosts/host.ts';
 import type { Timeline } from '../../../hosts/timeline.ts';
+import { hosts } from '../../../hosts/registry.ts';
 
 /** Status polling interval in ms. */
 export const POLL_INTERVAL_MS = 250;
@@ -49,9 +50,12 @@ export function statusEntry(node: NodeId, state: NodeState, status: ProgramStatu
   return { process: 'host', type: 'info', f: 'node.status', node, value: { state, ...rounded, ...exact } };
 }
 
-/** On host `process`, a status costs little, and no replay could supply it to the cluster view. */
+/** A JavaScript system's status costs little, and in real time no replay could supply it to the cluster view. */
+const isAlwaysSampled = (host: Plan['host']): boolean =>
+  hosts[host].runs === 'modules' && !hosts[host].isVirtual;
+
 export function shouldRecordStatuses({ checks, traceStatus, host }: Plan): boolean {
-  return checks.includes('invariants') || traceStatus === true || host === 'process';
+  return checks.includes('invariants') || traceStatus === true || isAlwaysSampled(host);
 }
 
 /** Returns whether invariants or role bands depend on frequent requests. They do not if the nodes print every change. */
@@ -59,7 +63,7 @@ export function needsFrequentPolls({ checks, system, host }: Plan): boolean {
   const statuses = statusSettingsOf(system.described ?? system.extension);
   const isPrinted =
     statuses.length > 0 && statuses.every((status) => ownProperty(status, 'log') !== undefined);
-  return host === 'process' || (checks.includes('invariants') && !isPrinted);
+  return isAlwaysSampled(host) || (checks.includes('invariants') && !isPrinted);
 }
 
 async function pollNode(

@@ -20,7 +20,7 @@ const LOOKS: Readonly<Record<BandSection['tone'], { fill: string; style: Style; 
   unknown: { fill: '·', style: 'dim', hit: 'hit' },
 };
 
-export const columnOf = ({ from, until, width }: Scale, time: number): number =>
+const columnOf = ({ from, until, width }: Scale, time: number): number =>
   Math.max(0, Math.min(width - 1, Math.floor(((time - from) / (until - from)) * width)));
 
 /** A line in which later text covers earlier text. */
@@ -112,11 +112,13 @@ export function faultLines(faults: readonly BandFault[], scale: Scale, count: nu
   return Array.from({ length: count }, (_, row) => {
     const cells = new Cells(scale.width);
     const ofRow = stacked.slice(row, row === count - 1 ? undefined : row + 1).flat();
+    let end = 0;
     for (const { from, until, text } of ofRow.sort((a, b) => a.from - b.from)) {
-      const first = columnOf(scale, from);
-      const end = columnOf(scale, until) + 1;
-      // The name of a short fault continues beside its bar.
-      cells.write(first, `▏${text}`.padEnd(end - first), (at) => (at < end ? 'shaded' : 'fault'));
+      end = Math.max(end, columnOf(scale, until) + 1);
+      // The name of a short fault continues beside its bar, up to the next fault.
+      cells.write(columnOf(scale, from), `▏${text}`.padEnd(scale.width), (at) =>
+        at < end ? 'shaded' : at <= columnOf(scale, from) + span(text).width ? 'fault' : 'plain',
+      );
     }
     return cells.line;
   }).reverse();

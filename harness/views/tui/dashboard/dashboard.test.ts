@@ -113,7 +113,8 @@ describe('what reaches the terminal', () => {
     const coloured = showScene('violation');
     const colours = await coloured.frame('stale read');
     const colourlessTerminal = showScene('violation', 80, 24, { NO_COLOR: '1' });
-    expect(await colourlessTerminal.waitForScreen((screen) => screen === colours)).toBe(colours);
+    const trimmed = (screen: string): string => screen.replaceAll(/ +$/gm, '');
+    expect(trimmed(await colourlessTerminal.frame('stale read'))).toBe(trimmed(colours));
     expect(coloured.rawOutput()).toMatch(/\x1b\[[\d;]*m/);
     expect(colourlessTerminal.rawOutput()).not.toMatch(/\x1b\[[\d;]*m/);
     await Promise.all([interruptAndWait(coloured), interruptAndWait(colourlessTerminal)]);

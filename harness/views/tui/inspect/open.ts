@@ -27,7 +27,8 @@ export async function openInspector(first: (host: PaneHost) => Pane): Promise<No
       inspector.end();
       done();
     };
-    const onSignal = (signal: NodeJS.Signals): void => finish(() => resolve(signal));
+    // Ink's own listener runs next, and ends the process if it finds no other.
+    const onSignal = (signal: NodeJS.Signals): void => queueMicrotask(() => finish(() => resolve(signal)));
     ending.finish = () => finish(() => resolve(undefined));
     for (const signal of SIGNALS) process.on(signal, onSignal);
     const closeScreen = showLines(inspector, (error) => finish(() => reject(error as Error)));
