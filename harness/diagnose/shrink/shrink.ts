@@ -67,7 +67,7 @@ export interface ShrinkResult extends SearchResult {
 /** Number of real-time runs in which the original plan may show its violation. */
 const INITIAL_RUNS = 5;
 /** So many passes may rely on a stored run before the plan itself must fail again. */
-const TRUSTING_PASSES = 2;
+const TRUSTING_PASSES = 3;
 
 /** The plan does not fail as its stored run did, perhaps because the program has been fixed. */
 class StaleRecording extends Error {}

@@ -84,7 +84,7 @@ function collectOpIndexes(details: Json): number[] {
   });
 }
 
-function collectEvidenceValues(details: Json): string[] {
+export function collectEvidenceValues(details: Json): string[] {
   if (!isObject(details)) return [];
   return VALUE_FIELDS.flatMap((name) => {
     const list = details[name];

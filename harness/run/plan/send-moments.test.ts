@@ -65,6 +65,14 @@ describe.runIf((await lockstepAvailability()).available)('before: send', { tags:
     expect(stored.filter((name) => readFileSync(join(run, name), 'utf8').includes('swordfish'))).toEqual([]);
   });
 
+  test('a shrunk run has one write, and names its request and the line that sends it', async () => {
+    await resetAt('replyTo: ADD total, nth: 3');
+    const { stdout } = await faultlineIn(cwd, 'shrink', '--confirm', '0', '--jobs', '1', '--budget', '10m');
+    expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
+      /1 operation, 1 fault.*app1 sent `ADD total` to db1 .* the reply was lost.*`ADD total` at service.cjs:2/,
+    );
+  });
+
   test('explore --moments tries each kind', async () => {
     const { stdout } = await faultlineIn(
       cwd,

@@ -25,6 +25,9 @@ interface AddressSpaceState {
   hits: number;
 }
 
+/** Plans run these in `prepare` and in rules. */
+const DATABASE_SHELL = /\/(?:psql|mysql|mariadb|(?:redis|valkey)-cli)$/;
+
 export class Coverage implements Probe {
   readonly #clock: Clock;
   readonly #options: CoverageOptions;
@@ -48,7 +51,8 @@ export class Coverage implements Probe {
   prepare({ process, memory }: Thread, space: AddressSpace, owner: number): void {
     let state = this.#stateByAddressSpace.get(space);
     if (state === undefined) {
-      const isIncluded = isExamined(process.group) && coversProgram(space.executable);
+      const isTool = this.#tracesNodes && DATABASE_SHELL.test(space.executable);
+      const isIncluded = isExamined(process.group) && !isTool && coversProgram(space.executable);
       const path = (isIncluded && invokedPathOf(process.pid)) || space.executable;
       this.#stateByAddressSpace.set(space, (state = { isIncluded, path, version: -1, hits: 0 }));
     }

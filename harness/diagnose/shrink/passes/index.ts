@@ -47,6 +47,7 @@ import {
   reliableNetwork,
 } from './settings.ts';
 import { closeGaps, endAtViolationPass, roundAllTimes, roundTimes, shorterRun } from './times.ts';
+import { oneRequest } from './one-request.ts';
 
 /** Gaps of at least this fraction of the run are closed before individual operations are removed. */
 const LARGE_GAP_SHARE = 0.1;
@@ -143,6 +144,7 @@ function tracedProgramPasses(finding: SoughtFinding, leastNodes: number): readon
   const drawsHolds = ({ plan: { holds } }: FailingRun): boolean =>
     holds === true || (typeof holds === 'object' && holds.list === undefined);
   return [
+    oneRequest(finding),
     ...onlyIf(
       (from) => (isLong(from) && hasOperations(from)) || hasManyOperations(from),
       aroundTheFailure(finding, false),

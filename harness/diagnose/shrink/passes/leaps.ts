@@ -203,7 +203,7 @@ function withGapsUpTo(longest: number, { branches: _, ...plan }: Plan): Plan {
 
 const withoutIdleEnds = (plan: Plan): Plan => withGapsUpTo(Infinity, plan);
 
-function withoutSettings({
+export function withoutSettings({
   holds: _,
   startup: __,
   workload: { burst: ___, ...workload },

@@ -6,11 +6,11 @@ import type { CheckResult } from '../../../../checkers/types.ts';
 import { isClientOp, type Op } from '../../../../history/op.ts';
 import { readHistory } from '../../../../history/reader.ts';
 import { readRequests } from '../../../store/requests.ts';
-import type { RunVerdict } from '../../../store/verdict.ts';
-import { evidenceOf } from '../evidence.ts';
+import { collectEvidenceValues } from '../evidence.ts';
 import type { ProofPeriod } from '../power-losses.ts';
 import { exceptionSentences } from './exception-stack.ts';
 import { findInterruptions, type Interruption } from './interruptions.ts';
+import type { ObjectsDetails } from '../../../../checkers/objects/objects.ts';
 
 const MAX_SHOWN = 2;
 /** A worker may take up an operation this many ns after its acknowledgement. */
@@ -64,19 +64,17 @@ function requestSentences(
   ];
 }
 
-/** Returns when the operations ran whose values the finding names. That only decides which interruptions are shown. */
-function suspectPeriods(ops: readonly Op[], check: CheckResult): readonly ProofPeriod[] {
+/** Returns when the operations ran whose values the finding names. Such a guess may only order what is shown or tried. */
+export function suspectPeriods(ops: readonly Op[], check: CheckResult): readonly ProofPeriod[] {
   const rows = violationDetailsOf([check], 'settled-state')?.rules.flatMap((rule) => rule.rows) ?? [];
-  const values = [
-    ...evidenceOf([check] as RunVerdict['checks'], undefined).values,
-    ...rows.map((row) => /\b\d+\b/.exec(row)?.[0]),
-  ];
+  const numbers = rows.map((row) => /\b\d+\b/.exec(row)?.[0]);
+  const { objects = [] } = (check.details ?? {}) as Partial<ObjectsDetails>;
+  const elements = new Map(objects.map(({ key, details }) => [key, collectEvidenceValues(details)]));
   const invocations = new Map<Op['process'], Op>();
   return ops.filter(isClientOp).flatMap((op) => {
     if (op.type === 'invoke') invocations.set(op.process, op);
-    const { time, value } = invocations.get(op.process) ?? op;
-    return op.type !== 'invoke' && value !== undefined && values.includes(JSON.stringify(value))
-      ? { from: time, endTime: op.time }
-      : [];
+    const { time, key = '', value = null } = invocations.get(op.process) ?? op;
+    const isNamed = (elements.get(key) ?? numbers).includes(JSON.stringify(value));
+    return op.type !== 'invoke' && isNamed ? { from: time, endTime: op.time } : [];
   });
 }

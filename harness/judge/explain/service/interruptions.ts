@@ -2,7 +2,7 @@
 import { stopKindOf } from '../../../../checkers/run/fault-sentences.ts';
 import { wasActive, type Fault } from '../../../../checkers/run/faults.ts';
 import { formatNsAsSeconds } from '../../../../checkers/wording.ts';
-import { getOwnProperty, isList } from '../../../../history/json.ts';
+import { isList } from '../../../../history/json.ts';
 import { joinWithAnd } from '../../../../history/wording.ts';
 import type { LoggedRequest } from '../../../../nemesis/moments/requests.ts';
 import { ANY_REQUEST } from '../../../../nemesis/moments/sends.ts';
@@ -73,9 +73,8 @@ export function findInterruptions(
     }
     const halt = halts.find((fault) => overlaps(fault) && [node, peer].some((end) => hits(fault, end)));
     const cut = faults.find((fault) => fault.name === 'partition' && overlaps(fault));
-    const cutText = `during a partition${getOwnProperty(cut?.parameters, 'mode') === 'reset' ? ' that reset connections' : ''}`;
     const haltText = halt && `after ${hits(halt, peer) ? peer : node} ${phraseOf(halt)}`;
-    const context = [cut && cutText, haltText].filter(Boolean).join(' and ');
+    const context = [cut && 'during a partition', haltText].filter(Boolean).join(' and ');
     if (context === '') continue;
     if (outcome === 'lost') add(request, sent, `, but it was lost ${context}`);
     else if (outcome === 'reply-lost') add(request, sent, `. It arrived, but the reply was lost ${context}`);

@@ -111,7 +111,7 @@ function getOrStartPreparation(runExecutor: RunExecutor, plan: Plan, options: Ru
     plan.system,
     plan.date,
     plan.fromCopy,
-    options.usesOwnVariables,
+    options.recording === undefined || options.usesOwnVariables === true,
   ]);
   const earlier = keptPreparations.get(key);
   const preparation =
