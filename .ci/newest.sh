@@ -9,9 +9,8 @@ mkdir -p "$folder"/{tmp,apt/lists/partial}
 for package in nodejs python; do
   version=$(micromamba search --json --override-channels -c conda-forge "$package" |
     grep -oP '"version": "\K[\d.]+(?=")' | sort -V | tail -1)
-  extra=()
-  [ "$package" != python ] || extra=(python-gil)
-  micromamba create -q -y -p "$folder/$package" --override-channels -c conda-forge "$package=$version" "${extra[@]}"
+  micromamba create -q -y -p "$folder/$package" --override-channels -c conda-forge "$package=$version" ||
+    { echo "cannot install $package $version" && exit 1; }
 done
 
 # Debian's backports get a release of Go before conda-forge does. Its programs are static, so they run on any Debian.
