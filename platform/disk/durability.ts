@@ -8,7 +8,7 @@ import { randomStream } from '../../nemesis/random.ts';
 import type { Inode, Inodes } from './inodes.ts';
 import { LiveLog, type SyncCommitCallback } from './live/live-log.ts';
 import type { Contents } from './log/contents.ts';
-import { countWhile } from './log/order.ts';
+import { countWhile } from '../node/collections.ts';
 import { contentsBefore, lossTest } from './log/state.ts';
 import { drawStop, type UndoneChanges } from './losses.ts';
 import { NameLog } from './name-log.ts';

@@ -3,7 +3,7 @@ import type { DataLoss, Losses } from '../../nemesis/host.ts';
 import type { Random } from '../../nemesis/random.ts';
 import type { DiskHistory, PageVersion } from './log/disk-history.ts';
 import type { LostWrites, Stop } from './log/operations.ts';
-import { groupBy } from './log/order.ts';
+import { groupBy } from '../node/collections.ts';
 import { combinationsAt, cutsAt, lossOfPage } from './log/stops.ts';
 import { LOSS_MODES, type LossMode } from '../../nemesis/loss-modes.ts';
 

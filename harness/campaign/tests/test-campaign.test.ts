@@ -8,7 +8,8 @@ import type { SeedRun, TestCase } from '../../run/command/engine.ts';
 import { outcomeOfTest, type TestSubject, type JudgedTest } from '../../run/command/test-subject.ts';
 import { verdictOf } from '../report/campaign-result.ts';
 import { mergedReport } from '../report/merged-report.ts';
-import { runTestCampaign, type TestCampaignSettings } from './test-campaign.ts';
+import { runTestCampaign } from './test-campaign.ts';
+import type { TestCampaignSettings } from './test-settings.ts';
 import { listedFindings } from './test-findings.ts';
 
 let out: string;

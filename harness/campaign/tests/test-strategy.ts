@@ -11,6 +11,8 @@ export interface TestStrategy extends CaseStrategy<TestCase, JudgedTest> {
   readonly required: number;
   /** The number of cases, which may be infinite. */
   readonly total: number;
+  /** Receives each outcome in order, if later cases depend on it. */
+  add?(testCase: TestCase, outcome: JudgedTest): void;
 }
 
 export interface SeedRange {

@@ -3,7 +3,7 @@ import { plural } from '../../../platform/text/text.ts';
 import type { FinishedCampaign } from '../../campaign/folder/campaign-folder.ts';
 import { verdictOf } from '../../campaign/report/campaign-result.ts';
 import { saveCampaignShard } from '../../campaign/shards/save-shard.ts';
-import type { TestCampaignSettings } from '../../campaign/tests/test-campaign.ts';
+import type { TestCampaignSettings } from '../../campaign/tests/test-settings.ts';
 import { testFindings, uniqueBySignature } from '../../campaign/tests/test-findings.ts';
 import { ANY_TIMING } from '../../campaign/tests/timing-triage.ts';
 import { addKnownFindings, narrowKnownFindings } from '../../judge/findings/known.ts';

@@ -6,6 +6,7 @@
 import { dirname } from 'node:path';
 import type { Operation, SharedObject } from '../../../tracer/index.ts';
 import { isBy, uses } from './operations.ts';
+import { callName, errorOf, hasFailed, namesPath } from './system-calls.ts';
 
 /** A pause cannot swap calls that are further apart, in ms. */
 const MAX_DISTANCE_MS = 10;
@@ -13,8 +14,7 @@ const MAX_DISTANCE_MS = 10;
 const MAX_CALLS = 16;
 const MAX_SHOWN_CALLS = 4;
 /** Without its flags, a call that opens a file is not known to change it, but one of these usually follows. */
-const CHANGING_CALL =
-  /^(?:p?write|f?truncate|rename|unlink|mkdir|rmdir|(?:sym)?link|creat|f?chmod|flock)|= EEXIST$/;
+const CHANGING_CALL = /^(?:p?write|f?truncate|rename|unlink|mkdir|rmdir|(?:sym)?link|creat|f?chmod|flock)/;
 
 export interface FileConflict {
   readonly object: SharedObject;
@@ -22,8 +22,8 @@ export interface FileConflict {
   readonly calls: readonly Operation[];
 }
 
-const hasFailed = ({ call = '' }: Operation): boolean => / = E[A-Z]+$/.test(call);
-export const namesPath = ({ call = '' }: Operation): boolean => /"[^", ]/.test(call.replaceAll('""', ''));
+const mayChangeFile = (operation: Operation): boolean =>
+  CHANGING_CALL.test(callName(operation)) || errorOf(operation) === 'EEXIST';
 
 /** Returns up to `limit` conflicts on one path, and then as many between a folder and its files. */
 export function findFileConflicts(log: readonly Operation[], limit: number): readonly FileConflict[] {
@@ -60,7 +60,7 @@ function rankedConflicts(paths: readonly FileConflict[]): readonly FileConflict[
   return paths
     .flatMap(({ object, calls }) => {
       const near = callsAroundSwitch(calls);
-      const isChanged = near.some(({ call = '' }) => CHANGING_CALL.test(call));
+      const isChanged = near.some(mayChangeFile);
       return isChanged || (near.some(hasFailed) && !near.every(hasFailed)) ? [{ object, calls: near }] : [];
     })
     .sort((a, b) => rank(b) - rank(a) || b.calls.at(-1)!.step - a.calls.at(-1)!.step);
@@ -93,7 +93,7 @@ export function callsOnFile(
   const telling = log.filter(
     (one) =>
       pair.includes(one) ||
-      (uses(object)(one) && (namesPath(one) || /^p?(?:read|write)/.test(one.call ?? ''))),
+      (uses(object)(one) && (namesPath(one) || /^p?(?:read|write)/.test(callName(one)))),
   );
   return pair.flatMap((swapped) => {
     const own = telling.filter(isBy(swapped.actor));

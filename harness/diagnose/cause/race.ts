@@ -1,7 +1,8 @@
 /** Decides whether the two operations of a swap are a race. `refusals.ts` has the rules, and `race-steps.ts` the description. */
 import type { Operation, SharedObject } from '../../../tracer/index.ts';
 import type { RaceCause } from '../../store/cause.ts';
-import { callsOnFile, namesPath } from './file-conflicts.ts';
+import { callsOnFile } from './file-conflicts.ts';
+import { namesPath } from './system-calls.ts';
 import { conflictOf, isBy, isCallOf, isNamed, nextOperation, type Places } from './operations.ts';
 import { describeRace, type ProvenRace } from './race-steps.ts';
 import { refusePair, refusePlaces, type Pair } from './refusals.ts';

@@ -4,6 +4,7 @@
  */
 import type { Operation, SharedObject } from '../../../tracer/index.ts';
 import { actorKey, isBy } from './operations.ts';
+import { callName, errorOf, hasFailed } from './system-calls.ts';
 
 export interface Reuse {
   /** The first use of the new descriptor. */
@@ -21,9 +22,7 @@ interface NumberState {
   readonly lastUsed: Map<string, Operation>;
 }
 
-const nameOf = ({ call = '' }: Operation): string => call.slice(0, call.indexOf('('));
-const findsClosed = ({ call = '' }: Operation): boolean => call.endsWith(' = EBADF');
-const hasFailed = ({ call = '' }: Operation): boolean => / = E[A-Z]+$/.test(call);
+const findsClosed = (operation: Operation): boolean => errorOf(operation) === 'EBADF';
 
 /**
  * Returns the latest first, because a change at an earlier one can also remove the failure by shifting the schedule. If
@@ -32,7 +31,7 @@ const hasFailed = ({ call = '' }: Operation): boolean => / = E[A-Z]+$/.test(call
 export function findReuses(calls: readonly Operation[], limit: number): Reuse[] {
   const states = new Map<string, NumberState>();
   const reuses: Reuse[] = [];
-  const carelessCalls = new Set(calls.filter(findsClosed).map(nameOf));
+  const carelessCalls = new Set(calls.filter(findsClosed).map(callName));
   for (const operation of calls.filter((one) => !findsClosed(one))) {
     for (const object of operation.objects.filter(({ kind }) => kind === 'descriptor')) {
       const state: NumberState = states.get(object.key) ?? {
@@ -43,11 +42,11 @@ export function findReuses(calls: readonly Operation[], limit: number): Reuse[] 
       states.set(object.key, state);
       const opening = (state.opening ??= operation);
       const earlier = state.lastUsed.get(actorKey(operation.actor));
-      const isSuspect = earlier !== undefined || (state.wasClosed && carelessCalls.has(nameOf(operation)));
+      const isSuspect = earlier !== undefined || (state.wasClosed && carelessCalls.has(callName(operation)));
       if (isSuspect && earlier !== opening && !isBy(opening.actor)(operation))
         reuses.push({ opening, staleUse: operation, object });
       state.lastUsed.set(actorKey(operation.actor), opening);
-      if (nameOf(operation) === 'close') {
+      if (callName(operation) === 'close') {
         state.opening = undefined;
         state.wasClosed = true;
       }

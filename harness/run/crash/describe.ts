@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import type { DiskHistory } from '../../../platform/disk/log/disk-history.ts';
 import type { Loss } from '../../../platform/disk/log/loss.ts';
 import type { Operation } from '../../../platform/disk/log/operations.ts';
-import { groupBy } from '../../../platform/disk/log/order.ts';
+import { groupBy } from '../../../platform/node/collections.ts';
 import { PAGE_BYTES } from '../../../platform/disk/pages.ts';
 import { formatWithCommas, plural } from '../../../platform/text/text.ts';
 import type { CrashExplanation, Interruption } from '../../store/crash.ts';

@@ -4,7 +4,7 @@
  */
 import type { Contents } from '../../../platform/disk/log/contents.ts';
 import type { DiskHistory } from '../../../platform/disk/log/disk-history.ts';
-import { countWhile, groupBy } from '../../../platform/disk/log/order.ts';
+import { countWhile, groupBy } from '../../../platform/node/collections.ts';
 import type { StateFile } from '../../../platform/disk/log/state.ts';
 
 type NamedFile = readonly [path: string, file: StateFile];

@@ -1,6 +1,9 @@
 /**
- * Keeps one recording for each finding: that of the first state that shows it. A formatter that empties 500 files has 500
- * findings, so once three files have broken a rule for the same cause, the others share their recording.
+ * Saves a recording for each finding of crash testing: a run folder from which `replay` repeats the first fault that showed it.
+ *
+ * A finding names a file and the rule that it breaks, such as "has its old or its new contents". A formatter that empties 500
+ * files therefore has 500 findings. Once three files have broken a rule for the same cause, such as a missing sync, further
+ * findings of that rule refer to the third recording.
  */
 import { join } from 'node:path';
 import { signatureOf } from '../../judge/findings/finding.ts';
@@ -54,7 +57,7 @@ export class Recordings {
     return this.#index.folderOf(finding);
   }
 
-  /** Returns the new folder. */
+  /** Reduces and explains the fault, runs the command again to record it, and returns the new folder. */
   async add(trials: Trials, fault: Fault, finding: StateFinding, reduces: boolean): Promise<string> {
     const { runner, seed, holds, normal } = trials;
     const { runs, signal } = runner;

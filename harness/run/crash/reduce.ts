@@ -1,11 +1,14 @@
 /**
- * Reduces a failing stop: to an earlier moment, and to a smaller loss. Each search ends at a boundary, where the stop
- * fails and its neighbor does not. The last call before the moment is then the one that relied on what was lost.
+ * Reduces a failing crash or power loss. A `Stop` describes one: its `moment` is the number of file operations that have
+ * completed, `lost` selects the writes that are undone, and `cut` is the first undone change to a name or a size.
+ *
+ * The search makes the loss smaller and the moment earlier. For example, "after call 40, all unsynced data is lost" may
+ * become "after call 7, the writes to out.gz are lost". If a stop after call 6 passes, call 7 relied on those writes.
  */
 import type { DiskHistory } from '../../../platform/disk/log/disk-history.ts';
 import { lossAt } from '../../../platform/disk/log/loss.ts';
 import type { Stop } from '../../../platform/disk/log/operations.ts';
-import { groupBy } from '../../../platform/disk/log/order.ts';
+import { groupBy } from '../../../platform/node/collections.ts';
 
 /** Only this many files are tried as the single one that loses data. */
 const MAX_SINGLE_FILES = 16;
@@ -25,7 +28,7 @@ export async function reduceStop(
   return withEarlierMoment(history, await withSmallerLoss(history, earlier, fails), fails, first);
 }
 
-/** `milder` leads away from `failing`. Returns one that fails while the next does not. */
+/** Each of `milder` is earlier, or loses less, than the one before it. Returns a stop that fails while the next passes. */
 async function bisect(failing: Stop, milder: readonly Stop[], fails: StopTest): Promise<Stop> {
   let low = -1;
   let high = milder.length;
@@ -61,14 +64,17 @@ function withEarlierMoment(history: DiskHistory, stop: Stop, fails: StopTest, fi
   );
 }
 
+/** Tries a plain crash, then a loss that keeps all names, and then one that undoes fewer changes to names. */
 async function withSmallerLoss(history: DiskHistory, failing: Stop, fails: StopTest): Promise<Stop> {
   const { moment, cut, lost = [] } = failing;
   if (await fails({ moment })) return { moment };
   // A loss of the last calls may only lead back to the state of an earlier crash.
   const { undone, versions } = lossAt(history, failing);
   const firstLost = Math.min(undone[0] ?? moment, versions[0]?.operation ?? moment);
-  const isAfterError = history.operations.slice(firstLost, moment).every(({ error }) => error === undefined);
-  if (isAfterError && history.isMoment(firstLost) && (await fails({ moment: firstLost })))
+  const hasNoFailedCall = history.operations
+    .slice(firstLost, moment)
+    .every(({ error }) => error === undefined);
+  if (hasNoFailedCall && history.isMoment(firstLost) && (await fails({ moment: firstLost })))
     return { moment: firstLost };
   if (cut === undefined) return withLessData(history, failing, fails);
   const withNames = await firstFailing(
@@ -89,6 +95,7 @@ async function withSmallerLoss(history: DiskHistory, failing: Stop, fails: StopT
   );
 }
 
+/** Limits the lost writes to one file, and then to the latest ones. */
 async function withLessData(history: DiskHistory, failing: Stop, fails: StopTest): Promise<Stop> {
   const { moment, lost = [] } = failing;
   const files = groupBy(lossAt(history, failing).versions, ({ node }) => node).slice(-MAX_SINGLE_FILES);

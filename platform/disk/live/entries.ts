@@ -8,7 +8,7 @@ import type { Inode } from '../inodes.ts';
 import { createPage, digestOf, type Page } from '../log/contents.ts';
 import { DiskHistory } from '../log/disk-history.ts';
 import type { Call, Effect, Extent, LoggedNode, NodeId, Operation, Sync } from '../log/operations.ts';
-import { countWhile } from '../log/order.ts';
+import { countWhile } from '../../node/collections.ts';
 import { eraseRange, overlapsPage, PAGE_BYTES, ZERO_PAGE, type Pages, type Range } from '../pages.ts';
 
 export interface LoggedFile {

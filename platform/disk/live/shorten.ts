@@ -6,7 +6,7 @@
  */
 import type { DiskHistory, PageVersion } from '../log/disk-history.ts';
 import type { NodeId } from '../log/operations.ts';
-import { countWhile } from '../log/order.ts';
+import { countWhile } from '../../node/collections.ts';
 import { contentsBefore } from '../log/state.ts';
 import { cutsAt } from '../log/stops.ts';
 import { PAGE_BYTES, pagesInRange, ZERO_PAGE, type Range } from '../pages.ts';

@@ -1,5 +1,6 @@
 /** Orders that keep a search fair when it ends early. */
 import type { Operation } from './operations.ts';
+import { groupBy } from '../../node/collections.ts';
 
 /** Yields the first item, the last, and then the middles of ever smaller parts. */
 export function* spread<Item>(items: readonly Item[]): Generator<Item, undefined> {
@@ -22,28 +23,6 @@ export function* inTurns<Item>(sources: readonly Iterable<Item>[], share = 1): G
       }
 }
 
-/** Does not close `items`, so a generator can be continued. */
-export function* firstOf<Item>(items: Iterator<Item>, count: number): Generator<Item, undefined> {
-  for (let taken = 0; taken < count; taken++) {
-    const next = items.next();
-    if (next.done === true) return;
-    yield next.value;
-  }
-}
-
-export function groupBy<Item>(
-  items: Iterable<Item>,
-  keyOf: (item: Item) => unknown,
-): readonly (readonly [Item, ...Item[]])[] {
-  const groups = new Map<unknown, [Item, ...Item[]]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    if (groups.has(key)) groups.get(key)!.push(item);
-    else groups.set(key, [item]);
-  }
-  return [...groups.values()];
-}
-
 /** Takes the moments between each sequence of calls in turn, so that 10,000 appends do not hide the one rename among them. */
 export function byVariety(operations: readonly Operation[], moments: readonly number[]): readonly number[] {
   const callsAround = (moment: number): string =>
@@ -56,16 +35,4 @@ export function byVariety(operations: readonly Operation[], moments: readonly nu
   const byFile = (alike: readonly number[]): Iterable<number> =>
     inTurns([...spread(groupBy(alike, fileBefore))].map(spread));
   return [...inTurns(groupBy(moments, callsAround).map(byFile))];
-}
-
-/** Counts the items at the start that pass `test`, which must fail for all later ones. */
-export function countWhile<Item>(items: readonly Item[], test: (item: Item) => boolean): number {
-  let low = 0;
-  let high = items.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (test(items[middle]!)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

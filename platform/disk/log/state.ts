@@ -17,7 +17,7 @@ import {
   type NodeId,
   type Stop,
 } from './operations.ts';
-import { countWhile } from './order.ts';
+import { countWhile } from '../../node/collections.ts';
 
 export interface StateFile extends Pick<LoggedNode, 'kind' | 'target'> {
   readonly node: NodeId;

@@ -6,7 +6,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '../../../testing/same-draws.ts';
-import { firstOf, spread } from './order.ts';
+import { spread } from './order.ts';
+import { firstOf } from '../../node/collections.ts';
 import { digestOfState, stateAt } from './state.ts';
 import { crashStops, lossStops } from './stops.ts';
 import { allStops, historyOf, stateText } from './testing/script.ts';

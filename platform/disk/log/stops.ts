@@ -10,7 +10,8 @@
 import { randomStream } from '../../../nemesis/random.ts';
 import type { DiskHistory, PageVersion } from './disk-history.ts';
 import type { LostWrites, Stop } from './operations.ts';
-import { byVariety, countWhile, firstOf, groupBy, inTurns, spread } from './order.ts';
+import { byVariety, inTurns, spread } from './order.ts';
+import { countWhile, firstOf, groupBy } from '../../node/collections.ts';
 
 /** How many stops of one sort the tiers have at one moment. */
 const PER_MOMENT = {

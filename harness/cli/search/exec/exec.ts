@@ -2,7 +2,8 @@
 import { dirname, relative } from 'node:path';
 import { verdictOf } from '../../../campaign/report/campaign-result.ts';
 import type { CampaignReport } from '../../../campaign/report/report.ts';
-import { runTestCampaign, type TestCampaignSettings } from '../../../campaign/tests/test-campaign.ts';
+import { runTestCampaign } from '../../../campaign/tests/test-campaign.ts';
+import type { TestCampaignSettings } from '../../../campaign/tests/test-settings.ts';
 import { examineCommand, runName, type SeedResult } from '../../../campaign/tests/examine-command.ts';
 import type { ExplainedSeed } from '../../../diagnose/cause/explain-seed.ts';
 import { withSelection, commandFolder } from '../../../run/command/command-engine.ts';

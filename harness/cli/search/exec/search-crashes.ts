@@ -1,7 +1,8 @@
 /** Implements `faultline exec --faults`. It leaves the user's files as they are. */
 import { resolve } from 'node:path';
 import { withCrashCauses } from '../../../campaign/tests/crash-causes.ts';
-import { runTestCampaign, type TestCampaignSettings } from '../../../campaign/tests/test-campaign.ts';
+import { runTestCampaign } from '../../../campaign/tests/test-campaign.ts';
+import type { TestCampaignSettings } from '../../../campaign/tests/test-settings.ts';
 import type { TestSpec } from '../../../run/command/test-subject.ts';
 import { openCrashSubject } from '../../../run/crash/subject.ts';
 import { updateLatestLink } from '../../../store/run-folder.ts';

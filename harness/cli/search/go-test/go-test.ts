@@ -1,5 +1,6 @@
 /** Implements `faultline go-test`. */
-import { runTestCampaign, type TestCampaignSettings } from '../../../campaign/tests/test-campaign.ts';
+import { runTestCampaign } from '../../../campaign/tests/test-campaign.ts';
+import type { TestCampaignSettings } from '../../../campaign/tests/test-settings.ts';
 import { groupKey } from '../../../campaign/report/failures.ts';
 import { formatDuration } from '../../../plan/fields/units.ts';
 import { findingText } from '../../../campaign/tests/test-findings.ts';

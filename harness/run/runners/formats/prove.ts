@@ -1,6 +1,13 @@
 /**
  * The output of Perl's `prove` and `make test`. The summary numbers the failed tests of each file, and the diagnostics of
- * Test::More name them.
+ * Test::More name them. Each line of this sample is followed by the pattern that matches it:
+ *
+ *     #   Failed test 'refund'                           DIAGNOSTIC
+ *     #   at t/shop.t line 9.                            PLACE
+ *     no such order at t/order.t line 4.                 DEATH
+ *     t/shop.t (Wstat: 256 Tests: 3 Failed: 1)           FILE_SUMMARY
+ *     Files=2, Tests=3,  0 wallclock secs                TOTALS
+ *     Result: FAIL                                       RESULT
  */
 import type { TestReport, TestRunner } from '../runner.ts';
 import type { TestFailure } from '../test-failure.ts';

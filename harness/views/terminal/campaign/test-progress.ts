@@ -1,7 +1,7 @@
 /** Shows the progress of `exec` or `go-test`. */
 import { statusLine, type StatusOutput } from '../../../../platform/text/status-line.ts';
 import { formatWithCommas, plural } from '../../../../platform/text/text.ts';
-import type { TestListener } from '../../../campaign/tests/test-campaign.ts';
+import type { TestListener } from '../../../campaign/tests/test-settings.ts';
 import { isolationProgressText, shrinkProgressText } from '../seed-lines.ts';
 import { rerunLines } from './earlier-lines.ts';
 import { roughDuration } from './test-lines.ts';

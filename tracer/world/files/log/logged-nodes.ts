@@ -8,7 +8,7 @@ import {
   type Name,
   type NodeId,
 } from '../../../../platform/disk/log/operations.ts';
-import { countWhile } from '../../../../platform/disk/log/order.ts';
+import { countWhile } from '../../../../platform/node/collections.ts';
 import { bytesOf, type BytePath } from '../../../client/files/protocol.ts';
 import type { FileLogRecord } from '../../../client/settings/crashes.ts';
 import type { FileView } from '../../../view/file-view.ts';

@@ -1,0 +1,35 @@
+/** Operations on arrays and iterators that Node.js 20 lacks. */
+
+/** Does not close `items`, so a generator can be continued. */
+export function* firstOf<Item>(items: Iterator<Item>, count: number): Generator<Item, undefined> {
+  for (let taken = 0; taken < count; taken++) {
+    const next = items.next();
+    if (next.done === true) return;
+    yield next.value;
+  }
+}
+
+export function groupBy<Item>(
+  items: Iterable<Item>,
+  keyOf: (item: Item) => unknown,
+): readonly (readonly [Item, ...Item[]])[] {
+  const groups = new Map<unknown, [Item, ...Item[]]>();
+  for (const item of items) {
+    const key = keyOf(item);
+    if (groups.has(key)) groups.get(key)!.push(item);
+    else groups.set(key, [item]);
+  }
+  return [...groups.values()];
+}
+
+/** Counts the items at the start that pass `test`, which must fail for all later ones. */
+export function countWhile<Item>(items: readonly Item[], test: (item: Item) => boolean): number {
+  let low = 0;
+  let high = items.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (test(items[middle]!)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
