@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { parseOptions } from './options.ts';
 import { PLAIN_PLANS } from './plain-rows.ts';
 import { measurePlainPlan } from './plain.ts';
-import { measurePublishedBugs } from './published.ts';
-import { ROWS, type Row } from './rows.ts';
+import { measurePublishedBug } from './published.ts';
+import { ROWS } from './rows.ts';
 import { ROOT } from './search.ts';
 import { upsertTableRow, type MeasuredRow } from './table.ts';
 
@@ -39,10 +39,5 @@ for (const plainPlan of PLAIN_PLANS) {
   }
 }
 
-const rowsByGroup = new Map<string, Row[]>();
-for (const row of options.plain ? [] : ROWS.filter(isSelected)) {
-  const key = `${row.release} ${row.command}`;
-  rowsByGroup.set(key, [...(rowsByGroup.get(key) ?? []), row]);
-}
-for (const rows of rowsByGroup.values())
-  recordRows('Swarms and aimed plans', await measurePublishedBugs(rows, options));
+for (const row of options.plain ? [] : ROWS.filter(isSelected))
+  recordRows('Aimed plans', [await measurePublishedBug(row, options)]);

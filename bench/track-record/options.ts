@@ -35,7 +35,7 @@ export function parseOptions(): Options {
       'directory with the plans of the Raft libraries, such as raftos-0d6f9e0.yaml',
     )
     .option('--out <dir>', 'directory for run folders', 'results/track-record')
-    .option('--campaigns <count>', 'number of campaigns of a swarm or plain plan', parsePositive, 3)
+    .option('--campaigns <count>', 'number of campaigns of a plain plan', parsePositive, 3)
     .option(
       '--seed <seed>',
       'first seed of a plain plan; each campaign adds 1000 (default: random)',

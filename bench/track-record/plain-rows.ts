@@ -23,7 +23,6 @@ export interface PlainPlan {
   readonly rows: readonly PlainRow[];
 }
 
-const ETCD_DEFAULTS = { package: 'etcd', release: '3.4.7', control: ETCD_3_5_30, budget: 20 };
 const etcdRow = (number: number, title: string, symptom: RegExp): PlainRow => ({
   name: `plain-etcd-${number}`,
   title,
@@ -45,25 +44,21 @@ const raftos = libraryRow('zhebrak/raftos');
 
 export const PLAIN_PLANS: readonly PlainPlan[] = [
   {
-    ...ETCD_DEFAULTS,
-    plan: 'etcd-set',
-    rows: [
-      etcdRow(14_370, 'a write is acknowledged before it is synced', /\blost\b/),
-      etcdRow(
-        10_219,
-        'a member does not restart',
-        /could not restart.*snap|state\.commit \d+ is out of range/,
-      ),
-    ],
-  },
-  {
-    ...ETCD_DEFAULTS,
     plan: 'etcd-watch',
+    package: 'etcd',
+    release: '3.4.7',
+    control: ETCD_3_5_30,
+    budget: 20,
     rows: [
       etcdRow(19_179, 'a watch misses a deletion', /missed event.*skipping the deletion/),
       etcdRow(17_780, 'the revision decreases', /position went back/),
       etcdRow(15_271, 'a watch goes back in time', /event out of order: stream \S+ received position/),
       etcdRow(15_220, 'a progress notice overtakes events', /progress past a gap/),
+      etcdRow(
+        10_219,
+        'a member does not restart',
+        /could not restart.*snap|state\.commit \d+ is out of range/,
+      ),
     ],
   },
   {
@@ -81,18 +76,6 @@ export const PLAIN_PLANS: readonly PlainPlan[] = [
       pysyncobj('pysyncobj-3', 'the next index is not above the match index', /next-above-match was broken/),
       pysyncobj('pysyncobj-4', 'the match index decreases', /match-never-decreases was broken/),
       pysyncobj('pysyncobj-5', 'a leader commits an entry of an older term', /commits-own-term was broken/),
-    ],
-  },
-  {
-    plan: 'pysyncobj',
-    release: '0.3.14',
-    budget: 10,
-    rows: [
-      pysyncobj(
-        'pysyncobj-snapshot',
-        'part of a snapshot makes a deposed leader commit its own entries',
-        /without a restart, (linearizable|invariants: committed-entries-survive)/,
-      ),
     ],
   },
   {

@@ -12,20 +12,17 @@ export interface MeasuredRow {
 
 export function formatPublishedBugCells(
   row: Row,
-  bug: readonly SymptomSearchResult[],
+  bug: SymptomSearchResult,
   control: SymptomSearchResult | undefined,
 ): MeasuredRow['cells'] {
   const { title, source, release, command } = row;
-  const controlName = row.control && [row.control.release, ...(row.control.arguments ?? [])].join(' ');
-  const result = control?.outcome === 'found' ? 'found' : 'none';
+  const result = control?.isFound ? 'found' : 'none';
   return {
     bug: `[${title}](${source})`,
     release: row.package === undefined ? `${release} (Debian)` : release,
     command: `\`${command}\``,
-    'CPU time': bug
-      .map(({ outcome, seconds }) => (outcome === 'found' ? `${seconds} s` : 'missed'))
-      .join(', '),
-    ...(control && { control: `${controlName}: ${result} in ${control.seconds} s` }),
+    'CPU time': bug.isFound ? `${bug.seconds} s` : 'missed',
+    ...(control && { control: `${row.control.release}: ${result} in ${control.seconds} s` }),
   };
 }
 

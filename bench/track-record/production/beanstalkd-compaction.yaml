@@ -1,0 +1,5 @@
+# Compaction removes a log file before it has written the file's last job again. A crash in between loses that job.
+extends: ./beanstalkd.yaml
+host: lockstep
+nemesis: [{ fault: crash, on: { after: remove, file: 'binlog.#' }, every: 500ms, for: 100ms }]
+expect: invalid
