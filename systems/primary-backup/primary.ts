@@ -34,7 +34,7 @@ export interface ReplicaDependencies {
 export class Primary {
   readonly output: OutputQueue;
   readonly #dependencies: ReplicaDependencies;
-  /** Called when the backup stops responding and may be about to take over. */
+  /** Called when the backup may have taken over, or may be about to. */
   readonly #lostBackup: () => void;
   #epoch = 0;
   #feed: BackupFeed | undefined;
@@ -112,7 +112,10 @@ export class Primary {
       this.#feed.stage = 'armed';
       this.#dependencies.env.log('backup registered', record);
       this.#dependencies.env.reached('armed-backup');
-    } else this.#dropFollower();
+    } else {
+      // An earlier copy of the request may have been granted, and the backup may have taken over since.
+      this.#lostBackup();
+    }
   }
 
   /** Called when more of the local log has become durable. */
@@ -179,7 +182,7 @@ export class Primary {
     for (const id of replicas) env.send(id, { type: 'presence', epoch: this.#epoch, wanted: wantsBackup });
   }
 
-  /** Drops the follower. Safe only if the arbiter has not been asked to arm the flag for it, or has refused. */
+  /** Drops the follower. Safe only if the arbiter has not been asked to arm the flag for it. */
   #dropFollower(): void {
     this.#dependencies.env.reached('follower-dropped');
     this.#feed = undefined;

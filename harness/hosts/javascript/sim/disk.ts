@@ -77,6 +77,7 @@ export class SimDisk implements Disk {
     return this.#finishLater(name, 'sync');
   }
 
+  /** If it fails, it stays pending and may still become durable. Host `process` drops it; the node contract allows both. */
   replace(name: string, bytes: Uint8Array): DiskToken {
     this.#openFile(name).pendingOperations.push({ kind: 'replace', bytes });
     return this.#finishLater(name, 'replace');
