@@ -1,5 +1,5 @@
 /** How the runs of a command and of its check are judged, from the files that a tracer would leave. */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -17,7 +17,7 @@ import { CrashCases } from './subject.ts';
 import { loggedRun, scriptedTrials } from './testing/scripted-command.ts';
 import { withFault } from './with-fault.ts';
 
-const parent = temporaryFolder('crash-runner');
+const parent = realpathSync(temporaryFolder('crash-runner'));
 const SETTINGS = { timeout: 1000, limit: 100, faults: ['crash'] } as unknown as SeedSettings;
 const COMMAND = { argv: ['save'], cwd: parent, settings: SETTINGS };
 const FILES = 'a=o b=p';

@@ -2,7 +2,7 @@
  * Maps the addresses of `faultline serve` to pages and files. An address only selects among the runs and campaigns that
  * were found, so nothing else in the results folder, and nothing outside it, is served.
  */
-import { realpathSync, statSync } from 'node:fs';
+import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { findCampaigns } from '../../campaign/folder/find-campaigns.ts';
 import { campaignPageHtml } from '../html/campaign/campaign-page.ts';
@@ -38,7 +38,8 @@ export class ResultsSite {
 
   constructor(resultsFolder: string) {
     this.#resultsFolder = resultsFolder;
-    this.#root = resolve(resultsFolder);
+    // A run's page names its files by their real paths.
+    this.#root = existsSync(resultsFolder) ? realpathSync(resultsFolder) : resolve(resultsFolder);
     this.#runs = findRunsBelow(this.#root);
     this.#campaigns = findCampaigns(this.#root);
   }
