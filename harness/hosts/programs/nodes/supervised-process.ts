@@ -1,7 +1,7 @@
 /** A process that is started again after some exits. In between, the node counts as running, and faults can hit it. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ShutdownResult } from '../../../../nemesis/host.ts';
-import { deferred } from '../../../../platform/os/deferred.ts';
+import { deferred, type Deferred } from '../../../../platform/os/deferred.ts';
 import type { NodeProcess } from './machine.ts';
 
 const POLL_INTERVAL_MS = 250;
@@ -19,7 +19,7 @@ export interface RestartPolicy {
 }
 
 export class SupervisedProcess implements NodeProcess {
-  readonly #ended = deferred<void>();
+  readonly #ended: Deferred<void> = deferred();
   readonly gone = this.#ended.promise;
   readonly #spawn: (onEnd: OnEnd) => NodeProcess;
   readonly #policy: RestartPolicy;
