@@ -95,3 +95,9 @@ test("a built-in plan is offered by its name, unless a plan of the user's has th
   expect(planArgumentFor(file)).toBe(file);
   expect(planArgumentFor('plans/bugs/gfs/no-checksum.yaml')).toBe('plans/bugs/gfs/no-checksum.yaml');
 });
+
+test('a folder without plans does not hide the plan of the same name', () => {
+  createFiles('shop.yaml');
+  mkdirSync(join(folder, 'shop'));
+  expect(findPlansFor('shop')).toEqual(['shop.yaml']);
+});

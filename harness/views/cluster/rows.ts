@@ -67,6 +67,7 @@ class RowBuilder {
   readonly #received: Row[] = [];
   /** The row in which each kind of message last occurred on each link. */
   readonly #seenAt = new Map<string, number>();
+  readonly #lastMarks = new Map<string | undefined, Row>();
   readonly #markTimes = new Map<string, number>();
   readonly #invocations = new Map<Op['process'], { readonly index: number; readonly row: Row }>();
 
@@ -164,6 +165,9 @@ class RowBuilder {
     for (const cited of [invocation.index, index].filter((one) => this.#cited.has(one))) {
       row.weight = invocation.row.weight = 'cited';
       this.citedRows.set(cited, row);
+      // The mark may say how the node came by its answer, as with a read under a lease.
+      const mark = this.#lastMarks.get(node);
+      if (mark !== undefined && mark.time >= invocation.row.time) delete mark.weight;
     }
   }
 
@@ -172,6 +176,7 @@ class RowBuilder {
     if (time - (this.#markTimes.get(key) ?? -Infinity) < MARK_INTERVAL_NS) row.weight = 'quiet';
     else this.#keepCause(row);
     this.#markTimes.set(key, time);
+    this.#lastMarks.set(nodes[0], row);
   }
 
   /** A message that has an effect is never folded. */

@@ -18,3 +18,18 @@ test('the counterexample shows only a few of many similar operations', async () 
   expect(shownLines.filter((line) => line.includes('inc → ok'))).toHaveLength(3);
   expect(shownLines.join('\n')).toContain('17 more like these');
 });
+
+test('a long proof shows the operations that it needs, and calls no completed one in flight', async () => {
+  const checker = new LinearizabilityChecker(createModelByName('kv', {})!);
+  const letters = [...'abcdefghijklmnopqrst'];
+  const calls = [
+    ...letters.map((value) => ({ f: 'append', value })),
+    { f: 'get', value: letters.join('').replace('c', '') },
+  ];
+  const ops = calls.flatMap((call) => (['invoke', 'ok'] as const).map((type) => ({ ...call, type })));
+  for (const [index, op] of ops.entries()) checker.push({ ...op, index, time: index, process: 0, key: 'k' });
+  const details = (await checker.finish()).details as unknown as LinearizableDetails;
+  const text = stripVTControlCharacters(counterexampleLines(details.keys[0]!, 'kv').join('\n'));
+  expect(text).toMatch(/append k "c".*✗.*more for context/s);
+  expect(text).not.toContain('in flight');
+});

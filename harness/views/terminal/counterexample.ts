@@ -53,13 +53,24 @@ export function counterexampleLines(
   const keptOperations = counterexample.operations;
   const needed = keptOperations.filter(isNeededForViolation).length;
   const sorted = [...keptOperations].sort((a, b) => a.invoke - b.invoke);
-  const distinct = collapseIdenticalOperations(sorted);
+  const end = sorted.find(({ invoke }) => invoke === counterexample.blocked)?.complete ?? -1;
+  // A proof may treat a completed operation as optional. It then has states that the object never had.
+  const isOptional = ({ outcome, complete }: OperationDetails): boolean =>
+    outcome === 'unknown' && complete !== null && complete < end;
+  const omitsContext =
+    collapseIdenticalOperations(sorted).length > MAX_OPERATIONS &&
+    needed <= MAX_OPERATIONS &&
+    sorted.some(isOptional);
+  const distinct = collapseIdenticalOperations(omitsContext ? sorted.filter(isNeededForViolation) : sorted);
   const object = Object.hasOwn(OBJECT_NOUNS, model) ? OBJECT_NOUNS[model]! : 'object';
   if (distinct.length > MAX_OPERATIONS) {
     const heading = `The proof takes ${formatWithCommas(sorted.length)} of the ${formatWithCommas(operations)} operations${keyPhrase(key, keptOperations, model)}. Every order of them fails by this point:`;
     return [
       ...wrapText(heading, columns),
-      ...placeLines(sorted, counterexample),
+      ...placeLines(
+        sorted.filter((op) => !isOptional(op)),
+        counterexample,
+      ),
       ...stateLines(
         counterexample,
         `In those orders, when op ${counterexample.blocked} completed, the ${object}`,
@@ -87,10 +98,14 @@ export function counterexampleLines(
       isNeededForViolation(op) ? '' : chalk.dim(contextRemark),
     ]),
     ...(collapsedCount > 0
-      ? [chalk.dim(`  … and ${formatWithCommas(collapsedCount)} more like these, in the verdict's JSON`)]
+      ? [
+          chalk.dim(
+            `  … and ${formatWithCommas(collapsedCount)} more ${omitsContext ? 'for context' : 'like these'}, in the verdict's JSON`,
+          ),
+        ]
       : []),
     // Omit the list of states on a small screen, where it would push the verdict out of view.
-    ...(needed > 1 && rows >= ROWS_FOR_STATES
+    ...(needed > 1 && !omitsContext && rows >= ROWS_FOR_STATES
       ? stateLines(
           counterexample,
           `After only these operations, when op ${counterexample.blocked} completed, the ${object}`,

@@ -113,3 +113,22 @@ describe.runIf(canRun && isInstalled('cc'))('a stall keeps its verdict', { tags:
     expect(stdout).toContain(sentence);
   });
 });
+
+test.skipIf(!canRun || !isInstalled('python3'))(
+  'copy_file_range copies an unchanged file to a new one',
+  { tags: ['deep'] },
+  async () => {
+    const exec = await project(
+      'a.py',
+      [
+        'import os',
+        'source, target = os.open("data", os.O_RDONLY), os.open("copy", os.O_RDWR | os.O_CREAT)',
+        'assert os.copy_file_range(source, target, 2, 1, 3) == 2',
+        'assert os.copy_file_range(source, target, 3) == 3',
+        'assert open("copy").read() == "oldld"',
+      ],
+      'true',
+    );
+    expect((await exec('--seed 1 --discard-changes -- python3 a.py')).exitCode).toBe(0);
+  },
+);
