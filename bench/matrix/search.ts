@@ -84,7 +84,7 @@ const NOT_FOUND: SearchOutcome = {
 };
 
 /** Loads a plan with the bug, host and seed overridden, set to expect a violation and stop at the first one. */
-export function loadPlanWithBug(
+function loadPlanWithBug(
   file: string,
   { system, bug }: BugTarget,
   host: Row['host'],

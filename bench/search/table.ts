@@ -24,7 +24,8 @@ function workText(rows: Rows): string {
   const means = Array.from({ length: RESAMPLES }, resample).sort((a, b) => a - b);
   const [low, high] = [0.025, 0.975].map((share) => means[share * RESAMPLES]!.toFixed(0));
   const mean = (field: 'work' | 'seeds'): number => geometricMean(rows.flat().map((one) => one[field]));
-  return `${mean('work').toFixed(0)} ms (${low} to ${high}), ${mean('seeds').toFixed(1)} seeds`;
+  const interval = rows[0]!.length > 1 ? ` (${low} to ${high})` : '';
+  return `${mean('work').toFixed(0)} ms${interval}, ${mean('seeds').toFixed(1)} seeds`;
 }
 
 function scenarioText(campaigns: readonly Campaign[]): string {

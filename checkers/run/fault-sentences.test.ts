@@ -108,3 +108,11 @@ test.each([
   ]);
   expect(summarizeLosses([loss])).toEqual([expect.stringContaining('1 power loss undid')]);
 });
+
+test('of many faults, those nearest to the onset are named', () => {
+  const log = new FaultLog();
+  const history = [1, 2, 3, 4, 5, 6, 7].map((nth) => fault('pause', 1000 * nth, 1000 * nth + 1)).join('');
+  for (const op of parseOps(history)) log.push(op);
+  const sentences = faultSentences(log.faults, { from: 0, completionIndex: 99, nodes: [], onset: 9 });
+  expect(sentences.join().match(/from \d/g)).toEqual(['from 2', 'from 3', 'from 4']);
+});

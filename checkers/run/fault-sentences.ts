@@ -28,6 +28,8 @@ export interface ProofSpan {
    * on nodes that did not respond, such as replicas.
    */
   readonly isLoss?: boolean;
+  /** Where the trouble began, if that is known. The sentences then prefer the faults that started nearest to it. */
+  readonly onset?: number;
 }
 
 type StartedFault = Fault & { readonly started: OpPosition };
@@ -61,8 +63,9 @@ export function faultSentences(faults: readonly Fault[], span: ProofSpan): reado
     (fault) => showsAll || direct.includes(fault) || targetsOf(fault).length === 0,
   );
   const nearestFirst = span.isLoss === true ? relevant : relevant.toReversed();
+  const distance = ({ started: { index } }: StartedFault): number => Math.abs(index - (span.onset ?? index));
   const chosen = nearestFirst
-    .toSorted((a, b) => Number(direct.includes(b)) - Number(direct.includes(a)))
+    .toSorted((a, b) => Number(direct.includes(b)) - Number(direct.includes(a)) || distance(a) - distance(b))
     .slice(0, MAX_FAULTS)
     .sort((a, b) => a.started.index - b.started.index);
   const omitted = relevant.length - chosen.length;

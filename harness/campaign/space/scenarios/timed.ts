@@ -168,7 +168,8 @@ export function longOutage(scene: Scene): Draft {
     rate: 4,
     nemesis: [
       entry({ ...takeAway(fault, 'trigger', scene), on, for: time - fullTime, every: 2 * time }),
-      inCaseOfSilence(takeAway(fault, 'one', scene), scene),
+      // A later restart could repair a node that the outage has left stuck.
+      inCaseOfSilence(takeAway(allowed(scene, 'pause', 'partition', 'crash')[0]!, 'one', scene), scene),
     ],
   };
 }

@@ -38,7 +38,7 @@ export function stallExplainer(check: CheckResult): ViolationExplainer {
         ],
         citedOperations: [lastSuccess, ...(nextFailure === undefined ? [] : [nextFailure])],
         // Any fault before the first failure may be the cause, and any later one may have kept the system from recovering.
-        span: { from: 0, completionIndex: Number.MAX_SAFE_INTEGER, nodes: [] },
+        span: { from: 0, completionIndex: Number.MAX_SAFE_INTEGER, nodes: [], onset: lastSuccess.op },
       };
     },
   };
