@@ -11,7 +11,7 @@ test.each([
     { checker: 'linearizable', verdict: 'unknown', summary: 'no operation to check', details: null },
     { checker: 'non-vacuity', verdict: 'unknown', summary: '0 ok ops', details: { faults: {}, diagnosis } },
   ];
-  const run = { verdict: 'unknown', checks, schedule: [] } as unknown as TrialRun;
+  const run = { verdict: 'unknown', checks, schedule: [], history: [] } as unknown as TrialRun;
   expect((outcomeOf(run) as JudgedSeed).undecided[0]?.summary).toBe(expected);
 });
 
@@ -19,7 +19,9 @@ test('a seed whose checker has crashed is an error, and not one of the tolerated
   const checks = await new CheckerSet({
     set: { push() {}, finish: () => Promise.reject(new Error('broken')) },
   }).finish();
-  expect(outcomeOf({ verdict: 'unknown', checks, schedule: [] } as unknown as TrialRun).kind).toBe('crashed');
+  expect(
+    outcomeOf({ verdict: 'unknown', checks, schedule: [], history: [] } as unknown as TrialRun).kind,
+  ).toBe('crashed');
 });
 
 test.each([
@@ -28,6 +30,6 @@ test.each([
   [{ on: 0, relevant: 0 }, undefined],
 ])('whether the faults %j have hit only bystanders: %s', (faults, expected) => {
   const checks = [{ checker: 'non-vacuity', verdict: 'valid', summary: '', details: { faults } }];
-  const run = { verdict: 'valid', checks, schedule: [] } as unknown as TrialRun;
+  const run = { verdict: 'valid', checks, schedule: [], history: [] } as unknown as TrialRun;
   expect((outcomeOf(run) as JudgedSeed).hitOnlyBystanders).toBe(expected);
 });
