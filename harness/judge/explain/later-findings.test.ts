@@ -59,7 +59,12 @@ async function explainedRun(known: readonly string[]) {
     verdict: 'invalid',
     summary: 'n2 crashed',
     anomalies: [{ kind: 'crash', summary: 'n2 crashed' }],
-    details: { losses, ended: [{ node: 'n2', time: 6e9, index: 3, because: null, isCrash: true }] },
+    details: {
+      losses,
+      ended: [
+        { node: 'n2', time: 6e9, index: 3, reason: 'it exited with code 1', because: null, isCrash: true },
+      ],
+    },
   };
   const checks = [checker.finish(), crash];
   const { pattern, sentences } = (await explainFile(file, checks))!;

@@ -4,9 +4,19 @@ import type { JudgedSeed } from '../../outcome.ts';
 import { atRequests, canInterrupt, INTERRUPTIONS } from '../../space/scenarios/moments.ts';
 import type { SearchSpace } from '../../space/space.ts';
 import { aimedCandidate, type Mutator, type Proposal, type ProposalRequest } from './mutator.ts';
+import { callsOtherKinds } from '../../../plan/system/service.ts';
+import { allowed, type Scenario } from '../../space/scenarios/scene.ts';
+import { longOutage, LONG_OUTAGES_MS } from '../../space/scenarios/timed.ts';
 
 /** Only the most frequent kinds are tried, because the first words of a request may be data. */
 export const MAX_SEND_KINDS = 48;
+
+const LONGEST_OUTAGE: Scenario = {
+  name: 'long-outage',
+  time: (full) => full + Math.max(...LONG_OUTAGES_MS),
+  draw: (scene) =>
+    scene.fullTime !== undefined && allowed(scene, 'crash').length > 0 ? longOutage(scene, 'crash') : {},
+};
 
 export class SendMutator implements Mutator {
   readonly name = 'at-send';
@@ -30,6 +40,10 @@ export class SendMutator implements Mutator {
   }
 
   propose(request: ProposalRequest): Proposal | undefined {
+    // A short campaign would rarely draw what every service meets: its database is down for minutes.
+    const isOutageDue = this.#ownSeedCount === INTERRUPTIONS.length && callsOtherKinds(request.space.base);
+    const outage = isOutageDue ? aimedCandidate(request, LONGEST_OUTAGE) : undefined;
+    if (outage !== undefined) return { candidate: outage, onChosen: () => void this.#ownSeedCount++ };
     const { way, kinds = [] } = this.#next(request) ?? {};
     if (way === undefined) return undefined;
     const names = kinds.length > 0 ? kinds.map(({ name }) => name) : undefined;

@@ -155,9 +155,11 @@ export function blackout(scene: Scene): Draft {
 export const LONG_OUTAGES_MS = [15_000, 40_000, 120_000] as const;
 
 /** One node is away for the time by which the seed is longer than usual. Few operations keep that time cheap. */
-export function longOutage(scene: Scene): Draft {
+export function longOutage(
+  scene: Scene,
+  fault = pick(allowed(scene, 'crash', 'crash', 'partition', 'pause'), scene.random),
+): Draft {
   const { time, fullTime = time, random } = scene;
-  const fault = pick(allowed(scene, 'crash', 'crash', 'partition', 'pause'), random);
   // The node that replies is the one that others depend on. The one that asks may hold a lock.
   const on = {
     before: 'send',

@@ -13,7 +13,7 @@ import { findInterruptions, type Interruption } from './interruptions.ts';
 import type { ObjectsDetails } from '../../../../checkers/objects/objects.ts';
 
 const MAX_SHOWN = 2;
-/** A worker may take up an operation this many ns after its acknowledgement. */
+/** A worker may take up an operation this many ns after its acknowledgement. Later requests count for less, the later they are. */
 const WORKER_LAG_NS = 50e6;
 
 /** `check` is the one that is explained. */
@@ -47,13 +47,15 @@ function requestSentences(
     ({ time, request }) => time <= endTime && request.node === (exitedNode ?? request.node),
   );
   const suspects = suspectPeriods(ops, check);
-  const isSuspect = ({ time }: Interruption): boolean =>
-    suspects.some((one) => one.from <= time && time <= one.endTime + WORKER_LAG_NS);
+  const lag = ({ time }: Interruption): number =>
+    suspects
+      .filter(({ from }) => from <= time)
+      .reduce((least, one) => Math.min(least, Math.max(WORKER_LAG_NS, time - one.endTime)), Number.MAX_VALUE);
   const rank = (one: Interruption): number =>
-    exitedNode === undefined
-      ? 4 * Number(isSuspect(one)) + Math.min(2, one.repeats.length) + Number(one.hasArrived)
-      : 0;
-  const shown = all.toSorted((a, b) => rank(b) - rank(a) || b.time - a.time).slice(0, MAX_SHOWN);
+    exitedNode === undefined ? Math.min(2, one.repeats.length) + Number(one.hasArrived) : 0;
+  const shown = all
+    .toSorted((a, b) => lag(a) - lag(b) || rank(b) - rank(a) || b.time - a.time)
+    .slice(0, MAX_SHOWN);
   return [
     ...(all.length > shown.length
       ? [

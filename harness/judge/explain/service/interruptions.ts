@@ -112,9 +112,13 @@ class RequestIndex {
         this.#nextOf(request, time).includes(next)
       )
         return [next];
+      // Bytes that were answered before are a routine request. Otherwise this one may be a retry itself.
+      const isUnconfirmed = copies
+        .slice(0, copies.indexOf(earlier))
+        .every(({ outcome }) => outcome !== 'answered');
       // The first request on a connection is usually a login.
       const isLogin = earlier !== request && earlier === onConnection[0];
-      return copies[0] === earlier && copies.length <= MAX_COPIES && !isLogin ? [next] : [];
+      return isUnconfirmed && copies.length <= MAX_COPIES && !isLogin ? [next] : [];
     });
   }
 

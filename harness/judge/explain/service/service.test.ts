@@ -59,6 +59,17 @@ describe('interrupted requests', () => {
     ]);
   });
 
+  test('a second retry is recognized', () => {
+    const requests = [
+      request(0, 'INSERT a', 1, { connection: 9, outcome: 'lost' }),
+      request(1, 'BEGIN', 0),
+      request(1, 'INSERT a', 1),
+      request(2, 'COMMIT', 2, { outcome: 'reply-lost' }),
+      request(4, 'INSERT a', 1),
+    ];
+    expect(findInterruptions(requests, [fault('partition', 'db')])[0]!.repeats).toEqual([requests[4]]);
+  });
+
   test('a request with other bytes is not the same', () => {
     expect(describeCommit('reply-lost', [fault('partition', 'db')], 9)[0]).toContain(
       'went on with `BEGIN` and `INSERT a`',

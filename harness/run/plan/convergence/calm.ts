@@ -91,10 +91,7 @@ export async function watchCalmPeriod(options: CalmOptions): Promise<CalmReport 
     const isSettled = lags.every((lag) => lag === undefined) || timeline.now() - start > 2 * within;
     if (isSettled && timeline.now() >= watchedUntil) break;
     await write?.();
-    // Terms only grow, so one look at the end shows whether the leader of an idle cluster has stayed.
-    const isOnlyWatching =
-      isSettled && write === undefined && [...leadersByGroup.values()].flat().length === 1;
-    await timeline.sleepUntil(isOnlyWatching ? watchedUntil : timeline.now() + POLL_INTERVAL_MS, signal);
+    await timeline.sleepUntil(timeline.now() + POLL_INTERVAL_MS, signal);
   }
   return undefined;
 }
