@@ -71,7 +71,10 @@ export function suspectPeriods(ops: readonly Op[], check: CheckResult): readonly
   const rows = violationDetailsOf([check], 'settled-state')?.rules.flatMap((rule) => rule.rows) ?? [];
   const numbers = rows.map((row) => /\b\d+\b/.exec(row)?.[0]);
   const { objects = [] } = (check.details ?? {}) as Partial<ObjectsDetails>;
-  const elements = new Map(objects.map(({ key, details }) => [key, collectEvidenceValues(details)]));
+  // The explanation is about the first object.
+  const elements = new Map(
+    objects.slice(0, 1).map(({ key, details }) => [key, collectEvidenceValues(details)]),
+  );
   const invocations = new Map<Op['process'], Op>();
   return ops.filter(isClientOp).flatMap((op) => {
     if (op.type === 'invoke') invocations.set(op.process, op);
