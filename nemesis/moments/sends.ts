@@ -34,7 +34,8 @@ export function requestName(bytes: Buffer): string {
 
 /** Ignores case. A `*` at the end of `pattern` matches any text. */
 export function matchesRequest(pattern: string, name: string): boolean {
-  const [wanted, actual] = [pattern.toLowerCase(), name.toLowerCase()];
+  const wanted = pattern.toLowerCase();
+  const actual = name.toLowerCase();
   return wanted.endsWith(ANY_REQUEST) ? actual.startsWith(wanted.slice(0, -1)) : actual === wanted;
 }
 

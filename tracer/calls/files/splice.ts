@@ -191,7 +191,8 @@ function copyFile(thread: Thread, world: World, move: Transfer): Outcome | Task 
 }
 
 function crossesFileSystems({ source, target }: Transfer): boolean {
-  const [from, to] = [fstatSync(source.fd), fstatSync(target.fd)];
+  const from = fstatSync(source.fd);
+  const to = fstatSync(target.fd);
   return from.isFile() && to.isFile() && from.dev !== to.dev && (target.flags & constants.O_APPEND) === 0;
 }
 
