@@ -205,11 +205,11 @@ describe('ending a campaign', () => {
 
 describe('steering', () => {
   /** Returns an outcome that reaches a rare mark only for certain plan settings, which steering can then learn. */
-  const marked = ({ workload, nemesis, system }: Plan): JudgedSeed =>
+  const marked = ({ sim, nemesis, system }: Plan): JudgedSeed =>
     judgedSeed({
       marks: {
         leader: 1 + nemesis.length,
-        ...(workload.keys >= 5 && workload.clients === 2 && system.nodes === 4 && { rare: 1 }),
+        ...(sim.loss === 0.05 && sim.duplicate === 0.05 && system.nodes === 4 && { rare: 1 }),
       },
     });
   const plansOf = async (jobs: number, steer: boolean, mix = (n: number) => n): Promise<Plan[]> => {

@@ -13,7 +13,13 @@ import { fuzz, NO_FAULTS, type FuzzOptions } from './testing/fuzz.ts';
 const APPEND_WEIGHTS = { get: 4, append: 6 };
 /** Options that cause constant elections: a short timeout, no pre-vote and no quorum check. */
 const FREQUENT_ELECTIONS = { electionTimeout: 40, heartbeat: 10, preVote: false, checkQuorum: false };
-const CHURN = { nodes: 3, clients: 8, options: { ...FREQUENT_ELECTIONS, maxBatch: 2 }, faultWeights: { isolateLeader: 8 }, operationWeights: APPEND_WEIGHTS };
+const CHURN = {
+  nodes: 3,
+  clients: 8,
+  options: { ...FREQUENT_ELECTIONS, maxBatch: 2 },
+  faultWeights: { isolateLeader: 8 },
+  operationWeights: APPEND_WEIGHTS,
+};
 
 const plans: { readonly [bug in Bug]: Omit<FuzzOptions, 'seed' | 'bugs'> } = {
   'stale-read': {

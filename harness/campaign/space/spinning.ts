@@ -13,13 +13,18 @@ export type BusyLoopPredictor = (plan: Plan) => string | undefined;
 export async function createBusyLoopPredictor({ system: settings }: Plan): Promise<BusyLoopPredictor> {
   // The run itself reports a system or a release that cannot be loaded.
   const system = await loadPlanSystem(settings).catch(() => undefined);
-  if (system === undefined || !isProgram(system) || system.program.whySpins === undefined) return () => undefined;
+  if (system === undefined || !isProgram(system) || system.program.whySpins === undefined)
+    return () => undefined;
   const { bin, program } = settings;
-  const { version, programs: [first] = [] } = (await resolveRelease(system.program.needs, { bin, program }).catch(() => undefined)) ?? {};
+  const { version, programs: [first] = [] } =
+    (await resolveRelease(system.program.needs, { bin, program }).catch(() => undefined)) ?? {};
   // Valkey also installs a link named `redis-server`.
   const executable = first && basename(realpathSync(first.path));
   return (other) =>
-    releaseKey(other.system) === releaseKey(settings) ? system.program.whySpins!(other.system.options, version, executable) : undefined;
+    releaseKey(other.system) === releaseKey(settings)
+      ? system.program.whySpins!(other.system.options, version, executable)
+      : undefined;
 }
 
-export const releaseKey = ({ name, bin, program }: Plan['system']): string => JSON.stringify([name, bin, program]);
+export const releaseKey = ({ name, bin, program }: Plan['system']): string =>
+  JSON.stringify([name, bin, program]);

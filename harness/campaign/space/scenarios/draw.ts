@@ -1,5 +1,5 @@
 /** Draws the scenarios of one seed. Each has its own random stream, so leaving one out does not change the others. */
-import type { FaultName } from '../../../../nemesis/faults/index.ts';
+import type { FaultName, NemesisEntry } from '../../../../nemesis/faults/index.ts';
 import { randomStream, type Random } from '../../../../nemesis/random.ts';
 import { chance, pick, pickWeighted, roundToThreeDigits } from '../../../plan/faults/draw.ts';
 import type { FaultSpace } from '../../../plan/faults/drawing.ts';
@@ -83,8 +83,21 @@ export function drawScenarios(
     if (Object.keys(draft).length > 0) names.push(addition.name);
     drafts.push(draft);
   }
-  const nemesis = drafts.flatMap((draft) => draft.nemesis ?? []).filter((one) => fitsRun(one, scene));
+  const drawn = drafts.flatMap((draft) => draft.nemesis ?? []).filter((one) => fitsRun(one, scene));
+  const nemesis = withNamedPowerLosses(drawn, space);
   return { ...drafts.reduce((all, draft) => ({ ...draft, ...all })), nemesis, time, scenarios: names };
+}
+
+/** Beside a disk fault, a crash loses unsynced data. As a power loss it says so, and still fails once shrinking drops the disk fault. */
+function withNamedPowerLosses(
+  nemesis: readonly NemesisEntry[],
+  { families }: FaultSpace,
+): readonly NemesisEntry[] {
+  const has = (name: FaultName): boolean => nemesis.some(({ fault }) => fault === name);
+  if (!has('disk') || has('power-loss') || !families.includes('power-loss')) return nemesis;
+  return nemesis.map((one) =>
+    one.fault === 'crash' ? { ...one, fault: 'power-loss', loses: 'unsynced' } : one,
+  );
 }
 
 /** A family that is listed twice is drawn twice as often. */

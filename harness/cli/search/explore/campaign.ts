@@ -61,7 +61,14 @@ export async function loadCampaign(
   if ('problem' in start) return void printError(start.problem);
   if (start.firstSeed === undefined && !checkSharedSeed([hosted], options.shard)) return undefined;
   const plan = { ...hosted.plan, seed: start.firstSeed ?? seed };
-  const space = loadSwarmSpace(file, plan, hosted.catalogue, overrides, options.variant, await unrunnablePlans(hosted));
+  const space = loadSwarmSpace(
+    file,
+    plan,
+    hosted.catalogue,
+    overrides,
+    options.variant,
+    await unrunnablePlans(hosted),
+  );
   if ('problem' in space) return void printError(`${file}: ${space.problem}`);
   if (space.omittedVariants?.length)
     stderr.line(
@@ -84,9 +91,16 @@ export async function loadCampaign(
 }
 
 /** A program that spins needs a host in real time. Returns undefined if this machine has one, or if every seed would spin. */
-async function unrunnablePlans({ plan, catalogue, fallback }: HostedPlan): Promise<BusyLoopPredictor | undefined> {
+async function unrunnablePlans({
+  plan,
+  catalogue,
+  fallback,
+}: HostedPlan): Promise<BusyLoopPredictor | undefined> {
   const other = fallback && catalogue.hosts[fallback];
-  const canFallBack = other?.available === true && other.lacks === undefined && lackedFaults(neededFaults(plan), other).length === 0;
+  const canFallBack =
+    other?.available === true &&
+    other.lacks === undefined &&
+    lackedFaults(neededFaults(plan), other).length === 0;
   if (!hosts[plan.host].isDeterministic || canFallBack) return undefined;
   const whySpins = await createBusyLoopPredictor(plan);
   return whySpins(plan) === undefined ? whySpins : undefined;

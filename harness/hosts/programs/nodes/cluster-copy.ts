@@ -3,15 +3,16 @@ import type { Program } from '../../../../systems/program.ts';
 import type { Backend } from './backend.ts';
 import type { ProgramNode } from './program-node.ts';
 
-export type ClusterCopy = /** Starts the cluster and shuts it down again. */
-(
-  | { readonly kind: 'save' }
-  /** `nodes` is the folder `nodes` of the run that saved the cluster. */
-  | { readonly kind: 'restore'; readonly nodes: string }
-) & {
-  /** Set if the copy holds only what the setup of the built-in servers wrote. No node has run on it. */
-  readonly isOfDependencies?: boolean;
-};
+export type ClusterCopy =
+  /** Starts the cluster and shuts it down again. */
+  (
+    | { readonly kind: 'save' }
+    /** `nodes` is the folder `nodes` of the run that saved the cluster. */
+    | { readonly kind: 'restore'; readonly nodes: string }
+  ) & {
+    /** Set if the copy holds only what the setup of the built-in servers wrote. No node has run on it. */
+    readonly isOfDependencies?: boolean;
+  };
 
 /** How far the clocks of a saved cluster are behind a virtual clock, in ms. Longer than any startup. */
 const BACKDATING_MS = 3_600_000;
