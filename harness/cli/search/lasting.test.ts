@@ -18,7 +18,7 @@ const folder = temporaryFolder('lasting');
 writeFileSync(
   join(folder, 'small.yaml'),
   `name: small
-system: { name: raft-kv, nodes: 3, bugs: [stale-read] }
+system: { name: raft-kv, nodes: 3, bugs: [stale-read], options: { electionTimeout: 100ms, heartbeat: 20ms, checkQuorum: false } }
 workload: { name: kv, clients: 4, rate: 60/s, keys: 1 }
 time: 2s
 seed: 5

@@ -92,7 +92,15 @@ describe('a seeded bug', () => {
     'a seeded bug is found and recorded, and its saved plan reproduces it byte for byte',
     { tags: ['deep'] },
     async () => {
-      const run = await faultline('explore', plan(BUGGY_PLAN), '--set', 'expect=invalid', '--json');
+      const run = await faultline(
+        'explore',
+        plan(BUGGY_PLAN),
+        '--set',
+        'expect=invalid',
+        '--set',
+        'checks=[linearizable]',
+        '--json',
+      );
       const report = reportOf(run);
       expect(run.exitCode, run.stderr).toBe(0);
       expect(report.failures).toMatchObject([{ checker: 'linearizable', count: 1 }]);
