@@ -18,10 +18,10 @@ interface Release {
 
 const ARCHIVES = join(import.meta.dirname, 'releases');
 
-/** Returns the paths of all fields, such as `checks[].verdict`. The `details` of a check are not covered. */
+/** Returns the paths of all fields, such as `checks[].verdict`. The `details` of a check are not covered, nor are the names of a campaign's traits, which its seeds decide. */
 function listFieldPaths(value: unknown, path = ''): readonly string[] {
   if (Array.isArray(value)) return value.flatMap((item) => listFieldPaths(item, `${path}[]`));
-  if (typeof value !== 'object' || value === null || path.endsWith('.details')) return [];
+  if (typeof value !== 'object' || value === null || /\.(details|with|firstSeen)$/.test(path)) return [];
   return Object.entries(value).flatMap(([name, field]) => [
     `${path}.${name}`,
     ...listFieldPaths(field, `${path}.${name}`),

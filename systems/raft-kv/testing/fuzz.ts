@@ -28,6 +28,7 @@ export interface FuzzOptions {
   readonly bugs?: readonly string[];
   /** Fixed values that override the random choices. */
   readonly nodes?: number;
+  readonly maxSyncMs?: number;
   readonly options?: OptionValues;
   readonly faultWeights?: Partial<FaultWeights>;
   /** Relative weight of each operation. */
@@ -112,7 +113,7 @@ class RaftFuzz extends Fuzz {
             ...options.options,
           },
           settings: {
-            fsync: { min: 0.3, max: 0.3 + draws.pick([1, 1, 10]) },
+            fsync: { min: 0.3, max: 0.3 + (options.maxSyncMs ?? draws.pick([1, 1, 10])) },
             latency: { min: 0.5, max: draws.pick([2.5, 2.5, 25]) },
             loss: draws.pick([0, 0.01, 0.05]),
             duplicate: draws.pick([0, 0.02]),
