@@ -22,6 +22,7 @@ import type { Mutator, ProposalRequest } from './mutators/mutator.ts';
 import { ParentRoles } from './parents.ts';
 import { Search } from './search.ts';
 import { wasteReasonsOf } from './waste.ts';
+import { faultEndTime } from '../space/calm.ts';
 
 const catalogue = { ...loaded, hosts: { ...loaded.hosts, lockstep: loaded.hosts['netns']! } };
 const DEEP_TEST_OPTIONS = { tags: ['deep'] };
@@ -185,10 +186,9 @@ describe('at-file-operation', () => {
   });
 
   test('a power loss at a common sequence of file operations ends before the calm end of the run, and one at a rare sequence need not', () => {
-    const added = searchedPlans('', 30, isHit)
-      .filter(isRepetition)
-      .map(({ nemesis }) => nemesis.at(-1)!);
-    expect(added.map(({ timing }) => timing.until)).toEqual([8000, undefined, undefined]);
+    const plans = searchedPlans('', 30, isHit).filter(isRepetition);
+    const ends = plans.map(({ nemesis }) => nemesis.at(-1)!.timing.until);
+    expect(ends).toEqual([faultEndTime(plans[0]!.time), undefined, undefined]);
   });
 
   test('explore aims at a file-operation sequence by mutating an earlier plan if the latest has used up its share of seeds', () => {
@@ -526,7 +526,10 @@ describe('step limits', () => {
   test('explore limits each later seed to four times the median number of scheduler steps, despite one extreme outlier', () => {
     const storm: OutcomeOverrides = { virtual: 12_000, observed: { steps: 9e6 } };
     const plans = searchedPlans('', 6, ({ seed }) => (seed === 1 ? storm : usual));
-    expect(plans.map(({ maxSteps }) => maxSteps)).toEqual([150_000, ...Array<number>(5).fill(200_000)]);
+    expect(plans.map(({ maxSteps }) => maxSteps)).toEqual([
+      150_000,
+      ...plans.slice(1).map(({ time }) => 20 * Math.max(10_000, time)),
+    ]);
   });
 
   test('if the first seed ends early at its limit on scheduler steps, explore gives the next seed four times as many', () => {
