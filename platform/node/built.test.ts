@@ -1,5 +1,5 @@
 /** Tests whether the bundle or the compiled modules of a program are started, in a copy of the build. */
-import { cpSync, mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -8,7 +8,7 @@ import type * as Built from './built.ts';
 
 let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'faultline-built-'));
+  folder = realpathSync(mkdtempSync(join(tmpdir(), 'faultline-built-')));
   mkdirSync(join(folder, 'dist/harness/cli'), { recursive: true });
   mkdirSync(join(folder, 'dist/platform/node'), { recursive: true });
   mkdirSync(join(folder, 'dist/bundled'));

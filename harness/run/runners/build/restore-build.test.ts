@@ -1,5 +1,5 @@
 /** Where the build of a recording is found, and how a lost one is made again. */
-import { existsSync, mkdirSync, writeFileSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../../testing/temporary-folder.ts';
@@ -10,7 +10,7 @@ const argvIn = (root: string): readonly string[] => ['sh', join(root, BUILD, 'ru
 
 /** Each file of the build is given by its name and mode. */
 function resultsWith(files: Readonly<Record<string, number>>, outside?: string): string {
-  const root = temporaryFolder('restore');
+  const root = realpathSync(temporaryFolder('restore'));
   mkdirSync(join(root, BUILD), { recursive: true });
   for (const [name, mode] of Object.entries(files)) writeFileSync(join(root, BUILD, name), '', { mode });
   if (outside !== undefined) writeFileSync(join(root, BUILD, 'outside.txt'), outside);
