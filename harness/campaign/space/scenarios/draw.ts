@@ -7,6 +7,7 @@ import { isLeftOut } from '../../ablation.ts';
 import { faultEndTime } from '../calm.ts';
 import { fitsRun, hasEnoughNodes, isRestart, type Draft, type Scenario, type Scene } from './scene.ts';
 import { ADDITIONS, MAIN_SCENARIOS, type Row } from './table.ts';
+import { withCertainFault } from './timed.ts';
 
 /** The pace that is assumed until it is measured, in ms. */
 export const usualPace = ({ program }: FaultSpace): number => (program === undefined ? 400 : 1200);
@@ -84,7 +85,7 @@ export function drawScenarios(
     drafts.push(draft);
   }
   const drawn = drafts.flatMap((draft) => draft.nemesis ?? []).filter((one) => fitsRun(one, scene));
-  const nemesis = withNamedPowerLosses(drawn, space);
+  const nemesis = withNamedPowerLosses(space.program ? withCertainFault(drawn, scene) : drawn, space);
   return { ...drafts.reduce((all, draft) => ({ ...draft, ...all })), nemesis, time, scenarios: names };
 }
 

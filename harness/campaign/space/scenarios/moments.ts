@@ -14,7 +14,6 @@ import {
   type Draft,
   type Fields,
   type Scene,
-  once,
 } from './scene.ts';
 
 /** Every durable program syncs, whereas some never rename or remove a file. */
@@ -130,17 +129,12 @@ export function atRequests(
     };
     return entry({ ...fields, on, ...timing });
   });
-  nemesis.push(inCaseOfSilence(fields, scene));
   // A pause does harm only if another client uses the same key meanwhile.
   return {
     nemesis,
     ...(isPause && { keys: 1, clients: 8, opTimeout: Math.min(scene.opTimeout, window / 10) }),
   };
 }
-
-/** A brief, late fault. A seed without any is unknown, and the nodes may never send what the others wait for. */
-export const inCaseOfSilence = (fields: Fields, scene: Scene): NemesisEntry =>
-  entry({ ...fields, target: 'one', ...once(scene, 0.98 * scene.window, scene.pace / 10) });
 
 /** Faults while the cluster forms, and while `prepare` runs. */
 export function startup(scene: Scene): Draft {

@@ -3,7 +3,7 @@ import type { FaultName, NemesisEntry } from '../../../../nemesis/faults/index.t
 import { chance, pick } from '../../../plan/faults/draw.ts';
 import { longestDelay } from '../../../plan/faults/drawing.ts';
 import { faultDefinitions } from '../../../plan/faults/index.ts';
-import { afterReply, atFileOperation, atMark, inCaseOfSilence, sendsNamed } from './moments.ts';
+import { afterReply, atFileOperation, atMark, sendsNamed } from './moments.ts';
 import {
   allowed,
   anyFault,
@@ -159,19 +159,24 @@ export function longOutage(
   scene: Scene,
   fault = pick(allowed(scene, 'crash', 'crash', 'partition', 'pause'), scene.random),
 ): Draft {
-  const { time, fullTime = time, random } = scene;
+  const { time, fullTime = time, pace, random } = scene;
   // The node that replies is the one that others depend on. The one that asks may hold a lock.
   const on = {
     before: 'send',
     ...sendsNamed(fault === 'pause' ? 'request' : 'replyTo', '*', scene),
     nth: 5 + random.int(10),
   };
-  return {
-    rate: 4,
-    nemesis: [
-      entry({ ...takeAway(fault, 'trigger', scene), on, for: time - fullTime, every: 2 * time }),
-      // A later restart could repair a node that the outage has left stuck.
-      inCaseOfSilence(takeAway(allowed(scene, 'pause', 'partition', 'crash')[0]!, 'one', scene), scene),
-    ],
-  };
+  // An outage begins at any time, so the reply only selects its node. Other scenarios interrupt requests.
+  const delay = fault !== 'pause' && { after: pace * between(0.1, 1, scene) };
+  const timing = { on, ...delay, for: time - fullTime, every: 2 * time };
+  return { rate: 4, nemesis: [entry({ ...takeAway(fault, 'trigger', scene), ...timing })] };
+}
+
+/** Adds a brief, late fault if all others wait for a moment. That may never come, and a seed without a fault is unknown. */
+export function withCertainFault(nemesis: readonly NemesisEntry[], scene: Scene): readonly NemesisEntry[] {
+  if (nemesis.length === 0 || nemesis.some(({ timing }) => timing.kind !== 'moment')) return nemesis;
+  // A restart could repair a node that the other faults have left stuck.
+  const [fault = nemesis[0]!.fault] = allowed(scene, 'pause');
+  const timing = once(scene, 0.98 * scene.window, scene.pace / 10);
+  return [...nemesis, entry({ ...takeAway(fault, 'one', scene), ...timing })];
 }

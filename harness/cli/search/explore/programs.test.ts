@@ -76,8 +76,6 @@ describe.skipIf(!isSupported)('a server that does not sync', () => {
         '1',
         '--set',
         'system.args=[--sync, --misconfigured]',
-        '--set',
-        'explore.faults=[pause]',
         '--known',
         'known.yaml',
       ];

@@ -102,7 +102,11 @@ export function bandLine(
     const text = `${label === undefined ? '' : `${label} `}${fill.repeat(room)}`;
     cells.write(column, text, (at) => (isHit[at] ? hit : style), next);
   }
-  if (cursor !== undefined) cells.write(columnOf(scale, cursor), '┃', 'bad');
+  if (cursor === undefined) return cells.line;
+  const at = columnOf(scale, cursor);
+  // A violation often follows an election at once, and the cursor would hide the new leader's only cell.
+  const isNewLeader = owners[at]?.tone === 'leader' && owners[at - 1] !== owners[at];
+  cells.write(at, isNewLeader ? '┣' : '┃', isNewLeader ? 'leader' : 'bad');
   return cells.line;
 }
 
