@@ -40,8 +40,8 @@ unsyncedStartup: false
 `;
 
 /** Skips the validation of generated plans, which takes most of the time. */
-function buildTestSpace(text = '', host: Plan['host'] = 'lockstep'): SearchSpace {
-  const resolve: SwarmOptions['resolve'] = (set) => resolvePlan(SERVER + text, 'p.yaml', { set }, catalogue);
+function buildTestSpace(text = '', host: Plan['host'] = 'lockstep', base = SERVER): SearchSpace {
+  const resolve: SwarmOptions['resolve'] = (set) => resolvePlan(base + text, 'p.yaml', { set }, catalogue);
   const resolved = resolve([]);
   if ('problems' in resolved) throw new Error(formatProblems(resolved.problems));
   return {
@@ -98,6 +98,48 @@ function observeFileOperations(...texts: string[]): OutcomeOverrides {
   for (const text of texts) tracer.add(parseOperation(text)!, 0);
   return { observed: findOperationSequences({ n1: tracer.trace }) };
 }
+
+describe('at-send', () => {
+  const SERVICE = `
+system:
+  kinds:
+    db: { command: database, ready: { port: 5432 } }
+    app: { nodes: 2, after: db, command: server, ready: { port: 80 } }
+  client: { to: app, program: client, operations: [get, put] }
+host: lockstep
+workload: { name: kv }
+time: 10s
+`;
+  const NAMES = ['BEGIN', 'COMMIT', 'INSERT orders'];
+  const sends = NAMES.flatMap((name) => [
+    { node: 'app1', side: 'request' as const, name, count: 9 },
+    { node: 'db1', side: 'replyTo' as const, name, count: 9 },
+  ]);
+  const firstPlans = () =>
+    collectSearchPlans(new Search(buildTestSpace('', 'lockstep', SERVICE), new Set()), 12, () => ({
+      observed: { sends },
+    })).filter(({ scenarios }) => scenarios!.includes('at-send'));
+
+  test.each(['lost-reply', 'crash-at-request', 'pause-at-request'])(
+    'the first seeds of a service try %s on each kind of request',
+    (scenario) => {
+      const moments = firstPlans()
+        .filter(({ scenarios }) => scenarios![0] === scenario)
+        .flatMap(momentsOf);
+      expect(new Set(moments.map(({ request, replyTo }) => request ?? replyTo))).toEqual(new Set(NAMES));
+    },
+  );
+
+  test('one of them takes the database down for two minutes, some time after a reply', () => {
+    const outages = firstPlans().filter(({ scenarios }) => scenarios![0] === 'long-outage');
+    expect(outages.map(({ nemesis }) => nemesis[0])).toMatchObject([
+      {
+        fault: 'crash',
+        timing: { moment: { replyTo: '*' }, after: expect.any(Number), for: { min: 120_000 } },
+      },
+    ]);
+  });
+});
 
 describe('at-unsynced-file', () => {
   const blackoutsOf = (plans: readonly Plan[]) =>
