@@ -87,7 +87,8 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
     const outside = await exec('main');
     const unknown = await exec('decrement');
     expect([inside.exitCode, outside.exitCode, unknown.exitCode]).toEqual([1, 0, 254]);
-    expect(inside.stdout).toContain("--holds-in 'incr*'");
+    const [, folder] = /to reproduce: .* replay (\S+)/.exec(inside.stdout)!;
+    expect((await faultlineIn(cwd, 'replay', folder!)).stdout).toContain('identical');
     expect(unknown.stderr).toContain('no executable, library or function matches decrement');
   });
 
