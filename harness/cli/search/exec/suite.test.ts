@@ -52,7 +52,7 @@ describe.runIf((await lockstepAvailability()).available)('exec on a suite', { ta
       const cwd = copyShop();
       const command = [...GO_TEST, '-run', 'Close|Pair'];
       const found = await faultlineIn(cwd, 'exec', '--seeds', '2', '--no-holds', '--no-shrink', ...command);
-      expect(found.stdout).toMatch(/to reproduce: +faultline replay \S*seed-1/);
+      expect(found.stdout).toMatch(/to reproduce: .* replay \S*seed-1-TestClose/);
       const again = await faultlineIn(
         cwd,
         'exec',
