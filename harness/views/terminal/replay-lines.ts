@@ -61,7 +61,7 @@ export function repetitionLine(
   nth: number,
   times: number,
 ): string {
-  const mark = shown ? '✗' : verdict === 'unknown' ? '?' : '✓';
+  const mark = shown ? '✗' : verdict === 'valid' ? '✓' : '?';
   return `${mark} run ${nth} of ${times}: ${verdict} · ${printableLine(elideMiddle(summary))} · ${relative(process.cwd(), folder)}`;
 }
 

@@ -52,7 +52,7 @@ expect: invalid
 const REAL_TIME_PLAN = SCRIPTED_PLAN.replace('name: kv', 'name: kv\n  opTimeout: 5s')
   .replace('at: 1s', 'at: 500ms')
   .replace('at: 2s', 'at: 0s, on: { after: reply }')
-  .replace('time: 2500ms', 'time: 5s');
+  .replace('time: 2500ms', 'time: 5s\nchecks: [linearizable]');
 
 describe('shrink', () => {
   test(

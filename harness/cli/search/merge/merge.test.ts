@@ -106,7 +106,9 @@ describe('an exploration', () => {
       expect(existsSync(join(folder, run, 'history.jsonl'))).toBe(true);
     for (const { plan } of exploration!.failures.flatMap((group) => group.failures))
       expect(plan).toMatch(/^merged/);
-    expect(readFileSync(join(folder, 'j.xml'), 'utf8')).toContain('failures="1"');
+    expect(readFileSync(join(folder, 'j.xml'), 'utf8')).toContain(
+      `failures="${unshardedReport.failures.length}"`,
+    );
   });
 
   test('merge --trend adds one line for all shards, and none if a shard is missing', async () => {
