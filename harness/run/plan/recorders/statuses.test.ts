@@ -35,7 +35,7 @@ test(
   { tags: ['deep'] },
   async () => {
     for (const seed of [1, 2, 3]) {
-      const runWithoutChecks = await simulate(planOf(`seed=${seed}`));
+      const runWithoutChecks = await simulate(planOf(`seed=${seed}`, 'checks=[linearizable]'));
       const runWithChecks = await simulate(planOf(`seed=${seed}`, BOTH_CHECKS_OVERRIDE));
       expect(runWithoutChecks.history.filter(isStatusPoll)).toEqual([]);
       const rest = runWithChecks.history
