@@ -136,12 +136,19 @@ export function memoryView(address: number, length: number): ArrayBuffer {
   return koffi.view(BigInt(address), length);
 }
 
+/** Maps memory whose address is known. Modules call this as they load, so it also succeeds without the foreign functions. */
+export function mapOwnMemory(length: number, kind: 'data' | 'code'): { address: number; bytes: ArrayBuffer } {
+  if (koffi === MISSING_FFI) return { address: 0, bytes: new ArrayBuffer(length) };
+  const address = throwIfError('mmap', sys.mmap(0, length, kind === 'code' ? 7 : 3, 0x22, -1, 0));
+  return { address, bytes: memoryView(address, length) };
+}
+
 /** Returns a function that runs machine code in the tracer. The code takes two integers and a pointer. */
 export function loadMachineCodeFunction(
   code: Buffer,
 ): (first: number, second: number, third: Pointer) => void {
-  const address = throwIfError('mmap', sys.mmap(0, code.length, 7, 0x22, -1, 0));
-  code.copy(Buffer.from(memoryView(address, code.length)));
+  const { address, bytes } = mapOwnMemory(code.length, 'code');
+  code.copy(Buffer.from(bytes));
   const type = koffi.proto('void', ['uint32_t', 'uint32_t', 'void *']);
   return (...args) => void koffi.call(BigInt(address), type, ...args);
 }

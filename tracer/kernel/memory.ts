@@ -1,7 +1,8 @@
 /** Reads and writes the memory of a traced process. */
 import { closeSync, openSync } from 'node:fs';
+import { isFfiInstalled } from '../../platform/node/ffi.ts';
 import { ChangedCode } from './changed-code.ts';
-import { CallError, throwIfError, errno, sys, memoryView } from './libc.ts';
+import { CallError, errno, sys, mapOwnMemory } from './libc.ts';
 import { accessibleBytes } from './protection.ts';
 
 const PAGE_BYTES = 4096;
@@ -19,16 +20,16 @@ export type Vectors = readonly (readonly [address: number, length: number])[];
 
 /** `process_vm_readv` takes addresses instead of buffers, so bytes pass through a mapping whose address is known. */
 const WINDOW_SIZE = 65_536;
-const WINDOW_ADDRESS = throwIfError('mmap', sys.mmap(0, WINDOW_SIZE + PAGE_BYTES, 3, 0x22, -1, 0));
-const sharedWindow = Buffer.from(memoryView(WINDOW_ADDRESS, WINDOW_SIZE));
+const { address: WINDOW_ADDRESS, bytes: windowBytes } = mapOwnMemory(WINDOW_SIZE, 'data');
+const sharedWindow = Buffer.from(windowBytes);
 const windowWords = new Int32Array(sharedWindow.buffer);
 /** The local and the remote `iovec`. Passing their addresses costs less than passing buffers. */
-const VECTORS_ADDRESS = WINDOW_ADDRESS + WINDOW_SIZE;
-const vectorWords = new Int32Array(memoryView(VECTORS_ADDRESS, 32));
+const { address: VECTORS_ADDRESS, bytes: vectorBytes } = mapOwnMemory(32, 'data');
+const vectorWords = new Int32Array(vectorBytes);
 vectorWords.set([WINDOW_ADDRESS, WINDOW_ADDRESS / TWO_TO_THE_32]);
 
 /** The default profile of Docker 20.10 allows `ptrace`, but not `process_vm_readv`. An empty transfer tests only that. */
-const CAN_TRANSFER_DIRECTLY = sys.readMemory(process.pid, 0, 0, 0, 0, 0) === 0;
+const CAN_TRANSFER_DIRECTLY = isFfiInstalled() && sys.readMemory(process.pid, 0, 0, 0, 0, 0) === 0;
 
 /** Observers, translations and the handler each read the path of one call. */
 let lastPath: { readonly memory: Memory; readonly address: number; readonly bytes: Buffer } | undefined;

@@ -1,7 +1,7 @@
 /** Copies a descriptor of a traced thread where `pidfd_getfd` is refused: the thread is made to send it to the tracer. */
 import { syscallNumber } from '../client/syscall-names.ts';
 import { DATA_OFFSETS, SHARED_ADDRESS } from './clock-page.ts';
-import { errno, memoryView, sys, throwIfError } from './libc.ts';
+import { errno, mapOwnMemory, sys, throwIfError } from './libc.ts';
 import { encodeInts, encodeLongs, type Memory } from './memory.ts';
 import type { Tracee } from './tracee.ts';
 
@@ -20,8 +20,8 @@ const LAYOUT = { control: 56, descriptor: 72, address: 80, size: 88 } as const;
 const CONTROL_LENGTH = 20;
 const RLIMIT_NOFILE = 7;
 
-const receivedAddress = throwIfError('mmap', sys.mmap(0, LAYOUT.size, 3, 0x22, -1, 0));
-const received = Buffer.from(memoryView(receivedAddress, LAYOUT.size));
+const { address: receivedAddress, bytes: receivedBytes } = mapOwnMemory(LAYOUT.size, 'data');
+const received = Buffer.from(receivedBytes);
 
 /** Returns the tracer's copy of descriptor `fd`, or a negative error number. The thread must stand at a system call. */
 export function receiveDescriptor(thread: Tracee, memory: Memory, fd: number): number {

@@ -1,5 +1,5 @@
 /** Reads and writes registers. The number of the current system call is a register set of its own. */
-import { memoryView, sys, throwIfError } from '../../kernel/libc.ts';
+import { mapOwnMemory, sys } from '../../kernel/libc.ts';
 import { encodeLongs, readLong, writeLong } from '../../kernel/memory.ts';
 import { REGISTER_BYTES, REGISTERS } from './registers.ts';
 
@@ -17,8 +17,9 @@ class RegisterSet {
 
   constructor(type: number, size: number) {
     this.#type = type;
-    this.#vector = throwIfError('mmap', sys.mmap(0, IOVEC_BYTES + size, 3, 0x22, -1, 0));
-    this.#memory = Buffer.from(memoryView(this.#vector, IOVEC_BYTES + size));
+    const { address, bytes } = mapOwnMemory(IOVEC_BYTES + size, 'data');
+    this.#vector = address;
+    this.#memory = Buffer.from(bytes);
     encodeLongs(this.#vector + IOVEC_BYTES, size).copy(this.#memory);
     this.bytes = this.#memory.subarray(IOVEC_BYTES);
   }

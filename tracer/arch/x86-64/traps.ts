@@ -6,7 +6,7 @@
  * that the instruction succeeds, and `renewTraps` turns them on again. A child process would inherit the trap but not
  * the handler, so the tracer must call `suspendTraps` before it starts one.
  */
-import { throwIfError, libcFunction, signals, sys, memoryView } from '../../kernel/libc.ts';
+import { libcFunction, signals, sys, mapOwnMemory } from '../../kernel/libc.ts';
 import { encodeLongs } from '../../kernel/memory.ts';
 
 export const PR_SET_TSC = 26;
@@ -37,8 +37,8 @@ const HANDLER_CODE = Buffer.from(
 const ARCH_PRCTL = 158;
 const syscall = libcFunction('long syscall(long, long, long)');
 const sigaction = libcFunction('int sigaction(int, void *, void *)');
-const handlerAddress = throwIfError('mmap', sys.mmap(0, HANDLER_CODE.length, 7, 0x22, -1, 0));
-const handlerMemory = new Uint8Array(memoryView(handlerAddress, HANDLER_CODE.length));
+const { address: handlerAddress, bytes: handlerBytes } = mapOwnMemory(HANDLER_CODE.length, 'code');
+const handlerMemory = new Uint8Array(handlerBytes);
 handlerMemory.set(HANDLER_CODE);
 const firedFlag = handlerMemory.subarray(-1);
 const signalAction = Buffer.concat([encodeLongs(handlerAddress)], SIGACTION_LAYOUT.size);
