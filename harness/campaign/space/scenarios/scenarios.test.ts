@@ -219,10 +219,13 @@ test('a service gets outages that are longer than its plan, and that end before 
   expect(joinDistinctSorted(outages)).toBe('120000/140000 15000/35000 40000/60000');
 });
 
-test.each(['[power-loss]', '[crash, partition]'])('with %s, a seed has a fault even if no moment comes', (faults) => {
-  const drawn = drawPlans([`explore.faults=${faults}`]).map(({ nemesis }) =>
-    nemesis.filter(({ timing }) => timing.until !== undefined).map(({ timing }) => timing.kind),
-  );
-  expect(drawn.filter((kinds) => kinds[0] === 'moment').length).toBeGreaterThan(10);
-  expect(drawn.filter((kinds) => kinds.every((kind) => kind === 'moment'))).toEqual([]);
-});
+test.each(['[power-loss]', '[crash, partition]'])(
+  'with %s, a seed has a fault even if no moment comes',
+  (faults) => {
+    const drawn = drawPlans([`explore.faults=${faults}`]).map(({ nemesis }) =>
+      nemesis.filter(({ timing }) => timing.until !== undefined).map(({ timing }) => timing.kind),
+    );
+    expect(drawn.filter((kinds) => kinds[0] === 'moment').length).toBeGreaterThan(10);
+    expect(drawn.filter((kinds) => kinds.every((kind) => kind === 'moment'))).toEqual([]);
+  },
+);
