@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Losses } from '../../nemesis/host.ts';
+import { isFfiInstalled } from '../node/ffi.ts';
 import { Files, type OpenedEntry } from './files.ts';
 import { ROOT_INODE } from './inodes.ts';
 import { PAGE_BYTES } from './pages.ts';
@@ -210,7 +211,7 @@ test('after a power loss, a file that was rewritten many times without a sync ha
   for (const state of statesAfterPowerLoss('torn', act)) expect(state).toMatch(/^a=(|o|([b-m])\2?)$/);
 });
 
-test.runIf(process.platform === 'linux')(
+test.runIf(isFfiInstalled())(
   'a power loss undoes the unsynced data of a temporary file that was later linked to a name',
   () => {
     const act = (files: Files): void => {
@@ -223,25 +224,22 @@ test.runIf(process.platform === 'linux')(
   },
 );
 
-// Reading the hole would take hours.
-test.runIf(process.platform === 'linux')(
-  'truncating a sparse file of 1 TiB saves and restores only its data',
-  () => {
-    const root = mkdtempSync(join(tmpdir(), 'faultline-losses-'));
-    onTestFinished(() => rmSync(root, { recursive: true }));
-    const files = new Files(root);
-    const handle = writePages(files, 'a', '');
-    files.write(handle, 2 ** 40, Buffer.from('end'));
-    files.makeDurable();
+// Reading the hole would take hours. Skipping it needs `lseek`, which Node.js lacks.
+test.runIf(isFfiInstalled())('truncating a sparse file of 1 TiB saves and restores only its data', () => {
+  const root = mkdtempSync(join(tmpdir(), 'faultline-losses-'));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  const files = new Files(root);
+  const handle = writePages(files, 'a', '');
+  files.write(handle, 2 ** 40, Buffer.from('end'));
+  files.makeDurable();
 
-    files.resize(handle, 0);
-    files.losePower();
+  files.resize(handle, 0);
+  files.losePower();
 
-    expect(files.read(handle, 2 ** 40, 10).toString()).toBe('end');
-    expect(statSync(join(root, 'a')).blocks).toBeLessThan(100);
-    files.close(handle);
-  },
-);
+  expect(files.read(handle, 2 ** 40, 10).toString()).toBe('end');
+  expect(statSync(join(root, 'a')).blocks).toBeLessThan(100);
+  files.close(handle);
+});
 
 test('a socket and a FIFO can be removed from a mounted disk', async () => {
   const root = mkdtempSync(join(tmpdir(), 'faultline-losses-'));
