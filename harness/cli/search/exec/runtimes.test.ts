@@ -121,10 +121,11 @@ test.skipIf(!canRun || !isInstalled('python3'))(
     const exec = await project(
       'a.py',
       [
-        'import os',
+        // Some builds of Python lack `os.copy_file_range`.
+        'import os; from ctypes import CDLL, byref, c_long; copy = CDLL(None).copy_file_range',
         'source, target = os.open("data", os.O_RDONLY), os.open("copy", os.O_RDWR | os.O_CREAT)',
-        'assert os.copy_file_range(source, target, 2, 1, 3) == 2',
-        'assert os.copy_file_range(source, target, 3) == 3',
+        'assert copy(source, byref(c_long(1)), target, byref(c_long(3)), c_long(2), 0) == 2',
+        'assert copy(source, None, target, None, c_long(3), 0) == 3',
         'assert open("copy").read() == "oldld"',
       ],
       'true',
