@@ -40,7 +40,7 @@ function guessesFor(from: FailingRun, { checker }: SoughtFinding): readonly Plan
     const nth = schedule.filter((other) => other.lane === lane).indexOf(fault);
     const time = faultLog.faults.filter((one) => one.lane === `nemesis-${lane}` && wasActive(one))[nth]
       ?.started?.time;
-    // A pause does harm only together with another operation.
+    // One write cannot reproduce a pause's failure, which needs a second operation during the pause.
     if (on?.operation !== 'send' || effect.fault === 'pause' || time === undefined) continue;
     const write = plan.workload.operations?.findLast(
       ({ at, value }) => value !== undefined && at <= toPlanTime(from, time)!,

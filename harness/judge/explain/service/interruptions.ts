@@ -112,7 +112,7 @@ class RequestIndex {
         this.#nextOf(request, time).includes(next)
       )
         return [next];
-      // Bytes that were answered before are a routine request. Otherwise this one may be a retry itself.
+      // If an identical request was answered earlier, the service sends it routinely, so a repeat proves no retry.
       const isUnconfirmed = copies
         .slice(0, copies.indexOf(earlier))
         .every(({ outcome }) => outcome !== 'answered');
