@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { faults, type FaultName } from '../../../nemesis/faults/index.ts';
+import { faultLimits } from '../programs/netns/support.ts';
 import { HOST_NAMES, hosts, isSimulator, type HostName } from '../registry.ts';
 import { diskRows } from './testing/disk-rows.ts';
 import { networkRows } from './testing/network-rows.ts';
@@ -19,17 +20,27 @@ function faultRowsForHost(name: HostName): readonly FaultTestRow[] {
   );
 }
 
+/** An ordinary user may have namespaces, but no access to the devices that some faults need. */
+function canRun(host: HostName, { entry, prepare }: FaultTestRow): boolean {
+  const lacking = host === 'netns' ? faultLimits().flatMap((limit) => limit.faults) : [];
+  return (
+    hostAvailability.includes(host) && ![entry, prepare].some((one) => one && lacking.includes(one.fault))
+  );
+}
+
 /** Makes one run per host, all at the same time, and tests each row against the run of its host. */
 function defineRowTests(plans: readonly (readonly [HostName, readonly FaultTestRow[]])[]): void {
   const runs = new Map<HostName, Promise<FaultTableResult>>();
   beforeAll(async () => {
-    for (const [host, rows] of plans)
-      if (hostAvailability.includes(host)) runs.set(host, runRows(host, rows));
+    for (const [host, rows] of plans) {
+      const possible = rows.filter((row) => canRun(host, row));
+      if (possible.length > 0) runs.set(host, runRows(host, possible));
+    }
     await Promise.allSettled(runs.values());
   }, 900_000);
   for (const [host, rows] of plans) {
     for (const row of rows) {
-      test.skipIf(!hostAvailability.includes(host))(
+      test.skipIf(!canRun(host, row))(
         `on host ${host}, nodes observe the documented effect of the fault: ${row.name}`,
         async () => {
           const { errors, control } = await runs.get(host)!;

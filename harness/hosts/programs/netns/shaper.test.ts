@@ -171,7 +171,7 @@ test('the link shaper reports the requirements that the machine lacks', async ()
   vi.stubEnv('PATH', '');
   onTestFinished(() => void vi.unstubAllEnvs());
   await expect(Shaper.start(ADDRESSES)).rejects.toThrow(
-    /^`delay` and `packet` need \/dev\/net\/tun and perl on this host: .*ENOENT/,
+    /^`delay` and `packet` need \/dev\/net\/tun and perl on this host: .*(ENOENT|EACCES|EPERM)/,
   );
 });
 
