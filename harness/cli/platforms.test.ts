@@ -68,6 +68,36 @@ describe.runIf(canRun)('the tracer on a restricted platform', { tags: ['deep'] }
     expect(await on(second, ...FAULTLINE, 'replay', seedFolder)).toMatch(/^identical/m);
   });
 
+  test('a node sees the same inode numbers in every run in Docker', async () => {
+    const { folder, on } = project();
+    const script = ': >a; mkdir b; ln a c; echo inodes $(stat -c %i . a b c); echo ready; exec sleep 100';
+    const system = {
+      nodes: 1,
+      command: ['sh', '-c', script],
+      ready: { log: 'ready' },
+      client: { http: 8080, get: { do: 'GET /', ok: { 200: 'json' } }, put: { do: 'PUT /{value}', ok: 200 } },
+    };
+    const plan = {
+      system,
+      host: 'lockstep',
+      workload: { name: 'kv', keys: 1 },
+      time: '10ms',
+      settle: '10ms',
+    };
+    writeFileSync(join(folder, 'plan.yaml'), JSON.stringify(plan));
+    const inodes = async (): Promise<string[]> => {
+      const output = await on('Docker as a user', ...FAULTLINE, 'run', 'plan.yaml');
+      const line = await on(UNRESTRICTED, 'grep', '-rhom1', 'inodes [0-9][0-9 ]*', 'results/latest/nodes');
+      expect(line, output).toMatch(/^inodes/);
+      return line.split('\n')[0]!.split(' ').slice(1);
+    };
+    const first = await inodes();
+    expect(first.map((one) => first.indexOf(one))).toEqual([0, 1, 2, 1]);
+    // A disk reuses free numbers, which would make the second run equal by chance.
+    for (let nth = 0; nth < 50; nth++) mkdtempSync(join(folder, 'filler-'));
+    expect(await inodes()).toEqual(first);
+  });
+
   test('a program that becomes another user in Docker has the ids and the file access of that user', async () => {
     const { on } = project();
     const script =

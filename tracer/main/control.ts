@@ -105,7 +105,7 @@ function createControlMethods(
       const isRunning = threads.allThreads.some(({ process }) => process.group === group);
       return isRunning ? clock.skewOf(group) / MILLISECOND : null;
     },
-    keepInMemory: (folder) => memoryFolders.add(folder, mounts),
+    keepInMemory: (folder) => memoryFolders.add(folder, world),
     setMounts: (root, mounts) => disks.containers.set(root, mounts),
     setSilent(node, isSilent) {
       if (!isSilent) return network.endSilence(node);

@@ -8,6 +8,7 @@ import type { Timespec } from '../../client/files/protocol.ts';
 import { encodeInts, encodeLongs, readLong, SECOND, writeLong } from '../../kernel/memory.ts';
 import type { Clock } from '../clock.ts';
 import { FileAges } from './file-ages.ts';
+import { InodeNumbers } from './inode-numbers.ts';
 
 export const STAT_SIZE = arch.stat.size;
 export const STATX_SIZE = 256;
@@ -58,6 +59,7 @@ export interface Identity {
 }
 
 export class FileStatus {
+  readonly inodeNumbers = new InodeNumbers();
   readonly #clock: Clock;
   readonly #ages: FileAges;
   readonly #realStartTime: number;
@@ -98,7 +100,9 @@ export class FileStatus {
   }
 
   onCreate(inode: string | undefined): void {
-    if (inode !== undefined) this.#timesByInode.delete(inode);
+    if (inode === undefined) return;
+    this.#timesByInode.delete(inode);
+    this.inodeNumbers.onCreate(inode);
     this.touch(inode, ['accessed', 'modified', 'changed', 'born']);
   }
 
@@ -155,6 +159,8 @@ export class FileStatus {
   normalize(stat: Buffer): number | GivenTime | undefined {
     const inode = inodeOf(stat);
     const type = stat.readUInt32LE(STAT.mode) & constants.S_IFMT;
+    const number = this.inodeNumbers.numberOf(inode, () => this.#isRecent(stat, STAT.changed));
+    if (number !== undefined) writeLong(stat, STAT.inode, number);
     const identity = this.#identities.get(inode);
     if (identity !== undefined) applyIdentity(stat, identity, type);
     if (this.#unbuffered.has(inode)) stat.writeInt32LE(1, STAT.blockSize);

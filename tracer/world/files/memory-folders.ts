@@ -4,7 +4,7 @@
  */
 import { spawnSync } from 'node:child_process';
 import { cpSync, openSync } from 'node:fs';
-import type { Mounts } from '../mounts.ts';
+import type { World } from '../world.ts';
 
 /** The capacity of one folder. */
 const FOLDER_CAPACITY = '4g';
@@ -14,11 +14,12 @@ export class MemoryFolders {
   readonly #folders = new Map<string, string>();
 
   /** Where nothing can be mounted, the copy lies in the run's private folder. */
-  add(folder: string, mounts: Mounts): void {
+  add(folder: string, { mounts, isolation, fileStatus }: World): void {
     const original = `/proc/${process.pid}/fd/${openSync(mounts.realPath(folder), 'r')}/.`;
     const copy = mounts.mountEmpty(folder, 0o755, `,size=${FOLDER_CAPACITY}`);
     cpSync(original, copy, { recursive: true, verbatimSymlinks: true });
     this.#folders.set(copy, original);
+    if (!isolation.mounts) fileStatus.inodeNumbers.addFolder(copy);
   }
 
   /** Call after all programs have ended. */
