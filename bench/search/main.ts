@@ -1,14 +1,6 @@
 /**
  * `npm run bench -- search`: the work until a plain plan finds each seeded bug, in simulation. Work is the CPU time that the
  * search estimates from a seed's events, so a result repeats on any machine. A miss counts with the work of all its seeds.
- *
- *   --campaigns N    for each bug (10)          --seeds N       in a campaign at most (200)
- *   --quick          2 campaigns of 60 seeds    --seed N        the first campaign (1)
- *   --only PATTERN   matches SYSTEM/BUG         --common        without MapReduce, membership, lease reads and flips
- *   --without A,B    scenarios, mutators, `pace`, `waste` or `steering`
- *   --hide A,B       `marks` or `invariants`, which an unchanged program lacks
- *   --generator DIR  lets another built checkout choose the plans
- *   --correct        runs one campaign of each correct system instead, and exits with 1 at a finding
  */
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -22,6 +14,16 @@ import { loadCatalogue, type Plan } from '../../harness/plan/index.ts';
 import { subSeed } from '../../nemesis/random.ts';
 import { listSubjects, type Subject } from './plain-plans.ts';
 import { bugLine, summaryLines, type Campaign } from './table.ts';
+
+const USAGE = `Usage: npm run bench -- search [OPTIONS]
+
+  --campaigns N    for each bug (10)          --seeds N       in a campaign at most (200)
+  --quick          2 campaigns of 60 seeds    --seed N        the first campaign (1)
+  --only PATTERN   matches SYSTEM/BUG         --common        without MapReduce, membership, lease reads and flips
+  --without A,B    scenarios, mutators, pace, waste or steering
+  --hide A,B       marks or invariants, which an unchanged program lacks
+  --generator DIR  lets another built checkout choose the plans
+  --correct        runs one campaign of each correct system instead, and exits with 1 at a finding`;
 
 const text = { type: 'string' } as const;
 const flag = { type: 'boolean' } as const;
@@ -37,8 +39,13 @@ const { values } = parseArgs({
     quick: flag,
     common: flag,
     correct: flag,
+    help: flag,
   },
 });
+if (values.help) {
+  console.log(USAGE);
+  process.exit(0);
+}
 const campaigns = Number(values.campaigns ?? (values.quick ? 2 : 10));
 const seeds = Number(values.seeds ?? (values.quick ? 60 : 200));
 const hidden = values.hide?.split(',') ?? [];

@@ -18,7 +18,7 @@ const ABLATION_COLUMNS = {
   'no dense faults': ['--set', 'explore.dense=false'],
   'no holds': ['--no-holds'],
 };
-const MUTATORS = ['vary', 'at-mark', 'at-file-operation', 'at-unsynced-file', 'at-send', 'failover'];
+const MUTATORS = ['vary', 'at-file-operation', 'at-unsynced-file', 'at-send', 'failover'];
 
 export async function measurePlainPlan(
   plainPlan: PlainPlan,

@@ -13,11 +13,10 @@ import type { JudgedSeed } from '../outcome.ts';
 import type { SearchSpace } from '../space/space.ts';
 import { freshCandidate, type Candidate } from '../strategy.ts';
 import { buildSwarmSpace, type SwarmOptions } from '../space/swarm.ts';
-import { drawVariation, mutate } from '../space/variation.ts';
+import { drawVariation } from '../space/variation.ts';
 import { Corpus } from './corpus.ts';
 import { FileOperationMutator } from './mutators/at-file-operation.ts';
-import { MarkTriggerMutator } from './mutators/at-mark.ts';
-import { variationMutator } from './mutators/vary.ts';
+import { VariationMutator } from './mutators/vary.ts';
 import type { Mutator, ProposalRequest } from './mutators/mutator.ts';
 import { ParentRoles } from './parents.ts';
 import { Search } from './search.ts';
@@ -333,30 +332,28 @@ test('explore triggers faults on coverage marks that a program prints, but not o
   expect(new Set(marks)).toEqual(new Set(['compacted']));
 });
 
-test('a fault at a mark is added to the latest fresh seed that reached it, or to a new plan if most do', () => {
+test('a fault at a mark is added to the seed that reached it, or to a new plan if the mark is common', () => {
   const space = buildTestSpace();
-  const mutator = new MarkTriggerMutator();
-  const fresh = freshCandidate(space, 1);
-  for (const seed of [4, 5])
-    mutator.learn(outcomeWith({}), { candidate: freshCandidate(space, seed), isRepeatable: true });
-  const proposalAfter = (candidate: Candidate) => {
-    mutator.learn(outcomeWith({ marks: { compacted: 1 } }), { candidate, isRepeatable: true });
-    return mutator.propose({
-      space,
-      corpus: new Corpus(),
-      hasRoom: () => true,
-      seed: 3,
-      source: 3,
-      random: randomStream(3),
-    })!;
-  };
-  expect(proposalAfter(proposalAfter(fresh).candidate).parent).toBe(fresh);
-  const later = freshCandidate(space, 2);
-  expect(proposalAfter(later).parent).toBe(later);
-  const { parent, candidate } = proposalAfter(later);
-  expect(parent).toBeUndefined();
-  expect(candidate.plan.workload).toEqual(freshCandidate(space, 3).plan.workload);
-  expect(candidate.variation.nemesis.at(-1)!.timing).toMatchObject({ mark: 'compacted' });
+  const mutator = new VariationMutator();
+  const propose = (corpus: Corpus) =>
+    mutator.propose({ space, corpus, hasRoom: () => true, seed: 3, source: 3, random: randomStream(3) });
+  expect(propose(new Corpus())).toBeUndefined();
+
+  const parent = freshCandidate(space, 1);
+  const features = [{ kind: 'mark', name: 'compacted' }] as const;
+  const corpus = new Corpus();
+  corpus.recordFeatures(features);
+  corpus.keepSeed({ candidate: parent, isRepeatable: true }, features);
+  const rare = propose(corpus)!;
+  expect(rare.parent).toBe(parent);
+  expect(rare.candidate.plan).toMatchObject({ seed: 3, workload: parent.plan.workload });
+
+  mutator.learn(outcomeWith({ marks: { compacted: 1 } }));
+  const common = propose(new Corpus())!;
+  expect(common.parent).toBeUndefined();
+  expect(common.candidate.plan.workload).toEqual(freshCandidate(space, 3).plan.workload);
+  for (const { candidate } of [rare, common])
+    expect(candidate.variation.nemesis.at(-1)!.timing).toMatchObject({ mark: 'compacted' });
 });
 
 test.each([
@@ -373,7 +370,7 @@ test.each([
     corpus.recordFeatures(features);
     corpus.keepSeed({ candidate: freshCandidate(space, 1), isRepeatable: true, isEarlier }, features);
     const request = { space, corpus, hasRoom: () => true, seed: 3, source: 3, random: randomStream(3) };
-    expect(variationMutator.propose(request) !== undefined).toBe(isVaried);
+    expect(new VariationMutator().propose(request) !== undefined).toBe(isVaried);
   },
 );
 
@@ -443,7 +440,7 @@ describe('a program whose seeds all fail', () => {
   test('still gets fewer of the faults that a second finding needs', () => {
     const restarts = ({ nemesis }: Plan): boolean => nemesis.some(({ fault }) => isRestart(fault));
     const lateRestarts = (second: readonly (typeof SHALLOW)[]): number =>
-      searchedPlans('', 40, (plan) => ({
+      searchedPlans('', 80, (plan) => ({
         verdict: 'invalid',
         findings: [SHALLOW, ...(restarts(plan) ? second : [])],
       }))
@@ -649,9 +646,7 @@ describe('the pace', () => {
         calmShares!.length > 0 || (first?.fault === 'partition' && typeof first.target === 'object'),
     );
     expect(new Set(needTime.map(({ time }) => time))).toEqual(new Set([10_000]));
-    const childTimes = variations.map((parent, seed) => mutate(space, parent, 100 + seed).time);
-    expect(childTimes).toEqual(variations.map(({ time }) => time));
-    expect(childTimes).toContain(4000);
+    expect(variations.map(({ time }) => time)).toContain(4000);
   });
 
   test('with `explore.time`, seeds keep their length, and only the faults of a slow system get longer', () => {

@@ -9,7 +9,7 @@ import { formatProblems, stringifyPlan, type Plan } from '../../plan/index.ts';
 import { resolvePlan } from '../../plan/resolve.ts';
 import { catalogue, planFrom, SMALL_PLAN } from '../workers/fixtures/plans.ts';
 import { buildSpace, UnexplorableError } from './space.ts';
-import { drawVariation, mutate, planForVariation } from './variation.ts';
+import { drawVariation, planForVariation } from './variation.ts';
 import { caseCount } from '../../../testing/same-draws.ts';
 
 const seedArbitrary = fc.nat(2 ** 32 - 1);
@@ -57,17 +57,6 @@ describe.each(Object.entries(BASE_PLANS))('%s', (_, text) => {
         expect(plan.host).toBe('sim');
         expect(plan.seed).toBe(seed);
         expect(roundTrip(plan)).toEqual(plan);
-      }),
-      { numRuns: caseCount(40) },
-    );
-  });
-
-  test('every plan that explore mutates, once or repeatedly, can be saved, read again and run', () => {
-    fc.assert(
-      fc.property(seedArbitrary, seedArbitrary, seedArbitrary, (parent, child, grandchild) => {
-        const one = mutate(space, drawVariation(space, parent), child);
-        const mutatedPlan = planForVariation(space, mutate(space, one, grandchild), grandchild);
-        expect(roundTrip(mutatedPlan)).toEqual(mutatedPlan);
       }),
       { numRuns: caseCount(40) },
     );
@@ -202,21 +191,6 @@ describe('the required number of operations', () => {
     expect(okOps(text, 50, 5_000)).toBe(50);
     expect(okOps(text, 2000, 10_000)).toBe(400);
     expect(okOps(text, 0.01, 1000)).toBe(1);
-  });
-});
-
-describe('a mutation', () => {
-  test("a plan that explore mutates keeps most of the original plan's settings", () => {
-    const space = buildSpace(planFrom(BASE_PLANS.everything), catalogue);
-    for (let seed = 0; seed < 100; seed++) {
-      const parent = drawVariation(space, seed);
-      const child = mutate(space, parent, seed + 1000);
-      const changed = (Object.keys(parent) as (keyof typeof parent)[]).filter(
-        (part) => JSON.stringify(parent[part]) !== JSON.stringify(child[part]),
-      );
-      // A mutation changes one to three parts, plus the faults if they no longer fit.
-      expect(changed.length).toBeLessThanOrEqual(4);
-    }
   });
 });
 

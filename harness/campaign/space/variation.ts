@@ -30,20 +30,6 @@ export interface Variation extends Pick<Draft, 'burst' | 'startup' | 'calmShares
   readonly scenarios?: readonly string[];
 }
 
-const MUTATED_PARTS = [
-  'nodes',
-  'clients',
-  'rate',
-  'keys',
-  'opTimeout',
-  'time',
-  'options',
-  'ops',
-  'sim',
-  'nemesis',
-] as const;
-/** Mutations add no nemesis entry to a plan that has this many. */
-export const MAX_MUTATED_NEMESIS_ENTRIES = 10;
 /** The share of the operations that is expected to succeed under dense faults. */
 const DENSE_FAULTS_SUCCESS_FRACTION = 0.25;
 /** Functions that give an empty key a value. */
@@ -88,34 +74,6 @@ export function drawVariation(space: SearchSpace, seed: number, aim?: Scenario):
     nemesis: nemesis.slice(0, limit),
     calmShares: outsideLongFaults({ ...variation, ...drawn, nemesis, calmShares }),
   };
-}
-
-/** Returns `parent` with one to three parts generated again. */
-export function mutate(space: SearchSpace, parent: Variation, seed: number): Variation {
-  const random = randomStream(seed, 'explore', 'mutate');
-  const fresh = drawVariation(space, seed);
-  let child = parent;
-  for (let changes = 1 + random.int(3); changes > 0; changes--) {
-    const part = pick(MUTATED_PARTS, random);
-    // Replace only some options and faults, so that the child still resembles the parent.
-    if (part === 'options')
-      child = { ...child, options: mutateSystemOptions(child.options, fresh.options, random.int) };
-    else if (part === 'nemesis')
-      child = { ...child, nemesis: mutateNemesisEntries(child.nemesis, fresh.nemesis, random.int) };
-    else child = { ...child, [part]: fresh[part] };
-  }
-  if (child.nodes !== parent.nodes && 'startup' in child) child = { ...child, startup: undefined };
-  // The faults of a program were drawn to fill the parent's time.
-  if (space.isTimeFree === true) child = { ...child, time: parent.time };
-  if (space.faults !== undefined)
-    child = {
-      ...child,
-      nemesis: child.nemesis.filter((entry) => fitsRun(entry, child)).slice(-MAX_MUTATED_NEMESIS_ENTRIES),
-    };
-  const { calmShares } = child;
-  return calmShares === undefined
-    ? child
-    : { ...child, calmShares: outsideLongFaults({ ...child, calmShares }) };
 }
 
 /** Returns an ordinary plan, which runs the same way outside the exploration. */
@@ -222,28 +180,6 @@ function drawSim({ sim }: SearchSpace, seed: number): SimSettings {
     reorder: share(sim.reorder, 'reorder'),
     fsync: span(sim.fsync, 'fsync'),
   };
-}
-
-function mutateSystemOptions(
-  parent: OptionValues,
-  freshValues: OptionValues,
-  int: (bound: number) => number,
-): OptionValues {
-  return Object.fromEntries(
-    Object.entries(parent).map(([name, value]) => [name, int(3) === 0 ? freshValues[name]! : value]),
-  );
-}
-
-/** Replaces one of the parent's entries with a fresh one, adds a fresh one, or removes one. */
-function mutateNemesisEntries(
-  parent: readonly NemesisEntry[],
-  freshEntries: readonly NemesisEntry[],
-  int: (bound: number) => number,
-): readonly NemesisEntry[] {
-  const place = int(parent.length + 1);
-  const added = freshEntries.length > 0 ? [freshEntries[int(freshEntries.length)]!] : [];
-  const otherEntries = parent.filter((_, lane) => lane !== place);
-  return int(4) === 0 && otherEntries.length > 0 ? otherEntries : [...otherEntries, ...added];
 }
 
 function drawInteger(choice: Choice<number>, seed: number, part: string): number {

@@ -1,19 +1,17 @@
 import type { SearchSpace } from '../../space/space.ts';
 import { FileOperationMutator } from './at-file-operation.ts';
-import { MarkTriggerMutator } from './at-mark.ts';
 import { UnsyncedFileMutator } from './at-unsynced-file.ts';
 import { FailoverMutator } from './failover.ts';
 import { FreshMutator } from './fresh.ts';
 import type { Mutator } from './mutator.ts';
-import { variationMutator } from './vary.ts';
+import { VariationMutator } from './vary.ts';
 import { isLeftOut } from '../../ablation.ts';
 import { SendMutator } from './at-send.ts';
 
 /** Returns the mutators of one search. Those whose feedback a system lacks never make a proposal. */
 export function mutatorsFor(space: SearchSpace): readonly Mutator[] {
   const optional = [
-    variationMutator,
-    new MarkTriggerMutator(),
+    new VariationMutator(),
     new FileOperationMutator(),
     new UnsyncedFileMutator(),
     ...(space.isProgram ? [new FailoverMutator(), new SendMutator(space)] : []),

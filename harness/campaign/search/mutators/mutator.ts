@@ -4,9 +4,12 @@ import type { Random } from '../../../../nemesis/random.ts';
 import type { JudgedSeed } from '../../outcome.ts';
 import type { SearchSpace } from '../../space/space.ts';
 import { repeatPlanAsSeed, type Candidate } from '../../strategy.ts';
-import { MAX_MUTATED_NEMESIS_ENTRIES, drawVariation, planForVariation } from '../../space/variation.ts';
+import { drawVariation, planForVariation } from '../../space/variation.ts';
 import type { Scenario } from '../../space/scenarios/scene.ts';
 import type { Corpus, ParentSeed } from '../corpus.ts';
+
+/** Mutators add no nemesis entry to a plan that has this many. */
+export const MAX_NEMESIS_ENTRIES = 10;
 
 export interface Mutator {
   readonly name: string;
@@ -41,7 +44,7 @@ export interface Proposal {
 
 /** Returns whether a mutation may add faults to a parent. */
 export function canAddFaults({ plan, variation }: Candidate): boolean {
-  return plan.schedule === undefined && variation.nemesis.length < MAX_MUTATED_NEMESIS_ENTRIES;
+  return plan.schedule === undefined && variation.nemesis.length < MAX_NEMESIS_ENTRIES;
 }
 
 /**
