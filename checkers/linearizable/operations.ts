@@ -102,11 +102,10 @@ export class OperationPairing {
 
   constructor(model: Model, nullReads?: NullReads) {
     this.#reader = new OperationReader(model, nullReads);
-    // Replay runs before the timeout starts, and a user's `step` can take any time.
     this.#operations = new RecordedOperations(
       this.#reader,
       model as Model<unknown, Input, Output>,
-      !isUserModel(model),
+      isUserModel(model),
     );
   }
 

@@ -53,7 +53,7 @@ const FUNCTION_COLUMN = 0;
 const KEY_COLUMN = 1;
 const NODE_COLUMN = 2;
 const OUTPUT_COLUMN = 3;
-/** The partition number that is stored for an operation without a key. */
+/** The number that is stored for an operation without a key. */
 const NO_KEY = -1;
 
 /** The outputs that have no value. An operation stores an index into this list. */
@@ -125,12 +125,16 @@ export class RecordedOperations {
   readonly #functionNames: string[] = [];
   readonly #functions = new FunctionNameMap((f) => this.#functionNames.push(f) - 1);
   readonly #nodes = new StringInterner();
+  /** Only for a user's model, whose `keyOf` chooses the partitions. Otherwise, a key has the number of its partition. */
+  readonly #keys: StringInterner | undefined;
   #length = 0;
 
   /** `model` is the sequential specification of a single key. */
-  constructor(reader: InputReader, model: Model<unknown, Input, Output>, replay = true) {
+  constructor(reader: InputReader, model: Model<unknown, Input, Output>, isUserModel = false) {
     this.#reader = reader;
-    this.recording = new Recording(model, { operations: this, replay });
+    this.#keys = isUserModel ? new StringInterner() : undefined;
+    // Replay runs before the timeout starts, and a user's `step` can take any time.
+    this.recording = new Recording(model, { operations: this, replay: !isUserModel });
   }
 
   get length(): number {
@@ -158,14 +162,16 @@ export class RecordedOperations {
     floats[float + COMPLETED_COLUMN] = completion?.time ?? NaN;
     const int = INTS_PER_ROW * at;
     const functionNumber = this.#functions.getOrCreate(f);
-    const partition = this.recording.partitionNamed(key ?? '');
+    const input = this.#reader.inputOf({ f, key, value, process });
+    const partition = this.recording.partitionNamed(
+      this.#keys ? this.recording.model.keyOf!(input) : (key ?? ''),
+    );
     ints[int + FUNCTION_COLUMN] = functionNumber;
-    ints[int + KEY_COLUMN] = key === undefined ? NO_KEY : partition;
+    ints[int + KEY_COLUMN] = key === undefined ? NO_KEY : (this.#keys?.intern(key) ?? partition);
     ints[int + NODE_COLUMN] = this.#nodes.intern(completion?.node ?? invocation.node);
     ints[int + OUTPUT_COLUMN] = outputCode(output);
     values[at] = value;
     results[at] = output?.value;
-    const input = this.#reader.inputOf({ f, key, value, process });
     this.recording.addTo(partition, { id, process, input, output, call: id, return: end });
   }
 
@@ -191,7 +197,7 @@ export class RecordedOperations {
   }
 
   #buildInput(functionNumber: number, on: number, value: Json | undefined, process: number): Input {
-    const key = on === NO_KEY ? undefined : this.recording.labelOf(on);
+    const key = on === NO_KEY ? undefined : (this.#keys?.texts[on] ?? this.recording.labelOf(on));
     return this.#reader.inputOf({ f: this.#functionNames[functionNumber]!, key, value, process });
   }
 

@@ -20,7 +20,6 @@ const OPTIONAL_METHODS = [
   'equal',
   'hash',
   'partition',
-  'keyOf',
   'pure',
   'subsumes',
   'effect',
@@ -38,7 +37,7 @@ export function isUserModel(model: Model | undefined): model is Model & UserMode
 export function wrapUserModel(originalModel: Model<unknown, never, never> | Model): Model {
   const source = originalModel as Model<unknown, Input, Output>;
   let firstError: ModelError | undefined;
-  const guarded = (method: 'init' | 'step' | (typeof OPTIONAL_METHODS)[number]) => {
+  const guarded = (method: 'init' | 'step' | 'keyOf' | (typeof OPTIONAL_METHODS)[number]) => {
     const call = source[method] as (...args: unknown[]) => unknown;
     return (...args: unknown[]): unknown => {
       try {
@@ -52,6 +51,7 @@ export function wrapUserModel(originalModel: Model<unknown, never, never> | Mode
       }
     };
   };
+  const keyOf = source.keyOf ? guarded('keyOf') : ({ key }: Input): unknown => key;
   const guardedStep = guarded('step');
   const step = (state: unknown, input: Input, output: Output | undefined): unknown => {
     const next = guardedStep(state, input, output);
@@ -67,8 +67,12 @@ export function wrapUserModel(originalModel: Model<unknown, never, never> | Mode
     ),
     ...(source.collection && { collection: source.collection }),
     // Worker threads create models by name and must not mistake this one for a built-in model.
-    name: `${source.name}, your own`,
+    name: `${source.name || 'a model'}, your own`,
     init: guarded('init'),
+    keyOf(input) {
+      const key = keyOf(input) ?? '';
+      return typeof key === 'string' ? key : JSON.stringify(key);
+    },
     step(state, input, output) {
       const next = step(state, input, output);
       // A history records a missing result and a result equal to the argument in the same way, so try both

@@ -170,7 +170,10 @@ async function checkOps(
     const { readOptions, ...judgeOptions } = rethrowAsHistoryMistake(() =>
       historyJudgeOptions(interpretation, undefined, checkRequest.timeout, checkRequest.ownModel),
     );
-    const translatedOps = translateOps(ops, readOptions?.translation);
+    const translatedOps = translateOps(
+      options.key === 'none' ? ops.map(({ key: _, ...op }) => op) : ops,
+      readOptions?.translation,
+    );
     const linearizable = {
       ...judgeOptions.linearizable,
       memory: checkRequest.memory,

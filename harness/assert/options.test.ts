@@ -79,3 +79,47 @@ test.each(['docs/reference/history.md', 'checkers/porcupine/MODELS.md'])(
     expect(await verdictOf(...completedOperation('look', null, 20))).toBe('invalid');
   },
 );
+
+const inTurn = (
+  f: string,
+  ...calls: (readonly [key: string | undefined, value: unknown, result: unknown])[]
+) =>
+  calls.flatMap(([key, value, result]) => [
+    { process: 0, type: 'invoke', f, key, value },
+    { process: 0, type: 'ok', f, key, value: result },
+  ]) as GivenOp[];
+
+test("`key: 'none'` makes one object of an array's keys", async () => {
+  const history = [...inTurn('write', ['a', 1, 1]), ...inTurn('read', ['b', null, null])];
+  expect((await judgeHistory(history, 'register')).verdict).toBe('valid');
+  expect((await judgeHistory(history, 'register', { key: 'none', keepIn: false })).verdict).toBe('invalid');
+});
+
+type Booking = { key?: string; value?: string };
+
+test.each([
+  ['the keys', undefined, ['a', 'b', 'c'], [1, 1, 1]],
+  ['one object', () => 'all', ['a', 'b', 'c'], [1, 2, 3]],
+  ['the arguments', ({ value }: Booking) => value!, ['a', 'b', 'c'], [1, 1, 2]],
+  ['the arguments of ops without keys', ({ value }: Booking) => value!, [], [1, 1, 1]],
+])("a model's `keyOf` splits the history into %s", async (_, keyOf, keys: string[], right) => {
+  const model: Model<Set<unknown>, Booking, { value: number }> = {
+    name: 'guests',
+    init: () => new Set(),
+    step(guests, { key, value }, output) {
+      const next = new Set(guests).add(key ?? value);
+      return output === undefined || output.value === next.size ? next : ILLEGAL;
+    },
+    ...(keyOf && { keyOf }),
+  };
+  for (const counts of [
+    [1, 1, 1],
+    [1, 1, 2],
+    [1, 2, 2],
+    [1, 2, 3],
+  ]) {
+    const history = inTurn('book', ...counts.map((count, nth) => [keys[nth], 'xyx'[nth], count] as const));
+    const { verdict } = await judgeHistory(history, model, { keepIn: false });
+    expect(verdict, counts.join()).toBe(counts.join() === right.join() ? 'valid' : 'invalid');
+  }
+});

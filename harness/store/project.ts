@@ -44,6 +44,23 @@ export function locateProject({ path, runFolder, files }: RecordedProject, runFo
   return places[counts.findIndex((count) => count >= minMatches)] ?? path;
 }
 
+/**
+ * Returns the entries of the plan's folder that were added or removed since a recording, as far as that lists them. They
+ * can change a run without being read: Python, for example, lists the folder of its script.
+ */
+export function changedEntries(project: RecordedProject, runFolder: string): readonly string[] {
+  const { files } = project;
+  if (files.length === 0) return [];
+  const root = locateProject(project, runFolder);
+  const recordedRun = join(root, relative(project.path, project.runFolder));
+  const now = describeProject(join(root, dirname(files[0]!)), recordedRun, root)?.files ?? [];
+  const wasListed = (file: string): boolean => files.length < MAX_FILES || file < files.at(-1)!;
+  return [
+    ...now.filter((file) => !files.includes(file) && wasListed(file)),
+    ...files.filter((file) => !existsSync(join(root, file))),
+  ];
+}
+
 /** Replaces the folder `from` with `to` wherever it is the start of a path in `text`. */
 export function replaceFolderInPaths(text: string, from: string, to: string): string {
   const escaped = from.replace(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`);

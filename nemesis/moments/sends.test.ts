@@ -10,6 +10,7 @@ test.each([
   ['Q\0\0\0Einsert into orders values (1)\0', 'insert orders'],
   ['P\0\0\0a\0DELETE FROM job_queue WHERE id = $1\0', 'DELETE job_queue'],
   ['\x20\0\0\0\x03UPDATE stock SET n = 1', 'UPDATE stock'],
+  [`\x2d${'\0'.repeat(23)}root\0\0test\0`, 'root test'],
   ['POST /charges/17 HTTP/1.1\r\n', 'POST charges'],
   ['\x01\0\0\0\0\0\0\0\x28', '*'],
 ])('%j is named %s', (text, name) => expect(requestName(Buffer.from(text, 'latin1'))).toBe(name));

@@ -1,6 +1,6 @@
 /** Reruns of a plan whose node changes files of the project. */
 import { execSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { readOnlyWrapper } from '../../../platform/sandbox/read-only.ts';
@@ -62,6 +62,18 @@ describe.runIf(canDebug)("a plan whose node changes the user's files", { tags: [
     }
     expect((await project.faultline('why', '--budget', '1s')).all).toContain('SIGSEGV');
     expect(snapshot()).toBe(before);
+  });
+
+  test('names a new file that the node lists, and is diagnosed all the same', async () => {
+    const { project, run } = await projectWithNode('ls "$1"; exec "$1/server" crash');
+    await run();
+    const recorded = realpathSync(join(project.folder, 'results/latest'));
+    writeFileSync(join(project.folder, 'notes.txt'), '');
+    expect((await project.faultline('replay', recorded)).all).toMatch(
+      /^not exact[^]*^Added or removed.*: notes.txt$/m,
+    );
+    const { exitCode, all } = await project.faultline('trace', recorded, '--syscalls');
+    expect([exitCode, all]).toEqual([0, expect.stringContaining('fails in the same way')]);
   });
 
   test('is replayed on netns without changing them', async ({ skip }) => {

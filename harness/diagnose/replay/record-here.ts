@@ -5,7 +5,7 @@
  */
 import { homedir } from 'node:os';
 import { inputsMissingFrom, inputsMissingOnDisk, type ChangedInput } from '../../store/inputs.ts';
-import { isWithin } from '../../store/project.ts';
+import { changedEntries, isWithin } from '../../store/project.ts';
 import { readSurroundings } from '../../store/surroundings.ts';
 import { untilExact, type Recording } from '../recording/recording.ts';
 import { lacksAncestors } from '../../store/files/differences.ts';
@@ -43,6 +43,8 @@ function differsByMachine(recording: Pick<Recording, 'folder' | 'changedInputs'>
   if (project === undefined) return false;
   if (lacksAncestors(folder)) return true;
   const paths = [...recording.changedInputs().map(({ path }) => path), ...inputsMissingOnDisk(folder)];
+  // The seed of a command has recorded its listings.
+  if (paths.length === 0) return 'plan' in recording && changedEntries(project, folder).length > 0;
   const isMoved = project.runFolder !== folder;
   return paths.some((path) => isMoved || (isWithin(path, homedir()) && !isWithin(path, project.path)));
 }

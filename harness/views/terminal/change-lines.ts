@@ -2,14 +2,14 @@
 import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
 import { printableLine } from '../../../platform/text/printable.ts';
-import { formatWithCommas } from '../../../platform/text/text.ts';
+import { elideMiddle, formatWithCommas } from '../../../platform/text/text.ts';
 import type { AnyRecording } from '../../diagnose/recording/open.ts';
 import { isFromOtherBuild, type Recording } from '../../diagnose/recording/recording.ts';
 import { hasChangedSources } from '../../diagnose/recording/seed-recording.ts';
 import type { LocalRecording } from '../../diagnose/replay/record-here.ts';
 import { faultlineBuild } from '../../run/plan/environment.ts';
 import type { ChangedInput } from '../../store/inputs.ts';
-import { isWithin, locateProject } from '../../store/project.ts';
+import { changedEntries, isWithin, locateProject } from '../../store/project.ts';
 import { readSurroundings } from '../../store/surroundings.ts';
 
 const MAX_SHOWN_CHANGES = 8;
@@ -48,6 +48,15 @@ export const missingInputLines = (paths: readonly string[]): readonly string[] =
   paths
     .slice(0, MAX_SHOWN_CHANGES)
     .map((path) => printableLine(`The recording read ${path}, which is missing here.`));
+
+export function changedEntryLines(folder: string): readonly string[] {
+  const project = readSurroundings(folder)?.project;
+  const names = project === undefined ? [] : changedEntries(project, folder);
+  if (names.length === 0) return [];
+  return [
+    `Added or removed since the recording, which matters if a program lists the folder, as Python does: ${printableLine(elideMiddle(names.join(', ')))}`,
+  ];
+}
 
 export function localRecordingLines({ folder, changed, missing }: LocalRecording): readonly string[] {
   return [

@@ -15,7 +15,7 @@ import type { MessageDivergence } from '../../judge/explain/messages/divergence.
 import type { RecordedMessage } from '../../judge/explain/messages/recorded.ts';
 import { isProgramFile } from '../../store/files/program-files.ts';
 import { formatPathArgument } from '../../store/follow-up-commands.ts';
-import { changedInputLines, missingInputLines, otherBuildLines } from './change-lines.ts';
+import { changedEntryLines, changedInputLines, missingInputLines, otherBuildLines } from './change-lines.ts';
 import { comparisonLines, differentStepLines, divergenceLines } from './comparison-lines.ts';
 import { lacksAncestors } from '../../store/files/differences.ts';
 
@@ -101,6 +101,7 @@ function exactLines(replay: SingleReplay, recording: AnyRecording, advice: strin
   }
   return [
     ...(schedule ? divergenceLines(schedule, recording, missing) : []),
+    ...(schedule?.isExact === false && recording.kind === 'plan' ? changedEntryLines(recording.folder) : []),
     ...(difference === undefined ? [] : differenceLines(difference)),
     ...findingLines(replay, advice),
     ...(isPartial === true

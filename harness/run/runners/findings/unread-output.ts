@@ -70,11 +70,13 @@ export class UnreadOutput {
   #heading: string | undefined;
   #hasLookalikes = false;
   #summary: string | undefined;
+  #lastWords: string | undefined;
   #counted = 0;
 
   push({ text: raw }: Line): void {
     const text = formatLogLine(raw.replaceAll('\t', ' ')).trim();
     if (text === '' || LOG_LINE.test(text)) return;
+    if (!EMPTY_ENDING.test(text)) this.#lastWords = text;
     if (isSummary(text)) {
       this.#counted = Math.max(this.#counted, countOfFailures(text));
       if (this.#counted > 0 && countOfFailures(text) === this.#counted) this.#summary = text;
@@ -122,6 +124,7 @@ export class UnreadOutput {
       .digest('hex')
       .slice(0, 6);
     const failures = this.#counted > 0 ? plural(this.#counted, 'unnamed failure') : 'unnamed failures';
-    return { text: this.#summary ?? last?.text ?? failures, template: `${failures} (output@${digest})` };
+    const ending = last && EMPTY_ENDING.test(last.text) ? this.#lastWords : last?.text;
+    return { text: this.#summary ?? ending ?? failures, template: `${failures} (output@${digest})` };
   }
 }
