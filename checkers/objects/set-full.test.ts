@@ -334,3 +334,24 @@ test.each([
   const history = parseOps(`${STALE_READ}\n${lines}`).map((op) => ({ ...op, key: op.index < 6 ? 'a' : 'b' }));
   expect(checkHistory(history).verdict).toBe(expected);
 });
+
+test.each([
+  ['never seen', 'fail', 'unknown'],
+  ['never seen', 'ok', 'invalid'],
+  ['seen before', 'fail', 'invalid'],
+])('a missing element that was %s, with a final read of type %s, is %s', (past, type, verdict) => {
+  const call = (f: string, argument: unknown, value: unknown, end = 'ok') => [
+    { process: 0, type: 'invoke', f, value: argument },
+    { process: 0, type: end, f, value },
+  ];
+  const checker = createSetFullChecker();
+  [
+    ...call('add', 1, 1),
+    ...call('add', 2, 2),
+    ...call('read', null, past === 'seen before' ? [1, 2] : [1]),
+    ...call('read', null, [1]),
+    { process: 'runner', type: 'info', f: 'final-reads' },
+    ...call('read', null, [1], type),
+  ].forEach((op, index) => checker.push({ ...op, index, time: index } as Op));
+  expect(checker.finish().verdict).toBe(verdict);
+});

@@ -17,7 +17,8 @@
  *
  * Lost, phantom, early, duplicated and refused elements are violations. With `linearizable`, so are stale elements and
  * any other non-linearizable order (an exact check, see `set-order.ts`); otherwise stale reads are only reported. If no
- * element is stable, the verdict is unknown.
+ * element is stable, the verdict is unknown. So it is if an element was never seen and no final read succeeded, because
+ * the earlier reads may have been stale.
  *
  * Stores state per element, but not the contents of reads. Functions: `add` takes the element, `read` returns all
  * elements. `details`: `SetFullDetails`.
@@ -113,6 +114,8 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
   /** Maps an element to its highest number of occurrences in one read. */
   readonly #duplicates = new Map<SeenElement, number>();
   #readCount = 0;
+  /** The index of the latest invocation of a successful read. */
+  #lastRead = -1;
 
   constructor(options: SetFullOptions) {
     this.#options = options;
@@ -134,16 +137,26 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
     if (completion.type === 'ok') element.line.known ??= positionOf(completion);
   }
 
-  finish(): Judgement<SetFullDetails> {
-    const details = this.#buildDetails();
+  finish(finalReads: number | undefined): Judgement<SetFullDetails> {
+    const lacksFinalRead =
+      finalReads !== undefined && this.#lastRead <= finalReads && !this.#options.linearizable;
+    const { pending, ...details } = this.#buildDetails(lacksFinalRead);
     const violations = this.#anomaliesOf(details);
     if (violations.length > 0) return { ...invalidResultFields(violations), details };
-    const summary = stabilitySummary(details);
-    return forLackOfOperations({ verdict: details.stable === 0 ? 'unknown' : 'valid', summary, details });
+    const summary =
+      pending > 0
+        ? `${plural(pending, 'acknowledged element')} had not appeared yet, and no final read succeeded`
+        : stabilitySummary(details);
+    return forLackOfOperations({
+      verdict: details.stable === 0 || pending > 0 ? 'unknown' : 'valid',
+      summary,
+      details,
+    });
   }
 
   #recordRead(invocation: Op, completion: Op): void {
     this.#readCount++;
+    this.#lastRead = Math.max(this.#lastRead, invocation.index);
     const read = positionOf(invocation);
     const presentElements: SeenElement[] = [];
     for (const value of elementsReadBy(completion)) {
@@ -169,7 +182,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
     this.#duplicates.set(element, Math.max(element.occurrenceCount, this.#duplicates.get(element) ?? 0));
   }
 
-  #buildDetails(): SetFullDetails {
+  #buildDetails(lacksFinalRead: boolean): SetFullDetails & { readonly pending: number } {
     const all = [...this.#elements.elements()].map((element) => ({
       element,
       outcome: outcomeOf(element.line),
@@ -183,7 +196,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
     const stale = ended('stale');
     const missing = ended('lost');
     const neverRead = ended('never-read');
-    const lost = missing.filter(
+    const unexcused = missing.filter(
       ({ element: { firstPossibleAddIndex: mayBeFrom, line } }) =>
         !this.#options.mayBeLost?.({
           added: mayBeFrom,
@@ -191,8 +204,10 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
           missed: line.lastAbsent!.index,
         }),
     );
+    const lost = unexcused.filter(({ element }) => !lacksFinalRead || element.line.firstSeen !== undefined);
     return {
-      ...(lost.length < missing.length && { excused: missing.length - lost.length }),
+      pending: unexcused.length - lost.length,
+      ...(unexcused.length < missing.length && { excused: missing.length - unexcused.length }),
       linearizable: this.#options.linearizable === true,
       attempted: attemptedElements.length,
       acknowledged: attemptedElements.filter(({ element }) => element.firstAcknowledgedAddIndex < Infinity)
