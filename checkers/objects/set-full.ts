@@ -17,8 +17,8 @@
  *
  * Lost, phantom, early, duplicated and refused elements are violations. With `linearizable`, so are stale elements and
  * any other non-linearizable order (an exact check, see `set-order.ts`); otherwise stale reads are only reported. If no
- * element is stable, the verdict is unknown. So it is if an element was never seen and no final read succeeded, because
- * the earlier reads may have been stale.
+ * element is stable, the verdict is unknown. It is also unknown if an element was never seen and no final read succeeded,
+ * because the earlier reads may have been stale.
  *
  * Stores state per element, but not the contents of reads. Functions: `add` takes the element, `read` returns all
  * elements. `details`: `SetFullDetails`.
