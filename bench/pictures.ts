@@ -111,10 +111,8 @@ async function capturePageScreenshot(
     const page = await browser.newPage({ viewport: { width: 1100, height }, colorScheme: 'light' });
     await page.goto(pathToFileURL(join(folder, 'report.html')).href);
     await ((await choose?.(page)) ?? page).screenshot({ path: join(PICTURES_FOLDER, `${name}.png`) });
-    // The package contains the pictures, and a palette takes a third of the space. `pngquant` is optional.
-    execaSync('pngquant', ['--force', '--ext', '.png', '64', join(PICTURES_FOLDER, `${name}.png`)], {
-      reject: false,
-    });
+    // The package contains the pictures, and a palette takes a third of the space.
+    execaSync('pngquant', ['--force', '--ext', '.png', '64', join(PICTURES_FOLDER, `${name}.png`)]);
     console.log(join(PICTURES_FOLDER, `${name}.png`));
   } finally {
     await browser.close();
