@@ -608,18 +608,18 @@ test(
   { tags: ['deep'] },
   () => {
     const search = new Search(buildTestSpace(), new Set());
-    const fresh = (): number => search.results.find(({ name }) => name === 'fresh')?.seeds ?? 0;
-    // Seed 1 is the only fresh seed that can be a parent. It and its descendants each reach something new.
+    const varied = (): number => search.results.find(({ name }) => name === 'vary')?.seeds ?? 0;
+    // Seed 1 starts the only lineage. It and its descendants each reach something new.
     for (let seed = 0; seed < 100; seed++) {
       const candidate = search.candidateFor(seed);
-      const isParent = seed === 1 || candidate.originSeed === undefined;
+      const isParent = seed === 1 || candidate.plan.scenarios?.includes('vary') === true;
       search.learn(
         candidate,
         outcomeWith({ verdict: isParent ? 'valid' : 'unknown', marks: { [`asserted ${seed}`]: 1 } }),
       );
     }
-    expect(100 - fresh()).toBeGreaterThan(10);
-    expect(100 - fresh()).toBeLessThanOrEqual(15);
+    expect(varied()).toBeGreaterThan(10);
+    expect(varied()).toBeLessThanOrEqual(15);
   },
 );
 
