@@ -125,7 +125,7 @@ export class RecordedOperations {
   readonly #functionNames: string[] = [];
   readonly #functions = new FunctionNameMap((f) => this.#functionNames.push(f) - 1);
   readonly #nodes = new StringInterner();
-  /** Only for a user's model, whose `keyOf` chooses the partitions. Otherwise, a key has the number of its partition. */
+  /** Numbers the keys for a user's model, whose partitions may mix keys. Built-in models store the partition's number instead. */
   readonly #keys: StringInterner | undefined;
   #length = 0;
 
@@ -133,7 +133,7 @@ export class RecordedOperations {
   constructor(reader: InputReader, model: Model<unknown, Input, Output>, isUserModel = false) {
     this.#reader = reader;
     this.#keys = isUserModel ? new StringInterner() : undefined;
-    // Replay runs before the timeout starts, and a user's `step` can take any time.
+    // `replay` steps the model as operations arrive, before the timeout starts, so a user's slow `step` would escape it.
     this.recording = new Recording(model, { operations: this, replay: !isUserModel });
   }
 

@@ -18,7 +18,7 @@ const EXAMINED_BYTES = 96;
 const WORDS_IN_NAME = 2;
 /** Encrypted and compressed bytes spell words by chance, but half of them lie outside ASCII. */
 const MAX_NON_ASCII_SHARE = 0.1;
-/** A byte after three zeros is usually the end of a length. Many zeros are padding. */
+/** Matches padding, or a binary length whose last byte could be mistaken for the first letter of a word. */
 const LENGTH_FIELD = /\0{16,}|\0{3,}[^]/g;
 /** A word with a digit is usually data. After the two keywords of SQL comes the table, which says more. */
 const WORD = /\b(?!(?:into|from)\b)[a-z][a-z_]{2,23}\b/gi;

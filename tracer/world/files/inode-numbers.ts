@@ -4,7 +4,7 @@
  */
 import { lstatSync, readdirSync } from 'node:fs';
 
-/** Far above the numbers of the disk's other files. */
+/** Virtual inode numbers start high, so that they do not collide with real ones on the same disk. */
 const FIRST_NUMBER = 2 ** 44 + 1;
 
 export class InodeNumbers {
@@ -26,7 +26,7 @@ export class InodeNumbers {
   /** Returns undefined for a file that keeps its real number. `isRecent` tells whether it has changed during the run. */
   numberOf(inode: string, isRecent: () => boolean): number | undefined {
     if (this.#folders.length === 0) return undefined;
-    // The harness also creates files, for example when it restores a copy. Only a search finds those.
+    // `onCreate` is not called for files that the harness writes, such as restored data, so scan the data folders for them.
     if (!this.#files.has(inode) && inode.startsWith(`${this.#device}:`) && isRecent()) {
       for (const folder of this.#folders) this.#search(Buffer.from(folder));
       if (!this.#files.has(inode)) this.#files.set(inode, 'outside');
