@@ -10,7 +10,7 @@ import {
   type EarlierReport,
   type TestsReport,
 } from './report.ts';
-import type { MutatorResult } from '../search/search.ts';
+import { sumMutatorResults } from './mutator-results.ts';
 import { mergedStates } from './searched-states.ts';
 import { addExposure } from './history/course.ts';
 import { withRelations } from './related-findings.ts';
@@ -46,7 +46,7 @@ export function mergedReport(
     situations: situations.length > 0 ? situations : undefined,
     exposure: reports.map(({ exposure }) => exposure).reduce(addExposure),
     pace: reports.find(({ pace }) => pace !== undefined)?.pace,
-    mutators: reports[0]!.mutators && mergedMutators(reports.flatMap(({ mutators }) => mutators ?? [])),
+    mutators: reports[0]!.mutators && sumMutatorResults(reports.flatMap(({ mutators }) => mutators ?? [])),
     unknowns: mergedGroups(reports.flatMap(({ unknowns }) => unknowns)),
     failures: reports[0]!.tests ? failures : withRelations(failures, tally.seeds),
     known: knownGroups.length > 0 ? knownGroups : undefined,
@@ -145,21 +145,6 @@ function mergeCoveredItems<Item extends Pick<CoveredItem, 'name' | 'seeds'>>(
       seeds: coveredItem.seeds + (sums.get(coveredItem.name)?.seeds ?? 0),
     });
   return [...sums.values()].sort((a, b) => a.seeds - b.seeds);
-}
-
-function mergedMutators(mutatorResults: readonly MutatorResult[]): readonly MutatorResult[] {
-  const sums = new Map<string, MutatorResult>();
-  for (const { name, seeds, gain, cost, findings = 0 } of mutatorResults) {
-    const sum = sums.get(name) ?? { seeds: 0, gain: 0, cost: 0, findings: 0 };
-    sums.set(name, {
-      name,
-      seeds: sum.seeds + seeds,
-      gain: sum.gain + gain,
-      cost: sum.cost + cost,
-      findings: (sum.findings ?? 0) + findings,
-    });
-  }
-  return [...sums.values()];
 }
 
 function mergedGroups(groups: readonly FailureGroup[]): readonly FailureGroup[] {

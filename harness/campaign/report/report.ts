@@ -6,7 +6,7 @@ import type { CampaignResults } from '../campaign.ts';
 import type { FailureGroup } from './failures.ts';
 import type { CoveredItem } from './variation-coverage.ts';
 import type { MarkSearchResult } from '../search/reach.ts';
-import type { MutatorResult } from '../search/search.ts';
+import type { MutatorResult } from './mutator-results.ts';
 import type { Exposure } from './history/course.ts';
 import type { PaceReport } from '../search/pace.ts';
 import type { CoveredSituation } from './situation-coverage.ts';

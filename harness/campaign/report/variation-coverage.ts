@@ -134,7 +134,7 @@ function bucketsOf(space: SearchSpace): readonly ValueBucket[] {
     { name: 'time', choice: space.time, valueIn: ({ time }) => time, format: duration },
     ...(['loss', 'duplicate', 'reorder'] as const).map((name): VariedField => ({
       name: `sim.${name}`,
-      choice: space.sim[name],
+      choice: space.isProgram ? [space.base.sim[name]] : space.sim[name],
       valueIn: ({ sim }) => sim[name],
     })),
     ...Object.entries(space.options).map(([name, choice]): VariedField => ({

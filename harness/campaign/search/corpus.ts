@@ -7,8 +7,6 @@ import type { Feature } from './feedback.ts';
 /** A feature is rare if only one seed has reached it, or at most this share of the seeds. */
 const RARE_FEATURE_FRACTION = 0.2;
 const MAX_KEPT_FEATURES = 32;
-/** One unusual run reaches many new features, which must not displace all other parents. */
-const MAX_FEATURES_PER_KIND = 3;
 const MAX_PARENTS_PER_FEATURE = 4;
 /** A program may put data into its log templates or file names. */
 const MAX_COUNTED_FEATURES = 500_000;
@@ -57,10 +55,8 @@ export class Corpus {
 
   /** The latest parent of each rare feature, the rarest first. */
   get parents(): readonly Candidate[] {
-    const rarestFirst = [...this.#parents].sort(
-      ([a], [b]) => this.#countSeedsWithFeature(a) - this.#countSeedsWithFeature(b),
-    );
-    return [...new Set(rarestFirst.map(([, parents]) => parents.at(-1)!.candidate))];
+    const keys = [...this.#parents.keys()].sort(this.#byRarity);
+    return [...new Set(keys.map((key) => this.#parents.get(key)!.at(-1)!.candidate))];
   }
 
   /** Counts the features of a seed. Returns their novelty: 1 for each new one, and less for each rare one. */
@@ -78,34 +74,20 @@ export class Corpus {
     return novelty;
   }
 
-  /** Keeps a counted seed for the rarest of its features. Returns whether it has a rare one. */
+  /** Keeps a counted seed for its rare marks and its rarest feature. Returns whether it has a rare one. */
   keepSeed(seed: Omit<ParentSeed, 'feature'>, features: readonly Feature[]): boolean {
     const rare = features
       .filter((feature) => this.#isRare(featureKey(feature)))
-      .sort(
-        (a, b) => this.#countSeedsWithFeature(featureKey(a)) - this.#countSeedsWithFeature(featureKey(b)),
-      );
-    for (const kind of new Set(rare.map((feature) => feature.kind))) {
-      const all = rare.filter((feature) => feature.kind === kind);
-      const rarest = all.filter(
-        (feature) =>
-          this.#countSeedsWithFeature(featureKey(feature)) ===
-          this.#countSeedsWithFeature(featureKey(all[0]!)),
-      );
-      // Each mark is a state that somebody found worth a name.
-      for (const feature of kind === 'mark' ? all : evenlySpaced(rarest, MAX_FEATURES_PER_KIND)) {
-        const key = featureKey(feature);
-        const parents = [...(this.#parents.get(key) ?? []), { ...seed, feature }];
-        this.#parents.delete(key);
-        this.#parents.set(key, parents.slice(-MAX_PARENTS_PER_FEATURE));
-      }
+      .sort((a, b) => this.#byRarity(featureKey(a), featureKey(b)));
+    // Each mark is a state that somebody found worth a name. One unusual run's other features would displace all parents.
+    for (const feature of rare.filter(({ kind }, rank) => kind === 'mark' || rank === 0)) {
+      const key = featureKey(feature);
+      const parents = [...(this.#parents.get(key) ?? []), { ...seed, feature }];
+      this.#parents.delete(key);
+      this.#parents.set(key, parents.slice(-MAX_PARENTS_PER_FEATURE));
     }
-    while (this.#parents.size > MAX_KEPT_FEATURES) {
-      const keys = [...this.#parents.keys()];
-      this.#parents.delete(
-        keys.reduce((a, b) => (this.#countSeedsWithFeature(b) > this.#countSeedsWithFeature(a) ? b : a)),
-      );
-    }
+    const keys = [...this.#parents.keys()].reverse().sort(this.#byRarity);
+    for (const key of keys.slice(MAX_KEPT_FEATURES)) this.#parents.delete(key);
     return rare.length > 0;
   }
 
@@ -117,17 +99,13 @@ export class Corpus {
     return eligibleParents.length === 0 ? undefined : pick(pick(eligibleParents, random), random);
   }
 
-  #countSeedsWithFeature(key: string): number {
+  readonly #byRarity = (a: string, b: string): number => this.#seedsWith(a) - this.#seedsWith(b);
+
+  #seedsWith(key: string): number {
     return this.#seedCountByFeature.get(key) ?? Infinity;
   }
 
   #isRare(key: string): boolean {
-    return this.#countSeedsWithFeature(key) <= Math.max(1, RARE_FEATURE_FRACTION * this.#seedCount);
+    return this.#seedsWith(key) <= Math.max(1, RARE_FEATURE_FRACTION * this.#seedCount);
   }
-}
-
-/** Returns up to `count` evenly spaced items. */
-function evenlySpaced<T>(items: readonly T[], count: number): readonly T[] {
-  if (items.length <= count) return items;
-  return Array.from({ length: count }, (_, nth) => items[Math.floor(((nth + 0.5) * items.length) / count)]!);
 }

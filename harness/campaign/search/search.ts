@@ -10,6 +10,7 @@ import { signatureOf } from '../../judge/findings/finding.ts';
 import type { KnownSignatures } from '../../judge/findings/known.ts';
 import { resolveExecutionMode } from '../../hosts/execution.ts';
 import type { JudgedSeed } from '../outcome.ts';
+import { sumMutatorResults, type MutatorResult } from '../report/mutator-results.ts';
 import type { SearchSpace } from '../space/space.ts';
 import { goingPastFindings, type Candidate, type Strategy } from '../strategy.ts';
 import { triage } from '../triage.ts';
@@ -33,18 +34,6 @@ const REPEAT_PENALTY = 20;
 /** A finding that no earlier seed showed is worth as much as about 250 new features. */
 const FINDING_GAIN = 8;
 
-/** What the seeds of one mutator have achieved. */
-export interface MutatorResult {
-  readonly name: string;
-  readonly seeds: number;
-  /** The sum of the seeds' gains, which grow with new and rare features and with new findings. */
-  readonly gain: number;
-  /** The estimated CPU time, in ms. */
-  readonly cost: number;
-  /** The number of findings that one of its seeds was the first to show. Absent in reports of earlier releases. */
-  readonly findings?: number | undefined;
-}
-
 type MutatorProposal = Proposal & { readonly mutator: Mutator };
 
 /** Stand-ins for the mutator of a case that an earlier campaign has made. */
@@ -66,7 +55,7 @@ export class Search implements Strategy {
   readonly #stepLimits = new StepLimits();
   readonly #proposals = new WeakMap<Candidate, MutatorProposal>();
   readonly #signatures = new Set<string>();
-  readonly #results = new Map<string, MutatorResult>();
+  #results: readonly MutatorResult[] = [];
   readonly #parentRoles = new ParentRoles();
   #learnedCount = 0;
 
@@ -83,7 +72,7 @@ export class Search implements Strategy {
   }
 
   get results(): readonly MutatorResult[] {
-    return this.#mutators.flatMap(({ name }) => this.#results.get(name) ?? []);
+    return this.#mutators.flatMap(({ name }) => this.#results.filter((result) => result.name === name));
   }
 
   candidateFor(seed: number): Candidate {
@@ -96,10 +85,7 @@ export class Search implements Strategy {
       this.#wasteTracker.isWasteCommon && !isLeftOut('waste') && !chance(UNSTEERED_PERCENT, random);
     const chosen = isSteered ? this.#avoidWastefulProposal(first, request) : first;
     chosen.onChosen?.();
-    const named =
-      chosen.mutator.name === 'fresh'
-        ? chosen.candidate
-        : withScenario(chosen.candidate, chosen.mutator.name);
+    const named = withMutatorName(chosen);
     // After the first finding, a seed that stopped at a violation would mostly stop at the same one.
     const candidate = this.#stepLimits.apply(
       this.#signatures.size > 0 ? goingPastFindings(named, this.#space) : named,
@@ -131,7 +117,8 @@ export class Search implements Strategy {
     const isFirst = ++this.#learnedCount === 1;
     const gain = isFirst ? 0 : Math.log2(1 + novelty) + FINDING_GAIN * unseen.length;
     const cost = estimateCpuCost(outcome);
-    this.#addResult(mutator, gain, cost, unseen.length);
+    const result = { name: mutator.name, seeds: 1, gain, cost, findings: unseen.length };
+    this.#results = sumMutatorResults([...this.#results, result]);
     onOutcome?.(outcome);
 
     const role = this.#parentRoles.assign(candidate, outcome, status);
@@ -172,20 +159,10 @@ export class Search implements Strategy {
       request.random,
     );
   }
-
-  #addResult({ name }: Mutator, gain: number, cost: number, findings: number): void {
-    const before: MutatorResult = this.#results.get(name) ?? { name, seeds: 0, gain: 0, cost: 0 };
-    this.#results.set(name, {
-      name,
-      seeds: before.seeds + 1,
-      gain: before.gain + gain,
-      cost: before.cost + cost,
-      findings: (before.findings ?? 0) + findings,
-    });
-  }
 }
 
-function withScenario(candidate: Candidate, name: string): Candidate {
+function withMutatorName({ candidate, mutator: { name } }: MutatorProposal): Candidate {
+  if (name === 'fresh') return candidate;
   const { plan } = candidate;
   return { ...candidate, plan: { ...plan, scenarios: [...new Set([...(plan.scenarios ?? []), name])] } };
 }

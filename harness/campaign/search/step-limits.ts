@@ -1,5 +1,5 @@
 /** Limits the steps of each seed by those of earlier seeds, so that one storm of messages cannot use up a campaign. */
-import { roundToThreeDigits } from '../../plan/faults/draw.ts';
+import { clamp, roundToThreeDigits } from '../../plan/faults/draw.ts';
 import { canHoldThreads } from '../../plan/schema/holds-field.ts';
 import type { JudgedSeed } from '../outcome.ts';
 import type { Candidate } from '../strategy.ts';
@@ -54,10 +54,8 @@ export function reachedStepLimit({ plan }: Candidate, { observed }: JudgedSeed):
   return (observed?.steps ?? 0) >= (plan.maxSteps ?? Infinity);
 }
 
-function initialLimit(time: number): number {
-  const { perMs, min, max } = INITIAL_LIMIT;
-  return Math.min(max, Math.max(min, roundToThreeDigits(perMs * time)));
-}
+const initialLimit = (time: number): number =>
+  clamp(roundToThreeDigits(INITIAL_LIMIT.perMs * time), INITIAL_LIMIT.min, INITIAL_LIMIT.max);
 
 function configurationKey({ space: { variants = [] }, plan }: Candidate): string {
   return [plan.system.nodes, ...variants].join(' ');

@@ -3,6 +3,7 @@
  * correct system fail, so system options vary only if the plan names them. For example, a heartbeat longer than the
  * election timeout, or leases with faulty clocks, are not bugs in the system.
  */
+import { isDeepStrictEqual } from 'node:util';
 import type { FaultName, NemesisEntry } from '../../../nemesis/faults/index.ts';
 import { unsupportedFunctions } from '../../../checkers/catalogue.ts';
 import type { Span } from '../../../nemesis/entry.ts';
@@ -46,6 +47,7 @@ export interface SearchSpace {
   /** Names of the integer options. Other numeric options are durations. */
   readonly counts: readonly string[];
   readonly ops: { readonly [f: string]: Choice<number> };
+  /** Has no effect on programs. */
   readonly sim: Required<NonNullable<Exploration['sim']>>;
   readonly lanes: Choice<number>;
   /** The marks that can trigger faults, if the system declares any. */
@@ -139,16 +141,8 @@ export function buildSpace(givenPlan: Plan, catalogue: Catalogue, host: Plan['ho
     lanes: explore.lanes ?? LANE_COUNTS,
     marks: Object.keys(system.marks ?? {}),
     faults,
-    ...(isProgram && {
-      sim: fixedSimChoices(plan.sim),
-      whyInvalid: (candidate) => revalidate(candidate, catalogue).problem,
-    }),
+    ...(isProgram && { whyInvalid: (candidate) => revalidate(candidate, catalogue).problem }),
   };
-}
-
-/** The `sim` section has no effect on programs. */
-function fixedSimChoices({ latency, fsync, loss, duplicate, reorder }: Plan['sim']): SearchSpace['sim'] {
-  return { latency, fsync, loss: [loss], duplicate: [duplicate], reorder: [reorder] };
 }
 
 /** Widens a span to a quarter of its minimum and four times its maximum. */
@@ -220,7 +214,7 @@ function operationWeightChoices(
   system: SystemEntry,
   workload: WorkloadEntry,
 ): SearchSpace['ops'] {
-  const isLeftOpen = haveSameWeights(ops, defaultSupportedWeights(workload, system));
+  const isLeftOpen = isDeepStrictEqual({ ...ops }, { ...defaultSupportedWeights(workload, system) });
   const more = (f: string): boolean =>
     isLeftOpen &&
     system.operations.includes(f) &&
@@ -229,9 +223,4 @@ function operationWeightChoices(
   return Object.fromEntries(
     fitting.map((f) => [f, workload.finalReads.includes(f) ? READ_WEIGHTS : FUNCTION_WEIGHTS]),
   );
-}
-
-function haveSameWeights(ops: Plan['workload']['ops'], others: Plan['workload']['ops']): boolean {
-  const functions = Object.keys({ ...ops, ...others });
-  return functions.every((f) => ops[f] === others[f]);
 }

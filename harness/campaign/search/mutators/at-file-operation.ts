@@ -6,11 +6,10 @@ import type { NemesisEntry } from '../../../../nemesis/faults/index.ts';
 import { parseOperation } from '../../../../nemesis/moments/moment.ts';
 import type { Random } from '../../../../nemesis/random.ts';
 import { pick } from '../../../plan/faults/draw.ts';
-import { formatRoundedDuration } from '../../../plan/faults/drawing.ts';
-import { nemesisEntry } from '../../../plan/index.ts';
 import { endBeforeCalmPeriod } from '../../space/calm.ts';
 import { rarestOperationCount, type RunObservations } from '../../report/observed.ts';
 import type { JudgedSeed } from '../../outcome.ts';
+import { entry } from '../../space/scenarios/scene.ts';
 import type { Candidate } from '../../strategy.ts';
 import type { ParentSeed } from '../corpus.ts';
 import {
@@ -177,12 +176,12 @@ function drawPowerLoss(
 ): NemesisEntry {
   const { operation, ...names } = parseOperation(sequence.at(-1)!)!;
   const following = sequence.slice(0, -1);
-  const entry = nemesisEntry({
+  const fault = entry({
     fault: 'power-loss',
     on: { before: operation, ...names, ...(following.length > 0 && { following }) },
     loses: pick(['unsynced', 'unsynced', 'torn', 'names'], random),
-    for: formatRoundedDuration(plan.time / 50),
-    every: formatRoundedDuration(isCommon ? plan.time / 8 : 2 * plan.time),
+    for: plan.time / 50,
+    every: isCommon ? plan.time / 8 : 2 * plan.time,
   });
-  return isCommon ? endBeforeCalmPeriod(entry, plan.time) : entry;
+  return isCommon ? endBeforeCalmPeriod(fault, plan.time) : fault;
 }

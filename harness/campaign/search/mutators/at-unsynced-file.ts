@@ -6,10 +6,10 @@
  */
 import type { NemesisEntry } from '../../../../nemesis/faults/index.ts';
 import { parseOperation } from '../../../../nemesis/moments/moment.ts';
-import { formatRoundedDuration } from '../../../plan/faults/drawing.ts';
-import { nemesisEntry, type Plan } from '../../../plan/index.ts';
+import type { Plan } from '../../../plan/index.ts';
 import type { JudgedSeed } from '../../outcome.ts';
 import type { RunObservations } from '../../report/observed.ts';
+import { entry } from '../../space/scenarios/scene.ts';
 import type { Candidate } from '../../strategy.ts';
 import type { ParentSeed } from '../corpus.ts';
 import {
@@ -87,13 +87,13 @@ function findUnsyncedFiles({ writes = [], operations }: RunObservations): readon
 
 /** A file of the workload is lost some time after its first write, when every node is likely to have written it. */
 function powerLossFor({ file, attemptCount }: Target, { time }: Plan): NemesisEntry {
-  return nemesisEntry({
+  return entry({
     fault: 'power-loss',
     target: 'all',
     loses: LOSSES[attemptCount],
     ...(file !== undefined && { on: { after: 'write', file } }),
-    after: formatRoundedDuration(time / 20),
-    for: formatRoundedDuration(time / 50),
-    every: formatRoundedDuration(2 * time),
+    after: time / 20,
+    for: time / 50,
+    every: 2 * time,
   });
 }

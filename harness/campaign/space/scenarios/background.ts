@@ -1,6 +1,6 @@
 /** The scenarios that take no node away, but change the conditions under which other faults do. */
 import { chance, clamp, pick, roundToThreeDigits } from '../../../plan/faults/draw.ts';
-import { between, entry, type Draft, type Scene } from './scene.ts';
+import { between, oneFault, type Draft, type Scene } from './scene.ts';
 
 const CONSTANT = { links: 'nodes', always: true };
 const CALM_PERIODS = { every: 10_000, most: 4 } as const;
@@ -8,33 +8,25 @@ const CALM_PERIODS = { every: 10_000, most: 4 } as const;
 export function jitter(scene: Scene): Draft {
   // An operation needs several messages in a row within its timeout, and an election within the pace.
   const most = Math.min(160, scene.pace / 7, scene.opTimeout / 6);
-  return {
-    nemesis: [
-      entry({
-        fault: 'delay',
-        delay: most * between(0.01, 0.125, scene),
-        jitter: most * between(0.06, 1, scene),
-        ...CONSTANT,
-      }),
-    ],
-  };
+  return oneFault({
+    fault: 'delay',
+    delay: most * between(0.01, 0.125, scene),
+    jitter: most * between(0.06, 1, scene),
+    ...CONSTANT,
+  });
 }
 
 export function lossyLinks(scene: Scene): Draft {
   const upTo = (percent: number): string => `${roundToThreeDigits(percent * between(0.1, 1, scene))}%`;
   const late = scene.space.dense?.hasDatagrams === true && chance(60, scene.random) && { late: upTo(5) };
-  return {
-    nemesis: [
-      entry({
-        fault: 'packet',
-        loss: upTo(10),
-        duplicate: upTo(15),
-        reorder: upTo(30),
-        ...late,
-        ...CONSTANT,
-      }),
-    ],
-  };
+  return oneFault({
+    fault: 'packet',
+    loss: upTo(10),
+    duplicate: upTo(15),
+    reorder: upTo(30),
+    ...late,
+    ...CONSTANT,
+  });
 }
 
 const leaderOrAny = ({ space, random }: Scene): string =>
@@ -42,31 +34,23 @@ const leaderOrAny = ({ space, random }: Scene): string =>
 
 export function action(scene: Scene): Draft {
   const run = pick(scene.space.dense!.actions, scene.random);
-  return {
-    nemesis: [
-      entry({
-        fault: 'do',
-        run,
-        target: leaderOrAny(scene),
-        every: scene.window * between(0.15, 0.6, scene),
-      }),
-    ],
-  };
+  return oneFault({
+    fault: 'do',
+    run,
+    target: leaderOrAny(scene),
+    every: scene.window * between(0.15, 0.6, scene),
+  });
 }
 
 export function rejoin(scene: Scene): Draft {
   const share = (min: number, max: number): number => scene.window * between(min, max, scene);
-  return {
-    nemesis: [
-      entry({
-        fault: 'rejoin',
-        target: leaderOrAny(scene),
-        after: share(0.05, 0.4),
-        for: share(0.01, 0.2),
-        every: share(0.3, 1),
-      }),
-    ],
-  };
+  return oneFault({
+    fault: 'rejoin',
+    target: leaderOrAny(scene),
+    after: share(0.05, 0.4),
+    for: share(0.01, 0.2),
+    every: share(0.3, 1),
+  });
 }
 
 /** Bursts fill logs up to their snapshot thresholds at less cost than a high rate. */
@@ -95,17 +79,13 @@ export function calmPeriods({ time, window, random }: Scene): Draft {
 
 /** Widens the time between a write and its sync, in which a kill can lose it. */
 export function slowDisks(scene: Scene): Draft {
-  return {
-    nemesis: [
-      entry({
-        fault: 'disk',
-        trouble: 'slow',
-        target: 'all',
-        delay: scene.pace * between(0.005, 0.05, scene),
-        always: true,
-      }),
-    ],
-  };
+  return oneFault({
+    fault: 'disk',
+    trouble: 'slow',
+    target: 'all',
+    delay: scene.pace * between(0.005, 0.05, scene),
+    always: true,
+  });
 }
 
 /** Many patient clients, so that operations are in flight at each fault, are retried, and still get their results. */

@@ -79,22 +79,17 @@ export function churnWithRestarts(scene: Scene): Draft {
       every: [every, 2 * every],
       for: 0,
     },
-    ...allowed(scene, 'disk').map((fault) => ({
-      fault,
-      ...slowDisk,
-      always: true,
-    })),
+    ...allowed(scene, 'disk').map((fault) => ({ fault, ...slowDisk, always: true })),
   );
 }
 
 /** Cuts off the node that has just acknowledged a write, before its followers hear of the commit. */
 export function churnAtReplies(scene: Scene): Draft {
   const { election, random } = scene;
-  const lane = (): Fields => ({
+  return churning(scene, {
     ...takeAway('partition', 'trigger', scene),
     on: { after: 'reply', nth: 1 + random.int(4) },
     for: [election, election * between(1.5, 3, scene)],
     every: election / 20,
   });
-  return churning(scene, lane());
 }

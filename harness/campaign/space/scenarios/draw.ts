@@ -25,30 +25,13 @@ const RESTART_PERCENT = 60;
 /** Families that have no effect on the one node of a cluster, other than on its clients. */
 const INTER_NODE_FAULTS: readonly FaultName[] = ['partition', 'delay', 'packet'];
 
-type Setting = Pick<Scene, 'nodes' | 'time' | 'opTimeout'> & Partial<Pick<Scene, 'lanes' | 'fullTime'>>;
+type Setting = Pick<Scene, 'nodes' | 'time' | 'opTimeout' | 'fullTime'> & Partial<Pick<Scene, 'lanes'>>;
 
-export function sceneOf(
-  space: FaultSpace,
-  { nodes, time, opTimeout, lanes = 1, fullTime }: Setting,
-  random: Random,
-): Scene {
+export function sceneOf(space: FaultSpace, setting: Setting, random: Random): Scene {
   const { pace = usualPace(space), election = pace } = space;
-  const window = space.dense === undefined ? time : faultEndTime(time);
-  const families = drawFamilies(space, nodes, random);
-  return {
-    space,
-    nodes,
-    time,
-    opTimeout,
-    lanes,
-    fullTime,
-    window,
-    pace,
-    election,
-    families,
-    names: [],
-    random,
-  };
+  const window = space.dense === undefined ? setting.time : faultEndTime(setting.time);
+  const families = drawFamilies(space, setting.nodes, random);
+  return { lanes: 1, ...setting, space, window, pace, election, families, names: [], random };
 }
 
 /** With `aim`, the seed has only that scenario. */

@@ -10,6 +10,7 @@ import {
   between,
   entry,
   isRestart,
+  oneFault,
   takeAway,
   type Draft,
   type Fields,
@@ -83,11 +84,11 @@ export function moment(scene: Scene): Draft {
   const start = pick(starts, random);
   const timing = { ...start, every: time * between(1 / 30, 1 / 4, scene) };
   if (connections.includes(start) && canReset(scene) && chance(60, random))
-    return { nemesis: [entry({ ...RESET, ...timing, for: between(20, 300, scene) })] };
+    return oneFault({ ...RESET, ...timing, for: between(20, 300, scene) });
   const direction = fault === 'partition' && { direction: pick(['both', 'both', 'in', 'out'], random) };
   const length =
     isRestart(fault) && chance(40, random) ? 0 : Math.min(2.5 * pace, time / 4) * between(1 / 15, 1, scene);
-  return { nemesis: [entry({ ...takeAway(fault, 'trigger', scene), ...direction, ...timing, for: length })] };
+  return oneFault({ ...takeAway(fault, 'trigger', scene), ...direction, ...timing, for: length });
 }
 
 /** The ways to interrupt a request. `perSeed` kinds of request fit into one seed. */

@@ -28,7 +28,7 @@ export interface Scene extends Required<RunDimensions> {
   readonly pace: number;
   readonly election: number;
   /** The length of a seed that is not shortened. Undefined if the user has fixed the length. */
-  readonly fullTime: number | undefined;
+  readonly fullTime?: number | undefined;
   /** The scenarios that the seed has already. */
   readonly names: readonly string[];
   readonly random: Random;
@@ -66,6 +66,8 @@ export function entry(fields: Fields): NemesisEntry {
   ]);
   return nemesisEntry(Object.fromEntries(all) as DrawnFields);
 }
+
+export const oneFault = (fields: Fields): Draft => ({ nemesis: [entry(fields)] });
 
 /** Returns the timing of a fault that does not recur. */
 export const once = ({ time }: RunDimensions, after: number, length: number): Fields => ({

@@ -12,6 +12,7 @@ import {
   isRestart,
   kills,
   once,
+  oneFault,
   takeAway,
   type Draft,
   type Scene,
@@ -131,7 +132,7 @@ export function absence(scene: Scene): Draft {
   const faults = families.filter((family) => family === 'partition' || isRestart(family));
   if (faults.length === 0) return {};
   const timing = once(scene, window * between(0.1, 0.2, scene), window * between(0.35, 0.6, scene));
-  return { nemesis: [entry({ ...takeAway(pick(faults, random), 'one', scene), ...timing })] };
+  return oneFault({ ...takeAway(pick(faults, random), 'one', scene), ...timing });
 }
 
 /** Kills all nodes at once, again and again, so that no peer can repair what one has lost. */
@@ -139,16 +140,12 @@ export function blackout(scene: Scene): Draft {
   const { pace, window, random } = scene;
   const every = Math.min(window / 2, pace * between(3, 6, scene));
   const start = pick([afterReply(scene), { after: every / 2 }], random);
-  return {
-    nemesis: [
-      entry({
-        ...takeAway(pick(kills(scene), random), 'all', scene),
-        ...start,
-        for: 0,
-        every: [0.7 * every, every],
-      }),
-    ],
-  };
+  return oneFault({
+    ...takeAway(pick(kills(scene), random), 'all', scene),
+    ...start,
+    for: 0,
+    every: [0.7 * every, every],
+  });
 }
 
 /** The lengths of a long outage, in ms. Libraries give up, expire leases and deliver again after such times. */
