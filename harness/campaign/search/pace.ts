@@ -19,6 +19,8 @@ const MIN_SHORT_MS = 3000;
 const MAX_SAMPLES = 9;
 /** If the leader has not changed in this many seeds, no node can take over. */
 const FIXED_LEADER_SEEDS = 6;
+/** A program's elections are measured too long, because a seed reports its slowest and statuses are polled. */
+const PROGRAM_ELECTION_FACTOR = 0.6;
 
 export interface PaceReport extends ReactionTimes {
   /** The factor on the length of faults and on the time between them. */
@@ -79,7 +81,8 @@ export class Pace {
   #fitOne(space: SearchSpace): SearchSpace {
     const report = this.reportFor(space);
     if (report === undefined) return space;
-    const { scale, times, election } = report;
+    const { scale, times } = report;
+    const election = report.election && report.election * (space.isProgram ? PROGRAM_ELECTION_FACTOR : 1);
     const pace = scale * usualPace(space.faults!);
     const hasFixedLeader = this.#seedsWithOneLeader >= FIXED_LEADER_SEEDS;
     // Two seeds in three are long, because logs need time to fill up to a snapshot.

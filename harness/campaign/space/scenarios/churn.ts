@@ -46,8 +46,8 @@ function churning(scene: Scene, ...faults: readonly Fields[]): Draft {
 }
 
 export function churn(scene: Scene): Draft {
-  // A cut should outlast an election. A program's elections are measured too long, because its statuses are polled.
-  const length = scene.election * between(scene.space.program ? 0.5 : 1, 2, scene);
+  // A cut should outlast an election, whose length is less certain for a program.
+  const length = scene.election * between(1, scene.space.program ? 3 : 2, scene);
   const direction = pick(['both', 'both', 'both', 'both', 'in', 'out'], scene.random);
   return churning(scene, { ...isolation(scene, length * between(1.05, 1.5, scene), length), direction });
 }

@@ -67,7 +67,7 @@ export const MAIN_SCENARIOS: readonly Row[] = [
     (full) => full,
   ),
   row('blackout', 10, blackout, [isDense, canKill]),
-  row('churn', 12, churn, CHURN, churnTime),
+  row('churn', 16, churn, CHURN, churnTime),
   row('churn-with-pauses', 8, churnWithPauses, [...CHURN, allows('pause')], churnTime),
   row('churn-with-restarts', 8, churnWithRestarts, [...CHURN, canKill], churnTime),
   row('churn-at-replies', 8, churnAtReplies, CHURN, churnTime),
