@@ -156,7 +156,7 @@ function factorsContent(factors: readonly WhyFactor[]): Content {
       factor.kind,
       factor.leadsTo === undefined
         ? factor.name
-        : `${factor.name} (without it, the ${factor.leadsTo} did not take place)`,
+        : `${factor.name} (without it, another fault, the ${factor.leadsTo}, did not take place)`,
       badge(STATUS_BY_CONCLUSION[factor.conclusion]),
       ...[factor.with, factor.without].map(({ failed, runs }) =>
         runs === 0 ? note('no runs') : ratioBar(failed, runs, 'invalid'),

@@ -151,7 +151,7 @@ function factorLines(factors: readonly WhyFactor[]): readonly string[] {
     factors.filter((factor) => factor.conclusion === conclusion);
   const counts = (factor: WhyFactor): string =>
     factor.leadsTo !== undefined
-      ? `without it, the ${safeText(factor.leadsTo)} did not take place`
+      ? `without it, another fault, the ${safeText(factor.leadsTo)}, did not take place`
       : factor.without.failed > 0 && factor.with.runs === 0
         ? 'a run without it failed'
         : `runs that failed: ${formatFailureRatio(factor.with)} with it, ${formatFailureRatio(factor.without)} without`;
