@@ -5,6 +5,7 @@ import { parseOperation, type Moment } from '../../../nemesis/moments/moment.ts'
 import { randomStream } from '../../../nemesis/random.ts';
 import { formatProblems, type Plan } from '../../plan/index.ts';
 import { resolvePlan } from '../../plan/resolve.ts';
+import { churn } from '../space/scenarios/churn.ts';
 import { isRestart } from '../space/scenarios/scene.ts';
 import { catalogue as loaded } from '../workers/fixtures/plans.ts';
 import { findOperationSequences, type RunObservations } from '../report/observed.ts';
@@ -18,6 +19,7 @@ import { Corpus } from './corpus.ts';
 import { FileOperationMutator } from './mutators/at-file-operation.ts';
 import { VariationMutator } from './mutators/vary.ts';
 import type { Mutator, ProposalRequest } from './mutators/mutator.ts';
+import { Pace } from './pace.ts';
 import { ParentRoles } from './parents.ts';
 import { Search } from './search.ts';
 import { wasteReasonsOf } from './waste.ts';
@@ -559,6 +561,18 @@ test('a configuration that no host can run is never drawn', () => {
   );
 });
 
+test('the corpus keeps the latest 32 parents, however many rare log lines each has', () => {
+  const corpus = new Corpus();
+  const space = buildTestSpace();
+  const seeds = Array.from({ length: 40 }, (_, seed) => seed);
+  for (const seed of seeds) {
+    const features = seeds.map((line) => ({ kind: 'status' as const, name: `${seed} ${line}` }));
+    corpus.recordFeatures(features);
+    corpus.keepSeed({ candidate: freshCandidate(space, seed), isRepeatable: true }, features);
+  }
+  expect(corpus.parents.map(({ plan }) => plan.seed)).toEqual(seeds.slice(-32));
+});
+
 describe('step limits', () => {
   const usual: OutcomeOverrides = { virtual: 12_000, observed: { steps: 60_000 } };
 
@@ -659,6 +673,17 @@ describe('the pace', () => {
       );
     expect(timesOf(slow!)).toEqual([60_000]);
     expect(shortestPeriod(slow!) / shortestPeriod(usual!)).toBeCloseTo(4, 1);
+  });
+
+  test('churn cuts a leader off for less than the slowest election, and also for longer', () => {
+    const pace = new Pace();
+    pace.add(outcomeWith({ course: courseWith({ election: 2000 }) }));
+    const space = pace.fit(buildTestSpace());
+    const lengths = Array.from({ length: 40 }, (_, seed) =>
+      drawVariation(space, seed, { name: 'churn', draw: churn }),
+    ).flatMap(({ nemesis: [cut] }) => (cut!.timing.kind === 'clock' ? cut!.timing.for.min : []));
+    expect(Math.min(...lengths)).toBeLessThan(1500);
+    expect(Math.max(...lengths)).toBeGreaterThan(3000);
   });
 
   test('if the leader never changes, two seeds take it away for long, and no more', () => {
