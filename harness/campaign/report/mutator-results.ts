@@ -10,7 +10,7 @@ export interface MutatorResult {
   readonly findings?: number | undefined;
 }
 
-/** Adds up the results with the same name. */
+/** Returns one total for each mutator, from the results of single seeds or of shards. */
 export function sumMutatorResults(mutatorResults: readonly MutatorResult[]): readonly MutatorResult[] {
   const sums = new Map<string, MutatorResult>();
   for (const { name, seeds, gain, cost, findings = 0 } of mutatorResults) {

@@ -74,7 +74,7 @@ export class Corpus {
     return novelty;
   }
 
-  /** Keeps a counted seed for its rare marks and its rarest feature. Returns whether it has a rare one. */
+  /** Stores a seed as a parent if it reached a rare feature, and returns whether it did. Call `recordFeatures` first. */
   keepSeed(seed: Omit<ParentSeed, 'feature'>, features: readonly Feature[]): boolean {
     const rare = features
       .filter((feature) => this.#isRare(featureKey(feature)))

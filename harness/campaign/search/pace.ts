@@ -19,7 +19,7 @@ const MIN_SHORT_MS = 3000;
 const MAX_SAMPLES = 9;
 /** If the leader has not changed in this many seeds, no node can take over. */
 const FIXED_LEADER_SEEDS = 6;
-/** A program's elections are measured too long, because a seed reports its slowest and statuses are polled. */
+/** Corrects a program's measured election time, which is too high: it is the slowest of a run, and includes polling delay. */
 const PROGRAM_ELECTION_FACTOR = 0.6;
 
 export interface PaceReport extends ReactionTimes {

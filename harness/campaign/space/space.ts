@@ -47,7 +47,7 @@ export interface SearchSpace {
   /** Names of the integer options. Other numeric options are durations. */
   readonly counts: readonly string[];
   readonly ops: { readonly [f: string]: Choice<number> };
-  /** Has no effect on programs. */
+  /** The simulator's network and disk settings. The plans of external programs ignore them. */
   readonly sim: Required<NonNullable<Exploration['sim']>>;
   readonly lanes: Choice<number>;
   /** The marks that can trigger faults, if the system declares any. */
