@@ -1,5 +1,5 @@
 import { defineConfig } from 'vitest/config';
-import { resolveFromBuildPlugin } from './testing/from-build.ts';
+import { resolveFromBuildPlugin, testsAffectedBy } from './testing/from-build.ts';
 import { DurationSequencer } from './testing/sequencer.ts';
 
 const TEST_FILES = '**/*.test.{ts,tsx}';
@@ -36,6 +36,7 @@ export default defineConfig({
     ],
     tagsFilter: [isDeepTestRun ? 'deep or drawn' : 'not deep'],
     env: { FAULTLINE_TESTS: isDeepTestRun ? 'deep' : 'quick' },
+    watchTriggerPatterns: [{ pattern: /\.c?tsx?$/, testsToRun: testsAffectedBy }],
     sequence: { sequencer: DurationSequencer },
     globalSetup: ['./testing/from-build.ts', './testing/temporary-folder.ts'],
     setupFiles: ['./testing/same-draws.ts', './testing/same-surroundings.ts'],
