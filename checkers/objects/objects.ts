@@ -7,6 +7,7 @@
  *
  * `details`: `ObjectsDetails` with each object's details, or null if the history could not be read.
  */
+import { getOwnProperty } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { firstOfEachKind, type Anomaly } from '../anomalies.ts';
 import { MalformedHistoryError, Pairing } from '../pairing.ts';
@@ -31,6 +32,8 @@ export interface ObjectJudge<Details extends Json = Json> {
   onInvocation(invocation: Op): void;
   /** Not called for an operation that never completes, which is equivalent to `info`. */
   onCompletion(invocation: Op, completion: Op): void;
+  /** Called with the value of the final write if it never took effect. `recovery` reports that, so it is not also a loss. */
+  onUnappliedWrite?(value: Json): void;
   /** Called once, at the end. `finalReads` is the index of the final-reads marker, if the history has one. */
   finish(finalReads: number | undefined): Judgement<Details>;
 }
@@ -129,6 +132,8 @@ export class PerObjectChecker implements Checker {
   #addOp(op: Op): void {
     if (op.process === 'runner' && op.f === 'final-reads') this.#finalReads = op.index;
     else if (op.final) this.#finalReads ??= op.index - 1;
+    if (op.process === 'runner' && op.f === 'write-not-applied')
+      this.#objects.get(op.key ?? '')?.judge.onUnappliedWrite?.(getOwnProperty(op.value, 'element') ?? null);
     const paired = this.#pairing.push(op);
     if (!paired) return;
     const { invocation } = paired;

@@ -25,6 +25,7 @@
  */
 import type { Json, Op } from '../../history/op.ts';
 import { elementAnomaly, invalidResultFields, type Anomaly, type ElementClass } from '../anomalies.ts';
+import { identityKey } from '../identity.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import { plural } from '../../history/wording.ts';
 import { PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
@@ -116,6 +117,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
   #readCount = 0;
   /** The index of the latest invocation of a successful read. */
   #lastRead = -1;
+  #unapplied: number | string | undefined;
 
   constructor(options: SetFullOptions) {
     this.#options = options;
@@ -135,6 +137,10 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
     const element = this.#elements.elementAddedBy(invocation);
     element.recordAddCompletion(invocation.index, completion);
     if (completion.type === 'ok') element.line.known ??= positionOf(completion);
+  }
+
+  onUnappliedWrite(value: Json): void {
+    this.#unapplied = identityKey(value);
   }
 
   finish(finalReads: number | undefined): Judgement<SetFullDetails> {
@@ -194,7 +200,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
       all.filter((one) => provenanceOf(one) === provenance);
     const stable = ended('stable');
     const stale = ended('stale');
-    const missing = ended('lost');
+    const missing = ended('lost').filter(({ element }) => identityKey(element.value) !== this.#unapplied);
     const neverRead = ended('never-read');
     const unexcused = missing.filter(
       ({ element: { firstPossibleAddIndex: mayBeFrom, line } }) =>

@@ -71,6 +71,7 @@ class SetJudge implements ObjectJudge<SetDetails> {
   readonly #options: SetOptions;
   readonly #elements = new ElementTable((value) => new TrackedElement(value));
   #lastRead: SetRead | undefined;
+  #unapplied: number | string | undefined;
 
   constructor(options: SetOptions) {
     this.#options = options;
@@ -89,6 +90,10 @@ class SetJudge implements ObjectJudge<SetDetails> {
       if (invocation.index < (this.#lastRead?.invocationIndex ?? 0)) return;
       this.#lastRead = { invocationIndex: invocation.index, completionIndex: completion.index, content };
     }
+  }
+
+  onUnappliedWrite(value: Json): void {
+    this.#unapplied = identityKey(value);
   }
 
   finish(finalReads: number | undefined): Judgement<SetDetails> {
@@ -148,7 +153,8 @@ class SetJudge implements ObjectJudge<SetDetails> {
       const { value, firstAcknowledgedAddIndex: mustBeFrom } = element;
       if (mustBeFrom === Infinity) continue;
       acknowledged++;
-      if (!this.#lastRead || present.has(identityKey(value))) continue;
+      if (!this.#lastRead || present.has(identityKey(value)) || identityKey(value) === this.#unapplied)
+        continue;
       const loss = { added: element.firstPossibleAddIndex, known: mustBeFrom, missed: read.completionIndex };
       if (this.#options.mayBeLost?.(loss)) excused++;
       else (mustBeFrom < read.invocationIndex ? found.lost : found.unproven).push(value);

@@ -6,6 +6,8 @@
  * verdict is `unknown`, as it is if no write succeeds. In virtual time, no fault remains and no machine can be slow, so
  * the system is stuck and the verdict is `invalid`. The runner then records each node's `node.status`, followed by `stuck`.
  *
+ * A service is read again after the marker `last-reads`, and those reads must succeed too.
+ *
  * A cluster that has recovered may still have left a node behind (`catch-up.ts`), or have made no progress for a while (`calm.ts`).
  *
  * `final-omissions.ts` applies the excuses. For example, a node may refuse writes after its disk has failed, as Redis does.
@@ -48,6 +50,8 @@ export type RecoveryDetails = {
   /** The final write: its `f`, `key`, `outcome` and number of `attempts`. Absent if none is recorded. */
   readonly write?: Json;
   readonly unapplied?: UnappliedWrite;
+  /** For a service: the time from the last heal until its data was last checked. */
+  readonly waited?: Omit<Waited, 'idle'>;
   /** Set if a node did not catch up with its leader. */
   readonly catchUp?: CatchUpReport;
   /** Set if the cluster made no progress in its calm period. */
@@ -77,6 +81,10 @@ export class RecoveryChecker implements Checker {
   #replicas: ReplicaReport | undefined;
   #startTime: number | undefined;
   #lastOk: number | undefined;
+  /** Set once the last reads of a service are due, to whether its time is virtual. */
+  #lastReads: Pick<Waited, 'isVirtual'> | undefined;
+  /** When the last read began, or the rules were last evaluated. */
+  #lastCheckTime = 0;
   /** Whether each final read succeeded, keyed by function, key and requested node. */
   readonly #reads = new Map<string, { readonly key: string; isAnswered: boolean; lastError?: string }>();
   /** The final read that each process is running. */
@@ -118,8 +126,15 @@ export class RecoveryChecker implements Checker {
     if (!isClientOp(op)) this.#trackEndedNodes(op, this.#faults.push(op));
     if (op.process === 'runner' && op.f === 'stuck') this.#recoveryTimeoutOp = op;
     if (op.process === 'runner' && op.f === 'final-reads') this.#startTime = op.time;
-    if (this.#startTime === undefined || typeof op.process !== 'number') return;
+    if (op.process === 'runner' && op.f === 'settled-state') this.#lastCheckTime = op.time;
+    if (op.process === 'runner' && op.f === 'last-reads') {
+      this.#lastReads = op.value as Pick<Waited, 'isVirtual'>;
+      for (const read of this.#reads.values()) read.isAnswered = false;
+    }
+    // The final write to a service's set is in the history too.
+    if (this.#startTime === undefined || typeof op.process !== 'number' || op.f === 'add') return;
     if (op.type === 'invoke') {
+      this.#lastCheckTime = op.time;
       const key = op.key ?? formatTransactionKeys(op);
       const name = `${op.f} ${key} ${op.node ?? ''}`;
       this.#pendingReads.set(op.process, name);
@@ -132,7 +147,7 @@ export class RecoveryChecker implements Checker {
     // Count only the first success of a repeated read.
     if (op.type !== 'ok' || read === undefined || read.isAnswered) return;
     read.isAnswered = true;
-    this.#lastOk = op.time;
+    if (this.#lastReads === undefined) this.#lastOk = op.time;
   }
 
   /** A node that is not ready is only a warning, because a plan's `ready` may hold only for a first start. */
@@ -159,12 +174,17 @@ export class RecoveryChecker implements Checker {
         ? null
         : (this.#lastOk - this.#startTime) / 1e9;
     const timeLimit = getJsonField(this.#recoveryTimeoutOp?.value, 'within');
+    const waited = this.#lastReads && {
+      ...this.#lastReads,
+      total: Math.round(Math.max(0, this.#lastCheckTime - this.#startTime!) / 1e6),
+    };
     const details: RecoveryDetails = {
       finalReads: this.#reads.size,
       unanswered,
       seconds,
       ...(this.#finalWrite && { write: this.#finalWrite.value ?? null }),
       ...(this.#unapplied && { unapplied: this.#unapplied }),
+      ...(waited && { waited }),
       ...(catchUp && { catchUp }),
       ...(calmReports[0] && { calm: calmReports[0] }),
       stuck: this.#recoveryTimeoutOp === undefined ? null : { within: timeLimit, nodes: this.#nodes },
@@ -255,9 +275,10 @@ export class RecoveryChecker implements Checker {
             result('unknown', `${summary}; the workers may have stopped, or need a longer \`settle\``),
           );
     }
+    const waitText = waited === undefined ? '' : `; waited ${formatWait(waited)} for late work`;
     if (writeFailure === undefined)
       return {
-        ...result('valid', answered + (this.#finalWrite ? ', and a final write succeeded' : '')),
+        ...result('valid', answered + (this.#finalWrite ? ', and a final write succeeded' : '') + waitText),
         ...progress,
       };
     const unwritable = `${readsText}no write succeeded after everything was healed; ${writeFailure}${this.#describeLastWriter()}`;

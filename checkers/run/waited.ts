@@ -12,12 +12,21 @@ export const BACKLOG_CHECKS: readonly string[] = ['set', 'set-full', 'total-queu
 const seconds = (ms: number): string =>
   `${ms < 10_000 ? Number((ms / 1000).toFixed(1)) : Math.round(ms / 1000)} s`;
 
-export const formatWait = ({ total, isVirtual }: Waited): string =>
+export const formatWait = ({ total, isVirtual }: Omit<Waited, 'idle'>): string =>
   `${seconds(total)}${isVirtual ? ' of virtual time' : ''}`;
 
-export function waitSentence(waited: Waited): string {
+function waitedInVain(waited: Waited): string {
   const { total, idle } = waited;
   const progress = seconds(idle) === seconds(total) ? '' : `, the last ${seconds(idle)}`;
-  const minutes = Math.ceil(total / 60_000 - 0.1) * 10 || 2;
-  return `The run waited ${formatWait(waited)}${progress} without progress. If the system needs longer, as to deliver a job again, set \`settle\` to more than that: --set settle=${minutes}m.`;
+  return `The run waited ${formatWait(waited)}${progress} without progress.`;
+}
+
+export function waitSentence(waited: Waited): string {
+  const minutes = Math.ceil(waited.total / 60_000 - 0.1) * 10 || 2;
+  return `${waitedInVain(waited)} If the system needs longer, as to deliver a job again, set \`settle\` to more than that: --set settle=${minutes}m.`;
+}
+
+/** The rows of a rule may be work that was done twice, which no wait repairs. */
+export function ruleWaitSentence(waited: Waited): string {
+  return `${waitedInVain(waited)} A longer \`settle\` helps only if these rows are unfinished work.`;
 }

@@ -23,7 +23,7 @@ import { selectShrinkPasses } from './passes/index.ts';
 import { search, type SearchResult, type Progress } from './search.ts';
 import { withOrigins } from '../recording/origins.ts';
 import { matchingFinding, findingBySignature } from '../recording/same-failure.ts';
-import { isServicePlan } from '../../plan/system/service.ts';
+import { isServicePlan, mayRedeliver } from '../../plan/system/service.ts';
 import type { Waited } from '../../../checkers/run/waited.ts';
 import { detailsOf } from '../../../checkers/details.ts';
 
@@ -76,6 +76,8 @@ class OnlyLag extends Error {}
 
 /** The final reads of these checks are repeated while an element is missing, so a run that fails waits out all of `settle`. */
 const WAITING_CHECKS = ['set', 'set-full', 'total-queue', 'durability', 'settled-state'];
+/** The kinds of finding that a shorter wait cannot hide. */
+const MISSING_WORK = /^(lost |write not applied)/;
 /** The workers of a service may look for jobs only every few seconds. In ms. */
 const SERVICE_SETTLE_MS = 5000;
 
@@ -120,11 +122,19 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
     };
     onFailing(start);
     const settle = isServicePlan(plan) ? SERVICE_SETTLE_MS + lastProgressOf(start.run) : SETTLE_MS;
+    // Work that is done twice may show only after the lease of a job has ended.
+    const showsInHaste = async (): Promise<boolean> => {
+      if (!mayRedeliver(plan) || MISSING_WORK.test(finding.kind)) return true;
+      const hastyRun = await run({ ...failing, settle });
+      keptRuns.discard(hastyRun);
+      return findingIn(hastyRun) !== undefined;
+    };
     const isHasty =
       isTraced &&
       options.waitsInFull !== true &&
       (WAITING_CHECKS.includes(finding.checker) || finding.kind === 'write not applied') &&
-      (failing.settle ?? Infinity) > settle;
+      (failing.settle ?? Infinity) > settle &&
+      (await showsInHaste());
     const tryCandidate = (candidate: Plan, runSignal: AbortSignal): Promise<TrialRun> =>
       run(isHasty ? { ...candidate, settle } : candidate, { signal: runSignal, cutOff });
     const passes = selectShrinkPasses(system, finding, trial);

@@ -40,3 +40,13 @@ export function sqlKindsOf(system: unknown): readonly string[] {
 export function callsOtherKinds(plan: Parameters<typeof isServicePlan>[0]): boolean {
   return isServicePlan(plan) && Object.keys(ownProperty(plan.system.described, 'kinds') ?? {}).length > 1;
 }
+
+/**
+ * Returns whether the plan describes a service that may do work in the background and deliver it again. Several equal nodes
+ * without a database are a cluster instead, whose heartbeats make each idle minute cost as much as several runs.
+ */
+export function mayRedeliver(
+  plan: Parameters<typeof isServicePlan>[0] & { readonly system: { readonly nodes: number } },
+): boolean {
+  return callsOtherKinds(plan) || (isServicePlan(plan) && plan.system.nodes === 1);
+}

@@ -24,13 +24,7 @@ import { watchForEarlyEnd } from './early-end.ts';
 import type { RunEvent } from './events.ts';
 import type { CutOff } from './executor.ts';
 import { runCalmPeriods, runWithheldLoad } from './load/calm-periods.ts';
-import {
-  recordUnreadyNodes,
-  runCalmPeriod,
-  runFinalOperations,
-  untilAborted,
-  recordSettledState,
-} from './load/final-phase.ts';
+import { recordUnreadyNodes, runCalmPeriod, runFinalOperations, untilAborted } from './load/final-phase.ts';
 import { nodesNeededByClients } from './load/needed-nodes.ts';
 import type { LiveControl, RunHandle } from './live.ts';
 import type { Load } from './load/load.ts';
@@ -200,11 +194,7 @@ export async function runExperiment(
       history.record({ process: 'runner', type: 'info', f: 'final-reads' });
       onEvent({ kind: 'final-reads', ms: ms() });
       let hasStatuses = false;
-      const {
-        write,
-        stuckEntry,
-        convergenceEntries = [],
-      } = await runFinalOperations(plan, phase, async (isStuck) => {
+      const { hasWrite, stuckEntry } = await runFinalOperations(plan, phase, async (isStuck) => {
         // Record the interruption: a final read that was still being retried does not prove data loss.
         if (signal.aborted) history.record({ process: 'runner', type: 'info', f: 'interrupted' });
         endController.abort('over');
@@ -214,14 +204,10 @@ export async function runExperiment(
         const isUnserved = succeededFunctions.size === 0 && isProgram(stage.system);
         if (!signal.aborted && (isRecorded || isStuck || isUnserved)) await recordStatuses(stage);
       });
-      if (write !== undefined) history.record(write);
-      for (const entry of convergenceEntries) history.record(entry);
-      if (isProgram(stage.system) && stuckEntry === undefined && !signal.aborted)
-        await recordSettledState(plan, phase);
       if (stuckEntry !== undefined) host.dumpNodes?.();
       if (stuckEntry !== undefined && !hasStatuses) await recordStatuses(stage);
       if (stuckEntry !== undefined) history.record(stuckEntry);
-      else if (calmKinds.includes('loaded') && write !== undefined)
+      else if (calmKinds.includes('loaded') && hasWrite)
         await runCalmPeriod(plan, 'loaded', phase, firstSuccessMs);
       if (isProgram(stage.system) && stuckEntry === undefined && !signal.aborted)
         await recordUnreadyNodes(phase);

@@ -9,16 +9,24 @@ import { faultlineIn } from '../../cli/testing/in-process.ts';
 import { lockstepAvailability } from '../../hosts/programs/lockstep/support.ts';
 import { parseRows } from '../../plan/system/steps/state-rules.ts';
 
-/** Needs Redis to start. A job takes 20 s. If the connection closes, `stops` ends the worker, and `throws` the process. */
+/**
+ * Needs Redis to start. A job takes 20 s. If the connection closes, `stops` ends the worker, and `throws` the process.
+ * With `repeats`, the first job is then done again after 100 s, and with `fails`, requests fail from then on.
+ */
 const QUEUE = `const [, , mode] = process.argv, jobs = [], done = [];
+let isBroken = false;
 const worker = setInterval(() => done.push(...jobs.splice(0, 1)), 20_000);
 const serve = () => require('http').createServer(({ method, url }, response) => {
   if (method === 'POST') jobs.push(Number(url.slice(1)));
+  if (mode === 'echoes' && url === '/2') done.push(1);
+  if (isBroken) response.statusCode = 500;
   response.end(JSON.stringify(url === '/jobs' ? jobs : done));
 }).listen(8080);
 if (mode === 'alone') serve();
 else require('net').connect(6379, 'db', serve).resume().on('close', function onClose() {
   if (mode === 'stops') clearInterval(worker);
+  if (mode === 'repeats') setTimeout(() => done.push(1), 100_000);
+  if (mode === 'fails') setTimeout(() => (isBroken = true), 100_000);
   if (mode === 'throws') throw new Error('no database');
 });`;
 const PLAN = `
@@ -95,9 +103,24 @@ describe.runIf((await lockstepAvailability()).available && isInstalled('redis'))
     });
 
     test('a worker that stops after the last job fails the run', async () => {
-      expect(await run(READ, mode('stops'), crashAt('25s'))).toMatch(
-        /^exit 1.*write not applied.*waited 180 s/,
+      const output = await run(READ, mode('stops'), crashAt('25s'));
+      expect(output).toMatch(/^exit 1.*write not applied.*waited 180 s/);
+      expect(output).not.toContain('lost element');
+    });
+
+    test('a job that is done again long after a fault is found, unless `settle` is shorter', async () => {
+      expect(await run(READ, DRAINED, mode('repeats'), crashAt('25s'))).toMatch(/^exit 1.*duplicate/);
+      expect(await run(READ, mode('repeats'), crashAt('25s'), 'settle=60s')).toMatch(
+        /^exit 0.*waited 60 s of virtual time for late work/,
       );
+    });
+
+    test('a duplicate in a read that waits for the final write is found', async () => {
+      expect(await run(READ, mode('echoes'))).toMatch(/^exit 1.*duplicate/);
+    });
+
+    test('a service that stops answering during the wait does not pass', async () => {
+      expect(await run(READ, mode('fails'), crashAt('25s'))).toMatch(/^exit 1.*stuck/);
     });
 
     test('a rule needs no read, and `check` agrees', async () => {
@@ -125,7 +148,7 @@ describe.runIf((await lockstepAvailability()).available && isInstalled('redis'))
 
     test('an exit while it serves is a finding, with its own stack', async () => {
       const output = await run(READ, mode('throws'), crashAt('25s'));
-      expect(output).toMatch(/^exit 1.*exception came from Socket.onClose \(queue.cjs:10\)/);
+      expect(output).toMatch(/^exit 1.*exception came from Socket.onClose \(queue.cjs:15\)/);
       expect(output).not.toContain('node::');
     });
 

@@ -49,6 +49,10 @@ const MAX_CAUSES = 5;
 /** Checks that every run gets. The short output lists them only if they did not pass. */
 const ROUTINE_CHECKS = ['recovery', 'nodes', 'faults', 'availability', 'stats'];
 
+/** How long a service's run has waited is a limit of its verdict. */
+const isRoutine = (check: CheckResult): boolean =>
+  ROUTINE_CHECKS.includes(check.checker) && detailsOf([check], 'recovery')?.waited === undefined;
+
 export interface VerdictFormat {
   /** Adds the measurement tables, every check and every reproduction command. */
   readonly verbose?: boolean | undefined;
@@ -76,8 +80,7 @@ export function verdictLines(
     ];
     return [...details, '', ...fullVerdictLines(run, folder, terminalSize, signature)];
   }
-  const decisive =
-    run.verdict === 'valid' ? passed.filter(({ checker }) => !ROUTINE_CHECKS.includes(checker)) : [];
+  const decisive = run.verdict === 'valid' ? passed.filter((check) => !isRoutine(check)) : [];
   return [
     ...findingLines(run, folder, terminalSize, signature),
     ...formatCheckResults('valid', decisive, undefined, terminalSize),

@@ -1,7 +1,7 @@
 /** Explains the work that a service had not done by the end of a run. */
 import { detailsOf } from '../../../../checkers/details.ts';
 import { formatLogLine } from '../../../../checkers/run/crashes/log-lines.ts';
-import { waitSentence } from '../../../../checkers/run/waited.ts';
+import { ruleWaitSentence, waitSentence } from '../../../../checkers/run/waited.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import { plural } from '../../../../history/wording.ts';
 import { displayValue } from '../value.ts';
@@ -17,7 +17,7 @@ export function settledStateExplainer(check: CheckResult): ViolationExplainer {
     [],
     [
       `At the end of the run, ${name} returned ${plural(count, 'row')}${count > rows.length ? ', starting with' : ''}: ${rows.map(formatLogLine).join('; ')}.`,
-      waitSentence(waited),
+      ruleWaitSentence(waited),
     ],
   );
 }

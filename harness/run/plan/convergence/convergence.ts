@@ -6,7 +6,12 @@ import type { Invocation, NodeId, ProgramStatus, SystemTraits } from '../../../.
 import type { Plan } from '../../../plan/index.ts';
 import type { Host } from '../../../hosts/host.ts';
 import type { Timeline } from '../../../hosts/timeline.ts';
-import { runFinalWrite, type FinalWrite, type WriteSource } from '../load/final-write.ts';
+import {
+  runFinalWrite,
+  type FinalWrite,
+  type FinalWriteOptions,
+  type WriteSource,
+} from '../load/final-write.ts';
 import type { Load } from '../load/load.ts';
 import { POLL_INTERVAL_MS, recordStatuses } from '../recorders/statuses.ts';
 import { awaitCatchUp, exactStatuses, membersBehind } from './catch-up.ts';
@@ -79,8 +84,11 @@ export class Convergence {
   }
 
   /** Performs a write, which is retried for `limit` ms. It overwrites a difference only if the workload has no other key. */
-  async write(limit: number): Promise<FinalWrite | undefined> {
-    const { writes, load, timeline, signal } = this.#options;
+  async write(
+    limit: number,
+    load: FinalWriteOptions['load'] = this.#options.load,
+  ): Promise<FinalWrite | undefined> {
+    const { writes, timeline, signal } = this.#options;
     const differing = this.#replicas?.differingKeys ?? [];
     for (const count of new Set([differing.length, Math.min(1, differing.length), 0])) {
       const spared = differing.slice(0, count);

@@ -7,7 +7,7 @@ import type { Plan } from '../../../plan/plan.ts';
 import { isServicePlan } from '../../../plan/system/service.ts';
 
 /** Job queues commonly notice a dead worker after a timeout and a periodic check of up to a minute each. */
-const REDELIVERY_MS = 180_000;
+export const REDELIVERY_MS = 180_000;
 /** An answer that changes without improving may be progress or a timestamp. It extends the wait to this many times the limit. */
 const MAX_LIMITS_WITH_CHANGES = 3;
 /** The pause between two looks is a share of the wait so far, within limits in ms. In virtual time it grows further while nothing changes. */

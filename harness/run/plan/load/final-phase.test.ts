@@ -27,6 +27,7 @@ test.each<
       load: { finalReads: async (_: number, given: number) => (limits.push(given), [{ f: 'get' }]) },
       writes: { functions: new Set() },
       succeededFunctions: new Set(['get']),
+      system: {},
       host: { nodes: ['n1'], state: () => state },
       timeline: { isVirtual: host === 'sim', now: () => 0 },
       excuses: () => (fault === 'flip' ? [{ cause: 'damaged-data' }] : []),

@@ -1,6 +1,7 @@
-/** The end of an experiment, after all faults were healed: the final reads, the final write, and the record of a stall. */
+/** The end of an experiment, after all faults were healed: the final reads, the final write, the plan's rules, and the record of a stall. */
 import { checkersByName } from '../../../../checkers/catalogue.ts';
 import type { Entry, Recorder } from '../../../../history/recorder.ts';
+import { faults as faultsByName } from '../../../../nemesis/faults/index.ts';
 import type { RecordedFault } from '../../../../nemesis/index.ts';
 import type { Invocation, SystemTraits } from '../../../../systems/contract.ts';
 import { isProgram } from '../../../../systems/program.ts';
@@ -11,19 +12,35 @@ import type { CalmKind, Plan } from '../../../plan/plan.ts';
 import { watchCalmPeriod, type CalmCluster } from '../convergence/calm.ts';
 import { Convergence } from '../convergence/convergence.ts';
 import { remainingMembers } from '../convergence/members.ts';
-import { runFinalWrite, type FinalWrite, type WriteSource, awaitElement } from './final-write.ts';
+import {
+  runFinalWrite,
+  type FinalWrite,
+  type FinalWriteOptions,
+  type WriteSource,
+  awaitElement,
+  withRecording,
+} from './final-write.ts';
 import type { Load } from './load.ts';
 import type { Excuse } from '../../../../checkers/omissions.ts';
 import { excusesStall, SETTLE_MS } from '../../../../checkers/run/fault-excuses.ts';
-import { BacklogWait } from './backlog-wait.ts';
+import { BacklogWait, REDELIVERY_MS } from './backlog-wait.ts';
 import { BACKLOG_CHECKS } from '../../../../checkers/run/waited.ts';
 import { awaitSettledState, type StateRules } from './settled-state.ts';
 import { stateRulesOf } from '../../../plan/system/fields/invariant-fields.ts';
+import { mayRedeliver } from '../../../plan/system/service.ts';
 import { MessageSecrets } from '../recorders/message-secrets.ts';
 import type { UnappliedWrite } from '../../../../checkers/run/recovery.ts';
 
 /** A program in virtual time gets at least this long before it counts as stuck, because its timeouts may be long. */
 const STALL_MS = 60_000;
+/** The checks that can judge the final write to a set, and the reads after it. Others compare replicas, which may lag. */
+const CHECKS_OF_LATE_WRITES: readonly string[] = [
+  'set',
+  'set-full',
+  'linearizable',
+  'sequential',
+  'regular-set',
+];
 
 export interface FinalPhase {
   readonly load: Load;
@@ -40,72 +57,154 @@ export interface FinalPhase {
   readonly signal: AbortSignal;
 }
 
-export interface FinalResult {
-  /** The history entry of the final write, if it is recorded. */
-  readonly write: Entry | undefined;
-  /** The history entry that declares the system stuck. */
-  readonly stuckEntry: Entry | undefined;
-  /** The history entries about nodes that did not catch up, and about the comparison of replicas. */
-  readonly convergenceEntries?: readonly Entry[] | undefined;
+/** What the earlier steps of the final phase pass on to the later ones. */
+interface FinalSteps extends FinalPhase {
+  /** When the last fault had been healed, in ms. */
+  readonly healedAt: number;
+  /** Whether a system that does not answer is stuck. That holds only in virtual time, where no machine can be slow. */
+  readonly isDecided: () => boolean;
+  /** How long a final operation that fails is retried, in ms. */
+  readonly limit: number;
+  /** Set once something has been missing for the whole time that the plan allows. Later reads do not wait for it again. */
+  hasGivenUp: boolean;
 }
 
 /**
- * Performs the final reads, calls `afterReads`, performs the final write, and waits for a program's nodes to converge. A system that does not answer is stuck
- * only in virtual time, where no machine can be slow.
+ * Performs the final reads, calls `afterReads`, performs the final write, waits for a program's nodes to converge, and evaluates
+ * the plan's rules. A service is read once more after all that waiting. Resolves with the history entry that declares the
+ * system stuck, if it is, and with whether the final write is recorded.
  */
 export async function runFinalOperations(
   plan: Plan,
   phase: FinalPhase,
   afterReads: (isStuck: boolean) => Promise<void>,
 ): Promise<FinalResult> {
-  const { load, writes, succeededFunctions, timeline, signal } = phase;
-  const isVirtual = timeline.isVirtual || hosts[plan.host].isVirtual;
-  const isDecided = (): boolean => isVirtual && succeededFunctions.size > 0 && mustRecover(phase);
+  const { succeededFunctions, timeline, signal } = phase;
+  const isDecided = (): boolean =>
+    (timeline.isVirtual || hosts[plan.host].isVirtual) && succeededFunctions.size > 0 && mustRecover(phase);
   const limit = isDecided() ? retryLimit(plan) : (plan.settle ?? SETTLE_MS);
-  const unanswered = await runFinalReads(plan, phase, limit);
-  // A simulated system is expected to recover from every fault of its plan.
-  const areReadsStuck =
-    unanswered.length > 0 &&
-    (timeline.isVirtual || (isDecided() && unanswered.some(({ f }) => succeededFunctions.has(f))));
-  await afterReads(areReadsStuck);
-  const attemptWrite = (timeLimit: number): Promise<FinalWrite | undefined> =>
-    untilAborted(runFinalWrite({ ...writes, load, timeline, limit: timeLimit, signal }), signal, timeline);
-  if (signal.aborted || unanswered.length > 0) {
-    // One successful write shows that the system answers, and so that its data is unreadable.
-    // A read that has never succeeded may be a mistake of the client, so a write that has succeeded before decides.
-    const isOpen = !areReadsStuck && isDecided();
-    const probe = signal.aborted || timeline.isVirtual ? undefined : await attemptWrite(isOpen ? limit : 0);
-    const isWritten = probe?.completion.type === 'ok';
-    const isStuck = areReadsStuck || (isOpen && probe !== undefined && !isWritten && isDecided());
-    return {
-      write: isWritten ? finalWriteEntry(probe) : undefined,
-      stuckEntry: isStuck ? unansweredReadsEntry(unanswered, limit) : undefined,
-    };
+  const steps: FinalSteps = { ...phase, healedAt: timeline.now(), isDecided, limit, hasGivenUp: false };
+
+  const isService = hasServers(plan, phase) && mayRedeliver(plan);
+  // Any other write would change what a later read must return, or overwrite what it should find.
+  const readsAfterWrite = isService && (judgesFinalWrite(plan) || phase.load.finalInvocations.length === 0);
+
+  let unanswered = await runFinalReads(plan, steps);
+  if (isService && !readsAfterWrite && unanswered.length === 0) unanswered = await runLastReads(plan, steps);
+  await afterReads(areReadsStuck(unanswered, steps));
+  if (signal.aborted || unanswered.length > 0) return probeWrite(plan, unanswered, steps);
+
+  const { hasWrite, stuckEntry } = await writeAndConverge(plan, steps, isService && judgesFinalWrite(plan));
+  if (stuckEntry !== undefined || signal.aborted || !isProgram(phase.system)) return { hasWrite, stuckEntry };
+
+  if (!readsAfterWrite) {
+    await recordSettledState(plan, steps);
+    return { hasWrite, stuckEntry };
   }
-  const convergence = hasServers(plan, phase)
+  unanswered = await runLastReads(plan, steps);
+  if (signal.aborted) phase.history.record({ process: 'runner', type: 'info', f: 'interrupted' });
+  return {
+    hasWrite,
+    stuckEntry: areReadsStuck(unanswered, steps) ? unansweredReadsEntry(unanswered, limit) : undefined,
+  };
+}
+
+export interface FinalResult {
+  readonly hasWrite: boolean;
+  readonly stuckEntry: Entry | undefined;
+}
+
+/** A simulated system is expected to recover from every fault of its plan. */
+function areReadsStuck(
+  unanswered: readonly Invocation[],
+  { timeline, isDecided, succeededFunctions }: FinalSteps,
+): boolean {
+  return (
+    unanswered.length > 0 &&
+    (timeline.isVirtual || (isDecided() && unanswered.some(({ f }) => succeededFunctions.has(f))))
+  );
+}
+
+function attemptWrite(
+  { writes, load, timeline, signal }: FinalPhase,
+  limit: number,
+  clients: FinalWriteOptions['load'] = load,
+): Promise<FinalWrite | undefined> {
+  return untilAborted(runFinalWrite({ ...writes, load: clients, timeline, limit, signal }), signal, timeline);
+}
+
+/** After reads that failed, one successful write shows that the system answers, and so that its data is unreadable. */
+async function probeWrite(
+  plan: Plan,
+  unanswered: readonly Invocation[],
+  steps: FinalSteps,
+): Promise<FinalResult> {
+  const { history, timeline, signal, isDecided, limit } = steps;
+  // A read that has never succeeded may be a mistake of the client, so a write that has succeeded before decides.
+  const wereReadsStuck = areReadsStuck(unanswered, steps);
+  const isOpen = !wereReadsStuck && isDecided();
+  const probe =
+    signal.aborted || timeline.isVirtual ? undefined : await attemptWrite(steps, isOpen ? limit : 0);
+  const hasWrite = probe?.completion.type === 'ok';
+  if (hasWrite) history.record(finalWriteEntry(probe));
+
+  if (wereReadsStuck || (isOpen && probe !== undefined && !hasWrite && isDecided()))
+    return { hasWrite, stuckEntry: unansweredReadsEntry(unanswered, limit) };
+  if (isProgram(steps.system) && !signal.aborted) await recordSettledState(plan, steps);
+  return { hasWrite, stuckEntry: undefined };
+}
+
+/** With `isJudged`, the write and the reads that wait for it go into the history. */
+async function writeAndConverge(plan: Plan, steps: FinalSteps, isJudged: boolean): Promise<FinalResult> {
+  const { load, history, timeline, signal, isDecided, limit } = steps;
+  const convergence = hasServers(plan, steps)
     ? new Convergence(plan, {
-        ...phase,
-        members: remainingMembers(plan, phase.host, phase.excuses()),
+        ...steps,
+        members: remainingMembers(plan, steps.host, steps.excuses()),
         limit: retryLimit(plan),
-        isVirtual,
+        isVirtual: timeline.isVirtual || hosts[plan.host].isVirtual,
       })
     : undefined;
+  const clients = isJudged ? withRecording(load, history) : load;
   if (convergence !== undefined) await untilAborted(convergence.begin(), signal, timeline);
   const write = await (convergence
-    ? untilAborted(convergence.write(limit), signal, timeline)
-    : attemptWrite(limit));
-  if (write === undefined) return { write: undefined, stuckEntry: undefined };
-  const hasFailed = write.completion.type !== 'ok';
-  if (!hasFailed && convergence !== undefined) await readBack(plan, write, phase, isDecided);
-  return {
-    // A simulation must reproduce the histories of earlier releases, which have no final write.
-    write: hasFailed || !timeline.isVirtual ? finalWriteEntry(write) : undefined,
-    stuckEntry: hasFailed && isDecided() ? unansweredReadsEntry([], limit) : undefined,
-    convergenceEntries:
-      hasFailed || convergence === undefined
-        ? undefined
-        : await untilAborted(convergence.finish(), signal, timeline),
-  };
+    ? untilAborted(convergence.write(limit, clients), signal, timeline)
+    : attemptWrite(steps, limit));
+  if (write === undefined) return { hasWrite: false, stuckEntry: undefined };
+
+  if (write.completion.type !== 'ok') {
+    history.record(finalWriteEntry(write));
+    return { hasWrite: true, stuckEntry: isDecided() ? unansweredReadsEntry([], limit) : undefined };
+  }
+
+  if (convergence !== undefined) await readBack(plan, write, clients, steps);
+  const entries = convergence && (await untilAborted(convergence.finish(), signal, timeline));
+  // A simulation must reproduce the histories of earlier releases, which have no final write.
+  if (!timeline.isVirtual) history.record(finalWriteEntry(write));
+  for (const entry of entries ?? []) history.record(entry);
+  return { hasWrite: !timeline.isVirtual, stuckEntry: undefined };
+}
+
+/**
+ * A job whose worker was interrupted is delivered again when its lease ends, which may be long after nothing is missing any more.
+ * So this lets that time pass if it is virtual, evaluates the rules, and then reads again. Resolves with the reads that never succeeded.
+ */
+async function runLastReads(plan: Plan, steps: FinalSteps): Promise<readonly Invocation[]> {
+  const { faults, history, timeline, signal, healedAt } = steps;
+  const { isVirtual } = hosts[plan.host];
+  history.record({ process: 'runner', type: 'info', f: 'last-reads', value: { isVirtual } });
+
+  if (isVirtual && faults.some(({ effect }) => faultsByName[effect.fault].hitsNoNodes !== true))
+    await timeline.sleepUntil(healedAt + (plan.settle ?? REDELIVERY_MS), signal);
+  if (!signal.aborted) await recordSettledState(plan, steps);
+  return signal.aborted ? [] : runFinalReads(plan, steps);
+}
+
+const isSet = ({ checks }: Plan): boolean => checks.includes('set') || checks.includes('set-full');
+
+function judgesFinalWrite(plan: Plan): boolean {
+  const dataChecks = plan.checks.filter((check) => checkersByName[check].functions !== 'any');
+  return isSet(plan) && dataChecks.every((check) => CHECKS_OF_LATE_WRITES.includes(check));
 }
 
 const hasServers = (plan: Plan, { system }: FinalPhase): boolean =>
@@ -115,25 +214,26 @@ const hasServers = (plan: Plan, { system }: FinalPhase): boolean =>
 async function readBack(
   plan: Plan,
   { invocation }: FinalWrite,
-  phase: FinalPhase,
-  isDecided: () => boolean,
+  load: FinalWriteOptions['load'],
+  steps: FinalSteps,
 ): Promise<void> {
-  const isSet = plan.checks.includes('set') || plan.checks.includes('set-full');
-  if (!isSet || invocation.f !== 'add' || plan.system.described === undefined) return;
-  const { history, timeline, signal } = phase;
+  if (!isSet(plan) || invocation.f !== 'add' || plan.system.described === undefined) return;
+  const { history, timeline, signal, isDecided } = steps;
   const wait = new BacklogWait(plan, timeline);
-  const absence = await untilAborted(awaitElement(invocation, wait, phase), signal, timeline);
+  const absence = await untilAborted(awaitElement(invocation, wait, { ...steps, load }), signal, timeline);
   if (absence === undefined && !signal.aborted) return;
+
+  steps.hasGivenUp = true;
   const value: UnappliedWrite = {
     element: invocation.value ?? null,
     waited: wait.waited,
     isCertain: absence?.isAnswered === true && isDecided(),
   };
-  history.record({ process: 'runner', type: 'info', f: 'write-not-applied', value });
+  history.record({ process: 'runner', type: 'info', f: 'write-not-applied', key: invocation.key, value });
 }
 
 /** Evaluates the plan's rules on the settled state, and records their last answers. */
-export async function recordSettledState(
+async function recordSettledState(
   plan: Plan,
   { host, history, timeline, signal }: FinalPhase,
 ): Promise<void> {
@@ -233,18 +333,21 @@ function retryLimit({ host, settle = SETTLE_MS }: Plan): number {
 }
 
 /** Performs the final reads, as often as the plan's checks require. Resolves with those that never succeeded. */
-async function runFinalReads(plan: Plan, phase: FinalPhase, limit: number): Promise<readonly Invocation[]> {
-  const { settle = SETTLE_MS } = plan;
-  const { load, history, timeline, signal } = phase;
+async function runFinalReads(plan: Plan, steps: FinalSteps): Promise<readonly Invocation[]> {
+  const { load, history, timeline, signal, limit, hasGivenUp } = steps;
+  const settle = hasGivenUp ? 0 : (plan.settle ?? SETTLE_MS);
   const awaitsBacklog =
-    plan.checks.some((check) => BACKLOG_CHECKS.includes(check)) && hasServers(plan, phase);
+    !hasGivenUp && plan.checks.some((check) => BACKLOG_CHECKS.includes(check)) && hasServers(plan, steps);
   const read = async (): Promise<readonly Invocation[]> => {
     const backlog = awaitsBacklog ? new BacklogWait(plan, timeline) : undefined;
     const failed = await untilAborted(load.finalReads(settle, limit, backlog), signal, timeline);
-    if (backlog?.hasGivenUp === true)
+    if (backlog?.hasGivenUp === true) {
+      steps.hasGivenUp = true;
       history.record({ process: 'runner', type: 'info', f: 'waited', value: backlog.waited });
+    }
     return failed ?? [];
   };
+
   let unanswered = await read();
   const { after, times } = extraReadRounds(plan);
   if (unanswered.length === 0 && times > 0) await timeline.sleepUntil(timeline.now() + after, signal);

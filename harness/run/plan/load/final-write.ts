@@ -1,13 +1,15 @@
 /**
  * Ends a run with a write, because a cluster that can no longer commit may still answer reads. The write follows the
- * final reads, so it cannot overwrite the evidence of a loss, and no checker of client operations sees it.
+ * final reads, so it cannot overwrite the evidence of a loss. It stays out of the history, unless judged reads follow it.
  */
+import type { Recorder } from '../../../../history/recorder.ts';
 import type { Completion, Invocation } from '../../../../systems/contract.ts';
 import type { Generator } from '../../../../workloads/types.ts';
 import type { Timeline } from '../../../hosts/timeline.ts';
 import type { Load } from './load.ts';
 import type { BacklogWait } from './backlog-wait.ts';
 import { identityKey } from '../../../../checkers/identity.ts';
+import { NO_ANSWER } from './worker-pool.ts';
 import { isList } from '../../../../history/json.ts';
 
 /** How many operations are drawn for a client before it is assumed to have no write. */
@@ -115,6 +117,32 @@ export async function awaitElement(
     if (pause === undefined) return { isAnswered: elements !== undefined };
     await timeline.sleepUntil(timeline.now() + pause, signal);
   }
+}
+
+/** Returns clients whose operations go into the history, so that the checks see them. */
+export function withRecording(load: FinalWriteOptions['load'], history: Recorder): FinalWriteOptions['load'] {
+  return {
+    get clientProcessNumbers() {
+      return load.clientProcessNumbers;
+    },
+    async invokeUnrecorded(operations) {
+      const processes = load.clientProcessNumbers;
+      const entries = operations.map(({ client, invocation: { f, key, value } }) => ({
+        process: processes[client]!,
+        f,
+        key,
+        value,
+      }));
+      for (const entry of entries) history.record({ ...entry, type: 'invoke' });
+
+      const results = await load.invokeUnrecorded(operations);
+      for (const [index, entry] of entries.entries()) {
+        const { type, value = entry.value, node, error } = results[index] ?? NO_ANSWER;
+        history.record({ ...entry, type, value, node, error });
+      }
+      return results;
+    },
+  };
 }
 
 function nextWrite(

@@ -25,6 +25,8 @@ export class Load {
   #cancelPump: () => void = () => {};
   /** Cancels the next check for overdue operations. */
   #cancelWatchdog: () => void = () => {};
+  /** False once unrecorded operations have replaced that check with their own. */
+  #isWatching = false;
   /** When the load started, ms, shifted by the duration of pauses. */
   #startTime = 0;
   #pausedAt: number | undefined;
@@ -89,6 +91,7 @@ export class Load {
    */
   async finalReads(timeout: number, limit = timeout, backlog?: BacklogWait): Promise<readonly Invocation[]> {
     this.#phase = 'final';
+    if (!this.#isWatching) this.#startWatchdog();
     const { source, finalReadNodes } = this.#options;
     const reads = source
       .finalInvocations()
@@ -118,6 +121,7 @@ export class Load {
       runGuarded: (work) => this.#runGuarded(work),
       replaceWatchdog: (start) => {
         this.#cancelWatchdog();
+        this.#isWatching = false;
         if (start !== undefined) this.#cancelWatchdog = start();
       },
     });
@@ -264,6 +268,7 @@ export class Load {
   }
 
   #startWatchdog(): void {
+    this.#isWatching = true;
     this.#cancelWatchdog = this.#options.timeline.setTimer(GRACE_MS / 4, () => {
       this.#runGuarded(() => this.#timeOutOverdue());
       this.#startWatchdog();

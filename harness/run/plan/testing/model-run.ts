@@ -148,12 +148,8 @@ export async function runModel(plan: Plan, run: ModelRun): Promise<readonly Chec
       });
     await runCalmPeriod(plan, 'idle', phase, STEP_MS);
     history.record({ process: 'runner', type: 'info', f: 'final-reads' });
-    const {
-      write,
-      convergenceEntries = [],
-      stuckEntry,
-    } = await runFinalOperations(plan, phase, async () => undefined);
-    for (const entry of [write, ...convergenceEntries, stuckEntry]) if (entry) history.record(entry);
+    const { stuckEntry } = await runFinalOperations(plan, phase, async () => undefined);
+    if (stuckEntry) history.record(stuckEntry);
   }
 
   const rehearsal = run.isScheduled === true ? createCluster(run) : undefined;
