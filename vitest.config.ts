@@ -1,12 +1,12 @@
 import { defineConfig } from 'vitest/config';
 import { resolveFromBuildPlugin, testsAffectedBy } from './testing/from-build.ts';
 import { DurationSequencer } from './testing/sequencer.ts';
+import { currentSuite } from './testing/suites.ts';
 
 const TEST_FILES = '**/*.test.{ts,tsx}';
 const EXCLUDED_PATHS = ['**/dist/**', '**/node_modules/**', 'results/**'];
 
-/** `npm run test:deep` runs the tests that `npm test` omits, and the property tests with all their cases. */
-const isDeepTestRun = process.env['FAULTLINE_TESTS'] === 'deep';
+const isDeepTestRun = currentSuite() === 'deep';
 
 /**
  * These tests inspect their own process's children, or depend on its environment, so each file gets a new process. Next to
@@ -35,12 +35,13 @@ export default defineConfig({
       },
     ],
     tagsFilter: [isDeepTestRun ? 'deep or drawn' : 'not deep'],
-    env: { FAULTLINE_TESTS: isDeepTestRun ? 'deep' : 'quick' },
+    env: { FAULTLINE_TESTS: currentSuite() },
     watchTriggerPatterns: [{ pattern: /\.c?tsx?$/, testsToRun: testsAffectedBy }],
     sequence: { sequencer: DurationSequencer },
     globalSetup: ['./testing/from-build.ts', './testing/temporary-folder.ts'],
     setupFiles: ['./testing/same-draws.ts', './testing/same-surroundings.ts'],
-    reporters: ['default', './testing/closing-line.reporter.ts'],
+    reporters: ['./testing/reporter.ts'],
+    silent: 'passed-only',
     projects: [
       {
         extends: true,

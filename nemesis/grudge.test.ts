@@ -28,32 +28,36 @@ function reachableSenders(node: string, nodes: readonly string[], { links }: Gru
 const seeds = fc.integer();
 const nodeCounts = fc.integer({ min: 3, max: 11 });
 
-test('every partition shape cuts existing links once each, and the same seed cuts the same links', () => {
-  fc.assert(
-    fc.property(
-      seeds,
-      fc.integer({ min: 1, max: 11 }),
-      fc.constantFrom(...PARTITION_SHAPES),
-      fc.constantFrom(...DIRECTIONS),
-      (seed, count, shape, direction) => {
-        const cut = drawTestGrudge(shape, count, { seed, direction });
-        expect(cut).toEqual(drawTestGrudge(shape, count, { seed, direction }));
-        if (count < shapes[shape].minNodes) expect(cut).toBeUndefined();
-        if (cut === undefined) {
-          expect(count).toBeLessThan(shapes[shape].minNodes);
-          return;
-        }
-        expect(cut.links.length).toBeGreaterThan(0);
-        expect(new Set(cut.links.map(linkText)).size).toBe(cut.links.length);
-        for (const { from, to } of cut.links) {
-          expect(from).not.toBe(to);
-          for (const end of [from, to]) expect([...nodeNames(count), CLIENTS]).toContain(end);
-          expect([from, to].includes(CLIENTS)).toBe(shape === 'clients');
-        }
-      },
-    ),
-  );
-});
+test(
+  'every partition shape cuts existing links once each, and the same seed cuts the same links',
+  { tags: ['deep'] },
+  () => {
+    fc.assert(
+      fc.property(
+        seeds,
+        fc.integer({ min: 1, max: 11 }),
+        fc.constantFrom(...PARTITION_SHAPES),
+        fc.constantFrom(...DIRECTIONS),
+        (seed, count, shape, direction) => {
+          const cut = drawTestGrudge(shape, count, { seed, direction });
+          expect(cut).toEqual(drawTestGrudge(shape, count, { seed, direction }));
+          if (count < shapes[shape].minNodes) expect(cut).toBeUndefined();
+          if (cut === undefined) {
+            expect(count).toBeLessThan(shapes[shape].minNodes);
+            return;
+          }
+          expect(cut.links.length).toBeGreaterThan(0);
+          expect(new Set(cut.links.map(linkText)).size).toBe(cut.links.length);
+          for (const { from, to } of cut.links) {
+            expect(from).not.toBe(to);
+            for (const end of [from, to]) expect([...nodeNames(count), CLIENTS]).toContain(end);
+            expect([from, to].includes(CLIENTS)).toBe(shape === 'clients');
+          }
+        },
+      ),
+    );
+  },
+);
 
 test('a partition with a direction cuts only the links into, or only those out of, the isolated side', () => {
   fc.assert(

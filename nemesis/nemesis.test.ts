@@ -94,7 +94,7 @@ test('a crash with a duration of zero restarts the node at once', async () => {
   fixture.expectHealed();
 });
 
-test('a nemesis with many entries does not leak event listeners', async () => {
+test('a nemesis with many entries does not leak event listeners', { tags: ['deep'] }, async () => {
   const warnings: string[] = [];
   const hear = (warning: Error): void => void warnings.push(warning.message);
   process.on('warning', hear);

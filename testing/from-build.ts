@@ -9,7 +9,8 @@ import type { TestProject } from 'vitest/node';
 import { bundlePage } from '../build/page.js';
 import { ROOT, relativePath } from '../build/paths.js';
 import { SOURCE_FOLDERS, outputOf, transpileChanged } from '../build/transpile.js';
-import { readSources, testsLoading } from './imports.ts';
+import { importDistances, isTest, readSources } from './imports.ts';
+import { currentSuite } from './suites.ts';
 
 /** Tests run from source. So do the test helpers of the harness and below, which find fixtures relative to their own location. */
 const RUN_FROM_SOURCE_PATTERN = /\.test\.tsx?$|^testing\/|^(harness|platform|tracer)\/(.*\/)?testing\//;
@@ -38,7 +39,7 @@ export const resolveFromBuildPlugin: Plugin = {
 
 /** Tells watch mode which tests an edit affects. Vitest cannot know, because it does not load the built modules itself. */
 export function testsAffectedBy(changed: string): string[] {
-  return testsLoading(relativePath(ROOT, changed), readSources());
+  return [...importDistances([relativePath(ROOT, changed)], readSources()).keys()].filter(isTest);
 }
 
 async function buildFor(testFiles: readonly string[]): Promise<void> {
@@ -46,7 +47,7 @@ async function buildFor(testFiles: readonly string[]): Promise<void> {
   await bundlePage();
 
   const needsBundle =
-    process.env['FAULTLINE_TESTS'] === 'deep' ||
+    currentSuite() === 'deep' ||
     testFiles.length >= FILES_WORTH_A_BUNDLE ||
     testFiles.some((file) => NEEDS_BUNDLE_PATTERN.test(relativePath(ROOT, file)));
   if (needsBundle) execFileSync(process.execPath, [join(ROOT, 'build/bundle.js')], { stdio: 'inherit' });

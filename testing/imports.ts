@@ -15,7 +15,7 @@ export function readSources(filter: (path: string) => boolean = () => true): Sou
 }
 
 /** Lists the files that a file loads at run time, including those that it starts as a thread or a child process. */
-export function importsOf(path: string, text: string): string[] {
+function importsOf(path: string, text: string): string[] {
   const code = text.replaceAll(/^(?:import|export) type [^;]*;/gm, '');
   const resolve = (name: string): string => posix.join(posix.dirname(path), name);
   const imported = [...code.matchAll(/(?:from |import\(?\s*)'(\.[^']*)'/g)];
@@ -27,14 +27,16 @@ export function importsOf(path: string, text: string): string[] {
   ];
 }
 
-/** Lists the test files that load a file, directly or through other files. */
-export function testsLoading(file: string, sources: Sources): string[] {
+/** Returns each file that loads one of `files`, with the number of imports between them. `files` themselves have 0. */
+export function importDistances(files: readonly string[], sources: Sources): ReadonlyMap<string, number> {
   const importers = new Map<string, string[]>();
   for (const [path, text] of sources)
     for (const imported of importsOf(path, text))
       importers.set(imported, [...(importers.get(imported) ?? []), path]);
 
-  const reached = new Set([file]);
-  for (const path of reached) for (const importer of importers.get(path) ?? []) reached.add(importer);
-  return [...reached].filter(isTest);
+  const distances = new Map(files.map((file) => [file, 0]));
+  for (const [path, distance] of distances)
+    for (const importer of importers.get(path) ?? [])
+      if (!distances.has(importer)) distances.set(importer, distance + 1);
+  return distances;
 }

@@ -1,65 +1,48 @@
 /**
- * Divides the test files into shards of about equal duration, and starts the slowest files first.
- * With `CHANGED_SECONDS`, runs only the files that belong to recent changes, except those of the given shard.
+ * Chooses the test files that have tests in the current suite, and starts the slowest ones first. With `CHANGED_SINCE=COMMIT`,
+ * it chooses those for the changes since that commit, and `--shard` adds a share of the others.
  */
 import { readFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import { readChanges, selectForChanges } from './changed-tests.ts';
-import DEEP_SECONDS from './deep-seconds.json' with { type: 'json' };
+import { ROOT, relativePath } from '../build/paths.js';
+import { readSources } from './imports.ts';
+import { deepSecondsOf, divideIntoShares, readChanges, selectForChanges } from './selection.ts';
+import { currentSuite, FEW_FILES, suitesOf } from './suites.ts';
 
-/** Estimates for files that `deep-seconds.json` does not list, with and without a tag. */
-const TAGGED_FILE_ESTIMATE_SECONDS = 8;
-const UNTAGGED_FILE_ESTIMATE_SECONDS = 0.2;
-
-const CHANGED_SECONDS = process.env['CHANGED_SECONDS'];
+const pathOf = (file: TestSpecification): string => relativePath(ROOT, file.moduleId);
 
 export class DurationSequencer extends BaseSequencer {
+  /** `sort` takes the share, because Vitest calls it with and without `--shard`. */
   override async shard(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const { index, count } = this.ctx.config.shard!;
-    const shards = Array.from({ length: count }, () => ({ seconds: 0, files: [] as TestSpecification[] }));
-    for (const { file, seconds } of this.#slowestFirst(files)) {
-      const shortest = shards.reduce((one, other) => (other.seconds < one.seconds ? other : one));
-      shortest.files.push(file);
-      shortest.seconds += seconds;
-    }
-    const own = shards[index - 1]!.files;
-    return CHANGED_SECONDS === undefined ? own : files.filter((file) => !own.includes(file));
+    return files;
   }
 
   /** Keeps each project's files together, because a worker is reused only for consecutive files of one project. */
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    return this.#slowestFirst(CHANGED_SECONDS === undefined ? files : this.#ofChanges(files))
-      .map(({ file }) => file)
+    const ofSuite = files.filter((file) =>
+      suitesOf(readFileSync(file.moduleId, 'utf8')).includes(currentSuite()),
+    );
+    // A few files were named by the user. If one is in the other suite, the reporter says how to run it.
+    const chosen = this.#choose((files.length > FEW_FILES ? ofSuite : files).map(pathOf).sort());
+
+    return chosen
+      .toSorted((a, b) => deepSecondsOf(b) - deepSecondsOf(a))
+      .map((path) => files.find((file) => pathOf(file) === path)!)
       .sort((a, b) => Number(b.project.config.isolate) - Number(a.project.config.isolate));
   }
 
-  #ofChanges(files: readonly TestSpecification[]): TestSpecification[] {
-    const { root } = this.ctx.config;
-    const deepFiles = this.#slowestFirst(files)
-      .filter(({ seconds }) => seconds > UNTAGGED_FILE_ESTIMATE_SECONDS)
-      .map(({ file, seconds }) => {
-        const path = relative(root, file.moduleId);
-        const imports = [...readFileSync(file.moduleId, 'utf8').matchAll(/from '(\.[^']*)'/g)];
-        return { file, seconds, path, imports: imports.map(([, name]) => join(dirname(path), name!)) };
-      });
-    const { selected, leftOut } = selectForChanges(deepFiles, readChanges(root), Number(CHANGED_SECONDS));
-    console.log(
-      `Deep files that belong to the changes: ${selected.length} run, and ${leftOut.length} do not fit into ${CHANGED_SECONDS} s.`,
-    );
-    for (const { path } of leftOut) console.log(`  left out: ${path}`);
-    return selected.map(({ file }) => file);
-  }
+  #choose(paths: readonly string[]): readonly string[] {
+    const { shard } = this.ctx.config;
+    const share = shard && divideIntoShares(paths, shard.count)[shard.index - 1]!;
+    const since = process.env['CHANGED_SINCE'];
+    if (since === undefined) return share ?? paths;
 
-  #slowestFirst(files: readonly TestSpecification[]): { file: TestSpecification; seconds: number }[] {
-    const measured: Record<string, number> = DEEP_SECONDS;
-    return files
-      .toSorted((a, b) => (a.moduleId < b.moduleId ? -1 : 1))
-      .map((file) => {
-        const isTagged = /'(deep|drawn)'|@module-tag/.test(readFileSync(file.moduleId, 'utf8'));
-        const estimate = isTagged ? TAGGED_FILE_ESTIMATE_SECONDS : UNTAGGED_FILE_ESTIMATE_SECONDS;
-        return { file, seconds: measured[relative(this.ctx.config.root, file.moduleId)] ?? estimate };
-      })
-      .sort((a, b) => b.seconds - a.seconds);
+    const { belonging, nearby } = selectForChanges(paths, readChanges(ROOT, since), readSources());
+    const chosen = [...new Set([...belonging, ...nearby, ...(share ?? [])])];
+    const minutes = Math.ceil(chosen.reduce((sum, path) => sum + deepSecondsOf(path), 0) / 120);
+    this.ctx.logger.log(
+      `${chosen.length} of ${paths.length} files run, in about ${minutes} min: ${belonging.length} belong to the changes, and ${nearby.length} are nearby.`,
+    );
+    return chosen;
   }
 }

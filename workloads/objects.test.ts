@@ -1,6 +1,8 @@
 /**
  * Tests that each workload is valid on a correct system, and invalid on a system with the bug that the workload
  * targets.
+ *
+ * @module-tag deep
  */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';

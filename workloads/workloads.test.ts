@@ -69,36 +69,44 @@ function writtenValues({ f, value }: Invocation): Json[] {
 }
 
 describe.each([kv, register])('$name', (workload) => {
-  test('a workload generates the same operations for the same seed and responses, and different ones for another seed', () => {
-    fc.assert(
-      fc.property(fc.integer(), fc.integer({ min: 1, max: 12 }), (seed, keys) => {
-        const options = { keys, ops: equalWeights(workload) };
-        const run = (seed: number): CompletedOperation[] =>
-          runWorkload(workload, workload.generator(options, createSeededRandom(seed)), 200);
-        expect(run(seed)).toEqual(run(seed));
-        expect(run(seed)).not.toEqual(run(seed + 1));
-      }),
-      { numRuns: 20 },
-    );
-  });
-
-  test('a workload respects operation weights, including fractions, and never invokes an operation without a weight', () => {
-    const functions = Object.keys(workload.functions);
-    for (const [index, absent] of functions.entries()) {
-      const ops = Object.fromEntries(functions.map((f, i) => [f, f === absent ? 0 : (i + 1) / 4]));
-      const total = Object.values(ops).reduce((sum, weight) => sum + weight, 0);
-      const count = 20_000;
-      const done = runWorkload(
-        workload,
-        workload.generator({ keys: 3, ops }, createSeededRandom(index)),
-        count,
+  test(
+    'a workload generates the same operations for the same seed and responses, and different ones for another seed',
+    { tags: ['deep'] },
+    () => {
+      fc.assert(
+        fc.property(fc.integer(), fc.integer({ min: 1, max: 12 }), (seed, keys) => {
+          const options = { keys, ops: equalWeights(workload) };
+          const run = (seed: number): CompletedOperation[] =>
+            runWorkload(workload, workload.generator(options, createSeededRandom(seed)), 200);
+          expect(run(seed)).toEqual(run(seed));
+          expect(run(seed)).not.toEqual(run(seed + 1));
+        }),
+        { numRuns: 20 },
       );
-      for (const f of functions) {
-        const share = done.filter(({ invocation }) => invocation.f === f).length / count;
-        expect(Math.abs(share - ops[f]! / total), `${f}: ${share}`).toBeLessThan(0.02);
+    },
+  );
+
+  test(
+    'a workload respects operation weights, including fractions, and never invokes an operation without a weight',
+    { tags: ['deep'] },
+    () => {
+      const functions = Object.keys(workload.functions);
+      for (const [index, absent] of functions.entries()) {
+        const ops = Object.fromEntries(functions.map((f, i) => [f, f === absent ? 0 : (i + 1) / 4]));
+        const total = Object.values(ops).reduce((sum, weight) => sum + weight, 0);
+        const count = 20_000;
+        const done = runWorkload(
+          workload,
+          workload.generator({ keys: 3, ops }, createSeededRandom(index)),
+          count,
+        );
+        for (const f of functions) {
+          const share = done.filter(({ invocation }) => invocation.f === f).length / count;
+          expect(Math.abs(share - ops[f]! / total), `${f}: ${share}`).toBeLessThan(0.02);
+        }
       }
-    }
-  });
+    },
+  );
 
   test('generated operations are spread evenly over the keys', () => {
     const generator = workload.generator({ keys: 10, ops: workload.functions }, createSeededRandom(1));
@@ -111,21 +119,25 @@ describe.each([kv, register])('$name', (workload) => {
     for (const count of counts.values()) expect(Math.abs(count - 1000)).toBeLessThan(150);
   });
 
-  test('each value is written to its key only once, and a cas never writes its expected value', () => {
-    const generator = workload.generator({ keys: 4, ops: equalWeights(workload) }, createSeededRandom(3));
-    const seen = new Set<string>();
-    for (const { invocation } of runWorkload(workload, generator, 5000)) {
-      for (const value of writtenValues(invocation)) {
-        const token = `${invocation.key} ${String(value).trim()}`;
-        expect(seen.has(token), token).toBe(false);
-        seen.add(token);
+  test(
+    'each value is written to its key only once, and a cas never writes its expected value',
+    { tags: ['deep'] },
+    () => {
+      const generator = workload.generator({ keys: 4, ops: equalWeights(workload) }, createSeededRandom(3));
+      const seen = new Set<string>();
+      for (const { invocation } of runWorkload(workload, generator, 5000)) {
+        for (const value of writtenValues(invocation)) {
+          const token = `${invocation.key} ${String(value).trim()}`;
+          expect(seen.has(token), token).toBe(false);
+          seen.add(token);
+        }
+        if (invocation.f === 'cas') {
+          const [expected, next] = invocation.value as [Json, Json];
+          expect(expected).not.toEqual(next);
+        }
       }
-      if (invocation.f === 'cas') {
-        const [expected, next] = invocation.value as [Json, Json];
-        expect(expected).not.toEqual(next);
-      }
-    }
-  });
+    },
+  );
 
   test('generated cas operations both succeed and mismatch frequently', () => {
     const generator = workload.generator({ keys: 5, ops: workload.functions }, createSeededRandom(4));
@@ -160,7 +172,7 @@ describe.each([kv, register])('$name', (workload) => {
     expect(make({ cas: 0 })).toThrow('no function has a weight');
   });
 
-  test("a correct store agrees with the workload's model at every step", () => {
+  test("a correct store agrees with the workload's model at every step", { tags: ['deep'] }, () => {
     const { model } = workload;
     if (model === undefined) throw new Error('a key-value workload has a model');
     fc.assert(

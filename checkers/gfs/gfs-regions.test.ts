@@ -333,29 +333,33 @@ describe('gfs-regions', () => {
     );
   });
 
-  test('the gfs-regions check gives invalid exactly when its formal definition is violated, for any read results', () => {
-    const verdicts = { valid: 0, invalid: 0, unknown: 0 };
-    fc.assert(
-      fc.property(
-        histories,
-        fc.array(fc.option(fc.nat(9), { nil: -1 }), { minLength: 40, maxLength: 40 }),
-        (history, answers) => {
-          const mutated = history.map((op): Op => {
-            const answer = answers[op.index]!;
-            if (op.f !== 'read' || op.type !== 'ok' || answer > 8) return op;
-            return { ...op, value: answer < 0 ? null : `${answer}` };
-          });
-          const { verdict } = runCheckerOnHistory(createGfsRegionsChecker(), mutated);
-          verdicts[verdict]++;
-          const expected = isValid(mutated) ? expect.stringMatching(/^(valid|unknown)$/) : 'invalid';
-          expect(verdict, formatHistory(mutated)).toEqual(expected);
-        },
-      ),
-      { numRuns: 2000 },
-    );
-    expect(verdicts.valid).toBeGreaterThan(100);
-    expect(verdicts.invalid).toBeGreaterThan(100);
-  });
+  test(
+    'the gfs-regions check gives invalid exactly when its formal definition is violated, for any read results',
+    { tags: ['deep'] },
+    () => {
+      const verdicts = { valid: 0, invalid: 0, unknown: 0 };
+      fc.assert(
+        fc.property(
+          histories,
+          fc.array(fc.option(fc.nat(9), { nil: -1 }), { minLength: 40, maxLength: 40 }),
+          (history, answers) => {
+            const mutated = history.map((op): Op => {
+              const answer = answers[op.index]!;
+              if (op.f !== 'read' || op.type !== 'ok' || answer > 8) return op;
+              return { ...op, value: answer < 0 ? null : `${answer}` };
+            });
+            const { verdict } = runCheckerOnHistory(createGfsRegionsChecker(), mutated);
+            verdicts[verdict]++;
+            const expected = isValid(mutated) ? expect.stringMatching(/^(valid|unknown)$/) : 'invalid';
+            expect(verdict, formatHistory(mutated)).toEqual(expected);
+          },
+        ),
+        { numRuns: 2000 },
+      );
+      expect(verdicts.valid).toBeGreaterThan(100);
+      expect(verdicts.invalid).toBeGreaterThan(100);
+    },
+  );
 
   test('the result of the gfs-regions check includes the counts that the verdict is based on', () => {
     const { details } = runCheckerOnHistory(

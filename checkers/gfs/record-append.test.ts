@@ -219,31 +219,35 @@ describe('record-append', () => {
     );
   });
 
-  test('the record-append check gives invalid exactly when its formal definition is violated', () => {
-    const verdicts = { valid: 0, invalid: 0, unknown: 0 };
-    fc.assert(
-      fc.property(
-        histories,
-        fc.array(fc.nat(4 * mutations.length), { minLength: 40, maxLength: 40 }),
-        fc.nat(5),
-        (history, draws, n) => {
-          const mutated = history.map((op): Op => {
-            if (op.type !== 'ok') return op;
-            if (op.f === 'append') return draws[op.index] === 0 ? { ...op, value: RECORD_SIZE * n } : op;
-            const mutate = mutations[draws[op.index]!];
-            return mutate ? { ...op, value: mutate(op, n) } : op;
-          });
-          const { verdict } = runCheckerOnHistory(createRecordAppendChecker(), mutated);
-          verdicts[verdict]++;
-          const expected = isValid(mutated) ? expect.stringMatching(/^(valid|unknown)$/) : 'invalid';
-          expect(verdict, formatHistory(mutated)).toEqual(expected);
-        },
-      ),
-      { numRuns: 2000 },
-    );
-    expect(verdicts.valid).toBeGreaterThan(100);
-    expect(verdicts.invalid).toBeGreaterThan(100);
-  });
+  test(
+    'the record-append check gives invalid exactly when its formal definition is violated',
+    { tags: ['deep'] },
+    () => {
+      const verdicts = { valid: 0, invalid: 0, unknown: 0 };
+      fc.assert(
+        fc.property(
+          histories,
+          fc.array(fc.nat(4 * mutations.length), { minLength: 40, maxLength: 40 }),
+          fc.nat(5),
+          (history, draws, n) => {
+            const mutated = history.map((op): Op => {
+              if (op.type !== 'ok') return op;
+              if (op.f === 'append') return draws[op.index] === 0 ? { ...op, value: RECORD_SIZE * n } : op;
+              const mutate = mutations[draws[op.index]!];
+              return mutate ? { ...op, value: mutate(op, n) } : op;
+            });
+            const { verdict } = runCheckerOnHistory(createRecordAppendChecker(), mutated);
+            verdicts[verdict]++;
+            const expected = isValid(mutated) ? expect.stringMatching(/^(valid|unknown)$/) : 'invalid';
+            expect(verdict, formatHistory(mutated)).toEqual(expected);
+          },
+        ),
+        { numRuns: 2000 },
+      );
+      expect(verdicts.valid).toBeGreaterThan(100);
+      expect(verdicts.invalid).toBeGreaterThan(100);
+    },
+  );
 
   test('the record-append check counts the duplicate records in the last read', () => {
     const { details } = runCheckerOnHistory(

@@ -1,4 +1,4 @@
-/** @module-tag drawn */
+/** @module-tag deep */
 import fc from 'fast-check';
 import { kv, ownedMutex, type Model } from 'porcupine-ts';
 import { expect, test } from 'vitest';

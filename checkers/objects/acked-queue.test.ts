@@ -90,28 +90,37 @@ const histories = fc
     return { ops, finalResults };
   });
 
-test.each([false, true])('the check agrees with a search over all orders (strict: %s)', (isStrict) => {
-  const kinds = new Set<string>();
-  const property = fc.property(histories, ({ ops, finalResults }) => {
-    const history = withFinalReceives(ops, finalResults, REDELIVERY_WAIT_MS);
-    const renamed = history.map((op) => (op.process === 999 ? { ...op, f: 'drain' } : op));
-    const empty: Queue = { deliverable: [], owed: [] };
-    const isLegal = hasLegalOrder(empty, queueStep(isStrict), operationsOf(renamed, []), precedesInRealTime);
-    const { verdict, anomalies = [] } = runCheckerOnHistory(createAckedQueueChecker(isStrict), history);
-    const hasMessage = ops.some(({ f, type }) => f === 'enqueue' && type === 'ok');
-    expect(verdict, formatHistory(history)).toBe(!isLegal ? 'invalid' : hasMessage ? 'valid' : 'unknown');
-    for (const { kind } of anomalies) kinds.add(kind);
-    if (verdict === 'valid') kinds.add(verdict);
-  });
-  fc.assert(property, { numRuns: caseCount(10_000, 3000) });
-  expect([...kinds].sort()).toEqual([
-    'dirty read',
-    'lost message',
-    'phantom element',
-    ...(isStrict ? ['redelivery after ack'] : []),
-    'valid',
-  ]);
-});
+test.each([false, true])(
+  'the check agrees with a search over all orders (strict: %s)',
+  { tags: ['deep'] },
+  (isStrict) => {
+    const kinds = new Set<string>();
+    const property = fc.property(histories, ({ ops, finalResults }) => {
+      const history = withFinalReceives(ops, finalResults, REDELIVERY_WAIT_MS);
+      const renamed = history.map((op) => (op.process === 999 ? { ...op, f: 'drain' } : op));
+      const empty: Queue = { deliverable: [], owed: [] };
+      const isLegal = hasLegalOrder(
+        empty,
+        queueStep(isStrict),
+        operationsOf(renamed, []),
+        precedesInRealTime,
+      );
+      const { verdict, anomalies = [] } = runCheckerOnHistory(createAckedQueueChecker(isStrict), history);
+      const hasMessage = ops.some(({ f, type }) => f === 'enqueue' && type === 'ok');
+      expect(verdict, formatHistory(history)).toBe(!isLegal ? 'invalid' : hasMessage ? 'valid' : 'unknown');
+      for (const { kind } of anomalies) kinds.add(kind);
+      if (verdict === 'valid') kinds.add(verdict);
+    });
+    fc.assert(property, { numRuns: caseCount(10_000, 3000) });
+    expect([...kinds].sort()).toEqual([
+      'dirty read',
+      'lost message',
+      'phantom element',
+      ...(isStrict ? ['redelivery after ack'] : []),
+      'valid',
+    ]);
+  },
+);
 
 test.each<[string, 'ok' | 'fail' | 'info', number, string]>([
   ['never delivered', 'fail', 0, 'invalid'],

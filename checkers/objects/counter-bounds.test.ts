@@ -240,31 +240,35 @@ describe('properties of counter', () => {
     expect(invalid).toBeGreaterThan(runs.numRuns / 10);
   });
 
-  test("the counter check's bounds for a read are the least and greatest values that any order allows", () => {
-    fc.assert(
-      fc.property(histories(fc.constant(undefined)), fc.nat(), (history, pick) => {
-        const reads = history.filter(({ f, type }) => f === 'read' && type === 'ok');
-        fc.pre(reads.length > 0);
-        const { index, process } = reads[pick % reads.length]!;
-        const invoked = history.findLast((op) => op.process === process && op.index < index)!.index;
-        const singleReadHistory = removeOtherReads(history, process, invoked);
-        const answering = (value: number): Op[] =>
-          singleReadHistory.map((op) => (op.index === index ? { ...op, value } : op));
-        const explained: number[] = [];
-        for (let value = -64; value <= 64; value++) {
-          if (isLinearizableCounter(answering(value))) explained.push(value);
-        }
-        for (const [value, valid] of [
-          [Math.min(...explained), true],
-          [Math.max(...explained), true],
-          [Math.min(...explained) - 1, false],
-          [Math.max(...explained) + 1, false],
-        ] as const) {
-          const { verdict } = runCheckerOnHistory(createCounterBoundsChecker(), answering(value));
-          expect(verdict, formatHistory(answering(value))).toBe(valid ? 'valid' : 'invalid');
-        }
-      }),
-      { numRuns: 150 },
-    );
-  });
+  test(
+    "the counter check's bounds for a read are the least and greatest values that any order allows",
+    { tags: ['deep'] },
+    () => {
+      fc.assert(
+        fc.property(histories(fc.constant(undefined)), fc.nat(), (history, pick) => {
+          const reads = history.filter(({ f, type }) => f === 'read' && type === 'ok');
+          fc.pre(reads.length > 0);
+          const { index, process } = reads[pick % reads.length]!;
+          const invoked = history.findLast((op) => op.process === process && op.index < index)!.index;
+          const singleReadHistory = removeOtherReads(history, process, invoked);
+          const answering = (value: number): Op[] =>
+            singleReadHistory.map((op) => (op.index === index ? { ...op, value } : op));
+          const explained: number[] = [];
+          for (let value = -64; value <= 64; value++) {
+            if (isLinearizableCounter(answering(value))) explained.push(value);
+          }
+          for (const [value, valid] of [
+            [Math.min(...explained), true],
+            [Math.max(...explained), true],
+            [Math.min(...explained) - 1, false],
+            [Math.max(...explained) + 1, false],
+          ] as const) {
+            const { verdict } = runCheckerOnHistory(createCounterBoundsChecker(), answering(value));
+            expect(verdict, formatHistory(answering(value))).toBe(valid ? 'valid' : 'invalid');
+          }
+        }),
+        { numRuns: 150 },
+      );
+    },
+  );
 });

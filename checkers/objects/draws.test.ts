@@ -152,36 +152,40 @@ describe('draws', () => {
     );
   });
 
-  test('the check of randomly drawn tokens gives invalid exactly when brute force finds no valid order, for any read result', async () => {
-    const verdicts = { valid: 0, invalid: 0 };
-    await fc.assert(
-      fc.asyncProperty(
-        calls,
-        schedules,
-        fc.array(fc.tuple(fc.nat(30), fc.constantFrom<Json[]>(null, 't1', 't2', 't3', 'u')), {
-          maxLength: 3,
-        }),
-        async (drawnCalls, schedule, changes) => {
-          const history = simulateHistory(drawnCalls, schedule);
-          for (const [at, value] of changes) {
-            const reads = history.filter(({ f, type }) => f === 'read' && type === 'ok');
-            const read = reads[at % Math.max(1, reads.length)];
-            if (read !== undefined) history[read.index] = { ...read, value };
-          }
-          // Skip histories without a successful operation, which have no verdict.
-          if (!history.some(({ type }) => type === 'ok')) return;
-          const expected = isExplained(history) ? 'valid' : 'invalid';
-          verdicts[expected]++;
-          expect(
-            (await runCheckerOnHistory(new TokenDrawChecker(), history)).verdict,
-            formatHistory(history),
-          ).toBe(expected);
-        },
-      ),
-      { numRuns: 1500, seed: 7 },
-    );
-    expect(Math.min(verdicts.valid, verdicts.invalid)).toBeGreaterThan(200);
-  });
+  test(
+    'the check of randomly drawn tokens gives invalid exactly when brute force finds no valid order, for any read result',
+    { tags: ['deep'] },
+    async () => {
+      const verdicts = { valid: 0, invalid: 0 };
+      await fc.assert(
+        fc.asyncProperty(
+          calls,
+          schedules,
+          fc.array(fc.tuple(fc.nat(30), fc.constantFrom<Json[]>(null, 't1', 't2', 't3', 'u')), {
+            maxLength: 3,
+          }),
+          async (drawnCalls, schedule, changes) => {
+            const history = simulateHistory(drawnCalls, schedule);
+            for (const [at, value] of changes) {
+              const reads = history.filter(({ f, type }) => f === 'read' && type === 'ok');
+              const read = reads[at % Math.max(1, reads.length)];
+              if (read !== undefined) history[read.index] = { ...read, value };
+            }
+            // Skip histories without a successful operation, which have no verdict.
+            if (!history.some(({ type }) => type === 'ok')) return;
+            const expected = isExplained(history) ? 'valid' : 'invalid';
+            verdicts[expected]++;
+            expect(
+              (await runCheckerOnHistory(new TokenDrawChecker(), history)).verdict,
+              formatHistory(history),
+            ).toBe(expected);
+          },
+        ),
+        { numRuns: 1500, seed: 7 },
+      );
+      expect(Math.min(verdicts.valid, verdicts.invalid)).toBeGreaterThan(200);
+    },
+  );
 });
 
 /** Simulates a correct system that generates the tokens `t1`, `t2` and so on. */

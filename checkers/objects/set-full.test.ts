@@ -284,7 +284,7 @@ function histories(
 describe('properties of set-full', () => {
   const runs = { numRuns: 2000 };
 
-  test('the history of a correct set is never invalid', () => {
+  test('the history of a correct set is never invalid', { tags: ['deep'] }, () => {
     fc.assert(
       fc.property(histories(false, fc.constant(undefined)), (history) => {
         for (const linearizable of [false, true]) {
@@ -295,31 +295,39 @@ describe('properties of set-full', () => {
     );
   });
 
-  test('with distinct elements, the set-full check gives invalid exactly when brute force finds no valid order', () => {
-    const answers = fc.option(setContents, { nil: undefined, freq: 2 });
-    let invalid = 0;
-    fc.assert(
-      fc.property(histories(true, answers), (history) => {
-        const linearizable = isLinearizableSet(history);
-        if (!linearizable) invalid++;
-        expect(verdictOf(history, true) !== 'invalid', formatHistory(history)).toBe(linearizable);
-      }),
-      runs,
-    );
-    expect(invalid).toBeGreaterThan(runs.numRuns / 10);
-  });
+  test(
+    'with distinct elements, the set-full check gives invalid exactly when brute force finds no valid order',
+    { tags: ['deep'] },
+    () => {
+      const answers = fc.option(setContents, { nil: undefined, freq: 2 });
+      let invalid = 0;
+      fc.assert(
+        fc.property(histories(true, answers), (history) => {
+          const linearizable = isLinearizableSet(history);
+          if (!linearizable) invalid++;
+          expect(verdictOf(history, true) !== 'invalid', formatHistory(history)).toBe(linearizable);
+        }),
+        runs,
+      );
+      expect(invalid).toBeGreaterThan(runs.numRuns / 10);
+    },
+  );
 
-  test('with repeated elements, brute force finds no valid order for a history that the set-full check calls invalid', () => {
-    const answers = fc.option(setContents, { nil: undefined, freq: 2 });
-    fc.assert(
-      fc.property(histories(false, answers), (history) => {
-        if (verdictOf(history, true) === 'invalid') {
-          expect(isLinearizableSet(history), formatHistory(history)).toBe(false);
-        }
-      }),
-      runs,
-    );
-  });
+  test(
+    'with repeated elements, brute force finds no valid order for a history that the set-full check calls invalid',
+    { tags: ['deep'] },
+    () => {
+      const answers = fc.option(setContents, { nil: undefined, freq: 2 });
+      fc.assert(
+        fc.property(histories(false, answers), (history) => {
+          if (verdictOf(history, true) === 'invalid') {
+            expect(isLinearizableSet(history), formatHistory(history)).toBe(false);
+          }
+        }),
+        runs,
+      );
+    },
+  );
 });
 
 function verdictOf(history: readonly Op[], linearizable: boolean): string {

@@ -209,7 +209,7 @@ test.for<[string, (batches: Json[]) => Json[], RegExp]>([
   ['splits batches', (batches) => batches.flat(), /^(partial batch|event out of order)/],
 ])(
   'a history of the watch workload is valid only if the store delivers its changes intact: a store that %s',
-  { tags: ['drawn'] },
+  { tags: ['deep'] },
   ([, damage, expected]) => {
     let checked = 0;
     for (let seed = 1; seed <= caseCount(300); seed++) {

@@ -100,7 +100,7 @@ describe.each(['lists', 'registers'] as const)('%s', (objectType) => {
       ['serializable', 'serializable'],
       ['strong-snapshot-isolation', 'snapshot-isolation'],
       ['read-committed', 'read-committed'],
-    ] as const)('a %s store is found to be %s with bounded work', (isolation, level) => {
+    ] as const)('a %s store is found to be %s with bounded work', { tags: ['deep'] }, (isolation, level) => {
       const work = countWork();
       const results = [1, 2].map((seed) => {
         const history = simulate({ transactions: 30, activeKeys: 3 + seed, objectType, isolation, seed });
@@ -116,14 +116,18 @@ describe.each(['lists', 'registers'] as const)('%s', (objectType) => {
       ['strict-serializable', 0],
       ['snapshot-isolation', 100],
       ['monotonic-atomic-view', 200],
-    ] as const)('checks of arbitrary histories for %s do bounded work', (level, firstSeed) => {
-      const work = countWork();
-      const results = Array.from({ length: 16 }, (_, at) =>
-        check(change(randomTransactions(firstSeed + at, objectType, 6), 3), level),
-      );
-      expect(summarize(results)).toMatchSnapshot();
-      expect(work()).toBeLessThan(maxWork[objectType]);
-    });
+    ] as const)(
+      'checks of arbitrary histories for %s do bounded work',
+      { tags: ['deep'] },
+      (level, firstSeed) => {
+        const work = countWork();
+        const results = Array.from({ length: 16 }, (_, at) =>
+          check(change(randomTransactions(firstSeed + at, objectType, 6), 3), level),
+        );
+        expect(summarize(results)).toMatchSnapshot();
+        expect(work()).toBeLessThan(maxWork[objectType]);
+      },
+    );
   });
 
   test('the first proof of each kind of anomaly has the recorded text', () => {

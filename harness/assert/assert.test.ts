@@ -76,25 +76,29 @@ describe('a history in a test', () => {
     });
   });
 
-  test('a linearizability assertion that is inconclusive or times out gives unknown and does not pass', async () => {
-    await expect(assertLinearizable([], 'register')).rejects.toThrow(
-      /unknown whether linearizable[^]*non-vacuity/,
-    );
-    const writes = Array.from({ length: 2000 }, (_, process): GivenOp => {
-      return { process, type: 'invoke', f: 'write', value: process % 7 };
-    });
-    // There are too few writes of 3 and 4 for these reads, which only a search can discover.
-    const seen = Array.from({ length: 600 }, (_, at) => 3 + (at % 2));
-    const reads = seen.flatMap((value): readonly GivenOp[] => [
-      { process: 2000, type: 'invoke', f: 'read' },
-      { process: 2000, type: 'ok', f: 'read', value },
-    ]);
-    const hardHistory = [...writes, ...reads, ...writes.map((op): GivenOp => ({ ...op, type: 'ok' }))];
-    await expect(judgeHistory(hardHistory, 'register', { memory: 1, keepIn })).resolves.toMatchObject({
-      verdict: 'unknown',
-      message: expect.stringContaining('the search needs more than') as unknown,
-    });
-  });
+  test(
+    'a linearizability assertion that is inconclusive or times out gives unknown and does not pass',
+    { tags: ['deep'] },
+    async () => {
+      await expect(assertLinearizable([], 'register')).rejects.toThrow(
+        /unknown whether linearizable[^]*non-vacuity/,
+      );
+      const writes = Array.from({ length: 2000 }, (_, process): GivenOp => {
+        return { process, type: 'invoke', f: 'write', value: process % 7 };
+      });
+      // There are too few writes of 3 and 4 for these reads, which only a search can discover.
+      const seen = Array.from({ length: 600 }, (_, at) => 3 + (at % 2));
+      const reads = seen.flatMap((value): readonly GivenOp[] => [
+        { process: 2000, type: 'invoke', f: 'read' },
+        { process: 2000, type: 'ok', f: 'read', value },
+      ]);
+      const hardHistory = [...writes, ...reads, ...writes.map((op): GivenOp => ({ ...op, type: 'ok' }))];
+      await expect(judgeHistory(hardHistory, 'register', { memory: 1, keepIn })).resolves.toMatchObject({
+        verdict: 'unknown',
+        message: expect.stringContaining('the search needs more than') as unknown,
+      });
+    },
+  );
 
   test('a linearizability assertion uses a custom model, even if it has the name of a built-in one', async () => {
     const anything: Model = { name: 'register', init: () => null, step: (state) => state };

@@ -73,26 +73,30 @@ test.each([
   },
 );
 
-test('explore runs every seed once, each with its own variation of the plan', async () => {
-  const { plans, options } = setUpExploration(() => judgedSeed());
-  const { tally, failures } = await explore(searchSpace, options);
-  expect(plans.map(({ seed }) => seed).sort((a, b) => a - b)).toEqual(
-    Array.from({ length: 50 }, (_, i) => 100 + i),
-  );
-  expect(tally).toEqual({
-    seeds: 50,
-    valid: 50,
-    invalid: 0,
-    unknown: 0,
-    crashed: 0,
-    hung: 0,
-    ops: 500,
-    virtual: 50_000,
-    events: 5000,
-  });
-  expect(failures.count).toBe(0);
-  expect(new Set(plans.map(({ workload, nemesis }) => JSON.stringify([workload, nemesis]))).size).toBe(50);
-});
+test(
+  'explore runs every seed once, each with its own variation of the plan',
+  { tags: ['deep'] },
+  async () => {
+    const { plans, options } = setUpExploration(() => judgedSeed());
+    const { tally, failures } = await explore(searchSpace, options);
+    expect(plans.map(({ seed }) => seed).sort((a, b) => a - b)).toEqual(
+      Array.from({ length: 50 }, (_, i) => 100 + i),
+    );
+    expect(tally).toEqual({
+      seeds: 50,
+      valid: 50,
+      invalid: 0,
+      unknown: 0,
+      crashed: 0,
+      hung: 0,
+      ops: 500,
+      virtual: 50_000,
+      events: 5000,
+    });
+    expect(failures.count).toBe(0);
+    expect(new Set(plans.map(({ workload, nemesis }) => JSON.stringify([workload, nemesis]))).size).toBe(50);
+  },
+);
 
 test('explore wraps seed numbers around at the end of their range', async () => {
   const { plans, options } = setUpExploration(() => judgedSeed(), {
@@ -124,26 +128,36 @@ describe('failures', () => {
     ]);
   });
 
-  test('with keepGoing, all failures are collected and grouped by checker and kind, largest group first', async () => {
-    const answers: Record<number, SeedOutcome> = {
-      101: invalidSeed('n3 halted by itself at 3.2 s: disk is full', 'nodes'),
-      104: invalidSeed('not linearizable on key "k1": nothing explains get k1 → "4" (op 7), and 2 more keys'),
-      110: { kind: 'crashed', error: 'Error: an invariant\n    at x.ts:1:2' },
-      120: invalidSeed('not linearizable on key "k22": nothing explains get k22 → "1 \\"2" (op 1,234)'),
-      121: { kind: 'hung', limit: 60_000 },
-    };
-    const { options } = setUpExploration(({ seed }) => answers[seed] ?? judgedSeed(), { keepGoing: true });
-    const { tally, failures } = await explore(searchSpace, options);
-    expect(tally).toMatchObject({ seeds: 50, valid: 45, invalid: 3, crashed: 1, hung: 1 });
-    expect(
-      failures.groups.map(({ checker, kind, failures }) => [checker, kind, failures.map(({ seed }) => seed)]),
-    ).toEqual([
-      ['linearizable', 'not linearizable on key …: nothing explains get k# → … (op #)', [104, 120]],
-      ['nodes', 'n# halted by itself at # s: disk is full', [101]],
-      ['harness', 'the run failed: Error: an invariant', [110]],
-      ['harness', 'timed out after # ms of real time', [121]],
-    ]);
-  });
+  test(
+    'with keepGoing, all failures are collected and grouped by checker and kind, largest group first',
+    { tags: ['deep'] },
+    async () => {
+      const answers: Record<number, SeedOutcome> = {
+        101: invalidSeed('n3 halted by itself at 3.2 s: disk is full', 'nodes'),
+        104: invalidSeed(
+          'not linearizable on key "k1": nothing explains get k1 → "4" (op 7), and 2 more keys',
+        ),
+        110: { kind: 'crashed', error: 'Error: an invariant\n    at x.ts:1:2' },
+        120: invalidSeed('not linearizable on key "k22": nothing explains get k22 → "1 \\"2" (op 1,234)'),
+        121: { kind: 'hung', limit: 60_000 },
+      };
+      const { options } = setUpExploration(({ seed }) => answers[seed] ?? judgedSeed(), { keepGoing: true });
+      const { tally, failures } = await explore(searchSpace, options);
+      expect(tally).toMatchObject({ seeds: 50, valid: 45, invalid: 3, crashed: 1, hung: 1 });
+      expect(
+        failures.groups.map(({ checker, kind, failures }) => [
+          checker,
+          kind,
+          failures.map(({ seed }) => seed),
+        ]),
+      ).toEqual([
+        ['linearizable', 'not linearizable on key …: nothing explains get k# → … (op #)', [104, 120]],
+        ['nodes', 'n# halted by itself at # s: disk is full', [101]],
+        ['harness', 'the run failed: Error: an invariant', [110]],
+        ['harness', 'timed out after # ms of real time', [121]],
+      ]);
+    },
+  );
 
   test('a hung seed is recorded and the campaign continues, but a crashed seed ends it', async () => {
     const hung = setUpExploration(({ seed }) => (seed === 100 ? { kind: 'hung', limit: 1 } : judgedSeed()));
@@ -163,17 +177,21 @@ describe('failures', () => {
     });
   });
 
-  test('explore counts seeds with an unknown verdict by reason, as neither valid nor failed', async () => {
-    const undecided = [{ checker: 'non-vacuity', kind: '# ok ops', summary: '0 ok ops' }];
-    const { options } = setUpExploration(({ seed }) =>
-      seed % 2 ? judgedSeed({ verdict: 'unknown', undecided }) : judgedSeed(),
-    );
-    const { tally, unknownSeeds, failures } = await explore(searchSpace, options);
-    expect(tally).toMatchObject({ valid: 25, unknown: 25 });
-    expect(unknownSeeds.groups).toMatchObject([{ checker: 'non-vacuity', kind: '# ok ops', count: 25 }]);
-    expect(unknownSeeds.groups[0]!.failures.map(({ seed }) => seed).slice(0, 3)).toEqual([101, 103, 105]);
-    expect(failures.count).toBe(0);
-  });
+  test(
+    'explore counts seeds with an unknown verdict by reason, as neither valid nor failed',
+    { tags: ['deep'] },
+    async () => {
+      const undecided = [{ checker: 'non-vacuity', kind: '# ok ops', summary: '0 ok ops' }];
+      const { options } = setUpExploration(({ seed }) =>
+        seed % 2 ? judgedSeed({ verdict: 'unknown', undecided }) : judgedSeed(),
+      );
+      const { tally, unknownSeeds, failures } = await explore(searchSpace, options);
+      expect(tally).toMatchObject({ valid: 25, unknown: 25 });
+      expect(unknownSeeds.groups).toMatchObject([{ checker: 'non-vacuity', kind: '# ok ops', count: 25 }]);
+      expect(unknownSeeds.groups[0]!.failures.map(({ seed }) => seed).slice(0, 3)).toEqual([101, 103, 105]);
+      expect(failures.count).toBe(0);
+    },
+  );
 });
 
 describe('ending a campaign', () => {

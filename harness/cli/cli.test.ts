@@ -67,65 +67,73 @@ function plan(text = PLAN, name = 'small.yaml'): string {
 }
 
 describe('run', () => {
-  test('a correct system exits with 0, writes a complete run folder, and gets the same verdict when checked again', async () => {
-    const run = await faultline('run', plan(SCRIPTED_PLAN));
-    expect(run.stdout, run.stderr).toContain('VALID, as expected');
-    expect(run.exitCode).toBe(0);
-    const results = join(folder, 'results', 'latest');
-    expect(readdirSync(results).sort()).toEqual([
-      'history.jsonl',
-      'messages.jsonl',
-      'nodes',
-      'plan.yaml',
-      'run.json',
-      'schedule.json',
-      'verdict.json',
-    ]);
-    const verdict = runVerdictSchema.parse(JSON.parse(readFileSync(join(results, 'verdict.json'), 'utf8')));
-    expect(verdict).toMatchObject({
-      plan: 'small',
-      seed: 5,
-      verdict: 'valid',
-      met: true,
-      interrupted: false,
-    });
-    const schedule = JSON.parse(readFileSync(join(results, 'schedule.json'), 'utf8')) as unknown[];
-    expect(schedule.length).toBeGreaterThan(0);
+  test(
+    'a correct system exits with 0, writes a complete run folder, and gets the same verdict when checked again',
+    { tags: ['deep'] },
+    async () => {
+      const run = await faultline('run', plan(SCRIPTED_PLAN));
+      expect(run.stdout, run.stderr).toContain('VALID, as expected');
+      expect(run.exitCode).toBe(0);
+      const results = join(folder, 'results', 'latest');
+      expect(readdirSync(results).sort()).toEqual([
+        'history.jsonl',
+        'messages.jsonl',
+        'nodes',
+        'plan.yaml',
+        'run.json',
+        'schedule.json',
+        'verdict.json',
+      ]);
+      const verdict = runVerdictSchema.parse(JSON.parse(readFileSync(join(results, 'verdict.json'), 'utf8')));
+      expect(verdict).toMatchObject({
+        plan: 'small',
+        seed: 5,
+        verdict: 'valid',
+        met: true,
+        interrupted: false,
+      });
+      const schedule = JSON.parse(readFileSync(join(results, 'schedule.json'), 'utf8')) as unknown[];
+      expect(schedule.length).toBeGreaterThan(0);
 
-    const check = await faultline('check', 'results/latest', '--json');
-    expect(check.exitCode).toBe(0);
-    expect(JSON.parse(check.stdout)).toMatchObject({ verdict: 'valid', ops: verdict.ops, tornLine: null });
+      const check = await faultline('check', 'results/latest', '--json');
+      expect(check.exitCode).toBe(0);
+      expect(JSON.parse(check.stdout)).toMatchObject({ verdict: 'valid', ops: verdict.ops, tornLine: null });
 
-    // A truncated history can still be checked.
-    truncateSync(join(results, 'history.jsonl'), readFileSync(join(results, 'history.jsonl')).length - 300);
-    const cut = await faultline('check', 'results/latest/history.jsonl');
-    expect(cut.stdout).toMatch(/line \d+ is truncated/);
-    expect(cut.stdout).toMatch(/✓ linearizable/);
+      // A truncated history can still be checked.
+      truncateSync(join(results, 'history.jsonl'), readFileSync(join(results, 'history.jsonl')).length - 300);
+      const cut = await faultline('check', 'results/latest/history.jsonl');
+      expect(cut.stdout).toMatch(/line \d+ is truncated/);
+      expect(cut.stdout).toMatch(/✓ linearizable/);
 
-    const replay = await faultline('replay');
-    expect(replay.stdout, replay.stderr).toContain('VALID, as expected');
-    expect(replay.exitCode).toBe(0);
-  });
+      const replay = await faultline('replay');
+      expect(replay.stdout, replay.stderr).toContain('VALID, as expected');
+      expect(replay.exitCode).toBe(0);
+    },
+  );
 
-  test('a seeded bug is invalid with a counterexample, and passes only if the plan expects it', async () => {
-    const text = PLAN.replace('nodes: 3', 'nodes: 3, bugs: [ack-before-commit]').replace(
-      'time: 2s',
-      'time: 4s',
-    );
-    const file = plan(text);
-    const [expected, unexpected] = await Promise.all([
-      faultline('run', file, '--host', 'sim', '--set', 'expect=invalid', '--out', 'a', '--json'),
-      faultline('run', file, '--host', 'sim', '--out', 'b'),
-    ]);
-    expect(expected.exitCode, expected.stderr).toBe(0);
-    expect(JSON.parse(expected.stdout)).toMatchObject({
-      verdict: { verdict: 'invalid', expect: 'invalid', met: true },
-    });
-    expect(unexpected.exitCode, unexpected.stdout).toBe(1);
-    expect(unexpected.stdout).toMatch(/INVALID, expected valid/);
-    expect(unexpected.stdout).toMatch(/operations of key "k\d" are enough to show it/);
-    expect(unexpected.stdout).toMatch(/to reproduce: {2}(node \S+main\.js|faultline) replay b\/small\//);
-  });
+  test(
+    'a seeded bug is invalid with a counterexample, and passes only if the plan expects it',
+    { tags: ['deep'] },
+    async () => {
+      const text = PLAN.replace('nodes: 3', 'nodes: 3, bugs: [ack-before-commit]').replace(
+        'time: 2s',
+        'time: 4s',
+      );
+      const file = plan(text);
+      const [expected, unexpected] = await Promise.all([
+        faultline('run', file, '--host', 'sim', '--set', 'expect=invalid', '--out', 'a', '--json'),
+        faultline('run', file, '--host', 'sim', '--out', 'b'),
+      ]);
+      expect(expected.exitCode, expected.stderr).toBe(0);
+      expect(JSON.parse(expected.stdout)).toMatchObject({
+        verdict: { verdict: 'invalid', expect: 'invalid', met: true },
+      });
+      expect(unexpected.exitCode, unexpected.stdout).toBe(1);
+      expect(unexpected.stdout).toMatch(/INVALID, expected valid/);
+      expect(unexpected.stdout).toMatch(/operations of key "k\d" are enough to show it/);
+      expect(unexpected.stdout).toMatch(/to reproduce: {2}(node \S+main\.js|faultline) replay b\/small\//);
+    },
+  );
 
   test('node statuses are sampled during the run and once more at the end', { tags: ['deep'] }, async () => {
     const run = await faultline('run', plan(`${PLAN}checks: [linearizable, invariants]\n`), '--time', '8s');
@@ -144,7 +152,7 @@ describe('run', () => {
     expect(facts.committed).not.toEqual([]);
   });
 
-  test('an inconclusive run is unknown and exits with 2', async () => {
+  test('an inconclusive run is unknown and exits with 2', { tags: ['deep'] }, async () => {
     const run = await faultline('run', plan(), '--host', 'sim', '--set', 'require.okOps=100000');
     expect(run.exitCode).toBe(2);
     expect(run.stdout).toMatch(/UNKNOWN, expected valid/);
@@ -406,15 +414,19 @@ describe('check', () => {
 });
 
 describe('other commands', () => {
-  test('help and version exit with 0, and a misspelled command suggests the nearest one and exits with 254', async () => {
-    expect((await startCli('--help')).exitCode).toBe(0);
-    expect((await faultline('run', '--help')).stdout).toContain('Examples:');
-    const misspelledRun = await startCli('rnu');
-    expect(misspelledRun.exitCode).toBe(254);
-    expect(misspelledRun.stderr).toContain('Did you mean run?');
-  });
+  test(
+    'help and version exit with 0, and a misspelled command suggests the nearest one and exits with 254',
+    { tags: ['deep'] },
+    async () => {
+      expect((await startCli('--help')).exitCode).toBe(0);
+      expect((await faultline('run', '--help')).stdout).toContain('Examples:');
+      const misspelledRun = await startCli('rnu');
+      expect(misspelledRun.exitCode).toBe(254);
+      expect(misspelledRun.stderr).toContain('Did you mean run?');
+    },
+  );
 
-  test('list, validate and schema print JSON with --json', async () => {
+  test('list, validate and schema print JSON with --json', { tags: ['deep'] }, async () => {
     const [list, validate, schema] = await Promise.all([
       faultline('list', 'bugs', '--json'),
       faultline('validate', plan(), '--json'),

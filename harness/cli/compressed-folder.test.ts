@@ -1,4 +1,8 @@
-/** A run compresses a long history. Every command must treat such a folder like the plain one. */
+/**
+ * A run compresses a long history. Every command must treat such a folder like the plain one.
+ *
+ * @module-tag deep
+ */
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';

@@ -58,7 +58,7 @@ test("the package's Go files are in modules of their own, so `go test ./...` in 
   ).toEqual([]);
 });
 
-test.each(documents)('%s: links resolve in the installed package', (file) => {
+test.each(documents)('%s: links resolve in the installed package', { tags: ['deep'] }, (file) => {
   const text = readFileSync(join(root, file), 'utf8').replaceAll(/^```.*?^```/gms, '');
   for (const [, target] of text.matchAll(/\]\(([^)\s]+)\)/g)) {
     if (/^https?:/.test(target!)) continue;

@@ -1,4 +1,8 @@
-/** Commands on a run folder that someone else made. */
+/**
+ * Commands on a run folder that someone else made.
+ *
+ * @module-tag deep
+ */
 import { execFileSync } from 'node:child_process';
 import {
   cpSync,

@@ -1,6 +1,8 @@
 /**
  * Tests that any uncaught error in the harness gives exit code 255 and a one-line message, and leaves the run folder
  * intact.
+ *
+ * @module-tag deep
  */
 import { execa, type Result } from 'execa';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -96,11 +98,10 @@ describe('an error in a stage of a run', () => {
     ['to reproduce', 'in an event'],
   ] as const)(
     'an internal error after the progress line "%s" (thrown %s) ends the run with a one-line message and exit code 255',
-    { tags: ['deep'] },
     ends,
   );
 
-  test('a run that exhausts the heap ends with a message', { tags: ['deep'] }, async () => {
+  test('a run that exhausts the heap ends with a message', async () => {
     const fill = `
       const held = [];
       const hold = () => { for (let i = 0; i < 1e5; i++) held.push({ i, in: [i] }); setImmediate(hold); };
@@ -117,11 +118,8 @@ describe('an error in a stage of a run', () => {
   test.each([
     ['links', 'proxy-worker'],
     ['online check', 'online-worker'],
-  ])(
-    'an error in the thread of the %s ends the run with a message',
-    { tags: ['deep'] },
-    async (_, module) => {
-      const preload = `
+  ])('an error in the thread of the %s ends the run with a message', async (_, module) => {
+    const preload = `
       import threads from 'node:worker_threads';
       import { syncBuiltinESMExports } from 'node:module';
       threads.Worker = class extends threads.Worker {
@@ -132,12 +130,11 @@ describe('an error in a stage of a run', () => {
         }
       };
       syncBuiltinESMExports();`;
-      const run = await faultline(preload, 'run', 'small.yaml', '--time', '10m');
-      expect(run.exitCode, run.stdout).toBe(255);
-      expect(run.stderr.split('\n')).toHaveLength(1);
-      expect(run.stderr).toContain('thrown there');
-    },
-  );
+    const run = await faultline(preload, 'run', 'small.yaml', '--time', '10m');
+    expect(run.exitCode, run.stdout).toBe(255);
+    expect(run.stderr.split('\n')).toHaveLength(1);
+    expect(run.stderr).toContain('thrown there');
+  });
 });
 
 /** Returns preload code that replaces the CLI module `name` with `source`. */
@@ -158,7 +155,7 @@ function preloadTransforming(name: string, change: string): string {
     register(${JSON.stringify(createModuleDataUrl(hook))});`;
 }
 
-describe('an error in a check', { tags: ['deep'] }, () => {
+describe('an error in a check', () => {
   const ops = [
     { index: 0, time: 0, type: 'invoke', process: 0, f: 'put', key: 'a', value: '1' },
     { index: 1, time: 1, type: 'ok', process: 0, f: 'put', key: 'a', value: '1' },
@@ -207,7 +204,7 @@ test('an error while loading a command is printed on one line, with exit code 25
   expect(list.stderr).toContain('thrown here');
 });
 
-test('a deleted working directory is reported, with exit code 255', { tags: ['deep'] }, async () => {
+test('a deleted working directory is reported, with exit code 255', async () => {
   const deletedCwdArgs = [
     '-c',
     'mkdir gone; cd gone; rmdir ../gone; exec "$@"',
@@ -234,7 +231,6 @@ test('a command that never finishes is reported, with exit code 255', async () =
 
 test.runIf(process.platform === 'linux')(
   'a write error on stdout is reported, with exit code 255',
-  { tags: ['deep'] },
   async () => {
     const full = ['-c', 'exec "$@" >/dev/full', 'sh', process.execPath, cliPath, 'list', 'bugs'];
     const list = await execa('sh', full, { reject: false });

@@ -1,4 +1,8 @@
-/** A user's system that throws, is slow, or has options that `shrink` must not change. */
+/**
+ * A user's system that throws, is slow, or has options that `shrink` must not change.
+ *
+ * @module-tag deep
+ */
 import { execaNode } from 'execa';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -40,24 +44,17 @@ test.each([
   ['client', "createClient() { throw new Error('my mistake'); }"],
   ['prepare', "async prepare() { throw new Error('my mistake'); }"],
   ['invariant', "invariants: [() => { throw new Error('my mistake'); }]"],
-])(
-  "an error in a custom system's %s is attributed to the user's code",
-  { tags: ['deep'] },
-  async (name, members) => {
-    const plan = writeProject(name, members);
-    for (const command of [['run'], ['shrink'], ['explore', '--seeds', '1', '--jobs', '1']]) {
-      const { stdout, stderr, exitCode } = await faultlineIn(folder, ...command, plan);
-      expect(stdout + stderr).toMatch(new RegExp(`my mistake \\(.*${name}.mjs:5\\)`));
-      expect([command[0], exitCode]).toEqual([command[0], 254]);
-    }
-  },
-);
+])("an error in a custom system's %s is attributed to the user's code", async (name, members) => {
+  const plan = writeProject(name, members);
+  for (const command of [['run'], ['shrink'], ['explore', '--seeds', '1', '--jobs', '1']]) {
+    const { stdout, stderr, exitCode } = await faultlineIn(folder, ...command, plan);
+    expect(stdout + stderr).toMatch(new RegExp(`my mistake \\(.*${name}.mjs:5\\)`));
+    expect([command[0], exitCode]).toEqual([command[0], 254]);
+  }
+});
 
-test(
-  'shrink keeps the options that `prepare` needs, that the plan fixes, or without which nodes crash',
-  { tags: ['deep'] },
-  async () => {
-    const members = `
+test('shrink keeps the options that `prepare` needs, that the plan fixes, or without which nodes crash', async () => {
+  const members = `
     options: { ...base.options, prepared: flag(), fixed: flag({ fixed: true }), alive: flag(), idle: flag() },
     async prepare({ options }) { if (!options.prepared) throw new Error('not prepared'); },
     createNode(env, config) {
@@ -69,17 +66,16 @@ test(
       };
       return node;
     }`;
-    const plan = writeProject('options', members, '{ prepared: true, fixed: true, alive: true, idle: true }');
-    const shrunk = await faultlineIn(folder, 'shrink', plan);
-    expect(shrunk.exitCode, shrunk.stderr).toBe(0);
-    const result = readFileSync(join(folder, 'results/latest/plan.yaml'), 'utf8');
-    expect(result.match(/(prepared|fixed|alive|idle): true/g)).toEqual([
-      'prepared: true',
-      'fixed: true',
-      'alive: true',
-    ]);
-  },
-);
+  const plan = writeProject('options', members, '{ prepared: true, fixed: true, alive: true, idle: true }');
+  const shrunk = await faultlineIn(folder, 'shrink', plan);
+  expect(shrunk.exitCode, shrunk.stderr).toBe(0);
+  const result = readFileSync(join(folder, 'results/latest/plan.yaml'), 'utf8');
+  expect(result.match(/(prepared|fixed|alive|idle): true/g)).toEqual([
+    'prepared: true',
+    'fixed: true',
+    'alive: true',
+  ]);
+});
 
 test('a simulated system that never recovers is a violation, however large `settle` is', async () => {
   const members = `createNode: (env, config) => Object.assign(base.createNode(env, config), { onRequest() {} })`;
@@ -90,7 +86,6 @@ test('a simulated system that never recovers is a violation, however large `sett
 
 test.each(['explore', 'shrink', 'repeat'])(
   '`faultline %s` exits with 254 on a Maelstrom plan that it cannot run, without suggesting --host',
-  { tags: ['deep'] },
   async (command) => {
     writeFileSync(
       join(folder, 'real.yaml'),
@@ -102,7 +97,7 @@ test.each(['explore', 'shrink', 'repeat'])(
   },
 );
 
-describe('SIGTERM ends a simulation that would take hours', { tags: ['deep'] }, () => {
+describe('SIGTERM ends a simulation that would take hours', () => {
   test.each(['run', 'explore', 'shrink', 'repeat'])(
     'SIGTERM ends a very long simulation in the command %s',
     async (command) => {

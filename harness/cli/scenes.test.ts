@@ -1,4 +1,8 @@
-/** The plans in `plans/scenes/`, and the features of plans on which they rely. */
+/**
+ * The plans in `plans/scenes/`, and the features of plans on which they rely.
+ *
+ * @module-tag deep
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

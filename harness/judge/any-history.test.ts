@@ -1,4 +1,8 @@
-/** No history crashes a checker or a model, and no internal tag is shown: the result is a verdict or a refusal. */
+/**
+ * No history crashes a checker or a model, and no internal tag is shown: the result is a verdict or a refusal.
+ *
+ * @module-tag deep
+ */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { CHECKER_NAMES, checkersByName } from '../../checkers/catalogue.ts';
@@ -86,7 +90,6 @@ const checkCases: readonly (readonly [options: TextOptions, functions: readonly 
 
 test.for(checkCases)(
   'with the options %j, the report on an arbitrary history shows no internal EDN tags',
-  { tags: ['drawn'] },
   async ([options, functions]) => {
     await fc.assert(
       fc.asyncProperty(

@@ -82,6 +82,7 @@ describe.each<[string, (events: Events) => string]>([
     [1, 'invalid'],
   ])(
     'a history given as call and return events is checked for linearizability (a final read of %d is %s)',
+    { tags: ['deep'] },
     async (read, verdict) => {
       expect((await checkText(format(eventsWithRead(read)))).split(':')[0]).toBe(verdict);
     },

@@ -75,6 +75,7 @@ test.each<[string, readonly State[]]>([
   ['states-match', [leader(5, { applied: 5, stateHash: 'a' }), follower(5, { applied: 5, stateHash: 'b' })]],
 ])(
   'printed and polled statuses show a violation of %s without a declared rule (%#)',
+  { tags: ['deep'] },
   async (name, states) => {
     expect(await findingsIn(states)).toEqual([name, name]);
   },
@@ -112,45 +113,49 @@ test.each<[string, readonly State[]]>([
     [4, 5].map((commit) => leader(commit, { commitTerm: 1, matchIndex: [5, 5] })),
   ],
   ['a deposed leader with a short log', [['n3', 'follower', 3, 9, {}], leader(1, { logEnd: 2 })]],
-])('the consensus invariants allow %s', async (_, states) => {
+])('the consensus invariants allow %s', { tags: ['deep'] }, async (_, states) => {
   expect(await findingsIn(states)).toEqual(['valid', 'valid']);
 });
 
-test('no rule is broken by a correct node that reads the fields of a response at different instants', async () => {
-  /** The node alternately leads and follows for 40 ticks each, and appends an entry at each tick. */
-  const stateAt = (tick: number): Record<string, unknown> => {
-    const term = 1 + Math.floor(tick / 40);
-    const since = tick % 40;
-    const match = term % 2 === 1 && since > 0 ? tick : 0;
-    const role = term % 2 === 1 ? 'leader' : 'follower';
-    const positions = { commit: tick, applied: tick, logEnd: tick, snapshot: tick, stateHash: `h${tick}` };
-    return {
-      ...positions,
-      role,
-      term,
-      lastTerm: term,
-      vote: `v${term}`,
-      matchIndex: [match],
-      nextIndex: [tick + 1],
+test(
+  'no rule is broken by a correct node that reads the fields of a response at different instants',
+  { tags: ['deep'] },
+  async () => {
+    /** The node alternately leads and follows for 40 ticks each, and appends an entry at each tick. */
+    const stateAt = (tick: number): Record<string, unknown> => {
+      const term = 1 + Math.floor(tick / 40);
+      const since = tick % 40;
+      const match = term % 2 === 1 && since > 0 ? tick : 0;
+      const role = term % 2 === 1 ? 'leader' : 'follower';
+      const positions = { commit: tick, applied: tick, logEnd: tick, snapshot: tick, stateHash: `h${tick}` };
+      return {
+        ...positions,
+        role,
+        term,
+        lastTerm: term,
+        vote: `v${term}`,
+        matchIndex: [match],
+        nextIndex: [tick + 1],
+      };
     };
-  };
-  const names = Object.keys(stateAt(0));
-  const readings = fc.tuple(
-    fc.shuffledSubarray(names, { minLength: names.length }),
-    fc.array(fc.nat(1), { minLength: names.length }),
-  );
-  await fc.assert(
-    fc.asyncProperty(fc.array(readings, { minLength: 40, maxLength: 40 }), async (responses) => {
-      let tick = 1;
-      const steps = responses.map(([order, delays]): Step => [
-        'n1',
-        Object.fromEntries(order.map((name, at) => [name, stateAt((tick += delays[at]!))[name]])),
-      ]);
-      expect(anomalyKindsOf(await checkInvariants(POLLED, steps))).toBe('valid');
-    }),
-    { numRuns: 15, seed: 1 },
-  );
-});
+    const names = Object.keys(stateAt(0));
+    const readings = fc.tuple(
+      fc.shuffledSubarray(names, { minLength: names.length }),
+      fc.array(fc.nat(1), { minLength: names.length }),
+    );
+    await fc.assert(
+      fc.asyncProperty(fc.array(readings, { minLength: 40, maxLength: 40 }), async (responses) => {
+        let tick = 1;
+        const steps = responses.map(([order, delays]): Step => [
+          'n1',
+          Object.fromEntries(order.map((name, at) => [name, stateAt((tick += delays[at]!))[name]])),
+        ]);
+        expect(anomalyKindsOf(await checkInvariants(POLLED, steps))).toBe('valid');
+      }),
+      { numRuns: 15, seed: 1 },
+    );
+  },
+);
 
 test.each([
   ['peers.*.match', (match: number) => ({ a: { match: 9 }, 'b.example': { match } }), 'b.example'],

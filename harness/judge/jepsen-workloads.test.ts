@@ -9,6 +9,7 @@ const FINAL_READ_SUFFIX = '| :final? true';
 function testCases(shared: TextOptions, cases: readonly Case[]): void {
   test.each(cases.map(([name, operations, expected, options]) => ({ name, operations, expected, options })))(
     'a Jepsen history is checked by the rules of its workload, and the output shows no internal EDN tags: $name',
+    { tags: ['deep'] },
     async ({ operations, expected, options }) => {
       const text = await checkText(ednHistory(...operations), { ...shared, ...options });
       expect(text).toMatch(expected);

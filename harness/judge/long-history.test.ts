@@ -1,3 +1,4 @@
+/** @module-tag deep */
 import { join } from 'node:path';
 import { kv, type Model } from 'porcupine-ts';
 import { expect, test } from 'vitest';

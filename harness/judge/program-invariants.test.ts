@@ -111,7 +111,7 @@ describe('the consensus invariants', () => {
         printedStep('n3', 'follower', 3, 9, { of: 0 }),
       ],
     ],
-  ])('the consensus invariants allow %s', async (_, system, steps) => {
+  ])('the consensus invariants allow %s', { tags: ['deep'] }, async (_, system, steps) => {
     expect(anomalyKindsOf(await checkInvariants(system, steps))).toBe('valid');
   });
 

@@ -86,6 +86,7 @@ describe('the outcome of a write', () => {
     ['message', '', 'connection reset by peer', 'info', 'info=message'],
   ])(
     "a write's outcome is derived from the columns of a CSV history (column %s, where %s is success: %s means %s)",
+    { tags: ['deep'] },
     async (column, successValue, second, outcome, map) => {
       const history = (read: number): string =>
         csvHistory(
@@ -109,6 +110,7 @@ describe('the outcome of a write', () => {
     [{}, { Timeout: true }, 'info'],
   ])(
     "a write's outcome is derived from the output fields of a Porcupine history (where %j is success, %j means %s)",
+    { tags: ['deep'] },
     async (successValue, second, outcome) => {
       const history = (read: number): string =>
         porcupineHistory(
@@ -230,6 +232,7 @@ test.each<[string, string, RegExp, TextOptions?]>([
   ['a key under another name', csvHistory('f,k,value', 'write,a,1', 'read,b,'), /^valid/, { key: 'k' }],
 ])(
   'a history with one row per operation gets a verdict only if its statuses and results are unambiguous: %s',
+  { tags: ['deep'] },
   async (_, history, expected, options) => {
     expect(await checkText(history, options)).toMatch(expected);
   },

@@ -54,6 +54,7 @@ test.each([
   ],
 ])(
   'plan validation accepts a client only if its settings are well-formed and apply to its type: { %s }',
+  { tags: ['deep'] },
   async (client, expected) => {
     expect(await problemsOf(`{ command: ./server, client: { ${client} } }`)).toMatch(expected);
   },

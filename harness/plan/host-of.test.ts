@@ -79,20 +79,24 @@ test('a plan needs the faults of its variants, and disks for a file moment', () 
 describe('on a machine with only host proxies', () => {
   const catalogue = on({ netns: refused, lockstep: refused });
 
-  test.each(['etcd', 'redis'])('the built-in swarm of %s leaves out power losses, and says so', (name) => {
-    const file = findBuiltInSwarmPlan(name)!;
-    const result = loadPlan(file, {}, catalogue);
-    if ('problems' in result) throw new Error(JSON.stringify(result.problems));
-    expect(result.remark).toMatch(/proxies cannot inject .*power-loss.*left out/);
-    const space = loadSwarmSpace(file, result.plan, catalogue, {});
-    if ('problem' in space) throw new Error(space.problem);
-    const drawn = [1, 2, 3, 4].flatMap((seed) => {
-      const { faults, extraFaults = [] } = space.configure!(seed);
-      return [...(faults?.families ?? []), ...extraFaults.map(({ fault }) => fault)];
-    });
-    expect(drawn).toContain('crash');
-    expect(drawn).not.toContain('power-loss');
-  });
+  test.each(['etcd', 'redis'])(
+    'the built-in swarm of %s leaves out power losses, and says so',
+    { tags: ['deep'] },
+    (name) => {
+      const file = findBuiltInSwarmPlan(name)!;
+      const result = loadPlan(file, {}, catalogue);
+      if ('problems' in result) throw new Error(JSON.stringify(result.problems));
+      expect(result.remark).toMatch(/proxies cannot inject .*power-loss.*left out/);
+      const space = loadSwarmSpace(file, result.plan, catalogue, {});
+      if ('problem' in space) throw new Error(space.problem);
+      const drawn = [1, 2, 3, 4].flatMap((seed) => {
+        const { faults, extraFaults = [] } = space.configure!(seed);
+        return [...(faults?.families ?? []), ...extraFaults.map(({ fault }) => fault)];
+      });
+      expect(drawn).toContain('crash');
+      expect(drawn).not.toContain('power-loss');
+    },
+  );
 
   test("a user's plan that explores power losses is rejected with the reason", () => {
     expect(

@@ -1,4 +1,8 @@
-/** Plans with kinds, processes and node names, and plans that extend a built-in system. */
+/**
+ * Plans with kinds, processes and node names, and plans that extend a built-in system.
+ *
+ * @module-tag deep
+ */
 import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { loadCatalogue, planTopology, resolvePlan, stringifyPlan, type Plan } from './index.ts';

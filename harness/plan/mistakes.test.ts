@@ -1,4 +1,8 @@
-/** Tests the errors for invalid plans: position, field, message and hint. */
+/**
+ * Tests the errors for invalid plans: position, field, message and hint.
+ *
+ * @module-tag deep
+ */
 import { describe, expect, test } from 'vitest';
 import { componentCatalogue } from './testing/catalogue.ts';
 import { resolvePlan } from './resolve.ts';

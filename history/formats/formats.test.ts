@@ -299,10 +299,14 @@ describe('a malformed history is rejected with its location', () => {
       /:1:78: expected UTF-8/,
     ],
   ];
-  test.each(table)('the error for a malformed history gives the location: %s', async (_, text, message) => {
-    await expect(read(text)).rejects.toThrow(HistoryFormatError);
-    await expect(read(text)).rejects.toThrow(message);
-  });
+  test.each(table)(
+    'the error for a malformed history gives the location: %s',
+    { tags: ['deep'] },
+    async (_, text, message) => {
+      await expect(read(text)).rejects.toThrow(HistoryFormatError);
+      await expect(read(text)).rejects.toThrow(message);
+    },
+  );
 });
 
 /** Generates values for a history whose operations never overlap, so that every generated history is well formed. */
@@ -345,7 +349,7 @@ const toEdn = (value: Json): string =>
         : String(value);
 
 describe('printed histories round-trip', () => {
-  test('a history round-trips as EDN across chunk boundaries', async () => {
+  test('a history round-trips as EDN across chunk boundaries', { tags: ['deep'] }, async () => {
     await fc.assert(
       fc.asyncProperty(history, fc.boolean(), async (ops, asList) => {
         const maps = ops.map(
@@ -403,57 +407,61 @@ describe('printed histories round-trip', () => {
     );
   });
 
-  test('the fast and the full history parser agree on JSON members in any order, with or without spaces', async () => {
-    const name = fc.constantFrom('read', 'get', ':get', ' put', '7', 'é', 'a rather long name');
-    const scalar = fc.constantFrom<Json>(
-      null,
-      true,
-      false,
-      0,
-      -3,
-      2 ** 40,
-      1.5,
-      '',
-      'v',
-      'a"b',
-      'longer than 7',
-    );
-    const members = fc.record(
-      {
-        f: name,
-        key: fc.constantFrom<Json>(null, 1, '1', '', 'a key of some length'),
-        value: fc.oneof(scalar, fc.array(fc.oneof(scalar, fc.array(scalar)))),
-        node: fc.oneof(name, fc.constant('')),
-        error: fc.oneof(name, fc.constant(null)),
-      },
-      { requiredKeys: ['f'] },
-    );
-    const line = fc.tuple(members, fc.nat(8), fc.constantFrom('', ' '), fc.constantFrom('\n', '\r\n'));
-    const counters = fc.subarray(['index', 'time']);
-    await fc.assert(
-      fc.asyncProperty(fc.array(line, { minLength: 3 }), counters, async (lines, counted) => {
-        const textWith = (indent: string): string =>
-          lines
-            .map(([some, turn, space, end], at) => {
-              const op = {
-                ...Object.fromEntries(counted.map((one) => [one, at])),
-                process: at,
-                type: 'invoke',
-                ...some,
-              };
-              const parts = Object.entries(op).map(
-                ([member, value]) =>
-                  `"${member}":${space}${JSON.stringify(value).replaceAll(',', `,${space}`)}`,
-              );
-              return `${indent}{${[...parts.slice(turn), ...parts.slice(0, turn)].join(`,${space}`)}}${end}`;
-            })
-            .join('');
-        // An indented line always goes to the full parser.
-        expect((await read(textWith(''))).ops).toEqual((await read(textWith(' '))).ops);
-      }),
-      { numRuns: caseCount(1000, 33) },
-    );
-  });
+  test(
+    'the fast and the full history parser agree on JSON members in any order, with or without spaces',
+    { tags: ['deep'] },
+    async () => {
+      const name = fc.constantFrom('read', 'get', ':get', ' put', '7', 'é', 'a rather long name');
+      const scalar = fc.constantFrom<Json>(
+        null,
+        true,
+        false,
+        0,
+        -3,
+        2 ** 40,
+        1.5,
+        '',
+        'v',
+        'a"b',
+        'longer than 7',
+      );
+      const members = fc.record(
+        {
+          f: name,
+          key: fc.constantFrom<Json>(null, 1, '1', '', 'a key of some length'),
+          value: fc.oneof(scalar, fc.array(fc.oneof(scalar, fc.array(scalar)))),
+          node: fc.oneof(name, fc.constant('')),
+          error: fc.oneof(name, fc.constant(null)),
+        },
+        { requiredKeys: ['f'] },
+      );
+      const line = fc.tuple(members, fc.nat(8), fc.constantFrom('', ' '), fc.constantFrom('\n', '\r\n'));
+      const counters = fc.subarray(['index', 'time']);
+      await fc.assert(
+        fc.asyncProperty(fc.array(line, { minLength: 3 }), counters, async (lines, counted) => {
+          const textWith = (indent: string): string =>
+            lines
+              .map(([some, turn, space, end], at) => {
+                const op = {
+                  ...Object.fromEntries(counted.map((one) => [one, at])),
+                  process: at,
+                  type: 'invoke',
+                  ...some,
+                };
+                const parts = Object.entries(op).map(
+                  ([member, value]) =>
+                    `"${member}":${space}${JSON.stringify(value).replaceAll(',', `,${space}`)}`,
+                );
+                return `${indent}{${[...parts.slice(turn), ...parts.slice(0, turn)].join(`,${space}`)}}${end}`;
+              })
+              .join('');
+          // An indented line always goes to the full parser.
+          expect((await read(textWith(''))).ops).toEqual((await read(textWith(' '))).ops);
+        }),
+        { numRuns: caseCount(1000, 33) },
+      );
+    },
+  );
 
   test('a history can mix numeric keys with string keys', async () => {
     const keys = [1, 'a', 1, 'b'];

@@ -54,6 +54,7 @@ test.each<[Losses, string[]]>([
   ['pages', ['a=o', 'a=o_z', 'a=oy', 'a=oyz', 'a=x', 'a=x_z', 'a=xy', 'a=xyz']],
 ])(
   "a power loss keeps none, a prefix or any subset of a file's unsynced pages, depending on the mode (`loses: %s`)",
+  { tags: ['deep'] },
   (loses, expected) => {
     expect(statesAfterPowerLoss(loses, (files) => files.close(writePages(files, 'a', 'xyz')))).toEqual(
       expected,
@@ -69,6 +70,7 @@ test.each<[Losses, boolean, string[]]>([
   ['folders', true, ['a=n']],
 ])(
   'a power loss undoes a rename only if its mode can lose names and the folder is unsynced (`loses: %s`, synced: %s)',
+  { tags: ['deep'] },
   (loses, isSynced, expected) => {
     const replace = (files: Files): void => {
       const handle = writePages(files, 'b', 'n');
@@ -87,6 +89,7 @@ const pageRange = (from: number, to: number) => ({ from: from * PAGE_BYTES, to: 
 
 test.each<Losses>(['torn', 'pages', 'names'])(
   'a power loss with `loses: %s` keeps or undoes a resize as a whole',
+  { tags: ['deep'] },
   (loses) => {
     expect(
       statesAfterPowerLoss(loses, (files) => files.resize(openFile(files, 'a'), 4 * PAGE_BYTES)),
@@ -94,13 +97,17 @@ test.each<Losses>(['torn', 'pages', 'names'])(
   },
 );
 
-test('a page that was written past the old end of a file survives a power loss only together with the new size', () => {
-  const act = (files: Files): void => {
-    files.resize(openFile(files, 'a'), 3 * PAGE_BYTES);
-    writePages(files, 'a', 'xy');
-  };
-  expect(statesAfterPowerLoss('torn', act)).toEqual(['a=o', 'a=o__', 'a=x__', 'a=xy_']);
-});
+test(
+  'a page that was written past the old end of a file survives a power loss only together with the new size',
+  { tags: ['deep'] },
+  () => {
+    const act = (files: Files): void => {
+      files.resize(openFile(files, 'a'), 3 * PAGE_BYTES);
+      writePages(files, 'a', 'xy');
+    };
+    expect(statesAfterPowerLoss('torn', act)).toEqual(['a=o', 'a=o__', 'a=x__', 'a=xy_']);
+  },
+);
 
 test.each<[string, (files: Files) => void, string]>([
   ['a new name', (files) => writePages(files, 'b', ''), 'a= b='],
@@ -118,25 +125,33 @@ test.each<[string, (files: Files) => void, string]>([
   },
 );
 
-test('a power loss with `loses: names` keeps a prefix of the truncations, renames and appends, in order', () => {
-  const act = (files: Files): void => {
-    files.resize(openFile(files, 'a'), 0);
-    files.folders.rename(ROOT_INODE, 'a', ROOT_INODE, 'b', true);
-    writePages(files, 'c', '');
-    writePages(files, 'b', 'x');
-  };
-  expect(statesAfterPowerLoss('names', act)).toEqual(['a=', 'a=o', 'b=']);
-});
+test(
+  'a power loss with `loses: names` keeps a prefix of the truncations, renames and appends, in order',
+  { tags: ['deep'] },
+  () => {
+    const act = (files: Files): void => {
+      files.resize(openFile(files, 'a'), 0);
+      files.folders.rename(ROOT_INODE, 'a', ROOT_INODE, 'b', true);
+      writePages(files, 'c', '');
+      writePages(files, 'b', 'x');
+    };
+    expect(statesAfterPowerLoss('names', act)).toEqual(['a=', 'a=o', 'b=']);
+  },
+);
 
-test('a power loss keeps or undoes a punched hole as a whole, and keeps it after a later sync', () => {
-  const punch = (files: Files): void => {
-    const handle = writePages(files, 'a', 'xyz');
-    files.sync(handle)();
-    files.punchHole(handle, pageRange(0, 2));
-  };
-  expect(statesAfterPowerLoss('pages', punch)).toEqual(['a=__z', 'a=xyz']);
-  expect(statesAfterPowerLoss('pages', (files) => (punch(files), files.syncAll()()))).toEqual(['a=__z']);
-});
+test(
+  'a power loss keeps or undoes a punched hole as a whole, and keeps it after a later sync',
+  { tags: ['deep'] },
+  () => {
+    const punch = (files: Files): void => {
+      const handle = writePages(files, 'a', 'xyz');
+      files.sync(handle)();
+      files.punchHole(handle, pageRange(0, 2));
+    };
+    expect(statesAfterPowerLoss('pages', punch)).toEqual(['a=__z', 'a=xyz']);
+    expect(statesAfterPowerLoss('pages', (files) => (punch(files), files.syncAll()()))).toEqual(['a=__z']);
+  },
+);
 
 test.each<[string, (files: Files) => void, string]>([
   ['an unchanged file', (files) => files.sync(openFile(files, 'c'))(), 'a=o c=x'],
@@ -154,6 +169,7 @@ test.each<[string, (files: Files) => void, string]>([
   ['the renamed file', (files) => files.sync(openFile(files, 'b'))(), 'b=o c=x'],
 ])(
   'a sync commits a rename only together with a change of its own file (sync of %s)',
+  { tags: ['deep'] },
   (_, sync, expected) => {
     const act = (files: Files): void => {
       files.sync(writePages(files, 'c', 'x'))();
@@ -178,7 +194,7 @@ test.each<[string, (files: Files) => void, string]>([
   expect(statesAfterPowerLoss('unsynced', act)).toEqual([expected]);
 });
 
-test('a power loss with `loses: any` can leave a hole and undo a rename at once', () => {
+test('a power loss with `loses: any` can leave a hole and undo a rename at once', { tags: ['deep'] }, () => {
   const act = (files: Files): void => {
     writePages(files, 'a', 'xyz');
     files.folders.rename(ROOT_INODE, 'a', ROOT_INODE, 'b', true);
@@ -195,21 +211,29 @@ test('a resize that failed does not take effect at a later power loss', () => {
   expect(statesAfterPowerLoss('unsynced', act)).toEqual(['a=o']);
 });
 
-test('a sync of a range makes only its pages durable, and the size that they need', () => {
-  const act = (files: Files): void => files.sync(writePages(files, 'a', 'xyz'), pageRange(1, 2))();
-  expect(statesAfterPowerLoss('unsynced', act)).toEqual(['a=oy']);
-  expect(statesAfterPowerLoss('pages', act)).toEqual(['a=oy', 'a=oyz', 'a=xy', 'a=xyz']);
-});
+test(
+  'a sync of a range makes only its pages durable, and the size that they need',
+  { tags: ['deep'] },
+  () => {
+    const act = (files: Files): void => files.sync(writePages(files, 'a', 'xyz'), pageRange(1, 2))();
+    expect(statesAfterPowerLoss('unsynced', act)).toEqual(['a=oy']);
+    expect(statesAfterPowerLoss('pages', act)).toEqual(['a=oy', 'a=oyz', 'a=xy', 'a=xyz']);
+  },
+);
 
-test('after a power loss, a file that was rewritten many times without a sync has one of its versions, or is empty', () => {
-  const act = (files: Files): void => {
-    for (const letter of 'bcdefghijklm') {
-      files.resize(openFile(files, 'a'), 0);
-      writePages(files, 'a', letter + letter);
-    }
-  };
-  for (const state of statesAfterPowerLoss('torn', act)) expect(state).toMatch(/^a=(|o|([b-m])\2?)$/);
-});
+test(
+  'after a power loss, a file that was rewritten many times without a sync has one of its versions, or is empty',
+  { tags: ['deep'] },
+  () => {
+    const act = (files: Files): void => {
+      for (const letter of 'bcdefghijklm') {
+        files.resize(openFile(files, 'a'), 0);
+        writePages(files, 'a', letter + letter);
+      }
+    };
+    for (const state of statesAfterPowerLoss('torn', act)) expect(state).toMatch(/^a=(|o|([b-m])\2?)$/);
+  },
+);
 
 test.runIf(isFfiInstalled())(
   'a power loss undoes the unsynced data of a temporary file that was later linked to a name',

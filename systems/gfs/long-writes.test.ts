@@ -1,6 +1,8 @@
 /**
  * Tests long, pipelined writes while the network loses, duplicates and reorders messages and chunkservers crash.
  * Acknowledged data must be complete, and must never overwrite later writes.
+ *
+ * @module-tag deep
  */
 import { expect, test } from 'vitest';
 import { caseCount } from '../../testing/same-draws.ts';
@@ -21,7 +23,6 @@ const SEEDS = Array.from({ length: caseCount(12, 1) }, (_, before) => before + 1
 
 test.each(SEEDS)(
   'long GFS writes stay correct under message loss and chunkserver crashes (seed %i)',
-  { tags: ['drawn'] },
   (seed) => {
     const cluster = startedCluster({
       seed,

@@ -134,7 +134,7 @@ describe('a write that is longer than a mutation', () => {
     expect(read.value === `\0\0\0\0\0${data}`).toBe(true);
   });
 
-  test('a long GFS write succeeds even if the push buffer is too small for it', () => {
+  test('a long GFS write succeeds even if the push buffer is too small for it', { tags: ['deep'] }, () => {
     const cluster = startedCluster({ options: { ...options, pushBuffer: 1_500_000 } });
     expect(runOperation(cluster, 'write', '/a', { offset: 5, data, create: true })).toMatchObject({
       type: 'ok',
@@ -144,7 +144,7 @@ describe('a write that is longer than a mutation', () => {
     expect(read.value === data).toBe(true);
   });
 
-  test('a long GFS write survives a crash of all nodes', () => {
+  test('a long GFS write survives a crash of all nodes', { tags: ['deep'] }, () => {
     const cluster = startedCluster({ options });
     runOperation(cluster, 'write', '/a', { offset: 0, data, create: true });
     for (const id of cluster.nodes) cluster.crashNow(id, () => ({ operations: 0, tornBytes: 0 }));
@@ -154,27 +154,37 @@ describe('a write that is longer than a mutation', () => {
   });
 });
 
-test('GFS mutations in flight per chunk are bounded, and concurrent long writes all succeed', () => {
-  const cluster = startedCluster({ options: { chunkSize: 8_388_608, compactAfter: 16_777_216 } });
-  runOperation(cluster, 'create', '/a');
-  const size = 2_000_000;
-  const writes = ['a', 'b', 'c', 'd'].map((letter, at) =>
-    beginOperation(cluster.client(), 'write', '/a', { offset: at * size, data: letter.repeat(size) }, 20_000),
-  );
-  let peakTailBytes = 0;
-  cluster.onArriving = () => {
-    for (const id of cluster.nodes) {
-      const { node } = cluster.getNode(id);
-      if (!(node instanceof Chunkserver)) continue;
-      for (const { tailBytes } of node.serverState.chunks.values())
-        peakTailBytes = Math.max(peakTailBytes, tailBytes);
-    }
-  };
-  for (const write of writes) expect(runUntilComplete(cluster, write)).toMatchObject({ type: 'ok' });
-  // The uncommitted data must fit in one frame, even on replicas that have not learned of the latest commits.
-  expect(peakTailBytes).toBeGreaterThan(1_048_576);
-  expect(peakTailBytes).toBeLessThanOrEqual(6 * 1_048_576);
-  expect(cluster.marks['overloaded']).toBeGreaterThan(0);
-  const read = runOperation(cluster, 'read', '/a', { offset: 0, length: 4 * size });
-  expect(read.value === ['a', 'b', 'c', 'd'].map((letter) => letter.repeat(size)).join('')).toBe(true);
-});
+test(
+  'GFS mutations in flight per chunk are bounded, and concurrent long writes all succeed',
+  { tags: ['deep'] },
+  () => {
+    const cluster = startedCluster({ options: { chunkSize: 8_388_608, compactAfter: 16_777_216 } });
+    runOperation(cluster, 'create', '/a');
+    const size = 2_000_000;
+    const writes = ['a', 'b', 'c', 'd'].map((letter, at) =>
+      beginOperation(
+        cluster.client(),
+        'write',
+        '/a',
+        { offset: at * size, data: letter.repeat(size) },
+        20_000,
+      ),
+    );
+    let peakTailBytes = 0;
+    cluster.onArriving = () => {
+      for (const id of cluster.nodes) {
+        const { node } = cluster.getNode(id);
+        if (!(node instanceof Chunkserver)) continue;
+        for (const { tailBytes } of node.serverState.chunks.values())
+          peakTailBytes = Math.max(peakTailBytes, tailBytes);
+      }
+    };
+    for (const write of writes) expect(runUntilComplete(cluster, write)).toMatchObject({ type: 'ok' });
+    // The uncommitted data must fit in one frame, even on replicas that have not learned of the latest commits.
+    expect(peakTailBytes).toBeGreaterThan(1_048_576);
+    expect(peakTailBytes).toBeLessThanOrEqual(6 * 1_048_576);
+    expect(cluster.marks['overloaded']).toBeGreaterThan(0);
+    const read = runOperation(cluster, 'read', '/a', { offset: 0, length: 4 * size });
+    expect(read.value === ['a', 'b', 'c', 'd'].map((letter) => letter.repeat(size)).join('')).toBe(true);
+  },
+);

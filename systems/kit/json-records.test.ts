@@ -1,4 +1,4 @@
-/** @module-tag drawn */
+/** @module-tag deep */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Json } from '../contract.ts';

@@ -1,4 +1,8 @@
-/** Damages the log file byte by byte, and tests how the log recovers at startup. */
+/**
+ * Damages the log file byte by byte, and tests how the log recovers at startup.
+ *
+ * @module-tag deep
+ */
 import { expect, test } from 'vitest';
 import { EventQueue } from '../../harness/hosts/javascript/sim/event-queue.ts';
 import { LOSE_ALL_UNSYNCED, SimDisk } from '../../harness/hosts/javascript/sim/disk.ts';

@@ -46,7 +46,7 @@ test('the output of a MapReduce job that was never run is null', () => {
   });
 });
 
-test('several concurrent MapReduce jobs of every kind complete', () => {
+test('several concurrent MapReduce jobs of every kind complete', { tags: ['deep'] }, () => {
   const cluster = startJobs();
   const kinds: Json[] = [{ kind: 'word-count' }, { kind: 'inverted-index' }, { kind: 'grep', pattern: 'ka' }];
   const jobs = kinds.map((kind) => ({ ...(JOB as object), ...(kind as object) }) as Json);

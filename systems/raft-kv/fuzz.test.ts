@@ -1,4 +1,8 @@
-/** Fuzzes the correct system. No run may show a violation (`systems/testing/fuzz-tests.ts`). */
+/**
+ * Fuzzes the correct system. No run may show a violation (`systems/testing/fuzz-tests.ts`).
+ *
+ * @module-tag deep
+ */
 import { expect, test } from 'vitest';
 import type { FuzzResult } from '../testing/fuzz.ts';
 import { expectNoProblem, seedsToRun } from '../testing/fuzz-tests.ts';

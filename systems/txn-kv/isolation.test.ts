@@ -1,5 +1,7 @@
 /**
  * Tests that the histories of each isolation level satisfy that level, and that each seeded bug is found by its plan.
+ *
+ * @module-tag deep
  */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
@@ -28,7 +30,6 @@ const SHORT_RUN_OVERRIDES = ['time=8s', 'require.okOps=50'];
 
 test.each(['txn-kv', 'txn-kv-snapshot-isolation', 'txn-kv-read-committed', 'txn-kv-bank'])(
   'the plan %s satisfies its isolation level',
-  { tags: ['drawn'] },
   async (path) => {
     for (let seed = 1; seed <= caseCount(3); seed++) {
       const { verdict, checks } = await simulate(planOf(path, `seed=${seed}`, ...SHORT_RUN_OVERRIDES));
@@ -47,24 +48,16 @@ test.each([
   expect(broken).toContain(stronger);
 });
 
-test.each(Object.keys(bugs))(
-  'the transactions check finds the seeded bug %s',
-  { tags: ['deep'] },
-  async (bug) => {
-    const { checks } = await simulate(planOf(`bugs/txn-kv/${bug}`));
-    const { verdict } = checks.find(({ checker }) => checker === 'transactions')!;
-    expect(verdict, JSON.stringify(checks)).toBe('invalid');
-  },
-);
+test.each(Object.keys(bugs))('the transactions check finds the seeded bug %s', async (bug) => {
+  const { checks } = await simulate(planOf(`bugs/txn-kv/${bug}`));
+  const { verdict } = checks.find(({ checker }) => checker === 'transactions')!;
+  expect(verdict, JSON.stringify(checks)).toBe('invalid');
+});
 
-test(
-  'the bank check reports a changed total if a seeded bug lets readers see half of a transfer',
-  { tags: ['deep'] },
-  async () => {
-    const plan = planOf('txn-kv-bank', 'seed=1', 'system.bugs=[snapshot-moves]', 'workload.rate=200/s');
-    const { checks } = await simulate(plan);
-    const { verdict, summary } = checks.find(({ checker }) => checker === 'bank')!;
-    expect(verdict).toBe('invalid');
-    expect(summary).toMatch(/^the total changed: 0 \(op \d+\), then -?\d+ \(op \d+\)/);
-  },
-);
+test('the bank check reports a changed total if a seeded bug lets readers see half of a transfer', async () => {
+  const plan = planOf('txn-kv-bank', 'seed=1', 'system.bugs=[snapshot-moves]', 'workload.rate=200/s');
+  const { checks } = await simulate(plan);
+  const { verdict, summary } = checks.find(({ checker }) => checker === 'bank')!;
+  expect(verdict).toBe('invalid');
+  expect(summary).toMatch(/^the total changed: 0 \(op \d+\), then -?\d+ \(op \d+\)/);
+});

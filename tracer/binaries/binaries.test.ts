@@ -130,22 +130,26 @@ describe.runIf(canCompile)('the breakpoint sites of a binary', () => {
     expect(Object.keys(bodies).filter((name) => sitesIn(binary, path, name).length > 0)).toEqual(['plain']);
   });
 
-  test("a binary's breakpoint sites are cached by content, and recomputed if the entry is damaged or the file changes", async () => {
-    const folder = await buildFixtures(BUILD_LIBRARY, 'cc -O2 -shared -fPIC -DFIXED -o fixed.so counter.c');
-    const path = join(folder, 'counter.so');
-    const cache = join(folder, 'cache');
-    const binaries = new BinaryCache(cache);
-    const first = binaries.load(path)!;
-    const entry = join(cache, readdirSync(cache)[0]!);
-    const content = readFileSync(entry);
-    expect(new BinaryCache(cache).load(path)!.sites).toEqual(first.sites);
-    appendFileSync(entry, 'damage');
-    expect(new BinaryCache(cache).load(path)!.sites).toEqual(first.sites);
-    expect(readFileSync(entry)).toEqual(content);
-    expect(new BinaryCache(join(path, 'not', 'a', 'folder')).load(path)!.sites).toEqual(first.sites);
-    copyFileSync(join(folder, 'fixed.so'), path);
-    expect(binaries.load(path)!.sites).not.toEqual(first.sites);
-  });
+  test(
+    "a binary's breakpoint sites are cached by content, and recomputed if the entry is damaged or the file changes",
+    { tags: ['deep'] },
+    async () => {
+      const folder = await buildFixtures(BUILD_LIBRARY, 'cc -O2 -shared -fPIC -DFIXED -o fixed.so counter.c');
+      const path = join(folder, 'counter.so');
+      const cache = join(folder, 'cache');
+      const binaries = new BinaryCache(cache);
+      const first = binaries.load(path)!;
+      const entry = join(cache, readdirSync(cache)[0]!);
+      const content = readFileSync(entry);
+      expect(new BinaryCache(cache).load(path)!.sites).toEqual(first.sites);
+      appendFileSync(entry, 'damage');
+      expect(new BinaryCache(cache).load(path)!.sites).toEqual(first.sites);
+      expect(readFileSync(entry)).toEqual(content);
+      expect(new BinaryCache(join(path, 'not', 'a', 'folder')).load(path)!.sites).toEqual(first.sites);
+      copyFileSync(join(folder, 'fixed.so'), path);
+      expect(binaries.load(path)!.sites).not.toEqual(first.sites);
+    },
+  );
 
   test('a truncated binary or a script has no breakpoint sites', async () => {
     const folder = await buildFixtures(BUILD_LIBRARY);
@@ -175,6 +179,7 @@ describe.runIf(canCompile)('the breakpoint sites of a binary', () => {
     ['-s -fvisibility=hidden', {}],
   ])(
     'breakpoint sites get source locations as precisely as the compiler flags "%s" allow',
+    { tags: ['deep'] },
     async (flags, location) => {
       const folder = await buildFixtures(`${BUILD_LIBRARY} ${flags}`);
       const path = join(folder, 'counter.so');

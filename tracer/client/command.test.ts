@@ -1,4 +1,8 @@
-/** The tracer, on commands that share no code with it. */
+/**
+ * The tracer, on commands that share no code with it.
+ *
+ * @module-tag deep
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -44,16 +48,12 @@ describe.runIf(available)('a command in lockstep', () => {
     expect(otherLines!.at(-1), 'order').not.toBe(lines!.at(-1));
   });
 
-  test(
-    "new files in /tmp get the same inode numbers, whatever the machine's /tmp holds",
-    { tags: ['deep'] },
-    async () => {
-      // The folder of the first run is one more entry for the second.
-      const numberOfNewFile = async (): Promise<string> =>
-        (await run(['sh', '-c', 'stat -c %i $(mktemp -p /tmp)'])).output;
-      expect([await numberOfNewFile(), await numberOfNewFile()]).toEqual(['4026531840\n', '4026531840\n']);
-    },
-  );
+  test("new files in /tmp get the same inode numbers, whatever the machine's /tmp holds", async () => {
+    // The folder of the first run is one more entry for the second.
+    const numberOfNewFile = async (): Promise<string> =>
+      (await run(['sh', '-c', 'stat -c %i $(mktemp -p /tmp)'])).output;
+    expect([await numberOfNewFile(), await numberOfNewFile()]).toEqual(['4026531840\n', '4026531840\n']);
+  });
 
   test('a traced command opens relative paths from its working directory', async () => {
     const script =
@@ -72,24 +72,20 @@ describe.runIf(available)('a command in lockstep', () => {
     });
   });
 
-  test(
-    'under the tracer, the same seed repeats the order of threads, and a loop that polls the clock terminates',
-    { tags: ['deep'] },
-    async () => {
-      const script = `
+  test('under the tracer, the same seed repeats the order of threads, and a loop that polls the clock terminates', async () => {
+    const script = `
       const { Worker } = require('node:worker_threads');
       for (const name of 'abc') new Worker('for (let i = 0; i < 9; i++) require("fs").writeSync(1, "' + name + '")', { eval: true });
       for (const end = Date.now() + 5; Date.now() < end; );
       setTimeout(() => console.log(Math.random(), performance.now() > 3.6e6), 3.6e6);`;
-      const [first, rerun] = await Promise.all(
-        [1, 1].map((seed) => run([process.execPath, '-e', script], { seed })),
-      );
-      expect(first!.output).toMatch(/^[abc]{27}0\.\d+ true\n$/);
-      expect([rerun!.output, rerun!.hash]).toEqual([first!.output, first!.hash]);
-    },
-  );
+    const [first, rerun] = await Promise.all(
+      [1, 1].map((seed) => run([process.execPath, '-e', script], { seed })),
+    );
+    expect(first!.output).toMatch(/^[abc]{27}0\.\d+ true\n$/);
+    expect([rerun!.output, rerun!.hash]).toEqual([first!.output, first!.hash]);
+  });
 
-  test('the tracer preempts a thread that busy-waits for another thread', { tags: ['deep'] }, async () => {
+  test('the tracer preempts a thread that busy-waits for another thread', async () => {
     const script = `
       const { Worker } = require('node:worker_threads');
       const flags = new Int32Array(new SharedArrayBuffer(8));
@@ -105,7 +101,6 @@ describe.runIf(available)('a command in lockstep', () => {
 
   test.runIf(isInstalled('cc'))(
     'the tracer stops a spinning thread at various points of its loop, which are the same in every run',
-    { tags: ['deep'] },
     async () => {
       const program = join(await buildFixtures('cc -O2 -pthread -o spin two-phases.c'), 'spin');
       const first = await run([program]);
@@ -117,7 +112,6 @@ describe.runIf(available)('a command in lockstep', () => {
 
   test.runIf(isInstalled('cc'))(
     'a traced thread that spins until it has received 40 timer signals runs to its end',
-    { tags: ['deep'] },
     async () => {
       const program = join(await buildFixtures('cc -O2 -o spin signaled-spin.c'), 'spin');
       expect((await run([program])).end).toEqual({ kind: 'exited', code: 0 });
@@ -126,7 +120,6 @@ describe.runIf(available)('a command in lockstep', () => {
 
   test.for(['pipe A, B', 'socketpair A, B, 1, 1, 0'])(
     'the hash of a run covers only the accepted bytes of a large non-blocking write after `%s`',
-    { tags: ['deep'] },
     async (open) => {
       const write = async (first: string, last: string) => {
         const script = `${open}; fcntl B, 4, 2048; exit !syswrite B, "${first}" . "x" x 9e6 . "${last}"`;
@@ -151,7 +144,6 @@ describe.runIf(available)('a command in lockstep', () => {
     ['1 while 1', { kind: 'unsupported', reason: expect.stringContaining('(perl, thread 100) spins') }],
   ] as const)(
     'the tracer reports why a program cannot finish, such as a deadlock, a timeout or a signal: `%s`',
-    { tags: ['deep'] },
     async ([script, end]) => {
       expect((await run(['perl', '-e', script], { timeout: 60_000, spinLimit: 0.3 })).end).toEqual(end);
     },

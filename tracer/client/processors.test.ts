@@ -1,4 +1,8 @@
-/** The processors that traced programs see, and loops that poll without waiting. */
+/**
+ * The processors that traced programs see, and loops that poll without waiting.
+ *
+ * @module-tag deep
+ */
 import { describe, expect, test } from 'vitest';
 import { lockstepAvailability } from '../../harness/hosts/programs/lockstep/support.ts';
 import { trace } from './testing/trace.ts';
@@ -16,31 +20,23 @@ describe.runIf(available)('a command in lockstep', () => {
     expect(cpus).toBe(5);
   });
 
-  test(
-    'a traced command passes its affinity to its children, and cannot select a processor that does not exist',
-    { tags: ['deep'] },
-    async () => {
-      const script = `
+  test('a traced command passes its affinity to its children, and cannot select a processor that does not exist', async () => {
+    const script = `
       taskset -c 1,3 sh -c 'nproc; grep allowed_list /proc/self/status | head -1'
       taskset -c 2 cut -d ' ' -f 39 /proc/self/stat; taskset -c 4 true 2>/dev/null || echo refused`;
-      const { output } = await trace(['sh', '-c', script], { cpus: 4 });
-      expect(output).toBe('2\nCpus_allowed_list:\t1,3\n2\nrefused\n');
-    },
-  );
+    const { output } = await trace(['sh', '-c', script], { cpus: 4 });
+    expect(output).toBe('2\nCpus_allowed_list:\t1,3\n2\nrefused\n');
+  });
 
-  test(
-    'the number of processors that a traced command sees depends on the seed',
-    { tags: ['deep'] },
-    async () => {
-      const seen = new Set<string>();
-      for (let seed = 1; seed <= 8 && seen.size < 2; seed++) {
-        const { output, cpus } = await trace(['nproc'], { seed });
-        expect(output).toBe(`${cpus}\n`);
-        seen.add(output);
-      }
-      expect(seen.size).toBe(2);
-    },
-  );
+  test('the number of processors that a traced command sees depends on the seed', async () => {
+    const seen = new Set<string>();
+    for (let seed = 1; seed <= 8 && seen.size < 2; seed++) {
+      const { output, cpus } = await trace(['nproc'], { seed });
+      expect(output).toBe(`${cpus}\n`);
+      seen.add(output);
+    }
+    expect(seen.size).toBe(2);
+  });
 
   test('virtual time passes while a command polls in a loop without a timeout', async () => {
     const script = `use IO::Poll; pipe IN, OUT; unless (fork) { select undef, undef, undef, 0.05; syswrite OUT, 1; exit }

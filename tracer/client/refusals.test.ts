@@ -1,4 +1,8 @@
-/** A failure that a refused system call has caused is not a failure of the program. */
+/**
+ * A failure that a refused system call has caused is not a failure of the program.
+ *
+ * @module-tag deep
+ */
 import { describe, expect, test } from 'vitest';
 import { lockstepAvailability } from '../../harness/hosts/programs/lockstep/support.ts';
 import { trace } from './testing/trace.ts';

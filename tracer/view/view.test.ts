@@ -1,3 +1,4 @@
+/** @module-tag deep */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -28,7 +29,6 @@ describe.runIf(available)('the view of files', () => {
 
   test.for([firstSeed, firstSeed + 1])(
     'random operations of seed %i have the results of a plain run, and change the files only without the view',
-    { tags: ['deep'] },
     async (seed) => {
       const root = join(createProject(), 'projects');
       const command = randomOperations(root, seed + 1000, 60);
@@ -60,7 +60,6 @@ describe.runIf(available)('the view of files', () => {
 
   test.runIf(hasProgram('python3'))(
     'mappings, locks, attributes, FIFOs and sockets act on copies',
-    { tags: ['deep'] },
     async () => {
       const cwd = createProject('echo abc >mapped; echo abc >locked; echo abc >marked; mkfifo fifo');
       const changeTimes = () =>
@@ -105,7 +104,7 @@ one.bind('one'); other.bind('other'); one.sendmsg([b'x'], [], 0, 'other'); print
     expect(['new', 'newer', 'recent'].map(hoursOf)).toEqual([0, 0, 48]);
   });
 
-  test.runIf(hasProgram('python3'))('Python finds its bytecode up to date', { tags: ['deep'] }, async () => {
+  test.runIf(hasProgram('python3'))('Python finds its bytecode up to date', async () => {
     const cwd = createProject('echo "pass" >shop.py; touch -d yesterday shop.py; python3 -m compileall -q .');
     const { output } = await trace(['python3', '-v', '-c', 'import shop'], { cwd });
     expect(output).toMatch(/shop\.\S+\.pyc matches/);

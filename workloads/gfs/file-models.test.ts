@@ -132,7 +132,7 @@ function describeModel<S>(
       return fitting ? fitting[1] : ILLEGAL;
     };
 
-    test('a history of a correct file system is never invalid', async () => {
+    test('a history of a correct file system is never invalid', { tags: ['deep'] }, async () => {
       await fc.assert(
         fc.asyncProperty(histories, async (history) => {
           expect(await verdictOf(model(), history), formatHistory(history)).not.toBe('invalid');
@@ -141,27 +141,31 @@ function describeModel<S>(
       );
     });
 
-    test('with arbitrary results, a history is linearizable exactly when brute force finds an order', async () => {
-      const counts = { valid: 0, invalid: 0 };
-      await fc.assert(
-        fc.asyncProperty(histories, wrongResults, fc.nat(13), async (history, answer, at) => {
-          const mutated = history.map((op): Op => {
-            const isMutable = op.type === 'ok' && !uncheckedFunctions.includes(op.f);
-            return op.index === at && isMutable ? { ...op, value: answer } : op;
-          });
-          const expected = hasLegalOrder(init, step, operationsOf(mutated, reads), precedesInRealTime)
-            ? 'valid'
-            : 'invalid';
-          const verdict = await verdictOf(model(), mutated);
-          if (verdict === 'unknown') return; // no operation completed
-          counts[expected]++;
-          expect(verdict, formatHistory(mutated)).toBe(expected);
-        }),
-        { numRuns: 1000 },
-      );
-      expect(counts.valid).toBeGreaterThan(100);
-      expect(counts.invalid).toBeGreaterThan(30);
-    });
+    test(
+      'with arbitrary results, a history is linearizable exactly when brute force finds an order',
+      { tags: ['deep'] },
+      async () => {
+        const counts = { valid: 0, invalid: 0 };
+        await fc.assert(
+          fc.asyncProperty(histories, wrongResults, fc.nat(13), async (history, answer, at) => {
+            const mutated = history.map((op): Op => {
+              const isMutable = op.type === 'ok' && !uncheckedFunctions.includes(op.f);
+              return op.index === at && isMutable ? { ...op, value: answer } : op;
+            });
+            const expected = hasLegalOrder(init, step, operationsOf(mutated, reads), precedesInRealTime)
+              ? 'valid'
+              : 'invalid';
+            const verdict = await verdictOf(model(), mutated);
+            if (verdict === 'unknown') return; // no operation completed
+            counts[expected]++;
+            expect(verdict, formatHistory(mutated)).toBe(expected);
+          }),
+          { numRuns: 1000 },
+        );
+        expect(counts.valid).toBeGreaterThan(100);
+        expect(counts.invalid).toBeGreaterThan(30);
+      },
+    );
 
     test('the file system model rejects unknown operations', () => {
       expect(() => model().step(model().init(), { f: 'fly' }, undefined)).toThrow('no');

@@ -194,7 +194,7 @@ describe.each(gfsWorkloads)('$name', (workload) => {
     }
   });
 
-  test('a correct file system passes every applicable check', async () => {
+  test('a correct file system passes every applicable check', { tags: ['deep'] }, async () => {
     await fc.assert(
       fc.asyncProperty(fc.integer(), fc.integer({ min: 1, max: 9 }), async (seed, keys) => {
         const generator = workload.generator({ keys, ops: workload.functions }, createSeededRandom(seed));
@@ -224,7 +224,7 @@ test.each<[FileSystemBug, Check, Workload]>([
   ['lost-record', 'linearizable', gfsAppend],
   ['lost-record', 'record-append', gfsAppend],
   ['doubled-record', 'linearizable', gfsAppend],
-])('the defect %s is found by the check %s', async (broken, check, workload) => {
+])('the defect %s is found by the check %s', { tags: ['deep'] }, async (broken, check, workload) => {
   const generator = workload.generator({ keys: 3, ops: workload.functions }, createSeededRandom(11));
   expect(await verdictOf(workload, check, generateHistory(workload, generator, 200, broken))).toBe('invalid');
 });

@@ -110,7 +110,7 @@ test('checking a long history in segments with a time limit of zero gives unknow
 
 test(
   'checking a long history in segments gives every key the same verdict as checking in memory',
-  { tags: ['drawn'] },
+  { tags: ['deep'] },
   async () => {
     const settingsArbitrary = fc.record({
       seed: fc.nat(),

@@ -45,7 +45,7 @@ function isLegal<S, I, O>(
 }
 
 describe.each(['jit', 'general'] as const)('%s', (algorithm) => {
-  test('the verdict with a nondeterministic model equals that of brute force', () => {
+  test('the verdict with a nondeterministic model equals that of brute force', { tags: ['deep'] }, () => {
     const verdicts = new Map<string, number>();
     for (let seed = 0; seed < RUNS; seed++) {
       const history = randomHistory(new Random(seed), 6, registerStep);
@@ -57,13 +57,17 @@ describe.each(['jit', 'general'] as const)('%s', (algorithm) => {
     expect(Math.min(verdicts.get('valid') ?? 0, verdicts.get('invalid') ?? 0)).toBeGreaterThan(RUNS / 10);
   });
 
-  test('a deterministic model gives the same verdict when wrapped as nondeterministic', () => {
-    for (let seed = 0; seed < RUNS; seed++) {
-      const history = randomHistory(new Random(seed), 6, registerStep);
-      const { verdict } = checkOperations(toModel(startingIn([null], register())), history, { algorithm });
-      expect(verdict).toBe(isLinearizable(register(), history) ? 'valid' : 'invalid');
-    }
-  });
+  test(
+    'a deterministic model gives the same verdict when wrapped as nondeterministic',
+    { tags: ['deep'] },
+    () => {
+      for (let seed = 0; seed < RUNS; seed++) {
+        const history = randomHistory(new Random(seed), 6, registerStep);
+        const { verdict } = checkOperations(toModel(startingIn([null], register())), history, { algorithm });
+        expect(verdict).toBe(isLinearizable(register(), history) ? 'valid' : 'invalid');
+      }
+    },
+  );
 });
 
 describe('a history with an unknown initial state', () => {

@@ -257,7 +257,7 @@ describe('a malformed history is rejected in every input form', () => {
 
 test(
   'checking operations incrementally while they are recorded gives the same verdict as checking them afterwards',
-  { tags: ['drawn'] },
+  { tags: ['deep'] },
   () => {
     const random = new Random(11);
     const seen = new Set<string>();

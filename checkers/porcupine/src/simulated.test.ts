@@ -52,11 +52,15 @@ const CASES: readonly (readonly [name: string, options: Omit<SimulationSettings,
 ];
 
 describe.each(CASES)('%s', (_, options) => {
-  test.each([1, 2, 3])('a generated history of a correct store is valid (seed %i)', (seed) => {
-    const { verdict, partitions } = checkOperations(kv(), simulate({ ...options, seed }), LONG_TIMEOUT);
-    expect(partitions.filter((partition) => partition.verdict !== 'valid')).toEqual([]);
-    expect(verdict).toBe('valid');
-  });
+  test.each([1, 2, 3])(
+    'a generated history of a correct store is valid (seed %i)',
+    { tags: ['deep'] },
+    (seed) => {
+      const { verdict, partitions } = checkOperations(kv(), simulate({ ...options, seed }), LONG_TIMEOUT);
+      expect(partitions.filter((partition) => partition.verdict !== 'valid')).toEqual([]);
+      expect(verdict).toBe('valid');
+    },
+  );
 });
 
 describe.each(CASES.filter(([, { weights, values }]) => weights === PLAIN_WEIGHTS && values === undefined))(
@@ -64,6 +68,7 @@ describe.each(CASES.filter(([, { weights, values }]) => weights === PLAIN_WEIGHT
   (_, options) => {
     test.each([0.1, 0.5, 0.9])(
       'a stale read at fraction %d of a generated history is found, with a counterexample',
+      { tags: ['deep'] },
       (part) => {
         const history = injectStaleRead(simulate({ ...options, seed: 4 }), part)!;
         const { verdict, partitions } = checkOperations(kv(), history, {
@@ -79,7 +84,7 @@ describe.each(CASES.filter(([, { weights, values }]) => weights === PLAIN_WEIGHT
   },
 );
 
-test('the cost of checking a chain of appends is linear in the appended data', () => {
+test('the cost of checking a chain of appends is linear in the appended data', { tags: ['deep'] }, () => {
   const APPEND_ONLY = { get: 0, put: 0, cas: 0, append: 1, delete: 0 };
   const history = simulate({
     seed: 1,

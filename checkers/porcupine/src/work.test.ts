@@ -117,7 +117,7 @@ test.each<
   ['jit', { algorithm: 'jit' }, 96_000, 18, 40, 6],
   ['general', { algorithm: 'general' }, 25_000, 6, 20, 3],
   ['the search for a counterexample', { counterexample: true }, 38_000, 8, 20, 3],
-])('the work of %s is bounded', (_, options, bound, ...size) => {
+])('the work of %s is bounded', { tags: ['deep'] }, (_, options, bound, ...size) => {
   const cases = MIXES.flatMap((mix) => casesOf(mix, ...size));
   expect(workOfChecks(kv(), cases, options)).toBeLessThan(bound);
 });
@@ -151,6 +151,7 @@ function historyOfModel(model: Model, domain: ModelTestDomain, random: Random, g
 
 test.each(Object.entries(testDomainsByModel))(
   'checks with the model %s agree with brute force',
+  { tags: ['deep'] },
   (name, domain) => {
     const model = models[name]!.make(domain.options);
     const random = new Random(1);

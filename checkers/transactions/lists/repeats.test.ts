@@ -22,7 +22,7 @@ function generateRepeatedValueHistory(seed: number, on: 'lists' | 'registers'): 
 
 test.each(['lists', 'registers'] as const)(
   'the verdict on %s with repeated values, aborts and initial values equals that of brute force',
-  { tags: ['drawn'] },
+  { tags: ['deep'] },
   (on) => {
     const counts = { holds: 0, broken: 0, undecided: 0 };
     for (let seed = 1; seed <= caseCount(10_000, 333); seed++) {
@@ -38,7 +38,7 @@ test.each(['lists', 'registers'] as const)(
 
 test(
   'the verdict on register transactions that write null equals that of brute force',
-  { tags: ['drawn'] },
+  { tags: ['deep'] },
   () => {
     const found = new Set<string>();
     for (let seed = 1; seed <= caseCount(4000, 133); seed++) {
@@ -64,6 +64,7 @@ test.each([
   [{ memory: 1000 }, '--memory'],
 ])(
   'a transaction history with repeated values is unknown if the search exceeds the limit %o',
+  { tags: ['deep'] },
   (options, advice) => {
     const checker = new TransactionsChecker('serializable', options);
     for (const op of simulate({ transactions: 5000, objectType: 'registers', isolation: 'serializable' }))

@@ -40,65 +40,77 @@ test('overlapping faults count as a covered pair, and consecutive ones do not', 
 describe('values and faults', () => {
   const missing = (): VariationCoverage => new VariationCoverage(buildSpace(plan, catalogue));
 
-  test("a campaign's coverage counts the seeds of each plan setting and fault, and a sampled value counts as covered", () => {
-    const coverage = missing();
-    const space = buildSpace(plan, catalogue);
-    for (let seed = 0; seed < 200; seed++)
-      coverage.add(planForVariation(space, drawVariation(space, seed), seed), ['crash']);
-    const seeds = new Map(coverage.items.map((coveredItem) => [coveredItem.name, coveredItem.seeds]));
-    expect(seeds.get('nodes 3')! + seeds.get('nodes 5')!).toBe(200);
-    expect(seeds.get('crash')).toBe(200);
-    expect(seeds.get('crash with disk')).toBe(0);
-    expect([...seeds].filter(([name, count]) => !/crash|pause|disk/.test(name) && count === 0)).toEqual([]);
-  });
-
-  test('the command-line options that explore suggests for an untested plan setting select exactly that setting', () => {
-    for (const { name, kind, reach } of missing().items) {
-      if (kind !== 'value') continue;
-      const set = reach.replace(/^--set /, '').replace(/^'(.*)'$/, '$1');
-      const resolved = resolvePlan(PLAN_WITH_EXPLORE, 'small.yaml', { set: [set], host: 'sim' }, catalogue);
-      if ('problems' in resolved) throw new Error(`${reach}: ${resolved.problems[0]!.message}`);
-      const space = buildSpace(resolved.plan, catalogue);
+  test(
+    "a campaign's coverage counts the seeds of each plan setting and fault, and a sampled value counts as covered",
+    { tags: ['deep'] },
+    () => {
       const coverage = missing();
-      for (let seed = 0; seed < 5; seed++)
-        coverage.add(planForVariation(space, drawVariation(space, seed), seed), []);
-      expect(
-        coverage.items.find((coveredItem) => coveredItem.name === name)!.seeds,
-        `${name}: ${reach}`,
-      ).toBeGreaterThanOrEqual(4);
-    }
-  });
+      const space = buildSpace(plan, catalogue);
+      for (let seed = 0; seed < 200; seed++)
+        coverage.add(planForVariation(space, drawVariation(space, seed), seed), ['crash']);
+      const seeds = new Map(coverage.items.map((coveredItem) => [coveredItem.name, coveredItem.seeds]));
+      expect(seeds.get('nodes 3')! + seeds.get('nodes 5')!).toBe(200);
+      expect(seeds.get('crash')).toBe(200);
+      expect(seeds.get('crash with disk')).toBe(0);
+      expect([...seeds].filter(([name, count]) => !/crash|pause|disk/.test(name) && count === 0)).toEqual([]);
+    },
+  );
+
+  test(
+    'the command-line options that explore suggests for an untested plan setting select exactly that setting',
+    { tags: ['deep'] },
+    () => {
+      for (const { name, kind, reach } of missing().items) {
+        if (kind !== 'value') continue;
+        const set = reach.replace(/^--set /, '').replace(/^'(.*)'$/, '$1');
+        const resolved = resolvePlan(PLAN_WITH_EXPLORE, 'small.yaml', { set: [set], host: 'sim' }, catalogue);
+        if ('problems' in resolved) throw new Error(`${reach}: ${resolved.problems[0]!.message}`);
+        const space = buildSpace(resolved.plan, catalogue);
+        const coverage = missing();
+        for (let seed = 0; seed < 5; seed++)
+          coverage.add(planForVariation(space, drawVariation(space, seed), seed), []);
+        expect(
+          coverage.items.find((coveredItem) => coveredItem.name === name)!.seeds,
+          `${name}: ${reach}`,
+        ).toBeGreaterThanOrEqual(4);
+      }
+    },
+  );
 });
 
-test('to reach a missed coverage mark, explore first changes a system option and then adds a fault', async () => {
-  const runner = {
-    run: ({ system, nemesis }: Plan) =>
-      Promise.resolve({
-        kind: 'judged' as const,
-        verdict: 'valid' as const,
-        findings: [],
-        undecided: [],
-        ops: 1,
-        virtual: 1,
-        events: 1,
-        marks: {
-          lease: Number(system.options['leaseReads'] === true),
-          both: Number(
-            system.options['leaseReads'] === true && nemesis.some(({ fault }) => fault === 'clock'),
-          ),
-        },
-      }),
-  };
-  const { signal } = new AbortController();
-  const [lease, both, never] = await searchForMarks(['lease', 'both', 'none'], plan, {
-    runner,
-    signal,
-    catalogue,
-  });
-  expect(lease).toMatchObject({ by: '--set explore.options.leaseReads=true', seeds: 6, tried: 6 });
-  expect(both!.by).toMatch(/^--set explore.options.leaseReads=true --set explore.faults=all/);
-  expect(never).toMatchObject({ by: undefined, seeds: 0 });
-});
+test(
+  'to reach a missed coverage mark, explore first changes a system option and then adds a fault',
+  { tags: ['deep'] },
+  async () => {
+    const runner = {
+      run: ({ system, nemesis }: Plan) =>
+        Promise.resolve({
+          kind: 'judged' as const,
+          verdict: 'valid' as const,
+          findings: [],
+          undecided: [],
+          ops: 1,
+          virtual: 1,
+          events: 1,
+          marks: {
+            lease: Number(system.options['leaseReads'] === true),
+            both: Number(
+              system.options['leaseReads'] === true && nemesis.some(({ fault }) => fault === 'clock'),
+            ),
+          },
+        }),
+    };
+    const { signal } = new AbortController();
+    const [lease, both, never] = await searchForMarks(['lease', 'both', 'none'], plan, {
+      runner,
+      signal,
+      catalogue,
+    });
+    expect(lease).toMatchObject({ by: '--set explore.options.leaseReads=true', seeds: 6, tried: 6 });
+    expect(both!.by).toMatch(/^--set explore.options.leaseReads=true --set explore.faults=all/);
+    expect(never).toMatchObject({ by: undefined, seeds: 0 });
+  },
+);
 
 test.each<[keys: number[] | { min: number; max: number }, value: number, buckets: Record<string, number>]>([
   [[3], 3, {}],

@@ -1,4 +1,8 @@
-/** The search on a program, with outcomes that are made up from each plan. */
+/**
+ * The search on a program, with outcomes that are made up from each plan.
+ *
+ * @module-tag deep
+ */
 import { beforeAll, describe, expect, test } from 'vitest';
 import { FileTracer } from '../../../nemesis/moments/file-trace.ts';
 import { parseOperation, type Moment } from '../../../nemesis/moments/moment.ts';
@@ -305,15 +309,11 @@ describe('at-file-operation', () => {
     expect(searchedPlans('', 20, (plan) => ({ ...isHit(plan), fallback })).some(isRepetition)).toBe(true);
   });
 
-  test(
-    'explore runs each configuration variant once before it aims faults at file operations',
-    { tags: ['deep'] },
-    () => {
-      const variants = Object.fromEntries([1, 2, 3, 4, 5, 6].map((n) => [`v${n}`, { time: `${n}s` }]));
-      const plans = searchedPlans(`explore: { variants: { a: ${JSON.stringify(variants)} } }`, 6, isHit);
-      expect(new Set(plans.map(({ time }) => time)).size).toBe(6);
-    },
-  );
+  test('explore runs each configuration variant once before it aims faults at file operations', () => {
+    const variants = Object.fromEntries([1, 2, 3, 4, 5, 6].map((n) => [`v${n}`, { time: `${n}s` }]));
+    const plans = searchedPlans(`explore: { variants: { a: ${JSON.stringify(variants)} } }`, 6, isHit);
+    expect(new Set(plans.map(({ time }) => time)).size).toBe(6);
+  });
 });
 
 describe('with a rare mark', DEEP_TEST_OPTIONS, () => {
@@ -617,25 +617,21 @@ describe('step limits', () => {
   });
 });
 
-test(
-  'if only one random plan is valid, explore spends about an eighth of the seeds on mutations of it',
-  { tags: ['deep'] },
-  () => {
-    const search = new Search(buildTestSpace(), new Set());
-    const varied = (): number => search.results.find(({ name }) => name === 'vary')?.seeds ?? 0;
-    // Seed 1 starts the only lineage. It and its descendants each reach something new.
-    for (let seed = 0; seed < 100; seed++) {
-      const candidate = search.candidateFor(seed);
-      const isParent = seed === 1 || candidate.plan.scenarios?.includes('vary') === true;
-      search.learn(
-        candidate,
-        outcomeWith({ verdict: isParent ? 'valid' : 'unknown', marks: { [`asserted ${seed}`]: 1 } }),
-      );
-    }
-    expect(varied()).toBeGreaterThan(10);
-    expect(varied()).toBeLessThanOrEqual(15);
-  },
-);
+test('if only one random plan is valid, explore spends about an eighth of the seeds on mutations of it', () => {
+  const search = new Search(buildTestSpace(), new Set());
+  const varied = (): number => search.results.find(({ name }) => name === 'vary')?.seeds ?? 0;
+  // Seed 1 starts the only lineage. It and its descendants each reach something new.
+  for (let seed = 0; seed < 100; seed++) {
+    const candidate = search.candidateFor(seed);
+    const isParent = seed === 1 || candidate.plan.scenarios?.includes('vary') === true;
+    search.learn(
+      candidate,
+      outcomeWith({ verdict: isParent ? 'valid' : 'unknown', marks: { [`asserted ${seed}`]: 1 } }),
+    );
+  }
+  expect(varied()).toBeGreaterThan(10);
+  expect(varied()).toBeLessThanOrEqual(15);
+});
 
 const courseWith = (reactions: object) => ({ reactions, restarts: 0, requests: [], fileOperations: [] });
 

@@ -122,15 +122,19 @@ describe('defaults', () => {
     },
   );
 
-  test("explore keeps the types of a plan's periodic faults, and changes no fault of a plan with a custom action", () => {
-    expect(faultsOf(drawPlans(swarmSpaceOf('nemesis: [{ fault: pause, every: 3s, for: 1s }]'), 5))).toEqual([
-      'pause',
-    ]);
-    const scripted = swarmSpaceOf(
-      'nemesis: [{ fault: crash, every: 3s, for: 1s }, { fault: do, run: compact, every: 4s }]',
-    );
-    for (const { nemesis } of drawPlans(scripted, 3)) expect(nemesis).toEqual(scripted.base.nemesis);
-  });
+  test(
+    "explore keeps the types of a plan's periodic faults, and changes no fault of a plan with a custom action",
+    { tags: ['deep'] },
+    () => {
+      expect(faultsOf(drawPlans(swarmSpaceOf('nemesis: [{ fault: pause, every: 3s, for: 1s }]'), 5))).toEqual(
+        ['pause'],
+      );
+      const scripted = swarmSpaceOf(
+        'nemesis: [{ fault: crash, every: 3s, for: 1s }, { fault: do, run: compact, every: 4s }]',
+      );
+      for (const { nemesis } of drawPlans(scripted, 3)) expect(nemesis).toEqual(scripted.base.nemesis);
+    },
+  );
 });
 
 describe('choices', () => {
@@ -143,33 +147,45 @@ explore:
       fast: { system.args: [--no-sync], expect: invalid }
 `;
 
-  test('a configuration variant in explore applies its setting together with its own faults', () => {
-    const plans = drawPlans(swarmSpaceOf(VARIANTS), 12);
-    expect(distinctValues(plans.map((plan) => `${plan.system.args} ${faultsOf([plan])}`))).toEqual([
-      '--no-sync pause',
-      '--sync power-loss',
-    ]);
-  });
+  test(
+    'a configuration variant in explore applies its setting together with its own faults',
+    { tags: ['deep'] },
+    () => {
+      const plans = drawPlans(swarmSpaceOf(VARIANTS), 12);
+      expect(distinctValues(plans.map((plan) => `${plan.system.args} ${faultsOf([plan])}`))).toEqual([
+        '--no-sync pause',
+        '--sync power-loss',
+      ]);
+    },
+  );
 
-  test('--variant and --set exclude the configuration variants that contradict them', () => {
-    const pinned = swarmSpaceOf(VARIANTS, [], { pinnedChoices: { durability: 'fast' } });
-    const set = swarmSpaceOf(VARIANTS, ['system.args=[--no-sync]'], { fixedPaths: ['system.args'] });
-    for (const space of [pinned, set])
-      expect(distinctValues(drawPlans(space, 8).map(({ system }) => system.args))).toEqual(['--no-sync']);
-    expect(() => swarmSpaceOf(VARIANTS, [], { pinnedChoices: { durability: 'slow' } })).toThrow(
-      /has durability=safe, durability=fast/,
-    );
-  });
+  test(
+    '--variant and --set exclude the configuration variants that contradict them',
+    { tags: ['deep'] },
+    () => {
+      const pinned = swarmSpaceOf(VARIANTS, [], { pinnedChoices: { durability: 'fast' } });
+      const set = swarmSpaceOf(VARIANTS, ['system.args=[--no-sync]'], { fixedPaths: ['system.args'] });
+      for (const space of [pinned, set])
+        expect(distinctValues(drawPlans(space, 8).map(({ system }) => system.args))).toEqual(['--no-sync']);
+      expect(() => swarmSpaceOf(VARIANTS, [], { pinnedChoices: { durability: 'slow' } })).toThrow(
+        /has durability=safe, durability=fast/,
+      );
+    },
+  );
 
-  test('--variant can select a configuration variant that is nested inside another variant', () => {
-    const nested = '{ explore.variants.length: { short: { time: 2s }, long: { time: 9s } } }';
-    const text = `explore: { variants: { a: { plain: {}, timed: ${nested} } } }`;
-    const plans = drawPlans(swarmSpaceOf(text, [], { pinnedChoices: { length: 'long' } }));
-    expect(distinctValues(plans.map(({ time }) => time))).toEqual(['9000']);
-    expect(() => swarmSpaceOf(text, [], { pinnedChoices: { a: 'plain', length: 'long' } })).toThrow(
-      /no dimension length/,
-    );
-  });
+  test(
+    '--variant can select a configuration variant that is nested inside another variant',
+    { tags: ['deep'] },
+    () => {
+      const nested = '{ explore.variants.length: { short: { time: 2s }, long: { time: 9s } } }';
+      const text = `explore: { variants: { a: { plain: {}, timed: ${nested} } } }`;
+      const plans = drawPlans(swarmSpaceOf(text, [], { pinnedChoices: { length: 'long' } }));
+      expect(distinctValues(plans.map(({ time }) => time))).toEqual(['9000']);
+      expect(() => swarmSpaceOf(text, [], { pinnedChoices: { a: 'plain', length: 'long' } })).toThrow(
+        /no dimension length/,
+      );
+    },
+  );
 
   test(
     'explore counts a violation as known in a configuration variant that expects it',
@@ -187,6 +203,7 @@ explore:
     ['[pause]', ['do', 'pause']],
   ])(
     'the faults of a configuration variant are in every seed, also with explore.faults: %s',
+    { tags: ['deep'] },
     (faults, expected) => {
       const choice = '{ nemesis: [{ fault: do, run: compact, every: 2s }] }';
       const plans = drawPlans(
@@ -197,18 +214,22 @@ explore:
     },
   );
 
-  test('the random subsets that explore samples are never empty, and optional faults are sometimes left out', () => {
-    const plans = drawPlans(
-      swarmSpaceOf(`
+  test(
+    'the random subsets that explore samples are never empty, and optional faults are sometimes left out',
+    { tags: ['deep'] },
+    () => {
+      const plans = drawPlans(
+        swarmSpaceOf(`
 explore:
   faults: []
   subsets: { system.args: [-a, -b] }
   nemesis: [{ fault: do, run: compact, every: 2s }]
 `),
-    );
-    expect(distinctValues(plans.map(({ system }) => system.args))).toEqual(['-a', '-a,-b', '-b']);
-    expect(distinctValues(plans.map((plan) => faultsOf([plan])))).toEqual(['', 'do']);
-  });
+      );
+      expect(distinctValues(plans.map(({ system }) => system.args))).toEqual(['-a', '-a,-b', '-b']);
+      expect(distinctValues(plans.map((plan) => faultsOf([plan])))).toEqual(['', 'do']);
+    },
+  );
 
   test.each([
     ['variants: { a: { b: {}, c: { workload.clients: many } } }', /a=c: workload.clients/],
@@ -221,20 +242,24 @@ explore:
 });
 
 describe('findings', () => {
-  test('a known violation does not hide a new one in the same run, and only the first run folder of each is kept', async () => {
-    const discarded: string[] = [];
-    const { tally, failures, knownFailures } = await runExploration(
-      swarmSpaceOf(''),
-      ({ seed }) => ({
-        ...(seed === 2 ? invalidSeed('lost', 'phantom') : invalidSeed('lost')),
-        folder: `run-${seed}`,
-      }),
-      { knownSignatures: new Set(['set: lost']), discard: (folder) => discarded.push(folder) },
-    );
-    expect(tally).toMatchObject({ seeds: 3, known: 2, invalid: 1 });
-    expect(failures.groups).toMatchObject([{ kind: 'phantom', failures: [{ seed: 2, folder: 'run-2' }] }]);
-    expect([knownFailures.groups[0]!.failures[0]!.folder, discarded]).toEqual(['run-0', ['run-1']]);
-  });
+  test(
+    'a known violation does not hide a new one in the same run, and only the first run folder of each is kept',
+    { tags: ['deep'] },
+    async () => {
+      const discarded: string[] = [];
+      const { tally, failures, knownFailures } = await runExploration(
+        swarmSpaceOf(''),
+        ({ seed }) => ({
+          ...(seed === 2 ? invalidSeed('lost', 'phantom') : invalidSeed('lost')),
+          folder: `run-${seed}`,
+        }),
+        { knownSignatures: new Set(['set: lost']), discard: (folder) => discarded.push(folder) },
+      );
+      expect(tally).toMatchObject({ seeds: 3, known: 2, invalid: 1 });
+      expect(failures.groups).toMatchObject([{ kind: 'phantom', failures: [{ seed: 2, folder: 'run-2' }] }]);
+      expect([knownFailures.groups[0]!.failures[0]!.folder, discarded]).toEqual(['run-0', ['run-1']]);
+    },
+  );
 });
 
 test('a seed that its host cannot run moves to the fallback host, and after three such seeds in a row all later ones do', async () => {

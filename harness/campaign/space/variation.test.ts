@@ -50,17 +50,21 @@ function roundTrip(plan: Plan): Plan {
 describe.each(Object.entries(BASE_PLANS))('%s', (_, text) => {
   const space = buildSpace(planFrom(text), catalogue);
 
-  test('every variation that explore generates is a plan that can be saved, read again and run', () => {
-    fc.assert(
-      fc.property(seedArbitrary, (seed) => {
-        const plan = planForVariation(space, drawVariation(space, seed), seed);
-        expect(plan.host).toBe('sim');
-        expect(plan.seed).toBe(seed);
-        expect(roundTrip(plan)).toEqual(plan);
-      }),
-      { numRuns: caseCount(40) },
-    );
-  });
+  test(
+    'every variation that explore generates is a plan that can be saved, read again and run',
+    { tags: ['deep'] },
+    () => {
+      fc.assert(
+        fc.property(seedArbitrary, (seed) => {
+          const plan = planForVariation(space, drawVariation(space, seed), seed);
+          expect(plan.host).toBe('sim');
+          expect(plan.seed).toBe(seed);
+          expect(roundTrip(plan)).toEqual(plan);
+        }),
+        { numRuns: caseCount(40) },
+      );
+    },
+  );
 
   test('explore generates the same plan variation for the same seed', () => {
     fc.assert(
@@ -81,76 +85,88 @@ const countDistinct = <T>(values: readonly T[]): number =>
   new Set(values.map((value) => JSON.stringify(value))).size;
 
 describe('the settings that explore varies', () => {
-  test('plan variations stay within the given ranges and lists, ends included, and change nothing else', () => {
-    const all = drawPlans(BASE_PLANS.everything);
-    const expectWithin = (values: readonly number[], min: number, max: number): void => {
-      expect(Math.min(...values)).toBeGreaterThanOrEqual(min);
-      expect(Math.max(...values)).toBeLessThanOrEqual(max);
-    };
-    expectWithin(
-      all.map(({ nodes }) => nodes),
-      1,
-      9,
-    );
-    expectWithin(
-      all.map(({ rate }) => rate),
-      0.5,
-      2000,
-    );
-    expectWithin(
-      all.map(({ options }) => Number(options['electionTimeout'])),
-      100,
-      400,
-    );
-    expectWithin(
-      all.map(({ nemesis }) => nemesis.length),
-      1,
-      9,
-    );
-    expect(new Set(all.map(({ nodes }) => nodes)).size).toBe(9);
-    expect(new Set(all.map(({ keys }) => keys))).toEqual(new Set([1, 2, 100]));
-    expect(new Set(all.map(({ options }) => options['snapshotEvery']))).toEqual(new Set([10, 50, 10000]));
-    expect(new Set(all.map(({ options }) => options['preVote']))).toEqual(new Set([true, false]));
-    expect(new Set(all.map(({ options }) => options['checkQuorum']))).toEqual(new Set([true]));
-    expect(new Set(all.flatMap(({ nemesis }) => nemesis.map(({ fault }) => fault)))).toEqual(
-      new Set(['partition', 'crash', 'pause']),
-    );
-    const marks = all.flatMap(({ nemesis }) =>
-      nemesis.flatMap(({ timing }) => (timing.kind === 'mark' ? [timing.mark] : [])),
-    );
-    expect(new Set(marks)).toEqual(new Set(['leader', 'voted']));
-    expect(all.some(({ ops }) => 'put' in ops)).toBe(false);
-  });
+  test(
+    'plan variations stay within the given ranges and lists, ends included, and change nothing else',
+    { tags: ['deep'] },
+    () => {
+      const all = drawPlans(BASE_PLANS.everything);
+      const expectWithin = (values: readonly number[], min: number, max: number): void => {
+        expect(Math.min(...values)).toBeGreaterThanOrEqual(min);
+        expect(Math.max(...values)).toBeLessThanOrEqual(max);
+      };
+      expectWithin(
+        all.map(({ nodes }) => nodes),
+        1,
+        9,
+      );
+      expectWithin(
+        all.map(({ rate }) => rate),
+        0.5,
+        2000,
+      );
+      expectWithin(
+        all.map(({ options }) => Number(options['electionTimeout'])),
+        100,
+        400,
+      );
+      expectWithin(
+        all.map(({ nemesis }) => nemesis.length),
+        1,
+        9,
+      );
+      expect(new Set(all.map(({ nodes }) => nodes)).size).toBe(9);
+      expect(new Set(all.map(({ keys }) => keys))).toEqual(new Set([1, 2, 100]));
+      expect(new Set(all.map(({ options }) => options['snapshotEvery']))).toEqual(new Set([10, 50, 10000]));
+      expect(new Set(all.map(({ options }) => options['preVote']))).toEqual(new Set([true, false]));
+      expect(new Set(all.map(({ options }) => options['checkQuorum']))).toEqual(new Set([true]));
+      expect(new Set(all.flatMap(({ nemesis }) => nemesis.map(({ fault }) => fault)))).toEqual(
+        new Set(['partition', 'crash', 'pause']),
+      );
+      const marks = all.flatMap(({ nemesis }) =>
+        nemesis.flatMap(({ timing }) => (timing.kind === 'mark' ? [timing.mark] : [])),
+      );
+      expect(new Set(marks)).toEqual(new Set(['leader', 'voted']));
+      expect(all.some(({ ops }) => 'put' in ops)).toBe(false);
+    },
+  );
 
-  test('explore samples ranges log-uniformly, so 1 to 100 is as likely as 100 to 10,000', () => {
-    const rates = drawPlans(`${SMALL_PLAN}explore: { rate: { min: 1/s, max: 10000/s } }\n`, 2000).map(
-      ({ rate }) => rate,
-    );
-    const lowRateCount = rates.filter((rate) => rate < 100).length;
-    // Log-uniform sampling puts half of the rates below 100. The margin is seven standard deviations.
-    expect(Math.abs(lowRateCount - 1000)).toBeLessThan(160);
-  });
+  test(
+    'explore samples ranges log-uniformly, so 1 to 100 is as likely as 100 to 10,000',
+    { tags: ['deep'] },
+    () => {
+      const rates = drawPlans(`${SMALL_PLAN}explore: { rate: { min: 1/s, max: 10000/s } }\n`, 2000).map(
+        ({ rate }) => rate,
+      );
+      const lowRateCount = rates.filter((rate) => rate < 100).length;
+      // Log-uniform sampling puts half of the rates below 100. The margin is seven standard deviations.
+      expect(Math.abs(lowRateCount - 1000)).toBeLessThan(160);
+    },
+  );
 
-  test('by default, explore varies sizes, clients, rate, keys, faults and operations, but nothing that fails a correct system', () => {
-    const all = drawPlans(SMALL_PLAN);
-    expect(new Set(all.map(({ nodes }) => nodes))).toEqual(new Set([3, 4, 5]));
-    for (const part of ['clients', 'rate', 'keys', 'opTimeout', 'ops', 'nemesis'] as const)
-      expect(countDistinct(all.map((one) => one[part])), part).toBeGreaterThan(3);
-    expect(new Set(all.map(({ time }) => time))).toEqual(new Set([10_000]));
-    expect(countDistinct(all.map(({ options }) => options))).toBe(1);
-    const sim = catalogue.hosts['sim']!;
-    const families = (sim.available ? sim.faults : []).filter(
-      (name) => !['flip', 'hold', 'quiet', 'stall', 'upgrade'].includes(name),
-    );
-    expect(new Set(all.flatMap(({ nemesis }) => nemesis.map(({ fault }) => fault)))).toEqual(
-      new Set(families),
-    );
-    // A violation can be found only if the workload has both reads and writes.
-    for (const { ops } of all) {
-      expect(ops['get']).toBeGreaterThan(0);
-      expect(Object.keys(ops).length).toBeGreaterThan(1);
-    }
-  });
+  test(
+    'by default, explore varies sizes, clients, rate, keys, faults and operations, but nothing that fails a correct system',
+    { tags: ['deep'] },
+    () => {
+      const all = drawPlans(SMALL_PLAN);
+      expect(new Set(all.map(({ nodes }) => nodes))).toEqual(new Set([3, 4, 5]));
+      for (const part of ['clients', 'rate', 'keys', 'opTimeout', 'ops', 'nemesis'] as const)
+        expect(countDistinct(all.map((one) => one[part])), part).toBeGreaterThan(3);
+      expect(new Set(all.map(({ time }) => time))).toEqual(new Set([10_000]));
+      expect(countDistinct(all.map(({ options }) => options))).toBe(1);
+      const sim = catalogue.hosts['sim']!;
+      const families = (sim.available ? sim.faults : []).filter(
+        (name) => !['flip', 'hold', 'quiet', 'stall', 'upgrade'].includes(name),
+      );
+      expect(new Set(all.flatMap(({ nemesis }) => nemesis.map(({ fault }) => fault)))).toEqual(
+        new Set(families),
+      );
+      // A violation can be found only if the workload has both reads and writes.
+      for (const { ops } of all) {
+        expect(ops['get']).toBeGreaterThan(0);
+        expect(Object.keys(ops).length).toBeGreaterThan(1);
+      }
+    },
+  );
 
   test("a variation that explore generates keeps the plan's own faults unchanged", () => {
     const planFaults = planFrom(BASE_PLANS['its own faults']).nemesis;
@@ -169,13 +185,17 @@ describe('the settings that explore varies', () => {
     expect(() => buildSpace(planFrom(text), catalogue)).toThrow(UnexplorableError);
   });
 
-  test('changing the explored range of one setting does not change the values sampled for the others', () => {
-    const a = drawPlans(SMALL_PLAN, 50);
-    const b = drawPlans(`${SMALL_PLAN}explore: { keys: 7, clients: [1, 2] }\n`, 50);
-    expect(b.map(({ rate, ops, nemesis }) => ({ rate, ops, nemesis }))).toEqual(
-      a.map(({ rate, ops, nemesis }) => ({ rate, ops, nemesis })),
-    );
-  });
+  test(
+    'changing the explored range of one setting does not change the values sampled for the others',
+    { tags: ['deep'] },
+    () => {
+      const a = drawPlans(SMALL_PLAN, 50);
+      const b = drawPlans(`${SMALL_PLAN}explore: { keys: 7, clients: [1, 2] }\n`, 50);
+      expect(b.map(({ rate, ops, nemesis }) => ({ rate, ops, nemesis }))).toEqual(
+        a.map(({ rate, ops, nemesis }) => ({ rate, ops, nemesis })),
+      );
+    },
+  );
 });
 
 describe('the required number of operations', () => {
@@ -203,10 +223,14 @@ test('explore never generates an operation type to which the plan gives no weigh
   expect(functions(SMALL_PLAN)).toEqual(['append', 'cas', 'delete', 'get', 'put']);
 });
 
-test('a plan that explore generates with compare-and-set also has an operation that writes', () => {
-  const space = buildSpace(planFrom(SMALL_PLAN), catalogue);
-  const drawnWeights = Array.from({ length: 200 }, (_, seed) => drawVariation(space, seed).ops);
-  const withCas = drawnWeights.filter((ops) => 'cas' in ops);
-  expect(withCas.length).toBeGreaterThan(20);
-  expect(withCas.filter((ops) => !('put' in ops || 'append' in ops))).toEqual([]);
-});
+test(
+  'a plan that explore generates with compare-and-set also has an operation that writes',
+  { tags: ['deep'] },
+  () => {
+    const space = buildSpace(planFrom(SMALL_PLAN), catalogue);
+    const drawnWeights = Array.from({ length: 200 }, (_, seed) => drawVariation(space, seed).ops);
+    const withCas = drawnWeights.filter((ops) => 'cas' in ops);
+    expect(withCas.length).toBeGreaterThan(20);
+    expect(withCas.filter((ops) => !('put' in ops || 'append' in ops))).toEqual([]);
+  },
+);

@@ -1,3 +1,4 @@
+/** @module-tag deep */
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import type { TestCase } from '../../run/command/engine.ts';

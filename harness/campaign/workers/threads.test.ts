@@ -1,6 +1,8 @@
 /**
  * Tests threads that throw, exit, hang or run out of memory: the seed's outcome reports the cause, and other seeds
  * continue.
+ *
+ * @module-tag deep
  */
 import { getActiveResourcesInfo } from 'node:process';
 import { fileURLToPath } from 'node:url';
@@ -42,19 +44,15 @@ test('an exception in a worker thread fails the seed that it runs, with the stac
   expect(outcome.kind === 'crashed' && outcome.error).toMatch(/an invariant does not hold[^]*odd-worker/);
 });
 
-test(
-  'a worker thread that exits or runs out of memory fails only its own seed',
-  { tags: ['deep'] },
-  async () => {
-    startThreads();
-    const outcomes = await Promise.all([2, 6, 4, 7, 8].map((seed) => runSeed(seed)));
-    expect(outcomes.map(({ kind }) => kind)).toEqual(['crashed', 'judged', 'crashed', 'judged', 'judged']);
-    expect(outcomes[2]).toMatchObject({ error: expect.stringMatching(/memory/i) });
-    // Crash more threads than the pool has, to show that each is replaced.
-    for (const seed of [12, 22, 32]) expect(await runSeed(seed)).toMatchObject({ kind: 'crashed' });
-    expect(await runSeed(10)).toMatchObject({ kind: 'judged' });
-  },
-);
+test('a worker thread that exits or runs out of memory fails only its own seed', async () => {
+  startThreads();
+  const outcomes = await Promise.all([2, 6, 4, 7, 8].map((seed) => runSeed(seed)));
+  expect(outcomes.map(({ kind }) => kind)).toEqual(['crashed', 'judged', 'crashed', 'judged', 'judged']);
+  expect(outcomes[2]).toMatchObject({ error: expect.stringMatching(/memory/i) });
+  // Crash more threads than the pool has, to show that each is replaced.
+  for (const seed of [12, 22, 32]) expect(await runSeed(seed)).toMatchObject({ kind: 'crashed' });
+  expect(await runSeed(10)).toMatchObject({ kind: 'judged' });
+});
 
 test('an exploration worker thread gets the given memory limit', async () => {
   const telling = new URL(
@@ -70,15 +68,11 @@ test('a worker thread in an endless loop is terminated at the time limit of its 
   expect(await runSeed(3)).toEqual({ kind: 'hung', limit: 1000 });
 });
 
-test(
-  'the time that a seed waits for a worker thread does not count towards its time limit',
-  { tags: ['deep'] },
-  async () => {
-    startThreads({ threads: 1, limit: 5000 });
-    const outcomes = await Promise.all([runSeed(3), runSeed(6), runSeed(7)]);
-    expect(outcomes.map(({ kind }) => kind)).toEqual(['hung', 'judged', 'judged']);
-  },
-);
+test('the time that a seed waits for a worker thread does not count towards its time limit', async () => {
+  startThreads({ threads: 1, limit: 5000 });
+  const outcomes = await Promise.all([runSeed(3), runSeed(6), runSeed(7)]);
+  expect(outcomes.map(({ kind }) => kind)).toEqual(['hung', 'judged', 'judged']);
+});
 
 test('closing the pool of worker threads aborts the running seed and the waiting ones', async () => {
   startThreads({ threads: 1 });
@@ -89,27 +83,23 @@ test('closing the pool of worker threads aborts the running seed and the waiting
   expect(await Promise.all(others)).toEqual([{ kind: 'aborted' }, { kind: 'aborted' }]);
 });
 
-test(
-  'aborting an exploration terminates worker threads that are in an endless loop',
-  { tags: ['deep'] },
-  async () => {
-    startThreads();
-    const end = new AbortController();
-    const channel = new BroadcastChannel(LOOP_CHANNEL_NAME);
-    const bothLoop = new Promise<void>((resolve) => {
-      let looping = 0;
-      channel.onmessage = () => ++looping === 2 && resolve();
-    });
-    const running = [runSeed(3, end.signal), runSeed(13, end.signal)];
-    await bothLoop;
-    channel.close();
-    end.abort();
-    expect(await Promise.all(running)).toEqual([{ kind: 'aborted' }, { kind: 'aborted' }]);
-    expect(await runSeed(0, end.signal)).toEqual({ kind: 'aborted' });
-    await threads.close();
-    expect(getActiveResourcesInfo().filter((name) => name.includes('Worker'))).toEqual([]);
-  },
-);
+test('aborting an exploration terminates worker threads that are in an endless loop', async () => {
+  startThreads();
+  const end = new AbortController();
+  const channel = new BroadcastChannel(LOOP_CHANNEL_NAME);
+  const bothLoop = new Promise<void>((resolve) => {
+    let looping = 0;
+    channel.onmessage = () => ++looping === 2 && resolve();
+  });
+  const running = [runSeed(3, end.signal), runSeed(13, end.signal)];
+  await bothLoop;
+  channel.close();
+  end.abort();
+  expect(await Promise.all(running)).toEqual([{ kind: 'aborted' }, { kind: 'aborted' }]);
+  expect(await runSeed(0, end.signal)).toEqual({ kind: 'aborted' });
+  await threads.close();
+  expect(getActiveResourcesInfo().filter((name) => name.includes('Worker'))).toEqual([]);
+});
 
 test("the build contains the worker thread's entry point", () =>
   expect(fileURLToPath(workerModule)).toMatch(/dist.*odd-worker\.js$/));

@@ -183,7 +183,7 @@ test.each(
   Object.entries(REFUSED).flatMap(([reason, scripts]) =>
     scripts.map((script, index) => [reason, index + 1, script] as const),
   ),
-)('no cause is reported if %s (case %i)', async (reason, _, script) => {
+)('no cause is reported if %s (case %i)', { tags: ['deep'] }, async (reason, _, script) => {
   const { cause, lack, refusals } = await search(script);
   expect(cause).toBeUndefined();
   expect(lack).toMatch(/^(unproved|every schedule)$/);

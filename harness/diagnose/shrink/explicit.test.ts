@@ -1,4 +1,8 @@
-/** Tests that a simulated run with generated operations repeats if the same operations are listed explicitly. */
+/**
+ * Tests that a simulated run with generated operations repeats if the same operations are listed explicitly.
+ *
+ * @module-tag deep
+ */
 import { expect, test } from 'vitest';
 import { isClientOp, type Op } from '../../../history/op.ts';
 import { loadCatalogue, stringifyPlan, type Plan } from '../../plan/index.ts';

@@ -1,4 +1,8 @@
-/** End-to-end tests of shrinking, on real seeded bugs in simulation. */
+/**
+ * End-to-end tests of shrinking, on real seeded bugs in simulation.
+ *
+ * @module-tag deep
+ */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -36,42 +40,38 @@ test('a plan that lists its operations gets the weights that its file would give
   expect(stored).not.toEqual(listed.workload.ops);
 });
 
-test(
-  'a seeded bug shrinks to a few operations and one fault, in a plan file that fails by itself',
-  { tags: ['deep'] },
-  async () => {
-    const shrunk = await shrinkRun(planOf('plans/bugs/raft-kv/no-dedup.yaml', 1), {
-      catalogue: componentCatalogue,
-      budget: HOUR,
-    });
-    expect(shrunk?.isMinimal).toBe(true);
-    const size = measurePlanSize(shrunk!.smallestRun);
-    expect(size.ops).toBeLessThanOrEqual(5);
-    expect(size.faults).toBeLessThanOrEqual(2);
+test('a seeded bug shrinks to a few operations and one fault, in a plan file that fails by itself', async () => {
+  const shrunk = await shrinkRun(planOf('plans/bugs/raft-kv/no-dedup.yaml', 1), {
+    catalogue: componentCatalogue,
+    budget: HOUR,
+  });
+  expect(shrunk?.isMinimal).toBe(true);
+  const size = measurePlanSize(shrunk!.smallestRun);
+  expect(size.ops).toBeLessThanOrEqual(5);
+  expect(size.faults).toBeLessThanOrEqual(2);
 
-    const { folder, verdict, report } = await recordShrunkRun(shrunk!, {
-      resultsFolder,
-      reproduce: () => [],
-      catalogue: componentCatalogue,
-      confirmations: 0,
-    });
-    expect([verdict.verdict, verdict.expect, verdict.met]).toEqual(['invalid', 'invalid', true]);
-    expect(report.to).toEqual(size);
-    expect(JSON.parse(readFileSync(new RunFolder(folder).shrink, 'utf8'))).toEqual(
-      JSON.parse(JSON.stringify(report)),
-    );
+  const { folder, verdict, report } = await recordShrunkRun(shrunk!, {
+    resultsFolder,
+    reproduce: () => [],
+    catalogue: componentCatalogue,
+    confirmations: 0,
+  });
+  expect([verdict.verdict, verdict.expect, verdict.met]).toEqual(['invalid', 'invalid', true]);
+  expect(report.to).toEqual(size);
+  expect(JSON.parse(readFileSync(new RunFolder(folder).shrink, 'utf8'))).toEqual(
+    JSON.parse(JSON.stringify(report)),
+  );
 
-    const reloaded = loadPlan(new RunFolder(folder).plan, {}, componentCatalogue);
-    if ('problems' in reloaded) throw new Error(JSON.stringify(reloaded.problems));
-    // `rate` has no effect on listed operations, so it is not saved and comes back as the default.
-    const { rate } = reloaded.plan.workload;
-    const { plan } = shrunk!.smallestRun;
-    expect(reloaded.plan).toEqual({ ...plan, workload: { ...plan.workload, rate } });
-    expect(findingBySignature(await simulate(reloaded.plan), shrunk!.targetSignature)).toBeDefined();
-  },
-);
+  const reloaded = loadPlan(new RunFolder(folder).plan, {}, componentCatalogue);
+  if ('problems' in reloaded) throw new Error(JSON.stringify(reloaded.problems));
+  // `rate` has no effect on listed operations, so it is not saved and comes back as the default.
+  const { rate } = reloaded.plan.workload;
+  const { plan } = shrunk!.smallestRun;
+  expect(reloaded.plan).toEqual({ ...plan, workload: { ...plan.workload, rate } });
+  expect(findingBySignature(await simulate(reloaded.plan), shrunk!.targetSignature)).toBeDefined();
+});
 
-test('shrinking is deterministic', { tags: ['deep'] }, async () => {
+test('shrinking is deterministic', async () => {
   const shrinkOnce = async () => {
     const shrunk = await shrinkRun(planOf('plans/bugs/raft-kv/ack-before-commit.yaml', 1), {
       catalogue: componentCatalogue,
@@ -88,7 +88,7 @@ test('a plan that does not fail is not shrunk', async () => {
   expect(await shrinkRun(correct, { catalogue: componentCatalogue, budget: HOUR })).toBeUndefined();
 });
 
-test('shrinking leaves a plan that is already minimal unchanged', { tags: ['deep'] }, async () => {
+test('shrinking leaves a plan that is already minimal unchanged', async () => {
   const first = await shrinkRun(planOf('plans/bugs/raft-kv/ack-before-commit.yaml', 1), {
     catalogue: componentCatalogue,
     budget: HOUR,

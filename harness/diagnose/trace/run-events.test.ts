@@ -1,4 +1,8 @@
-/** The messages and states that `faultline trace` lists, compared with what the nodes and the history say. */
+/**
+ * The messages and states that `faultline trace` lists, compared with what the nodes and the history say.
+ *
+ * @module-tag deep
+ */
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -64,7 +68,7 @@ test('a simulation that no longer repeats lists only what it recorded, and says 
   expect(events.filter(({ op }) => op === undefined)).toEqual([]);
 });
 
-test('in real time, a candidate logs its election before it asks for votes', { tags: ['deep'] }, async () => {
+test('in real time, a candidate logs its election before it asks for votes', async () => {
   await run(RAFT, 'process');
   const { events, stderr } = await trace('log,message,status');
   const timeOf = (start: string): number => events.find(({ text }) => text.startsWith(start))!.time;
@@ -72,14 +76,11 @@ test('in real time, a candidate logs its election before it asks for votes', { t
   expect(stderr).toContain('States are samples');
 });
 
-test.runIf(canDebug)(
-  "a program's write is listed as arrived exactly if its peer read it",
-  { tags: ['deep'] },
-  async () => {
-    vi.stubEnv('PEER_TOKEN', 'hunter2');
-    onTestFinished(() => void vi.unstubAllEnvs());
-    cpSync(join(import.meta.dirname, 'fixtures/counting.py'), join(folder, 'counting.py'));
-    const plan = `
+test.runIf(canDebug)("a program's write is listed as arrived exactly if its peer read it", async () => {
+  vi.stubEnv('PEER_TOKEN', 'hunter2');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  cpSync(join(import.meta.dirname, 'fixtures/counting.py'), join(folder, 'counting.py'));
+  const plan = `
 system:
   nodes: 2
   command: python3 counting.py {node} {ip} {nodes}
@@ -93,20 +94,17 @@ schedule:
   - { at: 1400ms, for: 200ms, fault: power-loss, nodes: [n1] }
   - { at: 2200ms, for: 200ms, fault: partition, links: [n1-n2], mode: reset }
 time: 3s`;
-    await run(plan, 'lockstep');
-    const { events } = await trace('message,log');
-    const received = new Set(
-      events.flatMap(({ kind, text }) => (kind === 'log' ? /got (\S+)/.exec(text)?.[1] : [])),
-    );
-    const writes = events.filter(isMessage).filter(({ text, time }) => /^(tcp|udp)/.test(text) && time < 3e9);
-    expect(writes.filter(({ fate, text }) => (fate === 'ok') !== received.has(text.split(' ')[0]))).toEqual(
-      [],
-    );
-    expect(writes.map(({ fate }) => fate)).toEqual(expect.arrayContaining(['ok', 'cut', 'closed']));
-    expect(writes.some(({ fate, time, at }) => fate === 'ok' && at - time > 1e8)).toBe(true);
-    expect(writes.filter(({ text }) => !text.endsWith(' ***\n'))).toEqual([]);
-  },
-);
+  await run(plan, 'lockstep');
+  const { events } = await trace('message,log');
+  const received = new Set(
+    events.flatMap(({ kind, text }) => (kind === 'log' ? /got (\S+)/.exec(text)?.[1] : [])),
+  );
+  const writes = events.filter(isMessage).filter(({ text, time }) => /^(tcp|udp)/.test(text) && time < 3e9);
+  expect(writes.filter(({ fate, text }) => (fate === 'ok') !== received.has(text.split(' ')[0]))).toEqual([]);
+  expect(writes.map(({ fate }) => fate)).toEqual(expect.arrayContaining(['ok', 'cut', 'closed']));
+  expect(writes.some(({ fate, time, at }) => fate === 'ok' && at - time > 1e8)).toBe(true);
+  expect(writes.filter(({ text }) => !text.endsWith(' ***\n'))).toEqual([]);
+});
 
 test('a full buffer keeps the faults, and all events of the span that it calls complete', () => {
   const events = Array.from({ length: 1000 }, (_, time): TraceEvent => ({

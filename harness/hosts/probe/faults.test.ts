@@ -42,6 +42,7 @@ function defineRowTests(plans: readonly (readonly [HostName, readonly FaultTestR
     for (const row of rows) {
       test.skipIf(!canRun(host, row))(
         `on host ${host}, nodes observe the documented effect of the fault: ${row.name}`,
+        { tags: ['deep'] },
         async () => {
           const { errors, control } = await runs.get(host)!;
           if (errors.has(row)) throw errors.get(row);

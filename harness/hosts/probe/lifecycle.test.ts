@@ -89,16 +89,20 @@ describe.each(PROBED_HOSTS)('host %s', (host: HostName) => {
         .toEqual([]);
     });
 
-    test.runIf(hosts[host].isDeterministic)('a deterministic host repeats the history exactly', async () => {
-      const again = new ProbeRun(host);
-      try {
-        await exerciseLifecycle(again);
-        const withoutPaths = ({ folder }: ProbeRun, history: readonly Op[]): string =>
-          JSON.stringify(history).replaceAll(folder, '');
-        expect(withoutPaths(again, again.history())).toBe(withoutPaths(probe, probe.history()));
-      } finally {
-        again.remove();
-      }
-    });
+    test.runIf(hosts[host].isDeterministic)(
+      'a deterministic host repeats the history exactly',
+      { tags: ['deep'] },
+      async () => {
+        const again = new ProbeRun(host);
+        try {
+          await exerciseLifecycle(again);
+          const withoutPaths = ({ folder }: ProbeRun, history: readonly Op[]): string =>
+            JSON.stringify(history).replaceAll(folder, '');
+          expect(withoutPaths(again, again.history())).toBe(withoutPaths(probe, probe.history()));
+        } finally {
+          again.remove();
+        }
+      },
+    );
   });
 });

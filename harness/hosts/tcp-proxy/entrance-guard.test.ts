@@ -1,4 +1,8 @@
-/** Tests which connections the link proxy admits, using plain sockets. */
+/**
+ * Tests which connections the link proxy admits, using plain sockets.
+ *
+ * @module-tag deep
+ */
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { LinkProxy } from './link-proxy.ts';

@@ -1,4 +1,8 @@
-/** Tests the built proxy thread, with plain sockets in place of nodes. */
+/**
+ * Tests the built proxy thread, with plain sockets in place of nodes.
+ *
+ * @module-tag deep
+ */
 import { spawn } from 'node:child_process';
 import { connect, createServer } from 'node:net';
 import type { Server, Socket } from 'node:net';
@@ -318,23 +322,19 @@ describe('the cut mode stall', () => {
     await expect.poll(() => serverEnd.frames).toEqual(['hello', 'in two halves']);
   });
 
-  test(
-    'a stalled link with a full buffer applies backpressure to the sender and loses nothing',
-    { tags: ['deep'] },
-    async () => {
-      const { clientEnd, serverEnd } = await openConnection();
-      await cutLinks([linkAToB], 'stall');
-      const count = 400;
-      const chunk = 'x'.repeat(100_000);
-      for (let i = 0; i < count; i++) clientEnd.send(`${i} ${chunk}`);
-      await waitForBytesRead(linkAToB, 256 * 1024);
-      await expect.poll(() => clientEnd.socket.writableLength).toBeGreaterThan(count * 50_000);
-      expect((await countersOf(linkAToB)).offered).toBeLessThan(1024 * 1024);
-      await healLinks([linkAToB]);
-      await expect.poll(() => serverEnd.frames.length).toBe(count + 1);
-      expect(serverEnd.frames.slice(1).map((frame) => parseInt(frame))).toEqual([...Array(count).keys()]);
-    },
-  );
+  test('a stalled link with a full buffer applies backpressure to the sender and loses nothing', async () => {
+    const { clientEnd, serverEnd } = await openConnection();
+    await cutLinks([linkAToB], 'stall');
+    const count = 400;
+    const chunk = 'x'.repeat(100_000);
+    for (let i = 0; i < count; i++) clientEnd.send(`${i} ${chunk}`);
+    await waitForBytesRead(linkAToB, 256 * 1024);
+    await expect.poll(() => clientEnd.socket.writableLength).toBeGreaterThan(count * 50_000);
+    expect((await countersOf(linkAToB)).offered).toBeLessThan(1024 * 1024);
+    await healLinks([linkAToB]);
+    await expect.poll(() => serverEnd.frames.length).toBe(count + 1);
+    expect(serverEnd.frames.slice(1).map((frame) => parseInt(frame))).toEqual([...Array(count).keys()]);
+  });
 
   test('the proxy keeps working if both ends of a stalled connection close', async () => {
     const { clientEnd, serverEnd } = await openConnection();
@@ -373,21 +373,17 @@ describe('the cut mode reset', () => {
     expect((await countersOf(linkAToB)).delivered).toBe(0);
   });
 
-  test(
-    'the proxy thread can stop after a reset that arrives while a connection is closing',
-    { tags: ['deep'] },
-    async () => {
-      for (let i = 0; i < 40; i++) {
-        const { clientEnd, serverEnd } = await openConnection();
-        clientEnd.socket.end();
-        serverEnd.socket.end();
-        if (i % 2 === 0) await new Promise(setImmediate);
-        await cutLinks([linkAToB], 'reset');
-        await healLinks([linkAToB]);
-      }
-      await proxy.stop(); // the proxy must stop even with connections in this state
-    },
-  );
+  test('the proxy thread can stop after a reset that arrives while a connection is closing', async () => {
+    for (let i = 0; i < 40; i++) {
+      const { clientEnd, serverEnd } = await openConnection();
+      clientEnd.socket.end();
+      serverEnd.socket.end();
+      if (i % 2 === 0) await new Promise(setImmediate);
+      await cutLinks([linkAToB], 'reset');
+      await healLinks([linkAToB]);
+    }
+    await proxy.stop(); // the proxy must stop even with connections in this state
+  });
 
   test('a partition in reset mode closes stalled connections', async () => {
     const { clientEnd, serverEnd } = await openConnection();
@@ -562,7 +558,7 @@ describe('delays', () => {
   });
 });
 
-describe('packet faults', { tags: ['deep'] }, () => {
+describe('packet faults', () => {
   const mangle = (link: Link, chances: Pick<Shape, 'loss' | 'duplicate' | 'reorder'>) =>
     proxy.sendCommand({ kind: 'shape', links: [link], shape: { delay: 0, jitter: 0, ...chances } });
   const sent = Array.from({ length: 200 }, (_, i) => `${i}`);
@@ -674,7 +670,7 @@ describe('packet faults', { tags: ['deep'] }, () => {
   });
 });
 
-describe('control commands', { tags: ['deep'] }, () => {
+describe('control commands', () => {
   test('a proxy command for an unknown link or node is rejected and changes nothing', async () => {
     const { clientEnd, serverEnd } = await openConnection();
     await expect(cutLinks([linkAToB, { from: 'a', to: 'z' }], 'stall')).rejects.toThrow(
@@ -722,7 +718,7 @@ describe('control commands', { tags: ['deep'] }, () => {
  * Programs share one proxy address per node, so the proxy identifies the sender by the process that owns the
  * connection.
  */
-describe('proxy addresses', { tags: ['deep'] }, () => {
+describe('proxy addresses', () => {
   const front = '127.99.0.11';
   let port: number;
   beforeEach(async () => {

@@ -22,23 +22,31 @@ const STALE_READ_HISTORY =
   operationLines('write', 1) + operationLines('write', 2) + operationLines('read', 1);
 writeFileSync(join(folder, 'stale.jsonl'), STALE_READ_HISTORY);
 
-test('--timeout and --memory do not change the result if they are not reached, also for standard input', async () => {
-  const [unlimited, limited] = await Promise.all([
-    runCheck(['-'], STALE_READ_HISTORY),
-    runCheck(['-', '--timeout', '1m', '--memory', '1GB'], STALE_READ_HISTORY),
-  ]);
-  expect(unlimited.stdout).toContain('stale read');
-  expect([limited.exitCode, limited.stdout]).toEqual([1, unlimited.stdout]);
-});
+test(
+  '--timeout and --memory do not change the result if they are not reached, also for standard input',
+  { tags: ['deep'] },
+  async () => {
+    const [unlimited, limited] = await Promise.all([
+      runCheck(['-'], STALE_READ_HISTORY),
+      runCheck(['-', '--timeout', '1m', '--memory', '1GB'], STALE_READ_HISTORY),
+    ]);
+    expect(unlimited.stdout).toContain('stale read');
+    expect([limited.exitCode, limited.stdout]).toEqual([1, unlimited.stdout]);
+  },
+);
 
-test('`check` reports a malformed history as a usage error, also with a resource limit', async () => {
-  const { exitCode, stderr } = await runCheck(
-    ['-', '--timeout', '1m'],
-    `${STALE_READ_HISTORY}{"process":\n${STALE_READ_HISTORY}`,
-  );
-  expect(exitCode).toBe(254);
-  expect(stderr).toContain('/dev/stdin:7:');
-});
+test(
+  '`check` reports a malformed history as a usage error, also with a resource limit',
+  { tags: ['deep'] },
+  async () => {
+    const { exitCode, stderr } = await runCheck(
+      ['-', '--timeout', '1m'],
+      `${STALE_READ_HISTORY}{"process":\n${STALE_READ_HISTORY}`,
+    );
+    expect(exitCode).toBe(254);
+    expect(stderr).toContain('/dev/stdin:7:');
+  },
+);
 
 test('--timeout ends a check whose input never ends', { tags: ['deep'] }, async () => {
   const input = new PassThrough();

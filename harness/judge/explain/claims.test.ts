@@ -1,6 +1,8 @@
 /**
  * Verifies each claim of an explanation against the history, using independent code. The histories are random, cover
  * every model, and are mostly invalid.
+ *
+ * @module-tag deep
  */
 import { models } from 'porcupine-ts';
 import { describe, expect, test } from 'vitest';
@@ -375,7 +377,7 @@ function citationsHold(sentence: string, records: readonly Record[]): boolean {
 const HISTORIES = caseCount(1000, 33);
 
 describe.each(Object.keys(models))('%s', (model) => {
-  test('no sentence of an explanation contradicts the history', { tags: ['drawn'] }, async () => {
+  test('no sentence of an explanation contradicts the history', async () => {
     const patterns = new Map<string, number>();
     for (let seed = 0; seed < HISTORIES; seed++) {
       const ops = withFaults(randomOps(model, seed), seed);

@@ -310,6 +310,7 @@ describe('keys', () => {
     ],
   ])(
     "an imported history's keys are taken from its values if that is unambiguous, and otherwise need an option: %s",
+    { tags: ['deep'] },
     async (_, format, lines, userOptions, expected) => {
       expect(await verdictOf(format, lines, userOptions)).toMatch(expected);
     },
@@ -429,6 +430,7 @@ describe('initial values, nil and results', () => {
     ],
   ])(
     'the verdict on an imported history accounts for initial values, nil reads and results that signal failure: %s',
+    { tags: ['deep'] },
     async (_, format, lines, userOptions, expected) => {
       expect(await verdictOf(format, lines, userOptions)).toMatch(expected);
     },
@@ -486,13 +488,17 @@ test.each(['k', 'lock', 'accountId', 'file-name'])(
   },
 );
 
-test('the model is inferred from the whole history, even if the deciding op is the last of a long file', async () => {
-  const writes = Array.from({ length: 600 }, (_, n) => completedOperation(0, 'add', String(n))).flat();
-  const all = `[${Array.from({ length: 599 }, (_, n) => n).join(',')}]`;
-  const lines = [...writes, ...completedOperation(1, 'read', undefined, all)];
-  expect(await verdictOf('json', lines)).toMatch(/refused.*--model set, --checker set\b/);
-  expect(await verdictOf('json', lines, { model: 'set' })).toMatch(/^invalid/);
-});
+test(
+  'the model is inferred from the whole history, even if the deciding op is the last of a long file',
+  { tags: ['deep'] },
+  async () => {
+    const writes = Array.from({ length: 600 }, (_, n) => completedOperation(0, 'add', String(n))).flat();
+    const all = `[${Array.from({ length: 599 }, (_, n) => n).join(',')}]`;
+    const lines = [...writes, ...completedOperation(1, 'read', undefined, all)];
+    expect(await verdictOf('json', lines)).toMatch(/refused.*--model set, --checker set\b/);
+    expect(await verdictOf('json', lines, { model: 'set' })).toMatch(/^invalid/);
+  },
+);
 
 test("a run whose plan cannot be fully read is still checked with the plan's checks", async () => {
   writeFileSync(join(folder, 'plan.yaml'), 'name: x\nnonsense: 1\n');

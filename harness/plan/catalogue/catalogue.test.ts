@@ -17,12 +17,12 @@ const planFiles = readdirSync('plans', { recursive: true, encoding: 'utf8' }).fi
 );
 
 describe.each(planFiles)('%s', (file) => {
-  test('the built-in plan is valid', () => {
+  test('the built-in plan is valid', { tags: ['deep'] }, () => {
     const loaded = loadPlan(join('plans', file), {}, componentCatalogue);
     expect('problems' in loaded ? formatProblems(loaded.problems) : '').toBe('');
   });
 
-  test('the built-in plan satisfies the JSON Schema', () => {
+  test('the built-in plan satisfies the JSON Schema', { tags: ['deep'] }, () => {
     expect(schema.safeParse(parse(readFileSync(join('plans', file), 'utf8'))).error?.issues ?? []).toEqual(
       [],
     );

@@ -36,17 +36,21 @@ async function planOf(workload: string, bugs = ''): Promise<Plan> {
   throw new Error(formatProblems(found.problems));
 }
 
-test('a workload module generates the operations, and its model checks them', async () => {
-  const right = await simulate(await planOf('./own-stack'));
-  expect(right.verdict, JSON.stringify(right.checks)).toBe('valid');
-  expect(right.ops).toBeGreaterThan(200);
-  const buggyRun = await simulate(await planOf('./own-stack', 'oldest-first'));
-  const found = buggyRun.checks.find(({ checker }) => checker === 'linearizable');
-  expect(found).toMatchObject({
-    verdict: 'invalid',
-    summary: expect.stringMatching(/no valid order allows pop → \d+ /) as string,
-  });
-});
+test(
+  'a workload module generates the operations, and its model checks them',
+  { tags: ['deep'] },
+  async () => {
+    const right = await simulate(await planOf('./own-stack'));
+    expect(right.verdict, JSON.stringify(right.checks)).toBe('valid');
+    expect(right.ops).toBeGreaterThan(200);
+    const buggyRun = await simulate(await planOf('./own-stack', 'oldest-first'));
+    const found = buggyRun.checks.find(({ checker }) => checker === 'linearizable');
+    expect(found).toMatchObject({
+      verdict: 'invalid',
+      summary: expect.stringMatching(/no valid order allows pop → \d+ /) as string,
+    });
+  },
+);
 
 test('a workload module is saved with a path relative to the plan', async () => {
   const plan = await planOf('./own-stack');

@@ -161,7 +161,7 @@ test.each<[name: string, faults: string, command: ScriptedCommand, causes: Recor
     }),
     { 'power-loss: in the recovery, the check fails': 'a write without a sync on t' },
   ],
-])('%s, under %s', async (_, names, command, causes) => {
+])('%s, under %s', { tags: ['deep'] }, async (_, names, command, causes) => {
   const { records, faults } = await search(command, names.split(' ') as FaultName[]);
   const found = [...records].map(([signature, { explanation }]) => [signature, explanation?.cause?.name]);
   expect(Object.fromEntries(found)).toEqual(causes);
@@ -420,7 +420,7 @@ test.each([
   ['create t; write t 0 xy; rename t a', 'failed'],
   ['write b 0 x; truncate a 0; write a 0 xy', 'failed'],
   [SAVE, 'passed'],
-])('whatever else the command writes, "%s" is %s', async (script, expected) => {
+])('whatever else the command writes, "%s" is %s', { tags: ['deep'] }, async (script, expected) => {
   for (let seed = 0; seed < 6; seed++) {
     const random = randomStream(seed, script);
     const steps = shuffled([script, ...shuffled(UNRELATED_STEPS, random).slice(0, 2)], random).join('; ');

@@ -1,4 +1,8 @@
-/** End-to-end tests of simulated runs: determinism, detection of violations, and stuck systems. */
+/**
+ * End-to-end tests of simulated runs: determinism, detection of violations, and stuck systems.
+ *
+ * @module-tag deep
+ */
 import { queryObjects } from 'node:v8';
 import { expect, test } from 'vitest';
 import { SimHost } from '../../hosts/javascript/sim/index.ts';
@@ -39,20 +43,16 @@ test('the same plan and seed give the same run, and another seed a different one
   expect(formatJsonLines(other.history)).not.toBe(formatJsonLines(first.history));
 });
 
-test(
-  'a run that never reaches a required coverage mark is garbage-collected afterwards',
-  { tags: ['deep'] },
-  async () => {
-    const runs = 12;
-    const before = queryObjects(SimHost, { format: 'count' });
-    for (let seed = 1; seed <= runs; seed++)
-      expect((await simulate(resolveTestPlan(`seed=${seed}`, 'require.marks=[lease-read]'))).verdict).toBe(
-        'unknown',
-      );
-    // The JIT compiler may still reference the last few hosts.
-    expect(queryObjects(SimHost, { format: 'count' }) - before).toBeLessThan(runs);
-  },
-);
+test('a run that never reaches a required coverage mark is garbage-collected afterwards', async () => {
+  const runs = 12;
+  const before = queryObjects(SimHost, { format: 'count' });
+  for (let seed = 1; seed <= runs; seed++)
+    expect((await simulate(resolveTestPlan(`seed=${seed}`, 'require.marks=[lease-read]'))).verdict).toBe(
+      'unknown',
+    );
+  // The JIT compiler may still reference the last few hosts.
+  expect(queryObjects(SimHost, { format: 'count' }) - before).toBeLessThan(runs);
+});
 
 test('a correct system is valid under all faults', async () => {
   for (let seed = 1; seed <= 10; seed++) {
@@ -112,19 +112,15 @@ test('membership actions add and remove nodes, and are rejected for a system wit
   ).toThrow('this system has no actions');
 });
 
-test(
-  'the final reads detect diverged replicas when they are repeated after the replicas have settled',
-  { tags: ['deep'] },
-  async () => {
-    const regions = (bugs: string): string[] => [
-      `system={ name: gfs, nodes: 4, options: { mode: relaxed, chunkSize: 1024 }, bugs: [${bugs}] }`,
-      'workload={ name: gfs-file, clients: 20, rate: 300/s, keys: 24, ops: { write: 1, read: 1 } }',
-      'nemesis=[{ fault: packet, links: nodes, reorder: 20%, always: true }]',
-      'checks=[gfs-regions]',
-    ];
-    const broken = await simulate(resolveTestPlan(...regions('secondaries-unordered')));
-    expect(broken.checks.find(({ checker }) => checker === 'gfs-regions')!.verdict).toBe('invalid');
-    const { verdict, checks } = await simulate(resolveTestPlan(...regions('')));
-    expect(verdict, JSON.stringify(checks)).toBe('valid');
-  },
-);
+test('the final reads detect diverged replicas when they are repeated after the replicas have settled', async () => {
+  const regions = (bugs: string): string[] => [
+    `system={ name: gfs, nodes: 4, options: { mode: relaxed, chunkSize: 1024 }, bugs: [${bugs}] }`,
+    'workload={ name: gfs-file, clients: 20, rate: 300/s, keys: 24, ops: { write: 1, read: 1 } }',
+    'nemesis=[{ fault: packet, links: nodes, reorder: 20%, always: true }]',
+    'checks=[gfs-regions]',
+  ];
+  const broken = await simulate(resolveTestPlan(...regions('secondaries-unordered')));
+  expect(broken.checks.find(({ checker }) => checker === 'gfs-regions')!.verdict).toBe('invalid');
+  const { verdict, checks } = await simulate(resolveTestPlan(...regions('')));
+  expect(verdict, JSON.stringify(checks)).toBe('valid');
+});

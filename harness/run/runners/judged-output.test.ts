@@ -12,7 +12,7 @@ test.for(['\n', ''])('a short middle is kept whole, with the ending %j', (ending
   expect(condense(Buffer.from(numbers(21).join('\n') + ending), 10)).toEqual(numbers(21));
 });
 
-test('the start, the end, and a failure at any position are kept', () => {
+test('the start, the end, and a failure at any position are kept', { tags: ['deep'] }, () => {
   for (let at = 0; at <= 30_000; at += 2999) {
     const lines = numbers(30_000).toSpliced(at, 0, 'panic: déjà vu', 'main.f()');
     const kept = condense(Buffer.from(lines.join('\r\n')), 10)!;
@@ -23,7 +23,7 @@ test('the start, the end, and a failure at any position are kept', () => {
   }
 });
 
-test('each long output is judged by its own lines', () => {
+test('each long output is judged by its own lines', { tags: ['deep'] }, () => {
   for (const failure of ['panic: one', 'panic: two']) {
     const half = '.\n'.repeat(51_000);
     const folder = folderWith({ log: `${half}${failure}\n${half}` });

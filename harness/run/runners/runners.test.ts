@@ -150,13 +150,17 @@ test.each<[string, string[]]>([
       'missing ended with Not Run',
     ],
   ],
-])('each failure in the output of %s is one finding with its message and place', (name, expected) => {
-  const texts = judge(name).findings.map(({ place = '', summary }) =>
-    `${place} ${summary.split(' · ', 1)[0]}`.trim(),
-  );
-  expect(texts).toEqual(expected);
-  expect(signaturesOf(name, { code: 3 })).toContainEqual(expect.stringMatching(/^exit: exit code 3/));
-});
+])(
+  'each failure in the output of %s is one finding with its message and place',
+  { tags: ['deep'] },
+  (name, expected) => {
+    const texts = judge(name).findings.map(({ place = '', summary }) =>
+      `${place} ${summary.split(' · ', 1)[0]}`.trim(),
+    );
+    expect(texts).toEqual(expected);
+    expect(signaturesOf(name, { code: 3 })).toContainEqual(expect.stringMatching(/^exit: exit code 3/));
+  },
+);
 
 test.each<[string, string, Sample?]>([
   ['go-v', 'go'],
@@ -167,9 +171,13 @@ test.each<[string, string, Sample?]>([
   ['node-spec20', 'node-tap'],
   ['node-tap', 'node-tap', { command: 'node --test', report: 'node-tap' }],
   ['jest', 'jest', { command: 'npx jest', report: 'jest-json' }],
-])('the output %s has the same signatures as %s in another folder (%o)', (name, usual, sample) => {
-  expect(signaturesOf(name, sample)).toEqual(signaturesOf(usual));
-});
+])(
+  'the output %s has the same signatures as %s in another folder (%o)',
+  { tags: ['deep'] },
+  (name, usual, sample) => {
+    expect(signaturesOf(name, sample)).toEqual(signaturesOf(usual));
+  },
+);
 
 test.each<[string, number, Sample?]>([
   ['go-json', 3],
@@ -193,10 +201,14 @@ test('pytest without tracebacks has a note, because its failures cannot be told 
   expect(judge('pytest-no').testNotes).toEqual([expect.stringContaining('--tb=short')]);
 });
 
-test.each(Object.keys(FOLDERS))('a run of %s that exits with 0 passes only if a test ran', (runner) => {
-  expect(judge(`${runner}-pass`, { code: 0 }).status).toBe('passed');
-  expect(judge(`${runner}-none`, { code: 0 }).status).toBe('skipped');
-});
+test.each(Object.keys(FOLDERS))(
+  'a run of %s that exits with 0 passes only if a test ran',
+  { tags: ['deep'] },
+  (runner) => {
+    expect(judge(`${runner}-pass`, { code: 0 }).status).toBe('passed');
+    expect(judge(`${runner}-none`, { code: 0 }).status).toBe('skipped');
+  },
+);
 
 test('cached results, a file without selected tests and a runner that prints nothing do not pass', () => {
   expect(judge('go-cached', { code: 0 })).toMatchObject({
@@ -347,7 +359,7 @@ const DAMAGED_FIXTURES = [
 
 test.each(DAMAGED_FIXTURES)(
   'known failures of %s never hide another test after one part of the output is lost',
-  { tags: ['drawn'] },
+  { tags: ['deep'] },
   (name) => {
     const { findings, folder, missing } = judge(name);
     expect(missing).toBeUndefined();

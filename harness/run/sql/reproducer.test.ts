@@ -1,3 +1,4 @@
+/** @module-tag deep */
 import { expect, test } from 'vitest';
 import type { SentStatement } from '../../../systems/contract.ts';
 import type { Connection, Result } from '../../../systems/programs/sql/dialect.ts';

@@ -1,3 +1,4 @@
+/** @module-tag deep */
 import fc from 'fast-check';
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
@@ -176,7 +177,7 @@ describe('JUnit', () => {
     );
   });
 
-  test('names and texts are escaped in the JUnit report', { tags: ['deep'] }, async () => {
+  test('names and texts are escaped in the JUnit report', async () => {
     await fc.assert(
       fc.asyncProperty(unicodeText(), async (wild) => {
         const text = `${wild}</failure><script>\u001b[31m\u0000]]>&"'\ud800`;

@@ -1,4 +1,8 @@
-/** The cluster view of real runs: its model, the inspector in a pseudo-terminal, and the page in a browser. */
+/**
+ * The cluster view of real runs: its model, the inspector in a pseudo-terminal, and the page in a browser.
+ *
+ * @module-tag deep
+ */
 import { appendFileSync, existsSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -161,7 +165,7 @@ test('a secret of the environment is in no stored or shown message', async () =>
   }
 });
 
-test('the inspector steps through figure 8 in a terminal of 80×24', { tags: ['deep'] }, async () => {
+test('the inspector steps through figure 8 in a terminal of 80×24', async () => {
   await faultline('run', 'scenes/figure-8');
   const command = [fileURLToPath(built('harness/cli/main.js')), 'inspect', '--at', '2.47s'];
   const terminal = new Terminal(process.execPath, command, {
@@ -188,7 +192,7 @@ test('the inspector steps through figure 8 in a terminal of 80×24', { tags: ['d
   expect(terminal.text().trim()).toBe('');
 });
 
-describe.runIf(hasBrowser)('the cluster view of a page', { tags: ['deep'] }, () => {
+describe.runIf(hasBrowser)('the cluster view of a page', () => {
   const openUrl = useBrowser();
   async function open(args: readonly string[], options = {}): ReturnType<typeof openUrl> {
     await faultline('run', ...args);

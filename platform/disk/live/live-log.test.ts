@@ -1,7 +1,7 @@
 /**
  * Compares the real files of a node's disk after a power loss with the states of a whole log.
  *
- * @module-tag drawn
+ * @module-tag deep
  */
 import fc from 'fast-check';
 import {

@@ -1,7 +1,7 @@
 /**
  * Compares the list of stops with a reference that tries every subset of the written pages.
  *
- * @module-tag drawn
+ * @module-tag deep
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';

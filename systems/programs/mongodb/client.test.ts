@@ -1,3 +1,4 @@
+/** @module-tag deep */
 import { BSON } from 'mongodb';
 import { expect, test } from 'vitest';
 import { clientFor, envWithPorts, invokeAndWait } from '../testing/mock.ts';

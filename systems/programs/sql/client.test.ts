@@ -131,6 +131,7 @@ test('an SQL statement variant that the server rejects is no longer used, unless
 
 test.each([postgres, mysql])(
   'random subsets of the SQL statement variants of $name vary in size, and together include every variant',
+  { tags: ['deep'] },
   ({ catalogue }) => {
     const subsets = Array.from({ length: 200 }, (_, at) =>
       selectForms(catalogue, { ...SETTINGS, statements: 'all', subset: at + 1 }),

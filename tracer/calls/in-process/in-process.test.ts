@@ -1,4 +1,8 @@
-/** `differential.test.ts` compares the results of these calls with those of Linux. */
+/**
+ * `differential.test.ts` compares the results of these calls with those of Linux.
+ *
+ * @module-tag deep
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -19,7 +23,6 @@ describe.runIf(available && isInstalled('cc'))('in-process calls', () => {
 
   test.for([{ seed: 1 }, { seed: 2 }, { seed: 3, holds: {} }, { seed: 4, holds: {} }])(
     'seed $seed has the same hash under the timeline, which sees every call',
-    { tags: ['deep'] },
     async (options) => {
       const argv = [await build(), 'order'];
       const { hash, output } = await trace(argv, options);

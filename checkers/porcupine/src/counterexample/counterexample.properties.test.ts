@@ -13,22 +13,26 @@ import { Random } from '../testing/random.ts';
 const HISTORY_COUNT = 300;
 
 describe.each(Object.keys(models))('%s', (name) => {
-  test('a counterexample is invalid, and becomes valid if any operation is removed', () => {
-    const model = modelOf(name);
-    const random = new Random(7);
-    let violations = 0;
-    for (let i = 0; i < HISTORY_COUNT; i++) {
-      const history = randomHistory(name, random, 7);
-      const { partitions } = checkOperations(model, history, { counterexample: true });
-      const parts = model.partition?.(history) ?? [{ label: '', operations: history }];
-      for (const [at, partition] of partitions.entries()) {
-        if (partition.verdict !== 'invalid') continue;
-        violations++;
-        expect(whyNotMinimal(model, parts[at]!.operations, partition)).toBeUndefined();
+  test(
+    'a counterexample is invalid, and becomes valid if any operation is removed',
+    { tags: ['deep'] },
+    () => {
+      const model = modelOf(name);
+      const random = new Random(7);
+      let violations = 0;
+      for (let i = 0; i < HISTORY_COUNT; i++) {
+        const history = randomHistory(name, random, 7);
+        const { partitions } = checkOperations(model, history, { counterexample: true });
+        const parts = model.partition?.(history) ?? [{ label: '', operations: history }];
+        for (const [at, partition] of partitions.entries()) {
+          if (partition.verdict !== 'invalid') continue;
+          violations++;
+          expect(whyNotMinimal(model, parts[at]!.operations, partition)).toBeUndefined();
+        }
       }
-    }
-    expect(violations).toBeGreaterThan(HISTORY_COUNT / 20);
-  });
+      expect(violations).toBeGreaterThan(HISTORY_COUNT / 20);
+    },
+  );
 });
 
 describe('a violation at the end of a long history shows in two operations', () => {

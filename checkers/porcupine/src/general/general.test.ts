@@ -64,7 +64,7 @@ describe('the general search compared with brute force', () => {
     ],
     ['kv', (random: Random) => expectBruteForceAgrees(kv(), randomHistory(random, 7, kvStep))],
   ] as const;
-  test.each(cases)('the general search agrees with brute force: %s', (_, agrees) => {
+  test.each(cases)('the general search agrees with brute force: %s', { tags: ['deep'] }, (_, agrees) => {
     for (let seed = 0; seed < RUNS; seed++) if (!agrees(new Random(seed))) expect.fail(`seed ${seed}`);
   });
 });

@@ -28,7 +28,7 @@ it('two multisets are interned to the same ID exactly when they are equal, in an
   expect(new Set(ids.values()).size).toBe(ids.size);
 });
 
-it('the subset test of two multisets agrees with their contents', () => {
+it('the subset test of two multisets agrees with their contents', { tags: ['deep'] }, () => {
   const random = new Random(2);
   const table = new MultisetTable();
   const walks = Array.from({ length: 120 }, () => {

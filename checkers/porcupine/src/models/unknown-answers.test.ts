@@ -106,18 +106,22 @@ describe('nondeterministic states', () => {
     expectSameLegalSequences(modelOf('fenced-mutex'), { holder: null, last: -1 }, next, step, 10);
   });
 
-  test('in the unique-ID model, an ID generated with an unknown outcome can only be one that was still unused', () => {
-    const ids = Array.from({ length: 14 }, (_, id) => id);
-    const next: NondeterministicStep<readonly number[]> = (issuedIds, { answer }) =>
-      ids
-        .filter((id) => !issuedIds.includes(id) && (answer?.value === undefined || answer.value === id))
-        .map((id) => [...issuedIds, id].sort((a, b) => a - b));
-    const step: fc.Arbitrary<Step> = fc
-      .option(
-        fc.nat(4).map((value) => ({ value })),
-        { nil: undefined },
-      )
-      .map((answer) => ({ input: { f: 'generate' }, answer }));
-    expectSameLegalSequences(modelOf('unique-ids'), [], next, step, 5);
-  });
+  test(
+    'in the unique-ID model, an ID generated with an unknown outcome can only be one that was still unused',
+    { tags: ['deep'] },
+    () => {
+      const ids = Array.from({ length: 14 }, (_, id) => id);
+      const next: NondeterministicStep<readonly number[]> = (issuedIds, { answer }) =>
+        ids
+          .filter((id) => !issuedIds.includes(id) && (answer?.value === undefined || answer.value === id))
+          .map((id) => [...issuedIds, id].sort((a, b) => a - b));
+      const step: fc.Arbitrary<Step> = fc
+        .option(
+          fc.nat(4).map((value) => ({ value })),
+          { nil: undefined },
+        )
+        .map((answer) => ({ input: { f: 'generate' }, answer }));
+      expectSameLegalSequences(modelOf('unique-ids'), [], next, step, 5);
+    },
+  );
 });

@@ -182,31 +182,35 @@ describe('limits of the online check', () => {
   });
 });
 
-test('the memory of the online check does not grow with the length of the history', () => {
-  const weights = { get: 5, put: 3, cas: 2, append: 0, delete: 0 };
-  const history = simulate({
-    seed: 1,
-    operations: 20_000,
-    clients: 20,
-    keys: 4,
-    weights,
-    unknownOutcomeShare: 0,
-  });
-  const checker = online(kv());
-  let earlyPeak = 0;
-  let latePeak = 0;
-  const events = eventsOf(history);
-  events.forEach((event, i) => {
-    checker.push(event);
-    if (i % 100 > 0) return;
-    const { configurations, states, events: recent } = checker.held();
-    if (i < events.length / 4) earlyPeak = Math.max(earlyPeak, configurations + states + recent);
-    else latePeak = Math.max(latePeak, configurations + states + recent);
-  });
-  expect(checker.verdict().verdict).toBe('valid');
-  expect(latePeak).toBeLessThan(earlyPeak * 2);
-  expect(latePeak).toBeLessThan(5_000);
-});
+test(
+  'the memory of the online check does not grow with the length of the history',
+  { tags: ['deep'] },
+  () => {
+    const weights = { get: 5, put: 3, cas: 2, append: 0, delete: 0 };
+    const history = simulate({
+      seed: 1,
+      operations: 20_000,
+      clients: 20,
+      keys: 4,
+      weights,
+      unknownOutcomeShare: 0,
+    });
+    const checker = online(kv());
+    let earlyPeak = 0;
+    let latePeak = 0;
+    const events = eventsOf(history);
+    events.forEach((event, i) => {
+      checker.push(event);
+      if (i % 100 > 0) return;
+      const { configurations, states, events: recent } = checker.held();
+      if (i < events.length / 4) earlyPeak = Math.max(earlyPeak, configurations + states + recent);
+      else latePeak = Math.max(latePeak, configurations + states + recent);
+    });
+    expect(checker.verdict().verdict).toBe('valid');
+    expect(latePeak).toBeLessThan(earlyPeak * 2);
+    expect(latePeak).toBeLessThan(5_000);
+  },
+);
 
 test.each([
   [fail(0), 'unknown'],

@@ -1,3 +1,4 @@
+/** @module-tag deep */
 import { describe, expect, test } from 'vitest';
 import { buildIdIndex, findDuplicateId, UNKNOWN_ID } from './ids.ts';
 import type { Operation } from '../model.ts';

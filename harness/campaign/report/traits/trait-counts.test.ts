@@ -1,3 +1,4 @@
+/** @module-tag deep */
 import { expect, test } from 'vitest';
 import { explore, type ExploreOptions } from '../../explore.ts';
 import { catalogue, planFrom, SMALL_PLAN } from '../../workers/fixtures/plans.ts';

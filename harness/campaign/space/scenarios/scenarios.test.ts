@@ -141,11 +141,15 @@ test('explore generates only disk slowdowns and small clock jumps, unless the pl
   expect(clocks.every((entry) => entry.mode === 'bump' && Math.abs(entry.offset.max) <= 200)).toBe(true);
 });
 
-test('explore adds no clock faults to a plan whose check depends on time, and keeps its timeout', () => {
-  const drawnPlans = drawPlans(['system={ name: redis }', 'workload={ name: set }', 'durableAfter=1s']);
-  expect(collectNemesisEntries(drawnPlans).filter(({ fault }) => fault === 'clock')).toEqual([]);
-  expect(joinDistinctSorted(drawnPlans.map(({ workload }) => String(workload.opTimeout)))).toBe('1000');
-});
+test(
+  'explore adds no clock faults to a plan whose check depends on time, and keeps its timeout',
+  { tags: ['deep'] },
+  () => {
+    const drawnPlans = drawPlans(['system={ name: redis }', 'workload={ name: set }', 'durableAfter=1s']);
+    expect(collectNemesisEntries(drawnPlans).filter(({ fault }) => fault === 'clock')).toEqual([]);
+    expect(joinDistinctSorted(drawnPlans.map(({ workload }) => String(workload.opTimeout)))).toBe('1000');
+  },
+);
 
 test('explore adds no other faults to a plan that names its faults, not even on event triggers or during startup', () => {
   const drawnPlans = drawPlans(['explore.faults=[pause]'], 60);
@@ -221,6 +225,7 @@ test('a service gets outages that are longer than its plan, and that end before 
 
 test.each(['[power-loss]', '[crash, partition]'])(
   'with %s, a seed has a fault even if no moment comes',
+  { tags: ['deep'] },
   (faults) => {
     const drawn = drawPlans([`explore.faults=${faults}`]).map(({ nemesis }) =>
       nemesis.filter(({ timing }) => timing.until !== undefined).map(({ timing }) => timing.kind),

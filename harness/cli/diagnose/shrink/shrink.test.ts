@@ -115,26 +115,30 @@ describe('shrink', () => {
 });
 
 describe('replay', () => {
-  test('a replay whose history diverges exits with 255 and prints the first differing line', async () => {
-    await faultline('run', plan(SCRIPTED_PLAN));
-    const recorded = latestRunPath();
-    const run = join(folder, 'results', readlinkSync(join(folder, 'results', 'latest')));
-    const history = readFileSync(join(recorded, 'history.jsonl'), 'utf8').split('\n');
-    history[1] = history[1]!.replace('"time":', '"time":9');
-    writeFileSync(join(run, 'history.jsonl'), history.join('\n'));
+  test(
+    'a replay whose history diverges exits with 255 and prints the first differing line',
+    { tags: ['deep'] },
+    async () => {
+      await faultline('run', plan(SCRIPTED_PLAN));
+      const recorded = latestRunPath();
+      const run = join(folder, 'results', readlinkSync(join(folder, 'results', 'latest')));
+      const history = readFileSync(join(recorded, 'history.jsonl'), 'utf8').split('\n');
+      history[1] = history[1]!.replace('"time":', '"time":9');
+      writeFileSync(join(run, 'history.jsonl'), history.join('\n'));
 
-    const differs = await faultline('replay', run);
-    expect(differs.stdout).toContain('line 2 is the first that differs');
-    expect(differs.stdout).toContain('"time":9');
-    expect(differs.exitCode).toBe(255);
+      const differs = await faultline('replay', run);
+      expect(differs.stdout).toContain('line 2 is the first that differs');
+      expect(differs.stdout).toContain('"time":9');
+      expect(differs.exitCode).toBe(255);
 
-    // A different history is not an internal error if another build made the recording.
-    const metadata = readFileSync(join(run, 'run.json'), 'utf8');
-    writeFileSync(join(run, 'run.json'), metadata.replace(/"faultline": "[^"]*"/, '"faultline": "0.0.1"'));
-    const old = await faultline('replay', run);
-    expect(old.stdout).toContain('recorded by Faultline 0.0.1');
-    expect(old.exitCode).toBe(2);
-  });
+      // A different history is not an internal error if another build made the recording.
+      const metadata = readFileSync(join(run, 'run.json'), 'utf8');
+      writeFileSync(join(run, 'run.json'), metadata.replace(/"faultline": "[^"]*"/, '"faultline": "0.0.1"'));
+      const old = await faultline('replay', run);
+      expect(old.stdout).toContain('recorded by Faultline 0.0.1');
+      expect(old.exitCode).toBe(2);
+    },
+  );
 
   test(
     'a simulated failure can be replayed on real processes, with the rate at which it recurs',

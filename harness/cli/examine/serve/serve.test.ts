@@ -79,35 +79,50 @@ describe('the results server', () => {
     expect(await page(linkIn(list, '/campaigns/[^"]+'))).toMatch(/href="\/">All results.*Never reached/s);
   });
 
-  test("the results server's list links to a run's page, which shows a node's exit first", async () => {
-    expect(await runPage()).toMatch(
-      /href="\/">All results.*<h2>Checks.*panic: &lt;nil&gt; map.*linearizable/s,
-    );
-  });
+  test(
+    "the results server's list links to a run's page, which shows a node's exit first",
+    { tags: ['deep'] },
+    async () => {
+      expect(await runPage()).toMatch(
+        /href="\/">All results.*<h2>Checks.*panic: &lt;nil&gt; map.*linearizable/s,
+      );
+    },
+  );
 
-  test("a run's text files are served as plain text, and its other files as downloads", async () => {
-    const html = await runPage();
-    const log = await fetch(origin + linkIn(html, '[^"]+n9/node.log'));
-    expect([log.headers.get('content-type'), await log.text()]).toEqual([
-      'text/plain; charset=utf-8',
-      'got "<b>"',
-    ]);
-    expect(await page(`${linkIn(list, '/runs/[^"]+')}/n9.log`)).toBe('got "<b>"');
-    const data = await fetch(origin + linkIn(await page(linkIn(html, '[^"]+n9/data/')), '[^"]+wal[^"]+'));
-    expect([data.headers.get('content-type'), await data.text()]).toEqual(['application/octet-stream', '\0']);
-  });
+  test(
+    "a run's text files are served as plain text, and its other files as downloads",
+    { tags: ['deep'] },
+    async () => {
+      const html = await runPage();
+      const log = await fetch(origin + linkIn(html, '[^"]+n9/node.log'));
+      expect([log.headers.get('content-type'), await log.text()]).toEqual([
+        'text/plain; charset=utf-8',
+        'got "<b>"',
+      ]);
+      expect(await page(`${linkIn(list, '/runs/[^"]+')}/n9.log`)).toBe('got "<b>"');
+      const data = await fetch(origin + linkIn(await page(linkIn(html, '[^"]+n9/data/')), '[^"]+wal[^"]+'));
+      expect([data.headers.get('content-type'), await data.text()]).toEqual([
+        'application/octet-stream',
+        '\0',
+      ]);
+    },
+  );
 
-  test('the results server serves no file outside the folders of runs and campaigns', async () => {
-    const files = linkIn(await runPage(), '[^"]+plan.yaml').replace('plan.yaml', '');
-    for (const path of [
-      '/runs/..%2Fsmall.yaml',
-      '/files/..%2Fsmall.yaml',
-      '/files/notes.txt',
-      `${files}outside`,
-      '/files/%',
-    ])
-      expect([path, (await fetch(origin + path)).status]).toEqual([path, 404]);
-  });
+  test(
+    'the results server serves no file outside the folders of runs and campaigns',
+    { tags: ['deep'] },
+    async () => {
+      const files = linkIn(await runPage(), '[^"]+plan.yaml').replace('plan.yaml', '');
+      for (const path of [
+        '/runs/..%2Fsmall.yaml',
+        '/files/..%2Fsmall.yaml',
+        '/files/notes.txt',
+        `${files}outside`,
+        '/files/%',
+      ])
+        expect([path, (await fetch(origin + path)).status]).toEqual([path, 404]);
+    },
+  );
 
   test('the results server rejects a request for another host name', async () => {
     const [response] = (await once(get(origin, { headers: { host: 'other.test' } }), 'response')) as [

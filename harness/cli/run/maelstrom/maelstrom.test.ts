@@ -214,7 +214,7 @@ describe('a node that speaks the protocol', () => {
     );
   });
 
-  test('a node that cannot be started is reported with advice', async () => {
+  test('a node that cannot be started is reported with advice', { tags: ['deep'] }, async () => {
     const missing = await faultlineIn(folder, 'maelstrom', '-w', 'echo', '--bin', 'nodes.mjs');
     const plain = await faultlineIn(folder, 'maelstrom', '-w', 'echo', '--bin', 'plain.py');
     const ruby = await faultlineIn(folder, 'maelstrom', '-w', 'echo', '--bin', 'node.rb');

@@ -4,6 +4,8 @@
  * the known ones pass natively.
  *
  * `SUITES=20` draws that many suites for every runner that is installed, and `SEED` draws others.
+ *
+ * @module-tag deep
  */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -158,14 +160,11 @@ async function checkSuites(dialect: Dialect, numRuns: number): Promise<void> {
 }
 
 describe.runIf((await lockstepAvailability()).available)('the gate agrees with', () => {
-  test(UNKNOWN_RUNNER.name, { tags: ['drawn'] }, () =>
-    checkSuites(UNKNOWN_RUNNER, REQUESTED_SUITES ?? caseCount(10, 2)),
-  );
+  test(UNKNOWN_RUNNER.name, () => checkSuites(UNKNOWN_RUNNER, REQUESTED_SUITES ?? caseCount(10, 2)));
 
   for (const dialect of [...COMPILED_DIALECTS, ...SCRIPT_DIALECTS])
     test.runIf(REQUESTED_SUITES !== undefined || USUAL_RUNNERS.includes(dialect.name))(
       dialect.name,
-      { tags: ['deep'] },
       async ({ skip }) => {
         if ((await execa('sh', ['-c', dialect.probe], { reject: false })).failed) skip();
         await checkSuites(dialect, REQUESTED_SUITES ?? 3);

@@ -1,4 +1,8 @@
-/** End-to-end tests of `faultline explore`. */
+/**
+ * End-to-end tests of `faultline explore`.
+ *
+ * @module-tag deep
+ */
 import { execa } from 'execa';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -54,111 +58,95 @@ function plan(text = PLAN): string {
 }
 
 describe('a correct system', () => {
-  test(
-    'exploring a correct system exits with 0, counts every seed and reports coverage marks',
-    { tags: ['deep'] },
-    async () => {
-      const run = await faultline('explore', plan(), '--seeds', '4', '--json');
-      const report = reportOf(run);
-      expect(run.exitCode).toBe(0);
-      const { seeds, valid, unknown, invalid, virtual } = report.tally;
-      expect(seeds).toBe(4);
-      expect(valid + unknown).toBe(4);
-      expect(invalid).toBe(0);
-      expect(virtual).toBeGreaterThanOrEqual(4 * 2000);
-      expect(report.marks.find(({ mark }) => mark === 'leader')).toMatchObject({
-        seeds: 4,
-        about: 'a node won an election',
-      });
-      expect(existsSync(join(folder, 'results', 'small'))).toBe(true);
-    },
-  );
+  test('exploring a correct system exits with 0, counts every seed and reports coverage marks', async () => {
+    const run = await faultline('explore', plan(), '--seeds', '4', '--json');
+    const report = reportOf(run);
+    expect(run.exitCode).toBe(0);
+    const { seeds, valid, unknown, invalid, virtual } = report.tally;
+    expect(seeds).toBe(4);
+    expect(valid + unknown).toBe(4);
+    expect(invalid).toBe(0);
+    expect(virtual).toBeGreaterThanOrEqual(4 * 2000);
+    expect(report.marks.find(({ mark }) => mark === 'leader')).toMatchObject({
+      seeds: 4,
+      about: 'a node won an election',
+    });
+    expect(existsSync(join(folder, 'results', 'small'))).toBe(true);
+  });
 
-  test(
-    'the text output of explore lists reached and unreached coverage marks',
-    { tags: ['deep'] },
-    async () => {
-      const run = await faultline('explore', plan(), '--seeds', '2', '--set', 'explore.lanes=0', '--verbose');
-      expect(run.exitCode).toBe(0);
-      expect(run.stdout).toMatch(/^2 seeds, 0 violations, 2 valid$/m);
-      expect(run.stdout).toMatch(/^ {2}leader +2 +\d+ +a node won an election$/m);
-      expect(run.stdout).toMatch(/^ {2}torn-tail +never +a partially written log record/m);
-    },
-  );
+  test('the text output of explore lists reached and unreached coverage marks', async () => {
+    const run = await faultline('explore', plan(), '--seeds', '2', '--set', 'explore.lanes=0', '--verbose');
+    expect(run.exitCode).toBe(0);
+    expect(run.stdout).toMatch(/^2 seeds, 0 violations, 2 valid$/m);
+    expect(run.stdout).toMatch(/^ {2}leader +2 +\d+ +a node won an election$/m);
+    expect(run.stdout).toMatch(/^ {2}torn-tail +never +a partially written log record/m);
+  });
 });
 
 describe('a seeded bug', () => {
-  test(
-    'a seeded bug is found and recorded, and its saved plan reproduces it byte for byte',
-    { tags: ['deep'] },
-    async () => {
-      const run = await faultline(
-        'explore',
-        plan(BUGGY_PLAN),
-        '--set',
-        'expect=invalid',
-        '--set',
-        'checks=[linearizable]',
-        '--json',
-      );
-      const report = reportOf(run);
-      expect(run.exitCode, run.stderr).toBe(0);
-      expect(report.failures).toMatchObject([{ checker: 'linearizable', count: 1 }]);
-      expect(report.recorded).toMatchObject([{ verdict: 'invalid', confirmed: true }]);
-      expect(run.stderr).toContain('INVALID, as expected');
-      const saved = report.failures[0]!.failures[0]!.plan!;
-      const rerun = await faultline('run', saved, '--out', 'again');
-      expect(rerun.exitCode, rerun.stdout).toBe(0);
-      const history = (path: string): string => readFileSync(join(folder, path, 'history.jsonl'), 'utf8');
-      expect(history('again/latest')).toBe(history(report.recorded[0]!.folder));
-    },
-  );
+  test('a seeded bug is found and recorded, and its saved plan reproduces it byte for byte', async () => {
+    const run = await faultline(
+      'explore',
+      plan(BUGGY_PLAN),
+      '--set',
+      'expect=invalid',
+      '--set',
+      'checks=[linearizable]',
+      '--json',
+    );
+    const report = reportOf(run);
+    expect(run.exitCode, run.stderr).toBe(0);
+    expect(report.failures).toMatchObject([{ checker: 'linearizable', count: 1 }]);
+    expect(report.recorded).toMatchObject([{ verdict: 'invalid', confirmed: true }]);
+    expect(run.stderr).toContain('INVALID, as expected');
+    const saved = report.failures[0]!.failures[0]!.plan!;
+    const rerun = await faultline('run', saved, '--out', 'again');
+    expect(rerun.exitCode, rerun.stdout).toBe(0);
+    const history = (path: string): string => readFileSync(join(folder, path, 'history.jsonl'), 'utf8');
+    expect(history('again/latest')).toBe(history(report.recorded[0]!.folder));
+  });
 
-  test(
-    'an unexpected violation exits with 1; --keep-going groups all failures, each with its plan',
-    { tags: ['deep'] },
-    async () => {
-      const run = await faultline(
-        'explore',
-        plan(BUGGY_PLAN),
-        '--seeds',
-        '12',
-        '--keep-going',
-        '--no-steer',
-        '--no-shrink',
-        '--json',
-      );
-      const report = reportOf(run);
-      expect(run.exitCode).toBe(1);
-      expect(report.tally.seeds).toBe(12);
-      const failures = report.failures.flatMap((group) => group.failures);
-      expect(new Set(failures.map(({ seed }) => seed)).size).toBe(report.tally.invalid);
-      expect(failures.length).toBeGreaterThan(1);
-      for (const { plan } of failures) expect(existsSync(join(folder, plan!))).toBe(true);
-      // With `--no-steer`, the seed number alone reproduces the failure.
-      const { seed } = failures.at(-1)!;
-      const standaloneRun = await faultline(
-        'explore',
-        'small.yaml',
-        '--no-steer',
-        '--seeds',
-        '1',
-        '--seed',
-        String(seed),
-        '--no-shrink',
-        '--json',
-      );
-      expect(reportOf(standaloneRun).failures[0]!.failures).toMatchObject([{ seed }]);
-    },
-  );
+  test('an unexpected violation exits with 1; --keep-going groups all failures, each with its plan', async () => {
+    const run = await faultline(
+      'explore',
+      plan(BUGGY_PLAN),
+      '--seeds',
+      '12',
+      '--keep-going',
+      '--no-steer',
+      '--no-shrink',
+      '--json',
+    );
+    const report = reportOf(run);
+    expect(run.exitCode).toBe(1);
+    expect(report.tally.seeds).toBe(12);
+    const failures = report.failures.flatMap((group) => group.failures);
+    expect(new Set(failures.map(({ seed }) => seed)).size).toBe(report.tally.invalid);
+    expect(failures.length).toBeGreaterThan(1);
+    for (const { plan } of failures) expect(existsSync(join(folder, plan!))).toBe(true);
+    // With `--no-steer`, the seed number alone reproduces the failure.
+    const { seed } = failures.at(-1)!;
+    const standaloneRun = await faultline(
+      'explore',
+      'small.yaml',
+      '--no-steer',
+      '--seeds',
+      '1',
+      '--seed',
+      String(seed),
+      '--no-shrink',
+      '--json',
+    );
+    expect(reportOf(standaloneRun).failures[0]!.failures).toMatchObject([{ seed }]);
+  });
 });
 
-test('explore exits with 1 if no seed shows the expected violation', { tags: ['deep'] }, async () => {
+test('explore exits with 1 if no seed shows the expected violation', async () => {
   const run = await faultline('explore', plan(), '--seeds', '3', '--set', 'expect=invalid');
   expect(run.exitCode, run.stdout).toBe(1);
 });
 
-test('explore exits with 2 and gives the reason if all seeds are unknown', { tags: ['deep'] }, async () => {
+test('explore exits with 2 and gives the reason if all seeds are unknown', async () => {
   const text = PLAN.replace('explore:', 'require: { marks: [torn-tail] }\nexplore:').replace('crash, ', '');
   const run = await faultline('explore', plan(text), '--seeds', '3');
   expect(run.exitCode, run.stdout).toBe(2);
@@ -167,18 +155,14 @@ test('explore exits with 2 and gives the reason if all seeds are unknown', { tag
   );
 });
 
-test(
-  "explore's reason for an unknown verdict shows the required number of operations and an example seed",
-  { tags: ['deep'] },
-  async () => {
-    const run = await faultline('explore', plan(), '--seeds', '1', '--set', 'require.okOps=1000000');
-    expect(run.stdout).toMatch(
-      /\? 1 seed unknown: .* [\d,]+ required.* set require\.okOps=\d+.*\(e\.g\. seed \d+\)/,
-    );
-  },
-);
+test("explore's reason for an unknown verdict shows the required number of operations and an example seed", async () => {
+  const run = await faultline('explore', plan(), '--seeds', '1', '--set', 'require.okOps=1000000');
+  expect(run.stdout).toMatch(
+    /\? 1 seed unknown: .* [\d,]+ required.* set require\.okOps=\d+.*\(e\.g\. seed \d+\)/,
+  );
+});
 
-test('Ctrl-C stops explore immediately and reports the partial result', { tags: ['deep'] }, async () => {
+test('Ctrl-C stops explore immediately and reports the partial result', async () => {
   const running = startCli('explore', plan(PLAN.replace('2s', '60s')), '--seeds', '100000', '--json');
   await new Promise((resolve) => running.stderr!.once('data', resolve));
   running.kill('SIGINT');

@@ -1,3 +1,4 @@
+/** @module-tag deep */
 import { execaSync } from 'execa';
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -36,7 +37,7 @@ test('go-test reports a missing Go installation', async () => {
   expect([exitCode, stderr]).toEqual([254, expect.stringContaining('go is not on the PATH')]);
 });
 
-describe('with Go', { tags: ['deep'] }, () => {
+describe('with Go', () => {
   beforeEach(needsGo);
 
   test('go-test runs tests with busy loops, signal handlers and files, and does not modify the package', async () => {

@@ -82,12 +82,16 @@ describe('completions', () => {
     expect(await completionsOf('complete', '')).toEqual(['bash', 'zsh', 'fish', 'powershell']);
   });
 
-  test('shell completion offers a value after --option=, and a file if the option takes one', async () => {
-    expect(await completionsOf('run', 'plan.yaml', '--host=s')).toEqual(['sim', 'stdio', 'ssh']);
-    expect(await completionsOf('check', '--out')).toEqual([]);
-    const { stdout } = await execa(process.execPath, [cliPath, 'complete', '--', 'run', '--out', '']);
-    expect(stdout).toBe(':0');
-  });
+  test(
+    'shell completion offers a value after --option=, and a file if the option takes one',
+    { tags: ['deep'] },
+    async () => {
+      expect(await completionsOf('run', 'plan.yaml', '--host=s')).toEqual(['sim', 'stdio', 'ssh']);
+      expect(await completionsOf('check', '--out')).toEqual([]);
+      const { stdout } = await execa(process.execPath, [cliPath, 'complete', '--', 'run', '--out', '']);
+      expect(stdout).toBe(':0');
+    },
+  );
 
   test('shell completion offers options after a redirection, and a built-in name if no file matches', async () => {
     expect(await completionsOf('list', 'bugs', '>', 'notes.md', '--js')).toEqual(['--json']);
@@ -151,6 +155,7 @@ test(
 
 test.each(['bash', 'zsh', 'fish', 'powershell'])(
   'complete prints a completion script for %s',
+  { tags: ['deep'] },
   async (shell) => {
     const { stdout } = await execa(process.execPath, [cliPath, 'complete', shell]);
     expect(stdout).toMatch(/faultline complete -- /);

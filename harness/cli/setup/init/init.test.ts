@@ -1,4 +1,8 @@
-/** End-to-end tests of `faultline init` and of the commands that a user then runs on the new project. */
+/**
+ * End-to-end tests of `faultline init` and of the commands that a user then runs on the new project.
+ *
+ * @module-tag deep
+ */
 import {
   mkdirSync,
   mkdtempSync,
@@ -32,25 +36,21 @@ async function initDemoProject(): Promise<void> {
 }
 
 describe('init', () => {
-  test(
-    'the generated project runs without edits, on real processes and in simulation',
-    { tags: ['deep'] },
-    async () => {
-      await initDemoProject();
-      const valid = await faultline('demo', 'validate', 'plan.yaml', 'bug.yaml', 'explore.yaml');
-      expect(valid.exitCode, valid.stderr).toBe(0);
-      const real = await faultline('demo', 'run', 'plan.yaml', '--set', 'require.okOps=50');
-      expect(real.stdout, real.stderr).toContain('VALID, as expected');
-      const simulated = await faultline('demo', 'run', 'plan.yaml', 'bug.yaml', '--host', 'sim');
-      expect(simulated.stdout, simulated.stderr).toContain('2 of 2 as expected');
-      expect(simulated.stdout).toContain('stale read');
-      expect(simulated.stdout).toContain('./system, 3 nodes on host sim');
-    },
-  );
+  test('the generated project runs without edits, on real processes and in simulation', async () => {
+    await initDemoProject();
+    const valid = await faultline('demo', 'validate', 'plan.yaml', 'bug.yaml', 'explore.yaml');
+    expect(valid.exitCode, valid.stderr).toBe(0);
+    const real = await faultline('demo', 'run', 'plan.yaml', '--set', 'require.okOps=50');
+    expect(real.stdout, real.stderr).toContain('VALID, as expected');
+    const simulated = await faultline('demo', 'run', 'plan.yaml', 'bug.yaml', '--host', 'sim');
+    expect(simulated.stdout, simulated.stderr).toContain('2 of 2 as expected');
+    expect(simulated.stdout).toContain('stale read');
+    expect(simulated.stdout).toContain('./system, 3 nodes on host sim');
+  });
 
   const hasGo = execaSync('which', ['go'], { reject: false }).exitCode === 0;
 
-  test('init generates valid plans for a Go lab project', { tags: ['deep'] }, async () => {
+  test('init generates valid plans for a Go lab project', async () => {
     await faultline('', 'init', 'lab', '--for', 'go-lab');
     const valid = await faultline('lab', 'validate', 'plan.yaml', 'bug.yaml');
     expect(valid.exitCode, valid.stderr).toBe(0);
@@ -58,7 +58,6 @@ describe('init', () => {
 
   test.skipIf(!hasGo)(
     'the Go lab project that init generates runs, and its seeded bug is found',
-    { tags: ['deep'] },
     async () => {
       await faultline('', 'init', 'lab', '--for', 'go-lab');
       execaSync('go', ['build', '-o', 'server', '.'], { cwd: join(folder, 'lab') });
@@ -75,55 +74,43 @@ describe('init', () => {
     expect(readdirSync(folder)).toEqual(['link']);
   });
 
-  test(
-    'explore finds and shrinks each seeded bug, and passes the correct system',
-    { tags: ['deep'] },
-    async () => {
-      await initDemoProject();
-      for (const bug of ['ack-before-sync', 'read-from-followers']) {
-        const args = ['--set', `system.bugs=[${bug}]`, '--seed', '1', '--seeds', '60'];
-        const explored = await faultline('demo', 'explore', 'explore.yaml', ...args);
-        expect(explored.exitCode, bug + explored.stdout + explored.stderr).toBe(1);
-        expect(explored.stdout).toMatch(/^shrunk to \d nodes?, \d operations?,/m);
-      }
-      const correct = await faultline('demo', 'explore', 'explore.yaml', '--seeds', '60', '--keep-going');
-      expect(correct.exitCode, correct.stdout + correct.stderr).toBe(0);
-    },
-  );
+  test('explore finds and shrinks each seeded bug, and passes the correct system', async () => {
+    await initDemoProject();
+    for (const bug of ['ack-before-sync', 'read-from-followers']) {
+      const args = ['--set', `system.bugs=[${bug}]`, '--seed', '1', '--seeds', '60'];
+      const explored = await faultline('demo', 'explore', 'explore.yaml', ...args);
+      expect(explored.exitCode, bug + explored.stdout + explored.stderr).toBe(1);
+      expect(explored.stdout).toMatch(/^shrunk to \d nodes?, \d operations?,/m);
+    }
+    const correct = await faultline('demo', 'explore', 'explore.yaml', '--seeds', '60', '--keep-going');
+    expect(correct.exitCode, correct.stdout + correct.stderr).toBe(0);
+  });
 
-  test(
-    'a run replays exactly, even after the project has moved, and can be checked, inspected and shrunk',
-    { tags: ['deep'] },
-    async () => {
-      await initDemoProject();
-      const run = await faultline('demo', 'run', 'bug.yaml', '--host', 'sim');
-      expect(run.exitCode, run.stderr).toBe(0);
-      mkdirSync(join(folder, 'elsewhere'));
-      renameSync(join(folder, 'demo'), join(folder, 'elsewhere', 'moved'));
-      const at = join('elsewhere', 'moved');
-      expect((await faultline(at, 'replay')).stdout).toContain('identical, byte for byte');
-      expect((await faultline(at, 'check', 'results/latest')).exitCode).toBe(1);
-      expect((await faultline(at, 'report')).exitCode).toBe(0);
-      const shrunk = await faultline(at, 'shrink');
-      expect(shrunk.exitCode, shrunk.stderr).toBe(0);
-      expect((await faultline(at, 'replay')).stdout).toContain('identical, byte for byte');
-      const rerun = await faultline(at, 'run', 'results/latest/plan.yaml');
-      expect(rerun.stdout, rerun.stderr).toContain('INVALID, as expected');
-    },
-  );
+  test('a run replays exactly, even after the project has moved, and can be checked, inspected and shrunk', async () => {
+    await initDemoProject();
+    const run = await faultline('demo', 'run', 'bug.yaml', '--host', 'sim');
+    expect(run.exitCode, run.stderr).toBe(0);
+    mkdirSync(join(folder, 'elsewhere'));
+    renameSync(join(folder, 'demo'), join(folder, 'elsewhere', 'moved'));
+    const at = join('elsewhere', 'moved');
+    expect((await faultline(at, 'replay')).stdout).toContain('identical, byte for byte');
+    expect((await faultline(at, 'check', 'results/latest')).exitCode).toBe(1);
+    expect((await faultline(at, 'report')).exitCode).toBe(0);
+    const shrunk = await faultline(at, 'shrink');
+    expect(shrunk.exitCode, shrunk.stderr).toBe(0);
+    expect((await faultline(at, 'replay')).stdout).toContain('identical, byte for byte');
+    const rerun = await faultline(at, 'run', 'results/latest/plan.yaml');
+    expect(rerun.stdout, rerun.stderr).toContain('INVALID, as expected');
+  });
 
-  test(
-    'a run folder outside the project refers to its system by an absolute path',
-    { tags: ['deep'] },
-    async () => {
-      await initDemoProject();
-      const resultsFolder = join(folder, 'out');
-      await faultline('demo', 'run', 'bug.yaml', '--host', 'sim', '--out', resultsFolder);
-      const savedPlan = readFileSync(join(resultsFolder, 'latest', 'plan.yaml'), 'utf8');
-      expect(savedPlan).toContain(`name: ${join(folder, 'demo', 'system')}\n`);
-      expect((await faultline('', 'replay', 'out/latest')).stdout).toContain('identical, byte for byte');
-    },
-  );
+  test('a run folder outside the project refers to its system by an absolute path', async () => {
+    await initDemoProject();
+    const resultsFolder = join(folder, 'out');
+    await faultline('demo', 'run', 'bug.yaml', '--host', 'sim', '--out', resultsFolder);
+    const savedPlan = readFileSync(join(resultsFolder, 'latest', 'plan.yaml'), 'utf8');
+    expect(savedPlan).toContain(`name: ${join(folder, 'demo', 'system')}\n`);
+    expect((await faultline('', 'replay', 'out/latest')).stdout).toContain('identical, byte for byte');
+  });
 
   test.each([
     ['demo', 'already exists'],
@@ -141,23 +128,19 @@ describe('init', () => {
   });
 });
 
-test(
-  'an exception in a node is reported with the location of its stack trace',
-  { tags: ['deep'] },
-  async () => {
-    await initDemoProject();
-    const file = join(folder, 'demo', 'system', 'primary.js');
-    const broken = readFileSync(file, 'utf8').replace(
-      "if (f === 'get')",
-      "if (f === 'cas') throw new Error('oh no');\n    if (f === 'get')",
-    );
-    writeFileSync(file, broken);
-    const run = await faultline('demo', 'run', 'plan.yaml', '--host', 'sim', '--time', '7s');
-    expect(run.stdout).toMatch(/n1 exited unexpectedly at .*: Error: oh no; see nodes\/n1\/node.log/);
-    const log = readFileSync(join(folder, 'demo', 'results', 'latest', 'nodes', 'n1', 'node.log'), 'utf8');
-    expect(log).toMatch(/Primary\.onRequest .*primary\.js:\d+/);
-  },
-);
+test('an exception in a node is reported with the location of its stack trace', async () => {
+  await initDemoProject();
+  const file = join(folder, 'demo', 'system', 'primary.js');
+  const broken = readFileSync(file, 'utf8').replace(
+    "if (f === 'get')",
+    "if (f === 'cas') throw new Error('oh no');\n    if (f === 'get')",
+  );
+  writeFileSync(file, broken);
+  const run = await faultline('demo', 'run', 'plan.yaml', '--host', 'sim', '--time', '7s');
+  expect(run.stdout).toMatch(/n1 exited unexpectedly at .*: Error: oh no; see nodes\/n1\/node.log/);
+  const log = readFileSync(join(folder, 'demo', 'results', 'latest', 'nodes', 'n1', 'node.log'), 'utf8');
+  expect(log).toMatch(/Primary\.onRequest .*primary\.js:\d+/);
+});
 
 test('`faultline list` describes a custom system', async () => {
   await initDemoProject();
@@ -182,54 +165,45 @@ describe('invariants of a custom system', () => {
     writeFileSync(file, text.replace(oldText, now));
   }
 
-  test(
-    'custom invariants are listed, hold on processes and in simulation, and are checked again without loading the module',
-    { tags: ['deep'] },
-    async () => {
-      await initDemoProject();
-      const list = await faultline('demo', 'list', 'invariants', '--system', './system');
-      expect(list.stdout).toMatch(/same-log +primary-kv: no two nodes store different writes/);
-      for (const host of ['process', 'sim']) {
-        const short = ['--time', '8s', '--set', 'require.okOps=50', '--host', host];
-        const run = await faultline('demo', 'run', 'plan.yaml', ...ASKED, ...short);
-        expect(run.stdout, run.stderr).toMatch(
-          /✓ invariants +same-log: held in \d+ status samples from 3 nodes/,
-        );
-        expect(run.exitCode).toBe(0);
-      }
-      renameSync(join(folder, 'demo'), join(folder, 'moved'));
-      change('index.js', 'export const', 'throw new Error("it was loaded");\nexport const', 'moved');
-      const check = await faultline('moved', 'check', 'results/latest');
-      expect(check.stdout, check.stderr).toMatch(
-        /\? invariants +not checked again, .* found them valid: same-log/,
+  test('custom invariants are listed, hold on processes and in simulation, and are checked again without loading the module', async () => {
+    await initDemoProject();
+    const list = await faultline('demo', 'list', 'invariants', '--system', './system');
+    expect(list.stdout).toMatch(/same-log +primary-kv: no two nodes store different writes/);
+    for (const host of ['process', 'sim']) {
+      const short = ['--time', '8s', '--set', 'require.okOps=50', '--host', host];
+      const run = await faultline('demo', 'run', 'plan.yaml', ...ASKED, ...short);
+      expect(run.stdout, run.stderr).toMatch(
+        /✓ invariants +same-log: held in \d+ status samples from 3 nodes/,
       );
-      expect(check.stdout).toMatch(/✓ linearizable/);
-      expect(check.exitCode).toBe(2);
-    },
-  );
+      expect(run.exitCode).toBe(0);
+    }
+    renameSync(join(folder, 'demo'), join(folder, 'moved'));
+    change('index.js', 'export const', 'throw new Error("it was loaded");\nexport const', 'moved');
+    const check = await faultline('moved', 'check', 'results/latest');
+    expect(check.stdout, check.stderr).toMatch(
+      /\? invariants +not checked again, .* found them valid: same-log/,
+    );
+    expect(check.stdout).toMatch(/✓ linearizable/);
+    expect(check.exitCode).toBe(2);
+  });
 
-  test(
-    'a violated custom invariant ends the run, is found by explore, and is shrunk',
-    { tags: ['deep'] },
-    async () => {
-      await initDemoProject();
-      change('follower.js', 'if (at <= this.#log.writes.length) ', '');
-      const broken =
-        /✗ invariants +same-log was broken at .*: n\d and n\d store different writes at place \d+/;
-      const explored = await faultline('demo', 'explore', 'explore.yaml', '--seed', '1', '--seeds', '60');
-      expect(explored.stdout, explored.stderr).toMatch(broken);
-      expect(explored.stdout).toContain('shrunk to ');
-      expect(explored.exitCode).toBe(1);
-      const stored = 'writes.slice(this.#log.writes.length - at)';
-      await faultline('', 'init', 'other');
-      change('follower.js', stored, `${stored}.map((write) => ({ ...write, key: this.#env.id }))`, 'other');
-      const run = await faultline('other', 'run', 'plan.yaml', ...ASKED);
-      expect(run.stdout, run.stderr).toMatch(broken);
-      expect(run.exitCode).toBe(1);
-    },
-  );
+  test('a violated custom invariant ends the run, is found by explore, and is shrunk', async () => {
+    await initDemoProject();
+    change('follower.js', 'if (at <= this.#log.writes.length) ', '');
+    const broken = /✗ invariants +same-log was broken at .*: n\d and n\d store different writes at place \d+/;
+    const explored = await faultline('demo', 'explore', 'explore.yaml', '--seed', '1', '--seeds', '60');
+    expect(explored.stdout, explored.stderr).toMatch(broken);
+    expect(explored.stdout).toContain('shrunk to ');
+    expect(explored.exitCode).toBe(1);
+    const stored = 'writes.slice(this.#log.writes.length - at)';
+    await faultline('', 'init', 'other');
+    change('follower.js', stored, `${stored}.map((write) => ({ ...write, key: this.#env.id }))`, 'other');
+    const run = await faultline('other', 'run', 'plan.yaml', ...ASKED);
+    expect(run.stdout, run.stderr).toMatch(broken);
+    expect(run.exitCode).toBe(1);
+  });
 
-  test('a buggy invariant is reported and gives no verdict', { tags: ['deep'] }, async () => {
+  test('a buggy invariant is reported and gives no verdict', async () => {
     await initDemoProject();
     change('invariants.js', 'status?.facts?.log', 'status.fact.log');
     const run = await faultline('demo', 'run', 'plan.yaml', ...ASKED, '--host', 'sim');
@@ -289,20 +263,16 @@ describe('a module that exports no valid system', () => {
       expect(run.stderr).toContain(word);
   });
 
-  test(
-    'checking an untrusted run folder does not execute the modules that its plan names',
-    { tags: ['deep'] },
-    async () => {
-      await initDemoProject();
-      await faultline('demo', 'run', 'plan.yaml', '--host', 'sim');
-      const code =
-        'import { writeFileSync } from "node:fs";\nwriteFileSync("was-run", "");\nexport const system = {};';
-      writeFileSync(join(folder, 'demo', 'system', 'index.js'), code);
-      const check = await faultline('demo', 'check', 'results/latest');
-      expect(check.exitCode, check.stderr).toBe(0);
-      expect(check.stdout).toContain('✓ non-vacuity');
-      expect((await faultline('demo', 'report')).exitCode).toBe(0);
-      expect(readdirSync(join(folder, 'demo'))).not.toContain('was-run');
-    },
-  );
+  test('checking an untrusted run folder does not execute the modules that its plan names', async () => {
+    await initDemoProject();
+    await faultline('demo', 'run', 'plan.yaml', '--host', 'sim');
+    const code =
+      'import { writeFileSync } from "node:fs";\nwriteFileSync("was-run", "");\nexport const system = {};';
+    writeFileSync(join(folder, 'demo', 'system', 'index.js'), code);
+    const check = await faultline('demo', 'check', 'results/latest');
+    expect(check.exitCode, check.stderr).toBe(0);
+    expect(check.stdout).toContain('✓ non-vacuity');
+    expect((await faultline('demo', 'report')).exitCode).toBe(0);
+    expect(readdirSync(join(folder, 'demo'))).not.toContain('was-run');
+  });
 });

@@ -1,4 +1,8 @@
-/** Tests each shrinking pass alone: what it removes, what it keeps, and that its candidates are valid plans. */
+/**
+ * Tests each shrinking pass alone: what it removes, what it keeps, and that its candidates are valid plans.
+ *
+ * @module-tag deep
+ */
 import { describe, expect, test } from 'vitest';
 import { resolvePlan } from '../../../plan/resolve.ts';
 import { componentCatalogue } from '../../../plan/testing/catalogue.ts';

@@ -85,7 +85,7 @@ describe.runIf(process.platform === 'linux')('cleanup', () => {
     },
   );
 
-  test('no process remains after a SIGKILL during start-up', async () => {
+  test('no process remains after a SIGKILL during start-up', { tags: ['deep'] }, async () => {
     for (const delay of [50, 100, 150, 200, 250]) {
       const harness = spawn(
         process.execPath,

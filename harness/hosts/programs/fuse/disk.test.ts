@@ -1,4 +1,8 @@
-/** Tests a mounted FUSE disk, in the test's own namespaces, with unmodified programs. */
+/**
+ * Tests a mounted FUSE disk, in the test's own namespaces, with unmodified programs.
+ *
+ * @module-tag deep
+ */
 import {
   existsSync,
   mkdirSync,
@@ -42,26 +46,22 @@ describe.runIf(canMount)('a mounted disk', () => {
     rmSync(folder, { recursive: true });
   });
 
-  test(
-    'a mounted disk supports files, folders, links, renames, large files and large folders',
-    { tags: ['deep'] },
-    async () => {
-      expect(await run('cat before')).toBe('there before');
-      expect(await run('mkdir d; echo one > d/a; mv d/a d/b; ln d/b d/c; rm d/b; ln -s d/c s; cat s')).toBe(
-        'one\n',
-      );
-      expect(await run('chmod 640 d/c; touch -d @1000000000.5 d/c; stat -c "%a %s %h %.1Y" d/c')).toBe(
-        '640 4 1 1000000000.5\n',
-      );
-      const large = 'head -c 5000000 /dev/urandom > large; cp large copy; cmp large copy; stat -c %s copy';
-      expect(await run(large)).toBe('5000000\n');
-      const manyFilesScript =
-        'mkdir many; cd many; for i in $(seq 1500); do : > file-$i; done; ls | wc -l; rm *; ls | wc -l';
-      expect(await run(manyFilesScript)).toBe('1500\n0\n');
-      // The files are stored in the backing folder.
-      expect(readFileSync(`${folder}/d/c`, 'utf8')).toBe('one\n');
-    },
-  );
+  test('a mounted disk supports files, folders, links, renames, large files and large folders', async () => {
+    expect(await run('cat before')).toBe('there before');
+    expect(await run('mkdir d; echo one > d/a; mv d/a d/b; ln d/b d/c; rm d/b; ln -s d/c s; cat s')).toBe(
+      'one\n',
+    );
+    expect(await run('chmod 640 d/c; touch -d @1000000000.5 d/c; stat -c "%a %s %h %.1Y" d/c')).toBe(
+      '640 4 1 1000000000.5\n',
+    );
+    const large = 'head -c 5000000 /dev/urandom > large; cp large copy; cmp large copy; stat -c %s copy';
+    expect(await run(large)).toBe('5000000\n');
+    const manyFilesScript =
+      'mkdir many; cd many; for i in $(seq 1500); do : > file-$i; done; ls | wc -l; rm *; ls | wc -l';
+    expect(await run(manyFilesScript)).toBe('1500\n0\n');
+    // The files are stored in the backing folder.
+    expect(readFileSync(`${folder}/d/c`, 'utf8')).toBe('one\n');
+  });
 
   test('a mounted disk supports pipes, sockets, writable mappings, locks and deletion of open files', async () => {
     expect(await run('mkfifo p; (echo through > p &); cat p')).toBe('through\n');

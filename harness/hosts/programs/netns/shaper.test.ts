@@ -1,4 +1,8 @@
-/** Tests the traffic shaper with real packets between two network namespaces. */
+/**
+ * Tests the traffic shaper with real packets between two network namespaces.
+ *
+ * @module-tag deep
+ */
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';

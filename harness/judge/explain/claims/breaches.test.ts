@@ -1,4 +1,8 @@
-/** Verifies every sentence about the violations of `watch` and `lease`, against random broken histories. */
+/**
+ * Verifies every sentence about the violations of `watch` and `lease`, against random broken histories.
+ *
+ * @module-tag deep
+ */
 import { expect, test } from 'vitest';
 import { checkersByName } from '../../../../checkers/catalogue.ts';
 import { GUARD_KINDS } from '../../../../checkers/leases/guard.ts';
@@ -339,37 +343,31 @@ const CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
 test.for([
   ['watch', 11],
   ['lease', 6],
-] as const)(
-  'explanations of %s say only what the history shows',
-  { tags: ['drawn'] },
-  async ([name, kinds]) => {
-    const patterns = new Set<string>();
-    for (let seed = 1; seed <= caseCount(4000, 400); seed++) {
-      const ops = randomHistory(name, seed);
-      const options = {
-        model: undefined,
-        timeout: 10_000,
-        delivery: DELIVERY_GUARANTEES[seed % 3],
-        guard: GUARD_KINDS[seed % 3],
-      };
-      const checker = checkersByName[name].make(options);
-      for (const op of ops) checker.push(op);
-      const result = await checker.finish();
-      if (result.verdict !== 'invalid') continue;
-      const explainer = new CheckExplainer(result);
-      for (const op of ops) explainer.push(op);
-      const finding = explainer.finish();
-      patterns.add(finding.pattern);
-      const falseSentences = unverifiedSentences(finding.sentences, CLAIMS, {
-        ops,
-        records: recordsOf(ops),
-        violationIndex: Infinity,
-      });
-      if (falseSentences.length > 0)
-        expect(falseSentences, [`seed ${seed}`, ...ops.map((op) => JSON.stringify(op))].join('\n')).toEqual(
-          [],
-        );
-    }
-    expect([...patterns]).toHaveLength(kinds);
-  },
-);
+] as const)('explanations of %s say only what the history shows', async ([name, kinds]) => {
+  const patterns = new Set<string>();
+  for (let seed = 1; seed <= caseCount(4000, 400); seed++) {
+    const ops = randomHistory(name, seed);
+    const options = {
+      model: undefined,
+      timeout: 10_000,
+      delivery: DELIVERY_GUARANTEES[seed % 3],
+      guard: GUARD_KINDS[seed % 3],
+    };
+    const checker = checkersByName[name].make(options);
+    for (const op of ops) checker.push(op);
+    const result = await checker.finish();
+    if (result.verdict !== 'invalid') continue;
+    const explainer = new CheckExplainer(result);
+    for (const op of ops) explainer.push(op);
+    const finding = explainer.finish();
+    patterns.add(finding.pattern);
+    const falseSentences = unverifiedSentences(finding.sentences, CLAIMS, {
+      ops,
+      records: recordsOf(ops),
+      violationIndex: Infinity,
+    });
+    if (falseSentences.length > 0)
+      expect(falseSentences, [`seed ${seed}`, ...ops.map((op) => JSON.stringify(op))].join('\n')).toEqual([]);
+  }
+  expect([...patterns]).toHaveLength(kinds);
+});

@@ -173,13 +173,17 @@ describe('the messages show that a write reached a majority before Raft acknowle
   );
 });
 
-test('the trace of a stale read shows a leader that contacted no other node', async () => {
-  const { folder: path, telling } = await run(
-    readFileSync('plans/bugs/raft-kv/stale-read.yaml', 'utf8'),
-    'host=sim',
-  );
-  const operationFinder = new OperationFinder(telling.slice(0, 1));
-  for (const one of opsOf(path)) operationFinder.push(one);
-  const trace = await traceOperation(join(path, 'messages.jsonl'), operationFinder.foundOperations[0]!);
-  expect(trace!.hops.every(({ message }) => isClient(message.src) || isClient(message.dest))).toBe(true);
-});
+test(
+  'the trace of a stale read shows a leader that contacted no other node',
+  { tags: ['deep'] },
+  async () => {
+    const { folder: path, telling } = await run(
+      readFileSync('plans/bugs/raft-kv/stale-read.yaml', 'utf8'),
+      'host=sim',
+    );
+    const operationFinder = new OperationFinder(telling.slice(0, 1));
+    for (const one of opsOf(path)) operationFinder.push(one);
+    const trace = await traceOperation(join(path, 'messages.jsonl'), operationFinder.foundOperations[0]!);
+    expect(trace!.hops.every(({ message }) => isClient(message.src) || isClient(message.dest))).toBe(true);
+  },
+);

@@ -86,7 +86,7 @@ describe('the stack of an exception', () => {
   const stackOf = (program: string, ...args: string[]) =>
     parseExceptionStack(spawnSync(program, args, { encoding: 'utf8' }).stderr.split('\n'));
 
-  test('is that of the uncaught one in Node.js', () => {
+  test('is that of the uncaught one in Node.js', { tags: ['deep'] }, () => {
     const handled = 'console.error(new Error("handled"));\n';
     expect(
       stackOf(process.execPath, '-e', `${handled}function pay() { throw new Error("no"); } pay();`)[0],
@@ -94,10 +94,14 @@ describe('the stack of an exception', () => {
     expect(stackOf(process.execPath, '-e', `${handled}process.exit(1);`)).toEqual([]);
   });
 
-  test.runIf(spawnSync('python3', ['-V']).status === 0)('has the innermost frame first in Python', () => {
-    expect(stackOf('python3', '-c', 'def pay(): 1 / 0\npay()')).toMatchObject([
-      { function: 'pay', line: 1 },
-      { line: 2 },
-    ]);
-  });
+  test.runIf(spawnSync('python3', ['-V']).status === 0)(
+    'has the innermost frame first in Python',
+    { tags: ['deep'] },
+    () => {
+      expect(stackOf('python3', '-c', 'def pay(): 1 / 0\npay()')).toMatchObject([
+        { function: 'pay', line: 1 },
+        { line: 2 },
+      ]);
+    },
+  );
 });

@@ -1,3 +1,4 @@
+/** @module-tag deep */
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { projectFromConfig } from '../../system/compose/project.ts';

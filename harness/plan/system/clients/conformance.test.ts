@@ -189,23 +189,29 @@ describe.each(Object.entries(CLIENTS_UNDER_TEST))('%s', (name, subject) => {
   }
   const replying = (reply: Reply) => (socket: Socket) => void socket.write(reply);
 
-  test('a write is `fail` only for an error that is known to be definite, and is never retried', async () => {
-    const cases = [
-      ...subject.noEffect.map((reply) => ({ reply, type: 'fail' })),
-      ...subject.indefiniteReplies.map((reply) => ({ reply, type: 'info' })),
-    ];
-    const { client, requests } = await start([...cases.map(({ reply }) => reply), subject.ok].map(replying));
-    for (const { reply, type } of cases)
-      expect(await invokeAndWait(client, write), String(reply)).toEqual({
-        type,
-        node: 'n1',
-        error: expect.stringMatching(/\w/),
-      });
-    expect(await invokeAndWait(client, write)).toEqual({ type: 'ok', node: 'n1' });
-    expect(requests()).toBe(cases.length + 1);
-  });
+  test(
+    'a write is `fail` only for an error that is known to be definite, and is never retried',
+    { tags: ['deep'] },
+    async () => {
+      const cases = [
+        ...subject.noEffect.map((reply) => ({ reply, type: 'fail' })),
+        ...subject.indefiniteReplies.map((reply) => ({ reply, type: 'info' })),
+      ];
+      const { client, requests } = await start(
+        [...cases.map(({ reply }) => reply), subject.ok].map(replying),
+      );
+      for (const { reply, type } of cases)
+        expect(await invokeAndWait(client, write), String(reply)).toEqual({
+          type,
+          node: 'n1',
+          error: expect.stringMatching(/\w/),
+        });
+      expect(await invokeAndWait(client, write)).toEqual({ type: 'ok', node: 'n1' });
+      expect(requests()).toBe(cases.length + 1);
+    },
+  );
 
-  test('after a broken connection a write is `info` and a read is `fail`', async () => {
+  test('after a broken connection a write is `info` and a read is `fail`', { tags: ['deep'] }, async () => {
     const close = (socket: Socket): void => void socket.destroy();
     const { client, requests } = await start([close, close]);
     expect(await invokeAndWait(client, write)).toMatchObject({ type: 'info', node: 'n1' });
@@ -213,17 +219,21 @@ describe.each(Object.entries(CLIENTS_UNDER_TEST))('%s', (name, subject) => {
     expect(requests()).toBe(2);
   });
 
-  test('after a timeout a write is `info`, a read is `fail`, and a late reply is not used', async () => {
-    const answerLate = (socket: Socket, expire: () => void): void => {
-      expire();
-      socket.write(subject.noEffect[0] ?? subject.indefiniteReplies[0]!);
-    };
-    const { client, requests } = await start([answerLate, answerLate, replying(subject.ok)]);
-    expect(await invokeAndWait(client, write)).toEqual({ type: 'info', node: 'n1', error: 'timeout' });
-    expect(await invokeAndWait(client, read)).toEqual({ type: 'fail', node: 'n1', error: 'timeout' });
-    expect(await invokeAndWait(client, write)).toEqual({ type: 'ok', node: 'n1' });
-    expect(requests()).toBe(3);
-  });
+  test(
+    'after a timeout a write is `info`, a read is `fail`, and a late reply is not used',
+    { tags: ['deep'] },
+    async () => {
+      const answerLate = (socket: Socket, expire: () => void): void => {
+        expire();
+        socket.write(subject.noEffect[0] ?? subject.indefiniteReplies[0]!);
+      };
+      const { client, requests } = await start([answerLate, answerLate, replying(subject.ok)]);
+      expect(await invokeAndWait(client, write)).toEqual({ type: 'info', node: 'n1', error: 'timeout' });
+      expect(await invokeAndWait(client, read)).toEqual({ type: 'fail', node: 'n1', error: 'timeout' });
+      expect(await invokeAndWait(client, write)).toEqual({ type: 'ok', node: 'n1' });
+      expect(requests()).toBe(3);
+    },
+  );
 
   test('a write that times out before it is sent is `fail`, and is never sent', async () => {
     const { client, expire, requests } = await start([replying(subject.ok), replying(subject.ok)]);
@@ -234,7 +244,7 @@ describe.each(Object.entries(CLIENTS_UNDER_TEST))('%s', (name, subject) => {
     expect(requests()).toBe(1);
   });
 
-  test('a write to a closed port is `fail`', async () => {
+  test('a write to a closed port is `fail`', { tags: ['deep'] }, async () => {
     const { client } = await connect(await closedPort());
     expect(await invokeAndWait(client, write)).toMatchObject({
       type: 'fail',

@@ -1,3 +1,4 @@
+/** @module-tag deep */
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { pidsWithArgument } from '../../../../platform/os/testing/proc.ts';
 import type { Client, Json } from '../../../../systems/contract.ts';
@@ -171,7 +172,7 @@ test.runIf(process.platform === 'linux')(
   },
 );
 
-test('a slow client program may print log lines before it answers init', { tags: ['deep'] }, async () => {
+test('a slow client program may print log lines before it answers init', async () => {
   const slow = `console.log('{"id":7,"type":"info"}\\nconnecting'); setTimeout(() => { ${SCRIPTED_CLIENT_SOURCE} }, 1000);`;
   const { newClient, aborted } = setUpClientRun([process.execPath, '-e', slow]);
   expect(await Promise.race([aborted, put(newClient(), { type: 'ok' })])).toMatchObject({ type: 'ok' });

@@ -83,23 +83,28 @@ function expectWellFormed(ops: readonly Op[]): void {
   }
 }
 
-test('the load generator keeps its rate without drift, however long each operation takes', async () => {
-  const load = loadOf(completeAfter(7, { type: 'ok', value: null }));
-  load.start();
-  await vi.advanceTimersByTimeAsync(10_000);
-  load.close();
-  const ops = recordedOps();
-  // Operations are due at 0, 2, 4, … 10,000 ms. Timers have millisecond precision, so the last one may not start.
-  expect(invocationsOf(ops).length).toBeGreaterThanOrEqual(5000);
-  expect(invocationsOf(ops).length).toBeLessThanOrEqual(5001);
-  expectWellFormed(ops);
-});
+test(
+  'the load generator keeps its rate without drift, however long each operation takes',
+  { tags: ['deep'] },
+  async () => {
+    const load = loadOf(completeAfter(7, { type: 'ok', value: null }));
+    load.start();
+    await vi.advanceTimersByTimeAsync(10_000);
+    load.close();
+    const ops = recordedOps();
+    // Operations are due at 0, 2, 4, … 10,000 ms. Timers have millisecond precision, so the last one may not start.
+    expect(invocationsOf(ops).length).toBeGreaterThanOrEqual(5000);
+    expect(invocationsOf(ops).length).toBeLessThanOrEqual(5001);
+    expectWellFormed(ops);
+  },
+);
 
 test.each([
   ['quiet', false, 1010],
   ['stall', true, 5005],
 ])(
   'the client fault `%s` stops new invocations, and only `stall` also delays results',
+  { tags: ['deep'] },
   async (_, holdsResults, completedAt) => {
     const start = performance.now();
     const load = loadOf(completeAfter(10, { type: 'ok', value: null }), { clients: 2, rate: Infinity });
@@ -145,22 +150,26 @@ test('operations that were due while all clients were busy are not invoked later
   expect(inSecondAfter.length).toBeLessThan(570);
 });
 
-test('after an unknown outcome, a client continues under a new process number', async () => {
-  const load = loadOf(
-    (_, done, nth) =>
-      void setTimeout(
-        () => done(nth % 3 === 0 ? { type: 'info', error: 'timeout' } : { type: 'ok', value: null }),
-        5,
-      ),
-  );
-  load.start();
-  await vi.advanceTimersByTimeAsync(1000);
-  load.close();
-  const ops = recordedOps();
-  expect(ops.some(({ type }) => type === 'info')).toBe(true);
-  expectWellFormed(ops);
-  expect(Math.max(...ops.map(({ process }) => process as number))).toBeGreaterThan(100);
-});
+test(
+  'after an unknown outcome, a client continues under a new process number',
+  { tags: ['deep'] },
+  async () => {
+    const load = loadOf(
+      (_, done, nth) =>
+        void setTimeout(
+          () => done(nth % 3 === 0 ? { type: 'info', error: 'timeout' } : { type: 'ok', value: null }),
+          5,
+        ),
+    );
+    load.start();
+    await vi.advanceTimersByTimeAsync(1000);
+    load.close();
+    const ops = recordedOps();
+    expect(ops.some(({ type }) => type === 'info')).toBe(true);
+    expectWellFormed(ops);
+    expect(Math.max(...ops.map(({ process }) => process as number))).toBeGreaterThan(100);
+  },
+);
 
 test('a client that ignores its timeout gets an unknown outcome, and its late answer is not recorded', async () => {
   const load = loadOf((_, done) => void setTimeout(() => done({ type: 'ok', value: 'late' }), 9000), {

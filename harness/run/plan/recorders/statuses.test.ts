@@ -1,4 +1,8 @@
-/** Tests status polling during a run: the violations that it reveals, and that it does not otherwise affect the run. */
+/**
+ * Tests status polling during a run: the violations that it reveals, and that it does not otherwise affect the run.
+ *
+ * @module-tag deep
+ */
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import type { Op } from '../../../../history/op.ts';
@@ -30,23 +34,19 @@ function planOf(...set: string[]): Plan {
 const isStatusPoll = ({ f }: Op): boolean => f === 'node.status';
 const BOTH_CHECKS_OVERRIDE = 'checks=[linearizable, invariants]';
 
-test(
-  'sampling node statuses changes nothing in a run except the status ops',
-  { tags: ['deep'] },
-  async () => {
-    for (const seed of [1, 2, 3]) {
-      const runWithoutChecks = await simulate(planOf(`seed=${seed}`, 'checks=[linearizable]'));
-      const runWithChecks = await simulate(planOf(`seed=${seed}`, BOTH_CHECKS_OVERRIDE));
-      expect(runWithoutChecks.history.filter(isStatusPoll)).toEqual([]);
-      const rest = runWithChecks.history
-        .filter((op) => !isStatusPoll(op))
-        .map((op, index) => ({ ...op, index }));
-      expect(rest).toEqual(runWithoutChecks.history);
-      expect(runWithChecks.schedule).toEqual(runWithoutChecks.schedule);
-      expect(runWithChecks.marks).toEqual(runWithoutChecks.marks);
-    }
-  },
-);
+test('sampling node statuses changes nothing in a run except the status ops', async () => {
+  for (const seed of [1, 2, 3]) {
+    const runWithoutChecks = await simulate(planOf(`seed=${seed}`, 'checks=[linearizable]'));
+    const runWithChecks = await simulate(planOf(`seed=${seed}`, BOTH_CHECKS_OVERRIDE));
+    expect(runWithoutChecks.history.filter(isStatusPoll)).toEqual([]);
+    const rest = runWithChecks.history
+      .filter((op) => !isStatusPoll(op))
+      .map((op, index) => ({ ...op, index }));
+    expect(rest).toEqual(runWithoutChecks.history);
+    expect(runWithChecks.schedule).toEqual(runWithoutChecks.schedule);
+    expect(runWithChecks.marks).toEqual(runWithoutChecks.marks);
+  }
+});
 
 test('every node is sampled during and after the run, except while paused or down', async () => {
   const { history, virtual } = await simulate(planOf(BOTH_CHECKS_OVERRIDE));

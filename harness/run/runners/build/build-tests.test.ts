@@ -91,48 +91,68 @@ grep -rs "$TOKEN" results > seen-during-build; true`;
     vi.stubEnv('XDG_CACHE_HOME', join(project, 'cache'));
   });
 
-  test('has the same command for the same sources, and keeps its programs when they change', async () => {
-    const first = await buildSource('echo one');
-    const second = await buildSource('echo two');
-    expect(second).not.toEqual(first);
-    expect(await buildSource('echo one')).toEqual(first);
-    expect((await run(first)).stdout).toMatch(/one$/);
-    expect((await run(second)).stdout).toMatch(/two$/);
-  });
+  test(
+    'has the same command for the same sources, and keeps its programs when they change',
+    { tags: ['deep'] },
+    async () => {
+      const first = await buildSource('echo one');
+      const second = await buildSource('echo two');
+      expect(second).not.toEqual(first);
+      expect(await buildSource('echo one')).toEqual(first);
+      expect((await run(first)).stdout).toMatch(/one$/);
+      expect((await run(second)).stdout).toMatch(/two$/);
+    },
+  );
 
-  test('is removed by a later one, unless a recording or a live process uses it', async () => {
-    const recorded = await buildSource('echo one');
-    const command = { argv: recorded, cwd: project, seed: 1, settings: { timeout: 1, limit: 1 } };
-    keepSeed(mkdtempSync(join(project, 'draft-')), join(project, 'seed-1'), command, {
-      save: () => undefined,
-    });
-    const unused = await buildSource(`echo ${SECRET}`);
-    const unusedPrograms = readFileSync(join(dirname(unused[1]!), 'outside.txt'), 'utf8');
-    expect(existsSync(unusedPrograms)).toBe(true);
-    endProcess();
-    const running = await buildSource('echo three');
-    await buildSource('echo four');
-    expect([recorded, unused, running].map(([, script]) => existsSync(script!))).toEqual([true, false, true]);
-    expect(existsSync(unusedPrograms)).toBe(false);
-  });
+  test(
+    'is removed by a later one, unless a recording or a live process uses it',
+    { tags: ['deep'] },
+    async () => {
+      const recorded = await buildSource('echo one');
+      const command = { argv: recorded, cwd: project, seed: 1, settings: { timeout: 1, limit: 1 } };
+      keepSeed(mkdtempSync(join(project, 'draft-')), join(project, 'seed-1'), command, {
+        save: () => undefined,
+      });
+      const unused = await buildSource(`echo ${SECRET}`);
+      const unusedPrograms = readFileSync(join(dirname(unused[1]!), 'outside.txt'), 'utf8');
+      expect(existsSync(unusedPrograms)).toBe(true);
+      endProcess();
+      const running = await buildSource('echo three');
+      await buildSource('echo four');
+      expect([recorded, unused, running].map(([, script]) => existsSync(script!))).toEqual([
+        true,
+        false,
+        true,
+      ]);
+      expect(existsSync(unusedPrograms)).toBe(false);
+    },
+  );
 
-  test('gives a program the variables of the tool, and never writes inherited ones into the results', async () => {
-    const command = await buildSource('echo "$ADDED $TOKEN $PATH"');
-    expect((await run(command)).stdout).toContain(`a b ${SECRET} /tool/bin:${process.env['PATH']}`);
-    expect(readFileSync(join(project, 'seen-during-build'), 'utf8')).toBe('');
-    expect(textOfResults()).not.toContain(SECRET);
-    expect(textOfResults()).not.toContain(process.env['PATH']);
-  });
+  test(
+    'gives a program the variables of the tool, and never writes inherited ones into the results',
+    { tags: ['deep'] },
+    async () => {
+      const command = await buildSource('echo "$ADDED $TOKEN $PATH"');
+      expect((await run(command)).stdout).toContain(`a b ${SECRET} /tool/bin:${process.env['PATH']}`);
+      expect(readFileSync(join(project, 'seen-during-build'), 'utf8')).toBe('');
+      expect(textOfResults()).not.toContain(SECRET);
+      expect(textOfResults()).not.toContain(process.env['PATH']);
+    },
+  );
 
-  test('is kept outside the results if a program holds an inherited value, and is restored if it is lost', async () => {
-    const command = await buildSource(`echo ${SECRET}`);
-    expect(textOfResults()).not.toContain(SECRET);
-    rmSync(join(project, 'cache'), { recursive: true });
-    expect(listedOutside(buildOf(command)!).some((path) => !existsSync(path))).toBe(true);
-    expect(await buildSource(`echo ${SECRET}`)).toEqual(command);
-    expect(listedOutside(buildOf(command)!).some((path) => !existsSync(path))).toBe(false);
-    expect((await run(command)).stdout).toContain(SECRET);
-  });
+  test(
+    'is kept outside the results if a program holds an inherited value, and is restored if it is lost',
+    { tags: ['deep'] },
+    async () => {
+      const command = await buildSource(`echo ${SECRET}`);
+      expect(textOfResults()).not.toContain(SECRET);
+      rmSync(join(project, 'cache'), { recursive: true });
+      expect(listedOutside(buildOf(command)!).some((path) => !existsSync(path))).toBe(true);
+      expect(await buildSource(`echo ${SECRET}`)).toEqual(command);
+      expect(listedOutside(buildOf(command)!).some((path) => !existsSync(path))).toBe(false);
+      expect((await run(command)).stdout).toContain(SECRET);
+    },
+  );
 });
 
 test.runIf(isInstalled('cargo'))(

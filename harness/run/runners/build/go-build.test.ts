@@ -46,7 +46,7 @@ test.each([
     true,
     { flags: ['-tags', 'local'], script: 'case "$*" in *"-tags local"*) echo source b.go; esac' },
   ],
-])('whether a build with %s stays out of the results: %s', (_, isPrivate, build) => {
+])('whether a build with %s stays out of the results: %s', { tags: ['deep'] }, (_, isPrivate, build) => {
   expect(GO_BUILD.privateFolder(buildOf(build)) !== undefined).toBe(isPrivate);
 });
 

@@ -1,3 +1,4 @@
+/** @module-tag deep */
 import { expect, test } from 'vitest';
 import { randomStream } from '../../../../nemesis/random.ts';
 import type { TraitSample } from '../../../campaign/report/traits/trait-report.ts';

@@ -1,4 +1,8 @@
-/** Tests the dashboard in a real pseudo-terminal, with fixed sequences of events. */
+/**
+ * Tests the dashboard in a real pseudo-terminal, with fixed sequences of events.
+ *
+ * @module-tag deep
+ */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -87,29 +91,25 @@ describe('screens', () => {
 const ALLOWED_ESCAPES = /\x1b\[(\?(1049|25|7|2026)[hl]|2J|\d*[AEGHK]|[\d;]*m)/g;
 
 describe('what reaches the terminal', () => {
-  test(
-    'each frame overwrites the last in one write without erasing, and the terminal is restored at the end',
-    { tags: ['deep'] },
-    async () => {
-      const terminal = showScene('calm');
-      await terminal.frame('first operation answered');
-      const screen = await pressKeys(terminal, '2', 'nothing logged yet');
-      expect(screen).toContain('[2: log n1]');
-      await interruptAndWait(terminal);
-      const raw = terminal.rawOutput();
-      expect(raw.split('\x1b[2J')).toHaveLength(2);
-      expect(raw).not.toMatch(/\x1b\[[12]K/);
-      const frames = raw.split('\x1b[?2026h').slice(1);
-      for (const frame of frames) expect(frame).toContain('\x1b[?2026l');
-      // The main screen, the cursor and line wrapping are each restored last.
-      expect(raw.lastIndexOf('\x1b[?1049l')).toBeGreaterThan(raw.lastIndexOf('\x1b[?1049h'));
-      expect(raw.lastIndexOf('\x1b[?25h')).toBeGreaterThan(raw.lastIndexOf('\x1b[?25l'));
-      expect(raw.lastIndexOf('\x1b[?7h')).toBeGreaterThan(raw.lastIndexOf('\x1b[?7l'));
-      expect(terminal.text()).not.toContain('faultline · staged');
-    },
-  );
+  test('each frame overwrites the last in one write without erasing, and the terminal is restored at the end', async () => {
+    const terminal = showScene('calm');
+    await terminal.frame('first operation answered');
+    const screen = await pressKeys(terminal, '2', 'nothing logged yet');
+    expect(screen).toContain('[2: log n1]');
+    await interruptAndWait(terminal);
+    const raw = terminal.rawOutput();
+    expect(raw.split('\x1b[2J')).toHaveLength(2);
+    expect(raw).not.toMatch(/\x1b\[[12]K/);
+    const frames = raw.split('\x1b[?2026h').slice(1);
+    for (const frame of frames) expect(frame).toContain('\x1b[?2026l');
+    // The main screen, the cursor and line wrapping are each restored last.
+    expect(raw.lastIndexOf('\x1b[?1049l')).toBeGreaterThan(raw.lastIndexOf('\x1b[?1049h'));
+    expect(raw.lastIndexOf('\x1b[?25h')).toBeGreaterThan(raw.lastIndexOf('\x1b[?25l'));
+    expect(raw.lastIndexOf('\x1b[?7h')).toBeGreaterThan(raw.lastIndexOf('\x1b[?7l'));
+    expect(terminal.text()).not.toContain('faultline · staged');
+  });
 
-  test('the dashboard shows the same information without colours', { tags: ['deep'] }, async () => {
+  test('the dashboard shows the same information without colours', async () => {
     const coloured = showScene('violation');
     const colours = await coloured.frame('stale read');
     const colourlessTerminal = showScene('violation', 80, 24, { NO_COLOR: '1' });
@@ -141,7 +141,7 @@ describe('what reaches the terminal', () => {
   });
 });
 
-test('a dashboard error restores the terminal before it is printed', { tags: ['deep'] }, async () => {
+test('a dashboard error restores the terminal before it is printed', async () => {
   // Make the log a directory, so that reading its tail fails.
   mkdirSync(join(folder, 'nodes', 'n1', 'node.log'), { recursive: true });
   const terminal = showScene('calm');
@@ -152,7 +152,7 @@ test('a dashboard error restores the terminal before it is printed', { tags: ['d
   expect(terminal.rawOutput()).toContain('\x1b[?1049l');
 });
 
-test('any exception restores the terminal before it is printed', { tags: ['deep'] }, async () => {
+test('any exception restores the terminal before it is printed', async () => {
   const terminal = showScene('doomed');
   await terminal.frame('first operation answered');
   terminal.type('x');

@@ -14,17 +14,21 @@ beforeAll(async () => {
 const applyEvents = (events: readonly RunEvent[], before = INITIAL_STATE): DashboardState =>
   events.reduce(nextDashboardState, before);
 
-test('the dashboard updates totals, rates and the clock each second, and stores a bounded number of seconds', () => {
-  const picture = applyEvents([
-    ...sceneEvents('calm', plan, '/run'),
-    ...Array.from({ length: 8000 }, (_, i) => perSecondStatsEvent(i + 9)),
-  ]);
-  expect(picture.seconds).toHaveLength(7200);
-  expect(picture.seconds.at(-1)!.ms).toBe(picture.ms);
-  expect(picture.totals.info).toBe(
-    Array.from({ length: 8008 }, (_, i) => (i + 1) % 3).reduce((a, b) => a + b),
-  );
-});
+test(
+  'the dashboard updates totals, rates and the clock each second, and stores a bounded number of seconds',
+  { tags: ['deep'] },
+  () => {
+    const picture = applyEvents([
+      ...sceneEvents('calm', plan, '/run'),
+      ...Array.from({ length: 8000 }, (_, i) => perSecondStatsEvent(i + 9)),
+    ]);
+    expect(picture.seconds).toHaveLength(7200);
+    expect(picture.seconds.at(-1)!.ms).toBe(picture.ms);
+    expect(picture.totals.info).toBe(
+      Array.from({ length: 8008 }, (_, i) => (i + 1) % 3).reduce((a, b) => a + b),
+    );
+  },
+);
 
 test('the dashboard keeps the last status of a node that stops answering, marked as stale', () => {
   const calmState = applyEvents(sceneEvents('calm', plan, '/run'));

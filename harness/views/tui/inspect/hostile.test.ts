@@ -1,6 +1,8 @@
 /**
  * Tests that escape sequences planted anywhere in a run folder never reach the terminal or a pipe, and are displayed
  * escaped.
+ *
+ * @module-tag deep
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

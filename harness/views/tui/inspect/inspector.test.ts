@@ -1,4 +1,8 @@
-/** Tests the built inspector in a real terminal. Screens are compared with the snapshots in `screens/`. */
+/**
+ * Tests the built inspector in a real terminal. Screens are compared with the snapshots in `screens/`.
+ *
+ * @module-tag deep
+ */
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { tmpdir } from 'node:os';
@@ -95,97 +99,81 @@ test('the inspector navigates from the list of runs to the counterexample, and s
   expect(terminal.rawOutput()).toMatch(/\x1b\[\?25h\x1b\[\?1049l\s*$/);
 });
 
-test(
-  'the ops view jumps to the violation, applies filters with inline errors, and shows faults',
-  { tags: ['deep'] },
-  async () => {
-    const terminal = startInspector([EARLIER_RUN]);
-    await terminal.frame('[1: summary]');
-    terminal.type('v');
-    await expectSnapshot(await terminal.frame('no valid order allows it'), 'violation');
-    terminal.type('\r');
-    await expectSnapshot(await terminal.frame('A fault was active'), 'op');
-    terminal.type('\x1b');
-    await terminal.frame('[2: ops]');
-    terminal.type('/key=x tpe=ok');
-    await expectSnapshot(await terminal.frame('did you mean type=?'), 'filter-mistake');
-    terminal.type(LEFT.repeat(5));
-    terminal.type('y');
-    await terminal.frame('/ key=x ty▏pe=ok');
-    terminal.type('\r');
-    await expectSnapshot(await terminal.frame(/that match key=x type=ok *$/m), 'filter');
-    terminal.type('3');
-    await terminal.frame('[3: faults]');
-    terminal.type(DOWN);
-    await expectSnapshot(await terminal.frame(/▶ +#2/), 'faults');
-    terminal.type('\r');
-    await expectSnapshot(await terminal.frame(/that match fault=#2 *$/m), 'fault-ops');
-    terminal.type('xg1.4s\r');
-    await terminal.frame(/▶✗ +93 /);
-    terminal.type('g9s\r');
-    await terminal.frame('the history ends earlier, at 2.000 s');
-    terminal.type('\x03');
-    expect(await terminal.whenExited).toBe(0);
-  },
-);
+test('the ops view jumps to the violation, applies filters with inline errors, and shows faults', async () => {
+  const terminal = startInspector([EARLIER_RUN]);
+  await terminal.frame('[1: summary]');
+  terminal.type('v');
+  await expectSnapshot(await terminal.frame('no valid order allows it'), 'violation');
+  terminal.type('\r');
+  await expectSnapshot(await terminal.frame('A fault was active'), 'op');
+  terminal.type('\x1b');
+  await terminal.frame('[2: ops]');
+  terminal.type('/key=x tpe=ok');
+  await expectSnapshot(await terminal.frame('did you mean type=?'), 'filter-mistake');
+  terminal.type(LEFT.repeat(5));
+  terminal.type('y');
+  await terminal.frame('/ key=x ty▏pe=ok');
+  terminal.type('\r');
+  await expectSnapshot(await terminal.frame(/that match key=x type=ok *$/m), 'filter');
+  terminal.type('3');
+  await terminal.frame('[3: faults]');
+  terminal.type(DOWN);
+  await expectSnapshot(await terminal.frame(/▶ +#2/), 'faults');
+  terminal.type('\r');
+  await expectSnapshot(await terminal.frame(/that match fault=#2 *$/m), 'fault-ops');
+  terminal.type('xg1.4s\r');
+  await terminal.frame(/▶✗ +93 /);
+  terminal.type('g9s\r');
+  await terminal.frame('the history ends earlier, at 2.000 s');
+  terminal.type('\x03');
+  expect(await terminal.whenExited).toBe(0);
+});
 
-test(
-  'the inspector compares two runs that are marked in the list or given by an option',
-  { tags: ['deep'] },
-  async () => {
-    const terminal = startInspector();
-    await terminal.frame('* is the latest');
-    terminal.type('d');
-    await terminal.frame('marked');
-    terminal.type(DOWN);
-    await terminal.frame(/▶ .*7$/m);
-    terminal.type('d');
-    await expectSnapshot(await terminal.frame('histories'), 'compare');
-    const diffTerminal = startInspector([EARLIER_RUN, '--diff', LATER_RUN], { columns: 100, rows: 40 });
-    expect(await diffTerminal.frame('histories')).toContain('the first op that differs is 94');
-  },
-);
+test('the inspector compares two runs that are marked in the list or given by an option', async () => {
+  const terminal = startInspector();
+  await terminal.frame('* is the latest');
+  terminal.type('d');
+  await terminal.frame('marked');
+  terminal.type(DOWN);
+  await terminal.frame(/▶ .*7$/m);
+  terminal.type('d');
+  await expectSnapshot(await terminal.frame('histories'), 'compare');
+  const diffTerminal = startInspector([EARLIER_RUN, '--diff', LATER_RUN], { columns: 100, rows: 40 });
+  expect(await diffTerminal.frame('histories')).toContain('the first op that differs is 94');
+});
 
-test(
-  'the inspector checks and steps through a compressed history that another tool recorded',
-  { tags: ['deep'] },
-  async () => {
-    const lines = [
-      '{:process 0 :type :invoke :f :write :value 1 :time 1000000}',
-      '{:process 0 :type :ok :f :write :value 1 :time 2000000}',
-      '{:process 1 :type :invoke :f :write :value 2 :time 3000000}',
-      '{:process 2 :type :invoke :f :read :value nil :time 4000000}',
-      '{:process 1 :type :ok :f :write :value 2 :time 5000000}',
-      '{:process 2 :type :ok :f :read :value 2 :time 6000000}',
-      '{:process 0 :type :invoke :f :read :value nil :time 7000000}',
-      '{:process 0 :type :ok :f :read :value 1 :time 8000000}',
-    ];
-    writeFileSync(join(folder, 'history.edn.gz'), gzipSync(`${lines.join('\n')}\n`));
-    const terminal = startInspector(['history.edn.gz']);
-    expect(await terminal.frame('1 of 8 ops')).toContain('not judged');
-    terminal.type('J');
-    await terminal.frame('checked: see the summary');
-    terminal.type('c');
-    await expectSnapshot(await terminal.frame('step 2 of 2'), 'judged-here');
-    terminal.type('v');
-    await terminal.frame(/▶✗ +6 /);
-  },
-);
+test('the inspector checks and steps through a compressed history that another tool recorded', async () => {
+  const lines = [
+    '{:process 0 :type :invoke :f :write :value 1 :time 1000000}',
+    '{:process 0 :type :ok :f :write :value 1 :time 2000000}',
+    '{:process 1 :type :invoke :f :write :value 2 :time 3000000}',
+    '{:process 2 :type :invoke :f :read :value nil :time 4000000}',
+    '{:process 1 :type :ok :f :write :value 2 :time 5000000}',
+    '{:process 2 :type :ok :f :read :value 2 :time 6000000}',
+    '{:process 0 :type :invoke :f :read :value nil :time 7000000}',
+    '{:process 0 :type :ok :f :read :value 1 :time 8000000}',
+  ];
+  writeFileSync(join(folder, 'history.edn.gz'), gzipSync(`${lines.join('\n')}\n`));
+  const terminal = startInspector(['history.edn.gz']);
+  expect(await terminal.frame('1 of 8 ops')).toContain('not judged');
+  terminal.type('J');
+  await terminal.frame('checked: see the summary');
+  terminal.type('c');
+  await expectSnapshot(await terminal.frame('step 2 of 2'), 'judged-here');
+  terminal.type('v');
+  await terminal.frame(/▶✗ +6 /);
+});
 
-test(
-  "the inspector key `y` copies the run's replay command to the clipboard and displays it",
-  { tags: ['deep'] },
-  async () => {
-    const terminal = startInspector([EARLIER_RUN]);
-    await terminal.frame('[1: summary]');
-    terminal.type('y');
-    expect(await terminal.frame('OSC 52')).toContain(`faultline replay ${EARLIER_RUN}`);
-    const copied = /\x1b\]52;c;([^\x07]*)\x07/.exec(terminal.rawOutput())?.[1];
-    expect(Buffer.from(copied ?? '', 'base64').toString()).toBe(`faultline replay ${EARLIER_RUN}`);
-  },
-);
+test("the inspector key `y` copies the run's replay command to the clipboard and displays it", async () => {
+  const terminal = startInspector([EARLIER_RUN]);
+  await terminal.frame('[1: summary]');
+  terminal.type('y');
+  expect(await terminal.frame('OSC 52')).toContain(`faultline replay ${EARLIER_RUN}`);
+  const copied = /\x1b\]52;c;([^\x07]*)\x07/.exec(terminal.rawOutput())?.[1];
+  expect(Buffer.from(copied ?? '', 'base64').toString()).toBe(`faultline replay ${EARLIER_RUN}`);
+});
 
-test('the inspector redraws to fit when the terminal shrinks or grows', { tags: ['deep'] }, async () => {
+test('the inspector redraws to fit when the terminal shrinks or grows', async () => {
   const terminal = startInspector([EARLIER_RUN]);
   await terminal.frame('[1: summary]');
   terminal.type('c');
@@ -196,7 +184,7 @@ test('the inspector redraws to fit when the terminal shrinks or grows', { tags: 
   await expectSnapshot(await terminal.frame('its result does not fit the current state'), 'large');
 });
 
-test('the inspector restores the terminal when a signal ends it', { tags: ['deep'] }, async () => {
+test('the inspector restores the terminal when a signal ends it', async () => {
   const terminal = startInspector([EARLIER_RUN]);
   await terminal.frame('[1: summary]');
   terminal.signal('SIGTERM');
@@ -204,7 +192,7 @@ test('the inspector restores the terminal when a signal ends it', { tags: ['deep
   expect(terminal.rawOutput()).toMatch(/\x1b\[\?25h\x1b\[\?1049l\s*$/);
 });
 
-test('the inspector shows the same information with NO_COLOR', { tags: ['deep'] }, async () => {
+test('the inspector shows the same information with NO_COLOR', async () => {
   const coloured = startInspector([EARLIER_RUN]);
   const plain = new Terminal(process.execPath, [cliPath, 'inspect', EARLIER_RUN], {
     columns: 80,
@@ -221,16 +209,12 @@ test('the inspector shows how to create a run if its list of runs is empty', asy
   expect(await startInspector(['none']).frame('0 runs in none')).toContain('faultline run PLAN starts one');
 });
 
-test(
-  'the inspector reports a missing path before it takes over the terminal',
-  { tags: ['deep'] },
-  async () => {
-    const terminal = startInspector(['results/gone']);
-    expect(await terminal.whenExited).toBe(254);
-    expect(terminal.text()).toContain('no run at results/gone');
-    expect(terminal.rawOutput()).not.toContain('\x1b[?1049h');
-  },
-);
+test('the inspector reports a missing path before it takes over the terminal', async () => {
+  const terminal = startInspector(['results/gone']);
+  expect(await terminal.whenExited).toBe(254);
+  expect(terminal.text()).toContain('no run at results/gone');
+  expect(terminal.rawOutput()).not.toContain('\x1b[?1049h');
+});
 
 test("the inspector's piped output shows the list, a run, ops and differences, as text and as JSON", async () => {
   const run = (...args: string[]) => faultlineIn(folder, 'inspect', ...args);

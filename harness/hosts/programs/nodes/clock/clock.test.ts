@@ -1,6 +1,8 @@
 /**
  * Tests clock faults on unmodified programs, by comparing each reading of their clock with the true time before and
  * after it.
+ *
+ * @module-tag deep
  */
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';

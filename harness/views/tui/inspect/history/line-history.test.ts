@@ -48,17 +48,23 @@ function historyLines(count: number, size = 3): readonly string[] {
 const indicesOf = (rows: readonly Row[]): readonly (number | string)[] =>
   rows.map((row) => (row.kind === 'op' ? row.op.index : row.problem));
 
-test('the rows of a history file are counted, and any row can be fetched by number', async () => {
-  const history = await loadHistory(`${historyLines(20_000).join('\n')}\n`);
-  expect([history.length, history.isComplete, history.progress]).toEqual([40_000, true, 1]);
-  expect(history.counts).toEqual({ invoke: 20_000, ok: 16_000, fail: 0, info: 4000 });
-  for (const from of [0, 1, 63, 64, 65, 127, 20_000, 39_999]) {
-    expect(indicesOf(history.rows(from, 3))).toEqual([from, from + 1, from + 2].filter((at) => at < 40_000));
-  }
-  expect(history.rows(40_000, 5)).toEqual([]);
-  expect(history.rowOf(39_999)).toBe(39_999);
-  expect(history.rowOf(40_000)).toBeUndefined();
-});
+test(
+  'the rows of a history file are counted, and any row can be fetched by number',
+  { tags: ['deep'] },
+  async () => {
+    const history = await loadHistory(`${historyLines(20_000).join('\n')}\n`);
+    expect([history.length, history.isComplete, history.progress]).toEqual([40_000, true, 1]);
+    expect(history.counts).toEqual({ invoke: 20_000, ok: 16_000, fail: 0, info: 4000 });
+    for (const from of [0, 1, 63, 64, 65, 127, 20_000, 39_999]) {
+      expect(indicesOf(history.rows(from, 3))).toEqual(
+        [from, from + 1, from + 2].filter((at) => at < 40_000),
+      );
+    }
+    expect(history.rows(40_000, 5)).toEqual([]);
+    expect(history.rowOf(39_999)).toBe(39_999);
+    expect(history.rowOf(40_000)).toBeUndefined();
+  },
+);
 
 test('`rowAt` returns the first row of a history at or after a time', async () => {
   const history = await loadHistory(`${historyLines(500).join('\n')}\n`);
@@ -69,7 +75,7 @@ test('`rowAt` returns the first row of a history at or after a time', async () =
   expect(history.rowAt(999_001)).toBe(1000);
 });
 
-test('the rows of a history are available before the whole file is indexed', () => {
+test('the rows of a history are available before the whole file is indexed', { tags: ['deep'] }, () => {
   const history = historyOf(`${historyLines(20_000, 100).join('\n')}\n`);
   expect(history.isComplete).toBe(false);
   expect(history.length).toBeGreaterThan(100);

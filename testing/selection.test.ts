@@ -1,0 +1,43 @@
+import { expect, test } from 'vitest';
+import { divideIntoShares, selectForChanges } from './selection.ts';
+
+const BESIDE = 'harness/campaign/loop.test.ts';
+const OUTSIDE = 'harness/cli/search/gate.test.ts';
+const IMPORTER = 'bench/table.test.ts';
+const DISTANT = 'bench/main.test.ts';
+const JAVA = 'tracer/java/java.test.ts';
+const SYSTEM = 'systems/gfs/node.test.ts';
+const SOURCES = new Map([
+  [BESIDE, ''],
+  [OUTSIDE, "import type { Op } from '../../../history/op.ts';"],
+  [IMPORTER, "import { isClientOp } from '../history/op.ts';"],
+  [DISTANT, "const { main } = await import('./main.ts');"],
+  ['bench/main.ts', "new Worker(builtModule(import.meta.url, 'worker'));"],
+  ['bench/worker.ts', "import '../history/op.ts';"],
+  [JAVA, ''],
+  [SYSTEM, ''],
+]);
+const TESTS = [BESIDE, OUTSIDE, IMPORTER, DISTANT, JAVA, SYSTEM];
+
+test.each([
+  ['nothing', [], [], []],
+  ['a page', ['harness/campaign/README.md'], [], []],
+  ['a test file', [BESIDE], [BESIDE], []],
+  ['an imported file', ['history/op.ts'], [IMPORTER], [DISTANT]],
+  ['a fixture', ['tracer/java/fixtures/Race.java'], [JAVA], []],
+  ['a part of a system', ['systems/gfs/master/lookups.ts'], [SYSTEM], []],
+  ['a file that a command runs', ['harness/campaign/triage.ts'], [BESIDE, OUTSIDE], []],
+])('the deep tests for a change of %s', (_, changes, belonging, nearby) => {
+  expect(selectForChanges(TESTS, changes, SOURCES, () => 1)).toEqual({ belonging, nearby });
+});
+
+test('slow tests that belong to a change all run, and only displace the nearby ones', () => {
+  expect(selectForChanges(TESTS, ['history/op.ts', 'tracer/java/jvms.ts'], SOURCES, () => 3600)).toEqual({
+    belonging: [IMPORTER, JAVA],
+    nearby: [],
+  });
+});
+
+test('every file is in exactly one share', () => {
+  expect(divideIntoShares(TESTS, 4).flat().sort()).toEqual(TESTS.toSorted());
+});
