@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# First steps in empty projects. packed.sh runs this script beside faultline.git and faultline-VERSION.tgz.
+# First steps in empty projects. packed.sh runs this script beside faultline.git or faultline-VERSION.tgz.
 set -euo pipefail
 # install FOLDER SOURCE: creates a project and installs the package; fails on any npm warning.
 install() {
@@ -15,8 +15,12 @@ install() {
   fi
 }
 
-(install from-git "git+file://$PWD/faultline.git" && npx faultline --version &&
-  ls node_modules/faultline/{dist/types/index.d.ts,docs/ci.md})
+if [ -d faultline.git ]; then
+  install from-git "git+file://$PWD/faultline.git"
+  npx faultline --version
+  ls node_modules/faultline/{dist/types/index.d.ts,docs/ci.md}
+  exit
+fi
 install project "$(ls "$PWD"/faultline-*.tgz)"
 
 npx faultline list plans >plans.txt

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Notices a release that breaks Faultline. Installs the newest Node.js, Python and Go into FOLDER. Runs the quick tests on that
-# Node.js, and then a race, a hang and a crash in each of the three.
+# Notices a release that breaks Faultline. Installs the newest Node.js, Python and Go into FOLDER. Runs the quick tests of
+# the code that depends on the runtime, and then a race, a hang and a crash in each of the three.
 set -euo pipefail
 folder=${1:?usage: newest.sh FOLDER}
 mkdir -p "$folder"/{tmp,apt/lists/partial}
@@ -37,6 +37,6 @@ ln -s tmp "$folder/link"
 printf '::1 localhost\n' | cat - /etc/hosts >"$folder/hosts"
 status=0
 # shellcheck disable=SC2016
-TMPDIR=$folder/link unshare --mount sh -c 'mount --bind "$0" /etc/hosts && npx vitest run' "$folder/hosts" || status=1
+TMPDIR=$folder/link unshare --mount sh -c 'mount --bind "$0" /etc/hosts && npx vitest run platform/ tracer/ harness/hosts/ harness/assert/ systems/define/' "$folder/hosts" || status=1
 FAULTLINE_TESTS=deep npx vitest run exec/runtimes.test exec/stalls.test go-table.test || status=1
 exit "$status"

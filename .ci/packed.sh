@@ -1,17 +1,20 @@
 #!/usr/bin/env bash
-# Checks the package's contents and metadata. Then installs it from a git URL and from a tarball, as another user who
-# cannot see this checkout, and runs new-user.sh with it.
+# Installs the package from an archive or from a Git URL, as another user who cannot see this checkout, and runs new-user.sh with it.
+#
+#   .ci/packed.sh archive|git
 set -eu
 cd "$(dirname "$0")/.."
-export checkout=$PWD scratch nobody=65534
+export source=${1:?usage: packed.sh archive|git} checkout=$PWD scratch nobody=65534
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 mkdir "$scratch/home"
-git clone --quiet --bare "file://$checkout" "$scratch/home/faultline.git"
-FAULTLINE_TESTS=deep npx vitest run testing/installed/package.test.ts
-tarball=$scratch/home/$(npm pack --ignore-scripts --silent --pack-destination "$scratch/home")
-npx publint run --strict "$tarball"
-npx attw --profile esm-only --no-definitely-typed "$tarball"
+if [ "$source" = git ]; then
+  git clone --quiet --bare "file://$checkout" "$scratch/home/faultline.git"
+else
+  tarball=$scratch/home/$(npm pack --ignore-scripts --silent --pack-destination "$scratch/home")
+  npx publint run --strict "$tarball"
+  npx attw --profile esm-only --no-definitely-typed "$tarball"
+fi
 cp .ci/new-user.sh "$scratch/home"
 chmod 755 "$scratch"
 # Git refuses a repository that belongs to another user.

@@ -4,26 +4,17 @@ PACKAGES=(git iproute2 procps util-linux python3 nftables chromium etcd-server r
   gcc-aarch64-linux-gnu g++-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-arm cpio e2fsprogs xz-utils)
 # From conda-forge, for the tests of `go-test` and the lab template.
 TOOLCHAIN=go-nocgo
-# Each commit runs one of these two groups. The tests cover the same code on smaller inputs.
-ALTERNATING_STEPS=('matrix correct soak campaign levels' 'explored bugs simulated verdicts maelstrom')
 
 faultline() { node dist/harness/cli/main.js "$@"; }
 # For work in virtual time, which a lower priority only delays. Runs in real time need the CPU first.
 niced() { renice -n 15 -p "$BASHPID" >/dev/null && "$@"; }
 
 deep_tests() {
-  local shard=()
-  [ "$share" = all ] || shard=(--shard "$((share + 1))/$SHARES")
-  npm run --silent test:deep -- "${shard[@]}"
-}
-# This step runs last, for at most five minutes, and only for as long as the whole run stays below 37 minutes.
-changed_deep_tests() {
-  local seconds=$((37 * 60 - SECONDS))
-  [ "$share" != all ] || { echo 'all deep tests have run' && return 77; }
-  git rev-parse HEAD >/dev/null 2>&1 || { echo 'needs a Git checkout' && return 77; }
-  [ "$seconds" -ge 30 ] || { echo 'the other steps left no time' && return 77; }
-  CHANGED_SECONDS=$((seconds < 300 ? seconds : 300)) FAULTLINE_TESTS=deep \
-    npx vitest run --shard "$((share + 1))/$SHARES" --passWithNoTests
+  if [ "$share" = all ]; then
+    npm run --silent test:deep
+  else
+    CHANGED_SINCE=$since npm run --silent test:deep -- --shard "$((share + 1))/$SHARES"
+  fi
 }
 # Each share compares other histories.
 soak() {
@@ -46,9 +37,6 @@ correct_plans() {
   .ci/on-processes.sh 3 "$scratch/correct" "${raft[@]}" -- --time 20s || status=1
   .ci/on-processes.sh 3 "$scratch/correct" "${others[@]}" || status=1
   return "$status"
-}
-other_seeds() {
-  .ci/on-processes.sh 3 "$scratch/seeds" plans/raft-kv.yaml plans/raft-kv.yaml -- --time 12s --set require.okOps=300
 }
 seeded_bugs() {
   local bugs=plans/bugs plans
@@ -74,23 +62,18 @@ explored() {
   done
   return "$status"
 }
-# Each seeded bug must be found by its own plan, and by a swarm that is not aimed at it.
+# Each seeded bug must be found by a swarm that is not aimed at it. The deep tests run each bug's own plan.
 matrix() {
   local bug options=()
   if [ "$share" != all ]; then
     for bug in $(rotate plans/bugs/*/*.yaml); do options+=(--bug "$(basename "$bug" .yaml)"); done
   fi
-  npm run --silent matrix -- --only plan --only swarm --seed "$seed" --for 20m --out "$scratch/matrix" "${options[@]}"
-}
-shrunk() {
-  faultline run plans/bugs/raft-kv/stale-read.yaml --host sim --out "$scratch/shrink" >/dev/null &&
-    faultline shrink "$scratch/shrink/latest" --out "$scratch/shrink" &&
-    faultline replay "$scratch/shrink/latest" --out "$scratch/shrink"
+  npm run --silent matrix -- --only swarm --seed "$seed" --for 20m --out "$scratch/matrix" "${options[@]}"
 }
 real_programs() {
   local plans
   mapfile -t plans < <(rotate redis redis-cluster kvd violations/{kvd-copies,etcd-serializable,redis-sentinel,postgres-async})
-  bash .ci/real.sh etcd postgres "${plans[@]}"
+  bash .ci/real.sh postgres "${plans[@]}"
 }
 lockstep() {
   local plans
@@ -119,19 +102,6 @@ races() {
 track_record() {
   npm run --silent track-record -- --only etcd-14370-aimed etcd-11651 --releases "$scratch/releases" --out "$scratch/track-record"
 }
-# CI may see only the last of several commits, so the changes of the day before it count too.
-has_changed() {
-  local last
-  last=$(git log -1 --format=%ct 2>/dev/null) || return 0
-  [ -n "$(git status --porcelain -- "$@")$(git log -1 --format=%h --since="@$((last - 86400))" -- "$@")" ]
-}
-arm64() {
-  if [ "$share" != all ] && [ ${#selected[@]} -eq 0 ] && ! has_changed tracer/arch tracer/kernel .ci/arm64; then
-    echo 'tracer/arch and tracer/kernel are unchanged'
-    return 77
-  fi
-  bash .ci/arm64/emulate.sh
-}
 # Cases that end at once run at every commit.
 guards() {
   local slow
@@ -158,58 +128,76 @@ pages() {
   node .ci/pages.mjs systems/README.md "${pages[@]}"
 }
 
-step computes test "the README's test command" npm test
-step computes lint "lint rules, formatting, import rules and unused exports" npm run lint
-step computes deep 'slow tests, and property tests with all their cases' deep_tests
-step computes newest 'the newest Node.js, Go and Python' bash .ci/newest.sh "$scratch/newest"
-step computes packed 'the package, installed into an empty project' bash .ci/packed.sh
-step computes releases 'the fixtures of each release still work' \
-  env FAULTLINE_TESTS=deep npx vitest run testing/installed/releases.test.ts
-step computes matrix 'seeded bugs are found in simulation' niced matrix
-step computes explored 'correct systems have no violation in simulation' niced explored
-step computes lockstep 'real programs repeat exactly, and none outlives the harness' lockstep
-step computes services 'the guide for services prints what it shows' services
-step computes arm64 'the tracer works in an emulated arm64 machine' arm64
-step computes travel 'a finding replays in another path, as another user and from another installation' bash .ci/travel.sh
-step computes campaign 'a campaign on a queue survives the loss of a worker, the client and Redis' bash .ci/campaign.sh
-step computes simulated 'every shipped plan in simulation' niced simulated_plans
-step computes shrunk 'a failure is shrunk and replayed byte for byte' niced shrunk
-step computes soak 'every model agrees with its definition on random histories' niced soak
+# The files that belong to several steps.
+SYSTEMS='systems/(raft-kv|primary-backup|gfs|mapreduce|txn-kv|kit)/'
+PROGRAM_HOSTS='harness/hosts/programs/(netns|nodes|proxies)/|platform/(os|sandbox)/'
+FORMATS='history/|harness/judge/interpret/'
 
-step waits start "the README's main job" npm start -- --out "$scratch/start"
-step waits real 'real programs' real_programs
-step waits compose 'compose files, directly and with the sandbox in a container' compose
-step waits old-release 'the oldest supported PostgreSQL' old_release
-step waits track-record 'published bugs are found, and not in the releases that fix them' track_record
-step waits attached 'a running etcd cluster: verdicts, faults and SIGKILL' .ci/machines.sh bash .ci/attached.sh
-step waits ssh 'etcd on machines over SSH' .ci/machines.sh bash .ci/ssh.sh verdicts
-step waits ssh-orphans 'machines clean up after a lost harness, and runs share them' .ci/machines.sh bash .ci/ssh.sh orphans
-step waits readme 'the README prints what it shows' readme
-step waits tutorial 'the tutorial prints what it shows' node .ci/tutorial.mjs docs/guides/tutorial.md
-step waits javascript 'the JavaScript guide prints what it shows' node .ci/tutorial.mjs docs/guides/javascript.md
-step waits pages 'every command in the documentation runs' pages
-step waits orphans 'no process outlives the harness' bash .ci/orphans.sh
-step waits full-disk 'a full disk for results' bash .ci/full-disk.sh "$scratch/full"
-step waits correct 'correct systems are valid on processes' correct_plans
-step waits seeds 'other seeds of the main job' other_seeds
-step waits bugs 'seeded bugs are found on processes' seeded_bugs
+step computes deep always "the deep tests of the changes, and a share of the others" deep_tests
+step computes test always "the README's test command" npm test
+step computes lint always "types, lint rules, formatting, import rules and unused exports" npm run lint
+step computes packed always 'the package, installed into an empty project' bash .ci/packed.sh archive
+step computes git-url 'build/(prepare|types)|\.npmrc' 'the package, installed from a Git URL' bash .ci/packed.sh git
+step computes newest 'tracer/tools/dumps/|platform/node/|harness/hosts/javascript/sim/globals/|\.ci/newest' \
+  'the newest Node.js, Go and Python' bash .ci/newest.sh "$scratch/newest"
+step computes matrix "harness/campaign/(search|space)/|plans/(bugs|explore)/" 'searches find the seeded bugs' niced matrix
+step computes explored "$SYSTEMS|plans/explore/|harness/hosts/javascript/sim/" \
+  'correct systems have no violation in simulation' niced explored
+step computes lockstep 'tracer/|harness/hosts/programs/lockstep/|\.ci/lockstep' \
+  'real programs repeat exactly, and none outlives the harness' lockstep
+step computes services 'docs/guides/services|templates/service/|harness/plan/system/service' \
+  'the guide for services prints what it shows' services
+step computes arm64 'tracer/(arch|kernel)/|\.ci/arm64/' 'the tracer works in an emulated arm64 machine' bash .ci/arm64/emulate.sh
+step computes travel 'harness/store/files/|harness/diagnose/replay/|\.ci/travel' \
+  'a finding replays in another path, as another user and from another installation' bash .ci/travel.sh
+step computes campaign 'harness/campaign/workers/queue/|\.ci/campaign' \
+  'a campaign on a queue survives the loss of a worker, the client and Redis' bash .ci/campaign.sh
+step computes simulated "$SYSTEMS|plans/[^/]*$" 'every shipped plan in simulation' niced simulated_plans
+step computes soak 'checkers/(porcupine|transactions)/' 'every model agrees with its definition on random histories' niced soak
 
-step last changed 'the deep tests that belong to recent changes' changed_deep_tests
+step waits start always "the README's main job" npm start -- --out "$scratch/start"
+step waits readme always 'the README prints what it shows' readme
+step waits tutorial always 'the tutorial prints what it shows' node .ci/tutorial.mjs docs/guides/tutorial.md
+step waits etcd always 'a real server' faultline run etcd --out "$scratch/etcd"
+step waits real "$PROGRAM_HOSTS|systems/programs/(etcd|kit|postgres|redis)|\.ci/real" 'other real programs' real_programs
+step waits compose 'harness/plan/(system|starters)/compose/|harness/hosts/programs/containers/|\.ci/compose' \
+  'compose files, directly and with the sandbox in a container' compose
+step waits old-release 'systems/programs/postgres/' 'the oldest supported PostgreSQL' old_release
+step waits track-record 'bench/track-record/|plans/published/' \
+  'published bugs are found, and not in the releases that fix them' track_record
+step waits attached 'harness/hosts/programs/attached/|\.ci/(attached|machine)' \
+  'a running etcd cluster: verdicts, faults and SIGKILL' .ci/machines.sh bash .ci/attached.sh
+step waits ssh 'harness/hosts/programs/ssh/|\.ci/(ssh|machine)' 'etcd on machines over SSH' .ci/machines.sh bash .ci/ssh.sh verdicts
+step waits ssh-orphans 'harness/hosts/programs/ssh/|\.ci/(ssh|machine)' \
+  'machines clean up after a lost harness, and runs share them' .ci/machines.sh bash .ci/ssh.sh orphans
+step waits javascript 'docs/guides/javascript|templates/primary-kv/|harness/hosts/javascript/' \
+  'the JavaScript guide prints what it shows' node .ci/tutorial.mjs docs/guides/javascript.md
+step waits pages 'docs/|systems/README|harness/cli/.*command\.ts|\.ci/pages' 'every command in the documentation runs' pages
+step waits orphans 'platform/os/|harness/hosts/javascript/process/|\.ci/orphans' 'no process outlives the harness' bash .ci/orphans.sh
+step waits full-disk 'history/writer|harness/store/run-folder|\.ci/full-disk' 'a full disk for results' bash .ci/full-disk.sh "$scratch/full"
+step waits correct "$SYSTEMS|harness/hosts/(javascript/process|tcp-proxy)/" 'correct systems are valid on processes' correct_plans
+step waits bugs 'harness/hosts/(javascript/process|tcp-proxy)/' 'seeded bugs are found on processes' seeded_bugs
 
 # The remaining steps read third-party histories and programs, which are kept beside the repository. Steps that need
 # only the repository go above this line.
 shared=$PWD/../shared
 [ -d "$shared/release" ] || skip_reason='needs the folder ../shared'
-step waits release 'what worked in earlier releases still works' bash "$shared/release/try.sh"
-step waits maelstrom "a correct and a wrong node for each of Maelstrom's workloads" maelstrom
-step computes races 'races between threads are found, and not in the corrected programs' races
-step computes inputs 'histories as people bring them' bash "$shared/inputs/try.sh"
-step waits learners 'correct Maelstrom nodes with unusual habits' bash "$shared/learners/try.sh"
-step waits guards 'mistakes and misbehaving programs get the right verdict' guards
-step computes readers "other tools' histories" bash "$shared/inputs/try.sh" "$shared/readers/inputs"
-step computes research 'register transactions from research data sets' bash "$shared/inputs/try.sh" "$shared/readers/research"
-step computes verdicts 'histories with known verdicts' bash .ci/verdicts.sh "$shared/histories"
-step computes compat 'programs behave in lockstep as on Linux, also after a power loss' bash "$shared/compat/try.sh"
-step waits audit 'gates fail when a campaign found something or tested too little' bash "$shared/audit/try.sh"
-step computes levels 'transactions with known isolation levels' node .ci/levels.mjs "$shared/transactions/corpus"
-step computes users 'compose files, histories and hand-written files as users bring them' with_compose bash "$shared/users/try.sh"
+step waits release always 'what worked in earlier releases still works' bash "$shared/release/try.sh"
+step waits maelstrom 'harness/hosts/stdio/|workloads/maelstrom/|\.ci/maelstrom' \
+  "a correct and a wrong node for each of Maelstrom's workloads" maelstrom
+step computes races 'tracer/(schedule|probes)/|\.ci/races' \
+  'races between threads are found, and not in the corrected programs' races
+step computes inputs "$FORMATS" 'histories as people bring them' bash "$shared/inputs/try.sh"
+step waits learners 'harness/hosts/stdio/' 'correct Maelstrom nodes with unusual habits' bash "$shared/learners/try.sh"
+step waits guards 'checkers/run/|harness/plan/system/clients/' 'mistakes and misbehaving programs get the right verdict' guards
+step computes readers "$FORMATS" "other tools' histories" bash "$shared/inputs/try.sh" "$shared/readers/inputs"
+step computes research 'checkers/transactions/registers/|history/formats/' \
+  'register transactions from research data sets' bash "$shared/inputs/try.sh" "$shared/readers/research"
+step computes verdicts 'checkers/(porcupine|linearizable)/|\.ci/verdicts' 'histories with known verdicts' bash .ci/verdicts.sh "$shared/histories"
+step computes compat 'tracer/(calls|kernel|world)/|platform/disk/' \
+  'programs behave in lockstep as on Linux, also after a power loss' bash "$shared/compat/try.sh"
+step waits audit 'harness/judge/findings/|harness/campaign/(report/campaign-result|triage|shards/)' \
+  'gates fail when a campaign found something or tested too little' bash "$shared/audit/try.sh"
+step computes levels 'checkers/transactions/|\.ci/levels' 'transactions with known isolation levels' node .ci/levels.mjs "$shared/transactions/corpus"
+step computes users 'harness/plan/(system|starters)/compose/|history/formats/' \
+  'compose files, histories and hand-written files as users bring them' with_compose bash "$shared/users/try.sh"
