@@ -194,6 +194,11 @@ export interface NodeProgram {
   statusIn?(line: string, env: ProgramEnv, node: NodeId): PrintedStatus | undefined;
   /** The signal for a graceful shutdown. Defaults to SIGTERM. */
   readonly stop?: StopSignal;
+  /**
+   * When a supervisor starts a node again after it has exited, as in Compose: `no`, `always`, `unless-stopped`, `on-failure` or
+   * `on-failure:N`. A supervised kind may need any other kind to start without naming it.
+   */
+  readonly restart?: string;
   /** The user to run as if the harness runs as root, for programs that refuse to run as root. */
   readonly user?: string;
   /** The container in which all commands of the node run. */
@@ -209,8 +214,6 @@ export interface Kind extends NodeProgram {
   readonly after?: readonly string[];
   /** The kinds and jobs that must have been started before this kind starts. */
   readonly afterStart?: readonly string[];
-  /** Set if a supervisor restarts the nodes, so that they may need any other kind to start without naming it. */
-  readonly isSupervised?: boolean;
 }
 
 /** A command that runs once, in a container of its own, and must succeed before the first operation. */

@@ -2,6 +2,8 @@
  * A host runs a system's nodes and carries the messages of nodes and clients. The runner uses hosts only through this
  * interface.
  */
+import type { Ending } from '../../checkers/run/crashes/ending.ts';
+import type { ProcessEnd } from './process-end.ts';
 import type { Branching } from '../../nemesis/branching.ts';
 import type {
   ClientEnv,
@@ -32,8 +34,11 @@ export interface HostOptions {
   readonly branching?: Branching | undefined;
   /** Called when a node ends by itself. */
   readonly onEvent: (event: HostEvent) => void;
-  /** Called instead if the node will be started again when the nodes that it needs are back. `onRestarted` follows then. */
-  readonly onWaiting?: (node: NodeId, reason: string) => void;
+  /**
+   * Called instead if the node will be started again when the nodes that it needs are back. `onRestarted` follows then.
+   * `isByPolicy` is true if the node's `restart` asks for that.
+   */
+  readonly onWaiting?: (node: NodeId, end: ProcessEnd, isByPolicy: boolean) => void;
   readonly onRestarted?: (node: NodeId) => void;
   /** Called with the versions of the external programs that the nodes run, and again if a fault changes them. */
   readonly onPrograms?: (programs: readonly ProgramVersion[]) => void;
@@ -77,6 +82,10 @@ export interface HostEvent {
   readonly reason: string;
   /** Whether the node ended before a restart was complete. Undefined if the host does not know. */
   readonly isRestarting?: boolean;
+  /** Set if the node's latest start has never passed its readiness check. */
+  readonly isUnready?: true;
+  /** Absent if the node has reported its own end, as that of a JavaScript system does. */
+  readonly ending?: Ending;
   /** Set if the node was ready before a node that it needs went away. */
   readonly wasServing?: true;
 }
@@ -113,6 +122,8 @@ export interface Host extends NemesisHost {
   steps?(): number | undefined;
   /** Returns whether a node is down because it exited before a restart was complete. */
   hasExitedInRestart?(node: NodeId): boolean;
+  /** Call once the faults and the load are over. Resolves when each node that its `restart` has started again has stayed up, or has ended. */
+  awaitSteadyNodes?(): Promise<void>;
   /** Repeats the readiness check of a running node that was not ready after its last restart. Resolves with the reason if it fails again. */
   whyStillNotReady?(node: NodeId): Promise<string | undefined>;
   /** Evaluates a rule on the settled state of a program. Rejects if that is impossible. */

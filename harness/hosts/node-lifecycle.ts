@@ -1,4 +1,5 @@
 /** The state of one node across restarts, for every host whose nodes are operating system processes. */
+import type { Ending } from '../../checkers/run/crashes/ending.ts';
 import type { NodeState } from '../../nemesis/host.ts';
 import type { NodeId } from '../../systems/contract.ts';
 
@@ -18,6 +19,7 @@ export interface Incarnation {
 export interface NodeEnd {
   readonly state: 'halted' | 'exited';
   readonly reason: string;
+  readonly ending?: Ending;
 }
 
 /** Starts a process. `ended` must be called once, with undefined if the host ended the process. */

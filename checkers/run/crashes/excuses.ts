@@ -1,4 +1,5 @@
 /** Recognizes the errors that end a correct program or thread: those of the machine, and closed connections. */
+import { endingOf, type ProcessExit } from './ending.ts';
 
 const anyOf = (...patterns: readonly RegExp[]): RegExp =>
   new RegExp(patterns.map(({ source }) => source).join('|'));
@@ -18,12 +19,7 @@ const FAILED_SYSTEM_CALL = anyOf(
   /\b(io_uring\w*|io_setup|\w+at2?|f(allocate|lock|cntl)|m(map|lock\w*|advise)|\w*xattr|(epoll|inotify|pidfd|memfd|sched)_\w+|getrandom|statx|clone3|[gs]etsockopt|ioctl)\b.*: function not implemented/,
 );
 
-/** The host's own words about an exit. They precede any quotation of the program's output, or end the reason. */
-const ENDED_FROM_OUTSIDE = anyOf(
-  /^it (was killed by SIG(KILL|TERM|INT|HUP)|could not be started|was not up after)/,
-  /^it exited with code 0 and left processes in the background/,
-  /is meant to exit, list it in `system\.jobs`\)$/,
-);
+const SIGNALS_FROM_OUTSIDE = ['SIGKILL', 'SIGTERM', 'SIGINT', 'SIGHUP'];
 
 const CLOSED_CONNECTION = anyOf(
   /BrokenPipe|[Bb]roken pipe|Connection(Reset|Aborted|Closed)|[Cc]onnection reset|\bECONNRESET\b|\bEPIPE\b/,
@@ -57,8 +53,11 @@ export function reportsMachineError(line: string, errors: CallErrors): boolean {
 }
 
 /** Returns whether the machine or the plan is a more likely cause of an exit than the program. */
-export function hasExternalCause(exitReason: string, errors: CallErrors): boolean {
-  return ENDED_FROM_OUTSIDE.test(exitReason) || reportsMachineError(exitReason, errors);
+export function hasExternalCause(exit: ProcessExit, errors: CallErrors): boolean {
+  const { problem, signal = '' } = endingOf(exit);
+  return (
+    problem !== undefined || SIGNALS_FROM_OUTSIDE.includes(signal) || reportsMachineError(exit.reason, errors)
+  );
 }
 
 /** `following` holds the lines after the error, which begin with its stack. */

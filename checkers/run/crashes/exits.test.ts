@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Fault } from '../faults.ts';
 import { crashingFunction, raisingFunction } from './crashing-function.ts';
+import { endingOf } from './ending.ts';
 import { isOrderlyExit, isCrash } from './exits.ts';
 import { functionOfExit } from './logged-crashes.ts';
 
@@ -9,7 +10,7 @@ test.each([
   ['it exited with code 2: panic: nil map', false],
   ['it was killed by SIGSEGV', false],
 ])('whether "%s" is an orderly exit: %s', (reason, isOrderly) => {
-  expect(isOrderlyExit(reason)).toBe(isOrderly);
+  expect(isOrderlyExit(endingOf({ reason }))).toBe(isOrderly);
 });
 
 test.each([

@@ -1,6 +1,14 @@
 /** Decides whether a node's exit is a crash of the program, and names the crash. */
 import { mayChangeMembers } from '../membership.ts';
 import { isCrashHeading } from './crash-reports.ts';
+import {
+  endingOf,
+  isFatalSignal,
+  namingFieldsOf,
+  reasonLine,
+  type Ending,
+  type ProcessExit,
+} from './ending.ts';
 import { hasExternalCause, type CallErrors } from './excuses.ts';
 import { wasActive, type Fault } from '../faults.ts';
 import { anomalyKindFromOutput } from './log-template.ts';
@@ -9,17 +17,14 @@ import { traitsOfFault } from '../../../history/fault-traits.ts';
 /** The prefix of the kind of every crash. */
 export const CRASH_PREFIX = 'crash: ';
 
-const EXIT_PATTERN = /^it (?:exited with code (\d+)|was killed by (SIG\w+))(?:: (.*))?/s;
-const FATAL_SIGNALS = ['SIGSEGV', 'SIGBUS', 'SIGILL', 'SIGFPE'];
 /** What Python and Node.js print before they exit with code 1 on an uncaught exception. */
 export const EXCEPTION_LINE = /^\w+(Error|Exception)(:|$)/;
 
-export interface Exit {
+export interface Exit extends ProcessExit {
   readonly node: string;
   /** `halted` or `exited`. */
   readonly how: string;
   readonly time: number;
-  readonly reason: string;
 }
 
 export interface ExitContext {
@@ -41,22 +46,24 @@ export function isCrash(
   exit: Exit,
   { faults, hasServed, isRestartDisturbed, callErrors }: ExitContext,
 ): boolean {
-  const { node, how, reason } = exit;
-  if (hasExternalCause(reason, callErrors)) return false;
+  const { node, how } = exit;
+  if (hasExternalCause(exit, callErrors)) return false;
   const isDiskSuspect = ({ mayHalt, endTime }: Fault): boolean =>
     mayHalt.includes(node) && (how === 'halted' || endTime === undefined);
   if (faults.some(isDiskSuspect)) return false;
-  const [, code, signal = '', cause = ''] = EXIT_PATTERN.exec(reason) ?? [];
-  if (FATAL_SIGNALS.includes(signal) || isCrashHeading(cause)) return true;
-  const isUncaught = code === '1' && EXCEPTION_LINE.test(cause);
+
+  const ending = endingOf(exit);
+  if (isFatalSignal(ending) || hasCrashReport(ending) || ending.shortRuns !== undefined) return true;
+
+  const isUncaught = ending.code === 1 && EXCEPTION_LINE.test(ending.cause ?? '');
   return hasServed && !isRestartDisturbed && !faults.some((fault) => allowsExit(fault, node, isUncaught));
 }
 
+export const hasCrashReport = ({ cause = '' }: Ending): boolean => isCrashHeading(cause);
+
 /** Returns whether a program chose to exit, whatever its exit code, instead of panicking or being killed. */
-export function isOrderlyExit(reason: string): boolean {
-  const [, code, , cause = ''] = EXIT_PATTERN.exec(reason) ?? [];
-  return code !== undefined && !isCrashHeading(cause);
-}
+export const isOrderlyExit = (ending: Ending): boolean =>
+  ending.code !== undefined && !hasCrashReport(ending);
 
 function allowsExit(fault: Fault, node: string, isUncaught: boolean): boolean {
   const { name, outcome, targets, isIdle } = fault;
@@ -72,19 +79,11 @@ function allowsExit(fault: Fault, node: string, isUncaught: boolean): boolean {
   );
 }
 
-export function isFatalSignal(reason: string): boolean {
-  return FATAL_SIGNALS.includes(EXIT_PATTERN.exec(reason)?.[2] ?? '');
-}
-
-/** Returns the program's output that a reason quotes as the cause of the exit. */
-export function quotedCauseOf(reason: string): string | undefined {
-  return EXIT_PATTERN.exec(reason)?.[3];
-}
-
-/** Returns the kind of a crash from the first line of its reason. Omits output that may be unrelated to the crash. */
-export function kindOfCrash(reason: string): string {
-  const [, code, signal, cause] = EXIT_PATTERN.exec(reason) ?? [];
-  if (code === undefined && signal === undefined) return CRASH_PREFIX + anomalyKindFromOutput(reason);
+/** Returns the kind of a crash. Omits output that may be unrelated to the crash. */
+export function kindOfCrash(exit: ProcessExit): string {
+  const { code, signal, cause } = namingFieldsOf(exit);
+  if (code === undefined && signal === undefined)
+    return CRASH_PREFIX + anomalyKindFromOutput(reasonLine(exit.reason));
   if (cause !== undefined && (signal === undefined || isCrashHeading(cause)))
     return CRASH_PREFIX + anomalyKindFromOutput(cause);
   return CRASH_PREFIX + (signal === undefined ? `exit code ${code}` : `killed by ${signal}`);

@@ -1,7 +1,8 @@
 /** Reads from the nodes' output the crashes of threads and child processes, and the function in which a node crashed. */
 import { stripVTControlCharacters } from 'node:util';
 import { crashingFunction, raisingFunction } from './crashing-function.ts';
-import { EXCEPTION_LINE, isFatalSignal, quotedCauseOf, type Exit } from './exits.ts';
+import { isFatalSignal, namingFieldsOf } from './ending.ts';
+import { EXCEPTION_LINE, type Exit } from './exits.ts';
 import { CONTEXT_LINES, findCrashReports, type CrashReport } from './crash-reports.ts';
 import { isRemovalNotice, NODE_LOG, extractOutputLine, type LogLines } from './log-lines.ts';
 
@@ -50,15 +51,14 @@ export function loggedCrashesIn(logs: () => Iterable<LogLines>): LoggedCrashes {
 }
 
 /** Returns the function of the stack in an exit's reason, or else of the stack next to its cause in the node's output. */
-export function functionOfExit(
-  { node, reason }: Exit,
-  logs: (() => Iterable<LogLines>) | undefined,
-): string | undefined {
+export function functionOfExit(exit: Exit, logs: (() => Iterable<LogLines>) | undefined): string | undefined {
+  const { node, reason } = exit;
   const [error = '', ...stack] = reason.split('\n');
-  const cause = quotedCauseOf(error);
+  const ending = namingFieldsOf({ ...exit, reason: error });
+  const { cause } = ending;
   if (cause === undefined || logs === undefined) return crashingFunction(error, stack);
   // An exception does not end in such a signal, so the program had handled it.
-  if (isFatalSignal(error) && EXCEPTION_LINE.test(cause)) return undefined;
+  if (isFatalSignal(ending) && EXCEPTION_LINE.test(cause)) return undefined;
   for (const log of logs()) {
     const name = log.node === node ? functionNextTo(cause, log) : undefined;
     if (name !== undefined) return name;

@@ -6,6 +6,7 @@
  *   in the node's output (`logged-crashes.ts`).
  * - A node may halt while its disk fails, if the fault restarts it afterwards, and at any time after its data was
  *   corrupted. The fault lists such nodes in `mayHalt`.
+ * - An exit that the node's `restart` answers is only listed.
  * - After any other exit the run had fewer nodes than planned, so it is `unknown`.
  */
 import { getOwnProperty } from '../../../history/json.ts';
@@ -14,6 +15,7 @@ import { firstOfEachKind, type Anomaly } from '../../anomalies.ts';
 import type { Checker, CheckResult } from '../../types.ts';
 import { collectDataLosses, summarizeLosses, type TimedLoss } from '../data-losses.ts';
 import { kindWithFunction, tracedFunctions, type TracedCrash } from './crashing-function.ts';
+import { exitOf, reasonLine, type Ending } from './ending.ts';
 import { reportsMachineError, type CallErrors } from './excuses.ts';
 import { CRASH_PREFIX, isCrash, kindOfCrash } from './exits.ts';
 import { FaultLog, isFaultlineFault, type Fault } from '../faults.ts';
@@ -31,6 +33,8 @@ export type NodeEnd = {
   readonly how: string;
   readonly time: number;
   readonly reason: string;
+  /** Absent in the verdicts of earlier releases. */
+  readonly ending?: Ending | undefined;
   /** The index of the exit in the history. Absent in the verdicts of earlier releases. */
   readonly index?: number;
   readonly isRestarting?: true;
@@ -39,9 +43,13 @@ export type NodeEnd = {
   readonly isCrash?: true;
 };
 
+type SupervisedExit = Pick<NodeEnd, 'node' | 'time' | 'reason'>;
+
 export type NodesDetails = {
   /** The nodes that exited on their own. `because` names the fault that justifies the exit, or is null. */
   readonly ended: readonly (NodeEnd & { readonly because: string | null })[];
+  /** The exits after which the node's `restart` started it again. Absent if there are none. */
+  readonly supervised?: readonly SupervisedExit[];
   /** The crashes of threads and child processes, with their place in the node's logs. Absent if there are none. */
   readonly logged?: readonly {
     readonly node: string;
@@ -74,8 +82,8 @@ export class NodeCrashChecker implements Checker {
   readonly #faults = new FaultLog();
   readonly #restarts = new RestartTracker();
   readonly #nodeExits: NodeEnd[] = [];
-  /** The exits of nodes that could not start without another node, and were to be started again. */
-  readonly #supervisedExits: Pick<NodeEnd, 'node' | 'reason'>[] = [];
+  /** The exits after which a node was to be started again: because of its `restart`, or because it could not start without another node. */
+  readonly #supervisedExits: (SupervisedExit & { readonly isByPolicy: boolean })[] = [];
   /** Whether Faultline recorded the history. Histories of other tools do not record node exits. */
   #isFaultlineRun = false;
   #isAttached = false;
@@ -99,19 +107,23 @@ export class NodeCrashChecker implements Checker {
     this.#isAttached ||= op.process === 'host' && op.f === 'attached';
     if (op.process === 'host' && op.f === 'needed' && Array.isArray(op.value)) this.#neededNodes = op.value;
     if (op.process === 'host' && op.f === 'node.waiting')
-      this.#supervisedExits.push({ node: op.node ?? '', reason: op.error ?? '' });
+      this.#supervisedExits.push({
+        node: op.node ?? '',
+        time: op.time,
+        reason: op.error ?? '',
+        isByPolicy: getOwnProperty(op.value, 'policy') === true,
+      });
     if (op.process !== 'host' || (op.f !== 'node.halted' && op.f !== 'node.exited')) return;
     const { faults } = this.#faults;
     const exit = {
       node: op.node ?? '',
       how: op.f.slice('node.'.length),
       time: op.time,
-      reason: op.error ?? '',
+      ...exitOf(op),
       index: op.index,
       ...(getOwnProperty(op.value, 'restarting') === true && { isRestarting: true as const }),
     };
-    const isRestartDisturbed =
-      getOwnProperty(op.value, 'serving') !== true && this.#restarts.isRestartDisturbed(exit.node, faults);
+    const isRestartDisturbed = this.#restarts.isRestartDisturbed(op, faults);
     const isSecondRestart = this.#restarts.isSecondRestart(exit.node);
     const callErrors = this.#options.callErrorsOf?.(exit.node);
     const failedRestart = this.#restarts.failedRestart(op, faults, callErrors);
@@ -127,10 +139,13 @@ export class NodeCrashChecker implements Checker {
   finish(): CheckResult {
     const ended = this.#nodeExits.map((end) => ({ ...end, because: this.#whyExitIsExpected(end) }));
     const losses = collectDataLosses(this.#faults.faults);
-    const { crashes, warnings, leftOut } = this.#crashesInLogs();
+    const { crashes, warnings: logWarnings, leftOut } = this.#crashesInLogs();
+    const supervised = this.#supervisedExits.flatMap(({ isByPolicy, ...exit }) => (isByPolicy ? exit : []));
+    const warnings = [...logWarnings, ...describeSupervisedExits(supervised)];
     const logged = crashes.map(({ node, file, line, text }) => ({ node, file, line, text }));
     const details: NodesDetails = {
       ended,
+      ...(supervised.length > 0 && { supervised }),
       ...(logged.length > 0 && { logged }),
       ...(losses.length > 0 && { losses }),
     };
@@ -167,9 +182,9 @@ export class NodeCrashChecker implements Checker {
     if (!this.#isFaultlineRun) return result('valid', 'the history does not record node exits');
     const waited = [
       ...new Set(
-        this.#supervisedExits.map(
-          ({ node }) => `${node} could not start while a node that it needs was away`,
-        ),
+        this.#supervisedExits
+          .filter(({ isByPolicy }) => !isByPolicy)
+          .map(({ node }) => `${node} could not start while a node that it needs was away`),
       ),
     ];
     return result(
@@ -250,13 +265,16 @@ export function detailsOfCrash(details: NodesDetails, { summary }: Anomaly): Nod
   };
 }
 
-function exitAnomaly({ node, how, time, reason, failedRestart }: NodeEnd): Anomaly {
+function exitAnomaly(end: NodeEnd): Anomaly {
+  const { node, how, time, reason, ending, failedRestart } = end;
   const description =
     failedRestart === undefined ? `${how} unexpectedly` : 'could not restart on its own data';
   const text = `${node} ${description} at ${(time / 1e9).toFixed(1)} s: ${reasonLine(reason)}`;
+  const repeats =
+    ending?.shortRuns === undefined ? '' : `; it did not stay up in ${ending.shortRuns} starts in a row`;
   return {
-    kind: failedRestart === undefined ? kindOfCrash(reasonLine(reason)) : anomalyKindFromOutput(text),
-    summary: how === 'exited' ? `${text}; see nodes/${node}/node.log` : text,
+    kind: failedRestart === undefined ? kindOfCrash(end) : anomalyKindFromOutput(text),
+    summary: how === 'exited' ? `${text}${repeats}; see nodes/${node}/node.log` : text,
   };
 }
 
@@ -279,12 +297,6 @@ function describeLoggedCrash({
   return `a thread or process of ${node} crashed: ${text}; see nodes/${node}/${file}:${line}`;
 }
 
-/** Returns `reason` as one line: without an exception's stack, but with the output that older histories append. */
-export function reasonLine(reason: string): string {
-  const [first = '', ...rest] = reason.split('\n');
-  return first.endsWith(':') ? `${first} ${rest.map((line) => line.trim()).join(' | ')}` : first;
-}
-
 function faultExplainsExit(
   { name, mayHalt, from, endTime, outcome, isUndone }: Fault,
   { node, time }: NodeEnd,
@@ -292,6 +304,15 @@ function faultExplainsExit(
   if (!mayHalt.includes(node) || time < from) return false;
   if (traitsOfFault(name).leaves === 'damaged-data') return true;
   return outcome === 'on' || (isUndone && endTime !== undefined && time <= endTime);
+}
+
+function describeSupervisedExits(exits: readonly SupervisedExit[]): readonly string[] {
+  return [...new Set(exits.map(({ node }) => node))].map((node) => {
+    const own = exits.filter((exit) => exit.node === node);
+    const { time, reason } = own[0]!;
+    const count = own.length === 1 ? '' : ` ${own.length} times, first`;
+    return `${node} exited${count} at ${(time / 1e9).toFixed(1)} s, and its supervisor restarts it: ${reasonLine(reason)}`;
+  });
 }
 
 function describeExpectedExits(ended: NodesDetails['ended']): string {

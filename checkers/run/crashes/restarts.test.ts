@@ -1,6 +1,7 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { Op } from '../../../history/op.ts';
 import { explainFailedRestart } from '../../../harness/judge/explain/failed-restart.ts';
+import type { Ending } from './ending.ts';
 import { NodeCrashChecker } from './nodes.ts';
 
 type Line = Omit<Op, 'index' | 'time'>;
@@ -137,3 +138,80 @@ test.each([
     ).toBe(isNamed);
   },
 );
+
+describe('an orderly exit after a restart and a pause of a peer', () => {
+  const served: Line = { ...successfulGet, node: 'n2' };
+  const pause = fault(1, 'pause', ['n2']);
+  const exit = (value: object, ending: Ending = { code: 1 }): Line => ({
+    ...nodeExited,
+    error: 'the sentence is only shown',
+    value: { ...value, ending },
+  });
+  const verdictAfter = (...lines: readonly Line[]): string =>
+    check([served, ...crashFault.all, ...pause.all, ...lines]).verdict;
+
+  test.each([
+    [{ restarting: true }, 'unknown'],
+    [{ restarting: false, unready: true }, 'unknown'],
+    [{ restarting: false }, 'invalid'],
+    [{}, 'invalid'],
+  ])('with %j is %s', (value, verdict) => expect(verdictAfter(exit(value))).toBe(verdict));
+
+  test('is excused, on a host that records no state, only until the restart has completed', () => {
+    expect(check([served, ...pause.start, ...restartOps, exit({})]).verdict).toBe('unknown');
+  });
+
+  test('of a node that never became ready is a crash if the pause was over before the restart', () => {
+    const lines = [served, ...pause.all, ...crashFault.all, exit({ restarting: false, unready: true })];
+    expect(check(lines).verdict).toBe('invalid');
+  });
+
+  test.each<[Ending, string]>([
+    [{ signal: 'SIGSEGV' }, 'invalid'],
+    [{ signal: 'SIGSEGV', process: 'api' }, 'invalid'],
+    [{ code: 2, cause: 'panic: nil map' }, 'invalid'],
+    [{ code: 1, shortRuns: 5 }, 'invalid'],
+    [{ signal: 'SIGABRT' }, 'unknown'],
+  ])('in the restart, with the fields %j, is %s', (ending, verdict) =>
+    expect(verdictAfter(exit({ restarting: true }, ending))).toBe(verdict),
+  );
+
+  test.each<[Ending, string]>([
+    [{ signal: 'SIGKILL' }, 'unknown'],
+    [{ signal: 'SIGABRT' }, 'invalid'],
+    [{ code: 0, problem: 'background' }, 'unknown'],
+    [{ code: 0 }, 'invalid'],
+  ])('after the restart, with the fields %j, is %s', (ending, verdict) =>
+    expect(verdictAfter(exit({ restarting: false }, ending))).toBe(verdict),
+  );
+});
+
+test('an orderly exit is excused only before any operation has succeeded', () => {
+  const exit: Line = { ...nodeExited, error: 'it exited with code 1' };
+  const failedGet: Line = { ...successfulGet, type: 'fail' };
+  expect([check([failedGet, exit]).verdict, check([successfulGet, exit]).verdict]).toEqual([
+    'unknown',
+    'invalid',
+  ]);
+});
+
+test('a halt is allowed only on the node whose disk fails, and only while it fails', () => {
+  expect(check([...diskFault.start, nodeHalted]).verdict).toBe('valid');
+  expect(check([...diskFault.start, { ...nodeHalted, node: 'n2' }]).verdict).toBe('invalid');
+  expect(check([...diskFault.all, nodeHalted]).verdict).not.toBe('valid');
+  expect(check([nodeHalted, ...diskFault.start]).verdict).toBe('invalid');
+});
+
+test('an exit that a supervisor answers is listed, and the exit after it has given up is a finding', () => {
+  const reason = 'it exited with code 1: no database';
+  const waiting: Line = { ...nodeExited, f: 'node.waiting', error: reason, value: { policy: true } };
+  expect(check([waiting, waiting])).toMatchObject({
+    verdict: 'valid',
+    warnings: [`n1 exited 2 times, first at 0.0 s, and its supervisor restarts it: ${reason}`],
+  });
+  const last: Line = { ...nodeExited, error: reason, value: { ending: { code: 1, shortRuns: 5 } } };
+  expect(check([waiting, last])).toMatchObject({
+    verdict: 'invalid',
+    summary: expect.stringContaining('did not stay up in 5 starts in a row') as string,
+  });
+});

@@ -4,6 +4,7 @@
  */
 import { getOwnProperty } from '../../../history/json.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
+import { exitOf } from './ending.ts';
 import { hasExternalCause, type CallErrors } from './excuses.ts';
 import { wasActive, type Fault } from '../faults.ts';
 import { mayChangeMembers } from '../membership.ts';
@@ -53,10 +54,18 @@ export class RestartTracker {
     }
   }
 
-  /** Returns whether the node has not answered a client since a restart that another fault may have disturbed. */
-  isRestartDisturbed(node: string, faults: readonly Fault[]): boolean {
+  /**
+   * Returns whether the node of the entry `end` exited before it had come up from a restart that another fault may have disturbed.
+   * The host stops waiting for a restart after some seconds, and marks a node that has not become ready since as `unready`.
+   */
+  isRestartDisturbed(end: Op, faults: readonly Fault[]): boolean {
+    const { node = '', value } = end;
     const restart = this.#latestRestarts.get(node);
-    return restart !== undefined && faults.some((other) => mayExplainFailure(other, node, restart));
+    return (
+      restart !== undefined &&
+      (isInRestart(end, restart) || getOwnProperty(value, 'unready') === true) &&
+      faults.some((other) => mayExplainFailure(other, node, restart))
+    );
   }
 
   /** Returns whether the node has not answered a client since the runner started it a second time. */
@@ -71,12 +80,9 @@ export class RestartTracker {
     this.#latestRestarts.delete(node);
     if (restart !== undefined) this.#restartsBeforeExit.set(node, restart);
     if (end.f === 'node.halted') this.#lastHalt.set(node, end.time);
-    if (restart === undefined || hasExternalCause(end.error ?? '', callErrors)) return undefined;
+    if (restart === undefined || hasExternalCause(exitOf(end), callErrors)) return undefined;
     const { fault, time, isSecond } = restart;
-    // Program hosts record `restarting`. On other hosts a restart lasts until the fault's stop completes.
-    const isRestarting =
-      getOwnProperty(end.value ?? null, 'restarting') ?? end.time <= (fault.endTime ?? Infinity);
-    if (isRestarting !== true) return undefined;
+    if (!isInRestart(end, restart)) return undefined;
     if (faults.some((other) => mayExplainFailure(other, node, restart))) return undefined;
     const wasUp = isSecond !== true && fault.isUndone && (fault.endTime ?? Infinity) < end.time;
     return {
@@ -87,6 +93,11 @@ export class RestartTracker {
       ...(wasUp && { wasUp }),
     };
   }
+}
+
+/** Program hosts record `restarting`. On other hosts a restart lasts until the fault's stop completes. */
+function isInRestart({ value, time }: Op, { fault }: Restart): boolean {
+  return (getOwnProperty(value, 'restarting') ?? time <= (fault.endTime ?? Infinity)) === true;
 }
 
 function mayExplainFailure(other: Fault, node: string, restart: Restart): boolean {

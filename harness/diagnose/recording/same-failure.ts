@@ -5,7 +5,6 @@
 import { detailsOf } from '../../../checkers/details.ts';
 import { kindWithoutFunction } from '../../../checkers/run/crashes/crashing-function.ts';
 import { kindOfCrash } from '../../../checkers/run/crashes/exits.ts';
-import { reasonLine } from '../../../checkers/run/crashes/nodes.ts';
 import { matchesAnySignature, signatureOf, type Finding } from '../../judge/findings/finding.ts';
 import { uncheckedParts } from '../../judge/findings/unchecked-parts.ts';
 import { findingsOf, type CheckedRun } from '../../judge/findings.ts';
@@ -107,9 +106,7 @@ export const hasReachedFinalReads = (history: readonly Op[]): boolean =>
 
 /** Returns the kinds of the exits of nodes that no fault excuses. */
 export function crashesOf({ checks }: Pick<TrialRun, 'checks'>): readonly string[] {
-  return (detailsOf(checks, 'nodes')?.ended ?? [])
-    .filter(({ because }) => because === null)
-    .map(({ reason }) => kindOfCrash(reasonLine(reason)));
+  return (detailsOf(checks, 'nodes')?.ended ?? []).filter(({ because }) => because === null).map(kindOfCrash);
 }
 
 export function violationText({ checker, kind }: Pick<Finding, 'checker' | 'kind'>): string {

@@ -11,6 +11,7 @@ import type { ClientEnv, Json, NodeId, ProgramStatus } from '../../../systems/co
 import type { Command } from '../../../systems/program.ts';
 import { describeFailure } from '../../../platform/text/failure-cause.ts';
 import type { Host, HostOptions } from '../host.ts';
+import type { NodeEnd } from '../node-lifecycle.ts';
 import { startOrCleanUp } from '../start-host.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
 import { EndOfTurn } from '../../../platform/os/end-of-turn.ts';
@@ -148,7 +149,7 @@ class StdioHost implements Host {
           else lockstep.receive(id, message, line);
         },
         onMalformedLine: (line, reason) => this.#reportProblem(id, reason, `${truncate(line)}: ${reason}`),
-        onEnd: (reason) => this.#onEnded(id, reason),
+        onEnd: (end) => this.#onEnded(id, end),
       });
       this.#nodes.set(id, node);
       this.#network.attach(id, (message, line) => {
@@ -335,11 +336,11 @@ class StdioHost implements Host {
     this.#options.onProtocolError?.(node, description);
   }
 
-  #onEnded(node: NodeId, reason: string): void {
-    this.#failures.set(node, reason);
+  #onEnded(node: NodeId, end: NodeEnd): void {
+    this.#failures.set(node, end.reason);
     this.#labRpc?.onExit(node);
     this.#handshakeWaiters.get(node)?.();
-    if (this.#isUp) this.#options.onEvent({ node, state: 'exited', reason });
+    if (this.#isUp) this.#options.onEvent({ node, ...end });
   }
 
   #node(id: NodeId): Node {

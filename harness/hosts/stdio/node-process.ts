@@ -5,7 +5,7 @@ import { basename } from 'node:path';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Command } from '../../../systems/program.ts';
 import { TIMESTAMPED_OUTPUT_FILE } from '../log-files.ts';
-import { describeFailure } from '../../../platform/text/failure-cause.ts';
+import { exited, notStarted, withOutput, type ProcessEnd } from '../process-end.ts';
 import { sandboxEnvironment } from '../../../platform/sandbox/enter.ts';
 import { OutputLog } from '../../../platform/os/output-log.ts';
 import type { EndOfTurn } from '../../../platform/os/end-of-turn.ts';
@@ -36,8 +36,8 @@ export interface NodeProcessOptions {
   readonly onOutput?: ((line: string) => void) | undefined;
   /** Called for each line on stdout. */
   readonly onLine: (line: string) => void;
-  /** Called once when the process is gone. `reason` is undefined if the host killed it. */
-  readonly onEnd: (reason: string | undefined) => void;
+  /** Called once when the process is gone. `end` is undefined if the host killed it. */
+  readonly onEnd: (end: ProcessEnd | undefined) => void;
 }
 
 export class NodeProcess {
@@ -80,12 +80,12 @@ export class NodeProcess {
     child.stdin.on('error', () => undefined); // Ignore write errors: the `close` handler reports the exit.
     child.stdout.setEncoding('utf8').on('data', (chunk: string) => this.#read(chunk, onLine));
     this.gone = new Promise((resolve) => {
-      const ended = (exitDescription: string): void => {
+      const ended = (end: ProcessEnd): void => {
         this.#output.close();
-        onEnd(this.#wasKilled ? undefined : describeFailure(exitDescription, this.#output.recentLines));
+        onEnd(this.#wasKilled ? undefined : withOutput(end, this.#output.recentLines));
         resolve();
       };
-      child.once('error', (error) => pid === undefined && ended(`it could not be started: ${error.message}`));
+      child.once('error', (error) => pid === undefined && ended(notStarted(error.message)));
       child.once('exit', () => {
         // Kill its children too, or they would keep stdout open.
         this.#group?.kill();
@@ -94,7 +94,7 @@ export class NodeProcess {
       });
       child.once('close', (code, signal) => {
         if (pid === undefined) return;
-        ended(signal === null ? `it exited with code ${code}` : `it was killed by ${signal}`);
+        ended(exited(code, signal));
       });
     });
   }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { NodeState } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Command } from '../../../systems/program.ts';
-import { NodeLifecycle } from '../node-lifecycle.ts';
+import { NodeLifecycle, type NodeEnd } from '../node-lifecycle.ts';
 import type { EndOfTurn } from '../../../platform/os/end-of-turn.ts';
 import type { Supervisor } from '../../../platform/os/supervisor.ts';
 import { readMessage, splitObjects, type Message } from './message.ts';
@@ -23,7 +23,7 @@ export interface NodeOptions {
   readonly onMalformedLine: (line: string, reason: string) => void;
   /** Called for each line on stderr. */
   readonly onOutput?: ((line: string) => void) | undefined;
-  readonly onEnd: (reason: string) => void;
+  readonly onEnd: (end: NodeEnd) => void;
 }
 
 export class Node {
@@ -32,7 +32,7 @@ export class Node {
 
   constructor(options: NodeOptions) {
     this.#options = options;
-    this.#lifecycle = new NodeLifecycle(options.id, { onEnd: ({ reason }) => options.onEnd(reason) });
+    this.#lifecycle = new NodeLifecycle(options.id, { onEnd: options.onEnd });
   }
 
   get state(): NodeState {
@@ -60,7 +60,7 @@ export class Node {
           now,
           onOutput,
           onLine: (line) => this.#receive(line),
-          onEnd: (reason) => ended(reason === undefined ? undefined : { state: 'exited', reason }),
+          onEnd: (end) => ended(end && { state: 'exited', ...end }),
         }),
     );
   }

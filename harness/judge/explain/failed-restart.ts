@@ -1,6 +1,6 @@
 /** Explains a node that could not restart on its own data, from the details of the `nodes` check. */
 import { violationDetailsOf } from '../../../checkers/details.ts';
-import { reasonLine } from '../../../checkers/run/crashes/nodes.ts';
+import { reasonLine } from '../../../checkers/run/crashes/ending.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { formatRunTime } from '../../../platform/text/text.ts';
 import type { ProofPeriod } from './power-losses.ts';

@@ -94,7 +94,7 @@ function programFromComposeServices(
       nodes: { default: names.length, min: names.length, max: names.length },
       after: [...(launch?.after ?? []), ...[after].flat()],
       afterStart: launch?.afterStart ?? [],
-      isSupervised: launch?.isSupervised === true,
+      ...(launch?.restart !== undefined && { restart: launch.restart }),
       lacksReadyCheck: launch?.health === undefined && !(isServer && (hooks.ready ?? status)),
       async ready(env, nodes, runOn) {
         await checkHealth(launch, nodes, runOn);

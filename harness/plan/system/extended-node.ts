@@ -32,7 +32,7 @@ export function extendedNode<Base extends NodeProgram>(
   fields: NodeFields,
   leaderRole: string,
 ): Base {
-  const { args = [], files, setup, ready, status, stop, user } = fields;
+  const { args = [], files, setup, ready, status, stop, restart, user } = fields;
   const mainCommand = (node: ProgramNode, usual: readonly string[]): readonly string[] => {
     const { command, args: joinArgs = [] } = (node.wasWiped === true && fields.membership) || {};
     const argv = command === undefined ? usual : expandCommand(node, command, fields).argv;
@@ -86,6 +86,7 @@ export function extendedNode<Base extends NodeProgram>(
       statusIn: (line, env, node) => readLine(line, () => statusContextOf(env, node, reading)),
     }),
     ...(stop && { stop }),
+    ...(restart && { restart }),
     ...(user !== undefined && { user }),
   };
   return { ...base, ...additions };

@@ -9,7 +9,7 @@ import { convertOptionValue } from '../schema/option-value.ts';
 import { checkPlaceholders, mappingEntries } from '../placeholders.ts';
 
 const STARTUP_FIELDS =
-  'command processes kinds names args program bin files setup stop user version ports marks protocol'.split(
+  'command processes kinds names args program bin files setup stop restart cwd user version ports marks protocol'.split(
     ' ',
   );
 

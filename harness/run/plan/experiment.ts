@@ -70,11 +70,16 @@ interface EventReporter {
 const doNothing = (): void => {};
 
 /** Converts a host event about a node that ended by itself to a history entry. */
-export function hostEventToEntry({ node, state, reason, isRestarting, wasServing }: HostEvent): Entry {
-  const value = isRestarting !== undefined && {
-    value: { restarting: isRestarting, ...(wasServing && { serving: true }) },
+export function hostEventToEntry(event: HostEvent): Entry {
+  const { node, state, reason, ending, isRestarting, isUnready, wasServing } = event;
+  const value = {
+    ...(isRestarting !== undefined && { restarting: isRestarting }),
+    ...(isUnready && { unready: true }),
+    ...(wasServing && { serving: true }),
+    ...(ending && { ending }),
   };
-  return { process: 'host', type: 'info', f: `node.${state}`, node, error: reason, ...value };
+  const entry = { process: 'host', type: 'info', f: `node.${state}`, node, error: reason } as const;
+  return Object.keys(value).length === 0 ? entry : { ...entry, value };
 }
 
 /** Runs the experiment. Resolves with the faults that were injected. */

@@ -256,8 +256,10 @@ function hostOptionsOf(
       if (event.state === 'exited') exited.add(event.node);
       if (exited.size === plan.system.nodes) stop.abort();
     },
-    onWaiting: (node, error) =>
-      history.record({ process: 'host', type: 'info', f: 'node.waiting', node, error }),
+    onWaiting(node, { reason, ending }, isByPolicy) {
+      const value = { ending, ...(isByPolicy && { policy: true }) };
+      history.record({ process: 'host', type: 'info', f: 'node.waiting', node, error: reason, value });
+    },
     onRestarted: (node) => history.record({ process: 'host', type: 'info', f: 'node.restarted', node }),
     signal: options.signal,
     marks: plan.require.marks ?? [],

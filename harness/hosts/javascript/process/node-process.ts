@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { builtModule } from '../../../../platform/node/built.ts';
 import { connect, type Peer } from '../../../../platform/node/rpc.ts';
-import { describeFailure } from '../../../../platform/text/failure-cause.ts';
+import { exited, withOutput } from '../../process-end.ts';
 import type { Incarnation, NodeEnd } from '../../node-lifecycle.ts';
 import { limitOutput, readOutputTail } from '../../../../platform/os/output-limit.ts';
 import type { NodeApi, NodeConfig, NodeOwner, NodeStart } from './control.ts';
@@ -55,10 +55,7 @@ export class NodeProcess implements Incarnation {
     this.#group = new ProcessGroup(pid);
     supervisor.register(pid);
 
-    this.#startTimer = setTimeout(
-      () => this.#killWithReason(`it was not up after ${START_TIMEOUT_MS} ms`),
-      START_TIMEOUT_MS,
-    );
+    this.#startTimer = setTimeout(() => this.#giveUpOnStart(), START_TIMEOUT_MS);
     this.peer = connect<NodeApi, NodeOwner>(child, {
       events: { ...events, ending: (end) => void (this.#exitReason = end) },
     });
@@ -73,10 +70,12 @@ export class NodeProcess implements Incarnation {
       // The message with the exit reason may still be in the IPC channel.
       const killed = this.#wasKilled;
       if (!killed && child.connected) await Promise.race([whenDisconnected, sleep(FINAL_OUTPUT_WAIT_MS)]);
-      const ended = signal === null ? `it exited with code ${code}` : `it was killed by ${signal}`;
       const end = killed
         ? undefined
-        : (this.#exitReason ?? { state: 'exited', reason: describeFailure(ended, readOutputTail(output)) });
+        : (this.#exitReason ?? {
+            state: 'exited',
+            ...withOutput(exited(code, signal), readOutputTail(output)),
+          });
       // Reject the pending calls. The message is about startup, because only the startup calls report this error.
       this.peer.close(new Error(`${config.id} failed to start: ${end?.reason ?? 'it was killed'}`));
       onEnd(end);
@@ -111,8 +110,9 @@ export class NodeProcess implements Incarnation {
     return this.#group.observe();
   }
 
-  #killWithReason(reason: string): void {
-    this.#exitReason = { state: 'exited', reason };
+  #giveUpOnStart(): void {
+    const reason = `it was not up after ${START_TIMEOUT_MS} ms`;
+    this.#exitReason = { state: 'exited', reason, ending: { problem: 'not-up' } };
     this.#group.kill();
   }
 }

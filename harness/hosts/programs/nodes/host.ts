@@ -23,7 +23,8 @@ import type { ClientEnv, Json, NodeId } from '../../../../systems/contract.ts';
 import { isFileMoment, type HeldNode, type Moment } from '../../../../nemesis/moments/moment.ts';
 import type { Address, ProgramEnv, RunOn } from '../../../../systems/program.ts';
 import { topologyOf, type Topology } from '../../topology.ts';
-import type { Host, HostStatus } from '../../host.ts';
+import type { Host, HostEvent, HostStatus } from '../../host.ts';
+import { redacted } from '../../process-end.ts';
 import { startOrCleanUp } from '../../start-host.ts';
 import { rethrowAsSetupError } from '../../prepare.ts';
 import { SetupError } from '../../../../platform/node/setup-error.ts';
@@ -106,7 +107,12 @@ class ProgramHost implements Host {
       jobs,
       nodes: () => [...this.#nodes.values()],
       probe: (node) => this.#readiness.probe(this.#node(node)),
-      onWaiting: (node, reason) => options.onWaiting?.(node, this.#redact(reason)),
+      onWaiting: (node, end, isByPolicy) =>
+        options.onWaiting?.(
+          node,
+          redacted(end, (text) => this.#redact(text)),
+          isByPolicy,
+        ),
       onRestarted: (node) => options.onRestarted?.(node),
       signal: this.#signal,
     });
@@ -137,15 +143,7 @@ class ProgramHost implements Host {
       },
       supervise: (node) => this.#supervisor.supervise(node),
       // An exit during startup is reported as a startup failure instead.
-      onEnd: (event) =>
-        this.#isUp &&
-        this.#options.onEvent(
-          this.#supervisor.wasServing(event.node)
-            ? { ...event, isRestarting: false, wasServing: true }
-            : this.#restartingNodes.has(event.node)
-              ? { ...event, isRestarting: true }
-              : event,
-        ),
+      onEnd: (event) => this.#isUp && this.#options.onEvent(this.#withRestartState(event)),
     });
     const nodes = [...this.#nodes.values()];
     await rethrowAsSetupError(this.#containers.create(this.#backend, nodes));
@@ -194,6 +192,14 @@ class ProgramHost implements Host {
     const ended = nodes.find(({ reason }) => reason !== undefined);
     if (ended !== undefined) throw new SetupError(`${ended.id} failed to start: ${ended.reason}`);
     if (copy?.kind === 'save') await Promise.all(nodes.map((node) => node.shutdown()));
+  }
+
+  /** Adds how far the node's latest start had got. */
+  #withRestartState(event: HostEvent): HostEvent {
+    const { node } = event;
+    if (this.#supervisor.wasServing(node)) return { ...event, isRestarting: false, wasServing: true };
+    if (this.#restartingNodes.has(node)) return { ...event, isRestarting: true };
+    return this.#node(node).isReady ? event : { ...event, isUnready: true };
   }
 
   #makeDurable(scope: SettleScope): Promise<unknown> {
@@ -298,6 +304,10 @@ class ProgramHost implements Host {
     return problem && this.#redact(problem);
   }
 
+  awaitSteadyNodes(): Promise<void> {
+    return this.#supervisor.awaitSteadyNodes();
+  }
+
   hasExitedInRestart(node: NodeId): boolean {
     return this.#failedRestarts.has(node) && this.state(node) === 'exited';
   }
@@ -336,7 +346,10 @@ class ProgramHost implements Host {
   async status(id: NodeId, timeout = 500): Promise<HostStatus | undefined> {
     const { node } = this.#resolveNodeAndProcess(id);
     if (node.state !== 'up' || (id !== node.id && this.state(id) !== 'up')) return undefined;
-    return this.#statuses.request(node, timeout);
+    const { incarnation } = node;
+    const status = await this.#statuses.request(node, timeout);
+    if (status !== undefined) this.#readiness.noteStatus(node, incarnation);
+    return status;
   }
 
   reportPrintedStatuses(): void {

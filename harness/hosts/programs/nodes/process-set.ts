@@ -3,6 +3,7 @@ import { definePerRunState } from '../../../../systems/programs/kit/run-state.ts
 import type { ShutdownResult } from '../../../../nemesis/host.ts';
 import { ProcessTree } from '../../../../platform/os/process-tree.ts';
 import { Processes } from '../../../../platform/os/processes.ts';
+import type { ProcessEnd } from '../../process-end.ts';
 import type { NodeSandbox } from './backend.ts';
 import type { NodeProcesses } from './node-processes.ts';
 import type { NodeProcess } from './machine.ts';
@@ -22,10 +23,10 @@ export interface ProcessSetOptions {
   readonly spawn: (
     name: string,
     sandbox: NodeSandbox,
-    onEnd: (reason: string | undefined) => void,
+    onEnd: (end: ProcessEnd | undefined) => void,
   ) => NodeProcess;
   /** Called once when all processes are gone. If one process ends by itself, the node ends with that reason. */
-  readonly onEnd: (reason: string | undefined) => void;
+  readonly onEnd: (end: ProcessEnd | undefined) => void;
 }
 
 export class ProcessSet {
@@ -72,9 +73,13 @@ export class ProcessSet {
       ...sandbox,
       ...(sandbox.namedProcess?.(name) ?? this.#localSandbox()),
     };
-    const process = spawn(name, processSandbox, (reason) => {
+    const process = spawn(name, processSandbox, (end) => {
       this.#members.delete(name);
-      if (reason !== undefined) void this.#finish(`process ${name}: ${reason}`);
+      if (end === undefined) return;
+      void this.#finish({
+        reason: `process ${name}: ${end.reason}`,
+        ending: { ...end.ending, process: name },
+      });
     });
     this.#members.set(name, { process, tree: processSandbox.processes });
   }
@@ -117,12 +122,12 @@ export class ProcessSet {
     };
   }
 
-  #finish(reason: string | undefined): Promise<void> {
+  #finish(end: ProcessEnd | undefined): Promise<void> {
     const { sandbox, onEnd } = this.#options;
     const finish = async (): Promise<void> => {
       await Promise.all([...this.#members.values()].map(({ process }) => process.kill()));
       await sandbox.processes.kill();
-      onEnd(reason);
+      onEnd(end);
       this.#resolveGone();
     };
     return (this.#endPromise ??= finish());

@@ -9,6 +9,7 @@ import type { Command, NodeProgram, ProgramNode as Described } from '../../../..
 import type { NodeContainer } from '../containers/node-container.ts';
 import type { HostEvent } from '../../host.ts';
 import { NodeLifecycle, type NodeEnd } from '../../node-lifecycle.ts';
+import { redacted, type ProcessEnd } from '../../process-end.ts';
 import { PLAN_COMMAND_VARIABLE } from '../../../../platform/disk/command-writes.ts';
 import { SetupError } from '../../../../platform/node/setup-error.ts';
 import { ClockAndDisk } from './clock-and-disk.ts';
@@ -209,12 +210,12 @@ export class ProgramNode {
       this.#hasLoggedReadyLine = false;
       this.#startedAt = performance.now();
       this.#lifecycle.start((incarnation, ended) => {
-        const onEnd = (output: string | undefined): void => {
-          if (output === undefined) return ended(undefined);
-          const reason = this.#appendJobsHint(redact?.(output) ?? output);
-          if (this.membership === 'member' || !isOrderlyExit(reason))
-            return ended({ state: this.#stateAfterExit(), reason });
-          this.expectedExit = reason;
+        const onEnd = (raw: ProcessEnd | undefined): void => {
+          if (raw === undefined) return ended(undefined);
+          const end = this.#withJobsHint(redact ? redacted(raw, redact) : raw);
+          if (this.membership === 'member' || !isOrderlyExit(end.ending))
+            return ended({ state: this.#stateAfterExit(), ...end });
+          this.expectedExit = end.reason;
           ended(undefined);
         };
         const { sandbox } = this.#options;
@@ -393,9 +394,9 @@ export class ProgramNode {
       this.#startedAt = performance.now();
       return this.#spawnOnce(command, { ...options, onEnd });
     };
-    const allowsExit = (reason: string): boolean =>
-      this.membership === 'member' && !this.clockAndDisk.mayHalt && policy.allowsExit(reason);
-    return new SupervisedProcess(spawn, { ...policy, allowsExit }, options.onEnd);
+    const onExit: RestartPolicy['onExit'] = (end) =>
+      this.membership === 'member' && !this.clockAndDisk.mayHalt ? policy.onExit(end) : end;
+    return new SupervisedProcess(spawn, { ...policy, onExit }, options.onEnd);
   }
 
   #spawnOnce(givenCommand: Command, options: SpawnOptions): NodeProcess {
@@ -450,18 +451,18 @@ export class ProgramNode {
   }
 
   /** Adds a hint about `jobs` to the reason for an exit, because a compose file does not mark one-time services. */
-  #appendJobsHint(reason: string): string {
-    const mayBeJob =
-      this.container !== undefined && this.kind !== undefined && reason.includes('with code 0');
-    return mayBeJob
-      ? `${reason} (if this service of a compose file is meant to exit, list it in \`system.jobs\`)`
-      : reason;
+  #withJobsHint(end: ProcessEnd): ProcessEnd {
+    if (this.container === undefined || this.kind === undefined || end.ending.code !== 0) return end;
+    return {
+      reason: `${end.reason} (if this service of a compose file is meant to exit, list it in \`system.jobs\`)`,
+      ending: { ...end.ending, problem: 'job' },
+    };
   }
 
-  #onEnded({ state, reason }: NodeEnd): void {
+  #onEnded(end: NodeEnd): void {
     const isRestarting =
       this.#lifecycle.startCount > 1 && performance.now() - this.#startedAt < STARTUP_PERIOD_MS;
-    this.#options.onEnd({ node: this.id, state, reason, isRestarting });
+    this.#options.onEnd({ node: this.id, ...end, isRestarting });
   }
 
   /** Returns the state of a program that ended on its own: 'halted' if a disk fault justifies the exit. */

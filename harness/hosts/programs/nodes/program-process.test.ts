@@ -25,7 +25,7 @@ async function startScript(
         onSpawned: (pid) => void pids.push(pid),
       },
       onLine: () => resolve(programProcess),
-      onEnd: (reason) => void ends.push(reason),
+      onEnd: (end) => void ends.push(end?.reason),
     });
   });
   onTestFinished(async () => {

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ShutdownResult } from '../../../../nemesis/host.ts';
 import type { NodeId } from '../../../../systems/contract.ts';
 import type { Command } from '../../../../systems/program.ts';
-import { describeFailure } from '../../../../platform/text/failure-cause.ts';
+import { exited, inBackground, notStarted, withOutput, type ProcessEnd } from '../../process-end.ts';
 import { OutputPipe } from '../containers/output-pipe.ts';
 import { readProcessState } from '../../../../platform/os/process-table.ts';
 import { sandboxEnvironment } from '../../../../platform/sandbox/enter.ts';
@@ -29,8 +29,8 @@ export interface ProgramProcessOptions {
   readonly onLine: LineListener;
   /** Takes the descriptor of the output file. Returns undefined if each line must be read at once. */
   readonly batchOutput?: (fd: number) => OutputBatches | undefined;
-  /** Called once when all processes are gone. `reason` is undefined if the host killed or stopped the program. */
-  readonly onEnd: (reason: string | undefined) => void;
+  /** Called once when all processes are gone. `end` is undefined if the host killed or stopped the program. */
+  readonly onEnd: (end: ProcessEnd | undefined) => void;
 }
 
 export class ProgramProcess {
@@ -65,21 +65,20 @@ export class ProgramProcess {
     for (const open of new Set([fd, outputFd])) closeSync(open);
     this.#output = new OutputLog(file, log, onLine);
     this.gone = new Promise((resolve) => {
-      const ended = async (exitDescription: string): Promise<void> => {
+      const ended = async (end: ProcessEnd): Promise<void> => {
         if (this.#ended) return;
         this.#ended = true;
-        this.#exitDescription = exitDescription;
+        this.#exitDescription = end.reason;
         const left = this.#wasEndedByHost ? 0 : processes.list().length;
         await processes.kill();
         pipe?.close();
         this.#output.close();
-        onEnd(this.#wasEndedByHost ? undefined : this.#exitReason(exitDescription, left));
+        const seen = end.ending.code === 0 && left > 0 ? inBackground(end) : end;
+        onEnd(this.#wasEndedByHost ? undefined : withOutput(seen, this.#output.recentLines));
         resolve();
       };
-      this.#child.once('error', (error) => void ended(`it could not be started: ${error.message}`));
-      this.#child.once('exit', (code, signal) => {
-        void ended(signal === null ? `it exited with code ${code}` : `it was killed by ${signal}`);
-      });
+      this.#child.once('error', (error) => void ended(notStarted(error.message)));
+      this.#child.once('exit', (code, signal) => void ended(exited(code, signal)));
     });
   }
 
@@ -127,13 +126,5 @@ export class ProgramProcess {
     timerController.abort();
     if (isLate) await this.kill();
     return { how: this.#exitDescription, isKilled: isLate };
-  }
-
-  #exitReason(exitDescription: string, left: number): string {
-    const background =
-      exitDescription.endsWith('code 0') && left > 0
-        ? ' and left processes in the background; start the program in the foreground'
-        : '';
-    return describeFailure(`${exitDescription}${background}`, this.#output.recentLines);
   }
 }

@@ -104,6 +104,16 @@ export class Readiness {
     return problem;
   }
 
+  /** Call when a node has reported its status. Nothing else shows that a node became ready after the wait for its restart had ended. */
+  noteStatus(node: ProgramNode, incarnation: number | undefined): void {
+    const { program } = node;
+    const needsOnlyStatus =
+      program.status !== undefined &&
+      program.readyAfterRestart === undefined &&
+      program.isReadyAfterRestart !== true;
+    node.isReady ||= needsOnlyStatus && node.hasLoggedReady && node.incarnation === incarnation;
+  }
+
   /** Returns the last problem, or undefined once `probe` finds none. Does not wait for a probe that hangs. */
   async #poll(
     nodes: readonly ProgramNode[],

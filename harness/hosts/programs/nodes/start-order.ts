@@ -52,3 +52,17 @@ export async function startInOrder(
   const all = Promise.all([...nodes.map(({ kind }) => kind), ...Object.keys(jobs)].map(startOnce));
   await Promise.race([all.then(() => completion(Object.keys(jobs))), jobFailure.promise]);
 }
+
+/** Returns the kinds and jobs that `name` waits for, directly or not. */
+export function kindsBefore(
+  name: string,
+  { kinds = {}, jobs = {} }: Pick<Program, 'kinds' | 'jobs'>,
+): ReadonlySet<string> {
+  const names = new Set([name]);
+  for (const one of names) {
+    const { after = [], afterStart = [] } = kinds[one] ?? jobs[one] ?? {};
+    for (const earlier of [...after, ...afterStart]) names.add(earlier);
+  }
+  names.delete(name);
+  return names;
+}

@@ -2,18 +2,18 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ShutdownResult } from '../../../../nemesis/host.ts';
 import { deferred, type Deferred } from '../../../../platform/os/deferred.ts';
+import { notStarted, type ProcessEnd } from '../../process-end.ts';
 import type { NodeProcess } from './machine.ts';
 
 const POLL_INTERVAL_MS = 250;
 /** The pause before a start doubles with each exit, up to this many ms. */
 const MAX_BACKOFF_MS = 4000;
 
-type OnEnd = (reason: string | undefined) => void;
+type OnEnd = (end: ProcessEnd | undefined) => void;
 
 export interface RestartPolicy {
-  /** Returns whether another start follows this exit. */
-  allowsExit(reason: string): boolean;
-  onExit(reason: string): void;
+  /** Returns undefined if another start follows this exit, and otherwise the end of the node. */
+  onExit(end: ProcessEnd): ProcessEnd | undefined;
   mayStart(): Promise<boolean>;
   onStarted(): void;
 }
@@ -75,12 +75,13 @@ export class SupervisedProcess implements NodeProcess {
   }
 
   #start(): void {
-    this.#process = this.#spawn((reason) => {
+    this.#process = this.#spawn((end) => {
       this.#process = undefined;
-      if (reason === undefined || !this.#policy.allowsExit(reason)) return this.#finish(reason);
-      this.#lastExit = reason;
-      this.#policy.onExit(reason);
-      this.#startAgain().catch((error: unknown) => this.#finish(`it could not be started: ${String(error)}`));
+      if (end === undefined) return this.#finish(undefined);
+      const final = this.#policy.onExit(end);
+      if (final !== undefined) return this.#finish(final);
+      this.#lastExit = end.reason;
+      this.#startAgain().catch((error: unknown) => this.#finish(notStarted(String(error))));
     });
   }
 
@@ -93,10 +94,10 @@ export class SupervisedProcess implements NodeProcess {
     this.#policy.onStarted();
   }
 
-  #finish(reason: string | undefined): void {
+  #finish(end: ProcessEnd | undefined): void {
     if (this.#isOver) return;
     this.#isOver = true;
-    this.#onEnd(reason);
+    this.#onEnd(end);
     this.#ended.resolve();
   }
 }

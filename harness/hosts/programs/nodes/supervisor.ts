@@ -1,12 +1,22 @@
 /**
- * Many services connect to their database first, and exit if that fails. So a node that exits before it is ready, while a node that it
- * needs is *away*, is started again when that node is back. A node is away while it is not running, not ready, or cut off from the other.
+ * Decides whether a node is started again after it has exited. A node is *away* from another while it is not running, not ready, or
+ * cut off from it.
+ *
+ * - With `restart`, it follows that policy, as a container does. A crash stays a finding, and so does a node that does not stay up
+ *   while nothing disturbs it.
+ * - Without `restart`, only a node that exits before it is ready, while a node that it needs is away, is started again. Many
+ *   services connect to their database first, and exit if that fails.
+ *
+ * In both cases, the next start waits until the needed nodes are back.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isFatalSignal } from '../../../../checkers/run/crashes/exits.ts';
+import { isFatalSignal } from '../../../../checkers/run/crashes/ending.ts';
+import { hasCrashReport } from '../../../../checkers/run/crashes/exits.ts';
 import type { Link } from '../../../../nemesis/host.ts';
 import type { NodeId } from '../../../../systems/contract.ts';
 import type { Program } from '../../../../systems/program.ts';
+import type { ProcessEnd } from '../../process-end.ts';
+import { kindsBefore } from './start-order.ts';
 import type { ProgramNode } from './program-node.ts';
 import type { RestartPolicy } from './supervised-process.ts';
 
@@ -15,6 +25,12 @@ const MAX_UNREADY_MS = 30_000;
 /** Without a readiness check, a node is ready once it has run for this many ms with everything that it needs. */
 const ASSUMED_START_MS = 500;
 const PROBE_INTERVAL_MS = 250;
+/** A node has stayed up once it has run for this many ms. Docker resets its delay between restarts after the same time. */
+const STEADY_MS = 10_000;
+/** After this many undisturbed starts in a row that did not stay up, the exit is final. */
+const MAX_SHORT_RUNS = 5;
+/** The longest wait for nodes to stay up, in ms. It suffices for `MAX_SHORT_RUNS` starts and the delays between them. */
+const MAX_STEADYING_MS = 120_000;
 
 export type SupervisedNode = Pick<
   ProgramNode,
@@ -27,7 +43,7 @@ export interface SupervisorOptions {
   readonly nodes: () => readonly SupervisedNode[];
   /** Runs the node's readiness check once, which updates `isReady`. */
   readonly probe: (node: NodeId) => Promise<unknown>;
-  readonly onWaiting: (node: NodeId, reason: string) => void;
+  readonly onWaiting: (node: NodeId, end: ProcessEnd, isByPolicy: boolean) => void;
   readonly onRestarted: (node: NodeId) => void;
   readonly signal: AbortSignal;
 }
@@ -44,6 +60,12 @@ interface Attempt {
   unhinderedSince: number | undefined;
 }
 
+/** What a node's `restart` has done so far. */
+interface Restarts {
+  count: number;
+  shortRuns: number;
+}
+
 export class Supervisor {
   readonly #options: SupervisorOptions;
   readonly #cutLinks = new Set<string>();
@@ -52,25 +74,21 @@ export class Supervisor {
   #lastChange = 0;
   /** When the whole system was first ready. */
   #upSince = -Infinity;
+  readonly #restarts = new Map<NodeId, Restarts>();
+  /** Whether faults and clients are at work. They may make a correct node exit any number of times. */
+  #isUnderLoad = false;
 
   constructor(options: SupervisorOptions) {
     this.#options = options;
   }
 
-  /** Call when the host starts a process. Returns undefined if its node needs no other. */
+  /** Call when the host starts a process. Returns undefined if every exit of its node is final. */
   supervise(node: SupervisedNode): RestartPolicy | undefined {
     this.noteChange();
     this.#begin(node);
-    if (this.#neededBy(node).length === 0) return undefined;
+    if (node.program.restart === undefined && this.#neededBy(node).length === 0) return undefined;
     return {
-      allowsExit: (reason) => {
-        const { wasHindered, isReady } = this.#update(node);
-        return wasHindered && !isReady && !isFatalSignal(reason);
-      },
-      onExit: (reason) => {
-        this.#attempts.get(node.id)!.isWaiting = true;
-        this.#options.onWaiting(node.id, reason);
-      },
+      onExit: (end) => this.#onExit(node, end),
       mayStart: async () => {
         await this.#probeUnready(this.#neededBy(node));
         return !this.#lacksNode(node);
@@ -90,6 +108,23 @@ export class Supervisor {
 
   noteUp(): void {
     this.#upSince = performance.now();
+    this.#isUnderLoad = true;
+    for (const restarts of this.#restarts.values()) restarts.shortRuns = 0;
+  }
+
+  /** Call once the faults and the load are over. See `Host.awaitSteadyNodes`. */
+  async awaitSteadyNodes(): Promise<void> {
+    this.#isUnderLoad = false;
+    const { nodes, signal } = this.#options;
+    const isSteady = (node: NodeId): boolean => {
+      const { isWaiting, startedAt } = this.#attempts.get(node)!;
+      return !isWaiting && performance.now() - startedAt >= STEADY_MS;
+    };
+    const deadline = performance.now() + MAX_STEADYING_MS;
+    while (![...this.#restarts.keys()].every(isSteady) && !nodes().some(hasEnded)) {
+      if (signal.aborted || performance.now() > deadline) return;
+      await sleep(2 * PROBE_INTERVAL_MS);
+    }
   }
 
   noteLinks(links: readonly Link[], areCut: boolean): void {
@@ -101,6 +136,39 @@ export class Supervisor {
   noteChange(leaving?: NodeId): void {
     this.#lastChange = performance.now();
     for (const node of this.#options.nodes()) if (this.#attempts.has(node.id)) this.#update(node, leaving);
+  }
+
+  #onExit(node: SupervisedNode, end: ProcessEnd): ProcessEnd | undefined {
+    const attempt = this.#update(node);
+    const { restart } = node.program;
+    const { ending } = end;
+    if (isFatalSignal(ending)) return end;
+
+    const couldNotStart = attempt.wasHindered && !attempt.isReady;
+    if (restart === undefined) {
+      if (!couldNotStart) return end;
+    } else {
+      const restarts = this.#restarts.get(node.id) ?? { count: 0, shortRuns: 0 };
+      // Some programs panic if their database is away.
+      const wasDisturbed = couldNotStart || this.#wasRecentlyHindered(attempt);
+      if (ending.problem !== undefined || (hasCrashReport(ending) && !wasDisturbed)) return end;
+      if (!asksForRestart(restart, ending.code, restarts.count)) return end;
+
+      const isShort =
+        !this.#isUnderLoad && !wasDisturbed && performance.now() - attempt.startedAt < STEADY_MS;
+      const shortRuns = isShort ? restarts.shortRuns + 1 : 0;
+      if (shortRuns === MAX_SHORT_RUNS) return { ...end, ending: { ...ending, shortRuns } };
+      this.#restarts.set(node.id, { count: restarts.count + 1, shortRuns });
+    }
+
+    attempt.isWaiting = true;
+    this.#options.onWaiting(node.id, end, restart !== undefined);
+    return undefined;
+  }
+
+  /** A program may notice only at its next request, or after a timeout, that a connection has broken. */
+  #wasRecentlyHindered({ wasInterrupted, unhinderedSince = performance.now() }: Attempt): boolean {
+    return wasInterrupted && performance.now() - unhinderedSince < MAX_UNREADY_MS;
   }
 
   #begin(node: SupervisedNode): void {
@@ -124,7 +192,8 @@ export class Supervisor {
       const isCurrent = this.#attempts.get(node.id) === attempt && !attempt.isWaiting;
       if (this.#options.signal.aborted || !isCurrent || !['up', 'paused'].includes(node.state)) return;
       if (this.#update(node).isReady) return;
-      if (attempt.wasHindered) await this.#probeUnready([node, ...this.#neededBy(node)]);
+      if (attempt.wasHindered || this.#restarts.has(node.id))
+        await this.#probeUnready([node, ...this.#neededBy(node)]);
     }
   }
 
@@ -168,26 +237,21 @@ export class Supervisor {
     );
   }
 
-  #neededBy({ kind = '' }: SupervisedNode): readonly SupervisedNode[] {
-    const earlier = this.#kindsBefore(kind);
-    const mayNeedAny = earlier.size === 0 && this.#options.kinds[kind]?.isSupervised === true;
+  #neededBy({ kind = '', program }: SupervisedNode): readonly SupervisedNode[] {
+    const earlier = kindsBefore(kind, this.#options);
+    const mayNeedAny = earlier.size === 0 && (program.restart ?? 'no') !== 'no';
     return this.#options
       .nodes()
       .filter(({ kind: other = '' }) =>
-        mayNeedAny ? other !== kind && !this.#kindsBefore(other).has(kind) : earlier.has(other),
+        mayNeedAny ? other !== kind && !kindsBefore(other, this.#options).has(kind) : earlier.has(other),
       );
   }
+}
 
-  #kindsBefore(kind: string): ReadonlySet<string> {
-    const { kinds, jobs } = this.#options;
-    const names = new Set([kind]);
-    for (const name of names) {
-      const { after = [], afterStart = [] } = kinds[name] ?? jobs[name] ?? {};
-      for (const earlier of [...after, ...afterStart]) names.add(earlier);
-    }
-    names.delete(kind);
-    return names;
-  }
+/** `code` is undefined if a signal ended the process, and `count` is the number of restarts so far. */
+function asksForRestart(restart: string, code: number | undefined, count: number): boolean {
+  const [policy, most = Infinity] = restart.split(':');
+  return policy === 'on-failure' ? code !== 0 && count < Number(most) : policy !== 'no';
 }
 
 const hasEnded = ({ state }: SupervisedNode): boolean => state === 'exited' || state === 'halted';

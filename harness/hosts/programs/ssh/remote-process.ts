@@ -3,7 +3,7 @@ import { appendFileSync, statSync } from 'node:fs';
 import { constants } from 'node:os';
 import type { ShutdownResult } from '../../../../nemesis/host.ts';
 import { withTimeout } from '../../../../systems/programs/wire/within.ts';
-import { describeFailure } from '../../../../platform/text/failure-cause.ts';
+import { exited, inBackground, withOutput, type ProcessEnd } from '../../process-end.ts';
 import { OutputLog } from '../../../../platform/os/output-log.ts';
 import type { NodeProcess } from '../nodes/machine.ts';
 import type { ProgramProcessOptions } from '../nodes/program-process.ts';
@@ -101,13 +101,14 @@ export class RemoteProcess implements NodeProcess {
 
   async #waitForExit(exit: Promise<number>): Promise<void> {
     const { agent, processes, followedFile, onEnd } = this.#options;
-    let failure: string | undefined;
+    let failure: ProcessEnd | undefined;
     try {
       const status = await exit;
       this.#hasExited = true;
-      this.#exitDescription = failure = describeStatus(status);
+      failure = describeStatus(status);
+      this.#exitDescription = failure.reason;
       if (status === 0 && !this.#wasEndedByHost && (await processes.count()) > 0)
-        failure += ' and left processes in the background; start the program in the foreground';
+        failure = inBackground(failure);
       await processes.kill();
       await followedFile.catchUp();
     } catch (error) {
@@ -116,14 +117,14 @@ export class RemoteProcess implements NodeProcess {
     this.#output.close();
     // A machine that has lost the harness kills the program, which is no failure of the program.
     const isFailure = !this.#wasEndedByHost && agent.isConnected;
-    onEnd(isFailure ? describeFailure(failure!, this.#output.recentLines) : undefined);
+    onEnd(isFailure ? withOutput(failure!, this.#output.recentLines) : undefined);
   }
 }
 
 /** A shell reports a signal as 128 plus its number, but a program can also exit with such a code. */
-function describeStatus(status: number): string {
+function describeStatus(status: number): ProcessEnd {
   const signal = SIGNALS.find((name) => constants.signals[name] + 128 === status);
   return signal === undefined
-    ? `it exited with code ${status}`
-    : `it ended with status ${status} (${signal})`;
+    ? exited(status, null)
+    : { reason: `it ended with status ${status} (${signal})`, ending: {} };
 }

@@ -1,7 +1,7 @@
 /** Reads the stack of an uncaught JavaScript or Python exception from a node's output. */
 import { basename } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { quotedCauseOf } from '../../../../checkers/run/crashes/exits.ts';
+import { endingOf } from '../../../../checkers/run/crashes/ending.ts';
 import { NODE_LOG } from '../../../../checkers/run/crashes/log-lines.ts';
 import type { NodeEnd } from '../../../../checkers/run/crashes/nodes.ts';
 import { RunFolder } from '../../../store/run-folder.ts';
@@ -43,10 +43,12 @@ export function parseExceptionStack(output: readonly string[]): readonly SourceF
 /** `folder` is that of the run. */
 export function readExceptionStack(
   folder: string,
-  { node, reason }: Pick<NodeEnd, 'node' | 'reason'>,
+  exit: Pick<NodeEnd, 'node' | 'reason' | 'ending'>,
 ): readonly SourceFrame[] {
-  if (!reason.startsWith('it exited')) return [];
-  const cause = quotedCauseOf(reason)?.slice(0, 40) ?? '';
+  const { node } = exit;
+  const ending = endingOf(exit);
+  if (ending.code === undefined) return [];
+  const cause = ending.cause?.slice(0, 40) ?? '';
   try {
     for (const log of readRunLogs(new RunFolder(folder).history)) {
       if (log.node !== node || log.file === NODE_LOG) continue;

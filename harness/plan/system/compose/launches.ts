@@ -32,8 +32,7 @@ export interface LaunchSpec {
   readonly after: readonly string[];
   /** The kinds and jobs that must have been started first. */
   readonly afterStart: readonly string[];
-  /** Set if the service has a restart policy. */
-  readonly isSupervised?: boolean;
+  readonly restart?: string | undefined;
 }
 
 /** Contains the values of variables, which may be secrets, so it is never written to the run folder. */
@@ -115,7 +114,7 @@ export function buildServiceLaunchSpec(service: Service, image: Image, kinds: No
     stop: parseStopSignal(model.stop_signal) ?? base.stop,
     after: dependencies(false),
     afterStart: dependencies(true),
-    ...((model.restart ?? 'no') !== 'no' && { isSupervised: true }),
+    restart: model.restart || undefined,
   };
 }
 

@@ -215,6 +215,8 @@ const lowercaseNameSchema = z.string().regex(/^[a-z][a-z\d-]{0,23}$/, { error: L
 const KIND_NAME_ERROR_TEXT = 'a name made of letters, digits, "-" and "_"';
 const kindNameSchema = z.string().regex(/^[A-Za-z0-9][\w-]{0,62}$/, { error: KIND_NAME_ERROR_TEXT });
 
+const RESTART_ERROR_TEXT = 'no, always, unless-stopped, on-failure or on-failure:N';
+
 /** The fields that describe a node. A value set on a node kind overrides the value set on `system`. */
 const nodeFields = {
   command: commandLineSchema
@@ -257,6 +259,13 @@ const nodeFields = {
     .enum(['SIGTERM', 'SIGINT', 'SIGQUIT'])
     .optional()
     .describe('Signal that the `shutdown` fault sends. Defaults to SIGTERM.'),
+  restart: z
+    .string({ error: RESTART_ERROR_TEXT })
+    .regex(/^(no|always|unless-stopped|on-failure(:[1-9]\d*)?)$/, { error: RESTART_ERROR_TEXT })
+    .optional()
+    .describe(
+      'When a [supervisor](../guides/services.md#exits) starts a node again after it has exited: `no`, `always`, `unless-stopped`, `on-failure` or `on-failure:N`, as in Compose.',
+    ),
   user: nonEmptyStringSchema('the name of a user')
     .optional()
     .describe(

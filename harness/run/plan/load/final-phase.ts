@@ -79,11 +79,13 @@ export async function runFinalOperations(
   phase: FinalPhase,
   afterReads: (isStuck: boolean) => Promise<void>,
 ): Promise<FinalResult> {
-  const { succeededFunctions, timeline, signal } = phase;
+  const { succeededFunctions, host, timeline, signal } = phase;
   const isDecided = (): boolean =>
     (timeline.isVirtual || hosts[plan.host].isVirtual) && succeededFunctions.size > 0 && mustRecover(phase);
+  const healedAt = timeline.now();
+  if (host.awaitSteadyNodes !== undefined) await untilAborted(host.awaitSteadyNodes(), signal, timeline);
   const limit = isDecided() ? retryLimit(plan) : (plan.settle ?? SETTLE_MS);
-  const steps: FinalSteps = { ...phase, healedAt: timeline.now(), isDecided, limit, hasGivenUp: false };
+  const steps: FinalSteps = { ...phase, healedAt, isDecided, limit, hasGivenUp: false };
 
   const isService = hasServers(plan, phase) && mayRedeliver(plan);
   // Any other write would change what a later read must return, or overwrite what it should find.
