@@ -100,7 +100,7 @@ const checkerDefinitions = {
         ? wrapWithModelAudit(
             'linearizable',
             model,
-            new LinearizabilityChecker(requireModel(model), options),
+            () => new LinearizabilityChecker(requireModel(model), options),
             options.timeout,
           )
         : new LongHistoryChecker(requireModel(model), options, segmentation),
@@ -114,12 +114,13 @@ const checkerDefinitions = {
       wrapWithModelAudit(
         'sequential',
         model,
-        new SequentialConsistencyChecker(requireModel(model), {
-          timeout,
-          deadline,
-          memory,
-          nullReads: modelOptions?.nullReads,
-        }),
+        () =>
+          new SequentialConsistencyChecker(requireModel(model), {
+            timeout,
+            deadline,
+            memory,
+            nullReads: modelOptions?.nullReads,
+          }),
       ),
   },
   set: {

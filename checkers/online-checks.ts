@@ -9,6 +9,7 @@ import { InvariantViolationTracker, type MakeInvariant } from './invariants/brea
 import type { RequestedLevel } from './transactions/levels.ts';
 import { OnlineTransactions } from './transactions/online.ts';
 import { OnlineLinearizable, type FoundViolation, type OnlineProgress } from './linearizable/online.ts';
+import { isUserModel } from './user-model/user-model.ts';
 
 export interface OnlineCheckOptions {
   readonly checks: readonly CheckerName[];
@@ -32,8 +33,9 @@ export function onlineChecks({
   invariants = [],
   isolation,
 }: OnlineCheckOptions): OnlineChecks | undefined {
-  const keys =
-    checks.includes('linearizable') && model !== undefined ? new OnlineLinearizable(model) : undefined;
+  // A user's `partition` needs the whole history.
+  const canSplit = model !== undefined && !(isUserModel(model) && model.partition);
+  const keys = checks.includes('linearizable') && canSplit ? new OnlineLinearizable(model) : undefined;
   const breaches =
     checks.includes('invariants') && invariants.length > 0
       ? new InvariantViolationTracker(invariants)

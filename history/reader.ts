@@ -48,6 +48,8 @@ export interface ReadOptions {
   readonly key?: KeySource;
   /** The entries of `--map`. Needed to split a record that holds both a call and its result into two ops. */
   readonly aliases?: ReadonlyMap<string, string> | undefined;
+  /** See `ParserOptions.keepsValues`. */
+  readonly keepsValues?: boolean;
   /** Validates an op. Returns an error message if the op is invalid. */
   problemOf?(op: Op): string | undefined;
   readonly onTorn?: (tornLine: TornLine) => void;
@@ -67,6 +69,7 @@ export async function readOps(
   {
     key = DEFAULT_KEY_SOURCE,
     aliases,
+    keepsValues = false,
     problemOf,
     onTorn = () => {},
     onChange = () => {},
@@ -91,6 +94,7 @@ export async function readOps(
         file,
         key,
         aliases,
+        keepsValues,
         isWrittenByRun: isWrittenByRun(file),
         emit,
         onTorn,

@@ -254,6 +254,8 @@ export interface Invocation {
   readonly final?: true;
   /** Asks a read for the own copy of `node`. Only a client that supports the operation `local` gets this flag. */
   readonly local?: true;
+  /** Set if a custom model checks the operation. The result is then passed on as it is, whatever the function's name. */
+  readonly keepsResult?: true;
 }
 
 /** The outcome of an operation. Use `fail` only if it definitely had no effect, and `info` if there is any doubt. */

@@ -305,8 +305,8 @@ export const cases: readonly Case[] = [
   ]
     .flatMap(validAndInvalid)
     .map((file) => commandCase(file, {})),
-  ...[...validAndInvalid(accountsHistory(1000)), accountsHistory(200_000)].flatMap((file) =>
-    [false, true].map((hasEqual) => customModelCase(file, hasEqual)),
+  ...[...validAndInvalid(accountsHistory(1000)), accountsHistory(20_000), accountsHistory(200_000)].flatMap(
+    (file) => [false, true].map((hasEqual) => customModelCase(file, hasEqual)),
   ),
   commandCase(kvHistory({ keys: 100, clients: 10, unknownOutcomeFraction: 0, operations: MILLION }), {
     seconds: 4,

@@ -166,7 +166,7 @@ function counterexampleDetails(
       key: input.key ?? null,
       f: input.f,
       value: input.value ?? null,
-      result: output?.ok ?? output?.value ?? null,
+      result: output?.value ?? output?.ok ?? null,
       outcome,
       needed,
       // Show the result even if it arrived after the violation. The result is not part of the proof, but users look for

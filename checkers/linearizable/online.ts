@@ -6,6 +6,8 @@ import { online, type Model, type OnlineChecker } from 'porcupine-ts';
 import type { Op } from '../../history/op.ts';
 import { OperationReader } from './operations.ts';
 import { Pairing } from '../pairing.ts';
+import { Echoes } from '../user-model/echoes.ts';
+import { isUserModel } from '../user-model/user-model.ts';
 
 /** A violation found during a run, such as a non-linearizable completion or a broken invariant. */
 export interface FoundViolation {
@@ -35,10 +37,12 @@ export class OnlineLinearizable {
   readonly #checker: OnlineChecker;
   readonly #pairing = new Pairing();
   readonly #reader: OperationReader;
+  readonly #echoes: Echoes | undefined;
 
   constructor(model: Model) {
     this.#model = model;
-    this.#checker = online(model);
+    this.#checker = online(model, { audit: false });
+    this.#echoes = isUserModel(model) ? new Echoes(model) : undefined;
     this.#reader = new OperationReader(model);
   }
 
@@ -71,8 +75,10 @@ export class OnlineLinearizable {
       return undefined;
     }
     const { output } = outcome;
+    if (completion.type === 'ok') this.#echoes?.add(this.#reader.inputOf(invocation), output);
     const violation = this.#checker.push({ kind: 'return', id, output });
-    if (!violation) return undefined;
+    // Only the whole history shows whether a function has results, so the final check decides.
+    if (!violation || this.#echoes?.isInDoubt) return undefined;
     const description =
       this.#model.describeOperation?.(this.#reader.inputOf(invocation), output) ?? invocation.f;
     return { checker: 'linearizable', key: violation.key, index: id, description };

@@ -9,6 +9,8 @@
  *
  * Inputs are `{ f, key?, value?, process? }`, with `process` only for models that distinguish clients. Outputs are `{
  * ok }` for a cas and `{ value }` otherwise; `value` is omitted if the completion only repeats the argument.
+ *
+ * A user's model gets the argument, the result and the process as they were recorded. Only a cas also has `ok`.
  */
 import { models, type Model } from 'porcupine-ts';
 import { CAS_MISMATCH_ERROR, type Op } from '../../history/op.ts';
@@ -20,7 +22,7 @@ import {
   type InputReader,
   type Output,
 } from './recorded-operations.ts';
-import { isUserModel } from '../user-model/user-model.ts';
+import { isUserModel, watchProcess, type UserModel } from '../user-model/user-model.ts';
 
 /** Whether a read of nil observed null, or carries no information as in Knossos. */
 export type NullReads = 'null' | 'unknown';
@@ -42,6 +44,7 @@ const NO_EFFECT: Outcome = { kind: 'none' };
 /** Converts ops to a model's inputs and outputs. */
 export class OperationReader implements InputReader {
   readonly #model: Model;
+  readonly #userModel: UserModel | undefined;
   readonly needsProcess: boolean;
   readonly #isReadOnlyCache = new Map<string, boolean>();
   readonly #nullReads: NullReads;
@@ -49,10 +52,15 @@ export class OperationReader implements InputReader {
   constructor(model: Model, nullReads: NullReads = 'null') {
     this.#model = model;
     this.#nullReads = nullReads;
+    this.#userModel = isUserModel(model) ? model : undefined;
     this.needsProcess = Object.hasOwn(models, model.name) && models[model.name]!.needsProcess === true;
   }
 
   inputOf({ f, key, value, process }: RequestFields): Input {
+    if (this.#userModel) {
+      if (value !== undefined) return key === undefined ? { f, value, process } : { f, key, value, process };
+      return key === undefined ? { f, process } : { f, key, process };
+    }
     if (this.needsProcess) {
       return { f, process, ...(key !== undefined && { key }), ...(value !== undefined && { value }) };
     }
@@ -60,11 +68,19 @@ export class OperationReader implements InputReader {
     return key === undefined ? { f } : { f, key };
   }
 
+  inputOfUnknown(request: RequestFields): Input {
+    const input = this.inputOf(request);
+    return this.#userModel ? watchProcess(this.#userModel, input) : input;
+  }
+
   outcomeOf(invocation: Op, { type, f, value, error }: Op): Outcome {
     if (type === 'info') return UNKNOWN_OUTCOME;
     if (type === 'fail')
       return f === 'cas' && error === CAS_MISMATCH_ERROR ? CAS_MISMATCH_OUTCOME : NO_EFFECT;
+    if (this.#userModel && value !== undefined)
+      return { kind: 'known', output: f === 'cas' ? { value, ok: value !== false } : { value } };
     if (f === 'cas') return CAS_MATCH_OUTCOME;
+    if (this.#userModel) return NO_OUTPUT;
     if (this.#nullReads === 'unknown' && (value ?? null) === null && this.#isReadOnly(invocation))
       return NO_EFFECT;
     if (value === undefined) return NO_OUTPUT;

@@ -87,6 +87,7 @@ export async function checkInParallel<S, I, O>(
     : timeout;
   const first = checkRecording(recording, {
     ...options,
+    audit: false, // `user-model/audit.ts` does that
     timeout: Math.min(firstTry, timeout),
     memory: memoryFor(1),
     ...(signal && { signal }),

@@ -60,6 +60,8 @@ const NO_KEY = -1;
 const VALUELESS_OUTPUTS: readonly (Output | undefined)[] = [undefined, {}, { ok: true }, { ok: false }];
 /** The code of an output whose value is stored in the `results` column. */
 const VALUE_OUTPUT_CODE = VALUELESS_OUTPUTS.length;
+/** The code of an output that has such a value, and an `ok` that is false only if the value is. */
+const VALUE_AND_OK_CODE = VALUE_OUTPUT_CODE + 1;
 
 class Chunk {
   #floatColumns: Float64Array;
@@ -97,6 +99,8 @@ export interface InputReader {
   /** Whether inputs include the process. */
   readonly needsProcess: boolean;
   inputOf(request: RequestFields): Input;
+  /** Like `inputOf`, for an operation of unknown outcome. */
+  inputOfUnknown(request: RequestFields): Input;
 }
 
 /** Interns recurring strings as numbers. */
@@ -189,16 +193,24 @@ export class RecordedOperations {
         ints[INTS_PER_ROW * at + KEY_COLUMN]!,
         values[at],
         process,
+        output === 0,
       ),
-      output: output === VALUE_OUTPUT_CODE ? { value: results[at]! } : VALUELESS_OUTPUTS[output],
+      output: decodeOutput(output, results[at]!),
       call: id,
       return: floats[FLOATS_PER_ROW * at + RETURN_COLUMN]!,
     };
   }
 
-  #buildInput(functionNumber: number, on: number, value: Json | undefined, process: number): Input {
+  #buildInput(
+    functionNumber: number,
+    on: number,
+    value: Json | undefined,
+    process: number,
+    isUnknown: boolean,
+  ): Input {
     const key = on === NO_KEY ? undefined : (this.#keys?.texts[on] ?? this.recording.labelOf(on));
-    return this.#reader.inputOf({ f: this.#functionNames[functionNumber]!, key, value, process });
+    const request = { f: this.#functionNames[functionNumber]!, key, value, process };
+    return isUnknown ? this.#reader.inputOfUnknown(request) : this.#reader.inputOf(request);
   }
 
   /** Returns the operations whose invocations have these indexes, by index. Takes linear time. */
@@ -221,8 +233,13 @@ export class RecordedOperations {
   }
 }
 
+function decodeOutput(code: number, value: Json): Output | undefined {
+  if (code < VALUE_OUTPUT_CODE) return VALUELESS_OUTPUTS[code];
+  return code === VALUE_OUTPUT_CODE ? { value } : { value, ok: value !== false };
+}
+
 function outputCode(output: Output | undefined): number {
   if (output === undefined) return 0;
-  if (output.value !== undefined) return VALUE_OUTPUT_CODE;
+  if (output.value !== undefined) return output.ok === undefined ? VALUE_OUTPUT_CODE : VALUE_AND_OK_CODE;
   return output.ok === undefined ? 1 : output.ok ? 2 : 3;
 }

@@ -4,6 +4,7 @@
  *
  *  - at least `okOps` operations, and at least one, succeeded before the final reads;
  *  - every function that was invoked succeeded at least once, or without a plan, some read if any was tried;
+ *    (a user's model does not say which functions read, so there it is some result, if any function kept failing);
  *  - every nemesis entry (or one of them, with `lanes: 'some'`) had an active fault while the workload was running;
  *  - every active fault was observed to take effect and none failed to start. Skipped faults (no leader to target,
  *    for example) and idle faults (a slow disk that nothing used) do not count as active;
@@ -12,6 +13,7 @@
  *
  * `details`: `NonVacuityDetails`.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { isClientOp, CAS_MISMATCH_ERROR, type Op } from '../../history/op.ts';
 import { bystanderWarnings, mayAffect } from './bystanders.ts';
 import { Diagnosis } from './diagnosis.ts';
@@ -86,6 +88,9 @@ export type NonVacuityDetails = {
 export class NonVacuityChecker implements Checker {
   readonly #requirements: Requirements;
   readonly #readLogs: () => Iterable<LogLines>;
+  readonly #hasUserModel: boolean;
+  /** With a user's model: the argument of each process's last invocation. */
+  readonly #arguments = new Map<Op['process'], Op['value']>();
   readonly #diagnosis = new Diagnosis();
   readonly #faultLog = new FaultLog();
   readonly #pauses = new WorkloadPauses();
@@ -117,7 +122,8 @@ export class NonVacuityChecker implements Checker {
   /** Connections from other programs that were closed. */
   #foreignConnections = 0;
 
-  constructor(require: Requirements, logs: () => Iterable<LogLines> = () => []) {
+  constructor(require: Requirements, logs: () => Iterable<LogLines> = () => [], hasUserModel = false) {
+    this.#hasUserModel = hasUserModel;
     this.#requirements = require;
     this.#readLogs = logs;
   }
@@ -131,6 +137,7 @@ export class NonVacuityChecker implements Checker {
       } else if (op.type !== 'invoke' && !this.#isInFinalReads && op.error !== CAS_MISMATCH_ERROR)
         this.#errors.add(op.error);
       if (this.#requirements.workload) this.#functionOutcomes.push(op);
+      else if (this.#hasUserModel) this.#countUntilResult(op);
       else if (!this.#hasRead && isRead(op)) {
         this.#hasRead = op.type === 'ok';
         this.#functionOutcomes.push(op);
@@ -164,6 +171,15 @@ export class NonVacuityChecker implements Checker {
       if (op.process === 'host' && op.f === 'reached' && typeof op.value === 'string')
         this.#reachedMarks.add(op.value);
     }
+  }
+
+  #countUntilResult(op: Op): void {
+    if (this.#hasRead) return;
+    const { type, process, value } = op;
+    if (type === 'invoke') this.#arguments.set(process, value);
+    this.#hasRead =
+      type === 'ok' && value !== undefined && !isDeepStrictEqual(value, this.#arguments.get(process));
+    this.#functionOutcomes.push(op);
   }
 
   finish(): CheckResult {
@@ -274,6 +290,7 @@ export class NonVacuityChecker implements Checker {
    */
   #isFailureOnlyWarning({ error, invoked, firstFailure }: FailedFunction, faults: readonly Fault[]): boolean {
     if (error?.error === CAS_MISMATCH_ERROR && invoked < MIN_CAS_ATTEMPTS) return true;
+    if (this.#hasUserModel && !this.#requirements.workload) return invoked < MIN_EARLIER_FAILURES;
     if (this.#requirements.workload?.isScripted !== true || error === undefined) return false;
     return firstFailure === undefined || faults.some(({ from }) => from <= firstFailure);
   }

@@ -15,7 +15,7 @@
  *
  * `details`: `SequentialDetails`.
  */
-import { checkRecording, type Model } from 'porcupine-ts';
+import { checkRecording, splitByModel, type Model } from 'porcupine-ts';
 import { withoutTags } from '../../history/notation.ts';
 import type { Json, Op, ProcessId } from '../../history/op.ts';
 import { timeLeft } from '../limits.ts';
@@ -31,6 +31,7 @@ import {
   type FurthestPoint,
 } from './sequential-search.ts';
 import { forLackOfOperations, type Checker, type CheckResult, type Verdict } from '../types.ts';
+import { isUserModel } from '../user-model/user-model.ts';
 import { plural } from '../../history/wording.ts';
 
 export interface SequentialOptions {
@@ -149,7 +150,9 @@ class SequentialCheck {
     this.#recording = recording;
     this.#model = recording.model as Model;
     this.#limits = limits;
-    this.#keys = recording.partitions;
+    const { name, partition } = recording.model;
+    const isSplit = isUserModel(this.#model) && partition !== undefined;
+    this.#keys = isSplit ? splitByModel({ name, partition }, recording.partitions) : recording.partitions;
   }
 
   result(): CheckResult {
@@ -159,6 +162,7 @@ class SequentialCheck {
     const linear = checkRecording(this.#recording, {
       timeout,
       longest: false,
+      audit: false,
       ...(memory < Infinity && { memory }),
     });
     if (linear.verdict === 'valid') return this.#validResult('linearizability', null);

@@ -221,7 +221,7 @@ test.each(['push', 'finish'])(
     const check = async (fail: () => unknown) => {
       const inner = checkersByName.answers.make({ model, timeout: 0 });
       return runCheckerOnHistory(
-        wrapWithModelAudit('mine', model, Object.assign(inner, { [method]: fail })),
+        wrapWithModelAudit('mine', model, () => Object.assign(inner, { [method]: fail })),
         parseOps(history(1)),
       );
     };

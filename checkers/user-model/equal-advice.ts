@@ -7,19 +7,16 @@ const STEPS_PER_OPERATION = 200;
 
 export class EqualAdvice {
   readonly #model: Pick<Model, 'name' | 'equal'>;
-  #stepsUntilWarning = BASE_STEPS;
+  #stepsUntilWarning: number;
   #lastState: unknown;
 
-  constructor(model: Pick<Model, 'name' | 'equal'>) {
+  constructor(model: Pick<Model, 'name' | 'equal'>, operations: number) {
     this.#model = model;
+    this.#stepsUntilWarning = BASE_STEPS + STEPS_PER_OPERATION * Math.ceil(operations);
   }
 
   get text(): string | undefined {
     return this.#model.equal ? undefined : adviceOnEqual(this.#lastState);
-  }
-
-  countOperation(): void {
-    this.#stepsUntilWarning += STEPS_PER_OPERATION;
   }
 
   observeStep(state: unknown): void {

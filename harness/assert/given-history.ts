@@ -2,7 +2,6 @@
  * Validates a history that a test passes as an array of ops. Index and time are optional and default to the position in
  * the array.
  */
-import { z } from 'zod';
 import { ownProperty } from '../plan/fields/diagnostic.ts';
 import { toHistoryJson, UnsupportedValue } from './native-values.ts';
 import type { Json, Op } from '../../history/op.ts';
@@ -22,32 +21,34 @@ export class HistoryMistake extends TypeError {
   override readonly name = 'HistoryMistake';
 }
 
-const opSchema = z.object({
-  process: z.union([z.int(), z.string()], { error: 'expected a number, or a name for a nemesis' }),
-  type: z.enum(['invoke', 'ok', 'fail', 'info'], { error: 'expected invoke, ok, fail or info' }),
-  f: z.string({ error: 'expected the name of a function' }),
-  key: z.string({ error: 'expected a string' }).optional(),
-  value: z.unknown().optional(),
-  node: z.string({ error: 'expected a string' }).optional(),
-  error: z.string({ error: 'expected a string' }).optional(),
-  index: z.int({ error: 'expected an integer' }).min(0).optional(),
-  time: z.number({ error: 'expected nanoseconds' }).optional(),
-});
+const OP_TYPES: readonly unknown[] = ['invoke', 'ok', 'fail', 'info'];
+
+/** Returns what is wrong with the form of an op. A schema library would cost more than the check of a long history. */
+function problemOf(op: unknown): string | undefined {
+  if (typeof op !== 'object' || op === null || Array.isArray(op)) return 'it: expected an object';
+  const { process, type, f, key, node, error, index, time } = op as Record<string, unknown>;
+  if (typeof process !== 'string' && !Number.isSafeInteger(process))
+    return 'process: expected a number, or a name for a nemesis';
+  if (!OP_TYPES.includes(type)) return 'type: expected invoke, ok, fail or info';
+  if (typeof f !== 'string') return 'f: expected the name of a function';
+  if (key !== undefined && typeof key !== 'string') return 'key: expected a string';
+  if (node !== undefined && typeof node !== 'string') return 'node: expected a string';
+  if (error !== undefined && typeof error !== 'string') return 'error: expected a string';
+  if (index !== undefined && !Number.isSafeInteger(index)) return 'index: expected an integer';
+  return time === undefined || Number.isFinite(time) ? undefined : 'time: expected nanoseconds';
+}
 
 /** Names of non-client processes. */
 const NON_CLIENT_PROCESS = /nemesis|^(?:host|runner)$/i;
 
 /** Converts the given ops to history ops. Throws `HistoryMistake` if they are invalid. */
-export function parseGivenOps(givenOps: readonly GivenOp[], keepBigints = false): readonly Op[] {
+export function parseGivenOps(givenOps: readonly GivenOp[], isExact = false): readonly Op[] {
   if (!Array.isArray(givenOps)) throw new HistoryMistake('expected an array of ops, or a path');
   let last = { index: -1, time: -Infinity };
   return (givenOps as readonly GivenOp[]).map((one, at): Op => {
-    const read = opSchema.safeParse(one);
-    if (!read.success) {
-      const [issue] = read.error.issues;
-      throw new HistoryMistake(`op ${at}: ${issue?.path.join('.') || 'it'}: ${issue?.message}`);
-    }
-    const { index = at, time = at, process, type, f, ...rest } = read.data;
+    const problem = problemOf(one);
+    if (problem !== undefined) throw new HistoryMistake(`op ${at}: ${problem}`);
+    const { index = at, time = at, process, type, f, key, value, node, error } = one;
     if (typeof process === 'string' && type === 'invoke' && !NON_CLIENT_PROCESS.test(process))
       throw new HistoryMistake(
         `op ${at}: process: ${process} invokes ${f}: a client process must be a number, not a name`,
@@ -55,7 +56,6 @@ export function parseGivenOps(givenOps: readonly GivenOp[], keepBigints = false)
     if (index <= last.index) throw new HistoryMistake(`op ${at}: index: expected more than ${last.index}`);
     if (time < last.time) throw new HistoryMistake(`op ${at}: time: expected ${last.time} or later`);
     last = { index, time };
-    const { key, value, node, error } = rest;
     return {
       index,
       time,
@@ -63,7 +63,7 @@ export function parseGivenOps(givenOps: readonly GivenOp[], keepBigints = false)
       type,
       f,
       ...(key !== undefined && { key }),
-      ...(value !== undefined && { value: toHistoryValue(value, `op ${at}: value`, keepBigints) }),
+      ...(value !== undefined && { value: toHistoryValue(value, `op ${at}: value`, isExact) }),
       ...(node !== undefined && { node }),
       ...(error !== undefined && { error }),
     };
@@ -84,9 +84,9 @@ export function assignKeysFromField(field: string, givenOps: readonly GivenOp[])
 /**
  * Converts a value to JSON. Throws `HistoryMistake`, whose message begins with `place`, if the value is not supported.
  */
-export function toHistoryValue(value: unknown, place: string, keepBigints = false): Json {
+export function toHistoryValue(value: unknown, place: string, isExact = false): Json {
   try {
-    return toHistoryJson(value, keepBigints);
+    return toHistoryJson(value, isExact);
   } catch (error) {
     throw error instanceof UnsupportedValue ? new HistoryMistake(`${place}: ${error.message}`) : error;
   }

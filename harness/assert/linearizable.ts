@@ -5,9 +5,9 @@
 import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { isDeepStrictEqual, stripVTControlCharacters } from 'node:util';
-import { models, type Model } from 'porcupine-ts';
-import { adaptModelToNativeValues } from './native-values.ts';
+import { stripVTControlCharacters } from 'node:util';
+import { models, validateMembers, type Model } from 'porcupine-ts';
+import { hasTag, withNativeValue } from './native-values.ts';
 import { formatValue } from '../../history/notation.ts';
 import { createModelByName } from '../../checkers/linearizable/models.ts';
 import type { CheckResult, Verdict } from '../../checkers/types.ts';
@@ -123,6 +123,13 @@ export async function judgeHistory(
   checkOptions(options, OPTION_RULES, HistoryMistake);
   if (typeof model === 'object' && [model.init, model.step].some((method) => typeof method !== 'function'))
     throw new HistoryMistake('a model needs the functions `init` and `step`; options come after the model');
+  if (typeof model === 'object') {
+    try {
+      validateMembers(model);
+    } catch (error) {
+      throw new HistoryMistake((error as TypeError).message);
+    }
+  }
   if (typeof model === 'object' && options.nilReads === 'unknown')
     throw new HistoryMistake(
       '`nilReads` has no effect on a model of your own; let its `step` accept reads of null',
@@ -142,8 +149,8 @@ export async function judgeHistory(
   if (key !== undefined && !['none', 'value', 'key'].includes(key))
     return judgeHistory(assignKeysFromField(key, history), model, others);
   const ops = parseGivenOps(history, isOwn);
-  const hasNativeValues = isOwn && ops.some(({ value }, at) => !isDeepStrictEqual(value, history[at]!.value));
-  const found = await checkOps(ops, hasNativeValues ? adaptModelToNativeValues(model) : model, options);
+  const hasNativeValues = isOwn && ops.some(({ value }) => hasTag(value));
+  const found = await checkOps(ops, toCheckRequest(model, options, hasNativeValues));
   const { verdict } = found;
   const savedFile = verdict === 'valid' ? undefined : saveHistory(ops, options.keepIn ?? 'results');
   return {
@@ -152,11 +159,7 @@ export async function judgeHistory(
   };
 }
 
-async function checkOps(
-  ops: readonly Op[],
-  model: GivenModel,
-  options: LinearizableOptions,
-): Promise<CheckOutcome> {
+async function checkOps(ops: readonly Op[], checkRequest: CheckRequest): Promise<CheckOutcome> {
   const surveyor = new HistoryProfiler();
   for (const op of ops) surveyor.push(op);
   const profile = surveyor.finish();
@@ -171,7 +174,7 @@ async function checkOps(
       historyJudgeOptions(interpretation, undefined, checkRequest.timeout, checkRequest.ownModel),
     );
     const translatedOps = translateOps(
-      options.key === 'none' ? ops.map(({ key: _, ...op }) => op) : ops,
+      checkRequest.key === 'none' ? ops.map(({ key: _, ...op }) => op) : ops,
       readOptions?.translation,
     );
     const linearizable = {
@@ -196,7 +199,6 @@ async function checkOps(
       interpretation,
     };
   };
-  const checkRequest = toCheckRequest(model, options);
   const found = await judgeRequest(checkRequest, true);
   const { verdict, checks } = found;
   const other = await suggestRecheck(
@@ -258,7 +260,11 @@ async function checkFile(
 }
 
 /** Converts the model and options to a check request. Throws `HistoryMistake` if the model name is unknown. */
-function toCheckRequest(model: GivenModel | undefined, options: LinearizableOptions): CheckRequest {
+function toCheckRequest(
+  model: GivenModel | undefined,
+  options: LinearizableOptions,
+  hasNativeValues = false,
+): CheckRequest {
   const { timeout = TIMEOUT_MS, memory = MEMORY_BYTES, keepIn: _, map, init, ...userOptions } = options;
   if (typeof model === 'string' && createModelByName(model) === undefined && !Object.hasOwn(workloads, model))
     throw new HistoryMistake(`there is no model ${model}: expected one of ${Object.keys(models).join(', ')}`);
@@ -272,7 +278,9 @@ function toCheckRequest(model: GivenModel | undefined, options: LinearizableOpti
       map: new Map(Object.entries(map).map(([canonicalName, userName]) => [userName, canonicalName])),
     }),
     ...(typeof model === 'string' && { model }),
-    ...(typeof model === 'object' && { ownModel: wrapUserModel(model) }),
+    ...(typeof model === 'object' && {
+      ownModel: wrapUserModel(model, hasNativeValues ? withNativeValue : undefined),
+    }),
   };
 }
 

@@ -3,7 +3,6 @@
  * history stores them. Also converts tagged values back, for custom models.
  */
 import { inspect, types } from 'node:util';
-import type { Model } from 'porcupine-ts';
 import { identityKey } from '../../checkers/identity.ts';
 import { isList, isObject, unwrapTag } from '../../history/json.ts';
 import { integerJson } from '../../history/numbers.ts';
@@ -12,22 +11,37 @@ import type { Json } from '../../history/op.ts';
 export class UnsupportedValue extends TypeError {}
 
 const MAX_DEPTH = 200;
+const TAGS = ['#int', '#set', '#map', '#tagged'];
 
-/** A bigint that a double can hold becomes a number, unless `keepBigints` is set. Throws `UnsupportedValue`. */
-export function toHistoryJson(value: unknown, keepBigints = false, depth = 0): Json {
-  if (depth > MAX_DEPTH) throw new UnsupportedValue(`it is circular, or nested more than ${MAX_DEPTH} deep`);
-  const convert = (part: unknown): Json => toHistoryJson(part, keepBigints, depth + 1);
-  if (value === null || value === undefined) return null;
+/** The values that JSON lacks and that only a custom model can use, by their names. */
+const CONSTANTS: { readonly [name: string]: unknown } = { undefined, NaN, Infinity, '-Infinity': -Infinity };
+
+/**
+ * Throws `UnsupportedValue`. With `isExact`, the value can be restored as it was. Otherwise values that mean the same to
+ * a built-in model become equal: a bigint and its number, undefined and null, sets in different orders.
+ */
+export function toHistoryJson(value: unknown, isExact = false, depth = 0): Json {
   if (typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)) return value as Json;
-  if (typeof value === 'bigint') return keepBigints ? { '#int': String(value) } : integerJson(value);
+  if (depth > MAX_DEPTH) throw new UnsupportedValue(`it is circular, or nested more than ${MAX_DEPTH} deep`);
+  if (isExact && (value === undefined || typeof value === 'number'))
+    return { '#tagged': ['js', String(value)] };
+  if (value === null || value === undefined) return null;
+  if (typeof value === 'bigint') return isExact ? { '#int': String(value) } : integerJson(value);
+
+  const convert = (part: unknown): Json => toHistoryJson(part, isExact, depth + 1);
+  const entriesOf = (all: Iterable<unknown>): readonly Json[] =>
+    isExact ? [...all].map(convert) : sortCanonically([...all].map(convert));
   if (Array.isArray(value)) return Array.from(value, convert);
-  if (types.isSet(value)) return { '#set': sortCanonically([...value].map(convert)) };
-  if (types.isMap(value)) return { '#map': sortCanonically([...value].map(convert)) };
-  if (types.isUint8Array(value)) return { '#tagged': ['bytes', Buffer.from(value).toString('hex')] };
+  if (types.isSet(value)) return { '#set': entriesOf(value) };
+  if (types.isMap(value)) return { '#map': entriesOf(value) };
+  if (types.isUint8Array(value))
+    return {
+      '#tagged': [isExact && !Buffer.isBuffer(value) ? 'uint8' : 'bytes', Buffer.from(value).toString('hex')],
+    };
   if (types.isDate(value) && !Number.isNaN(value.getTime()))
     return { '#tagged': ['inst', value.toISOString()] };
   if (isPlainObject(value)) {
-    const defined = Object.entries(value).filter(([, member]) => member !== undefined);
+    const defined = Object.entries(value).filter(([, member]) => isExact || member !== undefined);
     return Object.fromEntries(defined.map(([name, member]) => [name, convert(member)]));
   }
   throw new UnsupportedValue(
@@ -51,33 +65,32 @@ function isPlainObject(value: unknown): value is object {
 
 function toNativeValue(value: Json): unknown {
   if (isList(value)) return value.map(toNativeValue);
-  if (!isObject(value)) return value;
-  const [digits, set, map, other] = ['#int', '#set', '#map', '#tagged'].map((tag) => unwrapTag(value, tag));
+  // A model's `partition` returns values that were already restored.
+  if (!isObject(value) || !isPlainObject(value)) return value;
+  const [digits, set, map, other] = TAGS.map((tag) => unwrapTag(value, tag));
   if (typeof digits === 'string') return BigInt(digits);
   if (isList(set)) return new Set(set.map(toNativeValue));
   if (isList(map)) return new Map(map.map(toNativeValue) as [unknown, unknown][]);
   const [tag, text] = isList(other) ? other : [];
   if (tag === 'bytes' && typeof text === 'string') return Buffer.from(text, 'hex');
+  if (tag === 'uint8' && typeof text === 'string') return new Uint8Array(Buffer.from(text, 'hex'));
+  if (tag === 'js' && typeof text === 'string') return CONSTANTS[text];
   if (tag === 'inst' && typeof text === 'string') return new Date(text);
   return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, toNativeValue(member)]));
 }
 
-/** Returns a model that receives the values of inputs and outputs with the types that the test recorded. */
-export function adaptModelToNativeValues(model: Model): Model {
-  const native = (part: unknown): unknown =>
-    isObject(part) && typeof part['value'] === 'object'
-      ? { ...part, value: toNativeValue(part['value']) }
-      : part;
-  const overrides: Partial<Model> = {
-    init: () => model.init(),
-    step: (state, input, output) => model.step(state, native(input), native(output)),
-    describeState: (state) => model.describeState?.(state) ?? inspect(state, { breakLength: Infinity }),
-    ...(model.keyOf && { keyOf: (input) => model.keyOf!(native(input)) }),
-    ...(model.pure && { pure: (input, output) => model.pure!(native(input), native(output)) }),
-    ...(model.effect && { effect: (input, output) => model.effect!(native(input), native(output)) }),
-    ...(model.describeOperation && {
-      describeOperation: (input, output) => model.describeOperation!(native(input), native(output)),
-    }),
-  };
-  return Object.create(model, Object.getOwnPropertyDescriptors(overrides)) as Model;
+export function hasTag(value: Json | undefined): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  return isList(value)
+    ? value.some(hasTag)
+    : TAGS.some((tag) => tag in value) || Object.values(value).some(hasTag);
+}
+
+/** Restores the types that the test recorded in the `value` of an input or output. */
+export function withNativeValue<T>(part: T): T {
+  if (!isObject(part) || typeof part['value'] !== 'object') return part;
+  // Spreading would read `process`, whose getter notes that the model depends on it.
+  const descriptors = Object.getOwnPropertyDescriptors(part);
+  const value = { value: toNativeValue(part['value']), enumerable: true };
+  return Object.defineProperties({}, { ...descriptors, value }) as T;
 }

@@ -1,11 +1,10 @@
 /** Runs a plan as a test. Prints nothing; all output goes to the run folder, as with `faultline run`. */
 import { relative, resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { stringify } from 'yaml';
 import { shellWord } from '../../platform/text/shell-words.ts';
 import { fullVerdictLines } from '../views/terminal/verdict.ts';
-import { formatProblems, loadCatalogue, loadPlan, resolvePlan, type Overrides } from '../plan/index.ts';
-import { runPlan as runResolved, type RunOutcome } from '../run/plan/run.ts';
+import type { Overrides } from '../plan/index.ts';
+import type { RunOutcome } from '../run/plan/run.ts';
 import type { RunEvent } from '../run/plan/events.ts';
 import { Failed } from './failed.ts';
 import { checkOptions, isPlainObject, STRING_RULE, type OptionRule, type OptionRules } from './options.ts';
@@ -56,6 +55,9 @@ export class PlanMistake extends Error {
  */
 export async function runPlan(plan: string | PlanFields, options: RunPlanOptions = {}): Promise<RunOutcome> {
   checkOptions(options, OPTION_RULES, PlanMistake);
+  // Imported lazily: most tests only check histories, and would spend more time loading these than checking.
+  const [{ stringify }, { formatProblems, loadCatalogue, loadPlan, resolvePlan }, { runPlan: runResolved }] =
+    await Promise.all([import('yaml'), import('../plan/index.ts'), import('../run/plan/run.ts')]);
   const {
     out = 'results',
     signal = new AbortController().signal,

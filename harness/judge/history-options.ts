@@ -51,6 +51,7 @@ export function historyJudgeOptions(
     linearizable: { modelOptions },
     readOptions: {
       aliases: interpretation.aliases,
+      keepsValues: customModel !== undefined,
       key: keys.value.from === 'member' || keys.value.from === 'nowhere' ? keys.value : DEFAULT_KEY_SOURCE,
       // A history that Faultline recorded already uses the function names that its checks expect.
       translation:
@@ -93,6 +94,7 @@ function translationSettingsOf(
     keys:
       keys.value.from === 'value' ? 'in values' : keys.value.from === 'steps' ? 'in steps' : 'as they are',
     hasLateArguments,
+    isPlain: isOwn,
     convertOp: [failedCasConversion(failedCas.value), nil, echoConversion(echoingUpdates), words].reduce(
       chainConversions,
     ),

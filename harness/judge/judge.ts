@@ -26,6 +26,7 @@ import { StatsChecker } from '../../checkers/run/stats.ts';
 import type { Limits } from '../../checkers/limits.ts';
 import { NotChecked } from '../../checkers/not-checked.ts';
 import { composeVerdicts, type Checker, type CheckResult } from '../../checkers/types.ts';
+import { isUserModel } from '../../checkers/user-model/user-model.ts';
 import { builtModule } from '../../platform/node/built.ts';
 import {
   readCallErrors,
@@ -328,7 +329,11 @@ function checkersFor(
         ]),
     ),
     ...(assertions.length > 0 && { assertions: new AssertionsChecker(assertions) }),
-    'non-vacuity': new NonVacuityChecker(require ?? { okOps: 1, faults: 0 }, logs),
+    'non-vacuity': new NonVacuityChecker(
+      require ?? { okOps: 1, faults: 0 },
+      logs,
+      isUserModel(workload.model),
+    ),
     ...(require && finalPhaseCheckers(expect === 'invalid', finalChecks, stuckIn)),
     ...(goals && { goals: new GoalsChecker(goals) }),
     nodes: new NodeCrashChecker({

@@ -167,7 +167,7 @@ function hasResults({ functions }: HistoryProfile): boolean {
 
 async function profileHistory(
   history: string,
-  { key, map }: CheckRequest,
+  { key, map, ownModel }: CheckRequest,
   readsWholeHistory: boolean,
   progress: Progress,
 ): Promise<{
@@ -180,6 +180,7 @@ async function profileHistory(
   const format = await readOps(history, (op) => surveyor.push(op), {
     ...(key !== undefined && key !== 'value' && { key: keySourceOf(key) }),
     aliases: map,
+    keepsValues: ownModel !== undefined,
     onProgress: (bytes) => {
       progress.read(history, bytes);
       if (readsWholeHistory || surveyor.clientOpCount < MIN_SAMPLED_OPS) return undefined;

@@ -63,7 +63,7 @@ const CAS_ARGUMENTS = [
 ] as const;
 
 /** Throws `FieldError`. */
-export function parseCall(record: FieldLookup, { key, aliases }: ParserOptions): Call {
+export function parseCall(record: FieldLookup, { key, aliases, keepsValues }: ParserOptions): Call {
   const outer = new UnreadFields(record);
   const input = outer.takeField(['input', 'request'])?.value;
   const request = isObject(input) ? new UnreadFields(new FieldLookup(input)) : outer;
@@ -82,10 +82,16 @@ export function parseCall(record: FieldLookup, { key, aliases }: ParserOptions):
     f,
     kind,
     key: keyName === undefined ? undefined : (request.members.key(keyName) ?? record.key(keyName)),
-    argument: kind === 'read' && (input === undefined || isZeroValue(given)) ? undefined : given,
+    argument:
+      !keepsValues && kind === 'read' && (input === undefined || isZeroValue(given)) ? undefined : given,
     result: response === undefined ? result : response.takeField(RESULT_FIELDS),
     // Treat an update's result of 0 as missing, because Go writes 0 for a struct field that was never set.
-    value: kind === 'update' ? returned || undefined : response === undefined ? flatValue : returned,
+    value:
+      kind === 'update' && !(keepsValues && input !== undefined)
+        ? returned || undefined
+        : response === undefined
+          ? flatValue
+          : returned,
     unreadFields: [...outer.remainingFields(), ...(response?.remainingFields('response') ?? [])].filter(
       ({ name, normalizedName }) => name !== keyName && !isMetadataField(normalizedName),
     ),

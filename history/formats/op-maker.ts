@@ -26,9 +26,12 @@ const TUPLE_TAGS: ReadonlySet<unknown> = new Set(['jepsen.independent.Tuple', 'c
 
 export class OpMaker {
   readonly #key: KeySource;
+  readonly #keepsNull: boolean;
   readonly keyNames = new KeyNames();
 
-  constructor(key: KeySource) {
+  /** With `keepsNull`, the null of a read's invocation is its argument. */
+  constructor(key: KeySource, keepsNull = false) {
+    this.#keepsNull = keepsNull;
     this.#key = key;
   }
 
@@ -43,7 +46,7 @@ export class OpMaker {
     const { key, value } = isClient
       ? this.#splitKeyAndValue(fields)
       : { key: undefined, value: fields.value };
-    const hasValue = value !== undefined && !(value === null && isPlaceholder(type, f));
+    const hasValue = value !== undefined && !(value === null && !this.#keepsNull && isPlaceholder(type, f));
     const op = {
       process,
       type: intern(type),

@@ -59,16 +59,21 @@ export class OutcomeClassifier {
   readonly #usage = new Map<string, FieldUsage>();
   /** Status words that clients also wrote as values, which a read may therefore return. */
   readonly #writtenStatusWords = new Set<Json | undefined>();
+  readonly #keepsValues: boolean;
+  /** With `keepsValues`: the functions that have a field of their own for the result. */
+  readonly #functionsWithResults = new Set<string>();
   #calls = 0;
   #hasFoundFlag = false;
 
   /** `aliases` maps field names and status values to the names of `OUTCOME_ALIASES`. */
-  constructor(aliases: ReadonlyMap<string, string> = new Map()) {
+  constructor(aliases: ReadonlyMap<string, string> = new Map(), keepsValues = false) {
+    this.#keepsValues = keepsValues;
     this.#aliases = new Map([...aliases].filter(([, meaning]) => OUTCOME_ALIASES.has(meaning)));
     this.#unusedAliases = new Set(this.#aliases.keys());
   }
 
-  observe({ kind, argument, result, unreadFields }: Call): void {
+  observe({ f, kind, argument, result, unreadFields }: Call): void {
+    if (this.#keepsValues && result !== undefined) this.#functionsWithResults.add(f);
     this.#calls++;
     for (const written of [argument ?? null].flat())
       if (statusWord(written)) this.#writtenStatusWords.add(written);
@@ -141,6 +146,13 @@ export class OutcomeClassifier {
       return { type: 'fail', error: CAS_MISMATCH_ERROR };
     if (unsuccessful) return ended('fail', 'unsuccessful');
     const returned = result !== undefined && resultSignal === undefined ? result.value : undefined;
+    if (this.#keepsValues) {
+      // A flat record's `value` is the argument if other records of the function have a result besides it.
+      const isArgument = result === undefined && this.#functionsWithResults.has(call.f);
+      const value = returned !== undefined || isArgument ? returned : call.value;
+      const isFlag = kind === 'cas' || kind === 'contains';
+      if (returned !== undefined || !isFlag) return { type: 'ok', value };
+    }
     return { type: 'ok', value: returnedValue(call, returned, signals.has('present')) };
   }
 
@@ -236,7 +248,8 @@ export class OutcomeClassifier {
     const { name, value } = result;
     if (kind === 'read' && this.#writtenStatusWords.has(value)) return undefined;
     const isWrite = kind === 'write' || kind === 'update';
-    if (typeof value === 'boolean') return kind === 'write' && !value ? 'unsuccessful' : undefined;
+    if (typeof value === 'boolean')
+      return kind === 'write' && !value && !this.#keepsValues ? 'unsuccessful' : undefined;
     if (typeof value !== 'string') return isWrite ? this.#statusOf(value) : undefined;
     const isStatusColumn = this.#usage.get(name)!.hasStatusWords && (kind !== 'read' || other !== undefined);
     if (isStatusColumn && value !== '' && kind !== 'other') return this.#requiredStatus(result);

@@ -27,6 +27,8 @@ export interface ParserOptions {
   readonly key: KeySource;
   /** The entries of `--map`, from the history's names to ours. */
   readonly aliases?: ReadonlyMap<string, string> | undefined;
+  /** Keeps the argument and result of a JSON or CSV record, even if a function of that name usually has none. */
+  readonly keepsValues?: boolean;
   /** Whether a Faultline run wrote the file, so that the strict format applies. */
   readonly isWrittenByRun: boolean;
   /** `line` is the 1-based line on which the op starts. */

@@ -35,7 +35,7 @@ export class RecordConverter {
   constructor(options: ParserOptions) {
     this.#options = options;
     this.#ignoresKeys = options.key.from === 'nowhere';
-    this.#opMaker = new OpMaker(options.key);
+    this.#opMaker = new OpMaker(options.key, options.keepsValues);
     this.order = new OpSorter(options);
     this.#operations = new OperationSplitter(this.#opMaker, options);
     this.#calls = new CallEvents(options);

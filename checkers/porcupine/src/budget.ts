@@ -18,6 +18,11 @@ export class OutOfBudget extends Error {
   }
 }
 
+/** Tests the name, because a model may come from another copy of this package. */
+export function isOutOfBudget(error: unknown): boolean {
+  return error instanceof Error && error.name === 'OutOfBudget';
+}
+
 export class Budget {
   readonly #options: CheckOptions;
   readonly #deadline: number;
@@ -132,6 +137,11 @@ export function withCurrentBudget<T>(budget: Budget, task: () => T): T {
   } finally {
     currentBudget = outer;
   }
+}
+
+/** Like `Budget.checkMemory`, for a structure that has no budget. Does nothing outside a search. */
+export function checkCurrentMemory(bytes: number): void {
+  if (currentBudget?.areLimitsDisabled === false) currentBudget.checkMemory(bytes);
 }
 
 /** Like `Budget.checkDeadline`, for public functions that take no budget. Does nothing outside a check. */

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { checkEvents, checkOperations, checkPartitions } from './check.ts';
+import { checkEvents } from './custom/checks.ts';
+import { checkOperations, checkPartitions } from './check.ts';
 import { MalformedHistory } from './events.ts';
 import { ILLEGAL, type Model, type Operation, type Verdict } from './model.ts';
 import { kv } from './models/kv.ts';

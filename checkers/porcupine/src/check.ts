@@ -1,8 +1,7 @@
-/** The checker's entry points. Partitions are searched one after another, and each witness is verified. */
+/** The checks behind `custom/checks.ts`, which trust their model. Partitions are searched one after another, and each witness is verified. */
 import { validateAnnotations } from './annotation.ts';
 import { Budget, OutOfBudget } from './budget.ts';
 import { chooseAlgorithms } from './choose.ts';
-import { toOperations, type Event } from './events.ts';
 import type { Model, Operations, Partition, Verdict } from './model.ts';
 import type { Recording } from './recording.ts';
 import type { Replay } from './replay.ts';
@@ -28,12 +27,7 @@ import { BYTES_PER_OPERATION } from './zones/history.ts';
 import { checkPartition } from './check-partition.ts';
 import { ProgressReporter } from './progress-reporter.ts';
 
-/**
- * Checks whether the history is linearizable: whether a correct object could have returned these outputs, with each
- * operation taking effect at one instant between its call and its return.
- *
- * Throws `MalformedHistory` if the input is not a well-formed history. A failed search gives the verdict `unknown`.
- */
+/** Throws `MalformedHistory`. A failed search gives the verdict `unknown`. */
 export function checkOperations<S, I, O>(
   model: Model<S, I, O>,
   operations: Operations<I, O>,
@@ -41,15 +35,6 @@ export function checkOperations<S, I, O>(
 ): CheckedHistory {
   const start = performance.now();
   return check(model, partitionHistory(model, operations), options, start);
-}
-
-/** Like `checkOperations`, for a history given as call and return events in time order. */
-export function checkEvents<S, I, O>(
-  model: Model<S, I, O>,
-  events: readonly Event<I, O>[],
-  options: CheckOptions = {},
-): CheckedHistory {
-  return checkOperations(model, toOperations(events), options);
 }
 
 /** Like `checkOperations`, for a history that is already partitioned. Small partitions are checked first. */

@@ -3,7 +3,7 @@ import type { Model } from './model.ts';
 
 /** Uses the model's `describeOperation` if defined, otherwise JSON. */
 export function describeOperation<S, I, O>(model: Model<S, I, O>, input: I, output: O | undefined): string {
-  return model.describeOperation?.(input, output) ?? JSON.stringify([input, output ?? '?']);
+  return model.describeOperation?.(input, output) ?? describeState({}, [input, output ?? '?']);
 }
 
 /** Defaults to JSON, in which a `Map` or `Set` appears as the list of its entries. */
@@ -12,7 +12,7 @@ export function describeState<S>(model: Pick<Model<S>, 'describeState'>, state: 
   try {
     return JSON.stringify(state, toJsonValue) ?? String(state);
   } catch {
-    return 'a circular state';
+    return 'a circular value';
   }
 }
 

@@ -1,6 +1,6 @@
 /** Validates histories and converts events to operations. */
 import { findDuplicateId } from './structures/ids.ts';
-import type { Operation, Operations } from './model.ts';
+import type { GivenOperations, Operation, Operations } from './model.ts';
 
 /** A call or a return, in order of time. An operation without a return is of unknown outcome. */
 export type Event<I = unknown, O = unknown> =
@@ -17,6 +17,16 @@ export class MalformedHistory extends Error {
     this.name = 'MalformedHistory';
     this.operation = operation;
   }
+}
+
+/** Gives each operation that has no `id` its position. Of operations that are created on access, only the first is tested. */
+export function withIds<I, O>(given: GivenOperations<I, O>): Operations<I, O> {
+  const lacksId = (operation: { readonly id?: number } | undefined): boolean => operation?.id === undefined;
+  if (!(Array.isArray(given) ? given.some(lacksId) : lacksId(given.at(0)))) return given as Operations<I, O>;
+  return Array.from({ length: given.length }, (_, position) => {
+    const operation = given.at(position)!;
+    return { ...operation, id: operation.id ?? position } as Operation<I, O>;
+  });
 }
 
 /**

@@ -1,8 +1,27 @@
 export { MalformedAnnotation, type Annotation } from './annotation.ts';
-export { betterResult, checkEvents, checkOperations, checkPartitions, checkRecording } from './check.ts';
+export { betterResult } from './check.ts';
+export { ModelAudit } from './custom/audit.ts';
+export {
+  checkEvents,
+  checkOperations,
+  checkPartitions,
+  checkRecording,
+  isBuiltIn,
+  online,
+} from './custom/checks.ts';
+export { labelOfKey, mapModel, splitByModel, splittersOf, validateMembers } from './custom/members.ts';
 export { MalformedHistory, type Event } from './events.ts';
 export { ILLEGAL } from './model.ts';
-export type { Effect, Illegal, Model, Operation, Operations, Partition, Verdict } from './model.ts';
+export type {
+  Effect,
+  GivenOperation,
+  Illegal,
+  Model,
+  Operation,
+  Operations,
+  Partition,
+  Verdict,
+} from './model.ts';
 export { kv, type KvInput, type KvOutput, type KvState } from './models/kv.ts';
 export { startingIn, toModel, type NondeterministicModel, type States } from './nondeterministic.ts';
 export { bag, type BagState } from './models/bag.ts';
@@ -32,7 +51,7 @@ export type { TextMap } from './models/text-map.ts';
 export { uniqueIds, type UniqueIdsInput, type UniqueIdsState } from './models/unique-ids.ts';
 export { register, type RegisterInput, type RegisterOutput } from './models/register.ts';
 export type { Value } from './models/value.ts';
-export { online, type OnlineChecker, type OnlineEvent } from './online/online.ts';
+export type { OnlineChecker, OnlineEvent } from './online/online.ts';
 export type {
   OnlineKeyVerdict,
   OnlineOptions,
@@ -55,5 +74,6 @@ export type {
   UnknownReason,
 } from './result.ts';
 export { Recording, type RecordingOptions } from './recording.ts';
+export { INTERCHANGEABLE_WITH } from './structures/key.ts';
 export { verifyWitness } from './verify.ts';
 export { adviceOnEqual, hashOfContent, sameContent } from './structures/content.ts';

@@ -29,7 +29,7 @@ export interface Model<S = unknown, I = unknown, O = unknown> {
   hash?(state: S): number | string;
   /**
    * Splits a history into independent histories. Sound only if the object really is a product of independent objects.
-   * Defaults to a single partition. A partition's label is its display name.
+   * Defaults to a single partition. A partition's label is its display name. With `keyOf`, it splits each key further.
    */
   partition?(history: readonly Operation<I, O>[]): readonly Partition<I, O>[];
   /** Returns the label of an operation's partition, given only the input. */
@@ -147,6 +147,15 @@ export interface Operation<I = unknown, O = unknown> {
   readonly output: O | undefined;
   readonly call: number;
   readonly return: number;
+}
+
+/** An operation as a caller may give it. Without an `id`, it gets its position. */
+export type GivenOperation<I = unknown, O = unknown> = Omit<Operation<I, O>, 'id' | 'process'> &
+  Partial<Pick<Operation<I, O>, 'id' | 'process'>>;
+
+export interface GivenOperations<I = unknown, O = unknown> {
+  readonly length: number;
+  at(position: number): GivenOperation<I, O> | undefined;
 }
 
 export type Verdict = 'valid' | 'invalid' | 'unknown';

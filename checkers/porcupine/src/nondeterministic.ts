@@ -7,13 +7,21 @@
  */
 import { ILLEGAL, type Illegal, type Model } from './model.ts';
 import { checkCurrentDeadline } from './budget.ts';
+import {
+  boundMethods,
+  HINTS,
+  SHARED_METHODS,
+  subjectOf,
+  validateMembers,
+  withSingleStateModel,
+} from './custom/members.ts';
 import { describeState } from './describe.ts';
 import { scatterHash } from './models/hash.ts';
 import { stateComparer, stateHasher } from './structures/states.ts';
 
 export interface NondeterministicModel<S = unknown, I = unknown, O = unknown> extends Pick<
   Model<S, I, O>,
-  'name' | 'equal' | 'hash' | 'partition' | 'describeOperation' | 'describeState'
+  'name' | 'equal' | 'hash' | 'keyOf' | 'partition' | 'describeOperation' | 'describeState'
 > {
   /** Every state the object may start in; at least one. */
   init(): readonly S[];
@@ -28,10 +36,22 @@ export interface NondeterministicModel<S = unknown, I = unknown, O = unknown> ex
 export type States<S> = readonly S[];
 
 /**
- * Converts a nondeterministic model to a deterministic one. `pure`, `effect` and `lineage` are not carried over,
- * because an operation that leaves every state unchanged can still change the set by ruling states out.
+ * Converts a nondeterministic model to a deterministic one. Throws `TypeError` for a hint such as `pure`, because an
+ * operation that leaves every state unchanged can still change the set by ruling states out.
  */
 export function toModel<S, I, O>(model: NondeterministicModel<S, I, O>): Model<States<S>, I, O> {
+  validateMembers(model);
+  const hint = [...HINTS, 'collection'].find((name) => Reflect.get(model, name) !== undefined);
+  if (hint !== undefined)
+    throw new TypeError(`\`${hint}\` has no effect in a nondeterministic model; remove it`);
+
+  const successorsOf = (state: S, input: I, output: O | undefined): States<S> => {
+    const next: unknown = model.step(state, input, output);
+    if (typeof next === 'object' && next !== null && Symbol.iterator in next) return next as States<S>;
+    throw new TypeError(
+      `${subjectOf(model, 'step')} returned ${describeState({}, next)}; return a list of states, or [] to reject a result`,
+    );
+  };
   const equal = stateComparer(model);
   const hash = stateHasher(model);
   // A set can grow without bound, so the deadline is checked for each of its states.
@@ -51,7 +71,7 @@ export function toModel<S, I, O>(model: NondeterministicModel<S, I, O>): Model<S
     }
     return all;
   };
-  return {
+  const converted: Model<States<S>, I, O> = {
     name: model.name,
     init() {
       const states = union(model.init());
@@ -59,16 +79,26 @@ export function toModel<S, I, O>(model: NondeterministicModel<S, I, O>): Model<S
       return states;
     },
     step(states, input, output): States<S> | Illegal {
-      const next = union(states, (state) => model.step(state, input, output));
+      const next = union(states, (state) => successorsOf(state, input, output));
       return next.length === 0 ? ILLEGAL : next;
     },
     // Neither set has duplicates, so equal size and inclusion imply equality.
     equal: (a, b) => a.length === b.length && union([...a, ...b]).length === a.length,
     hash: (states) => states.reduce((sum, state) => (sum + scatterHash(hash(state))) | 0, states.length),
-    ...(model.partition && { partition: model.partition.bind(model) }),
-    ...(model.describeOperation && { describeOperation: model.describeOperation.bind(model) }),
+    ...boundMethods(model, SHARED_METHODS),
     describeState: (states) => states.map((state) => describeState(model, state)).join(' or '),
   };
+  const single: Model<unknown, I, O> = {
+    ...boundMethods(model, ['describeOperation']),
+    name: model.name,
+    init: () => converted.init()[0],
+    step(state, input, output) {
+      const next = [...successorsOf(state as S, input, output)];
+      const isPair = next.length === 2 && typeof next[0] === 'boolean' && typeof next[1] !== 'boolean';
+      return next.length === 0 ? ILLEGAL : isPair ? next : next[0];
+    },
+  };
+  return withSingleStateModel(converted, single);
 }
 
 /**
@@ -79,6 +109,7 @@ export function startingIn<S, I, O>(
   states: readonly S[],
   model: Model<S, I, O>,
 ): NondeterministicModel<S, I, O> {
+  validateMembers(model);
   return {
     name: model.name,
     init: () => states,
@@ -86,10 +117,6 @@ export function startingIn<S, I, O>(
       const next = model.step(state, input, output);
       return next === ILLEGAL ? [] : [next];
     },
-    ...(model.equal && { equal: model.equal.bind(model) }),
-    ...(model.hash && { hash: model.hash.bind(model) }),
-    ...(model.partition && { partition: model.partition.bind(model) }),
-    ...(model.describeOperation && { describeOperation: model.describeOperation.bind(model) }),
-    ...(model.describeState && { describeState: model.describeState.bind(model) }),
+    ...boundMethods(model, [...SHARED_METHODS, 'equal', 'hash', 'describeState']),
   };
 }

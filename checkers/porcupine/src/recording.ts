@@ -6,7 +6,8 @@
  */
 import { growInt32Array } from './structures/grow.ts';
 import { OperationValidator } from './events.ts';
-import type { Model, Operation, Operations, Partition } from './model.ts';
+import { labelOfKey } from './custom/members.ts';
+import type { GivenOperation, Model, Operation, Operations, Partition } from './model.ts';
 import { Replay } from './replay.ts';
 import { createChunkViews, ROW_BYTES, Rows, MAX_EAGER_PARTITIONS, type Chunk } from './structures/rows.ts';
 import { splitByIndex, type LazyPartition } from './split.ts';
@@ -92,8 +93,9 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
    * times, and `TypeError` if the label is required but the model has no `keyOf`. The recording is unusable after an
    * error.
    */
-  add(operation: Operation<I, O>, label = this.#keyOf(operation)): void {
-    this.addTo(this.partitionNamed(label), operation);
+  add(operation: GivenOperation<I, O>, label = this.#keyOf(operation)): void {
+    const identified = operation.id === undefined ? { ...operation, id: this.#length } : operation;
+    this.addTo(this.partitionNamed(label), identified as Operation<I, O>);
   }
 
   /** Returns the number of a partition, and creates the partition if it is new. The caller must then add an operation to it. */
@@ -142,9 +144,9 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
     });
   }
 
-  #keyOf({ input }: Operation<I, O>): string {
+  #keyOf({ input }: GivenOperation<I, O>): string {
     const { keyOf, partition, name } = this.model;
-    if (keyOf) return keyOf.call(this.model, input);
+    if (keyOf) return labelOfKey(keyOf.call(this.model, input));
     if (partition) throw new TypeError(`the model ${name} has no keyOf: pass the partition explicitly`);
     return '';
   }

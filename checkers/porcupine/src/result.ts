@@ -11,6 +11,8 @@ import type { Verdict } from './model.ts';
 export type AlgorithmName = 'general' | 'jit' | 'zones' | 'distinct';
 
 export interface CheckOptions {
+  /** Whether to test the `step` of a custom model, and to give no verdict if it is defective. Defaults to true. */
+  readonly audit?: boolean;
   /** Timeout in ms for the search, witness and counterexample of all partitions together. Defaults to no limit. */
   readonly timeout?: number;
   /** Approximate memory limit in bytes for one partition's search, excluding the history. Defaults to 1 GiB. */
@@ -92,7 +94,7 @@ export interface CheckedPartition {
 
 export type UnknownReason = {
   /** `inapplicable` means that the requested algorithm cannot decide this history. */
-  readonly kind: 'timeout' | 'memory' | 'aborted' | 'inapplicable' | 'internal';
+  readonly kind: 'timeout' | 'memory' | 'aborted' | 'inapplicable' | 'internal' | 'model';
   readonly message: string;
   /**
    * The length, in completions, of the history prefix that was shown to be linearizable. `completions` is the total.

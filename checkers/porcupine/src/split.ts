@@ -187,7 +187,7 @@ export function visitInMemoryOrder<I, O>(
   for (let i = 0; i < partitionOf.length; i++) visit(operations.at(i)!, partitionOf[i]!);
 }
 
-function operationsToArray<I, O>(operations: Operations<I, O>): readonly Operation<I, O>[] {
+export function operationsToArray<I, O>(operations: Operations<I, O>): readonly Operation<I, O>[] {
   return Array.isArray(operations)
     ? (operations as readonly Operation<I, O>[])
     : Array.from({ length: operations.length }, (_, i) => operations.at(i)!);

@@ -1,7 +1,9 @@
 /** Verifies a linearization against the model and real-time order, independently of the search. */
 import { buildIdIndex, UNKNOWN_ID } from './structures/ids.ts';
-import { ILLEGAL, type Model, type Operation } from './model.ts';
+import { ILLEGAL, type Model, type GivenOperation } from './model.ts';
 import { checkCurrentDeadline } from './budget.ts';
+import { withIds } from './events.ts';
+import { operationsToArray } from './split.ts';
 
 /**
  * Returns why `order` (ids) is not a linearization of `operations`, or undefined if it is one. In a linearization,
@@ -10,9 +12,10 @@ import { checkCurrentDeadline } from './budget.ts';
  */
 export function verifyWitness<S, I, O>(
   model: Model<S, I, O>,
-  operations: readonly Operation<I, O>[],
+  given: readonly GivenOperation<I, O>[],
   order: readonly number[],
 ): string | undefined {
+  const operations = operationsToArray(withIds(given));
   const ids = buildIdIndex(operations);
   const isPlaced = new Uint8Array(operations.length);
   const calls = new Float64Array(order.length);

@@ -1,5 +1,5 @@
 /** Decides where the ops of a history have their keys, and rejects a history in which that is ambiguous. */
-import { DEFAULT_KEY_SOURCE, type KeySource } from '../../../history/reader.ts';
+import { DEFAULT_KEY_SOURCE, type FormatName, type KeySource } from '../../../history/reader.ts';
 import type { FunctionNames } from './operations/function-names.ts';
 import type { SourcedSetting, KeyInterpretation, UserOptions } from './interpretation.ts';
 import { isPresent } from './operations/shapes.ts';
@@ -35,6 +35,17 @@ export function interpretKeys(
     );
   }
   return { value: { from: 'member', name: 'key' }, from: 'history' };
+}
+
+/** A user's model gets values as they are. Only in Jepsen's own formats does `[key value]` stand for a key. */
+export function interpretKeysForOwnModel(
+  { keysInValues }: HistoryProfile,
+  format: FormatName,
+  { key }: UserOptions,
+): SourcedSetting<KeyInterpretation> {
+  if (key !== undefined) return { value: keySourceOf(key), from: 'option' };
+  const isIndependent = keysInValues === 'yes' && (format === 'edn' || format === 'jepsen-log');
+  return { value: isIndependent ? { from: 'value' } : DEFAULT_KEY_SOURCE, from: 'history' };
 }
 
 /** Returns a function that has an unexpected argument, possibly a key, as in `read x` or `acquire door`. */

@@ -26,7 +26,7 @@ import type { HistoryProfile } from './history-profile.ts';
 import { AmbiguousHistoryError } from './operations/ambiguous-history-error.ts';
 import { shellWord } from '../../../platform/text/shell-words.ts';
 import { preferResultCheckingModel, selectModel } from './interpret-model.ts';
-import { interpretKeys } from './interpret-keys.ts';
+import { interpretKeys, interpretKeysForOwnModel } from './interpret-keys.ts';
 
 /** Returns the interpretation of a history. Throws `AmbiguousHistoryError` if an option is needed to decide. */
 export function interpretHistory(
@@ -62,8 +62,8 @@ function interpretWithoutAliases(
   const model = needsModel
     ? preferResultCheckingModel(selectModel(profile, plan, userOptions), profile, userOptions)
     : undefined;
-  const knownFunctions =
-    userOptions.ownModel === undefined ? supportedFunctions(model?.value, checks) : undefined;
+  const isOwn = userOptions.ownModel !== undefined;
+  const knownFunctions = isOwn ? undefined : supportedFunctions(model?.value, checks);
   const names =
     plan !== undefined || knownFunctions === undefined
       ? (plan === undefined && userOptions.map) || new Map<string, string>()
@@ -84,7 +84,9 @@ function interpretWithoutAliases(
     ? { value: { from: 'nowhere' }, from: 'history' }
     : plan !== undefined && userOptions.key === undefined
       ? keySettingFromPlan()
-      : interpretKeys(profile, model?.value, names, userOptions);
+      : isOwn
+        ? interpretKeysForOwnModel(profile, format, userOptions)
+        : interpretKeys(profile, model?.value, names, userOptions);
   return {
     checks,
     model,

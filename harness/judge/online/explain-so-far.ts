@@ -3,7 +3,8 @@
  * the whole history and may say more: a lost write, for example, shows only in the final reads.
  */
 import type { Model } from 'porcupine-ts';
-import { LinearizabilityChecker } from '../../../checkers/linearizable/linearizable.ts';
+import { checkersByName } from '../../../checkers/catalogue.ts';
+import { isUserModel } from '../../../checkers/user-model/user-model.ts';
 import { loadSystem } from '../../hosts/system.ts';
 import { explainFile, type Explanation } from '../explain/index.ts';
 import { isClientOp } from '../../../history/op.ts';
@@ -25,12 +26,14 @@ export async function explainOnlineViolation(
 ): Promise<Explanation | undefined> {
   const { model, system } = options;
   if (checker !== 'linearizable' || model === undefined) return undefined;
-  const check = new LinearizabilityChecker(model, { timeout: TIMEOUT_MS });
+  const check = checkersByName.linearizable.make({ model, timeout: TIMEOUT_MS });
+  // A user's model may group the operations by something other than their keys.
+  const mayHaveKey = (other = ''): boolean => other === key || (isUserModel(model) && !!model.source.keyOf);
   // Stop after the violating operation completes, because later ops may contain unrelated violations.
   let isOver = false;
   let process: unknown;
   await readOps(file, (op) => {
-    if (isOver || !isClientOp(op) || (op.key ?? '') !== key) return;
+    if (isOver || !isClientOp(op) || !mayHaveKey(op.key)) return;
     check.push(op);
     if (op.index === index) process = op.process;
     else if (op.process === process) isOver = true;

@@ -1,5 +1,5 @@
 /** Validates the `workload` export of a custom module and applies defaults. */
-import { models, type Model } from 'porcupine-ts';
+import { models, validateMembers, type Model } from 'porcupine-ts';
 import { z } from 'zod';
 import type { Input, Output } from '../../../checkers/linearizable/recorded-operations.ts';
 import { wrapUserModel } from '../../../checkers/user-model/user-model.ts';
@@ -60,7 +60,15 @@ const workloadShape = z
 /** Returns the workload with defaults applied, or a one-line error message. */
 export function validateUserWorkload(name: string, exported: unknown): Workload | { readonly wrong: string } {
   const read = workloadShape.safeParse(exported);
-  if (read.success) return guardedWorkload(withWorkloadDefaults(name, exported as UserWorkload));
+  if (read.success) {
+    const { model } = exported as UserWorkload;
+    try {
+      if (typeof model === 'object') validateMembers(model);
+    } catch (error) {
+      return { wrong: `workload.model: ${(error as TypeError).message}` };
+    }
+    return guardedWorkload(withWorkloadDefaults(name, exported as UserWorkload));
+  }
   const problems = read.error.issues.map(
     ({ path, message }) => `${['workload', ...path].join('.')}: ${message}`,
   );

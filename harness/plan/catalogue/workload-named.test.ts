@@ -52,6 +52,35 @@ test(
   },
 );
 
+test("a workload's model gets the results that the client returned", { tags: ['deep'] }, async () => {
+  const file = join(folder, 'as-recorded.mjs');
+  // A `get` that finds the stack empty returns nothing, which must not turn into its argument.
+  writeFileSync(
+    file,
+    `export const workload = {
+      functions: { add: 1, get: 2 },
+      words: { add: 'put', get: 'take' },
+      generator: ({ drawFunction }, random) => ({
+        next: () => ({ f: drawFunction(), value: random.int(2) }),
+        final: () => [{ f: 'get', value: 1 }],
+      }),
+      model: {
+        name: 'stack',
+        init: () => [],
+        step(stack, { f, value }, output) {
+          const [result, next] = f === 'add' ? [undefined, [...stack, value]] : [stack.at(-1), stack.slice(0, -1)];
+          return output === undefined || output.value === result ? next : Symbol.for('porcupine-ts.illegal');
+        },
+      },
+    };`,
+  );
+  const resultWith = async (bugs: string) =>
+    (await simulate(await planOf(file, bugs))).checks.find(({ checker }) => checker === 'linearizable');
+  const right = await resultWith('');
+  expect([right?.verdict, right?.warnings]).toEqual(['valid', undefined]);
+  expect((await resultWith('oldest-first'))?.verdict).toBe('invalid');
+});
+
 test('a workload module is saved with a path relative to the plan', async () => {
   const plan = await planOf('./own-stack');
   const written = stringifyPlan(plan, join(fixturesFolder, 'below'));

@@ -80,9 +80,11 @@ export class FastLineParser {
   #view: DataView = new DataView(new ArrayBuffer(0));
   /** Lines that start before this offset end at least `LOOKAHEAD_BYTES` bytes before the end of the buffer. */
   #limit = 0;
+  readonly #dropsPlaceholders: boolean;
 
   /** With `keyNames`, lines are read as another tool's, like `OpMaker` does. Otherwise they are taken literally. */
-  constructor(keyNames?: KeyNames) {
+  constructor(keyNames?: KeyNames, keepsNull = false) {
+    this.#dropsPlaceholders = keyNames !== undefined && !keepsNull;
     this.#keyNames = keyNames;
     this.#names = new CachedStringReader(9, (text) =>
       !keyNames || isPlainName(text) ? intern(text) : undefined,
@@ -140,7 +142,7 @@ export class FastLineParser {
     if (buffer[at] === CARRIAGE_RETURN) at++;
     if (buffer[at] !== NEWLINE) return undefined;
     this.end = at + 1;
-    if (this.#keyNames !== undefined && value === null && isPlaceholder(type, f)) value = undefined;
+    if (this.#dropsPlaceholders && value === null && isPlaceholder(type, f)) value = undefined;
     return createOp(index, time, process, type, f, key, value, node, error);
   }
 

@@ -41,7 +41,9 @@ export class JsonLinesParser implements Parser {
     const hasKeys = key.from === 'member' && key.name === 'key';
     this.#records = options.isWrittenByRun && hasKeys ? undefined : new RecordConverter(options);
     this.#fastParser =
-      hasKeys || key.from === 'nowhere' ? new FastLineParser(this.#records?.keyNames) : undefined;
+      hasKeys || key.from === 'nowhere'
+        ? new FastLineParser(this.#records?.keyNames, options.keepsValues)
+        : undefined;
   }
 
   push(chunk: Buffer): void {

@@ -40,7 +40,7 @@ export class TransitionCache<S, I, O> {
 
   /** Approximate memory use. */
   get bytes(): number {
-    return this.#results.bytes + (this.#states.size + this.classCount) * 100;
+    return this.#results.bytes + this.#states.bytes + this.classCount * 100;
   }
 
   classOf(operation: Operation<I, O>): number {

@@ -50,7 +50,7 @@ export interface SearchProblem {
     OperationClasses<unknown, unknown, unknown>,
     'kind' | 'from' | 'to' | 'size' | 'bytes' | 'nextState' | 'peekNextState'
   >;
-  readonly states: Pick<StateTable<unknown>, 'size'>;
+  readonly states: Pick<StateTable<unknown>, 'size' | 'bytes'>;
   readonly initialState: number;
   readonly horizon: Pick<
     ObservationHorizon<unknown, unknown, unknown>,

@@ -194,7 +194,7 @@ export class Search {
       this.#memo.bytes +
       this.#position.multisetTable.bytes +
       this.#problem.classes.bytes +
-      this.#problem.states.size * 100 +
+      this.#problem.states.bytes +
       this.#frames.bytes +
       this.#choices.bytes +
       this.#untriedChoices.bytes

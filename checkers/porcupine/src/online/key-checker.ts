@@ -339,10 +339,13 @@ export class KeyChecker<S, I, O> {
 
   get #bytesInUse(): number {
     const { configurations, events, states } = this.retainedCounts;
-    return events * BYTES_PER_EVENT + configurations * BYTES_PER_CONFIGURATION + states * BYTES_PER_STATE;
+    const stateBytes = states * (this.#states.bytesPerState ?? BYTES_PER_STATE);
+    return events * BYTES_PER_EVENT + configurations * BYTES_PER_CONFIGURATION + stateBytes;
   }
 
   #enforceMemoryLimit(): void {
+    // A few large states that are no longer in use can exceed the limit before the next regular sweep.
+    if (this.#bytesInUse > this.#memoryLimitBytes) this.#sweepStates();
     if (this.#bytesInUse <= this.#memoryLimitBytes) return;
     const events = this.#recentEvents.length;
     const half = this.#recentEvents.start + this.#recentEvents.length / 2;

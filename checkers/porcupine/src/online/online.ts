@@ -3,6 +3,7 @@
  * It gives the same verdicts as the whole-history checks, without storing the history. See `KeyChecker`.
  */
 import { MalformedHistory, type Event } from '../events.ts';
+import { labelOfKey } from '../custom/members.ts';
 import { KeyInterner } from '../structures/key.ts';
 import type { Model, Verdict } from '../model.ts';
 import { KeyChecker } from './key-checker.ts';
@@ -56,7 +57,7 @@ export function online<S, I, O>(model: Model<S, I, O>, options: OnlineOptions = 
 
   const call = (id: number, input: I): void => {
     if (pending.has(id)) throw new MalformedHistory(id, `operation ${id} is called twice`);
-    const checker = checkerOf(model.keyOf?.(input) ?? '');
+    const checker = checkerOf(labelOfKey(model.keyOf?.(input)));
     pending.set(id, { checker, operation: checker.call(id, input) });
   };
 

@@ -10,6 +10,8 @@ export interface OnlineOptions {
   readonly maxConfigurations?: number;
   /** Number of events of a key to collect before trying to discard old events. Defaults to 64. */
   readonly chunk?: number;
+  /** See `CheckOptions.audit`. */
+  readonly audit?: boolean;
 }
 
 /** A completion that no linearization explains. The history is not linearizable, regardless of later events. */
@@ -43,8 +45,9 @@ export interface OnlineUnknownReason {
    * - `memory`: configurations, states and stored operations exceeded the memory limit.
    * - `late`: an operation stayed pending too long, was treated as having an unknown outcome, and then completed.
    *   Violations are still detected.
+   * - `model`: the model's `step` is defective. The message has the correction.
    */
-  readonly kind: 'configurations' | 'memory' | 'late';
+  readonly kind: 'configurations' | 'memory' | 'late' | 'model';
   readonly message: string;
   /** Ids of the operations with an unknown outcome that contribute most to the size of the search. */
   readonly costly: readonly number[];

@@ -4,6 +4,7 @@
  * gets a new object, which cannot be confused with the old object because that is no longer referenced.
  */
 import type { Model } from '../model.ts';
+import { stateMeterFor, type StateMeter } from '../structures/reachable.ts';
 import { stateComparer, stateHasher } from '../structures/states.ts';
 
 export class State<S> {
@@ -22,14 +23,21 @@ export class StatePool<S> {
   #sweepCount = 0;
   readonly #equal: (a: S, b: S) => boolean;
   readonly #getBucketKey: (state: S) => unknown;
+  readonly #meter: StateMeter | undefined;
 
   constructor(model: Pick<Model<S>, 'equal' | 'hash'>) {
+    this.#meter = stateMeterFor(model);
     this.#equal = stateComparer(model);
     this.#getBucketKey = model.hash?.bind(model) ?? stateHasher(model);
   }
 
   get size(): number {
     return this.#size;
+  }
+
+  /** Undefined if the model's states are not measured. */
+  get bytesPerState(): number | undefined {
+    return this.#meter?.bytesPerState;
   }
 
   /** Returns a state's bucket key. Equal states always share a key, and different states rarely do. */
@@ -47,6 +55,7 @@ export class StatePool<S> {
       if (existing) return existing;
     }
     const state = new State(value);
+    this.#meter?.add(value);
     this.#addToBucket(key, bucket, state);
     return state;
   }

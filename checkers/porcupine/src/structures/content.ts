@@ -12,6 +12,8 @@ const MAX_HASHED_DEPTH = 16;
 const MAX_HASHED_OBJECTS = 4096;
 /** A comparison starts to look for cycles after this many objects. */
 const UNTRACKED_OBJECTS = 256;
+/** Listing the keys of an array costs a string for each element, so longer arrays are compared by Node.js. */
+const LONG_ARRAY = 64;
 
 const TYPED_ARRAY_PROTOTYPES = new Set<unknown>(
   [
@@ -30,7 +32,8 @@ const TYPED_ARRAY_PROTOTYPES = new Set<unknown>(
 );
 
 /** The language cannot detect a proxy, and this package must also load without Node.js. */
-const isProxy = globalThis.process?.getBuiltinModule?.('node:util').types.isProxy ?? (() => false);
+const util = globalThis.process?.getBuiltinModule?.('node:util');
+const isProxy = util?.types.isProxy ?? (() => false);
 
 export function sameContent(a: unknown, b: unknown): boolean {
   if (Object.is(a, b)) return true;
@@ -44,6 +47,10 @@ export function sameContent(a: unknown, b: unknown): boolean {
       const compared = (partners ??= new Map<object, Set<object>>()).get(left) ?? new Set<object>();
       if (compared.has(right)) continue;
       partners.set(left, compared.add(right));
+    }
+    if (util !== undefined && isFlat(left) && isFlat(right)) {
+      if (!util.isDeepStrictEqual(left, right)) return false;
+      continue;
     }
     const leftParts = partsOf(left);
     const rightParts = partsOf(right);
@@ -60,6 +67,26 @@ export function sameContent(a: unknown, b: unknown): boolean {
   return true;
 }
 
+/** Whether the value is a typed array, or a long array without objects. */
+function isFlat(value: object): boolean {
+  if (isTypedArray(value)) return true;
+  return isPlainArray(value) && value.length > LONG_ARRAY && !isProxy(value) && !value.some(isReference);
+}
+
+export function hashOfBytes({ buffer, byteOffset, byteLength }: ArrayBufferView): number {
+  const view = new DataView(buffer, byteOffset, byteLength);
+  let hash = byteLength;
+  let at = 0;
+  for (; at + 4 <= byteLength; at += 4) hash = mixHash(hash, view.getInt32(at, true));
+  for (; at < byteLength; at++) hash = mixHash(hash, view.getUint8(at));
+  return hash;
+}
+
+function mixHash(hash: number, part: number): number {
+  const product = Math.imul(hash ^ part, 0x9e3779b1);
+  return ((product ^ (product >>> 15)) + 1) | 0;
+}
+
 let unhashedObjects = 0;
 
 export function hashOfContent(state: unknown): number {
@@ -71,15 +98,13 @@ function hashAtDepth(value: unknown, depth: number): number {
   if (typeof value === 'number' && (value | 0) === value) return value | 0;
   if (!isReference(value)) return typeof value === 'symbol' ? 0 : extendHash(1, String(value));
   if (depth === MAX_HASHED_DEPTH || unhashedObjects-- <= 0) return 0;
+  if (isTypedArray(value)) return hashOfBytes(value);
   // Listing the keys of an array is slow, and is left to the comparison.
   const parts = isPlainArray(value) ? value : partsOf(value);
   if (parts === undefined) return identityOf(value);
   let hash = parts.length;
-  for (let i = 0; i < parts.length; i++) {
-    hash = Math.imul(hash ^ hashAtDepth(parts[i], depth + 1), 0x9e3779b1);
-    hash = (hash ^ (hash >>> 15)) + 1;
-  }
-  return hash | 0;
+  for (let i = 0; i < parts.length; i++) hash = mixHash(hash, hashAtDepth(parts[i], depth + 1));
+  return hash;
 }
 
 /** A hash for `Object.is`. */
@@ -100,11 +125,11 @@ export function adviceOnEqual(state: unknown): string | undefined {
   const values = new Set([state]);
   let isOrdered = false;
   for (const value of values) {
-    if (!isReference(value)) continue;
+    if (!isReference(value) || isFlat(value)) continue;
     const parts = partsOf(value);
     if (parts === undefined)
       return 'define `equal` and `hash` in the model: its state has a class instance, function or accessor, which is compared by identity';
-    isOrdered ||= !Array.isArray(value) && !ArrayBuffer.isView(value) && !(value instanceof Date);
+    isOrdered ||= !Array.isArray(value) && !(value instanceof Date);
     for (const part of parts) values.add(part);
   }
   return isOrdered
@@ -141,6 +166,10 @@ function internalPartsOf(value: object): unknown[] | undefined {
   if (prototype === Map.prototype && value instanceof Map) return [...value.keys(), ...value.values()];
   if (prototype === Date.prototype && value instanceof Date) return [value.getTime()];
   return TYPED_ARRAY_PROTOTYPES.has(prototype) ? [] : undefined;
+}
+
+function isTypedArray(value: object): value is ArrayBufferView {
+  return ArrayBuffer.isView(value) && TYPED_ARRAY_PROTOTYPES.has(Object.getPrototypeOf(value));
 }
 
 function isPlainArray(value: object): value is readonly unknown[] {

@@ -5,6 +5,9 @@
  */
 import { NO_ENTRY, IntPairMap } from './pairs.ts';
 
+/** An object with this property gets the number of the property's value. */
+export const INTERCHANGEABLE_WITH = Symbol.for('porcupine-ts.interchangeable-with');
+
 const MAX_DEPTH = 32;
 
 /** Reserved numbers. An array or object is encoded as a path that starts at `LIST_TAG` or `RECORD_TAG`. */
@@ -29,7 +32,10 @@ export class KeyInterner {
       for (let i = 0; i < value.length; i++) path = this.#extendPath(path, this.intern(value[i], depth + 1));
       return path;
     }
-    if (!isPlainObject(value)) return this.#primitiveId(value);
+    if (!isPlainObject(value))
+      return INTERCHANGEABLE_WITH in value
+        ? this.intern(value[INTERCHANGEABLE_WITH], depth)
+        : this.#primitiveId(value);
     let path = RECORD_TAG;
     // `for in` is faster than `Object.keys`. Inherited properties do no harm, because every plain object has the same
     // ones.

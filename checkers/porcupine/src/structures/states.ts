@@ -2,8 +2,10 @@
  * Interns states as numbers. Two states get the same number if and only if the model considers them equal. The hash
  * only finds candidates, and `equal` decides.
  */
+import { checkCurrentMemory } from '../budget.ts';
 import type { Model } from '../model.ts';
 import { EMPTY_HASH, extendHash, scatterHash } from '../models/hash.ts';
+import { MIN_STATE_BYTES, stateMeterFor, type StateMeter } from './reachable.ts';
 import type { ScratchArena } from './scratch.ts';
 import { hashOfContent, sameContent } from './content.ts';
 
@@ -23,6 +25,7 @@ export class StateTable<S> {
   readonly #equal: (a: S, b: S) => boolean;
   readonly #hash: (state: S) => number;
   readonly #makeSlots: (length: number) => Int32Array;
+  readonly #meter: StateMeter | undefined;
   #slots: Int32Array;
   #mask: number;
 
@@ -31,7 +34,7 @@ export class StateTable<S> {
    * `scratch` is given, only `get` may be used after the scratch memory is freed.
    */
   constructor(
-    model: Pick<Model<S>, 'equal' | 'hash'>,
+    model: Pick<Model<S>, 'equal' | 'hash' | 'effect' | 'collection'>,
     expected = 0,
     hash = stateHasher(model),
     scratch?: Pick<ScratchArena, 'int32'>,
@@ -46,10 +49,16 @@ export class StateTable<S> {
     this.#mask = slots - 1;
     this.#equal = stateComparer(model);
     this.#hash = hash;
+    this.#meter = stateMeterFor(model);
   }
 
   get size(): number {
     return this.#states.length;
+  }
+
+  /** Approximate memory use of the states. */
+  get bytes(): number {
+    return this.#meter?.bytes ?? MIN_STATE_BYTES * this.size;
   }
 
   get(id: number): S {
@@ -69,6 +78,10 @@ export class StateTable<S> {
     this.#slots[slot] = hash;
     this.#slots[slot + 1] = count;
     if (2 * count > this.#mask) this.#grow();
+    if (this.#meter) {
+      this.#meter.add(state);
+      checkCurrentMemory(this.#meter.bytes);
+    }
     return count - 1;
   }
 

@@ -19,6 +19,8 @@ export interface TranslationSettings {
   readonly keys: 'as they are' | 'in values' | 'in steps';
   /** Whether some arguments appear only on completions. A nil argument then counts as missing. */
   readonly hasLateArguments: boolean;
+  /** For a user's model: the name of a function says nothing about its argument or result. */
+  readonly isPlain?: boolean;
   /** Converts sets, steps and failed compare-and-sets to the form that the model expects. */
   readonly convertOp: ((op: Op) => Op) | undefined;
   /** Returns an error message if the model cannot interpret the op. */
@@ -77,21 +79,27 @@ export class Translator {
     return undefined;
   }
 
+  #needsArgument(f: string): boolean {
+    return !this.#settings.isPlain && needsArgument(f);
+  }
+
   #needsCompletion(op: Op): boolean {
-    return needsArgument(op.f) || (this.#settings.keys === 'in values' && op.key === undefined);
+    return this.#needsArgument(op.f) || (this.#settings.keys === 'in values' && op.key === undefined);
   }
 
   #completeBufferedInvocation(at: number, completion: Op): string | undefined {
     const invocation = this.#bufferedOps[at]!;
     const { key = completion.key } = invocation;
-    const value = needsArgument(invocation.f) ? (completion.value ?? invocation.value) : invocation.value;
+    const value = this.#needsArgument(invocation.f)
+      ? (completion.value ?? invocation.value)
+      : invocation.value;
     const fullInvocation: Op = {
       ...invocation,
       ...(key !== undefined && { key }),
       ...(value !== undefined && { value }),
     };
     if (
-      needsArgument(invocation.f) &&
+      this.#needsArgument(invocation.f) &&
       (value === undefined || value === null) &&
       completion.type !== 'fail'
     ) {
@@ -110,7 +118,7 @@ export class Translator {
 
   /** Validates an invocation whose argument was never supplied by a completion. */
   #checkMissingArgument({ f, value }: Op): string | undefined {
-    if (!needsArgument(f)) return undefined;
+    if (!this.#needsArgument(f)) return undefined;
     if (value === undefined) return `expected a value for ${f}, but found none`;
     return this.#settings.hasLateArguments
       ? `expected the value of this ${f}, as on the other completions; without it, later operations cannot be checked`
@@ -118,6 +126,7 @@ export class Translator {
   }
 
   #complete(op: Op): string | undefined {
+    if (this.#settings.isPlain) return this.#validateAndEmit(op);
     const { type, f, value } = op;
     const hasWrittenFalse =
       this.#processesWritingFalse.size > 0 && this.#processesWritingFalse.delete(op.process);
@@ -167,13 +176,14 @@ export class Translator {
     if (value === undefined || value === null) return op;
     const pair = asKeyValuePair(value) ?? (op.f === 'cas' ? casTripleToKeyValue(value) : undefined);
     if (pair !== undefined) {
-      const isAsked = op.type === 'invoke' && !needsArgument(op.f) && pair[1] === null;
+      const isAsked =
+        op.type === 'invoke' && !this.#settings.isPlain && !needsArgument(op.f) && pair[1] === null;
       const key = this.#keyNames.nameFor(pair[0]);
       return isAsked ? extendObject(op, { key }) : extendObject(op, { key, value: pair[1] });
     }
     // For a function that takes no argument, the value is the key, as in `acquire door`.
     if (op.type !== 'invoke') return extendObject(op, { value });
-    if (!needsArgument(op.f)) return extendObject(op, { key: this.#keyNames.nameFor(value) });
+    if (!this.#needsArgument(op.f)) return extendObject(op, { key: this.#keyNames.nameFor(value) });
     return `expected a value [key value], but found ${excerpt(value)}`;
   }
 

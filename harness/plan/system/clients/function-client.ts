@@ -129,14 +129,17 @@ export class FunctionAdapter implements Adapter {
   }
 
   #successOutcome(invocation: Invocation, result: unknown): Outcome {
-    const { f } = invocation;
+    const { f, keepsResult } = invocation;
+    const part = describeNonJsonPart(result);
+    if (keepsResult && result !== undefined && part === undefined)
+      return { kind: 'ok', value: result as Json };
+    if (keepsResult && result === undefined && isConditional(f)) return { kind: 'ok' };
     if (hasNoResult(invocation) || (isConditional(f) && result === true)) return { kind: 'ok' };
     if (isConditional(f) && result === false) return { kind: 'declined', error: DECLINED_ERRORS[f] };
     if (isConditional(f) && !(f === 'acquire' && Number.isFinite(result))) {
       const expected = f === 'acquire' ? 'true, false or a fencing token' : 'true or false';
       return this.#abortAsMalformed(`${f}() returned ${inspect(result, { depth: 0 })}; expected ${expected}`);
     }
-    const part = describeNonJsonPart(result);
     if (part !== undefined)
       return this.#abortAsMalformed(`${f}() returned ${part}, which is not a JSON value`);
     if (result !== undefined) return { kind: 'ok', value: result as Json };

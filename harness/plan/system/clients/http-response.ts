@@ -83,7 +83,8 @@ function parseSuccessResponse(
       ? { kind: 'ok' }
       : { kind: 'ok', value: (f === 'read' ? EMPTY_RESULTS[object] : null) ?? null };
   const selected = select(part, response, vars);
-  if (isFlag) return outcomeFromSuccessFlag(f, part, selected, response.body);
+  if (isFlag && !(invocation.keepsResult && selected !== undefined))
+    return outcomeFromSuccessFlag(f, part, selected, response.body);
   if (selected === undefined) return { kind: 'error', error: `the response has no ${part}` };
   const isParsed = typeof selected === 'string' && STRUCTURED_TYPES.includes(object);
   return { kind: 'ok', value: isParsed ? (tryParseJson(selected) ?? selected) : selected };

@@ -1,4 +1,5 @@
 /** The load generator: invokes the operations that are due on idle workers, and records each invocation and completion. */
+import { isUserModel } from '../../../../checkers/user-model/user-model.ts';
 import type { Completion, Invocation } from '../../../../systems/contract.ts';
 import type { ClientHolds } from './client-holds.ts';
 import { FinalReadQueue } from './final-read-queue.ts';
@@ -200,7 +201,9 @@ export class Load {
     const { f, key, value, node: asked } = invocation;
     const { index } = history.record({ process, type: 'invoke', f, key, value, node: asked });
     if (!this.holds.isEmpty) this.holds.countInvocation(worker.client);
-    const translated = workload.toClient(invocation);
+    const translated = isUserModel(workload.model)
+      ? { ...workload.toClient(invocation), keepsResult: true as const }
+      : workload.toClient(invocation);
     const pending: PendingOperation = {
       invocation,
       index,
@@ -239,7 +242,9 @@ export class Load {
     const latency = timeline.now() - startedAt;
     const { f, key } = invocation;
     const { type, node, error } = completion;
-    const value = completion.value === undefined ? invocation.value : completion.value;
+    // A completion without a result repeats the argument, which a user's model would take for a result.
+    const isAsReturned = completion.value !== undefined || (type === 'ok' && isUserModel(workload.model));
+    const value = isAsReturned ? completion.value : invocation.value;
     const op = history.record({ process: worker.process, type, f, key, value, node, error });
     if (answer.trace !== undefined) this.#options.onTrace?.(index, op, answer.trace);
     source.onCompletion(invocation, completion);
