@@ -142,6 +142,8 @@ export interface NodeStatus extends ProgramStatus {
   readonly details?: { readonly [name: string]: string | number | boolean | null };
   /** The first position of each of the log's latest terms, in order. The cluster view draws the log from them. */
   readonly logTerms?: readonly (readonly [first: number, term: number])[];
+  /** The commands of the log's last entries, up to `logEnd`, such as `put k1 a`. The cluster view lists them. */
+  readonly logCommands?: readonly string[];
 }
 
 export interface Node {
@@ -152,7 +154,7 @@ export interface Node {
   /** Handles a client request. Call `env.reply(request, …)` immediately, later or never. */
   onRequest(request: RequestId, body: Message): void;
   onDisk(completion: DiskCompletion): void;
-  /** Must not change the node. `details` and `logTerms` are needed only if `isShown`, which a search never sets. */
+  /** Must not change the node. Only the cluster view needs `details`, `logTerms` and `logCommands`; it sets `isShown`. */
   status(isShown?: boolean): NodeStatus;
 }
 

@@ -4,34 +4,52 @@ import type { ChunkserverState } from './chunkserver/holdings.ts';
 import type { Lease } from './master/lease-state.ts';
 import type { MetadataTables } from './master/tables.ts';
 import type { Handle } from './messages.ts';
+import type { Settings } from './settings.ts';
 
 type Details = NonNullable<NodeStatus['details']>;
 
 const MAX_CHUNKS = 24;
 
+/** `now` is the master's clock. */
 export function masterDetails(
   { chunks, files }: MetadataTables,
   leases: ReadonlyMap<Handle, Lease>,
+  { lease: duration, heartbeat }: Settings,
+  now: number,
 ): Details {
   const columns = [...chunks].slice(-MAX_CHUNKS).map(([handle, { inForce }]): [string, string] => {
     const lease = leases.get(handle);
-    return [`chunk${handle}`, `v${inForce}${lease === undefined ? '' : ` lease ${lease.primary}`}`];
+    const holder =
+      lease && `, lease ${lease.primary}${expiryText(lease.expiresAt, duration, heartbeat, now)}`;
+    return [`chunk${handle}`, `v${inForce}${holder ?? ''}`];
   });
   return { term: null, leader: null, applied: null, files: files.size, ...Object.fromEntries(columns) };
 }
 
-/** `#7` is the serial number of the last committed mutation. */
-export function replicaDetails({ chunks, primaries }: ChunkserverState): Details {
+/** The number of writes is the serial number of the last committed mutation. */
+export function replicaDetails({ chunks, primaries, settings, env }: ChunkserverState): Details {
+  const duration = settings.lease * (1 - settings.leaseMargin / 100);
   const columns = Object.fromEntries(
     [...chunks.values()]
       .slice(-MAX_CHUNKS)
       .map(({ handle, version, commit, isDamaged, isAwaitingContent }) => {
-        const condition = isDamaged ? ' damaged' : isAwaitingContent ? ' empty' : '';
-        const lease = primaries.get(handle)?.hasValidLease === true ? ' primary' : '';
-        return [`chunk${handle}`, `v${version} #${commit}${lease}${condition}`];
+        const content = isDamaged ? 'damaged' : isAwaitingContent ? 'empty' : writesText(commit);
+        const primary = primaries.get(handle);
+        const lease =
+          primary?.hasValidLease === true
+            ? `, lease${expiryText(primary.leaseExpiry, duration, settings.heartbeat, env.now())}`
+            : '';
+        return [`chunk${handle}`, `v${version}, ${content}${lease}`];
       }),
   );
   return [...primaries.values()].some(({ hasValidLease }) => hasValidLease)
     ? { role: 'leaseholder', ...columns }
     : columns;
+}
+
+const writesText = (count: number): string => `${count} ${count === 1 ? 'write' : 'writes'}`;
+
+/** Every heartbeat extends a lease, so its expiry is news only once an extension is overdue. */
+function expiryText(expiry: number, duration: number, heartbeat: number, now: number): string {
+  return now - (expiry - duration) > 1.5 * heartbeat ? ` until ${(expiry / 1000).toFixed(2)} s` : '';
 }

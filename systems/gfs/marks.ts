@@ -27,6 +27,7 @@ export const marks = {
   'late-refused': 'an attempt arrived after a newer attempt from the same client',
   'dedup-hit': 'a duplicate mutation was detected',
   'chunk-padded': 'a record did not fit, and the chunk was padded',
+  'read-to-chunk-end': 'a read reached the end of a chunk, so any rest comes from the next one',
   'data-lacking': 'a secondary was told to apply data that was not in its buffer',
   'data-evicted': 'pushed data was evicted from the buffer',
   'gap-refused': 'a mutation arrived out of serial order',

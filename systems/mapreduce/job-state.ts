@@ -10,6 +10,7 @@ import type { Counters } from './jobs/job.ts';
 import type { JobSpec } from './jobs/spec.ts';
 import type { MapOutputSource } from './messages.ts';
 import type { LogRecord, MapRecord, PartRecord } from './records.ts';
+import { shortenNumbers } from './short-numbers.ts';
 
 export class JobState {
   readonly id: string;
@@ -51,10 +52,10 @@ export class JobState {
   }
 
   /** For the cluster view. */
-  get details(): { readonly job: number; readonly maps: string; readonly reduces: string } {
+  get details(): { readonly job: string; readonly maps: string; readonly reduces: string } {
     const { splits, reducers } = this.spec;
     return {
-      job: this.number,
+      job: shortenNumbers(String(this.number)),
       maps: `${this.#mapsDone}/${splits}`,
       reduces: `${this.#publishedParts.length}/${reducers}`,
     };

@@ -2,9 +2,7 @@
 import { JobState } from './job-state.ts';
 import { parseSpec } from './jobs/spec.ts';
 import type { LogRecord } from './records.ts';
-
-/** The size of the number range reserved for each epoch. */
-const NUMBERS_PER_EPOCH = 2 ** 32;
+import { NUMBERS_PER_EPOCH } from './short-numbers.ts';
 
 export class JobRegistry {
   epoch = 0;

@@ -21,6 +21,7 @@ import {
 import { ReduceTask } from './reduce-task.ts';
 import type { RunningTask, TaskContext } from './running-task.ts';
 import type { Settings } from './settings.ts';
+import { shortenNumbers } from './short-numbers.ts';
 import { WITHOUT_LOG } from '../kit/without-log.ts';
 
 export class Worker implements Node {
@@ -98,9 +99,9 @@ export class Worker implements Node {
         details: {
           ...WITHOUT_LOG,
           ...(task && {
-            job: task.name.job,
+            job: shortenNumbers(String(task.name.job)),
             task: `${task.name.phase} ${task.name.task}`,
-            attempt: task.attempt,
+            attempt: shortenNumbers(String(task.attempt)),
           }),
         },
       }),

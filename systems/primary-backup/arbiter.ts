@@ -112,7 +112,7 @@ export class Arbiter implements Node {
     this.#durableRecord.whenSaved(set);
   }
 
-  #answer(to: NodeId, { ask }: ArbiterMessage, isGranted: boolean): void {
-    this.#env.send(to, { type: 'verdict', ask, granted: isGranted, record: this.#record });
+  #answer(to: NodeId, { type, ask }: ArbiterMessage, isGranted: boolean): void {
+    this.#env.send(to, { type: 'verdict', on: type, granted: isGranted, ask, record: this.#record });
   }
 }

@@ -12,6 +12,8 @@ export type ArbiterMessage = ArbiterCommand & { readonly ask: number };
 
 export type Verdict = {
   readonly type: 'verdict';
+  /** The type of the request, for readers of the message log. The replica goes by `ask`. */
+  readonly on?: string;
   readonly ask: number;
   readonly granted: boolean;
   /** The arbiter's current record. */

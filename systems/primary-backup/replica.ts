@@ -15,9 +15,11 @@
  */
 import type { DiskCompletion, Json, Node, NodeId, NodeStatus, RequestId, TimerId } from '../contract.ts';
 import { CorruptFile } from '../kit/json-records.ts';
+import { commandText, ShownCommands } from '../kit/shown-commands.ts';
 import type { Bugs } from './bugs.ts';
 import type { StatusFacts } from './facts.ts';
 import { Follower } from './follower.ts';
+import type { Entry } from './input.ts';
 import type { MarkingEnv } from './marks.ts';
 import { arbiterOf, parseMessage, type Message, type Verdict } from './messages.ts';
 import { Primary, type ReplicaDependencies } from './primary.ts';
@@ -41,6 +43,7 @@ export class Replica implements Node {
   readonly #silenceDetector: SilenceDetector;
   readonly #primary: Primary;
   readonly #follower: Follower;
+  readonly #shownCommands: ShownCommands<Entry>;
   #role: 'primary' | 'backup' | 'spare' | 'waiting' = 'spare';
   #leader: NodeId | null = null;
   /** The latest epoch seen. */
@@ -59,6 +62,9 @@ export class Replica implements Node {
     this.#silenceDetector = new SilenceDetector(env, () => this.#askToGoLive(this.store.epoch));
     this.#primary = new Primary(this.#dependencies, () => this.#suspend());
     this.#follower = new Follower(env, this.store, bugs);
+    this.#shownCommands = new ShownCommands(this.store.log, ([, input, chance]) =>
+      chance === null ? commandText(input) : `${commandText(input)} = ${chance}`,
+    );
   }
 
   onStart(): void {
@@ -140,6 +146,7 @@ export class Replica implements Node {
       facts: { served: this.#servedEpochs, digests: store.digests.recentDigests } satisfies StatusFacts,
       ...(isShown && {
         details: { term: null, epoch, ...(role === 'primary' && this.#primary.output.details) },
+        logCommands: this.#shownCommands.texts,
       }),
     };
   }

@@ -67,8 +67,10 @@ export class CommitChain {
 
   /** The remembered positions, followed by the current one if any entry is committed. */
   get prefixSummaries(): readonly PrefixSummary[] {
-    const passed = this.#summariesByInterval.flat();
-    return this.#index > 0 ? [...passed, this.#prefixSummary] : passed;
+    // `flat` is many times slower.
+    const summaries = ([] as PrefixSummary[]).concat(...this.#summariesByInterval);
+    if (this.#index > 0) summaries.push(this.#prefixSummary);
+    return summaries;
   }
 
   get #prefixSummary(): PrefixSummary {

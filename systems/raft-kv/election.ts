@@ -45,6 +45,11 @@ export class Election {
     return this.#stickToLeader || this.#member.role === 'leader';
   }
 
+  /** Whether this node asks if it could win, before it raises its term. */
+  get isPreVoting(): boolean {
+    return this.#campaign === 'pre';
+  }
+
   /** Called at startup. With leases the node starts sticky: it may have promised not to vote before it crashed. */
   start(): void {
     if (this.#member.settings.leaseReads) this.#startStickyPeriod();

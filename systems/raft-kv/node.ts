@@ -8,6 +8,7 @@ import { Election } from './election.ts';
 import type { StatusFacts } from './facts.ts';
 import { Follower } from './follower.ts';
 import { CorruptFile } from '../kit/json-records.ts';
+import { commandText, ShownCommands } from '../kit/shown-commands.ts';
 import type { MarkingEnv } from './marks.ts';
 import { Member } from './member.ts';
 import { MEMBERS_COMMAND, type MemberChange } from './membership.ts';
@@ -15,7 +16,7 @@ import { parseMessage, type Message } from './messages.ts';
 import { Proposals } from './proposals.ts';
 import { ReadQueue } from './reads.ts';
 import { Replication } from './replication.ts';
-import type { Machine, ReplicatedService } from './replicated.ts';
+import type { Entry, Machine, ReplicatedService } from './replicated.ts';
 import type { Settings } from './settings.ts';
 
 const SHOWN_TERMS = 8;
@@ -31,6 +32,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
   readonly #election: Election;
   readonly #follower: Follower;
   readonly #replication: Replication;
+  readonly #shownCommands: ShownCommands<Entry>;
   protected readonly proposals: Proposals;
   protected readonly reads: ReadQueue;
   /** Timers that run only while this node is leader. */
@@ -52,6 +54,9 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
     this.#replication = new Replication(this.member);
     this.proposals = new Proposals(this.member, this.#replication);
     this.reads = new ReadQueue(this.member, this.#replication);
+    this.#shownCommands = new ShownCommands(this.member.log, ([, command]) =>
+      command === null ? 'no-op' : commandText(command),
+    );
   }
 
   /** Whether the node ignores vote requests, because it is leader or recently heard from one. */
@@ -153,24 +158,24 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
 
   status(isShown = false): NodeStatus {
     const { role, term, leader, log, commit, appliedIndex } = this.member;
-    return {
-      role,
-      term,
-      leader,
-      logEnd: log.lastIndex,
-      commit,
-      applied: appliedIndex,
-      facts: this.#statusFacts(),
-      ...(isShown && this.#shownStatus()),
-    };
+    const facts = this.#statusFacts();
+    const status = { role, term, leader, logEnd: log.lastIndex, commit, applied: appliedIndex, facts };
+    return isShown ? Object.assign(status, this.#shownStatus()) : status;
   }
 
-  #shownStatus(): Pick<NodeStatus, 'details' | 'logTerms'> {
-    const { hardState, log, membership } = this.member;
-    const members = membership.isFixed ? null : membership.members.join(' ');
+  #shownStatus(): Pick<NodeStatus, 'details' | 'logTerms' | 'logCommands'> {
+    const { role, hardState, log, membership } = this.member;
     return {
-      details: { vote: hardState.vote, logStart: log.start.index || null, members },
+      details: {
+        // Only the view names this state: for faults and invariants, the role is `candidate`.
+        role: this.#election.isPreVoting ? 'pre-candidate' : role,
+        nextIndex: role === 'leader' ? this.#replication.nextIndexText : null,
+        vote: hardState.vote,
+        logStart: log.start.index || null,
+        members: membership.isFixed ? null : membership.members.join(' '),
+      },
       logTerms: log.termStarts().slice(-SHOWN_TERMS),
+      logCommands: this.#shownCommands.texts,
     };
   }
 

@@ -57,6 +57,11 @@ export class Replication {
     this.lease = new Lease(member);
   }
 
+  /** For the cluster view, such as `n2:5 n3:4`. */
+  get nextIndexText(): string {
+    return this.#allProgress.map(({ peer, nextIndex }) => `${peer}:${nextIndex}`).join(' ');
+  }
+
   /** Resets the replication state for a new term as leader. */
   start(): void {
     this.#round = 0;

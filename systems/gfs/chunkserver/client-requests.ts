@@ -89,6 +89,8 @@ export class ClientRequestHandler {
       this.#serverState.env.reached('stale-refused');
       return { refused: 'stale-version' };
     }
+    if (length > 0 && Math.min(offset + length, chunk.length) === settings.chunkSize)
+      this.#serverState.env.reached('read-to-chunk-end');
     return { bytes: chunk.read(offset, length).slice(), ok: { length: chunk.length } };
   }
 

@@ -118,6 +118,11 @@ export class ChunkPrimary {
     this.#leaseExpiry = Math.max(this.#leaseExpiry, expires);
   }
 
+  /** On this node's clock. */
+  get leaseExpiry(): number {
+    return this.#leaseExpiry;
+  }
+
   /** Whether the lease is still valid. */
   get hasValidLease(): boolean {
     return this.#env.now() < this.#leaseExpiry || this.#bugs.has('primary-ignores-expiry');

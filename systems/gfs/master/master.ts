@@ -128,7 +128,9 @@ export class Master implements Node {
       commit: log.durableIndex,
       applied: log.durableIndex,
       facts: { leases: Object.fromEntries(leases.slice(-MAX_LEASES)) },
-      ...(isShown && { details: masterDetails(tables, new Map(this.leases.facts)) }),
+      ...(isShown && {
+        details: masterDetails(tables, new Map(this.leases.facts), this.#settings, this.#env.now()),
+      }),
     };
   }
 
