@@ -6,6 +6,7 @@ import type { Workload } from '../../workloads/types.ts';
 import type { Plan } from '../plan/index.ts';
 import { hosts, runsPrograms } from '../hosts/registry.ts';
 import { planTopology } from '../plan/node-names.ts';
+import { seeingSecrets } from '../run/plan/recorders/status-secrets.ts';
 import type { JudgeOptions } from './judge.ts';
 import { CHECK_TIMEOUT_MS } from './limits.ts';
 import type { FinalChecks } from '../../checkers/run/final-omissions.ts';
@@ -21,7 +22,7 @@ export function planJudgeOptions(
     workload,
     invariants: {
       system: system.name,
-      invariants: system.invariants ?? [],
+      invariants: seeingSecrets(system.invariants ?? [], plan.system),
       isOptional: plan.require.comparisons === false,
     },
     checks: plan.checks,

@@ -17,6 +17,7 @@ import {
 import type { PlanProgramFields } from '../plan/system/extended.ts';
 import { declaredRules, type RuleFields } from '../plan/system/fields/invariant-fields.ts';
 import { loadSystem } from '../hosts/system.ts';
+import { seeingSecrets } from '../run/plan/recorders/status-secrets.ts';
 import { isUserModule, loadRuleFromModule } from './rule-module.ts';
 
 /**
@@ -65,7 +66,7 @@ export async function programInvariants(
   }
   return {
     system,
-    invariants: [...builtIn, ...consensus, ...declaredInvariants],
+    invariants: seeingSecrets([...builtIn, ...consensus, ...declaredInvariants], plan.system),
     warnings: groups.warnings(),
     ...(loadProblem !== undefined && { loadProblem }),
   };

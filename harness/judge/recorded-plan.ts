@@ -7,6 +7,7 @@ import { loadSystem } from '../hosts/system.ts';
 import { isSystemPath, systemDisplayPath } from '../hosts/system-path.ts';
 import { catalogueWithoutModules, formatProblems, loadPlan, type Plan } from '../plan/index.ts';
 import { readVerdict } from '../store/read-verdict.ts';
+import { seeingSecrets } from '../run/plan/recorders/status-secrets.ts';
 import { programInvariants } from './program-invariants.ts';
 
 export { isSystemPath };
@@ -27,7 +28,11 @@ export async function loadRecordedInvariants(plan: Plan, verdictFile: string): P
   if (ofProgram !== undefined) return ofProgram;
   if (!isSystemPath(name)) {
     const { invariants = [] } = await loadSystem(name);
-    return { system: name, invariants, isOptional: plan.require.comparisons === false };
+    return {
+      system: name,
+      invariants: seeingSecrets(invariants, plan.system),
+      isOptional: plan.require.comparisons === false,
+    };
   }
   const read = readVerdict(verdictFile);
   const hasHeld =

@@ -7,6 +7,7 @@ import type { Op } from '../../../history/op.ts';
 import { loadSystem } from '../../hosts/system.ts';
 import { loadPlanWorkload } from '../../plan/catalogue/workload-named.ts';
 import { connect } from '../../../platform/node/rpc.ts';
+import { seeingSecrets } from '../../run/plan/recorders/status-secrets.ts';
 import { onlineProgramInvariants } from '../program-invariants.ts';
 import { explainOnlineViolation } from './explain-so-far.ts';
 import type {
@@ -32,7 +33,8 @@ const {
 } = workerData as OnlineThreadOptions;
 const { model } = await loadPlanWorkload(workload);
 const invariants = checks.includes('invariants')
-  ? ((plan && (await onlineProgramInvariants(plan))) ?? (await loadSystem(system)).invariants)
+  ? ((plan && (await onlineProgramInvariants(plan))) ??
+    seeingSecrets((await loadSystem(system)).invariants ?? [], plan?.system))
   : undefined;
 const checker = onlineChecks({ checks, model, invariants, isolation });
 if (checker === undefined) throw new Error('this plan has no check that can run online');

@@ -5,6 +5,7 @@
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { readRunChunksSync } from '../../../history/chunks.ts';
+import { isSameButForSecrets } from './recorders/status-secrets.ts';
 
 export interface Divergence {
   /** 1-based line number. */
@@ -28,7 +29,9 @@ export async function firstDivergence(one: string, other: string): Promise<Diver
     for (let line = 1; ; line++) {
       const first = await nextLine(a);
       const second = await nextLine(b);
-      if (first !== second) return { line, first, second, before };
+      const isSame =
+        first === undefined || second === undefined ? first === second : isSameButForSecrets(first, second);
+      if (!isSame) return { line, first, second, before };
       if (first === undefined) return undefined;
       before.push(first);
       if (before.length > CONTEXT_LINES) before.shift();

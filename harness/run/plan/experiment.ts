@@ -46,6 +46,7 @@ import type { Excuse } from '../../../checkers/omissions.ts';
 import { excusesOf } from '../../../checkers/run/fault-excuses.ts';
 import { FaultLog } from '../../../checkers/run/faults.ts';
 import { actionOf } from '../../../checkers/run/membership.ts';
+import { statusHider } from './recorders/status-secrets.ts';
 import { isObject } from '../../../history/json.ts';
 import { isServicePlan } from '../../plan/system/service.ts';
 
@@ -120,8 +121,11 @@ export async function runExperiment(
   const isRecorded = shouldRecordStatuses(plan) || liveControl !== undefined;
   const interval = needsFrequentPolls(plan) || liveControl ? POLL_INTERVAL_MS : TRACE_EVERY_MS;
   const endController = new AbortController();
+  const hide = liveControl && statusHider(plan.system);
   const onPolled =
-    liveControl && ((polledNode: PolledNode) => onEvent({ kind: 'look', look: polledNode, ms: ms() }));
+    hide &&
+    ((look: PolledNode) =>
+      onEvent({ kind: 'look', look: { ...look, status: look.status && hide(look.status) }, ms: ms() }));
   const asking = isRecorded
     ? pollStatuses(stage, { intervalMs: interval, onPolled }, AbortSignal.any([signal, endController.signal]))
     : Promise.resolve();

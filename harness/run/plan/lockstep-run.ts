@@ -12,6 +12,7 @@ import type { RunFolder } from '../../store/run-folder.ts';
 import { HistoryWriter } from '../../../history/writer.ts';
 import { hostEventToEntry } from './experiment.ts';
 import type { ExecutionResult, RunOptions } from './executor.ts';
+import { hidingSecrets } from './recorders/status-secrets.ts';
 import { deriveStreamSeed } from './seeds.ts';
 import {
   runInVirtualTime,
@@ -86,7 +87,7 @@ export async function recordInLockstep(
   let history: HistoryWriter | undefined;
   try {
     const ending = await runPlanInLockstep(plan, {
-      recorder: (now) => (history = new HistoryWriter(folder.history, now, fail)),
+      recorder: (now) => hidingSecrets((history = new HistoryWriter(folder.history, now, fail)), plan.system),
       checksOnline: true,
       signal: AbortSignal.any([signal, stop.signal]),
       onEvent,

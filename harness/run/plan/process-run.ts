@@ -33,6 +33,7 @@ import { onlineProgramInvariants } from '../../judge/program-invariants.ts';
 import { OnlineThread } from '../../judge/online/online-thread.ts';
 import type { SeenViolation } from '../../judge/online/online-protocol.ts';
 import { shouldRecordStatuses, statusEntry } from './recorders/statuses.ts';
+import { hidingSecrets, seeingSecrets } from './recorders/status-secrets.ts';
 import { startupFaults } from './startup-faults.ts';
 import { StatementLog } from './recorders/statement-log.ts';
 import { recordTimeOrigin } from '../../store/about-run.ts';
@@ -179,7 +180,9 @@ async function openHistory(
   // Flush the history to the run folder even if the harness exits unexpectedly.
   const keep = (): void => file.flush();
   process.on('exit', keep);
-  const invariants = (await onlineProgramInvariants(plan)) ?? system.invariants;
+  const invariants =
+    (await onlineProgramInvariants(plan)) ??
+    (system.invariants && seeingSecrets(system.invariants, plan.system));
   const onlineOptions = { checks: plan.checks, system: plan.system.name, isolation: plan.isolation };
   const onViolation = (violation: SeenViolation): void => {
     seenViolation = violation;
@@ -190,7 +193,10 @@ async function openHistory(
   };
   const checks = onlineChecks({ ...onlineOptions, model, invariants });
   // In virtual time, checking cannot delay the workload, so the online checks need no separate thread.
-  const checked = checks && isVirtual ? new OnlineRecorder(file, checks, onViolation) : file;
+  const checked = hidingSecrets(
+    checks && isVirtual ? new OnlineRecorder(file, checks, onViolation) : file,
+    plan.system,
+  );
   const recordWithAge = (entry: Entry, age: number): Op => {
     statusAge = age;
     return checked.record(entry);

@@ -24,6 +24,8 @@ import { recordInputs } from './sandbox/inputs.ts';
 import type { ExecutionResult, RunExecutor, RunOptions } from './executor.ts';
 import type { SeenViolation } from '../../judge/online/online-protocol.ts';
 import { recordProject } from './sandbox/surroundings.ts';
+import { hideInLogs, hideInQuotes } from './recorders/log-secrets.ts';
+import { MessageSecrets } from './recorders/message-secrets.ts';
 import { addStatementsToProofs } from './recorders/statement-log.ts';
 import { makeNamesPortable } from '../../store/portable-names.ts';
 import { dependencyOf } from '../../plan/system/service.ts';
@@ -111,7 +113,8 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     plan,
     folder.path,
   );
-  const verdict: RunVerdict = {
+  const secrets = new MessageSecrets(plan.system);
+  const judged: RunVerdict = {
     format: 1,
     plan: plan.name,
     seed: plan.seed,
@@ -130,6 +133,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     environment: describeEnvironment(programs),
     reproduce: [...followUpCommands(folder, options.reproduce(folder.path))],
   };
+  const verdict = hideInQuotes(judged, secrets);
   // Delete the nodes' data after a valid run of a program: it is large, and useful only for explaining a failure.
   if (runsPrograms(plan.host) && judgeResult.verdict === 'valid') folder.dropData(nodeNames(plan));
   if (runsPrograms(plan.host)) makeNamesPortable(folder.nodes);
@@ -137,6 +141,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
   dropIrrelevantDumps(folder.path, verdict);
   addExceptionStacks(folder.path, verdict);
   if (options.unwindsStacks !== false) await unwindRunStacks(folder.path);
+  hideInLogs(folder, secrets);
   const save = (): void => folder.write(folder.verdict, `${JSON.stringify(verdict, null, 2)}\n`);
   save();
   const reproduced = await options.confirm?.(folder.path, verdict);
@@ -185,6 +190,7 @@ export async function runPlanWithoutChecking(plan: Plan, options: RunOptions): P
   try {
     return { folder, startedAt, programs, result: await running(plan, folder, { ...options, onEvent }) };
   } catch (error) {
+    hideInLogs(folder, new MessageSecrets(plan.system));
     // A node may have crashed as it started.
     const dumps = options.unwindsStacks === false ? [] : await unwindRunStacks(folder.path);
     for (const text of stackLines(dumps, folder.path)) options.onEvent({ kind: 'notice', text });

@@ -12,6 +12,7 @@ import type { RunExecutor } from './executor.ts';
 import { runSimulation } from './simulation.ts';
 import type { SeenViolation } from '../../judge/online/online-protocol.ts';
 import { MessageSecrets } from './recorders/message-secrets.ts';
+import { hidingSecrets } from './recorders/status-secrets.ts';
 
 /** Size limits of a node's log and of the trace, in characters. */
 const MAX_LOG_CHARS = 64 * 1024 * 1024;
@@ -45,16 +46,22 @@ export const simulationExecutor: RunExecutor = async (plan, folder, options) => 
     const ending = await runSimulation(plan, {
       recorder: (time) => {
         now = time;
-        return (history = new HistoryWriter(folder.history, time, fail));
+        return hidingSecrets((history = new HistoryWriter(folder.history, time, fail)), plan.system);
       },
       checksOnline: true,
       signal,
       onEvent,
       schedule,
       onLog: (node, time, event, data) => logOf(node).write(JSON.stringify({ time, event, data })),
-      onFate: (fate, sent, src, dest, body) =>
+      onFate: (fate, sent, src, dest, body, process) =>
         messages.push(
-          messageLine(fate, Math.round(sent * 1e6), now(), secrets.hideInJson(messageJson(src, dest, body))),
+          messageLine(
+            fate,
+            Math.round(sent * 1e6),
+            now(),
+            secrets.hideInJson(messageJson(src, dest, body)),
+            process,
+          ),
         ),
       trace: trace && ((line) => trace.write(line)),
       onEnd: (host) => writeDisks(host, folder),

@@ -17,6 +17,7 @@ import { runExperiment, hostEventToEntry } from './experiment.ts';
 import type { RunContext } from './load/make-load.ts';
 import { longestDuration } from './load/final-phase.ts';
 import { watchRequiredMarks } from './recorders/reached.ts';
+import { seeingSecrets } from './recorders/status-secrets.ts';
 import { deriveStreamSeed } from './seeds.ts';
 import { OnlineRecorder } from './recorders/online-recorder.ts';
 
@@ -110,7 +111,7 @@ export function createCheckedRecorder(
   const recorder = options.recorder(() => Math.round(timeline.now() * 1e6));
   let foundViolation: FoundViolation | undefined;
   const { model } = workload;
-  const { invariants } = system;
+  const invariants = system.invariants && seeingSecrets(system.invariants, plan.system);
   const checks = options.checksOnline
     ? onlineChecks({ checks: plan.checks, model, invariants, isolation: plan.isolation })
     : undefined;

@@ -63,6 +63,7 @@ export type FateListener = (
   src: string,
   dest: string,
   body: Message,
+  process?: number,
 ) => void;
 
 /** Route from one node to another. */
@@ -111,7 +112,7 @@ export class SimHost implements Host {
         const isDown = fate === 'ok' && to !== CLIENTS && this.getNode(to).node === undefined;
         const src = from === CLIENTS ? client : from;
         const dest = to === CLIENTS ? client : to;
-        onFate(isDown ? 'down' : fate, sent, src, dest, message.json);
+        onFate(isDown ? 'down' : fate, sent, src, dest, message.json, this.#requests.processes.get(client));
       };
     }
     this.#crashRandomDraw = createRandomDraw(seeds.disks, 'crashes', trace, branching);
@@ -174,8 +175,11 @@ export class SimHost implements Host {
     return node;
   }
 
-  clientEnv(seed: number): ClientEnv {
-    return this.#requests.clientEnv(createRandomDraw(seed, 'client', this.#options.trace, this.#branching));
+  clientEnv(seed: number, _client?: number, process?: number): ClientEnv {
+    return this.#requests.clientEnv(
+      createRandomDraw(seed, 'client', this.#options.trace, this.#branching),
+      process,
+    );
   }
 
   async cut(links: readonly Link[], mode: CutMode): Promise<void> {

@@ -44,6 +44,8 @@ const completeAsNotSent = (done: PendingRequest['done']): void => done({ kind: '
 const COMPACTION_THRESHOLD = 1024;
 
 export class Requests {
+  /** The process of each client in the history, by the client's name. */
+  readonly processes = new Map<string, number>();
   readonly #queue: EventQueue;
   readonly #network: Network;
   readonly #nodes: readonly NodeId[];
@@ -72,8 +74,9 @@ export class Requests {
     );
   }
 
-  clientEnv(draw: RandomDraw): ClientEnv {
+  clientEnv(draw: RandomDraw, process?: number): ClientEnv {
     const client = `c${++this.#clientCount}`;
+    if (process !== undefined) this.processes.set(client, process);
     return {
       nodes: this.#nodes,
       now: () => this.#queue.now,

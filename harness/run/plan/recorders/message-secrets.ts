@@ -1,4 +1,4 @@
-/** Hides the secrets of a plan and of the environment in messages, before they are stored or shown. */
+/** Hides the secrets of a plan and of the environment in messages, statuses and log lines, before they are stored or shown. */
 import { overlapLength, secretsInLogs } from '../../../hosts/programs/attached/secrets.ts';
 import type { Plan } from '../../../plan/index.ts';
 
@@ -8,8 +8,8 @@ const SECRET_NAME =
 /** Variables that describe the machine or the job. Their values are ordinary words, which messages may contain too. */
 const PUBLIC_VARIABLE =
   /^(USER|LOGNAME|HOSTNAME|LANG|TZ|.*TERM|.*_ENV|(LC|XDG|CI|GITHUB|RUNNER|VITEST|npm)_.*)$/;
-/** The minimum length of a value whose name suggests a secret, and of any other variable's value. */
-const MIN_LENGTH = { named: 4, other: 12 } as const;
+/** The minimum length of a value whose name suggests a secret, of any other variable's value, and of one of its lines. */
+const MIN_LENGTH = { named: 4, other: 12, line: 20 } as const;
 /** The minimum length of the part of a secret that is recognized at either end of a write. */
 const MIN_PART_LENGTH = 5;
 /** A setting in a command line or a configuration file, such as `--requirepass VALUE` or `TOKEN=VALUE`. */
@@ -17,34 +17,76 @@ const SETTING = /(?<![\w-])([\w-]+)(?=["']?(?:\s*[=:]\s*|[ \t]+)(?:"([^"]*)"|'([
 const URL_PASSWORD = /:\/\/[^\s:/@]*:([^\s/@]+)@/g;
 const CREDENTIAL_HEADER = /^((?:proxy-)?authorization|(?:set-)?cookie):[^\r\n]+/gim;
 const JSON_STRING = /"[^"\\]*(?:\\.[^"\\]*)*"/g;
-/** The names without which a stored message cannot be read. */
-const ENVELOPE_NAME = /^"(dest|body)"$/;
+/** The names without which a stored message or log line cannot be read. */
+const ENVELOPE_NAME = /^"(dest|body|time|event|data)"$/;
+/** Stands for one secret, as `***[DB_PASSWORD]` does. */
+export const LABELLED_SECRET = /\*\*\*\[[\w.:-]+\]/g;
+
+/** A value, and the name of the variable or setting that has it. */
+type Secret = readonly [name: string, value: string];
 
 export class MessageSecrets {
   readonly #forms: readonly string[];
   readonly #pattern: RegExp;
+  readonly #labelByForm = new Map<string, string>();
+  readonly #formByLabel = new Map<string, string>();
 
   constructor(system?: Plan['system'], env: NodeJS.ProcessEnv = process.env) {
-    const variables = Object.entries(env).flatMap(([name, value = '']) =>
-      value.length >= MIN_LENGTH.other && !PUBLIC_VARIABLE.test(name) && !value.startsWith('/') ? value : [],
-    );
     const { PWD: _, OLDPWD: __, ...named } = env;
-    const forms = [...variables, ...namedSecrets(named), ...namedSecrets(system)]
-      .filter((secret) => secret.length >= MIN_LENGTH.named && !/^(true|false|none|null)$/i.test(secret))
-      .flatMap((secret) => [
-        secret,
-        JSON.stringify(secret).slice(1, -1),
-        encodeURIComponent(Buffer.from(secret).toString()),
-        Buffer.from(secret).toString('base64').replace(/=+$/, ''),
-      ]);
+    const variables = Object.entries(named)
+      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .flatMap(([name, value = '']): Secret[] => {
+        const isOpaque =
+          value.length >= MIN_LENGTH.other && !PUBLIC_VARIABLE.test(name) && !value.startsWith('/');
+        return [...(isOpaque ? [value] : []), ...namedSecrets(value, name)].map((secret) => [name, secret]);
+      });
+    const settings = namedSecrets(system).map((secret): Secret => ['plan', secret]);
+    // Compose files often use the name of the user or of a service as the password, and logs are full of those names.
+    const { kinds, login: account } = system?.described ?? {};
+    const names = kinds === undefined ? [] : [account?.user, ...Object.keys(kinds)];
+    const secrets = [...settings, ...variables].filter(
+      ([, secret]) =>
+        secret.length >= MIN_LENGTH.named &&
+        !names.includes(secret) &&
+        !/^(true|false|none|null)$/i.test(secret),
+    );
     const login = secretsInLogs(system?.described ?? system?.extension ?? {});
-    this.#forms = [...new Set([...forms, ...login])].sort((a, b) => b.length - a.length);
+
+    const counts = new Map<string, number>();
+    const forms = [
+      ...secrets.flatMap(([name, secret]) => encodingsOf(secret).map((form): Secret => [name, form])),
+      ...login.map((form): Secret => ['login', form]),
+    ];
+    for (const [source, form] of forms) {
+      const name = source.replaceAll(/[^\w.-]/g, '_') || '_';
+      const count = counts.get(name) ?? 0;
+      const label = `${HIDDEN}[${name}${count === 0 ? '' : `:${count}`}]`;
+      counts.set(name, count + 1);
+      this.#formByLabel.set(label, form);
+      if (!this.#labelByForm.has(form)) this.#labelByForm.set(form, label);
+    }
+
+    this.#forms = [...this.#labelByForm.keys()].sort((a, b) => b.length - a.length);
     const escaped = this.#forms.map((form) => form.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
     this.#pattern = new RegExp(escaped.join('|') || '(?!)', 'g');
   }
 
   hide(text: string): string {
     return text.replace(this.#pattern, HIDDEN);
+  }
+
+  occursIn(text: string): boolean {
+    return text.search(this.#pattern) >= 0;
+  }
+
+  /** Hides each secret behind a label of its own, so that texts that differed still differ. */
+  label(text: string): string {
+    return text.replace(this.#pattern, (form) => this.#labelByForm.get(form)!);
+  }
+
+  /** Undoes `label`, for the secrets that this process knows. */
+  reveal(text: string): string {
+    return text.replace(LABELLED_SECRET, (label) => this.#formByLabel.get(label) ?? label);
   }
 
   /** Returns whether a secret has one of `words`, as `correct-horse` has `horse`. */
@@ -57,7 +99,7 @@ export class MessageSecrets {
   /** Changes only strings, so the result is still JSON. */
   hideInJson(json: string): string {
     // Some encoders escape more characters than JavaScript does.
-    if (json.search(this.#pattern) < 0 && !json.includes('\\')) return json;
+    if (!this.occursIn(json) && !json.includes('\\')) return json;
     return json.replace(JSON_STRING, (literal) => {
       const text = JSON.parse(literal) as string;
       const hidden = this.hide(text);
@@ -77,6 +119,15 @@ export class MessageSecrets {
     return rest;
   }
 }
+
+const encodingsOf = (secret: string): readonly string[] => [
+  secret,
+  JSON.stringify(secret).slice(1, -1),
+  encodeURIComponent(Buffer.from(secret).toString()),
+  Buffer.from(secret).toString('base64').replace(/=+$/, ''),
+  // A log stores the lines of a key one by one.
+  ...(secret.includes('\n') ? secret.split(/\r?\n/).filter(({ length }) => length >= MIN_LENGTH.line) : []),
+];
 
 /** A word may be cut off, or begin with the byte of a length. */
 const isPartOf = (part: string, whole: string): boolean =>
