@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import { planNames } from '../plan/index.ts';
+import { leadingComment } from '../plan/story.ts';
 import { faultlineIn, type CommandResult } from './testing/in-process.ts';
 
 const folder = temporaryFolder('faultline-scenes-');
@@ -21,12 +22,24 @@ function runPlan(text: string, file = 'plan.yaml'): Promise<CommandResult> {
 }
 
 test.each(scenes)(
-  '$name takes place, fails without its faults, and is in the guide',
+  '$name takes place, leads to its lesson, fails without its cause, and is in the guide',
   async ({ name, file }) => {
     const staged = await faultline('run', name);
     expect(staged.exitCode, staged.stdout).toBe(0);
-    const field = /^(schedule|nemesis):/m.exec(readFileSync(file, 'utf8'))![1];
-    expect([1, 2]).toContain((await faultline('run', name, '--set', `${field}=[]`)).exitCode);
+    const text = readFileSync(file, 'utf8');
+    expect(staged.stdout.replaceAll(/\s+/g, ' ')).toContain(leadingComment(text));
+
+    const [, path] = /^to look at: .* inspect (\S+) --cluster$/m.exec(staged.stdout)!;
+    const view = (await faultline('inspect', path!, '--cluster')).stdout;
+    const [, lesson] = /marks: \[([\w-]+)/.exec(text)!;
+    expect(view).toContain(leadingComment(text).slice(0, 60));
+    expect(view).toMatch(/^expect:/m.test(text) ? /▶.*✗/ : new RegExp(`▶.*◇.*: ${lesson}:`));
+    expect(view).not.toMatch(/(?<!\w)\d{9}/);
+
+    const cause = /^(schedule|nemesis):/m.exec(text)?.[1];
+    const setting =
+      cause === undefined ? 'workload.operations=[{ at: 0ms, client: 0, f: read, key: k9 }]' : `${cause}=[]`;
+    expect([1, 2]).toContain((await faultline('run', name, '--set', setting)).exitCode);
     expect(guide).toContain(`\`${name}\``);
   },
 );
@@ -36,6 +49,9 @@ test.each([
   ['output-rule', 'no-output-rule', /^INVALID/m],
   ['duplicate-request', 'no-dedup', /^duplicate/m],
   ['test-and-set', 'no-test-and-set', /^broken invariant[^]*reported role primary[^]*reported role primary/m],
+  ['nondeterminism', 'nondeterminism-not-logged', /was never drawn/],
+  ['split-read', 'split-read-wrong-offset', /^INVALID/m],
+  ['chunk-lease', 'overlapping-leases', /^INVALID/m],
   ['longest-log', '', /^VALID/m],
 ])('the scene %s has the other verdict with the bugs [%s]', async (scene, bug, verdict) => {
   expect((await faultline('run', `scenes/${scene}`, '--set', `system.bugs=[${bug}]`)).stdout).toMatch(

@@ -39,6 +39,8 @@ export type CalmKind = 'idle' | 'loaded';
 export interface Plan {
   /** The plan's name, which also names the directory for its runs. May contain letters, digits, `.`, `_` and `-`. */
   readonly name: string;
+  /** The first comment of a scene, which is a plan that requires marks. */
+  readonly story?: string;
   readonly system: PlanSystem;
   readonly host: HostName;
   /** Network and disk behavior on the `sim` host while no fault is active. */

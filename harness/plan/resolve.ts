@@ -38,6 +38,7 @@ import {
   documentToPlainData,
   type YamlSource,
 } from './source.ts';
+import { leadingComment } from './story.ts';
 import { stringifyPlan } from './stringify.ts';
 
 const MAX_PROBLEMS = 500;
@@ -120,8 +121,9 @@ export function resolvePlan(
     return { problems: [inText({ start: 0, end: 0, message, hint: 'list fewer operations or faults' })] };
   }
   const fitting = isShortened && !sets('require') ? scaleRequiredOperations(plan, planned) : plan;
+  const story = plan.require.marks?.length ? leadingComment(text) : '';
   return {
-    plan: fitting,
+    plan: story === '' ? fitting : { ...fitting, story },
     ...(shape.plan.seed === undefined && { isSeedDrawn: true }),
     ...(remark !== '' && { remark }),
     ...(whyHost !== undefined && { whyHost }),

@@ -129,6 +129,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
       if (isSeq(ancestors.at(-1))) map.flow = true;
     },
   });
+  if (plan.story !== undefined && plan.require.marks?.length) doc.commentBefore = ` ${plan.story}`;
   return doc.toString({ lineWidth: 0 });
 }
 

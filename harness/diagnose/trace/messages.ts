@@ -8,10 +8,11 @@ import { readLogLines } from '../../judge/logs.ts';
 import { MessageSecrets } from '../../run/plan/recorders/message-secrets.ts';
 import { isSafeFile } from '../../store/run-files.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
+import type { DetailSpans } from './detail-spans.ts';
 import type { TraceEvent } from './event.ts';
 
 /** Its `time` is when it was sent, and its `text` is its content. */
-export interface MessageEvent extends TraceEvent, Pick<RecordedMessage, 'at' | 'fate' | 'size'> {
+export interface MessageEvent extends TraceEvent, Pick<RecordedMessage, 'at' | 'fate' | 'size' | 'process'> {
   readonly kind: 'message';
   readonly from: string;
   readonly to: string;
@@ -22,7 +23,7 @@ export interface MessageEvent extends TraceEvent, Pick<RecordedMessage, 'at' | '
 export const isMessage = (event: TraceEvent): event is MessageEvent => event.kind === 'message';
 
 export function messageEvent(
-  { sent, at, fate, size, step, message }: RecordedMessage,
+  { sent, at, fate, size, step, process, message }: RecordedMessage,
   order?: number,
 ): MessageEvent {
   const { src: from, dest: to, body } = message;
@@ -38,22 +39,37 @@ export function messageEvent(
     fate,
     body,
     order,
+    ...(process !== undefined && { process }),
   };
   return size === undefined || step === undefined ? event : { ...event, size, step };
 }
 
+const TIMES = /^\{"sent":(\d+),"at":(\d+)/;
+
 export const hasMessageLog = (run: RunFolder): boolean => isSafeFile(run.path, run.messages);
 
 /** Yields the messages in order of arrival. Calls `onOmitted` for a line that is no message, as at the log's size limit. */
-export function* storedMessages(run: RunFolder, onOmitted?: () => void): Generator<MessageEvent> {
+export function* storedMessages(
+  run: RunFolder,
+  onOmitted?: () => void,
+  spans?: DetailSpans,
+): Generator<MessageEvent> {
   if (!hasMessageLog(run)) return;
   // Earlier releases stored messages as they were.
   const secrets = new MessageSecrets();
   for (const line of readLogLines(run.path, run.messages)) {
+    const [, sent, at] = (spans && TIMES.exec(line)) ?? [];
+    if (at !== undefined && !spans!.overlaps(Number(sent)) && !spans!.overlaps(Number(at))) continue;
     const message = parseMessage(line, secrets);
     if (message === undefined) onOmitted?.();
     else yield messageEvent(message);
   }
+}
+
+/** Returns the arrival time of the first stored message, in ns. A long run keeps only its last messages. */
+export function firstMessageTime(run: RunFolder): number | undefined {
+  for (const { at } of storedMessages(run)) return at;
+  return undefined;
 }
 
 function parseMessage(line: string, secrets: MessageSecrets): RecordedMessage | undefined {

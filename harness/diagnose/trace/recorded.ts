@@ -11,6 +11,7 @@ import { readLogLines } from '../../judge/logs.ts';
 import { timestampedLogPath } from '../../store/node-logs.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import { parseLogEntry } from '../../../platform/os/node-log.ts';
+import type { DetailSpans } from './detail-spans.ts';
 import type { TraceEvent } from './event.ts';
 import { isSafeFile } from '../../store/run-files.ts';
 
@@ -36,17 +37,24 @@ export function startedFaults(history: Iterable<Op>): readonly StartedFault[] {
   return started;
 }
 
-/** `readOps` is called more than once, because a history says some things only when an operation completes. `orders` has the `order` of each op. */
+/**
+ * `readOps` is called more than once, because a history says some things only when an operation completes. `orders` has
+ * the `order` of each op. With `spans`, only the client operations that are open during one of them are listed.
+ */
 export function* historyEvents(
   readOps: () => Iterable<Op>,
   orders: readonly number[] = [],
+  spans?: DetailSpans,
 ): Generator<HistoryEvent> {
   const answeredBy = new Map<number, string>();
-  const started = startedFaults(notingNodes(readOps(), answeredBy));
+  const { started, ops } =
+    spans === undefined
+      ? { started: startedFaults(notingNodes(readOps(), answeredBy)), ops: readOps() }
+      : selectOps(readOps(), spans);
   const faultStarts = new Map(started.map(({ fault, op }) => [fault.index, op]));
   const shownIndices = new Set(started.map(({ op }) => op.index));
   const targets = new Map<Op['process'], readonly string[]>();
-  for (const recorded of readOps()) {
+  for (const recorded of ops) {
     if (shownIndices.has(recorded.index)) continue;
     // A fault is reported after its first effects, so it is listed at its invocation.
     const op = faultStarts.get(recorded.index) ?? recorded;
@@ -73,6 +81,28 @@ export function* historyEvents(
         order,
       };
   }
+}
+
+/** Reads the history only once, because the selected ops are few enough to keep. */
+function selectOps(
+  history: Iterable<Op>,
+  spans: DetailSpans,
+): { readonly started: readonly StartedFault[]; readonly ops: readonly Op[] } {
+  const ops: Op[] = [];
+  const open = new Map<Op['process'], Op>();
+  for (const op of history) {
+    if (!isClientOp(op)) ops.push(op);
+    else if (op.type === 'invoke') open.set(op.process, op);
+    else {
+      const invocation = open.get(op.process);
+      open.delete(op.process);
+      if (invocation !== undefined && spans.overlaps(invocation.time, op.time)) ops.push(invocation, op);
+    }
+  }
+
+  for (const invocation of open.values()) ops.push(invocation);
+  ops.sort((a, b) => a.index - b.index);
+  return { started: startedFaults(ops), ops };
 }
 
 /** Notes which node answered each operation, by the index of its invocation. */

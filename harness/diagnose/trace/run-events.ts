@@ -12,12 +12,15 @@ import { isSystemPath, readPlan } from '../../judge/recorded-plan.ts';
 import type { Plan } from '../../plan/index.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import { openRecording } from '../recording/open.ts';
+import type { DetailSpans } from './detail-spans.ts';
 import { EventBuffer } from './event-buffer.ts';
 import type { TraceEvent } from './event.ts';
-import { hasMessageLog, storedMessages } from './messages.ts';
+import { firstMessageTime, hasMessageLog, isMessage, storedMessages } from './messages.ts';
+import { withShortIds } from './short-ids.ts';
 import { simulateEvents } from './simulated.ts';
 import { matchesFilter, replayTimeline, storedTimeline, type EventFilter } from './timeline.ts';
-import type { HistoryEvent } from './recorded.ts';
+import { readHistory } from '../../../history/reader.ts';
+import { isClientOp } from '../../../history/op.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
 import { findingsOf } from '../../judge/findings.ts';
 import type { PlanRecording } from '../recording/plan-recording.ts';
@@ -27,6 +30,8 @@ export interface EventRequest extends EventFilter {
   readonly mayExecute: boolean;
   /** The time whose details are kept if the run has too many, in ns. */
   readonly focus?: number;
+  /** Limits the details to the spans that it returns. `isReplayed` says whether all messages are at hand. */
+  readonly chooseSpans?: (isReplayed: boolean) => DetailSpans | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -39,6 +44,8 @@ export interface RunEvents {
   readonly needsReplay: boolean;
   /** Set if details outside this span of time were dropped, in ns. */
   readonly completeSpan: EventBuffer['completeSpan'];
+  /** The spans that the request chose. */
+  readonly spans: DetailSpans | undefined;
   /** Sentences that say what the list lacks. */
   readonly gaps: readonly string[];
 }
@@ -56,6 +63,15 @@ export const hasTracedWrites = (run: RunFolder): boolean =>
 export async function readRunEvents(run: RunFolder, request: EventRequest): Promise<RunEvents> {
   const read = await readPlan(run.plan);
   const plan = 'plan' in read ? read.plan : undefined;
+  const found = await collectEvents(run, plan, request);
+  return { ...found, events: withShortIds(found.events, plan?.system.name) };
+}
+
+async function collectEvents(
+  run: RunFolder,
+  plan: Plan | undefined,
+  request: EventRequest,
+): Promise<RunEvents> {
   const mode = plan && resolveExecutionMode(plan);
   const isSimulated = mode?.start.kind === 'simulation';
   const isTraced = mode?.isTraced === true && hasTracedWrites(run) && request.kinds.includes('message');
@@ -68,7 +84,7 @@ export async function readRunEvents(run: RunFolder, request: EventRequest): Prom
   try {
     // Opening a recording loads the modules that any of its files name, so this uses only the plan that was examined.
     if (isHarmless)
-      return await replaySimulation({ run, plan: plan!, findings: findingsOf(verdict) }, request);
+      return await replaySimulation({ run, plan: plan!, verdict, findings: findingsOf(verdict) }, request);
     const recording = (await openRecording(run.path)) as PlanRecording;
     return await (isSimulated ? replaySimulation : replayPrograms)(recording, request).finally(() =>
       recording.close(),
@@ -98,18 +114,26 @@ async function namesModule({ system, workload }: Plan): Promise<boolean> {
 const bufferFor = ({ focus, time }: EventRequest): EventBuffer =>
   new EventBuffer(focus ?? (time?.from ?? 0) * 1e6);
 
+/** Operations and states outside the spans are still needed, for what holds within them. */
+function isSkipped(event: TraceEvent, spans: DetailSpans | undefined): boolean {
+  if (spans === undefined || spans.overlaps(event.time)) return false;
+  return isMessage(event) ? !spans.overlaps(event.at) : event.kind === 'log';
+}
+
 async function replaySimulation(
   recording: Parameters<typeof simulateEvents>[0],
   request: EventRequest,
 ): Promise<RunEvents> {
   const buffer = bufferFor(request);
+  const spans = request.chooseSpans?.(true);
   const isExact = await simulateEvents(
     recording,
     request.signal,
     (event) => matchesFilter(event, request) && buffer.push(event),
+    spans,
   );
   if (!isExact) throw new SetupError(DIVERGED);
-  return finish(buffer, request, true, []);
+  return finish(buffer, request, spans, true, []);
 }
 
 async function replayPrograms(recording: PlanRecording, request: EventRequest): Promise<RunEvents> {
@@ -119,37 +143,44 @@ async function replayPrograms(recording: PlanRecording, request: EventRequest): 
     forEach(events, signal, (event) => buffer.push(event)),
   );
   if (comparison?.isExact !== true) throw new SetupError(DIVERGED);
-  return finish(buffer, request, false, []);
+  // Nothing says in advance how many writes the programs make, so there are no spans.
+  return finish(buffer, request, undefined, false, []);
 }
 
 async function readStored(run: RunFolder, request: EventRequest): Promise<RunEvents> {
   const { kinds, signal } = request;
   const buffer = bufferFor(request);
+  const spans = request.chooseSpans?.(false);
   const gaps = new Set<string>();
-  let firstAnswer = Infinity;
-  await forEach(storedTimeline(run, { kinds: [...kinds, 'op'] }), signal, (event) => {
-    if (event.kind === 'op' && (event as HistoryEvent).op.type === 'ok')
-      firstAnswer = Math.min(firstAnswer, event.time);
-    if (matchesFilter(event, request)) buffer.push(event);
-  });
+  const add = (event: TraceEvent): void => {
+    if (matchesFilter(event, request) && !isSkipped(event, spans)) buffer.push(event);
+  };
+
+  await forEach(storedTimeline(run, { kinds }, spans), signal, add);
   if (kinds.includes('message')) {
-    let firstArrival = Infinity;
-    const messages = storedMessages(run, () => gaps.add('The message log is incomplete.'));
-    await forEach(messages, signal, (event) => {
-      firstArrival = Math.min(firstArrival, event.at);
-      if (matchesFilter(event, request)) buffer.push(event);
-    });
+    await forEach(
+      storedMessages(run, () => gaps.add('The message log is incomplete.'), spans),
+      signal,
+      add,
+    );
+    const firstArrival = firstMessageTime(run);
     if (!hasMessageLog(run) && !hasTracedWrites(run))
       gaps.add("This run recorded no messages; a program's messages need host lockstep.");
-    else if (firstArrival > firstAnswer && firstArrival < Infinity)
+    else if (firstArrival !== undefined && firstArrival > firstAnswerTime(run))
       gaps.add(`Messages before ${formatRunTime(firstArrival / 1e6)} were not kept.`);
   }
-  return finish(buffer, request, false, [...gaps]);
+  return finish(buffer, request, spans, false, [...gaps]);
+}
+
+function firstAnswerTime(run: RunFolder): number {
+  for (const op of readHistory(run.history)) if (isClientOp(op) && op.type === 'ok') return op.time;
+  return Infinity;
 }
 
 function finish(
   buffer: EventBuffer,
   { kinds, time }: EventRequest,
+  spans: DetailSpans | undefined,
   hasEveryState: boolean,
   gaps: string[],
 ): RunEvents {
@@ -167,7 +198,7 @@ function finish(
     );
   else if (!hasEveryState && kinds.includes('mark'))
     gaps.push('Only the replay of a simulation lists marks.');
-  return { events, hasEveryState, needsReplay: false, completeSpan: buffer.completeSpan, gaps };
+  return { events, hasEveryState, needsReplay: false, completeSpan: buffer.completeSpan, spans, gaps };
 }
 
 async function forEach<Event>(

@@ -1,23 +1,30 @@
 /** Runs a recorded simulation again, to list what no folder holds: every message, mark and change of state. */
-import type { Json, Op } from '../../../history/op.ts';
+import type { Op } from '../../../history/op.ts';
 import { readHistory } from '../../../history/reader.ts';
 import { createOpFromEntry } from '../../../history/recorder.ts';
 import type { RecordedMessage } from '../../judge/explain/messages/recorded.ts';
 import { loadModuleSystem } from '../../hosts/system.ts';
 import { messageJson } from '../../run/plan/recorders/message-line.ts';
 import { MessageSecrets } from '../../run/plan/recorders/message-secrets.ts';
+import { isSameButForSecrets } from '../../run/plan/recorders/status-secrets.ts';
 import { runSimulation } from '../../run/plan/simulation.ts';
 import type { PlanRecording } from '../recording/plan-recording.ts';
+import { ChangeFilter } from './changes.ts';
+import type { DetailSpans } from './detail-spans.ts';
 import type { TraceEvent } from './event.ts';
 import { messageEvent } from './messages.ts';
 import { historyEvents } from './recorded.ts';
 import { StateTracker, type StatusEvent } from './states.ts';
 
-/** Calls `add` with all events of the run, in no particular order. Returns false if the replay is not the recorded run. */
+/**
+ * Calls `add` with the events of the run, in no particular order, and with details only for `spans`, if given. Returns
+ * false if the replay is not the recorded run.
+ */
 export async function simulateEvents(
-  { plan, run, findings }: Pick<PlanRecording, 'plan' | 'run' | 'findings'>,
+  { plan, run, verdict, findings }: Pick<PlanRecording, 'plan' | 'run' | 'verdict' | 'findings'>,
   signal: AbortSignal,
   add: (event: TraceEvent) => void,
+  spans?: DetailSpans,
 ): Promise<boolean> {
   const { marks = {}, invariants = [] } = await loadModuleSystem(plan.system.name);
   // The run saw these broken in a sample. Here they see every state, which shows when they broke.
@@ -27,17 +34,21 @@ export async function simulateEvents(
       .filter(({ name }) => findings.some(({ checker, kind }) => checker === 'invariants' && kind === name)),
   );
   const secrets = new MessageSecrets(plan.system);
-  const states = new StateTracker((text) => secrets.hide(text));
   const recorded = readHistory(run.history)[Symbol.iterator]();
   const diverged = new AbortController();
   const opOrders: number[] = [];
   const latest = new Map<string, StatusEvent>();
+  const changes = new ChangeFilter(new StateTracker((text) => secrets.hide(text)), spans, (event) => {
+    latest.set(event.nodes[0]!, event);
+    if (event.changed.length > 0) add(event);
+  });
+  const isShown = (time: number): boolean => spans?.overlaps(time) ?? true;
   let order = 0;
   let now = (): number => 0;
   const record = (op: Op): Op => {
     if (!isSameOp(op, recorded.next().value as Op | undefined)) diverged.abort();
     opOrders.push(order++);
-    const status = op.f === 'node.status' ? latest.get(op.node!) : undefined;
+    const status = op.f === 'node.status' && spans === undefined ? latest.get(op.node!) : undefined;
     if (status !== undefined)
       add({ ...status, time: op.time, text: 'unchanged', changed: [], order: order++, op });
     return op;
@@ -48,20 +59,25 @@ export async function simulateEvents(
         now = time;
         return { record: (entry) => record(createOpFromEntry(opOrders.length, time(), entry)) };
       },
-      checksOnline: true,
+      // The checks matter only if they ended the run.
+      checksOnline: verdict?.seen !== null,
       signal: AbortSignal.any([signal, diverged.signal]),
       onEvent: () => undefined,
-      onFate(fate, sent, src, dest, body) {
+      onFate(fate, sentMs, src, dest, body, process) {
+        const sent = Math.round(sentMs * 1e6);
+        if (!isShown(sent) && !isShown(now())) return;
         const message = JSON.parse(
           secrets.hideInJson(messageJson(src, dest, body)),
         ) as RecordedMessage['message'];
-        add(messageEvent({ sent: Math.round(sent * 1e6), at: now(), fate, message }, order++));
+        add(
+          messageEvent(
+            { sent, at: now(), fate, message, ...(process !== undefined && { process }) },
+            order++,
+          ),
+        );
       },
       onChange(node, state, status) {
-        const event = states.next(now(), node, { state, ...status } as Json, order++);
-        latest.set(node, event);
-        if (event.changed.length === 0) return;
-        add(event);
+        changes.push({ node, state, status, time: now(), order: order++ });
         for (const invariant of watched) {
           const copy = status && (JSON.parse(JSON.stringify(status)) as typeof status);
           const broken = invariant.observe({
@@ -73,6 +89,8 @@ export async function simulateEvents(
           });
           if (broken === undefined) continue;
           watched.delete(invariant);
+          spans?.addTurn(now());
+          changes.flush();
           const text = secrets.hide(`${invariant.name} is broken: ${broken.what}`);
           add({
             time: now(),
@@ -85,26 +103,33 @@ export async function simulateEvents(
         }
       },
       onMark(node, mark) {
+        if (!isShown(now())) return;
         const text = Object.hasOwn(marks, mark) ? `${mark}: ${marks[mark]}` : mark;
         add({ time: now(), kind: 'mark', nodes: [node], text, mark, order: order++ });
       },
       onLog(node, _, event, data) {
+        if (!isShown(now())) return;
         const text = secrets.hide(`${event} ${JSON.stringify(data)}`);
         add({ time: now(), kind: 'log', nodes: [node], text, order: order++ });
       },
     });
+    changes.flush();
     signal.throwIfAborted();
     if (diverged.signal.aborted || recorded.next().done !== true) return false;
   } finally {
     recorded.return(undefined);
   }
-  for (const event of historyEvents(() => readHistory(run.history), opOrders))
+  for (const event of historyEvents(() => readHistory(run.history), opOrders, spans))
     if (event.kind !== 'status') add(event);
   return true;
 }
 
 function isSameOp(one: Op, other: Op | undefined): boolean {
-  const essence = ({ time, process, type, f, key, value, node }: Op): string =>
-    JSON.stringify([time, process, type, f, key, value, node]);
-  return other !== undefined && essence(one) === essence(other);
+  if (other === undefined || one.time !== other.time || one.process !== other.process) return false;
+  if (one.type !== other.type || one.f !== other.f || one.key !== other.key || one.node !== other.node)
+    return false;
+  return (
+    one.value === other.value ||
+    isSameButForSecrets(JSON.stringify(one.value ?? null), JSON.stringify(other.value ?? null))
+  );
 }

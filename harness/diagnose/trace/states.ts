@@ -4,7 +4,7 @@ import { jsonText } from '../../../history/numbers.ts';
 import type { Json } from '../../../history/op.ts';
 import type { TraceEvent } from './event.ts';
 
-/** A status without nesting. `state` is the host's view, such as `up`; `logTerms` is like `1@1 3@7`, for TERM@FIRST. */
+/** A status without nesting. `state` is the host's view, such as `up`; `logTerms` is like `1@1 3@7`, for TERM@FIRST; `logCommands` has a line for each entry. */
 export type StateFields = { readonly [name: string]: string | number | boolean };
 
 export interface StatusEvent extends TraceEvent {
@@ -25,6 +25,8 @@ const OMITTED_FIELDS = new Set(['isPrinted', 'lines', 'incarnation']);
 
 export class StateTracker {
   readonly #latest = new Map<string, StateFields>();
+  /** By node: its last answer, with which the next one is compared. */
+  readonly #answered = new Map<string, StateFields>();
   readonly #hide: (text: string) => string;
 
   constructor(hideSecrets: (text: string) => string) {
@@ -34,20 +36,20 @@ export class StateTracker {
   /** `status` is the value of a `node.status` op. */
   next(time: number, node: string, status: Json | undefined, order?: number): StatusEvent {
     const before = this.#latest.get(node) ?? {};
+    const answered = this.#answered.get(node);
     const reported = flattenStatus(status, this.#hide);
-    // A paused node cannot answer, and cannot change either.
-    const fields = reported['state'] === 'paused' ? { ...before, ...reported } : reported;
+    const { state = 'up' } = reported;
+    const isAnswer = reported['role'] !== undefined || Object.keys(reported).length > 1;
+
+    // A node that is paused or down cannot answer, so it keeps the state that it had.
+    const fields = state === 'up' ? reported : { ...answered, ...reported };
     const changed = changedFields(before, fields);
     this.#latest.set(node, fields);
-    return {
-      time,
-      kind: 'status',
-      nodes: [node],
-      text: changeText(before, fields, changed),
-      fields,
-      changed,
-      order,
-    };
+    if (isAnswer || (answered !== undefined && state !== 'up')) this.#answered.set(node, fields);
+
+    const silence = state === 'up' ? 'up, no answer' : String(state);
+    const text = !isAnswer ? silence : changed.length === 0 ? 'unchanged' : changeText(answered, fields);
+    return { time, kind: 'status', nodes: [node], text, fields, changed, order };
   }
 }
 
@@ -75,6 +77,11 @@ export function flattenStatus(
           .map(([first, term]) => `${Number(term)}@${Number(first)}`)
           .join(' ') || null,
       );
+    else if (name === 'logCommands' && isList(value))
+      add(
+        name,
+        value.map((command) => hideSecrets(String(command)).replaceAll('\n', ' ')).join('\n') || null,
+      );
     else if (!OMITTED_FIELDS.has(name) && !(isObject(details) && name in details)) add(name, value);
   }
   return fields;
@@ -86,21 +93,27 @@ export function changedFields(before: StateFields, after: StateFields): string[]
   return changed;
 }
 
-function changeText(before: StateFields, after: StateFields, changed: readonly string[]): string {
-  const { state = 'up' } = after;
-  if (after['role'] === undefined && Object.keys(after).length <= 1)
-    return state === 'up' ? 'up, no answer' : String(state);
-  if (changed.length === 0) return 'unchanged';
-  const isFirst = Object.keys(before).length <= 1;
-  return changed
-    .map((name) => {
-      if (name === 'state') return state;
-      if (isFirst) return `${name} ${after[name]}`;
-      if (name === 'logTerms') return `log ends in ${lastTermText(after[name])}`;
-      return `${name} ${before[name] ?? 'none'} → ${after[name] ?? 'none'}`;
-    })
-    .join(', ');
+function changeText(before: StateFields | undefined, after: StateFields): string {
+  const changed = changedFields(before ?? {}, after);
+  const describe = (name: string): string | never[] => {
+    if (name === 'state') return String(after[name] ?? 'up');
+    if (name === 'logCommands')
+      return isRestart || !(name in after) ? [] : `last entry ${lastLine(after[name])}`;
+    if (before === undefined) return `${name} ${after[name]}`;
+    if (name === 'logTerms') return `log ends in ${lastTermText(after[name])}`;
+    return `${name} ${before[name] ?? 'none'} → ${after[name] ?? 'none'}`;
+  };
+  const isRestart = before !== undefined && !['up', 'paused'].includes(String(before['state'] ?? 'up'));
+  if (!isRestart) return changed.flatMap(describe).join(', ') || 'up';
+
+  // What the node has lost comes first, where a narrow screen still shows it.
+  const isLost = (name: string): boolean => !(name in after) || Number(after[name]) < Number(before[name]);
+  const others = changed.filter((name) => name !== 'state');
+  const parts = [...others.filter(isLost), ...others.filter((name) => !isLost(name))].flatMap(describe);
+  return `restarted: ${parts.join(', ') || 'no change'}`;
 }
+
+const lastLine = (text: StateFields[string] = ''): string => String(text).replace(/^[^]*\n/, '');
 
 const lastTermText = (logTerms: StateFields[string] = '0@0'): string =>
   String(logTerms).replace(/^(?:.* )?(.*)@(.*)$/, 'term $1 since entry $2');

@@ -10,6 +10,7 @@ import { RunFolder } from '../../store/run-folder.ts';
 import { needsNativeRun } from '../recording/locate.ts';
 import { isWasm, type AnyRecording } from '../recording/open.ts';
 import { untilExact } from '../recording/recording.ts';
+import type { DetailSpans } from './detail-spans.ts';
 import { mergeByTime, type Kind, type TraceEvent } from './event.ts';
 import { type HistoryEvent, dumpEvents, historyEvents, holdEvents, logEvents } from './recorded.ts';
 import { replayedEvents } from './replayed.ts';
@@ -36,8 +37,12 @@ export function nodesOf(run: RunFolder, filter: EventFilter): readonly string[] 
 }
 
 /** The events of a run's folder, without its messages. */
-export function storedTimeline(run: RunFolder, filter: EventFilter): Iterable<TraceEvent> {
-  return selected(storedEvents(run), filter);
+export function storedTimeline(
+  run: RunFolder,
+  filter: EventFilter,
+  spans?: DetailSpans,
+): Iterable<TraceEvent> {
+  return selected(storedEvents(run, spans), filter);
 }
 
 /** Calls `use` with the events if the replay is exact. They can be read only until it returns. */
@@ -88,7 +93,7 @@ export async function replayTimeline(
   return untilExact(recording, attempt, (comparison) => comparison?.isExact === true);
 }
 
-function storedEvents(run: RunFolder): readonly Iterable<TraceEvent>[] {
+function storedEvents(run: RunFolder, spans?: DetailSpans): readonly Iterable<TraceEvent>[] {
   const read = readVerdict(run.verdict);
   if (!('verdict' in read))
     throw new SetupError(read.isMissing ? `${run.path} ${read.problem}` : read.problem);
@@ -96,7 +101,7 @@ function storedEvents(run: RunFolder): readonly Iterable<TraceEvent>[] {
   return [
     holdEvents(readHolds(run.path)?.held),
     dumpEvents(run.path),
-    withStates(historyEvents(() => readHistory(run.history))),
+    withStates(historyEvents(() => readHistory(run.history), [], spans)),
     ...listNodes(run.nodes).map((node) => logEvents(run, node, epoch)),
   ];
 }

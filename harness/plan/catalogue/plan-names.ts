@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { isAbsolute, join, relative, sep } from 'node:path';
 import { shippedPlans } from './bug-plans.ts';
+import { leadingComment } from '../story.ts';
 
 export interface PlanName {
   /** The name that commands accept, such as `raft-kv` or `bugs/gfs/no-checksum`. */
@@ -19,7 +20,7 @@ export function planNames(plans = shippedPlans()): readonly PlanName[] {
   return findYamlFiles(plans).map((file) => ({
     name: relative(plans, file).replace(YAML_EXTENSION, '').replaceAll(sep, '/'),
     file: shownPath(file),
-    about: leadingComment(readFileSync(file, 'utf8')),
+    about: firstSentence(leadingComment(readFileSync(file, 'utf8'))),
   }));
 }
 
@@ -41,10 +42,4 @@ function shownPath(file: string): string {
   return path.startsWith('..') || isAbsolute(path) ? file : path;
 }
 
-function leadingComment(text: string): string {
-  const lines = text.split(/\r?\n/);
-  const end = lines.findIndex((line) => !line.startsWith('#'));
-  const remark = lines.slice(0, end).filter((line) => !line.includes('yaml-language-server'));
-  const commentText = remark.map((line) => line.replace(/^#\s*/, '')).join(' ');
-  return commentText.split(/(?<=[.:]) /)[0]!.replace(/[.:]$/, '');
-}
+const firstSentence = (text: string): string => text.split(/(?<=[.:]) /)[0]!.replace(/[.:]$/, '');

@@ -1,30 +1,61 @@
 /** Shortens the cluster view of a long run to fit a page. The state at each remaining row stays exact. */
-import { plural } from '../../../platform/text/text.ts';
-import type { ClusterData, ClusterRow, FieldChanges } from '../page/cluster/data.ts';
+import type { DetailSpans } from '../../diagnose/trace/detail-spans.ts';
+import type { BandSection, ClusterData, ClusterRow, FieldChanges } from '../page/cluster/data.ts';
 
 const MAX_BYTES = 2_500_000;
+/** About as many rows as fit into those bytes. */
+export const PAGE_ROWS = 15_000;
+/** A longer band shows only roles, and no tasks. */
+const MAX_SECTIONS = 1000;
 const MAX_TEXT_LENGTH = 400;
 /** The relative numbers of rows that are kept around the violation, the operations of its proof, and faults and new roles. */
-const REACH = { focus: 40, cited: 8, turn: 1 } as const;
+export const REACH = { focus: 40, cited: 8, turn: 1 } as const;
 
 /** A page escapes `<` with six characters. */
 const sizeOf = (value: unknown): number =>
   Buffer.byteLength(JSON.stringify(value).replaceAll('<', '\\u003c'));
 
-export function abridge(data: ClusterData, maxBytes = MAX_BYTES): ClusterData {
-  const distances = distancesOf(data);
+export interface AbridgeOptions {
+  /** The spans whose events were collected. Defaults to the whole run. */
+  readonly spans?: DetailSpans | undefined;
+  /** The row around which most is kept. Defaults to the focus. */
+  readonly centre?: number;
+  readonly maxBytes?: number;
+}
+
+export function abridge(
+  data: ClusterData,
+  { spans, centre = data.focus, maxBytes = MAX_BYTES }: AbridgeOptions = {},
+): ClusterData {
+  const isWhole = (from: number, until: number): boolean =>
+    spans?.covers(Math.round(from * 1e6), Math.round(until * 1e6)) ?? true;
+  const distances = distancesOf(data.rows, centre).map((distance, index) => {
+    const { time, weight } = data.rows[index]!;
+    return weight === 'turn' || weight === 'cited' || isWhole(time, time) ? distance : Infinity;
+  });
   const sorted = distances.toSorted();
+  const bands = data.bands.map((band) => (band.length > MAX_SECTIONS ? withoutTasks(band) : band));
+
   for (let count = Math.min(sorted.length, Math.ceil(maxBytes / 80)); ;) {
     const limit = sorted[count] ?? Infinity;
-    const result = keepRows(data, (index) => distances[index]! < limit || index === data.focus);
+    const result = keepRows(data, (index) => distances[index]! < limit || index === data.focus, isWhole);
     const size = sizeOf(result.rows);
-    if (size <= maxBytes || count === 0) return result;
-    count = Math.floor((count * 0.95 * maxBytes) / size);
+    if (size <= maxBytes || count === 0) return { ...result, bands };
+    count = Math.floor((Math.min(count, result.rows.length) * 0.95 * maxBytes) / size);
   }
 }
 
+function withoutTasks(band: readonly BandSection[]): readonly BandSection[] {
+  const idle = band.find(({ tone }) => tone === 'member');
+  return band
+    .map((section) =>
+      section.tone === 'busy' && idle !== undefined ? { ...idle, from: section.from } : section,
+    )
+    .filter((section, at, all) => section.labels[0] !== all[at - 1]?.labels[0]);
+}
+
 /** Returns how far each row is from one that matters. */
-function distancesOf({ rows, focus }: ClusterData): Float64Array {
+function distancesOf(rows: ClusterData['rows'], focus: number): Float64Array {
   const distances = Float64Array.from(rows, (_, index) => Math.abs(index - focus) / REACH.focus);
   for (const weight of ['cited', 'turn'] as const) {
     for (const direction of [1, -1]) {
@@ -44,27 +75,37 @@ function distancesOf({ rows, focus }: ClusterData): Float64Array {
   return distances;
 }
 
-function keepRows(data: ClusterData, isKept: (index: number) => boolean): ClusterData {
+/** `isWhole` says whether `data` has every event between two times. */
+function keepRows(
+  data: ClusterData,
+  isKept: (index: number) => boolean,
+  isWhole: (from: number, until: number) => boolean,
+): ClusterData {
   const rows: ClusterRow[] = [];
   const pending = new Map<number, Record<string, FieldChanges[string]>>();
-  let omitted = 0;
+  let hasOmitted = false;
   let focus = 0;
+  const endGap = (time: number): void => {
+    const text = 'the events up to here are left out; "faultline inspect --cluster" lists them';
+    rows.push({ time, kind: 'gap', lanes: [], text, changes: [...pending] });
+    pending.clear();
+    hasOmitted = false;
+  };
+
   data.rows.forEach((row, index) => {
-    if (index === data.focus) focus = rows.length;
-    if (isKept(index)) {
-      rows.push(
-        row.text.length > MAX_TEXT_LENGTH ? { ...row, text: `${row.text.slice(0, MAX_TEXT_LENGTH)}…` } : row,
-      );
+    const before = data.rows[index - 1]?.time ?? 0;
+    if (!isKept(index)) {
+      hasOmitted = true;
+      for (const [lane, changes] of row.changes ?? [])
+        pending.set(lane, Object.assign(pending.get(lane) ?? {}, changes));
       return;
     }
-    omitted++;
-    for (const [lane, changes] of row.changes ?? [])
-      pending.set(lane, Object.assign(pending.get(lane) ?? {}, changes));
-    if (index + 1 < data.rows.length && !isKept(index + 1)) return;
-    const text = `${plural(omitted, 'event')} left out of this page; "faultline inspect" lists them`;
-    rows.push({ time: row.time, kind: 'gap', lanes: [], text, changes: [...pending] });
-    pending.clear();
-    omitted = 0;
+    if (hasOmitted || (before < row.time && !isWhole(before, row.time))) endGap(row.time);
+    if (index === data.focus) focus = rows.length;
+    rows.push(
+      row.text.length > MAX_TEXT_LENGTH ? { ...row, text: `${row.text.slice(0, MAX_TEXT_LENGTH)}…` } : row,
+    );
   });
+  if (hasOmitted || !isWhole(data.rows.at(-1)!.time, data.end)) endGap(data.end);
   return { ...data, rows, focus };
 }

@@ -87,7 +87,7 @@ test('folds hide heartbeats, but no vote, no change of state and no message that
 
 test('an abridged view keeps its limit, its faults, and the state at every row', async () => {
   const data = await viewOf('install-snapshot', 'workload.rate=100/s', 'workload.clients=4', 'time=3s');
-  const short = abridge(data, 60_000);
+  const short = abridge(data, { maxBytes: 60_000 });
   expect(data.rows.length).toBeGreaterThan(2500);
   expect(JSON.stringify(short.rows).length).toBeLessThanOrEqual(60_000);
   expect(short.rows[short.focus]).toBe(data.rows[data.focus]);
@@ -99,6 +99,96 @@ test('an abridged view keeps its limit, its faults, and the state at every row',
     if (row.kind === 'status')
       expect(kept.after(at).fields).toEqual(all.after(data.rows.indexOf(row)).fields);
   });
+});
+
+test.each([
+  ['a replay', false],
+  ['its folder', true],
+])(
+  'the page of a long run, from %s, has exact states and bands',
+  { tags: ['deep'] },
+  async (_, needsReplay) => {
+    writeFileSync(
+      join(folder, 'plain.mjs'),
+      `export { system } from '${built('systems/raft-kv/index.js').href}';`,
+    );
+    const system = `system.name=${needsReplay ? join(folder, 'plain.mjs') : 'raft-kv'}`;
+    const load = '{ name: kv, clients: 8, rate: 800/s, keys: 20 }';
+    const all = await viewOf('election', system, `workload=${load}`, 'time=16s');
+    const verdict = JSON.parse(readFileSync(latest('verdict.json'), 'utf8')) as RunVerdict;
+    const request = { mayExecute: false, isAbridged: true, signal: new AbortController().signal };
+    const page = (await loadCluster(new RunFolder(latest()), verdict, request))!;
+
+    expect(page.needsReplay).toBe(needsReplay);
+    expect(page.rows.length).toBeLessThan(all.rows.length / 2);
+    expect(page.bands).toEqual(all.bands);
+    expect(page.rows[page.focus]!.kind).toBe('mark');
+
+    const keyOf = ({ time, lanes, text }: ClusterData['rows'][number]): string =>
+      `${time} ${lanes.join()} ${text}`;
+    const indexes = new Map(all.rows.map((row, at) => [keyOf(row), at]));
+    const [exact, kept] = [new StateHistory(all), new StateHistory(page)];
+    const afterGaps = page.rows.flatMap((row, at) =>
+      row.kind === 'status' &&
+      (needsReplay ||
+        at % 50 === 0 ||
+        page.rows.slice(Math.max(0, at - 5), at).some(({ kind }) => kind === 'gap'))
+        ? at
+        : [],
+    );
+    expect(afterGaps.length).toBeGreaterThan(2);
+    for (const at of afterGaps)
+      expect(kept.after(at).fields.slice(1)).toEqual(
+        exact.after(indexes.get(keyOf(page.rows[at]!))!).fields.slice(1),
+      );
+  },
+);
+
+test('a crashed node keeps its state, and its restart begins with what it lost', async () => {
+  const cursor = new ClusterCursor(await viewOf('power-loss'));
+  const { columns } = cursor.state;
+  cursor.moveToTime(1200);
+  expect(cursor.state.fields[3]).toMatchObject({ state: 'down', role: 'leader', logEnd: 3, commit: 3 });
+  expect(cursor.state.columns).toEqual(columns);
+  const restarts = cursor.data.rows.filter(({ text }) => text.startsWith('restarted'));
+  expect(restarts.map(({ text }) => text.split(',')[0])).toEqual(Array(3).fill('restarted: commit 3 → 0'));
+});
+
+test.each(['split-vote', 'figure-8', 'lost-worker'])('in %s, every loss follows its cause', async (scene) => {
+  const data = await viewOf(scene);
+  const states = new StateHistory(data);
+  const firstFault = data.rows.findIndex(({ kind }) => kind === 'fault');
+  const losses = data.rows.flatMap((row, at) => (row.fate === 'lost' ? { ...row, at } : []));
+  expect(losses).not.toEqual([]);
+  for (const { at, lanes, remark } of losses) {
+    expect(at).toBeGreaterThan(firstFault);
+    if (remark!.endsWith('down')) expect(states.after(at).fields[lanes[1]!]!['state']).toBe('down');
+  }
+});
+
+test('the view names a pre-vote, a task, a repeated command, the next index and the process of a message', async () => {
+  const labelsOf = ({ bands }: ClusterData): string[] => bands.flat().map(({ labels }) => labels[0]!);
+  const textsOf = ({ rows }: ClusterData): string => rows.map(({ text }) => text).join('\n');
+  expect(labelsOf(await viewOf('no-majority'))).toContain('pre-candidate, term 1');
+  expect(readFileSync(latest('history.jsonl'), 'utf8')).toMatch(
+    /^(?![^]*pre-candidate)[^]*"role":"candidate"/,
+  );
+  expect(labelsOf(await viewOf('lost-worker'))).toEqual(expect.arrayContaining(['map 0', 'reduce 1']));
+  expect(textsOf(await viewOf('fast-backup'))).toMatch(/nextIndex .*:\d+ → /);
+
+  const repeated = await viewOf('duplicate-request');
+  expect(
+    new ClusterCursor(repeated).commands!.entries.filter((entry) => entry.endsWith('append k1 b')),
+  ).toHaveLength(2);
+  expect(textsOf(repeated)).toMatch(/^append .*value b.* \(process 0\)$/m);
+});
+
+test('n stops at the marks that a scene requires', async () => {
+  const cursor = new ClusterCursor(await viewOf('chunk-lease'));
+  const stops = [cursor.row];
+  while (cursor.jump(1)) stops.push(cursor.row);
+  const marks = stops.filter(({ kind }) => kind === 'mark').map(({ text }) => text.split(':')[0]);
+  expect([...new Set(marks)]).toEqual(['lease-waited-out', 'lease-expired', 'lease-taken-over']);
 });
 
 test('the grid of two long logs shows where they part and where each ends', () => {
@@ -184,7 +274,7 @@ test('the inspector steps through figure 8 in a terminal of 80×24', async () =>
   await press('\x1b[A', (screen) => screen !== first);
   await press('\x1b[B', (screen) => screen === first);
   await press('n', /▶.*▼ partition/);
-  await press('N', /▶.*candidate → leader/);
+  await press('N', /▶.*◇.*figure-8/);
   expect(await press('/vote\r', 'folded, /vote')).not.toContain('append');
   await press('o', '[2: ops]');
   terminal.type('q');
@@ -220,7 +310,10 @@ describe.runIf(hasBrowser)('the cluster view of a page', () => {
     expect(await textOf('.is-selected')).toContain('ok put k2');
     await page.locator('.role-down rect').click();
     expect(await textOf('#cluster-states .is-down')).toContain('down');
-    await page.locator('#cluster-filter').fill('ask-vote');
+    await page.locator('#cluster-events').press('?');
+    expect(await page.locator('#cluster-help').isVisible()).toBe(true);
+    await page.keyboard.type('fff/ask-vote');
+    expect(await page.locator('#cluster-filter').inputValue()).toBe('ask-vote');
     await page.locator('.event', { hasText: 'ask-vote' }).last().click();
     expect(await textOf('#cluster-context')).toMatch(/^message n\d → n\dask-vote/);
   });

@@ -1,17 +1,25 @@
 /** Builds the cluster view of a run folder. */
 import { violationDetailsOf } from '../../../checkers/details.ts';
-import { FaultLog, wasActive } from '../../../checkers/run/faults.ts';
-import { isList } from '../../../history/json.ts';
-import { readOps } from '../../../history/reader.ts';
+import type { DetailSpans } from '../../diagnose/trace/detail-spans.ts';
 import { KINDS } from '../../diagnose/trace/event.ts';
+import { firstMessageTime } from '../../diagnose/trace/messages.ts';
 import { readRunEvents, type EventRequest } from '../../diagnose/trace/run-events.ts';
 import { evidenceOf } from '../../judge/explain/evidence.ts';
 import { checksToShow, explanationToShow } from '../../judge/findings/shown.ts';
-import { listNodes } from '../../store/node-logs.ts';
+import { readPlan } from '../../judge/recorded-plan.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
-import type { BandFault, ClusterData, ClusterRow } from '../page/cluster/data.ts';
-import { clusterRows } from './rows.ts';
+import type { ClusterData, ClusterRow } from '../page/cluster/data.ts';
+import { storyOf } from '../report/story.ts';
+import { abridge } from './abridge.ts';
+import { clusterRows, type ClusterRows } from './rows.ts';
+import { chooseSpans } from './spans.ts';
+import { surveyHistory, type HistorySurvey } from './survey.ts';
+
+export interface ClusterRequest extends Pick<EventRequest, 'mayExecute' | 'signal' | 'focus'> {
+  /** Builds only as many rows as a page holds. */
+  readonly isAbridged?: boolean;
+}
 
 export interface LoadedCluster extends ClusterData {
   /** Whether a replay that executes the run's programs or modules would add details. */
@@ -22,22 +30,39 @@ export interface LoadedCluster extends ClusterData {
 export async function loadCluster(
   folder: RunFolder,
   verdict: RunVerdict,
-  request: Pick<EventRequest, 'mayExecute' | 'signal' | 'focus'>,
+  { isAbridged = false, ...request }: ClusterRequest,
 ): Promise<LoadedCluster | undefined> {
   const checks = checksToShow(verdict) as RunVerdict['checks'];
   const failed = checks.find((check) => check.verdict === 'invalid');
   const [broken] = (violationDetailsOf(checks, 'invariants')?.invariants ?? [])
     .flatMap(({ name, broken }) => (broken === null ? [] : { name, ...broken }))
     .sort((a, b) => a.time - b.time);
-  const { nodes, faults, cited, citedTime, end } = await surveyHistory(
-    folder,
-    evidenceOf(checks, explanationToShow(verdict)),
-  );
+  const survey = await surveyHistory(folder, evidenceOf(checks, explanationToShow(verdict)));
+  const { nodes, faults, cited, end } = survey;
   if (nodes.length === 0) return undefined;
-  const kinds = KINDS.filter((kind) => kind !== 'syscall');
-  const found = await readRunEvents(folder, { focus: failed ? (citedTime ?? end) : 0, ...request, kinds });
-  const { lanes, bands, rows, citedRows } = clusterRows(found, nodes, cited);
+
+  const read = await readPlan(folder.plan);
+  const marks = ('plan' in read ? read.plan.require.marks : undefined) ?? [];
+  const citedTime = survey.citedTimes.get(cited[0] ?? -1);
+  const violationTime = failed && ((failed.checker === 'invariants' ? broken?.time : citedTime) ?? end);
+  const centre = request.focus ?? violationTime ?? survey.markTimes.get(marks[0] ?? '');
+  const spansFor = (isReplayed: boolean): DetailSpans | undefined =>
+    chooseSpans(
+      folder,
+      survey,
+      centre ?? firstFaultTime(survey, detailsStart(folder, isReplayed)),
+      isReplayed,
+    );
+  const found = await readRunEvents(folder, {
+    ...request,
+    focus: centre ?? 0,
+    kinds: KINDS.filter((kind) => kind !== 'syscall'),
+    ...(isAbridged && { chooseSpans: spansFor }),
+  });
+  const built = clusterRows(found, nodes, cited, marks);
+  const { lanes, bands, rows, citedRows } = built;
   if (rows.length === 0) return undefined;
+
   const insert = (
     row: ClusterRow,
     after = rows.findLastIndex(({ time }) => time <= row.time),
@@ -65,66 +90,59 @@ export async function loadCluster(
     const time = proof?.time ?? (citedTime ?? end) / 1e6;
     focus = insert({ ...violation, time, lanes: [], text: failed.summary }, proof && rows.indexOf(proof));
   }
-  const firstLeader = Math.min(
-    ...bands.map((band) => band.find(({ tone }) => tone === 'leader')?.from ?? Infinity),
-  );
-  focus ??=
-    rows.find(({ kind, time }) => kind === 'fault' && time > firstLeader) ??
-    rows.find(({ kind, time }) => kind === 'status' && time >= firstLeader) ??
-    rows.find(({ kind }) => kind === 'fault') ??
-    rows.find(({ kind }) => kind === 'op');
-  return {
+  const start = detailsStart(folder, found.hasEveryState);
+  const lesson = marks[0] === undefined ? undefined : lessonRow(built, marks[0], survey);
+  focus ??= lesson ?? firstTurn(built, firstFaultTime(survey, start) / 1e6, start / 1e6);
+
+  const story = storyOf(folder, verdict);
+  const data: LoadedCluster = {
     lanes,
     bands,
     rows,
     faults,
-    end: Math.max(1, rows.at(-1)!.time),
+    end: Math.max(1, rows.at(-1)!.time, end / 1e6),
     focus: focus === undefined ? 0 : rows.indexOf(focus),
+    ...(story !== undefined && { story }),
     notes: found.gaps,
     needsReplay: found.needsReplay,
   };
+  if (!isAbridged) return data;
+  const asked =
+    request.focus === undefined ? -1 : rows.findLastIndex(({ time }) => time * 1e6 <= request.focus!);
+  return { ...data, ...abridge(data, { spans: found.spans, centre: asked < 0 ? data.focus : asked }) };
 }
 
-interface HistorySurvey {
-  readonly nodes: readonly string[];
-  readonly faults: readonly BandFault[];
-  /** The indexes of the ops of the proof, the most relevant first. */
-  readonly cited: readonly number[];
-  /** The times of that op and of the last one, in ns. */
-  readonly citedTime: number | undefined;
-  readonly end: number;
+/** Returns the time from which messages are at hand, in ns. The folder of a long run has only its last ones. */
+const detailsStart = (folder: RunFolder, isReplayed: boolean): number =>
+  isReplayed ? 0 : (firstMessageTime(folder) ?? 0);
+
+/** Returns the start of the first fault from `start` on, or else `start`. Both are in ns. */
+function firstFaultTime({ faults }: HistorySurvey, start: number): number {
+  const time = Math.min(...faults.map(({ from }) => from * 1e6).filter((from) => from >= start));
+  return time === Infinity ? start : time;
 }
 
-async function surveyHistory(
-  folder: RunFolder,
-  { indexes, values }: ReturnType<typeof evidenceOf>,
-): Promise<HistorySurvey> {
-  const nodes = new Set(listNodes(folder.nodes));
-  const log = new FaultLog();
-  const cited = [...indexes];
-  let citedTime: number | undefined;
-  let end = 0;
-  await readOps(folder.history, (op) => {
-    log.push(op);
-    if (op.f === 'node.status' && op.node !== undefined) nodes.add(op.node);
-    if (values.length > 0 && op.type === 'invoke' && values.includes(JSON.stringify(op.value)))
-      cited.push(op.index);
-    if (op.index === cited[0]) citedTime = op.time;
-    end = op.time;
-  });
-  const faults = log.faults
-    .filter(wasActive)
-    .map(({ name, description = '', from, started, endTime, targets }) => ({
-      from: (started?.time ?? from) / 1e6,
-      until: (endTime ?? end) / 1e6,
-      text: `${name} ${description}`,
-      nodes: isList(targets) ? targets.map(String) : [],
-    }));
-  return {
-    nodes: [...nodes].sort((a, b) => a.localeCompare(b, 'en', { numeric: true })),
-    faults,
-    cited,
-    citedTime,
-    end,
-  };
+/** A scene's mark may also occur while the cluster starts, but its lesson follows the first fault. */
+function lessonRow(
+  { markRows }: ClusterRows,
+  mark: string,
+  { faults }: HistorySurvey,
+): ClusterRow | undefined {
+  const rows = markRows.get(mark) ?? [];
+  return rows.find(({ time }) => time >= (faults[0]?.from ?? 0)) ?? rows[0];
+}
+
+/** Returns the first fault that hits a working cluster, or else the first row of interest. Times are in ms. */
+function firstTurn({ rows, bands }: ClusterRows, faultTime: number, start: number): ClusterRow | undefined {
+  const firstLeader = Math.min(
+    ...bands.map((band) => band.find(({ tone }) => tone === 'leader')?.from ?? Infinity),
+  );
+  const isLong = start > firstLeader;
+  return (
+    rows.find(({ kind, time }) => kind === 'fault' && time > Math.max(firstLeader, start)) ??
+    (isLong ? rows.find(({ time }) => time >= faultTime) : undefined) ??
+    rows.find(({ kind, time }) => kind === 'status' && time >= firstLeader) ??
+    rows.find(({ kind }) => kind === 'fault') ??
+    rows.find(({ kind }) => kind === 'op')
+  );
 }

@@ -26,29 +26,36 @@ const MAX_OTHER_LANES = 6;
 
 type Row = { -readonly [Name in keyof ClusterRow]: ClusterRow[Name] };
 
-/** `citedRows` has the last row of each operation in `cited`, which holds indexes of the history. */
+export interface ClusterRows extends Pick<ClusterData, 'lanes' | 'bands'> {
+  readonly rows: ClusterRow[];
+  /** The last row of each cited operation, by its index in the history. */
+  readonly citedRows: ReadonlyMap<number, ClusterRow>;
+  /** The rows at which each required mark is news. */
+  readonly markRows: ReadonlyMap<string, readonly ClusterRow[]>;
+}
+
 export function clusterRows(
   { events, hasEveryState }: Pick<RunEvents, 'events' | 'hasEveryState'>,
   nodes: readonly string[],
   cited: readonly number[],
-): Pick<ClusterData, 'lanes' | 'bands'> & {
-  readonly rows: ClusterRow[];
-  readonly citedRows: ReadonlyMap<number, ClusterRow>;
-} {
+  requiredMarks: readonly string[],
+): ClusterRows {
   const placed: { readonly time: number; readonly order: number; readonly event: TraceEvent }[] = [];
   for (const event of events) {
     const { time, order = 0 } = event;
-    const arrives = isMessage(event) && event.fate === 'ok';
-    if (!arrives || event.at - time >= LONG_TRANSIT_NS) placed.push({ time, order, event });
+    // A message is listed where it arrives or is lost, so that a loss follows its cause.
+    const ends = isMessage(event) && event.fate !== 'pending';
+    if (!ends || (event.fate === 'ok' && event.at - time >= LONG_TRANSIT_NS))
+      placed.push({ time, order, event });
     // At its arrival, a message stands directly above the change that it causes, and an answer above its operation's end.
-    if (arrives)
+    if (ends)
       placed.push({
         time: event.at,
-        order: event.order ?? -Number(event.to === CLIENTS || isClient(event.to)),
+        order: event.order ?? (event.fate === 'ok' ? -Number(event.to === CLIENTS || isClient(event.to)) : 1),
         event,
       });
   }
-  const builder = new RowBuilder(nodes, cited, hasEveryState);
+  const builder = new RowBuilder(nodes, cited, requiredMarks, hasEveryState);
   for (const { time, event } of placed.sort((a, b) => a.time - b.time || a.order - b.order))
     builder.add(event, time);
   return builder;
@@ -59,6 +66,7 @@ class RowBuilder {
   readonly bands: BandSection[][];
   readonly rows: Row[] = [];
   readonly citedRows = new Map<number, ClusterRow>();
+  readonly markRows: ReadonlyMap<string, Row[]>;
   readonly #cited: ReadonlySet<number>;
   readonly #hasEveryState: boolean;
   readonly #fields: Fields[] = [];
@@ -71,7 +79,13 @@ class RowBuilder {
   readonly #markTimes = new Map<string, number>();
   readonly #invocations = new Map<Op['process'], { readonly index: number; readonly row: Row }>();
 
-  constructor(nodes: readonly string[], cited: readonly number[], hasEveryState: boolean) {
+  constructor(
+    nodes: readonly string[],
+    cited: readonly number[],
+    requiredMarks: readonly string[],
+    hasEveryState: boolean,
+  ) {
+    this.markRows = new Map(requiredMarks.map((mark) => [mark, []]));
     this.lanes = [CLIENTS, ...nodes];
     this.bands = nodes.map(() => []);
     this.#cited = new Set(cited);
@@ -92,10 +106,12 @@ class RowBuilder {
     if (isMessage(event)) this.#addMessage(row, event, time);
     else if (isStatus(event)) this.#addStatus(row, event);
     else if (kind === 'op') this.#addOperation(row, op!);
-    else if (kind === 'mark') this.#addMark(row, event);
+    else if (kind === 'mark') this.#addMark(row, event, String(event['mark']));
+    else if (op?.f === 'reached')
+      this.#addMark(Object.assign(row, { kind: 'mark' }), event, String(op.value));
     else if (kind === 'fault' || op?.f.startsWith('node.')) row.weight = 'turn';
     else if (event['invariant'] !== undefined) Object.assign(row, { kind: 'violation', weight: 'cited' });
-    if (kind === 'fault') this.#seenAt.clear();
+    if (kind === 'fault') for (const seen of [this.#seenAt, this.#markTimes]) seen.clear();
     this.rows.push(row);
   }
 
@@ -111,9 +127,9 @@ class RowBuilder {
     return isFull ? this.#addLane('other') : this.lanes.push(name) - 1;
   }
 
-  #addMessage(row: Row, { time: sent, at, fate, from, to, size }: MessageEvent, time: number): void {
+  #addMessage(row: Row, { time: sent, at, fate, from, to, size, process }: MessageEvent, time: number): void {
     const client = [from, to][row.lanes.indexOf(CLIENT_LANE)];
-    if (fate !== 'ok') Object.assign(row, { fate: 'lost', remark: lossText(fate, to) });
+    if (fate !== 'ok') Object.assign(row, { fate: 'lost', remark: lossText(fate, to), sent: sent / 1e6 });
     else if (time < at) Object.assign(row, { fate: 'held', remark: `arrives at ${formatRunTime(at / 1e6)}` });
     else {
       row.sent = sent / 1e6;
@@ -131,6 +147,7 @@ class RowBuilder {
     if (lanes.every((lane) => seenAt > (this.#changedAt[lane] ?? -1))) row.weight = 'quiet';
     this.#seenAt.set(key, this.rows.length);
     if (size !== undefined) row.text = row.text.trimEnd().replaceAll(/\r?\n/g, ' ↵ ');
+    else if (process !== undefined && client !== undefined) row.text += ` (process ${process})`;
     else if (client !== undefined) row.text = `${client}: ${row.text}`;
   }
 
@@ -167,14 +184,17 @@ class RowBuilder {
       this.citedRows.set(cited, row);
       // The mark may say how the node came by its answer, as with a read under a lease.
       const mark = this.#lastMarks.get(node);
-      if (mark !== undefined && mark.time >= invocation.row.time) delete mark.weight;
+      if (mark?.weight === 'quiet' && mark.time >= invocation.row.time) delete mark.weight;
     }
   }
 
-  #addMark(row: Row, { time, nodes, text }: TraceEvent): void {
+  #addMark(row: Row, { time, nodes, text }: TraceEvent, mark: string): void {
     const key = `${nodes[0]} ${text}`;
     if (time - (this.#markTimes.get(key) ?? -Infinity) < MARK_INTERVAL_NS) row.weight = 'quiet';
-    else this.#keepCause(row);
+    else {
+      this.#keepCause(row);
+      this.markRows.get(mark)?.push(Object.assign(row, { weight: 'turn' }));
+    }
     this.#markTimes.set(key, time);
     this.#lastMarks.set(nodes[0], row);
   }

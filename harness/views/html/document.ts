@@ -84,10 +84,15 @@ ${introduction}
 ${sections.map(({ id, title, body }) => markup`<section id="${id}"><h2>${title}</h2>${body}</section>\n`)}</main>
 <footer class="column">Faultline ${packageVersion()}</footer>
 <script type="application/json" id="data">${scriptJson(data)}</script>
-<script type="module">${new Markup(script)}</script>
+<script type="module" async>${new Markup(script)}</script>
 </body>
 </html>
 `.html;
+}
+
+/** Follows a page that was sent without its cluster view. A browser adds it to the page's body. */
+export function lateClusterHtml(cluster: ScriptData['cluster']): string {
+  return markup`<script type="application/json" id="late-cluster">${scriptJson({ cluster })}</script>\n`.html;
 }
 
 /** Escapes JSON so that it cannot close its `<script>` element. */

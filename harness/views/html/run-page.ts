@@ -34,7 +34,9 @@ export interface RunPage extends Pick<Page, 'kind' | 'title' | 'facts' | 'home'>
   /** The stacks of crashed or stuck threads. */
   readonly stacks?: readonly string[];
   readonly whyReport?: WhyReport | undefined;
-  readonly cluster?: ClusterData | undefined;
+  /** With `later`, the page has the view's frame, and `lateClusterHtml` supplies the data. */
+  readonly cluster?: ClusterData | 'later' | undefined;
+  readonly story?: string | undefined;
   readonly proofs: readonly TransactionProof[];
   /** Message diagrams of the most relevant operations. Empty if no messages were recorded. */
   readonly diagrams: readonly Diagram[];
@@ -55,7 +57,7 @@ export function runPageHtml(run: RunPage): string {
   const excerpt = history === null ? undefined : historySection(history, counterexample === null);
   const isExcerptTheProof =
     counterexample === null && run.proofs.length === 0 && history !== null && history.involved.length > 0;
-  const clusterView = cluster && clusterSection(cluster);
+  const clusterView = cluster && clusterSection(run.story);
   return pageHtml({
     ...run,
     introduction: explanation && callout(status.tone, explanation.pattern, explanation.sentences),

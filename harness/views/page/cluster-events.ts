@@ -19,7 +19,7 @@ export class ClusterEvents {
     const { lanes } = cursor.data;
     this.#frame = frame;
     this.#cursor = cursor;
-    this.#step = Math.max(38, ...lanes.slice(1).map(({ length }) => Math.min(12, length) * CHAR_WIDTH + 8));
+    this.#step = Math.max(44, ...lanes.slice(1).map(({ length }) => Math.min(12, length) * CHAR_WIDTH + 8));
     const names = lanes.map((name, lane) => svgElement('text', { x: this.#x(lane), y: 15 }, name));
     frame.append(element('div', { class: 'event lanes' }, element('time'), this.#picture(names)), this.#list);
     frame.addEventListener('scroll', () => this.#render());

@@ -2,13 +2,15 @@
 import { ClusterBands } from './cluster-bands.ts';
 import { ClusterEvents } from './cluster-events.ts';
 import { describeState } from './cluster/bands.ts';
-import { ClusterCursor, type Detail } from './cluster/cursor.ts';
+import { ClusterCursor, DETAILS, type Detail } from './cluster/cursor.ts';
 import { CLIENT_LANE, type ClusterData } from './cluster/data.ts';
 import { logGrid, type LogCell } from './cluster/log-grid.ts';
 import { cellText } from './cluster/states.ts';
 import { bindKeyActions, byId, element, onResize, queryAll } from './dom.ts';
 
 const LOG_COLUMNS = 12;
+/** In characters. */
+const MAX_COLUMN_WIDTH = 32;
 const LOG_LINES = 4;
 const MAX_OPERATIONS = 6;
 const PAGE_ROWS = 15;
@@ -23,6 +25,13 @@ export class ClusterView {
   /** `onMove` is called with the time whenever the user moves the cursor here. */
   constructor(data: ClusterData, onMove: (time: number) => void) {
     const cursor = (this.#cursor = new ClusterCursor(data));
+    byId('cluster-pending').remove();
+    byId('cluster-view').hidden = false;
+    byId('cluster-view').append(...data.notes.map((text) => element('p', { class: 'warning' }, text)));
+    if (data.rows[data.focus]!.kind !== 'violation') queryAll('[data-cluster="v"]')[0]!.remove();
+
+    const detail = byId<HTMLSelectElement>('cluster-detail');
+    const filter = byId<HTMLInputElement>('cluster-filter');
     const drawn =
       <Args extends unknown[]>(change: (...args: Args) => unknown) =>
       (...args: Args): void => {
@@ -31,7 +40,20 @@ export class ClusterView {
         onMove(cursor.row.time);
       };
     const step = (count: number) => drawn(() => cursor.moveTo(cursor.position + count));
+    const show = drawn(() => cursor.show(detail.value as Detail, filter.value));
+    const letters: Record<string, () => void> = {
+      n: drawn(() => cursor.jump(1)),
+      N: drawn(() => cursor.jump(-1)),
+      v: drawn(() => cursor.followProof()),
+      f() {
+        detail.value = DETAILS[(DETAILS.indexOf(cursor.detail) + 1) % DETAILS.length]!;
+        show();
+      },
+      '/': () => filter.focus(),
+      '?': () => byId('cluster-help').toggleAttribute('hidden'),
+    };
     const actions: Record<string, () => void> = {
+      ...letters,
       ArrowUp: step(-1),
       ArrowDown: step(1),
       PageUp: step(-PAGE_ROWS),
@@ -40,9 +62,6 @@ export class ClusterView {
       End: step(Infinity),
       ArrowLeft: drawn(() => cursor.moveAlongBands(-0.01)),
       ArrowRight: drawn(() => cursor.moveAlongBands(0.01)),
-      n: drawn(() => cursor.jump(1)),
-      N: drawn(() => cursor.jump(-1)),
-      v: drawn(() => cursor.followProof()),
       '+': drawn(() => cursor.zoomBy(2)),
       '-': drawn(() => cursor.zoomBy(0.5)),
     };
@@ -62,13 +81,16 @@ export class ClusterView {
       button.addEventListener('click', actions[button.dataset['cluster']!]!);
       bindKeyActions(button, actions);
     }
-    const detail = byId<HTMLSelectElement>('cluster-detail');
-    const filter = byId<HTMLInputElement>('cluster-filter');
-    for (const input of [detail, filter])
-      input.addEventListener(
-        'input',
-        drawn(() => cursor.show(detail.value as Detail, filter.value)),
-      );
+    for (const input of [detail, filter]) input.addEventListener('input', show);
+    bindKeyActions(filter, { Enter: () => byId('cluster-events').focus() });
+    // These keys also work before anything has been selected.
+    document.body.addEventListener('keydown', (event) => {
+      const { key, target, ctrlKey, metaKey, altKey } = event;
+      if (target !== document.body || ctrlKey || metaKey || altKey || !Object.hasOwn(letters, key)) return;
+      event.preventDefault();
+      byId('cluster-events').focus();
+      letters[key]!();
+    });
     onResize(byId('cluster'), () => this.#draw());
     this.#draw();
   }
@@ -93,7 +115,7 @@ export class ClusterView {
   }
 }
 
-function stateTable({ data, state, row }: ClusterCursor): HTMLElement {
+function stateTable({ data, state, row, commands }: ClusterCursor): HTMLElement {
   const nodes = state.fields.slice(1, data.bands.length + 1);
   const grid = logGrid(nodes, LOG_COLUMNS);
   const log = (cellOf: (column: (typeof grid)[number]) => HTMLElement | undefined): HTMLElement[] =>
@@ -108,7 +130,12 @@ function stateTable({ data, state, row }: ClusterCursor): HTMLElement {
   const header = element(
     'tr',
     {},
-    ...['node', ...state.columns].map((name) => element('th', {}, name)),
+    element('th', {}, 'node'),
+    ...state.columns.map((name) => {
+      const title = element('span', {}, name);
+      title.style.minWidth = `${Math.min(MAX_COLUMN_WIDTH, state.longest.get(name)?.length ?? 0)}ch`;
+      return element('th', { class: 'field' }, title);
+    }),
     element('th', { class: 'entries' }, ...log(({ index }) => element('span', {}, String(index)))),
   );
   const lines = nodes.map((fields, at) => {
@@ -125,13 +152,24 @@ function stateTable({ data, state, row }: ClusterCursor): HTMLElement {
       element('td', { class: 'entries' }, ...log(({ cells }) => cells[at] && logEntry(cells[at]))),
     );
   });
-  const hint = grid.length === 0 ? '\u00a0' : 'Log entries show their term; dashed ones are not committed.';
-  return element('table', {}, element('caption', {}, hint), header, ...lines);
+  const hint = commands === undefined ? '\u00a0' : `log of ${commands.node}: ${commands.entries.join(' · ')}`;
+  return element(
+    'table',
+    {},
+    element('caption', { title: hint }, element('div', {}, hint)),
+    header,
+    ...lines,
+  );
 }
 
 function logEntry({ term, isCommitted }: LogCell): HTMLElement {
   if (term === undefined) return element('span', { title: 'in a snapshot' }, '·');
-  return element('span', { class: `entry node-${term % 5}${isCommitted ? ' committed' : ''}` }, String(term));
+  const title = `term ${term}, ${isCommitted ? '' : 'not '}committed`;
+  return element(
+    'span',
+    { title, class: `entry node-${term % 5}${isCommitted ? ' committed' : ''}` },
+    String(term),
+  );
 }
 
 function contextPanel(cursor: ClusterCursor): HTMLElement[] {

@@ -3,7 +3,8 @@ import type { ClusterData } from './cluster/data.ts';
 
 export interface ScriptData {
   readonly run?: RunData;
-  readonly cluster?: ClusterData | undefined;
+  /** `later` says that the data follows the script, in the element `late-cluster`. */
+  readonly cluster?: ClusterData | 'later' | undefined;
   readonly why?: readonly WhyChart[];
   readonly growth?: readonly GrowthChart[];
 }

@@ -8,6 +8,7 @@ import { filterResults } from './filter.ts';
 import { HistoryView } from './history-view.ts';
 import { LogView, type SelectionListener } from './log-view.ts';
 import { ClusterView } from './cluster-view.ts';
+import type { ClusterData } from './cluster/data.ts';
 
 /** How long a button confirms that it has copied, in ms. */
 const CONFIRMATION_MS = 1500;
@@ -18,7 +19,10 @@ function showRun(run: RunData, cluster: ScriptData['cluster']): void {
     ({ id }) => id === history?.focus,
   );
   const logView = logs && new LogView(logs, faults, focus && operationToSelection(focus));
-  const clusterView = cluster && new ClusterView(cluster, (time) => logView?.follow(time));
+  let clusterView: ClusterView | undefined;
+  void whenClusterArrives(cluster).then((data) => {
+    clusterView = data && new ClusterView(data, (time) => logView?.follow(time));
+  });
   const onSelect: SelectionListener = (selection) => {
     logView?.select(selection);
     clusterView?.moveToTime(selection.until ?? selection.from);
@@ -26,6 +30,23 @@ function showRun(run: RunData, cluster: ScriptData['cluster']): void {
   if (counterexample !== null) new CounterexampleView(counterexample, faults, onSelect).show();
   if (history !== null) new HistoryView(run, history, onSelect).show();
   performanceCharts(run, onSelect);
+}
+
+/** `serve` sends the verdict and the proof first, and the cluster view when it has been built. */
+async function whenClusterArrives(cluster: ScriptData['cluster']): Promise<ClusterData | undefined> {
+  if (cluster !== 'later') return cluster;
+  if (document.readyState === 'loading')
+    await new Promise((resolve) => document.addEventListener('DOMContentLoaded', resolve));
+
+  const late = document.getElementById('late-cluster');
+  const data =
+    late === null ? undefined : (JSON.parse(late.textContent) as { cluster?: ClusterData }).cluster;
+  if (data === undefined)
+    byId('cluster-pending').textContent =
+      late === null
+        ? 'This page ended before the events had been collected.'
+        : 'This run has no events to show.';
+  return data;
 }
 
 /** Copies the text before the button. A page from plain HTTP has no clipboard, so the text is selected instead. */

@@ -1,5 +1,6 @@
 /** Selects the log lines that a run's page embeds: all of them, or else those closest to the times of interest. */
 import { printable } from '../../../platform/text/printable.ts';
+import { MessageSecrets } from '../../run/plan/recorders/message-secrets.ts';
 import { logFilesIn, logLines } from '../../store/read-node-logs.ts';
 import type { Interval, LogGap, LogLine, NodeLogs } from '../page/data.ts';
 
@@ -13,9 +14,14 @@ const MAX_LINES = 6000;
 export function selectLogs(folder: string, epoch: number, times: readonly number[]): NodeLogs | null {
   const files = logFilesIn(folder);
   if (files.length === 0) return null;
+  // Earlier releases stored the lines as they were.
+  const secrets = new MessageSecrets();
   const limit = Math.ceil(MAX_LINES / files.length);
   const logs = files.map(({ file }, node) => closestLines(() => logLines(file, epoch), times, limit, node));
-  const lines = logs.flatMap((log) => log.lines).sort((a, b) => a.time - b.time);
+  const lines = logs
+    .flatMap((log) => log.lines)
+    .map((line) => ({ ...line, text: secrets.hide(line.text) }))
+    .sort((a, b) => a.time - b.time);
   const gaps = logs.flatMap((log) => log.gaps);
   const total = gaps.reduce((sum, gap) => sum + gap.lines, lines.length);
   return { nodes: files.map(({ node }) => node), lines, total, gaps };

@@ -2,14 +2,14 @@
 import type { StoredRecording } from '../../diagnose/recording/locate.ts';
 import type { Links } from '../html/links.ts';
 import { seedPageHtml } from '../html/seed-page.ts';
-import { renderRunReport, type ReplayPermission } from './run-report.ts';
+import { stageRunReport, type ReplayPermission, type StagedPage } from './run-report.ts';
 
-export async function renderRecording(
+export async function stageRecording(
   stored: StoredRecording,
   links: Links,
   replay?: ReplayPermission,
-): Promise<string> {
-  return stored.kind === 'plan'
-    ? renderRunReport(stored.run, links, replay)
-    : seedPageHtml(stored.seed, links);
+): Promise<StagedPage> {
+  if (stored.kind === 'plan') return stageRunReport(stored.run, links, replay);
+  const html = await seedPageHtml(stored.seed, links);
+  return { start: () => html, rest: () => Promise.resolve(''), whole: () => Promise.resolve(html) };
 }

@@ -32,8 +32,10 @@ import { diagnosticCommands } from './run-commands.ts';
 import { Series } from './series.ts';
 import { truncatedHistoryWarning } from './shorter.ts';
 import { readStackLines } from './stacks.ts';
-import { loadCluster } from '../cluster/load.ts';
-import { abridge } from '../cluster/abridge.ts';
+import { storyOf } from './story.ts';
+import { loadCluster, type ClusterRequest } from '../cluster/load.ts';
+import { lateClusterHtml } from '../html/document.ts';
+import type { ClusterData } from '../page/cluster/data.ts';
 
 /** The number of message diagrams for a violation without a counterexample. Each one reads the whole message log. */
 const MAX_DIAGRAMS = 3;
@@ -45,14 +47,28 @@ export class NoRunError extends Error {
   override readonly name = 'NoRunError';
 }
 
-export type ReplayPermission = Parameters<typeof loadCluster>[2];
+export type ReplayPermission = Pick<ClusterRequest, 'mayExecute' | 'signal'>;
+
+/** A page whose slowest part, the cluster view, is built only on request. */
+export interface StagedPage {
+  /** The page without that part. It can be shown at once. */
+  start(): string;
+  /** What follows `start` in a response. */
+  rest(): Promise<string>;
+  /** The complete page, for a file. */
+  whole(): Promise<string>;
+}
 
 /** Returns the run's page as HTML. Throws `NoRunError`, `HistoryFormatError` and file system errors. */
-export async function renderRunReport(
+export async function renderRunReport(folder: RunFolder, links?: Links): Promise<string> {
+  return (await stageRunReport(folder, links)).whole();
+}
+
+export async function stageRunReport(
   folder: RunFolder,
   links: Links = linksForSavedPage(join(folder.path, REPORT_FILE)),
   replay: ReplayPermission = { mayExecute: false, signal: new AbortController().signal },
-): Promise<string> {
+): Promise<StagedPage> {
   const verdict = verdictOf(folder);
   const checks = checksToShow(verdict) as RunVerdict['checks'];
   const explanation = explanationToShow(verdict) ?? null;
@@ -62,7 +78,7 @@ export async function renderRunReport(
     counterexample: counterexampleOf(checks, await modelOf(folder)) ?? null,
   };
   const logLinks = logFilesIn(folder.nodes).map(({ node, file }) => [node, links.file(file)] as const);
-  return runPageHtml({
+  const page: RunPage = {
     ...run,
     kind: 'Run',
     title: verdict.plan,
@@ -86,22 +102,29 @@ export async function renderRunReport(
     ],
     stacks: readStackLines(folder.path, checks),
     whyReport: whyOfShownFinding(folder, verdict),
-    cluster: await clusterForPage(folder, verdict, replay),
+    story: storyOf(folder, verdict),
     proofs: proofsForHtmlReport(checks),
     logs: selectLogs(folder.nodes, logEpochOf(folder.path, verdict) ?? 0, timesOfInterest(run)),
     logLinks: Object.fromEntries(logLinks),
     files: filesSection(folder.path, links),
     planText: readFileSync(folder.plan, 'utf8'),
     environment: verdict.environment,
-  });
+  };
+  return {
+    start: () => runPageHtml({ ...page, cluster: 'later' }),
+    rest: async () => lateClusterHtml(await clusterForPage(folder, verdict, replay)),
+    whole: async () => runPageHtml({ ...page, cluster: await clusterForPage(folder, verdict, replay) }),
+  };
 }
 
-async function clusterForPage(...request: Parameters<typeof loadCluster>): Promise<RunPage['cluster']> {
-  const cluster = await loadCluster(...request);
+async function clusterForPage(
+  folder: RunFolder,
+  verdict: RunVerdict,
+  replay: ReplayPermission,
+): Promise<ClusterData | undefined> {
+  const cluster = await loadCluster(folder, verdict, { ...replay, isAbridged: true });
   const hint = `"faultline report --replay" adds all messages and states; it executes the run's programs or modules.`;
-  return (
-    cluster && abridge({ ...cluster, notes: [...cluster.notes, ...(cluster.needsReplay ? [hint] : [])] })
-  );
+  return cluster && { ...cluster, notes: [...cluster.notes, ...(cluster.needsReplay ? [hint] : [])] };
 }
 
 /** The page explains the first new finding, so it shows the cause of another only if `why` has not examined that one. */

@@ -13,17 +13,19 @@ import { fileList } from '../html/files-section.ts';
 import { urlPath, type Links } from '../html/links.ts';
 import { resultsPageHtml } from '../html/results-page.ts';
 import { findRecording } from '../../diagnose/recording/locate.ts';
-import { renderRecording } from '../report/recording-report.ts';
+import { stageRecording } from '../report/recording-report.ts';
 import { listFiles } from '../../store/folder-files.ts';
 import { isInside } from '../../store/run-files.ts';
 import { findRunsBelow, type RunLocation } from '../tui/inspect/runs.ts';
+import type { PageCache, SentPage } from './page-cache.ts';
 import { campaignRow, runRow } from './result-rows.ts';
 
-export type SiteResource = { readonly page: string } | { readonly file: string };
+export type SiteResource = SentPage | { readonly file: string };
 
 /** The results at the time of one request. */
 export class ResultsSite {
   readonly #resultsFolder: string;
+  readonly #pages: PageCache;
   readonly #root: string;
   readonly #runs: readonly RunLocation[];
   readonly #campaigns: readonly string[];
@@ -36,7 +38,8 @@ export class ResultsSite {
       isInside(this.#root, path) ? `/runs/${encodeURIComponent(this.#nameOf(path))}` : undefined,
   };
 
-  constructor(resultsFolder: string) {
+  constructor(resultsFolder: string, pages: PageCache) {
+    this.#pages = pages;
     this.#resultsFolder = resultsFolder;
     // A run's page names its files by their real paths.
     this.#root = existsSync(resultsFolder) ? realpathSync(resultsFolder) : resolve(resultsFolder);
@@ -54,7 +57,7 @@ export class ResultsSite {
       return { page: campaignPageHtml(readCampaign(path), this.links) };
     if (kind !== 'runs') return undefined;
     const stored = this.#runs.some((run) => run.path === path) ? findRecording(path) : undefined;
-    if (stored !== undefined) return { page: await renderRecording(stored, this.links) };
+    if (stored !== undefined) return this.#pages.get(path, () => stageRecording(stored, this.links));
     // `/runs/RUN/NODE.log` is a short address of a node's log.
     const [, run, node] = /^(.+)\/([^/]+)\.log$/.exec(name) ?? [];
     return run === undefined

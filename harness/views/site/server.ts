@@ -2,6 +2,7 @@
 import { open } from 'node:fs/promises';
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream';
+import { PageCache, type SentPage } from './page-cache.ts';
 import { ResultsSite } from './results-site.ts';
 
 const PLAIN_TEXT_TYPE = 'text/plain; charset=utf-8';
@@ -13,6 +14,7 @@ const LOCAL_HOST = /^(localhost|127\.0\.0\.1)(:\d+)?$/;
 
 /** Reads `resultsFolder` again for each request, so new runs appear on reload. */
 export function resultsServer(resultsFolder: string): Server {
+  const pages = new PageCache();
   return createServer(({ headers, url = '' }, response) => {
     response.setHeader('x-content-type-options', 'nosniff');
     const send = (status: number, type: string, body: string): void =>
@@ -20,15 +22,23 @@ export function resultsServer(resultsFolder: string): Server {
     if (!LOCAL_HOST.test(headers.host ?? ''))
       return send(403, PLAIN_TEXT_TYPE, 'open this page at 127.0.0.1 or localhost');
     const respond = async (): Promise<void> => {
-      const found = await new ResultsSite(resultsFolder).get(url.split('?', 1)[0]!);
+      const found = await new ResultsSite(resultsFolder, pages).get(url.split('?', 1)[0]!);
       if (found === undefined) send(404, PLAIN_TEXT_TYPE, 'no such run, campaign or file');
-      else if ('page' in found) send(200, 'text/html; charset=utf-8', found.page);
+      else if ('page' in found) await sendPage(found, response);
       else await sendFile(found.file, response);
     };
-    respond().catch((error: unknown) =>
-      send(500, PLAIN_TEXT_TYPE, error instanceof Error ? error.message : String(error)),
-    );
+    respond().catch((error: unknown) => {
+      if (response.headersSent) response.end();
+      else send(500, PLAIN_TEXT_TYPE, error instanceof Error ? error.message : String(error));
+    });
   });
+}
+
+/** The start of a page has left before the work on its rest begins, which occupies this thread. */
+async function sendPage({ page, rest }: SentPage, response: ServerResponse): Promise<void> {
+  response.writeHead(200, { 'content-type': 'text/html; charset=utf-8' });
+  await new Promise((resolve) => response.write(page, resolve));
+  response.end(await rest?.());
 }
 
 /** A stored file is never sent as HTML, because a node or the author of a downloaded run may have written it. */

@@ -11,6 +11,7 @@ import type { RunVerdict } from '../../store/verdict.ts';
 import { hasOnlyKnownFindings } from '../../judge/findings/expectation.ts';
 import { checksToShow, explanationToShow, laterFindingToShow } from '../../judge/findings/shown.ts';
 import { readStackLines } from '../report/stacks.ts';
+import { storyOf } from '../report/story.ts';
 import { counterexampleLines } from './counterexample.ts';
 import { debugLines } from './debug-lines.ts';
 import { formatMeasurements } from './measures.ts';
@@ -46,6 +47,10 @@ const MIN_RATE_SHARE = 0.8;
 
 const MAX_CAUSES = 5;
 
+/** The plan of `npm start`, and a run that shows a violation of the same system within seconds. */
+const FIRST_PLAN = 'raft-kv';
+const FIRST_VIOLATION = 'faultline run bugs/raft-kv/stale-read --host sim --seed 1';
+
 /** Checks that every run gets. The short output lists them only if they did not pass. */
 const ROUTINE_CHECKS = ['recovery', 'nodes', 'faults', 'availability', 'stats'];
 
@@ -78,16 +83,19 @@ export function verdictLines(
       '',
       ...formatCheckResults('valid', passed, undefined, terminalSize),
     ];
-    return [...details, '', ...fullVerdictLines(run, folder, terminalSize, signature)];
+    const scene =
+      storyOf(new RunFolder(folder), run) === undefined ? [] : ['', ...viewLines(run, folder, terminalSize)];
+    return [...details, '', ...fullVerdictLines(run, folder, terminalSize, signature), ...scene];
   }
   const decisive = run.verdict === 'valid' ? passed.filter((check) => !isRoutine(check)) : [];
   return [
     ...findingLines(run, folder, terminalSize, signature),
     ...formatCheckResults('valid', decisive, undefined, terminalSize),
     '',
-    ...viewLines(run, folder),
+    ...viewLines(run, folder, terminalSize),
     ...formatReproduceCommands(run, 1),
     ...debugLinesOf(run, folder, signature),
+    ...firstStepLines(run, folder),
   ];
 }
 
@@ -108,15 +116,30 @@ export function fullVerdictLines(
   ];
 }
 
-function viewLines({ verdict, reproduce }: RunVerdict, folder: string): readonly string[] {
-  if (verdict !== 'invalid' || reproduce.length === 0) return [];
-  const path = printable(shellWord(relative(process.cwd(), folder) || '.'));
+/** A scene tells its story, and leads to the cluster view whatever its verdict. */
+function viewLines(run: RunVerdict, folder: string, { columns }: TerminalSize): readonly string[] {
+  const story = storyOf(new RunFolder(folder), run);
+  if ((run.verdict !== 'invalid' && story === undefined) || run.reproduce.length === 0) return [];
+
+  const path = shownPath(folder);
   const option = existsSync(join(folder, SUMMARY_FILE)) ? ' --replay' : '';
   return [
-    `to look at:    faultline inspect ${path}${option}`,
-    `as a page:     faultline report ${path}${option}`,
+    ...(story === undefined ? [] : [...wrapText(printable(story), Math.min(columns, WIDTH), ''), '']),
+    `to look at:    faultline inspect ${path}${option || (story === undefined ? '' : ' --cluster')}`,
+    `as a page:     faultline report ${path}${option}${story === undefined ? '' : ' --open'}`,
   ];
 }
+
+function firstStepLines({ plan, verdict, reproduce }: RunVerdict, folder: string): readonly string[] {
+  if (plan !== FIRST_PLAN || verdict !== 'valid' || reproduce.length === 0) return [];
+  return [
+    '',
+    `to look at this run:  faultline inspect ${shownPath(folder)} --cluster`,
+    `to see a violation:   ${FIRST_VIOLATION}`,
+  ];
+}
+
+const shownPath = (folder: string): string => printable(shellWord(relative(process.cwd(), folder) || '.'));
 
 /** Only a run under the tracer can be debugged. */
 function debugLinesOf(run: RunVerdict, folder: string, signature: string | undefined): readonly string[] {

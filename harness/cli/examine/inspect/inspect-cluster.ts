@@ -47,7 +47,9 @@ export function clusterOptionsOf({
 
 export function printCluster(run: Run, options: ClusterOptions): Promise<ExitCode> {
   return interruptibly(async (signal) => {
-    const opened = await openCluster(run, options, signal);
+    // One screen needs only the events near the cursor, unless it selects among them.
+    const isAbridged = !options.filter && options.isOutline !== true;
+    const opened = await openCluster(run, { ...options, isAbridged }, signal);
     if (opened === undefined) throw new SetupError(NO_CLUSTER);
     const { cursor, needsReplay } = opened;
     const lines = clusterLines(cursor, PRINTED_SIZE).map((line) => toAnsi(line).trimEnd());

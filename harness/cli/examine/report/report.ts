@@ -18,7 +18,7 @@ import { formatCheckArguments } from '../../options/interpretation-options.ts';
 import { openInBrowser } from './open-in-browser.ts';
 import { printError, stderr, stdout } from '../../output.ts';
 import { findRecording, locateRecording, type StoredRecording } from '../../../diagnose/recording/locate.ts';
-import { renderRecording } from '../../../views/report/recording-report.ts';
+import { stageRecording } from '../../../views/report/recording-report.ts';
 import { interruptibly } from '../../interruption.ts';
 
 export interface ReportCliOptions extends UserOptions {
@@ -88,7 +88,10 @@ async function writeRunReport(
   replay?: ReplayPermission,
 ): Promise<string> {
   const real = join(realpathSync(dirname(outputFile)), basename(outputFile));
-  replaceFileAtomically(outputFile, await renderRecording(stored, linksForSavedPage(real), replay));
+  const page = await stageRecording(stored, linksForSavedPage(real), replay);
+  // The verdict and the proof can be read while a replay lasts, and remain if it is interrupted.
+  if (!existsSync(outputFile)) replaceFileAtomically(outputFile, page.start());
+  replaceFileAtomically(outputFile, await page.whole());
   return outputFile;
 }
 

@@ -22,6 +22,9 @@ export function describeState(node: string, fields: Fields): Omit<BandSection, '
   if (role === '') return { tone: 'unknown', labels: [] };
   const tone =
     LEADING_ROLE.test(role) || leader === node ? 'leader' : /candidate/i.test(role) ? 'candidate' : 'member';
+  const task = String(fields['task'] ?? '');
+  if (tone === 'member' && task !== '')
+    return { tone: 'busy', labels: [task, task.replace(/^(.)\S* /u, '$1'), [...task][0]!.toUpperCase()] };
   const letter = tone === 'member' ? [...role][0]! : [...role][0]!.toUpperCase();
   if (term === undefined || term === 0) return { tone, labels: [role, letter] };
   const name = 'term' in fields ? 'term' : 'epoch';

@@ -2,6 +2,7 @@
 import type { Interval } from '../data.ts';
 import { describeState } from './bands.ts';
 import type { ClusterData, ClusterRow } from './data.ts';
+import { logCommands } from './log-grid.ts';
 import { StateHistory, type ClusterState } from './states.ts';
 
 /** `outline` has no messages, and only the operations of the proof and the changes of role. */
@@ -74,17 +75,35 @@ export class ClusterCursor {
     const { faults, lanes, bands } = this.data;
     const { time } = this.row;
     const active = faults.filter(({ from, until }) => from <= time && time <= until).map(({ text }) => text);
-    const leaders = this.state.fields.flatMap((fields, lane) =>
-      describeState(lanes[lane]!, fields).tone === 'leader' ? lane : [],
+    const { fields } = this.state;
+    const leaders = fields.flatMap((ofLane, lane) =>
+      describeState(lanes[lane]!, ofLane).tone === 'leader' ? lane : [],
     );
     if (leaders.length < 2) return active;
     const since = Math.max(
-      ...leaders.map((lane) => bands[lane - 1]?.findLast(({ from }) => from <= time)?.from ?? 0),
+      ...leaders.map(
+        (lane) => bands[lane - 1]?.findLast(({ from, tone }) => tone === 'leader' && from <= time)?.from ?? 0,
+      ),
     );
+    const name = leaders.every((lane) => 'term' in fields[lane]!) ? 'term' : 'epoch';
+    const terms = leaders.map((lane) => fields[lane]![name]);
+    const inTerms = terms.every(Boolean) ? `, in ${name}s ${terms.join(' and ')}` : '';
     return [
-      `${leaders.map((lane) => lanes[lane]).join(' and ')} lead at once, since ${(since / 1000).toFixed(3)} s`,
+      `${leaders.map((lane) => lanes[lane]).join(' and ')} lead at once${inTerms}, since ${(since / 1000).toFixed(3)} s`,
       ...active,
     ];
+  }
+
+  /** The last commands in the log of the selected row's node, or else in that of a leader or of any node. */
+  get commands(): { readonly node: string; readonly entries: readonly string[] } | undefined {
+    const { lanes } = this.data;
+    const { fields } = this.state;
+    const all = lanes.map((_, lane) => lane);
+    const leaders = all.filter((lane) => describeState(lanes[lane]!, fields[lane]!).tone === 'leader');
+    const lane = [...this.row.lanes.toReversed(), ...leaders, ...all].find(
+      (one) => 'logCommands' in fields[one]!,
+    );
+    return lane === undefined ? undefined : { node: lanes[lane]!, entries: logCommands(fields[lane]!) };
   }
 
   rowAt(position: number): ClusterRow {
@@ -106,8 +125,11 @@ export class ClusterCursor {
   /** Returns the last `count` log lines up to the cursor. */
   latestLogs(count: number): readonly ClusterRow[] {
     const found: ClusterRow[] = [];
-    for (let index = this.#index; index >= 0 && found.length < count; index--)
-      if (this.data.rows[index]!.kind === 'log') found.unshift(this.data.rows[index]!);
+    for (let index = this.#index; index >= 0 && found.length < count; index--) {
+      const row = this.data.rows[index]!;
+      if (row.kind === 'gap') break;
+      if (row.kind === 'log') found.unshift(row);
+    }
     return found;
   }
 
@@ -127,7 +149,7 @@ export class ClusterCursor {
     if (this.#position === start) this.moveTo(start + Math.sign(share));
   }
 
-  /** Moves to the next or previous fault, change of role or row of the proof. Returns false if there is none. */
+  /** Moves to the next or previous fault, change of role, required mark or row of the proof. Returns false if there is none. */
   jump(direction: 1 | -1, weights: readonly ClusterRow['weight'][] = ['turn', 'cited']): boolean {
     for (
       let position = this.#position + direction;

@@ -18,6 +18,8 @@ export interface ClusterData {
   readonly rows: readonly ClusterRow[];
   /** The index of the row at which the view opens. */
   readonly focus: number;
+  /** What a scene shows. */
+  readonly story?: string;
   /** Sentences that say what the view lacks. */
   readonly notes: readonly string[];
 }
@@ -25,7 +27,8 @@ export interface ClusterData {
 /** Lasts until the next section begins. */
 export interface BandSection {
   readonly from: number;
-  readonly tone: 'leader' | 'candidate' | 'member' | 'paused' | 'down' | 'unknown';
+  /** A member is `busy` while it runs a task. */
+  readonly tone: 'leader' | 'candidate' | 'member' | 'busy' | 'paused' | 'down' | 'unknown';
   /** From the longest to the shortest, such as `leader, term 2`, `leader 2` and `L2`. */
   readonly labels: readonly string[];
 }
@@ -55,12 +58,12 @@ export interface ClusterRow {
   /** For a message, its sender and its receiver. */
   readonly lanes: readonly number[];
   readonly text: string;
-  /** A message is listed when it arrives. One that is `lost`, or `held` for long, is listed when it is sent. */
+  /** A message is listed when it arrives or is `lost`. One that is `held` for long is also listed when it is sent. */
   readonly fate?: 'lost' | 'held';
   /** Why a message was lost, or when a late one was sent or arrives. */
   readonly remark?: string;
   readonly sent?: number;
   readonly changes?: readonly (readonly [lane: number, changes: FieldChanges])[];
-  /** `quiet` repeats an earlier row and changes nothing, `turn` is a fault or a new role, and `cited` is in the proof. */
+  /** `quiet` repeats an earlier row and changes nothing, `turn` is a fault, a new role or a required mark, and `cited` is in the proof. */
   readonly weight?: 'quiet' | 'turn' | 'cited';
 }

@@ -48,3 +48,9 @@ export function logGrid(states: readonly Fields[], limit: number): readonly LogC
     ),
   }));
 }
+
+/** Returns the commands that a node reports, each after its position, as in `4 put k1 a`. */
+export function logCommands({ logCommands: lines, logEnd = 0 }: Fields): readonly string[] {
+  const commands = lines === undefined ? [] : String(lines).split('\n');
+  return commands.map((command, at) => `${Number(logEnd) - commands.length + 1 + at} ${command}`);
+}

@@ -3,7 +3,7 @@ import { stackFaults } from '../../page/cluster/bands.ts';
 import type { BandFault, BandSection } from '../../page/cluster/data.ts';
 import type { Interval } from '../../page/data.ts';
 import { formatTickSeconds, ticks } from '../../page/ticks.ts';
-import { span, type Line, type Span, type Style } from '../spans.ts';
+import { fitToWidth, span, type Line, type Span, type Style } from '../spans.ts';
 
 /** A span of time, drawn in `width` cells. */
 export interface Scale extends Interval {
@@ -13,12 +13,16 @@ export interface Scale extends Interval {
 /** The fill tells the tones apart without colours. `hit` is the style while a fault hits the node. */
 const LOOKS: Readonly<Record<BandSection['tone'], { fill: string; style: Style; hit: Style }>> = {
   leader: { fill: '━', style: 'leader', hit: 'hitLeader' },
-  candidate: { fill: '?', style: 'candidate', hit: 'candidate' },
+  candidate: { fill: '┅', style: 'candidate', hit: 'candidate' },
   member: { fill: ' ', style: 'member', hit: 'hit' },
+  busy: { fill: '▒', style: 'member', hit: 'hit' },
   paused: { fill: '‖', style: 'fault', hit: 'fault' },
   down: { fill: '×', style: 'fault', hit: 'fault' },
   unknown: { fill: '·', style: 'dim', hit: 'hit' },
 };
+
+/** Fits the name of any fault. */
+const MIN_LABEL_WIDTH = 10;
 
 const columnOf = ({ from, until, width }: Scale, time: number): number =>
   Math.max(0, Math.min(width - 1, Math.floor(((time - from) / (until - from)) * width)));
@@ -81,8 +85,8 @@ export function bandLine(
   sections.forEach((section, at) => {
     if ((sections[at + 1]?.from ?? Infinity) <= scale.from || section.from > scale.until) return;
     const column = columnOf(scale, section.from);
-    // However brief, a leadership or an outage keeps its cell.
-    const isNotable = section.tone === 'leader' || section.tone === 'down';
+    // However brief, a leadership, an outage or a task keeps its cell.
+    const isNotable = section.tone === 'leader' || section.tone === 'down' || section.tone === 'busy';
     owners.fill(section, column === taken && !isNotable ? column + 1 : column);
     if (isNotable) taken = column;
   });
@@ -110,22 +114,71 @@ export function bandLine(
   return cells.line;
 }
 
-/** Returns `count` lines. Overlapping faults get a line each while there are enough; then later ones cover earlier ones. */
+/** Stacks faults so that neither their bars nor their labels overlap. */
+function stackWithLabels(faults: readonly BandFault[], scale: Scale): readonly (readonly BandFault[])[] {
+  const perCell = (scale.until - scale.from) / scale.width;
+  const originals = new Map(
+    visibleFaults(faults, scale).map((fault) => {
+      const labelEnd = Math.max(scale.from, fault.from) + (span(fault.text).width + 2) * perCell;
+      return [{ ...fault, until: Math.max(fault.until, labelEnd) }, fault];
+    }),
+  );
+  return stackFaults([...originals.keys()]).map((row) => row.map((fault) => originals.get(fault)!));
+}
+
+/** The number of lines that would show every fault's label in full. */
+export const faultRowCount = (faults: readonly BandFault[], scale: Scale): number =>
+  stackWithLabels(faults, scale).length;
+
+/** Returns `count` lines. If those are too few for the labels, a label is shortened to end where the next fault begins. */
 export function faultLines(faults: readonly BandFault[], scale: Scale, count: number): readonly Line[] {
-  const stacked = stackFaults(visibleFaults(faults, scale));
+  const roomy = stackWithLabels(faults, scale);
+  const stacked = roomy.length <= count ? roomy : stackFaults(visibleFaults(faults, scale));
   return Array.from({ length: count }, (_, row) => {
     const cells = new Cells(scale.width);
-    const ofRow = stacked.slice(row, row === count - 1 ? undefined : row + 1).flat();
+    const groups = groupNearby(stacked.slice(row, row === count - 1 ? undefined : row + 1).flat(), scale);
     let end = 0;
-    for (const { from, until, text } of ofRow.sort((a, b) => a.from - b.from)) {
-      end = Math.max(end, columnOf(scale, until) + 1);
-      // The name of a short fault continues beside its bar, up to the next fault.
-      cells.write(columnOf(scale, from), `▏${text}`.padEnd(scale.width), (at) =>
-        at < end ? 'shaded' : at <= columnOf(scale, from) + span(text).width ? 'fault' : 'plain',
+    groups.forEach((group, nth) => {
+      const column = columnOf(scale, group[0]!.from);
+      const next = groups[nth + 1]?.[0];
+      const label = labelOf(group, (next === undefined ? scale.width : columnOf(scale, next.from)) - column);
+      end = Math.max(end, ...group.map(({ until }) => columnOf(scale, until) + 1));
+      // The name of a short fault continues beside its bar.
+      cells.write(column, label.padEnd(scale.width), (at) =>
+        at < end ? 'shaded' : at < column + span(label).width ? 'fault' : 'plain',
       );
-    }
+    });
     return cells.line;
   }).reverse();
+}
+
+/** Overlapping faults share a label if the later one would leave no room for the name of the earlier one. */
+function groupNearby(faults: readonly BandFault[], scale: Scale): readonly (readonly BandFault[])[] {
+  const groups: BandFault[][] = [];
+  for (const fault of faults.toSorted((a, b) => a.from - b.from)) {
+    const first = groups.at(-1)?.[0];
+    const isNear =
+      first !== undefined &&
+      fault.from < first.until &&
+      columnOf(scale, fault.from) - columnOf(scale, first.from) <= MIN_LABEL_WIDTH;
+    if (isNear) groups.at(-1)!.push(fault);
+    else groups.push([fault]);
+  }
+  return groups;
+}
+
+/** Drops words from the end of each fault's text until the label fits. */
+function labelOf(faults: readonly BandFault[], room: number): string {
+  const labels = [Infinity, 2, 1].map(
+    (words) => `▏${faults.map(({ text }) => text.split(' ').slice(0, words).join(' ')).join(' + ')}`,
+  );
+  const label = labels.find((one) => span(one).width <= room);
+  return (
+    label ??
+    fitToWidth([span(labels.at(-1)!)], room)
+      .map(({ text }) => text)
+      .join('')
+  );
 }
 
 export function axisLine(scale: Scale, cursor?: number): Line {

@@ -6,9 +6,9 @@ import { logGrid } from '../../page/cluster/log-grid.ts';
 import { cellText } from '../../page/cluster/states.ts';
 import { cell, span, widthOf, type Line, type Span, type Style } from '../spans.ts';
 
-const MAX_COLUMN_WIDTH = 24;
+const MAX_COLUMN_WIDTH = 32;
 /** The share of the width that the table leaves to the logs. */
-const LOG_SHARE = 0.45;
+const LOG_SHARE = 0.38;
 const TERM_STYLES = ['term0', 'term1', 'term2', 'term3', 'term4'] as const;
 
 /** Returns a header and a line for each node. `nameWidth` is that of the first column. */
@@ -19,15 +19,13 @@ export function stateLines(
 ): readonly Line[] {
   const nodes = state.fields.slice(1, data.bands.length + 1);
   const widthOfColumn = (name: string): number =>
-    Math.min(
-      MAX_COLUMN_WIDTH,
-      Math.max(
-        name === 'role' ? 9 : span(name).width,
-        ...nodes.map((fields) => span(cellText(fields, name)).width),
-      ),
-    );
-  let room = width * (nodes.some((fields) => 'logTerms' in fields) ? 1 - LOG_SHARE : 1) - nameWidth - 3;
-  const kept = state.byImportance.filter((name) => (room -= widthOfColumn(name) + 2) >= 0);
+    Math.min(MAX_COLUMN_WIDTH, Math.max(span(name).width, span(state.longest.get(name) ?? '').width));
+  let room = width * (state.hasLogs ? 1 - LOG_SHARE : 1) - nameWidth - 3;
+  const kept = state.byImportance.filter((name) => {
+    const fits = widthOfColumn(name) + 2 <= room;
+    if (fits) room -= widthOfColumn(name) + 2;
+    return fits;
+  });
   const columns = state.columns.filter((name) => kept.includes(name));
   const hidden = state.columns.length - columns.length;
   const cellOf = (text: string, name: string, style: Style): Span[] => [
@@ -44,23 +42,34 @@ export function stateLines(
     const isAccused = row.kind === 'violation' && row.lanes.includes(at + 1);
     const changes = row.changes?.find(([lane]) => lane === at + 1)?.[1] ?? {};
     const { tone } = describeState(node, fields);
-    const style = isAccused
-      ? 'bad'
-      : tone === 'leader'
-        ? 'bold'
-        : tone === 'down' || tone === 'paused'
-          ? 'fault'
-          : 'plain';
+    const style = isAccused ? 'bad' : tone === 'leader' ? 'bold' : isStopped(fields) ? 'dim' : 'plain';
     return [
       cell(`${isAccused ? '✗' : ' '}${node}`, nameWidth, isAccused ? 'bad' : 'bold'),
       ...columns.flatMap((name) =>
-        cellOf(cellText(fields, name), name, changes[name] == null ? style : 'chosen'),
+        cellOf(
+          cellText(fields, name),
+          name,
+          changes[name] != null ? 'chosen' : name === 'role' && style === 'dim' ? 'fault' : style,
+        ),
       ),
       span('   '),
     ];
   });
   const logs = logLines(nodes, width - widthOf(header));
   return [header, ...lines].map((line, at) => [...line, ...(logs[at] ?? [])]);
+}
+
+/** A node that is paused or down shows the last state that it had. */
+const isStopped = ({ state = 'up' }: Fields): boolean => state !== 'up';
+
+/** Returns a line with as many of a log's last commands as fit, or none if the system reports no commands. */
+export function commandLines({ commands, state }: ClusterCursor, width: number): readonly Line[] {
+  if (commands === undefined) return state.hasCommands ? [[]] : [];
+  const title = span(` log of ${commands.node}: `, 'title');
+  const entries = commands.entries.map((entry) => entry.slice(0, width));
+  const textFrom = (first: number): string => (first > 0 ? '… ' : '') + entries.slice(first).join(' · ');
+  const first = entries.findIndex((_, at) => title.width + span(textFrom(at)).width <= width);
+  return [[title, span(textFrom(first < 0 ? entries.length - 1 : first))]];
 }
 
 /** Returns the entries' positions, and each node's terms. An entry in parentheses is not committed. */
@@ -75,14 +84,17 @@ export function logLines(nodes: readonly Fields[], width: number): readonly Line
     const header = grid
       .map(({ index, followsGap }) => `${followsGap ? '…' : ' '}${centred(String(index))}`)
       .join('');
-    const lines = nodes.map((_, node) =>
+    const lines = nodes.map((fields, node) =>
       grid.flatMap(({ cells, followsGap }): Span[] => {
         if (cells[node] === undefined) return [];
         const { term, isCommitted } = cells[node];
         const entry =
           term === undefined
             ? span(centred('·'), 'dim')
-            : span(centred(isCommitted ? `${term}` : `(${term})`), TERM_STYLES[term % TERM_STYLES.length]);
+            : span(
+                centred(isCommitted ? `${term}` : `(${term})`),
+                isStopped(fields) ? 'dim' : TERM_STYLES[term % TERM_STYLES.length],
+              );
         return [span(followsGap ? '…' : ' ', 'dim'), entry];
       }),
     );

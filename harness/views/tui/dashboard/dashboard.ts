@@ -10,6 +10,8 @@ import type { KeyName } from '../keys.ts';
 import type { RunPosition } from './header.ts';
 import type { ManualFaultKind } from '../../../plan/faults/manual.ts';
 import { faultMenu } from './fault-menu.ts';
+import { parseLogEntry } from '../../../../platform/os/node-log.ts';
+import { MessageSecrets } from '../../../run/plan/recorders/message-secrets.ts';
 import { LogTail } from './log-tail.ts';
 import { INITIAL_STATE, nextDashboardState, type DashboardState } from './state.ts';
 import {
@@ -146,7 +148,10 @@ export class Dashboard implements View {
 
   #onStarted({ folder, nodes, plan }: Extract<RunEvent, { kind: 'started' }>): void {
     this.#startTime = this.#clock();
-    this.#logTail = new LogTail(folder);
+    const secrets = new MessageSecrets(plan.system);
+    this.#logTail = new LogTail(folder, (line) =>
+      parseLogEntry(line) ? secrets.hideInJson(line) : secrets.hide(line),
+    );
     this.#menu = faultMenu({ nodes, leaderRole: 'leader' });
     void loadPlanSystem(plan.system).then(
       ({ leaderRole }) => (this.#menu = faultMenu({ nodes, leaderRole })),

@@ -11,12 +11,14 @@ const TAIL_BYTES = 64 * 1024;
 
 export class LogTail {
   readonly #folder: string;
+  readonly #hide: (line: string) => string;
   #node = '';
   #size = -1;
   #lines: readonly string[] = [];
 
-  /** `folder` is the run folder. */
-  constructor(folder: string) {
+  /** `folder` is the run folder. Its logs keep their secrets until the run has been checked, so `hide` removes them. */
+  constructor(folder: string, hide: (line: string) => string) {
+    this.#hide = hide;
     this.#folder = folder;
   }
 
@@ -30,7 +32,7 @@ export class LogTail {
     }
     try {
       const { size } = fstatSync(fd);
-      if (node !== this.#node || size !== this.#size) this.#lines = readLastLines(fd, size);
+      if (node !== this.#node || size !== this.#size) this.#lines = readLastLines(fd, size).map(this.#hide);
       this.#node = node;
       this.#size = size;
     } finally {

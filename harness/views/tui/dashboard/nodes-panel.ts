@@ -6,8 +6,8 @@ import type { NodeView, DashboardState } from './state.ts';
 import { connectivityOf, type Connectivity } from './connectivity.ts';
 
 const MAX_COLUMN_WIDTH = 20;
-/** Fits `candidate?`, so that an election does not move the columns. */
-const ROLE_WIDTH = 10;
+/** Fits `pre-candidate`, so that an election does not move the columns. */
+const ROLE_WIDTH = 13;
 const STARTING_STATE = { sign: '·', word: 'starting', style: 'dim' } as const;
 
 /** Returns the header and one line per node, with as many fields and log entries as fit. */
@@ -18,6 +18,8 @@ export function nodeTable({ nodes }: DashboardState, width: number): readonly Li
   const nameWidth = Math.max(4, ...nodes.map(({ node }) => span(node).width)) + 3;
   let room = width - nameWidth;
   const columns = columnsOf(statuses)
+    // Only a leader has it, so it would move the logs at every election.
+    .filter((name) => name !== 'nextIndex')
     .map((name) => {
       const widths = [name, ...nodes.map((node) => textOf(node, name))].map((text) => span(text).width);
       return {

@@ -17,8 +17,8 @@ const KEY_BINDINGS: readonly (readonly [string, string])[] = [
 
 const CLUSTER_HELP: readonly (readonly [string, string])[] = [
   ['↑ ↓  ← →', 'step by one event; move along the bands'],
-  ['n  N', 'jump to the next or previous fault or change of role'],
-  ['v', 'go to the violation; press again for the operations of its proof'],
+  ['n  N', 'jump to the next or previous fault, change of role or mark of a scene'],
+  ['v', 'go to the violation or lesson; press again for the operations of its proof'],
   ['f', 'list events with repeats folded, as an outline, or all'],
   ['/  x', 'filter by words, such as n2 vote|append -clients; clear the filter'],
   ['Enter', 'unfold repeats, or show the whole event and every field of the states'],

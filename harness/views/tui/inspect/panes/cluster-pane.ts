@@ -18,6 +18,8 @@ export interface ClusterOptions {
   readonly isOutline?: boolean | undefined;
   /** Allows a replay that executes the run's programs or modules. */
   readonly mayExecute?: boolean | undefined;
+  /** Builds only the events near the cursor, faults and changes of role. */
+  readonly isAbridged?: boolean;
 }
 
 export const NO_CLUSTER = 'The cluster view needs the folder of a finished run with nodes.';
@@ -25,13 +27,18 @@ export const NO_CLUSTER = 'The cluster view needs the folder of a finished run w
 /** Resolves with undefined if the run has no cluster view. */
 export async function openCluster(
   { folder, verdict }: Run,
-  { at, filter = '', isOutline = false, mayExecute = false }: ClusterOptions,
+  { at, filter = '', isOutline = false, mayExecute = false, isAbridged = false }: ClusterOptions,
   signal: AbortSignal,
 ): Promise<{ readonly cursor: ClusterCursor; readonly needsReplay: boolean } | undefined> {
   const data =
     folder &&
     verdict &&
-    (await loadCluster(folder, verdict, { mayExecute, signal, ...(at !== undefined && { focus: at }) }));
+    (await loadCluster(folder, verdict, {
+      mayExecute,
+      signal,
+      isAbridged,
+      ...(at !== undefined && { focus: at }),
+    }));
   if (data === undefined) return undefined;
   const cursor = new ClusterCursor(data);
   if (at !== undefined) cursor.moveToTime(at / 1e6);
@@ -106,7 +113,7 @@ export class ClusterPane implements Pane {
     const step = (count: number) => () => cursor.moveTo(cursor.position + count);
     const jump = (direction: 1 | -1) => () =>
       cursor.jump(direction) ||
-      host.showMessage(`no ${direction > 0 ? 'later' : 'earlier'} fault or change of role`);
+      host.showMessage(`no ${direction > 0 ? 'later' : 'earlier'} fault, change of role or mark`);
     return {
       up: step(-1),
       k: step(-1),
