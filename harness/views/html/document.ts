@@ -83,8 +83,8 @@ ${links.length > 2 && markup`<nav aria-label="Sections"><div class="column">${li
 ${introduction}
 ${sections.map(({ id, title, body }) => markup`<section id="${id}"><h2>${title}</h2>${body}</section>\n`)}</main>
 <footer class="column">Faultline ${packageVersion()}</footer>
-<script type="application/json" id="data">${scriptJson(data)}</script>
-<script type="module" async>${new Markup(script)}</script>
+${dataElement('data', data)}
+${scriptElement('type="module" async', script)}
 </body>
 </html>
 `.html;
@@ -92,13 +92,17 @@ ${sections.map(({ id, title, body }) => markup`<section id="${id}"><h2>${title}<
 
 /** Follows a page that was sent without its cluster view. A browser adds it to the page's body. */
 export function lateClusterHtml(cluster: ScriptData['cluster']): string {
-  return markup`<script type="application/json" id="late-cluster">${scriptJson({ cluster })}</script>\n`.html;
+  return dataElement('late-cluster', { cluster }).html;
 }
 
-/** Escapes JSON so that it cannot close its `<script>` element. */
-function scriptJson(data: ScriptData): Markup {
-  return new Markup(JSON.stringify(data).replaceAll('<', '\\u003c'));
+/** Escapes the JSON so that it cannot close its element. */
+function dataElement(id: string, data: ScriptData): Markup {
+  return scriptElement(`type="application/json" id="${id}"`, JSON.stringify(data).replaceAll('<', '\\u003c'));
 }
+
+/** Not a tagged template, in which the transpiler of the tests would replace the end tag by a call of its runtime. */
+const scriptElement = (attributes: string, content: string): Markup =>
+  new Markup(`<script ${attributes}>${content}</script>`);
 
 function digest(content: string): string {
   return `sha256-${createHash('sha256').update(content).digest('base64')}`;
