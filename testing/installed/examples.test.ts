@@ -16,6 +16,7 @@ const EXAMPLES = {
   nondeterministic: [CHECKER_README, 'startingIn('],
   recording: [CHECKER_README, 'new Recording'],
   model: ['checkers/porcupine/MODELS.md', 'thermostat'],
+  portedModel: ['checkers/porcupine/MODELS.md', 'checkOperations(tickets'],
   assertedModel: ['docs/reference/history.md', 'thermostat'],
   vitest: ['docs/reference/history.md', 'toBeLinearizable'],
   nodeTest: ['docs/reference/history.md', 'node:test'],
@@ -109,6 +110,13 @@ describe('in the installed package', { tags: ['deep'] }, () => {
     expect(await script(exampleCodeOf('recording'), 'console.log(checkRecording(recording).verdict)')).toBe(
       'valid',
     );
+  });
+
+  test('the model for users of Porcupine rejects the sale of too many seats', async () => {
+    const { transpile, ScriptTarget } = (await import('typescript')).default;
+    const code = transpile(exampleCodeOf('portedModel'), { target: ScriptTarget.ESNext });
+    expect(await script(code, 'console.log(verdict)')).toBe('invalid');
+    expect(await script(code.replace('seats: 6', 'seats: 4'), 'console.log(verdict)')).toBe('valid');
   });
 
   test('the documented custom models accept a correct history and reject a wrong one', async () => {

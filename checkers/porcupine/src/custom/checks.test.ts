@@ -11,7 +11,8 @@ type Input = { readonly op: number; readonly value?: unknown };
 type Call = readonly [op: number, value: unknown, output: unknown];
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- the models of these tests break the contract of `step`
 type Step = (state: any, input: Input, output: unknown) => unknown;
-const [PUT, GET] = [0, 1];
+const PUT = 0;
+const GET = 1;
 
 /** The first `overlapping` calls are concurrent. */
 const historyOf = (calls: readonly Call[], overlapping = 0): GivenOperation<Input, unknown>[] =>

@@ -38,7 +38,7 @@ export class Sampler<I, O> {
 }
 
 /** The result of `tryStep` if `step` threw. A model need not expect a made-up output, or every order of operations. */
-export const THREW = Symbol('threw');
+export const THREW = Symbol.for('porcupine-ts.threw');
 
 export function tryStep<I, O>(
   model: Pick<Model<unknown, I, O>, 'step'>,
