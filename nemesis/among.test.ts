@@ -26,3 +26,19 @@ test('a fault with `among` chooses its targets only from the named nodes', async
     .map(({ value }) => (value as { targets: string[] }).targets.join());
   expect(new Set(targets)).toEqual(new Set(['n1,n3', 'n1,n5', 'n3,n5']));
 });
+
+test('a stand-in is spared by the faults of nodes, but not by those of links', async () => {
+  const fixture = new NemesisFixture(3000);
+  Object.assign(fixture.host, { standIns: ['n2'] });
+  await fixture.run([
+    { fault: 'pause', target: 'all', timing },
+    { fault: 'partition', shape: 'one', direction: 'both', mode: 'stall', target: { node: 'n2' }, timing },
+  ]);
+  const targetsOf = (fault: string) =>
+    new Set(
+      fixture
+        .recordsOf('ok', `${fault}.start`)
+        .map(({ value }) => (value as { targets: string[] }).targets.join()),
+    );
+  expect([targetsOf('pause'), targetsOf('partition')]).toEqual([new Set(['n1,n3,n4,n5']), new Set(['n2'])]);
+});

@@ -11,12 +11,25 @@ export function owningNodeId(id: string): NodeId {
   return id.split('.', 1)[0]!;
 }
 
-/** Returns a view of `host` that has only the members of the named groups, in the host's order. */
-export function restrictToGroups(host: NemesisHost, groupNames: readonly string[] | undefined): NemesisHost {
-  if (groupNames === undefined) return host;
-  const members = [...new Set(groupNames.flatMap((name) => host.groups?.get(name) ?? [name]))];
+/** The faults that leave the processes, clocks and disks of their nodes alone. An action does what the plan says. */
+const FAULTS_FOR_STAND_INS: readonly string[] = ['partition', 'delay', 'packet', 'do', 'quiet', 'stall'];
+
+export const mayHitStandIn = (fault: string): boolean => FAULTS_FOR_STAND_INS.includes(fault);
+
+/** Returns a view of `host` that has only the nodes or processes which the entry may hit, in the host's order. */
+export function restrictToCandidates(
+  host: NemesisHost,
+  { fault, among }: { readonly fault: string; readonly among?: readonly string[] },
+): NemesisHost {
+  const spared = mayHitStandIn(fault) ? [] : (host.standIns ?? []);
+  if (among === undefined && spared.length === 0) return host;
+  const members = among
+    ? [...new Set(among.flatMap((name) => host.groups?.get(name) ?? [name]))]
+    : host.nodes;
   return {
     ...host,
-    nodes: host.nodes.flatMap((node) => members.filter((member) => owningNodeId(member) === node)),
+    nodes: host.nodes
+      .filter((node) => !spared.includes(node))
+      .flatMap((node) => members.filter((member) => owningNodeId(member) === node)),
   };
 }

@@ -35,6 +35,7 @@ export function withChangeTimeouts(host: NemesisHost, clock: Clock): NemesisHost
   return {
     nodes: host.nodes,
     groups: host.groups,
+    standIns: host.standIns,
     confirmsCuts: host.confirmsCuts,
     ...(host.onsetOf && { onsetOf: (fault, parts) => host.onsetOf!(fault, parts) }),
     cut: (links, mode) => withTimeout('cutting links', host.cut(links, mode)),

@@ -111,6 +111,8 @@ export interface NemesisHost {
    * `crash`, `shutdown`, `restart`, `state` and `status` accept in place of a node.
    */
   readonly groups?: ReadonlyMap<string, readonly string[]> | undefined;
+  /** The nodes that imitate an outside API. Faults affect only their links. */
+  readonly standIns?: readonly NodeId[] | undefined;
   /** Breaks these links in the way given, in one step; other links stay as they are. */
   cut(links: readonly Link[], mode: CutMode): Promise<void>;
   /** Set if `cut` itself verifies that the links are down, and rejects otherwise. Such a host has no `counters`. */

@@ -3,7 +3,7 @@
  */
 import type { Json, NodeId } from '../systems/contract.ts';
 import type { Clients } from './clients.ts';
-import { restrictToGroups, owningNodeId } from './among.ts';
+import { restrictToCandidates, owningNodeId } from './among.ts';
 import type { Branching } from './branching.ts';
 import type { CalmGate } from './calm-gate.ts';
 import type { Clock } from './clock.ts';
@@ -247,7 +247,7 @@ export class Lane {
     const { host, clock, time, calm } = this.#context;
     const { every, after = 0 } = timing;
     const isForTrigger = 'target' in entry && entry.target === 'trigger';
-    const candidates = restrictToGroups(host, entry.among).nodes.map(owningNodeId);
+    const candidates = restrictToCandidates(host, entry).nodes.map(owningNodeId);
     let count = 0;
     let wasSuppressed = false;
     do {
@@ -266,8 +266,8 @@ export class Lane {
         trigger = heldNode?.node;
       }
       if (trigger === undefined) break;
-      // If the node that reached the mark or moment is not in `among`, release that node and keep waiting.
-      if (entry.among !== undefined && isForTrigger && !candidates.includes(trigger)) {
+      // If the node that reached the mark or moment is not in `among`, or is a stand-in, release that node and keep waiting.
+      if (isForTrigger && host.nodes.includes(trigger) && !candidates.includes(trigger)) {
         await reachedMoment?.heldNode.release();
         continue;
       }

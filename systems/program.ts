@@ -23,6 +23,8 @@ export interface Command {
   readonly argv: readonly string[];
   /** Environment variables added to those of the harness. */
   readonly env?: { readonly [name: string]: string };
+  /** The working directory. Defaults to the node's data folder. */
+  readonly cwd?: string;
   /** For a command that runs to completion: its timeout in ms. */
   readonly timeout?: number;
 }
@@ -169,6 +171,8 @@ export interface NodeProgram {
   files?(node: ProgramNode): { readonly [path: string]: string };
   /** Called once per node, before its first start. */
   setup?(node: ProgramNode, run: (command: Command) => Promise<string>): Promise<void>;
+  /** Returns a command that runs once for the whole kind: on its first node, after `setup` and before any of its nodes starts. */
+  migrate?(node: ProgramNode): Command;
   /** If true, each node is set up and started only after the previous ones are ready, so a standby can copy them. */
   readonly inTurn?: boolean;
   /** Polled at cluster startup until it returns true. A rejection counts as false. */
@@ -181,6 +185,8 @@ export interface NodeProgram {
   readonly says?: string;
   /** Set if `ready` is true as soon as the node runs. */
   readonly lacksReadyCheck?: boolean;
+  /** Set for a command of the plan that runs in the node's empty data folder, although it may expect its project. */
+  readonly lacksWorkingDirectory?: boolean;
   /** Set for a server that is not under test, to the name of its executable. Its code gets no holds and no coverage. */
   readonly dependency?: string;
   /** Startup timeout in ms. Defaults to two minutes. */

@@ -32,6 +32,21 @@ test.each([
   expect(faultSentences(log.faults, { from: 5, completionIndex: 9, nodes: [] })).toHaveLength(count);
 });
 
+test('for a service, neither the fault that interrupted a request nor the only stop of a node is folded away', () => {
+  const log = new FaultLog();
+  const targets = ['app', 'app', 'provider', 'app', 'app', 'app'];
+  const history = targets.map((node, index) =>
+    fault('crash', 1000 * (index + 1), 1000 * (index + 1), { targets: [node] }),
+  );
+  for (const op of parseOps(history.join(''))) log.push(op);
+  const timesOf = (interrupting?: readonly number[]): readonly string[] =>
+    faultSentences(log.faults, { from: 0, completionIndex: 99, nodes: ['app'], interrupting }).map(
+      (sentence) => /\d/.exec(sentence)![0],
+    );
+  expect(timesOf()).toEqual(['4', '5', '6', '2']);
+  expect(timesOf([0])).toEqual(['1', '3', '5', '6', '2']);
+});
+
 test('no restart is claimed for a node that another fault keeps down', () => {
   const log = new FaultLog();
   const other = '0 nemesis-1 invoke shutdown.start\n1 nemesis-1 ok shutdown.start {"targets":["n1"]}';

@@ -30,6 +30,11 @@ export interface ProofSpan {
   readonly isLoss?: boolean;
   /** Where the trouble began, if that is known. The sentences then prefer the faults that started nearest to it. */
   readonly onset?: number;
+  /**
+   * Defined for a service, as the faults that interrupted its most suspect requests, by the index of their start. These are
+   * always shown. So is a fault on each node, because the node that answered depends on all others.
+   */
+  readonly interrupting?: readonly number[] | undefined;
 }
 
 type StartedFault = Fault & { readonly started: OpPosition };
@@ -58,17 +63,34 @@ export function faultSentences(faults: readonly Fault[], span: ProofSpan): reado
   const started = faults.filter(hasStarted);
   const during = started.filter((fault) => overlapsProof(fault, span));
   const direct = during.filter((fault) => targetsOf(fault).some((node) => span.nodes.includes(node)));
-  const showsAll = span.nodes.length === 0 || (span.isLoss === true && direct.length === 0);
+  const showsAll =
+    span.interrupting !== undefined ||
+    span.nodes.length === 0 ||
+    (span.isLoss === true && direct.length === 0);
+  const interrupting = started.filter(({ index }) => span.interrupting?.includes(index));
   const relevant = during.filter(
     (fault) => showsAll || direct.includes(fault) || targetsOf(fault).length === 0,
   );
   const nearestFirst = span.isLoss === true ? relevant : relevant.toReversed();
   const distance = ({ started: { index } }: StartedFault): number => Math.abs(index - (span.onset ?? index));
-  const chosen = nearestFirst
-    .toSorted((a, b) => Number(direct.includes(b)) - Number(direct.includes(a)) || distance(a) - distance(b))
-    .slice(0, MAX_FAULTS)
-    .sort((a, b) => a.started.index - b.started.index);
-  const omitted = relevant.length - chosen.length;
+  const ranked = nearestFirst.toSorted(
+    (a, b) => Number(direct.includes(b)) - Number(direct.includes(a)) || distance(a) - distance(b),
+  );
+
+  const chosen = [...new Set([...interrupting, ...ranked])].slice(
+    0,
+    Math.max(MAX_FAULTS, interrupting.length),
+  );
+  const isShownFor = (fault: Fault, node: string): boolean =>
+    chosen.some(
+      (one) => targetsOf(one).includes(node) && (isPlainRestart(one.name) || !isPlainRestart(fault.name)),
+    );
+  if (span.interrupting !== undefined)
+    for (const fault of ranked)
+      if (targetsOf(fault).some((node) => !isShownFor(fault, node))) chosen.push(fault);
+  chosen.sort((a, b) => a.started.index - b.started.index);
+
+  const omitted = relevant.filter((fault) => !chosen.includes(fault)).length;
   return [
     ...chosen.map((fault) => describeFault(fault, started, span)),
     ...(omitted === 0 ? [] : [`The same period had ${plural(omitted, 'more fault')}.`]),

@@ -14,6 +14,8 @@ export interface FinalChecks {
   readonly hasCalmPeriod?: boolean;
   readonly comparesReplicas?: boolean;
   readonly hasStateRules?: boolean;
+  /** Whether nodes may do work in the background, which then waits if they have crashed. */
+  readonly hasWorkers?: boolean;
 }
 
 const NODE_DOWN: Excuse = {

@@ -45,7 +45,7 @@ export interface HostDefinition {
   /** Describes the host's state for `faultline doctor`. By default, `doctor` runs a small plan instead. */
   diagnose?(): Promise<Diagnosis>;
   /** Returns the folders of the user's whose changes the host can discard (`SandboxRun.overlaid`). */
-  foldersToOverlay?(project: string): Promise<readonly string[]>;
+  foldersToOverlay?(...projects: readonly string[]): Promise<readonly string[]>;
   readonly start: HostStart;
 }
 

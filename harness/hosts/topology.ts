@@ -13,6 +13,7 @@ export interface Layout {
     readonly nodes: readonly NodeId[];
     /** Empty if each node is a single process. */
     readonly processes: readonly string[];
+    readonly isStandIn?: boolean;
   }[];
   /** The processes of each node, in a system without kinds. */
   readonly processes?: readonly string[];
@@ -26,6 +27,8 @@ export interface Topology {
   /** Maps each name that a fault can use to its members: nodes, or processes as `NODE.PROCESS`. */
   readonly groups: ReadonlyMap<string, readonly string[]>;
   readonly clientNodes: readonly NodeId[];
+  /** The nodes that imitate an outside API. */
+  readonly standIns: readonly NodeId[];
 }
 
 /** `nodes` applies only if `layout` has no kinds. */
@@ -56,5 +59,6 @@ export function topologyOf(
     kinds: Object.fromEntries((kinds ?? []).map((kind) => [kind.name, kind.nodes])),
     groups,
     clientNodes: clientNodes === undefined ? all : all.filter((node) => clientNodes.includes(node)),
+    standIns: (kinds ?? []).flatMap((kind) => (kind.isStandIn === true ? kind.nodes : [])),
   };
 }

@@ -2,6 +2,7 @@
  * Checks a recorded history: streams each op to every checker and combines their verdicts. Uses only the recorded data
  * and the given options.
  */
+import { violationDetailsOf } from '../../checkers/details.ts';
 import { dirname } from 'node:path';
 import type { Guard } from '../../checkers/leases/guard.ts';
 import type { Delivery } from '../../checkers/streams/stream.ts';
@@ -217,10 +218,12 @@ export class RunningCheck {
   /** Whether this is the history of a run that has not reached its final reads. */
   #endedEarly: boolean;
   readonly #omissions: readonly Omission[];
+  readonly #hasWorkers: boolean;
   #onPartial: PartialResultListener | undefined;
 
   constructor(judgeOptions: Omit<JudgeOptions, 'readOptions'>, long?: LongHistoryOptions) {
     this.#endedEarly = judgeOptions.require !== undefined;
+    this.#hasWorkers = judgeOptions.finalChecks?.hasWorkers === true;
     this.#omissions = judgeOptions.checks.includes('log-pattern') && !judgeOptions.logs ? [NO_LOGS] : [];
     const onDecided = (result: CheckResult): void => {
       this.#checkers.setProvisional(result.checker, result);
@@ -258,7 +261,7 @@ export class RunningCheck {
 
   #visibleChecks(checkResults: readonly CheckResult[]): RunVerdict['checks'] {
     // `unreadable` only names a cause of unanswered reads, so it appears only if it found one.
-    const results = checkResults
+    const results = (this.#hasWorkers ? withCrashBeforeMissingWork(checkResults) : checkResults)
       .filter(
         ({ checker, verdict, details }) =>
           (checker !== 'unreadable' || verdict === 'invalid') && (checker !== 'replicas' || details !== null),
@@ -267,6 +270,17 @@ export class RunningCheck {
     // The cast is safe: the details are JSON, but zod gives them another type.
     return (this.#endedEarly ? adjustForEarlyEnd(results) : results) as RunVerdict['checks'];
   }
+}
+
+/** The first invalid check is the one that is explained and shrunk. Work that is missing after a worker has crashed follows from that crash. */
+function withCrashBeforeMissingWork(checks: readonly CheckResult[]): readonly CheckResult[] {
+  const isMissingWork = ({ checker, anomalies = [] }: CheckResult): boolean =>
+    checker === 'settled-state' || anomalies.every(({ kind }) => /^(lost |write not applied)/.test(kind));
+  const crash = checks.find((check) => violationDetailsOf([check], 'nodes')?.ended.length);
+  const first = checks.find(({ verdict }) => verdict === 'invalid');
+  return crash !== undefined && first!.anomalies !== undefined && isMissingWork(first!)
+    ? [crash, ...checks.filter((check) => check !== crash)]
+    : checks;
 }
 
 /** Creates the checkers, in display order. */

@@ -67,6 +67,7 @@ function finalChecksOf(plan: Plan, operations: readonly string[] | undefined): F
   return {
     settle,
     hasStateRules: plan.checks.includes('settled-state'),
+    hasWorkers: !awaitsCatchUp && Object.keys(described?.kinds ?? {}).length > 1,
     findsStalls: isVirtual,
     awaitsCatchUp,
     hasCalmPeriod: awaitsCatchUp && calm !== 'none',

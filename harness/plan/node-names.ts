@@ -37,11 +37,13 @@ export function resolveNodeLayout(
     const count = ownProperty(fields, 'nodes');
     const length = typeof count === 'number' ? Math.min(count, MAX_NODES) : nodes.default;
     const prefix = /\d$/.test(name) ? `${name}-` : name;
-    if (ownProperty(fields, 'name') !== undefined) return { name, nodes: [name], processes: [] };
+    const standIn = ownProperty(fields, 'standIn') === true && { isStandIn: true };
+    if (ownProperty(fields, 'name') !== undefined) return { name, nodes: [name], processes: [], ...standIn };
     return {
       name,
       nodes: explicitNodeNames(fields) ?? Array.from({ length }, (_, index) => `${prefix}${index + 1}`),
       processes,
+      ...standIn,
     };
   });
   const to = ownProperty(ownProperty(system, 'client'), 'to') ?? (hasKinds ? shape.clientsTo : undefined);

@@ -9,7 +9,7 @@ import { hasProgramFields } from './catalogue/program.ts';
 import { readText } from './read-text.ts';
 
 const COMMAND_FIELD =
-  /^system(\.kinds\.[^.]+)?\.(command|setup|version|ssh|processes\.[^.]+|client\.program|membership(\.\w+(\.\*)?)?\.command|faults\.[^.]+\.(start|stop|seen)|(ready|status|prepare(\.\*)?|actions\.[^.]+(\.\*)?)\.command)$/;
+  /^system(\.kinds\.[^.]+)?\.(command|setup|migrate|version|ssh|processes\.[^.]+|client\.program|membership(\.\w+(\.\*)?)?\.command|faults\.[^.]+\.(start|stop|seen)|(ready|status|prepare(\.\*)?|actions\.[^.]+(\.\*)?)\.command)$/;
 /** Deeper than any field. Aliases can make the data cyclic. */
 const MAX_DEPTH = 12;
 
@@ -47,7 +47,10 @@ export function rebasePaths(data: unknown, from: string, to: string): unknown {
 /** Makes the files in commands, the client module and `{folder}` absolute. `path` is that of `value`. */
 function anchorFilePaths(value: unknown, folder: string, path: readonly string[]): unknown {
   const field = path.join('.');
-  if (/^system\.(client\.module|upload\.\*|tls\.(ca|cert|key))$/.test(field) && typeof value === 'string')
+  if (
+    /^system\.(client\.module|(kinds\.[^.]+\.)?cwd|upload\.\*|tls\.(ca|cert|key))$/.test(field) &&
+    typeof value === 'string'
+  )
     return resolve(folder, value);
   if (/^system\.invariants\.[^.]+\.module$/.test(field) && typeof value === 'string' && /[./]/.test(value))
     return resolve(folder, value);

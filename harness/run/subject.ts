@@ -15,8 +15,17 @@ export interface Subject<Case, Result extends Judged> {
 
 export type Outcome<Result extends Judged = Judged> =
   | Result
-  /** The run threw or its thread died, so there is no verdict. `isUsers`: the user's own code caused the error. */
-  | { readonly kind: 'crashed'; readonly error: string; readonly isUsers?: true; readonly folder?: string }
+  /**
+   * The run threw or its thread died, so there is no verdict. `isUsers`: the user's own code caused the error. `isOwnExit`: the program
+   * under test, or a command of its plan, has exited during the start.
+   */
+  | {
+      readonly kind: 'crashed';
+      readonly error: string;
+      readonly isUsers?: true;
+      readonly isOwnExit?: true;
+      readonly folder?: string;
+    }
   /** The run exceeded `limit` ms of wall time, and was ended. */
   | { readonly kind: 'hung'; readonly limit: number }
   /** The run was aborted and is not counted. */

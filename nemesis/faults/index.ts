@@ -4,7 +4,7 @@
  */
 import { z } from 'zod';
 import type { Json } from '../../systems/contract.ts';
-import { restrictToGroups } from '../among.ts';
+import { restrictToCandidates } from '../among.ts';
 import { clock } from './clock.ts';
 import { crash } from './crash.ts';
 import { delay } from './delay.ts';
@@ -68,7 +68,7 @@ export function resolveFaultEffect(
 ): Promise<ResolveEffectResult<Effect>> {
   return getFaultByName(entry.fault).resolveEffect(entry, {
     ...options,
-    host: restrictToGroups(options.host, entry.among),
+    host: restrictToCandidates(options.host, entry),
   });
 }
 

@@ -13,7 +13,40 @@ test.each([
   [`\x2d${'\0'.repeat(23)}root\0\0test\0`, 'root test'],
   ['POST /charges/17 HTTP/1.1\r\n', 'POST charges'],
   ['\x01\0\0\0\0\0\0\0\x28', '*'],
+  ['Q\0\0\0\x30INSERT INTO "public"."Order" ("id") VALUES (1)\0', 'INSERT Order'],
+  ['Q\0\0\0\x30update shop.stock set n = 1\0', 'update stock'],
+  ['\x20\0\0\0\x03DELETE FROM `test`.`jobs`', 'DELETE jobs'],
+  ['P\0\0\0a\0SELECT "public"."Order"."id" FROM "public"."Order"\0', 'SELECT Order'],
+  ['P\0\0\0a\0SELECT "Order"."id" FROM "Order"\0', 'SELECT Order'],
+  [
+    'Q\0\0\0\x50/* controller=orders */ INSERT INTO subscription_invoice_line_items',
+    'INSERT subscription_invoice_line_items',
+  ],
+  ['GET /index.html HTTP/1.1\r\n', 'GET index'],
 ])('%j is named %s', (text, name) => expect(requestName(Buffer.from(text, 'latin1'))).toBe(name));
+
+test.each([
+  ["INSERT INTO orders VALUES ('Привет, как дела?')", 'INSERT orders'],
+  ['INSERT INTO "магазин"."заказы" VALUES (1)', 'INSERT заказы'],
+  ['UPDATE 订单 SET n = 1', 'UPDATE 订单'],
+  ['UPDATE cafés SET n = 1', 'UPDATE cafés'],
+])('%j is named %s', (text, name) => expect(requestName(Buffer.from(text))).toBe(name));
+
+test('the length of a statement never changes its name', () => {
+  const names = [...Array.from({ length: 1200 }, (_, index) => index), 0x4100, 0x1_4142].flatMap(
+    (padding) => {
+      const statement = Buffer.from(
+        `INSERT INTO orders VALUES ('${'я'.repeat(padding / 2)}${padding % 2 ? '!' : ''}')\0`,
+      );
+      const postgres = Buffer.from('Q....');
+      postgres.writeUInt32BE(statement.length + 4, 1);
+      const mysql = Buffer.from('...\0\x03');
+      mysql.writeUIntLE(statement.length + 1, 0, 3);
+      return [postgres, mysql].map((header) => requestName(Buffer.concat([header, statement])));
+    },
+  );
+  expect(new Set(names)).toEqual(new Set(['INSERT orders']));
+});
 
 test('encrypted requests have no name', () => {
   const names = Array.from({ length: 500 }, (_, nth) =>

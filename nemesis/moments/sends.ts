@@ -14,21 +14,39 @@ export interface SendKind {
   readonly count: number;
 }
 
-const EXAMINED_BYTES = 96;
+const EXAMINED_BYTES = 256;
 const WORDS_IN_NAME = 2;
-/** Encrypted and compressed bytes spell words by chance, but half of them lie outside ASCII. */
-const MAX_NON_ASCII_SHARE = 0.1;
-/** Matches padding, or a binary length whose last byte could be mistaken for the first letter of a word. */
+/** Encrypted and compressed bytes spell words by chance, but nearly half of them are not UTF-8. Only the start of a request counts. */
+const BINARY = { share: 0.1, characters: 96 } as const;
+/** The length before the text, with or without a letter for the type of the message. Its last byte may look like a letter too. */
+const HEADER = /^([A-Za-z]\0[^]{3}|\0\0[^]{2})/;
+/** Matches padding, or a later length whose last byte could be mistaken for the first letter of a word. */
 const LENGTH_FIELD = /\0{16,}|\0{3,}[^]/g;
+/** Tools put a comment before a statement to say where it comes from. */
+const COMMENT = /^\W*\/\*[^]*?\*\//;
+/** The schema in `INTO "public"."orders"` and in `SELECT "public"."orders"."id"`, which all tables share. */
+const SCHEMA =
+  /(?<=\b(?:into|from|update)\s+)["`]?[\p{L}\w]+["`]?\.|(?<=\bselect\s+)["`]?[\p{L}\w]+["`]?\.(?=["`]?[\p{L}\w]+["`]?\.)/giu;
 /** A word with a digit is usually data. After the two keywords of SQL comes the table, which says more. */
-const WORD = /\b(?!(?:into|from)\b)[a-z][a-z_]{2,23}\b/gi;
+const WORD =
+  /(?<![\p{L}\w])(?!(?:into|from)(?![\p{L}\w]))(?:\p{L}[\p{L}\p{M}_]{2,62}|\p{Script=Han}{2})(?![\p{L}\p{M}\w])/giu;
 const PRECEDES_SECRET = /auth|pass|login|token/i;
 
 /** Returns a name such as `SET lock`, `INSERT orders` or `COMMIT`. */
 export function requestName(bytes: Buffer): string {
-  const start = bytes.subarray(0, EXAMINED_BYTES);
-  if (start.filter((byte) => byte > 0x7f).length > MAX_NON_ASCII_SHARE * start.length) return ANY_REQUEST;
-  const words = start.toString('latin1').replace(LENGTH_FIELD, ' ').match(WORD) ?? [ANY_REQUEST];
+  const withoutLengths = bytes
+    .toString('latin1', 0, EXAMINED_BYTES)
+    .replace(HEADER, ' ')
+    .replace(LENGTH_FIELD, ' ');
+  const text = Buffer.from(withoutLengths, 'latin1').toString('utf8');
+
+  const start = text.slice(0, BINARY.characters);
+  const undecodable = start.split('\ufffd').length - 1;
+  if (undecodable > BINARY.share * Math.min(bytes.length, BINARY.characters)) return ANY_REQUEST;
+
+  // The last word may have been cut off.
+  const whole = bytes.length > EXAMINED_BYTES ? `${text}0` : text;
+  const words = whole.replace(COMMENT, '').replace(SCHEMA, '').match(WORD) ?? [ANY_REQUEST];
   return words.slice(0, PRECEDES_SECRET.test(words[0]) ? 1 : WORDS_IN_NAME).join(' ');
 }
 

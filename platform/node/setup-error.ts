@@ -2,3 +2,10 @@
 export class SetupError extends Error {
   override readonly name = 'SetupError';
 }
+
+/** The program under test has itself refused to start, or a command of its plan has failed. */
+export class ProgramSetupError extends SetupError {
+  static readonly code = 'PROGRAM_SETUP';
+  /** Unlike the class, this survives the way from a sandbox. */
+  readonly code = ProgramSetupError.code;
+}

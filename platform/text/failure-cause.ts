@@ -29,8 +29,11 @@ const ERROR_LINE_PATTERNS = [
   /\berror\b|\b(cannot|can't|could not|couldn't|unable to|failed|invalid|unknown|unrecognized|illegal|denied|corrupt\w*)\b|not (found|defined)|no such|no space|already in use/i,
 ];
 
-/** Matches messages that only look fatal: PostgreSQL logs refused connections as FATAL. */
-const HARMLESS_LINE = /FATAL: +(the database system is|terminating connection)/;
+/** Matches messages that only look like a cause: PostgreSQL logs refused connections as FATAL, and npm ends with general advice. */
+const HARMLESS_LINE = combinePatterns(
+  /FATAL: +(the database system is|terminating connection)/,
+  /^npm (error|ERR!)( enoent)?\s*($|A complete log|This is related to npm|\S+\.log$)/,
+);
 /** Matches a line of a stack trace. Frames are indented in most languages; Go indents only every other line. */
 const STACK_FRAME = /^\s|^goroutine \d+|^created by |^[\w./*()[\]{}-]+\(.*\)$/;
 const USAGE_LINE = /^\s*usage( of \S+)?:/i;

@@ -4,7 +4,7 @@
  */
 import type { Command, Executable, NodeProgram, ProgramNode } from '../program.ts';
 import { isAtLeast } from './kit/version.ts';
-import { INIT_FILE, MYSQLD, buildServerCommand, setUp } from './mysql/server.ts';
+import { INIT_FILE, MYSQLD, buildServerCommand, isMariaDb, setUp } from './mysql/server.ts';
 import { BINARY_FOLDERS } from './postgres/executables.ts';
 import { REDIS_SERVER } from './redis/executables.ts';
 import { serverCommandLine } from './redis/shared.ts';
@@ -45,9 +45,12 @@ const postgres: Dependency = {
     stop: 'SIGINT',
     says: 'database system is ready to accept connections',
     async setup({ data, version }, run) {
-      const words = ['-U', 'postgres', '-A', 'trust', '-E', 'UTF8', '--locale=C', '-N'];
+      const words = ['-U', 'postgres', '-A', 'trust', '-E', 'UTF8', '-N'];
       const size = isAtLeast(version, '11') ? ['--wal-segsize=1'] : [];
-      await run({ argv: ['initdb', '-D', `${data}/pg`, ...words, ...size] });
+      const initialize = (locale: string): Promise<string> =>
+        run({ argv: ['initdb', '-D', `${data}/pg`, `--locale=${locale}`, ...words, ...size] });
+      // The machine's locale would make runs differ between machines. C.UTF-8 knows the case of all letters, and few systems lack it.
+      await initialize('C.UTF-8').catch(() => initialize('C'));
     },
     files: () => ({ 'hba.conf': 'host all all all trust\n' }),
     command({ data, version }) {
@@ -86,7 +89,14 @@ const mysql: Dependency = {
     says: ': ready for connections',
     setup: (node, run) => setUp(asOnlyServer(node), run),
     files: () => ({ 'init.sql': INIT_FILE }),
-    command: (node) => buildServerCommand(asOnlyServer(node)),
+    command(node) {
+      // The system `mysql` compares its keys by their bytes. A service expects the vendor's collation, which ignores case.
+      const argv = buildServerCommand(asOnlyServer(node)).argv.filter(
+        (word) => !word.startsWith('--collation-server='),
+      );
+      // From 11.4 on, MariaDB offers TLS by itself, which would hide the names of requests.
+      return { argv: [...argv, ...(isMariaDb(node.version) ? ['--skip-ssl'] : [])] };
+    },
   },
   async query({ address }, run, sql, database = 'test') {
     const login = ['-h', address, '-P', '3306', '-u', 'root', '-D', database];

@@ -6,9 +6,10 @@ system:
     app:
       nodes: 2
       after: db
+      cwd: .
+      migrate: node migrate.ts
       command: node server.ts
       env: { DATABASE_URL: 'postgres://postgres@db/postgres' }
-  prepare: { command: node migrate.ts }
   client:
     to: app
     http: 8080

@@ -7,6 +7,7 @@ import { parseOperation, type Moment, momentOfSend } from '../../../nemesis/mome
 import { momentToPlanFields } from '../../plan/faults/moment-fields.ts';
 import { nemesisEntry, type Plan } from '../../plan/index.ts';
 import type { RunObservations } from '../report/observed.ts';
+import { withinLimits, type FaultLimits } from '../space/fault-limits.ts';
 import { repeatPlanAsSeed, type Candidate, type Strategy } from '../strategy.ts';
 import { MAX_SEND_KINDS } from './mutators/at-send.ts';
 
@@ -46,7 +47,12 @@ export function candidateMoments({
 }
 
 /** Returns the plan with a power loss at `moment`. With `loses: 'nothing'`, the fault only kills the process. A reply is lost by a reset instead. */
-export function withFaultAt(plan: Plan, moment: Moment, loses: Losses | 'nothing'): Plan {
+export function withFaultAt(
+  plan: Plan,
+  moment: Moment,
+  loses: Losses | 'nothing',
+  limits?: FaultLimits,
+): Plan {
   const stop = loses === 'nothing' ? { fault: 'crash' } : { fault: 'power-loss', loses };
   const fault = nemesisEntry({
     ...(moment.replyTo === undefined ? stop : { fault: 'partition', shape: 'one', mode: 'reset' }),
@@ -54,7 +60,7 @@ export function withFaultAt(plan: Plan, moment: Moment, loses: Losses | 'nothing
     for: '100ms',
     every: '1s',
   });
-  return { ...plan, nemesis: [...plan.nemesis, fault] };
+  return { ...plan, nemesis: [...plan.nemesis, withinLimits(fault, limits)] };
 }
 
 /** The first seed runs the plan of `survey`. Each following seed repeats that plan with a fault at one of `moments`. */
@@ -69,7 +75,10 @@ export function momentStrategy(
       if (seed === originalSeed) return survey;
       // Seeds wrap around at 2^32.
       const moment = moments[((seed - originalSeed) >>> 0) - 1]!;
-      return { ...survey, plan: repeatPlanAsSeed(withFaultAt(survey.plan, moment, loses), seed) };
+      return {
+        ...survey,
+        plan: repeatPlanAsSeed(withFaultAt(survey.plan, moment, loses, survey.space.limits), seed),
+      };
     },
     learn: () => undefined,
   };

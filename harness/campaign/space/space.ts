@@ -23,6 +23,7 @@ import {
 import { clamp, isRange, roundToThreeDigits } from '../../plan/faults/draw.ts';
 import type { FaultSpace } from '../../plan/faults/drawing.ts';
 import { faultDefinitions } from '../../plan/faults/index.ts';
+import { faultLimitsOf, type FaultLimits } from './fault-limits.ts';
 import { fitsRun } from './scenarios/scene.ts';
 import { dependsOnTime, programDefaults, scenarioSpace } from './program-defaults.ts';
 import { revalidate } from '../../plan/revalidate.ts';
@@ -54,6 +55,8 @@ export interface SearchSpace {
   readonly marks: readonly string[];
   /** Undefined if every seed uses the plan's own faults. */
   readonly faults: FaultSpace | undefined;
+  /** What the plan's own faults say about those that are generated. */
+  readonly limits?: FaultLimits | undefined;
   /** Entries of `explore.nemesis` that are added to every variation of this space. */
   readonly extraFaults?: readonly NemesisEntry[];
   /** The choices from `explore.variants` that produced this parameter space, each as `dimension=choice`. */
@@ -141,6 +144,7 @@ export function buildSpace(givenPlan: Plan, catalogue: Catalogue, host: Plan['ho
     lanes: explore.lanes ?? LANE_COUNTS,
     marks: Object.keys(system.marks ?? {}),
     faults,
+    limits: faultLimitsOf({ ...givenPlan, nemesis: base.nemesis }),
     ...(isProgram && { whyInvalid: (candidate) => revalidate(candidate, catalogue).problem }),
   };
 }

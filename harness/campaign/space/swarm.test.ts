@@ -294,6 +294,27 @@ test('a seed with a finding is not repeated on the fallback host, even if its ow
   expect(discarded).toEqual([]);
 });
 
+test.each([
+  ['n1 failed to start: it exited with code 1: relation "jobs" already exists', true, 'netns'],
+  [
+    'n1 failed to start: it exited with code 1: io_uring_setup: Function not implemented',
+    true,
+    'netns proxies',
+  ],
+  ['the sandbox ended unexpectedly', false, 'netns proxies'],
+])('after "%s" (an own exit: %s), a service runs on %s', async (error, isOwnExit, expected) => {
+  const hosts: string[] = [];
+  const runSeed = withFallback(
+    async ({ host }) => (hosts.push(host), { kind: 'crashed', error, ...(isOwnExit && { isOwnExit }) }),
+    'proxies',
+    () => undefined,
+  );
+  expect(await runSeed(drawPlans(swarmSpaceOf(''), 1)[0]!, new AbortController().signal)).toMatchObject({
+    error,
+  });
+  expect(hosts.join(' ')).toBe(expected);
+});
+
 test('a seed that the fallback host cannot start stays unknown, with both reasons and its folder', async () => {
   const undecided = [{ checker: 'netns', kind: 'spin', summary: 'n1 spins' }];
   const crashed = { kind: 'crashed', error: 'disks need /dev/fuse', isUsers: true } as const;

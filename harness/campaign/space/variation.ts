@@ -11,6 +11,8 @@ import { canHoldThreads } from '../../plan/schema/holds-field.ts';
 import type { Choice, Plan } from '../../plan/index.ts';
 import { drawChoice, clamp, isRange, logUniform, pick, roundToThreeDigits } from '../../plan/faults/draw.ts';
 import { drawCalmPeriods, endBeforeCalmPeriod, outsideLongFaults } from './calm.ts';
+import { mapStartupFaults } from '../../plan/schema/startup-field.ts';
+import { withinLimits } from './fault-limits.ts';
 import { drawScenarios } from './scenarios/draw.ts';
 import { fitsRun, type Draft, type Scenario } from './scenarios/scene.ts';
 import type { SearchSpace } from './space.ts';
@@ -78,7 +80,7 @@ export function drawVariation(space: SearchSpace, seed: number, aim?: Scenario):
 
 /** Returns an ordinary plan, which runs the same way outside the exploration. */
 export function planForVariation(
-  { base, faults, isProgram, extraFaults = [] }: SearchSpace,
+  { base, faults, limits, isProgram, extraFaults = [] }: SearchSpace,
   variation: Variation,
   seed: number,
 ): Plan {
@@ -112,6 +114,8 @@ export function planForVariation(
   // Do not require every generated fault to occur: one may wait for a mark that is never reached, or find its target
   // already down.
   const mayMiss = extra.length > 0 || faults !== undefined;
+  const limited = (entry: NemesisEntry): NemesisEntry =>
+    faults === undefined ? entry : withinLimits(entry, limits);
   return {
     ...base,
     ...(scenarios.length > 0 && { scenarios }),
@@ -119,11 +123,11 @@ export function planForVariation(
     sim: isProgram ? base.sim : sim,
     workload: { ...base.workload, ...workload, ops, ...(burst && { burst }) },
     nemesis: [
-      ...nemesis.map((entry) => (isDense ? endBeforeCalmPeriod(entry, time) : entry)),
-      ...precedingFaults,
+      ...nemesis.map((entry) => limited(isDense ? endBeforeCalmPeriod(entry, time) : entry)),
+      ...precedingFaults.map(limited),
       ...extra,
     ],
-    ...(startup && { startup }),
+    ...(startup && { startup: mapStartupFaults(startup, limited) }),
     ...(canHoldThreads(base.host) && { holds: base.holds ?? true }),
     ...calm,
     time,

@@ -3,6 +3,7 @@ import type { NemesisEntry } from '../../../nemesis/faults/index.ts';
 import { isFileMoment, isThreadMoment } from '../../../nemesis/moments/moment.ts';
 import { hosts } from '../../hosts/registry.ts';
 import type { Plan } from '../../plan/index.ts';
+import { isServicePlan } from '../../plan/system/service.ts';
 import type { SeedOutcome } from '../outcome.ts';
 import { createBusyLoopPredictor, releaseKey, type BusyLoopPredictor } from '../space/spinning.ts';
 
@@ -97,8 +98,14 @@ export function planOnFallbackHost(
 }
 
 /** Returns why the host could not run the seed. A host reports unsupported behavior as a check named after the host. */
-function whyUnsupported({ host }: Plan, outcome: SeedOutcome): string | undefined {
-  if (outcome.kind === 'crashed') return firstLine(outcome.error);
+function whyUnsupported(plan: Plan, outcome: SeedOutcome): string | undefined {
+  const { host } = plan;
+  if (outcome.kind === 'crashed') {
+    // Real time could hide a service's error, and judges its queues less surely. The tracer refuses a call with ENOSYS.
+    const isOwnError =
+      outcome.isOwnExit === true && isServicePlan(plan) && !/ENOSYS|not implemented/i.test(outcome.error);
+    return isOwnError ? undefined : firstLine(outcome.error);
+  }
   if (outcome.kind === 'hung') return `a run did not end within ${outcome.limit / 1000} s`;
   if (outcome.kind === 'aborted') return undefined;
   return outcome.undecided.find(({ checker }) => checker === host)?.summary;

@@ -25,7 +25,7 @@ import type { ViolationText } from './phrases.ts';
 import { ViolationContext } from './violation-context.ts';
 import { faultContextOf } from './surroundings.ts';
 import { displayValue } from './value.ts';
-import { serviceSentences } from './service/index.ts';
+import { serviceAccount } from './service/index.ts';
 
 export interface Explanation {
   /**
@@ -161,7 +161,7 @@ export async function explainFile(
     pattern,
     sentences: [
       ...sentences,
-      ...serviceSentences(file, check, period),
+      ...serviceAccount(file, check, period).sentences,
       ...powerLossSentences(checks, period),
     ],
   };
@@ -206,5 +206,9 @@ async function explainCheck(
     interval?.push(op);
   };
   await readTranslatedOps(file, push, translatedReadOptions);
-  return { ...explainer.finish(interval?.sentences(file)), period: explainer.period };
+  const text = explainer.finish(
+    interval?.sentences(file),
+    (period) => serviceAccount(file, check, period).faults,
+  );
+  return { ...text, period: explainer.period };
 }

@@ -18,7 +18,7 @@ import { ownProperty } from '../fields/diagnostic.ts';
 import { resolveNodeLayout } from '../node-names.ts';
 import { mappingEntries } from '../placeholders.ts';
 import type { SchemaValidPlan } from '../schema/schema.ts';
-import { dependencyKindsOf } from '../system/service.ts';
+import { dependencyKindsOf, standInKindsOf } from '../system/service.ts';
 import { stateRulesOf } from '../system/fields/invariant-fields.ts';
 
 /**
@@ -125,12 +125,12 @@ function programShapeOf(system: unknown): ProgramShape {
   });
   const ownKinds = kinds
     .map(([name]) => name as string)
-    .filter((name) => !dependencyKindsOf(system).includes(name));
+    .filter((name) => ![...dependencyKindsOf(system), ...standInKindsOf(system)].includes(name));
   if (kinds.length > 0)
     return {
       kinds: Object.fromEntries(kinds),
       needsKinds: true,
-      ...(ownKinds.length < kinds.length && { clientsTo: ownKinds }),
+      ...(ownKinds.length > 0 && ownKinds.length < kinds.length && { clientsTo: ownKinds }),
     };
   return processesOf(system).length > 0 ? { processes: processesOf(system) } : {};
 }

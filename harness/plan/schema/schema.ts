@@ -195,7 +195,7 @@ export const planSchema = strictObjectSchema({
   settle: duration({ positive: true })
     .optional()
     .describe(
-      'Time allowed, after all faults are healed, for the final reads to succeed and show all writes. Defaults to 15s, or 90s for `acked-queue`; a program gets [longer for a backlog](../guides/services.md#slow-or-lost).',
+      'Time allowed, after all faults are healed, for the final reads to succeed and show all writes. Defaults to 15s, or 90s for `acked-queue`; a program gets [longer for a backlog](services.md#slow-or-lost).',
     ),
   seed: boundedIntegerSchema(0, MAX_SEED)
     .optional()

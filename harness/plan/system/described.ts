@@ -7,8 +7,8 @@ import { imagesOf } from './fields/container-fields.ts';
 import { fieldsOfKind, type NodeFields } from './extended-node.ts';
 import { extendedSystem, type PlanProgramFields } from './extended.ts';
 import { expandTemplate } from './template-vars.ts';
-import { expandCommand } from './node-templates.ts';
-import { dependencyKindsOf, dependencyOf } from './service.ts';
+import { expandCommand, locateFiles } from './node-templates.ts';
+import { defaultPrerequisitesOf, dependencyKindsOf, dependencyOf } from './service.ts';
 
 export const NODE_COUNT_LIMITS = { default: 3, min: 1, max: 250 };
 /** Matches shells, whose versions are not worth recording. */
@@ -18,6 +18,10 @@ const INTERPRETER_NAME = /^(python[\d.]*|node|deno|bun|java|ruby|perl|php|dotnet
 
 export interface ProgramSpec extends PlanProgramFields {
   readonly name: string;
+}
+
+interface CommandLine extends Pick<NodeFields, 'cwd'> {
+  readonly words: readonly string[];
 }
 
 /** `args` are added to the command of every node. */
@@ -39,7 +43,7 @@ export function createSystemFromSpec(
       ? `a running system at ${Object.values(programSpec.at).join(', ')}`
       : programSpec.compose
         ? `the services ${Object.keys(kinds ?? {}).join(', ')}`
-        : `a program of your own: ${[...imagesOf(programSpec), ...commands.map((words) => words.join(' '))].join('; ')}`,
+        : `a program of your own: ${[...imagesOf(programSpec), ...commands.map(({ words }) => words.join(' '))].join('; ')}`,
     roles: [leader],
     leaderRole: leader,
     nodes: NODE_COUNT_LIMITS,
@@ -71,38 +75,40 @@ function kindOf(programSpec: ProgramSpec, name: string): Kind {
   return {
     ...commandsOf(fieldsOfKind(programSpec, name)),
     nodes: { ...NODE_COUNT_LIMITS, default: 1 },
-    after: [fields.after ?? dependencyKindsOf(programSpec)].flat(),
+    after: [fields.after ?? defaultPrerequisitesOf(programSpec, name)].flat(),
   };
 }
 
 function commandsOf(fields: NodeFields): NodeProgram {
   const { command = [], processes } = fields;
   const starting = (words: readonly string[]) => (node: ProgramNode) => expandCommand(node, words, fields);
-  if (processes === undefined) return { command: starting(command) };
+  const lacksWorkingDirectory = (fields.cwd ?? fields.machines) === undefined;
+  if (processes === undefined) return { command: starting(command), lacksWorkingDirectory };
   return {
+    lacksWorkingDirectory,
     processes: Object.fromEntries(Object.entries(processes).map(([name, words]) => [name, starting(words)])),
   };
 }
 
 /** Returns the command of every process that does not run from an image. */
-function commandLinesOf(programSpec: ProgramSpec): readonly (readonly string[])[] {
+function commandLinesOf(programSpec: ProgramSpec): readonly CommandLine[] {
   const kinds = programSpec.kinds === undefined ? [undefined] : Object.keys(programSpec.kinds);
   return kinds
     .filter((kind) => !dependencyKindsOf(programSpec).includes(kind ?? ''))
     .map((kind) => fieldsOfKind(programSpec, kind))
     .filter(({ image }) => image === undefined)
-    .flatMap(({ command = [], processes }) =>
-      processes === undefined ? [command] : Object.values(processes),
+    .flatMap(({ command = [], processes, cwd }) =>
+      (processes === undefined ? [command] : Object.values(processes)).map((words) => ({ words, cwd })),
     );
 }
 
 function executablesOf(
-  commands: readonly (readonly string[])[],
+  commands: readonly CommandLine[],
   { version, folder }: ProgramSpec,
 ): readonly Executable[] {
-  const nameOf = (words: readonly string[]): string =>
-    expandTemplate(withAbsoluteFiles(words, folder)[0] ?? '', { folder });
-  const versionExecutable = version === undefined ? undefined : nameOf(version);
+  const nameOf = ({ words, cwd }: CommandLine): string =>
+    expandTemplate(locateFiles(words, { folder, cwd })[0] ?? '', { folder });
+  const versionExecutable = version === undefined ? undefined : nameOf({ words: version });
   const names = new Set([
     ...commands.map(nameOf),
     ...(versionExecutable === undefined ? [] : [versionExecutable]),

@@ -9,7 +9,7 @@ import { createStatusLineParser } from './status-lines.ts';
 import { statusContextOf, hasProbe, fetchStatus } from './status.ts';
 
 /** The fields of a plan's `system` that apply to one kind of node. */
-export type NodeFields = ProgramFields & TemplateFields & Pick<KindFields, 'args'>;
+export type NodeFields = ProgramFields & TemplateFields & Pick<KindFields, 'args' | 'migrate'>;
 
 /** Returns the system's fields, overridden by those of `kind`. */
 export function fieldsOfKind(system: NodeFields, kind: string | undefined): NodeFields {
@@ -32,13 +32,14 @@ export function extendedNode<Base extends NodeProgram>(
   fields: NodeFields,
   leaderRole: string,
 ): Base {
-  const { args = [], files, setup, ready, status, stop, restart, user } = fields;
+  const { args = [], files, setup, migrate, ready, status, stop, restart, user } = fields;
   const mainCommand = (node: ProgramNode, usual: readonly string[]): readonly string[] => {
     const { command, args: joinArgs = [] } = (node.wasWiped === true && fields.membership) || {};
     const argv = command === undefined ? usual : expandCommand(node, command, fields).argv;
     return [...argv, ...expandWords(node, [...args, ...joinArgs], fields)];
   };
-  const extended = (node: ProgramNode, { argv, env }: Command, isFirst: boolean): Command => ({
+  const extended = (node: ProgramNode, { argv, env, cwd }: Command, isFirst: boolean): Command => ({
+    ...(cwd !== undefined && { cwd }),
     argv: isFirst ? mainCommand(node, argv) : argv,
     env: { ...env, ...expandTexts(node, fields.env, fields) },
   });
@@ -65,6 +66,7 @@ export function extendedNode<Base extends NodeProgram>(
       await base.setup?.(node, (command) => run(extended(node, command, false)));
       if (setup !== undefined) await run(expandCommand(node, setup, fields));
     },
+    ...(migrate && { migrate: (node) => expandCommand(node, migrate, fields) }),
     async ready(env, nodes, runOn) {
       if (base.ready !== undefined && !(await base.ready(env, nodes, runOn))) return false;
       await Promise.all(nodes.map((node) => checkReady(fields, probed(env, node, runOn))));

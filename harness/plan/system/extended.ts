@@ -1,14 +1,15 @@
 /** Extends a system with the program fields of a plan. The system supplies the defaults. */
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Action, Executable, Program, ProgramSystem } from '../../../systems/program.ts';
-import { requiredExecutables, withAbsoluteFiles } from '../../../platform/os/executables.ts';
+import { requiredExecutables } from '../../../platform/os/executables.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
 import { supportedClientOperations, prepareClients } from './clients/index.ts';
 import type { CreateClient } from './clients/module-client.ts';
 import { hasImages } from './fields/container-fields.ts';
 import { extendedNode, fieldsOfKind, type NodeFields, checksReadiness } from './extended-node.ts';
 import { definesClient, type ProgramFields } from './fields/fields.ts';
+import { locateFiles, workingDirectoryOf } from './node-templates.ts';
 import { portsOf } from './ports.ts';
 import { NodeSteps } from './steps/node-steps.ts';
 import { findPlaceholders } from './template-vars.ts';
@@ -32,7 +33,10 @@ export function extendedSystem(base: ProgramSystem, fields: NodeFields): Program
     marks: { ...base.marks, ...Object.fromEntries(described) },
     program: extendedProgram(base, fields, nodeSteps),
     async prepare(config, load) {
-      for (const kind of uncontainerizedNodeKinds(fields)) checkProbeFiles(kind);
+      for (const kind of uncontainerizedNodeKinds(fields)) {
+        checkWorkingDirectory(kind);
+        checkProbeFiles(kind);
+      }
       await base.prepare?.(config, load);
     },
   };
@@ -101,9 +105,16 @@ function uncontainerizedNodeKinds(system: NodeFields): readonly NodeFields[] {
   return kinds.filter((kind) => !hasImages(kind));
 }
 
+function checkWorkingDirectory(fields: NodeFields): void {
+  const cwd = workingDirectoryOf(fields);
+  if (cwd !== undefined && statSync(cwd, { throwIfNoEntry: false })?.isDirectory() !== true)
+    throw new SetupError(`\`cwd\`: there is no folder ${cwd}; a relative path starts at the plan's folder`);
+}
+
 /** Throws if a probe's command is a path that does not exist, because nodes would then seem not to answer. */
-function checkProbeFiles({ ready, status, setup, files = {}, folder }: NodeFields): void {
-  for (const [path = ''] of [ready?.command ?? [], status?.command ?? []]) {
+function checkProbeFiles({ ready, status, setup, files = {}, folder, cwd }: NodeFields): void {
+  for (const words of [ready?.command ?? [], status?.command ?? []]) {
+    const [path = ''] = locateFiles(words, { folder, cwd });
     // `setup` or `files` may create the command in the data folder, which is the probe's working directory.
     const mayBeMade = setup !== undefined || Object.keys(files).some((file) => path.endsWith(file));
     if (!path.includes('/') || path.includes('{') || mayBeMade || existsSync(resolve(folder, path))) continue;
@@ -115,12 +126,14 @@ function checkProbeFiles({ ready, status, setup, files = {}, folder }: NodeField
 
 /** Returns the executables that probes and `prepare` need. A missing one would otherwise look like a node failure. */
 function executablesNeededByProbes(system: NodeFields): readonly Executable[] {
-  const probes = uncontainerizedNodeKinds(system)
+  const needs = uncontainerizedNodeKinds(system)
     .filter(({ env }) => env?.['PATH'] === undefined)
-    .flatMap(({ ready, status, prepare = [] }) => [ready, status, ...[prepare].flat()]);
-  const needs = probes.flatMap((probe) =>
-    probe?.command ? requiredExecutables(withAbsoluteFiles(probe.command, system.folder)) : [],
-  );
+    .flatMap((kind) => {
+      const { ready, status, prepare = [] } = kind;
+      return [ready, status, ...[prepare].flat()].flatMap((probe) =>
+        probe?.command ? requiredExecutables(locateFiles(probe.command, kind)) : [],
+      );
+    });
   const names = new Set(needs.map(({ name }) => name).filter((name) => !name.includes('{')));
   return [...names].map((name) => ({ name, isTool: true }));
 }

@@ -1,11 +1,13 @@
 /** Expands the placeholders in the commands, variables and files that a plan gives for a node. */
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Command, ProgramNode } from '../../../systems/program.ts';
 import { withAbsoluteFiles } from '../../../platform/os/executables.ts';
 import type { ProgramFields } from './fields/fields.ts';
 import { expandTemplate, type TemplateVars } from './template-vars.ts';
 
-export interface TemplateFields extends Pick<ProgramFields, 'lists' | 'env'> {
+export interface TemplateFields extends Pick<ProgramFields, 'lists' | 'env' | 'cwd'> {
   /** The absolute path of the folder that relative paths refer to. */
   readonly folder: string;
   /** The values that earlier steps took from responses. */
@@ -20,10 +22,39 @@ export function expandCommand(
   words: readonly string[],
   templates: TemplateFields,
 ): Command {
+  const cwd = workingDirectoryOf(templates);
   return {
-    argv: expandWords(node, withAbsoluteFiles(words, templates.folder), templates),
+    argv: expandWords(node, locateFiles(words, templates), templates),
     env: expandTexts(node, templates.env, templates),
+    ...(cwd !== undefined && { cwd }),
   };
+}
+
+/** Returns the absolute path of `cwd`. */
+export function workingDirectoryOf({
+  cwd,
+  folder,
+}: Pick<TemplateFields, 'cwd' | 'folder'>): string | undefined {
+  return cwd === undefined
+    ? undefined
+    : resolve(
+        folder,
+        cwd.replaceAll('{folder}', () => folder),
+      );
+}
+
+/** Makes the program and the files next to the plan absolute. An argument that the working directory has stays as it is. */
+export function locateFiles(
+  words: readonly string[],
+  fields: Pick<TemplateFields, 'cwd' | 'folder'>,
+): readonly string[] {
+  const nextToPlan = withAbsoluteFiles(words, fields.folder);
+  const cwd = workingDirectoryOf(fields);
+  if (cwd === undefined) return nextToPlan;
+  return words.map((word, index) => {
+    if (!existsSync(resolve(cwd, word))) return nextToPlan[index]!;
+    return index === 0 ? withAbsoluteFiles([word], cwd)[0]! : word;
+  });
 }
 
 export function expandWords(

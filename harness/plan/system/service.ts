@@ -1,7 +1,9 @@
 /** What sets a service apart from a database: it has no roles, and may have built-in dependencies and rules on its settled state. */
 import { DEPENDENCIES, type Dependency } from '../../../systems/programs/dependencies.ts';
 import { lookup, ownProperty } from '../fields/diagnostic.ts';
+import type { Plan } from '../plan.ts';
 import { statusSettingsOf } from './chosen-invariants.ts';
+import { workingDirectoryOf } from './node-templates.ts';
 
 /** Returns the built-in server that a kind names. Here and below, the plan's sections may be parsed or raw. */
 export function dependencyOf(kind: unknown): Dependency | undefined {
@@ -49,4 +51,28 @@ export function mayRedeliver(
   plan: Parameters<typeof isServicePlan>[0] & { readonly system: { readonly nodes: number } },
 ): boolean {
   return callsOtherKinds(plan) || (isServicePlan(plan) && plan.system.nodes === 1);
+}
+
+/** Returns the names of the kinds that imitate an outside API. */
+export function standInKindsOf(system: unknown): readonly string[] {
+  return Object.entries(ownProperty(system, 'kinds') ?? {}).flatMap(([name, kind]) =>
+    ownProperty(kind, 'standIn') === true ? name : [],
+  );
+}
+
+/** Returns the kinds that `kind` starts after if it has no `after`. A stand-in with its own `after` may wait for the service. */
+export function defaultPrerequisitesOf(system: unknown, kind: string): readonly string[] {
+  const standIns = standInKindsOf(system);
+  const waitsForNothing = (name: string): boolean =>
+    ownProperty(ownProperty(ownProperty(system, 'kinds'), name), 'after') === undefined;
+  const others = standIns.includes(kind) ? [] : standIns.filter(waitsForNothing);
+  return [...new Set([...dependencyKindsOf(system), ...others])];
+}
+
+/** Returns the absolute path of each `cwd`. */
+export function workingDirectoriesOf({ described }: Plan['system']): readonly string[] {
+  if (described === undefined) return [];
+  return [described, ...Object.values(described.kinds ?? {})].flatMap(
+    ({ cwd }) => workingDirectoryOf({ cwd, folder: described.folder }) ?? [],
+  );
 }

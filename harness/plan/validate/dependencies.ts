@@ -4,7 +4,7 @@ import { mappingEntries } from '../placeholders.ts';
 import { describesProgram } from '../system/fields/fields.ts';
 import { dependencyKindsOf, dependencyOf } from '../system/service.ts';
 
-const SERVER_DEFINED_FIELDS = ['command', 'processes', 'image', 'data', 'names', 'status', 'after'];
+const SERVER_DEFINED_FIELDS = ['command', 'processes', 'image', 'data', 'names', 'status', 'after', 'cwd'];
 /** With these, the nodes are not local programs on a network of their own. */
 const CONFLICTING_FIELDS = ['compose', 'image', 'at', 'machines', 'protocol'];
 
@@ -52,6 +52,27 @@ export function checkDependencies(data: unknown): Diagnostic[] {
       ),
     ),
   ];
+}
+
+/** Refuses a `cwd` that could not take effect, because the node's command is not a program of the plan on this machine. */
+export function checkWorkingDirectories(system: unknown): Diagnostic[] {
+  const kinds = mappingEntries(ownProperty(system, 'kinds')).map(
+    ([name, kind]) => [['kinds', name], kind] as const,
+  );
+  return [[[], system] as const, ...kinds].flatMap(([path, part]) => {
+    if (ownProperty(part, 'cwd') === undefined) return [];
+    const conflict = ['compose', 'image', 'machines'].find(
+      (field) => (ownProperty(part, field) ?? ownProperty(system, field)) !== undefined,
+    );
+    return refuse(
+      conflict !== undefined || !describesProgram(system),
+      [...path, 'cwd'],
+      conflict === undefined
+        ? '`cwd` applies only to a `command` of the plan'
+        : `\`cwd\` cannot be combined with ${inBackticks(conflict)}`,
+      'remove this field',
+    );
+  });
 }
 
 /** Beside commands, `system.name` is only a label. A stored plan has its own name there. */

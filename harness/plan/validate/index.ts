@@ -42,7 +42,7 @@ import { parseDuration } from '../fields/units.ts';
 import { inlineWorkloadOf, workloadEntryOf } from '../catalogue/workload-entry.ts';
 import type { OptionSpec } from '../../../systems/contract.ts';
 import { checkDeclaredChanges } from './membership.ts';
-import { checkDependencies } from './dependencies.ts';
+import { checkDependencies, checkWorkingDirectories } from './dependencies.ts';
 
 export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[] {
   const system = ownProperty(data, 'system');
@@ -58,6 +58,7 @@ export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[
     ...(describesProgram(system) ? [] : checkSystemName(system, catalogue)),
     ...checkContainers(data, lookUpNearest(catalogue.systems, systemName), catalogue.isForReading === true),
     ...(catalogue.isForReading ? [] : checkDependencies(data)),
+    ...checkWorkingDirectories(system),
     ...checkProgram(system, knownSystem),
     ...checkAttached(data, lookUpNearest(catalogue.systems, systemName)),
     ...checkMachines(system, knownSystem, catalogue.isForReading === true),

@@ -3,7 +3,7 @@ import { faultDefinitions } from '../faults/index.ts';
 import { CLIENTS } from '../../../nemesis/host.ts';
 import { parseLinkEnds } from '../fields/links.ts';
 import type { Topology } from '../../hosts/topology.ts';
-import { checkProcesses, type TargetContext } from './targets.ts';
+import { checkMembers, type TargetContext } from './targets.ts';
 import { checkMoment } from './moments.ts';
 import { validationContextOf, checkHostSupport, nemesisContextOf } from './nemesis.ts';
 import { nodeRange } from '../node-names.ts';
@@ -55,7 +55,7 @@ function checkNodes(
   path: Path,
   fault: string,
   entry: object,
-  { nodes, groups }: Topology,
+  { nodes, groups, standIns }: Topology,
   { roles, isSilent }: TargetContext,
 ): Diagnostic[] {
   const knownRoles = isSilent ? [] : [...new Set(['leader', 'followers', ...(roles ?? [])])];
@@ -80,7 +80,8 @@ function checkNodes(
     const isNode = (end: string): boolean =>
       groups.get(end)?.[0] === end || (field === 'links' && end === CLIENTS);
     const missing = ends.find((end) => !isNode(end) && !isRole(end));
-    if (missing === undefined) return checkProcesses([...path, field, index], fault, String(text), ends);
+    if (missing === undefined)
+      return checkMembers([...path, field, index], fault, String(text), ends, { standIns });
     const expected = `${nodeRange(nodes)}${knownRoles.length === 0 ? '' : `, or a role: ${knownRoles.join(', ')}`}`;
     return [
       {

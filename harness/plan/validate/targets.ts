@@ -1,5 +1,5 @@
 /** Validates the nodes that a fault names in `target` and `among`. */
-import { isProcessId, owningNodeId } from '../../../nemesis/among.ts';
+import { isProcessId, mayHitStandIn, owningNodeId } from '../../../nemesis/among.ts';
 import { NAMED_TARGETS, MIN_NODES_BY_TARGET } from '../../../nemesis/entry.ts';
 import { faults } from '../../../nemesis/faults/index.ts';
 import { NODE_ID, ROLE_PATTERN } from '../fields/fields.ts';
@@ -55,7 +55,7 @@ export function checkAmongField(
   return [among].flat().flatMap((name) => {
     if (typeof name !== 'string') return [];
     const members = topology.groups.get(name);
-    if (members !== undefined) return checkProcesses(place, fault, name, members);
+    if (members !== undefined) return checkMembers(place, fault, name, members, topology);
     return [unknownNameDiagnostic(place, 'node, kind or process', name, suggestedTargetNames(topology))];
   });
 }
@@ -74,7 +74,7 @@ export function checkTarget(path: Path, fault: string, entry: object, setting: T
   if (members !== undefined) {
     const isCandidate = (member: string): boolean =>
       candidates!.includes(member) || candidates!.includes(owningNodeId(member));
-    if (members.some(isCandidate)) return checkProcesses(place, fault, target, members);
+    if (members.some(isCandidate)) return checkMembers(place, fault, target, members, topology!);
     return diagnosticsFor(`target ${inBackticks(target)} is not in \`among\``);
   }
   const isRole = !isNamed && ROLE_PATTERN.test(target);
@@ -118,13 +118,27 @@ export function checkTarget(path: Path, fault: string, entry: object, setting: T
   );
 }
 
-/** Reports processes in a fault that acts on whole nodes. */
-export function checkProcesses(
+/** Reports stand-ins in a fault that would harm them, and processes in a fault that acts on whole nodes. */
+export function checkMembers(
   path: Path,
   fault: string,
   name: string,
   members: readonly string[],
+  { standIns }: Pick<Topology, 'standIns'>,
 ): Diagnostic[] {
+  if (
+    !mayHitStandIn(fault) &&
+    members.every((member) => standIns.includes(owningNodeId(member))) &&
+    members.length > 0
+  )
+    return [
+      {
+        path,
+        at: 'value',
+        message: `${inBackticks(name)} is a stand-in, which fault ${inBackticks(fault)} never hits`,
+        hint: 'use `partition`, `delay` or `packet`, or remove `standIn`',
+      },
+    ];
   if (!members.some(isProcessId) || lookup(faults, fault)?.canHitProcess) return [];
   const processFaults = Object.values(faults).flatMap((other) => (other.canHitProcess ? [other.name] : []));
   const message = `${inBackticks(name)} is a process, but fault ${inBackticks(fault)} affects whole nodes`;

@@ -1,5 +1,5 @@
 /** A service with a built-in database, through the command line. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { locateExecutables } from '../../../platform/os/executables.ts';
@@ -7,6 +7,7 @@ import { DEPENDENCIES } from '../../../systems/programs/dependencies.ts';
 import { temporaryFolder } from '../../../testing/temporary-folder.ts';
 import { faultlineIn } from '../../cli/testing/in-process.ts';
 import { lockstepAvailability } from '../../hosts/programs/lockstep/support.ts';
+import { netnsAvailability } from '../../hosts/programs/netns/support.ts';
 import { parseRows } from '../../plan/system/steps/state-rules.ts';
 
 /**
@@ -75,6 +76,10 @@ test.each([
   [['system.invariants.a={ command: ls, on: cache }'], 'unknown node or kind'],
   [['system.invariants.a={ command: ls, per: term }'], 'has no effect'],
   [['system.invariants={}'], 'needs `read`'],
+  [['system.kinds.db.cwd=.'], 'takes no `cwd`'],
+  [['system.kinds.app.restart=sometimes'], 'on-failure:N'],
+  [['system.kinds.db.standIn=true', 'nemesis=[{ fault: crash, target: db }]'], '`db` is a stand-in'],
+  [['system.kinds.db.standIn=true', crashAt('1s')], '`db` is a stand-in'],
 ])('validate refuses %j', async (settings, message) => {
   expect(await faultline('validate', DRAINED, ...settings)).toContain(message);
 });
@@ -152,6 +157,43 @@ describe.runIf((await lockstepAvailability()).available && isInstalled('redis'))
       expect(output).not.toContain('node::');
     });
 
+    test('with `restart`, that exit is listed, and the data is still judged', async () => {
+      const supervised = [READ, mode('throws'), 'system.kinds.app.restart=always', 'settle=30s'];
+      expect(await run(...supervised, crashAt('100ms'))).toMatch(
+        /^exit 0.*app1 exited at 0\.\d s, and its supervisor restarts it: .*no database/,
+      );
+      expect(await run(...supervised, crashAt('25s'))).toMatch(/^exit 1.*lost element/);
+    });
+
+    test('a worker that never stays up fails the run, and its crash comes before the work that is missing', async () => {
+      const worker =
+        'system.kinds.worker={ command: [sh, -c, "sleep 3; echo no licence; exit 3"], restart: always }';
+      expect(
+        await run(READ, worker, 'system.client.to=app', 'time=3s', 'settle=1s', mode('stops'), crashAt('1s')),
+      ).toMatch(/^exit 1.*✗ nodes worker1 exited .*no licence; it did not stay up in 5 starts.*✗ set-full/);
+    });
+
+    for (const name of ['postgres', 'mysql'] as const)
+      test.runIf(isInstalled(name))(
+        `${name} knows the case of letters, as with its vendor's settings`,
+        async () => {
+          const sql = {
+            postgres: "select 1 where lower('É') <> 'é'",
+            mysql:
+              "select 1 from information_schema.schemata where schema_name = 'test' and default_collation_name like '%bin'",
+          }[name];
+          expect(
+            await run(
+              `system.kinds.db.name=${name}`,
+              mode('alone'),
+              `system.invariants={ same: { sql: "${sql}" } }`,
+              'time=3s',
+              'settle=6s',
+            ),
+          ).toMatch(/^exit 0/);
+        },
+      );
+
     for (const name of ['postgres', 'mysql'] as const)
       test.runIf(isInstalled(name))(`a query on ${name} has rows, none, or an error`, async () => {
         const rules = `{ some: { sql: "select 7 as id, null as x" }, none: { sql: select 1 where false }, wrong: { sql: create table t (a int) } }`;
@@ -171,3 +213,47 @@ describe.runIf((await lockstepAvailability()).available && isInstalled('redis'))
       });
   },
 );
+
+describe.runIf(isInstalled('redis'))('in a project', { tags: ['deep'] }, async () => {
+  const project = join(cwd, 'project');
+  mkdirSync(project);
+  writeFileSync(join(project, '.env'), 'DB=db\n');
+  writeFileSync(join(project, 'migrate.sh'), 'sleep 1; . ./.env; redis-cli -h $DB incr migrations');
+  // Starts only after exactly one migration, and if the stand-in has the name of its kind.
+  const script =
+    '. ./.env; date >>service.log; [ "$(redis-cli -h $DB get migrations)" = 1 ] && redis-cli -e -h provider ping';
+  writeFileSync(join(project, 'start.sh'), `${script} && exec "$@"`);
+  const kinds = `system.kinds={
+    db: { name: redis },
+    provider: { command: redis-server --protected-mode no, ready: { port: 6379 }, standIn: true },
+    worker: { cwd: project, command: sh start.sh sleep 1000 },
+    app: { cwd: project, command: sh start.sh node queue.cjs alone, migrate: sh migrate.sh, nodes: 2 } }`;
+  const settings = [kinds, 'system.client.to=app', 'system.invariants.none={ command: "true" }', 'time=3s'];
+
+  const available = {
+    lockstep: await lockstepAvailability(),
+    netns: await netnsAvailability({ hasImages: false }),
+  };
+  for (const host of ['lockstep', 'netns'] as const)
+    test.runIf(available[host].available)(
+      `on ${host}, kinds start after one migration, and change no file`,
+      async () => {
+        expect(await faultline('run', `host=${host}`, ...settings)).toMatch(/^exit 0/);
+        expect(readdirSync(project)).toEqual(['.env', 'migrate.sh', 'start.sh']);
+      },
+    );
+
+  test.runIf(available.lockstep.available).each([
+    [
+      'system.kinds.app.migrate=sh -c "echo syntax error; exit 1"',
+      /^exit 254.*`migrate` of app failed: .*syntax error/,
+    ],
+    [
+      'system.kinds.app={ command: cat package.json }',
+      /^exit 254.*app1 failed to start: .*package.json.*set `cwd: \.`/,
+    ],
+    ['system.kinds.app.cwd=nowhere', /^exit 254.*there is no folder \S+nowhere/],
+  ])('with %s, the message names the cause', async (setting, message) => {
+    expect(await run(...settings, 'system.kinds.worker.command=sleep 1000', setting)).toMatch(message);
+  });
+});

@@ -20,7 +20,7 @@ export const SOURCE_FILE = 'source';
 /** A new installation accepts root only from localhost. */
 export const INIT_FILE = `set sql_log_bin = 0;
 create user if not exists root@'%';
-grant all on *.* to root@'%';
+grant all on *.* to root@'%' with grant option;
 create database if not exists ${mysql.login.database};
 `;
 

@@ -11,7 +11,7 @@ import type { HoldPolicy } from './hold-policy.ts';
 const COMPILER_PATH =
   /\/(?:cc1(?:plus)?|clang(?:\+\+)?(?:-\d+)?|rustc|javac|(?:rust-|ld\.)?lld|ld(?:\.\w+)?|mold)$|\/pkg\/tool\/\w+\/(?:compile|link)$/;
 const BUILD_TOOLS =
-  /\/(?:go|cargo(?:-\w+)?|rustup|rustdoc|g?make|ninja|cmake|ctest|ccache|sccache|bazel)$|\/pkg\/tool\/\w+\/\w+$/;
+  /\/(?:go|cargo(?:-\w+)?|rustup|rustdoc|g?make|ninja|cmake|ctest|ccache|sccache|bazel|esbuild)$|\/pkg\/tool\/\w+\/\w+$/;
 /** Language runtimes and system libraries. A hold before or after a call into them has nearly the same effect. */
 const RUNTIME_LIBRARIES = new RegExp(
   `^(?:ld-[\\w.-]+|lib(?:c|m|dl|rt|pthread|resolv|nss_\\w+|gcc_s|stdc\\+\\+|c\\+\\+(?:abi)?|unwind|[altm]san|ubsan|` +

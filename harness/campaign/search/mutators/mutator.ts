@@ -2,6 +2,7 @@
 import type { NemesisEntry } from '../../../../nemesis/faults/index.ts';
 import type { Random } from '../../../../nemesis/random.ts';
 import type { JudgedSeed } from '../../outcome.ts';
+import { withinLimits } from '../../space/fault-limits.ts';
 import type { SearchSpace } from '../../space/space.ts';
 import { repeatPlanAsSeed, type Candidate } from '../../strategy.ts';
 import { drawVariation, planForVariation } from '../../space/variation.ts';
@@ -60,7 +61,7 @@ export function withFaults(
   if (!canAddFaults(parent)) return undefined;
   const plan = {
     ...repeatPlanAsSeed(before, seed),
-    nemesis: [...before.nemesis, ...addedEntries],
+    nemesis: [...before.nemesis, ...addedEntries.map((entry) => withinLimits(entry, space.limits))],
     // A further fault may interrupt or prevent one that the plan injects only once.
     require: { ...before.require, faults: 'some' as const },
   };

@@ -6,6 +6,7 @@ import type { Exploration } from '../../../campaign/plans/exploration.ts';
 import { explorationIdentity } from '../../../campaign/plans/identity.ts';
 import { MAX_TIME_SCALE } from '../../../campaign/search/pace.ts';
 import type { SearchSpace } from '../../../campaign/space/space.ts';
+import { describeLimits } from '../../../campaign/space/fault-limits.ts';
 import { loadSwarmSpace } from '../../../campaign/space/swarm-file.ts';
 import { hosts } from '../../../hosts/registry.ts';
 import { findBuiltInSwarmPlan } from '../../../plan/catalogue/find-plans.ts';
@@ -74,6 +75,8 @@ export async function loadCampaign(
     stderr.line(
       `variants that do not fit these options and are left out: ${space.omittedVariants.join(', ')}`,
     );
+  if (space.isProgram && space.faults !== undefined && space.limits !== undefined && !options.moments)
+    stderr.line(describeLimits(space.limits));
   if (hosts[plan.host].runs === 'programs' && hosts[plan.host].isDeterministic)
     reportMissingIsolation((note) => stderr.line(note));
   const trial = selectTrialRunner(plan);

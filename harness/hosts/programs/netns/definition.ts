@@ -26,7 +26,7 @@ export const netns: HostDefinition = {
   isDeterministic: false,
   available: async (needs = { hasImages: false }) => (await import('./support.ts')).netnsAvailability(needs),
   diagnose: async () => (await import('./diagnose.ts')).diagnose(),
-  foldersToOverlay: async (project) => (await import('./overlay.ts')).foldersToOverlay(project),
+  foldersToOverlay: async (...projects) => (await import('./overlay.ts')).foldersToOverlay(...projects),
   start: {
     kind: 'sandbox',
     launch: async (argv, { overlaid = [], folder }) => ({

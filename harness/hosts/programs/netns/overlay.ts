@@ -34,10 +34,10 @@ export function overlaidSandboxCommand(
   ]);
 }
 
-/** Returns the outermost of the project, the home folder and the writable folders near the root that can be covered. */
-export async function foldersToOverlay(project: string): Promise<readonly string[]> {
+/** Returns the outermost of the projects, the home folder and the writable folders near the root that can be covered. */
+export async function foldersToOverlay(...projects: readonly string[]): Promise<readonly string[]> {
   const top = subfoldersOf('/').filter((path) => !SYSTEM_FOLDER.test(path));
-  const candidates = [project, homedir(), ...top, ...top.flatMap(subfoldersOf)].filter(isWritable);
+  const candidates = [...projects, homedir(), ...top, ...top.flatMap(subfoldersOf)].filter(isWritable);
   const folders: string[] = [];
   for (const path of candidates.map((one) => realpathSync(one)).sort())
     if (!folders.some((outer) => isBelow(path, outer)) && (await canOverlay(path))) folders.push(path);

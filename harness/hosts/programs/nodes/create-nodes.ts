@@ -29,7 +29,7 @@ type UpgradeReleases = ReadonlyMap<string, Release>;
 export async function createNodes(
   backend: Backend,
   hostOptions: ProgramHostOptions,
-  { kinds }: Topology,
+  { kinds, standIns }: Topology,
   { onCreated, onLine, onEnd, supervise }: NodeListeners,
 ): Promise<UpgradeReleases> {
   const nodesById = new Map<string, ProgramNode>();
@@ -52,7 +52,7 @@ export async function createNodes(
     mkdirSync(join(logs, 'data'), { recursive: true });
     const data = await backend.shortPathTo(join(logs, 'data'), id);
     const isDependency = nodeProgram.dependency !== undefined;
-    if (isDependency) backend.markDependency?.(id);
+    if (isDependency || standIns.includes(id)) backend.markDependency?.(id);
     const isRestored = copy?.kind === 'restore' && (isDependency || copy.isOfDependencies !== true);
     if (isRestored) copyTree(join(copy.nodes, id, 'data'), data);
     await user?.takeOwnership([data]);

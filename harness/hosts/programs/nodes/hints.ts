@@ -17,3 +17,28 @@ export function addressHint(errors: string): readonly string[] {
     ? ['each node has its own address: check the port, and listen on {ip} or 0.0.0.0, not only on localhost']
     : [];
 }
+
+const MISSING_FILE =
+  /\bENOENT\b|no such file|can't open file|cannot find module|No module named|could not locate/i;
+const UNKNOWN_HOST =
+  /\bEAI_AGAIN\b|\bENOTFOUND\b|name or service not known|failure in name resolution|could not translate host|no such host|UnknownHost/i;
+
+/** For a command of the plan that has no `cwd`. */
+export function workingDirectoryHint(errors: string): readonly string[] {
+  return MISSING_FILE.test(errors)
+    ? ["the working directory is an empty folder; to run the command in the plan's folder, set `cwd: .`"]
+    : [];
+}
+
+export function hostNameHint(errors: string, nodes: readonly string[]): readonly string[] {
+  return UNKNOWN_HOST.test(errors) ? [`only the nodes have host names: ${nodes.join(', ')}`] : [];
+}
+
+/** A project's `.env` usually names a database on the developer's machine. */
+export function localhostHint(errors: string): readonly string[] {
+  return /ECONNREFUSED|refused|can't reach/i.test(errors) && /localhost|127\.0\.0\.1|::1\b/.test(errors)
+    ? [
+        'each node has its own address: reach a server by the name of its kind instead of localhost, with `env` if necessary',
+      ]
+    : [];
+}

@@ -27,7 +27,8 @@ import type { Host, HostEvent, HostStatus } from '../../host.ts';
 import { redacted } from '../../process-end.ts';
 import { startOrCleanUp } from '../../start-host.ts';
 import { rethrowAsSetupError } from '../../prepare.ts';
-import { SetupError } from '../../../../platform/node/setup-error.ts';
+import { errorText } from '../../../../nemesis/holds.ts';
+import { ProgramSetupError, SetupError } from '../../../../platform/node/setup-error.ts';
 import { uniformRandom } from '../../../../platform/os/random.ts';
 import { setTimer } from '../../../../platform/os/timer.ts';
 import type { SettleScope } from '../../../../platform/disk/command-writes.ts';
@@ -57,6 +58,7 @@ export async function startProgramHost(backend: Backend, options: ProgramHostOpt
 class ProgramHost implements Host {
   readonly nodes: readonly NodeId[];
   readonly groups: Topology['groups'];
+  readonly standIns: Topology['standIns'];
   readonly #backend: Backend;
   readonly #options: ProgramHostOptions;
   readonly #nodes = new Map<NodeId, ProgramNode>();
@@ -85,6 +87,7 @@ class ProgramHost implements Host {
     this.#containers = new NodeContainers(options);
     this.#topology = options.topology ?? topologyOf(options.nodes);
     this.groups = this.#topology.groups;
+    this.standIns = this.#topology.standIns;
     this.#signal = AbortSignal.any([
       this.#stopController.signal,
       ...(options.signal ? [options.signal] : []),
@@ -172,7 +175,9 @@ class ProgramHost implements Host {
     const watching = async (step: Promise<void> | undefined): Promise<void> =>
       step &&
       this.#readiness.awaitWhileAlive(
-        rethrowAsSetupError(step, (text) => this.#redact(text)),
+        step.catch((error: unknown) => {
+          throw new ProgramSetupError(this.#redact(errorText(error)));
+        }),
         nodes,
       );
     await runStartupPhase('forming', this, async () => {
@@ -189,8 +194,7 @@ class ProgramHost implements Host {
       await runStartupPhase('preparing', this, () =>
         watching(program.prepare?.(clientEnv, this.#runOnNode, options)),
       );
-    const ended = nodes.find(({ reason }) => reason !== undefined);
-    if (ended !== undefined) throw new SetupError(`${ended.id} failed to start: ${ended.reason}`);
+    this.#readiness.checkRunning(nodes);
     if (copy?.kind === 'save') await Promise.all(nodes.map((node) => node.shutdown()));
   }
 
@@ -435,7 +439,7 @@ class ProgramHost implements Host {
 
   async fileTraces(): Promise<FileTraces> {
     const traces = [...this.#disks]
-      .filter(([node]) => this.#node(node).program.dependency === undefined)
+      .filter(([node]) => this.#node(node).program.dependency === undefined && !this.standIns.includes(node))
       .map(async ([node, disk]) => [node, await disk.trace()] as const);
     return Object.fromEntries(await Promise.all(traces));
   }

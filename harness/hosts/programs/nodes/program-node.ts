@@ -11,8 +11,9 @@ import type { HostEvent } from '../../host.ts';
 import { NodeLifecycle, type NodeEnd } from '../../node-lifecycle.ts';
 import { redacted, type ProcessEnd } from '../../process-end.ts';
 import { PLAN_COMMAND_VARIABLE } from '../../../../platform/disk/command-writes.ts';
-import { SetupError } from '../../../../platform/node/setup-error.ts';
+import { ProgramSetupError, SetupError } from '../../../../platform/node/setup-error.ts';
 import { ClockAndDisk } from './clock-and-disk.ts';
+import { hostNameHint, localhostHint, workingDirectoryHint } from './hints.ts';
 import { localMachine, type NodeMachine, type NodeProcess } from './machine.ts';
 import { ProcessSet, type ProcessFaultStates } from './process-set.ts';
 import type { ProgramProcessOptions } from './program-process.ts';
@@ -180,8 +181,35 @@ export class ProgramNode {
     try {
       await this.program.setup?.(this.description, (command) => this.run(command));
     } catch (error) {
-      throw new SetupError(`the setup of ${this.id} failed: ${errorText(error)}`);
+      throw this.setupError(`the setup of ${this.id} failed: ${errorText(error)}`);
     }
+  }
+
+  /** Runs the `migrate` of the node's kind, unless its effect is in the restored data. */
+  async migrate(): Promise<void> {
+    const command = this.#options.isRestored === true ? undefined : this.program.migrate?.(this.description);
+    if (command === undefined) return;
+    try {
+      await this.run(command);
+    } catch (error) {
+      throw this.setupError(`\`migrate\` of ${this.kind} failed: ${errorText(error)}`);
+    }
+  }
+
+  /** Returns the error for a failure of the node's own commands during the start of the run. */
+  setupError(message: string): SetupError {
+    return new ProgramSetupError([message, ...this.hintsFor(message)].join('\n'));
+  }
+
+  /** Returns what may have caused these errors of the node, if it differs from where the program usually runs. */
+  hintsFor(errors: string): readonly string[] {
+    const { program, description } = this;
+    const startsEmpty = program.lacksWorkingDirectory === true && this.container === undefined;
+    return [
+      ...(startsEmpty ? workingDirectoryHint(errors) : []),
+      ...hostNameHint(errors, description.nodes),
+      ...(this.kind === undefined ? [] : localhostHint(errors)),
+    ];
   }
 
   /** Empties the data folder for good, and sets the node up again. The program must be down. */
@@ -347,7 +375,7 @@ export class ProgramNode {
     const mark = this.#options.hasUnsyncedStartup === true && { [PLAN_COMMAND_VARIABLE]: '1' };
     const { argv, env = {} } = this.#commandInNode({ ...command, env: { ...command.env, ...mark } });
     return this.#machine.run(argv, {
-      cwd: this.#options.description.data,
+      cwd: command.cwd ?? this.#options.description.data,
       env,
       timeout: command.timeout ?? SETUP_TIMEOUT_MS,
       displayArgv: command.argv,
@@ -408,7 +436,7 @@ export class ProgramNode {
       fifo: this.container?.outputPipePath(options.output ?? 'output.log'),
       node: this.id,
       command: { argv: [...(disk?.wrapper ?? []), ...argv], env: { ...this.#sdkOutput.nextEnv(), ...env } },
-      cwd: description.data,
+      cwd: givenCommand.cwd ?? description.data,
       logs,
       batchOutput: (fd) =>
         urgentLines && sandbox.batchOutput?.(options.output ?? 'output.log', fd, urgentLines),
@@ -419,7 +447,7 @@ export class ProgramNode {
     });
   }
 
-  #commandInNode(command: Command, place = this.#options.sandbox): Required<Omit<Command, 'timeout'>> {
+  #commandInNode(command: Command, place = this.#options.sandbox): Required<Pick<Command, 'argv' | 'env'>> {
     const { argv, env = {} } = this.container?.wrapCommand(command) ?? command;
     const { user, boot } = this.#options;
     const [program = '', ...args] = argv;

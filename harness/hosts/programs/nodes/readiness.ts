@@ -57,10 +57,14 @@ export class Readiness {
       }
       return undefined;
     });
-    this.#checkRunning(watched);
+    this.checkRunning(watched);
     if (problem === undefined) return;
     const output = unreadyNodes.map((node) => `${node.id}: ${outputTail(node.recentOutput) || 'no output'}`);
-    const hints = [...addressHint(problem), ...certificateHint([problem, ...output].join('\n'), Date.now())];
+    const hints = [
+      ...addressHint(problem),
+      ...certificateHint([problem, ...output].join('\n'), Date.now()),
+      ...unreadyNodes.flatMap((node) => node.hintsFor(output.join('\n'))).slice(0, 1),
+    ];
     throw new SetupError(
       [`${system.name} did not serve after ${timeout / 1000} s: ${problem}`, ...output, ...hints].join('\n'),
     );
@@ -70,14 +74,15 @@ export class Readiness {
   async awaitWhileAlive(work: Promise<unknown>, watchedNodes: readonly ProgramNode[]): Promise<void> {
     const settled = Promise.allSettled([work]);
     await this.#poll(watchedNodes, Infinity, () => settled.then(() => undefined));
-    this.#checkRunning(watchedNodes);
+    this.checkRunning(watchedNodes);
     await work;
   }
 
-  #checkRunning(nodes: readonly ProgramNode[]): void {
+  /** Throws if one of `nodes` has ended. */
+  checkRunning(nodes: readonly ProgramNode[]): void {
     this.#options.signal.throwIfAborted();
     const ended = nodes.find(({ reason }) => reason !== undefined);
-    if (ended !== undefined) throw new SetupError(`${ended.id} failed to start: ${ended.reason}`);
+    if (ended !== undefined) throw ended.setupError(`${ended.id} failed to start: ${ended.reason}`);
   }
 
   /** Resolves when the node is ready, has ended, or has used up the timeout, and then with the last problem. */

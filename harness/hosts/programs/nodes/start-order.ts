@@ -16,9 +16,22 @@ export async function startInOrder(
   const jobFailure = deferred<never>();
   const nodesOf = (kind: string | undefined): readonly ProgramNode[] =>
     nodes.filter((node) => node.kind === kind);
-  const start = async (node: ProgramNode): Promise<void> => {
+  const setUpNodes = new Set<ProgramNode>();
+  const setUpOnce = async (node: ProgramNode): Promise<void> => {
+    if (setUpNodes.has(node)) return;
+    setUpNodes.add(node);
     await node.setUp();
+  };
+  const start = async (node: ProgramNode): Promise<void> => {
+    await setUpOnce(node);
     await node.start();
+  };
+  const migrators = Object.keys(kinds).filter((kind) => kinds[kind]!.migrate !== undefined);
+  /** A worker needs the tables too, so a kind waits for the migrations on its databases, unless one of them waits for it. */
+  const migratorsFor = (kind = ''): readonly string[] => {
+    const earlierOf = (name: string): readonly string[] => [...kindsBefore(name, { kinds, jobs })];
+    if (migrators.some((other) => other === kind || earlierOf(other).includes(kind))) return [];
+    return migrators.filter((other) => earlierOf(other).some((name) => earlierOf(kind).includes(name)));
   };
   const completion = async (names: readonly string[]): Promise<void> => {
     const pending = names.flatMap((name) => running.get(name) ?? []);
@@ -38,7 +51,13 @@ export async function startInOrder(
       running.get(name)!.catch(jobFailure.reject);
       return;
     }
+    if (migrators.length > 0) await Promise.all(migratorsFor(name).map(startOnce));
     const nodesOfKind = nodesOf(name);
+    const [first] = nodesOfKind;
+    if (first?.program.migrate !== undefined) {
+      await setUpOnce(first);
+      await readiness.awaitWhileAlive(first.migrate(), nodes);
+    }
     if (nodesOfKind[0]?.program.inTurn !== true) return void (await Promise.all(nodesOfKind.map(start)));
     for (const [index, node] of nodesOfKind.entries()) {
       await start(node);

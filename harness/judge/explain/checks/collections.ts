@@ -36,7 +36,12 @@ export function setExplainer(check: CheckResult): ViolationExplainer {
   let witness: ObservedOperation | undefined;
   let last: ObservedOperation | undefined;
   const holders: ObservedOperation[] = [];
+  let unapplied: Json | undefined;
   return {
+    observe(op) {
+      if (op.f === 'write-not-applied' && (op.key ?? '') === key)
+        unapplied = getOwnProperty(op.value, 'element');
+    },
     retain(operation) {
       if ((operation.key ?? '') !== key) return undefined;
       if (operation.f === 'add') return operation;
@@ -57,6 +62,7 @@ export function setExplainer(check: CheckResult): ViolationExplainer {
       const lost = adds.filter(
         (add) =>
           add.outcome === 'ok' &&
+          (unapplied === undefined || !isSameValue(add.value, unapplied)) &&
           isBefore(add, read) &&
           !present.has(identityKey(add.value)) &&
           present.add(identityKey(add.value)),

@@ -1,5 +1,5 @@
 /** Explains the violation of any checker that has no counterexample of linearizability. */
-import { faultSentences } from '../../../../checkers/run/fault-sentences.ts';
+import { faultSentences, type ProofSpan } from '../../../../checkers/run/fault-sentences.ts';
 import { FaultLog } from '../../../../checkers/run/faults.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import { isClientOp, type Op, type ProcessId } from '../../../../history/op.ts';
@@ -86,8 +86,11 @@ export class CheckExplainer {
     if (invocation !== undefined) this.#dispatchOperation(invocation, op);
   }
 
-  /** `details` are sentences from another source, which precede those about faults. */
-  finish(details: readonly string[] = []): ViolationText {
+  /** `details` are sentences from another source, which precede those about faults. See `ProofSpan.interrupting` for the second argument. */
+  finish(
+    details: readonly string[] = [],
+    findInterrupting?: (period: ProofPeriod) => ProofSpan['interrupting'],
+  ): ViolationText {
     for (const invocation of this.#openOperations.values()) this.#dispatchOperation(invocation, undefined);
     const account = this.#explainers.reduce<CheckExplanation | undefined>(
       (found, { topic, operations }) => found ?? topic.explain(operations.sort((a, b) => a.op - b.op)),
@@ -97,7 +100,12 @@ export class CheckExplainer {
     const wait = account.isLoss === true && this.#waited !== undefined ? [waitSentence(this.#waited)] : [];
     return {
       pattern: account.pattern,
-      sentences: [...account.sentences, ...details, ...wait, ...this.#faultSentences(account)],
+      sentences: [
+        ...account.sentences,
+        ...details,
+        ...wait,
+        ...this.#faultSentences(account, findInterrupting?.(this.period)),
+      ],
     };
   }
 
@@ -109,8 +117,11 @@ export class CheckExplainer {
     }
   }
 
-  #faultSentences({ pattern, citedOperations, isLoss = false, span }: CheckExplanation): readonly string[] {
-    if (span !== undefined) return faultSentences(this.#faults.faults, { ...span, isLoss });
+  #faultSentences(
+    { pattern, citedOperations, isLoss = false, span }: CheckExplanation,
+    interrupting: ProofSpan['interrupting'],
+  ): readonly string[] {
+    if (span !== undefined) return faultSentences(this.#faults.faults, { ...span, isLoss, interrupting });
     if (citedOperations.length === 0) return [];
     const cited = {
       from: citedOperations.reduce((first, { op }) => Math.min(first, op), Infinity),
@@ -120,6 +131,7 @@ export class CheckExplainer {
       ),
       nodes: [...new Set(citedOperations.flatMap(({ node }) => node ?? []))],
       isLoss,
+      interrupting,
     };
     const sentences = faultSentences(this.#faults.faults, cited);
     return sentences.length === 0 && LASTING_PATTERNS.includes(pattern)

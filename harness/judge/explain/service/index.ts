@@ -16,54 +16,70 @@ const MAX_SHOWN = 2;
 /** A worker may take up an operation this many ns after its acknowledgement. Later requests count for less, the later they are. */
 const WORKER_LAG_NS = 50e6;
 
+export interface ServiceAccount {
+  readonly sentences: readonly string[];
+  /** The faults that interrupted the requests which the sentences name, by the index of their start. Undefined without a log of requests. */
+  readonly faults?: readonly number[];
+}
+
 /** `check` is the one that is explained. */
-export function serviceSentences(
-  history: string,
-  check: CheckResult,
-  period: ProofPeriod,
-): readonly string[] {
+export function serviceAccount(history: string, check: CheckResult, period: ProofPeriod): ServiceAccount {
   const { ended = [] } = violationDetailsOf([check], 'nodes') ?? {};
   const exit =
     ended.find(({ failedRestart }) => failedRestart) ??
     ended.find(({ isCrash, because }) => isCrash && because === null);
-  return [
-    ...(exit ? exceptionSentences(dirname(history), exit) : []),
-    ...requestSentences(history, check, period, exit?.node),
-  ];
-}
-
-function requestSentences(
-  history: string,
-  check: CheckResult,
-  { endTime }: ProofPeriod,
-  exitedNode: string | undefined,
-): readonly string[] {
+  const exception = exit ? exceptionSentences(dirname(history), exit) : [];
   const requests = readRequests(dirname(history));
-  if (requests.length === 0) return [];
+  if (requests.length === 0) return { sentences: exception };
+
   const ops = [...readHistory(history)];
   const faultLog = new FaultLog();
   for (const op of ops) faultLog.push(op);
   const all = findInterruptions(requests, faultLog.faults).filter(
-    ({ time, request }) => time <= endTime && request.node === (exitedNode ?? request.node),
+    ({ time, request }) => time <= period.endTime && request.node === (exit?.node ?? request.node),
   );
-  const suspects = suspectPeriods(ops, check);
+
+  const isDuplicate = check.anomalies?.[0]?.kind.startsWith('duplicate') === true;
+  const shown = (
+    exit
+      ? all.toSorted((a, b) => b.time - a.time)
+      : mostSuspectFirst(all, suspectPeriods(ops, check), isDuplicate)
+  )
+    .slice(0, MAX_SHOWN)
+    .sort((a, b) => a.time - b.time);
+  const count = `Faults interrupted ${all.length} requests, including these ${MAX_SHOWN}, which need not be the cause.`;
+  return {
+    sentences: [
+      ...exception,
+      ...(all.length > shown.length ? [count] : []),
+      ...shown.map(({ text }) => text),
+    ],
+    faults: shown.flatMap(({ faults }) => faults.map(({ index }) => index)),
+  };
+}
+
+/** Writes come before reads and logins, and then the requests that follow most closely on an operation that the finding names. */
+export function mostSuspectFirst(
+  interruptions: readonly Interruption[],
+  suspects: readonly ProofPeriod[],
+  isDuplicate: boolean,
+): readonly Interruption[] {
   const lag = ({ time }: Interruption): number =>
     suspects
       .filter(({ from }) => from <= time)
       .reduce((least, one) => Math.min(least, Math.max(WORKER_LAG_NS, time - one.endTime)), Number.MAX_VALUE);
-  const rank = (one: Interruption): number =>
-    exitedNode === undefined ? Math.min(2, one.repeats.length) + Number(one.hasArrived) : 0;
-  const shown = all
-    .toSorted((a, b) => lag(a) - lag(b) || rank(b) - rank(a) || b.time - a.time)
-    .slice(0, MAX_SHOWN);
-  return [
-    ...(all.length > shown.length
-      ? [
-          `Faults interrupted ${all.length} requests, including these ${MAX_SHOWN}, which need not be the cause.`,
-        ]
-      : []),
-    ...shown.sort((a, b) => a.time - b.time).map(({ text }) => text),
-  ];
+  // A worker may take up a job much later, so for a duplicate, a write that arrived and was sent again outweighs the time.
+  const wasDoneTwice = (one: Interruption): boolean =>
+    isDuplicate && one.hasArrived && one.repeats.length > 0 && lag(one) < Number.MAX_VALUE;
+  const evidence = (one: Interruption): number => Math.min(2, one.repeats.length) + Number(one.hasArrived);
+  return interruptions.toSorted(
+    (a, b) =>
+      Number(a.isHarmless) - Number(b.isHarmless) ||
+      Number(wasDoneTwice(b)) - Number(wasDoneTwice(a)) ||
+      lag(a) - lag(b) ||
+      evidence(b) - evidence(a) ||
+      b.time - a.time,
+  );
 }
 
 /** Returns when the operations ran whose values the finding names. Such a guess may only order what is shown or tried. */

@@ -9,12 +9,15 @@ import { ANY_REQUEST } from '../../../../nemesis/moments/sends.ts';
 
 export interface Interruption {
   readonly request: LoggedRequest;
+  readonly faults: readonly Fault[];
   /** When the fault hit it, in ns. */
   readonly time: number;
   /** The requests, this one or those just before it on its connection, whose bytes were sent again. */
   readonly repeats: readonly LoggedRequest[];
   /** Whether the peer may have acted on it. */
   readonly hasArrived: boolean;
+  /** Whether it is a read or a login, going by its name. */
+  readonly isHarmless: boolean;
   readonly text: string;
 }
 
@@ -26,7 +29,18 @@ const MAX_COPIES = 3;
 const TRANSACTION_LENGTH = 6;
 /** A node that has sent nothing for this many ns was idle when it was stopped. */
 const MAX_GAP_NS = 200e6;
+/** A reply that came within this many ns did not wait for a fault. */
+const MIN_WAIT_NS = 10e6;
 const MAX_NAMES = 3;
+/** The first words of the common requests that change nothing: of SQL and HTTP, of Redis, and of logins. This only orders what is shown. */
+const HARMLESS_NAME = new RegExp(
+  `^(${[
+    'select|show|begin|start transaction|get|head|options',
+    '[mh]get\\w*|[lxz](rev)?range\\w*|[lx]len|[sz]card|zscore|smembers|sismember|exists|p?ttl|[hsz]?scan|keys',
+    'user|root|auth|hello|client|info|ping|quit|set (names|session)',
+  ].join('|')})\\b`,
+  'i',
+);
 const STOP_PHRASES = { crash: 'was killed', 'power-loss': 'lost power', shutdown: 'was shut down' };
 
 const quote = ({ name }: LoggedRequest): string => (name === ANY_REQUEST ? 'a request' : `\`${name}\``);
@@ -43,12 +57,22 @@ export function findInterruptions(
   const halts = faults.filter((fault) => stopKindOf(fault) !== undefined || fault.name === 'pause');
   const log = new RequestIndex(requests);
   const found = new Map<LoggedRequest, Interruption>();
-  const add = (request: LoggedRequest, time: number, event: string): void => {
+  const add = (request: LoggedRequest, time: number, event: string, causes: readonly Fault[]): void => {
     const { node, peer, sent, outcome } = request;
     const repeats = log.repeatsOf(request, time);
     const text = `${node} sent ${quote(request)} to ${peer} at ${formatNsAsSeconds(sent)}${event}. ${log.describeSequel(request, time, repeats)}`;
+    // A read may be the last request of a transaction whose writes are then repeated.
+    const isHarmless = [request, ...repeats].every(({ name }) => HARMLESS_NAME.test(name));
     if (!found.has(request))
-      found.set(request, { request, time, repeats, hasArrived: outcome !== 'lost', text: text.trimEnd() });
+      found.set(request, {
+        request,
+        faults: causes,
+        time,
+        repeats,
+        hasArrived: outcome !== 'lost',
+        isHarmless,
+        text: text.trimEnd(),
+      });
   };
   for (const fault of halts)
     for (const node of isList(fault.targets) ? fault.targets : []) {
@@ -59,7 +83,7 @@ export function findInterruptions(
         fault.name === 'pause' && fault.stopInvocation
           ? ` until ${formatNsAsSeconds(fault.stopInvocation.time)}`
           : '';
-      add(last, time, `, and ${phraseOf(fault)}${end} before its next request`);
+      add(last, time, `, and ${phraseOf(fault)}${end} before its next request`, [fault]);
     }
   for (const request of requests) {
     const { node, peer, sent, at, outcome, name } = request;
@@ -68,18 +92,25 @@ export function findInterruptions(
       // A goodbye has no words, and gets no reply.
       const stop = halts.find((fault) => fault.name !== 'pause' && hits(fault, peer) && startOf(fault) >= at);
       if (stop !== undefined && name !== ANY_REQUEST)
-        add(request, stop.from, `, and ${peer} ${phraseOf(stop)} before it replied`);
+        add(request, stop.from, `, and ${peer} ${phraseOf(stop)} before it replied`, [stop]);
       continue;
     }
     const halt = halts.find((fault) => overlaps(fault) && [node, peer].some((end) => hits(fault, end)));
     const cut = faults.find((fault) => fault.name === 'partition' && overlaps(fault));
     const haltText = halt && `after ${hits(halt, peer) ? peer : node} ${phraseOf(halt)}`;
     const context = [cut && 'during a partition', haltText].filter(Boolean).join(' and ');
-    if (context === '') continue;
-    if (outcome === 'lost') add(request, sent, `, but it was lost ${context}`);
-    else if (outcome === 'reply-lost') add(request, sent, `. It arrived, but the reply was lost ${context}`);
-    else if (log.repeatsOf(request, sent).some((repeat) => repeat.sent < at))
-      add(request, sent, `. It waited ${context}, and the reply came only at ${formatNsAsSeconds(at)}`);
+    const causes = [cut, halt].filter((fault) => fault !== undefined);
+    if (causes.length === 0) continue;
+    if (outcome === 'lost') add(request, sent, `, but it was lost ${context}`, causes);
+    else if (outcome === 'reply-lost')
+      add(request, sent, `. It arrived, but the reply was lost ${context}`, causes);
+    else if (at - sent >= MIN_WAIT_NS && log.repeatsOf(request, sent).some((repeat) => repeat.sent < at))
+      add(
+        request,
+        sent,
+        `. It waited ${context}, and the reply came only at ${formatNsAsSeconds(at)}`,
+        causes,
+      );
   }
   return [...found.values()];
 }

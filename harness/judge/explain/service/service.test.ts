@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { Fault } from '../../../../checkers/run/faults.ts';
 import type { LoggedRequest } from '../../../../nemesis/moments/requests.ts';
 import { parseExceptionStack } from './exception-stack.ts';
+import { mostSuspectFirst } from './index.ts';
 import { findInterruptions } from './interruptions.ts';
 
 describe('interrupted requests', () => {
@@ -74,6 +75,35 @@ describe('interrupted requests', () => {
     expect(describeCommit('reply-lost', [fault('partition', 'db')], 9)[0]).toContain(
       'went on with `BEGIN` and `INSERT a`',
     );
+  });
+
+  test('a request that was answered at once did not wait for a fault', () => {
+    const requests = [request(2.2, 'INSERT a', 1), request(2.3, 'INSERT a', 1)];
+    const sentencesAt = (at: number) =>
+      findInterruptions([{ ...requests[0]!, at }, requests[1]!], [fault('pause', 'db')]).map(
+        ({ text }) => text,
+      );
+    expect(sentencesAt(2.2e9)).toEqual([]);
+    expect(sentencesAt(2.5e9)[0]).toContain('the reply came only at 2.500 s');
+  });
+
+  test('a write that was done twice comes before an earlier write, and both before reads and logins', () => {
+    const lost = { outcome: 'reply-lost' } as const;
+    const requests = [
+      request(2, 'user postgres', 1, lost),
+      request(2.01, 'LRANGE done', 2, lost),
+      request(2.02, 'ZADD jobs', 3, { ...lost, connection: 7 }),
+      request(2.4, 'RPUSH done', 4, { ...lost, connection: 8 }),
+      request(4, 'LRANGE done', 2),
+      request(30, 'RPUSH done', 4),
+    ];
+    const all = findInterruptions(requests, [fault('partition', 'db')]);
+    const firstTwo = (isDuplicate: boolean): readonly string[] =>
+      mostSuspectFirst(all, [{ from: 1.9e9, endTime: 2e9 }], isDuplicate)
+        .slice(0, 2)
+        .map((one) => one.request.name);
+    expect(firstTwo(true)).toEqual(['RPUSH done', 'ZADD jobs']);
+    expect(firstTwo(false)).toEqual(['ZADD jobs', 'RPUSH done']);
   });
 
   test('nothing is interrupted without a fault, or by one that missed it', () => {

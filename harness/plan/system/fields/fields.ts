@@ -231,6 +231,11 @@ const nodeFields = {
     })
     .optional()
     .describe('Commands of a node that consists of several processes, by name. Replaces `command`.'),
+  cwd: nonEmptyStringSchema('a folder')
+    .optional()
+    .describe(
+      "The [working directory](services.md#the-working-directory) of the node's commands, such as `.` for the plan's folder. The run discards its changes to your files. Defaults to `{data}`.",
+    ),
   names: z
     .array(
       nonEmptyStringSchema('the name of a node').regex(NODE_NAME_PATTERN, { error: 'the name of a node' }),
@@ -264,7 +269,7 @@ const nodeFields = {
     .regex(/^(no|always|unless-stopped|on-failure(:[1-9]\d*)?)$/, { error: RESTART_ERROR_TEXT })
     .optional()
     .describe(
-      'When a [supervisor](../guides/services.md#exits) starts a node again after it has exited: `no`, `always`, `unless-stopped`, `on-failure` or `on-failure:N`, as in Compose.',
+      'When a [supervisor](services.md#exits) starts a node again after it has exited: `no`, `always`, `unless-stopped`, `on-failure` or `on-failure:N`, as in Compose.',
     ),
   user: nonEmptyStringSchema('the name of a user')
     .optional()
@@ -290,14 +295,27 @@ const kindSchema = strictObjectSchema({
     .enum(['postgres', 'mysql', 'redis'])
     .optional()
     .describe(
-      'Makes the kind one [built-in server](../guides/services.md#the-plan), with the name of the kind as its host name.',
+      'Makes the kind one [built-in server](services.md#built-in-servers), with the name of the kind as its host name.',
     ),
   nodes: boundedIntegerSchema(1, MAX_NODES)
     .optional()
     .describe('Number of nodes of this kind. Defaults to 1, or to what the built-in system defines.'),
   after: oneOrMore('a kind')
     .optional()
-    .describe('Kinds that must be ready before this kind starts. Defaults to the built-in servers.'),
+    .describe(
+      'Kinds that must be ready before this kind starts. Defaults to the built-in servers and the stand-ins.',
+    ),
+  migrate: commandLineSchema
+    .optional()
+    .describe(
+      'Command to [run once](services.md#migrations), after the kinds of `after` and before this kind starts.',
+    ),
+  standIn: z
+    .boolean({ error: 'true or false' })
+    .optional()
+    .describe(
+      'Whether the kind [imitates an outside API](services.md#stand-ins). Faults then affect only its links.',
+    ),
   args: commandLineSchema.optional().describe('Extra arguments for the nodes of this kind.'),
   ...nodeFields,
 });

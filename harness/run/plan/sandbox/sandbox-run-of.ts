@@ -4,7 +4,8 @@ import { mountedHostPaths } from '../../../plan/system/compose/launches.ts';
 import type { SandboxRun, SandboxStart } from '../../../hosts/definition.ts';
 import { canHoldThreads, holdOptionsOf } from '../../../plan/schema/holds-field.ts';
 import { resolveExecutionMode } from '../../../hosts/execution.ts';
-import { nodeNames, type Plan } from '../../../plan/index.ts';
+import { nodeNames, planTopology, type Plan } from '../../../plan/index.ts';
+import { workingDirectoriesOf } from '../../../plan/system/service.ts';
 import { startupEntries } from '../../../plan/schema/startup-field.ts';
 import type { RunOptions } from '../executor.ts';
 import { deriveStreamSeed } from '../seeds.ts';
@@ -39,7 +40,7 @@ export function buildSandboxRun(
   const harnessPaths = [folder, process.cwd(), process.execPath, codeFolder()];
   return {
     nodes: nodeNames(plan),
-    identities: system.launches?.identities ?? {},
+    identities: { ...kindAliasesOf(plan), ...system.launches?.identities },
     folder,
     seeds: {
       nodes: deriveStreamSeed(plan, 'nodes', 'nodes'),
@@ -53,10 +54,21 @@ export function buildSandboxRun(
     visiblePaths: [
       ...harnessPaths,
       ...planPaths.flatMap((path) => path ?? []),
+      ...workingDirectoriesOf(system),
       ...listUpgradeFolders(faults),
       ...mountedHostPaths(system.launches),
     ],
   };
+}
+
+/** The only node of a kind that the plan describes is also reachable by the kind's name. */
+function kindAliasesOf(plan: Plan): SandboxRun['identities'] {
+  const kinds = plan.system.described === undefined ? [] : Object.entries(planTopology(plan).kinds);
+  return Object.fromEntries(
+    kinds.flatMap(([kind, [node, ...others]]) =>
+      others.length === 0 && node !== kind ? [[node, { aliases: [kind] }]] : [],
+    ),
+  );
 }
 
 /** Returns the folders of the releases that the faults upgrade to. */

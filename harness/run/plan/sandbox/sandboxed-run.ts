@@ -14,7 +14,7 @@ import { withoutRedirectingVariables } from '../../../../platform/sandbox/enviro
 import { MAX_OUTPUT_BYTES } from '../../../../platform/os/output-limit.ts';
 import { resolveExecutionMode } from '../../../hosts/execution.ts';
 import { hosts } from '../../../hosts/registry.ts';
-import { SetupError } from '../../../../platform/node/setup-error.ts';
+import { ProgramSetupError, SetupError } from '../../../../platform/node/setup-error.ts';
 import { isSystemPath } from '../../../hosts/system-path.ts';
 import type { Plan } from '../../../plan/index.ts';
 import { connect, deserializeError, type Peer, type SerializedError } from '../../../../platform/node/rpc.ts';
@@ -105,6 +105,7 @@ export const sandboxExecutor: RunExecutor = async (plan, folder, options) => {
       abandoned: `${reason}; lockstep cannot repeat that, so ${advice}`,
     };
   }
+  if (failure?.code === ProgramSetupError.code) throw new ProgramSetupError(failure.message);
   if (failure !== undefined)
     throw failure.name === 'SetupError' ? new SetupError(failure.message) : deserializeError(failure);
   if (mistake !== undefined && executionResult?.seen === undefined && !signal.aborted)

@@ -1,4 +1,4 @@
-/** Keeps the rerun of a plan from changing the user's files, as far as its host can. */
+/** Keeps the rerun of a plan, and any run in the user's project (`cwd`), from changing the user's files, as far as its host can. */
 import { realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
@@ -9,6 +9,7 @@ import { hosts } from '../../../hosts/registry.ts';
 import { isSystemPath } from '../../../hosts/system-path.ts';
 import type { Plan } from '../../../plan/index.ts';
 import { hasImages } from '../../../plan/system/fields/container-fields.ts';
+import { workingDirectoriesOf } from '../../../plan/system/service.ts';
 import { readOriginalFiles } from '../../../store/files/original-files.ts';
 import { realPathOf } from '../../../store/files/recorded-files.ts';
 import { isWithin, replaceFolderInPaths } from '../../../store/project.ts';
@@ -32,11 +33,12 @@ export function tracedUserFiles(
   if (!mayChangeUserFiles(plan)) return undefined;
   const shown = (path: string): string =>
     alias ? replaceFolderInPaths(path, alias.path, alias.shownAs) : path;
-  const originals = rerun && (rerun.of === undefined ? [] : readOriginalFiles(rerun.of));
+  const usesCopies = rerun !== undefined || workingDirectoriesOf(plan.system).length > 0;
+  const originals = rerun?.of === undefined ? [] : readOriginalFiles(rerun.of);
   return {
     runFolders: [realpathSync(folder), shown(realpathSync(folder))],
     blobFolder: blobFolder(),
-    originals: originals?.map(({ path, file }) => ({ path: shown(path), file })),
+    originals: usesCopies ? originals.map(({ path, file }) => ({ path: shown(path), file })) : undefined,
   };
 }
 
@@ -55,25 +57,30 @@ export async function protectUserFiles(
   { rerun, onEvent }: RunOptions,
 ): Promise<FileProtection> {
   const host = hosts[plan.host];
-  if (rerun === undefined || host.runs === 'running' || host.needsMachines || !mayChangeUserFiles(plan))
-    return {};
+  const workingDirectories = workingDirectoriesOf(plan.system).map(realPathOf);
+  if (rerun === undefined && workingDirectories.length === 0) return {};
+  if (host.runs === 'running' || host.needsMachines || !mayChangeUserFiles(plan)) return {};
   const project = realPathOf(readSurroundings(folder)?.project?.path ?? process.cwd());
   const notify = (text: string): void => onEvent({ kind: 'notice', text });
   const advice = host.runs === 'programs' ? '; --host lockstep gives them copies' : '';
-  const overlaid = await host.foldersToOverlay?.(project);
+  const overlaid = await host.foldersToOverlay?.(project, ...workingDirectories);
   // A host that mounts cannot run under the wrapper.
-  const wrapper = overlaid === undefined ? wrapperFor(project, folder) : undefined;
+  const wrapper = overlaid === undefined ? wrapperFor([project, ...workingDirectories], folder) : undefined;
   if (wrapper !== undefined) {
-    notify(`your files are read-only for the nodes of a rerun on host ${plan.host}${advice}`);
+    notify(
+      `your files are read-only for the nodes ${rerun ? 'of a rerun ' : ''}on host ${plan.host}${advice}`,
+    );
     return { wrapper };
   }
-  if (overlaid?.some((outer) => isWithin(project, outer)) !== true)
+  const isCovered = (path: string): boolean => overlaid?.some((outer) => isWithin(path, outer)) === true;
+  if (![project, ...workingDirectories].every(isCovered))
     notify(`on host ${plan.host}, the nodes can change your real files here${advice}`);
   return { overlaid: overlaid ?? [] };
 }
 
-function wrapperFor(project: string, folder: string): readonly string[] | undefined {
-  const lacksProject = (path: string): boolean => !isWithin(project, realPathOf(path));
+function wrapperFor(projects: readonly string[], folder: string): readonly string[] | undefined {
+  const lacksProject = (path: string): boolean =>
+    !projects.some((project) => isWithin(project, realPathOf(path)));
   const temporary = [tmpdir(), '/tmp', '/var/tmp'].filter(lacksProject);
   const wrapper = readOnlyWrapper([resolve(folder), ...temporary, userCacheFolder(), '/dev', '/proc']);
   return wrapper && ['env', `TMPDIR=${temporary[0]!}`, ...wrapper];
