@@ -2,7 +2,7 @@
 import type { NodeStatus } from '../contract.ts';
 import type { ChunkserverState } from './chunkserver/holdings.ts';
 import type { Lease } from './master/lease-state.ts';
-import type { MetadataTables } from './master/tables.ts';
+import type { MetadataStore } from './master/ledger.ts';
 import type { Handle } from './messages.ts';
 import type { Settings } from './settings.ts';
 
@@ -12,7 +12,7 @@ const MAX_CHUNKS = 24;
 
 /** `now` is the master's clock. */
 export function masterDetails(
-  { chunks, files }: MetadataTables,
+  { tables: { chunks, files }, log }: MetadataStore,
   leases: ReadonlyMap<Handle, Lease>,
   { lease: duration, heartbeat }: Settings,
   now: number,
@@ -23,7 +23,14 @@ export function masterDetails(
       lease && `, lease ${lease.primary}${expiryText(lease.expiresAt, duration, heartbeat, now)}`;
     return [`chunk${handle}`, `v${inForce}${holder ?? ''}`];
   });
-  return { term: null, leader: null, applied: null, files: files.size, ...Object.fromEntries(columns) };
+  return {
+    term: null,
+    leader: null,
+    commit: log.storedIndex,
+    applied: null,
+    files: files.size,
+    ...Object.fromEntries(columns),
+  };
 }
 
 /** The number of writes is the serial number of the last committed mutation. */

@@ -31,5 +31,9 @@ export class ShownCommands<Entry extends readonly [term: number, ...Json[]]> {
 }
 
 /** Returns a command's name and texts, as in `put k1 a`. Its numbers belong to the session, and are left out. */
-export const commandText = (command: readonly Json[]): string =>
-  command.flatMap((part) => (typeof part === 'string' ? part.slice(0, MAX_TEXT_LENGTH) : [])).join(' ');
+export function commandText(command: readonly Json[]): string {
+  let text = '';
+  for (const part of command)
+    if (typeof part === 'string') text += `${text === '' ? '' : ' '}${part.slice(0, MAX_TEXT_LENGTH)}`;
+  return text;
+}

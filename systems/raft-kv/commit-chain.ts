@@ -26,6 +26,8 @@ export class CommitChain {
   #term = 0;
   #hash = 0;
   readonly #summariesByInterval: PrefixSummary[][] = HASH_INTERVALS.map(() => []);
+  /** Those summaries as one list. The cluster view reads a status after every handler. */
+  #passed: readonly PrefixSummary[] | undefined;
   #newestSnapshot: PrefixSummary | undefined;
 
   get hash(): number {
@@ -43,6 +45,7 @@ export class CommitChain {
     this.#term = entry[0];
     this.#hash = hashOf(entry, this.#hash);
     if (index % HASH_INTERVALS[0] !== 0) return;
+    this.#passed = undefined;
     HASH_INTERVALS.forEach((stride, at) => {
       if (index % stride !== 0) return;
       const passed = this.#summariesByInterval[at]!;
@@ -67,8 +70,8 @@ export class CommitChain {
 
   /** The remembered positions, followed by the current one if any entry is committed. */
   get prefixSummaries(): readonly PrefixSummary[] {
-    // `flat` is many times slower.
-    const summaries = ([] as PrefixSummary[]).concat(...this.#summariesByInterval);
+    this.#passed ??= this.#summariesByInterval.flat();
+    const summaries = this.#passed.slice();
     if (this.#index > 0) summaries.push(this.#prefixSummary);
     return summaries;
   }

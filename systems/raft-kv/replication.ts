@@ -59,7 +59,10 @@ export class Replication {
 
   /** For the cluster view, such as `n2:5 n3:4`. */
   get nextIndexText(): string {
-    return this.#allProgress.map(({ peer, nextIndex }) => `${peer}:${nextIndex}`).join(' ');
+    let text = '';
+    for (const { peer, nextIndex } of this.#allProgress)
+      text += `${text === '' ? '' : ' '}${peer}:${nextIndex}`;
+    return text;
   }
 
   /** Resets the replication state for a new term as leader. */

@@ -44,6 +44,11 @@ export async function simulateEvents(
   });
   const isShown = (time: number): boolean => spans?.overlaps(time) ?? true;
   let order = 0;
+  // A mark follows the change of state of its handler, so that the states at its row show what it announces.
+  const reached: TraceEvent[] = [];
+  const addMarks = (): void => {
+    while (reached.length > 0) add({ ...reached.shift()!, order: order++ });
+  };
   let now = (): number => 0;
   const record = (op: Op): Op => {
     if (!isSameOp(op, recorded.next().value as Op | undefined)) diverged.abort();
@@ -101,11 +106,12 @@ export async function simulateEvents(
             order: order++,
           });
         }
+        addMarks();
       },
       onMark(node, mark) {
         if (!isShown(now())) return;
         const text = Object.hasOwn(marks, mark) ? `${mark}: ${marks[mark]}` : mark;
-        add({ time: now(), kind: 'mark', nodes: [node], text, mark, order: order++ });
+        reached.push({ time: now(), kind: 'mark', nodes: [node], text, mark });
       },
       onLog(node, _, event, data) {
         if (!isShown(now())) return;
@@ -114,6 +120,7 @@ export async function simulateEvents(
       },
     });
     changes.flush();
+    addMarks();
     signal.throwIfAborted();
     if (diverged.signal.aborted || recorded.next().done !== true) return false;
   } finally {

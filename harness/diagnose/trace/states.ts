@@ -78,10 +78,7 @@ export function flattenStatus(
           .join(' ') || null,
       );
     else if (name === 'logCommands' && isList(value))
-      add(
-        name,
-        value.map((command) => hideSecrets(String(command)).replaceAll('\n', ' ')).join('\n') || null,
-      );
+      add(name, value.map((command) => String(command).replaceAll('\n', ' ')).join('\n') || null);
     else if (!OMITTED_FIELDS.has(name) && !(isObject(details) && name in details)) add(name, value);
   }
   return fields;

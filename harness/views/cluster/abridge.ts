@@ -3,8 +3,8 @@ import type { DetailSpans } from '../../diagnose/trace/detail-spans.ts';
 import type { BandSection, ClusterData, ClusterRow, FieldChanges } from '../page/cluster/data.ts';
 
 const MAX_BYTES = 2_500_000;
-/** About as many rows as fit into those bytes. */
-export const PAGE_ROWS = 15_000;
+/** The rows that are collected for the page of a long run. They fit into those bytes. */
+export const PAGE_ROWS = 9000;
 /** A longer band shows only roles, and no tasks. */
 const MAX_SECTIONS = 1000;
 const MAX_TEXT_LENGTH = 400;

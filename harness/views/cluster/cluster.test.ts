@@ -127,7 +127,8 @@ test.each([
     const keyOf = ({ time, lanes, text }: ClusterData['rows'][number]): string =>
       `${time} ${lanes.join()} ${text}`;
     const indexes = new Map(all.rows.map((row, at) => [keyOf(row), at]));
-    const [exact, kept] = [new StateHistory(all), new StateHistory(page)];
+    const exact = new StateHistory(all);
+    const kept = new StateHistory(page);
     const afterGaps = page.rows.flatMap((row, at) =>
       row.kind === 'status' &&
       (needsReplay ||

@@ -8,8 +8,8 @@ import type { HistorySurvey } from './survey.ts';
 
 /** A typical line of the message log, in bytes, and the rows for it and for the changes of state that it causes. */
 const MESSAGE = { bytes: 170, rows: 1.7 } as const;
-/** A run with up to this many pages of rows is collected whole, since the estimate is rough. */
-const WHOLE_PAGES = 1.5;
+/** A run with up to this many pages of rows is collected whole, and may still fit. */
+const WHOLE_PAGES = 2;
 /** The changes of role for which a replay adds spans: some at the start, and some for each start and end of a fault. */
 const TURNS = { first: 4, perEdge: 2 } as const;
 

@@ -8,7 +8,8 @@ import { logGrid, type LogCell } from './cluster/log-grid.ts';
 import { cellText } from './cluster/states.ts';
 import { bindKeyActions, byId, element, onResize, queryAll } from './dom.ts';
 
-const LOG_COLUMNS = 12;
+/** The number of a log's entries that are drawn, and the width of each in px. */
+const LOG_COLUMNS = { min: 4, max: 12, width: 40 } as const;
 /** In characters. */
 const MAX_COLUMN_WIDTH = 32;
 const LOG_LINES = 4;
@@ -21,6 +22,7 @@ export class ClusterView {
   readonly #cursor: ClusterCursor;
   readonly #bands: ClusterBands;
   readonly #events: ClusterEvents;
+  #logColumns: number = LOG_COLUMNS.max;
 
   /** `onMove` is called with the time whenever the user moves the cursor here. */
   constructor(data: ClusterData, onMove: (time: number) => void) {
@@ -91,13 +93,26 @@ export class ClusterView {
       byId('cluster-events').focus();
       letters[key]!();
     });
-    onResize(byId('cluster'), () => this.#draw());
+    onResize(byId('cluster'), () => {
+      this.#logColumns = LOG_COLUMNS.max;
+      this.#draw();
+    });
     this.#draw();
   }
 
   moveToTime(time: number): void {
     this.#cursor.moveToTime(time);
     this.#draw();
+  }
+
+  /** Draws fewer entries if the ends of the logs would be out of sight. */
+  #drawStates(): void {
+    const frame = byId('cluster-states');
+    frame.replaceChildren(stateTable(this.#cursor, this.#logColumns));
+    const excess = Math.ceil((frame.scrollWidth - frame.clientWidth) / LOG_COLUMNS.width);
+    if (excess <= 0 || this.#logColumns === LOG_COLUMNS.min) return;
+    this.#logColumns = Math.max(LOG_COLUMNS.min, this.#logColumns - excess);
+    this.#drawStates();
   }
 
   #draw(): void {
@@ -109,15 +124,14 @@ export class ClusterView {
     byId('cluster-time').replaceChildren(element('b', {}, formatTime(row.time)), circumstances.join(' · '));
     byId('cluster-place').textContent =
       `Event ${(position + 1).toLocaleString('en')} of ${length.toLocaleString('en')}`;
-    if (cursor.data.bands.some((band) => band.length > 0))
-      byId('cluster-states').replaceChildren(stateTable(cursor));
+    if (cursor.data.bands.some((band) => band.length > 0)) this.#drawStates();
     byId('cluster-context').replaceChildren(...contextPanel(cursor));
   }
 }
 
-function stateTable({ data, state, row, commands }: ClusterCursor): HTMLElement {
+function stateTable({ data, state, row, commands }: ClusterCursor, logColumns: number): HTMLElement {
   const nodes = state.fields.slice(1, data.bands.length + 1);
-  const grid = logGrid(nodes, LOG_COLUMNS);
+  const grid = logGrid(nodes, logColumns);
   const log = (cellOf: (column: (typeof grid)[number]) => HTMLElement | undefined): HTMLElement[] =>
     grid.flatMap((column) => {
       const cell = cellOf(column);

@@ -129,7 +129,12 @@ export class Master implements Node {
       applied: log.durableIndex,
       facts: { leases: Object.fromEntries(leases.slice(-MAX_LEASES)) },
       ...(isShown && {
-        details: masterDetails(tables, new Map(this.leases.facts), this.#settings, this.#env.now()),
+        details: masterDetails(
+          this.metadataStore,
+          new Map(this.leases.facts),
+          this.#settings,
+          this.#env.now(),
+        ),
       }),
     };
   }

@@ -30,6 +30,7 @@ export class OperationLog {
   #records: { readonly index: number; readonly bytes: Uint8Array }[] = [];
   #lastIndex = 0;
   #durableIndex = 0;
+  #recoveredIndex = 0;
   #checkpointIndex = 0;
   #pendingWrite: { readonly token: DiskToken; readonly upTo: number } | undefined;
   #pendingCheckpoint: { readonly token: DiskToken; readonly index: number } | undefined;
@@ -46,6 +47,11 @@ export class OperationLog {
 
   get durableIndex(): number {
     return this.#durableIndex;
+  }
+
+  /** Like `durableIndex`, but includes the records that were read at startup and are being synced again. */
+  get storedIndex(): number {
+    return Math.max(this.#durableIndex, this.#recoveredIndex);
   }
 
   /** The number of records since the latest checkpoint was started. */
@@ -80,6 +86,7 @@ export class OperationLog {
     if (ending === 'torn') this.#disk.truncate(LOG_FILE, end);
     // Sync what was read: the previous process may have died between writing and syncing it.
     this.#durableIndex = this.#checkpointIndex;
+    this.#recoveredIndex = this.#lastIndex;
     this.#sync();
     return file.length - end;
   }

@@ -97,7 +97,7 @@ export class StateHistory {
 
 function longestTexts(rows: ClusterData['rows']): ReadonlyMap<string, string> {
   const longest = new Map<string, string>();
-  const roles: Record<string, Fields[string]>[] = [];
+  const roles: Map<string, Fields[string]>[] = [];
   const note = (name: string, text: string): void => {
     if (text.length > (longest.get(name)?.length ?? -1)) longest.set(name, text);
   };
@@ -109,11 +109,12 @@ function longestTexts(rows: ClusterData['rows']): ReadonlyMap<string, string> {
           if (value !== null) note(name, String(value));
           continue;
         }
-        const role = (roles[lane] ??= {});
-        if (value === null) delete role[name];
-        else role[name] = value;
+        const role = (roles[lane] ??= new Map());
+        if (value === null) role.delete(name);
+        else role.set(name, value);
       }
-      if ('role' in changed || 'state' in changed) note('role', cellText(roles[lane]!, 'role'));
+      if ('role' in changed || 'state' in changed)
+        note('role', cellText(Object.fromEntries(roles[lane]!), 'role'));
     }
   }
   return longest;
