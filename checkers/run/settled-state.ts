@@ -16,6 +16,8 @@ export type RuleResult = {
   /** The number of offending rows, and the first of them. */
   readonly count: number;
   readonly rows: readonly string[];
+  /** The node that was asked, if the rule names one. */
+  readonly node?: string;
   /** Why the rule could not be evaluated. */
   readonly error?: string;
 };

@@ -39,11 +39,13 @@ export function serviceAccount(history: string, check: CheckResult, period: Proo
     ({ time, request }) => time <= period.endTime && request.node === (exit?.node ?? request.node),
   );
 
-  const isDuplicate = check.anomalies?.[0]?.kind.startsWith('duplicate') === true;
+  const rule = violationDetailsOf([check], 'settled-state')?.rules.find(({ count }) => count > 0);
+  const clues = {
+    mayBeDuplicate: rule !== undefined || check.anomalies?.[0]?.kind.startsWith('duplicate') === true,
+    peer: rule?.node,
+  };
   const shown = (
-    exit
-      ? all.toSorted((a, b) => b.time - a.time)
-      : mostSuspectFirst(all, suspectPeriods(ops, check), isDuplicate)
+    exit ? all.toSorted((a, b) => b.time - a.time) : mostSuspectFirst(all, suspectPeriods(ops, check), clues)
   )
     .slice(0, MAX_SHOWN)
     .sort((a, b) => a.time - b.time);
@@ -58,11 +60,18 @@ export function serviceAccount(history: string, check: CheckResult, period: Proo
   };
 }
 
+interface Clues {
+  /** Whether the finding may be work that was done twice. */
+  readonly mayBeDuplicate: boolean;
+  /** The node whose data breaks a rule. */
+  readonly peer?: string | undefined;
+}
+
 /** Writes come before reads and logins, and then the requests that follow most closely on an operation that the finding names. */
 export function mostSuspectFirst(
   interruptions: readonly Interruption[],
   suspects: readonly ProofPeriod[],
-  isDuplicate: boolean,
+  { mayBeDuplicate, peer }: Clues,
 ): readonly Interruption[] {
   const lag = ({ time }: Interruption): number =>
     suspects
@@ -70,11 +79,12 @@ export function mostSuspectFirst(
       .reduce((least, one) => Math.min(least, Math.max(WORKER_LAG_NS, time - one.endTime)), Number.MAX_VALUE);
   // A worker may take up a job much later, so for a duplicate, a write that arrived and was sent again outweighs the time.
   const wasDoneTwice = (one: Interruption): boolean =>
-    isDuplicate && one.hasArrived && one.repeats.length > 0 && lag(one) < Number.MAX_VALUE;
+    mayBeDuplicate && one.hasArrived && one.repeats.length > 0 && lag(one) < Number.MAX_VALUE;
   const evidence = (one: Interruption): number => Math.min(2, one.repeats.length) + Number(one.hasArrived);
   return interruptions.toSorted(
     (a, b) =>
       Number(a.isHarmless) - Number(b.isHarmless) ||
+      Number(b.request.peer === peer) - Number(a.request.peer === peer) ||
       Number(wasDoneTwice(b)) - Number(wasDoneTwice(a)) ||
       lag(a) - lag(b) ||
       evidence(b) - evidence(a) ||

@@ -94,15 +94,17 @@ describe('interrupted requests', () => {
       request(2.01, 'LRANGE done', 2, lost),
       request(2.02, 'ZADD jobs', 3, { ...lost, connection: 7 }),
       request(2.4, 'RPUSH done', 4, { ...lost, connection: 8 }),
+      request(2.45, 'POST charges', 5, { ...lost, connection: 9, peer: 'provider' }),
       request(4, 'LRANGE done', 2),
       request(30, 'RPUSH done', 4),
     ];
     const all = findInterruptions(requests, [fault('partition', 'db')]);
-    const firstTwo = (isDuplicate: boolean): readonly string[] =>
-      mostSuspectFirst(all, [{ from: 1.9e9, endTime: 2e9 }], isDuplicate)
+    const firstTwo = (mayBeDuplicate: boolean, peer?: string): readonly string[] =>
+      mostSuspectFirst(all, [{ from: 1.9e9, endTime: 2e9 }], { mayBeDuplicate, peer })
         .slice(0, 2)
         .map((one) => one.request.name);
     expect(firstTwo(true)).toEqual(['RPUSH done', 'ZADD jobs']);
+    expect(firstTwo(true, 'provider')).toEqual(['POST charges', 'RPUSH done']);
     expect(firstTwo(false)).toEqual(['ZADD jobs', 'RPUSH done']);
   });
 

@@ -27,6 +27,7 @@ import { BacklogWait, REDELIVERY_MS } from './backlog-wait.ts';
 import { BACKLOG_CHECKS } from '../../../../checkers/run/waited.ts';
 import { awaitSettledState, type StateRules } from './settled-state.ts';
 import { stateRulesOf } from '../../../plan/system/fields/invariant-fields.ts';
+import { ownProperty } from '../../../plan/fields/diagnostic.ts';
 import { mayRedeliver } from '../../../plan/system/service.ts';
 import { MessageSecrets } from '../recorders/message-secrets.ts';
 import type { UnappliedWrite } from '../../../../checkers/run/recovery.ts';
@@ -83,7 +84,7 @@ export async function runFinalOperations(
   const isDecided = (): boolean =>
     (timeline.isVirtual || hosts[plan.host].isVirtual) && succeededFunctions.size > 0 && mustRecover(phase);
   const healedAt = timeline.now();
-  if (host.awaitSteadyNodes !== undefined) await untilAborted(host.awaitSteadyNodes(), signal, timeline);
+  if (host.awaitSteadyNodes !== undefined) await awaitSteadyNodes(phase);
   const limit = isDecided() ? retryLimit(plan) : (plan.settle ?? SETTLE_MS);
   const steps: FinalSteps = { ...phase, healedAt, isDecided, limit, hasGivenUp: false };
 
@@ -198,8 +199,13 @@ async function runLastReads(plan: Plan, steps: FinalSteps): Promise<readonly Inv
 
   if (isVirtual && faults.some(({ effect }) => faultsByName[effect.fault].hitsNoNodes !== true))
     await timeline.sleepUntil(healedAt + (plan.settle ?? REDELIVERY_MS), signal);
+  await awaitSteadyNodes(steps);
   if (!signal.aborted) await recordSettledState(plan, steps);
   return signal.aborted ? [] : runFinalReads(plan, steps);
+}
+
+async function awaitSteadyNodes({ host, timeline, signal }: FinalPhase): Promise<void> {
+  await untilAborted(Promise.resolve(host.awaitSteadyNodes?.()), signal, timeline);
 }
 
 const isSet = ({ checks }: Plan): boolean => checks.includes('set') || checks.includes('set-full');
@@ -239,12 +245,17 @@ async function recordSettledState(
   plan: Plan,
   { host, history, timeline, signal }: FinalPhase,
 ): Promise<void> {
-  const names = stateRulesOf(plan.system.described ?? plan.system.extension);
+  const fields = plan.system.described ?? plan.system.extension;
+  const names = stateRulesOf(fields);
   if (names.length === 0) return;
   const secrets = new MessageSecrets(plan.system);
   const rules: StateRules = {
     names,
     offendingRows: (name) => host.offendingRows!(name),
+    nodeOf(name) {
+      const on = ownProperty(ownProperty(fields?.invariants, name), 'on');
+      return typeof on === 'string' ? host.groups?.get(on)?.[0] : undefined;
+    },
     hideSecrets: (text) => secrets.hide(text),
   };
   const settling = awaitSettledState(rules, new BacklogWait(plan, timeline), timeline, signal);

@@ -14,6 +14,7 @@ const CONFIRMATION_MS = { real: 1000, virtual: 5000 } as const;
 export interface StateRules {
   readonly names: readonly string[];
   readonly offendingRows: (name: string) => Promise<readonly string[]>;
+  readonly nodeOf: (name: string) => string | undefined;
   readonly hideSecrets: (text: string) => string;
 }
 
@@ -42,11 +43,20 @@ export async function awaitSettledState(
   }
 }
 
-async function evaluate(name: string, { offendingRows, hideSecrets }: StateRules): Promise<RuleResult> {
+async function evaluate(
+  name: string,
+  { offendingRows, nodeOf, hideSecrets }: StateRules,
+): Promise<RuleResult> {
   const shown = (text: string): string => elideMiddle(hideSecrets(text), MAX_TEXT_LENGTH);
   try {
     const rows = await offendingRows(name);
-    return { name, count: rows.length, rows: rows.slice(0, MAX_ROWS).map(shown) };
+    const node = nodeOf(name);
+    return {
+      name,
+      count: rows.length,
+      rows: rows.slice(0, MAX_ROWS).map(shown),
+      ...(node !== undefined && { node }),
+    };
   } catch (error) {
     return { name, count: 0, rows: [], error: shown(errorText(error)) };
   }
