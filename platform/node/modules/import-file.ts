@@ -1,0 +1,38 @@
+/** Imports a user's JavaScript or TypeScript file in the same way on every supported Node.js. */
+import { pathToFileURL } from 'node:url';
+import type { Exports } from './module-graph.ts';
+
+/** Node.js reports these before it has evaluated any file. They come from JavaScript that imports TypeScript. */
+const TYPESCRIPT_ERRORS = [
+  'ERR_UNKNOWN_FILE_EXTENSION',
+  'ERR_MODULE_NOT_FOUND',
+  'ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX',
+];
+
+const translatedFiles = new Map<string, Promise<Exports>>();
+
+/** Like `import()`, this evaluates a file once in each thread. */
+export async function importFile(file: string): Promise<Exports> {
+  if (!/\.[cm]?tsx?$/.test(file) && !translatedFiles.has(file)) {
+    try {
+      return (await import(pathToFileURL(file).href)) as Exports;
+    } catch (error) {
+      if (!TYPESCRIPT_ERRORS.includes((error as NodeJS.ErrnoException | undefined)?.code ?? '')) throw error;
+    }
+  }
+
+  if (!translatedFiles.has(file)) translatedFiles.set(file, translateAndEvaluate(file));
+  return translatedFiles.get(file)!;
+}
+
+async function translateAndEvaluate(file: string): Promise<Exports> {
+  const { ModuleGraph } = await import('./module-graph.ts');
+  return (await ModuleGraph.load(file, false)).createImporter()(file);
+}
+
+/** Returns the export `name`, or else the default export. */
+export function exportOf(module: Exports, name: string): unknown {
+  // Node.js gives the exports of a CommonJS module as its default export.
+  const fallback = module['default'] as Exports | undefined;
+  return module[name] ?? fallback?.[name] ?? fallback?.['default'] ?? fallback;
+}
