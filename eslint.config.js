@@ -55,9 +55,14 @@ export default tseslint.config(
   { files: ['**/*.cts'], rules: { '@typescript-eslint/no-require-imports': 'off' } },
   {
     // A node is a deterministic state machine (systems/contract.ts), so its code must not read a clock, use unseeded
-    // randomness, wait or do I/O. The adapters of real programs are exempt.
+    // randomness, wait or do I/O. The adapters of real programs and the interface for asynchronous systems are exempt.
     files: ['systems/**/*.ts'],
-    ignores: ['systems/**/*.test.ts', 'systems/**/testing/**', 'systems/program.ts', 'systems/programs/**'],
+    ignores: [
+      'systems/**/*.test.ts',
+      'systems/**/testing/**',
+      'systems/program.ts',
+      'systems/{programs,define}/**',
+    ],
     rules: {
       'no-restricted-globals': [
         'error',

@@ -1,5 +1,5 @@
-/** Creates an environment in which the command `faultline` runs this checkout's build. */
-import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
+/** Creates an environment in which the command `faultline` and the import `faultline` run this checkout's build. */
+import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -11,6 +11,9 @@ export function faultlineOnPath(folder) {
   mkdirSync(bin);
   writeFileSync(join(bin, 'faultline'), `#!/bin/sh\nexec "${process.execPath}" "${main}" "$@"\n`);
   chmodSync(join(bin, 'faultline'), 0o755);
+  mkdirSync(join(folder, 'node_modules'));
+  symlinkSync(fileURLToPath(new URL('..', import.meta.url)), join(folder, 'node_modules/faultline'));
+
   // Unset `CI`, which shortens the output, and `FORCE_COLOR`, which colors it. The documentation shows neither.
   const { CI: _, FORCE_COLOR: __, ...inherited } = process.env;
   return { ...inherited, NO_COLOR: '1', PATH: `${bin}${delimiter}${process.env.PATH}` };

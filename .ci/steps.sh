@@ -109,6 +109,12 @@ guards() {
     files-on-full-disk proxy-variable silent-redis)
   bash "$shared/guards/try.sh" setup-fails header client-throws client-exits see-again report-link long-run "${slow[@]}"
 }
+# Each page starts in an empty folder.
+walk_through() {
+  local page status=0
+  for page in "$@"; do node .ci/tutorial.mjs "$page" || status=1; done
+  return "$status"
+}
 # Besides its examples, the README has a table of plans. `run` fails unless a plan has the verdict that it expects.
 readme() {
   local plans
@@ -170,8 +176,8 @@ step waits attached 'harness/hosts/programs/attached/|\.ci/(attached|machine)' \
 step waits ssh 'harness/hosts/programs/ssh/|\.ci/(ssh|machine)' 'etcd on machines over SSH' .ci/machines.sh bash .ci/ssh.sh verdicts
 step waits ssh-orphans 'harness/hosts/programs/ssh/|\.ci/(ssh|machine)' \
   'machines clean up after a lost harness, and runs share them' .ci/machines.sh bash .ci/ssh.sh orphans
-step waits javascript 'docs/guides/javascript|templates/primary-kv/|harness/hosts/javascript/' \
-  'the JavaScript guide prints what it shows' node .ci/tutorial.mjs docs/guides/javascript.md
+step waits javascript 'docs/.*/javascript|templates/primary-kv/|harness/hosts/javascript/|systems/define/' \
+  'the JavaScript guide and reference print what they show' walk_through docs/{guides,reference}/javascript.md
 step waits pages 'docs/|systems/README|harness/cli/.*command\.ts|\.ci/pages' 'every command in the documentation runs' pages
 step waits orphans 'platform/os/|harness/hosts/javascript/process/|\.ci/orphans' 'no process outlives the harness' bash .ci/orphans.sh
 step waits full-disk 'history/writer|harness/store/run-folder|\.ci/full-disk' 'a full disk for results' bash .ci/full-disk.sh "$scratch/full"

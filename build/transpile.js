@@ -58,6 +58,10 @@ export async function transpileChanged() {
       jsx: { runtime: 'automatic' },
     });
     if (errors.length > 0) throw new Error(errors[0].message);
+    if (code.includes('@oxc-project/runtime'))
+      throw new Error(
+        `${file} needs the transpiler's runtime; a tagged template must not contain a script's end tag`,
+      );
 
     mkdirSync(dirname(output), { recursive: true });
     writeFileSync(`${output}.map`, JSON.stringify(map));

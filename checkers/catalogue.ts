@@ -12,7 +12,8 @@ import {
   type CounterOptions,
 } from './objects/counter-bounds.ts';
 import { ECHO_FUNCTIONS, createEchoChecker } from './objects/echo.ts';
-import { ConvergenceChecker } from './objects/convergence.ts';
+import { KeyedConvergenceChecker } from './objects/convergence-by-key.ts';
+import { ReplicasChecker } from './run/replicas.ts';
 import { FinalSumChecker } from './objects/final-sum.ts';
 import { createGfsRegionsChecker, REGION_FUNCTIONS } from './gfs/gfs-regions.ts';
 import { RECORD_FUNCTIONS, createRecordAppendChecker } from './gfs/record-append.ts';
@@ -140,7 +141,13 @@ const checkerDefinitions = {
     anomaly: 'lost element',
     summary: 'every added element is in the last read of every node; also measures propagation time',
     functions: SET_FUNCTIONS,
-    make: () => new ConvergenceChecker(),
+    make: () => new KeyedConvergenceChecker(),
+  },
+  replicas: {
+    name: 'replicas',
+    summary: 'once the faults are healed, the nodes come to hold the same value for every key',
+    functions: 'any',
+    make: () => new ReplicasChecker({ isRequired: true }),
   },
   'regular-register': {
     name: 'regular-register',

@@ -3,10 +3,10 @@
  * simulation with virtual time, or in a unit test.
  *
  * A node is a deterministic state machine. The host calls one handler at a time and lets it run to completion. The node
- * does all I/O through its `Env`: it must not import `node:*` modules, read a clock, or use its own promises, timers or
- * randomness. Given the same calls and the same results from `Env`, a node behaves identically.
+ * does all I/O through its `Env`, and uses promises and global timers only if its system is `asynchronous`. Given the same
+ * calls and the same results from `Env`, a node behaves identically. `defineSystem` (`define/`) is built on this contract.
  *
- * Clients follow the same rules with a `ClientEnv`.
+ * Clients use only their `ClientEnv`, also for clocks, timers and randomness.
  */
 import type { Json } from '../history/op.ts';
 
@@ -156,6 +156,8 @@ export interface Node {
   onDisk(completion: DiskCompletion): void;
   /** Must not change the node. Only the cluster view needs `details`, `logTerms` and `logCommands`; it sets `isShown`. */
   status(isShown?: boolean): NodeStatus;
+  /** For a system that lists no `operations`: returns those of this node, or undefined while it starts. */
+  operations?(): readonly string[] | undefined;
 }
 
 /** One sample of a node's status, as recorded in the history. */
@@ -386,6 +388,8 @@ export interface SystemTraits {
   createClient(env: ClientEnv, config: SystemConfig): Client;
   /** If true, the final reads are made on every node, because each has its own copy of the state. */
   readonly readsEachNode?: boolean;
+  /** If true, the client sends an invocation to its `node`, so that a plan can ask for `replicas` or `everywhere`. */
+  readonly readsOwnCopies?: boolean;
 }
 
 /**
@@ -394,5 +398,7 @@ export interface SystemTraits {
  */
 export interface System extends SystemTraits {
   createNode(env: Env, config: SystemConfig): Node;
+  /** If true, handlers may be `async` and use global timers, and their continuations may call `env`. */
+  readonly asynchronous?: boolean;
   readonly actions?: { readonly [name: string]: NodeAction };
 }

@@ -31,6 +31,8 @@ export type LostElement = {
 };
 
 export type ConvergenceDetails = {
+  /** The set that these details describe, if the history has several. */
+  readonly key?: string;
   readonly nodes: readonly string[];
   readonly acknowledged: number;
   readonly lost: TruncatedList<LostElement>;

@@ -36,9 +36,18 @@ export type ReplicaReport = {
   readonly within: number;
 };
 
+const NOT_COMPARED =
+  'no copies were compared: that needs a workload with final reads, and two running nodes that no fault excuses';
+
 export class ReplicasChecker implements Checker {
+  readonly #isRequired: boolean;
   #report: ReplicaReport | undefined;
   readonly #rejoinedNodes = new Set<Json>();
+
+  /** `isRequired`: the plan asks for this check, so a run that compared nothing does not pass. */
+  constructor({ isRequired = false } = {}) {
+    this.#isRequired = isRequired;
+  }
 
   push({ process, f, value }: Op): void {
     if (f === 'rejoin.start') for (const node of listAt(value, 'targets')) this.#rejoinedNodes.add(node);
@@ -48,6 +57,8 @@ export class ReplicasChecker implements Checker {
   finish(): CheckResult {
     const checker = 'replicas';
     const details = this.#report;
+    if (details === undefined && this.#isRequired)
+      return { checker, verdict: 'unknown', summary: NOT_COMPARED, details: null };
     if (details === undefined) return { checker, verdict: 'valid', summary: 'not compared', details: null };
     const {
       keys,
@@ -70,7 +81,8 @@ export class ReplicasChecker implements Checker {
       };
     if (first === undefined) {
       const summary = describeAgreement(details);
-      return details.isInDoubt === true
+      const isPartial = this.#isRequired && (details.comparedKeys ?? keys) < keys;
+      return details.isInDoubt === true || isPartial
         ? { checker, details, verdict: 'unknown', summary: [...warnings, summary].join('; ') }
         : { ...common, verdict: 'valid', summary };
     }

@@ -13,8 +13,6 @@ import { Echoes, withoutResults } from './echoes.ts';
 import { EqualAdvice } from './equal-advice.ts';
 import { isUserModel, ModelError, type UserModel } from './user-model.ts';
 
-const SAMPLED_SUCCESSES = 50;
-
 /** Returns a plain checker for a built-in model. */
 export function wrapWithModelAudit(
   name: string,
@@ -82,10 +80,7 @@ class ModelAuditChecker implements Checker {
     if (model.readsProcess !== readProcess) return this.#check(ops);
 
     const error = model.takeError();
-    const audited = result.verdict === 'valid' ? firstOfEachFunction(ops) : ops;
-    this.#visitOperations(audited, (input, output) =>
-      audit.add({ label: model.keyOf!(input), input, output }),
-    );
+    this.#visitOperations(ops, (input, output) => audit.add({ label: model.keyOf!(input), input, output }));
     const defect = audit.findDefect(result.verdict, this.#timeout);
     if (defect !== undefined) return this.#unknownResult(defect);
 
@@ -139,20 +134,6 @@ class ModelAuditChecker implements Checker {
   #unknownResult(summary: string): CheckResult {
     return { checker: this.#name, verdict: 'unknown', summary, details: null };
   }
-}
-
-/** Shortens a history to the prefix that has the first operations of each function, from which the audit samples. */
-function firstOfEachFunction(ops: readonly Op[]): readonly Op[] {
-  const counts = new Map<string, number>();
-  let length = 0;
-  for (let at = 0; at < ops.length; at++) {
-    const { f, type } = ops[at]!;
-    const count = type === 'ok' ? (counts.get(f) ?? 0) : SAMPLED_SUCCESSES;
-    if (count === SAMPLED_SUCCESSES) continue;
-    counts.set(f, count + 1);
-    length = at + 1;
-  }
-  return ops.slice(0, length);
 }
 
 /** The later that a reading of the history fails, the more of it that reading explains. */

@@ -1,6 +1,6 @@
 /**
- * The package's public API: assertions for any test runner (`node:test`, …), and the types for implementing a custom
- * system. Vitest matchers are in `faultline/vitest`.
+ * The package's public API: assertions for any test runner (`node:test`, …), and what a custom
+ * system is written with. Vitest matchers are in `faultline/vitest`.
  */
 import { Failed } from './failed.ts';
 import {
@@ -19,7 +19,11 @@ export {
   type Judged,
   type LinearizableOptions,
 } from './linearizable.ts';
-export { PlanMistake, runPlan, type PlanFields, type RunPlanOptions } from './run.ts';
+export { explore, type ExploreOptions } from './explore.ts';
+export { PlanMistake, type PlanFields } from './plan-fields.ts';
+export { runPlan, type RunPlanOptions } from './run.ts';
+export * from '../../systems/define/index.ts';
+export type { CampaignReport } from '../campaign/report/report.ts';
 export type { RunOutcome } from '../run/plan/run.ts';
 export type { RunVerdict } from '../store/verdict.ts';
 export { ILLEGAL, type Model } from 'porcupine-ts';

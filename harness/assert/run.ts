@@ -1,5 +1,6 @@
 /** Runs a plan as a test. Prints nothing; all output goes to the run folder, as with `faultline run`. */
 import { relative, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
 import { shellWord } from '../../platform/text/shell-words.ts';
 import { fullVerdictLines } from '../views/terminal/verdict.ts';
@@ -7,15 +8,21 @@ import type { Overrides } from '../plan/index.ts';
 import type { RunOutcome } from '../run/plan/run.ts';
 import type { RunEvent } from '../run/plan/events.ts';
 import { Failed } from './failed.ts';
-import { checkOptions, isPlainObject, STRING_RULE, type OptionRule, type OptionRules } from './options.ts';
-
-/** The fields of a plan, as in its YAML (docs/reference/plan.md). Paths are relative to the working directory. */
-export type PlanFields = { readonly [field: string]: unknown };
+import { checkOptions, STRING_RULE, type OptionRules } from './options.ts';
+import {
+  expandFields,
+  PlanMistake,
+  SCALAR_RULE,
+  SETTINGS_RULE,
+  settingLines,
+  SIGNAL_RULE,
+  type PlanFields,
+  type Settings,
+} from './plan-fields.ts';
 
 /** `set`, `seed`, `time` and `host` match the options of `faultline run`. */
 export interface RunPlanOptions extends Omit<Overrides, 'set'> {
-  /** `['system.nodes=1']`, or `{ 'system.nodes': 1 }`. */
-  readonly set?: readonly string[] | { readonly [path: string]: unknown };
+  readonly set?: Settings;
   /** The parent folder of run folders. Defaults to `results`. */
   readonly out?: string;
   /** Ends the run early, with the verdict `unknown`. */
@@ -23,37 +30,25 @@ export interface RunPlanOptions extends Omit<Overrides, 'set'> {
   readonly onEvent?: (event: RunEvent) => void;
 }
 
-const SCALAR_RULE: OptionRule = {
-  expected: 'a string or a number',
-  accepts: (value) => ['string', 'number'].includes(typeof value),
-};
 const OPTION_RULES: OptionRules<RunPlanOptions> = {
-  set: {
-    expected: `a list such as ['system.nodes=1'], or an object such as { 'system.nodes': 1 }`,
-    accepts: (value) => (Array.isArray(value) ? value.every(STRING_RULE.accepts) : isPlainObject(value)),
-  },
+  set: SETTINGS_RULE,
   seed: SCALAR_RULE,
   time: SCALAR_RULE,
   host: STRING_RULE,
   bin: STRING_RULE,
   out: STRING_RULE,
-  signal: {
-    expected: 'an AbortSignal',
-    accepts: (value) => typeof (value as AbortSignal | null)?.aborted === 'boolean',
-  },
+  signal: SIGNAL_RULE,
   onEvent: { expected: 'a function', accepts: (value) => typeof value === 'function' },
 };
-
-/** The plan is invalid and nothing was started. The message lists every error with its position. */
-export class PlanMistake extends Error {
-  override readonly name = 'PlanMistake';
-}
 
 /**
  * Resolves if the verdict is the one that the plan expects. Rejects with `Failed` for any other verdict, with
  * `PlanMistake` for an invalid plan or option, and with the underlying error if the run fails.
  */
-export async function runPlan(plan: string | PlanFields, options: RunPlanOptions = {}): Promise<RunOutcome> {
+export async function runPlan(
+  plan: string | URL | PlanFields,
+  options: RunPlanOptions = {},
+): Promise<RunOutcome> {
   checkOptions(options, OPTION_RULES, PlanMistake);
   // Imported lazily: most tests only check histories, and would spend more time loading these than checking.
   const [{ stringify }, { formatProblems, loadCatalogue, loadPlan, resolvePlan }, { runPlan: runResolved }] =
@@ -65,13 +60,13 @@ export async function runPlan(plan: string | PlanFields, options: RunPlanOptions
     set = [],
     ...others
   } = options;
-  const settings = isPlainObject(set)
-    ? Object.entries(set).flatMap(([path, value]) =>
-        value === undefined ? [] : `${path}=${JSON.stringify(value)}`,
-      )
-    : set;
-  const overrides = { ...others, set: settings };
-  const source = typeof plan === 'string' ? plan : { text: stringify(plan), file: resolve('plan.yaml') };
+  const overrides = { ...others, set: settingLines(set) };
+  const source =
+    typeof plan === 'string'
+      ? plan
+      : plan instanceof URL
+        ? fileURLToPath(plan)
+        : { text: stringify(expandFields(plan)), file: resolve('plan.yaml') };
   const catalogue = await loadCatalogue([source], overrides);
   const loaded =
     typeof source === 'string'

@@ -30,6 +30,8 @@ export interface JudgedSeed extends Judged {
   readonly code?: RunCoverage;
   /** The host on which the seed ran instead of its plan's host, and the reason. */
   readonly fallback?: { readonly host: Plan['host']; readonly why: string };
+  /** If a second simulation of the seed had another history: the first event that differs. */
+  readonly unrepeated?: string;
   /** The faults without which the seed ran, because it did not start with them, and the error. */
   readonly omitted?: { readonly part: 'startup' | 'functions'; readonly why: string };
 }

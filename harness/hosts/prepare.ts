@@ -3,33 +3,31 @@
  * relative to the harness's working directory.
  */
 import { resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { errorText } from '../../nemesis/holds.ts';
 import type { SystemConfig, SystemTraits } from '../../systems/contract.ts';
+import { importFile } from '../../platform/node/modules/import-file.ts';
 import { thrownText } from '../../platform/node/user-error.ts';
 import { SetupError } from '../../platform/node/setup-error.ts';
 
 /** Runs the system's `prepare` hook. Rejects with `SetupError`. */
-export async function prepareSystem(system: SystemTraits, config: SystemConfig): Promise<void> {
+export async function prepareSystem(
+  system: SystemTraits,
+  config: SystemConfig,
+  load: (file: string) => Promise<unknown> = importFile,
+): Promise<void> {
   try {
-    await system.prepare?.(config, importModule);
+    await system.prepare?.(config, (path) => importModule(path, load));
   } catch (error) {
     if (error instanceof SetupError) throw error;
     throw new SetupError(`system ${system.name}: ${thrownText(error)}`);
   }
 }
 
-async function importModule(path: string): Promise<unknown> {
+async function importModule(path: string, load: (file: string) => Promise<unknown>): Promise<unknown> {
   try {
-    return (await import(pathToFileURL(resolve(path)).href)) as unknown;
+    return await load(resolve(path));
   } catch (error) {
-    const code = error instanceof Error && 'code' in error ? error.code : undefined;
     const reason = error instanceof Error ? error.message.split('\n')[0]! : String(error);
-    if (code === 'ERR_UNKNOWN_FILE_EXTENSION') {
-      throw new SetupError(
-        `${path}: Node ${process.versions.node} cannot load this file; TypeScript needs Node 22.18, or has to be compiled to .js first`,
-      );
-    }
     throw new SetupError(`can't load the module ${path}: ${reason}`);
   }
 }

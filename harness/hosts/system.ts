@@ -8,16 +8,17 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { fileURLToPath } from 'node:url';
 import type { System } from '../../systems/contract.ts';
 import { isProgram, type AnySystem } from '../../systems/program.ts';
 import { systems } from '../../systems/index.ts';
+import { exportOf, importFile } from '../../platform/node/modules/import-file.ts';
 import { SetupError } from '../../platform/node/setup-error.ts';
 import { isSystemPath, resolveSystemPath, systemDisplayPath } from './system-path.ts';
 
 /** Index files tried for a folder, in order. */
 const INDEX_FILES = ['index.js', 'index.mjs', 'index.ts'];
-const MODULE_EXTENSIONS = ['.js', '.mjs', '.ts'];
+const MODULE_EXTENSIONS = ['.js', '.mjs', '.ts', '.mts'];
 
 /** Cache of built-in systems. A campaign needs one for every seed, and `import()` is slow even for loaded modules. */
 const builtInCache = new Map<string, AnySystem>();
@@ -27,8 +28,11 @@ const builtInCache = new Map<string, AnySystem>();
  * here, because that happened when the plan was validated (`system-shape.ts`).
  */
 export async function loadSystem(name: string): Promise<AnySystem> {
-  if (isSystemPath(name))
-    return (await importUserExport(resolveSystemPath(name, process.cwd()), 'system')) as AnySystem;
+  if (isSystemPath(name)) {
+    const { loadUserSystem } = await import('./javascript/user-system.ts');
+    const file = systemFileOf(name);
+    return loadUserSystem(file, () => importUserExport(file, 'system'));
+  }
   const cached = builtInCache.get(name);
   if (cached !== undefined) return cached;
   const entry = Object.hasOwn(systems, name) ? systems[name] : undefined;
@@ -36,6 +40,17 @@ export async function loadSystem(name: string): Promise<AnySystem> {
   const { system } = await entry();
   builtInCache.set(name, system);
   return system;
+}
+
+/** Returns the file of a user's system. Throws `SetupError` if there is none. */
+export function systemFileOf(name: string): string {
+  return resolveModuleFile(resolveSystemPath(name, process.cwd()), 'system');
+}
+
+/** Loads a system in the process of one of its nodes, which needs no description of it. */
+export async function loadSystemOfNode(name: string): Promise<System> {
+  if (!isSystemPath(name)) return loadModuleSystem(name);
+  return (await importUserExport(systemFileOf(name), 'system')) as System;
 }
 
 /** Like `loadSystem`, but rejects if the system is an external program. */
@@ -52,7 +67,7 @@ export async function importUserModule(
 ): Promise<{ readonly [name: string]: unknown }> {
   const file = resolveModuleFile(path, name);
   try {
-    return (await import(pathToFileURL(file).href)) as { readonly [name: string]: unknown };
+    return await importFile(file);
   } catch (error) {
     throw new SetupError(
       `the ${name} module ${systemDisplayPath(file)} can't be loaded: ${describeImportError(error, file)}`,
@@ -64,14 +79,15 @@ export async function importUserModule(
 export async function importUserExport(path: string, name: 'system' | 'workload'): Promise<unknown> {
   const module = await importUserModule(path, name);
   const displayPath = systemDisplayPath(resolveModuleFile(path, name));
-  if (module[name] === undefined) {
+  const exported = exportOf(module, name);
+  if (exported === undefined) {
     const found = Object.keys(module);
     const example = name === 'system' ? '. "faultline init" creates an example' : '';
     throw new SetupError(
       `${displayPath} does not export \`${name}\`; it exports ${found.length > 0 ? found.join(', ') : 'nothing'}${example}`,
     );
   }
-  return module[name];
+  return exported;
 }
 
 /** Resolves a module path: a folder's index file, or a file with or without its extension. */
@@ -91,10 +107,8 @@ function resolveModuleFile(path: string, name: string): string {
 /** Formats an import error as one line, with its location in the user's code. */
 function describeImportError(error: unknown, file: string): string {
   if (!(error instanceof Error)) return String(error);
-  if ('code' in error && error.code === 'ERR_UNKNOWN_FILE_EXTENSION') {
-    return `Node ${process.versions.node} cannot load this file; TypeScript needs Node 22.18, or has to be compiled to .js first`;
-  }
-  const place = errorLocationOf(error, file);
+  // The message of a translated file's syntax error ends with its place.
+  const place = /:\d+\)$/.test(error.message) ? undefined : errorLocationOf(error, file);
   return `${error.name}: ${error.message.split('\n')[0]}${place === undefined ? '' : ` (${place})`}`;
 }
 

@@ -218,12 +218,12 @@ export class RunningCheck {
   /** Whether this is the history of a run that has not reached its final reads. */
   #endedEarly: boolean;
   readonly #omissions: readonly Omission[];
-  readonly #hasWorkers: boolean;
+  readonly #finalChecks: FinalChecks;
   #onPartial: PartialResultListener | undefined;
 
   constructor(judgeOptions: Omit<JudgeOptions, 'readOptions'>, long?: LongHistoryOptions) {
     this.#endedEarly = judgeOptions.require !== undefined;
-    this.#hasWorkers = judgeOptions.finalChecks?.hasWorkers === true;
+    this.#finalChecks = judgeOptions.finalChecks ?? {};
     this.#omissions = judgeOptions.checks.includes('log-pattern') && !judgeOptions.logs ? [NO_LOGS] : [];
     const onDecided = (result: CheckResult): void => {
       this.#checkers.setProvisional(result.checker, result);
@@ -261,10 +261,11 @@ export class RunningCheck {
 
   #visibleChecks(checkResults: readonly CheckResult[]): RunVerdict['checks'] {
     // `unreadable` only names a cause of unanswered reads, so it appears only if it found one.
-    const results = (this.#hasWorkers ? withCrashBeforeMissingWork(checkResults) : checkResults)
+    const results = withCrashBeforeConsequences(checkResults, this.#finalChecks)
       .filter(
         ({ checker, verdict, details }) =>
-          (checker !== 'unreadable' || verdict === 'invalid') && (checker !== 'replicas' || details !== null),
+          (checker !== 'unreadable' || verdict === 'invalid') &&
+          (checker !== 'replicas' || details !== null || verdict !== 'valid'),
       )
       .map((result) => (result.checker === 'non-vacuity' ? withOmissions(result, this.#omissions) : result));
     // The cast is safe: the details are JSON, but zod gives them another type.
@@ -272,15 +273,19 @@ export class RunningCheck {
   }
 }
 
-/** The first invalid check is the one that is explained and shrunk. Work that is missing after a worker has crashed follows from that crash. */
-function withCrashBeforeMissingWork(checks: readonly CheckResult[]): readonly CheckResult[] {
-  const isMissingWork = ({ checker, anomalies = [] }: CheckResult): boolean =>
-    checker === 'settled-state' || anomalies.every(({ kind }) => /^(lost |write not applied)/.test(kind));
+/** The first invalid check is the one that is explained and shrunk. Missing work or a stall after a crash follows from that crash. */
+function withCrashBeforeConsequences(
+  checks: readonly CheckResult[],
+  { hasWorkers, leavesCrashedNodes }: FinalChecks,
+): readonly CheckResult[] {
   const crash = checks.find((check) => violationDetailsOf([check], 'nodes')?.ended.length);
-  const first = checks.find(({ verdict }) => verdict === 'invalid');
-  return crash !== undefined && first!.anomalies !== undefined && isMissingWork(first!)
-    ? [crash, ...checks.filter((check) => check !== crash)]
-    : checks;
+  const { checker, anomalies } = checks.find(({ verdict }) => verdict === 'invalid') ?? {};
+  if (crash === undefined || anomalies === undefined) return checks;
+
+  const isMissingWork =
+    checker === 'settled-state' || anomalies.every(({ kind }) => /^(lost |write not applied)/.test(kind));
+  const isConsequence = (hasWorkers && isMissingWork) || (leavesCrashedNodes && checker === 'recovery');
+  return isConsequence ? [crash, ...checks.filter((check) => check !== crash)] : checks;
 }
 
 /** Creates the checkers, in display order. */
@@ -349,6 +354,7 @@ function checkersFor(
       isUserModel(workload.model),
     ),
     ...(require && finalPhaseCheckers(expect === 'invalid', finalChecks, stuckIn)),
+    ...(require && !checks.includes('replicas') && { replicas: new ReplicasChecker() }),
     ...(goals && { goals: new GoalsChecker(goals) }),
     nodes: new NodeCrashChecker({
       logs: wasCallRefused === true ? undefined : logs,
@@ -367,12 +373,10 @@ function finalPhaseCheckers(
 ): {
   recovery: RecoveryChecker;
   unreadable: UnreadableKeysChecker;
-  replicas: ReplicasChecker;
 } {
   const unreadableKeysChecker = new UnreadableKeysChecker();
   return {
     recovery: new RecoveryChecker({ isViolationExpected, unreadableKeysChecker, stuckIn, finalChecks }),
     unreadable: unreadableKeysChecker,
-    replicas: new ReplicasChecker(),
   };
 }

@@ -5,6 +5,7 @@ import type { SystemTraits } from '../../systems/contract.ts';
 import type { Workload } from '../../workloads/types.ts';
 import type { Plan } from '../plan/index.ts';
 import { hosts, runsPrograms } from '../hosts/registry.ts';
+import { isSystemPath } from '../hosts/system-path.ts';
 import { planTopology } from '../plan/node-names.ts';
 import { seeingSecrets } from '../run/plan/recorders/status-secrets.ts';
 import type { JudgeOptions } from './judge.ts';
@@ -68,10 +69,13 @@ function finalChecksOf(plan: Plan, operations: readonly string[] | undefined): F
     settle,
     hasStateRules: plan.checks.includes('settled-state'),
     hasWorkers: !awaitsCatchUp && Object.keys(described?.kinds ?? {}).length > 1,
+    leavesCrashedNodes: runs === 'modules' && isSystemPath(plan.system.name),
     findsStalls: isVirtual,
     awaitsCatchUp,
     hasCalmPeriod: awaitsCatchUp && calm !== 'none',
-    comparesReplicas: isReplicated && (operations ?? Object.keys(described?.client ?? {})).includes('local'),
+    comparesReplicas:
+      (isReplicated || (runs === 'modules' && plan.system.nodes > 1)) &&
+      (operations ?? Object.keys(described?.client ?? {})).includes('local'),
   };
 }
 

@@ -1,14 +1,16 @@
 # yaml-language-server: $schema=./plan.schema.json
 #
-# Enables a seeded bug, which the run must find. This checks that the test can fail.
+# Enables the seeded bug, which the run must find. This checks that the test can fail.
 name: NAME-bug
+host: sim
 system:
   name: ./system
   nodes: 3
-  bugs: [read-from-followers]
+  bugs: [ack-before-sync]
 workload: { name: kv, clients: 8, rate: 300/s, keys: 6 }
+sim: { fsync: { min: 5ms, max: 30ms } } # a slow disk, so that a crash often meets a write that is not synced
 nemesis:
-  - { fault: partition, shape: one, target: follower, every: 4s, for: 2s, after: 1s }
+  - { fault: crash, target: primary, every: 500ms, for: 50ms }
 time: 8s
 seed: 1
 expect: invalid

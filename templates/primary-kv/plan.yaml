@@ -6,13 +6,12 @@
 #   faultline run plan.yaml --host sim    the same in virtual time
 name: NAME
 system:
-  name: ./system # a folder with index.js, relative to this file
+  name: ./system # a file, or a folder with index.ts; relative to this file
   nodes: 3
-  bugs: [] # ack-before-sync, read-from-followers
 workload:
   name: kv # see "faultline list workloads"
   clients: 8
-  rate: 300/s
+  rate: 100/s
   keys: 6
 nemesis:
   - { fault: partition, shape: one, every: 4s, for: 1s, after: 2s }
@@ -20,5 +19,5 @@ nemesis:
   - { fault: pause, target: one, every: 6s, for: 1s, after: 5s }
 time: 12s
 seed: 1
-require: { okOps: 300 } # with fewer successful operations, the verdict is unknown
+require: { okOps: 100 } # with fewer successful operations, the verdict is unknown
 expect: valid

@@ -139,6 +139,14 @@ const CASES: readonly Case[] = [
     'durability',
     seededBugPlan('txn-kv/answer-before-commit', { settle: '2s', onViolation: 'continue' }),
   ],
+  [
+    'replicas',
+    'replicas',
+    (isBuggy) => ({
+      ...storePlanFactory('kv')(isBuggy),
+      system: { name: './copies.ts', bugs: isBuggy ? ['forgets'] : [] },
+    }),
+  ],
   ['echo', 'echo', maelstromPlan('echo')],
   ['everywhere', 'everywhere', maelstromPlan('broadcast')],
   ['final-sum', 'final-sum', maelstromPlan('g-counter')],

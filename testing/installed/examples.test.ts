@@ -29,7 +29,7 @@ const EXAMPLES = {
   statusRule: ['docs/reference/checks.md', 'noProposals'],
   sqlServer: ['docs/guides/sql.md', 'command: ./server'],
   sqlClient: ['docs/guides/sql.md', 'enable_seqscan'],
-  check: ['docs/guides/javascript.md', 'check(operations)'],
+  check: ['docs/reference/javascript.md', 'check(operations)'],
   job: ['systems/mapreduce/README.md', 'export function map'],
   maelstromNode: ['docs/guides/labs.md', '#!/usr/bin/env python3'],
 } as const;

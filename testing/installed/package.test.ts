@@ -177,12 +177,17 @@ await expect(history).toBeLinearizable('register', { timout: 1 });
     expect(await typeErrors('all.ts', { types: ['node'], typeRoots })).toBe('');
   });
 
-  test("the package's types accept the system from `faultline init`, and reject a wrong field", async () => {
+  test("the package's types accept the system from `faultline init`, and reject a wrong call and an unknown bug", async () => {
     cpSync(join(installed, 'templates/primary-kv/system'), join(project, 'system'), { recursive: true });
-    const check = () => typeErrors('system/*.js', { checkJs: true, types: [], skipLibCheck: true });
+    const typeRoots = [join(repositoryRoot, 'node_modules/@types')];
+    const check = () => typeErrors('system/index.ts', { types: ['node'], typeRoots, skipLibCheck: true });
     expect(await check()).toBe('');
-    const file = join(project, 'system', 'index.js');
-    writeFileSync(file, readFileSync(file, 'utf8').replace("leaderRole: 'primary'", 'leaderRole: 7'));
-    expect(await check()).toContain("Type 'number' is not assignable to type 'string'");
+
+    const file = join(project, 'system', 'index.ts');
+    const mistaken = readFileSync(file, 'utf8')
+      .replace('replicate, from, writes', 'replicate, writes, from')
+      .replace("includes('ack-before-sync')", "includes('ack')");
+    writeFileSync(file, mistaken);
+    expect(await check()).toMatch(/index\.ts\(\d+,\d+\).*index\.ts\(\d+,\d+\).*'"ack"'/s);
   });
 });

@@ -6,11 +6,10 @@ import { costliestOperations } from './costly.ts';
 import { isUnknown } from './jit/compile.ts';
 import { buildCounterexample } from './counterexample/counterexample.ts';
 import { FirstToDecide } from './first-to-decide.ts';
-import { linearizeGreedily } from './greedy.ts';
 import { CONTRADICTORY } from './structures/kinds.ts';
 import type { Model, Operation } from './model.ts';
 import { firstViolation } from './counterexample/prefix.ts';
-import type { CheckedPartition, CheckOptions, ChosenAlgorithm, UnknownReason } from './result.ts';
+import type { CheckedPartition, CheckOptions, UnknownReason } from './result.ts';
 import type { Rows } from './structures/rows.ts';
 import { ScratchArena } from './structures/scratch.ts';
 import type { LazyPartition } from './split.ts';
@@ -22,10 +21,6 @@ import { adviceOnEqual, hashOfIdentity } from './structures/content.ts';
 /** Work budget of the search that compares states by identity. */
 const IDENTITY_TICKS_PER_OPERATION = 20;
 const IDENTITY_BASE_TICKS = 2000;
-/** A shorter partition costs little in any search. */
-const MIN_GREEDY_OPERATIONS = 1000;
-
-export const REPLAY_ALGORITHM: ChosenAlgorithm = { name: 'replay', why: 'few operations overlap' };
 
 export function checkPartition<S, I, O>(
   model: Model<S, I, O>,
@@ -36,9 +31,7 @@ export function checkPartition<S, I, O>(
   scratch: ScratchArena,
 ): CheckedPartition {
   return withCurrentBudget(budget, () => {
-    const result =
-      tryGreedily(model, part, options, budget) ??
-      decidePartition(model, part, rows, options, budget, scratch);
+    const result = decidePartition(model, part, rows, options, budget, scratch);
     if (model.equal || model.effect || (result.verdict !== 'invalid' && result.reason?.kind !== 'internal'))
       return result;
     // A model may tell apart objects with the same content, such as two constants `{}`. A verified linearization
@@ -55,36 +48,6 @@ export function checkPartition<S, I, O>(
     const second = decidePartition(byIdentity, part, undefined, verdictOnly, allowed, scratch);
     return second.verdict === 'valid' ? second : result;
   });
-}
-
-/** Returns undefined unless `greedy.ts` applies and finds a linearization. */
-function tryGreedily<S, I, O>(
-  model: Model<S, I, O>,
-  part: LazyPartition<I, O>,
-  { algorithm = 'auto', witness }: CheckOptions,
-  budget: Budget,
-): CheckedPartition | undefined {
-  if (algorithm !== 'auto' || model.effect || model.collection || part.length < MIN_GREEDY_OPERATIONS)
-    return undefined;
-  const start = performance.now();
-  const { label, operations } = part;
-  if (operations.some(isUnknown)) return undefined;
-
-  try {
-    const order = linearizeGreedily(model, operations, budget);
-    if (order === undefined || verifyWitness(model, operations, order) !== undefined) return undefined;
-    const elapsed = performance.now() - start;
-    return {
-      label,
-      operations: part.length,
-      algorithm: REPLAY_ALGORITHM,
-      elapsed,
-      verdict: 'valid',
-      ...(witness && { witness: order }),
-    };
-  } catch {
-    return undefined; // The full search reports a limit, or the model's error.
-  }
 }
 
 function decidePartition<S, I, O>(

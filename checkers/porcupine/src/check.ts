@@ -5,7 +5,7 @@ import { chooseAlgorithms } from './choose.ts';
 import type { Model, Operations, Partition, Verdict } from './model.ts';
 import type { Recording } from './recording.ts';
 import type { Replay } from './replay.ts';
-import type { CheckedHistory, CheckedPartition, CheckOptions } from './result.ts';
+import type { CheckedHistory, CheckedPartition, CheckOptions, ChosenAlgorithm } from './result.ts';
 import {
   allocateRows,
   ROW_BYTES,
@@ -24,7 +24,7 @@ import {
 import { STATE_BYTES } from './structures/states.ts';
 import { decideInTimeSlices } from './turns.ts';
 import { BYTES_PER_OPERATION } from './zones/history.ts';
-import { checkPartition, REPLAY_ALGORITHM } from './check-partition.ts';
+import { checkPartition } from './check-partition.ts';
 import { ProgressReporter } from './progress-reporter.ts';
 
 /** Throws `MalformedHistory`. A failed search gives the verdict `unknown`. */
@@ -99,6 +99,8 @@ type RowTableReader<S, I, O> = (
   isAsked: boolean,
   budget: Budget,
 ) => readonly (Rows<S, I, O> | undefined)[] | undefined;
+
+const REPLAY_ALGORITHM: ChosenAlgorithm = { name: 'replay', why: 'few operations overlap' };
 
 function checkWithScratch<S, I, O>(
   scratch: ScratchArena,

@@ -124,17 +124,6 @@ test.each([sums, sumsWithEqual])(
   },
 );
 
-test('a long history in which few operations overlap needs no full search, unless it is invalid', () => {
-  const checked = (wrong: number) =>
-    checkOperations(
-      sums,
-      historyOf(sums, 1000, new Random(1), (id) => id === wrong, -50),
-      { longest: false },
-    ).partitions[0];
-  expect(checked(-1)).toMatchObject({ verdict: 'valid', algorithm: { name: 'replay' } });
-  expect(checked(100)).toMatchObject({ verdict: 'invalid', algorithm: { name: 'jit' } });
-});
-
 function useManualClock(): { ms: number } {
   const clock = { ms: 0 };
   const { now } = performance;

@@ -46,7 +46,7 @@ export interface ExplorationSettings {
 }
 
 export interface ExplorationListener extends Required<
-  Pick<ExploreOptions, 'onFallback' | 'onFailedStart' | 'onRerun'>
+  Pick<ExploreOptions, 'onFallback' | 'onFailedStart' | 'onUnrepeated' | 'onRerun'>
 > {
   onNote(line: string): void;
   /** `results` is undefined until the first seed has finished. */

@@ -1,6 +1,6 @@
 /**
  * Provides a run folder for the first seed of each finding. A run on processes already has one. A simulated
- * seed is run again; simulation is deterministic, so a seed that does not fail again indicates a bug in Faultline.
+ * seed is run again; if it does not fail again, either Faultline or the user's system is not deterministic.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';

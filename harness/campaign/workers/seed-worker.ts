@@ -1,12 +1,27 @@
 /** Worker thread that simulates the plan of one seed and returns only the outcome. */
-import type { Plan } from '../../plan/index.ts';
+import { isSystemPath } from '../../hosts/system-path.ts';
 import { simulatedTrial } from '../../run/plan/trial/simulated.ts';
 import { userErrorText } from '../../../platform/node/user-error.ts';
-import { outcomeOf, type SeedOutcome } from '../outcome.ts';
+import { outcomeOf } from '../outcome.ts';
+import { describeDifference, historyLines, type ThreadOutcome, type ThreadPlan } from './repetition.ts';
 
-export default async function runSeedInThread(plan: Plan): Promise<SeedOutcome> {
+/** A thread runs its first seed of a user's system twice, and then one seed in this many. */
+const REPEAT_EVERY = 100;
+
+let seedCount = 0;
+
+export default async function runSeedInThread(plan: ThreadPlan): Promise<ThreadOutcome> {
   try {
-    return outcomeOf(await simulatedTrial.run(plan, { isQuick: true }));
+    const run = await simulatedTrial.run(plan, { isQuick: true });
+    const outcome = outcomeOf(run);
+    if (!isSystemPath(plan.system.name) || outcome.kind !== 'judged') return outcome;
+    if (plan.isConfirmation || outcome.findings.length > 0)
+      return { ...outcome, lines: historyLines(run.history) };
+    if (seedCount++ % REPEAT_EVERY !== 0) return outcome;
+
+    const again = await simulatedTrial.run(plan, { isQuick: true });
+    const unrepeated = describeDifference(historyLines(run.history), historyLines(again.history));
+    return unrepeated === undefined ? outcome : { ...outcome, unrepeated };
   } catch (error) {
     const text = userErrorText(error);
     if (text === undefined) throw error;

@@ -8,7 +8,8 @@ import pLimit from 'p-limit';
 import type { Plan } from '../../plan/index.ts';
 import { builtModule } from '../../../platform/node/built.ts';
 import { threadPool } from '../../../platform/node/thread-pool.ts';
-import type { PlanSubject, SeedOutcome } from '../outcome.ts';
+import type { PlanSubject } from '../outcome.ts';
+import { createConfirmation, type ThreadOutcome, type ThreadPlan } from './repetition.ts';
 
 const WORKER_MODULE = builtModule(import.meta.url, 'seed-worker');
 
@@ -40,24 +41,39 @@ export function createSeedThreadPool({
   const pool = threadPool(worker, threads, memory);
   // Queue seeds here rather than in the pool, so that waiting does not count against their timeout.
   const whenFree = pLimit(threads);
-  let isClosed = false;
+  const confirm = createConfirmation();
+  const closing = new AbortController();
   return {
-    run: (plan, signal) => whenFree(run, plan, signal),
+    run: (plan, signal) =>
+      whenFree(async () => confirm(await run(pool, plan, signal), () => runInFreshThread(plan, signal))),
     close() {
-      isClosed = true;
+      closing.abort();
       return pool.destroy();
     },
   };
 
-  async function run(plan: Plan, signal: AbortSignal): Promise<SeedOutcome> {
-    const isAborted = (): boolean => signal.aborted || isClosed;
+  async function runInFreshThread(plan: Plan, signal: AbortSignal): Promise<ThreadOutcome> {
+    const fresh = threadPool(worker, 1, memory);
+    try {
+      return await run(fresh, { ...plan, isConfirmation: true }, AbortSignal.any([signal, closing.signal]));
+    } finally {
+      await fresh.destroy();
+    }
+  }
+
+  async function run(
+    threadsToUse: typeof pool,
+    plan: ThreadPlan,
+    signal: AbortSignal,
+  ): Promise<ThreadOutcome> {
+    const isAborted = (): boolean => signal.aborted || closing.signal.aborted;
     if (isAborted()) return { kind: 'aborted' };
     const timerController = new AbortController();
     const timer = setTimeout(() => timerController.abort(), limit);
     try {
-      return (await pool.run(plan, {
+      return (await threadsToUse.run(plan, {
         signal: AbortSignal.any([signal, timerController.signal]),
-      })) as SeedOutcome;
+      })) as ThreadOutcome;
     } catch (error) {
       if (isAborted()) return { kind: 'aborted' };
       if (timerController.signal.aborted) return { kind: 'hung', limit };

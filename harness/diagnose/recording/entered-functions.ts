@@ -4,6 +4,7 @@ import { Session } from 'node:inspector/promises';
 import { basename, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { codeFolder } from '../../../platform/node/built.ts';
+import { compiledTextOf } from '../../../platform/node/modules/compile.ts';
 import { isSystemPath } from '../../hosts/system-path.ts';
 import { sourceFiles } from '../../run/plan/sandbox/inputs.ts';
 import type { EnteredFunction } from './recording.ts';
@@ -43,7 +44,7 @@ export async function recordEnteredFunctions<Result>(
 type LocateFunction = (name: string, offset: number) => EnteredFunction | undefined;
 
 function userFunctionLocator(path: string): LocateFunction {
-  const text = readFileSync(path, 'utf8');
+  const text = compiledTextOf(path) ?? readFileSync(path, 'utf8');
   return (name, offset) => ({
     name: name || '(anonymous)',
     file: `${relative(process.cwd(), path)}:${text.slice(0, offset).split('\n').length}`,

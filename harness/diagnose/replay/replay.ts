@@ -13,11 +13,12 @@ import {
   untilExact,
   type FindingOutcome,
   type RecordedRerun,
-  type Recording,
   type RerunComparison,
+  type Recording,
 } from '../recording/recording.ts';
 import { hasChangedSources } from '../recording/seed-recording.ts';
 import { inputsMissingFrom, type ChangedInput } from '../../store/inputs.ts';
+import { isSystemPath } from '../../hosts/system-path.ts';
 import { replayMessages, type MessageReplay } from './messages.ts';
 import { replayNearby, type NearbyReplay } from './nearby.ts';
 import type { ReplayRequest } from './request.ts';
@@ -71,14 +72,15 @@ export async function replayRecording(recording: AnyRecording, request: ReplayRe
     : replayExactly(recording, request, needsNoHolds);
 }
 
-/** Returns whether a simulation has differed although nothing has changed, which is a bug in Faultline. */
-export function isUnexplained(
+/** Returns who is responsible if a simulation has differed although nothing has changed. */
+export function blameForDifference(
   { isExact, changed, schedule, isPartial }: SingleReplay,
-  recording: Pick<Recording, 'build'>,
-): boolean {
+  recording: AnyRecording,
+): 'faultline' | 'system' | undefined {
   // Faultline cannot control all inputs of an external program.
   const isSimulation = schedule === undefined && isPartial !== true;
-  return !isExact && isSimulation && changed.length === 0 && !isFromOtherBuild(recording);
+  if (isExact || !isSimulation || changed.length > 0 || isFromOtherBuild(recording)) return undefined;
+  return recording.kind === 'plan' && isSystemPath(recording.plan.system.name) ? 'system' : 'faultline';
 }
 
 function replayPlan(recording: PlanRecording, request: ReplayRequest): Promise<Replay> {

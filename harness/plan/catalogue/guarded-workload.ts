@@ -4,7 +4,7 @@ import type { Invocation } from '../../../systems/contract.ts';
 import type { Generator, Workload } from '../../../workloads/types.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
 import { systemDisplayPath } from '../../hosts/system-path.ts';
-import { describeNonJsonPart } from '../system/clients/results.ts';
+import { describeNonJsonPart } from '../../../systems/programs/kit/results.ts';
 import { userError } from '../system/user-code.ts';
 
 /** Returns what is wrong with a result, or undefined. */

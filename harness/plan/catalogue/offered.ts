@@ -73,6 +73,15 @@ export function checkSupportedOperations(
   ];
 }
 
+/** Returns whether the client reads from the node that an invocation names. */
+export function offersCopies({
+  operations,
+  readsEachNode,
+  readsOwnCopies,
+}: Pick<SystemEntry, 'operations' | 'readsEachNode' | 'readsOwnCopies'>): boolean {
+  return operations.includes('local') || readsEachNode === true || readsOwnCopies === true;
+}
+
 /** Returns whether rules on the settled state replace the workload's final reads and checks, because the client cannot read. */
 export function onlyWrites(
   workload: WorkloadEntry,

@@ -26,7 +26,15 @@ export interface Catalogue {
 
 export type SystemEntry = Pick<
   SystemTraits,
-  'nodes' | 'bugs' | 'options' | 'operations' | 'objects' | 'ineffectiveOptions' | 'marks'
+  | 'nodes'
+  | 'bugs'
+  | 'options'
+  | 'operations'
+  | 'objects'
+  | 'ineffectiveOptions'
+  | 'marks'
+  | 'readsEachNode'
+  | 'readsOwnCopies'
 > & {
   /** Undefined if the roles are known only at run time. */
   readonly roles: readonly string[] | undefined;

@@ -26,7 +26,7 @@ const PROGRAM_PROJECT: StarterProject = {
 const SYSTEM_PROJECT: StarterProject = {
   template: 'primary-kv',
   formatInstructions: (folder) => [
-    `created ${folder}: a replicated key-value store in ${folder}/system, with test plans`,
+    `created ${folder}: a replicated key-value store in ${folder}/system/index.ts, with plans and a test`,
     '',
     `  faultline run ${folder}/plan.yaml           # tests real processes under faults; should be valid`,
     `  faultline run ${folder}/bug.yaml            # finds and explains a seeded bug`,
@@ -61,7 +61,7 @@ const GO_LAB_PROJECT: StarterProject = {
   ],
 };
 
-/** The starter projects: a JavaScript system, a Python server, a TypeScript service, and Go lab code. */
+/** The starter projects: a TypeScript system, a Python server, a TypeScript service, and Go lab code. */
 export const STARTER_PROJECTS: { readonly [kind in InitKind]: StarterProject } = {
   system: SYSTEM_PROJECT,
   program: PROGRAM_PROJECT,

@@ -5,7 +5,7 @@
 import { checkersByName, unsupportedFunctions } from '../../../checkers/catalogue.ts';
 import type { SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import { formatAlternatives, ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
-import { operationsInvokedBy } from '../catalogue/offered.ts';
+import { offersCopies, operationsInvokedBy } from '../catalogue/offered.ts';
 import { SELECTABLE_CHECKS, type CheckName } from '../plan.ts';
 
 export function validateChecksField(
@@ -30,6 +30,11 @@ export function validateChecksField(
     if (check === 'settled-state' && system?.hasStateRules !== true)
       return {
         message: `check ${inBackticks(check)} needs a rule with \`sql\`, \`command\` or \`http\` in \`system.invariants\``,
+      };
+    if (check === 'replicas' && system !== undefined && !offersCopies(system))
+      return {
+        message: `check ${inBackticks(check)} needs a client that can read each node's own copy`,
+        hint: 'give the client the operation `local`',
       };
     if (check === 'workload' && ownCheck === undefined)
       return {

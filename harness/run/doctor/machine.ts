@@ -7,8 +7,6 @@ import { arch } from '../../../tracer/index.ts';
 import type { Diagnostic } from './finding.ts';
 
 const MIN_NODE_VERSION = [20, 19] as const;
-/** First Node.js version that strips types, so that a system can be written in TypeScript. */
-const TYPE_STRIPPING_VERSION = [22, 18] as const;
 const GIB = 2 ** 30;
 /** The approximate memory that a run of five nodes needs. */
 const MIN_MEMORY_BYTES = GIB;
@@ -51,10 +49,7 @@ function diagnoseNodeVersion(): Diagnostic {
       needed: true,
     };
   }
-  const types = isAtLeast(TYPE_STRIPPING_VERSION)
-    ? 'can load systems written in TypeScript'
-    : 'systems must be JavaScript; TypeScript requires 22.18';
-  return { name: 'Node', state: 'ok', found: `${process.versions.node}; ${types}` };
+  return { name: 'Node', state: 'ok', found: process.versions.node };
 }
 
 function diagnoseProcessors(): Diagnostic {

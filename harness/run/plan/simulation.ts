@@ -10,7 +10,8 @@ import type { Recorder } from '../../../history/recorder.ts';
 import type { TraceListener } from '../../hosts/javascript/sim/draws.ts';
 import { prepareSystem } from '../../hosts/prepare.ts';
 import { SimHost, type FateListener, type SimOptions } from '../../hosts/javascript/sim/index.ts';
-import { loadModuleSystem } from '../../hosts/system.ts';
+import { loadModuleSystem, systemFileOf } from '../../hosts/system.ts';
+import { isSystemPath } from '../../hosts/system-path.ts';
 import { loadPlanWorkload, type Plan } from '../../plan/index.ts';
 import type { RunEvent } from './events.ts';
 import { runExperiment, hostEventToEntry } from './experiment.ts';
@@ -54,12 +55,32 @@ export interface SimulationEnding {
 }
 
 export async function runSimulation(plan: Plan, options: SimulationOptions): Promise<SimulationEnding> {
-  const { onEvent, onLog, onFate, onMark, onChange, trace } = options;
   const system = await loadModuleSystem(plan.system.name);
   await prepareSystem(system, plan.system);
+  // The built-in systems keep no state in modules and use no globals, which the lint rules ensure.
+  if (!isSystemPath(plan.system.name)) return simulateSystem(plan, { system }, options);
+
+  const { copierOf, withFreshClients } = await import('../../hosts/javascript/user-system.ts');
+  const { guardSimulation } = await import('../../hosts/javascript/sim/globals/index.ts');
+  const copier = await copierOf(systemFileOf(plan.system.name), system, plan.system);
+  const stopGuard = guardSimulation(system.asynchronous === true);
+  try {
+    return await simulateSystem(plan, { system: await withFreshClients(system, copier), copier }, options);
+  } finally {
+    stopGuard();
+  }
+}
+
+async function simulateSystem(
+  plan: Plan,
+  { system, copier }: Pick<SimOptions, 'system' | 'copier'>,
+  options: SimulationOptions,
+): Promise<SimulationEnding> {
+  const { onEvent, onLog, onFate, onMark, onChange, trace } = options;
   const workload = await loadPlanWorkload(plan.workload);
   const host = new SimHost({
     system,
+    copier,
     config: { bugs: plan.system.bugs, options: plan.system.options },
     nodes: Array.from({ length: plan.system.nodes }, (_, i) => `n${i + 1}`),
     settings: plan.sim,
@@ -81,6 +102,7 @@ export async function runSimulation(plan: Plan, options: SimulationOptions): Pro
   });
   const { timeline } = host;
   const { history, ...watching } = createCheckedRecorder(plan, { system, workload, timeline }, options);
+  await host.loadCopies();
   host.start();
   const ending = await runInVirtualTime(
     plan,

@@ -8,7 +8,8 @@ import type { AnyRecording } from '../../diagnose/recording/open.ts';
 import type { LineDifference } from '../../diagnose/recording/recording.ts';
 import { violationText } from '../../diagnose/recording/same-failure.ts';
 import type { NearbyReplay } from '../../diagnose/replay/nearby.ts';
-import { isUnexplained, type Replay, type SingleReplay } from '../../diagnose/replay/replay.ts';
+import { UNREPEATED_SIMULATION_ADVICE } from './run/unreproduced.ts';
+import { blameForDifference, type Replay, type SingleReplay } from '../../diagnose/replay/replay.ts';
 import type { Repetition } from '../../diagnose/replay/request.ts';
 import { bodyText } from '../../judge/explain/messages/diagram.ts';
 import type { MessageDivergence } from '../../judge/explain/messages/divergence.ts';
@@ -20,6 +21,12 @@ import { comparisonLines, differentStepLines, divergenceLines } from './comparis
 import { lacksAncestors } from '../../store/files/differences.ts';
 
 const SUGGESTED_RUNS = 20;
+
+const BLAME_LINES = {
+  faultline:
+    'The same version should repeat a run exactly. This is a bug in Faultline; please report it with both run folders.',
+  system: UNREPEATED_SIMULATION_ADVICE,
+};
 
 /** `bin` is the value of `--bin`. */
 export function replayLines(
@@ -99,6 +106,7 @@ function exactLines(replay: SingleReplay, recording: AnyRecording, advice: strin
       ...findingLines({ ...replay, knownChanges: changed }, advice),
     ];
   }
+  const blame = blameForDifference(replay, recording);
   return [
     ...(schedule ? divergenceLines(schedule, recording, missing) : []),
     ...(schedule?.isExact === false && recording.kind === 'plan' ? changedEntryLines(recording.folder) : []),
@@ -110,11 +118,7 @@ function exactLines(replay: SingleReplay, recording: AnyRecording, advice: strin
         ]
       : []),
     ...(schedule?.isExact === false ? [] : otherBuildLines(recording)),
-    ...(isUnexplained(replay, recording)
-      ? [
-          'The same version should repeat a run exactly. This is a bug in Faultline; please report it with both run folders.',
-        ]
-      : []),
+    ...(blame === undefined ? [] : [BLAME_LINES[blame]]),
   ];
 }
 

@@ -142,18 +142,14 @@ const PROPERTIES = Symbol('properties');
 
 /** Returns everything that the object holds, in order, or undefined if it may hide something. */
 function partsOf(value: object): readonly unknown[] | undefined {
-  // An array without holes or named properties. `Reflect.ownKeys` takes several times as long as these two.
-  if (isPlainArray(value) && !isProxy(value)) {
-    const names = Object.keys(value);
-    const hasOnlyElements =
-      names.length === value.length && (names.at(-1) ?? '-1') === String(value.length - 1);
-    if (hasOnlyElements && Object.getOwnPropertySymbols(value).length === 0) return value;
-  }
-
   const parts = internalPartsOf(value);
   if (parts === undefined) return undefined;
+  const keys = Reflect.ownKeys(value);
+  // An array without holes or named properties.
+  if (Array.isArray(value) && keys.length === value.length + 1 && keys[value.length] === 'length')
+    return value;
   parts.push(PROPERTIES);
-  for (const key of Reflect.ownKeys(value)) {
+  for (const key of keys) {
     const property = Object.getOwnPropertyDescriptor(value, key)!;
     if (!('value' in property)) return undefined;
     parts.push(key, Number(property.enumerable), property.value);

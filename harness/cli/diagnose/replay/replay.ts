@@ -4,7 +4,7 @@ import { statusLine } from '../../../../platform/text/status-line.ts';
 import { printableLine } from '../../../../platform/text/printable.ts';
 import { elideMiddle } from '../../../../platform/text/text.ts';
 import type { AnyRecording } from '../../../diagnose/recording/open.ts';
-import { isUnexplained, replayRecording, type Replay } from '../../../diagnose/replay/replay.ts';
+import { blameForDifference, replayRecording, type Replay } from '../../../diagnose/replay/replay.ts';
 import { followOutput } from '../../../run/command/output-file.ts';
 import { readStoredSeed, type StoredSeed } from '../../../run/stored-seed.ts';
 import { restoredFiles } from '../../../store/files/differences.ts';
@@ -123,7 +123,8 @@ function jsonOf(result: Replay, { build }: AnyRecording, seed: StoredSeed | unde
 function exitCodeOf(result: Replay, recording: AnyRecording): ExitCode {
   switch (result.kind) {
     case 'exact':
-      return result.isExact ? EXIT.met : isUnexplained(result, recording) ? EXIT.harness : EXIT.unknown;
+      if (result.isExact) return EXIT.met;
+      return blameForDifference(result, recording) === 'faultline' ? EXIT.harness : EXIT.unknown;
     case 'once':
       return exitCodeForVerdict(result.verdict!);
     case 'nearby':

@@ -25,7 +25,7 @@ time: 400ms`;
 function createProject(): string {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'faultline-why-test-')));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  cpSync(new URL('../../../../templates/primary-kv/system', import.meta.url), join(folder, 'system'), {
+  cpSync(new URL('../../../hosts/javascript/fixtures/primary-kv', import.meta.url), join(folder, 'system'), {
     recursive: true,
   });
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');

@@ -34,8 +34,8 @@ test(
     });
     const steps: readonly (readonly [awaited: string, then: () => void])[] = [
       ['VALID, as expected', () => undefined],
-      ['waiting for changes', () => writeFileSync(join(at, 'system', 'index.js'), '\n', { flag: 'a' })],
-      ['system/index.js has changed', () => undefined],
+      ['waiting for changes', () => writeFileSync(join(at, 'system', 'index.ts'), '\n', { flag: 'a' })],
+      ['system/index.ts has changed', () => undefined],
       ['waiting for changes', () => writeFileSync(plan, text.replace('workload:', 'workloda:'))],
       ['did you mean `workload`?', () => undefined],
       ['waiting for changes', () => writeFileSync(plan, text)],

@@ -27,7 +27,8 @@ import { humanOutput, printError, stderr, stdout } from '../../output.ts';
 import { campaignExitCode, campaignErrorExitCode } from '../campaign-exit.ts';
 import { loadCampaign } from './campaign.ts';
 import type { ExploreCliOptions } from './options.ts';
-import { unreproducedLines } from '../../../views/terminal/run/unreproduced.ts';
+import { isSystemPath } from '../../../hosts/system-path.ts';
+import { UNREPEATED_SIMULATION_ADVICE, unreproducedLines } from '../../../views/terminal/run/unreproduced.ts';
 import { narrowedLine } from '../../../views/terminal/known-lines.ts';
 
 /** Shrinks a recorded failing run and prints the result. Resolves to false if nothing was printed. */
@@ -112,7 +113,9 @@ function printReport(
   for (const { seed } of report.recorded.filter(({ confirmed }) => !confirmed))
     write(
       chalk.red(
-        `seed ${seed} did not fail again when it was recorded; this is a bug in Faultline, please report it`,
+        isSystemPath(exploration.plan.system.name)
+          ? `seed ${seed} did not fail again when it was recorded. ${UNREPEATED_SIMULATION_ADVICE}`
+          : `seed ${seed} did not fail again when it was recorded; this is a bug in Faultline, please report it`,
       ),
     );
   for (const { seed } of report.recorded.filter(({ reproduced }) => reproduced === false))

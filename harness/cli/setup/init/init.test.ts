@@ -4,6 +4,7 @@
  * @module-tag deep
  */
 import {
+  cpSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -35,6 +36,17 @@ async function initDemoProject(): Promise<void> {
   expect(init.exitCode, init.stderr).toBe(0);
 }
 
+/** Creates a project whose system is written as handlers, with an invariant. */
+async function initHandlerProject(name = 'demo'): Promise<void> {
+  await faultline('', 'init', name);
+  rmSync(join(folder, name, 'system'), { recursive: true });
+  cpSync(
+    new URL('../../../hosts/javascript/fixtures/primary-kv', import.meta.url),
+    join(folder, name, 'system'),
+    { recursive: true },
+  );
+}
+
 describe('init', () => {
   test('the generated project runs without edits, on real processes and in simulation', async () => {
     await initDemoProject();
@@ -44,7 +56,7 @@ describe('init', () => {
     expect(real.stdout, real.stderr).toContain('VALID, as expected');
     const simulated = await faultline('demo', 'run', 'plan.yaml', 'bug.yaml', '--host', 'sim');
     expect(simulated.stdout, simulated.stderr).toContain('2 of 2 as expected');
-    expect(simulated.stdout).toContain('stale read');
+    expect(simulated.stdout).toMatch(/stale read|lost write/);
     expect(simulated.stdout).toContain('./system, 3 nodes on host sim');
   });
 
@@ -74,14 +86,12 @@ describe('init', () => {
     expect(readdirSync(folder)).toEqual(['link']);
   });
 
-  test('explore finds and shrinks each seeded bug, and passes the correct system', async () => {
+  test('explore finds and shrinks the seeded bug, and passes the correct system', async () => {
     await initDemoProject();
-    for (const bug of ['ack-before-sync', 'read-from-followers']) {
-      const args = ['--set', `system.bugs=[${bug}]`, '--seed', '1', '--seeds', '60'];
-      const explored = await faultline('demo', 'explore', 'explore.yaml', ...args);
-      expect(explored.exitCode, bug + explored.stdout + explored.stderr).toBe(1);
-      expect(explored.stdout).toMatch(/^shrunk to \d nodes?, \d operations?,/m);
-    }
+    const args = ['--set', 'system.bugs=[ack-before-sync]', '--seed', '1', '--seeds', '200'];
+    const explored = await faultline('demo', 'explore', 'explore.yaml', ...args);
+    expect(explored.exitCode, explored.stdout + explored.stderr).toBe(1);
+    expect(explored.stdout).toMatch(/^shrunk to \d nodes?, \d operations?,/m);
     const correct = await faultline('demo', 'explore', 'explore.yaml', '--seeds', '60', '--keep-going');
     expect(correct.exitCode, correct.stdout + correct.stderr).toBe(0);
   });
@@ -129,7 +139,7 @@ describe('init', () => {
 });
 
 test('an exception in a node is reported with the location of its stack trace', async () => {
-  await initDemoProject();
+  await initHandlerProject();
   const file = join(folder, 'demo', 'system', 'primary.js');
   const broken = readFileSync(file, 'utf8').replace(
     "if (f === 'get')",
@@ -146,7 +156,7 @@ test('`faultline list` describes a custom system', async () => {
   await initDemoProject();
   const list = await faultline('demo', 'list', 'bugs', '--system', './system', '--json');
   const bugs = JSON.parse(list.stdout) as { name: string }[];
-  expect(bugs.map(({ name }) => name)).toEqual(['ack-before-sync', 'read-from-followers']);
+  expect(bugs.map(({ name }) => name)).toEqual(['ack-before-sync']);
   const emptyResult = await faultline('demo', 'list', '--system', './other');
   expect(emptyResult.exitCode).toBe(254);
   expect(emptyResult.stderr).toContain('there is no system');
@@ -166,7 +176,7 @@ describe('invariants of a custom system', () => {
   }
 
   test('custom invariants are listed, hold on processes and in simulation, and are checked again without loading the module', async () => {
-    await initDemoProject();
+    await initHandlerProject();
     const list = await faultline('demo', 'list', 'invariants', '--system', './system');
     expect(list.stdout).toMatch(/same-log +primary-kv: no two nodes store different writes/);
     for (const host of ['process', 'sim']) {
@@ -188,15 +198,15 @@ describe('invariants of a custom system', () => {
   });
 
   test('a violated custom invariant ends the run, is found by explore, and is shrunk', async () => {
-    await initDemoProject();
+    await initHandlerProject();
     change('follower.js', 'if (at <= this.#log.writes.length) ', '');
     const broken = /✗ invariants +same-log was broken at .*: n\d and n\d store different writes at place \d+/;
-    const explored = await faultline('demo', 'explore', 'explore.yaml', '--seed', '1', '--seeds', '60');
+    const explored = await faultline('demo', 'explore', 'explore.yaml', '--seed', '1', '--seeds', '200');
     expect(explored.stdout, explored.stderr).toMatch(broken);
     expect(explored.stdout).toContain('shrunk to ');
     expect(explored.exitCode).toBe(1);
     const stored = 'writes.slice(this.#log.writes.length - at)';
-    await faultline('', 'init', 'other');
+    await initHandlerProject('other');
     change('follower.js', stored, `${stored}.map((write) => ({ ...write, key: this.#env.id }))`, 'other');
     const run = await faultline('other', 'run', 'plan.yaml', ...ASKED);
     expect(run.stdout, run.stderr).toMatch(broken);
@@ -204,14 +214,14 @@ describe('invariants of a custom system', () => {
   });
 
   test('a buggy invariant is reported and gives no verdict', async () => {
-    await initDemoProject();
+    await initHandlerProject();
     change('invariants.js', 'status?.facts?.log', 'status.fact.log');
     const run = await faultline('demo', 'run', 'plan.yaml', ...ASKED, '--host', 'sim');
     expect(run.stdout, run.stderr).toMatch(
       /\? invariants +the invariant same-log has a bug: TypeError: .* \(system\/invariants\.js:\d+\)/,
     );
     expect(run.exitCode).toBe(2);
-    await faultline('', 'init', 'other');
+    await initHandlerProject('other');
     change('index.js', '() => new SameLog()', 'SameLog', 'other');
     const refused = await faultline('other', 'run', 'plan.yaml');
     expect(refused.stderr, refused.stdout).toContain(

@@ -214,10 +214,14 @@ function violationTimeOf(failing: FailingRun): number | undefined {
 
 /** Returns the listed operations of the first counterexample, or the operation that added a lost element. */
 function counterexampleOperations({ plan, run }: FailingRun): readonly PlanOperation[] {
-  const lost = detailsOf(run.checks, 'everywhere')?.lost.first[0];
+  const details = detailsOf(run.checks, 'everywhere');
+  const lost = details?.lost.first[0];
   if (lost !== undefined)
     return listedOperations(plan).filter(
-      ({ f, value }) => f === 'add' && JSON.stringify(value) === JSON.stringify(lost.element),
+      ({ f, key, value }) =>
+        f === 'add' &&
+        key === (details!.key ?? key) &&
+        JSON.stringify(value) === JSON.stringify(lost.element),
     );
   const transactions = extractTransactionProofs(run.checks)[0]?.transactions ?? [];
   if (transactions.length > 0) {

@@ -10,9 +10,14 @@ export class NodeClock {
 
   now(): number {
     const time = machineTime();
-    if (this.skew === null) return time;
+    return time + this.offset(time);
+  }
+
+  /** Returns how far the skew has moved the clock at a time of the machine, in ms. */
+  offset(time = machineTime()): number {
+    if (this.skew === null) return 0;
     const { offset, rate, since } = this.skew;
-    return time + offset + (rate - 1) * (time - since);
+    return offset + (rate - 1) * (time - since);
   }
 
   /** Returns how far the node's clock is ahead of the machine's, in ms, accurate to half a sample's duration. */

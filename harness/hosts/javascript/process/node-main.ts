@@ -5,7 +5,10 @@
 import { connect, type Peer } from '../../../../platform/node/rpc.ts';
 import { deferred } from '../../../../platform/os/deferred.ts';
 import { prepareSystem } from '../../prepare.ts';
-import { loadModuleSystem } from '../../system.ts';
+import { loadSystemOfNode } from '../../system.ts';
+import { isSystemPath } from '../../system-path.ts';
+import { skewDate } from '../sim/globals/clocks.ts';
+import { NodeClock } from './node-clock.ts';
 import { NODE_EXIT_CODES } from './control.ts';
 import type { NodeApi, NodeConfig, NodeOwner } from './control.ts';
 import { EndOfTurn } from '../../../../platform/os/end-of-turn.ts';
@@ -25,6 +28,10 @@ const log = new NodeLog(`${config.directory}/node.log`, config.incarnation, endO
 /** The connection to the host, opened once the system is loaded. Until then, Node.js queues the host's messages. */
 let hostPeer: Peer<NodeOwner> | undefined;
 
+const clock = new NodeClock();
+// Libraries keep `Date.now` when they are imported.
+if (isSystemPath(config.system)) skewDate(() => clock.offset());
+
 const runtime = await loadRuntime().catch(failToStart);
 process.on('uncaughtException', (error) => runtime.fail(error));
 const whenStarted = deferred<true>();
@@ -43,7 +50,7 @@ hostPeer = connect<NodeOwner, NodeApi>(process, {
       await whenStarted.promise;
       const status = runtime.status();
       if (status === undefined) return NEVER_RESOLVES;
-      const { marks, clock, diskHealth } = runtime;
+      const { marks, diskHealth } = runtime;
       return { status, marks: marks.counts, clockError: clock.error(), disk: diskHealth.counters };
     },
   },
@@ -51,12 +58,13 @@ hostPeer = connect<NodeOwner, NodeApi>(process, {
 });
 
 async function loadRuntime(): Promise<NodeRuntime> {
-  const system = await loadModuleSystem(config.system);
+  const system = await loadSystemOfNode(config.system);
   await prepareSystem(system, systemConfig(config, system));
   return new NodeRuntime({
     config,
     secret: runSecret,
     system,
+    clock,
     log,
     endOfTurn,
     onEnd: reportAndExit,

@@ -26,7 +26,7 @@ import { FileDisk } from './disk.ts';
 import type { EndOfTurn } from '../../../../platform/os/end-of-turn.ts';
 import { Marks } from './marks.ts';
 import type { NodeLog } from '../../../../platform/os/node-log.ts';
-import { NodeClock } from './node-clock.ts';
+import type { NodeClock } from './node-clock.ts';
 import { NodeServer } from './node-server.ts';
 import { PeerLink } from './peer-link.ts';
 import { uniformRandom } from '../../../../platform/os/random.ts';
@@ -36,6 +36,7 @@ export interface RuntimeOptions {
   readonly config: NodeConfig;
   readonly secret: string;
   readonly system: System;
+  readonly clock: NodeClock;
   readonly log: NodeLog;
   readonly endOfTurn: EndOfTurn;
   /** Called once when the node halts or fails. The callback must end the process. */
@@ -52,7 +53,6 @@ export class NodeRuntime implements Env {
   readonly disk: Disk;
   readonly server: NodeServer;
   readonly marks: Marks;
-  readonly clock = new NodeClock();
   readonly diskHealth: DiskHealth;
   readonly #options: RuntimeOptions;
   readonly #links = new Map<NodeId, PeerLink>();
@@ -103,7 +103,7 @@ export class NodeRuntime implements Env {
 
   /** Applies clock and disk faults. Returns false if the node has ended. */
   applyConditions({ skew, trouble }: NodeConditions): boolean {
-    this.clock.skew = skew;
+    this.#options.clock.skew = skew;
     this.diskHealth.setFault(trouble);
     return !this.#hasEnded;
   }
@@ -114,7 +114,7 @@ export class NodeRuntime implements Env {
   }
 
   now(): number {
-    return this.clock.now();
+    return this.#options.clock.now();
   }
 
   setTimer(delay: number): TimerId {

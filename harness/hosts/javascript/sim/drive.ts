@@ -26,6 +26,10 @@ export async function driveSimulation<T>(
       await setImmediate();
       nextTurn = performance.now() + YIELD_INTERVAL_MS;
     }
+    if (timeline.hold !== undefined) {
+      await timeline.hold;
+      continue;
+    }
     if (end.reached) return work;
     for (let events = 1; ; events++) {
       if (!queue.step(limit))

@@ -1,189 +1,253 @@
-/** Tests that every nondeterministic API that node code could use ends the simulation. */
-import { setFlagsFromString } from 'node:v8';
-import { expect, test, vi } from 'vitest';
-import type { Env, Node, System } from '../../../../systems/contract.ts';
-import { runAsNode, NondeterminismError } from './guard.ts';
-import { SimHost } from './index.ts';
-import { HEALTHY_SETTINGS } from './settings.ts';
+/** Tests what simulated nodes may use, what is refused, and that other code is unaffected. */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import childProcess from 'node:child_process';
+import nodeCrypto from 'node:crypto';
+import fs from 'node:fs';
+import net from 'node:net';
+import timerPromises from 'node:timers/promises';
+import { promisify } from 'node:util';
+import zlib from 'node:zlib';
+import { describe, expect, test, vi } from 'vitest';
+import type { Env } from '../../../../systems/contract.ts';
+import { replaceGlobals } from './globals/index.ts';
+import { simulate } from './testing/simulate.ts';
 
-const forbiddenCalls: readonly [what: string, code: () => unknown][] = [
-  ['Date.now', () => Date.now()],
-  ['new Date', () => new Date()],
-  ['performance.now', () => performance.now()],
-  ['process.hrtime', () => process.hrtime()],
-  ['process.hrtime.bigint', () => process.hrtime.bigint()],
-  ['Math.random', () => Math.random()],
-  ['crypto.getRandomValues', () => crypto.getRandomValues(new Uint8Array(1))],
-  ['crypto.randomUUID', () => crypto.randomUUID()],
-  ['setTimeout', () => setTimeout(() => undefined, 0)],
-  ['setInterval', () => setInterval(() => undefined, 1000)],
-  ['setImmediate', () => setImmediate(() => undefined)],
-  ['queueMicrotask', () => queueMicrotask(() => undefined)],
-  ['process.nextTick', () => process.nextTick(() => undefined)],
-  ['fetch', () => fetch('http://127.0.0.1:9')],
-  ['a promise of its own', () => void Promise.resolve().then(() => undefined)],
-  ['an async handler', async () => undefined],
-];
+replaceGlobals();
+const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
+const swallowing = (code: () => unknown) => () => {
+  try {
+    void code();
+  } catch {
+    // A refusal must not depend on the node letting the error through.
+  }
+};
 
-test.each(forbiddenCalls)('node code that uses %s throws a NondeterminismError', (_, code) => {
-  expect(() => runAsNode('n1', code, undefined)).toThrow(NondeterminismError);
-});
-
-test.each(forbiddenCalls.slice(0, -1))(
-  'the use of %s is reported even if the node catches the error',
-  (_, code) => {
-    const deaf = (): void => {
-      try {
-        void code();
-      } catch {
-        // the node swallows the error
-      }
-    };
-    expect(() => runAsNode('n1', deaf, undefined)).toThrow(NondeterminismError);
-  },
-);
-
-test("the simulator's determinism guard still covers a global function after it is replaced or restored", () => {
-  runAsNode('n1', () => undefined, undefined);
-  const found = process.nextTick;
-  const other = ((): void => undefined) as typeof process.nextTick;
-  process.nextTick = other;
-  expect(process.nextTick).toBe(other);
-  expect(() => runAsNode('n1', () => process.nextTick(() => undefined), undefined)).toThrow(
-    NondeterminismError,
-  );
-  process.nextTick = found;
-  expect(process.nextTick).toBe(found);
-  expect(() => runAsNode('n1', () => process.nextTick(() => undefined), undefined)).toThrow(
-    NondeterminismError,
-  );
-});
-
-test("the simulator's determinism guard leaves globals working normally outside node code", () => {
-  runAsNode('n1', () => undefined, undefined);
-  expect(Date.now()).toBeGreaterThan(1e12);
-  expect(new Date(5).getTime()).toBe(5);
-  expect(new Date()).toBeInstanceOf(Date);
-  expect(Math.random()).toBeLessThan(1);
-  let within: number | undefined;
-  runAsNode('n1', (ms: number) => (within = new Date(ms).getTime()), 5);
-  expect(within).toBe(5);
-});
-
-test('fake timers after a simulation leave the real clock running when they are removed', () => {
-  runAsNode('n1', () => undefined, undefined);
-  vi.useFakeTimers({ now: 5 });
-  const faked = Date.now();
-  vi.useRealTimers();
-  expect(faked).toBe(5);
-  expect(Date.now()).toBeGreaterThan(1e12);
-  expect(() => runAsNode('n1', () => Date.now(), undefined)).toThrow(NondeterminismError);
-});
-
-/** Returns a system whose node calls `escape` in its first handler. */
-function systemCalling(escape: (env: Env) => void): System {
-  const node = (env: Env): Node => ({
-    onStart: () => escape(env),
-    onMessage: () => undefined,
-    onTimer: () => undefined,
-    onRequest: () => undefined,
-    onDisk: () => undefined,
-    status: () => ({ role: 'x', term: 0, leader: null, logEnd: 0, commit: 0, applied: 0 }),
-  });
-  return { createNode: node } as unknown as System;
-}
-
-function startHost(escape: (env: Env) => void): SimHost {
-  const host = new SimHost({
-    system: systemCalling(escape),
-    config: { bugs: [], options: {} },
-    nodes: ['n1'],
-    settings: HEALTHY_SETTINGS,
-    seeds: { network: 1, disks: 1, nodes: 1 },
-    onEvent: () => undefined,
-  });
-  host.start();
-  return host;
-}
-
-test('a node that reads the real clock ends the run and is not reported as crashed', () => {
-  expect(() => startHost(() => void Date.now())).toThrow(/n1 used Date\.now\(\).*env\.now\(\)/);
-});
-
-test("using a simulated node's `env` outside of a handler ends the run with an error", () => {
-  let leakedEnv: Env | undefined;
-  startHost((env) => (leakedEnv = env));
-  expect(() => leakedEnv!.setTimer(5)).toThrow(/outside of a handler/);
-  expect(() => leakedEnv!.random('x')).toThrow(/outside of a handler/);
-});
-
-test("a simulated node that throws is reported as exited, with only the error's name and message as the reason", () => {
-  const ends: string[] = [];
-  const host = new SimHost({
-    system: systemCalling(() => {
-      throw new TypeError('its own fault');
-    }),
-    config: { bugs: [], options: {} },
-    nodes: ['n1'],
-    settings: HEALTHY_SETTINGS,
-    seeds: { network: 1, disks: 1, nodes: 1 },
-    onEvent: ({ state, reason }) => ends.push(`${state}: ${reason}`),
-  });
-  host.start();
-  expect(ends).toEqual(['exited: TypeError: its own fault']);
-  expect(host.state('n1')).toBe('exited');
-});
-
-test("the simulator's own code may use timers while it handles the exit of a node", () => {
-  const system: System = {
-    name: 'ends-itself',
-    about: '',
-    roles: ['only'],
-    leaderRole: 'only',
-    nodes: { default: 1, min: 1, max: 1 },
-    operations: [],
-    bugs: {},
-    options: {},
-    createNode: (env: Env): Node => ({
-      onStart: () => env.halt('it may'),
-      onMessage: () => undefined,
-      onTimer: () => undefined,
-      onRequest: () => undefined,
-      onDisk: () => undefined,
-      status: () => ({ role: 'only', term: 0, leader: null, logEnd: 0, commit: 0, applied: 0 }),
-    }),
-    createClient: () => {
-      throw new Error('this test needs no client');
-    },
+describe.each([false, true])('clocks and randomness, asynchronous: %s', (asynchronous) => {
+  const keptAtImport = crypto.getRandomValues.bind(crypto);
+  const valueOf = async (code: () => unknown, seed: number) => {
+    let value = '';
+    await simulate(() => void (value = String(code())), undefined, { asynchronous, seed });
+    return value;
   };
-  const reasons: string[] = [];
-  const host = new SimHost({
-    system,
-    config: { bugs: [], options: {} },
-    nodes: ['n1'],
-    settings: HEALTHY_SETTINGS,
-    seeds: { network: 1, disks: 1, nodes: 1 },
-    onEvent: ({ reason }) => {
-      clearTimeout(setTimeout(() => undefined, 0));
-      reasons.push(reason);
-    },
+
+  test.each<[string, () => unknown]>([
+    ['Math.random', () => Math.random()],
+    ['crypto.randomUUID', () => crypto.randomUUID()],
+    ['a kept getRandomValues', () => keptAtImport(new Uint32Array(3))],
+    ['randomUUID of node:crypto', () => nodeCrypto.randomUUID()],
+    ['getRandomValues of node:crypto', () => nodeCrypto.getRandomValues(new Uint8Array(9))],
+    ['randomBytes', () => nodeCrypto.randomBytes(9).toString('hex')],
+    ['randomInt', () => nodeCrypto.randomInt(2 ** 40)],
+    ['randomFillSync', () => nodeCrypto.randomFillSync(new Uint16Array(8), 2, 4)],
+  ])('%s depends only on the seed', async (_, code) => {
+    const first = await valueOf(code, 1);
+    expect(await valueOf(code, 2)).not.toBe(first);
+    expect(await valueOf(code, 1)).toBe(first);
   });
-  host.start();
-  host.queue.run(1);
-  expect(reasons).toEqual(['it may']);
+
+  test('random values have their usual form', async () => {
+    expect(await valueOf(() => crypto.randomUUID(), 1)).toMatch(/^\w{8}-\w{4}-4\w{3}-[89ab]\w{3}-\w{12}$/);
+    expect(await valueOf(() => nodeCrypto.randomFillSync(new Uint16Array(4), 1, 2), 1)).toMatch(
+      /^0,[1-9]\d*,[1-9]\d*,0$/,
+    );
+    expect(await valueOf(() => nodeCrypto.randomInt(7, 8), 1)).toBe('7');
+  });
+
+  test('the clocks start at a fixed time', async () => {
+    const read = () => [
+      new Date().toISOString(),
+      Date.now(),
+      performance.now(),
+      process.hrtime(),
+      process.hrtime.bigint(),
+    ];
+    expect(await valueOf(read, 1)).toBe('2030-01-01T00:00:00.000Z,1893456000000,0,0,0,0');
+    expect(await valueOf(() => [new Date(5).getTime(), new Date().constructor === Date], 1)).toBe('5,true');
+  });
 });
 
-test('a library that loads after a simulation finds the original promise methods', async () => {
-  runAsNode('n1', () => undefined, undefined);
-  const originalThen = Object.getOwnPropertyDescriptor(Promise.prototype, 'then')!
-    .value as typeof Promise.prototype.then;
-  expect(await originalThen.call(Promise.resolve(3), (value: unknown) => value)).toBe(3);
+describe('a synchronous node', () => {
+  const run = (code: (env: Env) => unknown) => simulate(code, undefined, { asynchronous: false });
+
+  test.each<[string, () => unknown]>([
+    ['setTimeout', () => setTimeout(() => {}, 0)],
+    ['setInterval', () => setInterval(() => {}, 1000)],
+    ['setImmediate', () => setImmediate(() => {})],
+    ['queueMicrotask', () => queueMicrotask(() => {})],
+    ['process.nextTick', () => process.nextTick(() => {})],
+    ['then', () => Promise.resolve().then(() => {})],
+    ['an async function that it does not await', async () => await null],
+  ])('is told how to opt in if it uses %s', async (_, code) => {
+    await expect(run(swallowing(code))).rejects.toThrow('`asynchronous: true`');
+  });
+
+  test('may create a promise that nothing awaits, and read a file', async () => {
+    expect((await run(() => void [new Promise(() => {}), fs.existsSync('.')])).ends).toEqual([]);
+  });
+
+  test('cannot use its `env` outside of a handler', async () => {
+    let leaked: Env | undefined;
+    await run((env) => void (leaked = env));
+    expect(() => leaked!.setTimer(5)).toThrow(/outside of a handler/);
+  });
 });
 
-test("the determinism guard keeps V8's fast property access for Math", () => {
-  runAsNode('n1', () => undefined, undefined);
-  setFlagsFromString('--allow-natives-syntax');
-  const isQuick = new Function('object', 'return %HasFastProperties(object)') as (object: object) => boolean;
-  setFlagsFromString('--no-allow-natives-syntax');
-  expect(isQuick(Math)).toBe(true);
+describe('an asynchronous node', () => {
+  test.each<[string, () => unknown]>([
+    ['readFileSync() of node:fs', () => fs.readFileSync('nothing')],
+    ['writeFile() of node:fs/promises', () => fs.promises.writeFile('/nowhere/nothing', '')],
+    ['spawn() of node:child_process', () => childProcess.spawn('true')],
+    ['a server socket', () => net.createServer().listen(0, '127.0.0.1')],
+    ['fetch()', () => fetch('data:,')],
+    ['crypto.subtle.digest()', () => crypto.subtle.digest('SHA-256', new Uint8Array(1))],
+    ['gzip() of node:zlib', () => zlib.gzip('a', () => {})],
+    ['scrypt() of node:crypto', () => nodeCrypto.scrypt('a', 'b', 8, () => {})],
+    ['a real MESSAGEPORT resource', () => new MessageChannel().port1.close()],
+  ])('is refused %s, also after an await', async (what, code) => {
+    const running = simulate(() => sleep(5).then(swallowing(code)));
+    await expect(running).rejects.toThrow(`n1 used ${what}`);
+    await expect(running).rejects.toThrow('`lockstep`');
+  });
+
+  test('may use the synchronous forms', async () => {
+    const { ends } = await simulate(() => [
+      zlib.gzipSync('a'),
+      nodeCrypto.pbkdf2Sync('a', 'b', 1, 8, 'sha256'),
+    ]);
+    expect(ends).toEqual([]);
+  });
+
+  test.each<[string, () => unknown]>([
+    ['a rejection', () => Promise.reject(new TypeError('no'))],
+    ['a timer', () => setTimeout(() => expect.unreachable('no'), 5)],
+    ['a tick', () => process.nextTick(() => expect.unreachable('no'))],
+    ['a microtask', () => queueMicrotask(() => expect.unreachable('no'))],
+    ['process.exit', swallowing(() => process.exit(0))],
+  ])('is ended by %s, and no other node is', async (_, fail) => {
+    const { ends, host } = await simulate(({ id }) => void (id === 'n2' && fail()), undefined, { nodes: 3 });
+    expect(ends).toEqual([expect.stringMatching(/^n2 exited: \w*Error: /)]);
+    expect(host.nodes.map((node) => host.state(node))).toEqual(['up', 'exited', 'up']);
+  });
+
+  test('survives a rejection if it listens for those', async () => {
+    const listeners = process.listenerCount('unhandledRejection');
+    const seen: unknown[] = [];
+    const { ends } = await simulate(() => {
+      process.on('unhandledRejection', (reason) => seen.push(reason));
+      void Promise.reject('late');
+    });
+    expect([ends, seen, process.listenerCount('unhandledRejection')]).toEqual([[], ['late'], listeners]);
+  });
+
+  test('cannot reach its disk from a continuation that outlives it', async () => {
+    const { host } = await simulate(async ({ halt, disk }) => {
+      halt('enough');
+      await null;
+      disk.replace('file', new Uint8Array(1));
+    });
+    expect(host.getNode('n1').disk.list()).toEqual([]);
+  });
+
+  test('has its sleep held by a pause and abandoned by a crash, and sees a clock fault only in Date', async () => {
+    const seen: string[] = [];
+    const start = Date.UTC(2030, 0, 1);
+    await simulate(
+      async () => {
+        try {
+          for (;;) {
+            await timerPromises.setTimeout(100);
+            seen.push(`${Date.now() - start}/${performance.now()}`);
+          }
+        } finally {
+          seen.push('finally');
+        }
+      },
+      async ({ host, until }) => {
+        await until(150).then(() => host.pause('n1'));
+        await until(450).then(() => host.resume('n1'));
+        await until(500).then(() => host.skew('n1', { offset: 5000, rate: 1 }));
+        await until(600).then(() => host.crash('n1'));
+        await until(900).then(() => host.restart('n1'));
+        await until(1050);
+      },
+    );
+    expect(seen).toEqual(['100/100', '450/450', '5550/550', '6000/100']);
+  });
+
+  test.each<[string, () => Promise<unknown>, number]>([
+    ['promisify(setTimeout)', () => promisify(setTimeout)(70), 70],
+    ['scheduler.wait', () => timerPromises.scheduler.wait(70), 70],
+    [
+      'an aborted sleep',
+      () => timerPromises.setTimeout(900, 0, { signal: AbortSignal.timeout(30) }).catch(() => {}),
+      30,
+    ],
+    [
+      'a refreshed timer',
+      () =>
+        new Promise((resolve) => {
+          const timer = setTimeout(resolve, 50).unref();
+          setTimeout(() => timer.refresh(), 40);
+        }),
+      90,
+    ],
+    [
+      'a timer that is cleared by its number',
+      () =>
+        new Promise((resolve) => {
+          clearTimeout(Number(setTimeout(resolve, 5)));
+          setTimeout(resolve, 8);
+        }),
+      8,
+    ],
+    [
+      'three ticks of an interval',
+      async () => {
+        let count = 0;
+        for await (const _ of timerPromises.setInterval(20)) if (++count === 3) break;
+      },
+      60,
+    ],
+    [
+      'a loop that polls with setImmediate',
+      async () => {
+        while (performance.now() < 3) await timerPromises.setImmediate();
+      },
+      3,
+    ],
+  ])('waits in virtual time for %s', async (_, wait, ms) => {
+    let elapsed: number | undefined;
+    const { ends } = await simulate(() => wait().then(() => (elapsed = performance.now())));
+    expect([ends, elapsed]).toEqual([[], ms]);
+  });
+
+  test('keeps the store of an AsyncLocalStorage across a timer', async () => {
+    const storage = new AsyncLocalStorage<string>();
+    const seen: unknown[] = [];
+    await simulate(
+      ({ id }) => storage.run(id, () => setTimeout(() => seen.push(storage.getStore()), 5)),
+      undefined,
+      { nodes: 2 },
+    );
+    storage.disable();
+    expect(seen).toEqual(['n1', 'n2']);
+  });
+
+  test('prints to its log', async () => {
+    const { logs } = await simulate(() => [process.stdout.write('one\n'), fs.writeSync(2, 'two')]);
+    expect(logs).toEqual(['n1 output {"text":"one"}', 'n1 output {"text":"two"}']);
+  });
+});
+
+test('outside a node, the globals are real, also after fake timers', async () => {
+  vi.useFakeTimers({ now: 5 });
+  expect(Date.now()).toBe(5);
+  vi.useRealTimers();
+
+  let inNode = 0;
+  await simulate(() => void (inNode = Date.now()));
+  expect(inNode).toBe(Date.UTC(2030, 0, 1));
+  expect(Math.abs(Date.now() - performance.timeOrigin - performance.now())).toBeLessThan(60_000);
+  expect(new Date()).toBeInstanceOf(Date);
+  expect(await timerPromises.setTimeout(1, 'woken')).toBe('woken');
 });

@@ -1,178 +1,120 @@
 /**
- * Restricts simulated node code to its `Env`. A node that used a real clock, real randomness or asynchronous work would
- * behave differently in each run for no visible reason, so the first such use ends the run with a stack trace.
- *
- * The first simulation installs guards on this thread's globals. Outside a node's handler they behave as usual.
+ * Tracks which node's code is running, so that clocks, timers and randomness can belong to it (`globals/`). If that code uses
+ * something that a simulation cannot repeat, the first such use ends the run with a stack trace.
  */
 
-/** Node code used a nondeterministic API, which invalidates the run. */
+/** One incarnation of a node, as the replaced globals see it. */
+export interface RunningNode {
+  readonly id: string;
+  readonly isAsynchronous: boolean;
+  /** True while the top level of the node's modules runs, which may read files and start timers in any system. */
+  isLoading: boolean;
+  /** How often the node has read a clock in the current event. */
+  clockReads: number;
+  /** The node's own listeners for the event `unhandledRejection`. */
+  readonly rejectionListeners: ((...args: unknown[]) => unknown)[];
+  /** The wall clock in ms since the start of the run. Clock faults affect it. */
+  now(): number;
+  /** The monotonic clock in ms since the start of the incarnation. */
+  uptime(): number;
+  /** Returns a multiple of 2⁻³² in [0, 1). */
+  random(): number;
+  /** Runs `callback` as an event of the node. Returns a function that cancels it. */
+  schedule(delay: number, callback: () => void): () => void;
+  print(text: string): void;
+  /** Ends the node, as an uncaught exception would end a process. */
+  fail(error: unknown): void;
+}
+
+/** Node code used something that a simulation cannot repeat, which invalidates the run. */
 export class NondeterminismError extends Error {
   constructor(node: string, apiName: string, advice: string) {
-    super(
-      `node code of ${node} used ${apiName}, which a simulation cannot repeat; ${advice} (systems/contract.ts)`,
-    );
+    super(`node code of ${node} used ${apiName}, which a simulation cannot repeat; ${advice}`);
     this.name = 'NondeterminismError';
   }
 }
 
-/** The node whose handler is running. */
-let runningNode: string | undefined;
+export const ASYNCHRONOUS_ADVICE =
+  'handlers are synchronous, unless the system has `asynchronous: true` or comes from defineSystem()';
+
+let runningNode: RunningNode | undefined;
 /** The first violation, saved because the node may catch the thrown error. */
 let pendingViolation: NondeterminismError | undefined;
-let areGlobalsWrapped = false;
 
-/** Runs node code. Throws `NondeterminismError` if the code used a guarded API, even if it caught the error. */
-export function runAsNode<A>(node: string, code: (firstArg: A) => unknown, firstArg: A): void;
+export const currentNode = (): RunningNode | undefined => runningNode;
+
+/** Runs synchronous node code. Throws `NondeterminismError` after a violation, even if the code caught the error. */
 export function runAsNode<A, B, C>(
-  node: string,
+  node: RunningNode,
   code: (firstArg: A, secondArg: B, last: C) => unknown,
   firstArg: A,
   secondArg: B,
   last: C,
-): void;
-export function runAsNode<A, B, C>(
-  node: string,
-  code: (firstArg: A, secondArg: B, last: C) => unknown,
-  firstArg: A,
-  secondArg?: B,
-  last?: C,
 ): void {
-  if (!areGlobalsWrapped) wrapGlobals();
   const outer = runningNode;
-  runningNode = node;
-  pendingViolation = undefined;
+  enterNode(node);
   try {
-    const result = code(firstArg, secondArg as B, last as C);
-    if (result !== undefined && isThenable(result)) {
-      reportViolation('a promise', 'handlers are synchronous and end when they return');
-    }
+    const result = code(firstArg, secondArg, last);
+    if (result !== undefined && isThenable(result)) refuse('a promise', ASYNCHRONOUS_ADVICE);
   } finally {
-    runningNode = outer;
-    if (pendingViolation !== undefined) throwPendingViolation();
+    leaveNode(outer);
   }
 }
 
-/** Runs harness code from within a node's handler, with the guards disabled. */
-export function runAsHarness(code: () => void): void {
+/** From now on, all code of this thread counts as the node's, also in promise continuations. */
+export function enterNode(node: RunningNode): void {
+  runningNode = node;
+  node.clockReads = 0;
+}
+
+/** Throws `NondeterminismError` if there was a violation since `enterNode`. */
+export function leaveNode(outer?: RunningNode): void {
+  runningNode = outer;
+  if (pendingViolation === undefined) return;
+  const violation = pendingViolation;
+  pendingViolation = undefined;
+  throw violation;
+}
+
+/** Runs harness code from within node code, with the real globals. */
+export function runAsHarness<T>(code: () => T): T {
   const outer = runningNode;
   runningNode = undefined;
   try {
-    code();
+    return code();
   } finally {
     runningNode = outer;
   }
 }
 
-/** Throws unless one of the node's handlers is running. Detects `Env` calls from a promise continuation. */
-export function assertInHandler(node: string, apiName: string): void {
-  if (runningNode === node) return;
-  throw new NondeterminismError(node, `env.${apiName} outside of a handler`, 'handlers are synchronous');
+/** Throws unless the node's own code is running. */
+export function assertInNode(node: RunningNode, apiName: string): void {
+  if (runningNode?.id === node.id) return;
+  const advice = node.isAsynchronous
+    ? 'a library probably shares a timer or a promise between the nodes; use the host `process` or `lockstep`'
+    : ASYNCHRONOUS_ADVICE;
+  const violation = new NondeterminismError(node.id, `env.${apiName} outside of a handler`, advice);
+  if (runningNode !== undefined) pendingViolation ??= violation;
+  throw violation;
 }
 
-function throwPendingViolation(): never {
-  const thrown = pendingViolation;
-  pendingViolation = undefined;
-  throw thrown as NondeterminismError;
+/** Ends the run when the current event is over, and stops the node's code by throwing. */
+export function refuse(apiName: string, advice: string): never {
+  throw noteViolation(apiName, advice);
 }
 
-function reportViolation(apiName: string, advice: string): never {
-  pendingViolation ??= new NondeterminismError(runningNode ?? 'a node', apiName, advice);
-  throw pendingViolation;
+/** Like `refuse`, for a hook that must not throw. */
+export function noteViolation(apiName: string, advice: string): NondeterminismError {
+  if (pendingViolation !== undefined) return pendingViolation;
+
+  // The user's line can be many calls away, below a library and Node.js's own modules.
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 100;
+  pendingViolation = new NondeterminismError(runningNode?.id ?? 'a node', apiName, advice);
+  Error.stackTraceLimit = stackTraceLimit;
+  return pendingViolation;
 }
 
-function isThenable(value: unknown): boolean {
+export function isThenable(value: unknown): value is PromiseLike<unknown> {
   return typeof value === 'object' && value !== null && 'then' in value && typeof value.then === 'function';
-}
-
-function wrapGlobals(): void {
-  areGlobalsWrapped = true;
-  const clock = 'use env.now()';
-  const timers = 'use env.setTimer(ms)';
-  const random = 'use env.random(label)';
-  guardFunction(Date, 'now', 'Date.now()', clock);
-  guardFunction(performance, 'now', 'performance.now()', clock);
-  guardFunction(process.hrtime, 'bigint', 'process.hrtime.bigint()', clock);
-  guardFunction(process, 'hrtime', 'process.hrtime()', clock);
-  guardFunction(Math, 'random', 'Math.random()', random);
-  guardFunction(crypto, 'getRandomValues', 'crypto.getRandomValues()', random);
-  guardFunction(crypto, 'randomUUID', 'crypto.randomUUID()', random);
-  for (const name of ['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask'] as const) {
-    guardFunction(globalThis, name, `${name}()`, timers);
-  }
-  guardFunction(process, 'nextTick', 'process.nextTick()', timers);
-  guardFunction(globalThis, 'fetch', 'fetch()', 'use env.send(node, message)');
-  wrapThen();
-  wrapDate(clock);
-}
-
-/**
- * Makes a function throw while a node's handler runs. Uses an accessor instead of replacing the function, because other
- * code also replaces and restores these functions (test runners sometimes in the wrong order), which must not remove
- * the guard.
- *
- * Properties of the function (`setTimeout[promisify.custom]`, `hrtime.bigint`) are preserved.
- */
-function guardFunction<K extends PropertyKey>(
-  owner: Record<K, unknown>,
-  name: K,
-  apiName: string,
-  advice: string,
-): void {
-  const original = owner[name];
-  if (typeof original !== 'function') return;
-  guardProperty(owner, name, (current) => {
-    if (typeof current !== 'function') return current;
-    return new Proxy(current, { apply: () => reportViolation(apiName, advice) });
-  });
-}
-
-/** Guards `then` with a replacement function, not an accessor, because libraries loaded later copy the property. */
-function wrapThen(): void {
-  const property = Object.getOwnPropertyDescriptor(Promise.prototype, 'then')!;
-  const originalThen = property.value as typeof Promise.prototype.then;
-  Object.defineProperty(Promise.prototype, 'then', {
-    ...property,
-    value: new Proxy(originalThen, {
-      apply(_, promise: Promise<unknown>, given: Parameters<typeof originalThen>) {
-        if (runningNode !== undefined)
-          reportViolation('a promise', 'handlers are synchronous and end when they return');
-        return Reflect.apply(originalThen, promise, given);
-      },
-    }),
-  });
-}
-
-/** `new Date()` reads the clock, `new Date(ms)` does not. */
-function wrapDate(advice: string): void {
-  guardProperty(globalThis, 'Date', (current) => {
-    return new Proxy(current as DateConstructor, {
-      construct(target, args, newTarget) {
-        if (args.length === 0) reportViolation('new Date()', advice);
-        return Reflect.construct(target, args, newTarget) as object;
-      },
-      apply: () => reportViolation('Date()', advice),
-    });
-  });
-}
-
-/** Defines an accessor that returns `inNode(current)` to node code and the current value to all other code. */
-function guardProperty<K extends PropertyKey>(
-  owner: Record<K, unknown>,
-  name: K,
-  inNode: (current: unknown) => unknown,
-): void {
-  let current: unknown = owner[name];
-  Object.defineProperty(owner, name, {
-    configurable: true,
-    enumerable: Object.getOwnPropertyDescriptor(owner, name)?.enumerable ?? true,
-    get: () => (runningNode === undefined ? current : inNode(current)),
-    set(this: object, value: unknown) {
-      if (this === owner) current = value;
-      // A subclass, such as the `Date` of fake timers, gets its own property, as it would without the accessor.
-      else Object.defineProperty(this, name, { value, writable: true, enumerable: true, configurable: true });
-    },
-  });
-  // A getter puts the object into V8's dictionary mode, making `Math.max` ten times slower. Using the object as a
-  // prototype restores fast properties.
-  Object.create(owner as object);
 }

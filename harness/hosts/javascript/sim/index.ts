@@ -30,6 +30,7 @@ import { LOSE_ALL_UNSYNCED, type CrashSurvival } from './disk.ts';
 import { createRandomDraw, type RandomDraw, type TraceListener } from './draws.ts';
 import { driveSimulation } from './drive.ts';
 import { EventQueue } from './event-queue.ts';
+import { runAsHarness } from './guard.ts';
 import { Marks } from './marks.ts';
 import { Network, type LinkState } from './network.ts';
 import { SimNode, type ChangeListener } from './node.ts';
@@ -37,9 +38,15 @@ import { Requests } from './requests.ts';
 import { CLOSE_MESSAGE, serialise } from './serialise.ts';
 import type { SimSeeds, SimSettings } from './settings.ts';
 import { VirtualTimeline } from './timeline.ts';
+import { Turns } from './turns.ts';
+
+/** Makes a copy of a user's system with fresh module variables. Loading may need real time, as a top-level `await` does. */
+export type SystemCopier = { readonly copy: () => System } | { readonly load: () => Promise<System> };
 
 export interface SimOptions {
   readonly system: System;
+  /** Gives each incarnation its own copy. Without it, all nodes use `system`. */
+  readonly copier?: SystemCopier | undefined;
   readonly config: SystemConfig;
   readonly nodes: readonly NodeId[];
   readonly settings: SimSettings;
@@ -87,14 +94,19 @@ export class SimHost implements Host {
   readonly #marks = new Marks();
   readonly #crashRandomDraw: RandomDraw;
   readonly #branching: Branching | undefined;
+  readonly #turns: Turns | undefined;
+  /** The copy with which each node starts next, if copies are loaded in advance. */
+  readonly #loadedCopies = new Map<NodeId, System>();
   #isStopped = false;
 
   constructor(options: SimOptions) {
-    const { system, config, settings, seeds, trace, hasManualTimers } = options;
+    const { system, copier, config, settings, seeds, hasManualTimers } = options;
+    const trace = outsideNodes(options.trace);
     const nodes = options.nodes.map(internString);
     this.#options = options;
     this.nodes = nodes;
     this.queue = new EventQueue(trace);
+    this.#turns = system.asynchronous === true ? new Turns() : undefined;
     this.timeline = new VirtualTimeline(this.queue);
     const branching = (this.#branching = createBranching(options.branches, () => this.queue.now));
     this.network = new Network(
@@ -105,11 +117,11 @@ export class SimHost implements Host {
       trace,
       branching,
     );
-    const { onFate } = options;
+    const onFate = outsideNodes(options.onFate);
     if (onFate !== undefined) {
       this.network.listener = (fate, { from, to }, { message, sent, client = CLIENTS }) => {
         if (message === CLOSE_MESSAGE) return;
-        const isDown = fate === 'ok' && to !== CLIENTS && this.getNode(to).node === undefined;
+        const isDown = fate === 'ok' && to !== CLIENTS && this.getNode(to).isDown;
         const src = from === CLIENTS ? client : from;
         const dest = to === CLIENTS ? client : to;
         onFate(isDown ? 'down' : fate, sent, src, dest, message.json, this.#requests.processes.get(client));
@@ -121,28 +133,34 @@ export class SimHost implements Host {
       const disk = createRandomDraw(seeds.disks, id, trace, branching);
       const peers = nodes.filter((peer) => peer !== id).sort();
       const { min, max } = settings.fsync;
-      const node = new SimNode({
-        id,
-        peers,
-        system,
-        config,
-        queue: this.queue,
-        draw: createRandomDraw(seeds.nodes, id, trace, branching),
-        fsync: () => {
-          const tail = disk('fsync');
-          return min + (max - min) * tail * tail * tail;
+      const copySystem = (): System =>
+        this.#loadedCopies.get(id) ?? (copier && 'copy' in copier ? copier.copy() : system);
+      const node = new SimNode(
+        {
+          id,
+          peers,
+          config,
+          queue: this.queue,
+          turns: this.#turns,
+          draw: createRandomDraw(seeds.nodes, id, trace, branching),
+          drawForGlobals: createRandomDraw(seeds.nodes, `${id} globals`, trace, branching),
+          fsync: () => {
+            const tail = disk('fsync');
+            return min + (max - min) * tail * tail * tail;
+          },
+          send: (_, to, message) => this.#send(routes, to, message),
+          reply: (from, request, response) => this.#requests.reply(from, request, response),
+          onLog: options.onLog,
+          onChange: options.onChange,
+          onMark: (node, mark) => {
+            options.onMark?.(node, mark);
+            this.#marks.notifyReached(mark, node);
+          },
+          onEnd: (node, state, reason) => this.#onEnded(node, state, reason),
+          ...(hasManualTimers !== undefined && { hasManualTimers }),
         },
-        send: (_, to, message) => this.#send(routes, to, message),
-        reply: (from, request, response) => this.#requests.reply(from, request, response),
-        onLog: options.onLog,
-        onChange: options.onChange,
-        onMark: (node, mark) => {
-          options.onMark?.(node, mark);
-          this.#marks.notifyReached(mark, node);
-        },
-        onEnd: (node, state, reason) => this.#onEnded(node, state, reason),
-        ...(hasManualTimers !== undefined && { hasManualTimers }),
-      });
+        copySystem,
+      );
       this.#nodes.set(id, node);
     }
     for (const [id, routes] of allWays) {
@@ -153,6 +171,11 @@ export class SimHost implements Host {
     this.#requests = new Requests(this.queue, this.network, this.#nodes);
   }
 
+  /** Must precede `start` if there is a `copier`. */
+  async loadCopies(): Promise<void> {
+    for (const node of this.nodes) await this.#loadCopy(node);
+  }
+
   /** Starts every node, in order. */
   start(): void {
     for (const node of this.#nodes.values()) node.start();
@@ -160,7 +183,8 @@ export class SimHost implements Host {
 
   /** Advances virtual time until `work` settles, up to `limit` ms. */
   runUntilSettled<T>(limit: number, work: Promise<T>): Promise<T> {
-    return driveSimulation(this.queue, this.timeline, limit, work);
+    const { queue, timeline } = this;
+    return this.#turns?.drive(queue, timeline, limit, work) ?? driveSimulation(queue, timeline, limit, work);
   }
 
   /** Number of times each mark was reached by any node, sorted by name. */
@@ -225,6 +249,7 @@ export class SimHost implements Host {
   }
 
   async restart(node: NodeId): Promise<void> {
+    if (this.#loadedCopies.size > 0) await this.timeline.standStill(() => this.#loadCopy(node));
     this.getNode(node).start();
   }
 
@@ -290,6 +315,11 @@ export class SimHost implements Host {
     tornBytes: Math.floor(this.#crashRandomDraw('torn bytes') * nextAppend),
   });
 
+  async #loadCopy(node: NodeId): Promise<void> {
+    const { copier } = this.#options;
+    if (copier && 'load' in copier) this.#loadedCopies.set(node, await copier.load());
+  }
+
   #send(routes: ReadonlyMap<NodeId, Route>, to: NodeId, message: Message): void {
     const route = routes.get(to);
     if (route === undefined) throw new Error(`no peer is named ${JSON.stringify(to)}`);
@@ -300,6 +330,13 @@ export class SimHost implements Host {
     this.#requests.disconnect(node);
     if (!this.#isStopped) this.#options.onEvent({ node, state, reason });
   }
+}
+
+/** A node's draws and sends call these listeners, which write files. */
+function outsideNodes<Args extends unknown[]>(
+  listener: ((...args: Args) => void) | undefined,
+): ((...args: Args) => void) | undefined {
+  return listener && ((...args) => runAsHarness(() => listener(...args)));
 }
 
 /** Interns a string. V8 compares property names by address, but other strings character by character. */

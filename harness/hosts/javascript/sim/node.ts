@@ -1,13 +1,11 @@
 /**
- * One simulated node across restarts: its `Env`, its disk, and pause, crash and restart. Handlers run one at a time,
- * each to completion, and are guarded against nondeterminism.
+ * One simulated node across restarts: its disk and clock, and pause, crash and restart. Handlers run one at a time. That of
+ * a synchronous system runs at once and to completion; that of an asynchronous one gets a turn (`turns.ts`).
  */
 import { extendObject } from '../../../../history/extend-object.ts';
 import type { NodeState, Skew } from '../../../../nemesis/host.ts';
 import type {
-  Disk,
   DiskCompletion,
-  Env,
   Json,
   Message,
   Node,
@@ -16,13 +14,13 @@ import type {
   RequestId,
   System,
   SystemConfig,
-  TimerId,
 } from '../../../../systems/contract.ts';
 import { LOSE_ALL_UNSYNCED, SimDisk, type CrashSurvival } from './disk.ts';
 import type { RandomDraw } from './draws.ts';
-import type { SimEvent } from './event.ts';
 import type { EventQueue } from './event-queue.ts';
-import { runAsHarness, runAsNode, NondeterminismError, assertInHandler } from './guard.ts';
+import { enterNode, NondeterminismError, runAsNode } from './guard.ts';
+import { Incarnation, type Machine } from './incarnation.ts';
+import type { Turns } from './turns.ts';
 
 /** Maximum events queued for a paused node. Further events are dropped. */
 const MAX_QUEUED_EVENTS = 1_000_000;
@@ -33,10 +31,12 @@ export type ChangeListener = (node: NodeId, state: NodeState, status: NodeStatus
 export interface SimNodeOptions {
   readonly id: NodeId;
   readonly peers: readonly NodeId[];
-  readonly system: System;
   readonly config: SystemConfig;
   readonly queue: EventQueue;
+  /** Present if the system is asynchronous. */
+  readonly turns: Turns | undefined;
   readonly draw: RandomDraw;
+  readonly drawForGlobals: RandomDraw;
   /** How long the disk's next sync takes, ms. */
   readonly fsync: () => number;
   readonly send: (from: NodeId, to: NodeId, message: Message) => void;
@@ -53,16 +53,17 @@ export interface SimNodeOptions {
 
 const callOnDisk = (node: Node, completion: DiskCompletion): void => node.onDisk(completion);
 
-interface Timer {
-  readonly dueTime: number;
-  event: SimEvent | undefined;
-}
+const callWithTimer = (_: Node, fire: (timer: number) => unknown, timer: number): void => void fire(timer);
 
 export class SimNode {
   readonly id: NodeId;
   readonly disk: SimDisk;
   readonly #options: SimNodeOptions;
   readonly #queue: EventQueue;
+  readonly #machine: Machine;
+  /** Evaluates the system's modules anew, if they are the user's. */
+  readonly #copySystem: () => System;
+  #incarnation: Incarnation | undefined;
   #node: Node | undefined;
   #state: NodeState = 'down';
   /**
@@ -70,20 +71,21 @@ export class SimNode {
    * delivered.
    */
   #generation = 0;
-  #timers = new Map<TimerId, Timer>();
   #lastTimerId = 0;
   /** Events queued while paused, to run on resume. */
   #deferredEvents: (() => void)[] = [];
   /** Disk requests of the running handler that failed. */
   #pendingDiskFailures: DiskCompletion[] = [];
   #isDeliveringFailure = false;
+  #lastFailureTime = -1;
   #skew: { readonly offset: number; readonly rate: number; readonly startTime: number } | undefined;
 
-  constructor(options: SimNodeOptions) {
+  constructor(options: SimNodeOptions, copySystem: () => System) {
     const { id, queue, fsync } = options;
     this.id = id;
     this.#options = options;
     this.#queue = queue;
+    this.#copySystem = copySystem;
     const label = `${id} disk`;
     this.disk = new SimDisk({
       now: () => queue.now,
@@ -93,6 +95,7 @@ export class SimNode {
       complete: (completion) => this.runOnNode(callOnDisk, completion),
       fail: (completion) => this.#pendingDiskFailures.push(completion),
     });
+    this.#machine = this.#createMachine();
   }
 
   readonly #finishDiskOperation = (finish: () => void, generation: number): void => {
@@ -108,27 +111,35 @@ export class SimNode {
     return this.#node;
   }
 
+  /** False also while an asynchronous node waits for the turn that creates it. */
+  get isDown(): boolean {
+    return this.#incarnation === undefined;
+  }
+
   get generation(): number {
     return this.#generation;
   }
 
   start(): void {
-    if (this.#node !== undefined) throw new Error(`${this.id} is ${this.#state}, so it cannot be started`);
+    if (this.#incarnation !== undefined)
+      throw new Error(`${this.id} is ${this.#state}, so it cannot be started`);
     this.#generation++;
-    this.#timers = new Map();
     this.#state = 'up';
     // Discard the unsynced data of a node that ended on its own.
     this.disk.crash(LOSE_ALL_UNSYNCED);
-    const { system, config } = this.#options;
-    this.#runGuarded(
-      (env: Env) => {
-        this.#node = system.createNode(env, config);
-        this.#node.onStart();
-      },
-      this.#createEnv(),
-      undefined,
-      undefined,
-    );
+
+    const incarnation = (this.#incarnation = new Incarnation(this.#machine));
+    this.runOnNode(() => {
+      incarnation.isLoading = true;
+      const system = this.#copySystem();
+      incarnation.isLoading = false;
+
+      const node = system.createNode(incarnation.createEnv(), this.#options.config);
+      // The node may have halted as it was created.
+      if (this.#incarnation !== incarnation) return;
+      this.#node = node;
+      node.onStart();
+    });
   }
 
   pause(): void {
@@ -162,9 +173,10 @@ export class SimNode {
     firstArg?: A,
     secondArg?: B,
   ): void {
-    if (this.#state === 'up') {
-      if (this.#node !== undefined) this.#runGuarded(handler, this.#node, firstArg as A, secondArg as B);
-    } else if (this.#state === 'paused') this.#deferCall(handler, firstArg as A, secondArg as B);
+    if (this.#state === 'paused') this.#deferCall(handler, firstArg as A, secondArg as B);
+    else if (this.#state !== 'up') return;
+    else if (this.#options.turns === undefined) this.#runGuarded(handler, firstArg as A, secondArg as B);
+    else this.#queueTurn(this.#options.turns, handler, firstArg as A, secondArg as B);
   }
 
   /** Separate from `runOnNode`, because capturing parameters in a closure would allocate on every call. */
@@ -178,28 +190,15 @@ export class SimNode {
   }
 
   status(): NodeStatus | undefined {
-    const node = this.#node;
-    if (this.#state !== 'up' || node === undefined) return undefined;
+    if (this.#state !== 'up' || this.#node === undefined) return undefined;
     let status: NodeStatus | undefined;
-    this.#runGuarded(
-      (node: Node) => {
-        status = node.status();
-      },
-      node,
-      undefined,
-      undefined,
-    );
+    this.#runGuarded((node) => void (status = node.status()), undefined, undefined);
     return status;
   }
 
   /** Fires the node's earliest timer. */
   fireTimer(): void {
-    let first: [TimerId, Timer] | undefined;
-    for (const timer of this.#timers)
-      if (first === undefined || timer[1].dueTime < first[1].dueTime) first = timer;
-    if (first === undefined) return;
-    if (first[1].event !== undefined) this.#queue.cancel(first[1].event);
-    this.#fireTimer(first[0], this.#generation);
+    this.#incarnation?.fireEarliestTimer();
   }
 
   set skew(skew: Skew | null) {
@@ -215,25 +214,62 @@ export class SimNode {
   }
 
   /** Runs node code. An exception ends the node, as it would end a process; nondeterminism ends the run. */
-  #runGuarded<A, B, C>(
-    code: (firstArg: A, secondArg: B, last: C) => void,
+  #runGuarded<A, B>(
+    handler: (node: Node, firstArg: A, secondArg: B) => void,
     firstArg: A,
     secondArg: B,
-    last: C,
   ): void {
-    const generation = this.#generation;
+    const incarnation = this.#incarnation!;
     try {
-      runAsNode(this.id, code, firstArg, secondArg, last);
+      runAsNode(incarnation, handler, this.#node!, firstArg, secondArg);
     } catch (error) {
       if (error instanceof NondeterminismError) throw error;
-      if (this.#generation === generation) this.#fail(error);
+      incarnation.fail(error);
     }
-    this.#reportChange();
-    if (this.#pendingDiskFailures.length > 0) this.#deliverDiskFailures();
+    this.#afterHandler();
   }
 
+  #queueTurn<A, B>(
+    turns: Turns,
+    handler: (node: Node, firstArg: A, secondArg: B) => void,
+    firstArg: A,
+    secondArg: B,
+  ): void {
+    const incarnation = this.#incarnation!;
+    turns.add(() => {
+      // A fault may have struck since the turn was queued.
+      if (this.#incarnation !== incarnation) return;
+      if (this.#state === 'paused') return this.#deferCall(handler, firstArg, secondArg);
+
+      turns.afterTurn(this.#afterHandler);
+      enterNode(incarnation);
+      try {
+        handler(this.#node!, firstArg, secondArg);
+      } catch (error) {
+        incarnation.fail(error);
+      }
+    });
+  }
+
+  readonly #afterHandler = (): void => {
+    this.#reportChange();
+    if (this.#pendingDiskFailures.length > 0) this.#deliverDiskFailures();
+  };
+
   #reportChange(): void {
-    this.#options.onChange?.(this.id, this.#state, this.#node?.status(true));
+    const { onChange } = this.#options;
+    if (onChange === undefined) return;
+
+    let status: NodeStatus | undefined;
+    if (this.#node !== undefined)
+      runAsNode(
+        this.#incarnation!,
+        (node) => void (status = node.status(true)),
+        this.#node,
+        undefined,
+        undefined,
+      );
+    onChange(this.id, this.#state, status);
   }
 
   /**
@@ -244,96 +280,72 @@ export class SimNode {
   #deliverDiskFailures(): void {
     const failures = this.#pendingDiskFailures;
     this.#pendingDiskFailures = [];
+    // An asynchronous node retries in a later turn of the same instant.
+    const isRetry =
+      this.#options.turns === undefined
+        ? this.#isDeliveringFailure
+        : this.#lastFailureTime === this.#queue.now;
+    this.#lastFailureTime = this.#queue.now;
+
     for (const failure of failures) {
-      if (this.#isDeliveringFailure) {
+      if (isRetry) {
         const generation = this.#generation;
         this.#queue.scheduleAfter(this.#options.fsync(), `${this.id} disk`, () => {
-          if (this.#generation === generation) this.runOnNode((node) => node.onDisk(failure));
+          if (this.#generation === generation) this.runOnNode(callOnDisk, failure);
         });
       } else {
         this.#isDeliveringFailure = true;
-        this.runOnNode((node) => node.onDisk(failure));
+        this.runOnNode(callOnDisk, failure);
         this.#isDeliveringFailure = false;
       }
     }
   }
 
-  #fail(error: unknown): void {
-    this.#options.onLog?.(this.id, 'failed', {
-      reason: error instanceof Error ? (error.stack ?? error.message) : String(error),
-    });
-    this.#endIncarnation('exited');
-    // Omit the stack: it contains local paths, and a history must be identical on every machine.
-    this.#options.onEnd(this.id, 'exited', String(error));
-  }
-
   #endIncarnation(state: NodeState): void {
+    this.#incarnation?.end();
+    this.#incarnation = undefined;
     this.#node = undefined;
     this.#state = state;
     this.#generation++;
     this.#deferredEvents = [];
     this.#pendingDiskFailures = [];
-    for (const { event } of this.#timers.values()) if (event !== undefined) this.#queue.cancel(event);
-    this.#timers.clear();
   }
 
-  readonly #fireTimer = (timer: TimerId, generation: number): void =>
-    this.runOnNode(this.#onTimer, timer, generation);
-
-  /** A due timer can still be cancelled before a paused node handles it. */
-  readonly #onTimer = (node: Node, timer: TimerId, generation: number): void => {
-    if (this.#generation === generation && this.#timers.delete(timer)) node.onTimer(timer);
-  };
-
-  #createEnv(): Env {
-    const { id, peers, draw, send, reply, onLog, onMark, onEnd, hasManualTimers } = this.#options;
-    const generation = this.#generation;
-    const label = `${id} timer`;
-    /** Throws outside a handler. Returns false if this `Env` belongs to an earlier generation of the node. */
-    const mustBeHandler = (apiName: string): boolean => {
-      assertInHandler(id, apiName);
-      return this.#generation === generation;
+  #createMachine(): Machine {
+    const { id, peers, queue, turns, draw, drawForGlobals, send, reply, onLog, onMark, onEnd } =
+      this.#options;
+    const notify = turns === undefined ? (call: () => void) => call() : turns.afterTurn.bind(turns);
+    const endByItself = (state: 'halted' | 'exited', reason: string): void => {
+      this.#endIncarnation(state);
+      notify(() => onEnd(id, state, reason));
     };
     return {
       id,
       peers,
+      queue,
+      draw,
+      drawForGlobals,
+      disk: this.disk,
+      isAsynchronous: turns !== undefined,
+      hasManualTimers: this.#options.hasManualTimers === true,
       now: () => this.now(),
-      setTimer: (delay) => {
-        mustBeHandler('setTimer');
-        const timer = ++this.#lastTimerId;
-        const dueTime = this.#queue.now + Math.max(0, delay);
-        const event = hasManualTimers
-          ? undefined
-          : this.#queue.scheduleAt(dueTime, label, this.#fireTimer, timer, generation);
-        this.#timers.set(timer, { dueTime, event });
-        return timer;
-      },
-      cancelTimer: (timer) => {
-        mustBeHandler('cancelTimer');
-        const event = this.#timers.get(timer)?.event;
-        if (event !== undefined) this.#queue.cancel(event);
-        this.#timers.delete(timer);
-      },
-      send: (to, message) => {
-        if (mustBeHandler('send')) send(id, to, message);
-      },
-      reply: (request, response) => {
-        if (mustBeHandler('reply')) reply(id, request, response);
-      },
-      random: (purpose) => {
-        mustBeHandler('random');
-        return draw(purpose);
-      },
-      disk: this.disk satisfies Disk,
-      log: (event, data = {}) => runAsHarness(() => onLog?.(id, event, data)),
-      reached: (mark) => {
-        if (mustBeHandler('reached')) runAsHarness(() => onMark(id, mark));
-      },
+      nextTimerId: () => ++this.#lastTimerId,
+      runTimer: (fire, timer) => this.runOnNode(callWithTimer, fire, timer),
+      onTimer: (timer) => this.#node!.onTimer(timer),
+      send: (to, message) => send(id, to, message),
+      reply: (request, response) => reply(id, request, response),
+      log: (event, data) => onLog?.(id, event, data),
+      reached: (mark) => notify(() => onMark(id, mark)),
       halt: (reason) => {
-        if (!mustBeHandler('halt')) return;
-        runAsHarness(() => onLog?.(id, 'halted', { reason }));
-        this.#endIncarnation('halted');
-        runAsHarness(() => onEnd(id, 'halted', reason));
+        onLog?.(id, 'halted', { reason });
+        endByItself('halted', reason);
+      },
+      fail: (error) => {
+        onLog?.(id, 'failed', {
+          reason: error instanceof Error ? (error.stack ?? error.message) : String(error),
+        });
+        // Omit the stack: it contains local paths, and a history must be identical on every machine.
+        endByItself('exited', String(error));
       },
     };
   }

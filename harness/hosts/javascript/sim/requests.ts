@@ -93,7 +93,7 @@ export class Requests {
     const connection = this.#connectionTo(id);
     const isRefused =
       connection.requestLink.cutMode === 'reset' || connection.responseLink.cutMode === 'reset';
-    if (isRefused || (connection.node.node === undefined && connection.requestLink.cutMode === undefined)) {
+    if (isRefused || (connection.node.isDown && connection.requestLink.cutMode === undefined)) {
       // The node is down, so the connection is refused after 1 ms.
       this.#queue.scheduleAt(this.#queue.now + 1, connection.refusalLabel, completeAsNotSent, done);
       return;

@@ -10,6 +10,7 @@ export class VirtualTimeline implements Timeline {
   readonly isVirtual = true;
   readonly #queue: EventQueue;
   #isSettled = true;
+  #hold: Promise<unknown> | undefined;
 
   constructor(queue: EventQueue) {
     this.#queue = queue;
@@ -43,6 +44,19 @@ export class VirtualTimeline implements Timeline {
       };
       signal.addEventListener('abort', abort, { once: true });
     });
+  }
+
+  /** No event may run until this promise has settled. */
+  get hold(): Promise<unknown> | undefined {
+    return this.#hold;
+  }
+
+  /** Stops virtual time during `work`, which takes real time. Several pieces of work run in order. */
+  standStill(work: () => Promise<void>): Promise<void> {
+    const working = (this.#hold ?? Promise.resolve()).then(work);
+    const release = (): void => void (this.#hold === hold && (this.#hold = undefined));
+    const hold = (this.#hold = working.then(release, release));
+    return working;
   }
 
   markSettled(): void {

@@ -43,6 +43,7 @@ export class LostElementExplainer {
   }
 
   push(op: Op): void {
+    if (op.key !== undefined && op.key !== (this.#details.key ?? op.key)) return;
     if (op.f === 'add' && op.type === 'invoke' && op.value !== undefined)
       this.#elements.add(identityKey(op.value));
     if (op.type === 'invoke') this.#invocationTimes.set(op.process, op.time);
@@ -62,7 +63,8 @@ export class LostElementExplainer {
   async finish(history: string): Promise<ViolationText> {
     const { lost } = this.#details;
     const explained = lost.first.slice(0, MAX_EXPLAINED_ELEMENTS);
-    const file = findMessageLog(history);
+    // With several sets, a message that contains the same element may be about another set.
+    const file = this.#details.key === undefined ? findMessageLog(history) : undefined;
     const carrying = file === undefined ? undefined : await this.#messagesContaining(explained, file);
     const omittedCount = lost.count - explained.length;
     return {

@@ -1,5 +1,7 @@
 /** Reads the stack of an uncaught JavaScript or Python exception from a node's output. */
 import { basename } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { ownModulesFolder } from '../../../../platform/node/built.ts';
 import { stripVTControlCharacters } from 'node:util';
 import { endingOf } from '../../../../checkers/run/crashes/ending.ts';
 import { NODE_LOG } from '../../../../checkers/run/crashes/log-lines.ts';
@@ -26,10 +28,7 @@ export function parseExceptionStack(output: readonly string[]): readonly SourceF
     // The report begins with the line that threw, and a mark below it.
     const report = lines.slice(lines.findLastIndex((line) => /^\s*\^+$/.test(line)));
     const end = report.findIndex((line) => line.startsWith("Emitted 'error' event"));
-    return report.slice(0, end < 0 ? undefined : end).flatMap((text) => {
-      const [, name, file, line] = NODE_FRAME.exec(text) ?? [];
-      return file === undefined ? [] : { function: name, file, line: Number(line) };
-    });
+    return report.slice(0, end < 0 ? undefined : end).flatMap(nodeFrameOf);
   }
   const report = lines.slice(lines.lastIndexOf('Traceback (most recent call last):'));
   // Only the heading and the exception are not indented. More output means that the program went on.
@@ -47,7 +46,7 @@ export function readExceptionStack(
 ): readonly SourceFrame[] {
   const { node } = exit;
   const ending = endingOf(exit);
-  if (ending.code === undefined) return [];
+  if (ending.code === undefined) return readLoggedStack(folder, exit);
   const cause = ending.cause?.slice(0, 40) ?? '';
   try {
     for (const log of readRunLogs(new RunFolder(folder).history)) {
@@ -61,6 +60,39 @@ export function readExceptionStack(
     // The finding stands without its stack.
   }
   return [];
+}
+
+/** The hosts of JavaScript systems write the stack to the node's log. Faultline's own frames are left out. */
+function readLoggedStack(
+  folder: string,
+  { node, reason }: Pick<NodeEnd, 'node' | 'reason'>,
+): readonly SourceFrame[] {
+  const message = reason.split('\n')[0]!.replace(/^\w*Error: /, '');
+  try {
+    for (const log of readRunLogs(new RunFolder(folder).history)) {
+      if (log.node !== node || log.file !== NODE_LOG) continue;
+      for (const line of log.lines) {
+        if (!line.includes('"event":"failed"')) continue;
+        const record = JSON.parse(line) as { reason?: string; data?: { reason?: string } };
+        const stack = record.data?.reason ?? record.reason ?? '';
+        if (stack.includes(message)) return stack.split('\n').flatMap(nodeFrameOf).filter(isOutsideFaultline);
+      }
+    }
+  } catch {
+    // The finding stands without its stack.
+  }
+  return [];
+}
+
+function nodeFrameOf(text: string): SourceFrame | [] {
+  const [, name, file, line] = NODE_FRAME.exec(text) ?? [];
+  return file === undefined ? [] : { function: name, file, line: Number(line) };
+}
+
+function isOutsideFaultline({ file }: SourceFrame): boolean {
+  return file.startsWith('file:')
+    ? !fileURLToPath(file).startsWith(ownModulesFolder())
+    : !file.startsWith('node:');
 }
 
 /** Shows the innermost frame, and then those of the program's own code if there are any. */

@@ -14,7 +14,7 @@ import {
 } from '../../../../systems/programs/kit/outcome.ts';
 import { SetupError } from '../../../../platform/node/setup-error.ts';
 import { userError } from '../user-code.ts';
-import { hasNoResult, describeNonJsonPart } from './results.ts';
+import { hasNoResult, describeNonJsonPart } from '../../../../systems/programs/kit/results.ts';
 
 export type ClientOptions = { readonly [name: string]: Json };
 

@@ -11,7 +11,7 @@ import type { ClientFields, HttpStep } from '../fields/fields.ts';
 import { select } from '../steps/selector.ts';
 import type { TemplateVars } from '../template-vars.ts';
 import { tryParseJson } from '../../../../history/json.ts';
-import { hasNoResult } from './results.ts';
+import { hasNoResult } from '../../../../systems/programs/kit/results.ts';
 
 /** Operations whose result is the whole body if `ok` lists only status codes. */
 const OPERATIONS_RETURNING_BODY = ['get', 'read', 'dequeue', 'receive', 'generate', 'txn'];

@@ -10,7 +10,7 @@ import { importUserModule } from '../../../hosts/system.ts';
 import { systemDisplayPath } from '../../../hosts/system-path.ts';
 import { userError } from '../user-code.ts';
 import { FunctionAdapter, type ClientOptions } from './function-client.ts';
-import { describeNonJsonPart } from './results.ts';
+import { describeNonJsonPart } from '../../../../systems/programs/kit/results.ts';
 
 export type CreateClient = (env: ClientEnv, config: SystemConfig) => Client;
 type ModuleExports = { readonly [name: string]: unknown };

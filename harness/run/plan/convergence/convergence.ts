@@ -16,7 +16,7 @@ import type { Load } from '../load/load.ts';
 import { POLL_INTERVAL_MS, recordStatuses } from '../recorders/statuses.ts';
 import { awaitCatchUp, exactStatuses, membersBehind } from './catch-up.ts';
 import { hasExemptRole, isExcusedBy, type Member } from './members.ts';
-import { ReplicaReads } from './replica-reads.ts';
+import { readsSets, ReplicaReads } from './replica-reads.ts';
 
 interface ConvergenceOptions {
   readonly system: SystemTraits;
@@ -33,7 +33,6 @@ interface ConvergenceOptions {
   readonly signal: AbortSignal;
 }
 
-const SET_CHECKS = ['set', 'set-full', 'everywhere'];
 /** The invariants confirm a response by its neighbours, so they need this many more to see the state at rest. */
 const ROUNDS_AT_REST = 3;
 /** Most followers learn of the last commit within this many polls, without a further write. */
@@ -55,8 +54,7 @@ export class Convergence {
     this.#plan = plan;
     this.#options = options;
     const reads = system.operations.includes('local') ? load.finalInvocations.filter(writes.isRead) : [];
-    const isUnordered =
-      plan.workload.name === 'set' || plan.checks.some((check) => SET_CHECKS.includes(check));
+    const isUnordered = readsSets(plan);
     const invoke = async (invocation: Invocation) =>
       (await load.invokeUnrecorded([{ client: 0, invocation, isLocal: true }]))[0];
     this.#keyCount = reads.length;

@@ -4,7 +4,7 @@ import type { Timeline } from '../../../hosts/timeline.ts';
 const FIRST_PAUSE_MS = 100;
 const MAX_PAUSE_MS = 1000;
 /** Progress extends the wait to at most this many times the limit. */
-const MAX_LIMITS = 5;
+export const MAX_LIMITS = 5;
 
 export class Patience {
   readonly #timeline: Timeline;

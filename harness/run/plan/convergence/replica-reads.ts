@@ -11,6 +11,7 @@ import type { ReplicaDifference, ReplicaReport } from '../../../../checkers/run/
 import { isList, isObject } from '../../../../history/json.ts';
 import type { Completion, Invocation, Json, NodeId } from '../../../../systems/contract.ts';
 import type { Timeline } from '../../../hosts/timeline.ts';
+import type { Plan } from '../../../plan/index.ts';
 import type { Member } from './members.ts';
 import { Patience } from './patience.ts';
 import { isDiskExcuse } from '../../../../checkers/run/fault-excuses.ts';
@@ -30,6 +31,13 @@ const ELSEWHERE =
   /\b(?:30[178]|421|moved)\b|wrong (?:shard|node|group)|not (?:\w+ )?(?:here|mine|own\w*|hold|held|responsible|replica)\b/i;
 const DAMAGED = /^status 500\b|corrupt|checksum|internal.error|i\/o error|\bEIO\b/i;
 const MAX_REPORTED_KEYS = 10;
+
+const SET_WORKLOADS = ['set', 'g-set', 'broadcast'];
+const SET_CHECKS = ['set', 'set-full', 'everywhere'];
+
+export function readsSets({ workload, checks }: Plan): boolean {
+  return SET_WORKLOADS.includes(workload.name) || checks.some((check) => SET_CHECKS.includes(check));
+}
 
 export class ReplicaReads {
   readonly #options: ReplicaReadOptions;

@@ -12,6 +12,7 @@ async function settle(rowsAt: (time: number) => readonly string[], fields: Parti
   const rule = {
     names: ['rule'],
     offendingRows: async () => rowsAt(now),
+    nodeOf: () => undefined,
     hideSecrets: (text: string) => text,
   };
   const { rules, waited } = await awaitSettledState(rule, wait, timeline, new AbortController().signal);

@@ -27,14 +27,14 @@ test.each<
       load: { finalReads: async (_: number, given: number) => (limits.push(given), [{ f: 'get' }]) },
       writes: { functions: new Set() },
       succeededFunctions: new Set(['get']),
-      system: {},
+      system: { operations: [] },
       host: { nodes: ['n1'], state: () => state },
       timeline: { isVirtual: host === 'sim', now: () => 0 },
       excuses: () => (fault === 'flip' ? [{ cause: 'damaged-data' }] : []),
       signal: new AbortController().signal,
     } as unknown as FinalPhase;
     const { stuckEntry } = await runFinalOperations(
-      { host, settle, checks: [] } as unknown as Plan,
+      { host, settle, checks: [], system: {} } as unknown as Plan,
       phase,
       async () => undefined,
     );

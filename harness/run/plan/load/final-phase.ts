@@ -11,6 +11,9 @@ import type { Timeline } from '../../../hosts/timeline.ts';
 import type { CalmKind, Plan } from '../../../plan/plan.ts';
 import { watchCalmPeriod, type CalmCluster } from '../convergence/calm.ts';
 import { Convergence } from '../convergence/convergence.ts';
+import { awaitEqualCopies, readsEachCopy } from '../convergence/copies.ts';
+import { MAX_LIMITS } from '../convergence/patience.ts';
+import type { ReplicaReport } from '../../../../checkers/run/replicas.ts';
 import { remainingMembers } from '../convergence/members.ts';
 import {
   runFinalWrite,
@@ -34,6 +37,8 @@ import type { UnappliedWrite } from '../../../../checkers/run/recovery.ts';
 
 /** A program in virtual time gets at least this long before it counts as stuck, because its timeouts may be long. */
 const STALL_MS = 60_000;
+/** The copies are awaited before and after the final reads, each time with and without the nodes that are excused. */
+const WAITS_FOR_COPIES = 4;
 /** The checks that can judge the final write to a set, and the reads after it. Others compare replicas, which may lag. */
 const CHECKS_OF_LATE_WRITES: readonly string[] = [
   'set',
@@ -92,7 +97,9 @@ export async function runFinalOperations(
   // Any other write would change what a later read must return, or overwrite what it should find.
   const readsAfterWrite = isService && (judgesFinalWrite(plan) || phase.load.finalInvocations.length === 0);
 
+  if (awaitsCopiesFirst(plan, phase)) await awaitCopies(plan, steps);
   let unanswered = await runFinalReads(plan, steps);
+  if (unanswered.length === 0 && comparesCopies(plan, phase)) await recordCopies(plan, steps);
   if (isService && !readsAfterWrite && unanswered.length === 0) unanswered = await runLastReads(plan, steps);
   await afterReads(areReadsStuck(unanswered, steps));
   if (signal.aborted || unanswered.length > 0) return probeWrite(plan, unanswered, steps);
@@ -115,6 +122,29 @@ export async function runFinalOperations(
 export interface FinalResult {
   readonly hasWrite: boolean;
   readonly stuckEntry: Entry | undefined;
+}
+
+/** `everywhere` judges the final reads themselves. A workload that repeats them until they are complete needs no other wait. */
+function awaitsCopiesFirst(plan: Plan, { system, writes }: FinalPhase): boolean {
+  const waitsItself = writes.generator.isSettled !== undefined && system.readsOwnCopies !== true;
+  return plan.checks.includes('everywhere') && readsEachCopy(plan, system) && !waitsItself;
+}
+
+/** The copies of a program's nodes are compared after the final write instead. */
+function comparesCopies(plan: Plan, phase: FinalPhase): boolean {
+  return (
+    !hasServers(plan, phase) &&
+    (plan.checks.includes('replicas') || phase.system.operations.includes('local'))
+  );
+}
+
+function awaitCopies(plan: Plan, steps: FinalSteps): Promise<ReplicaReport | undefined> {
+  return untilAborted(awaitEqualCopies(plan, steps, retryLimit(plan)), steps.signal, steps.timeline);
+}
+
+async function recordCopies(plan: Plan, steps: FinalSteps): Promise<void> {
+  const value = await awaitCopies(plan, steps);
+  if (value !== undefined) steps.history.record({ process: 'runner', type: 'info', f: 'replicas', value });
 }
 
 /** A simulated system is expected to recover from every fault of its plan. */
@@ -387,7 +417,12 @@ function unansweredReadsEntry(unansweredInvocations: readonly Invocation[], time
 export function longestDuration(plan: Plan): number {
   const { time, workload } = plan;
   const { after, times } = extraReadRounds(plan);
-  return time + workload.opTimeout + after + (2 + times) * (retryLimit(plan) + 2 * workload.opTimeout);
+  return (
+    time +
+    workload.opTimeout +
+    after +
+    (2 + times + WAITS_FOR_COPIES * MAX_LIMITS) * (retryLimit(plan) + 2 * workload.opTimeout)
+  );
 }
 
 /** Returns the delay and the number of extra rounds of final reads that the plan's checks require. */

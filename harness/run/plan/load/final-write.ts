@@ -39,7 +39,7 @@ const NOT_SENT_COMPLETION: Completion = { type: 'fail', error: 'not sent' };
 
 /** The source of the final write. */
 export interface WriteSource {
-  readonly generator: Pick<Generator, 'next' | 'completed'>;
+  readonly generator: Pick<Generator, 'next' | 'completed' | 'isSettled'>;
   /** The functions with which a write has succeeded in this run. */
   readonly functions: ReadonlySet<string>;
   readonly isRead: (invocation: Invocation) => boolean;

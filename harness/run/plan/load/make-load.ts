@@ -4,7 +4,7 @@ import { createBranching, type Branching } from '../../../../nemesis/branching.t
 import { CLIENTS } from '../../../../nemesis/host.ts';
 import type { Occurrences } from '../../../../nemesis/moments/occurrences.ts';
 import { createRandom, subSeed, type Random } from '../../../../nemesis/random.ts';
-import type { Invocation, SystemTraits } from '../../../../systems/contract.ts';
+import type { Invocation, System, SystemTraits } from '../../../../systems/contract.ts';
 import { isRead } from '../../../../systems/programs/kit/outcome.ts';
 import type { Workload } from '../../../../workloads/types.ts';
 import type { Host } from '../../../hosts/host.ts';
@@ -12,6 +12,7 @@ import { isSimulator } from '../../../hosts/registry.ts';
 import type { Timeline } from '../../../hosts/timeline.ts';
 import type { Plan } from '../../../plan/index.ts';
 import type { StatementLog } from '../recorders/statement-log.ts';
+import { readsEachCopy } from '../convergence/copies.ts';
 import { deriveStreamSeed } from '../seeds.ts';
 import { withSettlingFinalReads, withoutFinalReads } from './final-read-waits.ts';
 import type { WriteSource } from './final-write.ts';
@@ -35,11 +36,16 @@ export interface RunContext {
  * Returns the random source that scatters operations in real time, which also makes clients take turns. Many bugs need
  * overlapping operations or are visible only to the clients of one node.
  *
- * Returns undefined for simulations, which must reproduce the unscattered runs of earlier releases and get their
+ * Returns undefined for the simulations that earlier releases could run, which must keep their histories and get their
  * variation elsewhere.
  */
-function createJitterRandom(plan: Plan, branching: Branching | undefined): Random | undefined {
-  return isSimulator(plan.host)
+function createJitterRandom(
+  plan: Plan,
+  system: SystemTraits,
+  branching: Branching | undefined,
+): Random | undefined {
+  const needsTurns = (system as Partial<System>).asynchronous === true || plan.checks.includes('replicas');
+  return isSimulator(plan.host) && !needsTurns
     ? undefined
     : createRandom(deriveStreamSeed(plan, 'workload', 'times'), branching);
 }
@@ -82,13 +88,16 @@ export function makeLoad(
     workload,
     source: operations
       ? new ScriptedSource(operations, generator)
-      : new GeneratedSource(generator, rate, createJitterRandom(plan, branching), burst),
+      : new GeneratedSource(generator, rate, createJitterRandom(plan, system, branching), burst),
     clients,
     opTimeout,
     timeline,
     history,
     clientEnv: (process, client) => host.clientEnv(subSeed(clientSeed, String(process)), client, process),
-    finalReadNodes: system.readsEachNode === true ? host.nodes : undefined,
+    finalReadNodes:
+      system.readsEachNode === true || (plan.checks.includes('everywhere') && readsEachCopy(plan, system))
+        ? host.nodes
+        : undefined,
     onFailure,
     onTrace: statements?.record.bind(statements),
     onCompletion: (completion, latency, request, { f }) => {

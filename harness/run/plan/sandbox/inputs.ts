@@ -44,7 +44,8 @@ export function sourceFiles(modules: readonly string[]): readonly string[] {
 }
 
 function findModuleFile(module: string): readonly string[] {
-  return MODULE_SUFFIXES.map((ending) => module + ending)
+  // In TypeScript, `./x.js` names `x.ts`.
+  return [...MODULE_SUFFIXES.map((ending) => module + ending), module.replace(/js$/, 'ts')]
     .filter((path) => existsSync(path) && statSync(path).isFile())
     .slice(0, 1);
 }

@@ -1,5 +1,6 @@
 /** Prints what happens during an exploration. */
 import chalk from 'chalk';
+import { UNREPEATED_SIMULATION_ADVICE } from '../run/unreproduced.ts';
 import { resolve } from 'node:path';
 import { milderCaseOf } from '../../../campaign/report/failures.ts';
 import { printableLine } from '../../../../platform/text/printable.ts';
@@ -52,6 +53,7 @@ export function explorationListener(
   const deferred = new Map<string, RunVerdict>();
   const writeAll = (lines: readonly string[]): void => lines.forEach((line) => write(line));
   let hasFallenBack = false;
+  let hasNotRepeated = false;
   return {
     onNote: write,
     onProgress: progress.update,
@@ -60,6 +62,16 @@ export function explorationListener(
       const how = host === plan.host ? 'without holds and coverage' : `on ${host} where ${plan.host} cannot`;
       if (!hasFallenBack) write(chalk.yellow(`running seeds ${how}: ${printableLine(why)}`));
       hasFallenBack = true;
+    },
+    onUnrepeated(seed, difference) {
+      if (hasNotRepeated) return;
+      hasNotRepeated = true;
+      write(
+        chalk.yellow(
+          `seed ${seed} does not repeat, so a finding may not replay: ${printableLine(difference)}`,
+        ),
+      );
+      write(UNREPEATED_SIMULATION_ADVICE);
     },
     onFailedStart: (seed, reason) =>
       write(

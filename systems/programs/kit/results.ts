@@ -1,5 +1,5 @@
 /** Classifies and validates the results of custom clients' operations. */
-import type { Invocation } from '../../../../systems/contract.ts';
+import type { Invocation } from '../../contract.ts';
 
 const FUNCTIONS_WITHOUT_RESULT = ['put', 'append', 'delete', 'add', 'enqueue', 'transfer', 'ack', 'nack'];
 

@@ -1,0 +1,67 @@
+/** Gives each node its own `Date` and monotonic clocks. */
+import { currentNode, refuse, type RunningNode } from '../guard.ts';
+import { replace, replaceWith } from './replace.ts';
+
+/** The date at which every simulation starts. It is fixed, so that a run repeats. */
+const START_DATE = Date.UTC(2030, 0, 1);
+/** Virtual time stands still during an event, so a loop that waits for the clock would never end. */
+const MAX_READS_PER_EVENT = 5_000_000;
+
+/** Outside a simulation: returns how far a clock fault has moved this process's clock, in ms. */
+let processClockError: (() => number) | undefined;
+
+/** Makes `Date` follow the clock faults of a node that has this process to itself. */
+export function skewDate(clockError: () => number): void {
+  processClockError = clockError;
+  replaceDate();
+}
+
+export function replaceClocks(): void {
+  replaceDate();
+  replace(performance, 'now', uptimeOf);
+  replace(process, 'uptime', (node) => uptimeOf(node) / 1000);
+  replace(process.hrtime, 'bigint', nanosecondsOf);
+  replace(process, 'hrtime', (node, [since = [0, 0]]) => {
+    const elapsed = nanosecondsOf(node) - BigInt(since[0]) * 1_000_000_000n - BigInt(since[1]);
+    return [Number(elapsed / 1_000_000_000n), Number(elapsed % 1_000_000_000n)];
+  });
+
+  if (Object.hasOwn(performance, 'timeOrigin')) return;
+  const { timeOrigin } = performance;
+  Object.defineProperty(performance, 'timeOrigin', {
+    configurable: true,
+    get() {
+      const node = currentNode();
+      return node === undefined ? timeOrigin : START_DATE + node.now() - node.uptime();
+    },
+  });
+}
+
+function replaceDate(): void {
+  replaceWith(Date, 'now', {
+    apply(realNow, self) {
+      const node = currentNode();
+      if (node !== undefined) return Math.floor(START_DATE + counted(node).now());
+      return (Reflect.apply(realNow, self, []) as number) + Math.round(processClockError?.() ?? 0);
+    },
+  });
+
+  const isReal = (): boolean => currentNode() === undefined && processClockError === undefined;
+  const original = Date;
+  replaceWith(globalThis, 'Date', {
+    construct: (target, args, newTarget) =>
+      Reflect.construct(target, args.length > 0 || isReal() ? args : [Date.now()], newTarget) as object,
+    apply: (target) => (isReal() ? target() : new Date().toString()),
+  });
+  // Serializers test `value.constructor === Date`.
+  if (original.prototype.constructor === original) original.prototype.constructor = Date;
+}
+
+const uptimeOf = (node: RunningNode): number => counted(node).uptime();
+const nanosecondsOf = (node: RunningNode): bigint => BigInt(Math.round(uptimeOf(node) * 1e6));
+
+function counted(node: RunningNode): RunningNode {
+  if (++node.clockReads > MAX_READS_PER_EVENT)
+    refuse('a loop that waits for the clock', 'time passes only between events, so wait with a timer');
+  return node;
+}

@@ -1,0 +1,41 @@
+/**
+ * Replaces the functions of this thread through which code reaches time, chance and the outside. Outside a node's code, they
+ * behave as before. They must be replaced before a user's module is imported, because libraries keep them in variables.
+ */
+import { syncBuiltinESMExports } from 'node:module';
+import { promiseHooks } from 'node:v8';
+import { ASYNCHRONOUS_ADVICE, currentNode, noteViolation } from '../guard.ts';
+import { replaceClocks } from './clocks.ts';
+import { refuseInputAndOutput, watchForNativeWork } from './outside.ts';
+import { replaceProcess } from './process.ts';
+import { replaceRandomness } from './random.ts';
+import { countReplacements } from './replace.ts';
+import { replaceTimers } from './timers.ts';
+
+/** Each simulation calls this again, because a test's fake timers or mocks may have put other functions in place. */
+export function replaceGlobals(): void {
+  const before = countReplacements();
+
+  replaceClocks();
+  replaceRandomness();
+  replaceTimers();
+  replaceProcess();
+  if (before === 0) refuseInputAndOutput();
+
+  if (countReplacements() > before) syncBuiltinESMExports();
+}
+
+/** Guards a simulation of a user's system. Returns a function that ends the part of the guard that costs time. */
+export function guardSimulation(isAsynchronous: boolean): () => void {
+  replaceGlobals();
+  return isAsynchronous ? watchForNativeWork() : watchForContinuations();
+}
+
+/** A continuation of a synchronous handler would run many events later. A promise that nothing awaits is harmless. */
+function watchForContinuations(): () => void {
+  return promiseHooks.onInit((_, parent) => {
+    const node = currentNode();
+    if (parent !== undefined && node?.isAsynchronous === false && !node.isLoading)
+      noteViolation('a promise', ASYNCHRONOUS_ADVICE);
+  }) as () => void;
+}

@@ -1,0 +1,176 @@
+/** One life of a simulated node, from a start to its end, as the node's code sees it: its `Env` and its globals. */
+import type { Disk, Env, Json, Message, NodeId, RequestId, TimerId } from '../../../../systems/contract.ts';
+import type { RandomDraw } from './draws.ts';
+import type { SimEvent } from './event.ts';
+import type { EventQueue } from './event-queue.ts';
+import { assertInNode, runAsHarness, type RunningNode } from './guard.ts';
+
+/** What the incarnations of a node share. */
+export interface Machine {
+  readonly id: NodeId;
+  readonly peers: readonly NodeId[];
+  readonly queue: EventQueue;
+  readonly disk: Disk;
+  readonly isAsynchronous: boolean;
+  /** If true, timers fire only through `fireEarliestTimer`. */
+  readonly hasManualTimers: boolean;
+  readonly draw: RandomDraw;
+  /** The stream of `Math.random` and `node:crypto`. A library that uses it does not change what `env.random` returns. */
+  readonly drawForGlobals: RandomDraw;
+  now(): number;
+  nextTimerId(): TimerId;
+  /** Runs `fire` as an event of the node, or holds it during a pause. */
+  runTimer(fire: (timer: TimerId) => unknown, timer: TimerId): void;
+  onTimer(timer: TimerId): unknown;
+  send(to: NodeId, message: Message): void;
+  reply(request: RequestId, response: Message): void;
+  log(event: string, data: { readonly [key: string]: Json }): void;
+  reached(mark: string): void;
+  halt(reason: string): void;
+  fail(error: unknown): void;
+}
+
+interface Timer {
+  readonly dueTime: number;
+  readonly event: SimEvent | undefined;
+  /** Undefined for a timer of `env.setTimer`. */
+  readonly callback: (() => void) | undefined;
+}
+
+export class Incarnation implements RunningNode {
+  readonly id: NodeId;
+  readonly isAsynchronous: boolean;
+  readonly rejectionListeners: RunningNode['rejectionListeners'] = [];
+  isLoading = false;
+  clockReads = 0;
+  readonly #machine: Machine;
+  readonly #startTime: number;
+  readonly #timerLabel: string;
+  readonly #timers = new Map<TimerId, Timer>();
+  #hasEnded = false;
+
+  constructor(machine: Machine) {
+    this.id = machine.id;
+    this.isAsynchronous = machine.isAsynchronous;
+    this.#machine = machine;
+    this.#startTime = machine.queue.now;
+    this.#timerLabel = `${machine.id} timer`;
+  }
+
+  /** The rest of the current event still runs, but has no effect. */
+  end(): void {
+    this.#hasEnded = true;
+    for (const timer of this.#timers.keys()) this.#cancelTimer(timer);
+  }
+
+  now(): number {
+    return this.#machine.now();
+  }
+
+  uptime(): number {
+    return this.#machine.queue.now - this.#startTime;
+  }
+
+  random(): number {
+    return this.#machine.drawForGlobals('random');
+  }
+
+  schedule(delay: number, callback: () => void): () => void {
+    const timer = this.#setTimer(delay, callback);
+    return () => this.#cancelTimer(timer);
+  }
+
+  print(text: string): void {
+    if (!this.#hasEnded) runAsHarness(() => this.#machine.log('output', { text: text.trimEnd() }));
+  }
+
+  fail(error: unknown): void {
+    if (!this.#hasEnded) runAsHarness(() => this.#machine.fail(error));
+  }
+
+  fireEarliestTimer(): void {
+    let first: [TimerId, Timer] | undefined;
+    for (const timer of this.#timers)
+      if (first === undefined || timer[1].dueTime < first[1].dueTime) first = timer;
+    if (first === undefined) return;
+
+    if (first[1].event !== undefined) this.#machine.queue.cancel(first[1].event);
+    this.#onDue(first[0]);
+  }
+
+  createEnv(): Env {
+    const machine = this.#machine;
+    /** Throws outside the node's code. Returns false if the incarnation has ended. */
+    const isAlive = (apiName: string): boolean => {
+      assertInNode(this, apiName);
+      return !this.#hasEnded;
+    };
+    return {
+      id: machine.id,
+      peers: machine.peers,
+      now: () => machine.now(),
+      setTimer: (delay) => (isAlive('setTimer'), this.#setTimer(delay, undefined)),
+      cancelTimer: (timer) => (isAlive('cancelTimer'), this.#cancelTimer(timer)),
+      send: (to, message) => {
+        if (isAlive('send')) machine.send(to, message);
+      },
+      reply: (request, response) => {
+        if (isAlive('reply')) machine.reply(request, response);
+      },
+      random: (purpose) => (isAlive('random'), machine.draw(purpose)),
+      disk: this.isAsynchronous ? guardedDisk(machine.disk, isAlive) : machine.disk,
+      log: (event, data = {}) => runAsHarness(() => machine.log(event, data)),
+      reached: (mark) => {
+        if (isAlive('reached')) runAsHarness(() => machine.reached(mark));
+      },
+      halt: (reason) => {
+        if (isAlive('halt')) runAsHarness(() => machine.halt(reason));
+      },
+    };
+  }
+
+  #setTimer(delay: number, callback: Timer['callback']): TimerId {
+    const { queue, hasManualTimers } = this.#machine;
+    const timer = this.#machine.nextTimerId();
+    if (this.#hasEnded) return timer;
+
+    const dueTime = queue.now + Math.max(0, delay);
+    const event = hasManualTimers
+      ? undefined
+      : queue.scheduleAt(dueTime, this.#timerLabel, this.#onDue, timer);
+    this.#timers.set(timer, { dueTime, event, callback });
+    return timer;
+  }
+
+  #cancelTimer(timer: TimerId): void {
+    const event = this.#timers.get(timer)?.event;
+    if (event !== undefined) this.#machine.queue.cancel(event);
+    this.#timers.delete(timer);
+  }
+
+  readonly #onDue = (timer: TimerId): void => this.#machine.runTimer(this.#fire, timer);
+
+  /** A due timer can still be cancelled before a paused node handles it. */
+  readonly #fire = (id: TimerId): void => {
+    const timer = this.#timers.get(id);
+    if (timer === undefined) return;
+
+    this.#timers.delete(id);
+    if (timer.callback === undefined) this.#machine.onTimer(id);
+    else timer.callback();
+  };
+}
+
+/** Continuations that were already queued run even after their node has ended, and must not reach the disk. */
+function guardedDisk(disk: Disk, isAlive: (apiName: string) => boolean): Disk {
+  const NO_TOKEN = -1;
+  return {
+    read: (file) => disk.read(file),
+    list: () => disk.list(),
+    append: (file, bytes) => void (isAlive('disk') && disk.append(file, bytes)),
+    truncate: (file, size) => void (isAlive('disk') && disk.truncate(file, size)),
+    remove: (file) => void (isAlive('disk') && disk.remove(file)),
+    sync: (file) => (isAlive('disk') ? disk.sync(file) : NO_TOKEN),
+    replace: (file, bytes) => (isAlive('disk') ? disk.replace(file, bytes) : NO_TOKEN),
+  };
+}

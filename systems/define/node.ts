@@ -1,0 +1,182 @@
+/** Runs a node's async function as handlers of the node contract. */
+import type {
+  DiskCompletion,
+  Env,
+  Invocation,
+  Json,
+  Message,
+  Node,
+  NodeId,
+  NodeStatus,
+  RequestId,
+  SystemConfig,
+  TimerId,
+} from '../contract.ts';
+import { errorText } from '../programs/kit/outcome.ts';
+import { Calls, type AnswerMessage, type CallMessage } from './calls.ts';
+import { isDefinite, isProgrammingError, UsageError } from './errors.ts';
+import { responseOf, type Response } from './responses.ts';
+import { DurableStorage } from './storage.ts';
+import type { Call, CallHandler, CallTarget, NodeFunction, NodeTools, StartedNode } from './types.ts';
+import { decodeValue, encodeValue } from './values.ts';
+
+type OneWayMessage = { readonly type: string; readonly message: Json };
+type PeerMessage = CallMessage | AnswerMessage | OneWayMessage;
+
+/** The stacks of this many different errors are written to the node's log. */
+const MAX_LOGGED_ERRORS = 20;
+const MAX_WAITING_MESSAGES = 10_000;
+const STATUS_FIELDS = new Set(
+  'role leader term logEnd commit applied commitTerm commitHash snapshot lastTerm vote stateHash matchIndex nextIndex group facts details logTerms logCommands'.split(
+    ' ',
+  ),
+);
+
+/** A promise that these handlers do not catch is an unhandled rejection, which ends the node on every host. */
+export class AsyncNode implements Node {
+  readonly #env: Env;
+  readonly #run: () => ReturnType<NodeFunction>;
+  readonly #storage: DurableStorage;
+  readonly #calls: Calls;
+  readonly #loggedErrors = new Set<string>();
+  #started: StartedNode | undefined;
+  /** The messages that arrived before the node's function returned. */
+  #waiting: [from: NodeId, message: PeerMessage][] = [];
+
+  constructor(env: Env, { bugs, options }: SystemConfig, run: NodeFunction, callTimeout: number) {
+    this.#env = env;
+    this.#storage = new DurableStorage(env);
+    this.#calls = new Calls(env, callTimeout);
+
+    const call = (target: CallTarget, handler: CallHandler | string, ...args: unknown[]): Promise<unknown> =>
+      this.#calls.call(target, handler, args, this.#transmit);
+    const tools: NodeTools = {
+      id: env.id,
+      peers: [...env.peers],
+      nodes: [env.id, ...env.peers].sort(),
+      call: call as Call,
+      send: (to, message) => this.#transmit(to, { type: typeOf(message), message: encodeValue(message) }),
+      storage: this.#storage.api,
+      bugs,
+      options: options as NodeTools['options'],
+      log: (event, data) => env.log(event, data),
+      reached: (mark) => env.reached(mark),
+    };
+    this.#run = () => run(tools);
+  }
+
+  async onStart(): Promise<void> {
+    if (!this.#storage.recover()) return;
+
+    const started = await this.#run();
+    if (typeof started?.operations !== 'object')
+      throw new UsageError("a node's function must return an object with its `operations`");
+    this.#started = started;
+    this.#calls.handlers = started.calls;
+
+    for (const [from, message] of this.#waiting.splice(0)) void this.onMessage(from, message);
+  }
+
+  async onMessage(from: NodeId, body: Message): Promise<void> {
+    const message = body as PeerMessage;
+    if ('answers' in message) return this.#calls.onAnswer(message);
+
+    if (this.#started === undefined) {
+      if (this.#waiting.length < MAX_WAITING_MESSAGES) this.#waiting.push([from, message]);
+    } else if ('call' in message) {
+      const answer = await this.#calls.serve(message, (error) => this.#logError(message.type, error));
+      if (answer !== undefined) this.#transmit(from, answer);
+    } else if (this.#started.onMessage === undefined)
+      throw new UsageError(`${from} sent a message, but ${this.#env.id} has no \`onMessage\``);
+    else await this.#started.onMessage(decodeValue(message.message), from);
+  }
+
+  async onRequest(request: RequestId, body: Message): Promise<void> {
+    this.#env.reply(request, await this.#perform(body as unknown as Invocation));
+  }
+
+  onTimer(timer: TimerId): void {
+    this.#calls.onTimer(timer);
+  }
+
+  onDisk(completion: DiskCompletion): void {
+    this.#storage.onDisk(completion);
+  }
+
+  operations(): readonly string[] | undefined {
+    return this.#started && functionNamesOf(this.#started.operations);
+  }
+
+  status(): NodeStatus {
+    const reported = Object.entries(this.#started?.status?.() ?? {}).filter(
+      ([, value]) => value !== undefined,
+    );
+    const details = reported
+      .filter(([field]) => !STATUS_FIELDS.has(field))
+      .map(([field, value]) => [
+        field,
+        typeof value === 'object' ? JSON.stringify(encodeValue(value)) : value,
+      ]);
+
+    // The cluster view hides the fields that the node does not report.
+    const defaults = { term: 0, logEnd: 0, commit: 0, applied: 0, leader: null };
+    const fields = Object.fromEntries(reported.filter(([field]) => STATUS_FIELDS.has(field)));
+    const hidden = Object.keys(defaults).flatMap((field) => (field in fields ? [] : [[field, null]]));
+    return {
+      role: this.#started === undefined ? 'starting' : 'peer',
+      ...defaults,
+      ...fields,
+      details: { ...Object.fromEntries([...hidden, ...details]), ...(fields['details'] as object) },
+    };
+  }
+
+  async #perform({ f, key = '', value = null, local }: Invocation): Promise<Response> {
+    if (this.#started === undefined) return { type: 'refused', error: 'starting' };
+    const { operations } = this.#started;
+    const operation = (local && operations['local']) || operations[f];
+    if (operation === undefined) return { type: 'refused', error: `no operation ${f}` };
+
+    try {
+      return responseOf(f, await operation.call(operations, { key, value }));
+    } catch (error) {
+      if (isProgrammingError(error)) throw error;
+      this.#logError(f, error);
+      return { type: isDefinite(error) ? 'refused' : 'error', error: errorText(error) };
+    }
+  }
+
+  readonly #transmit = (to: NodeId, message: PeerMessage): void => {
+    const { id, peers } = this.#env;
+    if (to === id) queueMicrotask(() => void this.onMessage(id, message));
+    else if (peers.includes(to)) this.#env.send(to, message);
+    else
+      throw new UsageError(
+        `there is no node ${JSON.stringify(to)}; the peers of ${id} are ${peers.join(', ')}`,
+      );
+  };
+
+  /** An error only makes an outcome unknown, so the log is the one place that shows where it came from. */
+  #logError(name: string, error: unknown): void {
+    const text = errorText(error);
+    if (isDefinite(error) || this.#loggedErrors.has(text) || this.#loggedErrors.size >= MAX_LOGGED_ERRORS)
+      return;
+
+    this.#loggedErrors.add(text);
+    this.#env.log('threw', { in: name, error: error instanceof Error ? (error.stack ?? text) : text });
+  }
+}
+
+/** The cluster view groups messages by their type. */
+function typeOf(message: unknown): string {
+  const { type, kind } = Object(message) as { type?: unknown; kind?: unknown };
+  return [type, kind].find((name) => typeof name === 'string') ?? 'message';
+}
+
+/** Includes the methods of a class. */
+function functionNamesOf(object: object): readonly string[] {
+  if (object === null || object === Object.prototype) return [];
+  const own = Object.entries(Object.getOwnPropertyDescriptors(object))
+    .filter(([name, { value }]) => typeof value === 'function' && name !== 'constructor')
+    .map(([name]) => name);
+  return [...own, ...functionNamesOf(Object.getPrototypeOf(object) as object)];
+}

@@ -1,0 +1,26 @@
+/** Turns the result of an operation into the node's response to its client. */
+import type { Json } from '../contract.ts';
+import { DECLINED_ERRORS, isConditional } from '../programs/kit/outcome.ts';
+import { describeNonJsonPart } from '../programs/kit/results.ts';
+import { UsageError } from './errors.ts';
+
+/** The types are those of `Outcome` in `programs/kit/outcome.ts`. */
+export type Response =
+  | { readonly type: 'ok'; readonly value?: Json }
+  | { readonly type: 'declined' | 'refused' | 'error'; readonly error: string };
+
+/** A concise `put: ({ key, value }) => map.set(key, value)` returns the map, which means nothing. */
+const WRITES = ['put', 'write', 'append', 'delete', 'add', 'enqueue', 'transfer'];
+
+export function responseOf(f: string, result: unknown): Response {
+  if (isConditional(f) && typeof result === 'boolean')
+    return result ? { type: 'ok' } : { type: 'declined', error: DECLINED_ERRORS[f] };
+  if (f === 'cas') throw new UsageError(`cas() must return true or false, but returned ${typeof result}`);
+  if (result === undefined) return { type: 'ok', ...((f === 'get' || f === 'read') && { value: null }) };
+
+  const value = result instanceof Set && !WRITES.includes(f) ? [...(result as Set<unknown>)] : result;
+  const problem = describeNonJsonPart(value);
+  if (problem === undefined) return { type: 'ok', value: JSON.parse(JSON.stringify(value)) as Json };
+  if (WRITES.includes(f)) return { type: 'ok' };
+  throw new UsageError(`${f}() returned ${problem}, which is not a JSON value`);
+}

@@ -1,0 +1,116 @@
+/**
+ * A node's durable keys and values, as a file of changes that is rewritten when most of it is outdated. If the disk fails or
+ * the file is damaged, the node halts, because it can no longer know what it has promised.
+ */
+import type { DiskCompletion, DiskToken, Env, Json } from '../contract.ts';
+import { decodeText, encodeJson, parseJson } from '../kit/json-records.ts';
+import { scanRecords } from '../kit/records.ts';
+import { UsageError } from './errors.ts';
+import type { Storage } from './types.ts';
+import { decodeValue, encodeValue } from './values.ts';
+
+const FILE = 'storage';
+/** The file is rewritten when it has grown by this many bytes, and to twice its size. */
+const MIN_GROWTH_BYTES = 64 * 1024;
+
+type Change = readonly ['set' | 'append', key: string, value: Json] | readonly ['delete', key: string];
+
+/** Follows each group of changes. Without it, damage to the last change would look like a write that a crash has torn. */
+const SEAL = null;
+
+export class DurableStorage {
+  readonly #env: Env;
+  readonly #values = new Map<string, Json>();
+  #size = 0;
+  #rewriteAt = MIN_GROWTH_BYTES;
+  /** The changes that wait for the running write, with the functions that resolve their promises. */
+  #queued: { readonly record: Uint8Array; readonly resolve: () => void }[] = [];
+  #writing: { readonly token: DiskToken; readonly resolvers: readonly (() => void)[] } | undefined;
+
+  constructor(env: Env) {
+    this.#env = env;
+  }
+
+  /** Reads the file. Returns false if the node has halted. */
+  recover(): boolean {
+    const { disk } = this.#env;
+    const { records, end, ending } = scanRecords(disk.read(FILE) ?? new Uint8Array());
+    if (ending === 'corrupt') {
+      this.#env.halt(`the storage is damaged at byte ${end}`);
+      return false;
+    }
+
+    if (ending === 'torn') disk.truncate(FILE, end);
+    for (const { payload } of records) {
+      const change = parseJson(decodeText(payload)) as Change | typeof SEAL;
+      if (change !== SEAL) this.#apply(change);
+    }
+    this.#size = end;
+    return true;
+  }
+
+  readonly api: Storage = {
+    get: async <Value>(key: string) =>
+      this.#values.has(checked(key)) ? (decodeValue(this.#values.get(key)!) as Value) : undefined,
+    entries: async <Value>() =>
+      [...this.#values].map(([key, json]) => [key, decodeValue(json)] as [string, Value]),
+    set: (key, value) => this.#write(['set', checked(key), encodeValue(value)]),
+    append: (key, element) => this.#write(['append', checked(key), encodeValue(element)]),
+    delete: (key) => this.#write(['delete', checked(key)]),
+  };
+
+  onDisk({ token, error }: DiskCompletion): void {
+    if (error !== undefined) return this.#env.halt(`the storage failed: ${error}`);
+    if (token !== this.#writing?.token) return;
+
+    for (const resolve of this.#writing.resolvers) resolve();
+    this.#writing = undefined;
+    this.#startWrite();
+  }
+
+  #write(change: Change): Promise<void> {
+    const record = encodeJson(change);
+    this.#apply(change);
+    return new Promise((resolve) => {
+      this.#queued.push({ record, resolve });
+      this.#startWrite();
+    });
+  }
+
+  #apply(change: Change): void {
+    const [kind, key] = change;
+    if (kind === 'delete') return void this.#values.delete(key);
+    if (kind === 'set') return void this.#values.set(key, change[2]);
+
+    const list = this.#values.get(key) ?? [];
+    if (!Array.isArray(list)) throw new UsageError(`storage.append(): the value of "${key}" is not a list`);
+    list.push(change[2]);
+    this.#values.set(key, list);
+  }
+
+  /** Changes that arrive during a write share the next one, as in a database's group commit. */
+  #startWrite(): void {
+    if (this.#writing !== undefined || this.#queued.length === 0) return;
+    const queued = this.#queued;
+    this.#queued = [];
+
+    const isRewrite = this.#size > this.#rewriteAt;
+    const records = isRewrite
+      ? [...this.#values].map(([key, value]) => encodeJson(['set', key, value]))
+      : queued.map(({ record }) => record);
+    const bytes = Buffer.concat([...records, encodeJson(SEAL)]);
+
+    const { disk } = this.#env;
+    if (!isRewrite) disk.append(FILE, bytes);
+    const token = isRewrite ? disk.replace(FILE, bytes) : disk.sync(FILE);
+    this.#writing = { token, resolvers: queued.map(({ resolve }) => resolve) };
+
+    this.#size = isRewrite ? bytes.length : this.#size + bytes.length;
+    if (isRewrite) this.#rewriteAt = 2 * bytes.length + MIN_GROWTH_BYTES;
+  }
+}
+
+function checked(key: unknown): string {
+  if (typeof key === 'string') return key;
+  throw new UsageError(`a key of the storage must be a string, but got ${typeof key}`);
+}
