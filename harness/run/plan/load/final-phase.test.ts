@@ -25,7 +25,7 @@ test.each<
     const limits: number[] = [];
     const phase = {
       load: { finalReads: async (_: number, given: number) => (limits.push(given), [{ f: 'get' }]) },
-      writes: { functions: new Set() },
+      writes: { functions: new Set(), generator: {} },
       succeededFunctions: new Set(['get']),
       system: { operations: [] },
       host: { nodes: ['n1'], state: () => state },
