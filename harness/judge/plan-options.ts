@@ -7,7 +7,7 @@ import type { Plan } from '../plan/index.ts';
 import { hosts, runsPrograms } from '../hosts/registry.ts';
 import { isSystemPath } from '../hosts/system-path.ts';
 import { planTopology } from '../plan/node-names.ts';
-import { seeingSecrets } from '../run/plan/recorders/status-secrets.ts';
+import { seeingSecrets } from '../plan/secrets/status-secrets.ts';
 import type { JudgeOptions } from './judge.ts';
 import { CHECK_TIMEOUT_MS } from './limits.ts';
 import type { FinalChecks } from '../../checkers/run/final-omissions.ts';

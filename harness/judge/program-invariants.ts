@@ -17,7 +17,7 @@ import {
 import type { PlanProgramFields } from '../plan/system/extended.ts';
 import { declaredRules, type RuleFields } from '../plan/system/fields/invariant-fields.ts';
 import { loadSystem } from '../hosts/system.ts';
-import { seeingSecrets } from '../run/plan/recorders/status-secrets.ts';
+import { seeingSecrets } from '../plan/secrets/status-secrets.ts';
 import { isUserModule, loadRuleFromModule } from './rule-module.ts';
 
 /**

@@ -7,7 +7,7 @@ import { loadSystem } from '../hosts/system.ts';
 import { isSystemPath, systemDisplayPath } from '../hosts/system-path.ts';
 import { catalogueWithoutModules, formatProblems, loadPlan, type Plan } from '../plan/index.ts';
 import { readVerdict } from '../store/read-verdict.ts';
-import { seeingSecrets } from '../run/plan/recorders/status-secrets.ts';
+import { seeingSecrets } from '../plan/secrets/status-secrets.ts';
 import { programInvariants } from './program-invariants.ts';
 
 export { isSystemPath };

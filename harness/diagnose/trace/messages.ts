@@ -5,7 +5,7 @@ import { parseExact } from '../../hosts/stdio/exact-json.ts';
 import { bodyText } from '../../judge/explain/messages/diagram.ts';
 import type { RecordedMessage } from '../../judge/explain/messages/recorded.ts';
 import { readLogLines } from '../../judge/logs.ts';
-import { MessageSecrets } from '../../run/plan/recorders/message-secrets.ts';
+import { MessageSecrets } from '../../plan/secrets/message-secrets.ts';
 import { isSafeFile } from '../../store/run-files.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import type { DetailSpans } from './detail-spans.ts';

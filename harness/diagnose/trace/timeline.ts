@@ -17,7 +17,7 @@ import { replayedEvents } from './replayed.ts';
 import { withCrashEvents } from './crash-events.ts';
 import { storedMessages } from './messages.ts';
 import { StateTracker } from './states.ts';
-import { MessageSecrets } from '../../run/plan/recorders/message-secrets.ts';
+import { MessageSecrets } from '../../plan/secrets/message-secrets.ts';
 import { isClient } from '../../judge/explain/messages/recorded.ts';
 
 export interface EventFilter {

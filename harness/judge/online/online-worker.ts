@@ -7,7 +7,7 @@ import type { Op } from '../../../history/op.ts';
 import { loadSystem } from '../../hosts/system.ts';
 import { loadPlanWorkload } from '../../plan/catalogue/workload-named.ts';
 import { connect } from '../../../platform/node/rpc.ts';
-import { seeingSecrets } from '../../run/plan/recorders/status-secrets.ts';
+import { seeingSecrets } from '../../plan/secrets/status-secrets.ts';
 import { onlineProgramInvariants } from '../program-invariants.ts';
 import { explainOnlineViolation } from './explain-so-far.ts';
 import type {

@@ -5,7 +5,7 @@
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { readRunChunksSync } from '../../../history/chunks.ts';
-import { isSameButForSecrets } from './recorders/status-secrets.ts';
+import { isSameButForSecrets } from '../../plan/secrets/status-secrets.ts';
 
 export interface Divergence {
   /** 1-based line number. */

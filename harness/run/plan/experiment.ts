@@ -46,7 +46,7 @@ import type { Excuse } from '../../../checkers/omissions.ts';
 import { excusesOf } from '../../../checkers/run/fault-excuses.ts';
 import { FaultLog } from '../../../checkers/run/faults.ts';
 import { actionOf } from '../../../checkers/run/membership.ts';
-import { statusHider } from './recorders/status-secrets.ts';
+import { statusHider } from '../../plan/secrets/status-secrets.ts';
 import { isObject } from '../../../history/json.ts';
 import { isServicePlan } from '../../plan/system/service.ts';
 

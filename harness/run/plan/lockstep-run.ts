@@ -12,7 +12,7 @@ import type { RunFolder } from '../../store/run-folder.ts';
 import { HistoryWriter } from '../../../history/writer.ts';
 import { hostEventToEntry } from './experiment.ts';
 import type { ExecutionResult, RunOptions } from './executor.ts';
-import { hidingSecrets } from './recorders/status-secrets.ts';
+import { hidingSecrets } from '../../plan/secrets/status-secrets.ts';
 import { deriveStreamSeed } from './seeds.ts';
 import {
   runInVirtualTime,

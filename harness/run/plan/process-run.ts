@@ -33,12 +33,12 @@ import { onlineProgramInvariants } from '../../judge/program-invariants.ts';
 import { OnlineThread } from '../../judge/online/online-thread.ts';
 import type { SeenViolation } from '../../judge/online/online-protocol.ts';
 import { shouldRecordStatuses, statusEntry } from './recorders/statuses.ts';
-import { hidingSecrets, seeingSecrets } from './recorders/status-secrets.ts';
+import { hidingSecrets, seeingSecrets } from '../../plan/secrets/status-secrets.ts';
 import { startupFaults } from './startup-faults.ts';
 import { StatementLog } from './recorders/statement-log.ts';
 import { recordTimeOrigin } from '../../store/about-run.ts';
 import { machineTime } from '../../../platform/os/node-log.ts';
-import { MessageSecrets } from './recorders/message-secrets.ts';
+import { MessageSecrets } from '../../plan/secrets/message-secrets.ts';
 import { callsOtherKinds } from '../../plan/system/service.ts';
 import { writeRequests } from '../../store/requests.ts';
 

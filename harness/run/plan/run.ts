@@ -25,7 +25,7 @@ import type { ExecutionResult, RunExecutor, RunOptions } from './executor.ts';
 import type { SeenViolation } from '../../judge/online/online-protocol.ts';
 import { recordProject } from './sandbox/surroundings.ts';
 import { hideInLogs, hideInQuotes } from './recorders/log-secrets.ts';
-import { MessageSecrets } from './recorders/message-secrets.ts';
+import { MessageSecrets } from '../../plan/secrets/message-secrets.ts';
 import { addStatementsToProofs } from './recorders/statement-log.ts';
 import { makeNamesPortable } from '../../store/portable-names.ts';
 import { dependencyOf } from '../../plan/system/service.ts';

@@ -11,8 +11,8 @@ import { messageJson, messageLine } from './recorders/message-line.ts';
 import type { RunExecutor } from './executor.ts';
 import { runSimulation } from './simulation.ts';
 import type { SeenViolation } from '../../judge/online/online-protocol.ts';
-import { MessageSecrets } from './recorders/message-secrets.ts';
-import { hidingSecrets } from './recorders/status-secrets.ts';
+import { MessageSecrets } from '../../plan/secrets/message-secrets.ts';
+import { hidingSecrets } from '../../plan/secrets/status-secrets.ts';
 
 /** Size limits of a node's log and of the trace, in characters. */
 const MAX_LOG_CHARS = 64 * 1024 * 1024;

@@ -18,7 +18,7 @@ import { runExperiment, hostEventToEntry } from './experiment.ts';
 import type { RunContext } from './load/make-load.ts';
 import { longestDuration } from './load/final-phase.ts';
 import { watchRequiredMarks } from './recorders/reached.ts';
-import { seeingSecrets } from './recorders/status-secrets.ts';
+import { seeingSecrets } from '../../plan/secrets/status-secrets.ts';
 import { deriveStreamSeed } from './seeds.ts';
 import { OnlineRecorder } from './recorders/online-recorder.ts';
 

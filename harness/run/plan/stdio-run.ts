@@ -8,7 +8,7 @@ import { messageLine } from './recorders/message-line.ts';
 import { runInRealTime } from './process-run.ts';
 import type { ExecutionResult, RunExecutor } from './executor.ts';
 import { stdioOptions, type StdioNodeOptions } from './stdio-options.ts';
-import { MessageSecrets } from './recorders/message-secrets.ts';
+import { MessageSecrets } from '../../plan/secrets/message-secrets.ts';
 
 /** The size limit of `messages.jsonl`, in characters. */
 const MAX_MESSAGES = 256 * 1024 * 1024;

@@ -1,6 +1,6 @@
 /** Selects the log lines that a run's page embeds: all of them, or else those closest to the times of interest. */
 import { printable } from '../../../platform/text/printable.ts';
-import { MessageSecrets } from '../../run/plan/recorders/message-secrets.ts';
+import { MessageSecrets } from '../../plan/secrets/message-secrets.ts';
 import { logFilesIn, logLines } from '../../store/read-node-logs.ts';
 import type { Interval, LogGap, LogLine, NodeLogs } from '../page/data.ts';
 

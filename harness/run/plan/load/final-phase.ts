@@ -32,7 +32,7 @@ import { awaitSettledState, type StateRules } from './settled-state.ts';
 import { stateRulesOf } from '../../../plan/system/fields/invariant-fields.ts';
 import { ownProperty } from '../../../plan/fields/diagnostic.ts';
 import { mayRedeliver } from '../../../plan/system/service.ts';
-import { MessageSecrets } from '../recorders/message-secrets.ts';
+import { MessageSecrets } from '../../../plan/secrets/message-secrets.ts';
 import type { UnappliedWrite } from '../../../../checkers/run/recovery.ts';
 
 /** A program in virtual time gets at least this long before it counts as stuck, because its timeouts may be long. */

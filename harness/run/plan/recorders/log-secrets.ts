@@ -11,7 +11,7 @@ import { mapTexts } from '../../../hosts/programs/attached/result-secrets.ts';
 import { listFiles, listFolders } from '../../../store/folder-files.ts';
 import type { RunFolder } from '../../../store/run-folder.ts';
 import type { RunVerdict } from '../../../store/verdict.ts';
-import type { MessageSecrets } from './message-secrets.ts';
+import type { MessageSecrets } from '../../../plan/secrets/message-secrets.ts';
 
 /** A larger file does not fit into a string. */
 const MAX_LOG_BYTES = 500_000_000;

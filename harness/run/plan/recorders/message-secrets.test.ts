@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Plan } from '../../../plan/index.ts';
-import { MessageSecrets } from './message-secrets.ts';
+import { MessageSecrets } from '../../../plan/secrets/message-secrets.ts';
 import { writeText } from './program-writes.ts';
 
 const system = {

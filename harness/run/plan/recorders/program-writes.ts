@@ -6,7 +6,7 @@ import type { RecordedMessage } from '../../../judge/explain/messages/recorded.t
 import { readLogLines } from '../../../judge/logs.ts';
 import type { RunFolder } from '../../../store/run-folder.ts';
 import { LineFile } from './line-file.ts';
-import type { MessageSecrets } from './message-secrets.ts';
+import type { MessageSecrets } from '../../../plan/secrets/message-secrets.ts';
 
 const BINARY_CHARACTER = /[^\P{Cc}\t\r\n]|\ufffd/u;
 /** Shorter runs of printable bytes occur by chance. */

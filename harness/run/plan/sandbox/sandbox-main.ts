@@ -19,7 +19,7 @@ import type { RunExecutor, RunOptions } from '../executor.ts';
 import { runInRealTime } from '../process-run.ts';
 import type { RunRequest, SandboxApi, SandboxOwner } from './sandbox-protocol.ts';
 import { buildSandboxRun, sandboxStartForPlan, listUpgradeFolders } from './sandbox-run-of.ts';
-import { MessageSecrets } from '../recorders/message-secrets.ts';
+import { MessageSecrets } from '../../../plan/secrets/message-secrets.ts';
 
 restoreCertificates();
 let stopController = new AbortController();

@@ -30,7 +30,7 @@ import { buildSandboxRun, sandboxStartForPlan } from './sandbox-run-of.ts';
 import { setUpSandbox } from './sandbox-setup.ts';
 import { recordSurroundings } from './surroundings.ts';
 import { protectUserFiles, tracedUserFiles } from './user-files.ts';
-import { MessageSecrets } from '../recorders/message-secrets.ts';
+import { MessageSecrets } from '../../../plan/secrets/message-secrets.ts';
 import { saveWritesAsMessages } from '../recorders/program-writes.ts';
 
 /** How many characters of the sandbox's output are kept to explain a crash. */

@@ -11,7 +11,7 @@ import type { RunPosition } from './header.ts';
 import type { ManualFaultKind } from '../../../plan/faults/manual.ts';
 import { faultMenu } from './fault-menu.ts';
 import { parseLogEntry } from '../../../../platform/os/node-log.ts';
-import { MessageSecrets } from '../../../run/plan/recorders/message-secrets.ts';
+import { MessageSecrets } from '../../../plan/secrets/message-secrets.ts';
 import { LogTail } from './log-tail.ts';
 import { INITIAL_STATE, nextDashboardState, type DashboardState } from './state.ts';
 import {

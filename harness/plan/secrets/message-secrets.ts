@@ -1,6 +1,6 @@
 /** Hides the secrets of a plan and of the environment in messages, statuses and log lines, before they are stored or shown. */
-import { overlapLength, secretsInLogs } from '../../../hosts/programs/attached/secrets.ts';
-import type { Plan } from '../../../plan/index.ts';
+import { overlapLength, secretsInLogs } from '../../hosts/programs/attached/secrets.ts';
+import type { Plan } from '../index.ts';
 
 const HIDDEN = '***';
 const SECRET_NAME =

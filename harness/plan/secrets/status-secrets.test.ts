@@ -2,9 +2,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
-import { temporaryFolder } from '../../../../testing/temporary-folder.ts';
-import { faultlineIn, type CommandResult } from '../../../cli/testing/in-process.ts';
-import { listFiles } from '../../../store/folder-files.ts';
+import { temporaryFolder } from '../../../testing/temporary-folder.ts';
+import { faultlineIn, type CommandResult } from '../../cli/testing/in-process.ts';
+import { listFiles } from '../../store/folder-files.ts';
 import { isSameButForSecrets } from './status-secrets.ts';
 
 const folder = temporaryFolder('faultline-secrets-');

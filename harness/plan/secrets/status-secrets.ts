@@ -2,13 +2,13 @@
  * Keeps secrets out of the statuses of a history, without changing what is concluded from it. Each secret is replaced by
  * a label that names its source. Invariants get the secret back, and a replay accepts any text in place of a label.
  */
-import type { MakeInvariant } from '../../../../checkers/invariants/breaches.ts';
-import { isList, isObject } from '../../../../history/json.ts';
-import type { Json } from '../../../../history/op.ts';
-import type { Entry, Recorder } from '../../../../history/recorder.ts';
-import type { Broken, NodeSample, ProgramStatus } from '../../../../systems/contract.ts';
-import { mapTexts } from '../../../hosts/programs/attached/result-secrets.ts';
-import type { Plan } from '../../../plan/index.ts';
+import type { MakeInvariant } from '../../../checkers/invariants/breaches.ts';
+import { isList, isObject } from '../../../history/json.ts';
+import type { Json } from '../../../history/op.ts';
+import type { Entry, Recorder } from '../../../history/recorder.ts';
+import type { Broken, NodeSample, ProgramStatus } from '../../../systems/contract.ts';
+import { mapTexts } from '../../hosts/programs/attached/result-secrets.ts';
+import type { Plan } from '../index.ts';
 import { LABELLED_SECRET, MessageSecrets } from './message-secrets.ts';
 
 /** The fields from which the harness learns a node's role. A password such as `leader` must not change them. */
