@@ -91,7 +91,9 @@ export function changedFields(before: StateFields, after: StateFields): string[]
 }
 
 function changeText(before: StateFields | undefined, after: StateFields): string {
-  const changed = changedFields(before ?? {}, after);
+  // A role from `details` would come late, where a narrow screen cuts it off.
+  const rank = (name: string): number => ['role', 'state'].indexOf(name);
+  const changed = changedFields(before ?? {}, after).sort((a, b) => rank(b) - rank(a));
   const describe = (name: string): string | never[] => {
     if (name === 'state') return String(after[name] ?? 'up');
     if (name === 'logCommands')
