@@ -1,5 +1,6 @@
 /** Options and result of a run's execution phase, common to all hosts. */
 import type { RecordedFault } from '../../../nemesis/index.ts';
+import type { ProgramVersion } from '../../../systems/program.ts';
 import type { ClusterCopy } from '../../hosts/programs/nodes/cluster-copy.ts';
 import type { CoverageOptions, ToolOptions } from '../../../tracer/index.ts';
 import type { CheckedRun } from '../../judge/findings.ts';
@@ -86,6 +87,14 @@ export interface ExecutionResult {
   readonly abandoned?: string;
   /** The result of `RunOptions.task`. */
   readonly result?: unknown;
+}
+
+/** A run whose history is recorded, but not yet judged. */
+export interface RecordedRun {
+  readonly folder: RunFolder;
+  readonly startedAt: Date;
+  readonly programs: readonly ProgramVersion[];
+  readonly result: ExecutionResult;
 }
 
 /** Executes and records a run on one kind of host. */

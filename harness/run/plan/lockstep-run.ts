@@ -10,7 +10,7 @@ import { nodeNames, loadPlanWorkload, type Plan } from '../../plan/index.ts';
 import { loadPlanSystem } from '../../plan/system/system-of.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import { HistoryWriter } from '../../../history/writer.ts';
-import { hostEventToEntry } from './experiment.ts';
+import { hostEventToEntry } from './recorders/host-events.ts';
 import type { ExecutionResult, RunOptions } from './executor.ts';
 import { hidingSecrets } from '../../plan/secrets/status-secrets.ts';
 import { deriveStreamSeed } from './seeds.ts';

@@ -20,7 +20,8 @@ import {
 import { nodeNames, loadPlanWorkload, type Plan } from '../../plan/index.ts';
 import { writeFileOperations, writeSendKinds } from '../../store/file-operations.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
-import { runExperiment, hostEventToEntry } from './experiment.ts';
+import { runExperiment } from './experiment/index.ts';
+import { hostEventToEntry } from './recorders/host-events.ts';
 import { LineFile } from './recorders/line-file.ts';
 import { measureMachineLoad } from './recorders/machine-load.ts';
 import { messageLine } from './recorders/message-line.ts';

@@ -1,0 +1,164 @@
+/**
+ * Runs an experiment on a started host. The experiment only records the history; the judge checks the history afterwards.
+ * The timeline is the only clock used, so the same experiment runs on child processes and in a simulation.
+ */
+import { CalmGate, type RecordedFault } from '../../../../nemesis/index.ts';
+import { isProgram } from '../../../../systems/program.ts';
+import type { Host } from '../../../hosts/host.ts';
+import type { CalmKind, Plan } from '../../../plan/plan.ts';
+import { runCalmPeriods, runWithheldLoad } from '../load/calm-periods.ts';
+import {
+  recordUnreadyNodes,
+  runCalmPeriod,
+  runFinalOperations,
+  untilAborted,
+  type FinalPhase,
+  type FinalResult,
+} from '../load/final-phase.ts';
+import type { RunContext } from '../load/make-load.ts';
+import { recordStatuses } from '../recorders/statuses.ts';
+import { restartAgain } from '../second-restart.ts';
+import { injectFaults } from './faults.ts';
+import { setUp, type Experiment, type ExperimentOptions } from './set-up.ts';
+
+/**
+ * Resolves with the faults that were injected. The phases are:
+ *
+ * 1. Apply the load and the faults, until the plan's time is up and every fault is healed.
+ * 2. Quiesce: let the open operations finish, and restart the nodes that a fault has left down.
+ * 3. Watch the idle cluster, if the plan asks for that: its nodes must catch up without a write.
+ * 4. Perform the final reads and the final write.
+ * 5. Watch the cluster under a light load, if the plan asks for that, and note the nodes that never became ready.
+ */
+export async function runExperiment(
+  plan: Plan,
+  context: RunContext,
+  options: ExperimentOptions,
+): Promise<readonly RecordedFault[]> {
+  const experiment = setUp(plan, context, options);
+  try {
+    const loadEnd = await applyLoadAndFaults(experiment);
+    if (!hasFinalPhase(experiment)) return loadEnd.faults;
+
+    const ending = await quiesce(experiment, loadEnd);
+    await watchIdleCluster(experiment, ending);
+    const result = await performFinalOperations(experiment, ending);
+    if (result.stuckEntry === undefined) await watchLoadedCluster(experiment, ending, result);
+    return loadEnd.faults;
+  } finally {
+    await experiment.tearDown();
+  }
+}
+
+interface LoadEnd {
+  readonly faults: readonly RecordedFault[];
+  /** A calm period of the plan's `calmPeriods` that was still going on when the time was up. */
+  readonly unfinishedCalm: Awaited<ReturnType<typeof runCalmPeriods>> | undefined;
+}
+
+interface Ending extends Pick<LoadEnd, 'unfinishedCalm'> {
+  readonly phase: FinalPhase;
+  /** The kinds of calm period that the run still owes. */
+  readonly calmKinds: readonly (CalmKind | 'none' | undefined)[];
+}
+
+async function applyLoadAndFaults(experiment: Experiment): Promise<LoadEnd> {
+  const { plan, stage, clients, start, stops, excuses } = experiment;
+  const { host, timeline, history, system } = stage;
+  const { load, countSuccessfulWrites } = clients;
+  experiment.startLoad();
+
+  const hasCalmPeriods = Boolean(plan.calmPeriods?.length) && plan.calm !== 'none' && isProgram(system);
+  const gate = hasCalmPeriods ? new CalmGate() : undefined;
+  const injecting = injectFaults(experiment, gate);
+
+  const timeUp = timeline.sleepUntil(start + plan.time, stops.loadSignal);
+  // A write during the last restart would repair the node before the idle period.
+  const loading = plan.calm === 'idle' ? timeUp.then(() => void load.pause()) : timeUp;
+  const pace = (): number => experiment.firstSuccessMs() ?? timeline.now();
+  const calming =
+    gate &&
+    runCalmPeriods(plan, { ...stage, gate, load, start, timeUp, pace, countSuccessfulWrites, excuses });
+  const [faults, , unfinishedCalm] = await Promise.all([injecting, loading, calming]);
+
+  if (host.hasExitedInRestart !== undefined && haveAllNodesEnded(host))
+    await restartAgain(host, faults, history);
+  return { faults, unfinishedCalm };
+}
+
+/** If all nodes have ended, final reads would only wait. In a simulation that is free, and shows that the system is stuck. */
+function hasFinalPhase({ stage: { host, timeline }, stops }: Experiment): boolean {
+  return !stops.signal.aborted && (timeline.isVirtual || !haveAllNodesEnded(host));
+}
+
+async function quiesce(experiment: Experiment, { faults, unfinishedCalm }: LoadEnd): Promise<Ending> {
+  const { plan, stage, clients, stops, excuses } = experiment;
+  const { host, timeline, history } = stage;
+  const { signal } = stops;
+
+  await untilAborted(clients.load.drain(), signal, timeline);
+  host.stopBackgroundFaults?.();
+  if (host.hasExitedInRestart !== undefined)
+    await untilAborted(restartAgain(host, faults, history), signal, timeline);
+
+  const traffic = host.traffic?.();
+  if (traffic !== undefined) history.record({ process: 'host', type: 'info', f: 'traffic', value: traffic });
+
+  // A run that has ended early has few steps left, or nothing more to show.
+  const calmKinds = stops.hasEndedEarly() ? [] : [plan.calm, unfinishedCalm?.kind];
+  return { phase: { ...stage, ...clients, faults, excuses, signal }, calmKinds, unfinishedCalm };
+}
+
+async function watchIdleCluster(
+  experiment: Experiment,
+  { phase, calmKinds, unfinishedCalm }: Ending,
+): Promise<void> {
+  if (!calmKinds.includes('idle')) return;
+
+  const { plan } = experiment;
+  const hasFinding = await runCalmPeriod(plan, 'idle', phase, experiment.firstSuccessMs());
+  if (hasFinding && unfinishedCalm && plan.onViolation === 'continue')
+    await runWithheldLoad(unfinishedCalm, phase);
+}
+
+async function performFinalOperations(
+  { plan, stage, statuses, onEvent }: Experiment,
+  { phase }: Ending,
+): Promise<FinalResult> {
+  const { host, history, timeline, signal, succeededFunctions, system } = phase;
+  history.record({ process: 'runner', type: 'info', f: 'final-reads' });
+  onEvent({ kind: 'final-reads', ms: timeline.now() });
+
+  let wereReadsStuck = false;
+  const result = await runFinalOperations(plan, phase, async (isStuck) => {
+    // Record the interruption: a final read that was still being retried does not prove data loss.
+    if (signal.aborted) history.record({ process: 'runner', type: 'info', f: 'interrupted' });
+    await statuses.stop();
+    wereReadsStuck = isStuck;
+
+    // If nothing succeeded, the statuses help to say why.
+    const isUnserved = succeededFunctions.size === 0 && isProgram(system);
+    if (!signal.aborted && (statuses.areRecorded || isStuck || isUnserved)) await recordStatuses(stage);
+  });
+
+  if (result.stuckEntry !== undefined) {
+    host.dumpNodes?.();
+    if (!wereReadsStuck) await recordStatuses(stage);
+    history.record(result.stuckEntry);
+  }
+  return result;
+}
+
+async function watchLoadedCluster(
+  experiment: Experiment,
+  { phase, calmKinds }: Ending,
+  { hasWrite }: FinalResult,
+): Promise<void> {
+  if (calmKinds.includes('loaded') && hasWrite)
+    await runCalmPeriod(experiment.plan, 'loaded', phase, experiment.firstSuccessMs());
+  if (isProgram(phase.system) && !phase.signal.aborted) await recordUnreadyNodes(phase);
+}
+
+function haveAllNodesEnded(host: Host): boolean {
+  return host.nodes.every((node) => ['halted', 'exited'].includes(host.state(node)));
+}

@@ -1,0 +1,139 @@
+/** Creates what lasts through all phases of an experiment: its clients, its polls of statuses, and the ways to stop it. */
+import type { Excuse } from '../../../../checkers/omissions.ts';
+import { excusesOf } from '../../../../checkers/run/fault-excuses.ts';
+import { FaultLog } from '../../../../checkers/run/faults.ts';
+import type { RecordedFault } from '../../../../nemesis/index.ts';
+import { Occurrences } from '../../../../nemesis/moments/occurrences.ts';
+import type { Plan } from '../../../plan/index.ts';
+import type { RunEvent } from '../events.ts';
+import type { CutOff } from '../executor.ts';
+import type { LiveControl } from '../live.ts';
+import { makeLoad, type RunContext } from '../load/make-load.ts';
+import { nodesNeededByClients } from '../load/needed-nodes.ts';
+import { PerSecondStats } from '../load/per-second-stats.ts';
+import { statusHider } from '../../../plan/secrets/status-secrets.ts';
+import {
+  needsFrequentPolls,
+  POLL_INTERVAL_MS,
+  pollStatuses,
+  shouldRecordStatuses,
+  TRACE_EVERY_MS,
+  type PolledNode,
+} from '../recorders/statuses.ts';
+import { Stops } from './stops.ts';
+
+export interface ExperimentOptions {
+  /** Ends the experiment early. Faults are healed, and the final reads are skipped. */
+  readonly signal: AbortSignal;
+  /** If undefined, no events are emitted and no per-second statistics are collected. */
+  readonly onEvent: ((event: RunEvent) => void) | undefined;
+  /** Faults recorded in another run, replayed instead of the plan's faults. */
+  readonly schedule?: readonly RecordedFault[] | undefined;
+  /** For a live observer such as the dashboard: more events, and control of the run. */
+  readonly liveControl?: LiveControl | undefined;
+  readonly cutOff?: CutOff | undefined;
+  /** Called if a client or the workload throws, and must abort `signal`. Without this callback the error propagates. */
+  readonly onFailure?: ((error: unknown) => void) | undefined;
+}
+
+export interface Experiment extends Pick<ExperimentOptions, 'schedule' | 'liveControl'> {
+  readonly plan: Plan;
+  readonly stage: RunContext;
+  readonly clients: ReturnType<typeof makeLoad>;
+  /** The successful writes, after which a fault can be timed. */
+  readonly replies: Occurrences;
+  readonly statuses: StatusPolls;
+  readonly stops: Stops;
+  readonly faultLog: FaultLog;
+  /** When the experiment began on the timeline, in ms. */
+  readonly start: number;
+  readonly onEvent: (event: RunEvent) => void;
+  /** Returns what the faults so far excuse. */
+  readonly excuses: () => readonly Excuse[];
+  /** When the first operation succeeded, which tells how fast the system is. */
+  firstSuccessMs(): number | undefined;
+  startLoad(): void;
+  tearDown(): Promise<void>;
+}
+
+interface StatusPolls {
+  readonly areRecorded: boolean;
+  /** Resolves when the last poll has ended, and rejects if a poll has failed. */
+  stop(): Promise<void>;
+}
+
+export function setUp(plan: Plan, context: RunContext, options: ExperimentOptions): Experiment {
+  const { schedule, liveControl, onFailure, onEvent = () => {} } = options;
+  const stops = new Stops(plan, context, options, () => clients.load.isRunning);
+  const stage = { ...context, history: stops.history };
+  const { timeline, history } = stage;
+
+  const seconds = options.onEvent && new PerSecondStats();
+  const replies = new Occurrences(() => timeline.markSettled());
+  let firstSuccessMs: number | undefined;
+  const onFirstSuccess = (): void => onEvent({ kind: 'first-op', ms: (firstSuccessMs = timeline.now()) });
+  const clients: Experiment['clients'] = makeLoad(plan, stage, seconds, replies, onFirstSuccess, onFailure);
+
+  const needed = nodesNeededByClients(plan, stage.system);
+  if (needed !== undefined) history.record({ process: 'host', type: 'info', f: 'needed', value: needed });
+
+  const start = timeline.now();
+  const statuses = startStatusPolls(plan, stage, stops.signal, liveControl && onEvent);
+  stops.watchSteps();
+
+  const faultLog = new FaultLog();
+  return {
+    plan,
+    stage,
+    clients,
+    replies,
+    statuses,
+    stops,
+    faultLog,
+    start,
+    schedule,
+    liveControl,
+    onEvent,
+    excuses: () => excusesOf(faultLog.faults, plan.settle),
+    firstSuccessMs: () => firstSuccessMs,
+    startLoad() {
+      seconds?.start(timeline, (second) => onEvent({ kind: 'second', second, ms: timeline.now() }));
+      clients.load.start();
+    },
+    async tearDown() {
+      stops.close();
+      const stopping = statuses.stop().catch(() => undefined);
+      seconds?.stop();
+      clients.load.close();
+      await stopping;
+    },
+  };
+}
+
+/** `onLiveEvent` is present if a dashboard shows the statuses. */
+function startStatusPolls(
+  plan: Plan,
+  stage: RunContext,
+  signal: AbortSignal,
+  onLiveEvent: ((event: RunEvent) => void) | undefined,
+): StatusPolls {
+  if (!shouldRecordStatuses(plan) && onLiveEvent === undefined)
+    return { areRecorded: false, stop: async () => {} };
+
+  const intervalMs = needsFrequentPolls(plan) || onLiveEvent ? POLL_INTERVAL_MS : TRACE_EVERY_MS;
+  const hide = onLiveEvent && statusHider(plan.system);
+  const onPolled =
+    hide &&
+    ((look: PolledNode) =>
+      onLiveEvent({
+        kind: 'look',
+        look: { ...look, status: look.status && hide(look.status) },
+        ms: stage.timeline.now(),
+      }));
+
+  const end = new AbortController();
+  const polling = pollStatuses(stage, { intervalMs, onPolled }, AbortSignal.any([signal, end.signal]));
+  // `stop` reports a failure. Until then, it must not be an unhandled rejection.
+  polling.catch(() => undefined);
+  return { areRecorded: true, stop: () => (end.abort('over'), polling) };
+}

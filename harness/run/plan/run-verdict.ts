@@ -1,0 +1,112 @@
+/** Judges a recorded run: checks its history, explains a violation, and decides whether the run has met its plan. */
+import type { SystemInvariants } from '../../../checkers/invariants/invariants.ts';
+import type { CheckResult } from '../../../checkers/types.ts';
+import { REFUSED_CALL_MESSAGE } from '../../../tracer/index.ts';
+import { withLinearizableAnomalies } from '../../judge/explain/anomalies.ts';
+import { explainFile } from '../../judge/explain/index.ts';
+import { withLaterExplanations } from '../../judge/explain/later-findings.ts';
+import { storedDecision, storedFindings } from '../../judge/findings.ts';
+import { readTranslatedOps } from '../../judge/interpret/operations/read-translated.ts';
+import { judge, type JudgeOptions } from '../../judge/judge.ts';
+import type { SeenViolation } from '../../judge/online/online-protocol.ts';
+import { planJudgeOptions } from '../../judge/plan-options.ts';
+import { loadPlanWorkload, type Plan } from '../../plan/index.ts';
+import { loadPlanSystem } from '../../plan/system/system-of.ts';
+import { followUpCommands } from '../../store/follow-up-commands.ts';
+import type { RunVerdict } from '../../store/verdict.ts';
+import { withOnlineConfirmation, withUnknownResult } from './confirm.ts';
+import { describeEnvironment } from './environment.ts';
+import type { RecordedRun, RunOptions } from './executor.ts';
+import { hideInQuotes } from './recorders/log-secrets.ts';
+import { MessageSecrets } from '../../plan/secrets/message-secrets.ts';
+import { addStatementsToProofs } from './recorders/statement-log.ts';
+import { withTracerWarnings } from './tracer-warnings.ts';
+
+export async function judgeRun(
+  plan: Plan,
+  run: RecordedRun,
+  invariants: SystemInvariants | undefined,
+  options: RunOptions,
+): Promise<RunVerdict> {
+  const { folder, startedAt, programs } = run;
+  const { interrupted, seen } = run.result;
+  const system = await loadPlanSystem(plan.system);
+  const { leaderRole } = system;
+  const judgeOptions = planJudgeOptions(plan, system, await loadPlanWorkload(plan.workload));
+
+  // Check.
+  const checked = await checkHistory(run, { ...judgeOptions, ...(invariants && { invariants }) });
+
+  // Explain.
+  const explanation = await explainFile(
+    folder.history,
+    checked.checks as readonly CheckResult[],
+    {},
+    { leaderRole },
+  );
+  const readOps: Parameters<typeof withLinearizableAnomalies>[1] = (onOp) =>
+    readTranslatedOps(folder.history, onOp, {});
+  const checks = await withLinearizableAnomalies(checked.checks, readOps, judgeOptions);
+  const shownChecks = withTracerWarnings(
+    await addStatementsToProofs(checks, folder.history),
+    plan,
+    folder.path,
+  );
+
+  // Decide.
+  const result = { verdict: checked.verdict, checks, explanation };
+  const policy = {
+    plan,
+    known: options.knownSignatures,
+    divergence: await options.findDivergence?.(result, folder.history),
+    // An interrupted run proves nothing.
+    allowsUnknown: plan.onUnknown === 'pass' && !interrupted,
+  };
+  const findings = storedFindings(result, policy);
+
+  const verdict: RunVerdict = {
+    format: 1,
+    plan: plan.name,
+    seed: plan.seed,
+    host: plan.host,
+    started: startedAt.toISOString(),
+    ...checked,
+    ...storedDecision({ checks: shownChecks, explanation }, policy),
+    findings: await withLaterExplanations(findings, checks as readonly CheckResult[], folder.history, {
+      leaderRole,
+    }),
+    rate: plannedRateOf(plan),
+    expect: plan.expect,
+    interrupted,
+    seen: seen === undefined ? null : recordedViolation(seen),
+    explanation: explanation === undefined ? null : { ...explanation, sentences: [...explanation.sentences] },
+    environment: describeEnvironment(programs),
+    reproduce: [...followUpCommands(folder, options.reproduce(folder.path))],
+  };
+  return hideInQuotes(verdict, new MessageSecrets(plan.system));
+}
+
+/** The result is `unknown` if the host abandoned the run, or if the full check contradicts the one during the run. */
+async function checkHistory(
+  { folder, result: { seen, abandoned } }: RecordedRun,
+  judgeOptions: JudgeOptions,
+): Promise<Pick<RunVerdict, 'verdict' | 'ops' | 'checks'>> {
+  const wasCallRefused = abandoned?.includes(REFUSED_CALL_MESSAGE) === true;
+  const { verdict, ops, checks } = await judge(folder.history, { ...judgeOptions, wasCallRefused });
+  return withUnknownResult(withOnlineConfirmation(seen, { verdict, ops, checks }), 'lockstep', abandoned);
+}
+
+/** Returns the requested rate, or null if the rate is unlimited or the plan lists operations with their times. */
+function plannedRateOf({ workload }: Plan): number | null {
+  return workload.operations === undefined && workload.rate !== Infinity ? workload.rate : null;
+}
+
+/** Omits the explanation, which the check of the full history supplies. */
+function recordedViolation({
+  checker,
+  key,
+  index,
+  description,
+}: SeenViolation): NonNullable<RunVerdict['seen']> {
+  return { checker, key, index, description };
+}
