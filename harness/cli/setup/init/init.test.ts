@@ -259,7 +259,7 @@ describe('a module that exports no valid system', () => {
   );
 
   test('a plan is validated against the bugs, options, roles and coverage marks that a custom system declares', async () => {
-    await initDemoProject();
+    await initHandlerProject();
     const set = ['system.bugs=[stale]', 'system.options={resend: 1s}', 'require.marks=[recoverd]'];
     const nemesis = 'nemesis=[{ fault: crash, target: primry }]';
     const run = await faultline(
