@@ -73,12 +73,14 @@ export class Member<M extends Machine = Machine> {
   }
 
   /**
-   * Whether this node is a member in the latest or the committed configuration. A removed node may be needed as leader
-   * until its removal is committed (thesis §4.2.2).
+   * Whether this node is a member, or does not know that its removal is committed. Until then it may be needed as leader
+   * (thesis §4.2.2). The members at the commit index do not tell, because a restart resets that index.
    */
   get mayLead(): boolean {
     const { membership, env } = this;
-    return membership.includes(env.id) || membership.at(this.#commitIndex).includes(env.id);
+    if (membership.includes(env.id)) return true;
+    const changed = membership.lastChangeIndex;
+    return changed > this.#commitIndex && membership.at(changed - 1).includes(env.id);
   }
 
   get term(): number {
