@@ -21,6 +21,9 @@ function changeOf(name: string, contents: string, size: number) {
 interface Scene {
   /** How the campaign has counted the seed. */
   readonly result?: SeedResult['result'];
+  readonly counted?: object;
+  /** Whether the command passed in the campaign. By default only in a valid seed. */
+  readonly hasPassed?: boolean;
   readonly end?: object;
   readonly change?: Parameters<typeof changeOf> | null;
   /** The error with which the final run fails. */
@@ -57,6 +60,31 @@ test.each<[name: string, scene: Scene, isRun: boolean, problem?: string]>([
   ['a failure that the campaign has reported', { result: 'invalid', error: 'full' }, true],
   ['a known failure in both runs', { result: 'known', error: 'flaky' }, true],
   [
+    'a first failure of a seed that was only unknown',
+    { result: 'unknown', hasPassed: true, error: 'full' },
+    true,
+    'failed when it ran once more',
+  ],
+  [
+    'a failure that ends otherwise than the reported one',
+    { result: 'invalid', end: { kind: 'timeout' }, error: 'full' },
+    true,
+    'failed when it ran once more',
+  ],
+  [
+    'a failure of a seed whose own result is missing',
+    { result: 'invalid', counted: { seed: 2 }, error: 'full' },
+    true,
+    'failed when it ran once more',
+  ],
+  [
+    'a failure that was reported only for a part of the tests',
+    { result: 'invalid', counted: { selection: {} }, error: 'full' },
+    true,
+    'failed when it ran once more',
+  ],
+  ['a pass after a reported failure', { result: 'invalid' }, true],
+  [
     'a new failure after a known one',
     { result: 'known', error: 'full' },
     true,
@@ -83,6 +111,8 @@ test.runIf(process.platform === 'linux')(
 
 async function finalRunOf({
   result = 'valid',
+  counted,
+  hasPassed = result === 'valid',
   end,
   change = ['data', 'old', 9],
   error,
@@ -93,7 +123,6 @@ async function finalRunOf({
     vi.spyOn(stream, 'write').mockReturnValue(true),
   );
   onTestFinished(() => writes.forEach((write) => write.mockRestore()));
-  const hasPassed = result === 'valid';
   const outputFile = join(folder, 'output.log');
   writeFileSync(outputFile, error === undefined ? '' : `error: ${error}\n`);
   const chosen = {
@@ -116,7 +145,7 @@ async function finalRunOf({
   };
   const problem = await runOnRealFiles(
     { runs } as never,
-    [resultOf(result)],
+    [{ ...resultOf(result), ...counted }],
     { timeout: 1000, ...options } as never,
     {
       seeds: 1,

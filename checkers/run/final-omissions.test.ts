@@ -1,0 +1,127 @@
+/** What each excuse takes out of the final checks, beside the nearest case that still counts. */
+import { expect, test } from 'vitest';
+import type { CalmReport } from './calm.ts';
+import type { LaggingNode } from './catch-up.ts';
+import { FinalOmissions, type FinalChecks } from './final-omissions.ts';
+import type { ReplicaReport } from './replicas.ts';
+import { healedFault } from './testing/faults.ts';
+
+const FAULTS = {
+  crash: healedFault('crash'),
+  disk: healedFault('disk', { mayHalt: ['n1'] }),
+  clock: healedFault('clock', { parameters: { offset: 6000 } }),
+  action: healedFault('do', { parameters: { run: 'remove-member' } }),
+};
+type Name = keyof typeof FAULTS;
+const ALL_CHECKS = { findsStalls: true, awaitsCatchUp: true, hasCalmPeriod: true, comparesReplicas: true };
+
+const after = (
+  fault: Name,
+  planned: FinalChecks = ALL_CHECKS,
+  ended: readonly string[] = [],
+): FinalOmissions => new FinalOmissions(planned, [FAULTS[fault]], ended);
+const listed = ({ all }: FinalOmissions): readonly string[] =>
+  all.map(({ check, part = check, nodes = [], cause }) => [`${cause}:`, part, ...nodes].join(' '));
+const lag = (node: string, leader: string): LaggingNode => ({
+  node,
+  leader,
+  role: 'follower',
+  state: 'stalled',
+});
+const compared = (...nodes: string[]) => ({ nodes }) as unknown as ReplicaReport;
+
+test.each<[Name, string, string, string[]]>([
+  ['disk', 'n1', 'n2', ['disk-error: catching up n1']],
+  ['disk', 'n2', 'n1', ['disk-error: catching up n2']],
+  ['disk', 'n2', 'n3', []],
+  ['clock', 'n1', 'n2', ['clock-jump: catching up n1']],
+  ['clock', 'n2', 'n3', []],
+  ['action', 'n2', 'n3', ['member-change: catching up n2']],
+  ['crash', 'n1', 'n2', []],
+])(
+  'after a fault (%s on n1), the lag of %s behind %s counts unless it is listed: %j',
+  (fault, node, leader, expected) => {
+    const omissions = after(fault);
+    expect(omissions.unexcusedLag([lag(node, leader)])).toHaveLength(1 - expected.length);
+    expect(listed(omissions)).toEqual(expected);
+  },
+);
+
+test("the plan's `settle` decides whether a jump excuses a lag, and the exit of a node does not", () => {
+  expect(after('clock', { settle: 18_000 }).unexcusedLag([lag('n1', 'n2')])).toHaveLength(1);
+  expect(after('crash', ALL_CHECKS, ['n1']).unexcusedLag([lag('n2', 'n1')])).toHaveLength(1);
+});
+
+test('an excuse takes the elections out of a calm period, but not the lag of another node', () => {
+  const elections: CalmReport = { within: 1, lagging: [], leaders: [{ node: 'n2', term: '9' }] };
+  const lagging = [lag('n2', 'n3')];
+  expect(after('crash').unexcusedCalm(elections)).toEqual([elections]);
+  expect(after('crash', ALL_CHECKS, ['n1']).unexcusedCalm(elections)).toEqual([elections]);
+
+  const omissions = after('disk');
+  expect(omissions.unexcusedCalm({ ...elections, leaders: [], lagging })).toHaveLength(1);
+  expect(listed(omissions)).toEqual([]);
+  expect(omissions.unexcusedCalm(elections)).toEqual([]);
+  expect(omissions.unexcusedCalm({ ...elections, lagging: [lag('n1', 'n3'), ...lagging] })).toEqual([
+    { within: 1, lagging, leaders: [] },
+  ]);
+  expect(listed(omissions)).toEqual(['disk-error: stable leaders', 'disk-error: catching up n1']);
+});
+
+test.each<[Name, (string | undefined)[], boolean]>([
+  ['disk', ['n1'], true],
+  ['disk', ['n2', 'n1'], true],
+  ['disk', [undefined], true],
+  ['disk', ['n2'], false],
+  ['disk', [], false],
+  ['clock', ['n1'], false],
+  ['action', [undefined], false],
+  ['crash', [undefined], false],
+])('after a fault (%s on n1), a final write to %j may fail: %s', (fault, writers, mayFail) => {
+  const omissions = after(fault);
+  expect(omissions.excusesWrite(writers)).toBe(mayFail);
+  expect(listed(omissions)).toEqual(mayFail ? ['disk-error: the final write'] : []);
+});
+
+test.each<[Name, FinalChecks, string[]]>([
+  ['clock', ALL_CHECKS, ['clock-jump: stalls']],
+  ['clock', {}, []],
+  ['action', ALL_CHECKS, []],
+  ['crash', ALL_CHECKS, []],
+])('after a fault (%s), a plan with %j lists why a stall is undecided: %j', (fault, planned, expected) => {
+  const omissions = after(fault, planned);
+  omissions.addUndecidedStall();
+  expect(listed(omissions)).toEqual(expected);
+});
+
+test.each<[string, FinalOmissions, boolean, ReplicaReport | undefined, string[]]>([
+  ['a run without an excuse', after('crash'), true, compared('n1', 'n2'), []],
+  ['an excused node that was compared', after('disk'), true, compared('n1', 'n2'), []],
+  ['an excused node that was not', after('disk'), true, compared('n2', 'n3'), ['disk-error: replicas n1']],
+  ['an excused node without any comparison', after('disk'), true, undefined, ['disk-error: replicas']],
+  [
+    'a node that has ended',
+    after('crash', ALL_CHECKS, ['n3']),
+    true,
+    compared('n1', 'n2'),
+    ['node-down: calm periods', 'node-down: replicas n3'],
+  ],
+  [
+    'a change of members',
+    after('action'),
+    true,
+    undefined,
+    ['member-change: catching up', 'member-change: replicas', 'member-change: calm periods'],
+  ],
+  [
+    'failed final operations',
+    after('disk'),
+    false,
+    undefined,
+    ['no-final-write: catching up', 'no-final-write: replicas'],
+  ],
+  ['a plan without these checks', after('action', {}, ['n3']), true, undefined, []],
+])('the skipped checks of %s', (_, omissions, hasServed, replicas, expected) => {
+  omissions.addSkipped(hasServed, replicas);
+  expect(listed(omissions)).toEqual(expected);
+});
