@@ -1,8 +1,10 @@
-/** Writes the JUnit report of a command that ends with an error before it has one. A CI server would show none, or an old one. */
-import { statSync } from 'node:fs';
+/** Keeps the JUnit report of a command true if the command has no result. A CI server would show none, or an old one. */
+import { readFileSync, statSync } from 'node:fs';
 import { report, whyUnwritable, type Reporter } from '../views/ci/reporters.ts';
 import { testCaseForError } from '../views/ci/test-case.ts';
 import { stderr } from './output.ts';
+
+const UNFINISHED = 'the command has not finished, or was killed';
 
 /** Call before the command runs, and call the result if it has failed. */
 export function prepareErrorReport(
@@ -10,20 +12,31 @@ export function prepareErrorReport(
   reporters: readonly Reporter[],
 ): (problem: string) => void {
   const started = new Date();
-  const files = reporters.filter((reporter) => reporter.kind === 'junit');
-  const before = files.map(({ file }) => changeTimeOf(file));
-  return (problem) => {
-    const unwritten = files.filter(({ file }, index) => changeTimeOf(file) === before[index]);
-    if (whyUnwritable(unwritten) === undefined)
-      report(unwritten, [testCaseForError(command, problem)], started, stderr);
+  const write = (files: readonly Reporter[], problem: string): void => {
+    if (whyUnwritable(files) === undefined)
+      report(files, [testCaseForError(command, problem)], started, stderr);
   };
+
+  // A killed command cannot write anything, so an earlier report is replaced now.
+  const files = reporters.filter((reporter) => reporter.kind === 'junit');
+  write(
+    files.filter(({ file }) => contentsOf(file).includes('<testsuite')),
+    UNFINISHED,
+  );
+
+  const before = files.map(({ file }) => contentsOf(file));
+  return (problem) =>
+    write(
+      files.filter(({ file }, index) => contentsOf(file) === before[index]),
+      problem,
+    );
 }
 
-function changeTimeOf(file: string): number | undefined {
+/** Returns no text for a missing file, nor for a device or a pipe, which reading would block. */
+function contentsOf(file: string): string {
   try {
-    const { size, mtimeMs } = statSync(file);
-    return size === 0 ? undefined : mtimeMs;
+    return statSync(file).isFile() ? readFileSync(file, 'utf8') : '';
   } catch {
-    return undefined;
+    return '';
   }
 }

@@ -2,7 +2,7 @@
 export type { NemesisEntry } from '../../nemesis/faults/index.ts';
 export type { Catalogue } from './fields/catalogue.ts';
 export { defaultOptions, nemesisEntry } from './fill-in.ts';
-export { findPlans, planArgumentFor } from './catalogue/find-plans.ts';
+export { findPlans, planArgumentFor, subfoldersLeftOut } from './catalogue/find-plans.ts';
 export { formatProblems, type Colors } from './format.ts';
 export { planJsonSchema } from './schema/json-schema.ts';
 export { runsPrograms, type HostName } from '../hosts/registry.ts';

@@ -108,7 +108,11 @@ function differencesFrom(head: JournalHeader, { identity, seed = head.seed }: St
 /** `from` is the folder of a campaign, or a results folder, in which the subject's newest finished campaign is chosen. */
 function findEarlier(from: string, request: StartRequest): StartOrProblem {
   const { command, subject, seed } = request;
-  if (!existsSync(from)) return { problem: `--from: there is no folder ${from}` };
+  // The results folder does not exist before the first campaign. Any other missing folder is a mistake.
+  if (!existsSync(from))
+    return isInside(resolve(from), resolve(request.parent))
+      ? { request, firstSeed: seed, note: `${from} does not exist yet, so this is the first campaign` }
+      : { problem: `--from: there is no folder ${from}` };
   const startFrom = (folder: string, earlier: SavedCorpus): CampaignStart => ({
     request,
     earlier,

@@ -5,6 +5,7 @@ import {
   formatProblems,
   loadCatalogue,
   loadPlan,
+  subfoldersLeftOut,
   type Catalogue,
   type Overrides,
   type Plan,
@@ -34,6 +35,9 @@ export function filesOfPlans(
   defaultNames = DEFAULT_PLAN_NAMES,
 ): readonly string[] | undefined {
   const files = findPlans(planArguments, defaultNames);
+  const leftOut = subfoldersLeftOut(planArguments, files);
+  if (leftOut.length > 0)
+    stderr.line(`left out the plans in ${leftOut.join(', ')}; name a subfolder to include it`);
   if (files.length > 0) return files;
   const names = defaultNames.map((name) => `${name}.yaml`).join(', ');
   printError(

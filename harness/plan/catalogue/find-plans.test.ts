@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { shippedPlans } from './bug-plans.ts';
-import { findPlans, planArgumentFor } from './find-plans.ts';
+import { findPlans, planArgumentFor, subfoldersLeftOut } from './find-plans.ts';
 import { loadPlan } from '../load.ts';
 import { planNames } from './plan-names.ts';
 import { componentCatalogue } from '../testing/catalogue.ts';
@@ -42,6 +42,15 @@ describe('with no plan named', () => {
     createFiles('plans/b.yaml', 'plans/a.yml', 'plans/bugs/c.yaml', 'other.yaml');
     expect(findPlansFor()).toEqual(['plans/a.yml', 'plans/b.yaml']);
   });
+});
+
+test('a subfolder is named as left out only if it has a plan that does not run', () => {
+  const leftOut = (...names: string[]) => subfoldersLeftOut(names, findPlansFor(...names));
+  createFiles('plans/disk/a.yaml', 'plans/setup/compose.yaml');
+  expect(leftOut('plans')).toEqual([]);
+  createFiles('plans/b.yaml');
+  expect([leftOut('plans'), leftOut()]).toEqual([[join('plans', 'disk')], [join('plans', 'disk')]]);
+  expect([leftOut('plans', 'plans/disk'), leftOut('plans/b.yaml')]).toEqual([[], []]);
 });
 
 test('a folder argument selects the plans in it and ignores other YAML files', () => {

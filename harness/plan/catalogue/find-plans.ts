@@ -3,7 +3,7 @@
  * of a built-in plan.
  */
 import { readdirSync, statSync } from 'node:fs';
-import { isAbsolute, join, relative, resolve, sep } from 'node:path';
+import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { ownProperty } from '../fields/diagnostic.ts';
 import { basePlanFiles, readRawSections } from '../load.ts';
 import { shippedPlans } from './bug-plans.ts';
@@ -28,6 +28,22 @@ export function findPlans(
   if (planArguments.length > 0) return planArguments.flatMap((one) => resolvePlanArgument(one));
   const found = defaultNames.flatMap((name) => findWithExtension(name) ?? []).slice(0, 1);
   return found.length > 0 || fileTypeAt(PLANS_FOLDER) !== 'folder' ? found : findPlansInFolder(PLANS_FOLDER);
+}
+
+/** Returns the subfolders whose plans are not among `found`, which `findPlans` returned for these arguments. */
+export function subfoldersLeftOut(
+  planArguments: readonly string[],
+  found: readonly string[],
+): readonly string[] {
+  const isDefault = planArguments.length === 0 && found.some((file) => dirname(file) === PLANS_FOLDER);
+  const folders = (isDefault ? [PLANS_FOLDER] : planArguments).filter((one) => fileTypeAt(one) === 'folder');
+  const used = new Set(
+    [...found, ...(folders.length > 0 ? found.flatMap(basePlanFiles) : [])].map((file) => resolve(file)),
+  );
+  return folders
+    .flatMap((folder) => listVisibleEntries(folder).map((entry) => join(folder, entry)))
+    .filter((path) => fileTypeAt(path) === 'folder')
+    .filter((folder) => findYamlFiles(folder).some((file) => !used.has(resolve(file)) && isPlan(file)));
 }
 
 /**

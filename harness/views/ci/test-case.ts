@@ -3,7 +3,7 @@ import { signatureOf, type Finding } from '../../judge/findings/finding.ts';
 
 /**
  * Only `met` counts as passed. Two statuses count as neither passed nor failed: `allowed`, for a known finding or an
- * unknown verdict that the plan accepts, and `left out`, for a repetition that was skipped for lack of time.
+ * unknown verdict that the plan accepts, and `left out`, for a repetition that was skipped, as for lack of time.
  */
 export type RunStatus = 'met' | 'allowed' | 'violated' | 'unknown' | 'failed' | 'not run' | 'left out';
 

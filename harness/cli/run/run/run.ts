@@ -32,7 +32,7 @@ import {
   quietView,
   type RunView,
 } from '../../../views/terminal/run/run-view.ts';
-import { outcomeLines, summaryLines } from '../../../views/terminal/run/run-summary.ts';
+import { NOT_RUN_INTERRUPTED, outcomeLines, summaryLines } from '../../../views/terminal/run/run-summary.ts';
 import { exitCodeForVerdict } from '../../verdict-exit.ts';
 import { fitsBudget, scheduleRuns, type ScheduledRun } from '../../../campaign/runs/turns.ts';
 import type { VerboseOptions } from '../../../views/terminal/verbose.ts';
@@ -141,7 +141,7 @@ export async function runLoadedPlans(
       return false;
     },
     run: async (turn) => {
-      if (signal.aborted) return skippedRunOutcome(turn, 'not run: interrupted');
+      if (signal.aborted) return skippedRunOutcome(turn, NOT_RUN_INTERRUPTED);
       if (!fitsBudget(turn, Date.now() - startedAt.getTime(), options.budget))
         return skippedRunOutcome(turn, 'not run: the budget was used up');
       if (!isAlone || isQuiet) {

@@ -7,6 +7,9 @@ import { verdictLines } from '../verdict.ts';
 import { plural } from '../../../../platform/text/text.ts';
 import type { VerboseOptions } from '../verbose.ts';
 
+/** The `failure` of a run that an interruption prevented. */
+export const NOT_RUN_INTERRUPTED = 'not run: interrupted';
+
 const OUTCOME_SYMBOLS: { readonly [standing in RunStatus]: string } = {
   met: chalk.green('✓'),
   allowed: chalk.yellow('?'),
@@ -45,6 +48,9 @@ export function summaryLines(outcomes: readonly ReportedRun[], isTold = false): 
   const allowed = done.filter((run) => runStatusOf(run) === 'allowed').length;
   const passed = allowed > 0 ? `, ${allowed} unknown but allowed` : '';
   const left = outcomes.length - done.length;
-  const rest = left > 0 ? `, ${plural(left, 'repetition')} skipped for lack of time` : '';
+  const why = outcomes.some(({ failure }) => failure === NOT_RUN_INTERRUPTED)
+    ? 'after the interruption'
+    : 'for lack of time';
+  const rest = left > 0 ? `, ${plural(left, 'repetition')} skipped ${why}` : '';
   return [...rows, chalk.bold(`${metCount} of ${done.length} as expected${passed}${rest}`)];
 }
