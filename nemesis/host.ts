@@ -162,7 +162,7 @@ export interface NemesisHost {
   /** Returns the file operations of each node since all nodes became ready. Empty if the run does not trace them. */
   fileTraces?(): Promise<FileTraces>;
   /** Returns what the nodes have sent to each other since the first wait for a send. */
-  sendKinds?(): readonly SendKind[];
+  sendKinds?(): readonly SendKind[] | undefined;
   /** Saves the stacks of the nodes' threads in the run's folder, if the host can. */
   dumpNodes?(): void;
   /** Skews a node's clock; `null` restores the true time immediately. Survives restarts. Timers are not affected. */

@@ -17,6 +17,7 @@ import type {
   SystemConfig,
   SystemTraits,
 } from './contract.ts';
+import type { StatusConnection } from './programs/kit/status-connection.ts';
 
 export interface Command {
   /** The executable and its arguments. They are not interpreted by a shell. */
@@ -128,6 +129,8 @@ export interface ProgramEnv extends ClientEnv {
   readonly kinds?: NodesByKind;
   /** Returns the information that the node's command was built from. */
   describe?(node: NodeId): ProgramNode;
+  /** Only `status` gets it: sends an HTTP request on a connection to its node that may stay open. */
+  readonly statusConnection?: Pick<StatusConnection, 'send'>;
   /** Returns the version of the release that a node runs now, if the program reports one. */
   versionOf?(node: NodeId): string | undefined;
 }

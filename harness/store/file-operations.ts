@@ -14,10 +14,10 @@ export function readFileOperations(folder: RunFolder): FileTraces {
   return JSON.parse(readFileSync(folder.fileOperations, 'utf8')) as FileTraces;
 }
 
-export function writeSendKinds(folder: RunFolder, kinds: readonly SendKind[]): void {
-  if (kinds.length > 0) folder.write(folder.sends, `${JSON.stringify(kinds)}\n`);
+export function writeSendKinds(folder: RunFolder, kinds: readonly SendKind[] | undefined): void {
+  if (kinds !== undefined) folder.write(folder.sends, `${JSON.stringify(kinds)}\n`);
 }
 
-export function readSendKinds({ sends }: RunFolder): readonly SendKind[] {
-  return existsSync(sends) ? (JSON.parse(readFileSync(sends, 'utf8')) as SendKind[]) : [];
+export function readSendKinds({ sends }: RunFolder): readonly SendKind[] | undefined {
+  return existsSync(sends) ? (JSON.parse(readFileSync(sends, 'utf8')) as SendKind[]) : undefined;
 }

@@ -51,7 +51,7 @@ export async function unreachedMomentText(moment: Moment, { host, replies }: Mom
   const acknowledged = [...(replies?.counts ?? [])].flatMap(([node, count]) =>
     isCounted(node) ? count : [],
   );
-  const sends = mergeSendKinds(host.sendKinds?.().filter(({ node }) => isCounted(node)) ?? []);
+  const sends = mergeSendKinds(host.sendKinds?.()?.filter(({ node }) => isCounted(node)) ?? []);
   const seen = [
     ...sends.map((kind) => ({ ...momentOfSend(kind), count: kind.count })),
     ...mergeOperationKinds(Object.fromEntries(Object.entries(traces).filter(([node]) => isCounted(node)))),

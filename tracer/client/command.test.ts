@@ -141,7 +141,10 @@ describe.runIf(available)('a command in lockstep', () => {
       'syscall 139, 3',
       { kind: 'unsupported', reason: 'the command (perl, thread 100) made the system call sysfs' },
     ],
-    ['1 while 1', { kind: 'unsupported', reason: expect.stringContaining('(perl, thread 100) spins') }],
+    [
+      '1 while 1',
+      { kind: 'unsupported', reason: expect.stringContaining('(perl, thread 100) spins'), isSpinning: true },
+    ],
   ] as const)(
     'the tracer reports why a program cannot finish, such as a deadlock, a timeout or a signal: `%s`',
     async ([script, end]) => {

@@ -138,8 +138,13 @@ export type TracerEnd =
   /** Every thread waits, and no timer is pending. */
   | { readonly kind: 'deadlock'; readonly reason: string }
   | { readonly kind: 'timeout' }
-  /** A program did something that the tracer cannot repeat, or the run `isCut` at its `cpuLimit`. */
-  | { readonly kind: 'unsupported'; readonly reason: string; readonly isCut?: true };
+  /** A program did something that the tracer cannot repeat, such as a thread that `isSpinning`, or the run `isCut` at its `cpuLimit`. */
+  | {
+      readonly kind: 'unsupported';
+      readonly reason: string;
+      readonly isCut?: true;
+      readonly isSpinning?: true;
+    };
 
 /** The contents of `SUMMARY_FILE`. */
 export interface TracerSummary {
@@ -241,7 +246,7 @@ export interface TracerControl {
   release(node: string, id: number | null): void;
   /** Returns the watches that have ended since the last call. */
   takeMoments(): readonly (readonly [id: number, operation: FileOperation | null])[];
-  sendKinds(): readonly SendKind[];
+  sendKinds(): readonly SendKind[] | null;
   fileTrace(node: string): FileTrace;
 }
 

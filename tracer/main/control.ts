@@ -152,7 +152,7 @@ function createControlMethods(
     },
     release: (node, id) =>
       id === null ? disks.get(node).gate.releaseAll(false) : disks.get(node).gate.release(id),
-    sendKinds: () => network.moments.sends.kinds,
+    sendKinds: () => network.moments.sendKinds,
     takeMoments: () => moments.splice(0),
     fileTrace: (node) => disks.get(node).gate.trace,
   };

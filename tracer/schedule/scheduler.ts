@@ -102,7 +102,8 @@ export class Scheduler implements TurnContext {
       const reason = `${describeThread(thread)} ${describeFatalError(error, thread)}`;
       if (error instanceof StalledThreadError && stopThread(thread))
         for (const observer of this.observers) observer.onStall?.(thread, error.isSpinning);
-      return { kind: 'unsupported', reason };
+      const isSpinning = error instanceof StalledThreadError && error.isSpinning;
+      return { kind: 'unsupported', reason, ...(isSpinning && { isSpinning }) };
     }
     const hasOnlyParked =
       !wasWaiting && thread.task !== undefined && WAITING_CALLS.has(syscall) && thread.syscall === syscall;

@@ -32,7 +32,8 @@ export interface RunObservations {
   readonly restart?: RestartKind;
   /** When the first node or link was taken away, in ms of the history. */
   readonly firstDisruption?: number | undefined;
-  readonly sends?: readonly SendKind[];
+  /** Empty if no node connected to another. Absent if the run does not tell. */
+  readonly sends?: readonly SendKind[] | undefined;
   readonly situations?: Situations;
   /** When the first operation was invoked, in ms of the history. */
   readonly start?: number;
@@ -56,6 +57,7 @@ const TEMPLATE_LENGTH = 60;
 export function observeRun(path: string, { history, schedule }: TrialRun, time: number): RunObservations {
   const folder = new RunFolder(path);
   const summary = readSummary(path);
+  const sends = readSendKinds(folder);
   const traces = readFileOperations(folder);
   const samples = history.flatMap((op) => parseNodeSample(op) ?? []);
   const disruptions = findDisruptions(history);
@@ -70,7 +72,7 @@ export function observeRun(path: string, { history, schedule }: TrialRun, time: 
     ],
     restart: harshestRestart(disruptions),
     firstDisruption: disruptions[0]?.from,
-    sends: mergeSendKinds(readSendKinds(folder)),
+    sends: sends && mergeSendKinds(sends),
     situations: findSituations(history, samples, takeovers),
     start: (history.find(isClientOp)?.time ?? 0) / 1e6,
     steps: summary?.steps,

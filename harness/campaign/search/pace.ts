@@ -35,8 +35,13 @@ export class Pace {
   /** How long a restart interrupts the service if no other node can take over. */
   readonly #outages: number[] = [];
   #seedsWithOneLeader = 0;
+  /** Whether no node has connected to another in any seed of a cluster. Undefined before the first. */
+  #lacksSends: boolean | undefined;
 
-  add({ course, findings }: JudgedSeed): void {
+  add({ course, findings, observed }: JudgedSeed, nodes = 1): void {
+    if (observed !== undefined && nodes > 1)
+      this.#lacksSends = this.#lacksSends !== false && observed.sends?.length === 0;
+
     const { election, recovery, restart } = course?.reactions ?? {};
     if (course?.leaderChanges !== undefined)
       this.#seedsWithOneLeader += course.leaderChanges > 0 ? -Infinity : 1;
@@ -78,7 +83,9 @@ export class Pace {
       : { ...root, configure: (source) => this.#fitOne(configure(source)) };
   }
 
-  #fitOne(space: SearchSpace): SearchSpace {
+  #fitOne(given: SearchSpace): SearchSpace {
+    const space =
+      this.#lacksSends && given.faults ? { ...given, faults: { ...given.faults, lacksSends: true } } : given;
     const report = this.reportFor(space);
     if (report === undefined) return space;
     const { scale, times } = report;

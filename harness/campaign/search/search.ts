@@ -109,7 +109,7 @@ export class Search implements Strategy {
     for (const signature of unseen) this.#signatures.add(signature);
     this.#wasteTracker.add(candidate, wasteReasonsOf(candidate, outcome));
     this.#stepLimits.add(candidate, outcome);
-    this.pace.add(outcome);
+    this.pace.add(outcome, candidate.plan.system.nodes);
 
     const features = featuresOf(outcome);
     const novelty = this.corpus.recordFeatures(features);

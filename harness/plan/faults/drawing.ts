@@ -30,6 +30,8 @@ export interface FaultSpace {
   readonly hasRoles: boolean;
   /** Set once a campaign has seen that no node takes over from the leader. */
   readonly hasFixedLeader?: boolean;
+  /** Set once a campaign has seen that no node connects to another, so that `before: send` never comes. */
+  readonly lacksSends?: boolean;
   /** The measured time in which the system reacts to a fault, and in which it elects a leader, in ms. */
   readonly pace?: number | undefined;
   readonly election?: number | undefined;

@@ -88,9 +88,10 @@ async function exchange(probe: Probe, probeTarget: ProbeTarget, awaited = ''): P
   const address = env.reach(node, Number(port));
   const content = { ...probe, headers: { ...defaultHeaders(probe), ...probe.headers } };
   const message = buildRequest(address, { method, path }, content, vars);
-  const response: HttpResponse = await sendOnce(address, message, timeout, new PlainHttpSender()).catch(
-    rethrow,
-  );
+  const sent =
+    env.statusConnection?.send(address, message, timeout) ??
+    sendOnce(address, message, timeout, new PlainHttpSender());
+  const response: HttpResponse = await sent.catch(rethrow);
   const { status, body } = response;
   if (ok === undefined ? status >= 200 && status < 300 : [ok].flat().includes(status)) return response;
   throw new ResponseError(

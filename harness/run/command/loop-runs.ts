@@ -30,7 +30,7 @@ const PREEMPTION_REASON =
   'perhaps only because the loop is then slow';
 
 export const endedInSpinLoop = ({ end }: TracerSummary): boolean =>
-  end.kind === 'unsupported' && end.reason.includes(' spins: ');
+  end.kind === 'unsupported' && end.isSpinning === true;
 
 export class SpinLoopAwareRunner {
   /** Finding a loop costs the whole spin limit, so all seeds share them. */
@@ -64,7 +64,9 @@ export class SpinLoopAwareRunner {
     if (run.holds?.hasSlowedLoops === true) run = await this.#rerunUntilLoopsKnown(runSeed, holds, undefined);
     if (run.hasPassed || run.end.kind === 'unsupported' || run.holds?.hasPreemptedLoops !== true) return run;
     // A preempted loop is never at full speed. That is not the cause if the command passes with even slower loops.
-    return (await findControl()) ? run : { ...run, end: { kind: 'unsupported', reason: PREEMPTION_REASON } };
+    return (await findControl())
+      ? run
+      : { ...run, end: { kind: 'unsupported', reason: PREEMPTION_REASON, isSpinning: true } };
   }
 
   /** A control that skips the loop proves nothing, and tests often skip theirs on few processors. */

@@ -8,7 +8,7 @@ const ENDS = {
   passes: { kind: 'exited', code: 0 },
   fails: { kind: 'exited', code: 1 },
   'fails otherwise': { kind: 'exited', code: 2 },
-  spins: { kind: 'unsupported', reason: 'a thread spins: in main' },
+  spins: { kind: 'unsupported', reason: 'a thread spins: in main', isSpinning: true },
   'is refused': { kind: 'unsupported', reason: 'io_uring is not supported' },
 } satisfies Record<string, TracerEnd>;
 

@@ -81,7 +81,7 @@ test.each<[run: Run, hasError: boolean, result: string]>([
   [{ end: exited(3) }, true, 'judged'],
   [{ end: unsupported('it uses ustat') }, true, 'unknown: it uses ustat'],
   [{ end: unsupported('too slow', true) }, true, 'judged'],
-  [{ end: unsupported('thread 1 spins: for 10 s') }, true, 'judged'],
+  [{ end: { kind: 'unsupported', reason: 'thread 1 spins: for 10 s', isSpinning: true } }, true, 'judged'],
 ])('the run %j of the command (disk error: %s) is %s', async (run, hasError, result) => {
   const error = hasError ? ({ trouble: 'fail', attempt: 0 } as const) : undefined;
   const logged = runnerOf(run).runCommand(1, undefined, { error });

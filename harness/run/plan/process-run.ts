@@ -136,7 +136,7 @@ export async function runInRealTime(
       // In virtual time the machine's load has no effect, and recording the load would make every history different.
       if (!isVirtual) history.record(machine());
       folder.write(folder.schedule, `${JSON.stringify(happened, null, 2)}\n`);
-      writeSendKinds(folder, host.sendKinds?.() ?? []);
+      writeSendKinds(folder, host.sendKinds?.());
       if (logsRequests) {
         const secrets = new MessageSecrets(plan.system);
         writeRequests(folder.path, host.logRequests!()!, (text) => secrets.hideInWrite(text));

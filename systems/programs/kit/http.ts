@@ -122,12 +122,22 @@ export async function sendOnce(
   sender: RequestSender = new HttpSender(),
 ): Promise<HttpResponse> {
   try {
-    const response = await withTimeout(timeout, sender.send(address, message, NO_PROGRESS_TRACKING));
-    if (response === undefined) throw new Error(`no response within ${timeout} ms`);
-    return response;
+    return await sendWithin(address, message, timeout, sender);
   } finally {
     sender.close();
   }
+}
+
+/** Like `sendOnce`, but leaves `sender` open, also after a timeout. */
+export async function sendWithin(
+  address: Address,
+  message: HttpRequest,
+  timeout: number,
+  sender: RequestSender,
+): Promise<HttpResponse> {
+  const response = await withTimeout(timeout, sender.send(address, message, NO_PROGRESS_TRACKING));
+  if (response === undefined) throw new Error(`no response within ${timeout} ms`);
+  return response;
 }
 
 /** Returns the status and the start of the body, unless the body is an HTML page. */

@@ -34,6 +34,11 @@ export class PlainHttpSender implements RequestSender {
     this.#requestText = requestText;
   }
 
+  /** Whether a connection for plain requests is open. */
+  get isOpen(): boolean {
+    return this.#connections.size > 0;
+  }
+
   async send(
     address: Address,
     message: HttpRequest,

@@ -97,7 +97,7 @@ function connect(thread: Thread, world: World): Outcome | Task {
   const link = isStream ? network.links.linkOf(path) : undefined;
   if (link === undefined) return connectNow(thread, world, socket, path);
   network.countHandshake(link);
-  network.moments.sends.onConnect(socket);
+  network.moments.noteConnect(socket, link);
   const obstacle = network.cutModeEitherWay(link);
   if (obstacle === undefined) return connectAndReportMoment(thread, world, socket, path);
   if (obstacle !== 'stall') return -errno.ECONNREFUSED;

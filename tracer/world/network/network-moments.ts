@@ -1,12 +1,12 @@
 /** Holds a thread after it has connected to or accepted another node, before it sends to one, or in the middle of a transfer. */
-import { CLIENTS } from '../../../nemesis/host.ts';
+import { CLIENTS, type Link } from '../../../nemesis/host.ts';
 import { TRANSFER_BYTES, type Moment } from '../../../nemesis/moments/moment.ts';
 import { MILLISECOND } from '../clock.ts';
 import type { Descriptor } from '../descriptors.ts';
 import type { Links } from './links.ts';
 import type { Task, Thread } from '../thread.ts';
 import { SendTrace } from './send-trace.ts';
-import { matchesRequest } from '../../../nemesis/moments/sends.ts';
+import { matchesRequest, type SendKind } from '../../../nemesis/moments/sends.ts';
 
 /** Writes to a connection belong to one transfer if they are at most this far apart. */
 const MAX_WRITE_GAP_NS = 2 * MILLISECOND;
@@ -30,6 +30,7 @@ export class NetworkMoments {
   readonly #watches = new Map<number, MomentWatch>();
   /** Stays set after a watch, because a reply takes its name from an earlier write of another node. */
   #tracesSends = false;
+  #haveNodesConnected = false;
 
   constructor(links: Links) {
     this.#links = links;
@@ -60,6 +61,17 @@ export class NetworkMoments {
   /** Returns whether `beforeSend` and `writeInterruption` must see each write of the thread. */
   watchesWrites(thread: Thread): boolean {
     return this.#tracesSends || this.isWatched(thread, 'transfer');
+  }
+
+  /** Empty only if no node has connected to another. Null if there may have been sends, but none was counted. */
+  get sendKinds(): readonly SendKind[] | null {
+    const { kinds } = this.sends;
+    return kinds.length === 0 && this.#haveNodesConnected ? null : kinds;
+  }
+
+  noteConnect(socket: Descriptor, { from, to }: Link): void {
+    this.sends.onConnect(socket);
+    this.#haveNodesConnected ||= from !== CLIENTS && to !== CLIENTS;
   }
 
   /** Counts a write that `beforeSend` has not seen, so that the first run of a service already shows its kinds of send. */

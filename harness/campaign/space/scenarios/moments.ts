@@ -99,9 +99,12 @@ export const INTERRUPTIONS = [
 ] as const;
 export type Interruption = (typeof INTERRUPTIONS)[number];
 
+export const seesSends = ({ space }: Pick<Scene, 'space'>): boolean =>
+  space.dense?.stopsThreads === true && space.lacksSends !== true;
+
 export function canInterrupt({ fields }: Interruption, scene: Pick<Scene, 'space'>): boolean {
   const isAllowed = fields === RESET ? canReset(scene) : allowed(scene, fields.fault as FaultName).length > 0;
-  return isAllowed && scene.space.dense?.stopsThreads === true;
+  return isAllowed && seesSends(scene);
 }
 
 /** Equal peers often reply on connections of their own, so their sends are counted together. */

@@ -13,11 +13,12 @@ import type { SeedOutcome } from '../../outcome.ts';
 import { revalidate } from '../../../plan/revalidate.ts';
 import { buildSpace } from '../space.ts';
 import { drawVariation, planForVariation } from '../variation.ts';
+import { Pace } from '../../search/pace.ts';
 import { ADDITIONS, MAIN_SCENARIOS } from './table.ts';
 
 const catalogue = { ...loaded, hosts: { ...loaded.hosts, lockstep: loaded.hosts['netns']! } };
 
-function drawPlans(set: readonly string[] = [], count = 150): Plan[] {
+function drawPlans(set: readonly string[] = [], count = 150, pace = new Pace()): Plan[] {
   const text = `
 system:
   nodes: 3
@@ -30,7 +31,7 @@ workload: { name: kv }
 time: 20s`;
   const resolved = resolvePlan(text, 'p.yaml', { set }, catalogue);
   if ('problems' in resolved) throw new Error(formatProblems(resolved.problems));
-  const space = buildSpace(resolved.plan, catalogue, resolved.plan.host);
+  const space = pace.fit(buildSpace(resolved.plan, catalogue, resolved.plan.host));
   return Array.from({ length: count }, (_, seed) =>
     planForVariation(space, drawVariation(space, seed), seed),
   );
@@ -234,3 +235,20 @@ test.each(['[power-loss]', '[crash, partition]'])(
     expect(drawn.filter((kinds) => kinds.every((kind) => kind === 'moment'))).toEqual([]);
   },
 );
+
+test.each<[string, [nodes: number, sends: [] | undefined][], boolean]>([
+  ['a cluster without connections', [[3, []]], false],
+  ['a single node', [[1, []]], true],
+  [
+    'a cluster that had connections once',
+    [
+      [3, undefined],
+      [3, []],
+    ],
+    true,
+  ],
+])('whether seeds wait for sends after %s', (_, seeds, expected) => {
+  const pace = new Pace();
+  for (const [nodes, sends] of seeds) pace.add({ findings: [], observed: { sends } } as never, nodes);
+  expect(formatTriggerOperations(drawPlans([], 100, pace)).includes('send')).toBe(expected);
+});

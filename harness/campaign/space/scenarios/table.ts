@@ -5,7 +5,7 @@
 import { pick } from '../../../plan/faults/draw.ts';
 import { action, bursts, calmPeriods, jitter, lossyLinks, rejoin, crowd, slowDisks } from './background.ts';
 import { churn, churnAtReplies, churnWithPauses, churnWithRestarts, CHURN_ELECTIONS } from './churn.ts';
-import { atRequests, canInterrupt, INTERRUPTIONS, moment, startup } from './moments.ts';
+import { atRequests, canInterrupt, INTERRUPTIONS, moment, seesSends, startup } from './moments.ts';
 import { allowed, kills, type Scenario, type Scene, isRestart } from './scene.ts';
 import { absence, blackout, catchUp, longOutage, LONG_OUTAGES_MS, periodic, sparse } from './timed.ts';
 
@@ -45,7 +45,7 @@ const isGeneral = hasMain('periodic', 'sparse', 'catch-up', 'blackout');
 const CHURN = [isDense, hasRoles, canSpareNode, allows('partition')];
 const churnTime: Scenario['time'] = (full, { election }) =>
   Math.max(full, Math.min(CHURN_ELECTIONS * election, MAX_CHURN_STRETCH * full));
-const OUTAGE = [has('stopsThreads'), hasPeers, isTimeFree, allows('crash', 'partition', 'pause')];
+const OUTAGE = [seesSends, hasPeers, isTimeFree, allows('crash', 'partition', 'pause')];
 const outageTime: Scenario['time'] = (full, { random }) => full + pick(LONG_OUTAGES_MS, random);
 
 const row = (

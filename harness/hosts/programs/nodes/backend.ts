@@ -34,7 +34,7 @@ export interface NodeFunctionWatcher {
   watch(node: NodeId, moment: Moment, isUrgent?: boolean): MomentWatch;
   /** Returns why the function cannot be watched on any of the running nodes, or undefined if it can. */
   problemWith(name: string, nodes: readonly NodeId[]): string | undefined;
-  sendKinds(): readonly SendKind[];
+  sendKinds(): readonly SendKind[] | null;
 }
 
 /** The state of a node's machine that lasts until the machine loses power. */

@@ -268,6 +268,7 @@ class ProgramHost implements Host {
   shutdown(id: NodeId): Promise<ShutdownResult> {
     const { node, process } = this.#resolveNodeAndProcess(id);
     this.#supervisor.noteChange(node.id);
+    this.#statuses.disconnect(node.id);
     return process === undefined ? node.shutdown() : node.endProcess(process, 'shutdown');
   }
 
@@ -432,9 +433,11 @@ class ProgramHost implements Host {
     this.#backend.dumpNodes?.();
   }
 
-  sendKinds(): readonly SendKind[] {
-    const kinds = this.#backend.functions?.sendKinds() ?? [];
-    return kinds.filter(({ name }) => this.#options.mayRevealSecret?.(name) !== true);
+  /** Returns an empty list if no node has connected to another, and undefined if the run does not tell. */
+  sendKinds(): readonly SendKind[] | undefined {
+    const kinds = this.#backend.functions?.sendKinds();
+    const shown = kinds?.filter(({ name }) => this.#options.mayRevealSecret?.(name) !== true);
+    return shown?.length === 0 && kinds!.length > 0 ? undefined : shown;
   }
 
   async fileTraces(): Promise<FileTraces> {
@@ -449,6 +452,7 @@ class ProgramHost implements Host {
     const { problem } = this.#statuses;
     if (problem !== undefined)
       this.#options.onNotice?.(`no status could be read; check system.status: ${this.#redact(problem)}`);
+    for (const id of this.nodes) this.#statuses.disconnect(id);
     await Promise.allSettled([...this.#nodes.values()].map((node) => node.stop()));
     await this.#backend.tearDown().finally(() => this.#containers.removeUserFiles());
   }

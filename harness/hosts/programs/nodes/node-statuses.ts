@@ -3,6 +3,7 @@ import { errorText } from '../../../../nemesis/holds.ts';
 import { SetupError } from '../../../../platform/node/setup-error.ts';
 import type { NodeId } from '../../../../systems/contract.ts';
 import type { PrintedStatus, ProgramEnv, RunOn } from '../../../../systems/program.ts';
+import { StatusConnection } from '../../../../systems/programs/kit/status-connection.ts';
 import { withTimeout } from '../../../../systems/programs/wire/within.ts';
 import type { HostStatus } from '../../host.ts';
 import type { ProgramHostOptions } from './host-options.ts';
@@ -38,6 +39,10 @@ export class NodeStatuses {
   readonly #lineCounts = new Map<NodeId, number>();
   /** Pending status requests. A node gets no new request until the previous one settles. */
   readonly #pending = new Map<NodeId, Promise<HostStatus | undefined>>();
+  readonly #connections = new Map<
+    NodeId,
+    { readonly connection: StatusConnection; readonly incarnation: number | undefined }
+  >();
   readonly #lastLines = new Map<NodeId, PrintedLine>();
   /** Statuses from batches, which must first be put in order with those of the other nodes. */
   readonly #waiting: WaitingStatus[] = [];
@@ -108,9 +113,8 @@ export class NodeStatuses {
       return { role: node.kind, leader: null };
     let question = this.#pending.get(node.id);
     if (question === undefined) {
-      question = Promise.resolve(
-        node.program.status?.(this.#cluster.createEnv(), node.id, this.#cluster.runOn),
-      )
+      const env = { ...this.#cluster.createEnv(), statusConnection: this.#connectionTo(node) };
+      question = Promise.resolve(node.program.status?.(env, node.id, this.#cluster.runOn))
         .then((status) => {
           if (status === undefined) return undefined;
           this.#hasReadStatus = true;
@@ -130,6 +134,20 @@ export class NodeStatuses {
       this.#pending.set(node.id, question);
     }
     return withTimeout(timeout, question);
+  }
+
+  /** Call before a node shuts down: some servers wait for their connections to end. */
+  disconnect(id: NodeId): void {
+    this.#connections.get(id)?.connection.close();
+  }
+
+  /** A connection to an earlier incarnation may never report that it is dead, as after a power loss. */
+  #connectionTo({ id, incarnation }: ProgramNode): StatusConnection {
+    const earlier = this.#connections.get(id);
+    if (earlier?.incarnation !== incarnation) this.disconnect(id);
+    const connection = earlier?.connection ?? new StatusConnection();
+    this.#connections.set(id, { connection, incarnation });
+    return connection;
   }
 
   #outputPosition(id: NodeId): Pick<HostStatus, 'lines'> {

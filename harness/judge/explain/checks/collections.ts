@@ -1,4 +1,5 @@
 /** Explains the violations that the checkers of sets and queues report. */
+import { ANOMALY_BY_ELEMENT_CLASS, type ElementClass } from '../../../../checkers/anomalies.ts';
 import { worstObjectOf } from '../../../../checkers/details.ts';
 import { identityKey } from '../../../../checkers/identity.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
@@ -11,18 +12,27 @@ import { isSameValue, displayValue } from '../value.ts';
 import { describeResponse, lossSentences } from './loss.ts';
 import { capitalize, type CheckExplanation, type ViolationExplainer } from './topic.ts';
 
-const SUSPECT_KINDS = ['unexpected', 'phantom', 'early', 'refused', 'duplicated'];
+const SUSPECT_KINDS = ['unexpected', 'phantom', 'early', 'refused', 'duplicated'] as const;
 
 function elementsOf({ f, outcome, result }: ObservedOperation): readonly Json[] {
   if (outcome !== 'ok' || f === 'add' || f === 'enqueue' || result === null) return [];
   return f !== 'dequeue' && isList(result) ? result : [result];
 }
 
-/** Returns the first element that the summary reports as wrongly present. */
-function firstSuspectElement(details: Json, summary: string): Json | undefined {
-  const kind = SUSPECT_KINDS.find((name) => summary.includes(`${name} element`));
-  const first = kind === undefined ? undefined : getOwnProperty(getOwnProperty(details, kind), 'first');
-  const [entry] = isList(first) ? first : [];
+/** The verdict of an old run has no `anomalies`, so only its summary tells. */
+function reportsElements({ anomalies, summary }: CheckResult, name: ElementClass): boolean {
+  return (
+    anomalies?.some(({ kind }) => kind === ANOMALY_BY_ELEMENT_CLASS[name]) ??
+    summary.includes(`${name} element`)
+  );
+}
+
+/** Returns the first element that the check reports as wrongly present. */
+function firstSuspectElement(details: Json, check: CheckResult): Json | undefined {
+  const [entry] = SUSPECT_KINDS.filter((name) => reportsElements(check, name)).flatMap((name) => {
+    const first = getOwnProperty(getOwnProperty(details, name), 'first');
+    return isList(first) ? first : [];
+  });
   // The `set` checker lists bare elements; the other checkers wrap each element in an object.
   return getOwnProperty(details, 'ok') === undefined ? getOwnProperty(entry, 'element') : entry;
 }
@@ -30,7 +40,7 @@ function firstSuspectElement(details: Json, summary: string): Json | undefined {
 /** Explains a violation of a set. Keeps only the contents of the last read, to limit memory use. */
 export function setExplainer(check: CheckResult): ViolationExplainer {
   const { key, details } = (worstObjectOf([check], 'set') ?? worstObjectOf([check], 'set-full'))!;
-  const suspect = firstSuspectElement(details, check.summary);
+  const suspect = firstSuspectElement(details, check);
   const firstLost = getOwnProperty(getOwnProperty(details, 'lost'), 'first');
   const vanished = isList(firstLost) ? getOwnProperty(firstLost[0], 'element') : undefined;
   let witness: ObservedOperation | undefined;
@@ -67,7 +77,7 @@ export function setExplainer(check: CheckResult): ViolationExplainer {
           !present.has(identityKey(add.value)) &&
           present.add(identityKey(add.value)),
       );
-      if (lost.length > 0 && (suspect === undefined || check.summary.includes('lost element'))) {
+      if (lost.length > 0 && (suspect === undefined || reportsElements(check, 'lost'))) {
         const closing = `The last read${key && ` of key ${displayValue(key)}`} lacks ${lost.length === 1 ? displayValue(lost[0]!.value) : 'all of them'}: ${describeResponse(read)}.`;
         return explainLostElements(lost, closing, read);
       }
@@ -105,9 +115,9 @@ export function queueExplainer(check: CheckResult): ViolationExplainer {
     explain(operations) {
       const enqueues = operations.filter(({ f }) => f === 'enqueue');
       const drain = operations.find(({ op }) => op === details.drained);
-      if (drain !== undefined && check.summary.includes('lost element'))
+      if (drain !== undefined && reportsElements(check, 'lost'))
         return explainLostInQueue(operations, drain, details.excused);
-      const suspect = firstSuspectElement(details, check.summary);
+      const suspect = firstSuspectElement(details, check);
       if (suspect === undefined) return undefined;
       const takes = operations
         .flatMap((operation) =>

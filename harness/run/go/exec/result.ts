@@ -8,8 +8,6 @@ import type { TestRun } from '../engine.ts';
 import { OutputBuffer } from '../output-buffer.ts';
 import { testResult, type ProcessOutcome } from '../test-result.ts';
 
-const SPIN_MESSAGE = / spins: /;
-
 /** `timeout` is that of the tracer, and `cwd` the folder of the package. */
 export function nativeTestResult(
   test: string,
@@ -18,7 +16,7 @@ export function nativeTestResult(
 ): Pick<TestRun, 'status' | 'reason' | 'findings' | 'skips' | 'output'> {
   const printed = readTestOutput(outputFile);
   const asserted = readAssertions(folder);
-  if (end.kind === 'unsupported' && !SPIN_MESSAGE.test(end.reason)) {
+  if (end.kind === 'unsupported' && end.isSpinning !== true) {
     const findings = asserted.assertions.map((finding) => ({ ...finding, test }));
     return { status: 'unknown', reason: end.reason, output: printed, findings, skips: [] };
   }

@@ -5,20 +5,30 @@
  * Polling does not alter a run: a status request has no effect on the node, and in a simulation it takes no time and
  * uses no random values.
  */
+import { NUMBER_FIELDS, PEER_FIELDS, TEXT_FIELDS } from '../../../../checkers/invariants/status/fields.ts';
 import type { NodeState } from '../../../../nemesis/host.ts';
 import type { NodeId, ProgramStatus } from '../../../../systems/contract.ts';
 import type { Entry, Recorder } from '../../../../history/recorder.ts';
 import { ownProperty } from '../../../plan/fields/diagnostic.ts';
 import type { Plan } from '../../../plan/index.ts';
-import { statusSettingsOf } from '../../../plan/system/chosen-invariants.ts';
+import {
+  asksForInvariants,
+  statusHasField,
+  statusSettingsOf,
+} from '../../../plan/system/chosen-invariants.ts';
 import type { Host } from '../../../hosts/host.ts';
 import type { Timeline } from '../../../hosts/timeline.ts';
 import { hosts } from '../../../hosts/registry.ts';
 
 /** Status polling interval in ms. */
 export const POLL_INTERVAL_MS = 250;
-/** Polling interval in ms if only `traceStatus` needs the statuses. */
+/** Polling interval in ms unless the plan `needsFrequentPolls`. */
 export const TRACE_EVERY_MS = 1000;
+
+/** The fields of a status that is not plain. */
+const RICH_FIELDS = [...NUMBER_FIELDS, ...TEXT_FIELDS, ...PEER_FIELDS].filter(
+  (field) => !['term', 'commit', 'group'].includes(field),
+);
 
 /** A node's state according to the host. */
 export interface NodeOnHost {
@@ -58,12 +68,18 @@ export function shouldRecordStatuses({ checks, traceStatus, host }: Plan): boole
   return checks.includes('invariants') || traceStatus === true || isAlwaysSampled(host);
 }
 
-/** Returns whether invariants or role bands depend on frequent requests. They do not if the nodes print every change. */
+/**
+ * Returns whether invariants or role bands depend on frequent requests. They do not if the nodes print every change, or if
+ * the status is plain: a term and a commit index only grow, so a later response shows nearly as much.
+ */
 export function needsFrequentPolls({ checks, system, host }: Plan): boolean {
-  const statuses = statusSettingsOf(system.described ?? system.extension);
-  const isPrinted =
-    statuses.length > 0 && statuses.every((status) => ownProperty(status, 'log') !== undefined);
-  return isAlwaysSampled(host) || (checks.includes('invariants') && !isPrinted);
+  const fields = system.described ?? system.extension;
+  const statuses = statusSettingsOf(fields);
+  const isPlain = (status: unknown): boolean =>
+    !asksForInvariants(fields) && !RICH_FIELDS.some((field) => statusHasField(status, field));
+  const areRareEnough =
+    statuses.length > 0 && statuses.every((one) => ownProperty(one, 'log') !== undefined || isPlain(one));
+  return isAlwaysSampled(host) || (checks.includes('invariants') && !areRareEnough);
 }
 
 async function pollNode(
