@@ -358,6 +358,21 @@ export interface RunShape {
   readonly opTimeout: number;
 }
 
+/** The options of a run, and the times in ms within which the system must answer once all faults are healed. */
+export interface RunTiming extends Pick<RunShape, 'options' | 'opTimeout'> {
+  readonly settle: number;
+}
+
+/** A value of an option with which a system promises less than the workloads check by default. */
+export interface WeakMode {
+  readonly option: string;
+  readonly value: OptionValue;
+  /** The default checks of each workload that has others in this mode. If none fits, a plan must name its own. */
+  readonly checks?: { readonly [workload: string]: readonly string[] };
+  /** The default isolation level. */
+  readonly isolation?: string;
+}
+
 /** The properties shared by all systems, including external programs. */
 export interface SystemTraits {
   readonly name: string;
@@ -373,6 +388,13 @@ export interface SystemTraits {
   readonly objects?: { readonly [operation: string]: readonly string[] };
   /** Returns the options that would have no effect in this run: option → reason. Such a plan is rejected. */
   ineffectiveOptions?(run: RunShape): { readonly [option: string]: string | false };
+  /**
+   * Returns which option may keep even a correct system from answering in time, and what to change. A run whose final
+   * operations fail is then `unknown` instead of stuck.
+   */
+  timingProblem?(run: RunTiming): string | undefined;
+  /** The weakest first. */
+  readonly weakModes?: readonly WeakMode[];
   /** A one-line description of each seeded bug, by name. */
   readonly bugs: { readonly [name: string]: string };
   readonly options: { readonly [name: string]: OptionSpec };

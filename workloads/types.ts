@@ -2,7 +2,7 @@
 import type { Model } from 'porcupine-ts';
 import type { CheckerName } from '../checkers/catalogue.ts';
 import type { HistoryCheck } from '../checkers/workload-check.ts';
-import type { Client, Invocation, Completion } from '../systems/contract.ts';
+import type { Client, Invocation, Completion, OptionValues } from '../systems/contract.ts';
 
 /** The workload's own seeded stream of uniform random numbers. */
 export interface Random {
@@ -60,6 +60,8 @@ export interface Workload {
   /** Function → default weight. */
   readonly functions: { readonly [f: string]: number };
   readonly defaultKeys: number;
+  /** Replaces the usual defaults of a plan, in operations per second and ms. */
+  readonly defaultLoad?: { readonly rate: number; readonly opTimeout: number };
   /** The operations that the system's client must support, unless the plan's weights disable them. */
   readonly needs: readonly string[];
   /** Maps function names to the client's operation names if they differ, for example `read` to `get`. */
@@ -78,6 +80,8 @@ export interface Workload {
   fromClient(invocation: Invocation, completion: Completion): Completion;
   /** An alternative translation to transactions, for clients that support `txn` but not all of `needs`. */
   readonly inTransactions?: (options: Pick<WorkloadOptions, 'keys'>) => ClientTranslation;
+  /** Returns the translation for a system with these options, if it depends on them. */
+  readonly fitted?: (options: OptionValues) => ClientTranslation;
   /**
    * The sequential specification of one key, with inputs and outputs as built by `checkers/linearizable/operations.ts`.
    * Without a model, only checkers that do not need one can be used.

@@ -121,7 +121,10 @@ export class InvariantsChecker implements Checker {
         warnings: [`not every invariant was checked: ${omission}`],
       };
     if (problem !== undefined) return this.#buildResult('unknown', problem, details);
-    if (lack !== undefined) return forLackOfOperations(this.#buildResult('unknown', lack, details));
+    if (lack !== undefined) {
+      const summary = `${lack}; if this run has nothing to compare, set \`require.comparisons: false\``;
+      return forLackOfOperations(this.#buildResult('unknown', summary, details));
+    }
     const samples = [...responseCounts.values()].reduce((sum, n) => sum + n, 0);
     const untested = this.#untestedInvariants();
     const satisfiedNames = states

@@ -6,6 +6,8 @@
  * verdict is `unknown`, as it is if no write succeeds. In virtual time, no fault remains and no machine can be slow, so
  * the system is stuck and the verdict is `invalid`. The runner then records each node's `node.status`, followed by `stuck`.
  *
+ * That does not hold if `stuck` has a `timingProblem`: with such options even a correct system may not answer in time.
+ *
  * A service is read again after the marker `last-reads`, and those reads must succeed too.
  *
  * A cluster that has recovered may still have left a node behind (`catch-up.ts`), or have made no progress for a while (`calm.ts`).
@@ -200,6 +202,9 @@ export class RecoveryChecker implements Checker {
     const writeFailure = this.#describeFailedFinalWrite();
     const readsText = this.#reads.size === 0 ? '' : 'reads are answered, but ';
     const limit = `within ${Number(timeLimit) / 1000} s of virtual time after all faults were healed`;
+    const timingProblem = getJsonField(this.#recoveryTimeoutOp?.value, 'timingProblem');
+    if (typeof timingProblem === 'string')
+      return result('unknown', `the final operations did not succeed ${limit}, but ${timingProblem}`);
     if (this.#recoveryTimeoutOp !== undefined && writeFailure !== undefined) {
       const summary = `writes stuck: ${readsText}no write succeeded ${limit}; ${writeFailure}`;
       return {

@@ -5,6 +5,17 @@ import type { ErrorCounts, FailedFunction } from './function-outcomes.ts';
 /** Below this share of idle CPU time, the machine limits the system's throughput. */
 const MIN_IDLE_SHARE = 0.1;
 
+const SLOW_ADVICE = 'if the system is only slow, raise `time` or `workload.opTimeout`';
+/** The errors that a correct JavaScript system gives if the run leaves it too little time or room. */
+const ADVICE_BY_ERROR = new Map([
+  ['timeout', SLOW_ADVICE],
+  ['no-leader', SLOW_ADVICE],
+  ['unreachable', SLOW_ADVICE],
+  ['overloaded', 'raise `maxPending`, or lower `workload.clients`'],
+  ['session-expired', 'raise `maxSessions`, or lower `workload.clients`'],
+  ['too-many-jobs', 'raise `maxJobs`, or lower `workload.keys`'],
+]);
+
 /** The machine's load during the run, from the history entry `machine` of process `host`. */
 export interface MachineLoad {
   /** Share of CPU time that was idle. */
@@ -40,8 +51,8 @@ export function neverSucceededText({ name, invoked, error }: FailedFunction): st
   const text = `no ${name} succeeded (0 of ${invoked})`;
   if (error === undefined) return `${text}: none was answered`;
   if (error.error === CAS_MISMATCH_ERROR)
-    return `${text}: ${error.count} found an unexpected value; check that the workload writes the values it expects, and how the client sends them`;
-  return `${text}; most common error (${error.count} of ${invoked}): ${error.error}`;
+    return `${text}: ${error.count} found an unexpected value; raise \`time\`, or check that the workload writes the values it expects, and how the client sends them`;
+  return `${text}; most common error (${error.count} of ${invoked}): ${error.error}${adviceFor(error.error)}`;
 }
 
 /** Names the machine's load as the cause only if neither errors nor the plan's settings explain the shortfall. */
@@ -54,7 +65,7 @@ export function trafficText(traffic: TrafficCounts, machine: MachineLoad | undef
       ? ''
       : `; ${errors.total} failed, most common error (${common.count} of ${errors.total}): ${common.error}`;
   const seconds = nanoseconds / 1e9;
-  if (ok === 0) return `${counts}${failures}`;
+  if (ok === 0) return `${counts}${failures}${adviceFor(common?.error)}`;
   if (isStopped) return `${counts}, but the run was stopped early`;
   if (seconds < 0.1) return counts;
   const rate = ok / seconds;
@@ -67,6 +78,10 @@ export function trafficText(traffic: TrafficCounts, machine: MachineLoad | undef
     return `${advice}; the plan's rate and time allow only ${Math.floor(plannedCount)} operations`;
   if (ok + errors.total >= requiredCount || errors.total > ok) return `${advice}${failures}`;
   return `${advice}${machineLoadText(machine)}`;
+}
+
+function adviceFor(error = ''): string {
+  return ADVICE_BY_ERROR.has(error) ? `; ${ADVICE_BY_ERROR.get(error)}` : '';
 }
 
 function machineLoadText(machine: MachineLoad | undefined): string {

@@ -5,14 +5,22 @@ import type { Fault } from './faults.ts';
 const TRIGGER_NOT_REACHED = /^(the moment .* never came); (.*)$/;
 
 /** Explains why a lane's fault was never active, and what to change. */
-export function whyNeverActive({ isIdle, name, problem }: Fault): string {
+export function whyNeverActive({ isIdle, name, problem, evidence }: Fault): string {
+  // An action says for each node why it was not performed, and neither time nor load would change that.
+  const [skipped] = Object.entries(coerceToJsonObject(coerceToJsonObject(evidence).idle ?? null));
+  if (isIdle && typeof skipped?.[1] === 'string')
+    return `the action was not completed on ${skipped[0]}: ${skipped[1]}; change its \`target\` or its time`;
   if (isIdle) return `the fault had nothing to affect${idleFaultDetail(name)}`;
   if (problem === undefined) return 'the fault did not start';
   const missed = TRIGGER_NOT_REACHED.exec(problem);
   if (missed !== null) return missed[1]!;
-  if (/leader/.test(problem)) {
+  if (/leader|no node leads/.test(problem)) {
     return `${problem}; raise \`after\`, or use \`target: random\``;
   }
+  if (problem.startsWith('no links between'))
+    return `${problem}; raise \`system.nodes\`, or remove the fault`;
+  if (/ is (down|paused)$/.test(problem))
+    return `${problem}; change \`after\` or \`every\`, so that faults overlap less`;
   if (/was over/.test(problem)) return `${problem}; lower \`after\` or raise \`time\``;
   if (/no node reached/.test(problem)) {
     return `${problem}; raise \`time\`, or choose another mark (faultline list marks)`;

@@ -21,15 +21,13 @@ import { mapStartupFaults } from './schema/startup-field.ts';
 import { nemesisEntrySchema } from './faults/index.ts';
 import { DEFAULTS, isPlanName, type SchemaValidPlan } from './schema/schema.ts';
 import { inlineWorkloadOf, workloadEntryOf } from './catalogue/workload-entry.ts';
+import { checksInMode, weakModeOf } from './weak-mode.ts';
 
 /** Random seeds fit in 31 bits, so that they are short enough to retype. */
 const SEED_RANGE = 2 ** 31;
 
-export function fillInDefaults(
-  wellFormed: SchemaValidPlan,
-  file: string,
-  { systems, workloads, hosts }: Catalogue,
-): Plan {
+export function fillInDefaults(wellFormed: SchemaValidPlan, file: string, catalogue: Catalogue): Plan {
+  const { systems, workloads, hosts } = catalogue;
   const { schedule, startup, extends: _, ...plan } = wellFormed;
   const name = plan.name ?? planNameFromFile(file);
   const { spec, extension } = programSpecOrExtension(plan.system, plan.system.name ?? name);
@@ -42,8 +40,11 @@ export function fillInDefaults(
     : (workloads[plan.workload.name!] ?? placeholderWorkloadEntry(plan));
   const { explore, expect, ...rest } = plan;
   const checks = plan.checks?.map((check) => (typeof check === 'string' ? check : 'transactions'));
-  const defaultChecks = systemEntry && onlyWrites(workload, systemEntry) ? [] : workload.checks;
-  const isolation = plan.isolation ?? isolationLevelIn(plan.checks);
+  const mode = weakModeOf(plan, systemEntry, catalogue);
+  const promised = (checksInMode(mode, plan) as Plan['checks'] | undefined) ?? workload.checks;
+  const defaultChecks = systemEntry && onlyWrites(workload, systemEntry) ? [] : promised;
+  const defaultLevel = (checks ?? defaultChecks).includes('transactions') ? mode?.isolation : undefined;
+  const isolation = plan.isolation ?? isolationLevelIn(plan.checks) ?? (defaultLevel as Plan['isolation']);
   const addsInvariants =
     checks === undefined && systemEntry?.hasInvariants === true && systemEntry.isProgram !== true;
   return {
@@ -136,14 +137,15 @@ function placeholderWorkloadEntry({ workload: { ops = {} } }: SchemaValidPlan): 
 
 function fillInWorkload(
   { name: _, model: _model, functions: _functions, ...givenFields }: SchemaValidPlan['workload'],
-  { defaultKeys }: WorkloadEntry,
+  { defaultKeys, defaultLoad }: WorkloadEntry,
   defaultFunctions: WorkloadEntry['functions'],
 ): Omit<PlanWorkload, 'name'> {
   const { operations } = givenFields;
   return {
     ...givenFields,
     clients: givenFields.clients ?? (operations ? requiredClientCount(operations) : DEFAULTS.clients),
-    rate: givenFields.rate ?? DEFAULTS.rate,
+    rate: givenFields.rate ?? defaultLoad?.rate ?? DEFAULTS.rate,
+    opTimeout: givenFields.opTimeout ?? defaultLoad?.opTimeout ?? DEFAULTS.opTimeout,
     keys: givenFields.keys ?? (operations ? requiredKeyCount(operations) : defaultKeys),
     ops: givenFields.ops ?? defaultFunctions,
   };

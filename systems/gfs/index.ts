@@ -5,7 +5,7 @@ import { GfsClient } from './client.ts';
 import { invariants } from './invariants.ts';
 import { marks } from './marks.ts';
 import { createNode } from './node.ts';
-import { options, settingsFrom } from './settings.ts';
+import { options, settingsFrom, timingProblem } from './settings.ts';
 
 export const system: System = {
   name: 'gfs',
@@ -28,6 +28,14 @@ export const system: System = {
   ],
   bugs,
   options,
+  timingProblem,
+  weakModes: [
+    {
+      option: 'mode',
+      value: 'relaxed',
+      checks: { 'gfs-file': ['gfs-regions'], 'gfs-append': ['record-append'], 'gfs-snapshot': [] },
+    },
+  ],
   marks,
   invariants,
   createNode: (env, config) => createNode(env, settingsFrom(config.options), bugsNamed(config.bugs)),

@@ -1,5 +1,6 @@
 /** The options that a plan can set, and their conversion to `Settings`. */
-import type { OptionSpec, OptionValues } from '../contract.ts';
+import type { OptionSpec, OptionValues, RunTiming } from '../contract.ts';
+import { expiresEarly, outlastsSettle } from '../kit/timing.ts';
 
 export const options = {
   mode: {
@@ -140,4 +141,12 @@ export function settingsFrom(values: OptionValues): Settings {
     attemptTimeout: number('attemptTimeout'),
     cacheFor: number('cacheFor'),
   };
+}
+
+/** The master may wait for a lease to expire, for a chunkserver to be dead, and for the reports of the others. */
+export function timingProblem(run: RunTiming): string | undefined {
+  return (
+    outlastsSettle(run, { lease: 2, deadAfter: 1, secondaryTimeout: 2, heartbeat: 2, resend: 4 }) ??
+    expiresEarly(run.options, 'deadAfter', 'heartbeat')
+  );
 }

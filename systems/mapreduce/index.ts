@@ -5,7 +5,7 @@ import { MapReduceClient } from './client.ts';
 import { Coordinator } from './coordinator.ts';
 import { addModule } from './jobs/module.ts';
 import { marks } from './marks.ts';
-import { jobModulePath, options, settingsFrom } from './settings.ts';
+import { jobModulePath, options, settingsFrom, timingProblem } from './settings.ts';
 import { Worker } from './worker.ts';
 
 export const system: System = {
@@ -17,6 +17,7 @@ export const system: System = {
   operations: ['run', 'output', 'sequential'],
   bugs,
   options,
+  timingProblem,
   marks,
   async prepare({ options }, load) {
     const module = jobModulePath(options);

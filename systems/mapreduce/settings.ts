@@ -1,5 +1,6 @@
 /** The options that a plan can set, and their conversion to `Settings`. */
-import type { OptionSpec, OptionValues } from '../contract.ts';
+import type { OptionSpec, OptionValues, RunTiming } from '../contract.ts';
+import { expiresEarly, outlastsSettle } from '../kit/timing.ts';
 
 export const options = {
   heartbeat: {
@@ -126,4 +127,17 @@ export function settingsFrom(values: OptionValues): Settings {
 /** Returns the path of the user's job module, or '' if none is set. */
 export function jobModulePath({ module }: OptionValues): string {
   return typeof module === 'string' ? module : '';
+}
+
+/** Roughly the characters and keys of the jobs that one worker may still have to process after the last fault. */
+const BACKLOG_SIZE = 20_000;
+/** The tasks among which they are divided. Each has at least one slice. */
+const BACKLOG_TASKS = 50;
+
+export function timingProblem(run: RunTiming): string | undefined {
+  const slices = BACKLOG_TASKS + BACKLOG_SIZE / Number(run.options['slice']);
+  return (
+    outlastsSettle(run, { workerTimeout: 2, fetchTimeout: 2, retry: 10, heartbeat: 20, pace: slices }) ??
+    expiresEarly(run.options, 'workerTimeout', 'heartbeat')
+  );
 }

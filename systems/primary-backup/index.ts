@@ -7,7 +7,7 @@ import { invariants } from './invariants.ts';
 import { marks } from './marks.ts';
 import { arbiterOf } from './messages.ts';
 import { Replica } from './replica.ts';
-import { options, settingsFrom } from './settings.ts';
+import { options, settingsFrom, timingProblem } from './settings.ts';
 
 export const system: System = {
   name: 'primary-backup',
@@ -19,6 +19,7 @@ export const system: System = {
   operations: ['get', 'put', 'append', 'cas', 'delete', 'draw', 'tick'],
   bugs,
   options,
+  timingProblem,
   marks,
   invariants,
   createNode(env, config) {

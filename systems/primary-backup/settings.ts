@@ -1,5 +1,6 @@
 /** The options that a plan can set, and their conversion to typed `Settings`. */
-import type { OptionSpec, OptionValues } from '../contract.ts';
+import type { OptionSpec, OptionValues, RunTiming } from '../contract.ts';
+import { expiresEarly, outlastsSettle } from '../kit/timing.ts';
 import { sessionOptions } from '../kit/session-options.ts';
 
 export const options = {
@@ -73,4 +74,10 @@ export function settingsFrom(values: OptionValues): Settings {
     maxSessions: number('maxSessions'),
     attemptTimeout: number('attemptTimeout'),
   };
+}
+
+export function timingProblem(run: RunTiming): string | undefined {
+  return (
+    outlastsSettle(run, { failureTimeout: 3 }) ?? expiresEarly(run.options, 'failureTimeout', 'heartbeat')
+  );
 }

@@ -6,7 +6,7 @@ import { bugs, bugsNamed } from './bugs.ts';
 import { invariants } from './invariants.ts';
 import { marks } from './marks.ts';
 import { KvNode } from './kv-node.ts';
-import { options, settingsFrom } from './settings.ts';
+import { options, settingsFrom, timingProblem } from './settings.ts';
 
 export const system: System = {
   name: 'raft-kv',
@@ -17,6 +17,7 @@ export const system: System = {
   operations: ['get', 'put', 'append', 'cas', 'delete'],
   bugs,
   options,
+  timingProblem,
   marks,
   invariants,
   actions,

@@ -1,5 +1,6 @@
 /** The options that a plan can set, and their conversion to typed `Settings`. */
-import type { OptionSpec, OptionValues } from '../contract.ts';
+import type { OptionSpec, OptionValues, RunTiming } from '../contract.ts';
+import { expiresEarly, outlastsSettle } from '../kit/timing.ts';
 import { sessionOptions } from '../kit/session-options.ts';
 
 export const options = {
@@ -119,4 +120,11 @@ export function settingsFrom(values: OptionValues): Settings {
     maxSessions: number('maxSessions', options.maxSessions.default),
     attemptTimeout: number('attemptTimeout', options.attemptTimeout.default),
   };
+}
+
+/** An election starts within two timeouts, and may have to be repeated. */
+export function timingProblem(run: RunTiming): string | undefined {
+  return (
+    outlastsSettle(run, { electionTimeout: 6 }) ?? expiresEarly(run.options, 'electionTimeout', 'heartbeat')
+  );
 }

@@ -6,7 +6,7 @@ import { settingsFrom } from '../raft-kv/settings.ts';
 import { bugs, bugsNamed } from './bugs.ts';
 import { marks } from './marks.ts';
 import { TxnNode } from './node.ts';
-import { options, txnSettingsFrom } from './settings.ts';
+import { options, txnSettingsFrom, timingProblem } from './settings.ts';
 import { areSteps, readsOnly } from './steps.ts';
 
 export const system: System = {
@@ -18,6 +18,11 @@ export const system: System = {
   operations: ['txn'],
   bugs,
   options,
+  timingProblem,
+  weakModes: [
+    { option: 'isolation', value: 'read-committed', isolation: 'read-committed', checks: { bank: [] } },
+    { option: 'isolation', value: 'snapshot-isolation', isolation: 'strong-snapshot-isolation' },
+  ],
   marks,
   invariants,
   createNode: (env, config) =>

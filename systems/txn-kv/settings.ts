@@ -1,6 +1,6 @@
 /** The options that a plan can set: Raft's, and those for transactions. */
-import type { OptionSpec, OptionValues } from '../contract.ts';
-import { options as raftOptions } from '../raft-kv/settings.ts';
+import type { OptionSpec, OptionValues, RunTiming } from '../contract.ts';
+import { options as raftOptions, timingProblem as raftTimingProblem } from '../raft-kv/settings.ts';
 
 const ISOLATION_LEVELS = ['serializable', 'snapshot-isolation', 'read-committed'] as const;
 export type Isolation = (typeof ISOLATION_LEVELS)[number];
@@ -44,4 +44,15 @@ export function txnSettingsFrom({ isolation, statementTime, tries }: OptionValue
     statementTime: typeof statementTime === 'number' ? statementTime : options.statementTime.default,
     tries: typeof tries === 'number' ? tries : options.tries.default,
   };
+}
+
+/** The longest transaction of the built-in workloads by default: a read of all accounts. */
+const LONGEST_STEPS = 10;
+
+export function timingProblem(run: RunTiming): string | undefined {
+  const { statementTime, attemptTimeout } = run.options;
+  const isCutShort = LONGEST_STEPS * Number(statementTime) >= Math.min(Number(attemptTimeout), run.opTimeout);
+  return isCutShort
+    ? 'a transaction can outlast its client; lower `statementTime`, or raise `attemptTimeout` and `workload.opTimeout`'
+    : raftTimingProblem(run);
 }

@@ -1,9 +1,9 @@
 /** The steps of a transaction, in the format of both client requests and the log. */
 import type { Json } from '../contract.ts';
-import { isList, isText } from '../../history/json.ts';
+import { isCount, isList, isText } from '../../history/json.ts';
 
-/** `r` reads a key, `append` appends to the key's list, and `w` replaces the key's value. */
-export type Step = readonly [f: 'r' | 'append' | 'w', key: string, value: Json];
+/** `r` reads a key, `append` appends to the key's list, and `w` replaces the key's value. The key 1 is the key '1'. */
+export type Step = readonly [f: 'r' | 'append' | 'w', key: string | number, value: Json];
 
 const MAX_KEY_LENGTH = 1024;
 const MAX_STEPS = 1024;
@@ -14,7 +14,10 @@ export function areSteps(json: Json | undefined): json is readonly Step[] {
 
 function isStep(json: Json): json is Step {
   if (!isList(json) || json.length !== 3) return false;
-  return (json[0] === 'r' || json[0] === 'append' || json[0] === 'w') && isText(json[1], MAX_KEY_LENGTH);
+  return (
+    (json[0] === 'r' || json[0] === 'append' || json[0] === 'w') &&
+    (isText(json[1], MAX_KEY_LENGTH) || isCount(json[1]))
+  );
 }
 
 export function readsOnly(steps: readonly Step[]): boolean {

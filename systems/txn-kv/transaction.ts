@@ -79,13 +79,14 @@ export class Transaction {
    */
   step(uncommittedReader: UncommittedReader, before: readonly Step[] | undefined): boolean {
     const step = this.#request.steps[this.#stepResults.length]!;
-    const [f, key] = step;
+    const [f, givenKey] = step;
+    const key = String(givenKey);
     const ownWrite = this.#ownWrites.get(key);
     const seen = this.#visibleVersion(key);
     if (f === 'r') {
       const value =
         before?.[this.#stepResults.length]?.[2] ?? ownWrite ?? uncommittedReader(key) ?? seen.value;
-      this.#stepResults.push([f, key, value]);
+      this.#stepResults.push([f, givenKey, value]);
       if (this.#isolation === 'serializable' && !this.#bugs.has('reads-unchecked'))
         this.#addCommitCondition(key, seen);
       return ownWrite !== undefined;

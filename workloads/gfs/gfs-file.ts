@@ -1,7 +1,7 @@
 /**
  * A workload that treats file regions as registers. Keys `k1` to `k8` are the regions of the first file, and `k9`
- * starts the next file. Each write fills one aligned region, so it stays within one chunk if the chunk size is a
- * multiple of the region size.
+ * starts the next file. Each write fills one region. No region crosses a chunk boundary, where a write would not be
+ * atomic: the rest of a chunk stays unused.
  *
  * Most reads are wide: they extend a random distance on both sides of the region, possibly across chunk boundaries, and
  * the region is extracted from the result. This detects clients that reassemble a split read incorrectly.
@@ -11,7 +11,7 @@ import { register } from 'porcupine-ts';
 import type { Completion, Invocation, Json } from '../../systems/contract.ts';
 import { repeatToLength, isEmpty, decodeToken } from './gfs-bytes.ts';
 import { KeyedGenerator, type Vocabulary } from '../keyed.ts';
-import type { Generator, Random, Workload, WorkloadOptions } from '../types.ts';
+import type { ClientTranslation, Generator, Random, Workload, WorkloadOptions } from '../types.ts';
 
 /** The region size in bytes. */
 const REGION_BYTES = 64;
@@ -36,8 +36,8 @@ export const gfsFile: Workload = {
   defaultKeys: 16,
   needs: ['read', 'write'],
   generator: (options, random) => new RegionGenerator(options, random),
-  toClient: encodeClientInvocation,
-  fromClient: decodeClientCompletion,
+  ...translationFor(REGION_BYTES),
+  fitted: ({ chunkSize }) => translationFor(Math.max(REGION_BYTES, Number(chunkSize) || 0)),
   model: register(),
   checks: ['linearizable'],
 };
@@ -70,8 +70,15 @@ class RegionGenerator implements Generator {
   }
 }
 
-function encodeClientInvocation({ f, key = '', value }: Invocation): Invocation {
-  const { path, offset } = regionOfKey(key);
+function translationFor(chunkSize: number): ClientTranslation {
+  return {
+    toClient: (invocation) => encodeClientInvocation(invocation, chunkSize),
+    fromClient: (invocation, completion) => decodeClientCompletion(invocation, completion, chunkSize),
+  };
+}
+
+function encodeClientInvocation({ f, key = '', value }: Invocation, chunkSize: number): Invocation {
+  const { path, offset } = regionOfKey(key, chunkSize);
   if (f === 'write') {
     return {
       f,
@@ -84,9 +91,13 @@ function encodeClientInvocation({ f, key = '', value }: Invocation): Invocation 
   return { f, key: path, value: { offset: from, length: before + REGION_BYTES + after, create: true } };
 }
 
-function decodeClientCompletion({ f, key = '', value }: Invocation, completion: Completion): Completion {
+function decodeClientCompletion(
+  { f, key = '', value }: Invocation,
+  completion: Completion,
+  chunkSize: number,
+): Completion {
   if (f !== 'read' || completion.type !== 'ok') return omitCompletionValue(completion);
-  const { before } = readRange(regionOfKey(key).offset, value);
+  const { before } = readRange(regionOfKey(key, chunkSize).offset, value);
   const bytes = completion.value;
   if (typeof bytes !== 'string') return extendObject(completion, { value: { torn: bytes ?? null } });
   const region = bytes.slice(before, before + REGION_BYTES);
@@ -102,11 +113,13 @@ function omitCompletionValue({ value: _, ...completion }: Completion): Completio
   return completion;
 }
 
-function regionOfKey(key: string): { readonly path: string; readonly offset: number } {
+function regionOfKey(key: string, chunkSize: number): { readonly path: string; readonly offset: number } {
   const number = Number(key.slice(1)) - 1;
+  const region = number % REGIONS_PER_FILE;
+  const perChunk = Math.floor(chunkSize / REGION_BYTES);
   return {
     path: `/f${Math.floor(number / REGIONS_PER_FILE)}`,
-    offset: REGION_BYTES * (number % REGIONS_PER_FILE),
+    offset: chunkSize * Math.floor(region / perChunk) + REGION_BYTES * (region % perChunk),
   };
 }
 

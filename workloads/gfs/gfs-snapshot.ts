@@ -20,6 +20,8 @@ export const gfsSnapshot: Workload = {
   about: 'write files while taking snapshots of them, and read both',
   functions: FUNCTION_WEIGHTS,
   defaultKeys: 3,
+  // Each mutation of unknown outcome multiplies the states to search, so clients wait for longer than a lease.
+  defaultLoad: { rate: 80, opTimeout: 5000 },
   needs: ['write', 'read', 'snapshot'],
   words: { 'read-snapshot': 'read' },
   generator: (options, random) => new SnapshotGenerator(options, random),

@@ -32,6 +32,7 @@ export type SystemEntry = Pick<
   | 'operations'
   | 'objects'
   | 'ineffectiveOptions'
+  | 'weakModes'
   | 'marks'
   | 'readsEachNode'
   | 'readsOwnCopies'
@@ -79,6 +80,7 @@ export type WorkloadEntry = Pick<
   Workload,
   | 'functions'
   | 'defaultKeys'
+  | 'defaultLoad'
   | 'needs'
   | 'words'
   | 'checks'

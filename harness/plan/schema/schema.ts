@@ -50,7 +50,7 @@ const PLAN_NAME_ERROR_TEXT = 'a name made of letters, digits, ".", "_" and "-"';
 const RESERVED_NAMES = ['latest', 'README.md'];
 
 /** Defaults that the second validation pass needs before the plan is resolved. */
-export const DEFAULTS = { time: '30s', clients: 10, rate: 500 } as const;
+export const DEFAULTS = { time: '30s', clients: 10, rate: 500, opTimeout: 1000 } as const;
 
 /** Returns whether `name` is valid as a plan name, which is also used as a directory name. */
 export function isPlanName(name: string): boolean {
@@ -140,7 +140,9 @@ export const planSchema = strictObjectSchema({
       .describe('Number of concurrent clients. Defaults to 10, or to the number used in `operations`.'),
     rate: rate
       .optional()
-      .describe('Total rate across all clients, or `max` for no limit. Defaults to 500/s.'),
+      .describe(
+        'Total rate across all clients, or `max` for no limit. Defaults to 500/s, or 80/s for `gfs-snapshot`.',
+      ),
     burst: strictObjectSchema({
       rate: rate.describe('Total rate during a burst.'),
       after: duration().prefault('0s').describe('Start of the first burst.'),
@@ -160,7 +162,9 @@ export const planSchema = strictObjectSchema({
       .describe(
         'Relative weight of each operation. Operations that are not listed are never invoked. The default depends on the workload.',
       ),
-    opTimeout: duration({ positive: true }).prefault('1s').describe('Client timeout per operation.'),
+    opTimeout: duration({ positive: true })
+      .optional()
+      .describe('Client timeout per operation. Defaults to 1s, or 5s for `gfs-snapshot`.'),
     txnLength: boundedIntegerSchema(1, 100)
       .optional()
       .describe('Maximum number of steps in a generated transaction. Defaults to 4.'),

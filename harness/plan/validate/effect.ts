@@ -4,8 +4,7 @@ import type { SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import { formatAlternatives, ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
 import { invokedOperations } from '../catalogue/offered.ts';
 import { parseDuration } from '../fields/units.ts';
-
-const DEFAULT_OP_TIMEOUT_MS = 1000;
+import { DEFAULTS } from '../schema/schema.ts';
 
 export function checkSettingsTakeEffect(
   data: unknown,
@@ -68,8 +67,7 @@ function checkOptions(data: unknown, system: SystemEntry, operations: readonly s
     options,
     operations,
     nodes: Number(ownProperty(ownProperty(data, 'system'), 'nodes') ?? system.nodes.default),
-    opTimeout:
-      parseDurationMs(ownProperty(ownProperty(data, 'workload'), 'opTimeout')) ?? DEFAULT_OP_TIMEOUT_MS,
+    opTimeout: parseDurationMs(ownProperty(ownProperty(data, 'workload'), 'opTimeout')) ?? DEFAULTS.opTimeout,
   });
   // Never reject a default value, because the plan saved in a run folder lists every option.
   return Object.entries(reasons).flatMap(([name, reason]): Diagnostic[] => {

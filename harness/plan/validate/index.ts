@@ -43,6 +43,7 @@ import { inlineWorkloadOf, workloadEntryOf } from '../catalogue/workload-entry.t
 import type { OptionSpec } from '../../../systems/contract.ts';
 import { checkDeclaredChanges } from './membership.ts';
 import { checkDependencies, checkWorkingDirectories } from './dependencies.ts';
+import { checkModeHasChecks, weakModeOf } from '../weak-mode.ts';
 
 export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[] {
   const system = ownProperty(data, 'system');
@@ -74,6 +75,7 @@ export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[
     ...(knownSystem && knownWorkload && !catalogue.isForReading
       ? checkSettingsTakeEffect(data, knownSystem, knownWorkload)
       : []),
+    ...checkModeHasChecks(data, weakModeOf(data, knownSystem, catalogue)),
     ...checkLevels(data),
     ...checkOptionsOfChecks(data, knownWorkload),
     ...checkHost(planHostOrDefault(data, knownSystem, catalogue.hosts), knownSystem, catalogue),

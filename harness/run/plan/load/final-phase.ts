@@ -71,6 +71,8 @@ interface FinalSteps extends FinalPhase {
   readonly isDecided: () => boolean;
   /** How long a final operation that fails is retried, in ms. */
   readonly limit: number;
+  /** Why the system's options may keep it from answering within `limit`. */
+  readonly timingProblem: string | undefined;
   /** Set once something has been missing for the whole time that the plan allows. Later reads do not wait for it again. */
   hasGivenUp: boolean;
 }
@@ -91,7 +93,9 @@ export async function runFinalOperations(
   const healedAt = timeline.now();
   if (host.awaitSteadyNodes !== undefined) await awaitSteadyNodes(phase);
   const limit = isDecided() ? retryLimit(plan) : (plan.settle ?? SETTLE_MS);
-  const steps: FinalSteps = { ...phase, healedAt, isDecided, limit, hasGivenUp: false };
+  const timing = { options: plan.system.options, opTimeout: plan.workload.opTimeout, settle: limit };
+  const timingProblem = plan.expect === 'invalid' ? undefined : phase.system.timingProblem?.(timing);
+  const steps: FinalSteps = { ...phase, healedAt, isDecided, limit, timingProblem, hasGivenUp: false };
 
   const isService = hasServers(plan, phase) && mayRedeliver(plan);
   // Any other write would change what a later read must return, or overwrite what it should find.
@@ -115,7 +119,7 @@ export async function runFinalOperations(
   if (signal.aborted) phase.history.record({ process: 'runner', type: 'info', f: 'interrupted' });
   return {
     hasWrite,
-    stuckEntry: areReadsStuck(unanswered, steps) ? unansweredReadsEntry(unanswered, limit) : undefined,
+    stuckEntry: areReadsStuck(unanswered, steps) ? unansweredReadsEntry(unanswered, steps) : undefined,
   };
 }
 
@@ -182,7 +186,7 @@ async function probeWrite(
   if (hasWrite) history.record(finalWriteEntry(probe));
 
   if (wereReadsStuck || (isOpen && probe !== undefined && !hasWrite && isDecided()))
-    return { hasWrite, stuckEntry: unansweredReadsEntry(unanswered, limit) };
+    return { hasWrite, stuckEntry: unansweredReadsEntry(unanswered, steps) };
   if (isProgram(steps.system) && !signal.aborted) await recordSettledState(plan, steps);
   return { hasWrite, stuckEntry: undefined };
 }
@@ -207,7 +211,7 @@ async function writeAndConverge(plan: Plan, steps: FinalSteps, isJudged: boolean
 
   if (write.completion.type !== 'ok') {
     history.record(finalWriteEntry(write));
-    return { hasWrite: true, stuckEntry: isDecided() ? unansweredReadsEntry([], limit) : undefined };
+    return { hasWrite: true, stuckEntry: isDecided() ? unansweredReadsEntry([], steps) : undefined };
   }
 
   if (convergence !== undefined) await readBack(plan, write, clients, steps);
@@ -408,9 +412,17 @@ function finalWriteEntry({
   return { process: 'runner', type: 'info', f: 'final-write', value, node, error };
 }
 
-function unansweredReadsEntry(unansweredInvocations: readonly Invocation[], timeLimit: number): Entry {
+function unansweredReadsEntry(
+  unansweredInvocations: readonly Invocation[],
+  { limit, timingProblem }: FinalSteps,
+): Entry {
   const reads = unansweredInvocations.map(({ f, key }) => (key === undefined ? f : `${f} ${key}`));
-  return { process: 'runner', type: 'info', f: 'stuck', value: { reads, within: timeLimit } };
+  return {
+    process: 'runner',
+    type: 'info',
+    f: 'stuck',
+    value: { reads, within: limit, ...(timingProblem !== undefined && { timingProblem }) },
+  };
 }
 
 /** Returns how long the experiment can take if every final operation uses all its time, ms. */

@@ -64,7 +64,7 @@ export function makeLoad(
   readonly countSuccessfulWrites: () => number;
 } {
   const { clients, rate, opTimeout, keys, operations, burst } = plan.workload;
-  const workload = adaptWorkload(system, asked, keys);
+  const workload = adaptWorkload(system, asked, plan);
   const clientSeed = deriveStreamSeed(plan, 'workload', CLIENTS);
   const branching = createBranching(plan.branches, () => timeline.now());
   const baseGenerator = workload.generator(
@@ -121,10 +121,13 @@ export function makeLoad(
   return { load, writes, succeededFunctions, countSuccessfulWrites: () => writeCount };
 }
 
-/** Adapts the workload to use transactions if the system's client lacks an operation that the workload needs. */
-function adaptWorkload({ operations }: SystemTraits, workload: Workload, keys: number): Workload {
+/** Fits the workload to the system's options, and uses transactions if its client lacks an operation that the workload needs. */
+function adaptWorkload({ operations }: SystemTraits, workload: Workload, plan: Plan): Workload {
   const isOffered = workload.needs.every((word) => operations.includes(word));
-  return isOffered ? workload : { ...workload, ...workload.inTransactions?.({ keys }) };
+  const translation = isOffered
+    ? workload.fitted?.(plan.system.options)
+    : workload.inTransactions?.(plan.workload);
+  return translation === undefined ? workload : { ...workload, ...translation };
 }
 
 function isWrite(request: Invocation): boolean {
