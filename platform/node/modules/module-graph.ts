@@ -146,19 +146,20 @@ async function importLibrary(target: string): Promise<Exports> {
   if (/\.(json|node)$/.test(target)) return asNamespace(createRequire(import.meta.url)(target));
   const namespace = (await import(urlOf(target))) as Exports;
 
-  // Node.js does not detect every export of a CommonJS module, but TypeScript lets a file import them all by name.
   return new Proxy(namespace, {
-    get: (_, name: string) =>
-      name in namespace || name === 'then'
-        ? namespace[name]
-        : (namespace['default'] as Exports | undefined)?.[name],
+    get(_, name: string) {
+      if (name === '__esModule') return true;
+      if (name in namespace || name === 'then') return namespace[name];
+      // Node.js does not detect every export of a CommonJS module, but TypeScript lets a file import them all by name.
+      return (namespace['default'] as Exports | undefined)?.[name];
+    },
   });
 }
 
-/** Gives the exports of a CommonJS or JSON file the form in which they are imported. */
+/** Gives the exports of a CommonJS or JSON file the form in which they are imported. Translated code tests `__esModule` for that form. */
 function asNamespace(exports: unknown): Exports {
-  const isModule = (exports as Exports | null | undefined)?.['__esModule'] === true;
-  return isModule ? (exports as Exports) : { ...(exports as object), default: exports };
+  if ((exports as Exports | null | undefined)?.['__esModule'] === true) return exports as Exports;
+  return Object.defineProperty({ ...(exports as object), default: exports }, '__esModule', { value: true });
 }
 
 function tryTo<T>(action: () => T): T | undefined {
