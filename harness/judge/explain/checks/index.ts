@@ -134,7 +134,8 @@ export class CheckExplainer {
       interrupting,
     };
     const sentences = faultSentences(this.#faults.faults, cited);
-    return sentences.length === 0 && LASTING_PATTERNS.includes(pattern)
+    // A service may show the effect of a fault minutes later.
+    return (sentences.length === 0 || interrupting !== undefined) && LASTING_PATTERNS.includes(pattern)
       ? faultSentences(this.#faults.faults, { ...cited, from: 0, nodes: [] })
       : sentences;
   }
