@@ -240,6 +240,8 @@ describe.runIf(isInstalled('redis'))('in a project', { tags: ['deep'] }, async (
       async () => {
         expect(await faultline('run', `host=${host}`, ...settings)).toMatch(/^exit 0/);
         expect(readdirSync(project)).toEqual(['.env', 'migrate.sh', 'start.sh']);
+        // The worker is no bystander.
+        expect(readFileSync(join(cwd, 'results/latest/history.jsonl'), 'utf8')).not.toContain('"needed"');
       },
     );
 

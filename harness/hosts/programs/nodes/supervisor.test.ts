@@ -20,7 +20,9 @@ function setUp(appKind: Partial<Kind>) {
     isReady: id !== 'app',
     hasHeldProcess: false,
   });
-  const [db, app, other] = [node('db'), node('app'), node('other')];
+  const db = node('db');
+  const app = node('app');
+  const other = node('other');
   const supervisor = new Supervisor({
     kinds: { db: {} as Kind, app: appKind as Kind, other: {} as Kind },
     jobs: {},
