@@ -110,6 +110,34 @@ test.each<[string, Record<string, string>]>([
       'tsconfig.json': '{ "compilerOptions": { "paths": { "@/*": ["./src/*"] } } }',
     },
   ],
+  [
+    'the default export of a library',
+    {
+      'a.ts': "import Seven from 'new'; export const { value } = new Seven();",
+      'node_modules/new/index.mjs': 'export default class { value = 7 }',
+      'node_modules/new/package.json': '{ "main": "index.mjs" }',
+    },
+  ],
+  [
+    'the default export of CommonJS',
+    {
+      'a.ts':
+        "import three from 'old'; import four from './four.cjs'; export const value = three() + four();",
+      'node_modules/old/index.js': 'module.exports = () => 3;',
+      'four.cjs': 'module.exports = () => 4;',
+    },
+  ],
+  [
+    'the default export of a built-in module',
+    {
+      'a.ts':
+        "import assert from 'node:assert'; import * as path from 'node:path'; assert(path.sep); export const value = 7;",
+    },
+  ],
+  [
+    'the default export of JSON',
+    { 'a.ts': "import list from './b.json'; export const [value] = list;", 'b.json': '[7]' },
+  ],
 ])('a file with %s loads', async (_, files) => {
   expect((await importFile(project(files)))['value']).toBe(7);
 });
