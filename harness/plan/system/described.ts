@@ -7,7 +7,7 @@ import { imagesOf } from './fields/container-fields.ts';
 import { fieldsOfKind, type NodeFields } from './extended-node.ts';
 import { extendedSystem, type PlanProgramFields } from './extended.ts';
 import { expandTemplate } from './template-vars.ts';
-import { expandCommand, locateFiles } from './node-templates.ts';
+import { expandCommand, locateFiles, workingDirectoryOf } from './node-templates.ts';
 import { defaultPrerequisitesOf, dependencyKindsOf, dependencyOf } from './service.ts';
 
 export const NODE_COUNT_LIMITS = { default: 3, min: 1, max: 250 };
@@ -61,6 +61,14 @@ export function createSystemFromSpec(
   };
   const fields = { ...programSpec, args };
   return extendedSystem(containerizeSystem(bareSystem, fields, launches, true), fields);
+}
+
+/** Returns the absolute path of each `cwd`. */
+export function workingDirectoriesOf(programSpec: ProgramSpec | undefined): readonly string[] {
+  if (programSpec === undefined) return [];
+  return [programSpec, ...Object.values(programSpec.kinds ?? {})].flatMap(
+    ({ cwd }) => workingDirectoryOf({ cwd, folder: programSpec.folder }) ?? [],
+  );
 }
 
 function kindOf(programSpec: ProgramSpec, name: string): Kind {

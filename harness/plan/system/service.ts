@@ -1,9 +1,7 @@
 /** What sets a service apart from a database: it has no roles, and may have built-in dependencies and rules on its settled state. */
 import { DEPENDENCIES, type Dependency } from '../../../systems/programs/dependencies.ts';
 import { lookup, ownProperty } from '../fields/diagnostic.ts';
-import type { Plan } from '../plan.ts';
 import { statusSettingsOf } from './chosen-invariants.ts';
-import { workingDirectoryOf } from './node-templates.ts';
 
 /** Returns the built-in server that a kind names. Here and below, the plan's sections may be parsed or raw. */
 export function dependencyOf(kind: unknown): Dependency | undefined {
@@ -67,12 +65,4 @@ export function defaultPrerequisitesOf(system: unknown, kind: string): readonly 
     ownProperty(ownProperty(ownProperty(system, 'kinds'), name), 'after') === undefined;
   const others = standIns.includes(kind) ? [] : standIns.filter(waitsForNothing);
   return [...new Set([...dependencyKindsOf(system), ...others])];
-}
-
-/** Returns the absolute path of each `cwd`. */
-export function workingDirectoriesOf({ described }: Plan['system']): readonly string[] {
-  if (described === undefined) return [];
-  return [described, ...Object.values(described.kinds ?? {})].flatMap(
-    ({ cwd }) => workingDirectoryOf({ cwd, folder: described.folder }) ?? [],
-  );
 }

@@ -5,7 +5,7 @@ import type { SandboxRun, SandboxStart } from '../../../hosts/definition.ts';
 import { canHoldThreads, holdOptionsOf } from '../../../plan/schema/holds-field.ts';
 import { resolveExecutionMode } from '../../../hosts/execution.ts';
 import { nodeNames, planTopology, type Plan } from '../../../plan/index.ts';
-import { workingDirectoriesOf } from '../../../plan/system/service.ts';
+import { workingDirectoriesOf } from '../../../plan/system/described.ts';
 import { startupEntries } from '../../../plan/schema/startup-field.ts';
 import type { RunOptions } from '../executor.ts';
 import { deriveStreamSeed } from '../seeds.ts';
@@ -54,7 +54,7 @@ export function buildSandboxRun(
     visiblePaths: [
       ...harnessPaths,
       ...planPaths.flatMap((path) => path ?? []),
-      ...workingDirectoriesOf(system),
+      ...workingDirectoriesOf(system.described),
       ...listUpgradeFolders(faults),
       ...mountedHostPaths(system.launches),
     ],

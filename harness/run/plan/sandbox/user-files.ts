@@ -9,7 +9,7 @@ import { hosts } from '../../../hosts/registry.ts';
 import { isSystemPath } from '../../../hosts/system-path.ts';
 import type { Plan } from '../../../plan/index.ts';
 import { hasImages } from '../../../plan/system/fields/container-fields.ts';
-import { workingDirectoriesOf } from '../../../plan/system/service.ts';
+import { workingDirectoriesOf } from '../../../plan/system/described.ts';
 import { readOriginalFiles } from '../../../store/files/original-files.ts';
 import { realPathOf } from '../../../store/files/recorded-files.ts';
 import { isWithin, replaceFolderInPaths } from '../../../store/project.ts';
@@ -33,7 +33,7 @@ export function tracedUserFiles(
   if (!mayChangeUserFiles(plan)) return undefined;
   const shown = (path: string): string =>
     alias ? replaceFolderInPaths(path, alias.path, alias.shownAs) : path;
-  const usesCopies = rerun !== undefined || workingDirectoriesOf(plan.system).length > 0;
+  const usesCopies = rerun !== undefined || workingDirectoriesOf(plan.system.described).length > 0;
   const originals = rerun?.of === undefined ? [] : readOriginalFiles(rerun.of);
   return {
     runFolders: [realpathSync(folder), shown(realpathSync(folder))],
@@ -57,7 +57,7 @@ export async function protectUserFiles(
   { rerun, onEvent }: RunOptions,
 ): Promise<FileProtection> {
   const host = hosts[plan.host];
-  const workingDirectories = workingDirectoriesOf(plan.system).map(realPathOf);
+  const workingDirectories = workingDirectoriesOf(plan.system.described).map(realPathOf);
   if (rerun === undefined && workingDirectories.length === 0) return {};
   if (host.runs === 'running' || host.needsMachines || !mayChangeUserFiles(plan)) return {};
   const project = realPathOf(readSurroundings(folder)?.project?.path ?? process.cwd());
