@@ -16,6 +16,8 @@ const SHOWN_CALLS = { beforeMoment: 6, aroundError: 2, lost: 2 } as const;
 /** The innermost frame is often a wrapper that every write passes through. */
 const SHOWN_FRAMES = 2;
 const INTERPRETER_FRAME = /^(?:lib)?(?:node|python)/;
+/** Some builds of Node.js load libuv as a library of its own, and a thread of its pool then has no other frames. */
+const LIBUV_FRAME = /^libuv\b/;
 
 const isOwnFrame = ({ isOwn, address }: { readonly isOwn: boolean; readonly address: string }): boolean =>
   isOwn && !INTERPRETER_FRAME.test(address);
@@ -187,7 +189,9 @@ async function locate(
   };
   const native = await rerun(false);
   const isInterpreted = native.some(
-    ([, frames]) => frames.some(({ address }) => INTERPRETER_FRAME.test(address)) && !frames.some(isOwnFrame),
+    ([, frames]) =>
+      frames.some(({ address }) => INTERPRETER_FRAME.test(address) || LIBUV_FRAME.test(address)) &&
+      !frames.some((frame) => isOwnFrame(frame) && !LIBUV_FRAME.test(frame.address)),
   );
   return isInterpreted ? [...native, ...(await rerun(true))] : native;
 }
