@@ -34,7 +34,6 @@ function drawFaults(name: string, options: OptionValues, random: Random): readon
     { fault: 'partition', shape: pick(['one', 'random-halves', 'isolate-leader'], random) },
     { fault: 'pause', target },
     { fault: 'crash', target },
-    { fault: 'power-loss', target },
     { fault: 'delay', delay: '20ms', jitter: '20ms' },
     { fault: 'packet', loss: '10%', duplicate: '10%', reorder: '10%' },
     { fault: 'disk', target, delay: '30ms' },

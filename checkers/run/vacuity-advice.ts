@@ -19,7 +19,7 @@ export function whyNeverActive({ isIdle, name, problem, evidence }: Fault): stri
   }
   if (problem.startsWith('no links between'))
     return `${problem}; raise \`system.nodes\`, or remove the fault`;
-  if (/ is (down|paused)$/.test(problem))
+  if (/ is (down|paused|halted)$/.test(problem))
     return `${problem}; change \`after\` or \`every\`, so that faults overlap less`;
   if (/was over/.test(problem)) return `${problem}; lower \`after\` or raise \`time\``;
   if (/no node reached/.test(problem)) {
