@@ -2,6 +2,8 @@
 PACKAGES=(git iproute2 procps util-linux python3 nftables chromium etcd-server redis-server redis-sentinel postgresql-15 openssl
   docker.io busybox-static socat openssh-server curl gcc g++ make rustc cargo default-jdk-headless sqlite3 libsqlite3-dev gdb elfutils lcov
   gcc-aarch64-linux-gnu g++-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-arm cpio e2fsprogs xz-utils)
+# Only some deep tests need these, and are skipped without them.
+[ "$share" != all ] || PACKAGES+=(mariadb-server cmake kotlin)
 # From conda-forge, for the tests of `go-test` and the lab template.
 TOOLCHAIN=go-nocgo
 
@@ -91,6 +93,17 @@ with_compose() {
 compose() {
   with_compose bash .ci/compose.sh faults contained_stale image $(rotate shop lost_writes contained_faults killed first_plan explore)
 }
+# Starts each built-in server that no other step starts. They are large, so only this step installs them.
+servers() {
+  local plan status=0
+  install_packages mariadb-server galera-4 rsync rabbitmq-server >/dev/null &&
+    micromamba create -q -y -p "$scratch/servers" --override-channels -c conda-forge mongodb seaweedfs || return
+  for plan in $(rotate mysql galera rabbitmq mongodb seaweedfs); do
+    PATH=$PATH:$scratch/servers/bin faultline run "plans/real/$plan.yaml" --out "$scratch/servers-results" | tail -8
+    [ "${PIPESTATUS[0]}" -eq 0 ] || status=1
+  done
+  return "$status"
+}
 old_release() {
   micromamba create -q -y -p "$scratch/postgres" --override-channels -c conda-forge postgresql=9.5.4 &&
     faultline run postgres --bin "$scratch/postgres" --time 10s --out "$scratch/old-release"
@@ -168,6 +181,7 @@ step waits etcd always 'a real server' faultline run etcd --out "$scratch/etcd"
 step waits real "$PROGRAM_HOSTS|systems/programs/(etcd|kit|postgres|redis)|\.ci/real" 'other real programs' real_programs
 step waits compose 'harness/plan/(system|starters)/compose/|harness/hosts/programs/containers/|\.ci/compose' \
   'compose files, directly and with the sandbox in a container' compose
+step waits servers 'systems/programs/(mysql|galera|rabbitmq|mongodb|seaweedfs)/' 'the other built-in servers' servers
 step waits old-release 'systems/programs/postgres/' 'the oldest supported PostgreSQL' old_release
 step waits track-record 'bench/track-record/|plans/published/' \
   'published bugs are found, and not in the releases that fix them' track_record

@@ -154,10 +154,8 @@ function describeSides(
   const sides = new Map<number | string, string[]>();
   for (const [node, value] of Object.entries(values))
     sides.set(identityKey(value), [...(sides.get(identityKey(value)) ?? []), node]);
-  return [...sides.values()]
-    .map(
-      (nodes) =>
-        `${nodes.join(' and ')} ${predicate(values[nodes[0]!]!, nodes.length === 1 ? 'has' : 'have')}`,
-    )
-    .join(', but ');
+  const clauses = [...sides.values()].map(
+    (nodes) => `${nodes.join(' and ')} ${predicate(values[nodes[0]!]!, nodes.length === 1 ? 'has' : 'have')}`,
+  );
+  return clauses.join(clauses.length === 2 ? ', but ' : ', ');
 }

@@ -48,9 +48,7 @@ function findOverlap(
     const until = all.lastInvoked.op;
     const other = lives.find(({ value, firstCompleted, lastInvoked }) => {
       if (isSameValue(value, all.value)) return false;
-      const one = firstCompleted.end;
-      const two = lastInvoked.op;
-      return one < two ? one < until && from < two : from < two && one < until;
+      return firstCompleted.end < until && from < lastInvoked.op;
     });
     if (other !== undefined) return describeOverlap(all, other);
   }

@@ -1,4 +1,10 @@
-/** What a scenario draws from, and what it returns. `table.ts` lists the scenarios. */
+/**
+ * What a scenario draws from, and what it returns. `table.ts` lists the scenarios.
+ *
+ * A *scenario* is a recipe for the faults of one seed, such as "kill all nodes again and again". Its *scene* is what is known when
+ * it draws them. A *family* is a type of fault, such as `partition`. A *lane* is one entry of the plan's `nemesis`: its faults follow
+ * each other, and those of different lanes may overlap.
+ */
 import { MIN_NODES_BY_TARGET } from '../../../../nemesis/entry.ts';
 import type { FaultName, NemesisEntry } from '../../../../nemesis/faults/index.ts';
 import { shapes } from '../../../../nemesis/grudge.ts';
@@ -21,10 +27,14 @@ export interface Scene extends Required<RunDimensions> {
   readonly space: FaultSpace;
   /** This seed's share of `space.families`. With all at once, the system would rarely work. */
   readonly families: readonly FaultName[];
+  /** How many lanes the seed should have. */
   readonly lanes: number;
   /** The part of `time` that has faults. */
   readonly window: number;
-  /** Those of `space`, or a guess until they are measured. */
+  /**
+   * How long the system takes to serve again after a fault, and to replace a leader. Scenarios give their times in these units, so that
+   * they fit fast and slow systems alike. Both are guesses until the first seeds have measured them.
+   */
   readonly pace: number;
   readonly election: number;
   /** The length of a seed that is not shortened. Undefined if the user has fixed the length. */

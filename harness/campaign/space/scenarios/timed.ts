@@ -1,4 +1,10 @@
-/** The scenarios whose faults start at drawn times. */
+/**
+ * The scenarios whose faults start at drawn times. `scene.ts` defines the terms.
+ *
+ * The odds and ranges here are not derived from a model. Each gives a variant a fair share of the seeds, and leaves enough calm time
+ * for operations to succeed, without which a run is unknown. `pick` is uniform, so a value that is listed three times is three times as likely.
+ * Before you change one, measure it with `npm run bench -- search`.
+ */
 import type { FaultName, NemesisEntry } from '../../../../nemesis/faults/index.ts';
 import { chance, pick } from '../../../plan/faults/draw.ts';
 import { longestDelay } from '../../../plan/faults/drawing.ts';
@@ -23,7 +29,7 @@ const INTERVALS = [2.5, 1.7, 1.2, 0.8, 0.8, 0.6];
 /** Targets that leave no majority, so that nothing happens during the fault. */
 const MAJORITY_TARGETS: readonly unknown[] = ['majority', 'all', 'followers', 'random'];
 
-/** Draws each lane with a family of its own. Some wait for one of `explore.triggers` instead. */
+/** Draws each lane with a family of its own. A minority wait for a mark instead, because a mark may never come. */
 function lanesOf(count: number, scene: Scene, draw: (fault: FaultName) => NemesisEntry): NemesisEntry[] {
   const { families, space, random } = scene;
   return Array.from({ length: count }, () => pick(families, random)).map((fault) =>
@@ -47,13 +53,15 @@ export function periodic(scene: Scene): Draft {
   // Most seeds begin calmly, so that some operations succeed even if the system never recovers between faults.
   const start = pick([0, 1, 1, 1, 1], random) * Math.min(time / 12, 2 * pace);
   const lane = (fault: FaultName): NemesisEntry => {
+    // Lanes with the same interval would always overlap in the same way.
     const interval = Math.min(window - start, mean * between(0.7, 1.5, scene));
     // A node is idle at nearly all times, so a kill at a drawn time rarely interrupts a change of its files.
     if (kills(scene).includes(fault) && space.families.includes('power-loss') && chance(60, random))
       return atFileOperation(fault, interval, scene);
+    // Prefer a target that leaves a majority; if three draws have none, keep the first.
     const draws = [0, 1, 2].map(() => anyFault(fault, scene));
     const hitsLeader = fault === 'partition' && nodes > 1 && space.hasRoles && chance(30, random);
-    // Short faults break connections and lose messages. Long ones outlast election timeouts.
+    // Short faults break connections and lose messages. Long ones outlast election timeouts, but leave a third of the interval for recovery.
     const longest = Math.min(
       0.65 * interval,
       lengthOf(fault, interval * pick([0.1, 0.65, 0.65, 0.65], random), scene),
@@ -81,6 +89,7 @@ export function sparse(scene: Scene): Draft {
       window * pick([0.02, 0.15, 0.4], random) * between(0.7, 1.3, scene),
       scene,
     );
+    // Start after some data has been written, and early enough for the fault to end within the window.
     const after = (window * (5 + random.int(65))) / 100;
     // Recovery differs if no running node is left to copy data from.
     const starts = [
@@ -90,6 +99,7 @@ export function sparse(scene: Scene): Draft {
       { after, target: 'all' },
       { ...afterReply(scene), target: 'trigger' },
     ];
+    // A gap of the whole window means that the fault occurs once, as it does in most lanes.
     const every = length + window * pick([1, 1, 1, 0.45, 0.3], random);
     return entry({
       ...anyFault(fault, scene),
@@ -109,6 +119,7 @@ export function catchUp(scene: Scene): Draft {
   const { nodes, lanes, window, random } = scene;
   const names = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
   const absent = pick(names, random);
+  // The restarts fall in the middle of the window, while the node is still away.
   const restart = {
     fault: pick(kills(scene), random),
     ...once(scene, window * between(0.45, 0.55, scene), 0),
@@ -138,6 +149,7 @@ export function absence(scene: Scene): Draft {
 /** Kills all nodes at once, again and again, so that no peer can repair what one has lost. */
 export function blackout(scene: Scene): Draft {
   const { pace, window, random } = scene;
+  // Several paces let the cluster recover and accept writes that the next blackout can lose.
   const every = Math.min(window / 2, pace * between(3, 6, scene));
   const start = pick([afterReply(scene), { after: every / 2 }], random);
   return oneFault({
@@ -161,6 +173,7 @@ export function longOutage(
   const on = {
     before: 'send',
     ...sendsNamed(fault === 'pause' ? 'request' : 'replyTo', '*', scene),
+    // Skip the first sends, which usually only set up a connection.
     nth: 5 + random.int(10),
   };
   // An outage begins at any time, so the reply only selects its node. Other scenarios interrupt requests.
