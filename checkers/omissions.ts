@@ -11,6 +11,7 @@ export const EXCUSE_CAUSES = [
   'missing-output',
   'no-logs',
   'service-stopped',
+  'type-error',
 ] as const;
 
 export type Excuse = {

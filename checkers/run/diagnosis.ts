@@ -1,4 +1,5 @@
 /** Says what the statuses and logs of the nodes show, for a run in which operations never succeeded. */
+import type { NodeStatus } from '../../systems/contract.ts';
 import { stripVTControlCharacters } from 'node:util';
 import type { Op } from '../../history/op.ts';
 import { parseNodeSample } from '../invariants/samples.ts';
@@ -29,7 +30,7 @@ export class Diagnosis {
   readonly #nodes = new Map<string, NodeStatuses>();
   readonly #terms = new Set<number>();
   readonly #commits = new Set<number>();
-  /** Whether a status has named a leader, which a leader's own status does. */
+  /** Whether a status has named a leader, or has had that role. */
   #hasLeader = false;
 
   push(op: Op): void {
@@ -40,14 +41,19 @@ export class Diagnosis {
       this.#nodes.set(node, { lastStatusText: this.#nodes.get(node)?.lastStatusText, state });
       return;
     }
-    const { role, term, commit, leader } = status;
+    // A JavaScript system must report every field, and sets the detail of one that means nothing to null.
+    const { details = {} } = status as Partial<NodeStatus>;
+    const { role, leader } = status;
+    const [term, commit] = (['term', 'commit'] as const).map((name) =>
+      details[name] === null ? undefined : status[name],
+    );
     this.#nodes.set(node, {
       lastStatusText: term === undefined ? role : `${role} in term ${term}`,
       state,
     });
     if (term !== undefined) this.#terms.add(term);
     if (commit !== undefined) this.#commits.add(commit);
-    this.#hasLeader ||= leader !== null;
+    this.#hasLeader ||= leader !== null || /^(leader|primary)$/i.test(role);
   }
 
   describeFindings(logs: Iterable<LogLines>, errors: ErrorCounts, hasAnySuccess: boolean): readonly string[] {

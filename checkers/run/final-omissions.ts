@@ -16,8 +16,8 @@ export interface FinalChecks {
   readonly hasStateRules?: boolean;
   /** Whether nodes may do work in the background, which then waits if they have crashed. */
   readonly hasWorkers?: boolean;
-  /** Whether a node that has crashed is never started again, so that a stall may follow from the crash. */
-  readonly leavesCrashedNodes?: boolean;
+  /** Whether the system is a JavaScript module of the user. A crashed node then stays down, so a stall may follow from the crash. */
+  readonly isUsersModule?: boolean;
 }
 
 const NODE_DOWN: Excuse = {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { mutex } from 'porcupine-ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { temporaryFolder } from '../../testing/temporary-folder.ts';
-import { ILLEGAL, judgeHistory, type GivenOp, type Model } from './index.ts';
+import { assertLinearizable, ILLEGAL, judgeHistory, type GivenOp, type Model } from './index.ts';
 
 const folder = temporaryFolder('custom-model');
 
@@ -104,6 +104,15 @@ test('a write that always repeats its argument has no result, and the verdict sa
   expect(await after(['read', null, 0])).toEqual({ verdict: 'invalid', message: note });
   expect((await after(['read', null, 0])).message).toContain('got the result read null → 0');
   expect((await after(['write', 3, undefined])).verdict).toBe('invalid');
+});
+
+test('an assertion that passes only without the results of a function prints a warning', async () => {
+  const warnings = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  onTestFinished(() => warnings.mockRestore());
+  await assertLinearizable(inOrder(['write', 2, undefined], ['read', null, 2]), cell);
+  expect(warnings).not.toHaveBeenCalled();
+  await assertLinearizable(inOrder(['write', 2, 2], ['read', null, 2]), cell);
+  expect(warnings).toHaveBeenCalledWith(expect.stringContaining('every write repeats'), 'FaultlineWarning');
 });
 
 test('a model that reads `ok` sees the mismatch of a cas', async () => {

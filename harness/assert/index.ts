@@ -5,6 +5,7 @@
 import { Failed } from './failed.ts';
 import {
   judgeHistory,
+  warnOfIgnoredResults,
   type GivenHistory,
   type GivenModel,
   type LinearizableOptions,
@@ -50,4 +51,5 @@ export async function assertLinearizable(
 ): Promise<void> {
   const { verdict, message } = await judgeHistory(history, model, options);
   if (verdict !== 'valid') throw new Failed(message, verdict, 'valid');
+  warnOfIgnoredResults({ verdict, message });
 }

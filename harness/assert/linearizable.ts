@@ -78,6 +78,16 @@ export interface Judged {
   readonly message: string;
 }
 
+/** A test that passes prints no message, but its author must learn that results were left unchecked. */
+export function warnOfIgnoredResults({ verdict, message }: Judged): void {
+  const notes = verdict === 'valid' ? (message.match(/every \S+ repeats its argument.*/g) ?? []) : [];
+  for (const note of notes)
+    process.emitWarning(
+      `${note}; if it has one, let \`step\` accept only \`output === undefined\` as unknown`,
+      'FaultlineWarning',
+    );
+}
+
 export const LIMIT_RULES = {
   timeout: positiveNumberRule('milliseconds'),
   memory: positiveNumberRule('bytes'),

@@ -8,6 +8,7 @@ import type { RequestedLevel } from '../../checkers/transactions/levels.ts';
 import { type IsolationOptions, judgeTransactions } from './isolated.ts';
 import {
   judgeHistory,
+  warnOfIgnoredResults,
   type GivenHistory,
   type GivenModel,
   type Judged,
@@ -33,7 +34,9 @@ declare module 'vitest' {
 
 expect.extend({
   async toBeLinearizable(history: GivenHistory, model?: GivenModel, options?: LinearizableOptions) {
-    return toMatcherResult(await judgeHistory(history, model, options), this.isNot);
+    const judged = await judgeHistory(history, model, options);
+    warnOfIgnoredResults(judged);
+    return toMatcherResult(judged, this.isNot);
   },
   async toBeSerializable(history: GivenHistory, options?: IsolationOptions) {
     return toMatcherResult(await judgeTransactions(history, 'serializable', options), this.isNot);

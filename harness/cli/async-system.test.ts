@@ -151,6 +151,20 @@ describe('what a simulation reports', () => {
     expect(await faultline('replay')).toContain('identical, byte for byte');
   });
 
+  test('an operation that throws a TypeError is pointed out, although the run passes', async () => {
+    const { withPlan } = project({
+      'system.ts': GOSSIP.replace(
+        'get: ({ key }) => cells.get(key)?.value',
+        'get: ({ key }) => cells.get(key).value',
+      ),
+    });
+    const output = await withPlan('run', [
+      'workload: { name: kv, rate: 100/s, keys: 3 }',
+      'checks: [replicas]',
+    ]);
+    expect(output).toMatch(/^exit 0.*they threw TypeError: Cannot read properties/s);
+  });
+
   test('a node that never returns its operations is explained', async () => {
     const never =
       "import { defineSystem } from 'faultline'; export default defineSystem(async () => { for (;;) await new Promise((r) => setTimeout(r, 500)); });";

@@ -45,6 +45,7 @@ import type { FormatName, TornLine } from '../../history/reader.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { readTranslatedOps, type TranslatedReadOptions } from './interpret/operations/read-translated.ts';
 import { waitingFunctions } from '../../checkers/run/waiting-functions.ts';
+import { formatLogLine } from '../../checkers/run/crashes/log-lines.ts';
 import type { FinalChecks } from '../../checkers/run/final-omissions.ts';
 import { withOmissions, type Omission } from '../../checkers/omissions.ts';
 
@@ -217,7 +218,7 @@ export class RunningCheck {
   #ops = 0;
   /** Whether this is the history of a run that has not reached its final reads. */
   #endedEarly: boolean;
-  readonly #omissions: readonly Omission[];
+  readonly #omissions: Omission[];
   readonly #finalChecks: FinalChecks;
   #onPartial: PartialResultListener | undefined;
 
@@ -241,6 +242,8 @@ export class RunningCheck {
   push(op: Op): void {
     if (isClientOp(op) && op.type === 'invoke') this.#ops++;
     else if (op.process === 'runner' && op.f === 'final-reads') this.#endedEarly = false;
+    if (op.error !== undefined && this.#finalChecks.isUsersModule && isClientOp(op))
+      this.#noteTypeError(op.error);
     this.#checkers.push(op);
   }
 
@@ -252,6 +255,18 @@ export class RunningCheck {
     });
     const checks = this.#visibleChecks(results);
     return { verdict: composeVerdicts(checks.map((check) => check.verdict)), ops: this.#ops, checks };
+  }
+
+  /** Such an operation only counts as failed or unknown, so the run could pass without anyone seeing the mistake. */
+  #noteTypeError(error: string): void {
+    const at = error.indexOf('TypeError: ');
+    if (at < 0 || this.#omissions.some(({ cause }) => cause === 'type-error')) return;
+    this.#omissions.push({
+      check: 'some operations',
+      cause: 'type-error',
+      reason: `they threw ${formatLogLine(error.slice(at))}`,
+      remedy: "fix that error, whose stack is in the node's log",
+    });
   }
 
   #reportPartial(): void {
@@ -276,7 +291,7 @@ export class RunningCheck {
 /** The first invalid check is the one that is explained and shrunk. Missing work or a stall after a crash follows from that crash. */
 function withCrashBeforeConsequences(
   checks: readonly CheckResult[],
-  { hasWorkers, leavesCrashedNodes }: FinalChecks,
+  { hasWorkers, isUsersModule }: FinalChecks,
 ): readonly CheckResult[] {
   const crash = checks.find((check) => violationDetailsOf([check], 'nodes')?.ended.length);
   const { checker, anomalies } = checks.find(({ verdict }) => verdict === 'invalid') ?? {};
@@ -284,7 +299,7 @@ function withCrashBeforeConsequences(
 
   const isMissingWork =
     checker === 'settled-state' || anomalies.every(({ kind }) => /^(lost |write not applied)/.test(kind));
-  const isConsequence = (hasWorkers && isMissingWork) || (leavesCrashedNodes && checker === 'recovery');
+  const isConsequence = (hasWorkers && isMissingWork) || (isUsersModule && checker === 'recovery');
   return isConsequence ? [crash, ...checks.filter((check) => check !== crash)] : checks;
 }
 

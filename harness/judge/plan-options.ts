@@ -69,7 +69,7 @@ function finalChecksOf(plan: Plan, operations: readonly string[] | undefined): F
     settle,
     hasStateRules: plan.checks.includes('settled-state'),
     hasWorkers: !awaitsCatchUp && Object.keys(described?.kinds ?? {}).length > 1,
-    leavesCrashedNodes: runs === 'modules' && isSystemPath(plan.system.name),
+    isUsersModule: runs === 'modules' && isSystemPath(plan.system.name),
     findsStalls: isVirtual,
     awaitsCatchUp,
     hasCalmPeriod: awaitsCatchUp && calm !== 'none',

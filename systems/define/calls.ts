@@ -1,7 +1,6 @@
 /** Calls between nodes: a message with the arguments, and one back with the result. */
-import { errorText } from '../programs/kit/outcome.ts';
 import type { Env, Json, NodeId, TimerId } from '../contract.ts';
-import { CallError, isDefinite, isProgrammingError, UsageError } from './errors.ts';
+import { CallError, describeError, isDefinite, isProgrammingError, UsageError } from './errors.ts';
 import type { CallHandler, CallTarget, StartedNode } from './types.ts';
 import { decodeValue, encodeValue } from './values.ts';
 
@@ -39,7 +38,8 @@ export class Calls {
   /** The calls that have been served, for each life of a caller. */
   readonly #served = new Map<number, { latest: number; readonly calls: Set<number> }>();
   #lastCall = 0;
-  #handlers: NonNullable<StartedNode['calls']> = {};
+  #handlers: StartedNode['calls'];
+  readonly #calledEarly = new Set<CallHandler>();
 
   constructor(env: Env, timeout: number) {
     this.#env = env;
@@ -47,8 +47,14 @@ export class Calls {
     this.#life = Math.floor(env.random('life') * 2 ** 32);
   }
 
-  set handlers(handlers: StartedNode['calls']) {
-    this.#handlers = handlers ?? {};
+  /** Throws `UsageError` if a call during the start has used a name that means another function. */
+  serveWith(handlers: StartedNode['calls'] = {}): void {
+    this.#handlers = handlers;
+    for (const handler of this.#calledEarly)
+      if (this.#nameOf(handler) !== handler.name)
+        throw new UsageError(
+          `call() got ${handler.name}() before the node had started, but its name in \`calls\` is ${this.#nameOf(handler)}; pass that name as a string`,
+        );
   }
 
   /** `transmit` delivers a message, also to the node itself. */
@@ -95,7 +101,7 @@ export class Calls {
     onError: (error: unknown) => void,
   ): Promise<AnswerMessage | undefined> {
     if (this.#isDuplicate(life, call)) return undefined;
-    const handler = this.#handlers[type];
+    const handler = this.#handlers?.[type];
     if (typeof handler !== 'function')
       throw new UsageError(`a peer called ${type}(), which is not in the \`calls\` of ${this.#env.id}`);
 
@@ -108,20 +114,28 @@ export class Calls {
       onError(error);
       return {
         type: `${type}_error`,
-        error: errorText(error),
+        error: describeError(error),
         ...(isDefinite(error) && { isRefused: true }),
         ...answer,
       };
     }
   }
 
-  /** Before the node has started, its `calls` are unknown, and the function's own name must do. */
+  /** A function that this node does not serve goes by its own name. So does every function until the node has started. */
   #nameOf(handler: CallHandler | string): string {
     if (typeof handler === 'string') return handler;
     if (typeof handler !== 'function')
       throw new UsageError('call() needs a peer, and a function or its name');
-    if (this.#handlers[handler.name] === handler) return handler.name;
-    return Object.keys(this.#handlers).find((name) => this.#handlers[name] === handler) ?? handler.name;
+
+    const handlers = this.#handlers;
+    if (handlers === undefined) this.#calledEarly.add(handler);
+    if (handlers === undefined || handlers[handler.name] === handler) return handler.name;
+
+    const name = Object.keys(handlers).find((key) => handlers[key] === handler);
+    if (name !== undefined || handlers[handler.name] === undefined) return name ?? handler.name;
+    throw new UsageError(
+      `call() got a function ${handler.name}, but \`calls.${handler.name}\` is another one; pass the function that is in \`calls\`, or its name as a string`,
+    );
   }
 
   #take(call: number): PendingCall | undefined {

@@ -106,6 +106,15 @@ describe('calls', () => {
     expect(results).toEqual([new Map([['n2', Uint8Array.of(1)]]), false, 'timeout', 'refused']);
   });
 
+  test('a function is not confused with another of its name', async () => {
+    const [one, other] = [1, 2].map((value) => ({ read: () => value }));
+    const system = defineSystem(({ id, call }) => {
+      setTimeout(() => call(id, other!.read));
+      return { calls: { read: one!.read, readOther: other!.read.bind(other) }, operations: {} };
+    });
+    expect((await simulate(system)).ends).toEqual([expect.stringContaining('`calls.read` is another one')]);
+  });
+
   test('run once although the network duplicates messages', async () => {
     const counts = { calls: 0, messages: 0 };
     const system = defineSystem(({ peers, call, send }) => {

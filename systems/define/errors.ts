@@ -1,5 +1,7 @@
 /** The errors of operations and calls, and what each says about its outcome. */
 
+import { errorText } from '../programs/kit/outcome.ts';
+
 /** Throw this from an operation that has had no effect and never will. The client then tries another node. */
 export class Refused extends Error {
   override readonly name = 'Refused';
@@ -24,6 +26,10 @@ export class UsageError extends Error {
 }
 
 export const isDefinite = (error: unknown): boolean => (error as Partial<Refused> | null)?.definite === true;
+
+/** A `TypeError` keeps its name, by which the verdict points out a likely mistake. */
+export const describeError = (error: unknown): string =>
+  (error instanceof TypeError ? 'TypeError: ' : '') + errorText(error);
 
 /** These errors are never an expected outcome. As one, a failed assertion would go unnoticed. */
 export function isProgrammingError(error: unknown): boolean {

@@ -12,9 +12,8 @@ import type {
   SystemConfig,
   TimerId,
 } from '../contract.ts';
-import { errorText } from '../programs/kit/outcome.ts';
 import { Calls, type AnswerMessage, type CallMessage } from './calls.ts';
-import { isDefinite, isProgrammingError, UsageError } from './errors.ts';
+import { describeError, isDefinite, isProgrammingError, UsageError } from './errors.ts';
 import { responseOf, type Response } from './responses.ts';
 import { DurableStorage } from './storage.ts';
 import type { Call, CallHandler, CallTarget, NodeFunction, NodeTools, StartedNode } from './types.ts';
@@ -72,7 +71,7 @@ export class AsyncNode implements Node {
     if (typeof started?.operations !== 'object')
       throw new UsageError("a node's function must return an object with its `operations`");
     this.#started = started;
-    this.#calls.handlers = started.calls;
+    this.#calls.serveWith(started.calls);
 
     for (const [from, message] of this.#waiting.splice(0)) void this.onMessage(from, message);
   }
@@ -141,7 +140,7 @@ export class AsyncNode implements Node {
     } catch (error) {
       if (isProgrammingError(error)) throw error;
       this.#logError(f, error);
-      return { type: isDefinite(error) ? 'refused' : 'error', error: errorText(error) };
+      return { type: isDefinite(error) ? 'refused' : 'error', error: describeError(error) };
     }
   }
 
@@ -157,7 +156,7 @@ export class AsyncNode implements Node {
 
   /** An error only makes an outcome unknown, so the log is the one place that shows where it came from. */
   #logError(name: string, error: unknown): void {
-    const text = errorText(error);
+    const text = describeError(error);
     if (isDefinite(error) || this.#loggedErrors.has(text) || this.#loggedErrors.size >= MAX_LOGGED_ERRORS)
       return;
 

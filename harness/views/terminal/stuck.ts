@@ -18,8 +18,15 @@ export function stuckSystemLines({ stuck, unanswered }: RecoveryDetails): readon
 
 function statusText(status: unknown): string {
   if (typeof status !== 'object' || status === null) return String(status);
-  return Object.entries(status)
-    .filter(([name]) => name !== 'facts' && name !== 'lines') // the facts are too long to print, and are in the history
+  // A detail replaces the field of its name, and hides it if it is null. The facts are too long to print.
+  const {
+    details,
+    facts: _,
+    lines: __,
+    ...fields
+  } = status as { details?: object; facts?: unknown; lines?: unknown };
+  return Object.entries({ ...fields, ...details })
+    .filter(([name, value]) => value !== null || !Object.hasOwn(details ?? {}, name))
     .map(([name, value]) =>
       name === 'state'
         ? String(value)

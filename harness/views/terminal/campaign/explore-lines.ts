@@ -72,6 +72,9 @@ export function explorationLines(
   ];
 }
 
+const SLOW_SIMULATION_ADVICE =
+  'A simulation that slow usually has a loop that retries without a pause. Run its seed with --set settle=1s to see where it is stuck.';
+
 /** Says why the campaign does not pass, unless its findings do, and what it did not test. */
 function resultLines(report: CampaignReport): readonly string[] {
   const { status, reason } = campaignResult(report);
@@ -81,6 +84,7 @@ function resultLines(report: CampaignReport): readonly string[] {
     status === 'unknown' ? `${chalk.yellow.bold('UNKNOWN')}: ${reason}${advice}` : chalk.red(reason);
   return [
     ...(reason === undefined || report.interrupted ? [] : [verdict]),
+    ...(report.tally.hung > 0 && isSimulator(report.host) ? [SLOW_SIMULATION_ADVICE] : []),
     ...coverageWarnings(report).map((warning) => `${chalk.yellow('!')} ${warning}`),
   ];
 }
