@@ -316,6 +316,8 @@ test.each<[place: string | undefined, native: Frames, withOrigins?: Frames]>([
   ['save (p+2)', [frame('p+1'), frame('p+2', 'save'), frame('p+3', 'main')]],
   ['p+1', [frame('p+1'), frame('p+2')]],
   ['anonymous code (a.c:4)', [frame('node+1', 'Write')], [frame('', undefined, 4)]],
+  ['anonymous code (a.c:4)', [frame('libuv.so.1+1', 'open', 9)], [frame('', undefined, 4)]],
+  ['open (a.c:9)', [frame('libuv.so.1+1', 'open', 9)], [frame('libuv.so.1+1', 'open', 9)]],
   ['save (p+1)', [frame('p+1', 'save'), frame('python+1', 'eval')], [frame('', 'script', 4)]],
   [undefined, [frame('libc', 'write', 9, false)], [frame('', 'script', 4)]],
 ])('a call is located at %s', async (place, native, withOrigins = []) => {
