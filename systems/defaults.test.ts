@@ -101,3 +101,9 @@ schedule:
   );
   expect((await simulate(plan)).checks.find(({ checker }) => checker === 'recovery')?.verdict).toBe('valid');
 });
+
+test('a fetch of MapReduce does not time out in the pause before it', async () => {
+  const system = 'mapreduce, options: { retry: 5ms, fetchTimeout: 20ms, pace: 50ms }';
+  const plan = planOf(system, 'mapreduce-job, rate: 10/s, keys: 2', 'time: 2s');
+  expect((await simulate(plan)).verdict).toBe('valid');
+});

@@ -37,7 +37,8 @@ export class ReduceTask implements RunningTask {
   #pieces: Uint8Array[] = [];
   #offset = 0;
   /** The number of retries since the last piece arrived. */
-  #unansweredRetries = 0;
+  /** Undefined while the task waits for its first slice, in which no fetch can time out. */
+  #unansweredRetries: number | undefined;
   /** The output size in bytes that the store last reported. */
   #writtenBytes = -1;
   #stage: ReduceStage = { at: 'fetching' };
@@ -74,7 +75,11 @@ export class ReduceTask implements RunningTask {
   retry(): void {
     const { fetchTimeout, retry } = this.#context.settings;
     // Do not count the first retry tick, which may come immediately after the request.
-    if (this.#stage.at === 'fetching' && this.#unansweredRetries++ * retry >= fetchTimeout) {
+    if (
+      this.#stage.at === 'fetching' &&
+      this.#unansweredRetries !== undefined &&
+      this.#unansweredRetries++ * retry >= fetchTimeout
+    ) {
       this.#context.env.reached('fetch-timed-out');
       this.#giveUp();
     } else this.#fetchRequest.resendIfDue();
