@@ -121,7 +121,10 @@ export class Calls {
     }
   }
 
-  /** A function that this node does not serve goes by its own name. So does every function until the node has started. */
+  /**
+   * `calls` often has a bound method or a wrapper, where the caller passes the method itself, so a function also matches by its name.
+   * Until the node has started, that name is all there is.
+   */
   #nameOf(handler: CallHandler | string): string {
     if (typeof handler === 'string') return handler;
     if (typeof handler !== 'function')
@@ -131,10 +134,14 @@ export class Calls {
     if (handlers === undefined) this.#calledEarly.add(handler);
     if (handlers === undefined || handlers[handler.name] === handler) return handler.name;
 
-    const name = Object.keys(handlers).find((key) => handlers[key] === handler);
-    if (name !== undefined || handlers[handler.name] === undefined) return name ?? handler.name;
+    const keys = Object.keys(handlers);
+    const same = keys.find((key) => handlers[key] === handler);
+    const alike = keys.filter(
+      (key) => key === handler.name || handlers[key]!.name === `bound ${handler.name}`,
+    );
+    if (same !== undefined || alike.length < 2) return same ?? alike[0] ?? handler.name;
     throw new UsageError(
-      `call() got a function ${handler.name}, but \`calls.${handler.name}\` is another one; pass the function that is in \`calls\`, or its name as a string`,
+      `call() cannot tell whether ${handler.name}() is ${alike.join(' or ')} of \`calls\`; pass that name as a string`,
     );
   }
 

@@ -106,13 +106,25 @@ describe('calls', () => {
     expect(results).toEqual([new Map([['n2', Uint8Array.of(1)]]), false, 'timeout', 'refused']);
   });
 
-  test('a function is not confused with another of its name', async () => {
-    const [one, other] = [1, 2].map((value) => ({ read: () => value }));
-    const system = defineSystem(({ id, call }) => {
-      setTimeout(() => call(id, other!.read));
-      return { calls: { read: one!.read, readOther: other!.read.bind(other) }, operations: {} };
-    });
-    expect((await simulate(system)).ends).toEqual([expect.stringContaining('`calls.read` is another one')]);
+  test('a method matches its bound form, but ends the node if it could be either of two, although the error is caught', async () => {
+    class Cell {
+      read() {
+        return this;
+      }
+    }
+    const run = (calls: Record<string, () => unknown>) =>
+      simulate(
+        defineSystem(({ id, call }) => {
+          setTimeout(() => (async () => call(id, Cell.prototype.read))().catch(() => {}));
+          return { calls, operations: {} };
+        }),
+      );
+    const bound = () => Cell.prototype.read.bind(new Cell());
+
+    expect((await run({ readCell: bound() })).ends).toEqual([]);
+    expect((await run({ read: bound(), readOther: bound() })).ends).toEqual([
+      expect.stringContaining('is read or readOther'),
+    ]);
   });
 
   test('run once although the network duplicates messages', async () => {

@@ -16,7 +16,15 @@ import { Calls, type AnswerMessage, type CallMessage } from './calls.ts';
 import { describeError, isDefinite, isProgrammingError, UsageError } from './errors.ts';
 import { responseOf, type Response } from './responses.ts';
 import { DurableStorage } from './storage.ts';
-import type { Call, CallHandler, CallTarget, NodeFunction, NodeTools, StartedNode } from './types.ts';
+import type {
+  Call,
+  CallHandler,
+  CallTarget,
+  NodeFunction,
+  NodeTools,
+  StartedNode,
+  Storage,
+} from './types.ts';
 import { decodeValue, encodeValue } from './values.ts';
 
 type OneWayMessage = { readonly type: string; readonly message: Json };
@@ -53,9 +61,13 @@ export class AsyncNode implements Node {
       id: env.id,
       peers: [...env.peers],
       nodes: [env.id, ...env.peers].sort(),
-      call: call as Call,
-      send: (to, message) => this.#transmit(to, { type: typeOf(message), message: encodeValue(message) }),
-      storage: this.#storage.api,
+      call: withFatalMisuse(call) as Call,
+      send: withFatalMisuse((to: NodeId, message: unknown) =>
+        this.#transmit(to, { type: typeOf(message), message: encodeValue(message) }),
+      ),
+      storage: Object.fromEntries(
+        Object.entries(this.#storage.api).map(([name, method]) => [name, withFatalMisuse(method)]),
+      ) as unknown as Storage,
       bugs,
       options: options as NodeTools['options'],
       log: (event, data) => env.log(event, data),
@@ -163,6 +175,20 @@ export class AsyncNode implements Node {
     this.#loggedErrors.add(text);
     this.#env.log('threw', { in: name, error: error instanceof Error ? (error.stack ?? text) : text });
   }
+}
+
+/** Nodes catch the errors of their calls, which would hide a misuse. So it is also thrown where nothing can catch it. */
+function withFatalMisuse<Args extends unknown[], Result>(
+  tool: (...args: Args) => Result,
+): (...args: Args) => Result {
+  return (...args) => {
+    try {
+      return tool(...args);
+    } catch (error) {
+      if (error instanceof UsageError) void Promise.reject(error);
+      throw error;
+    }
+  };
 }
 
 /** The cluster view groups messages by their type. */

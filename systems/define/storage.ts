@@ -50,8 +50,10 @@ export class DurableStorage {
   }
 
   readonly api: Storage = {
-    get: async <Value>(key: string) =>
-      this.#values.has(checked(key)) ? (decodeValue(this.#values.get(key)!) as Value) : undefined,
+    get: <Value>(key: string) =>
+      Promise.resolve(
+        this.#values.has(checked(key)) ? (decodeValue(this.#values.get(key)!) as Value) : undefined,
+      ),
     entries: async <Value>() =>
       [...this.#values].map(([key, json]) => [key, decodeValue(json)] as [string, Value]),
     set: (key, value) => this.#write(['set', checked(key), encodeValue(value)]),
