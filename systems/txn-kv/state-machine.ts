@@ -77,7 +77,8 @@ export class TxnMachine implements Machine {
   /** Applies the writes. If `until` is set, stops at the first step on that key. */
   #write(index: number, steps: readonly Step[], until: string | undefined): void {
     for (const step of steps) {
-      const [f, key] = [step[0], String(step[1])];
+      const [f] = step;
+      const key = String(step[1]);
       if (key === until) return;
       if (f !== 'r') this.store.write(key, index, valueAfterWrite(step, this.store.newestVersion(key).value));
     }

@@ -63,7 +63,7 @@ export function makeLoad(
   readonly succeededFunctions: ReadonlySet<string>;
   readonly countSuccessfulWrites: () => number;
 } {
-  const { clients, rate, opTimeout, keys, operations, burst } = plan.workload;
+  const { clients, rate, opTimeout, operations, burst } = plan.workload;
   const workload = adaptWorkload(system, asked, plan);
   const clientSeed = deriveStreamSeed(plan, 'workload', CLIENTS);
   const branching = createBranching(plan.branches, () => timeline.now());
