@@ -34,7 +34,7 @@ test.each<
       signal: new AbortController().signal,
     } as unknown as FinalPhase;
     const { stuckEntry } = await runFinalOperations(
-      { host, settle, checks: [], system: {} } as unknown as Plan,
+      { host, settle, checks: [], system: {}, workload: {} } as unknown as Plan,
       phase,
       async () => undefined,
     );
