@@ -165,6 +165,14 @@ describe('what a simulation reports', () => {
     expect(output).toMatch(/^exit 0.*they threw TypeError: Cannot read properties/s);
   });
 
+  test("what Node.js reads or starts for itself is not refused, and a timer at a module's top level does not keep the command alive", async () => {
+    const uses = "structuredClone(new Headers({ a: 'b' }).get('a')); try { assert(id === 'none'); } catch {}";
+    const top = "import assert from 'node:assert'; setInterval(() => {}, 1000);";
+    const { withPlan } = project({ 'system.ts': top + withExtra(uses)['system.ts'] });
+    expect(await withPlan('run', [KV, 'checks: [replicas]'])).toMatch(/^exit 0/);
+    expect(await withPlan('explore', [KV, 'checks: [replicas]'], '--seeds', '1')).toMatch(/^exit 0/);
+  });
+
   test('a node that never returns its operations is explained', async () => {
     const never =
       "import { defineSystem } from 'faultline'; export default defineSystem(async () => { for (;;) await new Promise((r) => setTimeout(r, 500)); });";

@@ -1,4 +1,5 @@
 /** Loads a user's system, and makes the copies of it that keep simulated nodes from sharing variables. */
+import { readFileSync } from 'node:fs';
 import { exportOf } from '../../../platform/node/modules/import-file.ts';
 import { ModuleGraph } from '../../../platform/node/modules/module-graph.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
@@ -19,7 +20,7 @@ export async function loadUserSystem(file: string, importSystem: () => Promise<u
   if (systems.has(file)) return systems.get(file)!;
 
   replaceGlobals();
-  let system = (await importSystem()) as System;
+  let system = (await describeQuietly(file)) ?? ((await importSystem()) as System);
   if (system.asynchronous === true && system.operations?.length === 0) {
     const { discoverTraits } = await import('./discover.ts');
     const defaults = Object.entries(system.options).map(([name, option]) => [name, option.default]);
@@ -29,6 +30,29 @@ export async function loadUserSystem(file: string, importSystem: () => Promise<u
 
   systems.set(file, system);
   return system;
+}
+
+/**
+ * Evaluates an asynchronous system without starting the timers of its top level, which would keep this process alive. Returns undefined
+ * if the file needs a real import: it may describe a program, or have an error that the import explains.
+ */
+async function describeQuietly(file: string): Promise<System | undefined> {
+  if (!/\b(defineSystem|asynchronous)\b/.test(readFileSync(file, 'utf8'))) return undefined;
+  try {
+    const graph = await graphOf(file);
+    const system = graph.hasTopLevelAwait
+      ? undefined
+      : copyQuietly(() => exportOf(graph.copy(), 'system') as System);
+    return system?.asynchronous === true ? system : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function copyQuietly(copy: () => System): System {
+  let system: System | undefined;
+  runAsNode(inertNode(), () => void (system = copy()), undefined, undefined, undefined);
+  return system!;
 }
 
 export async function copierOf(file: string, system: System, config: SystemConfig): Promise<SystemCopier> {
@@ -48,10 +72,7 @@ export async function copierOf(file: string, system: System, config: SystemConfi
 
 /** Returns the system with a client from a fresh copy, so that no run sees the variables of an earlier run's clients. */
 export async function withFreshClients(system: System, copier: SystemCopier): Promise<System> {
-  let copy: System;
-  if ('load' in copier) copy = await copier.load();
-  else runAsNode(inertNode(), () => void (copy = copier.copy()), undefined, undefined, undefined);
-
+  const copy = 'load' in copier ? await copier.load() : copyQuietly(copier.copy);
   const createClient: System['createClient'] = (env, config) => copy.createClient(env, config);
   return Object.create(system, { createClient: { value: createClient } }) as System;
 }
@@ -67,7 +88,7 @@ async function graphOf(file: string): Promise<ModuleGraph> {
   }
 }
 
-/** The top level of a module may start timers or print, which must have no effect in the clients' copy. */
+/** The top level of a module may start timers or print, which must have no effect in a copy that runs no node. */
 function inertNode(): RunningNode {
   let draws = 0;
   return {

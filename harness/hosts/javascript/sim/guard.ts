@@ -105,14 +105,18 @@ export function refuse(apiName: string, advice: string): never {
 
 /** Like `refuse`, for a hook that must not throw. */
 export function noteViolation(apiName: string, advice: string): NondeterminismError {
-  if (pendingViolation !== undefined) return pendingViolation;
+  return (pendingViolation ??= withFullStack(
+    () => new NondeterminismError(runningNode?.id ?? 'a node', apiName, advice),
+  ));
+}
 
-  // The user's line can be many calls away, below a library and Node.js's own modules.
+/** The user's line can be many calls away, below a library and Node.js's own modules. */
+export function withFullStack<E extends Error>(create: () => E): E {
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 100;
-  pendingViolation = new NondeterminismError(runningNode?.id ?? 'a node', apiName, advice);
+  const error = create();
   Error.stackTraceLimit = stackTraceLimit;
-  return pendingViolation;
+  return error;
 }
 
 export function isThenable(value: unknown): value is PromiseLike<unknown> {

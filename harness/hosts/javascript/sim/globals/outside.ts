@@ -11,7 +11,8 @@ import fs from 'node:fs';
 import net from 'node:net';
 import workerThreads from 'node:worker_threads';
 import zlib from 'node:zlib';
-import { currentNode, noteViolation, refuse } from '../guard.ts';
+import { ownModulesFolder } from '../../../../../platform/node/built.ts';
+import { currentNode, noteViolation, refuse, runAsHarness, withFullStack } from '../guard.ts';
 import { replace, replaceWith, type InNode } from './replace.ts';
 
 const IO_ADVICE =
@@ -62,11 +63,13 @@ export function refuseInputAndOutput(): void {
   for (const name of functionNamesOf(Object.getPrototypeOf(crypto.subtle) as object))
     replace(crypto.subtle, name, () => refuse(`crypto.subtle.${name}()`, POOL_ADVICE));
   for (const name of ['compile', 'instantiate'])
-    replace(Reflect.get(globalThis, 'WebAssembly') as object, name, () =>
-      refuse(
-        `WebAssembly.${name}()`,
-        'it runs on another thread, so await it at the top level of the module',
-      ),
+    replace(Reflect.get(globalThis, 'WebAssembly') as object, name, (_, __, original) =>
+      isCalledByNodeJs()
+        ? runAsHarness(original)
+        : refuse(
+            `WebAssembly.${name}()`,
+            'it runs on another thread, so await it at the top level of the module',
+          ),
     );
 }
 
@@ -89,10 +92,21 @@ function refusal(apiName: string): InNode {
       if (typeof args.at(-1) === 'function') node.schedule(0, () => args.at(-1)(null, bytes.length, data));
       return bytes.length;
     }
-    return isSynchronous && (!node.isAsynchronous || node.isLoading)
-      ? original()
-      : refuse(apiName, IO_ADVICE);
+    // A failed `assert(x)` would quote its source file, in which the translated code's column is another expression. It can do without.
+    if (apiName.startsWith('openSync(') && isCalledByNodeJs()) throw new Error('the source is not available');
+
+    const isAllowed = isSynchronous && (!node.isAsynchronous || node.isLoading || isCalledByNodeJs());
+    return isAllowed ? runAsHarness(original) : refuse(apiName, IO_ADVICE);
   };
+}
+
+/** `require.resolve` reads files, and the first use of `Headers` compiles Node.js's HTTP parser. */
+function isCalledByNodeJs(): boolean {
+  const frames =
+    withFullStack(() => new Error())
+      .stack?.split('\n')
+      .slice(1) ?? [];
+  return /[ (]node:/.test(frames.find((frame) => !frame.includes(ownModulesFolder())) ?? '');
 }
 
 /** Node.js's native resources, except those that synchronous functions create too. */
