@@ -23,15 +23,9 @@ const SHORTER = [
   [/--for \S+/, '--for 3s'],
   [/--time-limit \d+/, '--time-limit 2 --settle 1'],
   [/--seeds \d+/, '--seeds 10'],
-  [/--repeat \d+/, '--repeat 1'],
-  [/--budget \S+/, '--budget 3s'],
   [/--time \d+s\b/, '--time 2s'],
-  [/^faultline shrink$/, '$& --budget 3s'],
   [/--challenge 3\w/, '$& --node-count 5 --time-limit 2 --settle 1'],
   [/--reach/, '$& --time 3s --jobs 1'],
-  // A seed that has started runs to its end, and a finding would be shrunk.
-  [/^faultline explore etcd/, '$& --seed 1 --jobs 1 --no-shrink'],
-  [/(-n|--times) \d+/, '$1 1'],
   // The folder of another run.
   [/results\/\S*\d{4}-\d\d-\d\dT[\w-]+/, 'results/latest'],
 ];
@@ -88,10 +82,8 @@ let problems = 0;
 let run = 0;
 const at = (folder, command, place) => {
   const short = SHORTER.reduce((text, [long, shorter]) => text.replace(long, shorter), command);
-  // Running every plan on processes takes minutes, and other steps cover it.
-  const shown = /run plans\/\*/.test(short) ? `${short} --host sim` : short;
   const start = performance.now();
-  const { status, stdout, stderr } = spawnSync('bash', ['--norc', '-c', shown], {
+  const { status, stdout, stderr } = spawnSync('bash', ['--norc', '-c', short], {
     cwd: folder,
     env,
     encoding: 'utf8',
@@ -99,11 +91,11 @@ const at = (folder, command, place) => {
     maxBuffer: 2 ** 28,
   });
   run++;
-  console.log(`${((performance.now() - start) / 1000).toFixed(1).padStart(5)} s  ${shown}`);
+  console.log(`${((performance.now() - start) / 1000).toFixed(1).padStart(5)} s  ${short}`);
   if ([0, 1, 2].includes(status)) return;
   problems++;
   console.log(
-    `${place}: exit ${status}: ${shown}\n${`${stdout}\n${stderr}`.split('\n').slice(-8).join('\n')}`,
+    `${place}: exit ${status}: ${short}\n${`${stdout}\n${stderr}`.split('\n').slice(-8).join('\n')}`,
   );
 };
 

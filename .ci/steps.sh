@@ -140,10 +140,11 @@ services() {
     micromamba create -q -y -p "$scratch/node" --override-channels -c conda-forge nodejs=24 || return
   PATH=$scratch/node/bin:$PATH node .ci/tutorial.mjs docs/guides/services.md
 }
-# The README and the three tutorials have their own steps, which also compare the output.
+# The README and the pages that walk through examples have their own steps, which also compare the output.
 pages() {
   local page pages=()
-  for page in docs/{guides,reference}/*.md; do [[ $page =~ /(tutorial|javascript|services)\.md$ ]] || pages+=("$page"); done
+  local walked='guides/(tutorial|races|exploring-programs|crashes|debugging|ci)|/(javascript|services|exec|crash-testing)'
+  for page in docs/{guides,reference}/*.md; do [[ $page =~ ($walked)\.md$ ]] || pages+=("$page"); done
   node .ci/pages.mjs systems/README.md "${pages[@]}"
 }
 
@@ -166,6 +167,16 @@ step computes lockstep 'tracer/|harness/hosts/programs/lockstep/|\.ci/lockstep' 
   'real programs repeat exactly, and none outlives the harness' lockstep
 step computes services 'docs/guides/services|templates/service/|harness/plan/system/service' \
   'the guide for services prints what it shows' services
+step computes guide-races 'docs/guides/races|docs/reference/exec|harness/campaign/tests/|harness/run/runners/|tracer/probes/holds/' \
+  'the guide for races and the reference of exec print what they show' walk_through docs/guides/races.md docs/reference/exec.md
+step computes guide-exploring 'docs/guides/exploring-programs|systems/programs/redis/|harness/campaign/(report|space)/' \
+  'the guide for exploring prints what it shows' walk_through docs/guides/exploring-programs.md
+step computes guide-crashes 'docs/guides/crashes|docs/reference/crash-testing|harness/run/crash/' \
+  'the guide and the reference for crashes print what they show' walk_through docs/guides/crashes.md docs/reference/crash-testing.md
+step computes guide-debugging 'docs/guides/debugging|harness/diagnose/' \
+  'the guide for debugging prints what it shows' walk_through docs/guides/debugging.md
+step computes guide-ci 'docs/guides/ci|templates/primary-kv/|harness/campaign/(report|shards)/' \
+  'the guide for CI prints what it shows' walk_through docs/guides/ci.md
 step computes arm64 'tracer/(arch|kernel)/|\.ci/arm64/' 'the tracer works in an emulated arm64 machine' bash .ci/arm64/emulate.sh
 step computes travel 'harness/store/files/|harness/diagnose/replay/|\.ci/travel' \
   'a finding replays in another path, as another user and from another installation' bash .ci/travel.sh

@@ -2,8 +2,8 @@
 /**
  * Runs the `sh` blocks of a document in order, in a temporary folder. A block stops at its first failing command. It must
  * exit with the code in its fence (`sh exit=1`; defaults to 0) and print the lines of the following `text` block. Numbers may
- * differ, and an ellipsis stands for any text. A block `text example` is not compared. A block `yaml FILE`, `js FILE` or `ts FILE` is
- * written to that file.
+ * differ, and an ellipsis stands for any text. A block `text example` is not compared. A block whose fence names a file, such as
+ * `yaml FILE`, `ts FILE`, `c FILE` or `python FILE`, is written to that file.
  *
  *   node .ci/tutorial.mjs docs/guides/tutorial.md
  */
@@ -43,7 +43,8 @@ const problems = [];
 
 for (const [, fence, body] of readFileSync(document, 'utf8').matchAll(/^```(\S[^\n]*)\n(.*?)^```$/gms)) {
   const [language, ...rest] = fence.split(' ');
-  if (/^(yaml|js|ts)$/.test(language) && rest[0] !== undefined) writeFileSync(join(folder, rest[0]), body);
+  if (/^(yaml|js|ts|c|python)$/.test(language) && rest[0] !== undefined)
+    writeFileSync(join(folder, rest[0]), body);
   if (fence === 'text') {
     const printed = output.split('\n').map(shape).join('\n');
     const lines = body.split('\n').filter((line) => /[^\s…]/.test(line));
