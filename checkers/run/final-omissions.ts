@@ -1,4 +1,10 @@
-/** Applies the excuses of a run to the checks at its end, and lists what they left out. */
+/**
+ * Applies the excuses of a run to the checks at its end, and lists what they left out.
+ *
+ * An *excuse* is a fault after which a correct system need not recover; see `fault-excuses.ts`. An *omission* is a part
+ * of a check that was not performed because of one. For example, if the disk of n2 is still full, n2 need not catch up.
+ * Its lag is then no violation, and the verdict says that catching up was not checked for n2. Other nodes must still catch up.
+ */
 import type { Excuse, Omission } from '../omissions.ts';
 import type { CalmReport } from './calm.ts';
 import type { LaggingNode } from './catch-up.ts';
