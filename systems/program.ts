@@ -17,7 +17,7 @@ import type {
   SystemConfig,
   SystemTraits,
 } from './contract.ts';
-import type { StatusConnection } from './programs/kit/status-connection.ts';
+import type { HttpRequest, HttpResponse } from './programs/kit/http-messages.ts';
 
 export interface Command {
   /** The executable and its arguments. They are not interpreted by a shell. */
@@ -130,7 +130,9 @@ export interface ProgramEnv extends ClientEnv {
   /** Returns the information that the node's command was built from. */
   describe?(node: NodeId): ProgramNode;
   /** Only `status` gets it: sends an HTTP request on a connection to its node that may stay open. */
-  readonly statusConnection?: Pick<StatusConnection, 'send'>;
+  readonly statusConnection?: {
+    send(address: Address, message: HttpRequest, timeout: number): Promise<HttpResponse>;
+  };
   /** Returns the version of the release that a node runs now, if the program reports one. */
   versionOf?(node: NodeId): string | undefined;
 }

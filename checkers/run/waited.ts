@@ -23,7 +23,7 @@ function waitedInVain(waited: Waited): string {
 
 export function waitSentence(waited: Waited): string {
   const minutes = Math.ceil(waited.total / 60_000 - 0.1) * 10 || 2;
-  return `${waitedInVain(waited)} If the system needs longer, as to deliver a job again, set \`settle\` to more than that: --set settle=${minutes}m.`;
+  return `${waitedInVain(waited)} If the system needs longer, for example to deliver a job again, set \`settle\` to more than that: --set settle=${minutes}m.`;
 }
 
 /** The rows of a rule may be work that was done twice, which no wait repairs. */

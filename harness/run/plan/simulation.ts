@@ -17,7 +17,7 @@ import type { RunEvent } from './events.ts';
 import { runExperiment } from './experiment/index.ts';
 import { hostEventToEntry } from './recorders/host-events.ts';
 import type { RunContext } from './load/make-load.ts';
-import { longestDuration } from './load/final-phase.ts';
+import { longestDuration } from './load/final-limits.ts';
 import { watchRequiredMarks } from './recorders/reached.ts';
 import { seeingSecrets } from '../../plan/secrets/status-secrets.ts';
 import { deriveStreamSeed } from './seeds.ts';

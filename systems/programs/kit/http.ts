@@ -2,29 +2,18 @@
  * An HTTP client that sends each request at most once and reports when the request is sent. HTTP libraries retry
  * silently and do not report the time of sending.
  */
-import { Agent, request, type IncomingHttpHeaders, type OutgoingHttpHeaders } from 'node:http';
+import { Agent, request, type OutgoingHttpHeaders } from 'node:http';
 import { createRequire } from 'node:module';
 import type { Address, Credentials } from '../../program.ts';
 import { withTimeout } from '../wire/within.ts';
 import type { Attempt } from './attempt.ts';
+import type { HttpRequest, HttpResponse } from './http-messages.ts';
 import { shortLine } from './outcome.ts';
+
+export type { HttpRequest, HttpResponse };
 
 /** The maximum response size. A longer response is an error, and its connection is closed. */
 export const MAX_RESPONSE_MB = 16;
-
-export interface HttpRequest {
-  readonly method: string;
-  readonly path: string;
-  readonly body?: string | undefined;
-  readonly headers?: OutgoingHttpHeaders | undefined;
-}
-
-export interface HttpResponse {
-  readonly status: number;
-  readonly body: string;
-  /** By lowercase name. */
-  readonly headers?: IncomingHttpHeaders;
-}
 
 export type RequestProgressTracker = Pick<Attempt, 'onAbort' | 'markConnected' | 'markSending'>;
 

@@ -10,7 +10,14 @@ export default defineSystem(({ id, peers, call }) => {
   const waiting = new Map();
   const receive = (packet) => new Promise((resolve) => raft.emit('data', packet, resolve));
   for (const peer of peers)
-    raft.join(peer, (packet, done) => void call(peer, receive, packet).then((answer) => done(undefined, answer), () => {}));
+    raft.join(
+      peer,
+      (packet, done) =>
+        void call(peer, receive, packet).then(
+          (answer) => done(undefined, answer),
+          () => {},
+        ),
+    );
   raft.on('error', () => {});
   raft.on('commit', ({ request, key, value }) => {
     if (value !== undefined) values.set(key, value);

@@ -14,7 +14,8 @@ for (const [id, raft] of Object.entries(nodes)) {
   raft.on('error', () => {}).on('commit', (command) => committed[id].push(command));
   for (const peer of ids.filter((other) => other !== id))
     raft.join(peer, (packet, done) => {
-      const deliver = () => nodes[peer].emit('data', structuredClone(packet), (answer) => done(undefined, answer));
+      const deliver = () =>
+        nodes[peer].emit('data', structuredClone(packet), (answer) => done(undefined, answer));
       if (isolated !== id && isolated !== peer) setImmediate(deliver);
     });
 }

@@ -9,12 +9,12 @@ import type { CalmKind, Plan } from '../../../plan/plan.ts';
 import { runCalmPeriods, runWithheldLoad } from '../load/calm-periods.ts';
 import {
   recordUnreadyNodes,
-  runCalmPeriod,
   runFinalOperations,
   untilAborted,
   type FinalPhase,
   type FinalResult,
 } from '../load/final-phase.ts';
+import { runCalmPeriod } from '../load/final-calm.ts';
 import type { RunContext } from '../load/make-load.ts';
 import { recordStatuses } from '../recorders/statuses.ts';
 import { restartAgain } from '../second-restart.ts';

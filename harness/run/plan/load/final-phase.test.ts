@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Plan } from '../../../plan/plan.ts';
-import { runFinalOperations, type FinalPhase, minPatienceOf, recordUnreadyNodes } from './final-phase.ts';
+import { minPatienceOf } from './final-calm.ts';
+import { runFinalOperations, type FinalPhase, recordUnreadyNodes } from './final-phase.ts';
 
 test.each<
   [

@@ -8,11 +8,9 @@ import { isProgram } from '../../../../systems/program.ts';
 import type { Host } from '../../../hosts/host.ts';
 import { hosts } from '../../../hosts/registry.ts';
 import type { Timeline } from '../../../hosts/timeline.ts';
-import type { CalmKind, Plan } from '../../../plan/plan.ts';
-import { watchCalmPeriod, type CalmCluster } from '../convergence/calm.ts';
+import type { Plan } from '../../../plan/plan.ts';
 import { Convergence } from '../convergence/convergence.ts';
 import { awaitEqualCopies, readsEachCopy } from '../convergence/copies.ts';
-import { MAX_LIMITS } from '../convergence/patience.ts';
 import type { ReplicaReport } from '../../../../checkers/run/replicas.ts';
 import { remainingMembers } from '../convergence/members.ts';
 import {
@@ -23,6 +21,7 @@ import {
   awaitElement,
   withRecording,
 } from './final-write.ts';
+import { extraReadRounds, retryLimit } from './final-limits.ts';
 import type { Load } from './load.ts';
 import type { Excuse } from '../../../../checkers/omissions.ts';
 import { excusesStall, SETTLE_MS } from '../../../../checkers/run/fault-excuses.ts';
@@ -35,10 +34,6 @@ import { mayRedeliver } from '../../../plan/system/service.ts';
 import { MessageSecrets } from '../../../plan/secrets/message-secrets.ts';
 import type { UnappliedWrite } from '../../../../checkers/run/recovery.ts';
 
-/** A program in virtual time gets at least this long before it counts as stuck, because its timeouts may be long. */
-const STALL_MS = 60_000;
-/** The copies are awaited before and after the final reads, each time with and without the nodes that are excused. */
-const WAITS_FOR_COPIES = 4;
 /** The checks that can judge the final write to a set, and the reads after it. Others compare replicas, which may lag. */
 const CHECKS_OF_LATE_WRITES: readonly string[] = [
   'set',
@@ -297,49 +292,6 @@ async function recordSettledState(
   if (value !== undefined) history.record({ process: 'runner', type: 'info', f: 'settled-state', value });
 }
 
-/**
- * Runs a calm period after the faults, and records a lack of progress. An idle one precedes the final reads. A loaded one comes last,
- * because its writes are not in the history. `pace` is the time until the first operation succeeded, in ms.
- * Resolves with whether it has recorded anything.
- */
-export async function runCalmPeriod(
-  plan: Plan,
-  kind: CalmKind,
-  phase: FinalPhase,
-  pace: number | undefined,
-): Promise<boolean> {
-  const { faults, writes, load, history, timeline, signal } = phase;
-  const cluster = calmCluster(plan, phase);
-  if (pace === undefined || cluster === undefined) return false;
-  const hasHalfOpen = faults.some(({ effect }) => effect.fault === 'power-loss' && effect.silent === true);
-  const watching = watchCalmPeriod({
-    ...cluster,
-    write:
-      kind === 'loaded' ? () => runFinalWrite({ ...writes, load, timeline, limit: 0, signal }) : undefined,
-    pace,
-    minPatience: minPatienceOf(plan, kind, hasHalfOpen),
-    timeline,
-    signal,
-  });
-  const report = await untilAborted(watching, signal, timeline);
-  if (report === undefined || !areAllUp(phase.host)) return false;
-  history.record({
-    process: 'runner',
-    type: 'info',
-    f: 'calm',
-    value: { ...report, isRealTime: !hosts[plan.host].isVirtual },
-  });
-  return true;
-}
-
-/** Returns the least time for which a calm period waits for progress, in ms. */
-export function minPatienceOf(plan: Plan, kind: CalmKind, hasHalfOpen: boolean): number {
-  // The system's pace does not show its rare timers, such as TCP's keepalive or the one that sends a lost snapshot again.
-  const awaitsTimers = hasHalfOpen || (kind === 'idle' && plan.settle === undefined);
-  // A node's delay between retries may have grown throughout the faults, so wait at least twice the plan's time.
-  return Math.max(2 * plan.time, awaitsTimers ? retryLimit(plan) : (plan.settle ?? SETTLE_MS));
-}
-
 /** Records the nodes that never became ready after their last restart. No operation shows that if clients do not use them. */
 export async function recordUnreadyNodes({ host, history, timeline, signal }: FinalPhase): Promise<void> {
   const checking = Promise.all(
@@ -349,35 +301,12 @@ export async function recordUnreadyNodes({ host, history, timeline, signal }: Fi
     if (error !== undefined) history.record({ process: 'runner', type: 'info', f: 'not-ready', node, error });
 }
 
-/** Returns undefined unless the system is a program with several nodes that must make progress. */
-export function calmCluster(
-  plan: Plan,
-  phase: Pick<FinalPhase, 'system' | 'host' | 'excuses'>,
-): CalmCluster | undefined {
-  const { system, host, excuses } = phase;
-  if (!isProgram(system) || !areAllUp(host)) return undefined;
-  const members = remainingMembers(plan, host, excuses());
-  if (members.length < 2) return undefined;
-  return {
-    members,
-    leaderRole: system.leaderRole,
-    poll: async () =>
-      new Map(await Promise.all(members.map(async ({ node }) => [node, await host.status(node)] as const))),
-  };
-}
-
 /** Returns false if a correct system may stay unavailable: a node is down, or a fault may have had a lasting effect. */
 function mustRecover({ host, excuses }: FinalPhase): boolean {
   return areAllUp(host) && !excuses().some(excusesStall);
 }
 
-const areAllUp = (host: Host): boolean => host.nodes.every((node) => host.state(node) === 'up');
-
-/** Returns how long a final operation that fails is retried at most, in ms. */
-function retryLimit({ host, settle = SETTLE_MS }: Plan): number {
-  const { isVirtual, runs } = hosts[host];
-  return isVirtual && runs === 'programs' ? Math.max(settle, STALL_MS) : settle;
-}
+export const areAllUp = (host: Host): boolean => host.nodes.every((node) => host.state(node) === 'up');
 
 /** Performs the final reads, as often as the plan's checks require. Resolves with those that never succeeded. */
 async function runFinalReads(plan: Plan, steps: FinalSteps): Promise<readonly Invocation[]> {
@@ -422,27 +351,6 @@ function unansweredReadsEntry(
     type: 'info',
     f: 'stuck',
     value: { reads, within: limit, ...(timingProblem !== undefined && { timingProblem }) },
-  };
-}
-
-/** Returns how long the experiment can take if every final operation uses all its time, ms. */
-export function longestDuration(plan: Plan): number {
-  const { time, workload } = plan;
-  const { after, times } = extraReadRounds(plan);
-  return (
-    time +
-    workload.opTimeout +
-    after +
-    (2 + times + WAITS_FOR_COPIES * MAX_LIMITS) * (retryLimit(plan) + 2 * workload.opTimeout)
-  );
-}
-
-/** Returns the delay and the number of extra rounds of final reads that the plan's checks require. */
-function extraReadRounds({ checks }: Plan): { readonly after: number; readonly times: number } {
-  const requestedRepeats = checks.flatMap((check) => checkersByName[check].finalReadRepeats ?? []);
-  return {
-    after: Math.max(0, ...requestedRepeats.map(({ after }) => after)),
-    times: Math.max(0, ...requestedRepeats.map(({ times }) => times)),
   };
 }
 
