@@ -15,7 +15,7 @@ deep_tests() {
   if [ "$share" = all ]; then
     npm run --silent test:deep
   else
-    CHANGED_SINCE=$since npm run --silent test:deep -- --shard "$((share + 1))/$SHARES"
+    CHANGED_SINCE=$last EARLIER_SINCE=$since npm run --silent test:deep -- --shard "$((share + 1))/$SHARES"
   fi
 }
 # Each share compares other histories.

@@ -86,34 +86,34 @@ describe.each<CheckerName>([...CHECKER_NAMES])('the checker %s', (name) => {
     expect((await runCheckerOnHistory(entry.make(options), [])).verdict).toBe('unknown');
   });
 
-  test.skipIf(name === 'log-pattern').each([
-    ['a completion without an invocation', '0 0 ok read'],
-    [
-      'two invocations',
-      `0 0 invoke read
+  if (name !== 'log-pattern')
+    test.each([
+      ['a completion without an invocation', '0 0 ok read'],
+      [
+        'two invocations',
+        `0 0 invoke read
        1 0 invoke read`,
-    ],
-    [
-      'an op after an unknown outcome',
-      `0 0 invoke read
+      ],
+      [
+        'an op after an unknown outcome',
+        `0 0 invoke read
        1 0 info   read
        2 0 invoke read`,
-    ],
-  ])('each checker rejects a malformed history: %s', async (_, text) => {
-    const { verdict, summary } = await runCheckerOnHistory(
-      entry.make(options),
-      parseOps(text.replaceAll('read', firstFunctionOf(name))),
-    );
-    expect({ verdict, summary }).toEqual({
-      verdict: 'unknown',
-      summary: expect.stringMatching(/^malformed history: op \d/),
+      ],
+    ])('each checker rejects a malformed history: %s', async (_, text) => {
+      const { verdict, summary } = await runCheckerOnHistory(
+        entry.make(options),
+        parseOps(text.replaceAll('read', firstFunctionOf(name))),
+      );
+      expect({ verdict, summary }).toEqual({
+        verdict: 'unknown',
+        summary: expect.stringMatching(/^malformed history: op \d/),
+      });
     });
-  });
 
-  // Skip checkers with a model: they may throw on an unknown function, and `CheckerSet` then reports `unknown`.
-  test.skipIf(entry.functions === undefined)(
-    "no checker throws, and the result's details are serializable as JSON",
-    async () => {
+  // Checkers with a model may throw on an unknown function, and `CheckerSet` then reports `unknown`.
+  if (entry.functions !== undefined)
+    test("no checker throws, and the result's details are serializable as JSON", async () => {
       await fc.assert(
         fc.asyncProperty(fc.oneof(arbitraryOps, pairedHistories), async (history) => {
           const { summary, details } = await runCheckerOnHistory(entry.make(options), history);
@@ -122,8 +122,7 @@ describe.each<CheckerName>([...CHECKER_NAMES])('the checker %s', (name) => {
         }),
         { numRuns: caseCount(500) },
       );
-    },
-  );
+    });
 });
 
 function firstFunctionOf(name: CheckerName): string {

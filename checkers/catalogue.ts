@@ -147,7 +147,7 @@ const checkerDefinitions = {
     name: 'replicas',
     summary: 'once the faults are healed, the nodes come to hold the same value for every key',
     functions: 'any',
-    make: () => new ReplicasChecker({ isRequired: true }),
+    make: () => new WellFormednessGuard('replicas', new ReplicasChecker({ isRequired: true })),
   },
   'regular-register': {
     name: 'regular-register',

@@ -7,13 +7,13 @@ import { isProgram } from './program.ts';
 /** Maps each system to the systems whose code its nodes reuse. */
 const BASE_SYSTEMS: { readonly [system: string]: readonly string[] } = { 'txn-kv': ['raft-kv'] };
 
-describe.each(Object.keys(systems))('%s', (name) => {
-  test('every coverage mark that a built-in system declares appears in its code, and the reverse', async ({
-    skip,
-  }) => {
-    const { system } = await systems[name]!();
-    const { marks } = system;
-    if (marks === undefined) return skip('declares no marks');
+const loaded = await Promise.all(
+  Object.entries(systems).map(async ([name, load]) => ({ ...(await load()), name })),
+);
+
+describe.each(loaded.filter(({ system }) => system.marks !== undefined))('$name', ({ name, system }) => {
+  test('every coverage mark that a built-in system declares appears in its code, and the reverse', () => {
+    const marks = system.marks!;
     if (isProgram(system))
       return expect(Object.keys(system.program.shows ?? {}).sort()).toEqual(Object.keys(marks).sort());
     const folders = [name, ...(BASE_SYSTEMS[name] ?? [])];

@@ -28,13 +28,25 @@ test.each([
   ['a part of a system', ['systems/gfs/master/lookups.ts'], [SYSTEM], []],
   ['a file that a command runs', ['harness/campaign/triage.ts'], [BESIDE, OUTSIDE], []],
 ])('the deep tests for a change of %s', (_, changes, belonging, nearby) => {
-  expect(selectForChanges(TESTS, changes, SOURCES, () => 1)).toEqual({ belonging, nearby });
+  expect(selectForChanges(TESTS, { changes }, SOURCES, () => 1)).toEqual({ belonging, nearby, leftOut: [] });
 });
 
 test('slow tests that belong to a change all run, and only displace the nearby ones', () => {
-  expect(selectForChanges(TESTS, ['history/op.ts', 'tracer/java/jvms.ts'], SOURCES, () => 3600)).toEqual({
+  expect(
+    selectForChanges(TESTS, { changes: ['history/op.ts', 'tracer/java/jvms.ts'] }, SOURCES, () => 3600),
+  ).toEqual({
     belonging: [IMPORTER, JAVA],
     nearby: [],
+    leftOut: [],
+  });
+});
+
+test('the tests of earlier commits come before distant ones, and those that do not fit are listed', () => {
+  const changed = { changes: ['history/op.ts'], earlier: ['tracer/java/jvms.ts', 'systems/gfs/node.ts'] };
+  expect(selectForChanges(TESTS, changed, SOURCES, (path) => (path === JAVA ? 3600 : 1))).toEqual({
+    belonging: [IMPORTER],
+    nearby: [SYSTEM],
+    leftOut: [JAVA],
   });
 });
 

@@ -2,7 +2,8 @@
  * Selects the deep test files for a change.
  *
  * A test file *belongs* to a changed file if it is that file, imports it, lies in its folder, or runs its folder from
- * outside. All of these run. A small change also gets the *nearby* files, which reach it through further imports.
+ * outside. All of these run. A small change also gets the *nearby* files: those that belong to earlier commits, and
+ * then those that reach a changed file through further imports.
  */
 import { execFileSync } from 'node:child_process';
 import { posix } from 'node:path';
@@ -12,7 +13,7 @@ import { importDistances, isTest, type Sources } from './imports.ts';
 /** The estimate for a file that `deep-seconds.json` does not list. */
 const USUAL_SECONDS = 5;
 /** Nearby files are added while the selection is estimated at less than this. */
-const NEARBY_SECONDS = 480;
+const NEARBY_SECONDS = 600;
 
 /** Folders of source, and the tests that run them through a command or a host instead of importing them. */
 const TESTED_FROM_OUTSIDE: readonly (readonly [source: RegExp, tests: RegExp])[] = [
@@ -48,30 +49,53 @@ function liesBeside(test: string, changed: string): boolean {
   return posix.dirname(test) === folder;
 }
 
-/** `tests` are the paths of the deep test files, and `changes` those of the changed files. */
-export function selectForChanges(
-  tests: readonly string[],
+/** Returns how far each test is from the changes: 0 if it belongs to them, or else the number of imports between them. */
+function distancesFrom(
   changes: readonly string[],
+  tests: readonly string[],
   sources: Sources,
-  secondsOf = deepSecondsOf,
-): { readonly belonging: readonly string[]; readonly nearby: readonly string[] } {
+): Map<string, number> {
   const code = changes.filter((path) => !isTest(path) && !/\.(md|png|svg)$/.test(path));
-  const distances = importDistances(code, sources);
+  const imports = importDistances(code, sources);
   const runsFromOutside = (test: string, changed: string): boolean =>
     TESTED_FROM_OUTSIDE.some(([source, outside]) => source.test(changed) && outside.test(test));
-  const belonging = tests.filter(
-    (test) =>
-      changes.includes(test) ||
-      distances.get(test) === 1 ||
-      code.some((changed) => liesBeside(test, changed) || runsFromOutside(test, changed)),
-  );
+  const belongs = (test: string): boolean =>
+    changes.includes(test) ||
+    imports.get(test) === 1 ||
+    code.some((changed) => liesBeside(test, changed) || runsFromOutside(test, changed));
 
+  return new Map(tests.map((test) => [test, belongs(test) ? 0 : (imports.get(test) ?? Infinity)]));
+}
+
+export interface Selection {
+  readonly belonging: readonly string[];
+  readonly nearby: readonly string[];
+  /** The files that belong to the earlier changes, but did not fit. */
+  readonly leftOut: readonly string[];
+}
+
+/** `tests` are the paths of the deep test files. `earlier` are files of commits that CI may not have seen. */
+export function selectForChanges(
+  tests: readonly string[],
+  { changes, earlier = [] }: { readonly changes: readonly string[]; readonly earlier?: readonly string[] },
+  sources: Sources,
+  secondsOf = deepSecondsOf,
+): Selection {
+  const own = distancesFrom(changes, tests, sources);
+  const belonging = tests.filter((test) => own.get(test) === 0);
+
+  const distances = distancesFrom([...changes, ...earlier], tests, sources);
   const others = tests
-    .filter((test) => distances.has(test) && !belonging.includes(test))
+    .filter((test) => own.get(test) !== 0 && distances.get(test) !== Infinity)
     .sort((a, b) => distances.get(a)! - distances.get(b)! || secondsOf(a) - secondsOf(b));
   let seconds = belonging.reduce((sum, test) => sum + secondsOf(test), 0);
   const nearby = others.filter((test) => (seconds += secondsOf(test)) <= NEARBY_SECONDS);
-  return { belonging, nearby };
+
+  return {
+    belonging,
+    nearby,
+    leftOut: others.slice(nearby.length).filter((test) => distances.get(test) === 0),
+  };
 }
 
 /** Divides the files into `count` shares of about equal duration. */

@@ -1,6 +1,7 @@
 /**
  * Chooses the test files that have tests in the current suite, and starts the slowest ones first. With `CHANGED_SINCE=COMMIT`,
- * it chooses those for the changes since that commit, and `--shard` adds a share of the others.
+ * it chooses those for the changes since that commit, and `--shard` adds a share of the others. `EARLIER_SINCE=COMMIT`
+ * adds the tests of earlier changes, as far as they fit.
  */
 import { readFileSync } from 'node:fs';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
@@ -37,12 +38,23 @@ export class DurationSequencer extends BaseSequencer {
     const since = process.env['CHANGED_SINCE'];
     if (since === undefined) return share ?? paths;
 
-    const { belonging, nearby } = selectForChanges(paths, readChanges(ROOT, since), readSources());
+    const earlierSince = process.env['EARLIER_SINCE'];
+    const changed = {
+      changes: readChanges(ROOT, since),
+      earlier: earlierSince ? readChanges(ROOT, earlierSince) : [],
+    };
+    const { belonging, nearby, leftOut } = selectForChanges(paths, changed, readSources());
     const chosen = [...new Set([...belonging, ...nearby, ...(share ?? [])])];
     const minutes = Math.ceil(chosen.reduce((sum, path) => sum + deepSecondsOf(path), 0) / 120);
     this.ctx.logger.log(
       `${chosen.length} of ${paths.length} files run, in about ${minutes} min: ${belonging.length} belong to the changes, and ${nearby.length} are nearby.`,
     );
+
+    const missing = leftOut.filter((path) => !chosen.includes(path));
+    if (missing.length > 0)
+      this.ctx.logger.log(
+        `Left out: ${missing.length} files that belong to earlier commits. Run them with: CHANGED_SINCE=${earlierSince} npm run test:changed`,
+      );
     return chosen;
   }
 }

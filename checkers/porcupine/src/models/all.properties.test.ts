@@ -90,28 +90,27 @@ describe.each(Object.keys(models))('the model %s', (name) => {
     expect(invalid).toBeLessThan((HISTORY_COUNT * 9) / 10);
   });
 
-  test.skipIf(!model.collection)(
-    "a collection model's hints to the checker agree with its step function",
-    () => {
+  if (model.collection)
+    test("a collection model's hints to the checker agree with its step function", () => {
       const random = new Random(SEED);
       for (let i = 0; i < HISTORY_COUNT; i++) {
         const path = Array.from({ length: 8 }, () => steps[random.int(steps.length)]!);
         const operations = path.map(({ input, output }) => [input, output] as const);
         expect(firstDisagreement(model, operations), JSON.stringify(path)).toBe(-1);
       }
-    },
-  );
+    });
 
-  test.skipIf(!model.keyOf)('the online check of random histories agrees with the offline check', () => {
-    const random = new Random(SEED);
-    for (let i = 0; i < HISTORY_COUNT / 10; i++) {
-      const history = randomHistory(name, random);
-      const checker = online(model);
-      for (const event of eventsOf(history)) checker.push(event);
-      const { verdict } = checker.verdict();
-      if (verdict !== 'unknown') expect(verdict).toBe(checkOperations(model, history).verdict);
-    }
-  });
+  if (model.keyOf)
+    test('the online check of random histories agrees with the offline check', () => {
+      const random = new Random(SEED);
+      for (let i = 0; i < HISTORY_COUNT / 10; i++) {
+        const history = randomHistory(name, random);
+        const checker = online(model);
+        for (const event of eventsOf(history)) checker.push(event);
+        const { verdict } = checker.verdict();
+        if (verdict !== 'unknown') expect(verdict).toBe(checkOperations(model, history).verdict);
+      }
+    });
 
   test('a function that the model does not have gives the verdict unknown', () => {
     const unsupportedOperation = { id: 0, process: 0, input: { f: 'fly' }, output: {}, call: 0, return: 1 };
