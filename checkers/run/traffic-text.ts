@@ -5,7 +5,8 @@ import type { ErrorCounts, FailedFunction } from './function-outcomes.ts';
 /** Below this share of idle CPU time, the machine limits the system's throughput. */
 const MIN_IDLE_SHARE = 0.1;
 
-const SLOW_ADVICE = 'if the system is only slow, raise `time` or `workload.opTimeout`';
+const SLOW_ADVICE =
+  'if the system is only slow, raise `time` or `workload.opTimeout`, and check the timeouts among its own options';
 /** The errors that a correct JavaScript system gives if the run leaves it too little time or room. */
 const ADVICE_BY_ERROR = new Map([
   ['timeout', SLOW_ADVICE],

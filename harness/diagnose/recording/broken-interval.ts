@@ -3,7 +3,7 @@ import { getOwnProperty } from '../../../history/json.ts';
 import type { Op } from '../../../history/op.ts';
 import { StatusInterval } from '../../judge/explain/checks/status-interval.ts';
 import type { Finding } from '../../judge/findings/finding.ts';
-import { POLL_INTERVAL_MS } from '../../run/plan/recorders/statuses.ts';
+import { needsFrequentPolls, POLL_INTERVAL_MS, TRACE_EVERY_MS } from '../../run/plan/recorders/statuses.ts';
 import type { BrokenInterval } from '../../store/why.ts';
 import type { PlanRecording } from './plan-recording.ts';
 
@@ -12,7 +12,7 @@ const READ_DELAY_MS = 20;
 
 /** Returns undefined unless the finding is a broken invariant of a program. */
 export function findBrokenInterval(
-  { verdict, history, run }: PlanRecording,
+  { plan, verdict, history, run }: PlanRecording,
   finding: Finding,
 ): BrokenInterval | undefined {
   const check = verdict?.checks.find(({ checker }) => checker === finding.checker);
@@ -22,11 +22,16 @@ export function findBrokenInterval(
   const contents = interval.contents(run.history);
   if (contents === undefined) return undefined;
   const { before, after, ...rest } = contents;
-  return { ...rest, from: earliestTimeOf(before, history()), until: after.time / 1e6 };
+  const pollInterval = needsFrequentPolls(plan) ? POLL_INTERVAL_MS : TRACE_EVERY_MS;
+  return { ...rest, from: earliestTimeOf(before, history(), pollInterval), until: after.time / 1e6 };
 }
 
 /** Responses are recorded when the slowest node has answered, so a node may have had the status since the request. */
-function earliestTimeOf({ node, index, time, value }: Op, history: readonly Op[]): number {
+function earliestTimeOf(
+  { node, index, time, value }: Op,
+  history: readonly Op[],
+  pollInterval: number,
+): number {
   const isPrinted = (status: Op['value']): boolean => getOwnProperty(status, 'isPrinted') === true;
   if (isPrinted(value)) return Math.max(0, time / 1e6 - READ_DELAY_MS);
   const previous = history.findLast(
@@ -39,6 +44,6 @@ function earliestTimeOf({ node, index, time, value }: Op, history: readonly Op[]
   );
   const answered = (previous ?? history[0]!).time / 1e6;
   // Timers have a resolution of 1 ms.
-  const requested = Math.floor(answered) + POLL_INTERVAL_MS - 1;
-  return previous !== undefined && requested <= time / 1e6 ? requested : answered;
+  const requested = Math.floor(answered) + pollInterval - 1;
+  return requested <= time / 1e6 ? requested : answered;
 }

@@ -18,7 +18,7 @@ import { withOnlineConfirmation, withUnknownResult } from './confirm.ts';
 import { describeEnvironment } from './environment.ts';
 import type { RecordedRun, RunOptions } from './executor.ts';
 import { hideInQuotes } from './recorders/log-secrets.ts';
-import { MessageSecrets } from '../../plan/secrets/message-secrets.ts';
+import { projectSecrets } from '../../plan/secrets/project-secrets.ts';
 import { addStatementsToProofs } from './recorders/statement-log.ts';
 import { withTracerWarnings } from './tracer-warnings.ts';
 
@@ -83,7 +83,7 @@ export async function judgeRun(
     environment: describeEnvironment(programs),
     reproduce: [...followUpCommands(folder, options.reproduce(folder.path))],
   };
-  return hideInQuotes(verdict, new MessageSecrets(plan.system));
+  return hideInQuotes(verdict, projectSecrets(plan.system));
 }
 
 /** The result is `unknown` if the host abandoned the run, or if the full check contradicts the one during the run. */

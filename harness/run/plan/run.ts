@@ -20,7 +20,7 @@ import { recordInputs } from './sandbox/inputs.ts';
 import type { RecordedRun, RunExecutor, RunOptions } from './executor.ts';
 import { recordProject } from './sandbox/surroundings.ts';
 import { hideInLogs } from './recorders/log-secrets.ts';
-import { MessageSecrets } from '../../plan/secrets/message-secrets.ts';
+import { projectSecrets } from '../../plan/secrets/project-secrets.ts';
 import { makeNamesPortable } from '../../store/portable-names.ts';
 import { dependencyOf } from '../../plan/system/service.ts';
 import { hasImages } from '../../plan/system/fields/container-fields.ts';
@@ -96,7 +96,7 @@ async function tidyFolder(
   addExceptionStacks(folder.path, verdict);
   if (unwindsStacks !== false) await unwindRunStacks(folder.path);
 
-  hideInLogs(folder, new MessageSecrets(plan.system));
+  hideInLogs(folder, projectSecrets(plan.system));
 }
 
 /** The second run reads the saved verdict, which then gains its result. */
@@ -150,7 +150,7 @@ export async function runPlanWithoutChecking(plan: Plan, options: RunOptions): P
   try {
     return { folder, startedAt, programs, result: await running(plan, folder, { ...options, onEvent }) };
   } catch (error) {
-    hideInLogs(folder, new MessageSecrets(plan.system));
+    hideInLogs(folder, projectSecrets(plan.system));
     // A node may have crashed as it started.
     const dumps = options.unwindsStacks === false ? [] : await unwindRunStacks(folder.path);
     for (const text of stackLines(dumps, folder.path)) options.onEvent({ kind: 'notice', text });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { addressHint, certificateHint } from './hints.ts';
+import { addressHint, certificateHint, localhostHint } from './hints.ts';
 
 test.each([
   'CERT_HAS_EXPIRED',
@@ -10,6 +10,14 @@ test.each([
   expect(certificateHint(error, Date.UTC(2030, 0))).toEqual([
     expect.stringMatching(/2030-01-01.*date: today/),
   ]);
+});
+
+test.each([
+  ['connect ECONNREFUSED 127.0.0.1:5432', 1],
+  ['AggregateError [ECONNREFUSED]:', 1],
+  ['connect ECONNREFUSED 10.0.0.2:5432', 0],
+])('"%s" gets %i hints about localhost', (error, count) => {
+  expect(localhostHint(error)).toHaveLength(count);
 });
 
 test('a refused connection points to the address, and other errors get no hint', () => {

@@ -34,9 +34,10 @@ export function hostNameHint(errors: string, nodes: readonly string[]): readonly
   return UNKNOWN_HOST.test(errors) ? [`only the nodes have host names: ${nodes.join(', ')}`] : [];
 }
 
-/** A project's `.env` usually names a database on the developer's machine. */
+/** A project's `.env` usually names a database on the developer's machine. Node.js reports localhost's two addresses as an `AggregateError`. */
 export function localhostHint(errors: string): readonly string[] {
-  return /ECONNREFUSED|refused|can't reach/i.test(errors) && /localhost|127\.0\.0\.1|::1\b/.test(errors)
+  return /ECONNREFUSED|refused|can't reach/i.test(errors) &&
+    /localhost|127\.0\.0\.1|::1\b|AggregateError/.test(errors)
     ? [
         'each node has its own address: reach a server by the name of its kind instead of localhost, with `env` if necessary',
       ]

@@ -30,7 +30,7 @@ import { buildSandboxRun, sandboxStartForPlan } from './sandbox-run-of.ts';
 import { setUpSandbox } from './sandbox-setup.ts';
 import { recordSurroundings } from './surroundings.ts';
 import { protectUserFiles, tracedUserFiles } from './user-files.ts';
-import { MessageSecrets } from '../../../plan/secrets/message-secrets.ts';
+import { projectSecrets } from '../../../plan/secrets/project-secrets.ts';
 import { saveWritesAsMessages } from '../recorders/program-writes.ts';
 
 /** How many characters of the sandbox's output are kept to explain a crash. */
@@ -94,7 +94,7 @@ export const sandboxExecutor: RunExecutor = async (plan, folder, options) => {
   peer.close(new Error('the sandbox has ended'));
   redactLogs(folder.path, secretsInLogs(fields));
   if (options.tools?.timeline?.hasWrites === true)
-    saveWritesAsMessages(folder, new MessageSecrets(sandbox.plan.system));
+    saveWritesAsMessages(folder, projectSecrets(sandbox.plan.system));
   if (reason !== undefined) {
     const realTimeHost = (await hosts.netns.available?.())?.available === false ? 'proxies' : 'netns';
     const advice =

@@ -11,7 +11,7 @@ import type { RunPosition } from './header.ts';
 import type { ManualFaultKind } from '../../../plan/faults/manual.ts';
 import { faultMenu } from './fault-menu.ts';
 import { parseLogEntry } from '../../../../platform/os/node-log.ts';
-import { MessageSecrets } from '../../../plan/secrets/message-secrets.ts';
+import { projectSecrets } from '../../../plan/secrets/project-secrets.ts';
 import { LogTail } from './log-tail.ts';
 import { INITIAL_STATE, nextDashboardState, type DashboardState } from './state.ts';
 import {
@@ -148,7 +148,7 @@ export class Dashboard implements View {
 
   #onStarted({ folder, nodes, plan }: Extract<RunEvent, { kind: 'started' }>): void {
     this.#startTime = this.#clock();
-    const secrets = new MessageSecrets(plan.system);
+    const secrets = projectSecrets(plan.system);
     this.#logTail = new LogTail(folder, (line) =>
       parseLogEntry(line) ? secrets.hideInJson(line) : secrets.hide(line),
     );

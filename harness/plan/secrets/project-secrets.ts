@@ -1,0 +1,52 @@
+/** Adds the secrets of the user's `.env` files, which a service reads itself, to those of the plan and the environment. */
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseEnv } from 'node:util';
+import type { Plan } from '../index.ts';
+import { workingDirectoriesOf } from '../system/described.ts';
+import { MessageSecrets } from './message-secrets.ts';
+
+/** `.env`, `.env.local` and `app.env`. Templates hold placeholders, which are often ordinary words. */
+const ENV_FILE = /^(?!.*\.(example|sample|template|dist)\b)(\.env(\..+)?|.+\.env)$/;
+const MAX_FILE_BYTES = 1_000_000;
+/** A server's address is no secret, and explains many failures. */
+const PLAIN_ADDRESS = /^\w+:\/\/[\w.:-]+\/?$/;
+
+/** Reads files, so call it outside the sandbox: a run in lockstep must not depend on files that its programs do not read. */
+export function projectSecrets(system: Plan['system'], env = process.env): MessageSecrets {
+  const fields = system.described ?? system.extension;
+  const folders = new Set([...(fields ? [fields.folder] : []), ...workingDirectoriesOf(system.described)]);
+
+  // Several files may set one variable, so each name gets a prefix of its own.
+  const variables = [...folders].flatMap(readEnvFiles).flatMap((text, file) =>
+    Object.entries(parseEnv(text) as NodeJS.Dict<string>)
+      .filter(([, value = '']) => !PLAIN_ADDRESS.test(value))
+      .map(([name, value]) => [`${file}.${name}`, value] as const),
+  );
+  return new MessageSecrets(system, { ...Object.fromEntries(variables), ...env });
+}
+
+function readEnvFiles(folder: string): readonly string[] {
+  const paths = attempt(() => readdirSync(folder))
+    .filter((name) => ENV_FILE.test(name))
+    .map((name) => join(folder, name));
+
+  // `.env` may be a Python environment, or the pipe of a password manager.
+  return paths.flatMap((path) =>
+    attempt(() => {
+      const stats = statSync(path);
+      return stats.isFile() && stats.size < MAX_FILE_BYTES
+        ? [readFileSync(path, 'utf8').replace(/^\uFEFF/, '')]
+        : [];
+    }),
+  );
+}
+
+/** What this process cannot read, the run's programs cannot print. */
+function attempt(read: () => readonly string[]): readonly string[] {
+  try {
+    return read();
+  } catch {
+    return [];
+  }
+}
