@@ -3,7 +3,7 @@ PACKAGES=(git iproute2 procps util-linux python3 nftables chromium etcd-server r
   docker.io busybox-static socat openssh-server curl gcc g++ make rustc cargo default-jdk-headless sqlite3 libsqlite3-dev gdb elfutils lcov
   gcc-aarch64-linux-gnu g++-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-arm cpio e2fsprogs xz-utils)
 # Only some deep tests need these, and are skipped without them.
-[ "$share" != all ] || PACKAGES+=(mariadb-server cmake kotlin)
+[ "$share" != all ] || PACKAGES+=(mariadb-server cmake kotlin ruby-rspec)
 # From conda-forge, for the tests of `go-test` and the lab template.
 TOOLCHAIN=go-nocgo
 
@@ -13,7 +13,7 @@ niced() { renice -n 15 -p "$BASHPID" >/dev/null && "$@"; }
 
 deep_tests() {
   if [ "$share" = all ]; then
-    npm run --silent test:deep
+    with_compose npm run --silent test:deep
   else
     CHANGED_SINCE=$last EARLIER_SINCE=$since npm run --silent test:deep -- --shard "$((share + 1))/$SHARES"
   fi
