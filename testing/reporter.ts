@@ -77,6 +77,6 @@ export default class QuietReporter extends DefaultReporter {
     const files = [...readSources(isTest).values()].filter((text) => suitesOf(text).includes('deep'));
     this.log(`Left out: the slow tests in ${files.length} files.`);
     this.log('  npm run test:changed   runs those that belong to your changes');
-    this.log('  npm run test:deep      runs all of them, in about an hour');
+    this.log('  npm run test:deep      runs all of them, in an hour or more');
   }
 }

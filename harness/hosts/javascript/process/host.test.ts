@@ -431,7 +431,9 @@ describe('nodes that exit unexpectedly', { tags: ['deep'] }, () => {
       process.kill(pidOf('n1'), 'SIGKILL');
       await expect
         .poll(() => events)
-        .toEqual([{ node: 'n1', state: 'exited', reason: 'it was killed by SIGKILL' }]);
+        .toEqual([
+          { node: 'n1', state: 'exited', reason: 'it was killed by SIGKILL', ending: { signal: 'SIGKILL' } },
+        ]);
       expect(host.state('n1')).toBe('exited');
     },
   );
