@@ -65,6 +65,12 @@ case_explore() {
   violates set-full 'lost element' && printed 'identical, byte for byte'
 }
 case_image() { run etcd/image.yaml; }
+# The same exit is a warning or a crash, as the service's `restart` says.
+case_restart() {
+  RESTART=on-failure run supervised/plan.yaml && printed 'its supervisor restarts it' || return
+  RESTART=no run supervised/plan.yaml
+  [ $? = 1 ] && violates nodes 'crash: Error: bad job'
+}
 
 # Prints the processes, containers, mounts and rules of all runs. The engine's namespaces contain nothing else of ours.
 traces() {
