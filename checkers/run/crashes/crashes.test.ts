@@ -200,3 +200,16 @@ test('equal reports of crashed children get one kind for each traced function', 
   const { kinds } = check([successfulGet], { ...createOptionsWithLog(report, report), tracedCrashes });
   expect(kinds).toEqual([expect.stringMatching(/ \(in scan\)$/), expect.stringMatching(/ \(in vacuum\)$/)]);
 });
+
+test.each([
+  ['panic: cannot reach postgres', 'valid'],
+  ['panic: cannot reach ***', 'valid'],
+  ['panic: cannot parse ***', 'invalid'],
+])('after a supervised exit whose reason hides a password, a log with %j is %s', (line, verdict) => {
+  const waiting: Line = {
+    ...exit('it exited with code 2: panic: cannot reach ***[DB_PASSWORD]', 'n1', 'node.waiting'),
+    value: { policy: true, ending: { code: 2, cause: 'panic: cannot reach postgres' } },
+  };
+
+  expect(check([successfulGet, waiting], createOptionsWithLog(line, ...GO_STACK)).verdict).toBe(verdict);
+});

@@ -33,10 +33,20 @@ export const isFatalSignal = ({ signal = '' }: Ending): boolean => FATAL_SIGNALS
 /** Reads the entry of a node that has exited, has halted, or waits to be started again. */
 export function exitOf({ error = '', value }: Op): ProcessExit {
   const ending = getOwnProperty(value, 'ending');
-  return { reason: error, ...(isObject(ending) && { ending: ending as Ending }) };
+  if (!isObject(ending)) return { reason: error };
+
+  // The cause is compared with the node's log, which has `***` where a history has `***[API_KEY]`.
+  const cause = (ending as Ending).cause?.replaceAll(/(?<=\*\*\*)\[[\w.:-]+\]/g, '');
+  return { reason: error, ending: { ...(ending as Ending), ...(cause !== undefined && { cause }) } };
 }
 
 export const endingOf = ({ reason, ending }: ProcessExit): Ending => ending ?? parseOldReason(reason);
+
+/** Returns whether an exit quotes a line of the node's log. A secret may be hidden in the reason, and after the run in the line too. */
+export function quotesLine({ reason, ending }: ProcessExit, line: string): boolean {
+  const start = line.slice(0, 100).replace(/(?<=[^*])\*\*\*.*/, '');
+  return reason.includes(start) || ending?.cause?.includes(start) === true;
+}
 
 /** Earlier releases recorded only the sentence. */
 function parseOldReason(reason: string): Ending {

@@ -15,7 +15,7 @@ import { firstOfEachKind, type Anomaly } from '../../anomalies.ts';
 import type { Checker, CheckResult } from '../../types.ts';
 import { collectDataLosses, summarizeLosses, type TimedLoss } from '../data-losses.ts';
 import { kindWithFunction, tracedFunctions, type TracedCrash } from './crashing-function.ts';
-import { exitOf, reasonLine, type Ending } from './ending.ts';
+import { exitOf, quotesLine, reasonLine, type Ending, type ProcessExit } from './ending.ts';
 import { reportsMachineError, type CallErrors } from './excuses.ts';
 import { CRASH_PREFIX, isCrash, kindOfCrash } from './exits.ts';
 import { FaultLog, isFaultlineFault, type Fault } from '../faults.ts';
@@ -83,7 +83,7 @@ export class NodeCrashChecker implements Checker {
   readonly #restarts = new RestartTracker();
   readonly #nodeExits: NodeEnd[] = [];
   /** The exits after which a node was to be started again: because of its `restart`, or because it could not start without another node. */
-  readonly #supervisedExits: (SupervisedExit & { readonly isByPolicy: boolean })[] = [];
+  readonly #supervisedExits: (SupervisedExit & ProcessExit & { readonly isByPolicy: boolean })[] = [];
   /** Whether Faultline recorded the history. Histories of other tools do not record node exits. */
   #isFaultlineRun = false;
   #isAttached = false;
@@ -110,7 +110,7 @@ export class NodeCrashChecker implements Checker {
       this.#supervisedExits.push({
         node: op.node ?? '',
         time: op.time,
-        reason: op.error ?? '',
+        ...exitOf(op),
         isByPolicy: getOwnProperty(op.value, 'policy') === true,
       });
     if (op.process !== 'host' || (op.f !== 'node.halted' && op.f !== 'node.exited')) return;
@@ -140,7 +140,9 @@ export class NodeCrashChecker implements Checker {
     const ended = this.#nodeExits.map((end) => ({ ...end, because: this.#whyExitIsExpected(end) }));
     const losses = collectDataLosses(this.#faults.faults);
     const { crashes, warnings: logWarnings, leftOut } = this.#crashesInLogs();
-    const supervised = this.#supervisedExits.flatMap(({ isByPolicy, ...exit }) => (isByPolicy ? exit : []));
+    const supervised = this.#supervisedExits.flatMap(({ isByPolicy, node, time, reason }) =>
+      isByPolicy ? { node, time, reason } : [],
+    );
     const warnings = [...logWarnings, ...describeSupervisedExits(supervised)];
     const logged = crashes.map(({ node, file, line, text }) => ({ node, file, line, text }));
     const details: NodesDetails = {
@@ -214,7 +216,7 @@ export class NodeCrashChecker implements Checker {
     const isReported = ({ node, heading }: LoggedCrash): boolean =>
       reportedPattern?.test(heading) === true ||
       [...this.#nodeExits, ...this.#supervisedExits].some(
-        (end) => end.node === node && end.reason.includes(heading.slice(0, 100)),
+        (end) => end.node === node && quotesLine(end, heading),
       );
     const crashes: LoggedCrash[] = [];
     const warnings = new Map<string, string>();

@@ -12,6 +12,8 @@ const PUBLIC_VARIABLE =
 const MIN_LENGTH = { named: 4, other: 12, line: 20 } as const;
 /** The minimum length of the part of a secret that is recognized at either end of a write. */
 const MIN_PART_LENGTH = 5;
+/** Values that a message may contain by chance, such as the password `postgres` or the queue name `shipped-orders`. */
+const ORDINARY_TEXT = { named: /^([a-z]{1,11}|\d{1,7})$/i, other: /^([A-Z]?[a-z]+([-_. ]|$))+$/ } as const;
 /** A setting in a command line or a configuration file, such as `--requirepass VALUE` or `TOKEN=VALUE`. */
 const SETTING = /(?<![\w-])([\w-]+)(?=["']?(?:\s*[=:]\s*|[ \t]+)(?:"([^"]*)"|'([^']*)'|([^\s"'-][^\s"']*)))/g;
 const URL_PASSWORD = /:\/\/[^\s:/@]*:([^\s/@]+)@/g;
@@ -25,19 +27,31 @@ export const LABELLED_SECRET = /\*\*\*\[[\w.:-]+\]/g;
 /** A value, and the name of the variable or setting that has it. */
 type Secret = readonly [name: string, value: string];
 
+export interface SecretOptions {
+  /** Variables besides those of the environment. A name may occur several times. */
+  readonly variables?: readonly Secret[];
+  /** Leaves out the values that are ordinary words or small numbers. */
+  readonly keepsWords?: boolean;
+}
+
 export class MessageSecrets {
   readonly #forms: readonly string[];
   readonly #pattern: RegExp;
   readonly #labelByForm = new Map<string, string>();
   readonly #formByLabel = new Map<string, string>();
 
-  constructor(system?: Plan['system'], env: NodeJS.ProcessEnv = process.env) {
+  constructor(system?: Plan['system'], env: NodeJS.ProcessEnv = process.env, options: SecretOptions = {}) {
+    const isKept = (value: string, kind: keyof typeof ORDINARY_TEXT): boolean =>
+      options.keepsWords === true && ORDINARY_TEXT[kind].test(value);
     const { PWD: _, OLDPWD: __, ...named } = env;
-    const variables = Object.entries(named)
+    const variables = [...Object.entries(named), ...(options.variables ?? [])]
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .flatMap(([name, value = '']): Secret[] => {
         const isOpaque =
-          value.length >= MIN_LENGTH.other && !PUBLIC_VARIABLE.test(name) && !value.startsWith('/');
+          value.length >= MIN_LENGTH.other &&
+          !PUBLIC_VARIABLE.test(name) &&
+          !value.startsWith('/') &&
+          !isKept(value, 'other');
         return [...(isOpaque ? [value] : []), ...namedSecrets(value, name)].map((secret) => [name, secret]);
       });
     const settings = namedSecrets(system).map((secret): Secret => ['plan', secret]);
@@ -48,9 +62,12 @@ export class MessageSecrets {
       ([, secret]) =>
         secret.length >= MIN_LENGTH.named &&
         !names.includes(secret) &&
+        !isKept(secret, 'named') &&
         !/^(true|false|none|null)$/i.test(secret),
     );
-    const login = secretsInLogs(system?.described ?? system?.extension ?? {});
+    const login = secretsInLogs(system?.described ?? system?.extension ?? {}).filter(
+      (form) => !isKept(form, 'named'),
+    );
 
     const counts = new Map<string, number>();
     const forms = [
@@ -73,6 +90,12 @@ export class MessageSecrets {
 
   hide(text: string): string {
     return text.replace(this.#pattern, HIDDEN);
+  }
+
+  /** Returns a function that hides the secrets, and also what `change` leaves of each, unless that is little. */
+  hiderAlsoOf(change: (secret: string) => string): (text: string) => string {
+    const changed = this.#forms.map(change).filter(({ length }) => length >= MIN_LENGTH.other);
+    return (text) => changed.reduce((rest, form) => rest.replaceAll(form, HIDDEN), this.hide(text));
   }
 
   occursIn(text: string): boolean {

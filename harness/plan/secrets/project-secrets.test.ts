@@ -24,9 +24,24 @@ test("the secrets of the `.env` files in the plan's folder and in each `cwd` are
     described: { folder, kinds: { app: { cwd: 'app' } } },
   } as unknown as Plan['system'];
 
-  const secrets = projectSecrets(system, {});
+  const secrets = projectSecrets(system, { env: {} });
 
   expect(secrets.hide('k-outer k-inner hunter2 Bearer sk_test_4eC39HqLyjWD')).toBe('*** *** *** Bearer ***');
   const ordinary = 'change 3000 http://localhost:4000 integration-test';
   expect(secrets.hide(ordinary)).toBe(ordinary);
+});
+
+test.each([
+  ['DB_PASSWORD', 'postgres', 'postgres'],
+  ['TOKEN_SECONDS', '3600', '3600'],
+  ['QUEUE', 'shipped-orders', 'shipped-orders'],
+  ['DB_PASSWORD', 'hunter2', '***'],
+  ['DB_PASSWORD', 'open-sesame', '***'],
+  ['STRIPE', 'sk_test_eCHqLyjWD', '***'],
+])('where words must stay, %s=%s is shown as %s', (name, value, shown) => {
+  const system = { name: 'shop' } as Plan['system'];
+  const env = { [name]: value };
+
+  expect(projectSecrets(system, { env }).hide(value)).toBe('***');
+  expect(projectSecrets(system, { env, keepsWords: true }).hide(value)).toBe(shown);
 });

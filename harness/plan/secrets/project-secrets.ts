@@ -13,17 +13,18 @@ const MAX_FILE_BYTES = 1_000_000;
 const PLAIN_ADDRESS = /^\w+:\/\/[\w.:-]+\/?$/;
 
 /** Reads files, so call it outside the sandbox: a run in lockstep must not depend on files that its programs do not read. */
-export function projectSecrets(system: Plan['system'], env = process.env): MessageSecrets {
+export function projectSecrets(
+  system: Plan['system'],
+  { env = process.env, keepsWords = false } = {},
+): MessageSecrets {
   const fields = system.described ?? system.extension;
   const folders = new Set([...(fields ? [fields.folder] : []), ...workingDirectoriesOf(system.described)]);
 
-  // Several files may set one variable, so each name gets a prefix of its own.
-  const variables = [...folders].flatMap(readEnvFiles).flatMap((text, file) =>
-    Object.entries(parseEnv(text) as NodeJS.Dict<string>)
-      .filter(([, value = '']) => !PLAIN_ADDRESS.test(value))
-      .map(([name, value]) => [`${file}.${name}`, value] as const),
-  );
-  return new MessageSecrets(system, { ...Object.fromEntries(variables), ...env });
+  const variables = [...folders]
+    .flatMap(readEnvFiles)
+    .flatMap((text) => Object.entries(parseEnv(text) as Record<string, string>))
+    .filter(([, value]) => !PLAIN_ADDRESS.test(value));
+  return new MessageSecrets(system, env, { variables, keepsWords });
 }
 
 function readEnvFiles(folder: string): readonly string[] {

@@ -17,6 +17,7 @@ import type { RunVerdict } from '../../store/verdict.ts';
 import { withOnlineConfirmation, withUnknownResult } from './confirm.ts';
 import { describeEnvironment } from './environment.ts';
 import type { RecordedRun, RunOptions } from './executor.ts';
+import { hideInChecks } from './recorders/error-secrets.ts';
 import { hideInQuotes } from './recorders/log-secrets.ts';
 import { projectSecrets } from '../../plan/secrets/project-secrets.ts';
 import { addStatementsToProofs } from './recorders/statement-log.ts';
@@ -36,6 +37,7 @@ export async function judgeRun(
 
   // Check.
   const checked = await checkHistory(run, { ...judgeOptions, ...(invariants && { invariants }) });
+  checked.checks = hideInChecks(checked.checks, projectSecrets(plan.system, { keepsWords: true }));
 
   // Explain.
   const explanation = await explainFile(

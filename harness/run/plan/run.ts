@@ -19,6 +19,7 @@ import { dropIrrelevantDumps, unwindRunStacks, addExceptionStacks } from './sand
 import { recordInputs } from './sandbox/inputs.ts';
 import type { RecordedRun, RunExecutor, RunOptions } from './executor.ts';
 import { recordProject } from './sandbox/surroundings.ts';
+import { hideInHistory } from './recorders/error-secrets.ts';
 import { hideInLogs } from './recorders/log-secrets.ts';
 import { projectSecrets } from '../../plan/secrets/project-secrets.ts';
 import { makeNamesPortable } from '../../store/portable-names.ts';
@@ -96,7 +97,12 @@ async function tidyFolder(
   addExceptionStacks(folder.path, verdict);
   if (unwindsStacks !== false) await unwindRunStacks(folder.path);
 
-  hideInLogs(folder, projectSecrets(plan.system));
+  await hideSecrets(plan, folder);
+}
+
+async function hideSecrets({ system, host }: Plan, folder: RunFolder): Promise<void> {
+  hideInLogs(folder, projectSecrets(system));
+  if (runsPrograms(host)) await hideInHistory(folder, projectSecrets(system, { keepsWords: true }));
 }
 
 /** The second run reads the saved verdict, which then gains its result. */
@@ -150,7 +156,7 @@ export async function runPlanWithoutChecking(plan: Plan, options: RunOptions): P
   try {
     return { folder, startedAt, programs, result: await running(plan, folder, { ...options, onEvent }) };
   } catch (error) {
-    hideInLogs(folder, projectSecrets(plan.system));
+    await hideSecrets(plan, folder);
     // A node may have crashed as it started.
     const dumps = options.unwindsStacks === false ? [] : await unwindRunStacks(folder.path);
     for (const text of stackLines(dumps, folder.path)) options.onEvent({ kind: 'notice', text });

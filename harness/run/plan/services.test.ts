@@ -214,6 +214,57 @@ describe.runIf((await lockstepAvailability()).available && isInstalled('redis'))
   },
 );
 
+describe.runIf((await lockstepAvailability()).available)('a key from `.env`', { tags: ['deep'] }, () => {
+  const project = temporaryFolder('careless');
+  writeFileSync(join(project, '.env'), 'PAY_KEY=sk_test_Zq81LmXw93Kd');
+  writeFileSync(
+    join(project, 'app.cjs'),
+    `const key = require('fs').readFileSync('.env', 'utf8').split('=')[1];
+    if (process.argv[2] === 'early') throw new Error('bad key ' + key);
+    require('http').createServer(function charge({ url }, response) {
+      if (url === '/3') throw new TypeError('bad key ' + key);
+      response.writeHead(url === '/2' ? 500 : 200).end(key);
+    }).listen(8080);`,
+  );
+  writeFileSync(
+    join(project, 'plan.yaml'),
+    `system:
+  kinds: { app: { cwd: ., command: node app.cjs }, worker: { cwd: ., command: sleep 1000 } }
+  client: { to: app, http: 8080, add: { do: 'POST /{value}', ok: 200 } }
+  invariants: { quiet: { on: worker, command: cat .env } }
+workload: { name: set, keys: 1, clients: 1, rate: 5/s }
+host: lockstep
+time: 2s
+settle: 1s
+seed: 1`,
+  );
+
+  async function withoutKey(...args: string[]): Promise<string> {
+    const { stdout, stderr } = await faultlineIn(project, ...args);
+    const files = readdirSync(join(project, 'results'), { recursive: true, withFileTypes: true })
+      .filter((entry) => entry.isFile())
+      .map(({ parentPath, name }) => join(parentPath, name));
+
+    expect(stdout + stderr).not.toContain('LmXw');
+    expect(files.filter((file) => readFileSync(file).includes('LmXw'))).toEqual([]);
+    return (stdout + stderr).replaceAll(/\s+/g, ' ');
+  }
+
+  test('is hidden in a crash, a response and a row, and the finding stays the same', async () => {
+    const output = await withoutKey('run', 'plan.yaml');
+    expect(output).toContain('PAY_KEY=***');
+    expect(output).toContain('exception came from Server.charge (app.cjs:4)');
+
+    const [signature] = /nodes: crash: TypeError: bad key \*\*\*[^✗]*(?= ✗)/.exec(output)!;
+    expect(await withoutKey('check', 'results/latest', '--json')).toContain(`"${signature}"`);
+    expect(await withoutKey('replay', 'results/latest')).toContain('identical');
+  });
+
+  test('is hidden in the error of a failed start', async () => {
+    expect(await withoutKey('run', 'plan.yaml', '--set', mode('early'))).toContain('Error: bad key ***');
+  });
+});
+
 describe.runIf(isInstalled('redis'))('in a project', { tags: ['deep'] }, async () => {
   const project = join(cwd, 'project');
   mkdirSync(project);

@@ -47,7 +47,8 @@ export function readExceptionStack(
   const { node } = exit;
   const ending = endingOf(exit);
   if (ending.code === undefined) return readLoggedStack(folder, exit);
-  const cause = ending.cause?.slice(0, 40) ?? '';
+  // The log may still have a secret that is hidden in the cause.
+  const cause = ending.cause?.split('***')[0]!.slice(0, 40) ?? '';
   try {
     for (const log of readRunLogs(new RunFolder(folder).history)) {
       if (log.node !== node || log.file === NODE_LOG) continue;

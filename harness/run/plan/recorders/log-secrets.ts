@@ -41,7 +41,7 @@ function hideInFile(file: string, secrets: MessageSecrets): void {
   writeFileSync(file, lines.join('\n'), 'latin1');
 }
 
-/** Signatures stay, because they identify a finding across runs. */
+/** Unlike `hideInChecks`, this also hides ordinary words. So it leaves the signatures, which identify a finding across runs. */
 export function hideInQuotes(verdict: RunVerdict, secrets: MessageSecrets): RunVerdict {
   const quoting = verdict.checks.filter(({ checker }) => CHECKS_OF_LOGS.includes(checker));
   if (!secrets.occursIn(JSON.stringify([quoting, verdict.explanation, verdict.findings]))) return verdict;

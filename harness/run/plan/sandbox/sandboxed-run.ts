@@ -31,6 +31,7 @@ import { setUpSandbox } from './sandbox-setup.ts';
 import { recordSurroundings } from './surroundings.ts';
 import { protectUserFiles, tracedUserFiles } from './user-files.ts';
 import { projectSecrets } from '../../../plan/secrets/project-secrets.ts';
+import { hideInEvent } from '../recorders/error-secrets.ts';
 import { saveWritesAsMessages } from '../recorders/program-writes.ts';
 
 /** How many characters of the sandbox's output are kept to explain a crash. */
@@ -48,14 +49,18 @@ export const sandboxExecutor: RunExecutor = async (plan, folder, options) => {
     return { interrupted: true, seen: undefined };
   }
   const fields = sandbox.plan.system.described ?? sandbox.plan.system.extension ?? {};
-  const redact = createRedactor(fields);
+  // The sandbox's plan has the variables of containers, but may show the project at another path.
+  const system = sandbox.plan.system.launches === undefined ? plan.system : sandbox.plan.system;
+  const secrets = projectSecrets(system, { keepsWords: true });
+  const hideLogin = createRedactor(fields);
+  const redact = (text: string): string => secrets.hide(hideLogin(text));
   const output = captureOutput(sandbox, folder.clientLog, () => createStreamRedactor(fields));
   let executionResult: ExecutionResult | undefined;
   let failure: SerializedError | undefined;
   const peer: Peer<SandboxApi> = connect<SandboxApi, SandboxOwner>(sandbox.channel, {
     calls: { mayEnd: (violation) => live?.mayEnd?.(violation) ?? true },
     events: {
-      event: onEvent,
+      event: (event) => onEvent(hideInEvent(event, secrets)),
       controllable: () => live?.onHandle(forwardingRunHandle(peer)),
       over: (result) => void (executionResult = result),
       failed: (error) =>
@@ -93,8 +98,7 @@ export const sandboxExecutor: RunExecutor = async (plan, folder, options) => {
   clearTimeout(endTimer);
   peer.close(new Error('the sandbox has ended'));
   redactLogs(folder.path, secretsInLogs(fields));
-  if (options.tools?.timeline?.hasWrites === true)
-    saveWritesAsMessages(folder, projectSecrets(sandbox.plan.system));
+  if (options.tools?.timeline?.hasWrites === true) saveWritesAsMessages(folder, projectSecrets(system));
   if (reason !== undefined) {
     const realTimeHost = (await hosts.netns.available?.())?.available === false ? 'proxies' : 'netns';
     const advice =
