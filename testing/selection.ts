@@ -1,52 +1,35 @@
 /**
  * Selects the deep test files for a change.
  *
- * A test file *belongs* to a changed file if it is that file, imports it, lies in its folder, or runs its folder from
- * outside. All of these run. A small change also gets the *nearby* files: those that belong to earlier commits, and
- * then those that reach a changed file through further imports.
+ * A test file *belongs* to a changed file if it is that file, imports or names it, lies in its component or in a folder that
+ * contains it, or runs it from outside. A small change also gets the *nearby* files, which reach it through further imports.
  */
 import { execFileSync } from 'node:child_process';
 import { posix } from 'node:path';
 import DEEP_SECONDS from './deep-seconds.json' with { type: 'json' };
 import { importDistances, isTest, type Sources } from './imports.ts';
+import { TESTED_FROM_OUTSIDE } from './tested-from-outside.ts';
 
 /** The estimate for a file that `deep-seconds.json` does not list. */
 const USUAL_SECONDS = 5;
 /** Nearby files are added while the selection is estimated at less than this. */
 const NEARBY_SECONDS = 600;
-
-/** Folders of source, and the tests that run them through a command or a host instead of importing them. */
-const TESTED_FROM_OUTSIDE: readonly (readonly [source: RegExp, tests: RegExp])[] = [
-  [/^harness\/campaign\/(?!tests\/|runs\/)/, /^harness\/cli\/search\/([^/]+$|explore\/)/],
-  [/^harness\/(campaign\/(tests|runs)|run\/(command|runners))\//, /^harness\/cli\/search\/exec\//],
-  [/^tracer\/(view|probes|tools)\//, /^harness\/cli\/search\/exec\//],
-  [/^harness\/run\/go\//, /^harness\/cli\/search\/go-test\//],
-  [/^harness\/run\/plan\//, /^harness\/cli\/(run\/run\/|[^/]+$)/],
-  [/^harness\/(diagnose|store)\//, /^harness\/(cli\/diagnose|diagnose\/recording)\//],
-  [/^harness\/views\//, /^harness\/(views|cli\/examine)\//],
-  [/^(harness\/plan\/starters|templates)\//, /^harness\/cli\/setup\/init\//],
-  [/^(nemesis|harness\/hosts|platform\/(os|sandbox|disk))\//, /^harness\/hosts\/probe\//],
-  [/^platform\/disk\//, /^harness\/run\/crash\//],
-  [/^tracer\/probes\/(order|holds)\//, /^harness\/diagnose\/cause\//],
-  [/^tracer\/(kernel|schedule|world|arch|calls|main)\//, /^tracer\/(calls|client)\//],
-  [/^checkers\//, /^harness\/judge\//],
-  [/^plans\//, /^(systems\/.*seeded-bugs|harness\/cli\/scenes|harness\/plan\/catalogue\/)/],
-  [/^(build\/|package\.json$|harness\/assert\/)/, /^testing\/installed\//],
-];
+/** The same limit for the files of earlier commits. Without it, a change to most folders would exceed CI's 90 minutes. */
+const EARLIER_SECONDS = 2700;
 
 export function deepSecondsOf(path: string): number {
   return (DEEP_SECONDS as Readonly<Record<string, number>>)[path] ?? USUAL_SECONDS;
 }
 
-/** A component is tested as a whole: a system, a checker, or a host. */
+/** A component is tested as a whole: the tracer, the views, a system, a checker, or a host. */
 const COMPONENT_PATTERN =
-  /^(systems\/(programs\/)?|checkers\/|harness\/hosts\/((javascript|programs)\/)?)[^/]+\//;
+  /^(tracer|harness\/views)\/|^(systems\/(programs\/)?|checkers\/|harness\/hosts\/((javascript|programs)\/)?)[^/]+\//;
 
 function liesBeside(test: string, changed: string): boolean {
   const component = COMPONENT_PATTERN.exec(changed)?.[0];
-  if (component !== undefined && test.startsWith(component)) return true;
-  const folder = posix.dirname(changed).replace(/\/(fixtures|testing|__snapshots__)(\/.*)?$/, '');
-  return posix.dirname(test) === folder;
+  return (
+    (component !== undefined && test.startsWith(component)) || changed.startsWith(`${posix.dirname(test)}/`)
+  );
 }
 
 /** Returns how far each test is from the changes: 0 if it belongs to them, or else the number of imports between them. */
@@ -57,12 +40,16 @@ function distancesFrom(
 ): Map<string, number> {
   const code = changes.filter((path) => !isTest(path) && !/\.(md|png|svg)$/.test(path));
   const imports = importDistances(code, sources);
-  const runsFromOutside = (test: string, changed: string): boolean =>
-    TESTED_FROM_OUTSIDE.some(([source, outside]) => source.test(changed) && outside.test(test));
+  const outside = TESTED_FROM_OUTSIDE.filter((row) =>
+    row.sources.some((start) => code.some((changed) => changed.startsWith(start))),
+  ).flatMap((row) => row.tests);
+  const pages = changes.filter((path) => path.startsWith('docs/'));
   const belongs = (test: string): boolean =>
     changes.includes(test) ||
     imports.get(test) === 1 ||
-    code.some((changed) => liesBeside(test, changed) || runsFromOutside(test, changed));
+    code.some((changed) => liesBeside(test, changed)) ||
+    outside.some((start) => test.startsWith(start)) ||
+    pages.some((page) => sources.get(test)!.includes(posix.basename(page)));
 
   return new Map(tests.map((test) => [test, belongs(test) ? 0 : (imports.get(test) ?? Infinity)]));
 }
@@ -82,20 +69,20 @@ export function selectForChanges(
   secondsOf = deepSecondsOf,
 ): Selection {
   const own = distancesFrom(changes, tests, sources);
-  const belonging = tests.filter((test) => own.get(test) === 0);
-
   const distances = distancesFrom([...changes, ...earlier], tests, sources);
+  const required = tests.filter((test) => own.get(test) === 0);
   const others = tests
     .filter((test) => own.get(test) !== 0 && distances.get(test) !== Infinity)
     .sort((a, b) => distances.get(a)! - distances.get(b)! || secondsOf(a) - secondsOf(b));
-  let seconds = belonging.reduce((sum, test) => sum + secondsOf(test), 0);
-  const nearby = others.filter((test) => (seconds += secondsOf(test)) <= NEARBY_SECONDS);
+  const ofEarlier = others.filter((test) => distances.get(test) === 0);
 
-  return {
-    belonging,
-    nearby,
-    leftOut: others.slice(nearby.length).filter((test) => distances.get(test) === 0),
-  };
+  let seconds = required.reduce((sum, test) => sum + secondsOf(test), 0);
+  const takeUpTo = (limit: number, files: readonly string[]): string[] =>
+    files.filter((test) => (seconds += secondsOf(test)) <= limit);
+  const fitting = takeUpTo(EARLIER_SECONDS, ofEarlier);
+  const nearby = takeUpTo(NEARBY_SECONDS, others.slice(ofEarlier.length));
+
+  return { belonging: [...required, ...fitting], nearby, leftOut: ofEarlier.slice(fitting.length) };
 }
 
 /** Divides the files into `count` shares of about equal duration. */
