@@ -9,6 +9,9 @@ export type Waited = {
 /** The checks whose final reads are repeated while something is missing. */
 export const BACKLOG_CHECKS: readonly string[] = ['set', 'set-full', 'total-queue', 'durability', 'workload'];
 
+/** Progress within this many ms of the end means that `settle` has cut the wait short. */
+const RECENT_MS = 2000;
+
 const seconds = (ms: number): string =>
   `${ms < 10_000 ? Number((ms / 1000).toFixed(1)) : Math.round(ms / 1000)} s`;
 
@@ -17,6 +20,9 @@ export const formatWait = ({ total, isVirtual }: Omit<Waited, 'idle'>): string =
 
 function waitedInVain(waited: Waited): string {
   const { total, idle } = waited;
+  if (idle < Math.min(RECENT_MS, total / 2))
+    return `The run waited ${formatWait(waited)}, and the system was still making progress.`;
+
   const progress = seconds(idle) === seconds(total) ? '' : `, the last ${seconds(idle)}`;
   return `The run waited ${formatWait(waited)}${progress} without progress.`;
 }

@@ -84,6 +84,8 @@ export class NodeCrashChecker implements Checker {
   readonly #nodeExits: NodeEnd[] = [];
   /** The exits after which a node was to be started again: because of its `restart`, or because it could not start without another node. */
   readonly #supervisedExits: (SupervisedExit & ProcessExit & { readonly isByPolicy: boolean })[] = [];
+  /** A stand-in that was started again, and so may have forgotten what it was asked to do. */
+  #restartedStandIn: string | undefined;
   /** Whether Faultline recorded the history. Histories of other tools do not record node exits. */
   #isFaultlineRun = false;
   #isAttached = false;
@@ -113,6 +115,8 @@ export class NodeCrashChecker implements Checker {
         ...exitOf(op),
         isByPolicy: getOwnProperty(op.value, 'policy') === true,
       });
+    if (op.f === 'node.waiting' && getOwnProperty(op.value, 'standIn') === true)
+      this.#restartedStandIn ??= op.node;
     if (op.process !== 'host' || (op.f !== 'node.halted' && op.f !== 'node.exited')) return;
     const { faults } = this.#faults;
     const exit = {
@@ -180,6 +184,11 @@ export class NodeCrashChecker implements Checker {
     if (anomalies[0] !== undefined)
       return { ...result('invalid', anomalies[0].summary + moreSuffix), anomalies };
     if (unexcused[0] !== undefined) return result('unknown', exitAnomaly(unexcused[0]).summary + moreSuffix);
+    if (this.#restartedStandIn !== undefined)
+      return result(
+        'unknown',
+        `the stand-in ${this.#restartedStandIn} exited, so it may have lost its records; keep it running for the whole run`,
+      );
     if (this.#isAttached) return result('valid', 'exits of nodes are not visible on a running system');
     if (!this.#isFaultlineRun) return result('valid', 'the history does not record node exits');
     const waited = [

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import type { Plan } from '../index.ts';
 import { projectSecrets } from './project-secrets.ts';
 
-test("the secrets of the `.env` files in the plan's folder and in each `cwd` are hidden", () => {
+test("the secrets of the `.env` files in the plan's folder, in each `cwd` and above them are hidden", () => {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   mkdirSync(join(folder, 'app/.env.venv'), { recursive: true });
@@ -29,6 +29,9 @@ test("the secrets of the `.env` files in the plan's folder and in each `cwd` are
   expect(secrets.hide('k-outer k-inner hunter2 Bearer sk_test_4eC39HqLyjWD')).toBe('*** *** *** Bearer ***');
   const ordinary = 'change 3000 http://localhost:4000 integration-test';
   expect(secrets.hide(ordinary)).toBe(ordinary);
+
+  const inMonorepo = { ...system, described: { folder: join(folder, 'apps/api') } } as Plan['system'];
+  expect(projectSecrets(inMonorepo, { env: {} }).hide('k-outer k-inner')).toBe('*** k-inner');
 });
 
 test.each([

@@ -1,6 +1,6 @@
 /** Adds the secrets of the user's `.env` files, which a service reads itself, to those of the plan and the environment. */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
 import type { Plan } from '../index.ts';
 import { workingDirectoriesOf } from '../system/described.ts';
@@ -19,28 +19,39 @@ export function projectSecrets(
 ): MessageSecrets {
   const fields = system.described ?? system.extension;
   const folders = new Set([...(fields ? [fields.folder] : []), ...workingDirectoriesOf(system.described)]);
+  const files = new Set(
+    [...folders].flatMap((folder) => [...envFilesIn(folder), ...envFilesAbove(resolve(folder))]),
+  );
 
-  const variables = [...folders]
-    .flatMap(readEnvFiles)
+  const variables = [...files]
+    .flatMap(readEnvFile)
     .flatMap((text) => Object.entries(parseEnv(text) as Record<string, string>))
     .filter(([, value]) => !PLAIN_ADDRESS.test(value));
   return new MessageSecrets(system, env, { variables, keepsWords });
 }
 
-function readEnvFiles(folder: string): readonly string[] {
-  const paths = attempt(() => readdirSync(folder))
+function envFilesIn(folder: string): readonly string[] {
+  return attempt(() => readdirSync(folder))
     .filter((name) => ENV_FILE.test(name))
     .map((name) => join(folder, name));
+}
 
-  // `.env` may be a Python environment, or the pipe of a password manager.
-  return paths.flatMap((path) =>
-    attempt(() => {
-      const stats = statSync(path);
-      return stats.isFile() && stats.size < MAX_FILE_BYTES
-        ? [readFileSync(path, 'utf8').replace(/^\uFEFF/, '')]
-        : [];
-    }),
-  );
+/** The packages of a monorepo often share the files at its root. */
+function envFilesAbove(folder: string): readonly string[] {
+  const parent = dirname(folder);
+  return parent === folder
+    ? []
+    : [join(parent, '.env'), join(parent, '.env.local'), ...envFilesAbove(parent)];
+}
+
+function readEnvFile(path: string): readonly string[] {
+  return attempt(() => {
+    // `.env` may be a Python environment, or the pipe of a password manager.
+    const stats = statSync(path, { throwIfNoEntry: false });
+    return stats?.isFile() === true && stats.size < MAX_FILE_BYTES
+      ? [readFileSync(path, 'utf8').replace(/^\uFEFF/, '')]
+      : [];
+  });
 }
 
 /** What this process cannot read, the run's programs cannot print. */

@@ -17,7 +17,7 @@ import {
   catchUncaughtErrors,
   describeUserModules,
 } from '../../plan/system/user-code.ts';
-import { nodeNames, loadPlanWorkload, type Plan } from '../../plan/index.ts';
+import { nodeNames, loadPlanWorkload, planTopology, type Plan } from '../../plan/index.ts';
 import { writeFileOperations, writeSendKinds } from '../../store/file-operations.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import { runExperiment } from './experiment/index.ts';
@@ -264,7 +264,8 @@ function hostOptionsOf(
       if (exited.size === plan.system.nodes) stop.abort();
     },
     onWaiting(node, { reason, ending }, isByPolicy) {
-      const value = { ending, ...(isByPolicy && { policy: true }) };
+      const isStandIn = planTopology(plan).standIns.includes(node);
+      const value = { ending, ...(isByPolicy && { policy: true }), ...(isStandIn && { standIn: true }) };
       history.record({ process: 'host', type: 'info', f: 'node.waiting', node, error: reason, value });
     },
     onRestarted: (node) => history.record({ process: 'host', type: 'info', f: 'node.restarted', node }),

@@ -8,7 +8,7 @@ import { temporaryFolder } from '../../../testing/temporary-folder.ts';
 import { faultlineIn } from '../../cli/testing/in-process.ts';
 import { lockstepAvailability } from '../../hosts/programs/lockstep/support.ts';
 import { netnsAvailability } from '../../hosts/programs/netns/support.ts';
-import { parseRows } from '../../plan/system/steps/state-rules.ts';
+import { parseRows, rowsOfAll } from '../../plan/system/steps/state-rules.ts';
 
 /**
  * Needs Redis to start. A job takes 20 s. If the connection closes, `stops` ends the worker, and `throws` the process.
@@ -96,6 +96,14 @@ test('a response is rows only if it cannot mean success', () => {
     expect(() => parseRows(text, true)).toThrow('expected a list');
 });
 
+test('the rows of several nodes are joined, and a node without an answer allows no pass', async () => {
+  const answers: Record<string, string[]> = { empty: [], one: ['a', 'a'], other: ['a', 'b'] };
+  const rowsOf = async (node: string) => answers[node] ?? Promise.reject(new Error('refused'));
+
+  expect(await rowsOfAll(['empty', 'one', 'down', 'other'], rowsOf)).toEqual(['a', 'a', 'b']);
+  await expect(rowsOfAll(['empty', 'down'], rowsOf)).rejects.toThrow('refused');
+});
+
 describe.runIf((await lockstepAvailability()).available && isInstalled('redis'))(
   'in lockstep',
   { tags: ['deep'] },
@@ -134,6 +142,26 @@ describe.runIf((await lockstepAvailability()).available && isInstalled('redis'))
         /^exit 1.*drained returned 2 rows: 1; 2\./,
       );
       expect(await faultlineIn(cwd, 'check', 'results/latest')).toMatchObject({ exitCode: 1 });
+    });
+
+    test('a rule on a kind asks each of its nodes', async () => {
+      const worker = 'system.kinds.worker={ nodes: 2, command: sleep 1000 }';
+      const rule = "system.invariants.a={ on: worker, command: 'echo {node}', match: worker1 }";
+      expect(await run(worker, rule, 'system.client.to=app', 'time=3s', 'settle=6s')).toMatch(
+        /^exit 1.*a returned 1 row: worker2/,
+      );
+    });
+
+    test('a stand-in that was started again allows no pass, unlike a worker', async () => {
+      const settings = [
+        'system.kinds.fake={ command: sleep 25, restart: always }',
+        'system.client.to=app',
+        READ,
+      ];
+      expect(await run(...settings)).toMatch(/^exit 0/);
+      expect(await run(...settings, 'system.kinds.fake.standIn=true')).toMatch(
+        /^exit 2.*the stand-in fake1 exited/,
+      );
     });
 
     test('a rule that fails is unknown', async () => {

@@ -30,6 +30,15 @@ export function workingDirectoryHint(errors: string): readonly string[] {
     : [];
 }
 
+/** For a node that starts from a copy, and so without its `setup` and `migrate`. */
+export function copyHint(errors: string): readonly string[] {
+  return MISSING_FILE.test(errors)
+    ? [
+        '`fromCopy` keeps only the data folders; if `setup` or `migrate` generates files in the project, generate them before the run',
+      ]
+    : [];
+}
+
 export function hostNameHint(errors: string, nodes: readonly string[]): readonly string[] {
   return UNKNOWN_HOST.test(errors) ? [`only the nodes have host names: ${nodes.join(', ')}`] : [];
 }

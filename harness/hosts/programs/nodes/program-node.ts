@@ -13,7 +13,7 @@ import { redacted, type ProcessEnd } from '../../process-end.ts';
 import { PLAN_COMMAND_VARIABLE } from '../../../../platform/disk/command-writes.ts';
 import { ProgramSetupError, SetupError } from '../../../../platform/node/setup-error.ts';
 import { ClockAndDisk } from './clock-and-disk.ts';
-import { hostNameHint, localhostHint, workingDirectoryHint } from './hints.ts';
+import { copyHint, hostNameHint, localhostHint, workingDirectoryHint } from './hints.ts';
 import { localMachine, type NodeMachine, type NodeProcess } from './machine.ts';
 import { ProcessSet, type ProcessFaultStates } from './process-set.ts';
 import type { ProgramProcessOptions } from './program-process.ts';
@@ -204,9 +204,14 @@ export class ProgramNode {
   /** Returns what may have caused these errors of the node, if it differs from where the program usually runs. */
   hintsFor(errors: string): readonly string[] {
     const { program, description } = this;
+    const skipsSteps =
+      this.#options.isRestored === true &&
+      program.dependency === undefined &&
+      (program.migrate !== undefined || program.setup !== undefined);
     const startsEmpty = program.lacksWorkingDirectory === true && this.container === undefined;
     return [
       ...(startsEmpty ? workingDirectoryHint(errors) : []),
+      ...(skipsSteps ? copyHint(errors) : []),
       ...hostNameHint(errors, description.nodes),
       ...(this.kind === undefined ? [] : localhostHint(errors)),
     ];

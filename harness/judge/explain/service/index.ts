@@ -5,6 +5,7 @@ import { FaultLog } from '../../../../checkers/run/faults.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import { isClientOp, type Op } from '../../../../history/op.ts';
 import { readHistory } from '../../../../history/reader.ts';
+import { plural } from '../../../../history/wording.ts';
 import { readRequests } from '../../../store/requests.ts';
 import { collectEvidenceValues } from '../evidence.ts';
 import type { ProofPeriod } from '../power-losses.ts';
@@ -44,20 +45,31 @@ export function serviceAccount(history: string, check: CheckResult, period: Proo
     mayBeDuplicate: rule !== undefined || check.anomalies?.[0]?.kind.startsWith('duplicate') === true,
     peer: rule?.node,
   };
-  const shown = (
-    exit ? all.toSorted((a, b) => b.time - a.time) : mostSuspectFirst(all, suspectPeriods(ops, check), clues)
-  )
+  const suspects = suspectPeriods(ops, check);
+  const shown = (exit ? all.toSorted((a, b) => b.time - a.time) : mostSuspectFirst(all, suspects, clues))
     .slice(0, MAX_SHOWN)
     .sort((a, b) => a.time - b.time);
-  const count = `Faults interrupted ${all.length} requests, including these ${MAX_SHOWN}, which need not be the cause.`;
   return {
-    sentences: [
-      ...exception,
-      ...(all.length > shown.length ? [count] : []),
-      ...shown.map(({ text }) => text),
-    ],
+    sentences: [...exception, ...caveatFor(shown, all.length, suspects), ...shown.map(({ text }) => text)],
     faults: shown.flatMap(({ faults }) => faults.map(({ index }) => index)),
   };
+}
+
+/** Readers take a named request for the cause, so this says when it is one of many, or precedes all that the finding names. */
+export function caveatFor(
+  shown: readonly Pick<Interruption, 'time'>[],
+  total: number,
+  suspects: readonly ProofPeriod[],
+): readonly string[] {
+  if (total > shown.length)
+    return [
+      `Faults interrupted ${total} requests, including these ${shown.length}, which need not be the cause.`,
+    ];
+
+  const isEarly = shown.every(({ time }) => suspects.every(({ from }) => time < from));
+  return total > 0 && suspects.length > 0 && isEarly
+    ? [`Faults interrupted ${plural(total, 'request')}, which need not be the cause.`]
+    : [];
 }
 
 interface Clues {

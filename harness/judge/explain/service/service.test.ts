@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { Fault } from '../../../../checkers/run/faults.ts';
 import type { LoggedRequest } from '../../../../nemesis/moments/requests.ts';
 import { parseExceptionStack } from './exception-stack.ts';
-import { mostSuspectFirst } from './index.ts';
+import { caveatFor, mostSuspectFirst } from './index.ts';
 import { findInterruptions } from './interruptions.ts';
 
 describe('interrupted requests', () => {
@@ -136,4 +136,14 @@ describe('the stack of an exception', () => {
       ]);
     },
   );
+});
+
+test("a request that precedes the finding's operation is not left to look like its cause", () => {
+  const operation = { from: 5, endTime: 6 };
+
+  expect(caveatFor([{ time: 4 }], 1, [operation])).toEqual([
+    'Faults interrupted 1 request, which need not be the cause.',
+  ]);
+  expect(caveatFor([{ time: 7 }], 1, [operation])).toEqual([]);
+  expect(caveatFor([], 0, [operation])).toEqual([]);
 });

@@ -54,7 +54,7 @@ const ruleSchema = strictObjectSchema({
   on: nonEmptyStringSchema('a node or kind')
     .optional()
     .describe(
-      "The node or kind to ask. Defaults to the built-in SQL server for `sql`, and otherwise to the clients' first node.",
+      "The node to ask, or a kind whose nodes are all asked. Defaults to the built-in SQL server for `sql`, and otherwise to the clients' first node.",
     ),
 });
 export type RuleFields = z.output<typeof ruleSchema>;

@@ -27,10 +27,36 @@ export async function findOffendingRows(
       withoutCommandLine,
     );
   }
-  const node = on === undefined ? env.nodes[0]! : (env.kinds?.[on]?.[0] ?? on);
-  const answer = (await steps.act([step], env, node, run)).trim();
-  if (match === undefined) return parseRows(answer, step.http !== undefined);
-  return compileProbePattern(match).test(answer) ? [] : (answer || '(no output)').split('\n');
+
+  const nodes = on === undefined ? env.nodes.slice(0, 1) : (env.kinds?.[on] ?? [on]);
+  return rowsOfAll(nodes, async (node) => {
+    const answer = (await steps.act([step], env, node, run)).trim();
+    if (match === undefined) return parseRows(answer, step.http !== undefined);
+    return compileProbePattern(match).test(answer) ? [] : (answer || '(no output)').split('\n');
+  });
+}
+
+/**
+ * Copies of a service may each have their own state, or may report the same database, so a row that an earlier node has
+ * returned is left out. A node that does not answer makes the result unknown, unless another has returned rows.
+ */
+export async function rowsOfAll(
+  nodes: readonly string[],
+  rowsOf: (node: string) => Promise<readonly string[]>,
+): Promise<readonly string[]> {
+  let rows: readonly string[] = [];
+  const errors: unknown[] = [];
+  for (const node of nodes) {
+    const earlier = new Set(rows);
+    try {
+      rows = rows.concat((await rowsOf(node)).filter((row) => !earlier.has(row)));
+    } catch (error) {
+      errors.push(error);
+    }
+  }
+
+  if (rows.length === 0 && errors.length > 0) throw errors[0];
+  return rows;
 }
 
 /** Throws for a response such as `{ "ok": true }` or a web page, which may mean either that the rule holds or that it does not. */
