@@ -1,4 +1,4 @@
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Invocation } from '../../contract.ts';
 import { createAdapterClient } from '../kit/client.ts';
 import { envWithPorts, invokeAndWait } from '../testing/mock.ts';
@@ -121,7 +121,10 @@ test('a new connection rolls back abandoned prepared transactions, and no others
 test('an SQL statement variant that the server rejects is no longer used, unless the plan names it', async () => {
   const noMerge = (text: string) => (text.startsWith('merge') ? failure('42601') : undefined);
   const { database, env } = start({ statements: 'all' }, noMerge);
+  const log = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  onTestFinished(() => log.mockRestore());
   await database.setUp(env);
+  expect(log).toHaveBeenCalledWith(expect.stringMatching(/^left out the form merge: .*42601/));
   const names = database.catalogue.forms.append.map(({ name }) => name);
   expect(names).toHaveLength(postgres.catalogue.forms.append.length - 3);
   expect(names).not.toContain('merge');
