@@ -205,6 +205,7 @@ test.each([
   ['panic: cannot reach postgres', 'valid'],
   ['panic: cannot reach ***', 'valid'],
   ['panic: cannot parse ***', 'invalid'],
+  ['panic: *** is corrupt', 'invalid'],
 ])('after a supervised exit whose reason hides a password, a log with %j is %s', (line, verdict) => {
   const waiting: Line = {
     ...exit('it exited with code 2: panic: cannot reach ***[DB_PASSWORD]', 'n1', 'node.waiting'),

@@ -42,10 +42,10 @@ export function exitOf({ error = '', value }: Op): ProcessExit {
 
 export const endingOf = ({ reason, ending }: ProcessExit): Ending => ending ?? parseOldReason(reason);
 
-/** Returns whether an exit quotes a line of the node's log. A secret may be hidden in the reason, and after the run in the line too. */
+/** Returns whether an exit's error contains a line of the node's log. A stored line has `***` for a secret, which matches any text. */
 export function quotesLine({ reason, ending }: ProcessExit, line: string): boolean {
-  const start = line.slice(0, 100).replace(/(?<=[^*])\*\*\*.*/, '');
-  return reason.includes(start) || ending?.cause?.includes(start) === true;
+  const parts = line.slice(0, 100).split('***');
+  return [reason, ending?.cause ?? ''].some((text) => parts.every((part) => text.includes(part)));
 }
 
 /** Earlier releases recorded only the sentence. */
