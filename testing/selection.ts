@@ -21,7 +21,7 @@ export function deepSecondsOf(path: string): number {
   return (DEEP_SECONDS as Readonly<Record<string, number>>)[path] ?? USUAL_SECONDS;
 }
 
-/** A component is tested as a whole: the tracer, the views, a system, a checker, or a host. */
+/** A change anywhere in a component selects all its tests. The components are the tracer, the views, and each system, checker and host. */
 const COMPONENT_PATTERN =
   /^(tracer|harness\/views)\/|^(systems\/(programs\/)?|checkers\/|harness\/hosts\/((javascript|programs)\/)?)[^/]+\//;
 

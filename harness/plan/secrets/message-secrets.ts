@@ -30,7 +30,7 @@ type Secret = readonly [name: string, value: string];
 export interface SecretOptions {
   /** Variables besides those of the environment. A name may occur several times. */
   readonly variables?: readonly Secret[];
-  /** Leaves out the values that are ordinary words or small numbers. */
+  /** If true, a value such as `postgres` or `3600` is not treated as a secret, because errors contain such text by chance. */
   readonly keepsWords?: boolean;
 }
 
@@ -92,7 +92,7 @@ export class MessageSecrets {
     return text.replace(this.#pattern, HIDDEN);
   }
 
-  /** Returns a function that hides the secrets, and also what `change` leaves of each, unless that is little. */
+  /** Returns a function that hides the secrets, and also each `change(secret)` that is long enough to identify its secret. */
   hiderAlsoOf(change: (secret: string) => string): (text: string) => string {
     const changed = this.#forms.map(change).filter(({ length }) => length >= MIN_LENGTH.other);
     return (text) => changed.reduce((rest, form) => rest.replaceAll(form, HIDDEN), this.hide(text));

@@ -55,7 +55,7 @@ export function serviceAccount(history: string, check: CheckResult, period: Proo
   };
 }
 
-/** Readers take a named request for the cause, so this says when it is one of many, or precedes all that the finding names. */
+/** Warns that the shown requests may be unrelated, if others were interrupted too, or if they precede the finding's operations. */
 export function caveatFor(
   shown: readonly Pick<Interruption, 'time'>[],
   total: number,

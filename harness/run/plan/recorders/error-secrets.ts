@@ -29,7 +29,7 @@ export function hideInChecks<Check>(checks: readonly Check[], secrets: MessageSe
   });
 }
 
-/** Call after the checks, which compare a node's error with its log. A replay accepts any text in place of a label. */
+/** Replaces secrets with labels such as `***[API_KEY]`. Call it after the checks, which look for a node's exact error in its log. */
 export async function hideInHistory(
   { history }: Pick<RunFolder, 'history'>,
   secrets: MessageSecrets,

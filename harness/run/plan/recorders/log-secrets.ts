@@ -41,7 +41,7 @@ function hideInFile(file: string, secrets: MessageSecrets): void {
   writeFileSync(file, lines.join('\n'), 'latin1');
 }
 
-/** Unlike `hideInChecks`, this also hides ordinary words. So it leaves the signatures, which identify a finding across runs. */
+/** Hides secrets in the log lines that a verdict quotes. Signatures are not changed, so that a password such as `postgres` cannot rename a finding. */
 export function hideInQuotes(verdict: RunVerdict, secrets: MessageSecrets): RunVerdict {
   const quoting = verdict.checks.filter(({ checker }) => CHECKS_OF_LOGS.includes(checker));
   if (!secrets.occursIn(JSON.stringify([quoting, verdict.explanation, verdict.findings]))) return verdict;

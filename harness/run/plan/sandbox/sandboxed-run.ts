@@ -49,7 +49,8 @@ export const sandboxExecutor: RunExecutor = async (plan, folder, options) => {
     return { interrupted: true, seen: undefined };
   }
   const fields = sandbox.plan.system.described ?? sandbox.plan.system.extension ?? {};
-  // The sandbox's plan has the variables of containers, but may show the project at another path.
+  // Only the sandbox's plan has the containers' environment. Without containers, use the original plan, whose paths still
+  // lead to the `.env` files after the project has been moved.
   const system = sandbox.plan.system.launches === undefined ? plan.system : sandbox.plan.system;
   const secrets = projectSecrets(system, { keepsWords: true });
   const hideLogin = createRedactor(fields);
