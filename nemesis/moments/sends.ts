@@ -31,6 +31,15 @@ const SCHEMA =
 const WORD =
   /(?<![\p{L}\w])(?!(?:into|from)(?![\p{L}\w]))(?:\p{L}[\p{L}\p{M}_]{2,62}|\p{Script=Han}{2})(?![\p{L}\p{M}\w])/giu;
 const PRECEDES_SECRET = /auth|pass|login|token/i;
+/** The first words of the common requests that change nothing: of SQL and HTTP, of Redis, and of logins. */
+const READ_OR_LOGIN = new RegExp(
+  `^(${[
+    'select|show|begin|start transaction|get|head|options',
+    '[mh]get\\w*|[lxz](rev)?range\\w*|[lx]len|[sz]card|zscore|smembers|sismember|exists|p?ttl|[hsz]?scan|keys',
+    'user|root|auth|hello|client|info|ping|quit|set (names|session)',
+  ].join('|')})\\b`,
+  'i',
+);
 
 /** Returns a name such as `SET lock`, `INSERT orders` or `COMMIT`. */
 export function requestName(bytes: Buffer): string {
@@ -48,6 +57,11 @@ export function requestName(bytes: Buffer): string {
   const whole = bytes.length > EXAMINED_BYTES ? `${text}0` : text;
   const words = whole.replace(COMMENT, '').replace(SCHEMA, '').match(WORD) ?? [ANY_REQUEST];
   return words.slice(0, PRECEDES_SECRET.test(words[0]) ? 1 : WORDS_IN_NAME).join(' ');
+}
+
+/** Guesses from the name, so it may order requests but not exclude any: a `SELECT` can call a function that writes. */
+export function isReadOrLogin(name: string): boolean {
+  return READ_OR_LOGIN.test(name);
 }
 
 /** Ignores case. A `*` at the end of `pattern` matches any text. */

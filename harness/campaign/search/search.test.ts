@@ -110,6 +110,7 @@ system:
   kinds:
     db: { command: database, ready: { port: 5432 } }
     app: { nodes: 2, after: db, command: server, ready: { port: 80 } }
+    worker: { after: db, command: worker }
   client: { to: app, program: client, operations: [get, put] }
 host: lockstep
 workload: { name: kv }
@@ -120,23 +121,64 @@ time: 10s
     { node: 'app1', side: 'request' as const, name, count: 9 },
     { node: 'db1', side: 'replyTo' as const, name, count: 9 },
   ]);
-  const firstPlans = () =>
-    collectSearchPlans(new Search(buildTestSpace('', 'lockstep', SERVICE), new Set()), 12, () => ({
-      observed: { sends },
+  const firstPlans = (seen = sends, text = '') =>
+    collectSearchPlans(new Search(buildTestSpace(text, 'lockstep', SERVICE), new Set()), 12, () => ({
+      observed: { sends: seen },
     })).filter(({ scenarios }) => scenarios!.includes('at-send'));
+  const withScenario = (name: string, plans: readonly Plan[]) =>
+    plans.filter(({ scenarios }) => scenarios![0] === name);
+  const requests = (node: string, count: number, ...names: string[]) =>
+    names.map((name) => ({ node, side: 'request' as const, name, count }));
 
   test.each(['lost-reply', 'crash-at-request', 'pause-at-request'])(
     'the first seeds of a service try %s on each kind of request',
     (scenario) => {
-      const moments = firstPlans()
-        .filter(({ scenarios }) => scenarios![0] === scenario)
-        .flatMap(momentsOf);
+      const moments = withScenario(scenario, firstPlans()).flatMap(momentsOf);
       expect(new Set(moments.map(({ request, replyTo }) => request ?? replyTo))).toEqual(new Set(NAMES));
     },
   );
 
-  test('one of them takes the database down for two minutes, some time after a reply', () => {
-    const outages = firstPlans().filter(({ scenarios }) => scenarios![0] === 'long-outage');
+  test('writes are interrupted before more frequent reads and logins', () => {
+    const seen = [
+      ...requests('app1', 500, 'SELECT jobs', 'GET cart', 'user postgres', 'PING'),
+      ...requests('app1', 5, 'UPDATE jobs', 'POST charges'),
+    ];
+    const [first] = withScenario('crash-at-request', firstPlans(seen));
+    expect(momentsOf(first!).map(({ request }) => request)).toEqual([
+      'UPDATE jobs',
+      'POST charges',
+      'SELECT jobs',
+      'GET cart',
+    ]);
+  });
+
+  test('a pause waits on a node that sends its request, and spares the other copies', () => {
+    const seen = [
+      ...requests('app1', 9, 'INSERT orders'),
+      ...requests('worker1', 8, 'UPDATE jobs'),
+      ...requests('app2', 7, 'COMMIT'),
+    ];
+    const pauses = withScenario('pause-at-request', firstPlans(seen)).map((plan) =>
+      momentsOf(plan).map(({ node, request }) => `${node} ${request}`),
+    );
+    expect(pauses.slice(0, 2)).toEqual([['app1 INSERT orders', 'app1 COMMIT'], ['worker1 UPDATE jobs']]);
+  });
+
+  test('the first pauses outlast a lease of 30 s, at a low rate', () => {
+    const [first] = withScenario('pause-at-request', firstPlans());
+    expect(first!.nemesis[0]).toMatchObject({
+      timing: { for: { min: expect.toSatisfy((ms) => ms > 40_000) } },
+    });
+    expect(first!.workload.rate).toBe(4);
+  });
+
+  test.each(['rate: [20/s]', 'time: [10s]'])('with `%s`, pauses do not make a seed longer', (field) => {
+    const [first] = withScenario('pause-at-request', firstPlans(sends, `explore: { ${field} }`));
+    expect(first!.time).toBe(10_000);
+  });
+
+  test('one of the first seeds takes the database down for two minutes, some time after a reply', () => {
+    const outages = withScenario('long-outage', firstPlans());
     expect(outages.map(({ nemesis }) => nemesis[0])).toMatchObject([
       {
         fault: 'crash',

@@ -1,7 +1,8 @@
 /** Interrupts each kind of request in each way. Its first seed only counts requests, and so shows their kinds. */
-import { mergeSendKinds, type SendKind } from '../../../../nemesis/moments/sends.ts';
+import { isReadOrLogin, mergeSendKinds, type SendKind } from '../../../../nemesis/moments/sends.ts';
+import { planTopology, type Plan } from '../../../plan/index.ts';
 import type { JudgedSeed } from '../../outcome.ts';
-import { atRequests, canInterrupt, INTERRUPTIONS } from '../../space/scenarios/moments.ts';
+import { atRequests, canInterrupt, INTERRUPTIONS, type Interruption } from '../../space/scenarios/moments.ts';
 import type { SearchSpace } from '../../space/space.ts';
 import { aimedCandidate, type Mutator, type Proposal, type ProposalRequest } from './mutator.ts';
 import { callsOtherKinds } from '../../../plan/system/service.ts';
@@ -11,9 +12,11 @@ import { longOutage, LONG_OUTAGES_MS } from '../../space/scenarios/timed.ts';
 /** Only the most frequent kinds are tried, because the first words of a request may be data. */
 export const MAX_SEND_KINDS = 48;
 
+const longestTime = (full: number): number => full + Math.max(...LONG_OUTAGES_MS);
+
 const LONGEST_OUTAGE: Scenario = {
   name: 'long-outage',
-  time: (full) => full + Math.max(...LONG_OUTAGES_MS),
+  time: longestTime,
   draw: (scene) =>
     scene.fullTime !== undefined && allowed(scene, 'crash').length > 0 ? longOutage(scene, 'crash') : {},
 };
@@ -44,15 +47,18 @@ export class SendMutator implements Mutator {
     const isOutageDue = this.#ownSeedCount === INTERRUPTIONS.length && callsOtherKinds(request.space.base);
     const outage = isOutageDue ? aimedCandidate(request, LONGEST_OUTAGE) : undefined;
     if (outage !== undefined) return { candidate: outage, onChosen: () => void this.#ownSeedCount++ };
-    const { way, kinds = [] } = this.#next(request) ?? {};
-    if (way === undefined) return undefined;
+
+    const turn = this.#next(request);
+    if (turn === undefined) return undefined;
+    const { way, kinds } = turn;
     const names = kinds.length > 0 ? kinds.map(({ name }) => name) : undefined;
     const candidate = aimedCandidate(request, {
       name: way.name,
-      time: (full) => full,
+      time: hasLongPauses(turn, request.space) ? longestTime : (full) => full,
       draw: (scene) =>
         scene.nodes > 1 && canInterrupt(way, scene) ? atRequests(way, scene, names, kinds[0]?.node) : {},
     });
+
     const onChosen = (): void => {
       this.#ownSeedCount++;
       for (const key of [way.name, ...kinds.map(({ name }) => `${way.name} ${name}`)])
@@ -71,28 +77,49 @@ export class SendMutator implements Mutator {
   }
 
   /** Returns the interruption whose turn it is, with the kinds that it has tried least, and how often that is. */
-  #next({ space: { faults: space } }: ProposalRequest): Turn | undefined {
+  #next({ space: { base, faults: space } }: ProposalRequest): Turn | undefined {
     // The nodes of some systems never write to each other.
     if (space === undefined || (this.#kinds.length === 0 && this.#ownSeedCount > 0)) return undefined;
     const turns = INTERRUPTIONS.filter((way) => canInterrupt(way, { space })).map((way): Turn => {
       const roundOf = ({ name }: SendKind): number => this.#count(`${way.name} ${name}`);
-      const kinds = this.#kinds
+      // Reads are often the most frequent requests, but work is lost or repeated at a write.
+      const rankOf = ({ name }: SendKind): number => Number(isReadOrLogin(name));
+      const ordered = this.#kinds
         .filter(({ side }) => side === way.side)
-        .sort((a, b) => roundOf(a) - roundOf(b));
+        .sort((a, b) => roundOf(a) - roundOf(b) || rankOf(a) - rankOf(b));
+      const kinds = way.fields.fault === 'pause' ? fromFirstSender(ordered, base) : ordered;
       return {
         way,
         kinds: kinds.slice(0, way.perSeed),
         round: kinds[0] ? roundOf(kinds[0]) : this.#count(way.name),
       };
     });
+
     // An interruption that fits fewer kinds into a seed needs more seeds.
     const tried = ({ way }: Turn): number => this.#count(way.name) * way.perSeed;
     return turns.sort((a, b) => a.round - b.round || tried(a) - tried(b))[0];
   }
 }
 
+/**
+ * A lock or a job's lease commonly lasts 30 s, which no pause in a seed of the usual length outlasts. Every other round has
+ * short pauses, which keep connections from timing out. A long seed is affordable only if the search may lower its rate.
+ */
+function hasLongPauses({ way, round }: Turn, { base, chosenFields }: SearchSpace): boolean {
+  const isAffordable = callsOtherKinds(base) && !chosenFields.includes('rate');
+  return way.fields.fault === 'pause' && round % 2 === 0 && isAffordable;
+}
+
+/** The pauses of a seed hit one node, so they can only wait for requests that its program sends. */
+function fromFirstSender(kinds: readonly SendKind[], plan: Plan): readonly SendKind[] {
+  const copies = Object.values(planTopology(plan).kinds).find((nodes) =>
+    nodes.some((node) => node === kinds[0]?.node),
+  );
+  return copies === undefined ? kinds : kinds.filter(({ node }) => copies.includes(node));
+}
+
 interface Turn {
-  readonly way: (typeof INTERRUPTIONS)[number];
+  readonly way: Interruption;
   readonly kinds: readonly SendKind[];
   readonly round: number;
 }

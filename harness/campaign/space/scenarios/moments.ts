@@ -16,6 +16,7 @@ import {
   type Fields,
   type Scene,
 } from './scene.ts';
+import { LONG_SEED_RATE } from './timed.ts';
 
 /** Every durable program syncs, whereas some never rename or remove a file. */
 const FILE_OPERATIONS = ['sync', 'sync', 'sync', 'sync', 'write', 'create', 'rename', 'remove'];
@@ -118,7 +119,7 @@ export function atRequests(
   names = [ANY_REQUEST, ANY_REQUEST],
   node?: string,
 ): Draft {
-  const { window, pace, random } = scene;
+  const { time, fullTime = time, window, pace, random } = scene;
   const isPause = fields.fault === 'pause';
   const every = (names.length * pace) / (fields === RESET ? 4 : 1);
   const timing = isPause
@@ -137,6 +138,7 @@ export function atRequests(
   return {
     nemesis,
     ...(isPause && { keys: 1, clients: 8, opTimeout: Math.min(scene.opTimeout, window / 10) }),
+    ...(time > fullTime && { rate: LONG_SEED_RATE }),
   };
 }
 

@@ -162,8 +162,10 @@ export function blackout(scene: Scene): Draft {
 
 /** The lengths of a long outage, in ms. Libraries give up, expire leases and deliver again after such times. */
 export const LONG_OUTAGES_MS = [15_000, 40_000, 120_000] as const;
+/** Operations per second in a seed that is longer by such a time. Few operations keep that time cheap. */
+export const LONG_SEED_RATE = 4;
 
-/** One node is away for the time by which the seed is longer than usual. Few operations keep that time cheap. */
+/** One node is away for the time by which the seed is longer than usual. */
 export function longOutage(
   scene: Scene,
   fault = pick(allowed(scene, 'crash', 'crash', 'partition', 'pause'), scene.random),
@@ -179,7 +181,7 @@ export function longOutage(
   // An outage begins at any time, so the reply only selects its node. Other scenarios interrupt requests.
   const delay = fault !== 'pause' && { after: pace * between(0.1, 1, scene) };
   const timing = { on, ...delay, for: time - fullTime, every: 2 * time };
-  return { rate: 4, nemesis: [entry({ ...takeAway(fault, 'trigger', scene), ...timing })] };
+  return { rate: LONG_SEED_RATE, nemesis: [entry({ ...takeAway(fault, 'trigger', scene), ...timing })] };
 }
 
 /** Adds a brief, late fault if all others wait for a moment. That may never come, and a seed without a fault is unknown. */

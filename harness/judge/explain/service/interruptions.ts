@@ -5,7 +5,7 @@ import { formatNsAsSeconds } from '../../../../checkers/wording.ts';
 import { isList } from '../../../../history/json.ts';
 import { joinWithAnd } from '../../../../history/wording.ts';
 import type { LoggedRequest } from '../../../../nemesis/moments/requests.ts';
-import { ANY_REQUEST } from '../../../../nemesis/moments/sends.ts';
+import { ANY_REQUEST, isReadOrLogin } from '../../../../nemesis/moments/sends.ts';
 
 export interface Interruption {
   readonly request: LoggedRequest;
@@ -32,15 +32,6 @@ const MAX_GAP_NS = 200e6;
 /** A reply that came within this many ns did not wait for a fault. */
 const MIN_WAIT_NS = 10e6;
 const MAX_NAMES = 3;
-/** The first words of the common requests that change nothing: of SQL and HTTP, of Redis, and of logins. This only orders what is shown. */
-const HARMLESS_NAME = new RegExp(
-  `^(${[
-    'select|show|begin|start transaction|get|head|options',
-    '[mh]get\\w*|[lxz](rev)?range\\w*|[lx]len|[sz]card|zscore|smembers|sismember|exists|p?ttl|[hsz]?scan|keys',
-    'user|root|auth|hello|client|info|ping|quit|set (names|session)',
-  ].join('|')})\\b`,
-  'i',
-);
 const STOP_PHRASES = { crash: 'was killed', 'power-loss': 'lost power', shutdown: 'was shut down' };
 
 const quote = ({ name }: LoggedRequest): string => (name === ANY_REQUEST ? 'a request' : `\`${name}\``);
@@ -62,7 +53,7 @@ export function findInterruptions(
     const repeats = log.repeatsOf(request, time);
     const text = `${node} sent ${quote(request)} to ${peer} at ${formatNsAsSeconds(sent)}${event}. ${log.describeSequel(request, time, repeats)}`;
     // A read may be the last request of a transaction whose writes are then repeated.
-    const isHarmless = [request, ...repeats].every(({ name }) => HARMLESS_NAME.test(name));
+    const isHarmless = [request, ...repeats].every(({ name }) => isReadOrLogin(name));
     if (!found.has(request))
       found.set(request, {
         request,
