@@ -337,4 +337,17 @@ describe.runIf(isInstalled('redis'))('in a project', { tags: ['deep'] }, async (
   ])('with %s, the message names the cause', async (setting, message) => {
     expect(await run(...settings, 'system.kinds.worker.command=sleep 1000', setting)).toMatch(message);
   });
+
+  test.runIf(available.lockstep.available)(
+    'a file that `migrate` generates is kept, or the message names `fromCopy`',
+    async () => {
+      writeFileSync(join(cwd, 'generated.sh'), 'cat generated && exec node queue.cjs alone');
+      const app = 'system.kinds.app={ cwd: ., migrate: touch generated, command: sh generated.sh }';
+
+      expect(await run(app, READ)).toMatch(/^exit 0/);
+      expect(await run(app, READ, 'fromCopy=true')).toMatch(
+        /^exit 254.*`fromCopy` keeps only the data folders/,
+      );
+    },
+  );
 });
