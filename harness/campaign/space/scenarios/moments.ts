@@ -10,13 +10,13 @@ import {
   between,
   entry,
   isRestart,
+  LONG_SEED_RATE,
   oneFault,
   takeAway,
   type Draft,
   type Fields,
   type Scene,
 } from './scene.ts';
-import { LONG_SEED_RATE } from './timed.ts';
 
 /** Every durable program syncs, whereas some never rename or remove a file. */
 const FILE_OPERATIONS = ['sync', 'sync', 'sync', 'sync', 'write', 'create', 'rename', 'remove'];

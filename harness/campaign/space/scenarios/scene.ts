@@ -22,6 +22,9 @@ import { nemesisEntry } from '../../../plan/index.ts';
 import type { Burst } from '../../../plan/plan.ts';
 import type { StartupFaults } from '../../../plan/schema/startup-field.ts';
 
+/** Operations per second in a seed that has extra time for a long fault. Few operations keep that time cheap. */
+export const LONG_SEED_RATE = 4;
+
 /** Times are in ms. */
 export interface Scene extends Required<RunDimensions> {
   readonly space: FaultSpace;

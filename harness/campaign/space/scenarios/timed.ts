@@ -17,6 +17,7 @@ import {
   entry,
   isRestart,
   kills,
+  LONG_SEED_RATE,
   once,
   oneFault,
   takeAway,
@@ -162,8 +163,6 @@ export function blackout(scene: Scene): Draft {
 
 /** The lengths of a long outage, in ms. Libraries give up, expire leases and deliver again after such times. */
 export const LONG_OUTAGES_MS = [15_000, 40_000, 120_000] as const;
-/** Operations per second in a seed that is longer by such a time. Few operations keep that time cheap. */
-export const LONG_SEED_RATE = 4;
 
 /** One node is away for the time by which the seed is longer than usual. */
 export function longOutage(
