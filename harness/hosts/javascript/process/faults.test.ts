@@ -51,6 +51,19 @@ describe('clocks', () => {
     expect(error).toBeLessThanOrEqual((after - startTime) * 0.5 + CLOCK_TOLERANCE_MS);
   });
 
+  test('a clock reading is not taken from an earlier request for the status', async () => {
+    await cluster.host.skew!('n1', { offset: 0, rate: 1.5 });
+    const begin = performance.now();
+    const status = cluster.host.status('n1', 120_000);
+
+    // Block this process, as a busy machine would, so that the node's answer stays unread.
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300);
+    const before = performance.now();
+
+    expect(await clockError('n1')).toBeGreaterThanOrEqual((before - begin) * 0.5 - CLOCK_TOLERANCE_MS);
+    await status;
+  });
+
   test('a clock fault on a paused node applies when it resumes', async () => {
     await cluster.host.pause('n1');
     await cluster.host.skew!('n1', { offset: 100, rate: 1 });

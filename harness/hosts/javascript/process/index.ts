@@ -172,7 +172,7 @@ class ProcessHost implements Host {
   }
 
   async clockError(node: NodeId): Promise<number | undefined> {
-    return (await this.#node(node).fetchReport(REPORT_TIMEOUT_MS))?.clockError;
+    return await this.#node(node).clockError(REPORT_TIMEOUT_MS);
   }
 
   async trouble(node: NodeId, diskFault: DiskFault | null): Promise<void> {

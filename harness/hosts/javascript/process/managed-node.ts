@@ -31,7 +31,7 @@ export class ManagedNode {
   readonly id: NodeId;
   readonly #options: ManagedNodeOptions;
   readonly #lifecycle: NodeLifecycle<NodeProcess>;
-  /** The pending request for a report, which all callers share so that none pile up at a busy node. */
+  /** The pending request for a report, which callers share so that none pile up at a busy node. */
   #pendingReport: Promise<NodeReport | undefined> | undefined;
   #conditions: NodeConditions = { skew: null, trouble: null };
   /** True if the conditions changed while the process was paused and it has not resumed since. */
@@ -99,6 +99,12 @@ export class ManagedNode {
       this.#conditions = { ...this.#conditions, skew: skew && { ...skew, since: machineTime() } };
       return this.#applyConditions();
     });
+  }
+
+  /** Makes a new request, because a drifting clock may have moved since the node answered a pending one. */
+  async clockError(timeout: number): Promise<number | undefined> {
+    this.#pendingReport = undefined;
+    return (await this.fetchReport(timeout))?.clockError;
   }
 
   setDiskFault(diskFault: DiskFault | null): Promise<void> {

@@ -115,7 +115,7 @@ async function runInRealTime(probe: ProbeRun, rows: readonly FaultTestRow[]): Pr
     handle.healFault();
     const { op: end, at: stoppedAt } = await nextStep();
     if (failure !== undefined) throw failure;
-    expect(end).toMatchObject({ value: { observed: true } });
+    expect(end, JSON.stringify(end.value)).toMatchObject({ value: { observed: true } });
     return { ...active, stoppingAt, stoppedAt };
   }
 
