@@ -3,10 +3,11 @@
  * the same hash. `fixtures/NAME.c` exercises the calls of `NAME.ts`, also with invalid arguments.
  */
 import { execFile, spawnSync } from 'node:child_process';
-import { chmodSync, cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, statfsSync } from 'node:fs';
+import { chmodSync, cpSync, mkdtempSync, readdirSync, readFileSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { faultlineIn } from '../../harness/cli/testing/in-process.ts';
 import { lockstepAvailability } from '../../harness/hosts/programs/lockstep/support.ts';
 
 const execute = promisify(execFile);
@@ -37,34 +38,33 @@ async function expectSameBehavior({ build, run }: Program, user: readonly string
   cpSync(FIXTURES, folder, { recursive: true });
   chmodSync(folder, 0o777);
   if (build !== undefined) await execute(build[0]!, build.slice(1), { cwd: folder });
-  const start = async (...wrapper: string[]): Promise<{ output: string; report: string }> => {
-    rmSync(join(folder, 'output'), { force: true });
-    const [program, ...args] = [
-      ...user,
-      ...wrapper,
-      'sh',
-      '-c',
-      '"$@" >output 2>&1 </dev/null',
-      'sh',
-      ...run,
-      work,
-    ];
-    const { stdout } = await execute(program!, args, { cwd: folder }).catch(
-      (error: unknown) => error as { stdout: string },
-    );
-    clean(work, join(folder, 'results'));
-    return { output: readFileSync(join(folder, 'output'), 'utf8'), report: stdout };
+
+  const command = ['sh', '-c', '"$@" >output 2>&1 </dev/null', 'sh', ...run, work];
+  const outputFile = join(folder, 'output');
+  const runAsUser = (...words: string[]): Promise<{ stdout: string }> => {
+    const [program, ...args] = [...user, ...words];
+    return execute(program!, args, { cwd: folder }).catch((error: unknown) => error as { stdout: string });
   };
-  const traced = async (): Promise<{ output: string; failures: unknown; hashes: unknown }> => {
-    const { output, report } = await start(process.execPath, CLI_PATH, 'exec', '--seed', '1', '--json', '--');
-    const { failures, hashes } = JSON.parse(report) as { failures: unknown; hashes: unknown };
-    return { output, failures, hashes };
+  const runTraced = async (...options: string[]): Promise<{ failures: unknown; hashes: unknown }> => {
+    clean(work, outputFile, join(folder, 'results'));
+    const args = ['exec', '--seed', '1', '--json', ...options, '--', ...command];
+    const { stdout } = await (user.length === 0
+      ? faultlineIn(folder, ...args)
+      : runAsUser(process.execPath, CLI_PATH, ...args));
+    const { failures, hashes } = JSON.parse(stdout) as { failures: unknown; hashes: unknown };
+    return { failures, hashes };
   };
-  const { output } = await start();
-  expect(output, 'natively').toMatch(/^done\n$/m);
-  const first = await traced();
-  expect(first).toEqual({ output, failures: [], hashes: { 1: expect.any(String) } });
-  expect(await traced(), 'the second run').toEqual(first);
+
+  await runAsUser(...command);
+  const nativeOutput = readFileSync(outputFile, 'utf8');
+  expect(nativeOutput, 'natively').toMatch(/^done\n$/m);
+
+  const first = await runTraced();
+  expect(readFileSync(outputFile, 'utf8')).toBe(nativeOutput);
+  expect(first).toEqual({ failures: [], hashes: { 1: expect.any(String) } });
+
+  // Only the hash is compared, so the seed need not run once more on the real files.
+  expect(await runTraced('--discard-changes'), 'the second run').toEqual(first);
 }
 
 describe.runIf(available)('a traced program behaves as on Linux, and repeats', { tags: ['deep'] }, () => {
