@@ -151,6 +151,7 @@ pages() {
 # The files that belong to several steps.
 SYSTEMS='systems/(raft-kv|primary-backup|gfs|mapreduce|txn-kv|kit)/'
 PROGRAM_HOSTS='harness/hosts/programs/(netns|nodes|proxies)/|platform/(os|sandbox)/'
+ON_PROCESSES='harness/hosts/(javascript/process|tcp-proxy)/|\.ci/on-processes'
 FORMATS='history/|harness/judge/interpret/'
 
 step computes deep always "the deep tests of the changes, and a share of the others" deep_tests
@@ -160,7 +161,7 @@ step computes packed always 'the package, installed into an empty project' bash 
 step computes git-url 'build/(prepare|types)|\.npmrc' 'the package, installed from a Git URL' bash .ci/packed.sh git
 step computes newest 'tracer/tools/dumps/|platform/node/|harness/hosts/javascript/sim/globals/|\.ci/newest' \
   'the newest Node.js, Go and Python' bash .ci/newest.sh "$scratch/newest"
-step computes matrix "harness/campaign/(search|space)/|plans/(bugs|explore)/" 'searches find the seeded bugs' niced matrix
+step computes matrix "harness/campaign/(search|space)/|plans/(bugs|explore)/|bench/matrix/" 'searches find the seeded bugs' niced matrix
 step computes explored "$SYSTEMS|plans/explore/|harness/hosts/javascript/sim/" \
   'correct systems have no violation in simulation' niced explored
 step computes lockstep 'tracer/|harness/hosts/programs/lockstep/|\.ci/lockstep' \
@@ -189,10 +190,11 @@ step waits start always "the README's main job" npm start -- --out "$scratch/sta
 step waits readme always 'the README prints what it shows' readme
 step waits tutorial always 'the tutorial prints what it shows' node .ci/tutorial.mjs docs/guides/tutorial.md
 step waits etcd always 'a real server' faultline run etcd --out "$scratch/etcd"
-step waits real "$PROGRAM_HOSTS|systems/programs/(etcd|kit|postgres|redis)|\.ci/real" 'other real programs' real_programs
-step waits compose 'harness/plan/(system|starters)/compose/|harness/hosts/programs/containers/|\.ci/compose' \
+step waits real "$PROGRAM_HOSTS|systems/programs/(etcd|kit|postgres|redis)|plans/real/|\.ci/real" \
+  'other real programs' real_programs
+step waits compose 'harness/plan/(system|starters)/compose/|harness/hosts/programs/containers/|\.ci/(compose|make-image|with-engine)' \
   'compose files, directly and with the sandbox in a container' compose
-step waits servers 'systems/programs/(mysql|galera|rabbitmq|mongodb|seaweedfs)/' 'the other built-in servers' servers
+step waits servers '(systems/programs|plans/real)/(mysql|galera|rabbitmq|mongodb|seaweedfs)[/.]' 'the other built-in servers' servers
 step waits old-release 'systems/programs/postgres/' 'the oldest supported PostgreSQL' old_release
 step waits track-record 'bench/track-record/|plans/published/' \
   'published bugs are found, and not in the releases that fix them' track_record
@@ -204,10 +206,10 @@ step waits ssh-orphans 'harness/hosts/programs/ssh/|\.ci/(ssh|machine)' \
 step waits javascript 'docs/.*/javascript|templates/primary-kv/|harness/hosts/javascript/|systems/define/' \
   'the JavaScript guide and reference print what they show' walk_through docs/{guides,reference}/javascript.md
 step waits pages 'docs/|systems/README|harness/cli/.*command\.ts|\.ci/pages' 'every command in the documentation runs' pages
-step waits orphans 'platform/os/|harness/hosts/javascript/process/|\.ci/orphans' 'no process outlives the harness' bash .ci/orphans.sh
+step waits orphans 'platform/os/|harness/hosts/javascript/process/|\.ci/(orphans|eventually)' 'no process outlives the harness' bash .ci/orphans.sh
 step waits full-disk 'history/writer|harness/store/run-folder|\.ci/full-disk' 'a full disk for results' bash .ci/full-disk.sh "$scratch/full"
-step waits correct "$SYSTEMS|harness/hosts/(javascript/process|tcp-proxy)/" 'correct systems are valid on processes' correct_plans
-step waits bugs 'harness/hosts/(javascript/process|tcp-proxy)/' 'seeded bugs are found on processes' seeded_bugs
+step waits correct "$SYSTEMS|$ON_PROCESSES|plans/[^/]*$" 'correct systems are valid on processes' correct_plans
+step waits bugs "$ON_PROCESSES|plans/bugs/" 'seeded bugs are found on processes' seeded_bugs
 
 # The remaining steps read third-party histories and programs, which are kept beside the repository. Steps that need
 # only the repository go above this line.

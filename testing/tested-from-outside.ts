@@ -111,5 +111,9 @@ export const TESTED_FROM_OUTSIDE: readonly Row[] = [
     sources: ['plans/'],
     tests: ['systems/', ...inFolder('harness', 'cli/scenes plan/catalogue/')],
   },
-  { sources: ['build/', 'package.json', 'harness/assert/'], tests: ['testing/installed/'] },
+  { sources: ['action.yml'], tests: ['harness/cli/action'] },
+  {
+    sources: ['build/', 'package.json', 'package-lock.json', 'harness/assert/'],
+    tests: ['testing/installed/'],
+  },
 ];
