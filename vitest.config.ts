@@ -36,7 +36,11 @@ export default defineConfig({
     ],
     tagsFilter: [isDeepTestRun ? 'deep or drawn' : 'not deep'],
     env: { FAULTLINE_TESTS: currentSuite() },
-    watchTriggerPatterns: [{ pattern: /\.c?tsx?$/, testsToRun: testsAffectedBy }],
+    watchTriggerPatterns: [
+      { pattern: /\.c?tsx?$/, testsToRun: testsAffectedBy },
+      // Otherwise, the build for an edit would start its tests a second time.
+      { pattern: /\/dist\//, testsToRun: () => [] },
+    ],
     sequence: { sequencer: DurationSequencer },
     globalSetup: ['./testing/from-build.ts', './testing/temporary-folder.ts'],
     setupFiles: ['./testing/same-draws.ts', './testing/same-surroundings.ts'],

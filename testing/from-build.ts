@@ -56,5 +56,11 @@ async function buildFor(testFiles: readonly string[]): Promise<void> {
 /** Vitest's global setup: builds what the selected tests need, so that they never run outdated code. */
 export async function setup(project: TestProject): Promise<void> {
   await buildFor(project.vitest.state.getPaths());
-  project.onTestsRerun((files) => buildFor(files.map((file) => file.moduleId)));
+
+  // An exception would end watch mode. The tests still fail, because the module that did not compile is missing.
+  project.onTestsRerun((files) =>
+    buildFor(files.map((file) => file.moduleId)).catch((error: unknown) =>
+      project.vitest.logger.error(String(error)),
+    ),
+  );
 }

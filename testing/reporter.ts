@@ -41,9 +41,20 @@ export default class QuietReporter extends DefaultReporter {
     // A file that failed to load has no tests, and counts as one failure.
     const unloaded = modules.filter((module) => module.errors().length > 0);
     const failed = inState('failed').length + unloaded.length + errors.length + missed;
+    const passed = inState('passed').length;
+    if (modules.length > 0 && passed + failed + skipped.length === 0 && reason === 'passed')
+      this.#reportEmptyRun();
+
     const skippedText = skipped.length > missed ? `, ${skipped.length - missed} skipped` : '';
-    this.log(`${inState('passed').length} passed, ${failed} failed${skippedText}`);
+    this.log(`${passed} passed, ${failed} failed${skippedText}`);
     if (missed > 0) process.exitCode = 1;
+  }
+
+  #reportEmptyRun(): void {
+    const { testNamePattern, passWithNoTests, watch } = this.ctx.config;
+    const matching = testNamePattern === undefined ? '' : ` that matches ${testNamePattern}`;
+    this.log(`No test ran: these files have no ${currentSuite()} test${matching}.`);
+    if (!passWithNoTests && !watch) process.exitCode = 1;
   }
 
   /** Returns the number of skipped tests that count as failures. */
@@ -52,7 +63,9 @@ export default class QuietReporter extends DefaultReporter {
     if (process.env['REQUIRE_TOOLS'] === undefined) {
       const files = [...new Set(skipped.map(fileOf))];
       if (files.length > 0)
-        this.log(`Skipped, because this machine lacks a tool or a privilege: tests in ${files.join(', ')}`);
+        this.log(
+          `Skipped, usually because this machine lacks a tool or a privilege: tests in ${files.join(', ')}`,
+        );
       return 0;
     }
 

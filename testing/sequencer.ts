@@ -50,6 +50,11 @@ export class DurationSequencer extends BaseSequencer {
       `${chosen.length} of ${paths.length} files run, in about ${minutes} min: ${belonging.length} belong to the changes, and ${nearby.length} are nearby.`,
     );
 
+    if (chosen.length === 0 && changed.changes.length === 0)
+      this.ctx.logger.log(
+        `Nothing has changed since ${since}. To test the last commit, run: CHANGED_SINCE=HEAD~1 npm run test:changed`,
+      );
+
     const missing = leftOut.filter((path) => !chosen.includes(path));
     if (missing.length > 0)
       this.ctx.logger.log(
