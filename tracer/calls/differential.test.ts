@@ -45,9 +45,9 @@ async function expectSameBehavior({ build, run }: Program, user: readonly string
     const [program, ...args] = [...user, ...words];
     return execute(program!, args, { cwd: folder }).catch((error: unknown) => error as { stdout: string });
   };
-  const runTraced = async (...options: string[]): Promise<{ failures: unknown; hashes: unknown }> => {
+  const runTraced = async (): Promise<{ failures: unknown; hashes: unknown }> => {
     clean(work, outputFile, join(folder, 'results'));
-    const args = ['exec', '--seed', '1', '--json', ...options, '--', ...command];
+    const args = ['exec', '--seed', '1', '--json', '--', ...command];
     const { stdout } = await (user.length === 0
       ? faultlineIn(folder, ...args)
       : runAsUser(process.execPath, CLI_PATH, ...args));
@@ -63,8 +63,8 @@ async function expectSameBehavior({ build, run }: Program, user: readonly string
   expect(readFileSync(outputFile, 'utf8')).toBe(nativeOutput);
   expect(first).toEqual({ failures: [], hashes: { 1: expect.any(String) } });
 
-  // Only the hash is compared, so the seed need not run once more on the real files.
-  expect(await runTraced('--discard-changes'), 'the second run').toEqual(first);
+  expect(await runTraced(), 'the second run').toEqual(first);
+  expect(readFileSync(outputFile, 'utf8'), 'the second run').toBe(nativeOutput);
 }
 
 describe.runIf(available)('a traced program behaves as on Linux, and repeats', { tags: ['deep'] }, () => {
