@@ -1,7 +1,7 @@
 /** A service with a built-in database, through the command line. */
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test, vi } from 'vitest';
 import { locateExecutables } from '../../../platform/os/executables.ts';
 import { DEPENDENCIES } from '../../../systems/programs/dependencies.ts';
 import { temporaryFolder } from '../../../testing/temporary-folder.ts';
@@ -45,6 +45,15 @@ const crashAt = (time: string): string => `schedule=[{ at: ${time}, for: 1s, fau
 const cwd = temporaryFolder('services');
 writeFileSync(join(cwd, 'queue.cjs'), QUEUE);
 writeFileSync(join(cwd, 'plan.yaml'), PLAN);
+
+// Faultline removes a server's prepared files in an `exit` handler, which does not run because Vitest kills its workers.
+beforeAll(() => {
+  const folder = temporaryFolder('tmp');
+  // The servers run as other users.
+  chmodSync(folder, 0o1777);
+  vi.stubEnv('TMPDIR', folder);
+  return () => void vi.unstubAllEnvs();
+});
 
 async function faultline(command: string, ...settings: string[]): Promise<string> {
   const { exitCode, stdout, stderr } = await faultlineIn(
