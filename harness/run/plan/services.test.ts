@@ -46,10 +46,11 @@ const cwd = temporaryFolder('services');
 writeFileSync(join(cwd, 'queue.cjs'), QUEUE);
 writeFileSync(join(cwd, 'plan.yaml'), PLAN);
 
-// Faultline removes a server's prepared files in an `exit` handler, which does not run because Vitest kills its workers.
+// Faultline keeps a database's initial files in TMPDIR and removes them in an `exit` handler. Vitest kills its workers,
+// so that handler does not run. TMPDIR therefore points to a folder that is removed after the tests.
 beforeAll(() => {
   const folder = temporaryFolder('tmp');
-  // The servers run as other users.
+  // The database servers run as other users, so the folder needs the permissions of /tmp.
   chmodSync(folder, 0o1777);
   vi.stubEnv('TMPDIR', folder);
   return () => void vi.unstubAllEnvs();
