@@ -44,7 +44,17 @@ export interface Op {
   readonly error?: string;
   /** Set on the final reads of an imported history (Jepsen's `:final?`). A run records a `final-reads` op instead. */
   readonly final?: true;
+  /** On the completion of an operation that was sent more than once: each request, in order. No check reads this. */
+  readonly attempts?: readonly OpAttempt[];
 }
+
+export type OpAttempt = {
+  /** When the request was sent, in the units of `Op.time`. */
+  readonly time: number;
+  readonly type: Exclude<OpType, 'invoke'>;
+  readonly node?: string;
+  readonly error?: string;
+};
 
 /** The `error` of a cas that was executed and found a different value. */
 export const CAS_MISMATCH_ERROR = 'mismatch';

@@ -252,8 +252,10 @@ export interface Invocation {
    * set from `add` on a counter. Only clients of programs get this field; the history does not record it.
    */
   readonly object?: string;
-  /** The node to contact, for operations that are repeated on every node. */
+  /** The node to contact, if the client must not choose one: see `SystemTraits.delivery` and `readsOwnCopies`. */
   readonly node?: NodeId;
+  /** A UUID that stays the same when the operation is sent again. The history does not record it. */
+  readonly requestId?: string;
   /** Marks a final read, made after all faults are healed. This flag is not recorded in the history. */
   readonly final?: true;
   /** Asks a read for the own copy of `node`. Only a client that supports the operation `local` gets this flag. */
@@ -333,6 +335,8 @@ export interface SystemConfig {
   readonly options: OptionValues;
   /** The name or path of the workload. To tell a set from a counter, use `Invocation.object`. */
   readonly workload?: string;
+  /** Set if the plan sends each operation to a random node. */
+  readonly route?: 'any';
 }
 
 /** An administrative action that a plan can run with the `do` fault, such as adding a member. */
@@ -412,6 +416,11 @@ export interface SystemTraits {
   readonly readsEachNode?: boolean;
   /** If true, the client sends an invocation to its `node`, so that a plan can ask for `replicas` or `everywhere`. */
   readonly readsOwnCopies?: boolean;
+  /**
+   * The fields of `workload` that the client supports. For `route`, it must send an invocation to its `node`. For `resend`,
+   * it must also pass on the `requestId`.
+   */
+  readonly delivery?: readonly ('route' | 'resend')[];
 }
 
 /**

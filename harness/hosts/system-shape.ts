@@ -114,6 +114,9 @@ const traitsShape = z.object(
     marks: descriptionMapSchema.optional(),
     invariants: z.array(invariantShape, { error: 'expected a list of functions' }).optional(),
     createClient: functionSchema,
+    delivery: z
+      .array(z.enum(['route', 'resend']), { error: 'expected a list of route and resend' })
+      .optional(),
   },
   { error: 'expected an object' },
 );

@@ -162,6 +162,10 @@ export interface PlanWorkload {
   /** Total operations per second across all clients. Infinity means unthrottled. */
   readonly rate: number;
   readonly burst?: Burst | undefined;
+  /** `any` sends each operation to a random node. Defaults to `sticky`, with which the client chooses. */
+  readonly route?: 'sticky' | 'any' | undefined;
+  /** Whether clients repeat a write until its outcome is known. */
+  readonly resend?: boolean | undefined;
   readonly keys: number;
   /** Integer weight of each operation. Operations that are not listed are never invoked. */
   readonly ops: { readonly [f: string]: number };

@@ -35,12 +35,13 @@ export function createClient(env: ClientEnv): Client {
   };
 }
 
-function requestOf({ f, key, value, local }: Invocation): Parameters<ClientEnv['request']>[1] {
+function requestOf({ f, key, value, local, requestId }: Invocation): Parameters<ClientEnv['request']>[1] {
   return {
     f,
     ...(key !== undefined && { key }),
     ...(value !== undefined && { value }),
     ...(local && { local }),
+    ...(requestId !== undefined && { requestId }),
   };
 }
 

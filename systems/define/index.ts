@@ -58,6 +58,7 @@ export function defineSystem<
     nodes: { default: nodes?.default ?? Math.min(max, Math.max(min, 3)), min, max },
     asynchronous: true,
     readsOwnCopies: true,
+    delivery: ['route', 'resend'],
     createNode: (env, config) => new AsyncNode(env, config, node, callTimeout),
     createClient,
   };

@@ -103,7 +103,10 @@ export class AsyncNode implements Node {
   }
 
   async onRequest(request: RequestId, body: Message): Promise<void> {
-    this.#env.reply(request, await this.#perform(body as unknown as Invocation));
+    const invocation = body as unknown as Invocation;
+    // A request that is never sent again carries no ID, which keeps its message short.
+    const { requestId = `${this.#env.id}-${Math.floor(this.#env.now())}-${request}` } = invocation;
+    this.#env.reply(request, await this.#perform(invocation, requestId));
   }
 
   onTimer(timer: TimerId): void {
@@ -141,14 +144,14 @@ export class AsyncNode implements Node {
     };
   }
 
-  async #perform({ f, key = '', value = null, local }: Invocation): Promise<Response> {
+  async #perform({ f, key = '', value = null, local }: Invocation, requestId: string): Promise<Response> {
     if (this.#started === undefined) return { type: 'refused', error: 'starting' };
     const { operations } = this.#started;
     const operation = (local && operations['local']) || operations[f];
     if (operation === undefined) return { type: 'refused', error: `no operation ${f}` };
 
     try {
-      return responseOf(f, await operation.call(operations, { key, value }));
+      return responseOf(f, await operation.call(operations, { key, value, requestId }));
     } catch (error) {
       if (isProgrammingError(error)) throw error;
       this.#logError(f, error);

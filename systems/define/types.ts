@@ -71,6 +71,8 @@ export interface NodeTools<Bug extends string = string, Options extends OptionSp
 export interface Operation<Value = Any> {
   readonly key: string;
   readonly value: Value;
+  /** Unique to the operation. It stays the same when a plan with `workload.resend` sends the operation again. */
+  readonly requestId: string;
 }
 
 type MaybePromise<T> = T | PromiseLike<T>;

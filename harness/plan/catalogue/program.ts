@@ -88,11 +88,20 @@ function extendSystemEntry(system: unknown, namedEntry: SystemEntry): SystemEntr
       objects: {},
       operations: supportedClientOperations({ ...(client as ClientFields), operations: undefined }),
     }),
+    delivery: deliveryOf(client, base),
     ...(Array.isArray(listed) && { operations: listed.map(String) }),
     ...(marks.length > 0 && {
       marks: { ...base.marks, ...(Object.fromEntries(marks) as SystemEntry['marks']) },
     }),
   };
+}
+
+function deliveryOf(client: unknown, base: SystemEntry): NonNullable<SystemEntry['delivery']> {
+  if (definesClient(client)) return ['route', 'resend'];
+  // With `readsOn`, the SQL client looks for the primary or a standby itself.
+  if (ownProperty(client, 'readsOn') !== undefined) return [];
+  const hasPlainSqlClient = ownProperty(client, 'sql') !== undefined && base.dialect === undefined;
+  return hasPlainSqlClient ? ['route'] : (base.delivery ?? []);
 }
 
 /** By default, every machine runs a node. */
@@ -150,6 +159,7 @@ function createMaelstromEntry(system: unknown): SystemEntry {
     hasInvariants: false,
     isProgram: true,
     protocol,
+    delivery: protocol === 'maelstrom' ? ['route'] : [],
     roles,
     operations,
   };

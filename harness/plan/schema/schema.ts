@@ -165,6 +165,18 @@ export const planSchema = strictObjectSchema({
     opTimeout: duration({ positive: true })
       .optional()
       .describe('Client timeout per operation. Defaults to 1s, or 5s for `gfs-snapshot`.'),
+    route: z
+      .enum(['sticky', 'any'])
+      .optional()
+      .describe(
+        'With `any`, each operation goes to a [random node](../guides/clients.md#resending-and-routing), as behind a load balancer. Defaults to `sticky`: a client stays with a node that serves it.',
+      ),
+    resend: z
+      .boolean({ error: 'true or false' })
+      .optional()
+      .describe(
+        'Whether clients [repeat a write](../guides/clients.md#resending-and-routing) until its outcome is known, and sometimes after a success. The system must apply it only once.',
+      ),
     txnLength: boundedIntegerSchema(1, 100)
       .optional()
       .describe('Maximum number of steps in a generated transaction. Defaults to 4.'),

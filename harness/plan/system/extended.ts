@@ -46,6 +46,7 @@ export function extendedSystem(base: ProgramSystem, fields: NodeFields): Program
     ...system,
     operations: supportedClientOperations(client),
     objects: {},
+    delivery: ['route', 'resend'],
     async prepare(config, load) {
       await system.prepare?.(config, load);
       createClient = await prepareClients(client, folder, () => nodeSteps.preparedValues);

@@ -19,7 +19,7 @@ export const NODE_PLACEHOLDERS = [
   'folder',
   'life',
 ] as const;
-/** Placeholders available in a client's request. */
+/** Placeholders available in a client's request, besides `requestId`, which a `take` may replace. */
 export const REQUEST_PLACEHOLDERS = ['key', 'value', 'old', 'new', 'from', 'to', 'amount'] as const;
 
 export function expandTemplate(

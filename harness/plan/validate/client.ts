@@ -56,7 +56,7 @@ export function checkClient(client: unknown, preparedNames: readonly string[] = 
     });
   if (kind === 'sql') return [...foreign, ...checkSqlClient(client, dialectOf(client))];
   if (kind === 'http')
-    return [...foreign, ...checkHttpClient(client, [...REQUEST_PLACEHOLDERS, ...preparedNames])];
+    return [...foreign, ...checkHttpClient(client, [...REQUEST_PLACEHOLDERS, 'requestId', ...preparedNames])];
   const mistakes = [...foreign, ...checkClientCommand(ownProperty(client, 'program'))];
   if (ownProperty(client, 'operations') !== undefined) return mistakes;
   const message = 'missing field `operations`, which lists the operations that this client supports';

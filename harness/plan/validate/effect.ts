@@ -16,7 +16,31 @@ export function checkSettingsTakeEffect(
     ...checkObjectTypeSupport(ownProperty(data, 'workload'), system, workload, operations),
     ...checkOptions(data, system, operations),
     ...checkOpenAhead(ownProperty(data, 'workload'), workload),
+    ...checkDelivery(ownProperty(data, 'workload'), system, workload),
   ];
+}
+
+const DELIVERY_FIELDS = [
+  { field: 'route', value: 'any', lack: "this system's client chooses its nodes itself" },
+  { field: 'resend', value: true, lack: "this system's client sends no ID that marks a repeated request" },
+] as const;
+
+function checkDelivery(given: unknown, system: SystemEntry, { object }: WorkloadEntry): Diagnostic[] {
+  return DELIVERY_FIELDS.flatMap(({ field, value, lack }): Diagnostic[] => {
+    const isStream = object === 'stream';
+    if (ownProperty(given, field) !== value || (system.delivery?.includes(field) && !isStream)) return [];
+
+    const reason = isStream ? 'a stream belongs to one connection' : lack;
+    const canHaveClient = system.isProgram === true && system.protocol === undefined && !isStream;
+    return [
+      {
+        path: ['workload', field],
+        at: 'value',
+        message: `${inBackticks(`${field}: ${value}`)} is not supported: ${reason}`,
+        hint: `remove this field${canHaveClient ? ', or give `system.client` an `http`, `module` or `program`' : ''}`,
+      },
+    ];
+  });
 }
 
 function checkOpenAhead(given: unknown, { object }: WorkloadEntry): Diagnostic[] {

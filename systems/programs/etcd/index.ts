@@ -125,6 +125,7 @@ export const system: ProgramSystem = {
     ready: allHaveLeader,
     status: fetchStatus,
   },
+  delivery: ['route'],
   createClient: (env, { options }) =>
     createAdapterClient(
       env,

@@ -41,6 +41,7 @@ const galeraServer: Server = {
   about:
     'MariaDB with Galera: every node accepts writes, which are replicated synchronously and applied shortly after',
   roles: ['synced', 'donor', 'joining', 'apart'],
+  delivery: ['route'],
   leaderRole: 'synced',
   nodes: { default: 3, min: 1, max: 9 },
   bugs: {},

@@ -118,6 +118,7 @@ export const system: ProgramSystem = {
       },
     },
   },
+  delivery: ['route'],
   createClient(env, { options }) {
     const level = options['readConcern'];
     const writeConcern = WRITE_CONCERNS[String(options['writeConcern'])];

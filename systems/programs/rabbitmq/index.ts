@@ -108,6 +108,7 @@ export const system: ProgramSystem = {
       return { role: leader === node ? 'leader' : 'follower', leader };
     },
   },
+  delivery: ['route'],
   createClient: (env, { options }) =>
     createAdapterClient(
       env,

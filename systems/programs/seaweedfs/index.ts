@@ -107,6 +107,7 @@ export const system: ProgramSystem = {
       grow: { about: 'add a volume', run: (env, node) => askMaster(env, node, '/vol/grow?count=1') },
     },
   },
+  delivery: ['route'],
   createClient: (env, { options }) =>
     createAdapterClient(env, new FilerAdapter(env as ProgramEnv, { fsync: options['fsync'] === true })),
 };

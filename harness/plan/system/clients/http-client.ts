@@ -46,7 +46,11 @@ export class HttpAdapter implements Adapter {
     if (steps === undefined)
       return { kind: 'declined', error: `the plan has no request for ${invocation.f}` };
     const resultStep = steps.findLast(({ ok }) => isStatusMapping(ok)) ?? steps.at(-1);
-    let vars = { ...this.#preparedValues, ...placeholdersOf(invocation) };
+    let vars = {
+      requestId: invocation.requestId ?? '',
+      ...this.#preparedValues,
+      ...placeholdersOf(invocation),
+    };
     let receipt: TemplateVars = {};
     let result: Outcome = { kind: 'ok' };
     let hasCompared = false;

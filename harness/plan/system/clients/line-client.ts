@@ -21,7 +21,8 @@ export class LineAdapter implements Adapter {
     this.#pooledProgram = pool.acquire(env);
   }
 
-  async invoke({ f, key, value, object, final, local }: Invocation, attempt: Attempt): Promise<Outcome> {
+  async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
+    const { f, key, value, object, final, local, requestId } = invocation;
     const env = this.#env;
     const pool = this.#pool;
     if (this.#pooledProgram === undefined || this.#pooledProgram.program.hasEnded)
@@ -40,7 +41,19 @@ export class LineAdapter implements Adapter {
     const { node } = attempt;
     const address = env.reach(node!, 0).host;
     const timeout = Math.max(1, Math.round(attempt.timeLeft));
-    const request = { client: this.#clientId, f, node, address, key, value, object, final, local, timeout };
+    const request = {
+      client: this.#clientId,
+      f,
+      node,
+      address,
+      key,
+      value,
+      object,
+      final,
+      local,
+      timeout,
+      requestId,
+    };
     const { answer, forget } = pooled.program.request(request);
     let isWaiting = true;
     attempt.onAbort(() => {

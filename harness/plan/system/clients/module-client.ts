@@ -38,6 +38,10 @@ export async function loadClientModule(
   const { createClient } = module;
   if (typeof createClient === 'function') {
     return (env, config) => {
+      if (config.route === 'any')
+        throw new SetupError(
+          `\`route: any\` is not supported: ${subject} exports \`createClient\`, and so chooses its nodes itself; export a function for each operation`,
+        );
       const all = { ...config.options, ...options } as SystemConfig['options'];
       return guardClient(subject, env, () => createClient(env, { ...config, options: all }));
     };

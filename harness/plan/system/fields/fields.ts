@@ -80,7 +80,7 @@ const successSchema = z.union(
 
 const httpStepSchema = strictObjectSchema({
   do: requestSchema.describe(
-    'Method and path, such as `PUT /kv/{key}`. Placeholders: `{key}`, `{value}`; `{old}` and `{new}` for a cas; `{from}`, `{to}` and `{amount}` for a transfer.',
+    'Method and path, such as `PUT /kv/{key}`. Placeholders: `{key}`, `{value}`, `{requestId}`; `{old}` and `{new}` for a cas; `{from}`, `{to}` and `{amount}` for a transfer.',
   ),
   body: nonEmptyStringSchema('a string').optional().describe('Request body, such as `{value}`.'),
   json: jsonSchema.optional().describe("JSON request body, such as `{ expect: '{old}', value: '{new}' }`."),

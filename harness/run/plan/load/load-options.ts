@@ -22,6 +22,8 @@ export interface LoadOptions {
   readonly clients: number;
   /** Operation timeout in ms. */
   readonly opTimeout: number;
+  /** Whether a write is repeated until its outcome is known. */
+  readonly resend?: boolean | undefined;
   readonly timeline: Timeline;
   readonly history: Recorder;
   /** Returns a new env for each logical process. `client` is the index of its worker. */

@@ -2,6 +2,7 @@
 import { isUserModel } from '../../../../checkers/user-model/user-model.ts';
 import type { Completion, Invocation } from '../../../../systems/contract.ts';
 import type { ClientHolds } from './client-holds.ts';
+import { deliver, type DeliveryContext } from './delivery.ts';
 import { FinalReadQueue } from './final-read-queue.ts';
 import type { LoadOptions } from './load-options.ts';
 import type { NextOperation } from './source.ts';
@@ -20,6 +21,8 @@ export class Load {
   readonly #options: LoadOptions;
   readonly #pool: WorkerPool;
   readonly #finalReads: FinalReadQueue;
+  /** Undefined if each operation is sent once, to the node that its client chooses. */
+  readonly #delivery: DeliveryContext | undefined;
   #phase: Phase = 'idle';
   #isPumping = false;
   /** Cancels the scheduled dispatch of operations. */
@@ -38,6 +41,8 @@ export class Load {
     this.#options = options;
     this.#pool = new WorkerPool(options, { onIdle: this.#onWorkDue, onError: (error) => this.#fail(error) });
     this.holds = this.#pool.holds;
+    if (options.resend || options.config.route === 'any')
+      this.#delivery = { options, pool: this.#pool, runGuarded: (work) => this.#runGuarded(work) };
     this.#finalReads = new FinalReadQueue(options.timeline, this.#onWorkDue);
   }
 
@@ -199,16 +204,20 @@ export class Load {
     const { history, timeline, workload, opTimeout } = this.#options;
     const { process, connection } = worker;
     const { f, key, value, node: asked } = invocation;
-    const { index } = history.record({ process, type: 'invoke', f, key, value, node: asked });
+    const { index, time } = history.record({ process, type: 'invoke', f, key, value, node: asked });
     if (!this.holds.isEmpty) this.holds.countInvocation(worker.client);
     const translated = isUserModel(workload.model)
       ? { ...workload.toClient(invocation), keepsResult: true as const }
       : workload.toClient(invocation);
+    const startedAt = timeline.now();
     const pending: PendingOperation = {
       invocation,
       index,
+      time,
       request: translated,
-      startedAt: timeline.now(),
+      startedAt,
+      sentAt: startedAt,
+      attempts: undefined,
       isFinalRead,
     };
     worker.currentOperation = pending;
@@ -216,11 +225,13 @@ export class Load {
     const request = isFinalRead
       ? { ...typed, ...(asked !== undefined && { node: asked }), final: true as const }
       : typed;
-    connection.invoke(request, opTimeout, (answer) => {
+    const done = (answer: Completion): void => {
       if (this.holds.isEmpty) this.#receive(worker, pending, answer);
       else if (worker.currentOperation === pending)
         this.holds.deliverWhenReleased(worker.client, () => this.#receive(worker, pending, answer));
-    });
+    };
+    if (this.#delivery === undefined || isFinalRead) connection.invoke(request, opTimeout, done);
+    else deliver(worker, request, this.#delivery, done);
   }
 
   #receive(worker: Worker, pending: PendingOperation, answer: Completion): void {
@@ -234,7 +245,7 @@ export class Load {
 
   #complete(
     worker: Worker,
-    { invocation, index, request, startedAt }: PendingOperation,
+    { invocation, index, request, startedAt, attempts: sent }: PendingOperation,
     answer: Completion,
   ): void {
     const { history, timeline, workload, onCompletion, source } = this.#options;
@@ -245,7 +256,8 @@ export class Load {
     // A completion without a result repeats the argument, which a user's model would take for a result.
     const isAsReturned = completion.value !== undefined || (type === 'ok' && isUserModel(workload.model));
     const value = isAsReturned ? completion.value : invocation.value;
-    const op = history.record({ process: worker.process, type, f, key, value, node, error });
+    const attempts = sent !== undefined && sent.length > 1 ? sent : undefined;
+    const op = history.record({ process: worker.process, type, f, key, value, node, error, attempts });
     if (answer.trace !== undefined) this.#options.onTrace?.(index, op, answer.trace);
     source.onCompletion(invocation, completion);
     this.#finishOperation(worker, completion);
@@ -286,7 +298,7 @@ export class Load {
     for (const worker of this.#pool.workers) {
       const pending = worker.currentOperation;
       if (pending === undefined || this.holds.hasResult(worker.client)) continue;
-      if ((worker.connection.waited?.() ?? now - pending.startedAt) < this.#options.opTimeout + GRACE_MS)
+      if ((worker.connection.waited?.() ?? now - pending.sentAt) < this.#options.opTimeout + GRACE_MS)
         continue;
       const { f, key, value } = pending.invocation;
       const completion = NO_ANSWER;

@@ -63,7 +63,7 @@ export function makeLoad(
   readonly succeededFunctions: ReadonlySet<string>;
   readonly countSuccessfulWrites: () => number;
 } {
-  const { clients, rate, opTimeout, operations, burst } = plan.workload;
+  const { clients, rate, opTimeout, operations, burst, route, resend } = plan.workload;
   const workload = adaptWorkload(system, asked, plan);
   const clientSeed = deriveStreamSeed(plan, 'workload', CLIENTS);
   const branching = createBranching(plan.branches, () => timeline.now());
@@ -84,13 +84,19 @@ export function makeLoad(
   let writeCount = 0;
   const load = new Load({
     system,
-    config: { bugs: plan.system.bugs, options: plan.system.options, workload: workload.name },
+    config: {
+      bugs: plan.system.bugs,
+      options: plan.system.options,
+      workload: workload.name,
+      ...(route === 'any' && { route }),
+    },
     workload,
     source: operations
       ? new ScriptedSource(operations, generator)
       : new GeneratedSource(generator, rate, createJitterRandom(plan, system, branching), burst),
     clients,
     opTimeout,
+    resend,
     timeline,
     history,
     clientEnv: (process, client) => host.clientEnv(subSeed(clientSeed, String(process)), client, process),

@@ -5,12 +5,14 @@
  * later time, so its process stays open and the worker continues as a new process, with a new client.
  */
 import { extendObject } from '../../../../history/extend-object.ts';
-import type { Client, Completion, Invocation } from '../../../../systems/contract.ts';
-import { isProgram } from '../../../../systems/program.ts';
+import type { OpAttempt } from '../../../../history/op.ts';
+import type { Client, ClientEnv, Completion, Invocation } from '../../../../systems/contract.ts';
+import { isProgram, type ProgramEnv } from '../../../../systems/program.ts';
 import { objectTypeResolver } from '../../../../workloads/object-type.ts';
 import type { ClientWrapper } from '../../../../workloads/types.ts';
 import { ClientHolds } from './client-holds.ts';
 import type { LoadOptions } from './load-options.ts';
+import { RequestIds } from './request-ids.ts';
 
 /** How long after its timeout an operation that a client has not completed gets `NO_ANSWER`, ms. */
 export const GRACE_MS = 1000;
@@ -19,6 +21,7 @@ export const NO_ANSWER: Completion = { type: 'info', error: 'client-gave-no-answ
 export interface Worker {
   readonly client: number;
   process: number;
+  env: ClientEnv;
   connection: Client;
   /** The operation in progress, or undefined if the worker is idle. */
   currentOperation: PendingOperation | undefined;
@@ -28,8 +31,14 @@ export interface PendingOperation {
   readonly invocation: Invocation;
   /** The invocation as the client received it. */
   readonly request: Invocation;
+  /** The index and the time of the invocation in the history. */
   readonly index: number;
+  readonly time: number;
+  /** When the operation and its latest attempt started, in ms. */
   readonly startedAt: number;
+  sentAt: number;
+  /** The attempts that have ended, if the operation may be sent again. */
+  attempts: OpAttempt[] | undefined;
   readonly isFinalRead: boolean;
 }
 
@@ -54,6 +63,7 @@ export class WorkerPool {
   /** Workers without an operation that a fault has suspended. */
   #suspendedWorkers: Worker[] = [];
   #nextProcess: number;
+  #requestIds: RequestIds | undefined;
 
   constructor(options: LoadOptions, listener: PoolListener) {
     this.#options = options;
@@ -62,12 +72,10 @@ export class WorkerPool {
     this.#wrapper = options.workload.clientWrapper?.();
     this.holds = new ClientHolds(options.clients, () => this.#applyHolds());
     this.#nextProcess = options.clients;
-    this.workers = Array.from({ length: options.clients }, (_, process) => ({
-      client: process,
-      process,
-      connection: this.#newClient(process, process),
-      currentOperation: undefined,
-    }));
+    this.workers = Array.from({ length: options.clients }, (_, process) => {
+      const env = options.clientEnv(process, process);
+      return { client: process, process, env, connection: this.#newClient(env), currentOperation: undefined };
+    });
     this.#idleWorkers = [...this.workers].reverse();
   }
 
@@ -93,7 +101,19 @@ export class WorkerPool {
   reconnect(worker: Worker): void {
     worker.connection.close();
     worker.process = this.#nextProcess++;
-    worker.connection = this.#newClient(worker.process, worker.client);
+    worker.env = this.#options.clientEnv(worker.process, worker.client);
+    worker.connection = this.#newClient(worker.env);
+  }
+
+  /** Gives the same process a new client, because a client is not reused after an unknown outcome. */
+  replaceClient(worker: Worker): void {
+    worker.connection.close();
+    worker.connection = this.#newClient(worker.env);
+  }
+
+  /** Returns the run's source of request IDs. `env` is that of any client. */
+  requestIdsFor(env: ClientEnv): RequestIds {
+    return (this.#requestIds ??= new RequestIds((env as ProgramEnv).prefix ?? ''));
   }
 
   /** Adds the type of the object to an invocation for an external program. */
@@ -114,11 +134,14 @@ export class WorkerPool {
     }
   }
 
-  #newClient(process: number, client: number): Client {
-    const { system, config, clientEnv } = this.#options;
-    const env = clientEnv(process, client);
-    const connect = (): Client =>
-      system.createClient(isProgram(system) ? { ...env, abort: this.#listener.onError } : env, config);
+  #newClient(env: ClientEnv): Client {
+    const { system, config } = this.#options;
+    const connect = (): Client => {
+      if (!isProgram(system)) return system.createClient(env, config);
+      const client = system.createClient({ ...env, abort: this.#listener.onError }, config);
+      // A service may require an idempotency key on every request, whether or not the plan repeats any.
+      return system.delivery?.includes('resend') ? this.requestIdsFor(env).wrap(client) : client;
+    };
     return this.#wrapper?.wrap(connect) ?? connect();
   }
 
