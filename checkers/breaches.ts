@@ -3,6 +3,7 @@
  * prove it.
  */
 import { toTruncatedList, type TruncatedList } from './listed.ts';
+import type { Judgement } from './objects/objects.ts';
 import type { CheckResult } from './types.ts';
 
 export type RuleViolation = {
@@ -25,7 +26,7 @@ export function resultForBreaches(checker: string, breaches: readonly RuleViolat
 }
 
 /** Like `resultForBreaches`, for one key. */
-export function judgementOfBreaches(breaches: readonly RuleViolation[]): Omit<CheckResult, 'checker'> {
+export function judgementOfBreaches(breaches: readonly RuleViolation[]): Judgement {
   const sorted = breaches.toSorted((a, b) => Math.max(...a.ops) - Math.max(...b.ops));
   const { kind, what } = sorted[0]!;
   const earliest = new Map<string, RuleViolation>();

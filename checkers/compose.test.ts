@@ -14,7 +14,7 @@ test('when one of several checkers throws, only its own verdict becomes unknown'
       pushed++;
       throw new Error('broken push');
     },
-    finish: () => ({ checker: 'never', verdict: 'valid', summary: '', details: null }),
+    finish: () => ({ checker: 'never', verdict: 'valid', compared: null, summary: '', details: null }),
   };
   const inFinish: Checker = {
     push: () => undefined,

@@ -2,6 +2,7 @@
 import { withoutTags } from '../history/notation.ts';
 import type { Op } from '../history/op.ts';
 import { OutOfBudget } from './budget.ts';
+import { CHANCE, DEFECT } from './conclusion.ts';
 import { type Limits, LimitWatch } from './limits.ts';
 import type { Checker, CheckResult } from './types.ts';
 
@@ -104,7 +105,7 @@ function stripSummaryTags(result: CheckResult): CheckResult {
 function limitExceededResult(checker: string, { resource }: OutOfBudget): CheckResult {
   const [limit, option] = resource === 'memory' ? ['memory', '--memory'] : ['time', '--timeout'];
   const summary = `no verdict within the ${limit} limit; allow more with faultline check ${option}`;
-  return { checker, verdict: 'unknown', summary, details: null };
+  return { checker, ...CHANCE, summary, details: null };
 }
 
 function crashResult(checker: string, error: unknown): CheckResult {
@@ -112,7 +113,7 @@ function crashResult(checker: string, error: unknown): CheckResult {
   const stack = error instanceof Error ? (error.stack ?? null) : null;
   return {
     checker,
-    verdict: 'unknown',
+    ...DEFECT,
     summary: `the checker crashed: ${text}`,
     details: { error: text, stack },
   };

@@ -3,7 +3,13 @@ import { CheckerSet } from './compose.ts';
 import { detailsOf, thrownErrorOf, violationDetailsOf } from './details.ts';
 import type { CheckResult } from './types.ts';
 
-const nodes: CheckResult = { checker: 'nodes', verdict: 'valid', summary: '', details: { ended: [] } };
+const nodes: CheckResult = {
+  checker: 'nodes',
+  verdict: 'valid',
+  compared: null,
+  summary: '',
+  details: { ended: [] },
+};
 
 test('details are found by the name of their checker', () => {
   expect(detailsOf([nodes], 'nodes')?.ended).toEqual([]);

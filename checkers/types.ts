@@ -2,22 +2,18 @@
 import type { Verdict } from 'porcupine-ts';
 import type { Json, Op } from '../history/op.ts';
 import type { Anomaly } from './anomalies.ts';
-import type { Omission } from './omissions.ts';
+import type { CaveatFields } from './caveats.ts';
+import type { Conclusion } from './conclusion.ts';
 
 export type { Verdict };
 
-export interface CheckResult<Details extends Json = Json> {
+export type CheckResult<Details extends Json = Json> = Conclusion & CheckReport<Details>;
+
+interface CheckReport<Details extends Json> extends CaveatFields {
   /** The checker's name, as in a plan's `checks`. */
   readonly checker: string;
-  readonly verdict: Verdict;
   /** A one-line description of the result, or of why the verdict is unknown. */
   readonly summary: string;
-  /** Limits of what the verdict covers. Printed even if the verdict is valid. */
-  readonly warnings?: readonly string[];
-  /** What an excuse kept from being checked. `warnings` says it in words. */
-  readonly leftOut?: readonly Omission[];
-  /** Set if the verdict is unknown only because too few operations succeeded, as after a crash of the service. */
-  readonly lacksOperations?: true;
   /** One entry for each kind of violation, earliest first. A checker that knows only one kind omits it. */
   readonly anomalies?: readonly Anomaly[];
   /** Checker-specific JSON, which `details.ts` reads by the checker's name. */
@@ -31,13 +27,6 @@ export interface CheckResult<Details extends Json = Json> {
 export interface Checker {
   push(op: Op): void;
   finish(): CheckResult | Promise<CheckResult>;
-}
-
-/** Marks a result, if it is unknown, as one that more successful operations would have decided. */
-export function forLackOfOperations<const Result extends { readonly verdict: Verdict }>(
-  result: Result,
-): Result {
-  return result.verdict === 'unknown' ? { ...result, lacksOperations: true } : result;
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Wraps a checker that does not pair ops itself, and reports `unknown` if the history is malformed. */
 import type { Op } from '../history/op.ts';
+import { DEFECT } from './conclusion.ts';
 import { MalformedHistoryError, Pairing } from './pairing.ts';
 import type { Checker, CheckResult } from './types.ts';
 
@@ -28,6 +29,6 @@ export class WellFormednessGuard implements Checker {
 
   finish(): CheckResult | Promise<CheckResult> {
     if (this.#problem === undefined) return this.#checker.finish();
-    return { checker: this.#name, verdict: 'unknown', summary: this.#problem, details: null };
+    return { checker: this.#name, ...DEFECT, summary: this.#problem, details: null };
   }
 }

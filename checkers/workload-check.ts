@@ -1,13 +1,15 @@
 /**
- * Runs the `check` function of a user's workload module on the whole history. A function that throws or returns
- * something else than a result makes the verdict `unknown`.
+ * Runs the `check` function of a user's workload module on the whole history. A failed assertion is a violation.
+ * Any other exception, or a return value that is no result, makes the verdict `unknown`.
  *
  * `details`: `{ conflict, found }`, the operations that the function cites and its own details.
  */
 import { inspect } from 'node:util';
 import type { Json, Op, ProcessId } from '../history/op.ts';
+import { DEFECT, INVALID, TOO_FEW_OPERATIONS, valid } from './conclusion.ts';
+import { describeFailedAssertion } from './failed-assertion.ts';
 import { Pairing } from './pairing.ts';
-import { forLackOfOperations, type Checker, type CheckResult, type Verdict } from './types.ts';
+import type { Checker, CheckResult, Verdict } from './types.ts';
 
 const VERDICTS: readonly unknown[] = ['valid', 'invalid', 'unknown'] satisfies Verdict[];
 const MAX_CITED_OPS = 20;
@@ -61,8 +63,11 @@ export class WorkloadCheck implements Checker {
     if (this.#check === undefined)
       return unknownResult('this check is the `check` function of a workload module, and none is loaded');
     try {
-      return parseCheckResult(await this.#check(pairOperations(this.#history), { history: this.#history }));
+      const operations = pairOperations(this.#history);
+      return parseCheckResult(await this.#check(operations, { history: this.#history }), operations.length);
     } catch (error) {
+      const summary = describeFailedAssertion(error);
+      if (summary !== undefined) return parseCheckResult({ verdict: 'invalid', summary }, 0);
       return unknownResult(
         `the workload's check() threw ${error instanceof Error ? `${error.name}: ${error.message}` : inspect(error)}`,
       );
@@ -85,7 +90,7 @@ function pairOperations(history: readonly Op[]): readonly CheckedOperation[] {
   return [...operations.values()];
 }
 
-function parseCheckResult(returned: unknown): CheckResult {
+function parseCheckResult(returned: unknown, count: number): CheckResult {
   const {
     verdict,
     summary,
@@ -107,12 +112,12 @@ function parseCheckResult(returned: unknown): CheckResult {
   const conflict = cited
     .slice(0, MAX_CITED_OPS)
     .flatMap((one) => (typeof one?.invoked === 'number' ? [{ invoke: one.invoked }] : []));
-  return forLackOfOperations({
+  return {
     checker: 'workload',
-    verdict,
+    ...{ valid: valid(count), invalid: INVALID, unknown: TOO_FEW_OPERATIONS }[verdict],
     summary,
     details: { conflict, found: coerceDetailsToJson(details) },
-  });
+  };
 }
 
 /** Details that cannot be saved must not hide the verdict. */
@@ -125,5 +130,5 @@ function coerceDetailsToJson(details: unknown): Json {
 }
 
 function unknownResult(summary: string): CheckResult {
-  return { checker: 'workload', verdict: 'unknown', summary, details: null };
+  return { checker: 'workload', ...DEFECT, summary, details: null };
 }

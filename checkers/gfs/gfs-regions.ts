@@ -22,12 +22,12 @@
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { firstOfEachKind } from '../anomalies.ts';
+import { TOO_FEW_OPERATIONS, valid } from '../conclusion.ts';
 import { identityKey } from '../identity.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from '../objects/objects.ts';
 import { plural } from '../../history/wording.ts';
 import { MAX_STALENESS_NS } from './staleness.ts';
-import { forLackOfOperations } from '../types.ts';
 
 export const REGION_FUNCTIONS = ['read', 'write'] as const;
 
@@ -161,10 +161,9 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
         details,
       };
     }
-    if (this.#readCount === 0)
-      return forLackOfOperations({ verdict: 'unknown', summary: 'no read succeeded', details });
+    if (this.#readCount === 0) return { ...TOO_FEW_OPERATIONS, summary: 'no read succeeded', details };
     const summary = `${plural(this.#readCount, 'read')}, each with an allowed value`;
-    return { verdict: 'valid', summary, details };
+    return { ...valid(this.#readCount), summary, details };
   }
 
   #checkRead(invocation: Op, completion: Op): void {

@@ -15,12 +15,12 @@ import { formatValue } from '../../history/notation.ts';
 import { isList } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { firstOfEachKind } from '../anomalies.ts';
+import { TOO_FEW_OPERATIONS, valid } from '../conclusion.ts';
 import { identityKey } from '../identity.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from '../objects/objects.ts';
 import { plural } from '../../history/wording.ts';
 import { MAX_STALENESS_NS } from './staleness.ts';
-import { forLackOfOperations } from '../types.ts';
 
 export const RECORD_FUNCTIONS = ['append', 'records'] as const;
 
@@ -133,10 +133,9 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
         details,
       };
     }
-    if (this.#readCount === 0)
-      return forLackOfOperations({ verdict: 'unknown', summary: 'no read succeeded', details });
+    if (this.#readCount === 0) return { ...TOO_FEW_OPERATIONS, summary: 'no read succeeded', details };
     const summary = `${plural(this.#acknowledgedAppends.length, 'record')} acknowledged and found at their offsets, in ${plural(this.#readCount, 'read')}`;
-    return { verdict: 'valid', summary, details };
+    return { ...valid(this.#readCount), summary, details };
   }
 
   #recordAppend(invocation: Op, completion: Op): void {

@@ -2,18 +2,19 @@
  * Evaluates a system's invariants over a history, online or afterwards. Passes every node status to each invariant and
  * records the first violation of each.
  *
- * An invariant may be user code. If it throws or returns an invalid result, it is recorded as buggy and disabled, which
- * is not a violation.
+ * An invariant may be user code. A failed assertion in it is a violation. If it throws anything else or returns an invalid
+ * result, it is recorded as buggy and disabled.
  */
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { listAt } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import type { Broken, Invariant, NodeSample } from '../../systems/contract.ts';
+import { describeFailedAssertion } from '../failed-assertion.ts';
 import { mayChangeMembers, memberChangeExcuse } from '../run/membership.ts';
 import { parseNodeSample } from './samples.ts';
 import { toExactJson } from './status/exact-numbers.ts';
-import type { Excuse } from '../omissions.ts';
+import type { Excuse } from '../caveats.ts';
 
 export type MakeInvariant = () => Invariant;
 
@@ -87,7 +88,7 @@ export class InvariantViolationTracker {
       if (watched.breach !== undefined || watched.bug !== undefined) continue;
       const { invariant } = watched;
       try {
-        const broken = parseViolation(invariant.observe(sample));
+        const broken = observe(invariant, sample);
         if (broken === undefined) continue;
         watched.breach = { invariant: invariant.name, ...broken, time, index };
         invariantViolations.push(watched.breach);
@@ -96,6 +97,20 @@ export class InvariantViolationTracker {
       }
     }
     return invariantViolations;
+  }
+}
+
+function observe(invariant: Invariant, sample: NodeSample): Broken | undefined {
+  try {
+    return parseViolation(invariant.observe(sample));
+  } catch (error) {
+    const message = describeFailedAssertion(error);
+    if (message === undefined) throw error;
+    return {
+      what: `an assertion failed on the status of ${sample.node}: ${message}`,
+      nodes: [sample.node],
+      evidence: sample.status?.facts ?? null,
+    };
   }
 }
 
@@ -109,6 +124,8 @@ function deepFreeze(json: Json | undefined): void {
 /** Validates the return value, since invariants written in JavaScript are not type-checked. */
 function parseViolation(returned: unknown): Broken | undefined {
   if (returned === undefined) return undefined;
+  // An async function that asserts must not end the harness with an unhandled rejection.
+  if (returned instanceof Promise) returned.catch(() => {});
   const { what, nodes = [], evidence = null } = (returned ?? {}) as Partial<Broken>;
   if (typeof what !== 'string' || !Array.isArray(nodes)) {
     const resultText = returned instanceof Promise ? 'a promise' : JSON.stringify(returned);

@@ -3,16 +3,17 @@
  *
  * - `invalid`: an invariant was violated. The summary gives the first violation.
  * - `unknown`: the nodes were never queried, fewer than two responded, an invariant found nothing to compare
- *   between nodes, or an invariant has a bug. An invariant that the plan did not ask for causes only a warning.
+ *   between nodes, or an invariant has a bug. An invariant that the plan did not ask for causes only a caveat.
  *
  * `details`: `InvariantsDetails`, or null if the history is malformed.
  */
 import type { Json, Op } from '../../history/op.ts';
+import { CHANCE, DEFECT, INVALID, TOO_FEW_OPERATIONS, valid, type Conclusion } from '../conclusion.ts';
 import { MalformedHistoryError, Pairing } from '../pairing.ts';
-import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
+import type { Checker, CheckResult } from '../types.ts';
 import { InvariantViolationTracker, type InvariantViolation, type MakeInvariant } from './breaches.ts';
 import { PerGroupInvariant } from './status/in-groups.ts';
-import { withOmissions } from '../omissions.ts';
+import { withCaveats, type OwnCaveat } from '../caveats.ts';
 import { isRuleOverPeers } from './consensus/rules.ts';
 
 const MAX_LISTED_NAMES = 10;
@@ -23,9 +24,9 @@ export interface SystemInvariants {
   readonly invariants: readonly MakeInvariant[];
   /** The reason why the system's invariants could not be loaded. */
   readonly loadProblem?: string;
-  /** Set if the plan did not ask for them, so that too few statuses or a `loadProblem` cause only a warning. */
+  /** Set if the plan did not ask for them, so that too few statuses or a `loadProblem` cause only a caveat. */
   readonly isOptional?: boolean;
-  readonly warnings?: readonly string[];
+  readonly caveats?: readonly OwnCaveat[];
 }
 
 export type InvariantsDetails = {
@@ -83,14 +84,14 @@ export class InvariantsChecker implements Checker {
       .map(({ invariant }) => invariant.name)
       .filter(isRuleOverPeers)
       .join(', ');
-    return withOmissions(
+    return withCaveats(
       this.#judge(),
       memberChange && part !== '' ? [{ ...memberChange, check: 'invariants', part }] : [],
     );
   }
 
   #judge(): CheckResult {
-    if (this.#malformedReason !== undefined) return this.#buildResult('unknown', this.#malformedReason, null);
+    if (this.#malformedReason !== undefined) return this.#buildResult(DEFECT, this.#malformedReason, null);
     const { states, responseCounts } = this.#breaches;
     const details: InvariantsDetails = {
       system: this.#systemInvariants?.system ?? null,
@@ -111,21 +112,23 @@ export class InvariantsChecker implements Checker {
     const problem = this.#whyUnusable();
     if (breaches.length > 0) {
       const partial = { ...details, ...(problem !== undefined && { undecided: problem }) };
-      return { ...this.#buildResult('invalid', describeViolations(breaches), partial), anomalies };
+      return { ...this.#buildResult(INVALID, describeViolations(breaches), partial), anomalies };
     }
+
+    const samples = [...responseCounts.values()].reduce((sum, n) => sum + n, 0);
     const lack = this.#missingStatuses();
     const omission = problem === undefined ? lack : this.#systemInvariants?.loadProblem;
     if (omission !== undefined && this.#systemInvariants?.isOptional === true)
-      return {
-        ...this.#buildResult('valid', 'no violation was seen', details),
-        warnings: [`not every invariant was checked: ${omission}`],
-      };
-    if (problem !== undefined) return this.#buildResult('unknown', problem, details);
+      return withCaveats(this.#buildResult(valid(null), 'no violation was seen', details), [
+        { cause: 'nothing-compared', reason: `not every invariant was checked: ${omission}` },
+      ]);
+    if (problem !== undefined)
+      return this.#buildResult(problem === this.#describeIdleRule() ? CHANCE : DEFECT, problem, details);
     if (lack !== undefined) {
       const summary = `${lack}; if this run has nothing to compare, set \`require.comparisons: false\``;
-      return forLackOfOperations(this.#buildResult('unknown', summary, details));
+      return this.#buildResult(TOO_FEW_OPERATIONS, summary, details);
     }
-    const samples = [...responseCounts.values()].reduce((sum, n) => sum + n, 0);
+
     const untested = this.#untestedInvariants();
     const satisfiedNames = states
       .map(({ invariant: { name } }) => name)
@@ -139,11 +142,17 @@ export class InvariantsChecker implements Checker {
       satisfiedNames.length > 0
         ? `${names}: held in ${samples} status samples from ${nodes}`
         : 'nothing to check';
-    const warnings = [
-      ...[...untested].map(([name, { why }]) => `${name} was not checked: ${why}`),
-      ...(this.#systemInvariants?.warnings ?? []),
-    ];
-    return { ...this.#buildResult('valid', summary, details), ...(warnings.length > 0 && { warnings }) };
+    return withCaveats(
+      this.#buildResult(valid(satisfiedNames.length > 0 ? samples : null), summary, details),
+      [
+        ...[...untested].map(([part, { why }]): OwnCaveat => ({
+          cause: 'nothing-compared',
+          part,
+          reason: `${part} was not checked: ${why}`,
+        })),
+        ...(this.#systemInvariants?.caveats ?? []),
+      ],
+    );
   }
 
   /** Returns the invariants of a program that had nothing to check, by name. */
@@ -159,7 +168,7 @@ export class InvariantsChecker implements Checker {
     );
   }
 
-  /** Returns why an invariant could not be applied. One that had nothing to check may name a wrong field. */
+  /** Returns why an invariant could not be applied. */
   #whyUnusable(): string | undefined {
     const { states } = this.#breaches;
     const faulty = states.find(({ bug }) => bug !== undefined);
@@ -170,6 +179,11 @@ export class InvariantsChecker implements Checker {
         ? 'the history does not name its system'
         : `${this.#systemInvariants.system} has no invariants`;
     }
+    return this.#describeIdleRule();
+  }
+
+  /** A requested rule that had nothing to check may name a wrong field. */
+  #describeIdleRule(): string | undefined {
     const requested = [...this.#untestedInvariants()].find(([, { isDefault }]) => !isDefault);
     return requested && `${requested[0]} was not checked: ${requested[1].why}`;
   }
@@ -185,12 +199,8 @@ export class InvariantsChecker implements Checker {
     return idle && `${idle.invariant.name}: no two nodes reported comparable statuses`;
   }
 
-  #buildResult(
-    verdict: CheckResult['verdict'],
-    summary: string,
-    details: InvariantsDetails | null,
-  ): CheckResult {
-    return { checker: 'invariants', verdict, summary, details };
+  #buildResult(conclusion: Conclusion, summary: string, details: InvariantsDetails | null): CheckResult {
+    return { checker: 'invariants', ...conclusion, summary, details };
   }
 }
 

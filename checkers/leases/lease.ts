@@ -5,14 +5,15 @@
  */
 import type { Op } from '../../history/op.ts';
 import { resultForBreaches } from '../breaches.ts';
+import { CHANCE, DEFECT, TOO_FEW_OPERATIONS, valid, type Conclusion } from '../conclusion.ts';
 import { MalformedOpError } from '../objects/objects.ts';
 import { Pairing } from '../pairing.ts';
-import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
+import type { Checker, CheckResult } from '../types.ts';
 import { plural } from '../../history/wording.ts';
 import { replayResourceAccesses, type Guard } from './guard.ts';
 import { LeaseLog } from './leases.ts';
 import { findPrematureGrants, hasToken, findTokenViolations } from './rules.ts';
-import { withOmissions, type Omission } from '../omissions.ts';
+import { withCaveats, type Caveat } from '../caveats.ts';
 import { FaultLog, type Fault } from '../run/faults.ts';
 import { clockJumpsOf } from '../run/fault-excuses.ts';
 import { traitsOfFault } from '../../history/fault-traits.ts';
@@ -28,7 +29,7 @@ export class LeaseChecker implements Checker {
   readonly #pairing = new Pairing();
   readonly #log = new LeaseLog();
   readonly #faults = new FaultLog();
-  #problem: string | undefined;
+  #problem: MalformedOpError | undefined;
 
   constructor({ guard }: LeaseOptions = {}) {
     this.#guard = guard;
@@ -42,7 +43,7 @@ export class LeaseChecker implements Checker {
       this.#log.recordOp(paired.invocation, op);
     } catch (error) {
       if (!(error instanceof MalformedOpError)) throw error;
-      this.#problem = error.message;
+      this.#problem = error;
     }
   }
 
@@ -52,18 +53,19 @@ export class LeaseChecker implements Checker {
       .reduce((longest, lease) => Math.max(longest, lease.ttl), 0);
     const slack = clockSlack(this.#faults.faults, ttl);
     const isTimed = slack === 0 || slack < ttl;
-    const omission: Omission = {
+    const omission: Caveat = {
       check: 'lease',
       part: isTimed ? 'the last moments of each lease' : 'the duration of leases',
       cause: 'clock-jump',
       reason: 'a wrong clock may end a lease early',
       remedy: 'run without `clock`',
     };
-    return withOmissions(this.#judge(slack, isTimed), slack === 0 ? [] : [omission]);
+    return withCaveats(this.#judge(slack, isTimed), slack === 0 ? [] : [omission]);
   }
 
   #judge(slack: number, isTimed: boolean): CheckResult {
-    if (this.#problem !== undefined) return createCheckResult('unknown', this.#problem);
+    if (this.#problem !== undefined)
+      return createCheckResult(this.#problem.conclusion, this.#problem.message);
     const locks = [...this.#log.locks.values()];
     const guard = this.#guard;
     const hasTokens = locks.flat().every(hasToken);
@@ -80,24 +82,23 @@ export class LeaseChecker implements Checker {
     ];
     if (breaches.length > 0) return resultForBreaches('lease', breaches);
     const handovers = locks.reduce((sum, leases) => sum + leases.length - 1, 0);
-    if (handovers === 0)
-      return forLackOfOperations(createCheckResult('unknown', 'no lock was acquired twice'));
+    if (handovers === 0) return createCheckResult(TOO_FEW_OPERATIONS, 'no lock was acquired twice');
     if (guard === 'token' && !hasTokens)
-      return createCheckResult('unknown', '`guard: token` needs tokens, and acquire returned none');
+      return createCheckResult(DEFECT, '`guard: token` needs tokens, and acquire returned none');
     const refused = resources.reduce((sum, resource) => sum + resource.refusedWriteCount, 0);
     const guarded = guard === 'token' ? `; the guard refused ${plural(refused, 'late write')}` : '';
     const count = plural(handovers, 'handover');
     if (isTimed)
       return createCheckResult(
-        'valid',
+        valid(handovers),
         `${count}, none before the previous lease could have ended${guarded}`,
       );
     if (!hasTokens)
       return createCheckResult(
-        'unknown',
+        CHANCE,
         'with clock faults only tokens can be checked, and acquire returned none',
       );
-    return createCheckResult('valid', `${count} with rising tokens${guarded}`);
+    return createCheckResult(valid(handovers), `${count} with rising tokens${guarded}`);
   }
 }
 
@@ -119,6 +120,6 @@ function clockSlack(faults: readonly Fault[], ttl: number): number {
   return Math.max(0, ...clocks.map(errorUntil));
 }
 
-function createCheckResult(verdict: CheckResult['verdict'], summary: string): CheckResult {
-  return { checker: 'lease', verdict, summary, details: null };
+function createCheckResult(conclusion: Conclusion, summary: string): CheckResult {
+  return { checker: 'lease', ...conclusion, summary, details: null };
 }

@@ -9,6 +9,7 @@ import type {
 } from 'porcupine-ts';
 import { withoutTags } from '../../history/notation.ts';
 import type { Json, ProcessId } from '../../history/op.ts';
+import { CHANCE, combineConclusions, DEFECT, INVALID, valid, type Conclusion } from '../conclusion.ts';
 import type { CheckResult, Verdict } from '../types.ts';
 import { plural } from '../../history/wording.ts';
 import type { RecordedOperations } from './recorded-operations.ts';
@@ -83,8 +84,8 @@ export type OperationDetails = {
   readonly node: string | null;
 };
 
-export function createUnknownResult(summary: string): CheckResult {
-  return { checker: 'linearizable', verdict: 'unknown', summary, details: null };
+export function createUnknownResult(conclusion: Conclusion, summary: string): CheckResult {
+  return { checker: 'linearizable', ...conclusion, summary, details: null };
 }
 
 /** Builds the check's result from the results of the keys. `found.keys` must not be empty. */
@@ -104,10 +105,17 @@ export function buildCheckResult(
   // Optional members are omitted rather than undefined, so the details are JSON.
   return {
     checker: 'linearizable',
-    verdict,
+    ...(verdict === 'valid'
+      ? valid(details.operations)
+      : combineConclusions(details.keys.map(conclusionOfKey))),
     summary: resultSummary(details),
     details: details as unknown as Json,
   };
+}
+
+function conclusionOfKey({ verdict, operations, reason }: KeyDetails): Conclusion {
+  if (verdict !== 'unknown') return verdict === 'valid' ? valid(operations) : INVALID;
+  return reason?.kind === 'model' || reason?.kind === 'internal' ? DEFECT : CHANCE;
 }
 
 const VERDICTS_WORST_FIRST: readonly Verdict[] = ['invalid', 'unknown', 'valid'];

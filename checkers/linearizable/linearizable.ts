@@ -6,8 +6,9 @@
  */
 import type { Model } from 'porcupine-ts';
 import type { Op } from '../../history/op.ts';
+import { DEFECT, TOO_FEW_OPERATIONS } from '../conclusion.ts';
 import { MalformedHistoryError } from '../pairing.ts';
-import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
+import type { Checker, CheckResult } from '../types.ts';
 import { keyDetails, buildCheckResult, createUnknownResult } from './details.ts';
 import { checkByElement } from './elements.ts';
 import { OperationPairing } from './operations.ts';
@@ -47,9 +48,9 @@ export class LinearizabilityChecker implements Checker {
 
   async finish(): Promise<CheckResult> {
     if (this.#malformedError)
-      return createUnknownResult(`malformed history: ${this.#malformedError.message}`);
+      return createUnknownResult(DEFECT, `malformed history: ${this.#malformedError.message}`);
     const operations = this.#pairing.finish();
-    if (operations.length === 0) return forLackOfOperations(createUnknownResult('no operation to check'));
+    if (operations.length === 0) return createUnknownResult(TOO_FEW_OPERATIONS, 'no operation to check');
     const { explain = true, ...options } = this.#options;
     const checked = await checkByElement(operations.recording, (recording) =>
       checkInParallel(recording, { ...options, counterexample: explain }),

@@ -8,10 +8,10 @@
  * `MapReduceDetails`.
  */
 import type { Json, Op } from '../../history/op.ts';
+import { CHANCE, DEFECT, TOO_FEW_OPERATIONS, valid, type Conclusion } from '../conclusion.ts';
 import { describeDifference, parseResult, type Result } from './mapreduce-result.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from '../objects/objects.ts';
 import { plural } from '../../history/wording.ts';
-import { forLackOfOperations } from '../types.ts';
 
 export const MAPREDUCE_FUNCTIONS = ['run', 'run-module', 'output', 'sequential'] as const;
 
@@ -98,24 +98,24 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
       first === undefined ? [] : [{ kind, summary: `${first.what} (op ${first.ops.join(', ')})` }],
     );
     if (anomalies[0]) return { verdict: 'invalid', summary: anomalies[0].summary, anomalies, details };
-    const unknown = (summary: string): Judgement<MapReduceDetails> => ({
-      verdict: 'unknown',
+    const unknown = (conclusion: Conclusion, summary: string): Judgement<MapReduceDetails> => ({
+      ...conclusion,
       summary,
       details,
     });
-    if (this.#submittedJobs.size > 1) return unknown('several jobs were submitted with one ID');
+    if (this.#submittedJobs.size > 1) return unknown(DEFECT, 'several jobs were submitted with one ID');
     const unproven = [...this.#submittedJobs.keys()].some(
       (submittedJob) => !this.#expectedResults.has(submittedJob),
     );
-    if (unproven && results.length > 0) return unknown('the result of the sequential run is unknown');
+    if (unproven && results.length > 0) return unknown(CHANCE, 'the result of the sequential run is unknown');
     const wasRead = this.#responses.some(
       ({ answeredBy, invocationIndex }) => answeredBy === 'output' && invocationIndex > (finalReads ?? 0),
     );
     if (details.runs > 0 && !wasRead)
-      return forLackOfOperations(unknown('the output was not read after the last run'));
-    if (results.length === 0) return { verdict: 'valid', summary: 'never completed', details };
+      return unknown(TOO_FEW_OPERATIONS, 'the output was not read after the last run');
+    if (results.length === 0) return { ...valid(0), summary: 'never completed', details };
     const summary = `${plural(details.runs, 'run')} and ${plural(details.outputs, 'output read')}, all equal to the sequential run`;
-    return { verdict: 'valid', summary, details };
+    return { ...valid(results.length), summary, details };
   }
 
   /** Finds outputs of a job that was not yet submitted, or whose submissions all definitely failed. */

@@ -14,11 +14,11 @@
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { judgementOfBreaches, type RuleViolation } from '../breaches.ts';
+import { SUSPECT, TOO_FEW_OPERATIONS, UNFINISHED, valid } from '../conclusion.ts';
 import { identityKey } from '../identity.ts';
 import { plural } from '../../history/wording.ts';
 import { Additions } from './additions.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
-import { forLackOfOperations } from '../types.ts';
 
 export const ACKED_QUEUE_FUNCTIONS = ['enqueue', 'receive', 'ack', 'nack'] as const;
 
@@ -116,16 +116,15 @@ class AckedQueueJudge implements ObjectJudge {
           : `the queue was not seen empty for ${REDELIVERY_WAIT_MS / 1000} s; a longer \`settle\` waits for redelivery`;
       const summary = `${plural(missing.length, 'message')} (${formatValue(missing[0]!.element)}) may still be in the queue: ${reason}`;
       return {
-        verdict: 'unknown',
+        ...(drain === undefined ? UNFINISHED : SUSPECT),
         summary,
         details: null,
-        ...(drain === undefined && { lacksOperations: true }),
       };
     }
     if (confirmed.length === 0)
-      return forLackOfOperations({ verdict: 'unknown', summary: 'no enqueue succeeded', details: null });
+      return { ...TOO_FEW_OPERATIONS, summary: 'no enqueue succeeded', details: null };
     const summary = `nothing lost of ${plural(confirmed.length, 'message')}; redeliveries: ${this.#redeliveryCount}; messages delivered after their ack: ${afterAck.length}`;
-    return { verdict: 'valid', summary, details: null };
+    return { ...valid(confirmed.length), summary, details: null };
   }
 
   #onReceive(invocation: Op, completion: Op): void {

@@ -7,10 +7,10 @@
  * account counts as 0. `details`: `BankDetails`.
  */
 import type { Json, Op } from '../../history/op.ts';
+import { TOO_FEW_OPERATIONS, valid } from '../conclusion.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import { plural } from '../../history/wording.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
-import { forLackOfOperations } from '../types.ts';
 
 export const BANK_FUNCTIONS = ['transfer', 'read'] as const;
 
@@ -43,6 +43,7 @@ class BankJudge implements ObjectJudge<BankDetails> {
   readonly #errors: BankRead[] = [];
   readonly #total: number | undefined;
   #hasNegative = false;
+  #hasAccount = false;
 
   constructor(total: number | undefined) {
     this.#total = total;
@@ -66,6 +67,7 @@ class BankJudge implements ObjectJudge<BankDetails> {
       balances: completion.value ?? null,
     };
     this.#firstRead ??= read;
+    this.#hasAccount ||= Object.keys(read.balances!).length > 0;
     this.#hasNegative ||= Object.values(read.balances!).some((balance) => balance < 0);
     if (read.total !== (this.#total ?? this.#firstRead.total)) this.#errors.push(read);
   }
@@ -80,7 +82,7 @@ class BankJudge implements ObjectJudge<BankDetails> {
       errors: toTruncatedList(this.#errors, (read) => read),
     };
     if (first === undefined)
-      return forLackOfOperations({ verdict: 'unknown', summary: 'the accounts were never read', details });
+      return { ...TOO_FEW_OPERATIONS, summary: 'the accounts were never read', details };
     if (worst) {
       const others = this.#errors.length > 1 ? `, and ${this.#errors.length - 1} more reads differ` : '';
       const before =
@@ -89,10 +91,11 @@ class BankJudge implements ObjectJudge<BankDetails> {
       return { verdict: 'invalid', summary, details };
     }
     if (this.#transferCount === 0)
-      return forLackOfOperations({ verdict: 'unknown', summary: 'no transfer succeeded', details });
+      return { ...TOO_FEW_OPERATIONS, summary: 'no transfer succeeded', details };
+    if (!this.#hasAccount) return { ...TOO_FEW_OPERATIONS, summary: 'no read returned an account', details };
     const negative = this.#hasNegative ? '; some balances are negative, which this check allows' : '';
     const summary = `a total of ${first.total} in all of ${plural(this.#readCount, 'read')}${negative}`;
-    return { verdict: 'valid', summary, details };
+    return { ...valid(this.#readCount), summary, details };
   }
 }
 

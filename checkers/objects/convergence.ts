@@ -5,6 +5,7 @@
  *
  * Functions: `add`, `read`. `details`: `ConvergenceDetails`; null if the history could not be read.
  */
+import { INVALID, TOO_FEW_OPERATIONS, UNFINISHED, valid, type Conclusion } from '../conclusion.ts';
 import { FinalReads, unreadSummary, unsettledSummary } from './final-reads.ts';
 import { formatValue } from '../../history/notation.ts';
 import { isList } from '../../history/json.ts';
@@ -12,7 +13,7 @@ import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op
 import { elementAnomaly, invalidResultFields } from '../anomalies.ts';
 import { identityKey } from '../identity.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
-import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
+import type { Checker, CheckResult } from '../types.ts';
 import { plural } from '../../history/wording.ts';
 import type { ObjectsDetails } from './objects.ts';
 import type { Quantiles } from './quantiles.ts';
@@ -57,9 +58,9 @@ export class ConvergenceChecker implements Checker {
   }
 
   finish(): CheckResult<ConvergenceDetails | null> {
-    const { verdict, summary, details } = this.#setChecker.finish();
+    const { details, anomalies: _, ...ofSet } = this.#setChecker.finish();
     const found = (details as ObjectsDetails<SetFullDetails> | null)?.objects[0]?.details;
-    if (found == null) return { checker: 'everywhere', verdict, summary, details: null };
+    if (found == null) return { ...ofSet, checker: 'everywhere', details: null };
     const { reads, isSettled, isComplete, unread, summarySuffix } = this.#finalReads.finish();
     for (const { reader, completion } of reads)
       if (isList(completion.value)) this.#recordFinalRead(reader, completion.value);
@@ -73,9 +74,9 @@ export class ConvergenceChecker implements Checker {
       latency: found.stableLatency,
       duplicated: found.duplicated.count,
     };
-    const result = (verdict: CheckResult['verdict'], summary: string): CheckResult<ConvergenceDetails> => ({
+    const result = (conclusion: Conclusion, summary: string): CheckResult<ConvergenceDetails> => ({
       checker: 'everywhere',
-      verdict,
+      ...conclusion,
       summary,
       details: convergenceDetails,
     });
@@ -103,24 +104,22 @@ export class ConvergenceChecker implements Checker {
       const [dropped] = found.lost.first;
       if (dropped !== undefined)
         return result(
-          'invalid',
+          INVALID,
           `${plural(found.lost.count, 'lost element')} (${formatValue(dropped.element)})`,
         );
       const [late] = missing;
       if (late !== undefined)
-        return forLackOfOperations(
-          result(
-            'unknown',
-            unsettledSummary(`the last read of ${late.missing[0]} lacks ${formatValue(late.element)}`),
-          ),
+        return result(
+          UNFINISHED,
+          unsettledSummary(`the last read of ${late.missing[0]} lacks ${formatValue(late.element)}`),
         );
       if (unread === undefined)
-        return forLackOfOperations(result(found.stable === 0 ? 'unknown' : 'valid', stabilitySummary(found)));
+        return result(found.stable === 0 ? TOO_FEW_OPERATIONS : valid(found.stable), stabilitySummary(found));
     }
-    if (unread !== undefined) return forLackOfOperations(result('unknown', unreadSummary(unread)));
-    if (this.#knownElements.size === 0) return forLackOfOperations(result('unknown', 'nothing was added'));
+    if (unread !== undefined) return result(UNFINISHED, unreadSummary(unread));
+    if (this.#knownElements.size === 0) return result(TOO_FEW_OPERATIONS, 'nothing was added');
     return result(
-      'valid',
+      valid(this.#knownElements.size),
       convergedText(this.#knownElements.size, nodes.length, found.stableLatency) + summarySuffix,
     );
   }

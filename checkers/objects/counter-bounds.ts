@@ -17,10 +17,10 @@
  * `CounterDetails`.
  */
 import type { Op, ProcessId } from '../../history/op.ts';
+import { DEFECT, TOO_FEW_OPERATIONS, valid } from '../conclusion.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import { plural } from '../../history/wording.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
-import { forLackOfOperations } from '../types.ts';
 
 export const COUNTER_FUNCTIONS = ['add', 'read'] as const;
 
@@ -133,13 +133,12 @@ class CounterJudge implements ObjectJudge<CounterDetails> {
       final: { lower, upper },
     };
     if (!bounds.isExact) {
-      return { verdict: 'unknown', summary: 'the sums exceed the safe integer range', details };
+      return { ...DEFECT, summary: 'the sums exceed the safe integer range', details };
     }
     const worst = errors[0];
     if (worst) return { verdict: 'invalid', summary: describeBadRead(worst, errors.length), details };
-    if (reads === 0)
-      return forLackOfOperations({ verdict: 'unknown', summary: 'the counter was never read', details });
-    return { verdict: 'valid', summary: `${plural(reads, 'read')} within bounds`, details };
+    if (reads === 0) return { ...TOO_FEW_OPERATIONS, summary: 'the counter was never read', details };
+    return { ...valid(reads), summary: `${plural(reads, 'read')} within bounds`, details };
   }
 }
 

@@ -18,10 +18,11 @@
 import { register } from 'porcupine-ts';
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
+import { DEFECT, INVALID, TOO_FEW_OPERATIONS, type Conclusion } from '../conclusion.ts';
 import { identityKey } from '../identity.ts';
 import { LinearizabilityChecker, type LinearizableOptions } from '../linearizable/linearizable.ts';
 import { MalformedHistoryError, Pairing } from '../pairing.ts';
-import { forLackOfOperations, type Checker, type CheckResult, type Verdict } from '../types.ts';
+import type { Checker, CheckResult } from '../types.ts';
 import { plural } from '../../history/wording.ts';
 
 export const DRAWS_FUNCTIONS = ['read', 'draw'] as const;
@@ -69,27 +70,20 @@ export class TokenDrawChecker implements Checker {
   }
 
   async finish(): Promise<CheckResult> {
-    if (this.#malformedReason !== undefined) return createCheckResult('unknown', this.#malformedReason);
-    if (this.#history.length === 0)
-      return forLackOfOperations(createCheckResult('unknown', 'no operation to check'));
+    if (this.#malformedReason !== undefined) return createCheckResult(DEFECT, this.#malformedReason);
+    if (this.#history.length === 0) return createCheckResult(TOO_FEW_OPERATIONS, 'no operation to check');
     for (const open of this.#pairing.pendingInvocations())
       if (open.f === 'draw') this.#stateOfKey(open).unknownDraws.push(open);
     for (const [name, key] of this.#keys) this.#assignTokensToDraws(name, key);
-    if (this.#violation !== undefined) return createCheckResult('invalid', this.#violation);
+    if (this.#violation !== undefined) return createCheckResult(INVALID, this.#violation);
     const registers = new LinearizabilityChecker(register(), this.#options);
     for (const op of this.#history) {
       const written = this.#toRegisterOp(op);
       if (written !== undefined) registers.push(written);
     }
-    const { verdict, summary, details, lacksOperations } = await registers.finish();
+    const result = await registers.finish();
     const tokens = plural(this.#drawByToken.size, 'token');
-    return {
-      checker: 'draws',
-      verdict,
-      summary: `${tokens} drawn; ${summary}`,
-      details,
-      ...(lacksOperations && { lacksOperations }),
-    };
+    return { ...result, checker: 'draws', summary: `${tokens} drawn; ${result.summary}` };
   }
 
   #onCompletion(invocation: Op, completion: Op): void {
@@ -153,6 +147,6 @@ export class TokenDrawChecker implements Checker {
   }
 }
 
-function createCheckResult(verdict: Verdict, summary: string): CheckResult {
-  return { checker: 'draws', verdict, summary, details: null };
+function createCheckResult(conclusion: Conclusion, summary: string): CheckResult {
+  return { checker: 'draws', ...conclusion, summary, details: null };
 }

@@ -12,6 +12,7 @@
  */
 import { isList } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
+import { SUSPECT } from '../conclusion.ts';
 import { hasLostData, parseLosses } from '../run/data-losses.ts';
 import { FaultLog, wasActive, type Fault } from '../run/faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
@@ -74,7 +75,7 @@ class DelayedDurabilityChecker implements Checker {
     if (result.verdict !== 'valid' || this.#possibleReplicaByAdd.size === 0) return result;
     const nodes = [...new Set(this.#possibleReplicaByAdd.values())].join(', ');
     const summary = `\`durableAfter\` excuses ${plural(this.#possibleReplicaByAdd.size, 'lost element')} only if ${nodes} held the set, which no operation shows; aim crashes at the nodes that answer clients, or use \`power-loss\``;
-    return { ...result, verdict: 'unknown', summary };
+    return { ...result, ...SUSPECT, summary };
   }
 
   #mayBeLost(loss: ElementLoss): boolean {

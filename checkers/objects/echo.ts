@@ -1,11 +1,11 @@
 /** Checks that each response equals its request. Function: `echo`. `details`: `EchoDetails`. */
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
+import { TOO_FEW_OPERATIONS, valid } from '../conclusion.ts';
 import { identityKey } from '../identity.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import { plural } from '../../history/wording.ts';
 import { PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
-import { forLackOfOperations } from '../types.ts';
 
 export const ECHO_FUNCTIONS = ['echo'] as const;
 
@@ -54,9 +54,9 @@ class EchoJudge implements ObjectJudge<EchoDetails> {
       return { verdict: 'invalid', summary, details };
     }
     if (this.#answeredCount === 0)
-      return forLackOfOperations({ verdict: 'unknown', summary: 'no request was answered', details });
+      return { ...TOO_FEW_OPERATIONS, summary: 'no request was answered', details };
     return {
-      verdict: 'valid',
+      ...valid(this.#answeredCount),
       summary: `${plural(this.#answeredCount, 'answer')}, each equal to its request`,
       details,
     };

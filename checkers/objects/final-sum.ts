@@ -6,7 +6,8 @@
  */
 import { excerpt } from '../../history/notation.ts';
 import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
-import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
+import { DEFECT, INVALID, TOO_FEW_OPERATIONS, UNFINISHED, valid, type Conclusion } from '../conclusion.ts';
+import type { Checker, CheckResult } from '../types.ts';
 import { FinalReads, unreadSummary, unsettledSummary } from './final-reads.ts';
 import { PossibleSums } from './possible-sums.ts';
 
@@ -26,6 +27,7 @@ export class FinalSumChecker implements Checker {
   readonly #finalReads = new FinalReads();
   /** Why the history cannot be checked. */
   #malformedReason: string | undefined;
+  #malformedResult: number | undefined;
 
   constructor(initial = 0) {
     this.#possibleSums.add(initial, 'ok');
@@ -47,7 +49,10 @@ export class FinalSumChecker implements Checker {
     for (const { reader, completion } of reads) {
       const { index, value } = completion;
       if (typeof value === 'number') last.set(reader, { index, value });
-      else this.#malformedReason ??= `op ${index}, read: expected an integer, but found ${excerpt(value)}`;
+      else if (this.#malformedReason === undefined) {
+        this.#malformedReason = `op ${index}, read: expected an integer, but found ${excerpt(value)}`;
+        this.#malformedResult = index;
+      }
     }
     const wrongNodes = [...last.keys()]
       .filter((node) => !this.#possibleSums.includes(last.get(node)!.value))
@@ -59,26 +64,26 @@ export class FinalSumChecker implements Checker {
       nodes: Object.fromEntries(last),
       wrong: wrongNodes,
     };
-    const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
+    const result = (conclusion: Conclusion, summary: string): CheckResult => ({
       checker: 'final-sum',
-      verdict,
+      ...conclusion,
       summary,
       details,
     });
-    if (this.#malformedReason !== undefined) return result('unknown', this.#malformedReason);
+    if (this.#malformedReason !== undefined)
+      return result({ ...DEFECT, malformedResult: this.#malformedResult }, this.#malformedReason);
     const expected = min === max ? `${sum}` : `${sum}, or from ${min} to ${max}`;
     if (wrongNodes.length > 0) {
       const found = wrongNodes.map((node) => `${last.get(node)!.value} on ${node}`).join(', ');
       const problem = `the additions total ${expected}, but the final reads returned ${found}`;
-      return forLackOfOperations(
-        isSettled ? result('invalid', problem + summarySuffix) : result('unknown', unsettledSummary(problem)),
-      );
+      return isSettled
+        ? result(INVALID, problem + summarySuffix)
+        : result(UNFINISHED, unsettledSummary(problem));
     }
-    if (last.size === 0 || !isComplete)
-      return forLackOfOperations(result('unknown', 'the counter has no final read'));
-    if (unread !== undefined) return forLackOfOperations(result('unknown', unreadSummary(unread)));
+    if (last.size === 0 || !isComplete) return result(TOO_FEW_OPERATIONS, 'the counter has no final read');
+    if (unread !== undefined) return result(UNFINISHED, unreadSummary(unread));
     const nodesText = last.size === 1 ? 'the only node' : `all ${last.size} nodes`;
-    return result('valid', `${nodesText} reached the total ${expected}${summarySuffix}`);
+    return result(valid(last.size), `${nodesText} reached the total ${expected}${summarySuffix}`);
   }
 
   #add({ process, type, value, index }: Op): void {

@@ -17,8 +17,9 @@ import { isList, isObject } from '../../history/json.ts';
 import { parseInteger, jsonText } from '../../history/numbers.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
 import { invalidResultFields } from '../anomalies.ts';
+import { DEFECT, TOO_FEW_OPERATIONS, valid, type Conclusion } from '../conclusion.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
-import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
+import type { Checker, CheckResult } from '../types.ts';
 import { plural } from '../../history/wording.ts';
 import { KnownLog, type LogMessage } from './known-log.ts';
 
@@ -71,6 +72,7 @@ export class MessageLogChecker implements Checker {
   };
   /** Why the history cannot be checked. */
   #malformedReason: string | undefined;
+  #malformedResult: number | undefined;
 
   push(op: Op): void {
     if (!isClientOp(op) || this.#malformedReason !== undefined) return;
@@ -103,13 +105,14 @@ export class MessageLogChecker implements Checker {
       polled,
       ...(lists as { [kind in LogAnomalyKind]: TruncatedList<string> }),
     };
-    const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
+    const result = (conclusion: Conclusion, summary: string): CheckResult => ({
       checker: 'logs',
-      verdict,
+      ...conclusion,
       summary,
       details,
     });
-    if (this.#malformedReason !== undefined) return result('unknown', this.#malformedReason);
+    if (this.#malformedReason !== undefined)
+      return result({ ...DEFECT, malformedResult: this.#malformedResult }, this.#malformedReason);
     const problems = LOG_ANOMALY_KINDS.flatMap((kind) => {
       const found = this.#anomalies[kind];
       return found.length === 0
@@ -117,15 +120,16 @@ export class MessageLogChecker implements Checker {
         : [{ kind: ANOMALY_NAME_BY_KIND[kind], summary: `${found.length} ${kind}: ${found[0]}` }];
     });
     if (problems.length > 0) return { checker: 'logs', ...invalidResultFields(problems, '; '), details };
-    if (polled === 0) return forLackOfOperations(result('unknown', 'no message was polled'));
+    if (polled === 0) return result(TOO_FEW_OPERATIONS, 'no message was polled');
     const rest = unpolled === 0 ? '' : `; no poll reached ${unpolled} more`;
     return result(
-      'valid',
+      valid(polled),
       `${plural(sent - unpolled, 'message')} in ${plural(this.#logs.size, 'log')}, each at its acknowledged offset${rest}`,
     );
   }
 
-  #recordMalformedOp({ index, f }: Op, expected: string): void {
+  #recordMalformedOp({ index, f, type }: Op, expected: string): void {
+    if (type === 'ok') this.#malformedResult ??= index;
     this.#malformedReason ??= `op ${index}, ${f}: expected ${expected}`;
   }
 

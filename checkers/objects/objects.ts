@@ -8,24 +8,18 @@
  * `details`: `ObjectsDetails` with each object's details, or null if the history could not be read.
  */
 import { getOwnProperty } from '../../history/json.ts';
+import { excerpt } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { firstOfEachKind, type Anomaly } from '../anomalies.ts';
+import { combineConclusions, DEFECT, TOO_FEW_OPERATIONS, type Conclusion } from '../conclusion.ts';
 import { MalformedHistoryError, Pairing } from '../pairing.ts';
-import {
-  composeVerdicts,
-  forLackOfOperations,
-  type Checker,
-  type CheckResult,
-  type Verdict,
-} from '../types.ts';
+import type { Checker, CheckResult, Verdict } from '../types.ts';
 
-export interface Judgement<Details extends Json = Json> {
-  readonly verdict: Verdict;
+export type Judgement<Details extends Json = Json> = Conclusion & {
   readonly summary: string;
   readonly anomalies?: readonly Anomaly[];
-  readonly lacksOperations?: true;
   readonly details: Details;
-}
+};
 
 /** Checks one object. Receives the invocation and the completion of each of its operations, in history order. */
 export interface ObjectJudge<Details extends Json = Json> {
@@ -40,22 +34,24 @@ export interface ObjectJudge<Details extends Json = Json> {
 
 export type ObjectsDetails<Details extends Json = Json> = {
   /** Sorted with the worst verdicts first. */
-  readonly objects: readonly {
+  readonly objects: readonly (Conclusion & {
     /** '' for ops without a key. */
     readonly key: string;
-    readonly lacksOperations?: true;
-    readonly verdict: Verdict;
     readonly summary: string;
     /** Null if an op of this object was not understood. */
     readonly details: Details | null;
-  }[];
+  })[];
 };
 
 /** An op that the checker cannot interpret, such as a sum that is not a number. */
 export class MalformedOpError extends Error {
-  constructor({ index, f }: Op, expectation: string) {
-    super(`op ${index} (line ${index + 1} of the history), ${f}: ${expectation}`);
+  readonly conclusion: Conclusion;
+
+  constructor({ index, f, type, value }: Op, expectation: string) {
+    const found = type === 'ok' ? `, but found ${excerpt(value)}` : '';
+    super(`op ${index} (line ${index + 1} of the history), ${f}: ${expectation}${found}`);
     this.name = 'MalformedOpError';
+    this.conclusion = type === 'ok' ? { ...DEFECT, malformedResult: index } : DEFECT;
   }
 }
 
@@ -100,9 +96,8 @@ export class PerObjectChecker implements Checker {
   }
 
   finish(): CheckResult {
-    if (this.#malformedReason !== undefined) return this.#buildResult('unknown', this.#malformedReason, null);
-    if (this.#objects.size === 0)
-      return forLackOfOperations(this.#buildResult('unknown', 'no operation to check', null));
+    if (this.#malformedReason !== undefined) return this.#buildResult(DEFECT, this.#malformedReason, null);
+    if (this.#objects.size === 0) return this.#buildResult(TOO_FEW_OPERATIONS, 'no operation to check', null);
     const found: Anomaly[] = [];
     const judged = [...this.#objects].map(([key, { judge, malformedError }]) => {
       const { anomalies = [], ...result } = malformedError
@@ -116,12 +111,8 @@ export class PerObjectChecker implements Checker {
     const telling = judged.filter(({ key, verdict }) => verdict !== 'unknown' || !this.#isUnused(key));
     const objects = telling.length > 0 ? telling : judged;
     objects.sort((a, b) => VERDICTS_WORST_FIRST.indexOf(a.verdict) - VERDICTS_WORST_FIRST.indexOf(b.verdict));
-    const verdict = composeVerdicts(objects.map((object) => object.verdict));
-    const result = this.#buildResult(verdict, summaryOf(objects), { objects });
-    if (found.length > 0) return { ...result, anomalies: firstOfEachKind(found) };
-    return objects.every((one) => one.verdict !== 'unknown' || one.lacksOperations)
-      ? forLackOfOperations(result)
-      : result;
+    const result = this.#buildResult(combineConclusions(objects), summaryOf(objects), { objects });
+    return found.length > 0 ? { ...result, anomalies: firstOfEachKind(found) } : result;
   }
 
   #isUnused(key: string): boolean {
@@ -158,15 +149,15 @@ export class PerObjectChecker implements Checker {
     return object;
   }
 
-  #buildResult(verdict: Verdict, summary: string, details: ObjectsDetails | null): CheckResult {
-    return { checker: this.#kind.name, verdict, summary, details };
+  #buildResult(conclusion: Conclusion, summary: string, details: ObjectsDetails | null): CheckResult {
+    return { checker: this.#kind.name, ...conclusion, summary, details };
   }
 }
 
 const VERDICTS_WORST_FIRST: readonly Verdict[] = ['invalid', 'unknown', 'valid'];
 
 function malformedJudgement(malformedOpError: MalformedOpError): Judgement<null> {
-  return { verdict: 'unknown', summary: malformedOpError.message, details: null };
+  return { ...malformedOpError.conclusion, summary: malformedOpError.message, details: null };
 }
 
 /** Returns the summary of the worst object, with the number of other objects that share its verdict. */

@@ -14,10 +14,10 @@ import { isList } from '../../history/json.ts';
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { judgementOfBreaches, type RuleViolation } from '../breaches.ts';
+import { TOO_FEW_OPERATIONS, valid } from '../conclusion.ts';
 import { identityKey } from '../identity.ts';
 import { plural } from '../../history/wording.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
-import { forLackOfOperations } from '../types.ts';
 
 export const REGULAR_REGISTER_FUNCTIONS = ['read', 'write', 'get', 'put', 'cas', 'delete'] as const;
 
@@ -87,7 +87,7 @@ class RegularRegisterJudge implements ObjectJudge {
 
   finish(): Judgement {
     if (this.#reads.length === 0)
-      return forLackOfOperations({ verdict: 'unknown', summary: 'no read succeeded', details: null });
+      return { ...TOO_FEW_OPERATIONS, summary: 'no read succeeded', details: null };
     /** For each value, the write so far that a read has the best claim to. */
     const sources = new Map<string | number, Write>();
     const breaches: RuleViolation[] = [];
@@ -104,7 +104,7 @@ class RegularRegisterJudge implements ObjectJudge {
     }
     if (breaches.length > 0) return judgementOfBreaches(breaches);
     const summary = `${plural(this.#reads.length, 'read')} returned the latest write or a concurrent one`;
-    return { verdict: 'valid', summary, details: null };
+    return { ...valid(this.#reads.length), summary, details: null };
   }
 }
 

@@ -9,12 +9,12 @@ import { isList } from '../../history/json.ts';
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { judgementOfBreaches, type RuleViolation } from '../breaches.ts';
+import { TOO_FEW_OPERATIONS, valid } from '../conclusion.ts';
 import { identityKey } from '../identity.ts';
 import { plural } from '../../history/wording.ts';
 import { Additions } from './additions.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
 import { SET_FUNCTIONS } from './set.ts';
-import { forLackOfOperations } from '../types.ts';
 
 export function createRegularSetChecker(): PerObjectChecker {
   return new PerObjectChecker({
@@ -59,8 +59,7 @@ class RegularSetJudge implements ObjectJudge {
   }
 
   finish(finalReads = Infinity): Judgement {
-    if (this.#readCount === 0)
-      return forLackOfOperations({ verdict: 'unknown', summary: 'no read succeeded', details: null });
+    if (this.#readCount === 0) return { ...TOO_FEW_OPERATIONS, summary: 'no read succeeded', details: null };
     const misses = [...this.#acknowledged.values()].flatMap(
       ({ element, start, firstMiss, lastMiss = -1 }): RuleViolation[] => {
         if (firstMiss === undefined) return [];
@@ -73,7 +72,7 @@ class RegularSetJudge implements ObjectJudge {
     const breaches = [...misses, ...this.#additions.breaches()];
     if (breaches.length > 0) return judgementOfBreaches(breaches);
     const summary = `${plural(this.#readCount, 'read')} of ${plural(this.#acknowledged.size, 'acknowledged element')} missed none that came before`;
-    return { verdict: 'valid', summary, details: null };
+    return { ...valid(this.#readCount), summary, details: null };
   }
 
   #onRead(invocation: Op, completion: Op): void {

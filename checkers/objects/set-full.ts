@@ -25,6 +25,7 @@
  */
 import type { Json, Op } from '../../history/op.ts';
 import { elementAnomaly, invalidResultFields, type Anomaly, type ElementClass } from '../anomalies.ts';
+import { TOO_FEW_OPERATIONS, UNFINISHED, valid } from '../conclusion.ts';
 import { identityKey } from '../identity.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import { plural } from '../../history/wording.ts';
@@ -46,7 +47,6 @@ import {
   type ElementTimeline,
 } from './set-timeline.ts';
 import { SET_FUNCTIONS, type SetOptions } from './set.ts';
-import { forLackOfOperations } from '../types.ts';
 
 export interface SetFullOptions extends SetOptions {
   /** Requires each read to contain every element known at its invocation. Defaults to false. */
@@ -153,11 +153,11 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
       pending > 0
         ? `${plural(pending, 'acknowledged element')} had not appeared yet, and no final read succeeded`
         : stabilitySummary(details);
-    return forLackOfOperations({
-      verdict: details.stable === 0 || pending > 0 ? 'unknown' : 'valid',
+    return {
+      ...(pending > 0 ? UNFINISHED : details.stable === 0 ? TOO_FEW_OPERATIONS : valid(details.stable)),
       summary,
       details,
-    });
+    };
   }
 
   #recordRead(invocation: Op, completion: Op): void {

@@ -18,6 +18,7 @@
  */
 import type { Json, Op } from '../../history/op.ts';
 import { elementAnomaly, invalidResultFields, type Anomaly, type ElementClass } from '../anomalies.ts';
+import { TOO_FEW_OPERATIONS, valid } from '../conclusion.ts';
 import { identityKey } from '../identity.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import { plural } from '../../history/wording.ts';
@@ -99,10 +100,9 @@ class SetJudge implements ObjectJudge<SetDetails> {
   finish(finalReads: number | undefined): Judgement<SetDetails> {
     const details = this.#buildDetails();
     const unknown = (summary: string): Judgement<SetDetails> => ({
-      verdict: 'unknown',
+      ...TOO_FEW_OPERATIONS,
       summary,
       details,
-      lacksOperations: true,
     });
     if (details.read === null) return unknown('the set was never read');
     if (finalReads !== undefined && details.read < finalReads) return unknown('no final read succeeded');
@@ -111,7 +111,7 @@ class SetJudge implements ObjectJudge<SetDetails> {
     if (details.acknowledged === 0) return unknown('no add was acknowledged');
     const unproven = details.unproven.count;
     if (unproven > 0) return unknown(`the last read was invoked before ${plural(unproven, 'add')} succeeded`);
-    return { verdict: 'valid', summary: summaryOf(details), details };
+    return { ...valid(details.acknowledged), summary: summaryOf(details), details };
   }
 
   #anomaliesOf({ lost, unexpected, refused, duplicated }: SetDetails): Anomaly[] {

@@ -9,10 +9,10 @@
  * Function: `tick` returns a number. `details`: `TicksDetails`.
  */
 import type { Op } from '../../history/op.ts';
+import { TOO_FEW_OPERATIONS, valid } from '../conclusion.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import { plural } from '../../history/wording.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
-import { forLackOfOperations } from '../types.ts';
 
 export const TICKS_FUNCTIONS = ['tick'] as const;
 
@@ -80,9 +80,9 @@ class TicksJudge implements ObjectJudge<TicksDetails> {
       return { verdict: 'invalid', summary, details };
     }
     if (this.#acknowledgedCount === 0)
-      return forLackOfOperations({ verdict: 'unknown', summary: 'no timestamp was returned', details });
+      return { ...TOO_FEW_OPERATIONS, summary: 'no timestamp was returned', details };
     return {
-      verdict: 'valid',
+      ...valid(this.#acknowledgedCount),
       summary: `${plural(this.#acknowledgedCount, 'timestamp')}, none decreasing`,
       details,
     };

@@ -21,11 +21,11 @@
 import { isList } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { elementAnomaly, invalidResultFields, type Anomaly, type ElementClass } from '../anomalies.ts';
+import { TOO_FEW_OPERATIONS, UNFINISHED, valid, type Conclusion } from '../conclusion.ts';
 import { identityKey } from '../identity.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import { plural } from '../../history/wording.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
-import { forLackOfOperations } from '../types.ts';
 
 export const QUEUE_FUNCTIONS = ['enqueue', 'dequeue', 'drain'] as const;
 
@@ -128,8 +128,8 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
       this.#drainedAt = Math.max(this.#drainedAt ?? 0, this.#lastEmptyDequeue);
     }
     const details = this.#buildDetails();
-    const judgement = (verdict: Judgement['verdict'], summary: string): Judgement<TotalQueueDetails> => ({
-      verdict,
+    const judgement = (conclusion: Conclusion, summary: string): Judgement<TotalQueueDetails> => ({
+      ...conclusion,
       summary,
       details,
     });
@@ -138,20 +138,15 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
     if (violations.length > 0) return { ...invalidResultFields(violations), details };
     if (lost > 0) {
       const countText = `${plural(lost, 'acknowledged element')} never dequeued`;
-      return forLackOfOperations(
-        judgement('unknown', `${countText}; dequeues with an unknown outcome may have removed them`),
-      );
+      return judgement(UNFINISHED, `${countText}; dequeues with an unknown outcome may have removed them`);
     }
     const remaining = this.#sumOverTallies((tally) => this.#remainingCopies(tally));
     if (remaining > 0) {
       const countText = `${plural(remaining, 'acknowledged element')} never dequeued`;
-      return forLackOfOperations(
-        judgement('unknown', `${countText}; no later drain shows whether they are still queued`),
-      );
+      return judgement(UNFINISHED, `${countText}; no later drain shows whether they are still queued`);
     }
-    if (details.acknowledged === 0)
-      return forLackOfOperations(judgement('unknown', 'no enqueue was acknowledged'));
-    return judgement('valid', summaryOf(details));
+    if (details.acknowledged === 0) return judgement(TOO_FEW_OPERATIONS, 'no enqueue was acknowledged');
+    return judgement(valid(details.acknowledged), summaryOf(details));
   }
 
   #tallyForEnqueue(invocation: Op): ElementTally {

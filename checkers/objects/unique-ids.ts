@@ -6,11 +6,11 @@
  */
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op, ProcessId } from '../../history/op.ts';
+import { TOO_FEW_OPERATIONS, valid } from '../conclusion.ts';
 import { identityKey } from '../identity.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import { plural } from '../../history/wording.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
-import { forLackOfOperations } from '../types.ts';
 
 export const UNIQUE_IDS_FUNCTIONS = ['generate'] as const;
 
@@ -97,9 +97,9 @@ class UniqueIdsJudge implements ObjectJudge<UniqueIdsDetails> {
       return { verdict: 'invalid', summary, details };
     }
     if (this.#acknowledgedCount === 0)
-      return forLackOfOperations({ verdict: 'unknown', summary: 'no id was generated', details });
+      return { ...TOO_FEW_OPERATIONS, summary: 'no id was generated', details };
     return {
-      verdict: 'valid',
+      ...valid(this.#acknowledgedCount),
       summary: `${plural(this.#acknowledgedCount, 'id')}, all distinct`,
       details,
     };

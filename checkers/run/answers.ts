@@ -4,8 +4,9 @@
  * `AnswersDetails`.
  */
 import { isClientOp, type Op } from '../../history/op.ts';
+import { INVALID, TOO_FEW_OPERATIONS, valid, type Conclusion } from '../conclusion.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
-import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
+import type { Checker, CheckResult } from '../types.ts';
 
 export const WRONG_ANSWER = 'wrong answer: ';
 
@@ -51,23 +52,23 @@ export class AnswersChecker implements Checker {
       wrong: wrongAnswers,
       never: Object.fromEntries(neverSucceeded.map(([f, error]) => [f, error ?? 'no answer'])),
     };
-    const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
+    const result = (conclusion: Conclusion, summary: string): CheckResult => ({
       checker: 'answers',
-      verdict,
+      ...conclusion,
       summary,
       details,
     });
     const [first] = wrongAnswers.first;
     if (first !== undefined) {
       const moreSuffix = wrongAnswers.count > 1 ? `, and ${wrongAnswers.count - 1} more` : '';
-      return result('invalid', `${first.node ?? 'a node'} ${first.what} (op ${first.index})${moreSuffix}`);
+      return result(INVALID, `${first.node ?? 'a node'} ${first.what} (op ${first.index})${moreSuffix}`);
     }
     const [untested] = neverSucceeded;
     if (untested !== undefined) {
       const [f, error = 'no answer'] = untested;
-      return forLackOfOperations(result('unknown', `no \`${f}\` ever succeeded; last error: ${error}`));
+      return result(TOO_FEW_OPERATIONS, `no \`${f}\` ever succeeded; last error: ${error}`);
     }
-    if (this.#answeredCount === 0) return forLackOfOperations(result('unknown', 'no request was sent'));
-    return result('valid', `${this.#answeredCount} responses, all well-formed`);
+    if (this.#answeredCount === 0) return result(TOO_FEW_OPERATIONS, 'no request was sent');
+    return result(valid(this.#answeredCount), `${this.#answeredCount} responses, all well-formed`);
   }
 }

@@ -12,11 +12,12 @@
  */
 import type { Json } from '../../history/op.ts';
 import { firstOfEachKind } from '../anomalies.ts';
+import { DEFECT, valid } from '../conclusion.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import type { LogLines } from './crashes/log-lines.ts';
 import { anomalyKindFromOutput } from './crashes/log-template.ts';
 import { readSdkRecords, type SdkAssertion } from './sdk-records.ts';
-import type { Omission } from '../omissions.ts';
+import { withCaveats } from '../caveats.ts';
 
 export type FailedAssertion = {
   readonly node: string;
@@ -45,13 +46,11 @@ const MAX_REACHED_ASSERTIONS = 1000;
 const MAX_DETAILS_LENGTH = 300;
 const MAX_SHOWN_UNMET = 5;
 
-const MISSING_RECORDS: Omission = {
-  check: 'assertions',
+const MISSING_RECORDS = {
   part: 'some records',
   cause: 'missing-output',
-  reason: 'they are missing or cut off',
   remedy: 'make the program flush each record, and write fewer',
-};
+} as const;
 
 export class AssertionsChecker implements Checker {
   readonly #outputLogs: readonly LogLines[];
@@ -68,13 +67,13 @@ export class AssertionsChecker implements Checker {
     const evaluated = new Set<string>();
     const goals = new Set<string>();
     const constants = new ConstantMessages();
-    const warnings: string[] = [];
+    const losses: string[] = [];
     let unreadable: string | undefined;
     for (const log of this.#outputLogs) {
       const { node } = log;
       const onLoss = (problem: string, isUnexcused: boolean): void => {
         if (isUnexcused) unreadable ??= problem;
-        else warnings.push(problem);
+        else losses.push(problem);
       };
       for (const record of readSdkRecords(watchedLines(log, onLoss))) {
         if (record.kind === 'unreadable') {
@@ -103,17 +102,16 @@ export class AssertionsChecker implements Checker {
       ...(failed.size > 0 && unreadable !== undefined && { undecided: unreadable }),
     };
     const [first] = details.failed;
-    if (first !== undefined && unreadable !== undefined) warnings.unshift(unreadable);
-    const common = {
-      checker: 'assertions',
-      details,
-      ...(warnings.length > 0 && { warnings, leftOut: [MISSING_RECORDS] }),
-    };
+    if (first !== undefined && unreadable !== undefined) losses.unshift(unreadable);
+    const common = withCaveats(
+      { checker: 'assertions', details },
+      losses.map((reason) => ({ ...MISSING_RECORDS, reason })),
+    );
     if (first === undefined) {
       const passed = `none of the program's ${evaluated.size} evaluated assertions failed${unmetText(unmet)}`;
       return {
         ...common,
-        verdict: unreadable === undefined ? 'valid' : 'unknown',
+        ...(unreadable === undefined ? valid(null) : DEFECT),
         summary: unreadable ?? passed,
       };
     }

@@ -9,6 +9,7 @@
 import { ProcessMap } from '../../history/by-process.ts';
 import { isClientOp, type Json, type Op } from '../../history/op.ts';
 import { FunctionNameMap } from '../by-function.ts';
+import { valid } from '../conclusion.ts';
 import { FaultLog, displayedStartTime, wasActive, type Fault } from './faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { WorkloadPauses } from './workload-pauses.ts';
@@ -92,7 +93,7 @@ export class AvailabilityChecker implements Checker {
     };
     const others = [...this.#faultLog.unrecognizedActions];
     const note = others.length === 0 ? '' : `; not counted as faults: ${others.join(', ')}`;
-    return { checker: 'availability', verdict: 'valid', summary: summaryOf(details) + note, details };
+    return { checker: 'availability', ...valid(null), summary: summaryOf(details) + note, details };
   }
 
   /** Records a nemesis op. Returns whether the set of active faults may have changed. */

@@ -1,5 +1,6 @@
 /** Finds the faults that hit only nodes on which no client depends, and so tested nothing. */
 import { isList } from '../../history/json.ts';
+import type { OwnCaveat } from '../caveats.ts';
 import type { Fault } from './faults.ts';
 
 /** Returns whether a fault may have affected one of the `needed` nodes. A fault on all links has no targets. */
@@ -8,13 +9,19 @@ export function mayAffect({ targets }: Fault, needed: readonly string[]): boolea
   return hit.length === 0 || hit.some((node) => needed.includes(node));
 }
 
-/** Returns one warning for each type of fault that never reached a needed node. */
-export function bystanderWarnings(faults: readonly Fault[], needed: readonly string[]): readonly string[] {
+/** Returns one caveat for each type of fault that never reached a needed node. If no fault did, they have no `part`. */
+export function bystanderCaveats(faults: readonly Fault[], needed: readonly string[]): readonly OwnCaveat[] {
+  const isAllInVain = !faults.some((fault) => mayAffect(fault, needed));
   return [...new Set(faults.map(({ name }) => name))].flatMap((name) => {
     const sameNamedFaults = faults.filter((fault) => fault.name === name);
     if (sameNamedFaults.some((fault) => mayAffect(fault, needed))) return [];
     const hit = [...new Set(sameNamedFaults.flatMap(({ targets }) => listTargetNodes(targets)))].join(', ');
-    return `no ${name} reached a node that clients depend on (${needed.join(', ')}), only ${hit}; set the fault's \`target\``;
+    return {
+      cause: 'bystanders' as const,
+      part: isAllInVain ? undefined : name,
+      reason: `no ${name} reached a node that clients depend on (${needed.join(', ')}), only ${hit}`,
+      remedy: "set the fault's `target`",
+    };
   });
 }
 

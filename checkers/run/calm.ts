@@ -1,7 +1,13 @@
 /** Judges the `calm` entry, with which the runner records a lack of progress while no fault was active. */
 import { firstOfEachKind, invalidResultFields } from '../anomalies.ts';
-import type { CheckResult } from '../types.ts';
-import { describeLag, judgeCatchUp, type CatchUpReport, type LaggingNode } from './catch-up.ts';
+import { SUSPECT } from '../conclusion.ts';
+import {
+  describeLag,
+  judgeCatchUp,
+  type CatchUpReport,
+  type LackOfProgress,
+  type LaggingNode,
+} from './catch-up.ts';
 
 export type CalmReport = {
   /** How long the nodes stood still, or in what time the leaders followed each other, in ms. */
@@ -14,12 +20,7 @@ export type CalmReport = {
 };
 
 /** Returns what the report changes in the result of a run that has otherwise recovered. */
-export function judgeCalmPeriod({
-  within,
-  lagging,
-  leaders,
-  isRealTime,
-}: CalmReport): Pick<CheckResult, 'verdict' | 'summary' | 'anomalies'> {
+export function judgeCalmPeriod({ within, lagging, leaders, isRealTime }: CalmReport): LackOfProgress {
   const kind = lagging.length > 0 ? 'node behind while idle' : 'leaders deposed repeatedly';
   const evidence = [
     ...lagging.map(describeLag),
@@ -27,7 +28,7 @@ export function judgeCalmPeriod({
   ];
   const summary = `${kind}, in ${within / 1000} s without faults: ${evidence.join('; ')}; raise \`settle\` if that ends later, or set \`calm: ${lagging.length > 0 ? 'loaded' : 'none'}\` if it is by design`;
   return isRealTime === true
-    ? { verdict: 'unknown', summary }
+    ? { ...SUSPECT, summary }
     : { verdict: 'invalid', summary, anomalies: [{ kind, summary }] };
 }
 
@@ -35,7 +36,7 @@ export function judgeCalmPeriod({
 export function judgeProgress(
   periods: readonly CalmReport[],
   catchUp: CatchUpReport | undefined,
-): ReturnType<typeof judgeCatchUp> {
+): LackOfProgress | undefined {
   const isLeftBehind = ({ node }: LaggingNode): boolean =>
     catchUp?.lagging.some((one) => one.node === node && one.state === 'stalled') === true;
   const results = periods
@@ -43,5 +44,5 @@ export function judgeProgress(
     .map(judgeCalmPeriod);
   const end = catchUp && judgeCatchUp(catchUp);
   const anomalies = firstOfEachKind([end, ...results].flatMap((result) => result?.anomalies ?? []));
-  return { ...results[0], ...end, ...(anomalies.length > 1 && invalidResultFields(anomalies, '; ')) };
+  return anomalies.length > 1 ? invalidResultFields(anomalies, '; ') : (end ?? results[0]);
 }

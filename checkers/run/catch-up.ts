@@ -5,6 +5,8 @@
 import { jsonText } from '../../history/numbers.ts';
 import type { Json } from '../../history/op.ts';
 import { firstOfEachKind, invalidResultFields } from '../anomalies.ts';
+import type { OwnCaveat } from '../caveats.ts';
+import { SUSPECT, type Conclusion } from '../conclusion.ts';
 import type { CheckResult } from '../types.ts';
 
 export type LaggingNode = {
@@ -27,19 +29,16 @@ export type CatchUpReport = {
   readonly lagging: readonly LaggingNode[];
 };
 
+export type LackOfProgress = Conclusion & Pick<CheckResult, 'summary' | 'anomalies'>;
+
 /** Returns the kind of finding that the check `recovery` reports if this node has stalled. */
 export const kindOfLag = ({ field }: LaggingNode): string =>
   field === undefined ? 'node without a role' : 'node left behind';
 
 /** Returns what the report changes in the result of a run that has otherwise recovered. */
-export function judgeCatchUp({
-  within,
-  isVirtual,
-  lagging,
-}: CatchUpReport): Partial<Pick<CheckResult, 'verdict' | 'summary' | 'anomalies' | 'warnings'>> {
+export function judgeCatchUp({ within, isVirtual, lagging }: CatchUpReport): LackOfProgress | undefined {
   const stalled = lagging.filter(({ state }) => state === 'stalled');
-  if (stalled.length === 0)
-    return { warnings: lagging.map((one) => `not caught up at the end of the run: ${describeLag(one)}`) };
+  if (stalled.length === 0) return undefined;
   const period = `for ${within / 1000} s${isVirtual ? ' of virtual time' : ''} after all faults were healed`;
   const result = invalidResultFields(
     firstOfEachKind(
@@ -58,7 +57,18 @@ export function judgeCatchUp({
   );
   return isVirtual
     ? result
-    : { verdict: 'unknown', summary: `${result.summary}; raise \`settle\` if it is only slow` };
+    : { ...SUSPECT, summary: `${result.summary}; raise \`settle\` if it is only slow` };
+}
+
+/** Lists the nodes that are behind without having stalled. */
+export function caveatsOfLag(lagging: readonly LaggingNode[]): readonly OwnCaveat[] {
+  return lagging
+    .filter(({ state }) => state !== 'stalled')
+    .map((one) => ({
+      cause: 'tolerated',
+      part: 'catching up',
+      reason: `not caught up at the end of the run: ${describeLag(one)}`,
+    }));
 }
 
 export function describeLag({

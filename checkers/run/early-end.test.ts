@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
+import { CHANCE } from '../conclusion.ts';
 import type { CheckResult, Verdict } from '../types.ts';
 import { adjustForEarlyEnd } from './early-end.ts';
 
 const results = (logs: Verdict): CheckResult[] => [
-  { checker: 'logs', verdict: logs, summary: '', details: null },
-  { checker: 'non-vacuity', verdict: 'unknown', summary: 'let it begin earlier', details: null },
+  { checker: 'logs', verdict: logs, compared: 1, unknownClass: 'chance', summary: '', details: null },
+  { checker: 'non-vacuity', ...CHANCE, summary: 'let it begin earlier', details: null },
   { checker: 'goals', verdict: 'invalid', summary: '', details: null },
 ];
 

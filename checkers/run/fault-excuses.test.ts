@@ -1,7 +1,7 @@
 /** Each excuse, beside the nearest case that it must not cover. */
 import { expect, test } from 'vitest';
 import type { Json } from '../../history/op.ts';
-import { EXCUSE_CAUSES } from '../omissions.ts';
+import { EXCUSE_CAUSES } from '../caveats.ts';
 import { coversNode, excusesOf, excusesStall, isDiskExcuse } from './fault-excuses.ts';
 import { healedFault } from './testing/faults.ts';
 import type { Fault } from './faults.ts';

@@ -5,7 +5,7 @@
 import { traitsOfFault } from '../../history/fault-traits.ts';
 import { getOwnProperty, isList, isObject } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
-import type { Excuse } from '../omissions.ts';
+import type { Excuse } from '../caveats.ts';
 import { wasActive, type Fault } from './faults.ts';
 import { mayChangeMembers, memberChangeExcuse } from './membership.ts';
 

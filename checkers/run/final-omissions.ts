@@ -5,15 +5,16 @@
  * of a check that was not performed because of one. For example, if the disk of n2 is still full, n2 need not catch up.
  * Its lag is then no violation, and the verdict says that catching up was not checked for n2. Other nodes must still catch up.
  */
-import type { Excuse, Omission } from '../omissions.ts';
+import type { Excuse, Caveat } from '../caveats.ts';
 import type { CalmReport } from './calm.ts';
 import type { LaggingNode } from './catch-up.ts';
+import type { FailureContext } from './failed-operations.ts';
 import { coversNode, excusesOf, excusesStall, isDiskExcuse } from './fault-excuses.ts';
 import type { Fault } from './faults.ts';
 import type { ReplicaReport } from './replicas.ts';
 
 /** What a plan checks at the end of a run in which nothing is excused. */
-export interface FinalChecks {
+export interface FinalChecks extends FailureContext {
   readonly settle?: number | undefined;
   readonly findsStalls?: boolean;
   readonly awaitsCatchUp?: boolean;
@@ -41,7 +42,7 @@ export class FinalOmissions {
   readonly #planned: FinalChecks;
   readonly #excuses: readonly Excuse[];
   readonly #down: readonly Excuse[];
-  readonly #omissions = new Map<string, Omission>();
+  readonly #omissions = new Map<string, Caveat & Excuse>();
 
   constructor(planned: FinalChecks, faults: readonly Fault[], endedNodes: readonly string[]) {
     this.#planned = planned;
@@ -49,7 +50,7 @@ export class FinalOmissions {
     this.#down = endedNodes.length === 0 ? [] : [{ ...NODE_DOWN, nodes: endedNodes }];
   }
 
-  get all(): readonly Omission[] {
+  get all(): readonly (Caveat & Excuse)[] {
     return [...this.#omissions.values()];
   }
 

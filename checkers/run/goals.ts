@@ -3,9 +3,10 @@
  * counts come from the `traffic` entry that the host records before the final reads. `details`: `GoalsDetails`.
  */
 import { isClientOp, type Json, type Op } from '../../history/op.ts';
+import { INVALID, TOO_FEW_OPERATIONS, valid } from '../conclusion.ts';
 import { ConvergenceChecker } from '../objects/convergence.ts';
 import type { Quantiles } from '../objects/quantiles.ts';
-import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
+import type { Checker, CheckResult } from '../types.ts';
 
 export interface Goals {
   /** Messages between nodes per client operation, including reads. */
@@ -76,15 +77,15 @@ export class GoalsChecker implements Checker {
       isKnown ? [{ kind: goal, summary: text }] : [],
     );
     const details: GoalsDetails = { ...found, missed: missed.map(({ text }) => text) };
-    return forLackOfOperations({
+    return {
       checker: 'goals',
       ...(anomalies.length > 0 && { anomalies }),
-      verdict: missed.length === 0 ? 'valid' : isOpen ? 'unknown' : 'invalid',
+      ...(missed.length === 0 ? valid(null) : isOpen ? TOO_FEW_OPERATIONS : INVALID),
       summary:
         [...missed, ...lines.filter(({ isMet }) => isMet)].map(({ text }) => text).join('; ') ||
         'the plan sets no goals, and the run ended before messages were counted',
       details,
-    });
+    };
   }
 }
 

@@ -2,7 +2,7 @@
 import { traitsOfFault } from '../../history/fault-traits.ts';
 import { getOwnProperty } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
-import type { Excuse } from '../omissions.ts';
+import type { Excuse } from '../caveats.ts';
 import type { Fault } from './faults.ts';
 
 /** Unless the plan says otherwise, only actions with such a name are taken to leave the members alone. */

@@ -17,7 +17,7 @@ export class UnobservedNodeTracker {
     this.#errors.get(node)!.add(error);
   }
 
-  warnings(nodes: readonly string[]): readonly string[] {
+  describeGaps(nodes: readonly string[]): readonly string[] {
     if (nodes.length < 2) return [];
     if (this.#servingNodes.size === 0)
       return ['the client does not report which node answered, so some nodes may never have been asked'];

@@ -5,6 +5,7 @@
  *  - at least `okOps` operations, and at least one, succeeded before the final reads;
  *  - every function that was invoked succeeded at least once, or without a plan, some read if any was tried;
  *    (a user's model does not say which functions read, so there it is some result, if any function kept failing);
+ *  - without a plan, some write succeeded, if many were tried;
  *  - every nemesis entry (or one of them, with `lanes: 'some'`) had an active fault while the workload was running;
  *  - every active fault was observed to take effect and none failed to start. Skipped faults (no leader to target,
  *    for example) and idle faults (a slow disk that nothing used) do not count as active;
@@ -15,10 +16,13 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { isClientOp, CAS_MISMATCH_ERROR, type Op } from '../../history/op.ts';
-import { bystanderWarnings, mayAffect } from './bystanders.ts';
+import { withCaveats, type OwnCaveat } from '../caveats.ts';
+import { CHANCE, TOO_FEW_OPERATIONS, valid } from '../conclusion.ts';
+import { bystanderCaveats, mayAffect } from './bystanders.ts';
 import { Diagnosis } from './diagnosis.ts';
+import { FailedWrites, isReadOp } from './failed-operations.ts';
 import { FaultLog, isImportedFault, displayedStartTime, wasActive, type Fault } from './faults.ts';
-import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
+import type { Checker, CheckResult } from '../types.ts';
 import { ErrorCounts, FunctionOutcomes, type FailedFunction } from './function-outcomes.ts';
 import type { LogLines } from './crashes/log-lines.ts';
 import { UnobservedNodeTracker } from './node-use.ts';
@@ -37,8 +41,7 @@ import { getOwnProperty } from '../../history/json.ts';
 const MIN_CAS_ATTEMPTS = 10;
 /** A function that had failed this often while others succeeded was broken already. */
 const MIN_EARLIER_FAILURES = 10;
-const READ_FUNCTION =
-  /^(?:(?:final|strong)[-_])?(?:r|read|get|fetch|lookup|query|range|scan|select|contains|peek|poll|receive|dequeue|drain)(?:$|[-_])/i;
+
 const OVERRUN_TEXT =
   'the nodes stayed busy after `maxSteps` had ended the workload, so the final operations were cut short; look for a storm of messages, or raise `maxSteps`';
 const NEVER_STARTED_ADVICE = 'the run ended first; lower `after` or raise `time`';
@@ -96,6 +99,7 @@ export class NonVacuityChecker implements Checker {
   readonly #pauses = new WorkloadPauses();
   readonly #reachedMarks = new Set<string>();
   readonly #functionOutcomes = new FunctionOutcomes();
+  readonly #failedWrites = new FailedWrites();
   readonly #unobservedNodeTracker = new UnobservedNodeTracker();
   /** Errors before the final reads, without compare-and-set mismatches. */
   readonly #errors = new ErrorCounts();
@@ -138,10 +142,11 @@ export class NonVacuityChecker implements Checker {
         this.#errors.add(op.error);
       if (this.#requirements.workload) this.#functionOutcomes.push(op);
       else if (this.#hasUserModel) this.#countUntilResult(op);
-      else if (!this.#hasRead && isRead(op)) {
+      else if (!this.#hasRead && isReadOp(op)) {
         this.#hasRead = op.type === 'ok';
         this.#functionOutcomes.push(op);
       }
+      if (!this.#requirements.workload) this.#failedWrites.push(op);
       if (this.#requirements.workload?.nodes) this.#unobservedNodeTracker.push(op);
       this.#firstOpTime ??= op.time;
       if (!this.#isInFinalReads) this.#endTime = op.time;
@@ -194,7 +199,7 @@ export class NonVacuityChecker implements Checker {
       this.#requirements.workload !== undefined ||
       (!this.#hasRead && this.#okOps >= Math.max(1, this.#requirements.okOps));
     const failed = isCounted ? this.#functionOutcomes.neverSucceeded() : [];
-    const untested = failed.filter((f) => !this.#isFailureOnlyWarning(f, on));
+    const untested = failed.filter((f) => !this.#isFailureOnlyCaveat(f, on));
     const idleLanes = this.#idleLanes(on);
     const doubtful = faults.filter((fault) => !this.#isIneffectiveFaultAllowed(fault));
     const causes = [
@@ -205,6 +210,7 @@ export class NonVacuityChecker implements Checker {
     const lacks = [
       ...causes,
       ...this.#trafficProblems(untested),
+      ...(this.#okOps > 0 && untested.length === 0 ? this.#failedWrites.problems : []),
       ...idleLanes,
       ...doubtful.filter((fault) => !isUnhealed(fault)).flatMap(missingEffectProblems),
       ...this.#missingMarks(),
@@ -238,34 +244,37 @@ export class NonVacuityChecker implements Checker {
       lacks.length > 0
         ? `inconclusive run: ${lacks[0]}${moreSuffix}`
         : `${this.#okOps} ok ops${faultsText(on, observed.length)}${this.#describeInterruptions()}`;
-    const warnings = [
-      ...diagnosis,
+
+    const caveats: OwnCaveat[] = [
+      ...[...diagnosis, ...(idleLanes.length > 0 ? faults.flatMap(describeObservedTriggers) : [])].map(
+        (reason): OwnCaveat => ({ cause: 'diagnosis', reason }),
+      ),
       ...faults
         .filter((fault) => fault.name === 'shutdown' && this.#isIneffectiveFaultAllowed(fault))
-        .flatMap(missingEffectProblems),
-      ...(needed ? bystanderWarnings(on, needed) : []),
-      ...(idleLanes.length > 0 ? faults.flatMap(describeObservedTriggers) : []),
-      ...failed.filter((f) => !untested.includes(f)).map(neverSucceededText),
-      ...(this.#isInFinalReads && this.#okOps > 0
-        ? this.#unobservedNodeTracker.warnings(this.#requirements.workload?.nodes ?? [])
-        : []),
+        .flatMap(missingEffectProblems)
+        .map((reason): OwnCaveat => ({ cause: 'tolerated', part: 'shutdown', reason })),
+      ...(needed ? bystanderCaveats(on, needed) : []),
+      ...failed
+        .filter((f) => !untested.includes(f))
+        .map((f): OwnCaveat => ({ cause: 'not-exercised', part: f.name, reason: neverSucceededText(f) })),
+      ...this.#unobservedNodeTracker
+        .describeGaps(
+          this.#isInFinalReads && this.#okOps > 0 ? (this.#requirements.workload?.nodes ?? []) : [],
+        )
+        .map((reason): OwnCaveat => ({ cause: 'not-exercised', part: reason.split(';', 1)[0], reason })),
     ];
-    const verdict = lacks.length > 0 ? 'unknown' : 'valid';
-    const result: CheckResult = {
-      checker: 'non-vacuity',
-      verdict,
-      summary,
-      ...(warnings.length > 0 && { warnings }),
-      details,
-    };
+
     // A stop of the service does not explain a function that failed while the service worked.
     const isBroken = ({ name, error }: FailedFunction): boolean =>
       this.#hasFinalWrite ||
       errorKind(error?.error) === 'definite' ||
       this.#brokenBeforeExit?.includes(name) === true;
-    return this.#controlLossReason !== undefined || untested.some(isBroken)
-      ? result
-      : forLackOfOperations(result);
+    const doubt =
+      this.#controlLossReason !== undefined || untested.some(isBroken) ? CHANCE : TOO_FEW_OPERATIONS;
+    return withCaveats(
+      { checker: 'non-vacuity', ...(lacks.length > 0 ? doubt : valid(this.#okOps)), summary, details },
+      caveats,
+    );
   }
 
   /**
@@ -285,10 +294,10 @@ export class NonVacuityChecker implements Checker {
   }
 
   /**
-   * Returns whether a function that never succeeded should cause only a warning. A few cas mismatches can happen by
+   * Returns whether a function that never succeeded should cause only a caveat. A few cas mismatches can happen by
    * chance, and an operation that the plan lists may be meant to mismatch, or to fail after a fault.
    */
-  #isFailureOnlyWarning({ error, invoked, firstFailure }: FailedFunction, faults: readonly Fault[]): boolean {
+  #isFailureOnlyCaveat({ error, invoked, firstFailure }: FailedFunction, faults: readonly Fault[]): boolean {
     if (error?.error === CAS_MISMATCH_ERROR && invoked < MIN_CAS_ATTEMPTS) return true;
     if (this.#hasUserModel && !this.#requirements.workload) return invoked < MIN_EARLIER_FAILURES;
     if (this.#requirements.workload?.isScripted !== true || error === undefined) return false;
@@ -377,11 +386,6 @@ export class NonVacuityChecker implements Checker {
       endTime !== undefined && endTime > from && this.#pauses.pausedBetween(from, endTime) >= endTime - from
     );
   }
-}
-
-function isRead({ f, value }: Op): boolean {
-  if (f !== 'txn' || !Array.isArray(value)) return READ_FUNCTION.test(f);
-  return value.some((step) => Array.isArray(step) && READ_FUNCTION.test(String(step[0])));
 }
 
 /** Whether a fault has failed while it started or ended, which may have left its nodes unusable. */

@@ -3,7 +3,7 @@ import type { Op } from '../../history/op.ts';
 import { runCheckerOnHistory } from '../testing/judge.ts';
 import { parseOps } from '../testing/ops.ts';
 import { judgeProgress } from './calm.ts';
-import type { LaggingNode } from './catch-up.ts';
+import { caveatsOfLag, type CatchUpReport, type LaggingNode } from './catch-up.ts';
 import { NodeCrashChecker } from './crashes/nodes.ts';
 import { RecoveryChecker } from './recovery.ts';
 import type { CheckResult } from '../types.ts';
@@ -311,6 +311,7 @@ test.each([
   expect(runCheckerOnHistory(new NodeCrashChecker(), parseOps(`0 ${op}`))).toEqual({
     checker: 'nodes',
     verdict: 'valid',
+    compared: null,
     summary,
     details: { ended: [] },
   });
@@ -340,11 +341,13 @@ test.each([
       field: 'commit',
       state: 'stalled',
     };
-    const { anomalies = [], warnings = [] } = judgeProgress([{ within: 1000, lagging: [lag], leaders: [] }], {
+    const report: CatchUpReport = {
       within: 1000,
       isVirtual: true,
       lagging: [{ ...lag, node, state }],
-    });
+    };
+    const { anomalies = [] } = judgeProgress([{ within: 1000, lagging: [lag], leaders: [] }], report) ?? {};
+    const warnings = caveatsOfLag(report.lagging);
     expect([anomalies.map(({ kind }) => kind), warnings.length]).toEqual([kinds, warningCount]);
   },
 );

@@ -20,17 +20,26 @@
  * `details`: `RecoveryDetails`.
  */
 import { isClientOp, type Json, type Op } from '../../history/op.ts';
-import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
+import {
+  CHANCE,
+  INVALID,
+  SUSPECT,
+  TOO_FEW_OPERATIONS,
+  UNFINISHED,
+  valid,
+  type Conclusion,
+} from '../conclusion.ts';
+import type { Checker, CheckResult } from '../types.ts';
 import { formatNsAsSeconds } from '../wording.ts';
 import { judgeProgress, type CalmReport } from './calm.ts';
-import type { CatchUpReport } from './catch-up.ts';
+import { caveatsOfLag, type CatchUpReport } from './catch-up.ts';
 import { reportsAbsence, errorKind } from './error-kind.ts';
 import { FaultLog, type Fault } from './faults.ts';
 import { ErrorCounts } from './function-outcomes.ts';
 import type { UnreadableKeysChecker } from './unreadable.ts';
 import { kindWithFunction } from './crashes/crashing-function.ts';
 import { traitsOfFault } from '../../history/fault-traits.ts';
-import { withOmissions } from '../omissions.ts';
+import { withCaveats, type OwnCaveat } from '../caveats.ts';
 import { FinalOmissions, type FinalChecks } from './final-omissions.ts';
 import type { ReplicaReport } from './replicas.ts';
 import { formatWait, type Waited } from './waited.ts';
@@ -99,7 +108,7 @@ export class RecoveryChecker implements Checker {
   #finalWrite: Op | undefined;
   #unapplied: UnappliedWrite | undefined;
   readonly #calmReports: CalmReport[] = [];
-  readonly #readinessWarnings: string[] = [];
+  readonly #caveats: OwnCaveat[] = [];
   #catchUp: CatchUpReport | undefined;
   #recoveryTimeoutOp: Op | undefined;
 
@@ -123,7 +132,11 @@ export class RecoveryChecker implements Checker {
     if (op.process === 'runner' && op.f === 'catch-up') this.#catchUp = op.value as CatchUpReport;
     if (op.process === 'runner' && op.f === 'calm') this.#calmReports.push(op.value as CalmReport);
     if (op.process === 'runner' && op.f === 'not-ready')
-      this.#readinessWarnings.push(`${op.node} never became ready after its last restart: ${op.error}`);
+      this.#caveats.push({
+        cause: 'tolerated',
+        part: 'readiness',
+        reason: `${op.node} never became ready after its last restart: ${op.error}`,
+      });
     if (op.process === 'runner' && op.f === 'replicas') this.#replicas = op.value as ReplicaReport;
     if (!isClientOp(op)) this.#trackEndedNodes(op, this.#faults.push(op));
     if (op.process === 'runner' && op.f === 'stuck') this.#recoveryTimeoutOp = op;
@@ -152,7 +165,7 @@ export class RecoveryChecker implements Checker {
     if (this.#lastReads === undefined) this.#lastOk = op.time;
   }
 
-  /** A node that is not ready is only a warning, because a plan's `ready` may hold only for a first start. */
+  /** A node that is not ready is only a caveat, because a plan's `ready` may hold only for a first start. */
   finish(): CheckResult {
     const omissions = new FinalOmissions(this.#finalChecks, this.#faults.faults, [...this.#endedNodes]);
     const result = this.#judge(omissions);
@@ -161,8 +174,8 @@ export class RecoveryChecker implements Checker {
       this.#describeFailedFinalWrite() === undefined;
     if (!hasServed && result.verdict === 'unknown') omissions.addUndecidedStall();
     if (this.#startTime !== undefined) omissions.addSkipped(hasServed, this.#replicas);
-    const warnings = [...(result.warnings ?? []), ...this.#readinessWarnings];
-    return withOmissions(warnings.length === 0 ? result : { ...result, warnings }, omissions.all);
+    const lagging = omissions.unexcusedLag(this.#catchUp?.lagging ?? []);
+    return withCaveats(result, [...caveatsOfLag(lagging), ...this.#caveats, ...omissions.all]);
   }
 
   #judge(omissions: FinalOmissions): CheckResult {
@@ -191,39 +204,38 @@ export class RecoveryChecker implements Checker {
       ...(calmReports[0] && { calm: calmReports[0] }),
       stuck: this.#recoveryTimeoutOp === undefined ? null : { within: timeLimit, nodes: this.#nodes },
     };
-    const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
+    const result = (conclusion: Conclusion, summary: string): CheckResult => ({
       checker: 'recovery',
-      verdict,
+      ...conclusion,
       summary,
       details,
     });
     if (this.#startTime === undefined)
-      return forLackOfOperations(result('unknown', 'the run ended before its final reads'));
+      return result(TOO_FEW_OPERATIONS, 'the run ended before its final reads');
     const writeFailure = this.#describeFailedFinalWrite();
     const readsText = this.#reads.size === 0 ? '' : 'reads are answered, but ';
     const limit = `within ${Number(timeLimit) / 1000} s of virtual time after all faults were healed`;
     const timingProblem = getJsonField(this.#recoveryTimeoutOp?.value, 'timingProblem');
     if (typeof timingProblem === 'string')
-      return result('unknown', `the final operations did not succeed ${limit}, but ${timingProblem}`);
+      return result(CHANCE, `the final operations did not succeed ${limit}, but ${timingProblem}`);
     if (this.#recoveryTimeoutOp !== undefined && writeFailure !== undefined) {
       const summary = `writes stuck: ${readsText}no write succeeded ${limit}; ${writeFailure}`;
       return {
-        ...result('invalid', summary),
+        ...result(INVALID, summary),
         anomalies: [
           { kind: kindWithFunction('writes stuck', this.#stuckIn?.()), summary, stopsService: true },
         ],
       };
     }
     const onlyWrites = this.#finalChecks.hasStateRules === true && this.#finalWrite !== undefined;
-    if (this.#reads.size === 0 && !onlyWrites)
-      return forLackOfOperations(result('unknown', 'there were no final reads'));
+    if (this.#reads.size === 0 && !onlyWrites) return result(TOO_FEW_OPERATIONS, 'there were no final reads');
     if (
       this.#recoveryTimeoutOp !== undefined &&
       this.#lastSuccesses.size === 0 &&
       this.#isViolationExpected
     ) {
       return result(
-        'unknown',
+        SUSPECT,
         'no client request was ever answered, which is not the violation that the plan expects; check nodes/*/node.log for the cause, and run the plan without faults and bugs first',
       );
     }
@@ -232,18 +244,16 @@ export class RecoveryChecker implements Checker {
     // A store that has lost its table also says so for the keys that were never written.
     const isLoss = failedReads.every(({ key, lastError }) => isLost(key) || reportsAbsence(lastError));
     if (isLoss && unanswered.some(isLost))
-      return forLackOfOperations(
-        result(
-          'unknown',
-          `${unanswered.length} of ${this.#reads.size} final reads failed on unreadable data`,
-        ),
+      return result(
+        UNFINISHED,
+        `${unanswered.length} of ${this.#reads.size} final reads failed on unreadable data`,
       );
     if (this.#recoveryTimeoutOp !== undefined) {
       const summary = `stuck: ${unanswered.length} of ${this.#reads.size} final reads were not answered ${limit}`;
       const error = this.#readErrors.mostCommon()?.error;
       const cause = error === undefined ? '' : `; most common error: ${error}`;
       return {
-        ...result('invalid', summary),
+        ...result(INVALID, summary),
         anomalies: [
           {
             kind: kindWithFunction('stuck', this.#stuckIn?.()),
@@ -254,14 +264,12 @@ export class RecoveryChecker implements Checker {
       };
     }
     if (unanswered.length > 0) {
-      const unread = result(
-        'unknown',
+      // A service that has stopped gives no definite answers.
+      const isAnswering = failedReads.some(({ lastError }) => errorKind(lastError) === 'definite');
+      return result(
+        isAnswering ? SUSPECT : UNFINISHED,
         `${unanswered.length} of ${this.#reads.size} final reads were never answered after everything was healed`,
       );
-      // A service that has stopped gives no definite answers.
-      return failedReads.some(({ lastError }) => errorKind(lastError) === 'definite')
-        ? unread
-        : forLackOfOperations(unread);
     }
     const answered =
       this.#reads.size === 0
@@ -275,22 +283,24 @@ export class RecoveryChecker implements Checker {
     ) {
       const summary = `write not applied: the final add was acknowledged, but no read returned it within ${formatWait(this.#unapplied.waited)}`;
       return this.#unapplied.isCertain
-        ? { ...result('invalid', summary), anomalies: [{ kind: 'write not applied', summary }] }
-        : forLackOfOperations(
-            result('unknown', `${summary}; the workers may have stopped, or need a longer \`settle\``),
-          );
+        ? { ...result(INVALID, summary), anomalies: [{ kind: 'write not applied', summary }] }
+        : result(UNFINISHED, `${summary}; the workers may have stopped, or need a longer \`settle\``);
     }
     const waitText = waited === undefined ? '' : `; waited ${formatWait(waited)} for late work`;
     if (writeFailure === undefined)
       return {
-        ...result('valid', answered + (this.#finalWrite ? ', and a final write succeeded' : '') + waitText),
+        ...result(
+          valid(null),
+          answered + (this.#finalWrite ? ', and a final write succeeded' : '') + waitText,
+        ),
         ...progress,
       };
     const unwritable = `${readsText}no write succeeded after everything was healed; ${writeFailure}${this.#describeLastWriter()}`;
     const writers = this.#servers.get(String(getJsonField(this.#finalWrite?.value, 'f'))) ?? [];
-    if (!omissions.excusesWrite([this.#finalWrite?.node, ...writers]))
-      return forLackOfOperations(result('unknown', unwritable));
-    return { ...result('valid', answered), ...progress, warnings: [unwritable] };
+    if (!omissions.excusesWrite([this.#finalWrite?.node, ...writers])) return result(UNFINISHED, unwritable);
+    return withCaveats({ ...result(valid(null), answered), ...progress }, [
+      { cause: 'tolerated', part: 'the final write', reason: unwritable },
+    ]);
   }
 
   #trackEndedNodes({ process, f, type, node = '' }: Op, fault: Fault | undefined): void {

@@ -8,6 +8,8 @@
 import { isList, listAt } from '../../history/json.ts';
 import { excerpt } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
+import { withCaveats } from '../caveats.ts';
+import { CHANCE, SUSPECT, valid } from '../conclusion.ts';
 import { identityKey } from '../identity.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { plural } from '../../history/wording.ts';
@@ -58,18 +60,21 @@ export class ReplicasChecker implements Checker {
     const checker = 'replicas';
     const details = this.#report;
     if (details === undefined && this.#isRequired)
-      return { checker, verdict: 'unknown', summary: NOT_COMPARED, details: null };
-    if (details === undefined) return { checker, verdict: 'valid', summary: 'not compared', details: null };
+      return { checker, ...CHANCE, summary: NOT_COMPARED, details: null };
+    if (details === undefined) return { checker, ...valid(null), summary: 'not compared', details: null };
     const {
       keys,
       unread,
       differing,
       differences: [first],
     } = details;
-    const warnings = Object.entries(unread).map(
+    const failures = Object.entries(unread).map(
       ([node, error]) => `the copy of ${node} could not be read: ${error}`,
     );
-    const common = { checker, details, ...(warnings.length > 0 && { warnings }) };
+    const common = withCaveats(
+      { checker, details },
+      failures.map((reason) => ({ cause: 'tolerated', reason })),
+    );
     const empty = this.#describeEmptyMember(details);
     if (empty !== undefined && first?.isLasting !== true)
       return {
@@ -83,15 +88,15 @@ export class ReplicasChecker implements Checker {
       const summary = describeAgreement(details);
       const isPartial = this.#isRequired && (details.comparedKeys ?? keys) < keys;
       return details.isInDoubt === true || isPartial
-        ? { checker, details, verdict: 'unknown', summary: [...warnings, summary].join('; ') }
-        : { ...common, verdict: 'valid', summary };
+        ? { checker, details, ...SUSPECT, summary: [...failures, summary].join('; ') }
+        : { ...common, ...valid(countCompared(details)), summary };
     }
     const summary = `replicas differ on ${differing} of ${plural(keys, 'key')}: ${describeDifference(first)}`;
     return first.isLasting
       ? { ...common, verdict: 'invalid', summary, anomalies: [{ kind: 'replicas differ', summary }] }
       : {
           ...common,
-          verdict: 'unknown',
+          ...SUSPECT,
           summary: `${summary}; they were still changing, so raise \`settle\``,
         };
   }
@@ -105,6 +110,9 @@ export class ReplicasChecker implements Checker {
     return `rejoined node without data: every key was read from ${nodes.join(' and ')}, but ${node} still answers “${error}”`;
   }
 }
+
+const countCompared = ({ keys, nodes, comparedKeys = 0 }: ReplicaReport): number =>
+  nodes.length > 1 ? keys : comparedKeys;
 
 function describeAgreement({ keys, nodes, unread, comparedKeys = 0 }: ReplicaReport): string {
   const complete = nodes.filter((node) => !Object.hasOwn(unread, node));

@@ -7,7 +7,8 @@
 import type { Op } from '../../history/op.ts';
 import { joinWithAnd, plural } from '../../history/wording.ts';
 import { invalidResultFields } from '../anomalies.ts';
-import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
+import { DEFECT, TOO_FEW_OPERATIONS, valid } from '../conclusion.ts';
+import type { Checker, CheckResult } from '../types.ts';
 import { formatLogLine } from './crashes/log-lines.ts';
 import type { Waited } from './waited.ts';
 
@@ -35,12 +36,12 @@ export class SettledStateChecker implements Checker {
     const checker = 'settled-state';
     const details = this.#state;
     if (details === undefined)
-      return forLackOfOperations({
+      return {
         checker,
-        verdict: 'unknown',
+        ...TOO_FEW_OPERATIONS,
         summary: 'the run ended before its rules were evaluated',
         details: null,
-      });
+      };
     const anomalies = details.rules
       .filter(({ count }) => count > 0)
       .map(({ name, count, rows }) => ({
@@ -49,11 +50,11 @@ export class SettledStateChecker implements Checker {
       }));
     if (anomalies.length > 0) return { checker, ...invalidResultFields(anomalies, '; '), details };
     const problem = describeUnevaluatedRule(details);
-    if (problem !== undefined) return { checker, verdict: 'unknown', summary: problem, details };
+    if (problem !== undefined) return { checker, ...DEFECT, summary: problem, details };
     const names = details.rules.map(({ name }) => name);
     return {
       checker,
-      verdict: 'valid',
+      ...valid(names.length),
       summary: `${joinWithAnd(names)} ${names.length === 1 ? 'holds' : 'hold'}`,
       details,
     };

@@ -6,6 +6,7 @@
 import { ProcessMap } from '../../history/by-process.ts';
 import { isClientOp, type Op, type OpType } from '../../history/op.ts';
 import { FunctionNameMap } from '../by-function.ts';
+import { valid } from '../conclusion.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { Latencies } from './latencies.ts';
 import { WorkloadPauses } from './workload-pauses.ts';
@@ -82,7 +83,7 @@ export class StatsChecker implements Checker {
     const functions: { [f: string]: FunctionStats } = {};
     for (const [f, tally] of this.#functions.entries) functions[f] = tally.stats(seconds);
     const details: StatsDetails = { total, functions, seconds, ...(this.#load && { load: this.#load }) };
-    return { checker: 'stats', verdict: 'valid', summary: summaryOf(total, seconds), details };
+    return { checker: 'stats', ...valid(null), summary: summaryOf(total, seconds), details };
   }
 
   #secondsUntil(time: number): number {

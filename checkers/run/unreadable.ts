@@ -16,6 +16,7 @@
  */
 import { isList, getOwnProperty } from '../../history/json.ts';
 import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
+import { valid } from '../conclusion.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { plural } from '../../history/wording.ts';
@@ -91,7 +92,7 @@ export class UnreadableKeysChecker implements Checker {
     if (first === undefined)
       return {
         checker: 'unreadable',
-        verdict: 'valid',
+        ...valid(null),
         summary: 'no final read ended with a definite error',
         details,
       };

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Json, Op } from '../../history/op.ts';
-import { bystanderWarnings } from './bystanders.ts';
+import { bystanderCaveats } from './bystanders.ts';
 import type { Fault } from './faults.ts';
 import { parseMachineLoad, trafficText, type TrafficCounts } from './traffic-text.ts';
 import { explainIneffectiveFault, whyNeverActive } from './vacuity-advice.ts';
@@ -41,7 +41,7 @@ test.each<[Json, number]>([
   [null, 0],
 ])('if clients need only n1, a pause of %j gives %i warnings', (targets, count) => {
   const faults = [faultWith({ name: 'pause', targets }), faultWith({ name: 'crash', targets: ['n1'] })];
-  expect(bystanderWarnings(faults, ['n1'])).toEqual(
+  expect(bystanderCaveats(faults, ['n1']).map(({ reason, remedy }) => `${reason}; ${remedy}`)).toEqual(
     Array(count).fill(expect.stringMatching(/^no pause .*, only n2;/)),
   );
 });

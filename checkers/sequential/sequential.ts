@@ -18,6 +18,7 @@
 import { checkRecording, splitByModel, type Model } from 'porcupine-ts';
 import { withoutTags } from '../../history/notation.ts';
 import type { Json, Op, ProcessId } from '../../history/op.ts';
+import { CHANCE, DEFECT, INVALID, TOO_FEW_OPERATIONS, valid, type Conclusion } from '../conclusion.ts';
 import { timeLeft } from '../limits.ts';
 import { OperationPairing, type NullReads } from '../linearizable/operations.ts';
 import { MalformedHistoryError } from '../pairing.ts';
@@ -30,7 +31,7 @@ import {
   type SearchResult,
   type FurthestPoint,
 } from './sequential-search.ts';
-import { forLackOfOperations, type Checker, type CheckResult, type Verdict } from '../types.ts';
+import type { Checker, CheckResult } from '../types.ts';
 import { isUserModel } from '../user-model/user-model.ts';
 import { plural } from '../../history/wording.ts';
 
@@ -118,10 +119,9 @@ export class SequentialConsistencyChecker implements Checker {
 
   finish(): CheckResult {
     if (this.#malformedError)
-      return createCheckResult('unknown', `malformed history: ${this.#malformedError.message}`, null);
+      return createCheckResult(DEFECT, `malformed history: ${this.#malformedError.message}`, null);
     const { recording } = this.#pairing.finish();
-    if (recording.length === 0)
-      return forLackOfOperations(createCheckResult('unknown', 'no operation to check', null));
+    if (recording.length === 0) return createCheckResult(TOO_FEW_OPERATIONS, 'no operation to check', null);
     const { timeout, deadline, configurations, memory = Infinity } = this.#limits;
     return new SequentialCheck(recording, {
       ...this.#limits,
@@ -199,12 +199,12 @@ class SequentialCheck {
     const details = { ...this.#commonDetails(method), order, blocked: [], conflict: null };
     const { operations, processes } = details;
     const countText = `${plural(operations, 'operation')} of ${processes} ${processes === 1 ? 'process' : 'processes'}`;
-    return createCheckResult('valid', `${countText} are sequentially consistent`, details);
+    return createCheckResult(valid(operations), `${countText} are sequentially consistent`, details);
   }
 
   #unknownResult(found: SearchResult & { kind: 'undecided' }): CheckResult {
     const longestOrderText = `the longest order found has ${plural(found.longestOrder.length, 'operation')}`;
-    return createCheckResult('unknown', `no verdict: ${found.reason}; ${longestOrderText}`, {
+    return createCheckResult(CHANCE, `no verdict: ${found.reason}; ${longestOrderText}`, {
       ...this.#commonDetails('search'),
       order: operationIds(found.longestOrder),
       blocked: found.blockedOperations.map((operation) =>
@@ -231,7 +231,7 @@ class SequentialCheck {
       : details.conflict === null || details.conflict.length === 0
         ? `${describeOperations(details.blocked)} would be next, but no order can continue from there`
         : `no order of the updates fits ${describeOperations(details.conflict)}`;
-    return createCheckResult('invalid', `not sequentially consistent${on}: ${reason}`, details);
+    return createCheckResult(INVALID, `not sequentially consistent${on}: ${reason}`, details);
   }
 
   #conflictingOperations(keys: readonly KeyHistory[]): readonly ObjectOperation[] | undefined {
@@ -282,11 +282,11 @@ class SequentialCheck {
 }
 
 function createCheckResult(
-  verdict: Verdict,
+  conclusion: Conclusion,
   summary: string,
   details: SequentialDetails | null,
 ): CheckResult {
-  return { checker: 'sequential', verdict, summary, details };
+  return { checker: 'sequential', ...conclusion, summary, details };
 }
 
 function describeOperations(operations: readonly ExplainedOperation[]): string {

@@ -7,10 +7,11 @@
 import { getOwnProperty } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
 import { resultForBreaches, type RuleViolation } from '../breaches.ts';
+import { SUSPECT, TOO_FEW_OPERATIONS, UNFINISHED, valid, type Conclusion } from '../conclusion.ts';
 import { MalformedOpError } from '../objects/objects.ts';
 import { Pairing } from '../pairing.ts';
 import { FaultLog, wasActive } from '../run/faults.ts';
-import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
+import type { Checker, CheckResult } from '../types.ts';
 import { plural } from '../../history/wording.ts';
 import { ChangeTracker } from './changes.ts';
 import { parseItems, parsePosition, type StreamItem } from './items.ts';
@@ -54,7 +55,7 @@ export class WatchChecker implements Checker {
   /** The position of each trim that has not failed, by invocation. */
   readonly #trimPositions = new Map<number, number>();
   #finalReads = Infinity;
-  #problem: string | undefined;
+  #problem: MalformedOpError | undefined;
 
   constructor({ delivery = 'exactly-once' }: WatchOptions = {}) {
     this.#delivery = delivery;
@@ -70,20 +71,20 @@ export class WatchChecker implements Checker {
       else this.#onCompletion(paired.invocation, op);
     } catch (error) {
       if (!(error instanceof MalformedOpError)) throw error;
-      this.#problem = error.message;
+      this.#problem = error;
     }
   }
 
   finish(): CheckResult {
-    if (this.#problem !== undefined) return createCheckResult('unknown', this.#problem);
+    if (this.#problem !== undefined)
+      return createCheckResult(this.#problem.conclusion, this.#problem.message);
     const events = this.#recordPolledEvents();
     const { streams, finalStreams, spans, stray } = this.#followStreams();
     if (this.#breaches.length > 0) return resultForBreaches('watch', this.#breaches);
-    if (events === 0)
-      return forLackOfOperations(createCheckResult('unknown', 'no stream delivered an event'));
+    if (events === 0) return createCheckResult(TOO_FEW_OPERATIONS, 'no stream delivered an event');
     if (stray !== undefined)
       return createCheckResult(
-        'unknown',
+        SUSPECT,
         `op ${stray.op} received from stream ${stray.stream}, but no \`open\` of it had succeeded`,
       );
     const last = this.#changes.highestAcknowledged?.position ?? -Infinity;
@@ -91,25 +92,21 @@ export class WatchChecker implements Checker {
       ([, { isOpen, nextPosition }]) => isOpen && nextPosition <= last,
     );
     if (laggingStream !== undefined)
-      return forLackOfOperations(
-        createCheckResult(
-          'unknown',
-          `stream ${laggingStream[0]} had not received position ${last} by the end of the run`,
-        ),
+      return createCheckResult(
+        UNFINISHED,
+        `stream ${laggingStream[0]} had not received position ${last} by the end of the run`,
       );
     if (
       this.#finalReads < Infinity &&
       ![...finalStreams.values()].some(({ nextPosition }) => nextPosition > last)
     )
-      return forLackOfOperations(
-        createCheckResult('unknown', `no stream had received position ${last} by the end of the run`),
-      );
+      return createCheckResult(UNFINISHED, `no stream had received position ${last} by the end of the run`);
     const faults = this.#faults.faults.filter(wasActive);
     if (
       faults.length > 0 &&
       !faults.some(({ index }) => spans.some(([from, until]) => from < index && index < until))
     )
-      return forLackOfOperations(createCheckResult('unknown', 'no stream was open when a fault began'));
+      return createCheckResult(TOO_FEW_OPERATIONS, 'no stream was open when a fault began');
     const changes = plural(this.#changes.knownPositions.size, 'change');
     const repeats = streams.reduce((sum, stream) => sum + stream.redeliveryCount, 0);
     const gaps = streams.reduce((sum, stream) => sum + stream.excusedGaps, 0);
@@ -120,7 +117,7 @@ export class WatchChecker implements Checker {
       latest: `in order and ${excused || 'with the last change of each key'}`,
     }[this.#delivery];
     return createCheckResult(
-      'valid',
+      valid(events),
       `${plural(streams.length, 'stream')} delivered ${plural(events, 'event')} of ${changes}, ${deliveryText}`,
     );
   }
@@ -208,6 +205,6 @@ function throwMalformed(op: Op, expected: string): never {
   throw new MalformedOpError(op, `expected ${expected}`);
 }
 
-function createCheckResult(verdict: CheckResult['verdict'], summary: string): CheckResult {
-  return { checker: 'watch', verdict, summary, details: null };
+function createCheckResult(conclusion: Conclusion, summary: string): CheckResult {
+  return { checker: 'watch', ...conclusion, summary, details: null };
 }

@@ -10,10 +10,12 @@
 import { isList } from '../../history/json.ts';
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
+import { withCaveats } from '../caveats.ts';
+import { INVALID, TOO_FEW_OPERATIONS, valid, type Conclusion } from '../conclusion.ts';
 import { identityKey } from '../identity.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
 import { Pairing } from '../pairing.ts';
-import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
+import type { Checker, CheckResult } from '../types.ts';
 import { plural } from '../../history/wording.ts';
 import { keyOf, type RawStep } from './steps.ts';
 
@@ -50,6 +52,8 @@ export function extractAppendsAndReads(value: Json | undefined): {
     steps.filter(([f]) => names.includes(keyOf([null, f!])));
   return { appends: stepsNamed('append'), reads: stepsNamed('r', 'read', 'get') };
 }
+
+const NO_APPEND = 'no append was acknowledged';
 
 export class DurabilityChecker implements Checker {
   readonly #pairing = new Pairing();
@@ -95,31 +99,32 @@ export class DurabilityChecker implements Checker {
       unread,
       lost: toTruncatedList(lost, (append) => append),
     };
-    const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
+    const result = (conclusion: Conclusion, summary: string): CheckResult => ({
       checker: 'durability',
-      verdict,
+      ...conclusion,
       summary,
       details,
     });
     if (this.#isInterrupted || (this.#isFaultlineRun && !this.#hasFinalReadsMark))
-      return forLackOfOperations(result('unknown', 'the run ended before its final reads were complete'));
+      return result(TOO_FEW_OPERATIONS, 'the run ended before its final reads were complete');
     const [first] = lost;
     if (first !== undefined) {
       const example = `${formatValue(first.element)} in ${first.key} (op ${first.op})`;
       return result(
-        'invalid',
+        INVALID,
         `${lost.length} of ${plural(acknowledged, 'acknowledged append')} lost, first ${example}`,
       );
     }
     if (acknowledged === 0)
-      return forLackOfOperations(
-        result(this.#hasFinalReadsMark ? 'valid' : 'unknown', 'no append was acknowledged'),
-      );
-    if (unread === acknowledged)
-      return forLackOfOperations(result('unknown', 'no list was read after the last append'));
+      return this.#hasFinalReadsMark
+        ? withCaveats(result(valid(null), NO_APPEND), [
+            { cause: 'nothing-compared', reason: `durability compared nothing: ${NO_APPEND}` },
+          ])
+        : result(TOO_FEW_OPERATIONS, NO_APPEND);
+    if (unread === acknowledged) return result(TOO_FEW_OPERATIONS, 'no list was read after the last append');
     const rest = unread === 0 ? '' : `; ${unread} more went to keys without a final read`;
     return result(
-      'valid',
+      valid(acknowledged - unread),
       `${plural(acknowledged - unread, 'acknowledged append')} found in the final reads${rest}`,
     );
   }

@@ -9,9 +9,10 @@
  */
 import type { Op } from '../../history/op.ts';
 import { OutOfBudget, catchOutOfBudget } from '../budget.ts';
+import { CHANCE, DEFECT, INVALID, TOO_FEW_OPERATIONS, valid, type Conclusion } from '../conclusion.ts';
 import { MalformedHistoryError, type PairingEvent, Pairing } from '../pairing.ts';
 import { FaultLog } from '../run/faults.ts';
-import { forLackOfOperations, type Checker, type CheckResult } from '../types.ts';
+import type { Checker, CheckResult } from '../types.ts';
 import { plural } from '../../history/wording.ts';
 import type { LevelAnomaly } from './anomalies.ts';
 import { titleOf } from './explain.ts';
@@ -57,6 +58,7 @@ export class TransactionsChecker implements Checker {
   readonly #pendingByProcess = new Map<Op['process'], number>();
   /** A malformed history takes precedence over unsupported transactions. */
   #malformedError: string | undefined;
+  #malformedResult: number | undefined;
   #whyUnsupported: string | undefined;
 
   constructor(level: RequestedLevel = DEFAULT_LEVEL, options: TransactionOptions = {}) {
@@ -74,8 +76,10 @@ export class TransactionsChecker implements Checker {
     } catch (error) {
       if (error instanceof MalformedHistoryError)
         this.#malformedError = `malformed history: ${error.message}`;
-      else if (error instanceof MalformedTransactionError) this.#whyUnsupported = error.message;
-      else throw error;
+      else if (error instanceof MalformedTransactionError) {
+        this.#whyUnsupported = error.message;
+        if (op.type === 'ok') this.#malformedResult = op.index;
+      } else throw error;
     }
   }
 
@@ -85,9 +89,10 @@ export class TransactionsChecker implements Checker {
     const problem = this.#malformedError ?? this.#whyUnsupported;
     for (const one of problem === undefined ? this.#pendingByProcess.values() : [])
       this.#recording.recordUncommitted(one, -1, UNKNOWN);
-    if (problem !== undefined) return this.#buildResult('unknown', problem, null);
+    if (problem !== undefined)
+      return this.#buildResult({ ...DEFECT, malformedResult: this.#malformedResult }, problem, null);
     if (this.#recording.length === 0)
-      return forLackOfOperations(this.#buildResult('unknown', 'there is no transaction to check', null));
+      return this.#buildResult(TOO_FEW_OPERATIONS, 'there is no transaction to check', null);
     const { onDecided } = this.#options;
     const onEarlyResult =
       onDecided &&
@@ -95,7 +100,7 @@ export class TransactionsChecker implements Checker {
     const level = levelToJudge(this.#level, this.#predicates !== undefined);
     const checked = catchOutOfBudget(() => checkLevels(this.#recording, level, this.#options, onEarlyResult));
     if (checked instanceof OutOfBudget)
-      return this.#buildResult('unknown', LIMIT_MESSAGES[checked.resource], null);
+      return this.#buildResult(CHANCE, LIMIT_MESSAGES[checked.resource], null);
     return this.#resultOf(checked);
   }
 
@@ -126,7 +131,7 @@ export class TransactionsChecker implements Checker {
         details,
         levelToJudge(this.#level, this.#predicates !== undefined),
       ).map((kind) => ({ kind, summary: `not ${this.#level}: ${kind}` }));
-      return { ...this.#buildResult('invalid', `${anomalies[0]!.summary}; ${others}`, details), anomalies };
+      return { ...this.#buildResult(INVALID, `${anomalies[0]!.summary}; ${others}`, details), anomalies };
     }
     if (decision.outcome === 'undecided') {
       const hasRepeats = this.#recording.repeatedWrites.size > 0 || this.#recording.isRegisterHistory;
@@ -135,17 +140,16 @@ export class TransactionsChecker implements Checker {
         : hasRepeats
           ? 'values were written more than once, so reads do not show which write they returned; write unique values'
           : 'the order of appends that no read returned is unknown; end with a read of every key';
-      const result = this.#buildResult('unknown', `${this.#level} is not decided: ${reason}`, details);
-      return judgement.exhaustedResource || hasRepeats ? result : forLackOfOperations(result);
+      const conclusion = judgement.exhaustedResource || hasRepeats ? CHANCE : TOO_FEW_OPERATIONS;
+      return this.#buildResult(conclusion, `${this.#level} is not decided: ${reason}`, details);
     }
-    if (committed === 0)
-      return forLackOfOperations(this.#buildResult('unknown', 'no transaction committed', details));
+    if (committed === 0) return this.#buildResult(TOO_FEW_OPERATIONS, 'no transaction committed', details);
     const rest =
       transactions > committed ? `; ${transactions - committed} more failed or have an unknown outcome` : '';
     const isStrongest = details.holds.some((level) => level === this.#level || level === 'read-committed');
     const strongerSuffix = isStrongest ? '' : `, even ${details.holds.join(' and ')}`;
     return this.#buildResult(
-      'valid',
+      valid(committed),
       `${countText} ${committed === 1 ? 'is' : 'are'} ${this.#level}${strongerSuffix}${rest}`,
       details,
     );
@@ -219,12 +223,8 @@ export class TransactionsChecker implements Checker {
     };
   }
 
-  #buildResult(
-    verdict: CheckResult['verdict'],
-    summary: string,
-    details: TransactionsDetails | null,
-  ): CheckResult {
-    return { checker: 'transactions', verdict, summary, details };
+  #buildResult(conclusion: Conclusion, summary: string, details: TransactionsDetails | null): CheckResult {
+    return { checker: 'transactions', ...conclusion, summary, details };
   }
 }
 

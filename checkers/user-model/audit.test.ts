@@ -1,6 +1,7 @@
 import { ILLEGAL, type Model } from 'porcupine-ts';
 import { describe, expect, test } from 'vitest';
 import { checkersByName } from '../catalogue.ts';
+import { DEFECT } from '../conclusion.ts';
 import type { Input, Output } from '../linearizable/operations.ts';
 import { runCheckerOnHistory } from '../testing/judge.ts';
 import { parseOps } from '../testing/ops.ts';
@@ -84,10 +85,10 @@ describe.each(['linearizable', 'sequential'] as const)('%s with a user model', (
     expect((await check(slot, history(1))).verdict).toBe('valid');
   });
 
-  test('a user model that accepts everything on purpose gives the verdict valid, with a warning', async () => {
+  test('a user model that accepts everything is a defect', async () => {
     expect(await check({ ...register(ILLEGAL), step: (state) => state }, history(7))).toMatchObject({
-      verdict: 'valid',
-      warnings: ['step() of your model "register" also accepts made-up results'],
+      ...DEFECT,
+      summary: expect.stringContaining('also accepts made-up results'),
     });
   });
 
@@ -163,21 +164,19 @@ async function auditOf(step: Model<unknown, Input, Output>['step'], script: stri
 }
 
 test.each(['7', 'true', '"a"', '[7]', '{"a":7}'])(
-  'a model that checks only the type of the result %s gets a warning, and one that compares it does not',
+  'a model that checks only the type of the result %s is unknown, and one that compares it is valid',
   async (json) => {
     const expected: unknown = JSON.parse(json);
-    const warningsIf = async (accepts: (value: unknown) => boolean) =>
+    const verdictIf = async (accepts: (value: unknown) => boolean) =>
       (
         await auditOf(
           (state, _, output) =>
             (output?.value ?? null) === null || accepts(output!.value) ? state : ILLEGAL,
           `0 0 invoke read x\n1 0 ok read x ${json}`,
         )
-      ).warnings;
-    expect(await warningsIf((value) => value!.constructor === expected!.constructor)).toEqual([
-      expect.stringContaining('made-up results'),
-    ]);
-    expect(await warningsIf((value) => JSON.stringify(value) === json)).toBeUndefined();
+      ).verdict;
+    expect(await verdictIf((value) => value!.constructor === expected!.constructor)).toBe('unknown');
+    expect(await verdictIf((value) => JSON.stringify(value) === json)).toBe('valid');
   },
 );
 

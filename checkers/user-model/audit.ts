@@ -5,6 +5,8 @@
  */
 import { ModelAudit, type Model } from 'porcupine-ts';
 import { isClientOp, type Op } from '../../history/op.ts';
+import { withCaveats } from '../caveats.ts';
+import { CHANCE, DEFECT } from '../conclusion.ts';
 import { detailsOf } from '../details.ts';
 import { OperationReader, type Input, type Output } from '../linearizable/operations.ts';
 import { MalformedHistoryError, Pairing } from '../pairing.ts';
@@ -51,8 +53,15 @@ class ModelAuditChecker implements Checker {
     if (functions.length === 0) return result;
     const other = await this.#check(withoutResults(this.#ops, functions));
     if (other.verdict === 'invalid' && failingIndexOf(other) < failingIndexOf(result)) return result;
-    const notes = functions.map((f) => `every ${f} repeats its argument, so it was read as having no result`);
-    return { ...other, warnings: [...notes, ...(other.warnings ?? [])] };
+    return withCaveats(
+      other,
+      functions.map((f) => ({
+        cause: 'not-judged',
+        part: f,
+        reason: `every ${f} repeats its argument, so it was read as having no result`,
+        remedy: 'if it has one, let `step` accept only `output === undefined` as unknown',
+      })),
+    );
   }
 
   async #check(ops: readonly Op[]): Promise<CheckResult> {
@@ -88,12 +97,17 @@ class ModelAuditChecker implements Checker {
     if (result.verdict === 'unknown' && error !== undefined) return this.#unknownResult(error.message);
     if (result.verdict === 'unknown' && advice.text !== undefined)
       return { ...result, summary: `${result.summary}; ${advice.text}` };
-    return result.verdict === 'valid' && audit.acceptsMadeUpResults
-      ? {
-          ...result,
-          warnings: [`step() of your model "${model.unguarded.name}" also accepts made-up results`],
-        }
-      : result;
+    if (result.verdict !== 'valid' || !audit.acceptsMadeUpResults) return result;
+
+    // The only function whose results the model judges may never have succeeded.
+    const succeeded = new Set(ops.filter(({ type }) => type === 'ok').map(({ f }) => f));
+    const summary = `step() of your model "${model.unguarded.name}" also accepts made-up results, so it checks nothing; return ILLEGAL for a wrong result`;
+    return {
+      checker: this.#name,
+      ...(ops.every(({ f }) => succeeded.has(f)) ? DEFECT : CHANCE),
+      summary,
+      details: null,
+    };
   }
 
   #findFunctionsWithoutResult(): readonly string[] {
@@ -132,7 +146,7 @@ class ModelAuditChecker implements Checker {
   }
 
   #unknownResult(summary: string): CheckResult {
-    return { checker: this.#name, verdict: 'unknown', summary, details: null };
+    return { checker: this.#name, ...DEFECT, summary, details: null };
   }
 }
 

@@ -103,7 +103,7 @@ describe('a history in a test', () => {
   test('a linearizability assertion uses a custom model, even if it has the name of a built-in one', async () => {
     const anything: Model = { name: 'register', init: () => null, step: (state) => state };
     expect(await judgeHistory(writeThenReadHistory(null), anything, { keepIn })).toMatchObject({
-      verdict: 'valid',
+      verdict: 'unknown',
     });
     const nothing: Model = { name: 'register', init: () => null, step: () => ILLEGAL };
     expect(await judgeHistory(writeThenReadHistory(1), nothing, { keepIn })).toMatchObject({

@@ -100,8 +100,8 @@ test('a read that returns its argument has a result, however often it does', asy
 test('a write that always repeats its argument has no result, and the verdict says so', async () => {
   const note = expect.stringContaining('every write repeats its argument');
   const after = (...calls: Call[]) => judge(inOrder(['write', 0, 0], ['write', 2, 2], ...calls), cell);
-  expect(await after(['read', null, 2])).toEqual({ verdict: 'valid', message: note });
-  expect(await after(['read', null, 0])).toEqual({ verdict: 'invalid', message: note });
+  expect(await after(['read', null, 2])).toMatchObject({ verdict: 'valid', message: note });
+  expect(await after(['read', null, 0])).toMatchObject({ verdict: 'invalid', message: note });
   expect((await after(['read', null, 0])).message).toContain('got the result read null → 0');
   expect((await after(['write', 3, undefined])).verdict).toBe('invalid');
 });

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { builtModule } from '../../platform/node/built.ts';
 import type { CampaignReport } from '../campaign/report/report.ts';
+import { emitCaveats } from './caveats.ts';
 import { Failed } from './failed.ts';
 import { checkOptions, isPlainObject, STRING_RULE, type OptionRule, type OptionRules } from './options.ts';
 import {
@@ -113,8 +114,16 @@ export async function explore(
   if (exitCode === EXIT_CODES.usage) throw new PlanMistake(output);
   if (exitCode === undefined || exitCode > EXIT_CODES.unknown) throw new Error(output || message);
 
-  const report = JSON.parse(stdout) as CampaignReport;
-  if (exitCode === EXIT_CODES.met) return report;
+  return passOrFail(JSON.parse(stdout) as CampaignReport, exitCode, output);
+}
+
+/** Returns the report of a search that has passed, after printing its caveats. Otherwise throws `Failed`. */
+export function passOrFail(report: CampaignReport, exitCode: number, output: string): CampaignReport {
+  if (exitCode === EXIT_CODES.met) {
+    emitCaveats(report.caveats, report.plan);
+    return report;
+  }
+
   const verdict =
     exitCode === EXIT_CODES.unknown ? 'unknown' : report.tally.invalid > 0 ? 'invalid' : 'valid';
   throw new Failed(output, verdict, report.expect);

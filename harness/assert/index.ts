@@ -2,10 +2,10 @@
  * The package's public API: assertions for any test runner (`node:test`, …), and what a custom
  * system is written with. Vitest matchers are in `faultline/vitest`.
  */
+import { emitCaveats } from './caveats.ts';
 import { Failed } from './failed.ts';
 import {
   judgeHistory,
-  warnOfIgnoredResults,
   type GivenHistory,
   type GivenModel,
   type LinearizableOptions,
@@ -26,6 +26,7 @@ export { runPlan, type RunPlanOptions } from './run.ts';
 export * from '../../systems/define/index.ts';
 export type { CampaignReport } from '../campaign/report/report.ts';
 export type { RunOutcome } from '../run/plan/run.ts';
+export type { Caveat } from '../../checkers/caveats.ts';
 export type { RunVerdict } from '../store/verdict.ts';
 export { ILLEGAL, type Model } from 'porcupine-ts';
 export type * from '../../systems/contract.ts';
@@ -49,7 +50,7 @@ export async function assertLinearizable(
   model?: GivenModel,
   options?: LinearizableOptions,
 ): Promise<void> {
-  const { verdict, message } = await judgeHistory(history, model, options);
+  const { verdict, message, caveats } = await judgeHistory(history, model, options);
   if (verdict !== 'valid') throw new Failed(message, verdict, 'valid');
-  warnOfIgnoredResults({ verdict, message });
+  emitCaveats(caveats);
 }

@@ -3,8 +3,9 @@
  */
 import { stripVTControlCharacters } from 'node:util';
 import type { Value } from 'porcupine-ts';
+import { caveatsOf } from '../../checkers/caveats.ts';
 import { REQUESTABLE_LEVELS, type RequestedLevel } from '../../checkers/transactions/levels.ts';
-import type { CheckResult } from '../../checkers/types.ts';
+import { composeVerdicts, type CheckResult } from '../../checkers/types.ts';
 import { HistoryFormatError } from '../../history/reader.ts';
 import { didYouMean } from '../plan/fields/diagnostic.ts';
 import { requestedCheckLimits, prepareHistory, type CheckRequest } from '../judge/prepare.ts';
@@ -48,15 +49,19 @@ export async function judgeTransactions(
     typeof history === 'string'
       ? await checkFile(history, checkRequest)
       : await checkOps(history, level, checkRequest);
-  const { verdict } = checks.find(({ checker }) => checker === 'transactions')!;
-  const reportedChecks = checks.filter((check) => check.checker === 'transactions');
+  const reportedChecks = checks.filter(({ checker }) => checker === 'transactions');
+  if (reportedChecks[0]!.verdict === 'valid')
+    reportedChecks.push(
+      ...checks.filter(({ checker, verdict }) => checker === 'non-vacuity' && verdict !== 'valid'),
+    );
+  const verdict = composeVerdicts(reportedChecks.map((check) => check.verdict));
   const verdictText = { valid: `${level}`, invalid: `not ${level}`, unknown: `unknown whether ${level}` }[
     verdict
   ];
   const message = stripVTControlCharacters(
     [verdictText, ...formatCheckResults(verdict, reportedChecks, undefined)].join('\n'),
   );
-  return { verdict, message };
+  return { verdict, message, caveats: caveatsOf(checks) };
 }
 
 async function checkOps(

@@ -7,6 +7,8 @@ import { writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { models, validateMembers, type Model } from 'porcupine-ts';
+import { caveatsOf, type Caveat } from '../../checkers/caveats.ts';
+import { formatCaveats } from '../views/terminal/caveat-lines.ts';
 import { hasTag, withNativeValue } from './native-values.ts';
 import { formatValue } from '../../history/notation.ts';
 import { createModelByName } from '../../checkers/linearizable/models.ts';
@@ -27,7 +29,7 @@ import { suggestRecheck, RECHECK_TIMEOUT_MS, type RecheckSuggestion } from '../j
 import { HistoryProfiler } from '../judge/interpret/history-profile.ts';
 import { Translator } from '../judge/interpret/operations/translator.ts';
 import { AmbiguousHistoryError } from '../judge/interpret/operations/ambiguous-history-error.ts';
-import { formatCheckResults, warningLines } from '../views/terminal/verdict.ts';
+import { formatCheckResults } from '../views/terminal/verdict.ts';
 import { makeFolder } from '../../platform/os/make-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { shellWord } from '../../platform/text/shell-words.ts';
@@ -76,16 +78,8 @@ export interface Judged {
   readonly verdict: Verdict;
   /** The verdict, its explanation, a counterexample, and a command that repeats the check. */
   readonly message: string;
-}
-
-/** A test that passes prints no message, but its author must learn that results were left unchecked. */
-export function warnOfIgnoredResults({ verdict, message }: Judged): void {
-  const notes = verdict === 'valid' ? (message.match(/every \S+ repeats its argument.*/g) ?? []) : [];
-  for (const note of notes)
-    process.emitWarning(
-      `${note}; if it has one, let \`step\` accept only \`output === undefined\` as unknown`,
-      'FaultlineWarning',
-    );
+  /** What the verdict does not cover. */
+  readonly caveats?: readonly Caveat[];
 }
 
 export const LIMIT_RULES = {
@@ -148,6 +142,7 @@ export async function judgeHistory(
     const found = await checkFile(history, model, options);
     return {
       verdict: found.verdict,
+      caveats: caveatsOf(found.checks),
       message: formatOutcomeMessage(found, formatCheckCommand(history, model, options)),
     };
   }
@@ -165,6 +160,7 @@ export async function judgeHistory(
   const savedFile = verdict === 'valid' ? undefined : saveHistory(ops, options.keepIn ?? 'results');
   return {
     verdict,
+    caveats: caveatsOf(found.checks),
     message: formatOutcomeMessage(found, savedFile && formatCheckCommand(savedFile, model, options)),
   };
 }
@@ -315,7 +311,7 @@ function formatOutcomeMessage(checkOutcome: CheckOutcome, command: string | unde
         : 'unknown whether linearizable';
   const lines = [
     `${userOptions}: ${operations} operations, ${interpretationText}`,
-    ...warningLines(checks),
+    ...formatCaveats(caveatsOf(checks)),
     ...formatCheckResults(verdict, reportedChecks, explanation),
     ...(otherChoice === undefined
       ? []

@@ -1,4 +1,4 @@
-/** Runs a plan as a test. Prints nothing; all output goes to the run folder, as with `faultline run`. */
+/** Runs a plan as a test. Prints only caveats; all other output goes to the run folder, as with `faultline run`. */
 import { relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
@@ -7,6 +7,7 @@ import { fullVerdictLines } from '../views/terminal/verdict.ts';
 import type { Overrides } from '../plan/index.ts';
 import type { RunOutcome } from '../run/plan/run.ts';
 import type { RunEvent } from '../run/plan/events.ts';
+import { emitCaveats } from './caveats.ts';
 import { Failed } from './failed.ts';
 import { checkOptions, STRING_RULE, type OptionRules } from './options.ts';
 import {
@@ -83,7 +84,10 @@ export async function runPlan(
     },
   });
   const { verdict, folder } = outcome;
-  if (verdict.met) return outcome;
+  if (verdict.met) {
+    emitCaveats(verdict.caveats, verdict.plan);
+    return outcome;
+  }
   const message = `${verdict.plan}, seed ${verdict.seed}: ${fullVerdictLines(verdict, folder).join('\n')}`;
   throw new Failed(stripVTControlCharacters(message), verdict.verdict, verdict.expect);
 }

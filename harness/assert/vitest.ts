@@ -5,10 +5,10 @@
  */
 import { expect } from 'vitest';
 import type { RequestedLevel } from '../../checkers/transactions/levels.ts';
+import { emitCaveats } from './caveats.ts';
 import { type IsolationOptions, judgeTransactions } from './isolated.ts';
 import {
   judgeHistory,
-  warnOfIgnoredResults,
   type GivenHistory,
   type GivenModel,
   type Judged,
@@ -34,9 +34,7 @@ declare module 'vitest' {
 
 expect.extend({
   async toBeLinearizable(history: GivenHistory, model?: GivenModel, options?: LinearizableOptions) {
-    const judged = await judgeHistory(history, model, options);
-    warnOfIgnoredResults(judged);
-    return toMatcherResult(judged, this.isNot);
+    return toMatcherResult(await judgeHistory(history, model, options), this.isNot);
   },
   async toBeSerializable(history: GivenHistory, options?: IsolationOptions) {
     return toMatcherResult(await judgeTransactions(history, 'serializable', options), this.isNot);
@@ -47,7 +45,8 @@ expect.extend({
 });
 
 /** Converts a verdict to a matcher result. An `unknown` verdict fails the assertion, with or without `.not`. */
-function toMatcherResult({ verdict, message }: Judged, isNot = false) {
+function toMatcherResult({ verdict, message, caveats }: Judged, isNot = false) {
   const pass = verdict === 'unknown' ? isNot : verdict === 'valid';
+  if (verdict === 'valid') emitCaveats(caveats);
   return { pass, message: () => message, actual: verdict, expected: isNot ? 'invalid' : 'valid' };
 }

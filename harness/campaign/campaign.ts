@@ -11,11 +11,11 @@ import type { KnownSignatures } from '../judge/findings/known.ts';
 import { folderOf, type Judged, type Outcome, type Subject } from '../run/subject.ts';
 import type { Journal } from './folder/journal.ts';
 import { runInOrder, type LoopOptions } from './loop.ts';
+import { addCaveatsOfSeed, type CountedCaveat } from './report/caveats.ts';
 import { Failures, type Failure, type GroupLimits } from './report/failures.ts';
 import type { RestartKind } from './report/history/disruptions.ts';
 import { addToTally, EMPTY_TALLY, type Tally } from './report/tally.ts';
 import { triage, type Finished, type Triage } from './triage.ts';
-import { addOmissionsOfSeed, type CountedOmission } from './report/left-out.ts';
 
 /** Without learning, this many finished cases may wait for an earlier one. */
 const MAX_WAITING_CASES = 4096;
@@ -43,7 +43,7 @@ export interface CountedCase<Case, Result extends Judged> extends Triage {
 
 export interface CampaignResults {
   tally: Tally;
-  leftOut?: readonly CountedOmission[];
+  caveats?: readonly CountedCaveat[];
   /** New findings, and seeds without a verdict. */
   readonly failures: Failures;
   /** Seeds with a finding that is known, or that the seed's variant expects. */
@@ -124,10 +124,10 @@ export async function runCampaign<Case, Result extends Judged>(
   };
 
   function count(counted: CountedCase<Case, Result>): void {
-    const { outcome, status, failures, knownFindings, doubt, leftOut = [] } = counted;
+    const { outcome, status, failures, knownFindings, doubt, caveats = [] } = counted;
     const judged = outcome.kind === 'judged' ? outcome : undefined;
-    results.tally = addToTally(results.tally, outcome, status);
-    if (leftOut.length > 0) results.leftOut = addOmissionsOfSeed(results.leftOut ?? [], leftOut);
+    results.tally = addToTally(results.tally, outcome, counted);
+    if (caveats.length > 0) results.caveats = addCaveatsOfSeed(results.caveats ?? [], caveats);
     const { plan, ...seed } = { ...options.describe(counted), folder: folderOf(outcome) };
     const reasons = status === 'unknown' ? [doubt ?? UNKNOWN_VERDICT_FINDING] : [];
     const isKept = [

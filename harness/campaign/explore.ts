@@ -75,12 +75,7 @@ export interface ExploreOptions {
   readonly marks: { readonly [mark: string]: string };
   /** Called after each finished seed. */
   readonly onSeed?: (progress: ExplorationResult) => void;
-  /** Called for each seed that ran on another host than its plan's. */
-  readonly onFallback?: (fallback: NonNullable<JudgedSeed['fallback']>) => void;
-  /** Called for each seed that ran without its `startup` faults, because its nodes did not become ready with them. */
-  readonly onFailedStart?: (seed: number, reason: string) => void;
-  /** Called for each seed that was simulated twice with different histories. */
-  readonly onUnrepeated?: (seed: number, difference: string) => void;
+
   /** Saves the plan of a failing seed and returns the file's path. */
   readonly save: (plan: Plan) => string;
   /** Returns the current time in ms. */
@@ -155,9 +150,7 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
     if (index === reruns.length - 1) options.onRerun?.(carryOver.rerunFindings);
     if (outcome.kind !== 'judged') return;
     const { plan } = candidate;
-    if (outcome.fallback !== undefined) options.onFallback?.(outcome.fallback);
-    if (outcome.omitted?.part === 'startup') options.onFailedStart?.(plan.seed, outcome.omitted.why);
-    if (outcome.unrepeated !== undefined) options.onUnrepeated?.(plan.seed, outcome.unrepeated);
+
     exposure = addExposure(exposure, outcome.course);
     observed.coverage.add(outcome.marks);
     if (outcome.observed !== undefined) situations.add(outcome.observed);

@@ -23,13 +23,3 @@ test('a seed whose checker has crashed is an error, and not one of the tolerated
     outcomeOf({ verdict: 'unknown', checks, schedule: [], history: [] } as unknown as TrialRun).kind,
   ).toBe('crashed');
 });
-
-test.each([
-  [{ on: 1, relevant: 0 }, true],
-  [{ on: 1, relevant: 1 }, undefined],
-  [{ on: 0, relevant: 0 }, undefined],
-])('whether the faults %j have hit only bystanders: %s', (faults, expected) => {
-  const checks = [{ checker: 'non-vacuity', verdict: 'valid', summary: '', details: { faults } }];
-  const run = { verdict: 'valid', checks, schedule: [], history: [] } as unknown as TrialRun;
-  expect((outcomeOf(run) as JudgedSeed).hitOnlyBystanders).toBe(expected);
-});

@@ -1,5 +1,7 @@
 /** The outcome of one seed of a plan. Kept small, so that it is cheap to send between threads and to store by the thousand. */
+import { caveatsOf } from '../../checkers/caveats.ts';
 import { detailsOf } from '../../checkers/details.ts';
+import type { CheckResult } from '../../checkers/types.ts';
 import { deriveFindingKind } from '../judge/findings/finding.ts';
 import type { RunCoverage } from '../../tracer/index.ts';
 import { findingsOf } from '../judge/findings.ts';
@@ -30,8 +32,7 @@ export interface JudgedSeed extends Judged {
   readonly code?: RunCoverage;
   /** The host on which the seed ran instead of its plan's host, and the reason. */
   readonly fallback?: { readonly host: Plan['host']; readonly why: string };
-  /** If a second simulation of the seed had another history: the first event that differs. */
-  readonly unrepeated?: string;
+
   /** The faults without which the seed ran, because it did not start with them, and the error. */
   readonly omitted?: { readonly part: 'startup' | 'functions'; readonly why: string };
 }
@@ -41,15 +42,18 @@ export function outcomeOf(run: TrialRun, time = Infinity): SeedOutcome {
   const failure = verdict === 'unknown' ? firstCheckCrash(checks) : undefined;
   if (failure !== undefined) return { kind: 'crashed', error: failure.message };
   const load = detailsOf(checks, 'non-vacuity');
-  const undecided = undecidedChecks(checks).map(({ checker, summary, lacksOperations }) => ({
-    checker,
-    ...(lacksOperations && { lacksOperations }),
-    kind: deriveFindingKind(summary),
-    summary: [summary, ...(checker === 'non-vacuity' ? (load?.diagnosis ?? []) : [])].join('; '),
-  }));
+  const undecided = undecidedChecks(checks as readonly CheckResult[]).map(
+    ({ checker, summary, lacksOperations, unknownClass }) => ({
+      checker,
+      unknownClass,
+      ...(lacksOperations && { lacksOperations }),
+      kind: deriveFindingKind(summary),
+      summary: [summary, ...(checker === 'non-vacuity' ? (load?.diagnosis ?? []) : [])].join('; '),
+    }),
+  );
   const findings = findingsOf({ checks, explanation: recording?.verdict.explanation });
   const divergence = findDivergence(run, findings);
-  const leftOut = checks.flatMap((check) => check.leftOut ?? []);
+  const caveats = caveatsOf(checks);
   return {
     kind: 'judged',
     verdict,
@@ -62,9 +66,21 @@ export function outcomeOf(run: TrialRun, time = Infinity): SeedOutcome {
     virtual,
     events,
     faults: faultsAndOverlaps(run.schedule),
-    ...(load?.faults.relevant === 0 && load.faults.on > 0 && { hitOnlyBystanders: true }),
-    ...(leftOut.length > 0 && { leftOut }),
+    ...(caveats.length > 0 && { caveats }),
     ...(run.code && { code: run.code }),
     ...(recording && { observed: observeRun(recording.folder, run, time) }),
+  };
+}
+
+/** Adds a caveat about the way in which the seed had to be run. */
+export function withHostLimit<Seed extends JudgedSeed>(
+  seed: Seed,
+  part: string,
+  reason: string,
+  remedy?: string,
+): Seed {
+  return {
+    ...seed,
+    caveats: [...(seed.caveats ?? []), { check: 'host', cause: 'host-limit', part, reason, remedy }],
   };
 }

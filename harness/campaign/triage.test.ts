@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Finding } from '../judge/findings/finding.ts';
 import type { Judged } from '../run/subject.ts';
-import { coverageWarnings } from './report/campaign-result.ts';
 import { runCampaign } from './campaign.ts';
+import { describeCountedCaveat } from './report/caveats.ts';
 import { triage } from './triage.ts';
 
 const finding = (checker: string, kind: string): Finding => ({ checker, kind, summary: kind });
@@ -44,6 +44,7 @@ test('findings are divided, and only one that is known through an alias names a 
   const stall = { ...finding('stall', 'timeout (in flush)'), aliases: ['stall: timeout'] };
   expect(triage(seed([LOST, STALE, stall]), KNOWN, undefined)).toEqual({
     status: 'invalid',
+    caveats: [],
     failures: [STALE],
     knownFindings: [LOST, { ...stall, wideEntries: ['stall: timeout'] }],
   });
@@ -68,7 +69,7 @@ test.each([{ kind: 'hung', limit: 1000 } as const, { kind: 'crashed', error: 'lo
 
 test('a campaign counts each omission once for each seed that passed with it', async () => {
   const leftOutOn = (...nodes: string[]) => ({
-    leftOut: nodes.map(
+    caveats: nodes.map(
       (node) =>
         ({ check: 'replicas', nodes: [node], cause: 'disk-error', reason: 'R', remedy: 'M' }) as const,
     ),
@@ -87,7 +88,7 @@ test('a campaign counts each omission once for each seed that passed with it', a
     knownSignatures: KNOWN,
     describe: ({ index }) => ({ seed: index }),
   });
-  expect(coverageWarnings(results)).toEqual([
+  expect(results.caveats!.map(describeCountedCaveat)).toEqual([
     'in 2 seeds that passed, not checked: replicas on n1, n2 and n3, because R; to check it, M',
     expect.stringMatching(/^in 1 seed that passed, not checked: set, because .*SIGSEGV/),
   ]);

@@ -4,8 +4,8 @@ import { wideEntriesOf } from '../judge/findings/finding.ts';
 import type { KnownSignatures } from '../judge/findings/known.ts';
 import { describeSeedError } from './report/failures.ts';
 import type { Judged, LocatedFinding, Outcome } from '../run/subject.ts';
-import { decidePass, isOpen, omissionsOf } from '../judge/findings/decision.ts';
-import type { Omission } from '../../checkers/omissions.ts';
+import { caveatsOfDecision, decidePass, isOpen, type Undecided } from '../judge/findings/decision.ts';
+import type { Caveat } from '../../checkers/caveats.ts';
 
 export type Finished<Result extends Judged = Judged> =
   | Result
@@ -17,10 +17,10 @@ export interface Triage {
   /** The new findings, or the error of a seed without a verdict. */
   readonly failures: readonly LocatedFinding[];
   readonly knownFindings: readonly LocatedFinding[];
-  /** For an unknown seed, the first check that keeps it from passing. */
-  readonly doubt?: LocatedFinding | undefined;
-  /** For a seed that passed, what it did not check. */
-  readonly leftOut?: readonly Omission[];
+  /** For an unknown seed, the first check that keeps it from passing. A defect takes precedence. */
+  readonly doubt?: (LocatedFinding & Undecided) | undefined;
+  /** For a seed that passed, its caveats. For any other, only those of the host. */
+  readonly caveats?: readonly Caveat[];
 }
 
 /** `variant` is what the seed's variant expects, if anything. */
@@ -32,7 +32,9 @@ export function triage(
   if (outcome.kind !== 'judged')
     return { status: outcome.kind, failures: [describeSeedError(outcome)], knownFindings: [] };
   const decision = decidePass(outcome, { known: knownSignatures, variant });
+  const { caveats = [] } = outcome;
   const divided = {
+    caveats: caveats.filter(({ cause }) => cause === 'host-limit'),
     failures: decision.findings.filter(isOpen).map(({ subject }) => subject),
     knownFindings: decision.findings
       .filter((ruling) => !isOpen(ruling))
@@ -43,8 +45,17 @@ export function triage(
   };
   if (decision.status === 'failed') return { status: 'invalid', ...divided };
   if (outcome.isSkipped) return { status: 'skipped', ...divided };
-  if (decision.status === 'unknown')
-    return { status: 'unknown', ...divided, doubt: outcome.undecided[decision.undecided.findIndex(isOpen)] };
-  const leftOut = [...(outcome.leftOut ?? []), ...omissionsOf(decision)];
-  return { status: outcome.findings.length === 0 ? 'valid' : 'known', ...divided, leftOut };
+  if (decision.status === 'unknown') {
+    const open = outcome.undecided.filter((_, at) => isOpen(decision.undecided[at]!));
+    return {
+      status: 'unknown',
+      ...divided,
+      doubt: open.find(({ unknownClass }) => unknownClass === 'defect') ?? open[0],
+    };
+  }
+  return {
+    status: outcome.findings.length === 0 ? 'valid' : 'known',
+    ...divided,
+    caveats: [...caveats, ...caveatsOfDecision(decision)],
+  };
 }

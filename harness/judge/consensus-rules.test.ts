@@ -1,8 +1,7 @@
 /** The consensus invariants that the conventional fields of a status turn on. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { coverageWarnings } from '../campaign/report/campaign-result.ts';
-import type { Tally } from '../campaign/report/tally.ts';
+import { caveatsOfCampaign, describeCountedCaveat } from '../campaign/report/caveats.ts';
 import { uncheckedInvariantsOf } from '../plan/system/chosen-invariants.ts';
 import {
   anomalyKindsOf,
@@ -173,10 +172,11 @@ test.each([
 test('a campaign names the rules that lack a field, unless the plan turns them off', () => {
   const { vote: _, stateHash: __, ...status } = POLLED.status as Record<string, string>;
   const warningsFor = (system: object): readonly string[] =>
-    coverageWarnings({
-      tally: { seeds: 1, crashed: 0, hung: 0 } as Tally,
+    caveatsOfCampaign({
+      tally: { seeds: 1, crashed: 0, hung: 0 },
+      unknowns: [],
       uncheckedInvariants: uncheckedInvariantsOf(planOf(system)),
-    });
+    } as never).map(describeCountedCaveat);
   expect(warningsFor({ status, invariants: { 'states-match': false } })).toEqual([
     '1 invariant of consensus went unchecked, because `status` lacks `vote` (one-vote-a-term)',
   ]);

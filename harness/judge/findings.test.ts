@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { resultForBreaches } from '../../checkers/breaches.ts';
 import type { CheckerName } from '../../checkers/catalogue.ts';
+import { CHANCE } from '../../checkers/conclusion.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { workloads } from '../../workloads/index.ts';
 import { withLinearizableAnomalies } from './explain/anomalies.ts';
@@ -170,7 +171,7 @@ test('a run passes only if all of its findings are known and its other checks ar
     decideRun({ checks: [watch, ...extraChecks] }, { known: new Set(knownSignatures) }).status === 'passed';
   expect([meets([]), meets(bothSignatures.slice(0, 1)), meets(bothSignatures)]).toEqual([false, false, true]);
   expect(
-    meets(bothSignatures, { checker: 'linearizable', verdict: 'unknown', summary: 'timeout', details: null }),
+    meets(bothSignatures, { checker: 'linearizable', ...CHANCE, summary: 'timeout', details: null }),
   ).toBe(false);
 });
 

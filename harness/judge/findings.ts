@@ -7,8 +7,8 @@ import { GENERAL_PATTERNS } from './explain/checks/cited.ts';
 import { deriveFindingKind, signatureOf, wideEntriesOf, type Finding } from './findings/finding.ts';
 import { undecidedChecks } from './findings/undecided.ts';
 import type { RunVerdict } from '../store/verdict.ts';
-import { decidePass, omissionsOf, type Decision, type Policy } from './findings/decision.ts';
-import { withOmissions } from '../../checkers/omissions.ts';
+import { caveatsOfDecision, decidePass, type Decision, type Policy } from './findings/decision.ts';
+import { caveatsOf, isOmission, withCaveats } from '../../checkers/caveats.ts';
 import { composeVerdicts, type CheckResult } from '../../checkers/types.ts';
 
 type CheckSummary = Pick<RunVerdict['checks'][number], 'checker' | 'verdict' | 'summary' | 'anomalies'>;
@@ -110,23 +110,25 @@ export function storedFindings(run: CheckedRun, policy: Policy = {}): NonNullabl
 export function storedDecision(
   run: CheckedRun & Pick<RunVerdict, 'checks'>,
   policy: Policy,
-): Pick<RunVerdict, 'met' | 'checks' | 'undecided' | 'leftOut'> {
+): Pick<RunVerdict, 'met' | 'checks' | 'undecided' | 'caveats' | 'leftOut'> {
   const decision = decideRun(run, policy);
-  const omissions = omissionsOf(decision);
+  const added = caveatsOfDecision(decision);
   const checks = (run.checks as RunVerdict['checks']).map((result) =>
-    withOmissions(
+    withCaveats(
       result,
-      omissions.filter(({ check }) => check === result.checker),
+      added.filter(({ check }) => check === result.checker),
     ),
   );
   return {
     met: decision.status === 'passed',
     checks,
-    undecided: decision.undecided.map(({ subject: { checker, summary }, ...ruling }) => ({
+    undecided: decision.undecided.map(({ subject: { checker, summary, unknownClass }, ...ruling }) => ({
       checker,
       summary,
+      unknownClass,
       ...ruling,
     })),
-    leftOut: checks.flatMap(({ leftOut = [] }) => leftOut),
+    caveats: caveatsOf(checks),
+    leftOut: caveatsOf(checks).filter(isOmission),
   };
 }

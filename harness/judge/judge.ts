@@ -2,6 +2,7 @@
  * Checks a recorded history: streams each op to every checker and combines their verdicts. Uses only the recorded data
  * and the given options.
  */
+import { CHANCE } from '../../checkers/conclusion.ts';
 import { violationDetailsOf } from '../../checkers/details.ts';
 import { dirname } from 'node:path';
 import type { Guard } from '../../checkers/leases/guard.ts';
@@ -29,6 +30,7 @@ import { NotChecked } from '../../checkers/not-checked.ts';
 import { composeVerdicts, type Checker, type CheckResult } from '../../checkers/types.ts';
 import { isUserModel } from '../../checkers/user-model/user-model.ts';
 import { builtModule } from '../../platform/node/built.ts';
+import { requireComparisons, RunCaveats, withMalformedResults } from './evidence.ts';
 import {
   readCallErrors,
   readTracedCrashes,
@@ -45,17 +47,22 @@ import type { FormatName, TornLine } from '../../history/reader.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { readTranslatedOps, type TranslatedReadOptions } from './interpret/operations/read-translated.ts';
 import { waitingFunctions } from '../../checkers/run/waiting-functions.ts';
-import { formatLogLine } from '../../checkers/run/crashes/log-lines.ts';
 import type { FinalChecks } from '../../checkers/run/final-omissions.ts';
-import { withOmissions, type Omission } from '../../checkers/omissions.ts';
+import type { Caveat } from '../../checkers/caveats.ts';
 
 const PARTITION_WORKER = builtModule(import.meta.url, '../../checkers/linearizable/partition-worker');
 
-const NO_LOGS: Omission = {
+const NO_LOGS: Caveat = {
   check: 'log-pattern',
   cause: 'no-logs',
   reason: 'simulated seeds keep no logs',
   remedy: 'use `faultline run`',
+};
+const UNUSED_CHECK: Caveat = {
+  check: 'workload',
+  cause: 'not-judged',
+  reason: "the workload's check() did not run",
+  remedy: 'add `workload` to `checks`',
 };
 
 export interface JudgeOptions {
@@ -72,6 +79,8 @@ export interface JudgeOptions {
    */
   readonly require: Requirements | undefined;
   readonly finalChecks?: FinalChecks;
+  /** What the plan leaves unchecked. */
+  readonly caveats?: readonly Caveat[];
   /** The verdict that the plan expects. Defaults to `valid`. */
   readonly expect?: 'valid' | 'invalid';
   /** Limits on messages, latency and availability. Undefined if they are not measured. */
@@ -182,7 +191,7 @@ async function judgeInSegments(file: string, judgeOptions: JudgeOptions): Promis
   // The time limit ended reading early, so no check has seen the whole history.
   const seconds = longHistory.timeLimit() / 1000;
   const summary = `no verdict within ${seconds} s: ${judgeResult.ops} operations were read; allow more with faultline check --timeout`;
-  const checks = [{ checker: 'linearizable', verdict: 'unknown' as const, summary, details: null }];
+  const checks = [{ checker: 'linearizable', ...CHANCE, summary, details: null }];
   return { ...judgeResult, verdict: 'unknown', checks };
 }
 
@@ -218,14 +227,17 @@ export class RunningCheck {
   #ops = 0;
   /** Whether this is the history of a run that has not reached its final reads. */
   #endedEarly: boolean;
-  readonly #omissions: Omission[];
+  readonly #caveats: RunCaveats;
+  readonly #requestedChecks: readonly string[];
+  readonly #isRun: boolean;
   readonly #finalChecks: FinalChecks;
   #onPartial: PartialResultListener | undefined;
 
   constructor(judgeOptions: Omit<JudgeOptions, 'readOptions'>, long?: LongHistoryOptions) {
-    this.#endedEarly = judgeOptions.require !== undefined;
+    this.#isRun = this.#endedEarly = judgeOptions.require !== undefined;
     this.#finalChecks = judgeOptions.finalChecks ?? {};
-    this.#omissions = judgeOptions.checks.includes('log-pattern') && !judgeOptions.logs ? [NO_LOGS] : [];
+    this.#requestedChecks = judgeOptions.checks;
+    this.#caveats = new RunCaveats(plannedCaveats(judgeOptions), this.#finalChecks, this.#isRun);
     const onDecided = (result: CheckResult): void => {
       this.#checkers.setProvisional(result.checker, result);
       this.#reportPartial();
@@ -242,8 +254,7 @@ export class RunningCheck {
   push(op: Op): void {
     if (isClientOp(op) && op.type === 'invoke') this.#ops++;
     else if (op.process === 'runner' && op.f === 'final-reads') this.#endedEarly = false;
-    if (op.error !== undefined && this.#finalChecks.isUsersModule && isClientOp(op))
-      this.#noteTypeError(op.error);
+    this.#caveats.push(op);
     this.#checkers.push(op);
   }
 
@@ -255,18 +266,6 @@ export class RunningCheck {
     });
     const checks = this.#visibleChecks(results);
     return { verdict: composeVerdicts(checks.map((check) => check.verdict)), ops: this.#ops, checks };
-  }
-
-  /** Such an operation only counts as failed or unknown, so the run could pass without anyone seeing the mistake. */
-  #noteTypeError(error: string): void {
-    const at = error.indexOf('TypeError: ');
-    if (at < 0 || this.#omissions.some(({ cause }) => cause === 'type-error')) return;
-    this.#omissions.push({
-      check: 'some operations',
-      cause: 'type-error',
-      reason: `they threw ${formatLogLine(error.slice(at))}`,
-      remedy: "fix that error, whose stack is in the node's log",
-    });
   }
 
   #reportPartial(): void {
@@ -282,10 +281,24 @@ export class RunningCheck {
           (checker !== 'unreadable' || verdict === 'invalid') &&
           (checker !== 'replicas' || details !== null || verdict !== 'valid'),
       )
-      .map((result) => (result.checker === 'non-vacuity' ? withOmissions(result, this.#omissions) : result));
+      .map((result) => requireComparisons(result, this.#requestedChecks.includes(result.checker)));
+    const judged = this.#caveats.addTo(this.#isRun ? withMalformedResults(results) : results);
     // The cast is safe: the details are JSON, but zod gives them another type.
-    return (this.#endedEarly ? adjustForEarlyEnd(results) : results) as RunVerdict['checks'];
+    return (this.#endedEarly ? adjustForEarlyEnd(judged) : judged) as RunVerdict['checks'];
   }
+}
+
+function plannedCaveats({
+  checks,
+  logs,
+  workload,
+  caveats = [],
+}: Omit<JudgeOptions, 'readOptions'>): readonly Caveat[] {
+  return [
+    ...caveats,
+    ...(checks.includes('log-pattern') && !logs ? [NO_LOGS] : []),
+    ...(workload.check && !checks.includes('workload') ? [UNUSED_CHECK] : []),
+  ];
 }
 
 /** The first invalid check is the one that is explained and shrunk. Missing work or a stall after a crash follows from that crash. */

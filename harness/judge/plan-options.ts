@@ -3,6 +3,7 @@ import type { Goals } from '../../checkers/run/goals.ts';
 import type { Requirements } from '../../checkers/run/non-vacuity.ts';
 import type { SystemTraits } from '../../systems/contract.ts';
 import type { Workload } from '../../workloads/types.ts';
+import { resolveExecutionMode } from '../hosts/execution.ts';
 import type { Plan } from '../plan/index.ts';
 import { hosts, runsPrograms } from '../hosts/registry.ts';
 import { isSystemPath } from '../hosts/system-path.ts';
@@ -70,6 +71,13 @@ function finalChecksOf(plan: Plan, operations: readonly string[] | undefined): F
     hasStateRules: plan.checks.includes('settled-state'),
     hasWorkers: !awaitsCatchUp && Object.keys(described?.kinds ?? {}).length > 1,
     isUsersModule: runs === 'modules' && isSystemPath(plan.system.name),
+    isUndisturbed:
+      resolveExecutionMode(plan).isVirtual &&
+      plan.sim.loss === 0 &&
+      !plan.network?.loss &&
+      !plan.holds &&
+      !plan.startup &&
+      plan.require.faults !== 'some',
     findsStalls: isVirtual,
     awaitsCatchUp,
     hasCalmPeriod: awaitsCatchUp && calm !== 'none',

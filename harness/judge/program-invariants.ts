@@ -1,4 +1,5 @@
 /** Builds the invariants of an external program from its plan. */
+import type { OwnCaveat } from '../../checkers/caveats.ts';
 import { replicasOf } from '../plan/system/replica-groups.ts';
 import type { MakeInvariant } from '../../checkers/invariants/breaches.ts';
 import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
@@ -67,7 +68,7 @@ export async function programInvariants(
   return {
     system,
     invariants: seeingSecrets([...builtIn, ...consensus, ...declaredInvariants], plan.system),
-    warnings: groups.warnings(),
+    caveats: groups.caveats(),
     ...(loadProblem !== undefined && { loadProblem }),
   };
 }
@@ -119,14 +120,18 @@ class ReplicaGroups {
     return status.group === undefined ? undefined : `${nodeEntry.group} ${status.group}`;
   }
 
-  warnings(): readonly string[] {
+  caveats(): readonly OwnCaveat[] {
     const groups = [...this.#nodes.values()]
       .filter(({ status }) => status !== undefined)
       .map(({ group }) => group);
     const isEachAlone = groups.length > 1 && new Set(groups).size === groups.length;
     return isEachAlone && this.#fields.replicaGroups === undefined
       ? [
-          'no two nodes were compared, because each is of another kind; list the replicas in `system.replicaGroups`',
+          {
+            cause: 'nothing-compared',
+            reason: 'no two nodes were compared, because each is of another kind',
+            remedy: 'list the replicas in `system.replicaGroups`',
+          },
         ]
       : [];
   }

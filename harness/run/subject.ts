@@ -6,7 +6,7 @@ import type { Verdict } from '../../checkers/types.ts';
 import type { Finding } from '../judge/findings/finding.ts';
 import type { InputDigests } from '../store/inputs.ts';
 import type { Undecided } from '../judge/findings/decision.ts';
-import type { Omission } from '../../checkers/omissions.ts';
+import type { Caveat } from '../../checkers/caveats.ts';
 
 export interface Subject<Case, Result extends Judged> {
   /** Resolves with `aborted` if `signal` aborts. A rejection is an error in Faultline, which ends the campaign. */
@@ -56,9 +56,8 @@ export interface Judged {
   readonly events?: number;
   /** The injected faults and their overlapping pairs, such as `crash+disk`. */
   readonly faults?: readonly string[];
-  /** Set if faults were injected, but none reached a node that clients depend on. */
-  readonly hitOnlyBystanders?: true;
-  readonly leftOut?: readonly Omission[];
+
+  readonly caveats?: readonly Caveat[];
   /** The recording of a run that was not valid. A simulation has none, because it is cheap to repeat. */
   readonly folder?: string;
   /** Digests of the programs and files that the run read, by path. Those of the subject's earlier runs are left out. */

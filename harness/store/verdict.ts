@@ -1,6 +1,7 @@
 /** Schema of `verdict.json`: a run's verdict and the reasons for it. Every display of a verdict uses this data. */
 import { z } from 'zod';
-import { EXCUSE_CAUSES } from '../../checkers/omissions.ts';
+import { CAVEAT_CAUSES, EXCUSE_CAUSES } from '../../checkers/caveats.ts';
+import { UNKNOWN_CLASSES } from '../../checkers/conclusion.ts';
 
 const explanationSchema = z.strictObject({
   pattern: z.string().describe('The kind of violation, such as stale read or lost write.'),
@@ -29,6 +30,15 @@ export const omissionSchema = z.strictObject({
   reason: z.string(),
   remedy: z.string().describe('How to turn the check on.'),
 });
+export const caveatSchema = omissionSchema.extend({
+  cause: z.enum(CAVEAT_CAUSES),
+  remedy: z.string().optional(),
+});
+const caveatsSchema = z.array(caveatSchema).readonly().optional().describe('What a pass does not cover.');
+const unknownClassSchema = z
+  .enum(UNKNOWN_CLASSES)
+  .optional()
+  .describe('Why it is unknown: a defect of the plan or a check, suspect behavior of the system, or chance.');
 const leftOutSchema = z
   .array(omissionSchema)
   .readonly()
@@ -64,7 +74,14 @@ export const runVerdictSchema = z.strictObject({
       checker: z.string(),
       verdict: verdictNameSchema,
       summary: z.string().describe('A one-line summary.'),
-      warnings: z.array(z.string()).optional().describe('Limits of what the verdict covers.'),
+      compared: z
+        .number()
+        .nullish()
+        .describe('How much a valid check compared. Null if it only measures, or watches for events.'),
+      unknownClass: unknownClassSchema,
+      malformedResult: z.number().optional().describe('Index of a result of the wrong type.'),
+      caveats: caveatsSchema,
+      warnings: z.array(z.string()).optional().describe('The caveats in words.'),
       leftOut: leftOutSchema,
       lacksOperations: z
         .literal(true)
@@ -116,11 +133,13 @@ export const runVerdictSchema = z.strictObject({
         summary: z.string(),
         status: statusSchema,
         reason: undecidedReasonSchema,
+        unknownClass: unknownClassSchema,
         follows: z.string().optional().describe('The finding that stopped the service.'),
       }),
     )
     .optional()
     .describe('One entry for each check, or part of one, that has no verdict.'),
+  caveats: caveatsSchema,
   leftOut: leftOutSchema,
   explanation: explanationSchema
     .nullable()

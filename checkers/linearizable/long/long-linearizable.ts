@@ -6,8 +6,9 @@
  */
 import type { Model, UnknownReason } from 'porcupine-ts';
 import type { Op } from '../../../history/op.ts';
+import { DEFECT, TOO_FEW_OPERATIONS } from '../../conclusion.ts';
 import { MalformedHistoryError } from '../../pairing.ts';
-import { forLackOfOperations, type Checker, type CheckResult } from '../../types.ts';
+import type { Checker, CheckResult } from '../../types.ts';
 import { keyDetails, buildCheckResult, createUnknownResult, type KeyDetails } from '../details.ts';
 import type { LinearizableOptions } from '../linearizable.ts';
 import {
@@ -71,9 +72,9 @@ export class LongHistoryChecker implements Checker {
 
   async finish(): Promise<CheckResult> {
     if (this.#malformedError)
-      return createUnknownResult(`malformed history: ${this.#malformedError.message}`);
+      return createUnknownResult(DEFECT, `malformed history: ${this.#malformedError.message}`);
     const keys = this.#segments.finish();
-    if (keys.length === 0) return forLackOfOperations(createUnknownResult('no operation to check'));
+    if (keys.length === 0) return createUnknownResult(TOO_FEW_OPERATIONS, 'no operation to check');
     const rechecked = await this.#recheckKeys(keys.filter(({ failure }) => failure !== undefined));
     return buildCheckResult(this.#model, {
       operations: keys.reduce((sum, { operations }) => sum + operations, 0),

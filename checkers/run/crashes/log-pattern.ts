@@ -8,7 +8,8 @@
  */
 import { stripVTControlCharacters } from 'node:util';
 import { firstOfEachKind, type Anomaly } from '../../anomalies.ts';
-import type { Checker, CheckResult, Verdict } from '../../types.ts';
+import { CHANCE, INVALID, valid, type Conclusion } from '../../conclusion.ts';
+import type { Checker, CheckResult } from '../../types.ts';
 import {
   LostOutputTracker,
   NODE_LOG,
@@ -106,7 +107,7 @@ export class LogPatternChecker implements Checker {
     const anomalies = firstOfEachKind(this.#anomalies.values());
     return {
       checker: 'log-pattern',
-      verdict: verdictOf(details),
+      ...conclusionOf(details),
       summary: summaryOf(details),
       ...(anomalies.length > 0 && { anomalies }),
       details,
@@ -166,9 +167,9 @@ function describeLogMatch({ node, line, file, text }: LogMatch): string {
   return `${node} logged, on line ${line} of ${file}: ${text}`;
 }
 
-function verdictOf({ matches, problems, logs }: LogPatternDetails): Verdict {
-  if (matches.count > 0) return 'invalid';
-  return problems.length > 0 || logs === 0 ? 'unknown' : 'valid';
+function conclusionOf({ matches, problems, logs }: LogPatternDetails): Conclusion {
+  if (matches.count > 0) return INVALID;
+  return problems.length > 0 || logs === 0 ? CHANCE : valid(logs);
 }
 
 function summaryOf({ pattern, matches, problems, logs, lines }: LogPatternDetails): string {

@@ -12,6 +12,7 @@
 import { getOwnProperty } from '../../../history/json.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
 import { firstOfEachKind, type Anomaly } from '../../anomalies.ts';
+import { INVALID, SUSPECT, valid, type Conclusion } from '../../conclusion.ts';
 import type { Checker, CheckResult } from '../../types.ts';
 import { collectDataLosses, summarizeLosses, type TimedLoss } from '../data-losses.ts';
 import { kindWithFunction, tracedFunctions, type TracedCrash } from './crashing-function.ts';
@@ -24,7 +25,7 @@ import { anomalyKindFromOutput } from './log-template.ts';
 import { functionOfExit, loggedCrashesIn, type LoggedCrash } from './logged-crashes.ts';
 import { RestartTracker, type FailedRestart } from './restarts.ts';
 import { traitsOfFault } from '../../../history/fault-traits.ts';
-import type { Excuse, Omission } from '../../omissions.ts';
+import { withCaveats, type Excuse, type OwnCaveat } from '../../caveats.ts';
 import { coversNode, excusesOf, isDiskExcuse } from '../fault-excuses.ts';
 
 export type NodeEnd = {
@@ -143,11 +144,11 @@ export class NodeCrashChecker implements Checker {
   finish(): CheckResult {
     const ended = this.#nodeExits.map((end) => ({ ...end, because: this.#whyExitIsExpected(end) }));
     const losses = collectDataLosses(this.#faults.faults);
-    const { crashes, warnings: logWarnings, leftOut } = this.#crashesInLogs();
+    const { crashes, caveats } = this.#crashesInLogs();
     const supervised = this.#supervisedExits.flatMap(({ isByPolicy, node, time, reason }) =>
       isByPolicy ? { node, time, reason } : [],
     );
-    const warnings = [...logWarnings, ...describeSupervisedExits(supervised)];
+
     const logged = crashes.map(({ node, file, line, text }) => ({ node, file, line, text }));
     const details: NodesDetails = {
       ended,
@@ -155,14 +156,11 @@ export class NodeCrashChecker implements Checker {
       ...(logged.length > 0 && { logged }),
       ...(losses.length > 0 && { losses }),
     };
-    const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
-      checker: 'nodes',
-      verdict,
-      summary,
-      ...(warnings.length > 0 && { warnings }),
-      ...(leftOut.length > 0 && { leftOut }),
-      details,
-    });
+    const result = (conclusion: Conclusion, summary: string): CheckResult =>
+      withCaveats({ checker: 'nodes', ...conclusion, summary, details }, [
+        ...caveats,
+        ...describeSupervisedExits(supervised),
+      ]);
     const unexcused = ended.filter(({ because }) => because === null);
     const others = unexcused.length + crashes.length - 1;
     const moreSuffix = others > 0 ? `, and ${others} more` : '';
@@ -182,15 +180,15 @@ export class NodeCrashChecker implements Checker {
       ...crashes.flatMap((crash) => loggedAnomalies(crash, traced)),
     ]);
     if (anomalies[0] !== undefined)
-      return { ...result('invalid', anomalies[0].summary + moreSuffix), anomalies };
-    if (unexcused[0] !== undefined) return result('unknown', exitAnomaly(unexcused[0]).summary + moreSuffix);
+      return { ...result(INVALID, anomalies[0].summary + moreSuffix), anomalies };
+    if (unexcused[0] !== undefined) return result(SUSPECT, exitAnomaly(unexcused[0]).summary + moreSuffix);
     if (this.#restartedStandIn !== undefined)
       return result(
-        'unknown',
+        SUSPECT,
         `the stand-in ${this.#restartedStandIn} exited, so it may have lost its records; keep it running for the whole run`,
       );
-    if (this.#isAttached) return result('valid', 'exits of nodes are not visible on a running system');
-    if (!this.#isFaultlineRun) return result('valid', 'the history does not record node exits');
+    if (this.#isAttached) return result(valid(null), 'exits of nodes are not visible on a running system');
+    if (!this.#isFaultlineRun) return result(valid(null), 'the history does not record node exits');
     const waited = [
       ...new Set(
         this.#supervisedExits
@@ -199,7 +197,7 @@ export class NodeCrashChecker implements Checker {
       ),
     ];
     return result(
-      'valid',
+      valid(null),
       [
         `no node exited unexpectedly${describeExpectedExits(ended)}`,
         ...waited,
@@ -213,14 +211,13 @@ export class NodeCrashChecker implements Checker {
     return this.#faults.faults.find((fault) => faultExplainsExit(fault, end))?.name ?? null;
   }
 
-  /** Returns the crashes in the logs that are violations, and warnings about the others. */
+  /** Returns the crashes in the logs that are violations, and caveats about the others. */
   #crashesInLogs(): {
     readonly crashes: readonly LoggedCrash[];
-    readonly warnings: readonly string[];
-    readonly leftOut: readonly Omission[];
+    readonly caveats: readonly OwnCaveat[];
   } {
     const { logs, reportedPattern } = this.#options;
-    if (logs === undefined || !this.#isFaultlineRun) return { crashes: [], warnings: [], leftOut: [] };
+    if (logs === undefined || !this.#isFaultlineRun) return { crashes: [], caveats: [] };
     const found = loggedCrashesIn(logs);
     const isReported = ({ node, heading }: LoggedCrash): boolean =>
       reportedPattern?.test(heading) === true ||
@@ -228,24 +225,28 @@ export class NodeCrashChecker implements Checker {
         (end) => end.node === node && quotesLine(end, heading),
       );
     const crashes: LoggedCrash[] = [];
-    const warnings = new Map<string, string>();
+    const tolerated = new Map<string, OwnCaveat>();
     const unreported = found.crashes.filter((one) => !isReported(one));
     for (const crash of unreported) {
       const allowed = this.#whyCrashIsAllowed(crash);
       if (allowed === undefined) crashes.push(crash);
-      else if (!warnings.has(allowed))
-        warnings.set(allowed, `not counted, because ${allowed}: ${describeLoggedCrash(crash)}`);
+      else if (!tolerated.has(allowed))
+        tolerated.set(allowed, {
+          cause: 'tolerated',
+          part: allowed,
+          reason: `not counted, because ${allowed}: ${describeLoggedCrash(crash)}`,
+        });
     }
-    const unread = found.nodesWithIncompleteOutput.map(
-      (node) => `part of the output of ${node} is missing, so a crashed thread may go unnoticed`,
-    );
+
     const leftOut = [
       ...excusesOf(this.#faults.faults).filter(
         (excuse) => isDiskExcuse(excuse) && unreported.some(({ node }) => coversNode(excuse, node)),
       ),
-      ...(unread.length > 0 ? [{ ...MISSING_OUTPUT, nodes: found.nodesWithIncompleteOutput }] : []),
+      ...(found.nodesWithIncompleteOutput.length > 0
+        ? [{ ...MISSING_OUTPUT, nodes: found.nodesWithIncompleteOutput }]
+        : []),
     ].map((excuse) => ({ check: 'nodes', part: 'crashed threads', ...excuse }));
-    return { crashes, warnings: [...warnings.values(), ...unread], leftOut };
+    return { crashes, caveats: [...tolerated.values(), ...leftOut] };
   }
 
   #whyCrashIsAllowed({ node, text, isDisconnect }: LoggedCrash): string | undefined {
@@ -317,12 +318,16 @@ function faultExplainsExit(
   return outcome === 'on' || (isUndone && endTime !== undefined && time <= endTime);
 }
 
-function describeSupervisedExits(exits: readonly SupervisedExit[]): readonly string[] {
+function describeSupervisedExits(exits: readonly SupervisedExit[]): readonly OwnCaveat[] {
   return [...new Set(exits.map(({ node }) => node))].map((node) => {
     const own = exits.filter((exit) => exit.node === node);
     const { time, reason } = own[0]!;
     const count = own.length === 1 ? '' : ` ${own.length} times, first`;
-    return `${node} exited${count} at ${(time / 1e9).toFixed(1)} s, and its supervisor restarts it: ${reasonLine(reason)}`;
+    return {
+      cause: 'tolerated',
+      part: node,
+      reason: `${node} exited${count} at ${(time / 1e9).toFixed(1)} s, and its supervisor restarts it: ${reasonLine(reason)}`,
+    };
   });
 }
 

@@ -45,9 +45,7 @@ export interface ExplorationSettings {
   readonly variant?: { readonly [dimension: string]: string };
 }
 
-export interface ExplorationListener extends Required<
-  Pick<ExploreOptions, 'onFallback' | 'onFailedStart' | 'onUnrepeated' | 'onRerun'>
-> {
+export interface ExplorationListener extends Required<Pick<ExploreOptions, 'onRerun'>> {
   onNote(line: string): void;
   /** `results` is undefined until the first seed has finished. */
   onProgress(results: ExplorationResult | undefined, workerStatus: string | undefined): void;

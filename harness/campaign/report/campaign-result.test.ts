@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import {
   campaignResult,
-  coverageWarnings,
   inconclusiveReason,
   type CampaignResult,
   type VerdictFields,
 } from './campaign-result.ts';
+import { caveatsOfCampaign, describeCountedCaveat } from './caveats.ts';
 import { USER_CODE_CHECKER, type Failure, type FailureGroup, type Failures } from './failures.ts';
 import { createFailureKindListener } from './new-kinds.ts';
 import { relocateReport } from './relocate-report.ts';
@@ -134,10 +134,10 @@ test.each<[tally: Partial<Tally>, warning?: string]>([
   [{ faultless: 9 }],
   [{ crashed: 10 }],
   [{ faultless: 9, hung: 1 }, 'no fault was injected'],
-  [{ offTarget: 3 }, 'in 3 of 10 seeds, no fault reached'],
-  [{ offTarget: 3, faultless: 7 }, 'no fault reached'],
 ])('ten seeds with %j give the warning: %s', (tally, warning) => {
-  const starts = coverageWarnings(reportOf(tally)).map((text) => text.slice(0, warning?.length));
+  const starts = caveatsOfCampaign({ unknowns: [], ...(reportOf(tally) as object) } as never)
+    .map(describeCountedCaveat)
+    .map((text) => text.slice(0, warning?.length));
   expect(starts).toEqual(warning === undefined ? [] : [warning]);
 });
 

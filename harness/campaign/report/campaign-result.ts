@@ -2,11 +2,10 @@
 import type { Verdict } from '../../../checkers/types.ts';
 import { fulfilsExpectation, isExpected } from '../../judge/findings/expectation.ts';
 import { verdictOfSeeds, whyInconclusive, type SeedCounts } from '../../judge/findings/gate.ts';
-import { formatWithCommas, plural } from '../../../platform/text/text.ts';
+import { plural } from '../../../platform/text/text.ts';
 import { hasVerdict, USER_CODE_CHECKER } from './failures.ts';
 import { unitOf, type CampaignReport } from './report.ts';
 import { whySuiteInconclusive } from './searched-tests.ts';
-import { describeOmission } from '../../../checkers/omissions.ts';
 
 export type VerdictFields = Pick<
   CampaignReport,
@@ -80,43 +79,4 @@ function searchResult(report: VerdictFields): CampaignResult | undefined {
   if (findings.some((finding) => !isExpected(finding, report)))
     return { status: 'violated', reason: 'a finding is not the expected one; `expect` can list signatures' };
   return tally.valid > 0 ? { status: 'violated', reason: 'no seed showed the expected finding' } : undefined;
-}
-
-/** Returns what the campaign did not test, although its seeds were conclusive. */
-export function coverageWarnings(
-  report: Pick<CampaignReport, 'tally' | 'uncheckedInvariants' | 'leftOut'>,
-): readonly string[] {
-  const omissions = (report.leftOut ?? []).map(
-    (one) => `in ${plural(one.seeds, 'seed')} that passed, ${describeOmission(one)}`,
-  );
-  return [...faultWarnings(report), ...invariantWarnings(report), ...omissions];
-}
-
-/** Lists each invariant under the last field that it lacks. */
-function invariantWarnings({
-  uncheckedInvariants = [],
-}: Pick<CampaignReport, 'uncheckedInvariants'>): readonly string[] {
-  const names = new Map<string | undefined, readonly string[]>();
-  for (const { name, fields } of uncheckedInvariants)
-    names.set(fields.at(-1), [...(names.get(fields.at(-1)) ?? []), name]);
-  const lacked = [...names].map(([field, rules]) => `\`${field}\` (${rules.join(', ')})`);
-  return lacked.length === 0
-    ? []
-    : [
-        `${plural(uncheckedInvariants.length, 'invariant')} of consensus went unchecked, because \`status\` lacks ${lacked.join(', ')}`,
-      ];
-}
-
-function faultWarnings({ tally }: Pick<CampaignReport, 'tally'>): readonly string[] {
-  const { seeds, crashed, hung, faultless = 0, offTarget = 0 } = tally;
-  const judgedCount = seeds - crashed - hung;
-  if (judgedCount === 0) return [];
-  if (faultless === judgedCount)
-    return ['no fault was injected, so the seeds say nothing about fault tolerance'];
-  if (offTarget === 0) return [];
-  const seedsText =
-    faultless + offTarget === judgedCount
-      ? ''
-      : `in ${formatWithCommas(offTarget)} of ${plural(judgedCount, 'seed')}, `;
-  return [`${seedsText}no fault reached a node that clients depend on; set each fault's \`target\``];
 }

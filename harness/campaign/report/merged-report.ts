@@ -1,4 +1,5 @@
 /** Merges the reports of campaigns with disjoint seeds. */
+import { caveatsOfCampaign, withCampaignCaveats } from './caveats.ts';
 import { rarestFirst, type MarkCoverage } from './coverage.ts';
 import { groupKey, milderField, type FailureGroup } from './failures.ts';
 import type { CoveredItem } from './variation-coverage.ts';
@@ -17,7 +18,6 @@ import { withRelations } from './related-findings.ts';
 import { mergedSearches } from './searched-tests.ts';
 import type { Tally } from './tally.ts';
 import { mergedTraits } from './traits/trait-report.ts';
-import { sumOmissions } from './left-out.ts';
 
 /** Requires at least one report. The campaigns ran in parallel, so the elapsed time is the maximum. */
 export function mergedReport(
@@ -30,10 +30,8 @@ export function mergedReport(
   const knownGroups = mergedGroups(reports.flatMap((report) => report.known ?? []));
   const failures = mergedGroups(reports.flatMap((report) => report.failures));
   const situations = mergeCoveredItems(reports.flatMap((report) => report.situations ?? []));
-  const leftOut = sumOmissions(reports.flatMap((report) => report.leftOut ?? []));
-  return {
+  const merged = {
     ...reports[0]!,
-    ...(leftOut.length > 0 && { leftOut }),
     interrupted: reports.some(({ interrupted }) => interrupted),
     jobs: reports.reduce((sum, { jobs }) => sum + jobs, 0),
     tally,
@@ -55,6 +53,7 @@ export function mergedReport(
     tests: reports[0]!.tests && mergedTests(reports, shards),
     earlier: mergedEarlier(reports.flatMap(({ earlier }) => earlier ?? [])),
   };
+  return withCampaignCaveats(merged, reports.flatMap(caveatsOfCampaign));
 }
 
 /** Every shard of `exec --faults` has judged the state without a fault, which counts once. */

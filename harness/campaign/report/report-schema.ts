@@ -7,7 +7,7 @@ import type { CampaignReport } from './report.ts';
 import { searchedTestSchema, selectionSchema } from './searched-tests.ts';
 import { traitReportSchema } from './traits/trait-report.ts';
 import { searchedStatesSchema } from './searched-states.ts';
-import { omissionSchema } from '../../store/verdict.ts';
+import { caveatSchema, omissionSchema } from '../../store/verdict.ts';
 
 const wholeNumber = z.number().int().min(0);
 const groupSchema = z.object({
@@ -48,6 +48,10 @@ export const campaignReportSchema = z.object({
   expect: z.enum(['valid', 'invalid']),
   expectedFindings: z.array(z.string()).readonly().optional(),
   maxUnknown: z.number().min(0).max(1).optional(),
+  caveats: z
+    .array(caveatSchema.extend({ seeds: wholeNumber.optional() }))
+    .readonly()
+    .optional(),
   leftOut: z
     .array(omissionSchema.extend({ seeds: wholeNumber }))
     .readonly()
@@ -71,6 +75,7 @@ export const campaignReportSchema = z.object({
     known: wholeNumber.optional(),
     skipped: wholeNumber.optional(),
     omitted: wholeNumber.optional(),
+    defective: wholeNumber.optional(),
     faultless: wholeNumber.optional(),
     offTarget: wholeNumber.optional(),
     partlyRead: wholeNumber.optional(),

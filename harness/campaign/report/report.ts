@@ -1,6 +1,8 @@
 /** The report of a campaign: `report.json`. Each command's JSON, text, JUnit report, page and exit code derive from it. */
+import type { Caveat, Excuse } from '../../../checkers/caveats.ts';
 import type { CodeReport } from '../../store/coverage/code-report.ts';
 import type { Plan } from '../../plan/index.ts';
+import { withCampaignCaveats, type CountedCaveat } from './caveats.ts';
 import type { MarkCoverage } from './coverage.ts';
 import type { CampaignResults } from '../campaign.ts';
 import type { FailureGroup } from './failures.ts';
@@ -15,7 +17,6 @@ import type { SearchedTest } from './searched-tests.ts';
 import type { Tally } from './tally.ts';
 import type { TraitReport } from './traits/trait-report.ts';
 import type { SearchedStates } from './searched-states.ts';
-import type { CountedOmission } from './left-out.ts';
 
 /** A failing seed with a run folder. A simulated seed is run again to get one. */
 export interface RecordedFailure {
@@ -84,8 +85,10 @@ export interface CampaignReport {
   readonly uncheckedInvariants?:
     | readonly { readonly name: string; readonly fields: readonly string[] }[]
     | undefined;
-  /** What seeds that passed did not check. Absent if there is nothing. */
-  readonly leftOut?: readonly CountedOmission[] | undefined;
+  /** What a pass of this campaign does not cover. Absent in reports of earlier releases. */
+  readonly caveats?: readonly CountedCaveat[] | undefined;
+  /** The caveats that name a check which was left out. Absent if there are none. */
+  readonly leftOut?: readonly (Caveat & Excuse & { readonly seeds: number })[] | undefined;
   readonly host: string;
   /** The first of the consecutive seeds. */
   readonly first: number;
@@ -139,21 +142,22 @@ export interface CampaignReport {
 type CountedFields = 'tally' | 'unknowns' | 'failures' | 'known' | 'seedsPerSecond' | 'virtualPerWall';
 
 export function buildReport(
-  { tally, failures, unknownSeeds, knownFailures, leftOut }: CampaignResults,
+  { tally, failures, unknownSeeds, knownFailures, caveats = [] }: CampaignResults,
   fields: Omit<CampaignReport, CountedFields | 'peakMemory'>,
 ): CampaignReport {
-  return {
+  const report = {
     ...fields,
     // Round to microseconds, which hides the error of the sum.
     tally: { ...tally, virtual: Math.round(tally.virtual * 1000) / 1000 },
     ...computeThroughput(tally, fields.elapsed),
     // maxRSS is in KiB and includes all threads.
     peakMemory: process.resourceUsage().maxRSS * 1024,
-    ...(leftOut && { leftOut }),
+
     unknowns: unknownSeeds.groups,
     failures: fields.tests ? failures.groups : withRelations(failures.groups, tally.seeds),
     ...(knownFailures.count > 0 && { known: knownFailures.groups }),
   };
+  return withCampaignCaveats(report, caveats);
 }
 
 /** Returns what the report calls one case. A seed of `go-test` or of a suite has many runs. */

@@ -11,6 +11,8 @@ export interface Tally {
   readonly hung: number;
   /** Conclusive seeds whose findings are all known. They are not counted in `invalid`. Absent if there are none. */
   readonly known?: number | undefined;
+  /** The unknown seeds that show a defect of the plan or of a check. Absent if there are none. */
+  readonly defective?: number | undefined;
   /** Seeds in which no test ran. Absent if there are none. */
   readonly skipped?: number | undefined;
   /** Cases that do not count as seeds, because their test hung with an earlier seed. Absent if there are none. */
@@ -39,14 +41,20 @@ export const EMPTY_TALLY: Tally = {
   events: 0,
 };
 
-export function addToTally(tally: Tally, outcome: Finished, status: Triage['status']): Tally {
+export function addToTally(
+  tally: Tally,
+  outcome: Finished,
+  { status, doubt }: Pick<Triage, 'status' | 'doubt'>,
+): Tally {
   const next = { ...tally, seeds: tally.seeds + 1, [status]: (tally[status] ?? 0) + 1 };
   if (outcome.kind !== 'judged') return next;
-  const { ops = 0, virtual, events = 0, faults, hitOnlyBystanders, leftOut = [] } = outcome;
-  const isPartlyRead = leftOut.some(({ cause }) => cause === 'missing-output');
+  const { ops = 0, virtual, events = 0, faults, caveats = [] } = outcome;
+  const hitOnlyBystanders = caveats.some(({ cause, part }) => cause === 'bystanders' && part === undefined);
+  const isPartlyRead = caveats.some(({ cause }) => cause === 'missing-output');
   const hasPassed = status === 'valid' || status === 'known';
   return {
     ...next,
+    ...(doubt?.unknownClass === 'defect' && { defective: (tally.defective ?? 0) + 1 }),
     ...(faults?.length === 0 && { faultless: (tally.faultless ?? 0) + 1 }),
     ...(hitOnlyBystanders && { offTarget: (tally.offTarget ?? 0) + 1 }),
     ...(isPartlyRead && hasPassed && { partlyRead: (tally.partlyRead ?? 0) + 1 }),

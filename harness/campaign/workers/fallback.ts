@@ -4,7 +4,7 @@ import { isFileMoment, isThreadMoment } from '../../../nemesis/moments/moment.ts
 import { hosts } from '../../hosts/registry.ts';
 import type { Plan } from '../../plan/index.ts';
 import { isServicePlan } from '../../plan/system/service.ts';
-import type { SeedOutcome } from '../outcome.ts';
+import { withHostLimit, type SeedOutcome } from '../outcome.ts';
 import { createBusyLoopPredictor, releaseKey, type BusyLoopPredictor } from '../space/spinning.ts';
 
 type RunSeed = (plan: Plan, signal: AbortSignal) => Promise<SeedOutcome>;
@@ -54,9 +54,11 @@ export function withFallback(
           );
     }
     if (unfinished !== undefined) discard(unfinished);
-    return outcome.kind === 'judged'
-      ? { ...outcome, fallback: { host, why: predicted ?? fallbackReason } }
-      : outcome;
+    if (outcome.kind !== 'judged') return outcome;
+
+    const why = predicted ?? fallbackReason;
+    const how = host === plan.host ? 'without holds and coverage' : `on ${host} where ${plan.host} cannot`;
+    return withHostLimit({ ...outcome, fallback: { host, why } }, 'fallback', `running seeds ${how}: ${why}`);
   };
 }
 

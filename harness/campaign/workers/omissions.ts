@@ -1,6 +1,7 @@
 /** Runs a seed again without a generated part of its plan, if that part has kept the run from starting. */
+import { elideMiddle } from '../../../platform/text/text.ts';
 import type { Plan } from '../../plan/index.ts';
-import type { JudgedSeed, SeedOutcome } from '../outcome.ts';
+import { withHostLimit, type JudgedSeed, type SeedOutcome } from '../outcome.ts';
 
 type RunSeed = (plan: Plan, signal: AbortSignal) => Promise<SeedOutcome>;
 type OmittedPart = NonNullable<JudgedSeed['omitted']>['part'];
@@ -16,9 +17,15 @@ export function withReducedPlanRetry(run: RunSeed, discard: (outcome: SeedOutcom
     if (outcome.kind !== 'crashed' || part === undefined) return outcome;
     discard(outcome);
     const rerun = await run(omitPlanPart(plan, part), signal);
-    return rerun.kind === 'judged'
-      ? { ...rerun, omitted: { part, why: outcome.error.split('\n', 1)[0]! } }
-      : rerun;
+    if (rerun.kind !== 'judged') return rerun;
+
+    const why = outcome.error.split('\n', 1)[0]!;
+    const faults = part === 'startup' ? 'startup faults' : 'faults at functions';
+    return withHostLimit(
+      { ...rerun, omitted: { part, why } },
+      part,
+      `seed ${plan.seed} ran without its ${faults}, with which ${elideMiddle(why)}`,
+    );
   };
 }
 

@@ -7,7 +7,7 @@ import type { Op } from '../../../history/op.ts';
 import { elideMiddle } from '../../../platform/text/text.ts';
 import { signatureOf } from '../../judge/findings/finding.ts';
 import type { Plan } from '../../plan/index.ts';
-import type { SeedOutcome } from '../outcome.ts';
+import { withHostLimit, type JudgedSeed, type SeedOutcome } from '../outcome.ts';
 
 const MAX_VALUE_LENGTH = 60;
 const NOT_REPEATED = 'a failure does not repeat in a fresh thread; a library may keep state';
@@ -37,6 +37,15 @@ export function describeDifference(first: readonly string[], second: readonly st
   return `the first event that differs is op ${index}: \`${shown(one)}\` in one run, \`${shown(other)}\` in the other`;
 }
 
+export function unrepeated(seed: JudgedSeed, difference: string): JudgedSeed {
+  return withHostLimit(
+    seed,
+    'repetition',
+    `a seed does not repeat, so a finding may not replay: ${difference}`,
+    'look for state that outlives a node, such as that of a shared or native library',
+  );
+}
+
 /** Returns a function that passes a seed's outcome on if `runFresh` confirms it, which is tested once for each signature. */
 export function createConfirmation(): (
   outcome: ThreadOutcome,
@@ -62,6 +71,6 @@ export function createConfirmation(): (
       };
 
     for (const finding of fresh.findings) confirmed.add(signatureOf(finding));
-    return difference === undefined ? outcome : { ...fresh, unrepeated: difference };
+    return difference === undefined ? outcome : unrepeated(fresh, difference);
   };
 }

@@ -3,7 +3,13 @@ import { isSystemPath } from '../../hosts/system-path.ts';
 import { simulatedTrial } from '../../run/plan/trial/simulated.ts';
 import { userErrorText } from '../../../platform/node/user-error.ts';
 import { outcomeOf } from '../outcome.ts';
-import { describeDifference, historyLines, type ThreadOutcome, type ThreadPlan } from './repetition.ts';
+import {
+  describeDifference,
+  historyLines,
+  unrepeated,
+  type ThreadOutcome,
+  type ThreadPlan,
+} from './repetition.ts';
 
 /** A thread runs its first seed of a user's system twice, and then one seed in this many. */
 const REPEAT_EVERY = 100;
@@ -20,8 +26,8 @@ export default async function runSeedInThread(plan: ThreadPlan): Promise<ThreadO
     if (seedCount++ % REPEAT_EVERY !== 0) return outcome;
 
     const again = await simulatedTrial.run(plan, { isQuick: true });
-    const unrepeated = describeDifference(historyLines(run.history), historyLines(again.history));
-    return unrepeated === undefined ? outcome : { ...outcome, unrepeated };
+    const difference = describeDifference(historyLines(run.history), historyLines(again.history));
+    return difference === undefined ? outcome : unrepeated(outcome, difference);
   } catch (error) {
     const text = userErrorText(error);
     if (text === undefined) throw error;

@@ -1,4 +1,5 @@
 /** Builds the report of a check that was terminated at a limit. */
+import { CHANCE } from '../../../checkers/conclusion.ts';
 import { composeVerdicts } from '../../../checkers/types.ts';
 import { formatDuration } from '../../plan/fields/units.ts';
 import type { CheckRequest } from '../prepare.ts';
@@ -33,7 +34,7 @@ export function buildInterruptedReport(
   const read = judged === undefined && bytes >= 2 ** 20 ? `, after reading ${formatMegabytes(bytes)}` : '';
   const summary = `no verdict within ${name}${read}; ${advice}`;
   const checks = [
-    ...pending.map((checker) => ({ checker, verdict: 'unknown' as const, summary, details: null })),
+    ...pending.map((checker) => ({ checker, ...CHANCE, summary, details: null })),
     ...(judged?.checks ?? []),
   ];
   const verdict = composeVerdicts(checks.map((check) => check.verdict));

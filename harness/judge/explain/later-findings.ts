@@ -2,6 +2,7 @@
  * Explains the findings after a run's first. A run that goes on past a known or reported finding matters for a later one,
  * which the run's own explanation does not describe.
  */
+import { CHANCE } from '../../../checkers/conclusion.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { findingsOf } from '../findings.ts';
@@ -47,7 +48,7 @@ function narrowToFinding(
   // The check `nodes` also says what power losses undid.
   const context = checks
     .filter((check) => check !== own && check.checker === 'nodes')
-    .map((check): CheckResult => ({ ...check, verdict: 'unknown' }));
+    .map((check): CheckResult => ({ ...check, ...CHANCE }));
   const narrowed = narrowToKind(own, kind);
   return narrowed && [narrowed, ...context];
 }

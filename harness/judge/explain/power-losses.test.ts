@@ -15,6 +15,7 @@ const losses = [1, 2, 3, 4, 5, 6, 7].map((second) => ({
 const nodesCheckResult: CheckResult = {
   checker: 'nodes',
   verdict: 'valid',
+  compared: null,
   summary: '',
   details: { losses },
 };

@@ -1,5 +1,6 @@
 /** Decides whether a run passes. `run`, the seeds of every campaign and the final run of `exec` all ask `decidePass`. */
-import type { Omission } from '../../../checkers/omissions.ts';
+import type { Caveat } from '../../../checkers/caveats.ts';
+import type { UnknownClass } from '../../../checkers/conclusion.ts';
 import type { Verdict } from '../../../checkers/types.ts';
 import type { FindingReason, UndecidedReason } from '../../store/verdict.ts';
 import { fulfilsExpectation, isDocumented, isExpected, type Expectation } from './expectation.ts';
@@ -9,6 +10,7 @@ import type { KnownSignatures } from './known.ts';
 /** A check, or a part of one, that has no verdict. */
 export interface Undecided extends Pick<Finding, 'checker' | 'summary'> {
   readonly lacksOperations?: true | undefined;
+  readonly unknownClass?: UnknownClass | undefined;
 }
 
 /** The signature of a finding, and those of the findings of the same run that follow from it. */
@@ -101,14 +103,22 @@ function ruleOnFindings<Found extends Finding>(
   });
 }
 
-/** Returns the checks without which a run has passed, because an accepted finding stopped the service. */
-export function omissionsOf({ status, undecided }: Decision): readonly Omission[] {
-  return undecided
-    .filter(({ reason }) => status === 'passed' && reason === 'service-stopped')
-    .map(({ subject, follows }) => ({
-      check: subject.checker,
-      cause: 'service-stopped',
-      reason: `too few operations succeeded after '${follows}'`,
-      remedy: 'fix that finding',
-    }));
+/** Returns the checks that had no verdict in a run that has passed all the same. */
+export function caveatsOfDecision({ status, undecided }: Decision): readonly Caveat[] {
+  if (status !== 'passed') return [];
+  return undecided.flatMap(({ subject: { checker: check, summary }, reason, follows }): readonly Caveat[] => {
+    if (reason === 'allowed')
+      return [
+        { check, cause: 'unknown', reason: `${check} is unknown, which \`onUnknown\` allows: ${summary}` },
+      ];
+    if (reason !== 'service-stopped') return [];
+    return [
+      {
+        check,
+        cause: 'service-stopped',
+        reason: `too few operations succeeded after '${follows}'`,
+        remedy: 'fix that finding',
+      },
+    ];
+  });
 }

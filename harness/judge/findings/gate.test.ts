@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { CHANCE } from '../../../checkers/conclusion.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import {
   fulfilsExpectation,
@@ -30,7 +31,7 @@ test.each([
 
 const unknown = (checker: string, details: CheckResult['details'] = null): CheckResult => ({
   checker,
-  verdict: 'unknown',
+  ...CHANCE,
   summary: '',
   details,
 });
@@ -49,7 +50,7 @@ test.each([
     passed,
   ];
   expect(
-    undecidedChecks(checks)
+    undecidedChecks(checks as CheckResult[])
       .map(({ checker }) => checker)
       .join(' '),
   ).toBe(order);
@@ -106,7 +107,11 @@ test('the check of the nodes comes first among those that did not pass', () => {
     summary: '',
     details: null,
   }));
-  expect(unpassedChecks(checks).map(({ checker }) => checker)).toEqual(['nodes', 'set', 'bank']);
+  expect(unpassedChecks(checks as CheckResult[]).map(({ checker }) => checker)).toEqual([
+    'nodes',
+    'set',
+    'bank',
+  ]);
 });
 
 test('the requested finding is shown, or else the first that is not known', () => {

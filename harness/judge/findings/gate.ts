@@ -12,6 +12,8 @@ export interface SeedCounts {
   readonly invalid: number;
   /** Seeds without such a finding that were inconclusive. */
   readonly unknown: number;
+  /** Those of them that show a defect of the plan or of a check. */
+  readonly defective?: number | undefined;
 }
 
 /** The verdict is valid only if every finding is known and enough seeds were conclusive. */
@@ -22,11 +24,13 @@ export function verdictOfSeeds(counts: SeedCounts, maxUnknown = MAX_UNKNOWN_FRAC
 
 /** Returns why the seeds tested too little, or undefined if they tested enough. */
 export function whyInconclusive(
-  { seeds, unknown }: SeedCounts,
+  { seeds, unknown, defective = 0 }: SeedCounts,
   maxUnknown = MAX_UNKNOWN_FRACTION,
 ): string | undefined {
   if (seeds === 0) return 'no seed ran, so nothing was tested';
   if (unknown === seeds) return 'every seed was unknown, so nothing was tested';
+  if (defective > 0 && maxUnknown < 1)
+    return `in ${plural(defective, 'seed')}, a defect of the plan or of a check prevented a verdict`;
   if (unknown / seeds <= maxUnknown) return undefined;
   const limit = Number((100 * maxUnknown).toFixed(2));
   return `${formatWithCommas(unknown)} of ${plural(seeds, 'seed')} ${unknown === 1 ? 'was' : 'were'} unknown, and at most ${limit}% may be`;

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { CheckerName } from '../../../checkers/catalogue.ts';
 import { LogPatternChecker } from '../../../checkers/run/crashes/log-pattern.ts';
+import type { CheckResult } from '../../../checkers/types.ts';
 import type { Json, Op } from '../../../history/op.ts';
 import { kv } from '../../../workloads/kv.ts';
 import { failureTimeOf, onsetOf } from '../../diagnose/recording/proof.ts';
@@ -36,7 +37,7 @@ async function judged(check: CheckerName, text: string) {
     (onOp) => history.forEach(onOp),
     options,
   );
-  const findings = await withLaterExplanations(storedFindings({ checks }), checks, file, {});
+  const findings = await withLaterExplanations(storedFindings({ checks }), checks as CheckResult[], file, {});
   return { checks, history, findings, explanation: null };
 }
 

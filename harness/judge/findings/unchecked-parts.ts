@@ -2,11 +2,12 @@
  * An invalid check can also have left a part of the run undecided. For example, a thread crashes, and the node later exits for
  * a reason that may be harmless. That exit alone makes a run unknown, so it must not pass when the crash is known.
  */
+import { combineConclusions, DEFECT, SUSPECT } from '../../../checkers/conclusion.ts';
 import { detailsOf } from '../../../checkers/details.ts';
 import { resultSummary } from '../../../checkers/linearizable/details.ts';
 import { whyLinesAreUnchecked } from '../../../checkers/run/crashes/log-pattern.ts';
 import { describeUndecidedExit } from '../../../checkers/run/crashes/nodes.ts';
-import { forLackOfOperations, type CheckResult } from '../../../checkers/types.ts';
+import type { CheckResult } from '../../../checkers/types.ts';
 import type { ObjectsDetails } from '../../../checkers/objects/objects.ts';
 import { describeUnevaluatedRule } from '../../../checkers/run/settled-state.ts';
 
@@ -25,8 +26,13 @@ export function uncheckedParts(checks: readonly Check[]): readonly CheckResult[]
       ? `no verdict on key ${JSON.stringify(key.key)}: ${key.summary}`
       : describeUncheckedPart(check);
     if (summary === undefined) return [];
-    const part = { checker: check.checker, verdict: 'unknown', summary, details: null } as const;
-    return key?.lacksOperations ? forLackOfOperations(part) : part;
+    const isUsersCheck = check.checker === 'invariants' || check.checker === 'settled-state';
+    return {
+      checker: check.checker,
+      ...(key ? combineConclusions(keys) : isUsersCheck ? DEFECT : SUSPECT),
+      summary,
+      details: null,
+    };
   });
 }
 

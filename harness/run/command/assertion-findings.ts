@@ -29,7 +29,7 @@ export function parseAssertions(lines: Iterable<string>): SeedAssertions {
   return {
     assertions: failed.map(findingOf),
     // No fault kills a command, so nothing excuses a record that is cut off.
-    unreadable: check.verdict === 'unknown' ? check.summary : check.warnings?.[0],
+    unreadable: check.verdict === 'unknown' ? check.summary : check.caveats?.[0]?.reason,
     marks: counts.length === 0 ? undefined : Object.fromEntries(counts),
   };
 }

@@ -117,6 +117,8 @@ export function evidenceOf(
     verdict: hasFailed ? 'invalid' : status === 'passed' ? 'valid' : 'unknown',
     findings,
     undecided:
-      doubt === undefined ? [] : [{ checker: 'run', kind: deriveFindingKind(doubt), summary: doubt }],
+      doubt === undefined
+        ? []
+        : [{ checker: 'run', kind: deriveFindingKind(doubt), summary: doubt, unknownClass: 'suspect' }],
   };
 }

@@ -1,7 +1,7 @@
 /** Nothing harmless turns a failure into a pass, or a correct run into a finding. */
 import { describe, expect, test } from 'vitest';
 import type { CheckerName } from '../../../checkers/catalogue.ts';
-import type { Excuse } from '../../../checkers/omissions.ts';
+import type { Excuse } from '../../../checkers/caveats.ts';
 import { faults, type FaultName, type NemesisEntry } from '../../../nemesis/faults/index.ts';
 import { randomStream, type Random } from '../../../nemesis/random.ts';
 import { clockTiming, fixedSpan, diskEntry, flipEntry } from '../../../nemesis/testing/scene.ts';
@@ -11,7 +11,7 @@ import { triage } from '../../campaign/triage.ts';
 import { planFrom } from '../../campaign/workers/fixtures/plans.ts';
 import { decideRun, findingsOf, storedDecision } from '../../judge/findings.ts';
 import { signatureOf } from '../../judge/findings/finding.ts';
-import { warningLines } from '../../views/terminal/verdict.ts';
+import { formatCaveats } from '../../views/terminal/caveat-lines.ts';
 import { runModel, type ModelRun } from './testing/model-run.ts';
 import { WRONG_ANSWER } from '../../../checkers/run/answers.ts';
 
@@ -269,13 +269,13 @@ async function decide(run: ModelRun) {
   expect({ passed: ['valid', 'known'], failed: ['invalid'], unknown: ['unknown'] }[status]).toContain(
     seed.status,
   );
-  if (stored.met) expect(new Set(seed.leftOut)).toEqual(new Set(stored.leftOut));
+  if (stored.met) expect(new Set(seed.caveats)).toEqual(new Set(stored.caveats));
   const text = JSON.stringify({
     run,
     checks: checks.map(({ verdict, summary }) => `${verdict}: ${summary}`),
     leftOut: stored.leftOut,
   });
-  return { status, leftOut: stored.leftOut!, warnings: warningLines(stored.checks as never), text };
+  return { status, leftOut: stored.leftOut!, warnings: formatCaveats(stored.caveats!), text };
 }
 
 describe.each([

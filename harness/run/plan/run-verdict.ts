@@ -1,4 +1,5 @@
 /** Judges a recorded run: checks its history, explains a violation, and decides whether the run has met its plan. */
+import { SUSPECT } from '../../../checkers/conclusion.ts';
 import type { SystemInvariants } from '../../../checkers/invariants/invariants.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { REFUSED_CALL_MESSAGE } from '../../../tracer/index.ts';
@@ -21,7 +22,7 @@ import { hideInChecks } from './recorders/error-secrets.ts';
 import { hideInQuotes } from './recorders/log-secrets.ts';
 import { projectSecrets } from '../../plan/secrets/project-secrets.ts';
 import { addStatementsToProofs } from './recorders/statement-log.ts';
-import { withTracerWarnings } from './tracer-warnings.ts';
+import { withTracerCaveats } from './tracer-caveats.ts';
 
 export async function judgeRun(
   plan: Plan,
@@ -49,7 +50,7 @@ export async function judgeRun(
   const readOps: Parameters<typeof withLinearizableAnomalies>[1] = (onOp) =>
     readTranslatedOps(folder.history, onOp, {});
   const checks = await withLinearizableAnomalies(checked.checks, readOps, judgeOptions);
-  const shownChecks = withTracerWarnings(
+  const shownChecks = withTracerCaveats(
     await addStatementsToProofs(checks, folder.history),
     plan,
     folder.path,
@@ -95,7 +96,12 @@ async function checkHistory(
 ): Promise<Pick<RunVerdict, 'verdict' | 'ops' | 'checks'>> {
   const wasCallRefused = abandoned?.includes(REFUSED_CALL_MESSAGE) === true;
   const { verdict, ops, checks } = await judge(folder.history, { ...judgeOptions, wasCallRefused });
-  return withUnknownResult(withOnlineConfirmation(seen, { verdict, ops, checks }), 'lockstep', abandoned);
+  return withUnknownResult(
+    withOnlineConfirmation(seen, { verdict, ops, checks }),
+    'lockstep',
+    SUSPECT,
+    abandoned,
+  );
 }
 
 /** Returns the requested rate, or null if the rate is unlimited or the plan lists operations with their times. */

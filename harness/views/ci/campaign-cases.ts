@@ -1,4 +1,5 @@
 /** Presents a campaign to the reporters: one test case for each finding, and one for the seeds as a whole. */
+import { caveatsOfCampaign, describeCountedCaveat } from '../../campaign/report/caveats.ts';
 import { isExpected } from '../../judge/findings/expectation.ts';
 import { signatureOf } from '../../judge/findings/finding.ts';
 import { failureSummaryOf } from './outcome.ts';
@@ -13,11 +14,7 @@ import { readVerdict } from '../../store/read-verdict.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { shellWord } from '../../../platform/text/shell-words.ts';
 import { formatWithCommas, plural } from '../../../platform/text/text.ts';
-import {
-  campaignResult,
-  coverageWarnings,
-  inconclusiveReason,
-} from '../../campaign/report/campaign-result.ts';
+import { campaignResult, inconclusiveReason } from '../../campaign/report/campaign-result.ts';
 import { hasVerdict, type FailureGroup } from '../../campaign/report/failures.ts';
 import { unitOf, type CampaignReport, type TestsReport } from '../../campaign/report/report.ts';
 import {
@@ -83,10 +80,7 @@ function campaignStatusTestCase(report: CampaignReport, folder: string | undefin
         ? 'violated'
         : 'met';
   const counts = `${plural(tally.seeds, 'seed')}, ${formatWithCommas(tally.unknown)} unknown`;
-  const headline = [
-    (interrupted ? 'interrupted' : reason) ?? errors[0]?.summary ?? counts,
-    ...coverageWarnings(report),
-  ].join('; ');
+  const headline = (interrupted ? 'interrupted' : reason) ?? errors[0]?.summary ?? counts;
   const reasons = [...errors, ...unknowns].map(
     (group) => `${group.checker}: ${group.summary} (${plural(group.count, 'seed')})`,
   );
@@ -96,6 +90,7 @@ function campaignStatusTestCase(report: CampaignReport, folder: string | undefin
     name: `${plan}, seeds`,
     status: runStatus,
     headline,
+    caveats: caveatsOfCampaign(report).map(describeCountedCaveat),
     failure: { ...NO_FAILURE, reasons: [headline, ...reasons], folder },
     seconds: elapsed / 1000,
     seed: first,
@@ -119,7 +114,8 @@ function conclusivenessCase(
     suite: file,
     name: `enough ${unitOf(report)}s are conclusive`,
     status: problem === undefined ? 'met' : 'unknown',
-    headline: problem ?? [passed, ...caveats].join('. '),
+    headline: problem ?? passed,
+    caveats: [...caveats, ...caveatsOfCampaign(report).map(describeCountedCaveat)],
     failure: { ...NO_FAILURE, reasons },
     seconds: elapsed / 1000,
   };

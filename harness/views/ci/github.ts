@@ -1,5 +1,5 @@
 /**
- * GitHub Actions reporter: an error annotation (workflow command) for each failing test case, and a step
+ * GitHub Actions reporter: an error annotation (workflow command) for each failing test case, a warning for each caveat, and a step
  * summary in Markdown.
  */
 import { printable, printableLine } from '../../../platform/text/printable.ts';
@@ -22,6 +22,7 @@ const MAX_ANNOTATIONS = 10;
 const MAX_SUMMARY_BYTES = 1_000_000;
 /** With these limits, the table fits even if every character is escaped. */
 const MAX_ROWS = 200;
+const MAX_CAVEATS = 50;
 const MAX_CELL_LENGTH = 400;
 
 /** Returns the workflow commands, one per line. */
@@ -41,6 +42,9 @@ export function annotationCommands(cases: readonly TestCase[]): readonly string[
     ...(omittedCount > 0
       ? [`::error::${omittedCount} more test cases failed; see the log and the summary`]
       : []),
+    ...distinctCaveats(cases)
+      .slice(0, MAX_ANNOTATIONS)
+      .map((caveat) => `::warning title=Faultline::${escapeData(printableLine(caveat))}`),
   ];
 }
 
@@ -61,12 +65,34 @@ export function stepSummary(cases: readonly TestCase[]): string {
     '|---|---|---|---|---|---|',
     ...rows,
     ...(cases.length > MAX_ROWS ? ['', `${cases.length - MAX_ROWS} more rows are not shown.`] : []),
+    ...caveatList(distinctCaveats(cases)),
   ].join('\n');
   return joinFailuresWithinLimit(
     MAX_SUMMARY_BYTES,
     head,
     cases.filter(({ status }) => isFailingStatus(status)).map(failureText),
   );
+}
+
+function distinctCaveats(cases: readonly TestCase[]): readonly string[] {
+  const passed = cases.filter(({ status }) => !isFailingStatus(status));
+  return [
+    ...new Set(passed.flatMap(({ suite, caveats = [] }) => caveats.map((caveat) => `${suite}: ${caveat}`))),
+  ];
+}
+
+function caveatList(caveats: readonly string[]): readonly string[] {
+  if (caveats.length === 0) return [];
+  const items = caveats
+    .slice(0, MAX_CAVEATS)
+    .map((caveat) => `- ${escapeCell(elideMiddle(caveat, MAX_CELL_LENGTH))}`);
+  return [
+    '',
+    '#### Caveats',
+    '',
+    ...items,
+    ...(caveats.length > MAX_CAVEATS ? [`- ${caveats.length - MAX_CAVEATS} more are in the log.`] : []),
+  ];
 }
 
 /** Appends to `head` as many failure descriptions as fit in `bytes`, and a count of those omitted. */

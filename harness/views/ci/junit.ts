@@ -30,16 +30,25 @@ function testsuiteLines(cases: readonly TestCase[], started: Date): readonly str
   ];
 }
 
-function testcaseLines({ file, name, status, headline, failure, seconds }: TestCase): readonly string[] {
+function testcaseLines({
+  file,
+  name,
+  status,
+  headline,
+  failure,
+  seconds,
+  caveats = [],
+}: TestCase): readonly string[] {
   const head = `    <testcase name="${escapeAttribute(name)}" classname="${escapeAttribute(className(file))}" time="${seconds.toFixed(3)}"`;
-  if (status === 'met') return [`${head}/>`];
+  const output = caveats.length === 0 ? '' : `<system-out>${escapeText(caveats.join('\n'))}</system-out>`;
+  if (status === 'met') return [output === '' ? `${head}/>` : `${head}>${output}</testcase>`];
   if (status === 'left out' || status === 'allowed')
-    return [`${head}><skipped message="${escapeAttribute(headline)}"/></testcase>`];
+    return [`${head}><skipped message="${escapeAttribute(headline)}"/>${output}</testcase>`];
   const element = status === 'violated' || status === 'unknown' ? 'failure' : 'error';
   return [
     `${head}>`,
     `      <${element} type="${status}" message="${escapeAttribute(headline)}">${escapeText(failureLines(failure).join('\n'))}</${element}>`,
-    '    </testcase>',
+    `    ${output}</testcase>`,
   ];
 }
 

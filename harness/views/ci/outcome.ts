@@ -1,5 +1,6 @@
 /** The outcome of one requested run, and its test case for the reporters. */
 import { stripVTControlCharacters } from 'node:util';
+import { caveatsOf, describeCaveat } from '../../../checkers/caveats.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { checksToShow, explanationToShow } from '../../judge/findings/shown.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
@@ -82,6 +83,7 @@ export function testCaseForRun(run: ReportedRun): TestCase {
     name: `${plan}, seed ${seed}`,
     status: standing,
     headline: headlineOf(run),
+    caveats: caveatsOf(verdict?.checks ?? []).map(describeCaveat),
     failure: isFailingStatus(standing) ? failureSummaryOf(run) : NO_FAILURE,
     seconds,
     seed,

@@ -28,6 +28,7 @@ export interface TestCase {
   readonly status: RunStatus;
   /** A one-line result. */
   readonly headline: string;
+  readonly caveats?: readonly string[];
   readonly failure: FailureSummary;
   /** Wall time. */
   readonly seconds: number;

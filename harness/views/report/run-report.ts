@@ -1,6 +1,7 @@
 /** Builds a run's page from the verdict, plan, history and node logs in its folder. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { CheckResult } from '../../../checkers/types.ts';
 import { isClientOp } from '../../../history/op.ts';
 import { readOps } from '../../../history/reader.ts';
 import { OperationFinder } from '../../judge/explain/messages/asked.ts';
@@ -100,7 +101,7 @@ export async function stageRunReport(
       })),
       ...diagnosticCommands(folder, verdict),
     ],
-    stacks: readStackLines(folder.path, checks),
+    stacks: readStackLines(folder.path, checks as readonly CheckResult[]),
     whyReport: whyOfShownFinding(folder, verdict),
     story: storyOf(folder, verdict),
     proofs: proofsForHtmlReport(checks),

@@ -1,10 +1,12 @@
 /** The result of checking one history, as text. */
 import chalk from 'chalk';
+import { caveatsOf } from '../../../checkers/caveats.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { Report } from '../../judge/check/report.ts';
 import { describeSources } from '../../judge/interpret/interpretation-text.ts';
 import { printableLine } from '../../../platform/text/printable.ts';
-import { formatCheckResults, warningLines } from './verdict.ts';
+import { formatCaveats } from './caveat-lines.ts';
+import { formatCheckResults } from './verdict.ts';
 
 export function reportLines(report: Report): readonly string[] {
   const { history, prepared, judged, explanation, otherChoice, omitted } = report;
@@ -17,7 +19,7 @@ export function reportLines(report: Report): readonly string[] {
     `${chalk.bold(printableLine(history))} ${verdict}${interpretationText}`,
     ...notes.map((note) => chalk.dim(`  ${printableLine(note)}`)),
     ...(torn === undefined ? [] : [chalk.yellow(`line ${torn.line} is truncated and was ignored`)]),
-    ...warningLines(checks),
+    ...formatCaveats(caveatsOf(checks)),
     ...formatCheckResults(verdict, checks, explanation),
     ...[hint, omitted].flatMap((text) => (text === undefined ? [] : ['', chalk.yellow(printableLine(text))])),
     '',

@@ -2,6 +2,7 @@
 import chalk from 'chalk';
 import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { caveatsOf } from '../../../checkers/caveats.ts';
 import { detailsOf, violationDetailsOf } from '../../../checkers/details.ts';
 import type { CheckResult, Verdict } from '../../../checkers/types.ts';
 import type { Explanation } from '../../judge/explain/index.ts';
@@ -12,6 +13,7 @@ import { hasOnlyKnownFindings } from '../../judge/findings/expectation.ts';
 import { checksToShow, explanationToShow, laterFindingToShow } from '../../judge/findings/shown.ts';
 import { readStackLines } from '../report/stacks.ts';
 import { storyOf } from '../report/story.ts';
+import { formatCaveats } from './caveat-lines.ts';
 import { counterexampleLines } from './counterexample.ts';
 import { debugLines } from './debug-lines.ts';
 import { formatMeasurements } from './measures.ts';
@@ -165,7 +167,7 @@ function formatReproduceCommands(
   ];
 }
 
-/** Returns the verdict line, all warnings, the checks that did not pass and the proof of a violation. */
+/** Returns the verdict line, the caveats, the checks that did not pass and the proof of a violation. */
 function findingLines(
   run: RunVerdict,
   folder: string,
@@ -186,7 +188,12 @@ function findingLines(
   );
   return [
     `${verdictText}, ${expectationText(run)} · ${plural(run.ops, 'operation')}${lowRateWarning(run)}${run.interrupted ? chalk.yellow(' · interrupted') : ''}`,
-    ...warningLines(run.checks as readonly CheckResult[], room),
+    // The checks below say why a run is unknown.
+    ...formatCaveats(
+      caveatsOf(run.checks).filter(({ cause }) => cause !== 'unknown'),
+      '  ',
+      room.columns,
+    ),
     ...formatCheckResults(run.verdict, failedChecks, explanationToShow(run, signature), room),
     ...nodeLogLines(run, folder, failedChecks),
     ...stackDumpLines(folder, failedChecks),
@@ -229,13 +236,6 @@ function signatureLines(
       ),
     ),
   ];
-}
-
-/** Warnings of all checks, including those that passed. */
-export function warningLines(checks: readonly CheckResult[], room = UNLIMITED_SIZE): readonly string[] {
-  return checks
-    .flatMap(({ warnings = [] }) => warnings)
-    .flatMap((warning) => wrapText(`  ${chalk.yellow('!')} ${printable(warning)}`, room.columns, '    '));
 }
 
 /** Returns the command that shows the messages of the most relevant operation, if messages were recorded. */

@@ -66,7 +66,9 @@ export class Rejections<I, O> {
       if (this.#impossibleResult !== undefined) return;
 
       const forged = forgedOutputs(output, state, samples) as readonly O[];
-      this.#hasForged ||= forged.length > 0;
+      // A model that throws at a made-up result has not accepted it.
+      this.#hasForged ||=
+        forged.length > 0 && tryStep(this.#model, state, { input, output: forged[0] }) !== THREW;
       this.#compareOutputs(state, input, [output, ...forged]);
 
       const after = next === ILLEGAL || next === THREW ? state : next;

@@ -70,6 +70,7 @@ test.each([
   const check: CheckResult = {
     checker: 'recovery',
     verdict: 'valid',
+    compared: null,
     summary: '',
     details: { catchUp },
     ...judgeCatchUp(catchUp),

@@ -105,6 +105,6 @@ test.each([
   const { anomalies } = judgeProgress(
     [calm].flat().map((one) => ({ within: 1000, lagging: [], leaders: [], ...one })),
     { within: 1000, isVirtual: true, lagging: [lagOf('n3')] },
-  );
+  )!;
   expect(anomalies!.map(({ kind }) => kind)).toEqual(['node left behind', ...others]);
 });

@@ -1,6 +1,6 @@
 /** Runs the waits at the end of a run against nodes whose state is a function of the time. */
 import { describe, expect, test } from 'vitest';
-import { judgeCatchUp } from '../../../../checkers/run/catch-up.ts';
+import { caveatsOfLag, judgeCatchUp } from '../../../../checkers/run/catch-up.ts';
 import { ReplicasChecker } from '../../../../checkers/run/replicas.ts';
 import type { Completion, Json, ProgramStatus } from '../../../../systems/contract.ts';
 import type { Timeline } from '../../../hosts/timeline.ts';
@@ -57,7 +57,12 @@ describe('catching up', () => {
       limit: LIMIT_MS,
       signal,
     });
-    return { lagging, ...judgeCatchUp({ within: LIMIT_MS, isVirtual, lagging }) };
+    return {
+      lagging,
+      verdict: undefined,
+      warnings: caveatsOfLag(lagging).map(({ reason }) => reason),
+      ...judgeCatchUp({ within: LIMIT_MS, isVirtual, lagging }),
+    };
   }
 
   test.each<[string, Third, string]>([

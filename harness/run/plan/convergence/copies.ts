@@ -3,7 +3,7 @@
  * further write, which could repair a copy that the system would otherwise never repair.
  */
 import type { ReplicaReport } from '../../../../checkers/run/replicas.ts';
-import type { Excuse } from '../../../../checkers/omissions.ts';
+import type { Excuse } from '../../../../checkers/caveats.ts';
 import { hosts } from '../../../hosts/registry.ts';
 import { offersCopies } from '../../../plan/catalogue/offered.ts';
 import type { Invocation, SystemTraits } from '../../../../systems/contract.ts';

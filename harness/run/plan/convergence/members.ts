@@ -4,7 +4,7 @@ import type { Host } from '../../../hosts/host.ts';
 import type { Plan } from '../../../plan/index.ts';
 import { hasProbe } from '../../../plan/system/status.ts';
 import { replicasOf } from '../../../plan/system/replica-groups.ts';
-import type { Excuse } from '../../../../checkers/omissions.ts';
+import type { Excuse } from '../../../../checkers/caveats.ts';
 import { coversNode } from '../../../../checkers/run/fault-excuses.ts';
 
 export interface Member {

@@ -1,5 +1,5 @@
 /** Creates what lasts through all phases of an experiment: its clients, its polls of statuses, and the ways to stop it. */
-import type { Excuse } from '../../../../checkers/omissions.ts';
+import type { Excuse } from '../../../../checkers/caveats.ts';
 import { excusesOf } from '../../../../checkers/run/fault-excuses.ts';
 import { FaultLog } from '../../../../checkers/run/faults.ts';
 import type { RecordedFault } from '../../../../nemesis/index.ts';

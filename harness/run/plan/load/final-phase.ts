@@ -23,7 +23,7 @@ import {
 } from './final-write.ts';
 import { extraReadRounds, retryLimit } from './final-limits.ts';
 import type { Load } from './load.ts';
-import type { Excuse } from '../../../../checkers/omissions.ts';
+import type { Excuse } from '../../../../checkers/caveats.ts';
 import { excusesStall, SETTLE_MS } from '../../../../checkers/run/fault-excuses.ts';
 import { BacklogWait, REDELIVERY_MS } from './backlog-wait.ts';
 import { BACKLOG_CHECKS } from '../../../../checkers/run/waited.ts';

@@ -1,11 +1,13 @@
 /** Formats the report of an exploration for the terminal. */
 import chalk from 'chalk';
+import { caveatsOfCampaign } from '../../../campaign/report/caveats.ts';
 import type { CampaignReport } from '../../../campaign/report/report.ts';
 import { hasVerdict, milderCaseOf, type FailureGroup } from '../../../campaign/report/failures.ts';
-import { campaignResult, coverageWarnings } from '../../../campaign/report/campaign-result.ts';
+import { campaignResult } from '../../../campaign/report/campaign-result.ts';
 import { RELATION_EVIDENCE } from '../../../campaign/report/related-findings.ts';
 import { quotedSignature, signatureOf } from '../../../judge/findings/finding.ts';
 import { findHost, isSimulator } from '../../../hosts/registry.ts';
+import { formatCaveats } from '../caveat-lines.ts';
 import { formatCodeCoverage } from '../code-lines.ts';
 import { earlierLines, pageLine } from './earlier-lines.ts';
 import { unreachedCoverageLines, formatMarkSearchResults, untestedLines } from '../unreached.ts';
@@ -79,13 +81,19 @@ const SLOW_SIMULATION_ADVICE =
 function resultLines(report: CampaignReport): readonly string[] {
   const { status, reason } = campaignResult(report);
   const advice =
-    report.tally.hung === 0 && report.tally.unknown < report.tally.seeds ? ' (explore.maxUnknown)' : '';
+    report.tally.hung === 0 && !report.tally.defective && report.tally.unknown < report.tally.seeds
+      ? ' (explore.maxUnknown)'
+      : '';
   const verdict =
     status === 'unknown' ? `${chalk.yellow.bold('UNKNOWN')}: ${reason}${advice}` : chalk.red(reason);
   return [
     ...(reason === undefined || report.interrupted ? [] : [verdict]),
     ...(report.tally.hung > 0 && isSimulator(report.host) ? [SLOW_SIMULATION_ADVICE] : []),
-    ...coverageWarnings(report).map((warning) => `${chalk.yellow('!')} ${warning}`),
+    // `unknownVerdictLines` lists the unknown seeds in full.
+    ...formatCaveats(
+      caveatsOfCampaign(report).filter(({ cause }) => cause !== 'unknown'),
+      '',
+    ),
   ];
 }
 

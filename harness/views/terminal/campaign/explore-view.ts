@@ -1,6 +1,5 @@
 /** Prints what happens during an exploration. */
 import chalk from 'chalk';
-import { UNREPEATED_SIMULATION_ADVICE } from '../run/unreproduced.ts';
 import { resolve } from 'node:path';
 import { milderCaseOf } from '../../../campaign/report/failures.ts';
 import { printableLine } from '../../../../platform/text/printable.ts';
@@ -52,33 +51,11 @@ export function explorationListener(
   /** Unless the output is verbose, the verdict of a failing run is printed only if shrinking does not replace it. */
   const deferred = new Map<string, RunVerdict>();
   const writeAll = (lines: readonly string[]): void => lines.forEach((line) => write(line));
-  let hasFallenBack = false;
-  let hasNotRepeated = false;
+
   return {
     onNote: write,
     onProgress: progress.update,
     onRerun: (findings) => writeAll(rerunLines(findings)),
-    onFallback({ host, why }) {
-      const how = host === plan.host ? 'without holds and coverage' : `on ${host} where ${plan.host} cannot`;
-      if (!hasFallenBack) write(chalk.yellow(`running seeds ${how}: ${printableLine(why)}`));
-      hasFallenBack = true;
-    },
-    onUnrepeated(seed, difference) {
-      if (hasNotRepeated) return;
-      hasNotRepeated = true;
-      write(
-        chalk.yellow(
-          `seed ${seed} does not repeat, so a finding may not replay: ${printableLine(difference)}`,
-        ),
-      );
-      write(UNREPEATED_SIMULATION_ADVICE);
-    },
-    onFailedStart: (seed, reason) =>
-      write(
-        chalk.dim(
-          printableLine(`· seed ${seed} ran without its startup faults, with which ${elidedSummary(reason)}`),
-        ),
-      ),
     onFinding({ checker, summary }, failure, isKnown) {
       const { seed } = failure;
       const milder = milderCaseOf(failure);

@@ -1,4 +1,4 @@
-/** Says what a campaign without findings has put the system through, and how it could check more. */
+/** Says what a campaign without findings has put the system through. */
 import type { CampaignReport } from '../../../campaign/report/report.ts';
 import { printableLine } from '../../../../platform/text/printable.ts';
 import { plural } from '../../../../platform/text/text.ts';
@@ -6,10 +6,7 @@ import { plural } from '../../../../platform/text/text.ts';
 /** `report.json` has all. */
 const MAX_KINDS = 5;
 
-export function worthLines({
-  exposure,
-  bestAddition,
-}: Pick<CampaignReport, 'exposure' | 'bestAddition'>): readonly string[] {
+export function worthLines({ exposure }: Pick<CampaignReport, 'exposure'>): readonly string[] {
   if (exposure === undefined) return [];
   const { leaderChanges, restarts, requests, fileOperations } = exposure;
   const named = requests.filter((name) => name !== '*');
@@ -19,7 +16,6 @@ export function worthLines({
       ? ['  requests interrupted by count only']
       : kindLines('request', named)),
     ...kindLines('file operation', fileOperations),
-    ...(bestAddition === undefined ? [] : [`to check more: ${bestAddition}`]),
   ].map(printableLine);
 }
 

@@ -1,8 +1,10 @@
 /** Formats the results of several runs: one line each and a total. */
 import chalk from 'chalk';
+import { caveatsOf } from '../../../../checkers/caveats.ts';
 import { headlineOf, runStatusOf, type ReportedRun } from '../../ci/outcome.ts';
 import { isFailingStatus, type RunStatus } from '../../ci/test-case.ts';
 import { printableLine } from '../../../../platform/text/printable.ts';
+import { formatCaveats } from '../caveat-lines.ts';
 import { verdictLines } from '../verdict.ts';
 import { plural } from '../../../../platform/text/text.ts';
 import type { VerboseOptions } from '../verbose.ts';
@@ -20,12 +22,14 @@ const OUTCOME_SYMBOLS: { readonly [standing in RunStatus]: string } = {
   'left out': chalk.dim('–'),
 };
 
-/** Formats a run for `--quiet`: one line, followed by the verdict if the run did not pass. */
+/** Formats a run for `--quiet`: one line, followed by its caveats, or by the verdict if the run did not pass. */
 export function outcomeLines(run: ReportedRun, { verbose }: VerboseOptions = {}): readonly string[] {
   const { plan, seed, verdict, folder, seconds } = run;
   const row = `${OUTCOME_SYMBOLS[runStatusOf(run)]} ${printableLine(plan)}, seed ${seed}: ${printableLine(headlineOf(run))} · ${seconds.toFixed(0)} s`;
   const isTold = verdict === undefined || folder === undefined || verdict.met;
-  return isTold ? [row] : [row, '', ...verdictLines(verdict, folder, { verbose }), ''];
+  return isTold
+    ? [row, ...formatCaveats(caveatsOf(verdict?.checks ?? []))]
+    : [row, '', ...verdictLines(verdict, folder, { verbose }), ''];
 }
 
 /**

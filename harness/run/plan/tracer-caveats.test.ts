@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { SUMMARY_FILE } from '../../../tracer/index.ts';
 import type { Plan } from '../../plan/index.ts';
-import { withTracerWarnings } from './tracer-warnings.ts';
+import { withTracerCaveats } from './tracer-caveats.ts';
 
 test.for([
   ['valid', { list: [{}, {}] }, 1, /^1 of 2 listed holds did not take place/],
@@ -19,7 +19,7 @@ test.for([
     onTestFinished(() => rmSync(folder, { recursive: true }));
     writeFileSync(join(folder, SUMMARY_FILE), JSON.stringify({ holds: { count } }));
     const checks = [{ checker: 'linearizable', verdict, summary: '', details: null }];
-    const [check] = withTracerWarnings(checks, { holds } as unknown as Plan, folder);
+    const [check] = withTracerCaveats(checks, { holds } as unknown as Plan, folder);
     expect(check!.warnings?.join() ?? '').toMatch(warning);
   },
 );

@@ -1,0 +1,98 @@
+/** The caveats of a campaign: those of its seeds, added up, and those of the campaign as a whole. */
+import { describeCaveat, isGap, isOmission, type Caveat } from '../../../checkers/caveats.ts';
+import { formatWithCommas, plural } from '../../../history/wording.ts';
+import type { CampaignReport } from './report.ts';
+
+/** `seeds` is the number of seeds that had the caveat, of which it quotes the first. It is absent for a caveat of the campaign. */
+export type CountedCaveat = Caveat & { readonly seeds?: number | undefined };
+
+const NO_FAULTS_TEXT = 'no fault was injected, so the seeds say nothing about fault tolerance';
+
+export function addCaveatsOfSeed(
+  sums: readonly CountedCaveat[],
+  caveats: readonly Caveat[],
+): readonly CountedCaveat[] {
+  return sumCaveats([...sums, ...sumCaveats(caveats).map((caveat) => ({ ...caveat, seeds: 1 }))]);
+}
+
+/** Sets `caveats` and `leftOut`. `counted` may come from the seeds, or from the reports of shards. */
+export function withCampaignCaveats(
+  report: CampaignReport,
+  counted: readonly CountedCaveat[],
+): CampaignReport {
+  const ofSeeds = sumCaveats(
+    counted.filter(({ seeds, cause }) => seeds !== undefined && cause !== 'no-faults'),
+  ).filter((caveat) => !isGap(caveat) || caveat.seeds >= report.tally.valid);
+  const leftOut = ofSeeds.filter(isOmission);
+  return {
+    ...report,
+    caveats: [...ofSeeds, ...caveatsOfWhole(report)],
+    leftOut: leftOut.length > 0 ? leftOut : undefined,
+  };
+}
+
+/** The reports of earlier releases have no `caveats`. */
+export function caveatsOfCampaign(report: CampaignReport): readonly CountedCaveat[] {
+  return report.caveats ?? [...(report.leftOut ?? []), ...caveatsOfWhole(report)];
+}
+
+export function describeCountedCaveat(caveat: CountedCaveat): string {
+  const { seeds } = caveat;
+  if (seeds === undefined || isGap(caveat)) return describeCaveat(caveat);
+  return isOmission(caveat)
+    ? `in ${plural(seeds, 'seed')} that passed, ${describeCaveat(caveat)}`
+    : `${describeCaveat(caveat)} (${plural(seeds, 'seed')})`;
+}
+
+function sumCaveats(caveats: readonly CountedCaveat[]): readonly (Caveat & { readonly seeds: number })[] {
+  const sums = new Map<string, Caveat & { readonly seeds: number }>();
+  for (const caveat of caveats) {
+    const { check, part, cause, reason, nodes, seeds = 1 } = caveat;
+    // The other reasons name nodes, times and counts, which differ in each seed.
+    const isQuoted = cause === 'type-error' || cause === 'missing-output' || !isOmission(caveat);
+    const key = JSON.stringify([check, part, cause, isQuoted || reason, nodes === undefined]);
+    const sum = sums.get(key);
+    sums.set(key, {
+      ...(sum ?? caveat),
+      ...(nodes && { nodes: [...new Set([...(sum?.nodes ?? []), ...nodes])].sort() }),
+      seeds: (sum?.seeds ?? 0) + seeds,
+    });
+  }
+  return [...sums.values()];
+}
+
+function caveatsOfWhole(report: CampaignReport): readonly Caveat[] {
+  const { tally, unknowns, failures, uncheckedInvariants = [], bestAddition } = report;
+  const caveats: Caveat[] = [];
+
+  if (tally.faultless === tally.seeds - tally.crashed - tally.hung)
+    caveats.push({ check: 'faults', cause: 'not-exercised', reason: NO_FAULTS_TEXT });
+
+  if (uncheckedInvariants.length > 0)
+    caveats.push({
+      check: 'invariants',
+      cause: 'nothing-compared',
+      reason: describeLackedFields(uncheckedInvariants),
+    });
+
+  const [commonest] = unknowns;
+  if (commonest !== undefined) {
+    const count = `${formatWithCommas(tally.unknown)} of ${plural(tally.seeds, report.tests ? 'run' : 'seed')}`;
+    const reason = `${count} ${tally.unknown === 1 ? 'was' : 'were'} unknown${unknowns.length > 1 ? ', most often' : ''}: ${commonest.summary}`;
+    caveats.push({ check: commonest.checker, cause: 'unknown', reason });
+  }
+
+  if (bestAddition !== undefined && failures.length === 0)
+    caveats.push({ check: 'plan', cause: 'advice', reason: `to check more: ${bestAddition}` });
+  return caveats;
+}
+
+/** Lists each invariant under the last field that it lacks. */
+function describeLackedFields(invariants: NonNullable<CampaignReport['uncheckedInvariants']>): string {
+  const names = new Map<string | undefined, readonly string[]>();
+  for (const { name, fields } of invariants)
+    names.set(fields.at(-1), [...(names.get(fields.at(-1)) ?? []), name]);
+
+  const lacked = [...names].map(([field, rules]) => `\`${field}\` (${rules.join(', ')})`);
+  return `${plural(invariants.length, 'invariant')} of consensus went unchecked, because \`status\` lacks ${lacked.join(', ')}`;
+}
