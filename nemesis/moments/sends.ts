@@ -6,6 +6,9 @@
 /** Matches every request. It is also the name of one without words, which can only be counted. */
 export const ANY_REQUEST = '*';
 
+/** The name of a request that prepares a statement without executing it. */
+export const PREPARATION = 'PREPARE';
+
 export interface SendKind {
   readonly node: string;
   /** The field of a moment that selects these sends. */
@@ -61,7 +64,7 @@ export function requestName(bytes: Buffer): string {
 
 /** Guesses from the name, so it may order requests but not exclude any: a `SELECT` can call a function that writes. */
 export function isReadOrLogin(name: string): boolean {
-  return READ_OR_LOGIN.test(name);
+  return name === PREPARATION || READ_OR_LOGIN.test(name);
 }
 
 /** Ignores case. A `*` at the end of `pattern` matches any text. */

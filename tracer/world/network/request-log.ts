@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { CLIENTS, type Link } from '../../../nemesis/host.ts';
 import type { LoggedRequest, RequestLogContents } from '../../../nemesis/moments/requests.ts';
-import { requestName } from '../../../nemesis/moments/sends.ts';
+import { RequestNames } from '../../../nemesis/moments/request-names.ts';
 import type { Origin } from '../../client/holds/hold.ts';
 import type { Clock } from '../clock.ts';
 import type { Descriptor } from '../descriptors.ts';
@@ -17,6 +17,7 @@ const SAMPLE_BYTES = 256;
 
 interface Connection {
   readonly number: number;
+  readonly names: RequestNames;
   /** The requests that have arrived since the last reply. */
   readonly unanswered: LoggedRequest[];
 }
@@ -45,11 +46,11 @@ export class RequestLog {
   onWrite(socket: Descriptor, { from, to }: Link, bytes: Buffer): ReportFate | undefined {
     if (from === CLIENTS || to === CLIENTS || !socketTypeOf(socket).isStream) return undefined;
     this.#moments.noteSend(from, socket, bytes);
-    const { number, unanswered } = this.#connectionOf(socket);
+    const { number, names, unanswered } = this.#connectionOf(socket);
     if (!this.#moments.sends.hasConnected(socket))
       return this.#follow(unanswered.splice(0), 'answered', 'reply-lost');
     if (this.#requests.length === MAX_REQUESTS) return undefined;
-    const name = requestName(bytes);
+    const name = names.next(bytes);
     const checksum = `${name} ${bytes.length} ${crc32(bytes)}`;
     if (!this.#contents.has(checksum)) this.#contents.set(checksum, this.#contents.size);
     if (!this.#samples.has(name)) this.#samples.set(name, bytes.toString('utf8', 0, SAMPLE_BYTES));
@@ -91,7 +92,8 @@ export class RequestLog {
   #connectionOf(socket: Descriptor): Connection {
     if (!this.#bySocket.has(socket)) {
       const key = connectionKey(socket);
-      if (!this.#byKey.has(key)) this.#byKey.set(key, { number: this.#byKey.size, unanswered: [] });
+      if (!this.#byKey.has(key))
+        this.#byKey.set(key, { number: this.#byKey.size, names: new RequestNames(), unanswered: [] });
       this.#bySocket.set(socket, this.#byKey.get(key)!);
     }
     return this.#bySocket.get(socket)!;

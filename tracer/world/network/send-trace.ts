@@ -1,5 +1,6 @@
 /** Names and counts what nodes write to each other on TCP connections. */
-import { ANY_REQUEST, requestName, type SendKind } from '../../../nemesis/moments/sends.ts';
+import { RequestNames } from '../../../nemesis/moments/request-names.ts';
+import { ANY_REQUEST, type SendKind } from '../../../nemesis/moments/sends.ts';
 import type { Descriptor } from '../descriptors.ts';
 import { connectionKey } from './half-open.ts';
 
@@ -10,6 +11,7 @@ export class SendTrace {
   /** The inodes of the sockets that have connected, not accepted. */
   readonly #openers = new Set<string>();
   readonly #connections = new WeakMap<Descriptor, string>();
+  readonly #names = new WeakMap<Descriptor, RequestNames>();
   readonly #lastRequests = new Map<string, string>();
   readonly #kinds = new Map<string, SendKind>();
 
@@ -25,7 +27,10 @@ export class SendTrace {
     const connection = this.#connections.get(socket) ?? connectionKey(socket);
     this.#connections.set(socket, connection);
     const side = this.hasConnected(socket) ? 'request' : 'replyTo';
-    if (side === 'request') this.#lastRequests.set(connection, requestName(bytes));
+    if (side === 'request') {
+      if (!this.#names.has(socket)) this.#names.set(socket, new RequestNames());
+      this.#lastRequests.set(connection, this.#names.get(socket)!.next(bytes));
+    }
     const name = this.#lastRequests.get(connection) ?? ANY_REQUEST;
     const key = `${node} ${side} ${name}`;
     const kind: SendKind = { node, side, name, count: (this.#kinds.get(key)?.count ?? 0) + 1 };
