@@ -7,12 +7,13 @@ import { getHeapStatistics } from 'node:v8';
 import type { RunEvent } from '../run/plan/events.ts';
 import { userErrorText } from '../../platform/node/user-error.ts';
 import { sourceLocationOf } from './place.ts';
+import { splitExcerpt } from '../../platform/text/log-excerpt.ts';
 import { printableLine } from '../../platform/text/printable.ts';
 import { shellWord } from '../../platform/text/shell-words.ts';
 import { EXIT, type ExitCode } from './exit-codes.ts';
 
 export interface Failure {
-  /** The message to print. */
+  /** The message to print: one line, which the end of a log may follow. */
   readonly line: string;
   readonly exit: ExitCode;
 }
@@ -50,7 +51,10 @@ export function addRunFolderTracking(onEvent: (event: RunEvent) => void): (event
 /** An error in the user's plan or code is a usage error. Any other is a failure of the harness. */
 export function classifyError(error: unknown): Failure {
   const usersError = userErrorText(error);
-  if (usersError !== undefined) return { line: `faultline: ${toSingleLine(usersError)}`, exit: EXIT.usage };
+  if (usersError !== undefined) {
+    const { summary, excerpt } = splitExcerpt(usersError);
+    return { line: `faultline: ${toSingleLine(summary)}${excerpt}`, exit: EXIT.usage };
+  }
   const recheckHint =
     currentRunFolder === undefined
       ? ''

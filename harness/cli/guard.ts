@@ -15,7 +15,7 @@ export function runGuarded(command: () => Promise<void>): void {
     const { line, exit } = classifyError(error);
     isOver = true;
     process.exitCode = exit;
-    stderr.line(line);
+    stderr.block(line);
   };
   // Exit immediately, since the process state cannot be trusted. Exit handlers kill the nodes; recorded files are kept.
   const failAtOnce = (error: unknown): never => {

@@ -20,7 +20,7 @@ export function exitCodeForVerdict(verdictWithFindings: VerdictWithFindings): Ex
   const failure = verdict === 'unknown' ? firstCheckCrash(checks) : undefined;
   if (failure !== undefined) {
     const { line, exit } = classifyError(failure);
-    stderr.line(line);
+    stderr.block(line);
     return exit;
   }
   return met

@@ -66,9 +66,11 @@ export function describeFailure(exitDescription: string, output: readonly string
 /** A command failed. `message` has the likely cause, and `fullMessage` all of the output. */
 export class CommandError extends Error {
   readonly fullMessage: string;
+  readonly output: string;
 
   constructor(exitDescription: string, output: string) {
     super(describeFailure(exitDescription, output.split('\n')));
+    this.output = output;
     this.fullMessage = output.trim() === '' ? exitDescription : `${exitDescription}: ${output}`;
   }
 }

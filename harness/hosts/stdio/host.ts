@@ -26,6 +26,7 @@ import { Node } from './node.ts';
 import { createServices } from './services.ts';
 import type { NetworkSettings } from './settings.ts';
 import { buildTopology, type TopologyName } from './topologies.ts';
+import { logExcerpt } from '../../../platform/text/log-excerpt.ts';
 
 /** The timeout for `init` in ms, generous because interpreters start slowly on a busy machine. */
 const INIT_TIMEOUT_MS = 30_000;
@@ -287,7 +288,10 @@ class StdioHost implements Host {
 
   #checkAlive(id: NodeId): void {
     const failure = this.#failures.get(id);
-    if (failure !== undefined) throw new SetupError(`${id} failed to start: ${failure}`);
+    if (failure !== undefined)
+      throw new SetupError(
+        `${id} failed to start: ${failure}${logExcerpt(`nodes/${id}/node.log`, this.#node(id).recentLines)}`,
+      );
   }
 
   /** Sends the topology. */

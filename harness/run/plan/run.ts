@@ -4,6 +4,10 @@
  *
  * The execution phase only records, and the judge only reads what was recorded.
  */
+import { existsSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { SetupError } from '../../../platform/node/setup-error.ts';
+import { relocateExcerpt } from '../../../platform/text/log-excerpt.ts';
 import type { SystemInvariants } from '../../../checkers/invariants/invariants.ts';
 import type { HostStart } from '../../hosts/definition.ts';
 import { stackLines } from '../../../tracer/index.ts';
@@ -160,6 +164,13 @@ export async function runPlanWithoutChecking(plan: Plan, options: RunOptions): P
     // A node may have crashed as it started.
     const dumps = options.unwindsStacks === false ? [] : await unwindRunStacks(folder.path);
     for (const text of stackLines(dumps, folder.path)) options.onEvent({ kind: 'notice', text });
+    if (error instanceof SetupError)
+      error.message = relocateExcerpt(error.message, (log) => logPathIn(folder, log));
     throw error;
   }
+}
+
+/** The start that prepares a copy of the data has a folder of its own, which is not kept. */
+function logPathIn({ path }: RunFolder, log: string): string {
+  return existsSync(join(path, log)) ? relative(process.cwd(), join(path, log)) : 'its output';
 }

@@ -249,7 +249,7 @@ async function runOne(
   } catch (error) {
     view.close();
     const { line: failure, exit } = classifyError(error);
-    stderr.line(failure);
+    stderr.block(failure);
     return {
       ...runIdentity,
       folder: undefined,

@@ -22,6 +22,7 @@ import { OutputPipe } from './output-pipe.ts';
 import { isBelow, resolveBelow } from '../../../../platform/sandbox/container/paths.ts';
 import { createStorage, type StorageUser } from './storage.ts';
 import { createSystemMounts } from '../../../../platform/sandbox/container/system-mounts.ts';
+import { logExcerpt } from '../../../../platform/text/log-excerpt.ts';
 
 /** In ms. */
 const JOB_TIMEOUT_MS = 300_000;
@@ -129,8 +130,9 @@ export class Containers {
       : code === null
         ? `was killed by ${signal}`
         : `exited with code ${code}`;
+    const output = readFileSync(log, 'utf8').split('\n');
     throw new SetupError(
-      describeFailure(`the job ${name} ${exitDescription}`, readFileSync(log, 'utf8').split('\n')),
+      describeFailure(`the job ${name} ${exitDescription}`, output) + logExcerpt(`jobs/${name}.log`, output),
     );
   }
 

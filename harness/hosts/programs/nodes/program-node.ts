@@ -1,4 +1,5 @@
 /** One node of an external program, with its folder and user. */
+import { writeFileSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isOrderlyExit } from '../../../../checkers/run/crashes/exits.ts';
@@ -12,6 +13,8 @@ import { NodeLifecycle, type NodeEnd } from '../../node-lifecycle.ts';
 import { redacted, type ProcessEnd } from '../../process-end.ts';
 import { PLAN_COMMAND_VARIABLE } from '../../../../platform/disk/command-writes.ts';
 import { ProgramSetupError, SetupError } from '../../../../platform/node/setup-error.ts';
+import { CommandError } from '../../../../platform/text/failure-cause.ts';
+import { logExcerpt } from '../../../../platform/text/log-excerpt.ts';
 import { ClockAndDisk } from './clock-and-disk.ts';
 import { copyHint, hostNameHint, localhostHint, workingDirectoryHint } from './hints.ts';
 import { localMachine, type NodeMachine, type NodeProcess } from './machine.ts';
@@ -93,6 +96,7 @@ export class ProgramNode {
   #startedAt = 0;
   readonly #readyPattern: RegExp | undefined;
   #hasLoggedReadyLine = false;
+  #lastExited: { readonly process: NodeProcess; readonly log: string } | undefined;
   #spawnCount = 0;
   #isShuttingDown = false;
   #wasWiped = false;
@@ -181,7 +185,10 @@ export class ProgramNode {
     try {
       await this.program.setup?.(this.description, (command) => this.run(command));
     } catch (error) {
-      throw this.setupError(`the setup of ${this.id} failed: ${errorText(error)}`);
+      throw this.setupError(
+        `the setup of ${this.id} failed: ${errorText(error)}`,
+        this.#keepOutput('setup.log', error),
+      );
     }
   }
 
@@ -192,13 +199,32 @@ export class ProgramNode {
     try {
       await this.run(command);
     } catch (error) {
-      throw this.setupError(`\`migrate\` of ${this.kind} failed: ${errorText(error)}`);
+      throw this.setupError(
+        `\`migrate\` of ${this.kind} failed: ${errorText(error)}`,
+        this.#keepOutput('migrate.log', error),
+      );
     }
   }
 
   /** Returns the error for a failure of the node's own commands during the start of the run. */
-  setupError(message: string): SetupError {
-    return new ProgramSetupError([message, ...this.hintsFor(message)].join('\n'));
+  setupError(message: string, excerpt = this.outputExcerpt): SetupError {
+    return new ProgramSetupError([message, ...this.hintsFor(message)].join('\n') + excerpt);
+  }
+
+  /** The last lines of the running program, or else of the process that ended it. */
+  get outputExcerpt(): string {
+    const exited = this.reason === undefined ? undefined : this.#lastExited;
+    return logExcerpt(
+      `nodes/${this.id}/${exited?.log ?? 'output.log'}`,
+      (exited?.process ?? this).recentOutput,
+    );
+  }
+
+  /** Stores the output of a failed command, and returns its excerpt. */
+  #keepOutput(log: string, error: unknown): string {
+    if (!(error instanceof CommandError)) return '';
+    writeFileSync(join(this.#options.logs, log), error.output);
+    return logExcerpt(`nodes/${this.id}/${log}`, error.output.split('\n'));
   }
 
   /** Returns what may have caused these errors of the node, if it differs from where the program usually runs. */
@@ -436,8 +462,12 @@ export class ProgramNode {
     const { description, logs, disk, onLine, sandbox, urgentLines } = this.#options;
     const { argv, env } = this.#commandInNode(givenCommand, options.sandbox);
     this.#spawnCount++;
-    return (options.sandbox.machine ?? localMachine).spawn({
+    const process: NodeProcess = (options.sandbox.machine ?? localMachine).spawn({
       ...options,
+      onEnd: (end) => {
+        if (end !== undefined) this.#lastExited = { process, log: options.output ?? 'output.log' };
+        options.onEnd(end);
+      },
       fifo: this.container?.outputPipePath(options.output ?? 'output.log'),
       node: this.id,
       command: { argv: [...(disk?.wrapper ?? []), ...argv], env: { ...this.#sdkOutput.nextEnv(), ...env } },
@@ -450,6 +480,7 @@ export class ProgramNode {
         onLine(line, isCut === true ? undefined : this.incarnation, age);
       },
     });
+    return process;
   }
 
   #commandInNode(command: Command, place = this.#options.sandbox): Required<Pick<Command, 'argv' | 'env'>> {

@@ -66,7 +66,8 @@ export class Readiness {
       ...unreadyNodes.flatMap((node) => node.hintsFor(output.join('\n'))).slice(0, 1),
     ];
     throw new SetupError(
-      [`${system.name} did not serve after ${timeout / 1000} s: ${problem}`, ...output, ...hints].join('\n'),
+      [`${system.name} did not serve after ${timeout / 1000} s: ${problem}`, ...output, ...hints].join('\n') +
+        unreadyNodes[0]!.outputExcerpt,
     );
   }
 
