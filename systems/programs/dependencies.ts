@@ -3,6 +3,7 @@
  * password. Unlike the systems of the same names, they keep the vendor's timeouts, and need no client library.
  */
 import type { Command, Executable, NodeProgram, ProgramNode } from '../program.ts';
+import { checkAnswers, GREETINGS, type Greeting } from './answers.ts';
 import { isAtLeast } from './kit/version.ts';
 import { INIT_FILE, MYSQLD, buildServerCommand, isMariaDb, setUp } from './mysql/server.ts';
 import { BINARY_FOLDERS } from './postgres/executables.ts';
@@ -15,6 +16,9 @@ export interface Dependency {
   /** The server comes first. */
   readonly needs: readonly [Executable, ...Executable[]];
   readonly program: NodeProgram;
+  readonly greeting: Greeting;
+  /** Matches each `NAME=value` that would change the server's container image, but that the server itself ignores. */
+  readonly imageSetting: RegExp;
   /** Resolves with the rows of a read-only query, each as one line. */
   readonly query?: (
     node: ProgramNode,
@@ -40,10 +44,11 @@ const postgres: Dependency = {
     postgresTool('initdb'),
     postgresTool('psql'),
   ],
+  greeting: GREETINGS.postgres,
+  imageSetting: /^POSTGRES_((USER|DB)=(?!postgres$)|INITDB_ARGS=)./,
   program: {
     user: 'postgres',
     stop: 'SIGINT',
-    says: 'database system is ready to accept connections',
     async setup({ data, version }, run) {
       const words = ['-U', 'postgres', '-A', 'trust', '-E', 'UTF8', '-N'];
       const size = isAtLeast(version, '11') ? ['--wal-segsize=1'] : [];
@@ -62,7 +67,11 @@ const postgres: Dependency = {
         'shared_buffers=16MB',
         ...(isAtLeast(version, '11') ? ['jit=off'] : []),
       ];
-      return { argv: ['postgres', '-D', `${data}/pg`, ...settings.flatMap((setting) => ['-c', setting])] };
+      return {
+        argv: ['postgres', '-D', `${data}/pg`, ...settings.flatMap((setting) => ['-c', setting])],
+        // The checks of logs look for English words, such as PANIC.
+        env: { LANGUAGE: 'C' },
+      };
     },
   },
   async query({ address }, run, sql, database = 'postgres') {
@@ -83,10 +92,11 @@ const postgres: Dependency = {
 
 const mysql: Dependency = {
   needs: [MYSQLD, { name: 'mysql', aliases: ['mariadb'], package: 'mariadb-client' }],
+  greeting: GREETINGS.mysql,
+  imageSetting: /^(MYSQL|MARIADB)_(USER=(?!root$)|DATABASE=(?!test$)|ROOT_PASSWORD=)./,
   program: {
     user: 'mysql',
     within: 300_000,
-    says: ': ready for connections',
     setup: (node, run) => setUp(asOnlyServer(node), run),
     files: () => ({ 'init.sql': INIT_FILE }),
     command(node) {
@@ -94,6 +104,8 @@ const mysql: Dependency = {
       const argv = buildServerCommand(asOnlyServer(node)).argv.filter(
         (word) => !word.startsWith('--collation-server='),
       );
+      // Otherwise the binary log makes a plain CREATE FUNCTION fail.
+      argv.push('--loose-log-bin-trust-function-creators=1');
       // From 11.4 on, MariaDB offers TLS by itself, which would hide the names of requests.
       return { argv: [...argv, ...(isMariaDb(node.version) ? ['--skip-ssl'] : [])] };
     },
@@ -108,8 +120,9 @@ const mysql: Dependency = {
 
 const redis: Dependency = {
   needs: [REDIS_SERVER],
+  greeting: GREETINGS.redis,
+  imageSetting: /^REDIS_(ARGS|PASSWORD)=./,
   program: {
-    says: '[Rr]eady to accept connections',
     command: ({ data }) => ({
       argv: [...serverCommandLine('0.0.0.0', data), '--appendonly', 'yes', '--appendfsync', 'always'],
     }),
@@ -117,6 +130,19 @@ const redis: Dependency = {
 };
 
 export const DEPENDENCIES = { postgres, mysql, redis };
+
+/** Returns the server's program with its readiness check. `args` are those of the plan, which may choose another port. */
+export function programOf({ program, greeting }: Dependency, args: readonly string[] = []): NodeProgram {
+  const ports = [...args.join(' ').matchAll(/(?:^| )(?:--port[= ]|-[pP] ?|(?:-c)?port=)(\d+)/g)];
+  const port = Number(ports.at(-1)?.[1] ?? greeting.port);
+  // Port 0 leaves Redis with TLS alone, so the plan's `ready` must decide.
+  if (port === 0) return program;
+  return {
+    ...program,
+    ready: (env, [node]) => checkAnswers(env.reach(node!, port), greeting),
+    readyAfterRestart: (env, node) => checkAnswers(env.reach(node, port), greeting),
+  };
+}
 
 function asOnlyServer(node: ProgramNode): ProgramNode {
   return { ...node, nodes: [node.id], options: { flush: 1, settings: '' } };

@@ -1,5 +1,6 @@
 /** Builds a system from a plan's own description of a program. `extended.ts` applies all fields except the commands. */
 import type { Executable, Kind, NodeProgram, ProgramNode, ProgramSystem } from '../../../systems/program.ts';
+import { programOf } from '../../../systems/programs/dependencies.ts';
 import type { LaunchSpecs } from './compose/launches.ts';
 import { withAbsoluteFiles } from '../../../platform/os/executables.ts';
 import { containerizeSystem } from './contained.ts';
@@ -76,7 +77,7 @@ function kindOf(programSpec: ProgramSpec, name: string): Kind {
   const dependency = dependencyOf(fields);
   if (dependency !== undefined)
     return {
-      ...dependency.program,
+      ...programOf(dependency, fields.args),
       dependency: dependency.needs[0].name,
       nodes: { default: 1, min: 1, max: 1 },
     };

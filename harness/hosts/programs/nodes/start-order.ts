@@ -26,13 +26,16 @@ export async function startInOrder(
     await setUpOnce(node);
     await node.start();
   };
-  const migrators = Object.keys(kinds).filter((kind) => kinds[kind]!.migrate !== undefined);
+  const migrators = Object.keys(kinds).filter((kind) => nodesOf(kind)[0]?.program.migrate !== undefined);
+  const earlierOf = (name: string): readonly string[] => [...kindsBefore(name, { kinds, jobs })];
   /** A worker needs the tables too, so a kind waits for the migrations on its databases, unless one of them waits for it. */
   const migratorsFor = (kind = ''): readonly string[] => {
-    const earlierOf = (name: string): readonly string[] => [...kindsBefore(name, { kinds, jobs })];
-    if (migrators.some((other) => other === kind || earlierOf(other).includes(kind))) return [];
+    if (migrators.some((other) => earlierOf(other).includes(kind))) return [];
     return migrators.filter((other) => earlierOf(other).some((name) => earlierOf(kind).includes(name)));
   };
+  const migrations = new Map(migrators.map((kind) => [kind, deferred<void>()]));
+  const migrationsOf = (names: readonly string[]): Promise<unknown> =>
+    Promise.all(names.map((name) => migrations.get(name)!.promise));
   const completion = async (names: readonly string[]): Promise<void> => {
     const pending = names.flatMap((name) => running.get(name) ?? []);
     if (pending.length > 0) await readiness.awaitWhileAlive(Promise.all(pending), nodes);
@@ -51,13 +54,19 @@ export async function startInOrder(
       running.get(name)!.catch(jobFailure.reject);
       return;
     }
-    if (migrators.length > 0) await Promise.all(migratorsFor(name).map(startOnce));
+
+    const related = migratorsFor(name);
     const nodesOfKind = nodesOf(name);
     const [first] = nodesOfKind;
     if (first?.program.migrate !== undefined) {
+      // Migrations of one database run in the plan's order, because a later one may need the tables of an earlier one.
+      await migrationsOf(related.slice(0, related.indexOf(name!)));
       await setUpOnce(first);
       await readiness.awaitWhileAlive(first.migrate(), nodes);
+      migrations.get(name!)!.resolve();
     }
+    if (related.length > 0) await migrationsOf(related);
+
     if (nodesOfKind[0]?.program.inTurn !== true) return void (await Promise.all(nodesOfKind.map(start)));
     for (const [index, node] of nodesOfKind.entries()) {
       await start(node);

@@ -27,6 +27,8 @@ const IGNORED_VALUES: { readonly [key: string]: RegExp } = {
   pid: /^service:/,
 };
 
+const OWNERSHIP_KEYS = ['uid', 'gid', 'mode'];
+
 /** Limits of a container's own IPC namespace. The sandbox's defaults apply instead. */
 const IPC_SYSCTL = /^(kernel\.(shm|msg|sem)|fs\.mqueue\.)/;
 
@@ -46,7 +48,7 @@ export interface ClassifiedKeys {
 export function classifyKeys(service: ServiceModel): ClassifiedKeys {
   const keys = Object.keys(service).filter((key) => isSet(service[key]) && !key.startsWith('x-'));
   const deploy = Object.entries(service.deploy ?? {}).filter(
-    ([key, value]) => isSet(value) && !['replicas', 'labels', 'mode'].includes(key),
+    ([key, value]) => isSet(value) && !['replicas', 'labels', 'mode', 'restart_policy'].includes(key),
   );
   const isIgnored = (key: string): boolean =>
     IGNORED_KEYS.has(key) ||
@@ -58,6 +60,9 @@ export function classifyKeys(service: ServiceModel): ClassifiedKeys {
     ignoredKeys: [
       ...keys.filter((key) => isIgnored(key) && !isDefault(key)),
       ...deploy.map(([key]) => `deploy.${key}`),
+      ...innerKeys('deploy.restart_policy', [service.deploy?.restart_policy], ['delay', 'window']),
+      ...innerKeys('configs', service.configs, OWNERSHIP_KEYS),
+      ...innerKeys('secrets', service.secrets, OWNERSHIP_KEYS),
       ...sysctls.filter((name) => IPC_SYSCTL.test(name)),
       ...(hasIpv6 ? ['ipv6_address'] : []),
     ],
@@ -70,6 +75,23 @@ export function classifyKeys(service: ServiceModel): ClassifiedKeys {
         .map((name) => `\`sysctls: ${name}\` (only \`net.*\` belongs to one node)`),
     ],
   };
+}
+
+/** Returns the paths of the `keys` that one of the entries sets. */
+function innerKeys(
+  path: string,
+  entries: readonly ({ readonly [key: string]: unknown } | undefined)[],
+  keys: readonly string[],
+): readonly string[] {
+  return keys.filter((key) => entries.some((entry) => isSet(entry?.[key]))).map((key) => `${path}.${key}`);
+}
+
+/** Returns a value of `restart`. The specification ranks `deploy.restart_policy` above that key. */
+export function restartOf({ restart, deploy }: ServiceModel): string | undefined {
+  if (deploy?.restart_policy === undefined) return restart || undefined;
+  const { condition, max_attempts: attempts } = deploy.restart_policy;
+  if (condition === 'on-failure') return attempts ? `on-failure:${attempts}` : condition;
+  return condition === 'none' || condition === 'no' ? 'no' : 'always';
 }
 
 export function isNodeSysctl(name: string): boolean {

@@ -11,7 +11,7 @@ import {
   type NodeIdentity,
 } from '../../../../platform/sandbox/addresses.ts';
 import { SetupError } from '../../../../platform/node/setup-error.ts';
-import { isNodeSysctl } from './keys.ts';
+import { isNodeSysctl, restartOf } from './keys.ts';
 import type { ServiceModel } from './model.ts';
 import { addressesOf, serviceToNodeKind, type Project, type Service } from './project.ts';
 
@@ -114,7 +114,7 @@ export function buildServiceLaunchSpec(service: Service, image: Image, kinds: No
     stop: parseStopSignal(model.stop_signal) ?? base.stop,
     after: dependencies(false),
     afterStart: dependencies(true),
-    restart: model.restart || undefined,
+    restart: restartOf(model),
   };
 }
 

@@ -14,7 +14,7 @@ const volumeSchema = z.object({
   tmpfs: z.object({ size: scalarSchema.optional(), mode: z.number().optional() }).optional(),
 });
 
-const referenceSchema = z.object({ source: z.string(), target: z.string().optional() });
+const referenceSchema = z.looseObject({ source: z.string(), target: z.string().optional() });
 
 const serviceSchema = z.looseObject({
   image: z.string().optional(),
@@ -52,7 +52,14 @@ const serviceSchema = z.looseObject({
     .object({ test: stringList.optional(), timeout: z.string().optional(), disable: z.boolean().optional() })
     .optional(),
   scale: z.number().optional(),
-  deploy: z.looseObject({ replicas: z.number().optional() }).optional(),
+  deploy: z
+    .looseObject({
+      replicas: z.number().optional(),
+      restart_policy: z
+        .looseObject({ condition: z.string().optional(), max_attempts: z.number().optional() })
+        .optional(),
+    })
+    .optional(),
   stop_signal: z.string().optional(),
   restart: z.string().optional(),
   ports: z.array(z.object({ target: z.number() })).default([]),
