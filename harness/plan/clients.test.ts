@@ -109,3 +109,27 @@ test.each([
     expect(await problemsOf('{ name: redis }', `{ name: ./${file} }`)).toMatch(expected);
   },
 );
+
+test.each([
+  [`{ command: x, client: { ${HTTP_CLIENT} } }`, []],
+  ['{ command: x, client: { sql: postgres } }', ['resend']],
+  ['{ command: x, client: { sql: postgres, readsOn: any } }', ['route', 'resend']],
+  ['etcd', ['resend']],
+  ['galera', ['resend']],
+  ['postgres', ['route', 'resend']],
+  ['raft-kv', ['route', 'resend']],
+])('of `route` and `resend`, the system %s refuses %j', async (system, refused) => {
+  const problems = await problemsOf(system, '{ name: kv, route: any, resend: true }');
+  expect(problems.match(/(?<=^workload\.)\w+/gm) ?? []).toEqual(refused);
+});
+
+test.each([
+  ['POSTGRES_USER: postgres, POSTGRES_PASSWORD: x', '', /^$/],
+  ['POSTGRES_USER: shop', '', /POSTGRES_USER` would have no effect/],
+  ['', "headers: { authorization: 'Bearer ${TOKEN}' }", /unknown placeholder `\{TOKEN\}`/],
+  ['', "delete: { do: 'GET /', ok: 200, to: ap }", /^system.client.delete.to: unknown node or kind/],
+  ['', "delete: { do: 'GET /', ok: 200, to: db }", /does not answer HTTP/],
+])('a service with the variables {%s} and the client {%s}', async (env, client, expected) => {
+  const kinds = `{ db: { name: postgres, env: { ${env} } }, app: { command: x } }`;
+  expect(await problemsOf(`{ kinds: ${kinds}, client: { ${HTTP_CLIENT}, ${client} } }`)).toMatch(expected);
+});

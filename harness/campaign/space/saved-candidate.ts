@@ -77,7 +77,13 @@ export function restoreCandidate(
     const variation = saved.variation as unknown as Variation;
     const fields = Object.entries({ ...planForVariation(space, variation, seed), ...changes });
     const changed = Object.fromEntries(fields.filter(([, value]) => value !== null)) as unknown as Plan;
-    const plan = { ...changed, workload: { ...changed.workload, name: space.base.workload.name } };
+    // `route` and `resend` are promises of the system, which only its present plan can make.
+    const { route: _, resend: __, ...drawn } = changed.workload;
+    const { name, route, resend } = space.base.workload;
+    const plan = {
+      ...changed,
+      workload: { ...drawn, name, ...(route && { route }), ...(resend !== undefined && { resend }) },
+    };
     const removedFaults = faults.filter((fault) => !faultTypesOf(space).includes(fault));
     const isAllowed =
       isDeepStrictEqual(variants, space.variants ?? []) &&

@@ -18,7 +18,10 @@ export function portsOf(system: unknown): readonly number[] {
   const listed = parsePortNumbers(ports);
   if (listed.length > 0) return listed;
   const described = Object.entries(rest).filter(([field]) => Object.hasOwn(programFields, field));
-  const texts = collectStrings([...described, ready]);
+  const texts = [
+    ...collectStrings([...described, ready]),
+    ...collectStrings(client).filter((text) => PORT_IN_REQUEST.test(text)),
+  ];
   const mentionedPorts = texts.flatMap((text) => [
     ...text.matchAll(PORT_AFTER_HOST),
     ...[PORT_IN_REQUEST.exec(text)].filter((found) => found !== null),

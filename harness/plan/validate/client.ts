@@ -8,7 +8,7 @@ import { checkPlaceholders, mappingEntries } from '../placeholders.ts';
 import { dialectOf } from '../system/sql-client.ts';
 import { sqlFields } from '../system/fields/sql-fields.ts';
 import { checkSqlClient } from './sql.ts';
-import { checkSelector, checkTake, listSteps, takenNames } from './steps.ts';
+import { checkSelector, checkTake, listClientSteps, listSteps, takenNames } from './steps.ts';
 
 const CLIENT_FIELD_PATH = ['system', 'client'];
 /** The kinds of client. Exactly one must be given. */
@@ -97,6 +97,11 @@ function checkHttpClient(client: unknown, words: readonly string[]): Diagnostic[
     name === 'ack' || name === 'nack' ? [...words, ...receipt] : words;
   return [
     ...checkHeaders([...CLIENT_FIELD_PATH, 'headers'], ownProperty(client, 'headers')),
+    ...checkPlaceholders([...CLIENT_FIELD_PATH, 'headers'], ownProperty(client, 'headers'), [
+      ...words,
+      'next',
+      ...listClientSteps(client).flatMap(([, step]) => takenNames(step)),
+    ]),
     ...direct.flatMap((name) =>
       checkOperation([...CLIENT_FIELD_PATH, name], ownProperty(client, name), wordsOf(name)),
     ),

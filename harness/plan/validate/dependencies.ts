@@ -3,6 +3,7 @@ import { inBackticks, ownProperty, type Diagnostic, type Path } from '../fields/
 import { mappingEntries } from '../placeholders.ts';
 import { describesProgram } from '../system/fields/fields.ts';
 import { dependencyKindsOf, dependencyOf } from '../system/service.ts';
+import { listClientSteps } from './steps.ts';
 
 const SERVER_DEFINED_FIELDS = ['command', 'processes', 'image', 'data', 'names', 'status', 'after', 'cwd'];
 /** With these, the nodes are not local programs on a network of their own. */
@@ -39,6 +40,15 @@ export function checkDependencies(data: unknown): Diagnostic[] {
       'a built-in server does not answer HTTP requests',
       'name the kind of your service',
     ),
+    ...listClientSteps(client).flatMap(([path, step]) =>
+      refuse(
+        names.some((name) => [ownProperty(step, 'to')].flat().includes(name)),
+        [...path.slice(1), 'to'],
+        'a built-in server does not answer HTTP requests',
+        'name a kind of your own, or query the server in a rule',
+      ),
+    ),
+    ...names.flatMap((name) => checkImageSettings(name, ownProperty(kinds, name))),
     ...names.flatMap((name) =>
       mappingEntries(ownProperty(kinds, name)).flatMap(([field, value]) =>
         refuse(
@@ -52,6 +62,17 @@ export function checkDependencies(data: unknown): Diagnostic[] {
       ),
     ),
   ];
+}
+
+function checkImageSettings(name: string, kind: unknown): Diagnostic[] {
+  return mappingEntries(ownProperty(kind, 'env')).flatMap(([variable, value]) =>
+    refuse(
+      dependencyOf(kind)?.imageSetting.test(`${variable}=${String(value)}`) === true,
+      ['kinds', name, 'env', variable],
+      `${inBackticks(variable)} would have no effect: only a container image reads it, not a built-in server`,
+      "remove it; give the server its settings in `args`, and create users and databases in your service's `migrate`",
+    ),
+  );
 }
 
 /** Refuses a `cwd` that could not take effect, because the node's command is not a program of the plan on this machine. */

@@ -1,5 +1,5 @@
 /** Validates the kinds, processes and node names of a program, and the fields of `system` that refer to them. */
-import { listMembershipSteps, listSteps } from './steps.ts';
+import { listClientSteps, listMembershipSteps, listSteps } from './steps.ts';
 import { NAMED_TARGETS } from '../../../nemesis/entry.ts';
 import { CLIENTS } from '../../../nemesis/host.ts';
 import type { SystemEntry } from '../fields/catalogue.ts';
@@ -194,6 +194,9 @@ function checkReferences(system: unknown, { nodes, kinds }: Topology): Diagnosti
       ownProperty(ownProperty(system, 'client'), 'to'),
       'node or kind',
       places,
+    ),
+    ...listClientSteps(ownProperty(system, 'client')).flatMap(([path, step]) =>
+      check([...path, 'to'], ownProperty(step, 'to'), 'node or kind', places),
     ),
     ...listMembershipSteps(system).flatMap(([path, step]) =>
       check([...path, 'on'], ownProperty(step, 'on'), 'node or kind', ['self', ...places]),

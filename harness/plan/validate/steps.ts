@@ -2,6 +2,7 @@
 import { inBackticks, ownProperty, type Diagnostic, type Path } from '../fields/diagnostic.ts';
 import { checkPlaceholders, mappingEntries } from '../placeholders.ts';
 import { parseSelector } from '../system/steps/selector.ts';
+import { HTTP_OPERATION_FIELDS } from '../system/fields/fields.ts';
 
 export type PlacedStep = readonly [path: Path, step: unknown];
 
@@ -16,6 +17,18 @@ export function listMembershipSteps(system: unknown): readonly PlacedStep[] {
   return ['remove', 'add', 'join'].flatMap((phase) =>
     listSteps(['system', 'membership', phase], ownProperty(ownProperty(system, 'membership'), phase)),
   );
+}
+
+/** Returns the steps of all operations of an HTTP mapping. */
+export function listClientSteps(client: unknown): readonly PlacedStep[] {
+  return [
+    ...HTTP_OPERATION_FIELDS.flatMap((name) =>
+      listSteps(['system', 'client', name], ownProperty(client, name)),
+    ),
+    ...mappingEntries(ownProperty(client, 'requests')).flatMap(([name, steps]) =>
+      listSteps(['system', 'client', 'requests', name], steps),
+    ),
+  ];
 }
 
 export function takenNames(step: unknown): readonly string[] {

@@ -36,8 +36,9 @@ export class NodeChoice {
     // A final read is repeated until it succeeds, so any error is a reason to try another node.
     const isUseless =
       kind === 'refused' || (kind === 'error' && (!wasConnected || invocation.final === true));
-    if (!isUseless || node === undefined) return;
     const { nodes } = this.#env;
+    // An operation with its own `to` may have gone to a node that serves no others.
+    if (!isUseless || node === undefined || !nodes.includes(node)) return;
     const next = nodes[(nodes.indexOf(node) + 1) % nodes.length]!;
     if (this.#needsLeader(invocation)) {
       this.#leader = next;

@@ -15,6 +15,7 @@ import {
 import { SetupError } from '../../../../platform/node/setup-error.ts';
 import { userError } from '../user-code.ts';
 import { hasNoResult, describeNonJsonPart } from '../../../../systems/programs/kit/results.ts';
+import { isNodeOf } from './answers.ts';
 
 export type ClientOptions = { readonly [name: string]: Json };
 
@@ -88,6 +89,7 @@ export class FunctionAdapter implements Adapter {
 
   async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
     const node = attempt.node!;
+    const env = this.#env;
     const abort = new AbortController();
     let result: unknown;
     try {
@@ -104,7 +106,7 @@ export class FunctionAdapter implements Adapter {
           return attempt.node!;
         },
         set node(other) {
-          if (this.nodes.includes(other)) attempt.node = other;
+          if (isNodeOf(env, other)) attempt.node = other;
         },
       };
       const operation = (this.#module as Record<string, OperationFunction>)[
@@ -133,6 +135,23 @@ export class FunctionAdapter implements Adapter {
     const part = describeNonJsonPart(result);
     if (keepsResult && result !== undefined && part === undefined)
       return { kind: 'ok', value: result as Json };
+
+    // These results would otherwise count as a success, or as null.
+    const { type, ok, status } = (result ?? {}) as { readonly [name: string]: unknown };
+    if (hasNoResult(invocation) && (type === 'fail' || type === 'info'))
+      return this.#abortAsMalformed(
+        `${f}() returned { type: '${type}' }; throw an error instead, with \`definite: true\` if it had no effect`,
+      );
+    if (
+      hasNoResult(invocation) &&
+      ok === false &&
+      Number(status) >= 400 &&
+      !(f === 'delete' && status === 404)
+    )
+      return { kind: 'error', error: `${f}() returned a response with status ${Number(status)}` };
+    if (f === 'read' && invocation.object === 'set' && Array.isArray(result) && result.includes(undefined))
+      return this.#abortAsMalformed('read() returned a list with undefined, which is not a JSON value');
+
     if (keepsResult && result === undefined && isConditional(f)) return { kind: 'ok' };
     if (hasNoResult(invocation) || (isConditional(f) && result === true)) return { kind: 'ok' };
     if (isConditional(f) && result === false) return { kind: 'declined', error: DECLINED_ERRORS[f] };

@@ -116,3 +116,33 @@ test('a response of more than 16 MB is an error', async () => {
   );
   expect(completion).toEqual(failCompletion('the response is longer than 16 MB'));
 });
+
+test('a placeholder for a part that the argument lacks is not sent as null', async () => {
+  const put = { f: 'put', value: 3, requestId: 'r1' };
+  expect(await invokeWithResponse(put, { do: 'PUT /{new}', ok: 200 }, 200)).toMatchObject({
+    request: '',
+    completion: { error: expect.stringContaining('uses {new}') },
+  });
+  const { request } = await invokeWithResponse(put, { do: 'PUT /{new|or:0}/{requestId}', ok: 200 }, 200);
+  expect(request).toMatch(/^PUT \/0\/r1 /);
+});
+
+test('an operation with `to` reaches that kind, on its own port, and the history names the node', async () => {
+  const { port } = await mockServer((_, socket) => socket.write(httpResponse(200, '[]')));
+  const asked: string[] = [];
+  const reach = (node: string, wanted: number) => (
+    asked.push(`${node}:${wanted}`),
+    { host: '127.0.0.1', port }
+  );
+  const env = { ...envWithPorts(port), kinds: { mail: ['mail1'] }, reach };
+  const read = { do: 'GET :9000/sent', to: 'mail', ok: 200 };
+  const client = createAdapterClient(
+    env,
+    new HttpAdapter(env, { http: 80, read, add: { do: 'POST /', ok: 200 } }),
+  );
+  onTestFinished(() => client.close());
+
+  expect(await invokeAndWait(client, { f: 'read' })).toMatchObject({ type: 'ok', node: 'mail1' });
+  await invokeAndWait(client, { f: 'add' });
+  expect(asked).toEqual(['mail1:9000', 'n1:80']);
+});

@@ -1,9 +1,10 @@
 /**
- * The adapter for a plan's HTTP mapping. An operation is a request or a list of them, each sent at most once and all to
- * the same node. Once a step may have taken effect, no later refusal or mismatch makes the operation a `fail`.
+ * The adapter for a plan's HTTP mapping. An operation is a request or a list of them, each sent at most once, and to
+ * the same node unless it has `to`. Once a step may have taken effect, no later refusal or mismatch makes the operation a `fail`.
  */
 import { isList, isObject } from '../../../../history/json.ts';
-import type { Invocation, Json } from '../../../../systems/contract.ts';
+import { SetupError } from '../../../../platform/node/setup-error.ts';
+import type { Invocation, Json, NodeId } from '../../../../systems/contract.ts';
 import type { ProgramEnv } from '../../../../systems/program.ts';
 import type { Attempt } from '../../../../systems/programs/kit/attempt.ts';
 import type { Adapter } from '../../../../systems/programs/kit/client.ts';
@@ -15,11 +16,15 @@ import { memberAt } from '../json-path.ts';
 import { textOf } from '../steps/filters.ts';
 import { buildRequest } from '../steps/request.ts';
 import { select, selectRequired, takeValues } from '../steps/selector.ts';
-import { expandTemplate, type TemplateVars } from '../template-vars.ts';
+import { expandTemplate, findPlaceholders, type TemplateVars } from '../template-vars.ts';
 import { hasNothingToReturn, isStatusMapping, responseToOutcome } from './http-response.ts';
 
 /** A changed revision does not prove that the value differs, so checkers must not read this as a mismatch. */
 const CONFLICT: Outcome = { kind: 'declined', error: 'conflict' };
+
+const PAIR_PLACEHOLDERS = ['old', 'new'];
+const TRANSFER_PLACEHOLDERS = ['from', 'to', 'amount'];
+const WITH_DEFAULT = /\{\w+[^{}]*\| *or:[^{}]*\}/g;
 
 interface StepResult {
   readonly outcome: Outcome;
@@ -32,6 +37,7 @@ export class HttpAdapter implements Adapter {
   readonly #fields: ClientFields;
   readonly #preparedValues: TemplateVars;
   readonly #requests: ReadonlyMap<string, readonly HttpStep[]>;
+  readonly #checkedSteps = new Set<HttpStep>();
   readonly #http = new PlainHttpSender();
 
   constructor(env: ProgramEnv, fields: ClientFields, preparedValues: TemplateVars = {}) {
@@ -55,6 +61,8 @@ export class HttpAdapter implements Adapter {
     let result: Outcome = { kind: 'ok' };
     let hasCompared = false;
     for (const step of steps) {
+      this.#checkPlaceholders(invocation, step);
+      if (step.to !== undefined) attempt.node = this.#nodeAmong([step.to].flat(), attempt.node!);
       const mayHaveTakenEffect = attempt.wasSent;
       const hasResult = step === resultStep || isStatusMapping(step.ok);
       const { outcome, response } = await this.#readPages(invocation, step, vars, attempt, hasResult);
@@ -77,6 +85,38 @@ export class HttpAdapter implements Adapter {
 
   close(): void {
     this.#http.close();
+  }
+
+  /** Keeps the client's node if `names` include it. */
+  #nodeAmong(names: readonly string[], current: NodeId): NodeId {
+    const { kinds = {} } = this.#env;
+    const nodes = names.flatMap((name) => (Object.hasOwn(kinds, name) ? kinds[name]! : name));
+    if (nodes.length === 0 || nodes.includes(current)) return current;
+    return nodes[Math.floor(this.#env.random('to') * nodes.length)]!;
+  }
+
+  /** Ends the run if a step would send null for a part that the operation's argument lacks. Only the workload knows its arguments. */
+  #checkPlaceholders({ f, value = null }: Invocation, step: HttpStep): void {
+    if (this.#checkedSteps.has(step)) return;
+    this.#checkedSteps.add(step);
+
+    const request = JSON.stringify([step.do, step.body, step.json, step.headers]).replaceAll(
+      WITH_DEFAULT,
+      '',
+    );
+    // A member of an object may be optional.
+    const missing = findPlaceholders(request).find(
+      (name) =>
+        (PAIR_PLACEHOLDERS.includes(name) && !isList(value)) ||
+        (TRANSFER_PLACEHOLDERS.includes(name) && !isObject(value)),
+    );
+    if (missing === undefined) return;
+
+    const error = new SetupError(
+      `the request for \`${f}\` uses {${missing}}, but the argument ${textOf(value)} has no such part; {value} is the whole argument`,
+    );
+    this.#env.abort?.(error);
+    throw error;
   }
 
   /** Sends a step, and again for each further page if it has `next`. Returns the last response. */
@@ -104,9 +144,9 @@ export class HttpAdapter implements Adapter {
   }
 
   #send(step: HttpStep, vars: TemplateVars, attempt: Attempt): Promise<HttpResponse> {
-    const { http: port = 0, headers, aws } = this.#fields;
-    const address = this.#env.reach(attempt.node!, port);
-    const [method = '', path = ''] = step.do.split(' ');
+    const { http = 0, headers, aws } = this.#fields;
+    const [, method = '', port = http, path = ''] = /^(\w+) (?::(\d+))?(.*)/.exec(step.do)!;
+    const address = this.#env.reach(attempt.node!, Number(port));
     const line = { method, path: expandTemplate(path, vars, encodeURIComponent) };
     const content = { ...step, aws, headers: { ...headers, ...step.headers } };
     const isReadOnly = step.readOnly ?? step.compare !== undefined;

@@ -12,9 +12,8 @@ import { select } from '../steps/selector.ts';
 import type { TemplateVars } from '../template-vars.ts';
 import { tryParseJson } from '../../../../history/json.ts';
 import { hasNoResult } from '../../../../systems/programs/kit/results.ts';
+import { FUNCTIONS_WITH_RESULT } from './answers.ts';
 
-/** Operations whose result is the whole body if `ok` lists only status codes. */
-const OPERATIONS_RETURNING_BODY = ['get', 'read', 'dequeue', 'receive', 'generate', 'txn'];
 /** Object types whose reads are never strings, so a text body is parsed as JSON. */
 const STRUCTURED_TYPES = ['set', 'counter', 'bank', 'log', 'lists', 'registers'];
 /** The result of a read for which `ok` gives null. */
@@ -44,7 +43,7 @@ export function responseToOutcome(
   const { status } = response;
   if (statusCodesOf(ok).includes(status)) {
     if (isStatusMapping(ok)) return parseSuccessResponse(invocation, ok[status] ?? null, response, vars);
-    return hasResult && OPERATIONS_RETURNING_BODY.includes(f)
+    return hasResult && FUNCTIONS_WITH_RESULT.includes(f)
       ? parseSuccessResponse(invocation, 'text', response, vars)
       : { kind: 'ok' };
   }

@@ -3,8 +3,9 @@ import type { Completion, Invocation } from '../../../../systems/contract.ts';
 import type { ProgramEnv } from '../../../../systems/program.ts';
 import type { Attempt } from '../../../../systems/programs/kit/attempt.ts';
 import type { Adapter } from '../../../../systems/programs/kit/client.ts';
-import { DECLINED_ERRORS, type Outcome } from '../../../../systems/programs/kit/outcome.ts';
+import { DECLINED_ERRORS, isConditional, type Outcome } from '../../../../systems/programs/kit/outcome.ts';
 import type { LinePool, PooledProgram } from './line-pool.ts';
+import { isNodeOf } from './answers.ts';
 
 export class LineAdapter implements Adapter {
   readonly routing = 'leader-writes';
@@ -65,8 +66,14 @@ export class LineAdapter implements Adapter {
     try {
       const completion = await answer;
       pool.recordAnswer();
-      if (completion.node !== undefined && env.nodes.includes(completion.node))
-        attempt.node = completion.node;
+      if (completion.node !== undefined && isNodeOf(env, completion.node)) attempt.node = completion.node;
+      if (
+        isConditional(f) &&
+        completion.type === 'ok' &&
+        completion.value === false &&
+        !invocation.keepsResult
+      )
+        return { kind: 'declined', error: DECLINED_ERRORS[f] };
       return completionToOutcome(completion);
     } catch (error) {
       const { message } = error as Error;

@@ -15,6 +15,7 @@ import { memberAt } from '../json-path.ts';
 import { tryParseJson } from '../../../../history/json.ts';
 import { isBlockedOnStdin } from './blocked-on-stdin.ts';
 import { isIdleAndUnconnected } from './idle-process.ts';
+import { describeMisplacedResult } from './answers.ts';
 
 /** The most that a program may print between two answers, in MB. This also limits the length of an answer. */
 const MAX_OUTPUT_MB = 16;
@@ -27,6 +28,7 @@ const MALFORMED_ANSWER_PATTERN = /^\W*ok\W*$|\btype\W{1,4}(init_)?ok\b/i;
 type Request = { readonly [member: string]: Json | undefined };
 
 interface PendingRequest {
+  readonly f: string;
   readonly resolve: (answer: Completion) => void;
   readonly reject: (error: Error) => void;
 }
@@ -102,7 +104,7 @@ export class LineProgram {
     const id = ++this.#lastId;
     const answer = new Promise<Completion>((resolve, reject) => {
       if (this.#exitDescription !== undefined) return reject(new Error(this.#exitDescription));
-      this.#pendingRequests.set(id, { resolve, reject });
+      this.#pendingRequests.set(id, { f: String(request['f']), resolve, reject });
       this.#child.stdin.write(`${JSON.stringify({ id, ...request })}\n`);
     });
     return { answer, forget: () => void this.#pendingRequests.delete(id) };
@@ -153,6 +155,11 @@ export class LineProgram {
     if (waiting === undefined) return true;
     if (type !== 'ok' && type !== 'fail' && type !== 'info') {
       this.#onProtocolError(`answered ${shortLine(line)}; "type" must be "ok", "fail" or "info"`);
+      return true;
+    }
+    const problem = describeMisplacedResult(waiting.f, json as object);
+    if (problem !== undefined) {
+      this.#onProtocolError(`answered ${shortLine(line)}; ${problem}`);
       return true;
     }
     this.#pendingRequests.delete(Number(id));

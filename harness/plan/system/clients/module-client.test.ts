@@ -109,3 +109,20 @@ test.each([
     });
   },
 );
+
+test.each([
+  ['put', "export const put = () => ({ type: 'fail' })", 'throw an error instead'],
+  ['read', 'export const read = () => [{ id: 1 }].map((row) => row.ID)', 'a list with undefined'],
+  ['get', clientModuleWith("invoke: (op, ms, done) => done({ type: 'ok', result: 1 })"), 'not in `result`'],
+])('a result of %s that would be misread ends the run: %s', async (f, source, problem) => {
+  await expect(performOperation(source, { f, object: 'set' })).rejects.toThrow(problem);
+});
+
+test.each([
+  [201, 'ok'],
+  [500, 'info'],
+])('a write that returns a response with status %i is %s', async (status, type) => {
+  expect(
+    await performOperation(`export const put = () => new Response('', { status: ${status} })`),
+  ).toMatchObject({ type });
+});

@@ -11,6 +11,7 @@ import { systemDisplayPath } from '../../../hosts/system-path.ts';
 import { userError } from '../user-code.ts';
 import { FunctionAdapter, type ClientOptions } from './function-client.ts';
 import { describeNonJsonPart } from '../../../../systems/programs/kit/results.ts';
+import { describeMisplacedResult } from './answers.ts';
 
 export type CreateClient = (env: ClientEnv, config: SystemConfig) => Client;
 type ModuleExports = { readonly [name: string]: unknown };
@@ -73,7 +74,7 @@ function guardClient(subject: string, env: ClientEnv, create: () => unknown): Cl
   return {
     invoke(invocation, timeout, done) {
       const complete = (given: unknown): void => {
-        const problem = completionProblem(given);
+        const problem = completionProblem(given) ?? describeMisplacedResult(invocation.f, given as object);
         if (problem === undefined) return done(stringifyCompletionError(given as Completion));
         const answer = inspect(given, {
           depth: 1,

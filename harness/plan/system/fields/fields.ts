@@ -59,7 +59,7 @@ export const HTTP_OPERATION_FIELDS = [
   'txn',
 ] as const;
 
-const REQUEST_LINE_PATTERN = new RegExp(`^(${HTTP_METHODS.join('|')}) (/\\S*)$`);
+const REQUEST_LINE_PATTERN = new RegExp(`^(${HTTP_METHODS.join('|')}) (:\\d+)?(/\\S*)$`);
 
 /** Node names are also folder names. `c` followed only by digits is reserved for clients. */
 const NODE_NAME_PATTERN = /^(?!c\d*$)[A-Za-z0-9][A-Za-z0-9_-]{0,69}$/;
@@ -80,8 +80,13 @@ const successSchema = z.union(
 
 const httpStepSchema = strictObjectSchema({
   do: requestSchema.describe(
-    'Method and path, such as `PUT /kv/{key}`. Placeholders: `{key}`, `{value}`, `{requestId}`; `{old}` and `{new}` for a cas; `{from}`, `{to}` and `{amount}` for a transfer.',
+    'Method and path, such as `PUT /kv/{key}`, or `PUT :9000/kv/{key}` for another port. Placeholders: `{key}`, `{value}`, `{requestId}`; `{old}` and `{new}` for a cas; `{from}`, `{to}` and `{amount}` for a transfer.',
   ),
+  to: oneOrMore('a node or kind')
+    .optional()
+    .describe(
+      'The kinds or nodes that get this step and the later ones, such as a stand-in. Defaults to `client.to`.',
+    ),
   body: nonEmptyStringSchema('a string').optional().describe('Request body, such as `{value}`.'),
   json: jsonSchema.optional().describe("JSON request body, such as `{ expect: '{old}', value: '{new}' }`."),
   headers: headersSchema.optional().describe("Headers for this request, such as `{ if-match: '{old}' }`."),
