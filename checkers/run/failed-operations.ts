@@ -15,11 +15,17 @@ const SERVER_ERROR = /^(status |HTTP )?5\d\d\b/;
 /** `defineSystem` names the class of an exception, unless it is a refusal. */
 const THROWN_ERROR = /^\w*Error: /;
 /** `fetch` reports a broken connection as a `TypeError` too. */
-const PROGRAMMING_ERROR = /\b(?:Type|Range|Syntax|URI)Error: (?!fetch failed|terminated).*/s;
-const MIN_FAILED_WRITES = 10;
+export const PROGRAMMING_ERROR =
+  /\b(?:Type|Range|Reference|Assertion|Syntax|URI)Error: (?!fetch failed|terminated).*/s;
+/** Fewer failures in a row can be chance. */
+const MIN_FAILURES = 10;
 
 const stepsOf = ({ f, value }: Op): readonly string[] =>
   f === 'txn' && isList(value) ? value.map((step) => String(isList(step) && step[0])) : [f];
+
+/** Returns whether an error reports a failure of the node itself, as opposed to a refusal. */
+export const isInternalError = (error: string): boolean =>
+  SERVER_ERROR.test(error) || THROWN_ERROR.test(error);
 
 export const isReadOp = (op: Op): boolean => stepsOf(op).some((f) => READ_FUNCTION.test(f));
 const isWriteOp = (op: Op): boolean => stepsOf(op).some((f) => !READ_FUNCTION.test(f));
@@ -131,9 +137,34 @@ export class FailedWrites {
 
   get problems(): readonly string[] {
     const { total } = this.#errors;
-    return this.#hasWritten || total < MIN_FAILED_WRITES
+    return this.#hasWritten || total < MIN_FAILURES
       ? []
       : [`none of ${total} writes succeeded; most common error: ${this.#errors.mostCommon()!.error}`];
+  }
+}
+
+/** Notices a history that ends while a node still fails. A run has its final operations to show that instead. */
+export class TrailingFailures {
+  /** The failures since each node's last success. Operations without a node count as those of one node. */
+  readonly #failures = new Map<string | undefined, { count: number; error?: string | undefined }>();
+
+  push(op: Op): void {
+    const { type, node, error } = op;
+    if (type === 'invoke' || !isClientOp(op) || error === CAS_MISMATCH_ERROR) return;
+
+    const failures = this.#failures.get(node);
+    if (failures === undefined) return void (type === 'ok' && this.#failures.set(node, { count: 0 }));
+    failures.count = type === 'ok' ? 0 : failures.count + 1;
+    failures.error = error;
+  }
+
+  get caveats(): readonly OwnCaveat[] {
+    return [...this.#failures]
+      .filter(([, { count }]) => count >= MIN_FAILURES)
+      .map(([node, { count, error }]) => ({
+        cause: 'tolerated',
+        reason: `the last ${count} operations${node === undefined ? '' : ` on ${node}`} did not succeed, so the history does not show a recovery${error === undefined ? '' : `: ${formatLogLine(error)}`}`,
+      }));
   }
 }
 

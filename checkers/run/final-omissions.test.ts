@@ -3,7 +3,6 @@ import { expect, test } from 'vitest';
 import type { CalmReport } from './calm.ts';
 import type { LaggingNode } from './catch-up.ts';
 import { FinalOmissions, type FinalChecks } from './final-omissions.ts';
-import type { ReplicaReport } from './replicas.ts';
 import { healedFault } from './testing/faults.ts';
 
 const FAULTS = {
@@ -13,13 +12,10 @@ const FAULTS = {
   action: healedFault('do', { parameters: { run: 'remove-member' } }),
 };
 type Name = keyof typeof FAULTS;
-const ALL_CHECKS = { findsStalls: true, awaitsCatchUp: true, hasCalmPeriod: true, comparesReplicas: true };
+const ALL_CHECKS = { findsStalls: true };
 
-const after = (
-  fault: Name,
-  planned: FinalChecks = ALL_CHECKS,
-  ended: readonly string[] = [],
-): FinalOmissions => new FinalOmissions(planned, [FAULTS[fault]], ended);
+const after = (fault: Name, planned: FinalChecks = ALL_CHECKS): FinalOmissions =>
+  new FinalOmissions(planned, [FAULTS[fault]]);
 const listed = ({ all }: FinalOmissions): readonly string[] =>
   all.map(({ check, part = check, nodes = [], cause }) => [`${cause}:`, part, ...nodes].join(' '));
 const lag = (node: string, leader: string): LaggingNode => ({
@@ -28,7 +24,6 @@ const lag = (node: string, leader: string): LaggingNode => ({
   role: 'follower',
   state: 'stalled',
 });
-const compared = (...nodes: string[]) => ({ nodes }) as unknown as ReplicaReport;
 
 test.each<[Name, string, string, string[]]>([
   ['disk', 'n1', 'n2', ['disk-error: catching up n1']],
@@ -47,16 +42,14 @@ test.each<[Name, string, string, string[]]>([
   },
 );
 
-test("the plan's `settle` decides whether a jump excuses a lag, and the exit of a node does not", () => {
+test("the plan's `settle` decides whether a jump excuses a lag", () => {
   expect(after('clock', { settle: 18_000 }).unexcusedLag([lag('n1', 'n2')])).toHaveLength(1);
-  expect(after('crash', ALL_CHECKS, ['n1']).unexcusedLag([lag('n2', 'n1')])).toHaveLength(1);
 });
 
 test('an excuse takes the elections out of a calm period, but not the lag of another node', () => {
   const elections: CalmReport = { within: 1, lagging: [], leaders: [{ node: 'n2', term: '9' }] };
   const lagging = [lag('n2', 'n3')];
   expect(after('crash').unexcusedCalm(elections)).toEqual([elections]);
-  expect(after('crash', ALL_CHECKS, ['n1']).unexcusedCalm(elections)).toEqual([elections]);
 
   const omissions = after('disk');
   expect(omissions.unexcusedCalm({ ...elections, leaders: [], lagging })).toHaveLength(1);
@@ -91,37 +84,5 @@ test.each<[Name, FinalChecks, string[]]>([
 ])('after a fault (%s), a plan with %j lists why a stall is undecided: %j', (fault, planned, expected) => {
   const omissions = after(fault, planned);
   omissions.addUndecidedStall();
-  expect(listed(omissions)).toEqual(expected);
-});
-
-test.each<[string, FinalOmissions, boolean, ReplicaReport | undefined, string[]]>([
-  ['a run without an excuse', after('crash'), true, compared('n1', 'n2'), []],
-  ['an excused node that was compared', after('disk'), true, compared('n1', 'n2'), []],
-  ['an excused node that was not', after('disk'), true, compared('n2', 'n3'), ['disk-error: replicas n1']],
-  ['an excused node without any comparison', after('disk'), true, undefined, ['disk-error: replicas']],
-  [
-    'a node that has ended',
-    after('crash', ALL_CHECKS, ['n3']),
-    true,
-    compared('n1', 'n2'),
-    ['node-down: calm periods', 'node-down: replicas n3'],
-  ],
-  [
-    'a change of members',
-    after('action'),
-    true,
-    undefined,
-    ['member-change: catching up', 'member-change: replicas', 'member-change: calm periods'],
-  ],
-  [
-    'failed final operations',
-    after('disk'),
-    false,
-    undefined,
-    ['no-final-write: catching up', 'no-final-write: replicas'],
-  ],
-  ['a plan without these checks', after('action', {}, ['n3']), true, undefined, []],
-])('the skipped checks of %s', (_, omissions, hasServed, replicas, expected) => {
-  omissions.addSkipped(hasServed, replicas);
   expect(listed(omissions)).toEqual(expected);
 });

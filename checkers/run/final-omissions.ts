@@ -11,15 +11,12 @@ import type { LaggingNode } from './catch-up.ts';
 import type { FailureContext } from './failed-operations.ts';
 import { coversNode, excusesOf, excusesStall, isDiskExcuse } from './fault-excuses.ts';
 import type { Fault } from './faults.ts';
-import type { ReplicaReport } from './replicas.ts';
 
 /** What a plan checks at the end of a run in which nothing is excused. */
 export interface FinalChecks extends FailureContext {
   readonly settle?: number | undefined;
   readonly findsStalls?: boolean;
-  readonly awaitsCatchUp?: boolean;
-  readonly hasCalmPeriod?: boolean;
-  readonly comparesReplicas?: boolean;
+
   readonly hasStateRules?: boolean;
   /** Whether nodes may do work in the background, which then waits if they have crashed. */
   readonly hasWorkers?: boolean;
@@ -27,27 +24,15 @@ export interface FinalChecks extends FailureContext {
   readonly isUsersModule?: boolean;
 }
 
-const NODE_DOWN: Excuse = {
-  cause: 'node-down',
-  reason: 'a node had ended',
-  remedy: 'remove the cause of its exit',
-};
-const NO_FINAL_WRITE: Excuse = {
-  cause: 'no-final-write',
-  reason: 'the final operations failed',
-  remedy: 'remove the cause of their failure',
-};
-
 export class FinalOmissions {
   readonly #planned: FinalChecks;
   readonly #excuses: readonly Excuse[];
-  readonly #down: readonly Excuse[];
+
   readonly #omissions = new Map<string, Caveat & Excuse>();
 
-  constructor(planned: FinalChecks, faults: readonly Fault[], endedNodes: readonly string[]) {
+  constructor(planned: FinalChecks, faults: readonly Fault[]) {
     this.#planned = planned;
     this.#excuses = excusesOf(faults, planned.settle);
-    this.#down = endedNodes.length === 0 ? [] : [{ ...NODE_DOWN, nodes: endedNodes }];
   }
 
   get all(): readonly (Caveat & Excuse)[] {
@@ -85,26 +70,6 @@ export class FinalOmissions {
   addUndecidedStall(): void {
     const excuse = this.#excuses.find(excusesStall);
     if (excuse !== undefined && this.#planned.findsStalls) this.#add(excuse, 'recovery', 'stalls');
-  }
-
-  /** Lists the checks that the runner did not perform, and the excused nodes whose copies it did not compare. */
-  addSkipped(hasServed: boolean, replicas: ReplicaReport | undefined): void {
-    const { awaitsCatchUp, hasCalmPeriod, comparesReplicas } = this.#planned;
-    const changes = this.#excuses.filter(({ cause }) => cause === 'member-change');
-    const general = hasServed ? changes : [NO_FINAL_WRITE];
-    for (const excuse of general) {
-      if (awaitsCatchUp) this.#add(excuse, 'recovery', 'catching up');
-      if (comparesReplicas) this.#add(excuse, 'replicas');
-    }
-    if (hasCalmPeriod)
-      for (const excuse of [...changes, ...this.#down]) this.#add(excuse, 'recovery', 'calm periods');
-    if (!comparesReplicas || general.length > 0) return;
-    const listed = new Set(replicas?.nodes);
-    for (const excuse of [...this.#excuses, ...this.#down, ...this.all]) {
-      const nodes = excuse.nodes?.filter((node) => !listed.has(node)) ?? [];
-      for (const node of nodes) listed.add(node);
-      if (nodes.length > 0) this.#add(excuse, 'replicas', undefined, replicas && nodes);
-    }
   }
 
   #add({ cause, reason, remedy }: Excuse, check: string, part?: string, nodes?: readonly string[]): void {

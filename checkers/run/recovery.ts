@@ -10,7 +10,7 @@
  *
  * A service is read again after the marker `last-reads`, and those reads must succeed too.
  *
- * A cluster that has recovered may still have left a node behind (`catch-up.ts`), or have made no progress for a while (`calm.ts`).
+ * A cluster that has recovered may still have left a node behind (`catch-up.ts`, `unserving.ts`), or have made no progress for a while (`calm.ts`).
  *
  * `final-omissions.ts` applies the excuses. For example, a node may refuse writes after its disk has failed, as Redis does.
  *
@@ -34,14 +34,13 @@ import { formatNsAsSeconds } from '../wording.ts';
 import { judgeProgress, type CalmReport } from './calm.ts';
 import { caveatsOfLag, type CatchUpReport } from './catch-up.ts';
 import { reportsAbsence, errorKind } from './error-kind.ts';
-import { FaultLog, type Fault } from './faults.ts';
+import { FaultLog } from './faults.ts';
 import { ErrorCounts } from './function-outcomes.ts';
 import type { UnreadableKeysChecker } from './unreadable.ts';
 import { kindWithFunction } from './crashes/crashing-function.ts';
-import { traitsOfFault } from '../../history/fault-traits.ts';
 import { withCaveats, type OwnCaveat } from '../caveats.ts';
 import { FinalOmissions, type FinalChecks } from './final-omissions.ts';
-import type { ReplicaReport } from './replicas.ts';
+import { caveatsOfUnservingNodes, judgeUnservingNodes, type UnservingReport } from './unserving.ts';
 import { formatWait, type Waited } from './waited.ts';
 
 /** A final write to a set that was acknowledged, but that no read returned. */
@@ -65,6 +64,8 @@ export type RecoveryDetails = {
   readonly waited?: Omit<Waited, 'idle'>;
   /** Set if a node did not catch up with its leader. */
   readonly catchUp?: CatchUpReport;
+  /** Set if a node no longer served clients. */
+  readonly unserving?: UnservingReport;
   /** Set if the cluster made no progress in its calm period. */
   readonly calm?: CalmReport;
   /** Set if the system is stuck: the time limit in ms, and the status of each node. */
@@ -85,11 +86,10 @@ export class RecoveryChecker implements Checker {
   readonly #unreadableKeysChecker: Pick<UnreadableKeysChecker, 'keys'> | undefined;
   readonly #stuckIn: RecoveryOptions['stuckIn'];
   readonly #finalChecks: FinalChecks;
-  /** The nodes that have ended by themselves, and were not started again. */
-  readonly #endedNodes = new Set<string>();
+
   /** The nodes on which each function has succeeded. */
   readonly #servers = new Map<string, Set<string | undefined>>();
-  #replicas: ReplicaReport | undefined;
+  #unserving: UnservingReport | undefined;
   #startTime: number | undefined;
   #lastOk: number | undefined;
   /** Set once the last reads of a service are due, to whether its time is virtual. */
@@ -137,8 +137,8 @@ export class RecoveryChecker implements Checker {
         part: 'readiness',
         reason: `${op.node} never became ready after its last restart: ${op.error}`,
       });
-    if (op.process === 'runner' && op.f === 'replicas') this.#replicas = op.value as ReplicaReport;
-    if (!isClientOp(op)) this.#trackEndedNodes(op, this.#faults.push(op));
+    if (op.process === 'runner' && op.f === 'not-serving') this.#unserving = op.value as UnservingReport;
+    if (!isClientOp(op)) this.#faults.push(op);
     if (op.process === 'runner' && op.f === 'stuck') this.#recoveryTimeoutOp = op;
     if (op.process === 'runner' && op.f === 'final-reads') this.#startTime = op.time;
     if (op.process === 'runner' && op.f === 'settled-state') this.#lastCheckTime = op.time;
@@ -167,15 +167,20 @@ export class RecoveryChecker implements Checker {
 
   /** A node that is not ready is only a caveat, because a plan's `ready` may hold only for a first start. */
   finish(): CheckResult {
-    const omissions = new FinalOmissions(this.#finalChecks, this.#faults.faults, [...this.#endedNodes]);
+    const omissions = new FinalOmissions(this.#finalChecks, this.#faults.faults);
     const result = this.#judge(omissions);
     const hasServed =
       [...this.#reads.values()].every(({ isAnswered }) => isAnswered) &&
       this.#describeFailedFinalWrite() === undefined;
     if (!hasServed && result.verdict === 'unknown') omissions.addUndecidedStall();
-    if (this.#startTime !== undefined) omissions.addSkipped(hasServed, this.#replicas);
+
     const lagging = omissions.unexcusedLag(this.#catchUp?.lagging ?? []);
-    return withCaveats(result, [...caveatsOfLag(lagging), ...this.#caveats, ...omissions.all]);
+    return withCaveats(result, [
+      ...caveatsOfLag(lagging),
+      ...caveatsOfUnservingNodes(this.#unserving),
+      ...this.#caveats,
+      ...omissions.all,
+    ]);
   }
 
   #judge(omissions: FinalOmissions): CheckResult {
@@ -201,6 +206,7 @@ export class RecoveryChecker implements Checker {
       ...(this.#unapplied && { unapplied: this.#unapplied }),
       ...(waited && { waited }),
       ...(catchUp && { catchUp }),
+      ...(this.#unserving && { unserving: this.#unserving }),
       ...(calmReports[0] && { calm: calmReports[0] }),
       stuck: this.#recoveryTimeoutOp === undefined ? null : { within: timeLimit, nodes: this.#nodes },
     };
@@ -275,7 +281,7 @@ export class RecoveryChecker implements Checker {
       this.#reads.size === 0
         ? 'the plan has no reads'
         : `${this.#reads.size === 1 ? 'the final read' : `all ${this.#reads.size} final reads`} answered within ${Math.max(0.01, seconds!).toFixed(2)} s of the last heal`;
-    const progress = judgeProgress(calmReports, catchUp);
+    const progress = judgeProgress(calmReports, catchUp) ?? judgeUnservingNodes(this.#unserving);
     if (
       this.#unapplied !== undefined &&
       progress?.verdict !== 'invalid' &&
@@ -301,14 +307,6 @@ export class RecoveryChecker implements Checker {
     return withCaveats({ ...result(valid(null), answered), ...progress }, [
       { cause: 'tolerated', part: 'the final write', reason: unwritable },
     ]);
-  }
-
-  #trackEndedNodes({ process, f, type, node = '' }: Op, fault: Fault | undefined): void {
-    if (process === 'host' && (f === 'node.exited' || f === 'node.halted')) this.#endedNodes.add(node);
-    if (process === 'runner' && f === 'second-restart') this.#endedNodes.delete(node);
-    // Healing a disk restarts the nodes that its errors have halted.
-    if (type === 'invoke' && fault?.stopInvocation && traitsOfFault(fault.name).leaves === 'disk-error')
-      for (const halted of fault.mayHalt) this.#endedNodes.delete(String(halted));
   }
 
   #addOutcome(op: Op): void {

@@ -7,13 +7,14 @@
  */
 import { isList, listAt } from '../../history/json.ts';
 import { excerpt } from '../../history/notation.ts';
-import type { Json, Op } from '../../history/op.ts';
+import { isClientOp, type Json, type Op } from '../../history/op.ts';
 import { withCaveats } from '../caveats.ts';
 import { CHANCE, SUSPECT, valid } from '../conclusion.ts';
 import { identityKey } from '../identity.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { plural } from '../../history/wording.ts';
 import { reportsAbsence } from './error-kind.ts';
+import { hasData, isReadOp } from './failed-operations.ts';
 
 export type ReplicaDifference = {
   readonly key: string;
@@ -31,6 +32,8 @@ export type ReplicaReport = {
   /** With `unread`: whether one of these nodes should have had a copy, and of how many keys two copies were read. */
   readonly isInDoubt?: boolean;
   readonly comparedKeys?: number;
+  /** Set if no copy had any data. */
+  readonly isEmpty?: boolean;
   /** The number of keys that differ, and the first of them. */
   readonly differing: number;
   readonly differences: readonly ReplicaDifference[];
@@ -44,6 +47,9 @@ const NOT_COMPARED =
 export class ReplicasChecker implements Checker {
   readonly #isRequired: boolean;
   #report: ReplicaReport | undefined;
+  #isFinal = false;
+  /** Whether reads returned data, but the final ones did not. Only then do empty copies show anything. */
+  #wasEmptied = false;
   readonly #rejoinedNodes = new Set<Json>();
 
   /** `isRequired`: the plan asks for this check, so a run that compared nothing does not pass. */
@@ -51,7 +57,17 @@ export class ReplicasChecker implements Checker {
     this.#isRequired = isRequired;
   }
 
-  push({ process, f, value }: Op): void {
+  push(op: Op): void {
+    const { process, type, f, value } = op;
+    if (process === 'runner' && f === 'final-reads') this.#isFinal = true;
+    if (
+      type === 'ok' &&
+      (this.#isFinal || !this.#wasEmptied) &&
+      isClientOp(op) &&
+      isReadOp(op) &&
+      hasData(value)
+    )
+      this.#wasEmptied = !this.#isFinal;
     if (f === 'rejoin.start') for (const node of listAt(value, 'targets')) this.#rejoinedNodes.add(node);
     if (process === 'runner' && f === 'replicas') this.#report = value as ReplicaReport;
   }
@@ -85,6 +101,12 @@ export class ReplicasChecker implements Checker {
         anomalies: [{ kind: 'rejoined node without data', summary: empty }],
       };
     if (first === undefined) {
+      if (details.isEmpty && !this.#wasEmptied && !details.isInDoubt)
+        return {
+          ...common,
+          ...valid(0),
+          summary: 'no copy had any data; check that the read returns its result',
+        };
       const summary = describeAgreement(details);
       const isPartial = this.#isRequired && (details.comparedKeys ?? keys) < keys;
       return details.isInDoubt === true || isPartial
@@ -118,7 +140,7 @@ function describeAgreement({ keys, nodes, unread, comparedKeys = 0 }: ReplicaRep
   const complete = nodes.filter((node) => !Object.hasOwn(unread, node));
   if (complete.length > 1) return `${complete.join(', ')} agree on ${plural(keys, 'key')}`;
   return comparedKeys === 0
-    ? 'no two nodes were compared'
+    ? 'no two nodes were compared; nodes of different kinds are compared only if `system.replicaGroups` lists them together'
     : `the copies that were read agree, for ${comparedKeys} of ${plural(keys, 'key')}`;
 }
 

@@ -7,6 +7,7 @@
 import type { Op } from '../../history/op.ts';
 import { joinWithAnd, plural } from '../../history/wording.ts';
 import { invalidResultFields } from '../anomalies.ts';
+import { withCaveats } from '../caveats.ts';
 import { DEFECT, TOO_FEW_OPERATIONS, valid } from '../conclusion.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { formatLogLine } from './crashes/log-lines.ts';
@@ -23,7 +24,12 @@ export type RuleResult = {
   readonly error?: string;
 };
 
-export type SettledState = { readonly rules: readonly RuleResult[]; readonly waited: Waited };
+export type SettledState = {
+  readonly rules: readonly RuleResult[];
+  readonly waited: Waited;
+  /** The stand-ins that got no request from another node. */
+  readonly idle?: readonly string[];
+};
 
 export class SettledStateChecker implements Checker {
   #state: SettledState | undefined;
@@ -51,13 +57,25 @@ export class SettledStateChecker implements Checker {
     if (anomalies.length > 0) return { checker, ...invalidResultFields(anomalies, '; '), details };
     const problem = describeUnevaluatedRule(details);
     if (problem !== undefined) return { checker, ...DEFECT, summary: problem, details };
+    const idle = details.rules.find(({ node = '' }) => details.idle?.includes(node));
+    if (idle !== undefined)
+      return {
+        checker,
+        ...TOO_FEW_OPERATIONS,
+        summary: `${idle.name} compared nothing: the stand-in ${idle.node} got no request; check that the service is configured to call it`,
+        details,
+      };
+
     const names = details.rules.map(({ name }) => name);
-    return {
-      checker,
-      ...valid(names.length),
-      summary: `${joinWithAnd(names)} ${names.length === 1 ? 'holds' : 'hold'}`,
-      details,
-    };
+    const summary = `${joinWithAnd(names)} ${names.length === 1 ? 'holds' : 'hold'}`;
+    return withCaveats(
+      { checker, ...valid(names.length), summary, details },
+      (details.idle ?? []).map((part) => ({
+        cause: 'not-exercised',
+        part,
+        reason: `the stand-in ${part} got no request`,
+      })),
+    );
   }
 }
 

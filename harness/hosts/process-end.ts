@@ -1,4 +1,5 @@
 /** Describes the end of a node's process, in fields for the checks and in a sentence for people. */
+import { endsWithException } from '../../checkers/run/crashes/crash-formats.ts';
 import type { Ending } from '../../checkers/run/crashes/ending.ts';
 import { describeFailure, failureCause } from '../../platform/text/failure-cause.ts';
 
@@ -31,7 +32,11 @@ export function withOutput({ reason, ending }: ProcessEnd, output: readonly stri
   const cause = failureCause(output);
   return {
     reason: describeFailure(reason, output),
-    ending: { ...ending, ...(cause !== undefined && { cause }) },
+    ending: {
+      ...ending,
+      ...(cause !== undefined && { cause }),
+      ...(endsWithException(output) && { isUncaught: true }),
+    },
   };
 }
 

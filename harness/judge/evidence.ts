@@ -3,9 +3,13 @@ import { describeCaveat, withCaveats, type Caveat, type OwnCaveat } from '../../
 import { INVALID, TOO_FEW_OPERATIONS } from '../../checkers/conclusion.ts';
 import { detailsOf } from '../../checkers/details.ts';
 import type { AnswersDetails } from '../../checkers/run/answers.ts';
-import { FailedOperations, type FailureContext } from '../../checkers/run/failed-operations.ts';
+import {
+  FailedOperations,
+  TrailingFailures,
+  type FailureContext,
+} from '../../checkers/run/failed-operations.ts';
 import type { CheckResult } from '../../checkers/types.ts';
-import { isClientOp, type Op } from '../../history/op.ts';
+import type { Op } from '../../history/op.ts';
 import { undecidedChecks } from './findings/undecided.ts';
 
 const NO_FAULTS: Caveat = {
@@ -55,6 +59,7 @@ export function withMalformedResults(results: readonly CheckResult[]): readonly 
 export class RunCaveats {
   readonly #caveats: Caveat[];
   readonly #failures: FailedOperations;
+  readonly #trailing = new TrailingFailures();
   readonly #isRun: boolean;
 
   constructor(planned: readonly Caveat[], context: FailureContext, isRun: boolean) {
@@ -65,7 +70,8 @@ export class RunCaveats {
 
   push(op: Op): void {
     this.#failures.push(op);
-    if (op.f !== 'caveat' || isClientOp(op)) return;
+    if (!this.#isRun) this.#trailing.push(op);
+    if (op.f !== 'caveat' || op.process !== 'runner') return;
 
     const caveat = op.value as Caveat;
     if (!this.#caveats.some((other) => describeCaveat(other) === describeCaveat(caveat)))
@@ -79,6 +85,7 @@ export class RunCaveats {
     const caveats: readonly OwnCaveat[] = [
       ...this.#caveats,
       ...this.#failures.caveats,
+      ...this.#trailing.caveats,
       ...(isFaultless ? [NO_FAULTS] : []),
     ].filter(({ cause }) => isValid || !ONLY_FOR_PASSES.includes(cause));
 

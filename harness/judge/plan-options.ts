@@ -1,7 +1,10 @@
 /** Derives the options for checking a run's history from its plan. */
+import type { Caveat } from '../../checkers/caveats.ts';
 import type { Goals } from '../../checkers/run/goals.ts';
 import type { Requirements } from '../../checkers/run/non-vacuity.ts';
+import { joinWithAnd } from '../../history/wording.ts';
 import type { SystemTraits } from '../../systems/contract.ts';
+import { workloads } from '../../workloads/index.ts';
 import type { Workload } from '../../workloads/types.ts';
 import { resolveExecutionMode } from '../hosts/execution.ts';
 import type { Plan } from '../plan/index.ts';
@@ -9,10 +12,11 @@ import { hosts, runsPrograms } from '../hosts/registry.ts';
 import { isSystemPath } from '../hosts/system-path.ts';
 import { planTopology } from '../plan/node-names.ts';
 import { seeingSecrets } from '../plan/secrets/status-secrets.ts';
+import { hasInvariants } from '../plan/system/chosen-invariants.ts';
+import { hasReplicasWithStatus } from '../plan/system/replica-groups.ts';
 import type { JudgeOptions } from './judge.ts';
 import { CHECK_TIMEOUT_MS } from './limits.ts';
 import type { FinalChecks } from '../../checkers/run/final-omissions.ts';
-import { replicasOf } from '../plan/system/replica-groups.ts';
 
 /** `system` and `workload` must be the ones that the plan names. */
 export function planJudgeOptions(
@@ -28,7 +32,8 @@ export function planJudgeOptions(
       isOptional: plan.require.comparisons === false,
     },
     checks: plan.checks,
-    ...sharedOptionsOf(plan, system.operations),
+    caveats: [...unusedInvariants(plan, system), ...unusedOperations(plan, system, workload)],
+    ...sharedOptionsOf(plan),
     expect: plan.expect,
     ...(plan.isolation && { level: plan.isolation }),
     timeout: plan.checkTimeout ?? CHECK_TIMEOUT_MS,
@@ -36,10 +41,53 @@ export function planJudgeOptions(
   };
 }
 
+/** A plan that lists its `checks` gets no others. */
+function unusedInvariants(
+  { checks, system: { name, described } }: Plan,
+  { invariants = [] }: Pick<SystemTraits, 'invariants'>,
+): readonly Caveat[] {
+  const hasRules = hasInvariants(described) || (isSystemPath(name) && invariants.length > 0);
+  if (!hasRules || checks.includes('invariants')) return [];
+  return [
+    {
+      check: 'invariants',
+      cause: 'not-judged',
+      reason: "the system's invariants were not checked",
+      remedy: 'add `invariants` to `checks`',
+    },
+  ];
+}
+
+/** A system may offer the operations of other workloads too, but a name that no workload knows is probably misspelled. */
+function unusedOperations(
+  plan: Plan,
+  { operations }: Pick<SystemTraits, 'operations'>,
+  workload: Workload,
+): readonly Caveat[] {
+  if (!isSystemPath(plan.system.name)) return [];
+
+  const namesOf = ({ functions, needs, words = {} }: Workload): readonly string[] => [
+    ...Object.keys(functions),
+    ...needs,
+    ...Object.values(words),
+  ];
+  const known = new Set(['local', ...[workload, ...Object.values(workloads)].flatMap(namesOf)]);
+  const unused = operations.filter((name) => !known.has(name)).map((name) => `${name}()`);
+  if (unused.length === 0) return [];
+  return [
+    {
+      check: 'workload',
+      part: 'operations',
+      cause: 'not-exercised',
+      reason: `no client invokes ${joinWithAnd(unused)}`,
+      remedy: `the workload has ${joinWithAnd(Object.keys(workload.functions))}`,
+    },
+  ];
+}
+
 /** The options that `run` and `check` both take from a plan, so that they reach the same verdict. */
 export function sharedOptionsOf(
   plan: Plan,
-  operations?: readonly string[],
 ): Pick<
   JudgeOptions,
   'require' | 'finalChecks' | 'goals' | 'logPattern' | 'durableAfter' | 'delivery' | 'guard'
@@ -48,7 +96,7 @@ export function sharedOptionsOf(
   const goals = goalsOf(plan);
   return {
     require: requirementsOf(plan),
-    finalChecks: finalChecksOf(plan, operations),
+    finalChecks: finalChecksOf(plan),
     ...(goals && { goals }),
     logPattern,
     durableAfter,
@@ -57,33 +105,27 @@ export function sharedOptionsOf(
   };
 }
 
-/** `check` does not load the system, and then knows only the `operations` that the plan names. */
-function finalChecksOf(plan: Plan, operations: readonly string[] | undefined): FinalChecks {
-  const { settle, host, calm = 'none' } = plan;
-  const { isVirtual, runs } = hosts[host];
-  const { described } = plan.system;
-  const replicas = runs === 'programs' || runs === 'running' ? [...replicasOf(plan).values()] : [];
-  const isReplicated = new Set(replicas.map(({ group }) => group)).size < replicas.length;
-  const awaitsCatchUp =
-    isReplicated && (described === undefined || replicas.some(({ status }) => status !== undefined));
+function finalChecksOf(plan: Plan): FinalChecks {
+  const {
+    settle,
+    host,
+    system: { described },
+  } = plan;
+  const { isVirtual } = resolveExecutionMode(plan);
+  const { runs } = hosts[host];
   return {
     settle,
     hasStateRules: plan.checks.includes('settled-state'),
-    hasWorkers: !awaitsCatchUp && Object.keys(described?.kinds ?? {}).length > 1,
+    hasWorkers: !hasReplicasWithStatus(plan) && Object.keys(described?.kinds ?? {}).length > 1,
     isUsersModule: runs === 'modules' && isSystemPath(plan.system.name),
     isUndisturbed:
-      resolveExecutionMode(plan).isVirtual &&
+      isVirtual &&
       plan.sim.loss === 0 &&
       !plan.network?.loss &&
       !plan.holds &&
       !plan.startup &&
       plan.require.faults !== 'some',
     findsStalls: isVirtual,
-    awaitsCatchUp,
-    hasCalmPeriod: awaitsCatchUp && calm !== 'none',
-    comparesReplicas:
-      (isReplicated || (runs === 'modules' && plan.system.nodes > 1)) &&
-      (operations ?? Object.keys(described?.client ?? {})).includes('local'),
   };
 }
 

@@ -3,7 +3,7 @@
  * find a leader, and some of them remain with a leader that has been deposed.
  */
 import type { Answer, Client, ClientEnv, Invocation, NodeId } from '../contract.ts';
-import { completionType, type Outcome } from '../programs/kit/outcome.ts';
+import { completionType, isConditional, type Outcome } from '../programs/kit/outcome.ts';
 import type { Response } from './responses.ts';
 
 export function createClient(env: ClientEnv): Client {
@@ -35,12 +35,20 @@ export function createClient(env: ClientEnv): Client {
   };
 }
 
-function requestOf({ f, key, value, local, requestId }: Invocation): Parameters<ClientEnv['request']>[1] {
+function requestOf({
+  f,
+  key,
+  value,
+  local,
+  requestId,
+  keepsResult,
+}: Invocation): Parameters<ClientEnv['request']>[1] {
   return {
     f,
     ...(key !== undefined && { key }),
     ...(value !== undefined && { value }),
     ...(local && { local }),
+    ...(keepsResult && isConditional(f) && { keepsResult }),
     ...(requestId !== undefined && { requestId }),
   };
 }

@@ -27,9 +27,18 @@ export class UsageError extends Error {
 
 export const isDefinite = (error: unknown): boolean => (error as Partial<Refused> | null)?.definite === true;
 
-/** A `TypeError` keeps its name, by which the verdict points out a likely mistake. */
-export const describeError = (error: unknown): string =>
-  (error instanceof TypeError ? 'TypeError: ' : '') + errorText(error);
+/** The runtime's own classes of error keep their names, by which the verdict points out a likely mistake. */
+export function describeError(error: unknown): string {
+  const isBuiltIn = [TypeError, RangeError, SyntaxError, URIError].some((type) => error instanceof type);
+  return (isBuiltIn ? `${(error as Error).name}: ` : '') + errorText(error);
+}
+
+/** Starts with `Error:` or the like unless a peer refused or did not answer, so that a history tells exceptions from refusals. */
+export function describeThrown(error: unknown): string {
+  const text = describeError(error);
+  const { name, reason } = Object(error) as Partial<CallError>;
+  return /^\w*Error: /.test(text) || (name === 'CallError' && reason !== 'error') ? text : `Error: ${text}`;
+}
 
 /** These errors are never an expected outcome. As one, a failed assertion would go unnoticed. */
 export function isProgrammingError(error: unknown): boolean {

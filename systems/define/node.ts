@@ -12,9 +12,10 @@ import type {
   SystemConfig,
   TimerId,
 } from '../contract.ts';
+import { describeNonJsonPart } from '../programs/kit/results.ts';
 import { Calls, type AnswerMessage, type CallMessage } from './calls.ts';
-import { describeError, isDefinite, isProgrammingError, UsageError } from './errors.ts';
-import { responseOf, type Response } from './responses.ts';
+import { describeError, describeThrown, isDefinite, isProgrammingError, UsageError } from './errors.ts';
+import { NO_OPERATION, responseOf, STILL_STARTING, type Response } from './responses.ts';
 import { DurableStorage } from './storage.ts';
 import type {
   Call,
@@ -82,6 +83,7 @@ export class AsyncNode implements Node {
     const started = await this.#run();
     if (typeof started?.operations !== 'object')
       throw new UsageError("a node's function must return an object with its `operations`");
+    refuseMisplacedMembers(started);
     this.#started = started;
     this.#calls.serveWith(started.calls);
 
@@ -122,9 +124,11 @@ export class AsyncNode implements Node {
   }
 
   status(): NodeStatus {
-    const reported = Object.entries(this.#started?.status?.() ?? {}).filter(
-      ([, value]) => value !== undefined,
-    );
+    const status = this.#started?.status?.() ?? {};
+    if (status instanceof Promise)
+      throw new UsageError('status() must not be async; keep its fields in variables');
+
+    const reported = Object.entries(status).filter(([, value]) => value !== undefined);
     const details = reported
       .filter(([field]) => !STATUS_FIELDS.has(field))
       .map(([field, value]) => [
@@ -135,6 +139,12 @@ export class AsyncNode implements Node {
     // The cluster view hides the fields that the node does not report.
     const defaults = { term: 0, logEnd: 0, commit: 0, applied: 0, leader: null };
     const fields = Object.fromEntries(reported.filter(([field]) => STATUS_FIELDS.has(field)));
+    const unfit = describeNonJsonPart(fields['facts'] ?? null);
+    if (unfit !== undefined)
+      throw new UsageError(
+        `the \`facts\` of a status contain ${unfit}, which cannot reach an invariant whole; convert it to plain objects and arrays`,
+      );
+
     const hidden = Object.keys(defaults).flatMap((field) => (field in fields ? [] : [[field, null]]));
     return {
       role: this.#started === undefined ? 'starting' : 'peer',
@@ -144,18 +154,23 @@ export class AsyncNode implements Node {
     };
   }
 
-  async #perform({ f, key = '', value = null, local }: Invocation, requestId: string): Promise<Response> {
-    if (this.#started === undefined) return { type: 'refused', error: 'starting' };
+  async #perform(
+    { f, key = '', value = null, local, keepsResult }: Invocation,
+    requestId: string,
+  ): Promise<Response> {
+    if (this.#started === undefined) return { type: 'refused', error: STILL_STARTING };
     const { operations } = this.#started;
     const operation = (local && operations['local']) || operations[f];
-    if (operation === undefined) return { type: 'refused', error: `no operation ${f}` };
+    if (operation === undefined) return { type: 'refused', error: NO_OPERATION + f };
 
     try {
-      return responseOf(f, await operation.call(operations, { key, value, requestId }));
+      return responseOf(f, await operation.call(operations, { key, value, requestId }), keepsResult);
     } catch (error) {
       if (isProgrammingError(error)) throw error;
       this.#logError(f, error);
-      return { type: isDefinite(error) ? 'refused' : 'error', error: describeError(error) };
+      return isDefinite(error)
+        ? { type: 'refused', error: describeError(error) }
+        : { type: 'error', error: describeThrown(error) };
     }
   }
 
@@ -178,6 +193,16 @@ export class AsyncNode implements Node {
     this.#loggedErrors.add(text);
     this.#env.log('threw', { in: name, error: error instanceof Error ? (error.stack ?? text) : text });
   }
+}
+
+/** A node may be an instance with members of its own, so only those that were meant for Faultline are refused. */
+function refuseMisplacedMembers(started: StartedNode): void {
+  if ('invariants' in started)
+    throw new UsageError(
+      "`invariants` belongs in defineSystem({ node, invariants }), not in what a node's function returns",
+    );
+  if ('facts' in started && started.status === undefined)
+    throw new UsageError('`facts` belongs in what `status()` returns');
 }
 
 /** Nodes catch the errors of their calls, which would hide a misuse. So it is also thrown where nothing can catch it. */

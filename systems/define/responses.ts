@@ -12,10 +12,16 @@ export type Response =
 /** A concise `put: ({ key, value }) => map.set(key, value)` returns the map, which means nothing. */
 const WRITES = ['put', 'write', 'append', 'delete', 'add', 'enqueue', 'transfer'];
 
-export function responseOf(f: string, result: unknown): Response {
-  if (isConditional(f) && typeof result === 'boolean')
+/** The errors of a node whose function has not returned yet, and of one that lacks an operation. */
+export const STILL_STARTING = 'starting';
+export const NO_OPERATION = 'no operation ';
+
+/** With `keepsResult`, a user's model judges the result, so none of it may be consumed here. */
+export function responseOf(f: string, result: unknown, keepsResult = false): Response {
+  if (!keepsResult && isConditional(f) && typeof result === 'boolean')
     return result ? { type: 'ok' } : { type: 'declined', error: DECLINED_ERRORS[f] };
-  if (f === 'cas') throw new UsageError(`cas() must return true or false, but returned ${typeof result}`);
+  if (!keepsResult && f === 'cas')
+    throw new UsageError(`cas() must return true or false, but returned ${typeof result}`);
   if (result === undefined) return { type: 'ok', ...((f === 'get' || f === 'read') && { value: null }) };
 
   const value = result instanceof Set && !WRITES.includes(f) ? [...(result as Set<unknown>)] : result;

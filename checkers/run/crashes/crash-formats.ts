@@ -104,6 +104,31 @@ export const CRASH_FORMATS: readonly CrashFormat[] = [
   },
 ];
 
+const NODE_FOOTER = /^Node\.js v\d+\.\d+/;
+
+/** Only the footer tells this from a logged exception. Tests run failing scripts on purpose, so it counts only in the output of a node. */
+export const NODE_EXCEPTION: CrashFormat = {
+  heading: /^\w*(Error|Exception|Rejection)( \[\w+\])?(: |$)/,
+  isComplete(following) {
+    const stack = following.findIndex((line) => /^\s+at /.test(line));
+    if (
+      stack < 0 ||
+      stack > MAX_GAP_LINES ||
+      following.slice(0, stack).some((line) => this.heading.test(line))
+    )
+      return false;
+    return NODE_FOOTER.test(following.slice(stack).find((line) => /^[^\s}]/.test(line)) ?? '');
+  },
+};
+
+/** Returns whether the last words of a process are those of Node.js or Python about an uncaught exception. */
+export function endsWithException(output: readonly string[]): boolean {
+  const unindented = output.filter((line) => /^\S/.test(line) && !line.startsWith('npm '));
+  return (
+    NODE_FOOTER.test(unindented.at(-1) ?? '') || unindented.at(-2) === 'Traceback (most recent call last):'
+  );
+}
+
 /** Go prints an empty line before the first stack. A stack after another heading belongs to that heading. */
 function hasGoStack(following: readonly string[]): boolean {
   const end = following.findIndex((line) => GO_STACK.test(line) || GO_HEADING.test(line));

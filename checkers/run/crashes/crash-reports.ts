@@ -1,6 +1,6 @@
 /** Finds the reports of crashed processes and threads in a program's output. `crash-formats.ts` lists them. */
 import { stripVTControlCharacters } from 'node:util';
-import { CRASH_FORMATS } from './crash-formats.ts';
+import { CRASH_FORMATS, type CrashFormat } from './crash-formats.ts';
 import { crashingFunction } from './crashing-function.ts';
 import { isClosedConnection } from './excuses.ts';
 import { formatLogLine } from './log-lines.ts';
@@ -30,15 +30,18 @@ const MAX_REPORTS = 100;
 /** Only the start of a line is matched, which bounds the time that the patterns take. */
 const MAX_HEADING_LENGTH = 1000;
 
-const CRASH_HEADING_PATTERN = new RegExp(CRASH_FORMATS.map(({ heading }) => heading.source).join('|'));
-
 /** Returns the first report of each template and function. Reads the lines once, in constant memory. */
-export function findCrashReports(output: Iterable<string>): readonly CrashReport[] {
+export function findCrashReports(output: Iterable<string>, formats = CRASH_FORMATS): readonly CrashReport[] {
+  const headings = new RegExp(formats.map(({ heading }) => heading.source).join('|'));
   const reports = new Map<string, CrashReport>();
   const open: { readonly heading: string; readonly line: number; readonly followingLines: string[] }[] = [];
   const closeFirst = (): void => {
     const { heading, line, followingLines } = open.shift()!;
-    const report = parseReport(heading, followingLines);
+    const report = parseReport(
+      formats.find((format) => format.heading.test(heading))!,
+      heading,
+      followingLines,
+    );
     if (report === undefined) return;
     const key = `${report.template} ${report.function}`;
     if (!reports.has(key)) reports.set(key, { ...report, line });
@@ -50,9 +53,7 @@ export function findCrashReports(output: Iterable<string>): readonly CrashReport
     for (const { followingLines } of open) followingLines.push(text);
     if (open[0]?.followingLines.length === CONTEXT_LINES) closeFirst();
     const heading = text.slice(0, MAX_HEADING_LENGTH).trimEnd();
-    const found = CRASH_HEADING_PATTERN.test(heading)
-      ? heading
-      : headingAfterText(text, CRASH_HEADING_PATTERN);
+    const found = headings.test(heading) ? heading : headingAfterText(text, headings);
     if (reports.size < MAX_REPORTS && found !== undefined)
       open.push({ heading: found, line, followingLines: [] });
   }
@@ -66,8 +67,11 @@ export function isCrashHeading(line: string): boolean {
   return format !== undefined && (format.cause === undefined || format.cause(line, []) !== undefined);
 }
 
-function parseReport(heading: string, following: readonly string[]): Omit<CrashReport, 'line'> | undefined {
-  const format = CRASH_FORMATS.find((one) => one.heading.test(heading))!;
+function parseReport(
+  format: CrashFormat,
+  heading: string,
+  following: readonly string[],
+): Omit<CrashReport, 'line'> | undefined {
   if (format.isComplete?.(following, heading) === false) return undefined;
   const cause = format.cause === undefined ? heading : format.cause(heading, following);
   if (cause === undefined) return undefined;

@@ -111,7 +111,7 @@ test.each<[string, readonly Line[], string]>([
     ),
   ).toMatchObject({
     verdict: 'valid',
-    warnings: [expect.stringMatching(/^not counted/)],
+    warnings: expect.arrayContaining([expect.stringMatching(/^not counted/)]),
   });
 });
 

@@ -8,6 +8,8 @@ export type Ending = {
   readonly signal?: string;
   /** The line of the program's output that most likely says why it ended. */
   readonly cause?: string;
+  /** Set if the output ends with the report of an uncaught exception. */
+  readonly isUncaught?: true;
   /** The process that ended, if the node has several. */
   readonly process?: string;
   /**

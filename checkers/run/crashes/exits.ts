@@ -39,8 +39,8 @@ export interface ExitContext {
 
 /**
  * Returns false if a correct program may exit in this situation. A panic or a fatal signal is a crash unless the disk
- * or the machine failed. Any other exit is allowed after an action that may have removed the node from its cluster. The target
- * of an upgrade or a clock jump may exit too, and so may that of another action, unless an exception went uncaught.
+ * or the machine failed. So is an uncaught exception, unless a fault kept a restarting node from its peers. Any other exit is
+ * allowed after an action that may have removed the node, and for the target of an upgrade, a clock jump or another action.
  */
 export function isCrash(
   exit: Exit,
@@ -55,8 +55,18 @@ export function isCrash(
   const ending = endingOf(exit);
   if (isFatalSignal(ending) || hasCrashReport(ending) || ending.shortRuns !== undefined) return true;
 
-  const isUncaught = ending.code === 1 && EXCEPTION_LINE.test(ending.cause ?? '');
-  return hasServed && !isRestartDisturbed && !faults.some((fault) => allowsExit(fault, node, isUncaught));
+  if (isRestartDisturbed) return false;
+  return (
+    (how === 'exited' && isUncaughtException(exit)) ||
+    (hasServed && !faults.some((fault) => allowsExit(fault, node)))
+  );
+}
+
+/** The one rule for all hosts. A node of a JavaScript system reports its exception itself, and so has no exit code. */
+export function isUncaughtException(exit: ProcessExit): boolean {
+  const { code, signal, problem, cause = '', isUncaught } = endingOf(exit);
+  if ((code ?? signal ?? problem) === undefined) return !exit.reason.includes('process.exit(');
+  return code === 1 && (isUncaught === true || EXCEPTION_LINE.test(cause));
 }
 
 export const hasCrashReport = ({ cause = '' }: Ending): boolean => isCrashHeading(cause);
@@ -65,13 +75,12 @@ export const hasCrashReport = ({ cause = '' }: Ending): boolean => isCrashHeadin
 export const isOrderlyExit = (ending: Ending): boolean =>
   ending.code !== undefined && !hasCrashReport(ending);
 
-function allowsExit(fault: Fault, node: string, isUncaught: boolean): boolean {
+function allowsExit(fault: Fault, node: string): boolean {
   const { name, outcome, targets, isIdle } = fault;
   const { leaves } = traitsOfFault(name);
   if (leaves === 'action') {
     if (outcome === 'skipped' || isIdle) return false;
     if (mayChangeMembers(fault)) return true;
-    if (isUncaught) return false;
   } else if (leaves !== 'clock-jump' && leaves !== 'new-release') return false;
   return (
     outcome === 'starting' ||

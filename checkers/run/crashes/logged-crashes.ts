@@ -1,5 +1,6 @@
 /** Reads from the nodes' output the crashes of threads and child processes, and the function in which a node crashed. */
 import { stripVTControlCharacters } from 'node:util';
+import { CRASH_FORMATS, NODE_EXCEPTION } from './crash-formats.ts';
 import { crashingFunction, raisingFunction } from './crashing-function.ts';
 import { isFatalSignal, namingFieldsOf } from './ending.ts';
 import { EXCEPTION_LINE, type Exit } from './exits.ts';
@@ -37,7 +38,8 @@ export function loggedCrashesIn(logs: () => Iterable<LogLines>): LoggedCrashes {
         incomplete.add(node);
       }
     }
-    for (const report of findCrashReports(output())) crashes.push({ ...report, node, file });
+    for (const report of findCrashReports(output(), [...CRASH_FORMATS, NODE_EXCEPTION]))
+      crashes.push({ ...report, node, file });
   };
   for (const log of logs())
     if (log.file !== NODE_LOG) {

@@ -15,11 +15,14 @@ import { firstOfEachKind, type Anomaly } from '../../anomalies.ts';
 import { INVALID, SUSPECT, valid, type Conclusion } from '../../conclusion.ts';
 import type { Checker, CheckResult } from '../../types.ts';
 import { collectDataLosses, summarizeLosses, type TimedLoss } from '../data-losses.ts';
+import { errorKind } from '../error-kind.ts';
+import { PROGRAMMING_ERROR } from '../failed-operations.ts';
+import { NODE_EXCEPTION } from './crash-formats.ts';
 import { kindWithFunction, tracedFunctions, type TracedCrash } from './crashing-function.ts';
 import { exitOf, quotesLine, reasonLine, type Ending, type ProcessExit } from './ending.ts';
 import { reportsMachineError, type CallErrors } from './excuses.ts';
-import { CRASH_PREFIX, isCrash, kindOfCrash } from './exits.ts';
-import { FaultLog, isFaultlineFault, type Fault } from '../faults.ts';
+import { CRASH_PREFIX, isCrash, isUncaughtException, kindOfCrash } from './exits.ts';
+import { FaultLog, isFaultlineFault, wasActive, type Fault } from '../faults.ts';
 import type { LogLines } from './log-lines.ts';
 import { anomalyKindFromOutput } from './log-template.ts';
 import { functionOfExit, loggedCrashesIn, type LoggedCrash } from './logged-crashes.ts';
@@ -222,7 +225,9 @@ export class NodeCrashChecker implements Checker {
     const isReported = ({ node, heading }: LoggedCrash): boolean =>
       reportedPattern?.test(heading) === true ||
       [...this.#nodeExits, ...this.#supervisedExits].some(
-        (end) => end.node === node && quotesLine(end, heading),
+        (end) =>
+          end.node === node &&
+          (quotesLine(end, heading) || (NODE_EXCEPTION.heading.test(heading) && isUncaughtException(end))),
       );
     const crashes: LoggedCrash[] = [];
     const tolerated = new Map<string, OwnCaveat>();
@@ -251,6 +256,10 @@ export class NodeCrashChecker implements Checker {
 
   #whyCrashIsAllowed({ node, text, isDisconnect }: LoggedCrash): string | undefined {
     if (isDisconnect) return 'a peer closed the connection';
+    // A primary that replaces its workers acts like `restart`. The log does not say when a worker ended.
+    const lacksPeer =
+      NODE_EXCEPTION.heading.test(text) && !PROGRAMMING_ERROR.test(text) && errorKind(text) !== 'definite';
+    if (lacksPeer && this.#faults.faults.some(wasActive)) return 'a node that it needs may have been away';
     if (reportsMachineError(text, this.#options.callErrorsOf?.(node)))
       return 'the machine may have caused it';
     return this.#faults.faults.some(({ mayHalt }) => mayHalt.includes(node))

@@ -8,6 +8,7 @@ import { isExpected } from '../../judge/findings/expectation.ts';
 import { signatureOf, type Finding } from '../../judge/findings/finding.ts';
 import { findingsOf } from '../../judge/findings.ts';
 import { MAX_CHARS, stringifyPlan, type Catalogue, type Plan } from '../../plan/index.ts';
+import { lateWorkOf } from '../../run/plan/load/final-steps.ts';
 import {
   selectTrialRunner,
   type Trial,
@@ -23,7 +24,7 @@ import { selectShrinkPasses } from './passes/index.ts';
 import { search, type SearchResult, type Progress } from './search.ts';
 import { withOrigins } from '../recording/origins.ts';
 import { matchingFinding, findingBySignature } from '../recording/same-failure.ts';
-import { isServicePlan, mayRedeliver } from '../../plan/system/service.ts';
+import { isServicePlan } from '../../plan/system/service.ts';
 import type { Waited } from '../../../checkers/run/waited.ts';
 import { detailsOf } from '../../../checkers/details.ts';
 
@@ -124,7 +125,7 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
     const settle = isServicePlan(plan) ? SERVICE_SETTLE_MS + lastProgressOf(start.run) : SETTLE_MS;
     // Work that is done twice may show only after the lease of a job has ended.
     const showsInHaste = async (): Promise<boolean> => {
-      if (!mayRedeliver(plan) || MISSING_WORK.test(finding.kind)) return true;
+      if (lateWorkOf(plan) !== 'awaited' || MISSING_WORK.test(finding.kind)) return true;
       const hastyRun = await run({ ...failing, settle });
       keptRuns.discard(hastyRun);
       return findingIn(hastyRun) !== undefined;

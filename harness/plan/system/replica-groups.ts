@@ -22,3 +22,16 @@ export function replicasOf(plan: Plan): ReadonlyMap<string, Replica> {
     }),
   );
 }
+
+export function isReplicated(plan: Plan): boolean {
+  const replicas = [...replicasOf(plan).values()];
+  return new Set(replicas.map(({ group }) => group)).size < replicas.length;
+}
+
+/** Returns whether the plan has replicas that can tell how far they have come. */
+export function hasReplicasWithStatus(plan: Plan): boolean {
+  const hasStatus =
+    plan.system.described === undefined ||
+    [...replicasOf(plan).values()].some(({ status }) => status !== undefined);
+  return hasStatus && isReplicated(plan);
+}

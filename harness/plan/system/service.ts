@@ -1,7 +1,7 @@
 /** What sets a service apart from a database: it has no roles, and may have built-in dependencies and rules on its settled state. */
 import { DEPENDENCIES, type Dependency } from '../../../systems/programs/dependencies.ts';
 import { lookup, ownProperty } from '../fields/diagnostic.ts';
-import { statusSettingsOf } from './chosen-invariants.ts';
+import { statusHasField, statusSettingsOf } from './chosen-invariants.ts';
 
 /** Returns the built-in server that a kind names. Here and below, the plan's sections may be parsed or raw. */
 export function dependencyOf(kind: unknown): Dependency | undefined {
@@ -15,18 +15,27 @@ export function dependencyKindsOf(system: unknown): readonly string[] {
   );
 }
 
-/** Returns whether the plan describes programs that report no status. */
+/** Returns whether the plan describes programs whose idle time is cheap. The heartbeats of a cluster make an idle minute cost as much as several runs. */
 export function isServicePlan({
-  system: { described },
+  system: { described, nodes },
 }: {
-  readonly system: { readonly described?: unknown };
+  readonly system: { readonly described?: unknown; readonly nodes?: number };
 }): boolean {
-  return (
-    described !== undefined &&
-    ownProperty(described, 'protocol') === undefined &&
-    statusSettingsOf(described).length === 0
+  if (described === undefined || ownProperty(described, 'protocol') !== undefined) return false;
+  if (hasNoOwnReplicas(described)) return true;
+
+  const reportsProgress = statusSettingsOf(described).some(
+    (status) => statusHasField(status, 'term') || statusHasField(status, 'commit'),
   );
+  return !reportsProgress && (nodes === 1 || hasSeveralKinds(described));
 }
+
+const hasSeveralKinds = (system: unknown): boolean =>
+  Object.keys(ownProperty(system, 'kinds') ?? {}).length > 1;
+
+/** A status may be only a health check, if the data is in a built-in server. */
+const hasNoOwnReplicas = (system: unknown): boolean =>
+  statusSettingsOf(system).length === 0 || dependencyKindsOf(system).length > 0;
 
 /** Returns the built-in servers that answer SQL. */
 export function sqlKindsOf(system: unknown): readonly string[] {
@@ -38,17 +47,14 @@ export function sqlKindsOf(system: unknown): readonly string[] {
 
 /** Returns whether the plan describes a service and other kinds of node, which it sends requests to. */
 export function callsOtherKinds(plan: Parameters<typeof isServicePlan>[0]): boolean {
-  return isServicePlan(plan) && Object.keys(ownProperty(plan.system.described, 'kinds') ?? {}).length > 1;
+  return (
+    isServicePlan(plan) && hasSeveralKinds(plan.system.described) && hasNoOwnReplicas(plan.system.described)
+  );
 }
 
-/**
- * Returns whether the plan describes a service that may do work in the background and deliver it again. Several equal nodes
- * without a database are a cluster instead, whose heartbeats make each idle minute cost as much as several runs.
- */
-export function mayRedeliver(
-  plan: Parameters<typeof isServicePlan>[0] & { readonly system: { readonly nodes: number } },
-): boolean {
-  return callsOtherKinds(plan) || (isServicePlan(plan) && plan.system.nodes === 1);
+/** Returns whether the plan describes a service of one node or of several kinds. Equal nodes without a database are a cluster. */
+export function mayRedeliver(plan: Parameters<typeof isServicePlan>[0]): boolean {
+  return isServicePlan(plan) && (plan.system.nodes === 1 || hasSeveralKinds(plan.system.described));
 }
 
 /** Returns the names of the kinds that imitate an outside API. */

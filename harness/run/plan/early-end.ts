@@ -6,7 +6,7 @@ import { hosts } from '../../hosts/registry.ts';
 import type { Plan } from '../../plan/index.ts';
 import type { RunEvent } from './events.ts';
 import type { CutOff } from './executor.ts';
-import type { FinalPhase } from './load/final-phase.ts';
+import type { FinalPhase } from './load/final-context.ts';
 import { Prospects } from './recorders/prospects.ts';
 
 /** The final reads of a hopeless run may still show lost data, so they get this many ms. */

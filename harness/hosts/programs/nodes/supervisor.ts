@@ -11,7 +11,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isFatalSignal } from '../../../../checkers/run/crashes/ending.ts';
-import { hasCrashReport } from '../../../../checkers/run/crashes/exits.ts';
+import { hasCrashReport, isUncaughtException } from '../../../../checkers/run/crashes/exits.ts';
 import type { Link } from '../../../../nemesis/host.ts';
 import type { NodeId } from '../../../../systems/contract.ts';
 import type { Program } from '../../../../systems/program.ts';
@@ -149,9 +149,13 @@ export class Supervisor {
       if (!couldNotStart) return end;
     } else {
       const restarts = this.#restarts.get(node.id) ?? { count: 0, shortRuns: 0 };
-      // Some programs panic if their database is away.
+      // Some programs panic or throw if their database is away.
       const wasDisturbed = couldNotStart || this.#wasRecentlyHindered(attempt);
-      if (ending.problem !== undefined || (hasCrashReport(ending) && !wasDisturbed)) return end;
+      if (
+        ending.problem !== undefined ||
+        ((hasCrashReport(ending) || isUncaughtException(end)) && !wasDisturbed)
+      )
+        return end;
       if (!asksForRestart(restart, ending.code, restarts.count)) return end;
 
       const isShort =

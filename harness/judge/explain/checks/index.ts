@@ -17,7 +17,7 @@ import { invariantsExplainer } from './invariants.ts';
 import { lostAppends } from './loss.ts';
 import { drawsCheckExplainer, sequentialExplainer } from './orders.ts';
 import { echoExplainer, ticksCheckExplainer, uniqueIdsExplainer } from './responses.ts';
-import { stallExplainer } from './stalls.ts';
+import { stallExplainer, unservingExplainer } from './stalls.ts';
 import type { CheckExplanation, ViolationExplainer } from './topic.ts';
 import { settledStateExplainer, unappliedWriteExplainer } from './settling.ts';
 import { waitSentence, type Waited } from '../../../../checkers/run/waited.ts';
@@ -45,7 +45,7 @@ const EXPLAINER_BY_CHECKER: { readonly [checker: string]: ExplainerFactory | rea
   'acked-queue-strict': ruleViolationExplainer,
   invariants: invariantsExplainer,
   'settled-state': settledStateExplainer,
-  recovery: [unappliedWriteExplainer, catchUpExplainer, calmExplainer, stallExplainer],
+  recovery: [unappliedWriteExplainer, catchUpExplainer, calmExplainer, unservingExplainer, stallExplainer],
   nodes: crashExplainer,
   replicas: replicasExplainer,
 };

@@ -1,4 +1,4 @@
-/** Explains the findings `stuck` and `writes stuck`: cites the last successful operation, the next failure and the faults. */
+/** Explains the findings `stuck`, `writes stuck` and `node never serves again`: cites the last successful operation, the next failure and the faults. */
 import { detailsOf } from '../../../../checkers/details.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import { getOwnProperty } from '../../../../history/json.ts';
@@ -41,6 +41,33 @@ export function stallExplainer(check: CheckResult): ViolationExplainer {
         span: { from: 0, completionIndex: Number.MAX_SAFE_INTEGER, nodes: [], onset: lastSuccess.op },
       };
     },
+  };
+}
+
+export function unservingExplainer(check: CheckResult): ViolationExplainer {
+  const report = detailsOf([check], 'recovery')?.unserving;
+  const broken = report?.nodes.find(({ mustServe }) => mustServe);
+  let lastSuccess: ObservedOperation | undefined;
+  return {
+    retain(operation) {
+      if (operation.outcome === 'ok' && operation.node === broken?.node) lastSuccess = operation;
+      return undefined;
+    },
+    explain: () =>
+      broken &&
+      lastSuccess && {
+        pattern: check.anomalies![0]!.kind,
+        sentences: [
+          `${outcomeSentence(lastSuccess)} No later operation succeeded on ${broken.node}, although other nodes answered the final reads.`,
+        ],
+        citedOperations: [lastSuccess],
+        span: {
+          from: lastSuccess.op,
+          completionIndex: Number.MAX_SAFE_INTEGER,
+          nodes: [broken.node],
+          onset: lastSuccess.op,
+        },
+      },
   };
 }
 

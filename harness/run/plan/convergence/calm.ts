@@ -19,7 +19,7 @@ import type { Timeline } from '../../../hosts/timeline.ts';
 import { POLL_INTERVAL_MS } from '../recorders/statuses.ts';
 import { exactStatuses, leaderOf, type Statuses } from './catch-up.ts';
 import { hasExemptRole, type Member } from './members.ts';
-import { Patience } from './patience.ts';
+import { limitsForNodes, Patience } from './patience.ts';
 
 /** In multiples of the system's pace: how long a node may stand still, and how long the first leader, later ones and one in a series are watched. */
 const PACES = { patience: 20, firstLeader: 2, laterLeader: 6, inSeries: 12 } as const;
@@ -63,7 +63,7 @@ export async function watchCalmPeriod(options: CalmOptions): Promise<CalmReport 
   const { members, write, timeline, signal } = options;
   const pace = clampPace(options.pace);
   const within = 1000 * Math.ceil(Math.max(options.minPatience, PACES.patience * pace) / 1000);
-  const patience = new Patience(timeline, within);
+  const patience = new Patience(timeline, limitsForNodes(within));
   const start = timeline.now();
   const leadersByGroup = new Map<string, Leadership[]>();
   let watchedUntil = start + PACES.laterLeader * pace;

@@ -13,7 +13,7 @@ import type { Json } from '../../../../history/op.ts';
 import type { NodeId, ProgramStatus } from '../../../../systems/contract.ts';
 import type { Timeline } from '../../../hosts/timeline.ts';
 import { hasExemptRole, type Member } from './members.ts';
-import { Patience } from './patience.ts';
+import { limitsForNodes, Patience } from './patience.ts';
 
 type Status = Observation['status'];
 export type Statuses = ReadonlyMap<NodeId, Status | undefined>;
@@ -46,7 +46,7 @@ const WRITE_INTERVAL_MS = 2000;
 /** Resolves with the members that have not caught up. */
 export async function awaitCatchUp(options: CatchUpOptions): Promise<readonly LaggingNode[]> {
   const { members, leaderRole, timeline, limit, signal } = options;
-  const patience = new Patience(timeline, limit);
+  const patience = new Patience(timeline, limitsForNodes(limit));
   /** The first status that showed the leader of each waiting node. */
   const targets = new Map<NodeId, Leader>();
   /** The nodes whose target a leader has passed. During an election there is none to show that. */

@@ -24,6 +24,7 @@ interface ConvergenceOptions {
   readonly timeline: Timeline;
   readonly history: Recorder;
   readonly members: readonly Member[];
+  readonly comparesCopies: boolean;
   readonly load: Load;
   readonly writes: WriteSource;
   /** How long a node may make no progress, in ms. */
@@ -50,10 +51,10 @@ export class Convergence {
   #statuses: ReadonlyMap<NodeId, ProgramStatus | undefined> = new Map();
 
   constructor(plan: Plan, options: ConvergenceOptions) {
-    const { system, members, load, writes, timeline, signal } = options;
+    const { comparesCopies, members, load, writes, timeline, signal } = options;
     this.#plan = plan;
     this.#options = options;
-    const reads = system.operations.includes('local') ? load.finalInvocations.filter(writes.isRead) : [];
+    const reads = comparesCopies ? load.finalInvocations.filter(writes.isRead) : [];
     const isUnordered = readsSets(plan);
     const invoke = async (invocation: Invocation) =>
       (await load.invokeUnrecorded([{ client: 0, invocation, isLocal: true }]))[0];

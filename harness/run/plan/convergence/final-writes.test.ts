@@ -51,6 +51,7 @@ async function verdictOf(
       isRead: ({ f }: Invocation) => f === 'get',
     },
     limit: 5000,
+    comparesCopies: true,
     signal: new AbortController().signal,
   };
   const convergence = new Convergence(

@@ -7,13 +7,15 @@
  * A node with damaged data or a failed disk may refuse every read.
  */
 import { identityKey } from '../../../../checkers/identity.ts';
+import { hasData } from '../../../../checkers/run/failed-operations.ts';
 import type { ReplicaDifference, ReplicaReport } from '../../../../checkers/run/replicas.ts';
 import { isList, isObject } from '../../../../history/json.ts';
 import type { Completion, Invocation, Json, NodeId } from '../../../../systems/contract.ts';
+import { NO_OPERATION } from '../../../../systems/define/responses.ts';
 import type { Timeline } from '../../../hosts/timeline.ts';
 import type { Plan } from '../../../plan/index.ts';
 import type { Member } from './members.ts';
-import { Patience } from './patience.ts';
+import { limitsForNodes, Patience } from './patience.ts';
 import { isDiskExcuse } from '../../../../checkers/run/fault-excuses.ts';
 
 interface ReplicaReadOptions {
@@ -46,6 +48,7 @@ export class ReplicaReads {
   readonly #answered = new Set<NodeId>();
   readonly #compared = new Set<Invocation>();
   readonly #errors = new Map<NodeId, string>();
+  #hasData = false;
   #members: readonly Member[];
 
   constructor(members: readonly Member[], options: ReplicaReadOptions) {
@@ -73,7 +76,8 @@ export class ReplicaReads {
         );
         if (copy !== undefined) copies.set(node, copy);
       }
-      if (copies.size > 1) this.#compared.add(read);
+      const groups = this.#members.filter(({ node }) => copies.has(node)).map(({ group }) => group);
+      if (new Set(groups).size < groups.length) this.#compared.add(read);
       if (this.#unreadNodes(copies).length === 0 && this.#differingNodes(copies) === undefined)
         this.#unsettled.delete(read);
       else this.#unsettled.set(read, copies);
@@ -84,7 +88,7 @@ export class ReplicaReads {
   async settle(excluded: readonly NodeId[], limit: number): Promise<ReplicaReport> {
     const { timeline, signal, reads } = this.#options;
     this.#members = this.#members.filter(({ node }) => !excluded.includes(node));
-    const patience = new Patience(timeline, limit);
+    const patience = new Patience(timeline, limitsForNodes(limit));
     const lastCopies = new Map<Invocation, ReadonlyMap<NodeId, Json>>();
     const lasting = new Map<Invocation, ReplicaDifference>();
     for (;;) {
@@ -157,6 +161,7 @@ export class ReplicaReads {
       nodes: compared.map(({ node }) => node),
       unread: Object.fromEntries([...unread].map((node) => [node, this.#errors.get(node) ?? 'no answer'])),
       ...(unread.size > 0 && { isInDoubt, comparedKeys: this.#compared.size }),
+      ...(!this.#hasData && { isEmpty: true }),
       differing: shown.length,
       differences: shown.slice(0, MAX_REPORTED_KEYS),
     };
@@ -167,8 +172,12 @@ export class ReplicaReads {
     // A client that has asked another node did not read this node's copy.
     if (completion?.type === 'ok' && (completion.node ?? node) === node) {
       this.#answered.add(node);
+      this.#hasData ||= hasData(completion.value);
       return canonicalCopy(completion.value ?? null, this.#options.isUnordered);
     }
+    // A node without the operation, such as a server that only relays, has no copy.
+    if (completion?.error?.startsWith(NO_OPERATION) === true)
+      this.#members = this.#members.filter((member) => member.node !== node);
     this.#errors.set(node, completion?.error ?? `${completion?.node ?? 'no node'} answered instead`);
     return undefined;
   }

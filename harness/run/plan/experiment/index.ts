@@ -7,14 +7,9 @@ import { isProgram } from '../../../../systems/program.ts';
 import type { Host } from '../../../hosts/host.ts';
 import type { CalmKind, Plan } from '../../../plan/plan.ts';
 import { runCalmPeriods, runWithheldLoad } from '../load/calm-periods.ts';
-import {
-  recordUnreadyNodes,
-  runFinalOperations,
-  untilAborted,
-  type FinalPhase,
-  type FinalResult,
-} from '../load/final-phase.ts';
 import { runCalmPeriod } from '../load/final-calm.ts';
+import { untilAborted, type FinalPhase } from '../load/final-context.ts';
+import { recordUnreadyNodes, runFinalOperations, type FinalResult } from '../load/final-phase.ts';
 import type { RunContext } from '../load/make-load.ts';
 import { recordStatuses } from '../recorders/statuses.ts';
 import { restartAgain } from '../second-restart.ts';
@@ -106,7 +101,11 @@ async function quiesce(experiment: Experiment, { faults, unfinishedCalm }: LoadE
 
   // A run that has ended early has few steps left, or nothing more to show.
   const calmKinds = stops.hasEndedEarly() ? [] : [plan.calm, unfinishedCalm?.kind];
-  return { phase: { ...stage, ...clients, faults, excuses, signal }, calmKinds, unfinishedCalm };
+  return {
+    phase: { ...stage, ...clients, faults, servingNodes: experiment.servingNodes, excuses, signal },
+    calmKinds,
+    unfinishedCalm,
+  };
 }
 
 async function watchIdleCluster(

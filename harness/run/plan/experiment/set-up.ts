@@ -1,13 +1,15 @@
 /** Creates what lasts through all phases of an experiment: its clients, its polls of statuses, and the ways to stop it. */
-import type { Excuse } from '../../../../checkers/caveats.ts';
 import { excusesOf } from '../../../../checkers/run/fault-excuses.ts';
 import { FaultLog } from '../../../../checkers/run/faults.ts';
+import type { Recorder } from '../../../../history/recorder.ts';
 import type { RecordedFault } from '../../../../nemesis/index.ts';
 import { Occurrences } from '../../../../nemesis/moments/occurrences.ts';
 import type { Plan } from '../../../plan/index.ts';
+import { ServingNodes } from '../convergence/serving-nodes.ts';
 import type { RunEvent } from '../events.ts';
 import type { CutOff } from '../executor.ts';
 import type { LiveControl } from '../live.ts';
+import type { FinalPhase } from '../load/final-context.ts';
 import { makeLoad, type RunContext } from '../load/make-load.ts';
 import { nodesNeededByClients } from '../load/needed-nodes.ts';
 import { PerSecondStats } from '../load/per-second-stats.ts';
@@ -45,11 +47,11 @@ export interface Experiment extends Pick<ExperimentOptions, 'schedule' | 'liveCo
   readonly statuses: StatusPolls;
   readonly stops: Stops;
   readonly faultLog: FaultLog;
+  readonly servingNodes: ServingNodes;
   /** When the experiment began on the timeline, in ms. */
   readonly start: number;
   readonly onEvent: (event: RunEvent) => void;
-  /** Returns what the faults so far excuse. */
-  readonly excuses: () => readonly Excuse[];
+  readonly excuses: FinalPhase['excuses'];
   /** When the first operation succeeded, which tells how fast the system is. */
   firstSuccessMs(): number | undefined;
   startLoad(): void;
@@ -65,7 +67,13 @@ interface StatusPolls {
 export function setUp(plan: Plan, context: RunContext, options: ExperimentOptions): Experiment {
   const { schedule, liveControl, onFailure, onEvent = () => {} } = options;
   const stops = new Stops(plan, context, options, () => clients.load.isRunning);
-  const stage = { ...context, history: stops.history };
+  const servingNodes = new ServingNodes();
+  const record: Recorder['record'] = (entry) => {
+    const op = stops.history.record(entry);
+    servingNodes.push(op);
+    return op;
+  };
+  const stage = { ...context, history: { record } };
   const { timeline, history } = stage;
 
   const seconds = options.onEvent && new PerSecondStats();
@@ -90,11 +98,12 @@ export function setUp(plan: Plan, context: RunContext, options: ExperimentOption
     statuses,
     stops,
     faultLog,
+    servingNodes,
     start,
     schedule,
     liveControl,
     onEvent,
-    excuses: () => excusesOf(faultLog.faults, plan.settle),
+    excuses: (wait = plan.settle) => excusesOf(faultLog.faults, wait),
     firstSuccessMs: () => firstSuccessMs,
     startLoad() {
       seconds?.start(timeline, (second) => onEvent({ kind: 'second', second, ms: timeline.now() }));

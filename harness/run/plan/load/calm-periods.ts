@@ -7,7 +7,7 @@ import type { CalmGate } from '../../../../nemesis/index.ts';
 import type { CalmKind, Plan } from '../../../plan/plan.ts';
 import { awaitProgress } from '../convergence/calm.ts';
 import { calmCluster } from './final-calm.ts';
-import { untilAborted, type FinalPhase } from './final-phase.ts';
+import { untilAborted, type FinalPhase } from './final-context.ts';
 
 const HEAL_POLL_MS = 50;
 /** Without a sign of trouble, a leader is watched for at most this share of the run. */

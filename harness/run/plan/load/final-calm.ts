@@ -1,12 +1,14 @@
 /** The calm period at the end of an experiment, in which a cluster without faults must make progress. */
+import { caveatEntry } from '../../../../checkers/caveats.ts';
 import { SETTLE_MS } from '../../../../checkers/run/fault-excuses.ts';
 import { isProgram } from '../../../../systems/program.ts';
 import { hosts } from '../../../hosts/registry.ts';
 import type { CalmKind, Plan } from '../../../plan/plan.ts';
 import { watchCalmPeriod, type CalmCluster } from '../convergence/calm.ts';
 import { remainingMembers } from '../convergence/members.ts';
+import { absencesOf, caveatsOfCalmPeriod } from './final-caveats.ts';
+import { areAllUp, untilAborted, type FinalPhase } from './final-context.ts';
 import { retryLimit } from './final-limits.ts';
-import { areAllUp, untilAborted, type FinalPhase } from './final-phase.ts';
 import { runFinalWrite } from './final-write.ts';
 
 /**
@@ -22,7 +24,13 @@ export async function runCalmPeriod(
 ): Promise<boolean> {
   const { faults, writes, load, history, timeline, signal } = phase;
   const cluster = calmCluster(plan, phase);
+  const recordCaveats = (): void => {
+    for (const caveat of isProgram(phase.system) ? caveatsOfCalmPeriod(plan, absencesOf(phase)) : [])
+      history.record(caveatEntry(caveat));
+  };
+  recordCaveats();
   if (pace === undefined || cluster === undefined) return false;
+
   const hasHalfOpen = faults.some(({ effect }) => effect.fault === 'power-loss' && effect.silent === true);
   const watching = watchCalmPeriod({
     ...cluster,
@@ -34,6 +42,7 @@ export async function runCalmPeriod(
     signal,
   });
   const report = await untilAborted(watching, signal, timeline);
+  recordCaveats();
   if (report === undefined || !areAllUp(phase.host)) return false;
   history.record({
     process: 'runner',

@@ -1,19 +1,34 @@
 /** How long the end of an experiment waits. */
 import { checkersByName } from '../../../../checkers/catalogue.ts';
 import { SETTLE_MS } from '../../../../checkers/run/fault-excuses.ts';
+import { resolveExecutionMode } from '../../../hosts/execution.ts';
 import { hosts } from '../../../hosts/registry.ts';
 import type { Plan } from '../../../plan/plan.ts';
-import { MAX_LIMITS } from '../convergence/patience.ts';
+import { isServicePlan } from '../../../plan/system/service.ts';
+import { MAX_LIMITS, type WaitLimits } from '../convergence/patience.ts';
 
 /** A program in virtual time gets at least this long before it counts as stuck, because its timeouts may be long. */
 const STALL_MS = 60_000;
-/** The copies are awaited before and after the final reads, each time with and without the nodes that are excused. */
-const WAITS_FOR_COPIES = 4;
+/** Job queues commonly notice a dead worker after a timeout and a periodic check of up to a minute each. */
+export const REDELIVERY_MS = 180_000;
+/** An upper bound on the number of steps that wait for nodes, each for up to `MAX_LIMITS` times the retry limit. */
+const WAITS_FOR_NODES = 7;
 
 /** Returns how long a final operation that fails is retried at most, in ms. */
-export function retryLimit({ host, settle = SETTLE_MS }: Plan): number {
-  const { isVirtual, runs } = hosts[host];
-  return isVirtual && runs === 'programs' ? Math.max(settle, STALL_MS) : settle;
+export function retryLimit(plan: Plan): number {
+  const { settle = SETTLE_MS } = plan;
+  return resolveExecutionMode(plan).isTraced ? Math.max(settle, STALL_MS) : settle;
+}
+
+/** Returns the limits of a wait for missing work, such as the jobs in a queue. */
+export function backlogLimits(plan: Plan): WaitLimits {
+  const { isVirtual } = hosts[plan.host];
+  // A cluster delivers no jobs again, and its heartbeats make each idle minute cost as much as several runs.
+  return {
+    idle: isVirtual && isServicePlan(plan) ? REDELIVERY_MS : SETTLE_MS,
+    total: plan.settle,
+    isVirtual,
+  };
 }
 
 /** Returns how long the experiment can take if every final operation uses all its time, ms. */
@@ -24,7 +39,8 @@ export function longestDuration(plan: Plan): number {
     time +
     workload.opTimeout +
     after +
-    (2 + times + WAITS_FOR_COPIES * MAX_LIMITS) * (retryLimit(plan) + 2 * workload.opTimeout)
+    REDELIVERY_MS +
+    (2 + times + WAITS_FOR_NODES * MAX_LIMITS) * (retryLimit(plan) + 2 * workload.opTimeout)
   );
 }
 

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Plan } from '../../../plan/plan.ts';
 import { minPatienceOf } from './final-calm.ts';
-import { runFinalOperations, type FinalPhase, recordUnreadyNodes } from './final-phase.ts';
+import type { FinalPhase } from './final-context.ts';
+import { recordUnreadyNodes, runFinalOperations } from './final-phase.ts';
 
 test.each<
   [

@@ -1,7 +1,7 @@
 /** The final reads that are still to be invoked, and when a failed or incomplete one is repeated. */
 import type { Invocation } from '../../../../systems/contract.ts';
 import type { Timeline } from '../../../hosts/timeline.ts';
-import type { BacklogWait } from './backlog-wait.ts';
+import { Patience } from '../convergence/patience.ts';
 
 /** The pause after a failed read, which avoids a busy loop against a system that fails immediately. */
 const RETRY_PAUSE_MS = 20;
@@ -19,10 +19,10 @@ export class FinalReadQueue {
   #deadline = 0;
   /** The deadline for retrying a failed read, which may be later. */
   #retryDeadline = 0;
-  readonly #incompleteCounts = new Map<Invocation, number>();
+  readonly #backoffs = new Map<Invocation, Patience>();
   #delayedCount = 0;
   #limit = 0;
-  #backlog: BacklogWait | undefined;
+  #backlog: Patience | undefined;
 
   /** `onDue` is called when a delayed read becomes due. */
   constructor(timeline: Timeline, onDue: () => void) {
@@ -34,7 +34,7 @@ export class FinalReadQueue {
    * Starts a round of reads. Failed reads are retried for at most `limit` ms, and slowly after `timeout` ms.
    * Incomplete ones are repeated for as long as `backlog` says, or else for `timeout` ms.
    */
-  begin(reads: Invocation[], timeout: number, limit: number, backlog?: BacklogWait): void {
+  begin(reads: Invocation[], timeout: number, limit: number, backlog?: Patience): void {
     this.#limit = limit;
     this.#backlog = backlog;
     this.#dueReads = reads;
@@ -94,10 +94,11 @@ export class FinalReadQueue {
   }
 
   #nextBackoff(read: Invocation): number | undefined {
-    const count = this.#incompleteCounts.get(read) ?? 0;
-    const wait = Math.min(MAX_PAUSE_MS, FIRST_BACKOFF_MS * 2 ** count);
-    if (this.#timeline.now() + wait >= this.#deadline) return undefined;
-    this.#incompleteCounts.set(read, count + 1);
-    return wait;
+    const backoff =
+      this.#backoffs.get(read) ??
+      new Patience(this.#timeline, { idle: Infinity, firstPause: FIRST_BACKOFF_MS });
+    this.#backoffs.set(read, backoff);
+    const wait = backoff.nextPause()!;
+    return this.#timeline.now() + wait < this.#deadline ? wait : undefined;
   }
 }

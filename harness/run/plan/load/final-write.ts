@@ -6,8 +6,8 @@ import type { Recorder } from '../../../../history/recorder.ts';
 import type { Completion, Invocation } from '../../../../systems/contract.ts';
 import type { Generator } from '../../../../workloads/types.ts';
 import type { Timeline } from '../../../hosts/timeline.ts';
+import { Patience } from '../convergence/patience.ts';
 import type { Load } from './load.ts';
-import type { BacklogWait } from './backlog-wait.ts';
 import { identityKey } from '../../../../checkers/identity.ts';
 import { NO_ANSWER } from './worker-pool.ts';
 import { isList } from '../../../../history/json.ts';
@@ -103,7 +103,7 @@ export async function runFinalWrite(options: FinalWriteOptions): Promise<FinalWr
  */
 export async function awaitElement(
   { key, value = null }: Invocation,
-  wait: BacklogWait,
+  wait: Patience,
   { load, timeline, signal }: Pick<FinalWriteOptions, 'load' | 'timeline' | 'signal'>,
 ): Promise<{ readonly isAnswered: boolean } | undefined> {
   const invocation = { f: 'read', ...(key !== undefined && { key }) };
@@ -145,9 +145,9 @@ export function withRecording(load: FinalWriteOptions['load'], history: Recorder
   };
 }
 
-function nextWrite(
+export function nextWrite(
   process: number,
-  { generator, functions, isRead }: FinalWriteOptions,
+  { generator, functions, isRead }: WriteSource,
 ): Invocation | undefined {
   for (let draw = 0; draw < MAX_GENERATE_ATTEMPTS; draw++) {
     const invocation = generator.next(process);

@@ -1,6 +1,7 @@
 /** The load generator: invokes the operations that are due on idle workers, and records each invocation and completion. */
 import { isUserModel } from '../../../../checkers/user-model/user-model.ts';
 import type { Completion, Invocation } from '../../../../systems/contract.ts';
+import { Patience } from '../convergence/patience.ts';
 import type { ClientHolds } from './client-holds.ts';
 import { deliver, type DeliveryContext } from './delivery.ts';
 import { FinalReadQueue } from './final-read-queue.ts';
@@ -8,7 +9,6 @@ import type { LoadOptions } from './load-options.ts';
 import type { NextOperation } from './source.ts';
 import { type ClientOperation, invokeUnrecorded } from './unrecorded-operations.ts';
 import { GRACE_MS, NO_ANSWER, type PendingOperation, type Worker, WorkerPool } from './worker-pool.ts';
-import type { BacklogWait } from './backlog-wait.ts';
 
 /** Maximum number of consecutive dispatches before yielding to the event loop. */
 const MAX_CONSECUTIVE_DISPATCHES = 256;
@@ -95,7 +95,7 @@ export class Load {
    * Invokes the workload's final reads and retries each until it is `ok`, for at most `limit` ms, and slowly after
    * `timeout` ms. Resolves with the reads that never succeeded.
    */
-  async finalReads(timeout: number, limit = timeout, backlog?: BacklogWait): Promise<readonly Invocation[]> {
+  async finalReads(timeout: number, limit = timeout, backlog?: Patience): Promise<readonly Invocation[]> {
     this.#phase = 'final';
     if (!this.#isWatching) this.#startWatchdog();
     const { source, finalReadNodes } = this.#options;

@@ -4,7 +4,7 @@ import type { RuleResult, SettledState } from '../../../../checkers/run/settled-
 import { errorText } from '../../../../nemesis/holds.ts';
 import { elideMiddle } from '../../../../platform/text/text.ts';
 import type { Timeline } from '../../../hosts/timeline.ts';
-import type { BacklogWait } from './backlog-wait.ts';
+import { Patience } from '../convergence/patience.ts';
 
 const MAX_ROWS = 10;
 const MAX_TEXT_LENGTH = 300;
@@ -20,7 +20,7 @@ export interface StateRules {
 
 export async function awaitSettledState(
   stateRules: StateRules,
-  wait: BacklogWait,
+  wait: Patience,
   timeline: Pick<Timeline, 'now' | 'sleepUntil'>,
   signal: AbortSignal,
 ): Promise<SettledState> {

@@ -1,6 +1,6 @@
 /** Operations that stay out of the history, such as the final write, which only tests whether the system has recovered. */
 import { isProgram } from '../../../../systems/program.ts';
-import type { Completion, Invocation } from '../../../../systems/contract.ts';
+import type { Completion, Invocation, NodeId } from '../../../../systems/contract.ts';
 import type { LoadOptions } from './load-options.ts';
 import { GRACE_MS, NO_ANSWER, type WorkerPool } from './worker-pool.ts';
 
@@ -10,6 +10,8 @@ export interface ClientOperation {
   /** Asks for the own copy of the invocation's `node`. */
   readonly isLocal?: boolean;
   readonly isFinalRead?: boolean;
+  /** The node to ask, if the client must not choose. */
+  readonly node?: NodeId;
 }
 
 /** The parts of the load generator that unrecorded operations share with recorded ones. */
@@ -54,11 +56,12 @@ export function invokeUnrecorded(
         operations.forEach((_, index) => runGuarded(() => complete(index, NO_ANSWER))),
       ),
     );
-    for (const [index, { client, invocation, isLocal, isFinalRead }] of operations.entries())
+    for (const [index, { client, invocation, isLocal, isFinalRead, node }] of operations.entries())
       runGuarded(() =>
         pool.workers[client]!.connection.invoke(
           {
             ...pool.addObjectType(workload.toClient(invocation)),
+            ...(node !== undefined && { node }),
             ...(isFinalRead && { final: true }),
             ...(isLocal && { node: invocation.node!, final: true, local: true }),
           },

@@ -16,7 +16,8 @@ import { RunningCheck, type JudgeOptions } from '../../../judge/judge.ts';
 import { planJudgeOptions } from '../../../judge/plan-options.ts';
 import type { Plan } from '../../../plan/index.ts';
 import { runCalmPeriod } from '../load/final-calm.ts';
-import { runFinalOperations, type FinalPhase } from '../load/final-phase.ts';
+import type { FinalPhase } from '../load/final-context.ts';
+import { runFinalOperations } from '../load/final-phase.ts';
 
 const TIME_MS = 4000;
 const STEP_MS = 300;

@@ -1,14 +1,18 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Plan } from '../../../plan/plan.ts';
-import { BacklogWait } from './backlog-wait.ts';
+import { Patience } from '../convergence/patience.ts';
+import { backlogLimits } from './final-limits.ts';
 import { awaitSettledState } from './settled-state.ts';
 
 /** Evaluates one rule, whose rows depend on the time in ms. */
 async function settle(rowsAt: (time: number) => readonly string[], fields: Partial<Plan> = {}) {
   let now = 0;
   const timeline = { now: () => now, sleepUntil: async (time: number) => void (now = time) };
-  const wait = new BacklogWait({ host: 'lockstep', system: { described: {} }, ...fields } as Plan, timeline);
+  const wait = new Patience(
+    timeline,
+    backlogLimits({ host: 'lockstep', system: { described: {} }, ...fields } as Plan),
+  );
   const rule = {
     names: ['rule'],
     offendingRows: async () => rowsAt(now),

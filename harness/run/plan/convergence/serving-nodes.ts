@@ -1,0 +1,57 @@
+/**
+ * Tracks which nodes have served clients. A node that has served *beside* another needs no special role to do so, and therefore
+ * must serve again after the faults. That shows as successes on n1, n2 and n1 again, before the first fault.
+ */
+import { isClientOp, type Op } from '../../../../history/op.ts';
+import type { NodeId } from '../../../../systems/contract.ts';
+
+interface Service {
+  /** The node's last successful operation. A read takes precedence, because it can be repeated. */
+  readonly last: Op;
+  readonly isRead: boolean;
+}
+
+export class ServingNodes {
+  readonly #services = new Map<NodeId, Service>();
+  /** `NODE FUNCTION`, for each function that a node has served beside another. */
+  readonly #equals = new Set<string>();
+  /** For each function, the nodes that have served it so far, the latest last. */
+  readonly #turns = new Map<string, NodeId[]>();
+  readonly #recovered = new Set<NodeId>();
+
+  #isDisturbed = false;
+  #isFinal = false;
+
+  push(op: Op): void {
+    const { type, node, f } = op;
+    if (!isClientOp(op)) return this.#pushEvent(op);
+    if (type !== 'ok' || node === undefined) return;
+
+    const isRead = f === 'get' || f === 'read';
+    if (isRead || this.#services.get(node)?.isRead !== true) this.#services.set(node, { last: op, isRead });
+    if (this.#isFinal) this.#recovered.add(node);
+
+    const turns = this.#turns.get(f) ?? [];
+    if (this.#isDisturbed || turns.at(-1) === node) return;
+    if (turns.includes(node))
+      for (const equal of turns.slice(turns.indexOf(node))) this.#equals.add(`${equal} ${f}`);
+    this.#turns.set(f, [...turns.filter((other) => other !== node), node]);
+  }
+
+  /** Returns undefined if the node has never served a client. */
+  serviceOf(node: NodeId): (Service & { readonly isEqual: boolean }) | undefined {
+    const service = this.#services.get(node);
+    return service && { ...service, isEqual: this.#equals.has(`${node} ${service.last.f}`) };
+  }
+
+  hasAnsweredFinalRead(node: NodeId): boolean {
+    return this.#recovered.has(node);
+  }
+
+  #pushEvent(op: Op): void {
+    this.#isFinal ||= op.f === 'final-reads';
+
+    // A deposed leader may answer for a while after its fault, so only the time before the first fault counts.
+    this.#isDisturbed ||= String(op.process).startsWith('nemesis');
+  }
+}
