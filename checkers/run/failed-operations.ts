@@ -12,7 +12,7 @@ const READ_FUNCTION =
 /** These fail in the normal course of things, if a queue is empty or a stream has ended. */
 const MAY_FIND_NOTHING = /^(peek|poll|receive|dequeue|txn)/;
 const SERVER_ERROR = /^(status |HTTP )?5\d\d\b/;
-/** `defineSystem` names the class of an exception, unless it is a refusal. */
+/** `defineSystem` names the class of a read's exception, unless it is a refusal. */
 const THROWN_ERROR = /^\w*Error: /;
 /** `fetch` reports a broken connection as a `TypeError` too. */
 export const PROGRAMMING_ERROR =

@@ -139,8 +139,10 @@ const countCompared = ({ keys, nodes, comparedKeys = 0 }: ReplicaReport): number
 function describeAgreement({ keys, nodes, unread, comparedKeys = 0 }: ReplicaReport): string {
   const complete = nodes.filter((node) => !Object.hasOwn(unread, node));
   if (complete.length > 1) return `${complete.join(', ')} agree on ${plural(keys, 'key')}`;
+  if (Object.keys(unread).length === 0)
+    return 'no two nodes were compared; nodes of different kinds are compared only if `system.replicaGroups` lists them together';
   return comparedKeys === 0
-    ? 'no two nodes were compared; nodes of different kinds are compared only if `system.replicaGroups` lists them together'
+    ? 'no two nodes were compared'
     : `the copies that were read agree, for ${comparedKeys} of ${plural(keys, 'key')}`;
 }
 

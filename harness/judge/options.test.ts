@@ -25,7 +25,7 @@ test.each<[option: string, change: Partial<Plan>, usual: unknown, changed: unkno
       .split('.')
       .reduce<object>(
         (value, name) => Reflect.get(value, name) as object,
-        planJudgeOptions(plan, { name: 'kv', operations: [] }, workloads['kv']!),
+        planJudgeOptions(plan, { name: 'kv' }, workloads['kv']!),
       );
   expect([PLAN, { ...PLAN, ...change }].map(valueIn)).toEqual(expected);
 });

@@ -1,10 +1,7 @@
 /** Derives the options for checking a run's history from its plan. */
-import type { Caveat } from '../../checkers/caveats.ts';
 import type { Goals } from '../../checkers/run/goals.ts';
 import type { Requirements } from '../../checkers/run/non-vacuity.ts';
-import { joinWithAnd } from '../../history/wording.ts';
 import type { SystemTraits } from '../../systems/contract.ts';
-import { workloads } from '../../workloads/index.ts';
 import type { Workload } from '../../workloads/types.ts';
 import { resolveExecutionMode } from '../hosts/execution.ts';
 import type { Plan } from '../plan/index.ts';
@@ -12,7 +9,6 @@ import { hosts, runsPrograms } from '../hosts/registry.ts';
 import { isSystemPath } from '../hosts/system-path.ts';
 import { planTopology } from '../plan/node-names.ts';
 import { seeingSecrets } from '../plan/secrets/status-secrets.ts';
-import { hasInvariants } from '../plan/system/chosen-invariants.ts';
 import { hasReplicasWithStatus } from '../plan/system/replica-groups.ts';
 import type { JudgeOptions } from './judge.ts';
 import { CHECK_TIMEOUT_MS } from './limits.ts';
@@ -21,7 +17,7 @@ import type { FinalChecks } from '../../checkers/run/final-omissions.ts';
 /** `system` and `workload` must be the ones that the plan names. */
 export function planJudgeOptions(
   plan: Plan,
-  system: Pick<SystemTraits, 'name' | 'invariants' | 'operations'>,
+  system: Pick<SystemTraits, 'name' | 'invariants'>,
   workload: Workload,
 ): JudgeOptions {
   return {
@@ -32,57 +28,13 @@ export function planJudgeOptions(
       isOptional: plan.require.comparisons === false,
     },
     checks: plan.checks,
-    caveats: [...unusedInvariants(plan, system), ...unusedOperations(plan, system, workload)],
+
     ...sharedOptionsOf(plan),
     expect: plan.expect,
     ...(plan.isolation && { level: plan.isolation }),
     timeout: plan.checkTimeout ?? CHECK_TIMEOUT_MS,
     isTimeoutDefault: plan.checkTimeout === undefined,
   };
-}
-
-/** A plan that lists its `checks` gets no others. */
-function unusedInvariants(
-  { checks, system: { name, described } }: Plan,
-  { invariants = [] }: Pick<SystemTraits, 'invariants'>,
-): readonly Caveat[] {
-  const hasRules = hasInvariants(described) || (isSystemPath(name) && invariants.length > 0);
-  if (!hasRules || checks.includes('invariants')) return [];
-  return [
-    {
-      check: 'invariants',
-      cause: 'not-judged',
-      reason: "the system's invariants were not checked",
-      remedy: 'add `invariants` to `checks`',
-    },
-  ];
-}
-
-/** A system may offer the operations of other workloads too, but a name that no workload knows is probably misspelled. */
-function unusedOperations(
-  plan: Plan,
-  { operations }: Pick<SystemTraits, 'operations'>,
-  workload: Workload,
-): readonly Caveat[] {
-  if (!isSystemPath(plan.system.name)) return [];
-
-  const namesOf = ({ functions, needs, words = {} }: Workload): readonly string[] => [
-    ...Object.keys(functions),
-    ...needs,
-    ...Object.values(words),
-  ];
-  const known = new Set(['local', ...[workload, ...Object.values(workloads)].flatMap(namesOf)]);
-  const unused = operations.filter((name) => !known.has(name)).map((name) => `${name}()`);
-  if (unused.length === 0) return [];
-  return [
-    {
-      check: 'workload',
-      part: 'operations',
-      cause: 'not-exercised',
-      reason: `no client invokes ${joinWithAnd(unused)}`,
-      remedy: `the workload has ${joinWithAnd(Object.keys(workload.functions))}`,
-    },
-  ];
 }
 
 /** The options that `run` and `check` both take from a plan, so that they reach the same verdict. */

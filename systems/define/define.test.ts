@@ -40,7 +40,7 @@ describe('the outcome of an operation', () => {
     ['a write that returns its map', 'put', () => new Map(), { type: 'ok' }],
     ['a cas that does not match', 'cas', () => false, { type: 'fail', error: 'mismatch' }],
     ['a write that throws', 'put', throwing(new Error('lost')), { type: 'info', error: 'lost' }],
-    ['a read that throws', 'get', throwing(new Error('lost')), { type: 'fail', error: 'lost' }],
+    ['a read that throws', 'get', throwing(new Error('lost')), { type: 'fail', error: 'Error: lost' }],
     ['a refusal', 'put', throwing(new Refused('busy')), { type: 'fail', error: 'busy' }],
     ['a write that never ends', 'put', () => sleep(5000), { type: 'info', error: 'timeout' }],
     ['a cas without a result', 'cas', () => undefined, { type: 'info' }, 'must return true or false'],

@@ -12,6 +12,7 @@ import type {
   SystemConfig,
   TimerId,
 } from '../contract.ts';
+import { isRead } from '../programs/kit/outcome.ts';
 import { describeNonJsonPart } from '../programs/kit/results.ts';
 import { Calls, type AnswerMessage, type CallMessage } from './calls.ts';
 import { describeError, describeThrown, isDefinite, isProgrammingError, UsageError } from './errors.ts';
@@ -168,9 +169,8 @@ export class AsyncNode implements Node {
     } catch (error) {
       if (isProgrammingError(error)) throw error;
       this.#logError(f, error);
-      return isDefinite(error)
-        ? { type: 'refused', error: describeError(error) }
-        : { type: 'error', error: describeThrown(error) };
+      if (isDefinite(error)) return { type: 'refused', error: describeError(error) };
+      return { type: 'error', error: isRead({ f }) ? describeThrown(error) : describeError(error) };
     }
   }
 

@@ -42,7 +42,7 @@ test.each<[how: string, fault: Partial<Fault>, isViolation: boolean]>([
 
 test.each([
   ['compact', "1: KeyError: 'a'", true],
-  ['remove-member', "1: KeyError: 'a'", false],
+  ['remove-member', "1: KeyError: 'a'", true],
   ['compact', "0: KeyError: 'a'", false],
   ['compact', '1: Error: stopping', false],
 ])('after the action %s, an exit with code %s is a crash: %s', (run, end, isViolation) => {

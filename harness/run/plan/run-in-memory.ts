@@ -5,6 +5,7 @@ import { MemoryHistory } from '../../../history/recorder.ts';
 import type { Op } from '../../../history/op.ts';
 import { withLinearizableAnomalies } from '../../judge/explain/anomalies.ts';
 import type { TraceListener } from '../../hosts/javascript/sim/draws.ts';
+import { caveatsOfPlan } from '../../judge/plan-caveats.ts';
 import { loadPlanWorkload, type Plan } from '../../plan/index.ts';
 import { loadPlanSystem } from '../../plan/system/system-of.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
@@ -62,8 +63,11 @@ export async function simulate(plan: Plan, options: SimulateOptions = {}): Promi
     onEvent: undefined,
   });
   const ops = history?.ops ?? [];
+  const system = await loadPlanSystem(plan.system);
+  const workload = await loadPlanWorkload(plan.workload);
   const judgeOptions = {
-    ...planJudgeOptions(plan, await loadPlanSystem(plan.system), await loadPlanWorkload(plan.workload)),
+    ...planJudgeOptions(plan, system, workload),
+    caveats: caveatsOfPlan(plan, system, workload),
     timeout: checkTimeout,
     includesMeasurements: measured,
   };

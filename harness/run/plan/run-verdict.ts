@@ -10,6 +10,7 @@ import { storedDecision, storedFindings } from '../../judge/findings.ts';
 import { readTranslatedOps } from '../../judge/interpret/operations/read-translated.ts';
 import { judge, type JudgeOptions } from '../../judge/judge.ts';
 import type { SeenViolation } from '../../judge/online/online-protocol.ts';
+import { caveatsOfPlan } from '../../judge/plan-caveats.ts';
 import { planJudgeOptions } from '../../judge/plan-options.ts';
 import { loadPlanWorkload, type Plan } from '../../plan/index.ts';
 import { loadPlanSystem } from '../../plan/system/system-of.ts';
@@ -34,7 +35,11 @@ export async function judgeRun(
   const { interrupted, seen } = run.result;
   const system = await loadPlanSystem(plan.system);
   const { leaderRole } = system;
-  const judgeOptions = planJudgeOptions(plan, system, await loadPlanWorkload(plan.workload));
+  const workload = await loadPlanWorkload(plan.workload);
+  const judgeOptions = {
+    ...planJudgeOptions(plan, system, workload),
+    caveats: caveatsOfPlan(plan, system, workload),
+  };
 
   // Check.
   const checked = await checkHistory(run, { ...judgeOptions, ...(invariants && { invariants }) });

@@ -26,7 +26,11 @@ test.each<
   async (host, fault, state, settle, limit, isStuck) => {
     const limits: number[] = [];
     const phase = {
-      load: { finalReads: async (_: number, given: number) => (limits.push(given), [{ f: 'get' }]) },
+      history: { record: () => {} },
+      load: {
+        finalInvocations: [],
+        finalReads: async (_: number, given: number) => (limits.push(given), [{ f: 'get' }]),
+      },
       writes: { functions: new Set(), generator: {} },
       succeededFunctions: new Set(['get']),
       system: { operations: [] },
@@ -36,7 +40,7 @@ test.each<
       signal: new AbortController().signal,
     } as unknown as FinalPhase;
     const { stuckEntry } = await runFinalOperations(
-      { host, settle, checks: [], system: {}, workload: {} } as unknown as Plan,
+      { host, settle, checks: [], system: { name: 'etcd', nodes: 1 }, workload: {} } as unknown as Plan,
       phase,
       async () => undefined,
     );

@@ -15,6 +15,7 @@ import { workloads } from '../../../../workloads/index.ts';
 import { RunningCheck, type JudgeOptions } from '../../../judge/judge.ts';
 import { planJudgeOptions } from '../../../judge/plan-options.ts';
 import type { Plan } from '../../../plan/index.ts';
+import { ServingNodes } from '../convergence/serving-nodes.ts';
 import { runCalmPeriod } from '../load/final-calm.ts';
 import type { FinalPhase } from '../load/final-context.ts';
 import { runFinalOperations } from '../load/final-phase.ts';
@@ -126,7 +127,8 @@ export async function runModel(plan: Plan, run: ModelRun): Promise<readonly Chec
       faults,
       succeededFunctions,
       signal: fixture.abort.signal,
-      excuses: () => excusesOf(faultLog.faults),
+      servingNodes: new ServingNodes(),
+      excuses: (wait?: number) => excusesOf(faultLog.faults, wait),
       timeline: clock,
       host: {
         nodes: host.nodes,
