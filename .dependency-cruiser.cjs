@@ -22,7 +22,7 @@ const only = (folder, ...allowed) => ({
 const LAYERS = [
   'platform',
   'tracer',
-  ...'hosts store plan judge run diagnose campaign views assert cli'
+  ...'secrets hosts store plan judge run diagnose campaign views assert cli'
     .split(' ')
     .map((name) => `harness/${name}`),
 ];

@@ -14,7 +14,7 @@ const isDeepTestRun = currentSuite() === 'deep';
  */
 const ISOLATED_TESTS = isDeepTestRun
   ? `{tracer,platform/{os,sandbox,disk},harness/hosts/{programs,probe,tcp-proxy,javascript/process}}/${TEST_FILES}`
-  : 'harness/hosts/{probe/lifecycle,programs/attached/secrets}.test.ts';
+  : 'harness/hosts/probe/lifecycle.test.ts';
 
 // With this variable, every Node.js process parses all root certificates when it starts. Quick tests download nothing.
 if (!isDeepTestRun) delete process.env['NODE_EXTRA_CA_CERTS'];

@@ -60,7 +60,7 @@ export const TESTED_FROM_OUTSIDE: readonly Row[] = [
   {
     sources: [
       ...inFolder('harness/hosts/programs', 'lockstep/ netns/ nodes/ proxies/'),
-      ...inFolder('harness', 'plan/system/ plan/secrets/ judge/explain/service/'),
+      ...inFolder('harness', 'plan/system/ secrets/ judge/explain/service/'),
       ...inFolder('platform', 'os/ sandbox/'),
       'checkers/run/',
     ],

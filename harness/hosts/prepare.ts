@@ -33,13 +33,10 @@ async function importModule(path: string, load: (file: string) => Promise<unknow
 }
 
 /** Reports a failure as a problem of the plan or the machine, not as an internal error. */
-export async function rethrowAsSetupError<T>(
-  part: Promise<T>,
-  redact = (text: string): string => text,
-): Promise<T> {
+export async function rethrowAsSetupError<T>(part: Promise<T>): Promise<T> {
   try {
     return await part;
   } catch (error) {
-    throw new SetupError(redact(errorText(error)));
+    throw new SetupError(errorText(error));
   }
 }

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { endingOf } from '../../checkers/run/crashes/ending.ts';
 import { hasExternalCause } from '../../checkers/run/crashes/excuses.ts';
 import { kindOfCrash } from '../../checkers/run/crashes/exits.ts';
-import { exited, inBackground, notStarted, redacted, withOutput } from './process-end.ts';
+import { exited, inBackground, notStarted, withOutput } from './process-end.ts';
 
 const OUTPUTS = [
   [],
@@ -36,10 +36,3 @@ test.each([notStarted('no such file'), inBackground(exited(0, null))])(
     ]);
   },
 );
-
-test('a secret is hidden in the fields too', () => {
-  const end = withOutput(exited(1, null), ['Error: bad password swordfish']);
-  expect(JSON.stringify(redacted(end, (text) => text.replaceAll('swordfish', '***')))).not.toContain(
-    'swordfish',
-  );
-});

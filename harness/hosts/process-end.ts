@@ -39,10 +39,3 @@ export function withOutput({ reason, ending }: ProcessEnd, output: readonly stri
     },
   };
 }
-
-export function redacted({ reason, ending }: ProcessEnd, redact: (text: string) => string): ProcessEnd {
-  return {
-    reason: redact(reason),
-    ending: { ...ending, ...(ending.cause !== undefined && { cause: redact(ending.cause) }) },
-  };
-}

@@ -10,6 +10,7 @@ import type { RunVerdict } from '../store/verdict.ts';
 import { caveatsOfDecision, decidePass, type Decision, type Policy } from './findings/decision.ts';
 import { caveatsOf, isOmission, withCaveats } from '../../checkers/caveats.ts';
 import { composeVerdicts, type CheckResult } from '../../checkers/types.ts';
+import { withoutRandomWords } from '../secrets/comparison.ts';
 
 type CheckSummary = Pick<RunVerdict['checks'][number], 'checker' | 'verdict' | 'summary' | 'anomalies'>;
 
@@ -20,6 +21,9 @@ export interface CheckedRun {
 
 /** Checks whose summary quotes the program's output. */
 const CHECKS_QUOTING_OUTPUT = ['nodes', 'log-pattern', 'assertions', 'settled-state'];
+
+/** Those of them whose kind has a whole line of it, which may include a credential. */
+const CHECKS_QUOTING_ERRORS = ['nodes', 'log-pattern'];
 
 /** Returns one finding for each anomaly of each invalid check, in the order of the checks. */
 export function findingsOf({ checks, explanation }: CheckedRun): readonly Finding[] {
@@ -36,6 +40,9 @@ export function findingsOf({ checks, explanation }: CheckedRun): readonly Findin
       return anomalies.map((anomaly, place) => {
         const isNamed = place === 0 || summary.includes(anomaly.summary.replace(/^".*?": /, ''));
         const isPattern = place === 0 && !anomalies.some(({ kind }) => kind === pattern);
+        const kind = CHECKS_QUOTING_ERRORS.includes(checker)
+          ? withoutRandomWords(anomaly.kind)
+          : anomaly.kind;
         const former = [
           ...legacyCatchAllKinds(check),
           ...(anomaly.formerKind === undefined ? [] : [anomaly.formerKind]),
@@ -52,7 +59,7 @@ export function findingsOf({ checks, explanation }: CheckedRun): readonly Findin
             : []),
         ];
         const aliases = [...new Set(former)].map((kind) => signatureOf({ checker, kind }));
-        return { checker, ...anomaly, aliases };
+        return { checker, ...anomaly, kind, aliases };
       });
     });
 }

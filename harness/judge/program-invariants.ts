@@ -18,7 +18,6 @@ import {
 import type { PlanProgramFields } from '../plan/system/extended.ts';
 import { declaredRules, type RuleFields } from '../plan/system/fields/invariant-fields.ts';
 import { loadSystem } from '../hosts/system.ts';
-import { seeingSecrets } from '../plan/secrets/status-secrets.ts';
 import { isUserModule, loadRuleFromModule } from './rule-module.ts';
 
 /**
@@ -67,7 +66,7 @@ export async function programInvariants(
   }
   return {
     system,
-    invariants: seeingSecrets([...builtIn, ...consensus, ...declaredInvariants], plan.system),
+    invariants: [...builtIn, ...consensus, ...declaredInvariants],
     caveats: groups.caveats(),
     ...(loadProblem !== undefined && { loadProblem }),
   };

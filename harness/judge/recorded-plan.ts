@@ -7,7 +7,6 @@ import { loadSystem } from '../hosts/system.ts';
 import { isSystemPath, systemDisplayPath } from '../hosts/system-path.ts';
 import { catalogueWithoutModules, formatProblems, loadPlan, type Plan } from '../plan/index.ts';
 import { readVerdict } from '../store/read-verdict.ts';
-import { seeingSecrets } from '../plan/secrets/status-secrets.ts';
 import { programInvariants } from './program-invariants.ts';
 
 export { isSystemPath };
@@ -30,7 +29,7 @@ export async function loadRecordedInvariants(plan: Plan, verdictFile: string): P
     const { invariants = [] } = await loadSystem(name);
     return {
       system: name,
-      invariants: seeingSecrets(invariants, plan.system),
+      invariants,
       isOptional: plan.require.comparisons === false,
     };
   }

@@ -19,5 +19,8 @@ export function writeSendKinds(folder: RunFolder, kinds: readonly SendKind[] | u
 }
 
 export function readSendKinds({ sends }: RunFolder): readonly SendKind[] | undefined {
-  return existsSync(sends) ? (JSON.parse(readFileSync(sends, 'utf8')) as SendKind[]) : undefined;
+  if (!existsSync(sends)) return undefined;
+  // A name with a hidden secret becomes a pattern, so that a search can still aim at the request.
+  const kinds = JSON.parse(readFileSync(sends, 'utf8')) as SendKind[];
+  return kinds.map((kind) => ({ ...kind, name: kind.name.replace(/\*\*\*.*/, '*') }));
 }

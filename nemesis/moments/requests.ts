@@ -19,6 +19,4 @@ export interface LoggedRequest {
 
 export interface RequestLogContents {
   readonly requests: readonly LoggedRequest[];
-  /** Each name with the start of a request that has it, which shows whether the name is part of a secret. */
-  readonly samples: readonly (readonly [name: string, text: string])[];
 }

@@ -17,6 +17,7 @@ import { findDisruptions, harshestRestart, type RestartKind } from './history/di
 import { findTakeovers } from './history/leaders.ts';
 import { findSituations, type Situations } from './history/situations.ts';
 import { mergeSendKinds, type SendKind } from '../../../nemesis/moments/sends.ts';
+import { withoutRandomWords } from '../../secrets/comparison.ts';
 
 export interface RunObservations {
   /** The distinct log messages (without their variable parts) and changes of role that the run showed. */
@@ -87,7 +88,8 @@ function extractLogTemplates(lines: Iterable<string>): ReadonlySet<string> {
   for (const line of lines) {
     if (templates.size === MAX_TEMPLATES || ++count > MAX_LINES) break;
     // Skip indented lines, which continue a message, for example with a stack trace.
-    if (/^\S/.test(line)) templates.add(`log ${templateOf(line.slice(0, 500)).slice(0, TEMPLATE_LENGTH)}`);
+    if (/^\S/.test(line))
+      templates.add(`log ${withoutRandomWords(templateOf(line.slice(0, 500))).slice(0, TEMPLATE_LENGTH)}`);
   }
   return templates;
 }

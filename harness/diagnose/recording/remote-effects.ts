@@ -35,7 +35,7 @@ export function remoteEffectsOf({ system }: Plan): readonly string[] {
     at === undefined
       ? `this run logs in to ${machines.join(', ')} with SSH, starts programs and injects faults there`
       : `this run connects to ${Object.values(at).join(', ')} and writes data there`,
-    ...(variables.length > 0 ? [`it sends ${variables.join(' and ')} from your environment`] : []),
+    ...(variables.length > 0 ? [`it sends ${variables.join(' and ')} from your environment or .env`] : []),
     ...(upload.length > 0 ? [`it uploads ${upload.join(', ')} from ${fields.folder}`] : []),
     ...(client.module === undefined ? [] : [`it loads the client module ${client.module}`]),
     ...running('this machine', local),

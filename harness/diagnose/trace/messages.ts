@@ -5,11 +5,11 @@ import { parseExact } from '../../hosts/stdio/exact-json.ts';
 import { bodyText } from '../../judge/explain/messages/diagram.ts';
 import type { RecordedMessage } from '../../judge/explain/messages/recorded.ts';
 import { readLogLines } from '../../judge/logs.ts';
-import { MessageSecrets } from '../../plan/secrets/message-secrets.ts';
 import { isSafeFile } from '../../store/run-files.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import type { DetailSpans } from './detail-spans.ts';
 import type { TraceEvent } from './event.ts';
+import { Secrets } from '../../secrets/secrets.ts';
 
 /** Its `time` is when it was sent, and its `text` is its content. */
 export interface MessageEvent extends TraceEvent, Pick<RecordedMessage, 'at' | 'fate' | 'size' | 'process'> {
@@ -56,7 +56,7 @@ export function* storedMessages(
 ): Generator<MessageEvent> {
   if (!hasMessageLog(run)) return;
   // Earlier releases stored messages as they were.
-  const secrets = new MessageSecrets();
+  const secrets = new Secrets();
   for (const line of readLogLines(run.path, run.messages)) {
     const [, sent, at] = (spans && TIMES.exec(line)) ?? [];
     if (at !== undefined && !spans!.overlaps(Number(sent)) && !spans!.overlaps(Number(at))) continue;
@@ -72,7 +72,7 @@ export function firstMessageTime(run: RunFolder): number | undefined {
   return undefined;
 }
 
-function parseMessage(line: string, secrets: MessageSecrets): RecordedMessage | undefined {
+function parseMessage(line: string, secrets: Secrets): RecordedMessage | undefined {
   try {
     const json = parseExact(secrets.hideInJson(line));
     if (!isObject(json) || !isObject(json['message'])) return undefined;

@@ -5,8 +5,6 @@ import { createOpFromEntry } from '../../../history/recorder.ts';
 import type { RecordedMessage } from '../../judge/explain/messages/recorded.ts';
 import { loadModuleSystem } from '../../hosts/system.ts';
 import { messageJson } from '../../run/plan/recorders/message-line.ts';
-import { MessageSecrets } from '../../plan/secrets/message-secrets.ts';
-import { isSameButForSecrets } from '../../plan/secrets/status-secrets.ts';
 import { runSimulation } from '../../run/plan/simulation.ts';
 import type { PlanRecording } from '../recording/plan-recording.ts';
 import { ChangeFilter } from './changes.ts';
@@ -15,6 +13,8 @@ import type { TraceEvent } from './event.ts';
 import { messageEvent } from './messages.ts';
 import { historyEvents } from './recorded.ts';
 import { StateTracker, type StatusEvent } from './states.ts';
+import { Secrets } from '../../secrets/secrets.ts';
+import { isSameButForSecrets } from '../../secrets/comparison.ts';
 
 /**
  * Calls `add` with the events of the run, in no particular order, and with details only for `spans`, if given. Returns
@@ -33,7 +33,7 @@ export async function simulateEvents(
       .map((create) => create())
       .filter(({ name }) => findings.some(({ checker, kind }) => checker === 'invariants' && kind === name)),
   );
-  const secrets = new MessageSecrets(plan.system);
+  const secrets = new Secrets(plan.system);
   const recorded = readHistory(run.history)[Symbol.iterator]();
   const diverged = new AbortController();
   const opOrders: number[] = [];

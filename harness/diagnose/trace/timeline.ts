@@ -17,8 +17,8 @@ import { replayedEvents } from './replayed.ts';
 import { withCrashEvents } from './crash-events.ts';
 import { storedMessages } from './messages.ts';
 import { StateTracker } from './states.ts';
-import { MessageSecrets } from '../../plan/secrets/message-secrets.ts';
 import { isClient } from '../../judge/explain/messages/recorded.ts';
+import { Secrets } from '../../secrets/secrets.ts';
 
 export interface EventFilter {
   readonly node?: readonly string[];
@@ -107,7 +107,7 @@ function storedEvents(run: RunFolder, spans?: DetailSpans): readonly Iterable<Tr
 }
 
 function* withStates(events: Iterable<HistoryEvent>): Generator<TraceEvent> {
-  const secrets = new MessageSecrets();
+  const secrets = new Secrets();
   const states = new StateTracker((text) => secrets.hide(text));
   for (const event of events) {
     const { kind, time, op } = event;

@@ -2,6 +2,7 @@
  * A finding is one kind of anomaly, log template, assertion, crash or stall that a run showed. Every command decides its
  * exit code from findings, and groups seeds by their signatures.
  */
+import { matchesButForSecrets } from '../../secrets/comparison.ts';
 
 export interface Finding {
   /** The check that reported it, such as `linearizable` or `nodes`. */
@@ -32,7 +33,12 @@ export const allOf = (signatures: readonly string[]): string => signatures.join(
 export const exactMark = (signature: string): string => `exactly ${signature}`;
 
 export function matchesAnySignature(finding: Finding, signatures: ReadonlySet<string>): boolean {
-  return signatures.has(signatureOf(finding)) || matchingAliases(finding, signatures).length > 0;
+  const signature = signatureOf(finding);
+  return (
+    signatures.has(signature) ||
+    matchingAliases(finding, signatures).length > 0 ||
+    [...signatures].some((listed) => matchesButForSecrets(listed, signature))
+  );
 }
 
 /** Returns the listed signatures that match a finding and may match other defects too. */

@@ -7,7 +7,6 @@ import type { Op } from '../../../history/op.ts';
 import { loadSystem } from '../../hosts/system.ts';
 import { loadPlanWorkload } from '../../plan/catalogue/workload-named.ts';
 import { connect } from '../../../platform/node/rpc.ts';
-import { seeingSecrets } from '../../plan/secrets/status-secrets.ts';
 import { onlineProgramInvariants } from '../program-invariants.ts';
 import { explainOnlineViolation } from './explain-so-far.ts';
 import type {
@@ -33,8 +32,7 @@ const {
 } = workerData as OnlineThreadOptions;
 const { model } = await loadPlanWorkload(workload);
 const invariants = checks.includes('invariants')
-  ? ((plan && (await onlineProgramInvariants(plan))) ??
-    seeingSecrets((await loadSystem(system)).invariants ?? [], plan?.system))
+  ? ((plan && (await onlineProgramInvariants(plan))) ?? (await loadSystem(system)).invariants ?? [])
   : undefined;
 const checker = onlineChecks({ checks, model, invariants, isolation });
 if (checker === undefined) throw new Error('this plan has no check that can run online');

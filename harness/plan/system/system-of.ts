@@ -9,7 +9,6 @@ import { containerizeSystem } from './contained.ts';
 import { createSystemFromSpec, type ProgramSpec } from './described.ts';
 import { extendedSystem, type PlanProgramFields } from './extended.ts';
 import { maelstromSystem } from './maelstrom/system.ts';
-import { withRedactedResults } from './redacted-results.ts';
 import { applyPlanSqlSettings } from './sql-client.ts';
 
 interface NamedSystem {
@@ -23,9 +22,8 @@ interface NamedSystem {
 
 /** Returns the plan's system. Rejects with `SetupError` if it cannot be loaded. */
 export async function loadPlanSystem(namedSystem: NamedSystem): Promise<SystemTraits> {
-  const base = await systemWithPlanFields(namedSystem);
+  const system = await systemWithPlanFields(namedSystem);
   const fields = namedSystem.described ?? namedSystem.extension;
-  const system = fields?.login !== undefined && isProgram(base) ? withRedactedResults(base, fields) : base;
   if (fields?.at !== undefined && isProgram(system)) return withKeyPrefix(system, fields);
   const count = namedSystem.layout?.kinds?.flatMap(({ nodes }) => nodes).length;
   // The kinds determine the number of nodes, so exploration and shrinking must not vary it.

@@ -5,7 +5,7 @@
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { readRunChunksSync } from '../../../history/chunks.ts';
-import { isSameButForSecrets } from '../../plan/secrets/status-secrets.ts';
+import { isSameButForSecrets } from '../../secrets/comparison.ts';
 
 export interface Divergence {
   /** 1-based line number. */

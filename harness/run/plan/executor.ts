@@ -13,6 +13,7 @@ import type { LiveControl } from './live.ts';
 import type { SeenViolation } from '../../judge/online/online-protocol.ts';
 import type { SqlTask } from '../sql/task.ts';
 import type { Divergence } from '../../judge/findings/decision.ts';
+import type { Secrets } from '../../secrets/secrets.ts';
 
 export interface ReplaySettings {
   /** The folder of the run that this one repeats exactly. Programs get its environment and paths. */
@@ -73,6 +74,8 @@ export interface RunOptions extends ReplaySettings {
   readonly unwindsStacks?: boolean;
   /** Called before the verdict is announced. Returns whether a second run has shown the failure, if there was one. */
   readonly confirm?: (folder: string, verdict: RunVerdict) => Promise<boolean | undefined>;
+  /** The filter of the run's output. An executor adds the secrets that only it learns. */
+  readonly secrets?: Secrets | undefined;
   /** Returns the commands that reproduce the run in `folder`. */
   readonly reproduce: (folder: string) => readonly string[];
 }

@@ -12,7 +12,6 @@ import type { RunFolder } from '../../store/run-folder.ts';
 import { HistoryWriter } from '../../../history/writer.ts';
 import { hostEventToEntry } from './recorders/host-events.ts';
 import type { ExecutionResult, RunOptions } from './executor.ts';
-import { hidingSecrets } from '../../plan/secrets/status-secrets.ts';
 import { deriveStreamSeed } from './seeds.ts';
 import {
   runInVirtualTime,
@@ -87,7 +86,7 @@ export async function recordInLockstep(
   let history: HistoryWriter | undefined;
   try {
     const ending = await runPlanInLockstep(plan, {
-      recorder: (now) => hidingSecrets((history = new HistoryWriter(folder.history, now, fail)), plan.system),
+      recorder: (now) => (history = new HistoryWriter(folder.history, now, fail)),
       checksOnline: true,
       signal: AbortSignal.any([signal, stop.signal]),
       onEvent,

@@ -34,12 +34,10 @@ import { onlineProgramInvariants } from '../../judge/program-invariants.ts';
 import { OnlineThread } from '../../judge/online/online-thread.ts';
 import type { SeenViolation } from '../../judge/online/online-protocol.ts';
 import { shouldRecordStatuses, statusEntry } from './recorders/statuses.ts';
-import { hidingSecrets, seeingSecrets } from '../../plan/secrets/status-secrets.ts';
 import { startupFaults } from './startup-faults.ts';
 import { StatementLog } from './recorders/statement-log.ts';
 import { recordTimeOrigin } from '../../store/about-run.ts';
 import { machineTime } from '../../../platform/os/node-log.ts';
-import { MessageSecrets } from '../../plan/secrets/message-secrets.ts';
 import { callsOtherKinds } from '../../plan/system/service.ts';
 import { writeRequests } from '../../store/requests.ts';
 
@@ -137,10 +135,7 @@ export async function runInRealTime(
       if (!isVirtual) history.record(machine());
       folder.write(folder.schedule, `${JSON.stringify(happened, null, 2)}\n`);
       writeSendKinds(folder, host.sendKinds?.());
-      if (logsRequests) {
-        const secrets = new MessageSecrets(plan.system);
-        writeRequests(folder.path, host.logRequests!()!, (text) => secrets.hideInWrite(text));
-      }
+      if (logsRequests) writeRequests(folder.path, host.logRequests!()!);
       writeFileOperations(folder, (await host.fileTraces?.()) ?? {});
     }
   } catch (error) {
@@ -181,9 +176,7 @@ async function openHistory(
   // Flush the history to the run folder even if the harness exits unexpectedly.
   const keep = (): void => file.flush();
   process.on('exit', keep);
-  const invariants =
-    (await onlineProgramInvariants(plan)) ??
-    (system.invariants && seeingSecrets(system.invariants, plan.system));
+  const invariants = (await onlineProgramInvariants(plan)) ?? system.invariants;
   const onlineOptions = { checks: plan.checks, system: plan.system.name, isolation: plan.isolation };
   const onViolation = (violation: SeenViolation): void => {
     seenViolation = violation;
@@ -194,10 +187,7 @@ async function openHistory(
   };
   const checks = onlineChecks({ ...onlineOptions, model, invariants });
   // In virtual time, checking cannot delay the workload, so the online checks need no separate thread.
-  const checked = hidingSecrets(
-    checks && isVirtual ? new OnlineRecorder(file, checks, onViolation) : file,
-    plan.system,
-  );
+  const checked = checks && isVirtual ? new OnlineRecorder(file, checks, onViolation) : file;
   const recordWithAge = (entry: Entry, age: number): Op => {
     statusAge = age;
     return checked.record(entry);
@@ -307,9 +297,8 @@ async function saveMessageLog(host: Host | undefined, { plan, folder, timeline }
   const nanoseconds = (ms: number): number => Math.max(0, Math.round((ms - start) * 1e6));
   let failure: unknown;
   const file = new LineFile(folder.messages, Infinity, (error) => (failure = error));
-  const secrets = new MessageSecrets(plan.system);
   for (const { fate, sent, at, message, process } of messages)
-    file.write(messageLine(fate, nanoseconds(sent), nanoseconds(at), secrets.hideInJson(message), process));
+    file.write(messageLine(fate, nanoseconds(sent), nanoseconds(at), message, process));
   file.close();
   if (failure !== undefined) throw failure;
 }

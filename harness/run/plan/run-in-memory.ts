@@ -14,6 +14,7 @@ import { CHECK_TIMEOUT_MS } from '../../judge/limits.ts';
 import { planJudgeOptions } from '../../judge/plan-options.ts';
 import { withOnlineConfirmation } from './confirm.ts';
 import { runSimulation } from './simulation.ts';
+import { Secrets } from '../../secrets/secrets.ts';
 
 export interface SimulationResult extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'> {
   readonly history: readonly Op[];
@@ -79,5 +80,12 @@ export async function simulate(plan: Plan, options: SimulateOptions = {}): Promi
     (onOp) => ops.forEach(onOp),
     judgeOptions,
   );
-  return { ...judgeResult, checks, history: ops, ...ending };
+  // A campaign prints what the checks say. Most seeds quote nothing, and are spared the search for secrets.
+  const mayQuote = checks.some(({ verdict, caveats = [] }) => verdict !== 'valid' || caveats.length > 0);
+  return {
+    ...judgeResult,
+    checks: mayQuote ? new Secrets(plan.system).hideIn(checks) : checks,
+    history: ops,
+    ...ending,
+  };
 }

@@ -19,9 +19,6 @@ import type { RunVerdict } from '../../store/verdict.ts';
 import { withOnlineConfirmation, withUnknownResult } from './confirm.ts';
 import { describeEnvironment } from './environment.ts';
 import type { RecordedRun, RunOptions } from './executor.ts';
-import { hideInChecks } from './recorders/error-secrets.ts';
-import { hideInQuotes } from './recorders/log-secrets.ts';
-import { projectSecrets } from '../../plan/secrets/project-secrets.ts';
 import { addStatementsToProofs } from './recorders/statement-log.ts';
 import { withTracerCaveats } from './tracer-caveats.ts';
 
@@ -43,7 +40,6 @@ export async function judgeRun(
 
   // Check.
   const checked = await checkHistory(run, { ...judgeOptions, ...(invariants && { invariants }) });
-  checked.checks = hideInChecks(checked.checks, projectSecrets(plan.system, { keepsWords: true }));
 
   // Explain.
   const explanation = await explainFile(
@@ -72,7 +68,7 @@ export async function judgeRun(
   };
   const findings = storedFindings(result, policy);
 
-  const verdict: RunVerdict = {
+  return {
     format: 1,
     plan: plan.name,
     seed: plan.seed,
@@ -91,7 +87,6 @@ export async function judgeRun(
     environment: describeEnvironment(programs),
     reproduce: [...followUpCommands(folder, options.reproduce(folder.path))],
   };
-  return hideInQuotes(verdict, projectSecrets(plan.system));
 }
 
 /** The result is `unknown` if the host abandoned the run, or if the full check contradicts the one during the run. */

@@ -23,13 +23,11 @@ import { dropIrrelevantDumps, unwindRunStacks, addExceptionStacks } from './sand
 import { recordInputs } from './sandbox/inputs.ts';
 import type { RecordedRun, RunExecutor, RunOptions } from './executor.ts';
 import { recordProject } from './sandbox/surroundings.ts';
-import { hideInHistory } from './recorders/error-secrets.ts';
-import { hideInLogs } from './recorders/log-secrets.ts';
-import { projectSecrets } from '../../plan/secrets/project-secrets.ts';
 import { makeNamesPortable } from '../../store/portable-names.ts';
 import { dependencyOf } from '../../plan/system/service.ts';
 import { hasImages } from '../../plan/system/fields/container-fields.ts';
 import { removeRequests } from '../../store/requests.ts';
+import { hideInVerdict, hidingSecrets } from './filtered-run.ts';
 
 export interface RunOutcome {
   readonly folder: string;
@@ -67,16 +65,19 @@ async function loadExecutor(start: HostStart): Promise<RunExecutor> {
 export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutcome> {
   const invariants = await loadInvariants(plan);
 
-  const run = await runPlanWithoutChecking(plan, options);
-  recordInputs(plan, run.programs, run.folder);
+  const { folder, verdict } = await hidingSecrets(plan, options, async (filtered) => {
+    const run = await record(plan, filtered);
+    recordInputs(plan, run.programs, run.folder);
 
-  options.onEvent({ kind: 'judging', ops: 0 });
-  // The judge is loaded only now, so that loading it does not delay the first operation.
-  const { judgeRun } = await import('./run-verdict.ts');
-  const verdict = await judgeRun(plan, run, invariants, options);
+    options.onEvent({ kind: 'judging', ops: 0 });
+    // The judge is loaded only now, so that loading it does not delay the first operation.
+    const { judgeRun } = await import('./run-verdict.ts');
+    const judged = await judgeRun(plan, run, invariants, filtered);
 
-  await tidyFolder(plan, run.folder, verdict, options);
-  return publish(run.folder, verdict, options);
+    await tidyFolder(plan, run.folder, judged, options);
+    return { folder: run.folder, verdict: hideInVerdict(judged, filtered.secrets) };
+  });
+  return publish(folder, verdict, options);
 }
 
 async function loadInvariants(plan: Plan): Promise<SystemInvariants | undefined> {
@@ -100,13 +101,6 @@ async function tidyFolder(
   dropIrrelevantDumps(folder.path, verdict);
   addExceptionStacks(folder.path, verdict);
   if (unwindsStacks !== false) await unwindRunStacks(folder.path);
-
-  await hideSecrets(plan, folder);
-}
-
-async function hideSecrets({ system, host }: Plan, folder: RunFolder): Promise<void> {
-  hideInLogs(folder, projectSecrets(system));
-  if (runsPrograms(host)) await hideInHistory(folder, projectSecrets(system, { keepsWords: true }));
 }
 
 /** The second run reads the saved verdict, which then gains its result. */
@@ -129,7 +123,11 @@ async function publish(
 }
 
 /** Runs a plan without checking its history. */
-export async function runPlanWithoutChecking(plan: Plan, options: RunOptions): Promise<RecordedRun> {
+export function runPlanWithoutChecking(plan: Plan, options: RunOptions): Promise<RecordedRun> {
+  return hidingSecrets(plan, options, (filtered) => record(plan, filtered));
+}
+
+async function record(plan: Plan, options: RunOptions): Promise<RecordedRun> {
   const startedAt = new Date();
   const folder = createRunFolder(options.resultsFolder, plan.name, plan.seed, startedAt, options.isLatest);
   const { name } = plan.system;
@@ -160,7 +158,6 @@ export async function runPlanWithoutChecking(plan: Plan, options: RunOptions): P
   try {
     return { folder, startedAt, programs, result: await running(plan, folder, { ...options, onEvent }) };
   } catch (error) {
-    await hideSecrets(plan, folder);
     // A node may have crashed as it started.
     const dumps = options.unwindsStacks === false ? [] : await unwindRunStacks(folder.path);
     for (const text of stackLines(dumps, folder.path)) options.onEvent({ kind: 'notice', text });

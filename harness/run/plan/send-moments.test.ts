@@ -21,7 +21,7 @@ const PLAN = `
 system:
   kinds:
     db: { command: node store.cjs, ready: { port: 7000 } }
-    app: { command: node service.cjs, after: db, env: { TOKEN: swordfish } }
+    app: { command: node service.cjs, after: db, env: { TOKEN: sword_fish } }
   client: { to: app, http: 8080, add: { do: 'POST /{value}', ok: 200 }, read: { do: 'GET /', ok: { 200: json } } }
 host: lockstep
 workload: { name: counter, keys: 1, clients: 1, rate: 20/s }
@@ -62,7 +62,7 @@ describe.runIf((await lockstepAvailability()).available)('before: send', { tags:
     const run = join(cwd, 'results/latest');
     const stored = readdirSync(run).filter((name) => /\.jsonl?$/.test(name));
     expect(stored).toContain('sends.json');
-    expect(stored.filter((name) => readFileSync(join(run, name), 'utf8').includes('swordfish'))).toEqual([]);
+    expect(stored.filter((name) => readFileSync(join(run, name), 'utf8').includes('sword_fish'))).toEqual([]);
   });
 
   test('a shrunk run has one write, and names its request and the line that sends it', async () => {

@@ -11,8 +11,6 @@ import { messageJson, messageLine } from './recorders/message-line.ts';
 import type { RunExecutor } from './executor.ts';
 import { runSimulation } from './simulation.ts';
 import type { SeenViolation } from '../../judge/online/online-protocol.ts';
-import { MessageSecrets } from '../../plan/secrets/message-secrets.ts';
-import { hidingSecrets } from '../../plan/secrets/status-secrets.ts';
 
 /** Size limits of a node's log and of the trace, in characters. */
 const MAX_LOG_CHARS = 64 * 1024 * 1024;
@@ -38,7 +36,6 @@ export const simulationExecutor: RunExecutor = async (plan, folder, options) => 
   };
   const trace = options.trace ? new LineFile(folder.trace, MAX_TRACE_CHARS, fail) : undefined;
   const messages = new LatestLines(MAX_MESSAGES);
-  const secrets = new MessageSecrets(plan.system);
   let history: HistoryWriter | undefined;
   let now = (): number => 0;
   let seenViolation: SeenViolation | undefined;
@@ -46,7 +43,7 @@ export const simulationExecutor: RunExecutor = async (plan, folder, options) => 
     const ending = await runSimulation(plan, {
       recorder: (time) => {
         now = time;
-        return hidingSecrets((history = new HistoryWriter(folder.history, time, fail)), plan.system);
+        return (history = new HistoryWriter(folder.history, time, fail));
       },
       checksOnline: true,
       signal,
@@ -55,13 +52,7 @@ export const simulationExecutor: RunExecutor = async (plan, folder, options) => 
       onLog: (node, time, event, data) => logOf(node).write(JSON.stringify({ time, event, data })),
       onFate: (fate, sent, src, dest, body, process) =>
         messages.push(
-          messageLine(
-            fate,
-            Math.round(sent * 1e6),
-            now(),
-            secrets.hideInJson(messageJson(src, dest, body)),
-            process,
-          ),
+          messageLine(fate, Math.round(sent * 1e6), now(), messageJson(src, dest, body), process),
         ),
       trace: trace && ((line) => trace.write(line)),
       onEnd: (host) => writeDisks(host, folder),

@@ -19,7 +19,6 @@ import { hostEventToEntry } from './recorders/host-events.ts';
 import type { RunContext } from './load/make-load.ts';
 import { longestDuration } from './load/final-limits.ts';
 import { watchRequiredMarks } from './recorders/reached.ts';
-import { seeingSecrets } from '../../plan/secrets/status-secrets.ts';
 import { deriveStreamSeed } from './seeds.ts';
 import { OnlineRecorder } from './recorders/online-recorder.ts';
 
@@ -134,7 +133,7 @@ export function createCheckedRecorder(
   const recorder = options.recorder(() => Math.round(timeline.now() * 1e6));
   let foundViolation: FoundViolation | undefined;
   const { model } = workload;
-  const invariants = system.invariants && seeingSecrets(system.invariants, plan.system);
+  const { invariants } = system;
   const checks = options.checksOnline
     ? onlineChecks({ checks: plan.checks, model, invariants, isolation: plan.isolation })
     : undefined;

@@ -8,7 +8,6 @@ import { messageLine } from './recorders/message-line.ts';
 import { runInRealTime } from './process-run.ts';
 import type { ExecutionResult, RunExecutor } from './executor.ts';
 import { stdioOptions, type StdioNodeOptions } from './stdio-options.ts';
-import { MessageSecrets } from '../../plan/secrets/message-secrets.ts';
 
 /** The size limit of `messages.jsonl`, in characters. */
 const MAX_MESSAGES = 256 * 1024 * 1024;
@@ -36,13 +35,12 @@ async function runStdioNodes(
       : await (await import('./sandbox/user-files.ts')).protectUserFiles(plan, folder.path, options);
   let failure: unknown;
   const messages = new LineFile(folder.messages, MAX_MESSAGES, (error) => (failure = error));
-  const secrets = new MessageSecrets(plan.system);
   const { log = [], signal } = options;
   const print = (source: string, line: string): void => options.onEvent({ kind: 'log', source, line });
   const nodeOptions: StdioNodeOptions = {
     ...stdioOptions(plan, wrapper),
     onFate(fate, sent, at, _message, line) {
-      messages.write(messageLine(fate, msToNanoseconds(sent), msToNanoseconds(at), secrets.hideInJson(line)));
+      messages.write(messageLine(fate, msToNanoseconds(sent), msToNanoseconds(at), line));
       if (fate === 'ok' && log.includes('recv')) print('recv', line);
     },
     onSend: log.includes('send') ? (line) => print('send', line) : undefined,

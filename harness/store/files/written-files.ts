@@ -14,12 +14,11 @@ import {
 } from '../../../tracer/index.ts';
 import { isWithin } from '../project.ts';
 import { portableName } from '../portable-names.ts';
+import { CREDENTIAL_FILE } from '../../secrets/credentials.ts';
 
 const WRITTEN_FOLDER = 'written';
 const LIMITS = { files: 2000, bytes: 256 * 1024 ** 2 } as const;
-/** Hidden files, keys and credentials. */
-const SECRET_PATH =
-  /(^|\/)(\.|id_[a-z0-9]+$)|secret|credential|passw|token|\.(env|pem|key|p12|pfx|jks|keystore|tfvars|tfstate)$/i;
+const HIDDEN_PATH = /(^|\/)\./;
 /** Shorter values occur in any file by chance. */
 const MIN_VALUE_LENGTH = 8;
 
@@ -39,7 +38,9 @@ export function keepWrittenFiles(
       : [value],
   );
   const isPublic = (path: string): boolean =>
-    root !== undefined && isWithin(path, root) && !SECRET_PATH.test(relative(root, path));
+    root !== undefined &&
+    isWithin(path, root) &&
+    ![HIDDEN_PATH, CREDENTIAL_FILE].some((pattern) => pattern.test(relative(root, path)));
   let bytesLeft: number = LIMITS.bytes;
 
   function keep(path: string, { after, origin }: FileChange): string | undefined {

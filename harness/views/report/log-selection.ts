@@ -1,8 +1,8 @@
 /** Selects the log lines that a run's page embeds: all of them, or else those closest to the times of interest. */
 import { printable } from '../../../platform/text/printable.ts';
-import { MessageSecrets } from '../../plan/secrets/message-secrets.ts';
 import { logFilesIn, logLines } from '../../store/read-node-logs.ts';
 import type { Interval, LogGap, LogLine, NodeLogs } from '../page/data.ts';
+import { Secrets } from '../../secrets/secrets.ts';
 
 /** The limit on lines, which is shared equally by the nodes. */
 const MAX_LINES = 6000;
@@ -15,7 +15,7 @@ export function selectLogs(folder: string, epoch: number, times: readonly number
   const files = logFilesIn(folder);
   if (files.length === 0) return null;
   // Earlier releases stored the lines as they were.
-  const secrets = new MessageSecrets();
+  const secrets = new Secrets();
   const limit = Math.ceil(MAX_LINES / files.length);
   const logs = files.map(({ file }, node) => closestLines(() => logLines(file, epoch), times, limit, node));
   const lines = logs

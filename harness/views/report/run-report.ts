@@ -1,5 +1,4 @@
 /** Builds a run's page from the verdict, plan, history and node logs in its folder. */
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { isClientOp } from '../../../history/op.ts';
@@ -37,6 +36,7 @@ import { storyOf } from './story.ts';
 import { loadCluster, type ClusterRequest } from '../cluster/load.ts';
 import { lateClusterHtml } from '../html/document.ts';
 import type { ClusterData } from '../page/cluster/data.ts';
+import { readPlanToShow } from '../../secrets/plan-text.ts';
 
 /** The number of message diagrams for a violation without a counterexample. Each one reads the whole message log. */
 const MAX_DIAGRAMS = 3;
@@ -108,7 +108,7 @@ export async function stageRunReport(
     logs: selectLogs(folder.nodes, logEpochOf(folder.path, verdict) ?? 0, timesOfInterest(run)),
     logLinks: Object.fromEntries(logLinks),
     files: filesSection(folder.path, links),
-    planText: readFileSync(folder.plan, 'utf8'),
+    planText: readPlanToShow(folder.plan),
     environment: verdict.environment,
   };
   return {

@@ -13,7 +13,6 @@ import type { NetworkMoments } from './network-moments.ts';
 import { socketTypeOf } from './sockets.ts';
 
 const MAX_REQUESTS = 20_000;
-const SAMPLE_BYTES = 256;
 
 interface Connection {
   readonly number: number;
@@ -28,7 +27,6 @@ export class RequestLog {
   readonly #clock: Clock;
   readonly #moments: NetworkMoments;
   readonly #requests: LoggedRequest[] = [];
-  readonly #samples = new Map<string, string>();
   /** Only the numbers leave the tracer, because a checksum could give a password away. */
   readonly #contents = new Map<string, number>();
   readonly #byKey = new Map<string, Connection>();
@@ -40,7 +38,7 @@ export class RequestLog {
   }
 
   get contents(): RequestLogContents {
-    return { requests: this.#requests, samples: [...this.#samples] };
+    return { requests: this.#requests };
   }
 
   onWrite(socket: Descriptor, { from, to }: Link, bytes: Buffer): ReportFate | undefined {
@@ -53,7 +51,6 @@ export class RequestLog {
     const name = names.next(bytes);
     const checksum = `${name} ${bytes.length} ${crc32(bytes)}`;
     if (!this.#contents.has(checksum)) this.#contents.set(checksum, this.#contents.size);
-    if (!this.#samples.has(name)) this.#samples.set(name, bytes.toString('utf8', 0, SAMPLE_BYTES));
     const { origin } = this;
     const request: LoggedRequest = {
       node: from,

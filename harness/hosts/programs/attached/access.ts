@@ -47,7 +47,7 @@ function credentialsOf(login: NonNullable<AttachSettings['login']>): Credentials
     const value = variable === undefined ? text : process.env[variable];
     if (!value)
       throw new SetupError(
-        `system.login.${field} needs the environment variable ${variable}, which is not set`,
+        `system.login.${field} needs the environment variable ${variable}, which is not set in the shell or in .env`,
       );
     return [field, value];
   });

@@ -17,8 +17,6 @@ import { SetupError } from '../../../../platform/node/setup-error.ts';
 import { runCommand } from '../../../../platform/sandbox/run-command.ts';
 import { createAddressResolver } from './access.ts';
 import { CommandFaults } from './command-faults.ts';
-import { mapTexts } from './result-secrets.ts';
-import { createRedactor } from './secrets.ts';
 import type { AttachOptions } from '../../definition.ts';
 import type { COMMAND_FAULTS } from '../../settings/attach.ts';
 
@@ -43,7 +41,6 @@ class AttachedHost implements Host {
   /** The prefix of this run's keys. Its characters are valid in a key, an SQL identifier and a URL's path segment. */
   readonly #prefix = `faultline_${randomBytes(5).toString('hex')}_`;
   readonly #resolveAddress: ProgramEnv['reach'];
-  readonly #redact: (text: string) => string;
   readonly #faults: CommandFaults;
   /** The IP addresses of each node's host. */
   readonly #addresses = new Map<NodeId, readonly string[]>();
@@ -59,7 +56,6 @@ class AttachedHost implements Host {
     this.#options = options;
     const access = createAddressResolver(options.settings);
     this.#resolveAddress = (node, port) => access(node, options.portOf?.(node, port) ?? port);
-    this.#redact = createRedactor(options.settings);
     this.#faults = new CommandFaults(options.position ?? (() => ({ index: 0, time: 0 })));
   }
 
@@ -83,7 +79,7 @@ class AttachedHost implements Host {
       );
     } catch (error) {
       await this.#cleanUp();
-      throw new SetupError(this.#redact(errorText(error)));
+      throw new SetupError(errorText(error));
     }
   }
 
@@ -149,11 +145,8 @@ class AttachedHost implements Host {
       ));
     if (status === undefined) return void this.#mayRestart(node);
     const isSameStart = incarnation === (this.#incarnations.get(node) ?? 0) && this.state(node) === 'up';
-    // A described status may pass the server's own text on.
     return {
-      ...(mapTexts({ ...status }, this.#redact) as unknown as ProgramStatus),
-      ...(roles.includes(status.role) && { role: status.role }),
-      leader: status.leader,
+      ...status,
       ...(isSameStart && { incarnation }),
     };
   }
@@ -166,13 +159,9 @@ class AttachedHost implements Host {
     const action = this.#options.system.program.actions?.[name];
     if (action === undefined) throw new Error(`this system has no action ${JSON.stringify(name)}`);
     this.#mayRestart(node);
-    const answer = await action
-      .run(this.#programEnv(0), node, this.#runNodeCommand)
-      .catch((error: unknown) => {
-        throw new Error(this.#redact(errorText(error)));
-      });
+    const answer = await action.run(this.#programEnv(0), node, this.#runNodeCommand);
     this.#mayRestart(node);
-    return mapTexts(answer, this.#redact);
+    return answer;
   }
 
   shape(): Promise<never> {
@@ -197,7 +186,7 @@ class AttachedHost implements Host {
     const { system, options, onNotice } = this.#options;
     if (!this.#isAttached) return;
     const left = (await system.program.cleanUp?.(this.#programEnv(0), options)) ?? [];
-    for (const text of left) onNotice?.(this.#redact(text));
+    for (const text of left) onNotice?.(text);
   }
 
   /** Returns why the node does not answer, or undefined if it does. */
@@ -267,7 +256,7 @@ class AttachedHost implements Host {
   /** Waits for all changes, and rejects with the first error. */
   async #waitForAll(changes: readonly Promise<void>[]): Promise<void> {
     const failed = (await Promise.allSettled(changes)).find((change) => change.status === 'rejected');
-    if (failed !== undefined) throw new Error(this.#redact(errorText(failed.reason)));
+    if (failed !== undefined) throw new Error(errorText(failed.reason));
   }
 
   /** Commands run on this machine, in the plan's folder. */
@@ -292,7 +281,7 @@ class AttachedHost implements Host {
       request: () => {
         throw new Error('a program has no such requests: connect to `reach(node, port)`');
       },
-      notify: (text) => this.#options.onNotice?.(this.#redact(text)),
+      notify: (text) => this.#options.onNotice?.(text),
       reach: this.#resolveAddress,
       resolved: (node) => this.#addresses.get(node) ?? [],
       describe: (id) => ({

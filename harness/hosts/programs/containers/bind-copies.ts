@@ -13,10 +13,8 @@ import {
   rmSync,
 } from 'node:fs';
 import { basename, join } from 'node:path';
+import { CREDENTIAL_FILE } from '../../../secrets/credentials.ts';
 
-/** A file with such a name is removed even if the run has changed it. */
-const SECRET_NAME =
-  /(^|\.)env($|\.)|\.(pem|key|p12|pfx|jks)$|^id_(rsa|ecdsa|ed25519)|secret|credential|password|token|^\.(npmrc|netrc|pgpass)$/i;
 const BLOCK_SIZE = 2 ** 16;
 
 export interface BindCopy {
@@ -35,7 +33,11 @@ export function removeOriginals({ source, copy }: BindCopy): void {
   } else if (original.isSymbolicLink() && copied.isSymbolicLink()) {
     if (readlinkSync(source) === readlinkSync(copy)) rmSync(copy);
   } else if (original.isFile() && copied.isFile()) {
-    if (SECRET_NAME.test(basename(source)) || (original.size === copied.size && haveSameBytes(source, copy)))
+    // A credential is removed even if the run has changed it.
+    if (
+      CREDENTIAL_FILE.test(basename(source)) ||
+      (original.size === copied.size && haveSameBytes(source, copy))
+    )
       rmSync(copy);
   }
 }

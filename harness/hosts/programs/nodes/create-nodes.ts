@@ -80,7 +80,6 @@ export async function createNodes(
           ? undefined
           : [nodeProgram.says ?? [], Object.values(program.shows ?? {})].flat(),
       onEnd,
-      redact: hostOptions.redact,
     });
     nodesById.set(id, node);
     // The executable's name may contain a placeholder, so the name is known only once the node exists.

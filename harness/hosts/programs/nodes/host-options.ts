@@ -24,15 +24,11 @@ export interface ProgramHostOptions extends Omit<HostOptions, 'system' | 'bugs'>
   readonly moments?: readonly Moment[];
   /** The folder whose files the plan's commands may name. */
   readonly planFolder?: string | undefined;
-  /** Returns whether one of these words is a part of a secret. */
-  readonly mayRevealSecret?: (words: string) => boolean;
   /** Adds credentials and certificates to the address of a node. */
   readonly withCredentials?: (address: Address, node: NodeId) => Address;
   /** Returns the port that replaces a client's usual port on a node. */
   readonly portOf?: (node: NodeId, defaultPort: number) => number;
   /** Returns the other host names of a node. */
   readonly aliasesOf?: (node: NodeId) => readonly string[];
-  /** Hides the plan's secrets in a text. */
-  readonly redact?: (text: string) => string;
   readonly copy?: ClusterCopy | undefined;
 }

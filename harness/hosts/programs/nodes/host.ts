@@ -24,7 +24,6 @@ import { isFileMoment, type HeldNode, type Moment } from '../../../../nemesis/mo
 import type { Address, ProgramEnv, RunOn } from '../../../../systems/program.ts';
 import { topologyOf, type Topology } from '../../topology.ts';
 import type { Host, HostEvent, HostStatus } from '../../host.ts';
-import { redacted } from '../../process-end.ts';
 import { startOrCleanUp } from '../../start-host.ts';
 import { rethrowAsSetupError } from '../../prepare.ts';
 import { errorText } from '../../../../nemesis/holds.ts';
@@ -110,12 +109,7 @@ class ProgramHost implements Host {
       jobs,
       nodes: () => [...this.#nodes.values()],
       probe: (node) => this.#readiness.probe(this.#node(node)),
-      onWaiting: (node, end, isByPolicy) =>
-        options.onWaiting?.(
-          node,
-          redacted(end, (text) => this.#redact(text)),
-          isByPolicy,
-        ),
+      onWaiting: (node, end, isByPolicy) => options.onWaiting?.(node, end, isByPolicy),
       onRestarted: (node) => options.onRestarted?.(node),
       signal: this.#signal,
     });
@@ -176,7 +170,7 @@ class ProgramHost implements Host {
       step &&
       this.#readiness.awaitWhileAlive(
         step.catch((error: unknown) => {
-          throw new ProgramSetupError(this.#redact(errorText(error)));
+          throw new ProgramSetupError(errorText(error));
         }),
         nodes,
       );
@@ -305,8 +299,7 @@ class ProgramHost implements Host {
 
   async whyStillNotReady(id: NodeId): Promise<string | undefined> {
     if (!this.#unreadyNodes.has(id) || this.state(id) !== 'up') return undefined;
-    const problem = await this.#readiness.awaitAfterRestart(this.#node(id));
-    return problem && this.#redact(problem);
+    return this.#readiness.awaitAfterRestart(this.#node(id));
   }
 
   awaitSteadyNodes(): Promise<void> {
@@ -394,7 +387,6 @@ class ProgramHost implements Host {
       steps,
       readiness: this.#readiness,
       signal: this.#signal,
-      redact: (text) => this.#redact(text),
     });
   }
 
@@ -435,9 +427,7 @@ class ProgramHost implements Host {
 
   /** Returns an empty list if no node has connected to another, and undefined if the run does not tell. */
   sendKinds(): readonly SendKind[] | undefined {
-    const kinds = this.#backend.functions?.sendKinds();
-    const shown = kinds?.filter(({ name }) => this.#options.mayRevealSecret?.(name) !== true);
-    return shown?.length === 0 && kinds!.length > 0 ? undefined : shown;
+    return this.#backend.functions?.sendKinds() ?? undefined;
   }
 
   async fileTraces(): Promise<FileTraces> {
@@ -451,7 +441,7 @@ class ProgramHost implements Host {
     this.#stopController.abort();
     const { problem } = this.#statuses;
     if (problem !== undefined)
-      this.#options.onNotice?.(`no status could be read; check system.status: ${this.#redact(problem)}`);
+      this.#options.onNotice?.(`no status could be read; check system.status: ${problem}`);
     for (const id of this.nodes) this.#statuses.disconnect(id);
     await Promise.allSettled([...this.#nodes.values()].map((node) => node.stop()));
     await this.#backend.tearDown().finally(() => this.#containers.removeUserFiles());
@@ -471,7 +461,7 @@ class ProgramHost implements Host {
       request: () => {
         throw new Error('a program has no such requests: connect to `reach(node, port)`');
       },
-      notify: (text) => this.#options.onNotice?.(this.#redact(text)),
+      notify: (text) => this.#options.onNotice?.(text),
       kinds: this.#topology.kinds,
       describe: (node) => this.#node(node).description,
       versionOf: (node) => this.#node(node).release.version,
@@ -479,10 +469,6 @@ class ProgramHost implements Host {
       reach: (node, port) =>
         withCredentials(this.#backend.addressFor(node, portOf?.(node, port) ?? port, caller), node),
     };
-  }
-
-  #redact(text: string): string {
-    return this.#options.redact?.(text) ?? text;
   }
 
   /** Splits the ID of a node or of one of its processes. */

@@ -13,7 +13,6 @@ export interface MemberChangeOptions {
   readonly readiness: Readiness;
   /** Fires when the run is interrupted. */
   readonly signal: AbortSignal;
-  readonly redact: (text: string) => string;
 }
 
 export function beginMemberChange({
@@ -22,7 +21,6 @@ export function beginMemberChange({
   steps,
   readiness,
   signal,
-  redact,
 }: MemberChangeOptions): MemberChange {
   let turn = 0;
   const nextLife = node.life + 1;
@@ -38,7 +36,7 @@ export function beginMemberChange({
       const text = errorText(error);
       const exit = node.state === 'up' ? undefined : node.expectedExit;
       // The exit is usually why the step fails, and nothing else reports it.
-      throw new Error(redact(exit === undefined || exit === text ? text : `${exit}; then ${text}`));
+      throw new Error(exit === undefined || exit === text ? text : `${exit}; then ${text}`);
     });
   };
   node.membership = 'changing';

@@ -10,7 +10,7 @@ import type { Command, NodeProgram, ProgramNode as Described } from '../../../..
 import type { NodeContainer } from '../containers/node-container.ts';
 import type { HostEvent } from '../../host.ts';
 import { NodeLifecycle, type NodeEnd } from '../../node-lifecycle.ts';
-import { redacted, type ProcessEnd } from '../../process-end.ts';
+import type { ProcessEnd } from '../../process-end.ts';
 import { PLAN_COMMAND_VARIABLE } from '../../../../platform/disk/command-writes.ts';
 import { ProgramSetupError, SetupError } from '../../../../platform/node/setup-error.ts';
 import { CommandError } from '../../../../platform/text/failure-cause.ts';
@@ -64,8 +64,6 @@ export interface ProgramNodeOptions {
   readonly onEnd: (event: HostEvent) => void;
   /** Called before each start of a process. Returns undefined if every exit is final. */
   readonly supervise: (node: ProgramNode) => RestartPolicy | undefined;
-  /** Hides the plan's secrets in the output that explains an exit. */
-  readonly redact?: ((text: string) => string) | undefined;
 }
 
 interface SpawnOptions extends Pick<ProgramProcessOptions, 'incarnation' | 'output' | 'onEnd'> {
@@ -259,7 +257,6 @@ export class ProgramNode {
     return this.#lifecycle.enqueueChange(async () => {
       this.#lifecycle.checkStartable();
       const { program, description } = this;
-      const { redact } = this.#options;
       await this.#writeFiles(program.files?.(description) ?? {});
       await this.clockAndDisk.beforeStart();
       await this.container?.files.mount();
@@ -271,7 +268,7 @@ export class ProgramNode {
       this.#lifecycle.start((incarnation, ended) => {
         const onEnd = (raw: ProcessEnd | undefined): void => {
           if (raw === undefined) return ended(undefined);
-          const end = this.#withJobsHint(redact ? redacted(raw, redact) : raw);
+          const end = this.#withJobsHint(raw);
           if (this.membership === 'member' || !isOrderlyExit(end.ending))
             return ended({ state: this.#stateAfterExit(), ...end });
           this.expectedExit = end.reason;

@@ -13,7 +13,6 @@ import type { FinalPhase } from '../load/final-context.ts';
 import { makeLoad, type RunContext } from '../load/make-load.ts';
 import { nodesNeededByClients } from '../load/needed-nodes.ts';
 import { PerSecondStats } from '../load/per-second-stats.ts';
-import { statusHider } from '../../../plan/secrets/status-secrets.ts';
 import {
   needsFrequentPolls,
   POLL_INTERVAL_MS,
@@ -130,15 +129,8 @@ function startStatusPolls(
     return { areRecorded: false, stop: async () => {} };
 
   const intervalMs = needsFrequentPolls(plan) || onLiveEvent ? POLL_INTERVAL_MS : TRACE_EVERY_MS;
-  const hide = onLiveEvent && statusHider(plan.system);
   const onPolled =
-    hide &&
-    ((look: PolledNode) =>
-      onLiveEvent({
-        kind: 'look',
-        look: { ...look, status: look.status && hide(look.status) },
-        ms: stage.timeline.now(),
-      }));
+    onLiveEvent && ((look: PolledNode) => onLiveEvent({ kind: 'look', look, ms: stage.timeline.now() }));
 
   const end = new AbortController();
   const polling = pollStatuses(stage, { intervalMs, onPolled }, AbortSignal.any([signal, end.signal]));

@@ -39,7 +39,6 @@ import { BACKLOG_CHECKS } from '../../../../checkers/run/waited.ts';
 import { awaitSettledState, type StateRules } from './settled-state.ts';
 import { stateRulesOf } from '../../../plan/system/fields/invariant-fields.ts';
 import { ownProperty } from '../../../plan/fields/diagnostic.ts';
-import { MessageSecrets } from '../../../plan/secrets/message-secrets.ts';
 import type { UnappliedWrite } from '../../../../checkers/run/recovery.ts';
 
 export interface FinalResult {
@@ -296,7 +295,6 @@ async function evaluateRules({ plan, host, history, timeline, signal }: Ending):
   const fields = plan.system.described ?? plan.system.extension;
   const names = stateRulesOf(fields);
 
-  const secrets = new MessageSecrets(plan.system);
   const rules: StateRules = {
     names,
     offendingRows: (name) => host.offendingRows!(name),
@@ -304,7 +302,6 @@ async function evaluateRules({ plan, host, history, timeline, signal }: Ending):
       const on = ownProperty(ownProperty(fields?.invariants, name), 'on');
       return typeof on === 'string' ? host.groups?.get(on)?.[0] : undefined;
     },
-    hideSecrets: (text) => secrets.hide(text),
   };
   const settling = awaitSettledState(rules, new Patience(timeline, backlogLimits(plan)), timeline, signal);
   const state = await untilAborted(settling, signal, timeline);

@@ -17,7 +17,6 @@ async function settle(rowsAt: (time: number) => readonly string[], fields: Parti
     names: ['rule'],
     offendingRows: async () => rowsAt(now),
     nodeOf: () => undefined,
-    hideSecrets: (text: string) => text,
   };
   const { rules, waited } = await awaitSettledState(rule, wait, timeline, new AbortController().signal);
   return { ...rules[0]!, ...waited };

@@ -15,7 +15,6 @@ export interface StateRules {
   readonly names: readonly string[];
   readonly offendingRows: (name: string) => Promise<readonly string[]>;
   readonly nodeOf: (name: string) => string | undefined;
-  readonly hideSecrets: (text: string) => string;
 }
 
 export async function awaitSettledState(
@@ -43,11 +42,8 @@ export async function awaitSettledState(
   }
 }
 
-async function evaluate(
-  name: string,
-  { offendingRows, nodeOf, hideSecrets }: StateRules,
-): Promise<RuleResult> {
-  const shown = (text: string): string => elideMiddle(hideSecrets(text), MAX_TEXT_LENGTH);
+async function evaluate(name: string, { offendingRows, nodeOf }: StateRules): Promise<RuleResult> {
+  const shown = (text: string): string => elideMiddle(text, MAX_TEXT_LENGTH);
   try {
     const rows = await offendingRows(name);
     const node = nodeOf(name);

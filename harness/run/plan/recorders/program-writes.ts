@@ -6,13 +6,13 @@ import type { RecordedMessage } from '../../../judge/explain/messages/recorded.t
 import { readLogLines } from '../../../judge/logs.ts';
 import type { RunFolder } from '../../../store/run-folder.ts';
 import { LineFile } from './line-file.ts';
-import type { MessageSecrets } from '../../../plan/secrets/message-secrets.ts';
+import type { Secrets } from '../../../secrets/secrets.ts';
 
 const BINARY_CHARACTER = /[^\P{Cc}\t\r\n]|\ufffd/u;
 /** Shorter runs of printable bytes occur by chance. */
 const PRINTABLE_PART = /[ -~]{5,}|\*\*\*/g;
 
-export function saveWritesAsMessages(folder: RunFolder, secrets: MessageSecrets): void {
+export function saveWritesAsMessages(folder: RunFolder, secrets: Secrets): void {
   const writes = join(folder.path, WRITES_FILE);
   // Maelstrom nodes have a log of whole messages.
   if (!existsSync(writes) || existsSync(folder.messages)) return;
@@ -32,9 +32,13 @@ export function saveWritesAsMessages(folder: RunFolder, secrets: MessageSecrets)
 }
 
 /** `bytes` are the first of a write of `size` bytes. */
-export function writeText(bytes: Buffer, size: number, secrets: MessageSecrets): string {
+export function writeText(bytes: Buffer, size: number, secrets: Secrets): string {
   const isCut = bytes.length < size;
-  const text = secrets.hideInWrite(new TextDecoder().decode(bytes, { stream: isCut }));
+  // A write may begin or end within a secret, as a shortened text does.
+  const text = secrets
+    .hide(`…${new TextDecoder().decode(bytes, { stream: isCut })}…`)
+    .slice(1)
+    .replace(/…$/, '');
   if (!BINARY_CHARACTER.test(text)) return isCut ? `${text}… (${size} bytes)` : text;
   const parts = text.match(PRINTABLE_PART);
   return `${size} ${size === 1 ? 'byte' : 'bytes'}${parts === null ? '' : `: ${parts.join(' · ')}`}`;

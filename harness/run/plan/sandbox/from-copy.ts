@@ -132,7 +132,7 @@ function startPreparation(
   runExecutor: RunExecutor,
   plan: Plan,
   key: string,
-  { resultsFolder, signal, onEvent, recording, usesOwnVariables, rerun }: RunOptions,
+  { resultsFolder, signal, onEvent, recording, usesOwnVariables, rerun, secrets }: RunOptions,
 ): Preparation {
   const folder = new RunFolder(mkdtempSync(join(parentFolderOf(plan, resultsFolder), '.prepared-')));
   // A program that runs as another user needs permission to reach its data folder.
@@ -143,6 +143,7 @@ function startPreparation(
     recording,
     usesOwnVariables,
     rerun,
+    secrets,
     onEvent: (event) => event.kind === 'notice' && onEvent(event),
     reproduce: () => [],
     copy: { kind: 'save', isOfDependencies: plan.fromCopy !== true },

@@ -3,7 +3,6 @@ import type { SystemTraits } from '../../../../systems/contract.ts';
 import { isProgram } from '../../../../systems/program.ts';
 import { resetRunState } from '../../../../systems/programs/kit/run-state.ts';
 import { createCredentialInjector } from '../../../hosts/programs/attached/access.ts';
-import { createRedactor } from '../../../hosts/programs/attached/secrets.ts';
 import { portResolver } from '../../../plan/system/client-ports.ts';
 import { diskPlanOf, plannedMoments } from '../../../hosts/programs/fuse/disk-plan.ts';
 import { startProgramHost } from '../../../hosts/programs/nodes/host.ts';
@@ -19,7 +18,6 @@ import type { RunExecutor, RunOptions } from '../executor.ts';
 import { runInRealTime } from '../process-run.ts';
 import type { RunRequest, SandboxApi, SandboxOwner } from './sandbox-protocol.ts';
 import { buildSandboxRun, sandboxStartForPlan, listUpgradeFolders } from './sandbox-run-of.ts';
-import { MessageSecrets } from '../../../plan/secrets/message-secrets.ts';
 
 restoreCertificates();
 let stopController = new AbortController();
@@ -61,15 +59,12 @@ async function startHost(
     directory: options.directory,
     onForeignConnection,
   });
-  let secrets: MessageSecrets | undefined;
   return startProgramHost(backend, {
     ...options,
     system,
     topology,
     portOf,
     aliasesOf: (node) => run.identities[node]?.aliases ?? [],
-    redact: createRedactor(described ?? extension ?? {}),
-    mayRevealSecret: (words) => (secrets ??= new MessageSecrets(plan.system)).hasAnyWord(words.split(' ')),
     upgrades: listUpgradeFolders(run.faults),
     executable: program,
     bin: plan.system.bin,

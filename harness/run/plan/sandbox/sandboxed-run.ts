@@ -3,11 +3,6 @@
  * (`platform/sandbox/enter.ts`). This module relays the child's events and forwards commands to the child.
  */
 import { appendFileSync } from 'node:fs';
-import {
-  createRedactor,
-  secretsInLogs,
-  createStreamRedactor,
-} from '../../../hosts/programs/attached/secrets.ts';
 import type { SandboxProcess } from '../../../hosts/definition.ts';
 import { sandboxEnvironment } from '../../../../platform/sandbox/enter.ts';
 import { withoutRedirectingVariables } from '../../../../platform/sandbox/environment.ts';
@@ -21,7 +16,6 @@ import { connect, deserializeError, type Peer, type SerializedError } from '../.
 import { describeFailure } from '../../../../platform/text/failure-cause.ts';
 import type { RunHandle } from '../live.ts';
 import { startContainedSandbox } from './contained-sandbox.ts';
-import { redactLogs } from './redact-logs.ts';
 import { isSandboxReusable } from './reusable-sandbox.ts';
 import type { ExecutionResult, RunExecutor, RunOptions } from '../executor.ts';
 import type { RunRequest, SandboxApi, SandboxOwner } from './sandbox-protocol.ts';
@@ -30,9 +24,8 @@ import { buildSandboxRun, sandboxStartForPlan } from './sandbox-run-of.ts';
 import { setUpSandbox } from './sandbox-setup.ts';
 import { recordSurroundings } from './surroundings.ts';
 import { protectUserFiles, tracedUserFiles } from './user-files.ts';
-import { projectSecrets } from '../../../plan/secrets/project-secrets.ts';
-import { hideInEvent } from '../recorders/error-secrets.ts';
 import { saveWritesAsMessages } from '../recorders/program-writes.ts';
+import { Secrets } from '../../../secrets/secrets.ts';
 
 /** How many characters of the sandbox's output are kept to explain a crash. */
 const OUTPUT_TAIL_CHARS = 20_000;
@@ -48,28 +41,18 @@ export const sandboxExecutor: RunExecutor = async (plan, folder, options) => {
     appendFileSync(folder.history, '');
     return { interrupted: true, seen: undefined };
   }
-  const fields = sandbox.plan.system.described ?? sandbox.plan.system.extension ?? {};
-  // Only the sandbox's plan has the containers' environment. Without containers, use the original plan, whose paths still
-  // lead to the `.env` files after the project has been moved.
-  const system = sandbox.plan.system.launches === undefined ? plan.system : sandbox.plan.system;
-  const secrets = projectSecrets(system, { keepsWords: true });
-  const hideLogin = createRedactor(fields);
-  const redact = (text: string): string => secrets.hide(hideLogin(text));
-  const output = captureOutput(sandbox, folder.clientLog, () => createStreamRedactor(fields));
+  const { secrets = new Secrets(plan.system) } = options;
+  if (sandbox.plan.system.launches !== undefined) secrets.add(sandbox.plan.system);
+  const output = captureOutput(sandbox, folder.clientLog);
   let executionResult: ExecutionResult | undefined;
   let failure: SerializedError | undefined;
   const peer: Peer<SandboxApi> = connect<SandboxApi, SandboxOwner>(sandbox.channel, {
     calls: { mayEnd: (violation) => live?.mayEnd?.(violation) ?? true },
     events: {
-      event: (event) => onEvent(hideInEvent(event, secrets)),
+      event: onEvent,
       controllable: () => live?.onHandle(forwardingRunHandle(peer)),
       over: (result) => void (executionResult = result),
-      failed: (error) =>
-        void (failure = {
-          ...error,
-          message: redact(error.message),
-          stack: error.stack && redact(error.stack),
-        }),
+      failed: (error) => void (failure = secrets.hideIn(error)),
     },
   });
   let endTimer: NodeJS.Timeout | undefined;
@@ -98,8 +81,7 @@ export const sandboxExecutor: RunExecutor = async (plan, folder, options) => {
   signal.removeEventListener('abort', end);
   clearTimeout(endTimer);
   peer.close(new Error('the sandbox has ended'));
-  redactLogs(folder.path, secretsInLogs(fields));
-  if (options.tools?.timeline?.hasWrites === true) saveWritesAsMessages(folder, projectSecrets(system));
+  if (options.tools?.timeline?.hasWrites === true) saveWritesAsMessages(folder, secrets);
   if (reason !== undefined) {
     const realTimeHost = (await hosts.netns.available?.())?.available === false ? 'proxies' : 'netns';
     const advice =
@@ -121,7 +103,7 @@ export const sandboxExecutor: RunExecutor = async (plan, folder, options) => {
   });
   if (availability?.available === false)
     throw new SetupError(`host ${plan.host} is not available: ${availability.why}`);
-  throw new Error(describeFailure(`the sandbox ended unexpectedly (${how})`, output()));
+  throw new Error(secrets.hide(describeFailure(`the sandbox ended unexpectedly (${how})`, output())));
 };
 
 /** Returns the sandbox with the plan to send to it, or undefined if the run was interrupted first. */
@@ -179,17 +161,11 @@ function forwardingRunHandle(sandbox: Peer<SandboxApi>): RunHandle {
 }
 
 /** Appends the sandbox's output, mostly that of client programs, to `file`. Returns a function that gives its last lines. */
-function captureOutput(
-  { output }: SandboxProcess,
-  file: string,
-  newRedactor: () => (chunk: string) => string,
-): () => readonly string[] {
+function captureOutput({ output }: SandboxProcess, file: string): () => readonly string[] {
   let tail = '';
   let size = 0;
   for (const stream of output) {
-    const redact = newRedactor();
-    stream.setEncoding('utf8').on('data', (text: string) => {
-      const chunk = redact(text);
+    stream.setEncoding('utf8').on('data', (chunk: string) => {
       tail = (tail + chunk).slice(-OUTPUT_TAIL_CHARS);
       if (size > MAX_OUTPUT_BYTES) return;
       size += Buffer.byteLength(chunk);

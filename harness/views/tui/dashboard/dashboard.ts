@@ -10,8 +10,6 @@ import type { KeyName } from '../keys.ts';
 import type { RunPosition } from './header.ts';
 import type { ManualFaultKind } from '../../../plan/faults/manual.ts';
 import { faultMenu } from './fault-menu.ts';
-import { parseLogEntry } from '../../../../platform/os/node-log.ts';
-import { projectSecrets } from '../../../plan/secrets/project-secrets.ts';
 import { LogTail } from './log-tail.ts';
 import { INITIAL_STATE, nextDashboardState, type DashboardState } from './state.ts';
 import {
@@ -23,6 +21,8 @@ import {
   type ViolationDecision,
   type UiState,
 } from './ui.ts';
+import { Secrets } from '../../../secrets/secrets.ts';
+import { hideInLogLine } from '../../../secrets/run-files.ts';
 
 /** Each frame delays the clients of this process. */
 const FRAME_MS = 500;
@@ -148,10 +148,8 @@ export class Dashboard implements View {
 
   #onStarted({ folder, nodes, plan }: Extract<RunEvent, { kind: 'started' }>): void {
     this.#startTime = this.#clock();
-    const secrets = projectSecrets(plan.system);
-    this.#logTail = new LogTail(folder, (line) =>
-      parseLogEntry(line) ? secrets.hideInJson(line) : secrets.hide(line),
-    );
+    const secrets = new Secrets(plan.system);
+    this.#logTail = new LogTail(folder, (line) => hideInLogLine(line, secrets));
     this.#menu = faultMenu({ nodes, leaderRole: 'leader' });
     void loadPlanSystem(plan.system).then(
       ({ leaderRole }) => (this.#menu = faultMenu({ nodes, leaderRole })),

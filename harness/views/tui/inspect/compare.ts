@@ -2,7 +2,6 @@
  * Compares two runs: verdicts, plan fields, environment, faults, measurements, and the first op at which the histories
  * differ. For two simulations with the same seed, that op shows where nondeterminism began.
  */
-import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import { detailsOf } from '../../../../checkers/details.ts';
 import { firstDivergence } from '../../../run/plan/divergence.ts';
@@ -10,6 +9,7 @@ import type { RunVerdict } from '../../../store/verdict.ts';
 import type { Run } from './run.ts';
 import type { Row } from './history/rows.ts';
 import type { FaultWindow } from './windows.ts';
+import { readPlanToShow } from '../../../secrets/plan-text.ts';
 
 /** A value from each run, or undefined if a run has none. */
 export interface ValuePair<T> {
@@ -95,7 +95,7 @@ function readPlanFields({ folder }: Run): ReadonlyMap<string, string> | undefine
   if (folder === undefined) return undefined;
   try {
     const fields = new Map<string, string>();
-    flattenFields(parse(readFileSync(folder.plan, 'utf8')), '', fields);
+    flattenFields(parse(readPlanToShow(folder.plan)), '', fields);
     return fields;
   } catch {
     return undefined;

@@ -1,0 +1,48 @@
+/** Compares what was stored by shells that knew different secrets. */
+import { isPlainText } from './credentials.ts';
+
+const LABEL = /\*\*\*\[[\w.:-]+\]/;
+/** A word of a signature, where `#` stands for digits. */
+const SIGNATURE_WORD = /[\w#+*-]{12,}/g;
+/** Letters and digits that alternate as in no name, except a mangled one. */
+const RANDOM_WORD = /^(?!_[ZR]).*#[A-Za-z]+#[A-Za-z]+#/;
+
+/** Compares two lines of histories. */
+export function isSameButForSecrets(one: string, other: string): boolean {
+  return one === other || fillsLabels(one, other) || fillsLabels(other, one);
+}
+
+/** Whether `text` is `template` with any texts in place of its labels. */
+function fillsLabels(template: string, text: string): boolean {
+  const [first = '', ...parts] = template.split(LABEL);
+  const last = parts.pop();
+  if (last === undefined || !text.startsWith(first) || !text.endsWith(last)) return false;
+
+  let at = first.length;
+  for (const part of parts) {
+    const found = text.indexOf(part, at);
+    if (found < 0) return false;
+    at = found + part.length;
+  }
+  return at <= text.length - last.length;
+}
+
+/** Hides the random words in the template of a log line. It is then the same whether or not a shell knew them as secrets. */
+export function withoutRandomWords(template: string): string {
+  return template.replace(SIGNATURE_WORD, (word) => (RANDOM_WORD.test(word) ? '***' : word));
+}
+
+/**
+ * Whether two signatures differ only where one has `***`. Earlier releases hid more values, so in a listed signature that
+ * stands for any word. In a finding, it stands for a credential, which is no plain word.
+ */
+export function matchesButForSecrets(listed: string, found: string): boolean {
+  return hiddenWords(listed, found) !== undefined || hiddenWords(found, listed)?.some(isPlainText) === false;
+}
+
+/** Returns the words that `text` has in place of each `***`, or undefined if it differs elsewhere. */
+function hiddenWords(template: string, text: string): readonly string[] | undefined {
+  if (!template.includes('***')) return undefined;
+  const parts = template.split(/\*{3,}/).map((part) => part.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
+  return new RegExp(`^${parts.join('(\\S+)')}$`).exec(text)?.slice(1);
+}

@@ -1,0 +1,113 @@
+/** Decides what is a secret: a value that is named like a credential and is no ordinary text, or one that looks random. */
+import { unescape } from 'node:querystring';
+import { findProjectVariable, projectVariables, type ProjectFields, type Variable } from './env-files.ts';
+
+const CREDENTIAL_NAME =
+  /pass(?!ive)|pwd|secret|token|credential|auth(?!or(?!iz))|cookie|salt|(?:api|access|private|[_-])key/i;
+/** A setting about a credential, or another kind of key. */
+const OTHER_NAME =
+  /[_-](name|user(name)?|host|domain|table|queue|topic|prefix|type|mode|method|plugin|provider|service|issuer|audience|scopes?|algorithm|file|path|dir|sock)$|(cache|partition|primary|routing|sort|queue|lock|redis)[_-]key$|^(OLD)?PWD$/i;
+/** Variables that describe the machine or the job, with values such as a commit's hash. */
+const PUBLIC_VARIABLE = /^(HOSTNAME|(XDG|CI|GITHUB|RUNNER|VITEST|npm)_.*|.*_(SHA|COMMIT|VERSION))$/;
+const MIN_LENGTH = 6;
+/** A word, or a number with an optional unit. */
+const PLAIN_TEXT = /^([A-Z]?[a-z]{1,11}|[A-Z]{1,11}|[\d.]{1,11} ?[a-z]{0,7})$/;
+/** An address, a path, or a placeholder or selector of a plan. */
+const REFERENCE =
+  /^(\w+:\/\/|[~.]*\/[a-z.][\w.-]*(\/|$)|(json|header)\.|\$[A-Z_]+$)|\$\{[\w.:-]+\}|\{[a-z]\w*(\|.*)?\}/;
+
+/** A setting in a command line, an address or a configuration file, such as `--requirepass VALUE` or `TOKEN=VALUE`. */
+const SETTING = /(?<![\w-])([\w-]+)(?=["']?(?:\s*[=:]\s*|[ \t]+)(?:"([^"]*)"|'([^']*)'|([^\s"'-][^\s"']*)))/g;
+const URL_PASSWORD = /:\/\/[^\s:/@]*:([^\s/]+)@/g;
+
+/** Files that are left out wherever the user's files are copied to the results. */
+export const CREDENTIAL_FILE =
+  /(^|[./])env($|\.)|\.(pem|key|p12|pfx|jks|keystore|tfvars|tfstate|npmrc|netrc|pgpass)$|(^|\/)id_(rsa|ecdsa|ed25519|[a-z\d]+$)|secret|credential|passw|token/i;
+
+interface ProgramFields extends ProjectFields {
+  readonly login?: { readonly [field: string]: string | undefined } | undefined;
+}
+
+/** The `system` of a plan. All of its fields are searched. */
+export interface SystemSettings {
+  readonly name?: string;
+  readonly described?: ProgramFields | undefined;
+  readonly extension?: ProgramFields | undefined;
+}
+
+export const isPlainText = (text: string): boolean => PLAIN_TEXT.test(text);
+
+export function looksRandom(text: string): boolean {
+  const isMixed = (run: string): boolean => /\d/.test(run) && /[a-z]/i.test(run);
+  const switches = text.match(/[a-z](?=[A-Z\d])|[A-Z](?=\d)|\d(?=[A-Za-z])/g)?.length ?? 0;
+  return (
+    (text.match(/[a-z\d]{16,}/gi) ?? []).some(isMixed) ||
+    (text.length >= 12 && isMixed(text) && switches >= 5)
+  );
+}
+
+/** Returns the secrets of a plan, of its `.env` files and of `env`, each with the name of its source. */
+export function findCredentials(system: SystemSettings, env: NodeJS.ProcessEnv): readonly Variable[] {
+  const fields = system.described ?? system.extension;
+  const variables = [...Object.entries(env), ...(fields ? projectVariables(fields) : [])];
+  const found = [
+    ...inSettings(system).map((secret): Variable => ['plan', secret]),
+    ...variables.flatMap(([name, value = '']) =>
+      inVariable(name, value).map((secret): Variable => [name, secret]),
+    ),
+    ...(fields ? inLogin(fields, env) : []).map((secret): Variable => ['login', secret]),
+  ];
+
+  // A password for development is often the name of the user, a service or the project, which the results show anyway.
+  const names = fields?.kinds && [
+    system.name,
+    fields.login?.['user'],
+    ...Object.keys(fields.kinds),
+    ...fields.folder.split('/'),
+  ];
+  return found.filter(([, secret]) => !names?.includes(secret));
+}
+
+function inVariable(name: string, value: string): readonly string[] {
+  const isBase64 = /^[A-Za-z\d+/\s]+=*$|^-----BEGIN/.test(value) && !REFERENCE.test(value);
+  const words = isBase64
+    ? value.split(/\s+|\\n/)
+    : value.replaceAll(/(^|[\s=])\/\S*/g, ' ').split(/[^\w+-]+/);
+  return [...inSettings(value, name), ...(PUBLIC_VARIABLE.test(name) ? [] : words.filter(looksRandom))];
+}
+
+/** Returns the values of the fields and settings that are named like credentials, at any depth. */
+function inSettings(value: unknown, name = ''): readonly string[] {
+  if (typeof value === 'string') {
+    const settings = [...value.matchAll(SETTING)].filter(([, setting]) => isCredentialName(setting!));
+    return [
+      ...(isCredentialName(name) ? [value.trim().replace(/^(Bearer|Basic) /, '')] : []),
+      ...settings.flatMap((match) => match[2] ?? match[3] ?? [match[4]!, match[4]!.split(/[&;]/)[0]!]),
+      ...[...value.matchAll(URL_PASSWORD)].flatMap(([, password]) => [password!, unescape(password!)]),
+    ].filter((text) => text.length >= MIN_LENGTH && !isPlainText(text) && !REFERENCE.test(text));
+  }
+
+  // In a list of arguments, an option names the next item.
+  if (Array.isArray(value))
+    return value.flatMap((item, at) => inSettings(item, /^-[\w-]+$/.exec(String(value[at - 1]))?.[0]));
+  if (typeof value !== 'object' || value === null) return [];
+  return Object.entries(value).flatMap(([field, inner]) =>
+    name === 'env' || name === 'headers' ? inVariable(field, String(inner)) : inSettings(inner, field),
+  );
+}
+
+/** The plan says that these are credentials, so even a word counts. */
+function inLogin(fields: ProgramFields, env: NodeJS.ProcessEnv): readonly string[] {
+  const valueOf = (field: string): string =>
+    (fields.login?.[field] ?? '').replace(
+      /^\$\{(.+)\}$/,
+      (_, name: string) => env[name] || (findProjectVariable(fields, name) ?? ''),
+    );
+  const password = valueOf('password');
+  const basic = password && Buffer.from(`${valueOf('user')}:${password}`).toString('base64');
+  return [password, valueOf('token'), basic].filter((text) => text.length >= 4 && text !== 'password');
+}
+
+function isCredentialName(name: string): boolean {
+  return CREDENTIAL_NAME.test(name) && !OTHER_NAME.test(name);
+}

@@ -1,0 +1,81 @@
+/** Reads the user's `.env` files. Call it outside the sandbox: a run in lockstep must not depend on files that its programs do not read. */
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { parseEnv } from 'node:util';
+
+/** `.env`, `.env.local` and `app.env`. Templates hold only placeholders. */
+const ENV_FILE = /^(?!.*\.(example|sample|template|dist)\b)(\.env(\..+)?|.+\.env)$/;
+const MAX_FILE_BYTES = 1_000_000;
+/** Node.js ends a value at any `#`, and ignores `NAME: value`. Compose and other readers do neither. */
+const UNQUOTED_LINE = /^[ \t]*(?:export +)?([\w.-]+)[ \t]*[=:][ \t]*([^\s"'`#].*?)(?:[ \t]+#.*|[ \t]*)$/gm;
+
+export type Variable = readonly [name: string, value: string];
+
+/** The fields of a plan's system that say where its files are. */
+export interface ProjectFields {
+  readonly folder: string;
+  readonly cwd?: string | undefined;
+  readonly kinds?: { readonly [name: string]: { readonly cwd?: string | undefined } } | undefined;
+}
+
+/** Returns every value that a program may read, so a name can occur several times. */
+export function projectVariables(fields: ProjectFields): readonly Variable[] {
+  const files = foldersOf(fields).flatMap((folder) => [...envFilesIn(folder), ...envFilesAbove(folder)]);
+  return [...new Set(files)].flatMap(readVariables);
+}
+
+/** Looks in the `.env` of the plan's folder and of each `cwd`. Other files, such as `.env.production`, are not meant for a test. */
+export function findProjectVariable(fields: ProjectFields, name: string): string | undefined {
+  return foldersOf(fields)
+    .map((folder) => new Map(readVariables(join(folder, '.env'))).get(name))
+    .find(Boolean);
+}
+
+function foldersOf({ folder, cwd, kinds = {} }: ProjectFields): readonly string[] {
+  const paths = ['.', cwd, ...Object.values(kinds).map((kind) => kind.cwd)];
+  return [
+    ...new Set(
+      paths.map((path = '.') =>
+        resolve(
+          folder,
+          path.replaceAll('{folder}', () => folder),
+        ),
+      ),
+    ),
+  ];
+}
+
+function envFilesIn(folder: string): readonly string[] {
+  return attempt(() => readdirSync(folder))
+    .filter((name) => ENV_FILE.test(name))
+    .map((name) => join(folder, name));
+}
+
+/** The packages of a monorepo often share the files at its root. */
+function envFilesAbove(folder: string): readonly string[] {
+  const parent = dirname(folder);
+  return parent === folder
+    ? []
+    : [join(parent, '.env'), join(parent, '.env.local'), ...envFilesAbove(parent)];
+}
+
+function readVariables(path: string): readonly Variable[] {
+  return attempt(() => {
+    // `.env` may be a Python environment, or the pipe of a password manager.
+    const stats = statSync(path, { throwIfNoEntry: false });
+    if (stats?.isFile() !== true || stats.size > MAX_FILE_BYTES) return [];
+
+    const text = readFileSync(path, 'utf8').replace(/^\uFEFF/, '');
+    const asWritten = [...text.matchAll(UNQUOTED_LINE)].map(([, name, value]): Variable => [name!, value!]);
+    return [...Object.entries(parseEnv(text) as Record<string, string>), ...asWritten];
+  });
+}
+
+/** What this process cannot read, the run's programs cannot print. */
+function attempt<Item>(read: () => readonly Item[]): readonly Item[] {
+  try {
+    return read();
+  } catch {
+    return [];
+  }
+}

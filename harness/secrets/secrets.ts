@@ -1,0 +1,169 @@
+/**
+ * The filter for everything that a run of a plan stores or prints. Recorders, checks and invariants see the original text,
+ * so no verdict depends on which secrets a shell has.
+ */
+import { templateOf } from '../../checkers/run/crashes/log-template.ts';
+import { requestName } from '../../nemesis/moments/sends.ts';
+import { findCredentials, isPlainText, looksRandom, type SystemSettings } from './credentials.ts';
+
+const HIDDEN = '***';
+/** So many characters identify a random secret. Beside the ellipsis of a shortened text, fewer identify any secret. */
+const PART_LENGTH = { anywhere: 12, atEllipsis: 5 } as const;
+const ELLIPSIS = /( ?… ?)/;
+/** Credentials that no list has, such as the token of a session. "Basic authentication" is none. */
+const AUTHORIZATION = /(?<=\b(?:Bearer|Basic) )(?![A-Z]?[a-z-]+\b(?![+/=]|[.-]\w))[\w.~+/-]{8,}=*/g;
+const CREDENTIAL_HEADER = /(?<=\r\n(?:(?:proxy-)?authorization|(?:set-)?cookie): ?)\S[^\r\n]*/gi;
+/** Besides the secrets themselves, only text with one of these needs a closer look. An escape may disguise a secret. */
+const SIGNS = ['…', 'Bearer ', 'Basic ', '\r\n', '\\'];
+/** A killed process may have written half a line. */
+const JSON_STRING = /"[^"\\\n]*(?:\\.[^"\\\n]*)*(?:"|\\?$)/g;
+
+export interface HideOptions {
+  /** Writes `***[DB_PASSWORD]`, so that texts that differed still differ, and a replay can tell where a secret was. */
+  readonly hasLabels?: boolean;
+}
+
+export class Secrets {
+  /** Each form in which a secret may appear. */
+  readonly #labelByForm = new Map<string, string>();
+  readonly #labelBySecret = new Map<string, string>();
+  readonly #env: NodeJS.ProcessEnv;
+  /** Matches each form, or the start of a random one. */
+  #pattern = /(?!)/g;
+
+  constructor(system: SystemSettings = {}, env: NodeJS.ProcessEnv = process.env) {
+    this.#env = env;
+    this.add(system);
+  }
+
+  /** Adds the secrets of a system. Those of containers are known only once the run has read their files. */
+  add(system: SystemSettings): void {
+    for (const [source, secret] of findCredentials(system, this.#env)) {
+      if (this.#labelBySecret.has(secret)) continue;
+      const name = source.replaceAll(/[^\w.-]/g, '_');
+      const label = [...this.#labelBySecret.values()].includes(name)
+        ? `${name}:${this.#labelBySecret.size}`
+        : name;
+      this.#labelBySecret.set(secret, label);
+      for (const form of formsOf(secret)) this.#labelByForm.set(form, label);
+    }
+
+    const patterns = [...this.#labelByForm.keys()].sort((a, b) => b.length - a.length).map(patternOf);
+    this.#pattern = new RegExp(patterns.join('|') || '(?!)', 'g');
+  }
+
+  /** A quick test. If it is false, no method changes the text or a part of it. */
+  mayOccurIn(text: string): boolean {
+    return SIGNS.some((sign) => text.includes(sign)) || text.search(this.#pattern) >= 0;
+  }
+
+  hide(text: string, { hasLabels = false }: HideOptions = {}): string {
+    // A lone word is more likely a role or a type than a weak password.
+    if (!this.mayOccurIn(text) || isPlainText(text)) return text;
+    const mark = (label: string): string => (hasLabels ? `${HIDDEN}[${label}]` : HIDDEN);
+
+    return this.#hideForms(this.#hideAtEllipses(text, mark), mark)
+      .replace(CREDENTIAL_HEADER, mark('header'))
+      .replace(AUTHORIZATION, mark('header'));
+  }
+
+  /** Applies `hide` to the strings of a JSON text, which stays JSON. */
+  hideInJson(json: string, options?: HideOptions): string {
+    if (!this.mayOccurIn(json)) return json;
+    return json.replace(JSON_STRING, (literal) => {
+      try {
+        const text = JSON.parse(literal) as string;
+        const shown = this.hide(text, options);
+        return shown === text ? literal : JSON.stringify(shown);
+      } catch {
+        return this.hide(literal, options);
+      }
+    });
+  }
+
+  /** Applies `hide` to the strings of a JSON value. */
+  hideIn<Value extends object>(value: Value): Value {
+    const json = JSON.stringify(value);
+    const shown = this.hideInJson(json);
+    return shown === json ? value : (JSON.parse(shown) as Value);
+  }
+
+  #hideForms(text: string, mark: (label: string) => string): string {
+    let shown = '';
+    let end = 0;
+    for (const { index } of text.matchAll(this.#pattern)) {
+      if (index < end) continue;
+      const { length, label } = this.#longestPart((form) => sharedLength(form, text, index));
+      shown += text.slice(end, index) + mark(label);
+      end = index + length;
+    }
+    return shown + text.slice(end);
+  }
+
+  #hideAtEllipses(text: string, mark: (label: string) => string): string {
+    const parts = text.split(ELLIPSIS);
+    const isSecret = (piece: string): boolean =>
+      piece.length >= PART_LENGTH.atEllipsis && !isPlainText(piece);
+    for (let at = 1; at < parts.length; at += 2) {
+      const before = parts[at - 1]!;
+      const start = this.#longestPart((form) => overlapLength(before, form));
+      const cut = before.length - start.length;
+      if (isSecret(before.slice(cut))) parts[at - 1] = before.slice(0, cut) + mark(start.label);
+
+      const after = parts[at + 1]!;
+      const rest = this.#longestPart((form) => overlapLength(form, after));
+      if (isSecret(after.slice(0, rest.length))) parts[at + 1] = mark(rest.label) + after.slice(rest.length);
+    }
+    return parts.join('');
+  }
+
+  #longestPart(lengthOf: (form: string) => number): { readonly length: number; readonly label: string } {
+    let longest = { length: 0, label: '' };
+    for (const [form, label] of this.#labelByForm) {
+      const length = lengthOf(form);
+      if (length > longest.length) longest = { length, label };
+    }
+    return longest;
+  }
+}
+
+function formsOf(secret: string): readonly string[] {
+  if (isPlainText(secret)) return [secret];
+  const bytes = Buffer.from(secret);
+  const template = templateOf(secret);
+  const name = requestName(bytes);
+  return [
+    secret,
+    secret.trim().replaceAll(/\s+/g, ' '),
+    JSON.stringify(secret).slice(1, -1),
+    encodeURIComponent(bytes.toString()),
+    bytes.toString('base64').replace(/=+$/, ''),
+    // Signatures replace digits, and the name of a request has only words.
+    ...(template.length >= 7 && !isPlainText(template) ? [template] : []),
+    ...(name.includes(' ') && !looksRandom(secret) ? [name] : []),
+  ];
+}
+
+function patternOf(form: string): string {
+  const escape = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+  if (isPlainText(form)) return `(?<![\\w./-])${escape(form)}(?![\\w/-])`;
+  if (!looksRandom(form.replaceAll('#', '0'))) return escape(form);
+
+  // The words before the random part, as in `order-service-7d9f…`, identify nothing.
+  const words = /^([A-Za-z][a-z]*[-_])*/.exec(form)![0];
+  return escape(form.slice(0, Math.max(PART_LENGTH.anywhere, words.length + 4)));
+}
+
+/** Returns how much of the start of `form` is in `text` at `index`. */
+function sharedLength(form: string, text: string, index: number): number {
+  let length = 0;
+  while (length < form.length && form[length] === text[index + length]) length++;
+  return length;
+}
+
+/** Returns the length of the longest end of `left` that is also the start of `right`. */
+function overlapLength(left: string, right: string): number {
+  let length = Math.min(left.length, right.length);
+  while (length > 0 && !right.startsWith(left.slice(-length))) length--;
+  return length;
+}
