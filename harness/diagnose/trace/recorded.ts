@@ -14,6 +14,7 @@ import { parseLogEntry } from '../../../platform/os/node-log.ts';
 import type { DetailSpans } from './detail-spans.ts';
 import type { TraceEvent } from './event.ts';
 import { isSafeFile } from '../../store/run-files.ts';
+import { describeAttempts } from '../../judge/explain/attempts.ts';
 
 /** A fault that takes effect this long after its request, as when it first looks for the leader, shows both times. */
 const MIN_SHOWN_LAG_NS = 20e6;
@@ -120,8 +121,16 @@ function* notingNodes(ops: Iterable<Op>, answeredBy: Map<number, string>): Gener
 const isFault = ({ process }: Op): boolean => String(process).startsWith('nemesis');
 
 function operationText(op: Op): string {
-  const { index, process, type, f, key, error } = op;
-  return joinParts(`op ${index}, process ${process}:`, type, f, key, valueText(op), error && `(${error})`);
+  const { index, process, type, f, key, error, attempts } = op;
+  return joinParts(
+    `op ${index}, process ${process}:`,
+    type,
+    f,
+    key,
+    valueText(op),
+    error && `(${error})`,
+    attempts && `· ${describeAttempts(attempts)}`,
+  );
 }
 
 const valueText = ({ value }: Op): string | undefined =>

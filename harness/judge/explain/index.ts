@@ -26,6 +26,7 @@ import { ViolationContext } from './violation-context.ts';
 import { faultContextOf } from './surroundings.ts';
 import { displayValue } from './value.ts';
 import { serviceAccount } from './service/index.ts';
+import { attemptSentences } from './attempts.ts';
 
 export interface Explanation {
   /**
@@ -161,6 +162,7 @@ export async function explainFile(
     pattern,
     sentences: [
       ...sentences,
+      ...attemptSentences(file, check, sentences),
       ...serviceAccount(file, check, period).sentences,
       ...powerLossSentences(checks, period),
     ],
