@@ -34,6 +34,8 @@ export type Outcome<Result extends Judged = Judged> =
 export interface LocatedFinding extends Finding {
   /** The source location, such as `config.go:601`. */
   readonly place?: string;
+  /** The end of the log of a failed start. */
+  readonly excerpt?: readonly string[] | undefined;
   /** The Go test or subtest. */
   readonly test?: string;
   /** The entries of `--known` that match the finding without being its signature. */

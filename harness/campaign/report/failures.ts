@@ -3,6 +3,7 @@ import { deriveFindingKind, type Finding } from '../../judge/findings/finding.ts
 import type { Selection } from '../../run/runners/suite/suite.ts';
 import type { LocatedFinding, Outcome } from '../../run/subject.ts';
 import { RESTART_KINDS, type RestartKind } from './history/disruptions.ts';
+import { splitExcerpt } from '../../../platform/text/log-excerpt.ts';
 
 export interface Failure {
   readonly seed: number;
@@ -162,7 +163,7 @@ export class Failures {
   }
 
   #groupOf(
-    { checker, kind, summary, place, test: subtest, wideEntries }: LocatedFinding,
+    { checker, kind, summary, place, test: subtest, wideEntries, excerpt }: LocatedFinding,
     test: string | undefined,
   ): MutableFailureGroup {
     const own = { checker, kind, ...(test && { test }), ...(place && { place }) };
@@ -171,6 +172,7 @@ export class Failures {
     const group = this.#groups.get(groupKey(identity)) ?? {
       ...identity,
       ...(subtest && subtest !== test && { subtest }),
+      ...(excerpt && { excerpt }),
       ...(hasRoom && wideEntries && { wideEntries }),
       summary,
       count: 0,
@@ -182,7 +184,7 @@ export class Failures {
 }
 
 /** Describes a seed that ended without a verdict. */
-export function describeSeedError(outcome: Extract<Outcome, { kind: 'crashed' | 'hung' }>): Finding {
+export function describeSeedError(outcome: Extract<Outcome, { kind: 'crashed' | 'hung' }>): LocatedFinding {
   const cause = (checker: string, summary: string): Finding => ({
     checker,
     kind: deriveFindingKind(summary),
@@ -190,5 +192,8 @@ export function describeSeedError(outcome: Extract<Outcome, { kind: 'crashed' | 
   });
   if (outcome.kind === 'hung') return cause('harness', `timed out after ${outcome.limit} ms of real time`);
   const error = outcome.error.split('\n', 1)[0]!;
-  return outcome.isUsers ? cause(USER_CODE_CHECKER, error) : cause('harness', `the run failed: ${error}`);
+  if (!outcome.isUsers) return cause('harness', `the run failed: ${error}`);
+
+  const excerpt = splitExcerpt(outcome.error).excerpt.split('\n').slice(1);
+  return { ...cause(USER_CODE_CHECKER, error), ...(excerpt.length > 0 && { excerpt }) };
 }

@@ -91,7 +91,7 @@ function campaignStatusTestCase(report: CampaignReport, folder: string | undefin
     status: runStatus,
     headline,
     caveats: caveatsOfCampaign(report).map(describeCountedCaveat),
-    failure: { ...NO_FAILURE, reasons: [headline, ...reasons], folder },
+    failure: { ...NO_FAILURE, reasons: [headline, ...reasons], proof: errors[0]?.excerpt ?? [], folder },
     seconds: elapsed / 1000,
     seed: first,
     ops: tally.ops,

@@ -204,6 +204,7 @@ function formatFailureGroup(group: FailureGroup, maxSeeds: number): readonly str
   return [
     `${chalk.red('✗')} ${chalk.bold(printableLine(checker))}  ${printableLine(elidedSummary(summary))}  ${chalk.dim(`(${plural(seeds, 'seed')})`)}`,
     ...(hasVerdict(checker) ? [chalk.dim(`    signature: ${printableLine(quotedSignature(group))}`)] : []),
+    ...(group.excerpt ?? []).map((line) => `    ${printableLine(line)}`),
     ...shownFailures.map(
       ({ seed, plan, variants, label }) =>
         `    seed ${seed}${variants === undefined ? '' : ` (${variants.join(' ')})`}${label === undefined ? '' : `, ${label}`}${plan === undefined ? '' : `:  faultline run ${printableLine(shellWord(plan))}`}`,
