@@ -103,6 +103,7 @@ export async function loadCluster(
     end: Math.max(1, rows.at(-1)!.time, end / 1e6),
     focus: focus === undefined ? 0 : rows.indexOf(focus),
     ...(story !== undefined && { story }),
+    ...(survey.waitStart !== undefined && faults.length > 0 && { waitStart: survey.waitStart / 1e6 }),
     notes: found.gaps,
     needsReplay: found.needsReplay,
   };

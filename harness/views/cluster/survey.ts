@@ -6,6 +6,7 @@ import type { evidenceOf } from '../../judge/explain/evidence.ts';
 import { listNodes } from '../../store/node-logs.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import type { BandFault } from '../page/cluster/data.ts';
+import { FinalWait } from '../../diagnose/trace/final-wait.ts';
 
 /** Times are in ns, except those of the faults. */
 export interface HistorySurvey {
@@ -18,6 +19,8 @@ export interface HistorySurvey {
   readonly markTimes: ReadonlyMap<string, number>;
   readonly length: number;
   readonly end: number;
+  /** When a long final wait began. */
+  readonly waitStart?: number | undefined;
 }
 
 export async function surveyHistory(
@@ -26,6 +29,7 @@ export async function surveyHistory(
 ): Promise<HistorySurvey> {
   const nodes = new Set(listNodes(folder.nodes));
   const log = new FaultLog();
+  const wait = new FinalWait();
   const cited = new Set(indexes);
   const citedTimes = new Map<number, number>();
   const markTimes = new Map<string, number>();
@@ -33,6 +37,7 @@ export async function surveyHistory(
   let end = 0;
   await readOps(folder.history, (op) => {
     log.push(op);
+    wait.push(op);
     if (op.f === 'node.status' && op.node !== undefined) nodes.add(op.node);
     if (op.f === 'reached' && typeof op.value === 'string') markTimes.set(op.value, op.time);
     if (values.length > 0 && op.type === 'invoke' && values.includes(JSON.stringify(op.value)))
@@ -58,5 +63,6 @@ export async function surveyHistory(
     markTimes,
     length,
     end,
+    waitStart: wait.period?.from,
   };
 }

@@ -22,6 +22,8 @@ import { clusterSection } from './cluster-section.ts';
 import type { ClusterData } from '../page/cluster/data.ts';
 
 export interface RunPage extends Pick<Page, 'kind' | 'title' | 'facts' | 'home'>, RunData {
+  /** Whether `series` ends where the run began to wait for late work. */
+  readonly omitsFinalWait?: boolean;
   readonly status: Status;
   readonly explanation: { readonly pattern: string; readonly sentences: readonly string[] } | null;
   readonly checks: readonly {
@@ -119,7 +121,7 @@ function messagesSection(diagrams: readonly Diagram[]): Section | undefined {
   return { id: 'messages', title: 'Messages', body: [hint, renderedDiagrams] };
 }
 
-function chartsSection({ series, logs }: RunPage): Section | undefined {
+function chartsSection({ series, logs, omitsFinalWait }: RunPage): Section | undefined {
   if (series.buckets.length === 0) return undefined;
   const interval = series.width < 1000 ? `${series.width} ms` : `${series.width / 1000} s`;
   const hint = `Each step covers ${interval}. Drag to zoom, and double-click to reset.`;
@@ -128,7 +130,11 @@ function chartsSection({ series, logs }: RunPage): Section | undefined {
     title: 'Throughput and latency',
     label: 'Charts',
     body: [
-      note([hint, logs !== null && ' Click to see the logs at that time.']),
+      note([
+        omitsFinalWait === true && 'The final wait for late work is not shown. ',
+        hint,
+        logs !== null && ' Click to see the logs at that time.',
+      ]),
       chartFrame('rate', 'Operations per second'),
       chartFrame('latency', 'Latency in ms'),
     ],

@@ -89,6 +89,13 @@ export class HistoryView {
 
   #proofSpan(): Interval {
     const proof = this.#run.counterexample?.operations ?? this.#excerpt.involved;
+
+    // Only the operations of a long final wait complete after the series. They show the damage, but the faults explain it.
+    const isLate = ({ until }: Pick<HistoryOperation, 'until'>): boolean =>
+      this.#excerpt.hasTimes && (until ?? 0) > this.#run.series.end + 1;
+    const early = [...proof.filter((operation) => !isLate(operation)), ...this.#run.faults];
+    if ([this.#focus, ...proof].some(isLate) && early.length > 0) return intervalOf(early);
+
     if (proof.length > 1) return intervalOf(proof);
     const operations = this.#operations;
     const index = operations.indexOf(this.#focus);
@@ -100,6 +107,9 @@ export class HistoryView {
   }
 
   #selectOperation(operation: HistoryOperation): void {
+    const { from, until } = this.#viewport;
+    if (operation.from > until || (operation.until ?? Infinity) < from)
+      this.#viewport.pan((operation.from - from) / (until - from) - 1 / 2);
     markSelected(this.#frame, (this.#selectedOperation = operation.id));
     byId('operations-readout').textContent = describeOperation(operation, this.#excerpt.hasTimes);
     this.#onSelect(operationToSelection(operation));

@@ -37,6 +37,7 @@ import { loadCluster, type ClusterRequest } from '../cluster/load.ts';
 import { lateClusterHtml } from '../html/document.ts';
 import type { ClusterData } from '../page/cluster/data.ts';
 import { readPlanToShow } from '../../secrets/plan-text.ts';
+import { FinalWait } from '../../diagnose/trace/final-wait.ts';
 
 /** The number of message diagrams for a violation without a counterexample. Each one reads the whole message log. */
 const MAX_DIAGRAMS = 3;
@@ -139,24 +140,32 @@ function whyOfShownFinding({ path }: RunFolder, verdict: RunVerdict): WhyReport 
 async function readRunHistory(
   folder: RunFolder,
   { verdict, checks, explanation }: RunVerdict,
-): Promise<Pick<RunPage, 'history' | 'series' | 'faults' | 'diagrams'> & { readonly invoked: number }> {
+): Promise<
+  Pick<RunPage, 'history' | 'series' | 'omitsFinalWait' | 'faults' | 'diagrams'> & {
+    readonly invoked: number;
+  }
+> {
   const evidence = verdict === 'invalid' ? evidenceOf(checks, explanation) : undefined;
   const relevant = relevantOps(checks);
   const operationFinder = new OperationFinder(
     relevant.length > 0 ? relevant : (evidence?.indexes.slice(0, MAX_DIAGRAMS) ?? []),
   );
   const series = new Series();
+  const beforeWait = new Series();
+  const wait = new FinalWait();
   const descriptions = new FaultDescriptions();
   const excerpt = evidence && new Excerpt(evidence);
   let invoked = 0;
   await readOps(folder.history, (op) => {
-    for (const collector of [series, descriptions, operationFinder, excerpt]) collector?.push(op);
+    for (const collector of [series, wait, descriptions, operationFinder, excerpt]) collector?.push(op);
+    if (!wait.hasBegun) beforeWait.push(op);
     if (isClientOp(op) && op.type === 'invoke') invoked++;
   });
   return {
     invoked,
     history: excerpt?.finish() ?? null,
-    series: series.finish(),
+    series: (wait.period ? beforeWait : series).finish(),
+    omitsFinalWait: wait.period !== undefined,
     faults: faultsOf(checks, descriptions),
     diagrams: await diagramsOf(folder.history, operationFinder.foundOperations),
   };

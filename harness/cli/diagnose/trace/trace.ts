@@ -19,6 +19,8 @@ import { withRecording } from '../with-recording.ts';
 import { interruptibly } from '../../interruption.ts';
 import { hasTracedWrites, readRunEvents } from '../../../diagnose/trace/run-events.ts';
 import { isStatus } from '../../../diagnose/trace/states.ts';
+import { FinalWait, foldIdlePolling, type WaitPeriod } from '../../../diagnose/trace/final-wait.ts';
+import { readHistory } from '../../../../history/reader.ts';
 
 export interface TraceOptions extends Omit<EventFilter, 'kinds'> {
   readonly kind?: readonly Kind[];
@@ -36,13 +38,18 @@ export async function trace(path: string, options: TraceOptions): Promise<ExitCo
     0,
     ...(stored.kind === 'plan' ? nodesOf(stored.run, filter) : []).map(({ length }) => length),
   );
+  const mayFold = stored.kind === 'plan' && !json && options.time === undefined;
+  const wait = mayFold ? finalWaitOf(stored.run.history) : undefined;
+  const print = (events: Iterable<TraceEvent>, signal?: AbortSignal): Promise<void> =>
+    printEvents(wait ? foldIdlePolling(events, wait) : events, json, width, signal);
+
   const wants = (wanted: Kind): boolean => filter.kinds.includes(wanted);
   if (stored.kind === 'plan' && !wants('syscall') && !(wants('message') && hasTracedWrites(stored.run))) {
     if (filter.kinds.every((one) => DEFAULT_KINDS.includes(one)))
-      return printEvents(storedTimeline(stored.run, filter), json, width).then(() => EXIT.met);
+      return print(storedTimeline(stored.run, filter)).then(() => EXIT.met);
     return interruptibly(async (signal) => {
       const { events, gaps } = await readRunEvents(stored.run, { ...filter, mayExecute: true, signal });
-      await printEvents(events, json, width, signal);
+      await print(events, signal);
       stderr.lines(gaps);
       return EXIT.met;
     });
@@ -60,7 +67,7 @@ export async function trace(path: string, options: TraceOptions): Promise<ExitCo
       }
       const comparison = await replayTimeline(recording, filter, signal, (events) => {
         showStatus('');
-        return printEvents(events, json, width, signal);
+        return print(events, signal);
       }).finally(() => showStatus(''));
       if (comparison?.isExact === true) return EXIT.met;
       stderr.lines([
@@ -70,6 +77,12 @@ export async function trace(path: string, options: TraceOptions): Promise<ExitCo
       return EXIT.unknown;
     }),
   );
+}
+
+function finalWaitOf(history: string): WaitPeriod | undefined {
+  const wait = new FinalWait();
+  for (const op of readHistory(history)) wait.push(op);
+  return wait.period;
 }
 
 /** The hash of a run does not cover the results of its calls, so the same steps can make other file operations. */

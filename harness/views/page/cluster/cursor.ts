@@ -33,7 +33,11 @@ export class ClusterCursor {
   constructor(data: ClusterData) {
     this.data = data;
     this.#states = new StateHistory(data);
-    this.#list(data.focus);
+
+    const { rows, focus, end, waitStart = end } = data;
+    const firstFault = rows.findIndex(({ kind }) => kind === 'fault');
+    this.#zoom = Math.min(MAX_ZOOM, end / waitStart);
+    this.#list(rows[focus]!.time > waitStart && firstFault >= 0 ? firstFault : focus);
   }
 
   get length(): number {

@@ -18,6 +18,8 @@ export interface ClusterData {
   readonly rows: readonly ClusterRow[];
   /** The index of the row at which the view opens. */
   readonly focus: number;
+  /** When a long final wait began, in a run with faults. The view opens before that time, even if `focus` is later. */
+  readonly waitStart?: number;
   /** What a scene shows. */
   readonly story?: string;
   /** Sentences that say what the view lacks. */
