@@ -166,7 +166,7 @@ step computes explored "$SYSTEMS|plans/explore/|harness/hosts/javascript/sim/" \
   'correct systems have no violation in simulation' niced explored
 step computes lockstep 'tracer/|harness/hosts/programs/lockstep/|\.ci/lockstep' \
   'real programs repeat exactly, and none outlives the harness' lockstep
-step computes services 'docs/guides/services|templates/service/|harness/(plan/system|judge/explain)/service|nemesis/moments/|harness/campaign/.*/at-send' \
+step computes services 'docs/guides/services|templates/service/|harness/(plan/system|judge/explain)/service|harness/run/plan/load/delivery|nemesis/moments/|harness/campaign/.*/at-send' \
   'the guide for services prints what it shows' services
 step computes guide-races 'docs/guides/races|docs/reference/exec|harness/campaign/tests/|harness/run/runners/|tracer/probes/holds/' \
   'the guide for races and the reference of exec print what they show' walk_through docs/guides/races.md docs/reference/exec.md
