@@ -7,7 +7,7 @@ import { DIST, ROOT, relativePath } from './paths.js';
 export const EXPORTS = {
   index: 'dist/harness/assert/index',
   vitest: 'dist/harness/assert/vitest',
-  porcupine: 'checkers/porcupine/dist/index',
+  porcupine: 'checkers/porcupine/dist/published',
 };
 
 /** Programs that only tests and benchmarks start. They are not published. */

@@ -15,7 +15,7 @@ const input = Object.fromEntries(
 const declarationFiles = {
   name: 'declaration-files',
   resolveId(source, importer) {
-    if (source === 'porcupine-ts') return input.porcupine;
+    if (source === 'porcupine-ts') return join(ROOT, 'checkers/porcupine/dist/index.d.ts');
     if (importer === undefined) return source;
     return source.startsWith('.') ? join(importer, '..', source.replace(/\.tsx?$/, '.d.ts')) : false;
   },

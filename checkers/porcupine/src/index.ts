@@ -1,3 +1,4 @@
+/** What the harness imports. Users get only the names in `published.ts`. */
 export { MalformedAnnotation, type Annotation } from './annotation.ts';
 export { betterResult } from './check.ts';
 export { ModelAudit } from './custom/audit.ts';

@@ -42,6 +42,7 @@ interface RecordedPartitions<S, I, O> {
   readonly replay: Replay<S, I, O> | undefined;
 }
 
+/** Collects operations as they complete, in compact form, for `checkRecording`. */
 export class Recording<S = unknown, I = unknown, O = unknown> {
   readonly model: Model<S, I, O>;
   readonly #operations: Operations<I, O>;

@@ -12,6 +12,7 @@ export type AtomicCounterState = { readonly sum: number } & {
   readonly [f in (typeof UPDATE_FUNCTIONS)[number]]?: 'old' | 'new';
 };
 
+/** Creates the model of a counter whose updates return its old or new value. */
 export function atomicCounter(initial = 0): Model<AtomicCounterState, CounterInput, Answer> {
   return {
     name: 'atomic-counter',

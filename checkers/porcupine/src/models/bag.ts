@@ -32,6 +32,7 @@ export type BagState = readonly BagLevel[];
 const EMPTY_LEVEL: BagLevel = { elements: null, size: 0, lost: 0 };
 const EMPTY_BAG: BagState = [EMPTY_LEVEL];
 
+/** Creates the model of an unordered queue, from which `dequeue` may take any element. */
 export function bag(): Model<BagState, QueueInput, Answer> {
   return {
     name: 'unordered-queue',

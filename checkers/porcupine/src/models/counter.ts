@@ -7,6 +7,7 @@ export type CounterInput = { readonly key?: string } & (
   | { readonly f: 'inc' | 'dec' | 'read' }
 );
 
+/** Creates the model of a counter with `add`, `inc`, `dec` and `read`. */
 export function counter(initial = 0): Model<number, CounterInput, Answer> {
   return {
     name: 'counter',

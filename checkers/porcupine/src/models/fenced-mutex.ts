@@ -25,6 +25,7 @@ export interface FencedMutexOptions {
   readonly noToken?: number;
 }
 
+/** Creates the model of a lock whose `acquire` returns a token greater than all earlier ones. */
 export function fencedMutex(options: FencedMutexOptions = {}): Model<FencedState, LockInput, Answer> {
   const { below = -1, noToken } = options;
   return {

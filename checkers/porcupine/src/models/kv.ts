@@ -36,6 +36,7 @@ class AppendedString {
   }
 }
 
+/** Creates the model of a key-value store with `get`, `put`, `append`, `cas` and `delete`. */
 export function kv(): Model<KvState, KvInput, KvOutput> {
   return {
     name: 'kv',

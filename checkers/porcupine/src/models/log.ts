@@ -18,6 +18,7 @@ export type LogInput = { readonly key?: string } & (
 /** The newest entry first. */
 export type LogState = List;
 
+/** Creates the model of an append-only log whose entries have offsets. */
 export function log(): Model<LogState, LogInput, Answer> {
   return {
     name: 'log',

@@ -198,6 +198,7 @@ const MODEL_ENTRIES: readonly ModelEntry[] = [
   },
 ];
 
+/** The built-in models by name, each with its functions and a way to create it. */
 export const models: Readonly<Record<string, ModelEntry>> = Object.fromEntries(
   MODEL_ENTRIES.map((entry) => [entry.name, entry]),
 );

@@ -37,6 +37,7 @@ type RegisterAccess =
   | { readonly f: 'read'; readonly key: string; readonly observedValue: Value | undefined }
   | { readonly f: 'write'; readonly key: string; readonly value: Value };
 
+/** Creates the model of several registers that one operation reads and writes atomically. */
 export function multiRegister(
   options: MultiRegisterOptions = {},
 ): Model<MultiRegisterState, MultiRegisterInput, Answer> {

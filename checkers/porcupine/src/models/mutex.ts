@@ -23,10 +23,12 @@ const UNLOCKED = null;
 /** Null if the lock is free. Otherwise the holder, or true if the holder is not tracked. */
 export type MutexState = Holder | true | null;
 
+/** Creates the model of a lock with `acquire` and `release`, which any process may release. */
 export function mutex(): Model<MutexState, LockInput, Answer> {
   return createLockModel('mutex', () => true);
 }
 
+/** Creates the model of a lock that only its holder may release. */
 export function ownedMutex(): Model<MutexState, LockInput, Answer> {
   return createLockModel('owned-mutex', holderOf);
 }

@@ -13,6 +13,7 @@ export type PriorityQueueInput = { readonly key?: string } & (
   | { readonly f: 'dequeue' }
 );
 
+/** Creates the model of a queue of numbers that returns the smallest first. */
 export function priorityQueue(): Model<List, PriorityQueueInput, Answer> {
   return {
     name: 'priority-queue',

@@ -36,6 +36,7 @@ export interface QueueState {
 
 const EMPTY_QUEUE: QueueState = { front: EMPTY_LIST, back: EMPTY_LIST, size: 0, hash: 0 };
 
+/** Creates the model of a first-in-first-out queue with `enqueue` and `dequeue`. */
 export function fifoQueue(): Model<QueueState, QueueInput, Answer> {
   return {
     name: 'fifo-queue',

@@ -15,6 +15,7 @@ export interface ReentrantState {
 
 const UNLOCKED: ReentrantState = { holder: null, holds: 0 };
 
+/** Creates the model of a lock that its holder may acquire up to `maxHolds` times. */
 export function reentrantMutex(maxHolds = Infinity): Model<ReentrantState, LockInput, Answer> {
   return {
     name: 'reentrant-mutex',

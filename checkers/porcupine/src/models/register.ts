@@ -12,7 +12,7 @@ export type RegisterInput = { readonly key?: string } & (
 
 export type RegisterOutput = Answer;
 
-/** `initial` is the value before the first write. */
+/** Creates the model of a register with `read`, `write` and `cas`. `initial` is the value before the first write. */
 export function register(initial: Value = null): Model<Value, RegisterInput, RegisterOutput> {
   return {
     name: 'register',

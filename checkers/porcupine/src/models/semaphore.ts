@@ -12,7 +12,7 @@ export interface SemaphoreInput {
   readonly value?: number | null;
 }
 
-/** The state is the number of available permits. */
+/** Creates the model of a semaphore with `acquire` and `release`. The state is the number of available permits. */
 export function semaphore(permits: number): Model<number, SemaphoreInput, Answer> {
   if (!isCount(permits)) throw new TypeError(`a semaphore requires a number of permits, not ${permits}`);
   return {

@@ -35,6 +35,7 @@ export type SetInput = { readonly key?: string } & (
 /** The elements, keyed by serialized value. */
 export type SetState = TextMap<true>;
 
+/** Creates the model of a set with `add`, `remove`, `contains` and `read`. */
 export function set(): Model<SetState, SetInput, Answer> {
   return {
     name: 'set',

@@ -13,6 +13,7 @@ export type StackInput = { readonly key?: string } & (
   | { readonly f: 'pop' }
 );
 
+/** Creates the model of a stack with `push` and `pop`. */
 export function stack(): Model<List, StackInput, Answer> {
   return {
     name: 'stack',

@@ -11,6 +11,7 @@ export type StringAppendInput = { readonly key?: string } & (
   | { readonly f: 'read' }
 );
 
+/** Creates the model of a string with `append` and `read`. */
 export function stringAppend(): Model<KvState, StringAppendInput, Answer> {
   const store = kv();
   return {

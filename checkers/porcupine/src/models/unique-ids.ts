@@ -15,6 +15,7 @@ export interface UniqueIdsInput {
 /** The issued ids, keyed by serialized value. */
 export type UniqueIdsState = TextMap<true>;
 
+/** Creates the model of a generator that never returns an ID twice. */
 export function uniqueIds(): Model<UniqueIdsState, UniqueIdsInput, Answer> {
   return {
     name: 'unique-ids',
