@@ -66,6 +66,7 @@ export class OperationValidator {
     this.#count++;
     this.#lastTime = id;
     if (!hasTimes(operation)) throw malformedError(operation);
+    if (operation.return !== Infinity) refuseMisplacedOutput(operation);
   }
 
   #recordId(id: number): void {
@@ -89,6 +90,21 @@ export class OperationValidator {
     if (repeated !== undefined)
       throw new MalformedHistory(repeated, `two operations have the id ${repeated}`);
   }
+}
+
+const RESULT_FIELD = /^(?:result|response|reply|answer|returned|returnValue|res|ret|out|outputs?)$/i;
+
+/** Throws `MalformedHistory` if a result is in a field that no model sees, since any result would then pass. */
+export function refuseMisplacedOutput(returned: { readonly id: number; readonly output?: unknown }): void {
+  if (returned.output !== undefined || 'output' in returned) return;
+
+  const { id } = returned;
+  const field = Object.keys(returned).find((name) => RESULT_FIELD.test(name));
+  if (field !== undefined)
+    throw new MalformedHistory(
+      id,
+      `operation ${id} has \`${field}\` but no \`output\`; a model gets only \`input\` and \`output\``,
+    );
 }
 
 function hasTimes({ call, return: end, output }: Operation): boolean {
@@ -115,6 +131,7 @@ export function toOperations<I, O>(events: readonly Event<I, O>[]): Operation<I,
       if (!open) throw new MalformedHistory(event.id, `operation ${event.id} returns, but was never called`);
       if (open.return !== Infinity)
         throw new MalformedHistory(event.id, `operation ${event.id} returns twice`);
+      refuseMisplacedOutput(event);
       operations.set(event.id, { ...open, output: event.output, return: at });
     }
   });

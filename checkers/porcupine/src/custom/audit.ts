@@ -5,6 +5,7 @@ import { singleStateModelOf, subjectOf } from './members.ts';
 import { findHiddenChange, findVisibleChange } from './mutation.ts';
 import { Rejections } from './rejections.ts';
 import { Sampler, type Sample } from './samples.ts';
+import { MissingOutputs } from './missing-outputs.ts';
 
 /** Each test of a slow model ends after this share of the timeout, or after this time. */
 const TIME_SHARE = 0.08;
@@ -18,12 +19,15 @@ export class ModelAudit<S, I, O> {
   readonly #sampler = new Sampler<I, O>();
   readonly #operations: Sample<I, O>[] = [];
   readonly #maxOperations: number;
+  readonly #missingOutputs: MissingOutputs<I, O>;
+  #missingOutput: string | undefined;
   #auditedSamples = 0;
   #rejections: Rejections<I, O> | undefined;
 
   constructor(model: Model<S, I, O>, { keepsOperations = true } = {}) {
     const single = singleStateModelOf(model);
     this.#model = single ?? (model as Model<unknown, I, O>);
+    this.#missingOutputs = new MissingOutputs(this.#model);
     this.#observesSearch = single === undefined;
     this.#maxOperations = keepsOperations ? MAX_OPERATIONS : 0;
     try {
@@ -39,7 +43,8 @@ export class ModelAudit<S, I, O> {
   }
 
   /** Takes the operations of the history, in the order of their completions. */
-  add(sample: Sample<I, O>): void {
+  add(sample: Sample<I, O>, hasReturned = false): void {
+    if (hasReturned) this.#missingOutputs.add(sample);
     this.#sampler.add(sample);
     if (this.#operations.length < this.#maxOperations) this.#operations.push(sample);
   }
@@ -62,6 +67,17 @@ export class ModelAudit<S, I, O> {
       // A rejection that is taken for a state only allows more orders, so an invalid verdict holds.
       (verdict === 'invalid' && !rejections.lacksReturn ? undefined : rejections.defect);
     return defect && `${subjectOf(this.#model, 'step')} ${defect}`;
+  }
+
+  /** After `findDefect`: returns why a pass would not cover the results. Later operations can change the answer. */
+  findUnjudgedResults(timeout = Infinity): string | undefined {
+    if (this.#missingOutputs.hasNewSamples)
+      this.#missingOutput = within(Math.min(TIME_SHARE * timeout, MAX_MS), () => this.#missingOutputs.find());
+
+    const gap = this.acceptsMadeUpResults
+      ? 'also accepts made-up results, so it checks nothing; return ILLEGAL for a wrong result'
+      : this.#missingOutput;
+    return gap && `${subjectOf(this.#model, 'step')} ${gap}`;
   }
 
   /** Whether `findDefect` has anything to go by that it did not have the last time. */

@@ -20,6 +20,12 @@ import { labelOfKey, mapModel, splitByModel, splittersOf, validateMembers } from
  *
  * Throws `MalformedHistory` if the input is not a well-formed history, and `TypeError` for a member of the model that
  * cannot take effect. A failed search or a defective `step` gives the verdict `unknown`.
+ *
+ * @example
+ * const { verdict } = checkOperations(register(), [
+ *   { input: { f: 'write', value: 1 }, output: {}, call: 0, return: 10 },
+ *   { input: { f: 'read' }, output: { value: 1 }, call: 5, return: 15 },
+ * ]);
  */
 export function checkOperations<S, I, O>(
   model: Model<S, I, O>,
@@ -37,7 +43,7 @@ export function checkOperations<S, I, O>(
   );
 }
 
-/** Like `checkOperations`, for a history given as call and return events in time order. */
+/** Checks a history of call and return events in time order, like `checkOperations`. */
 export function checkEvents<S, I, O>(
   model: Model<S, I, O>,
   events: readonly Event<I, O>[],
@@ -46,7 +52,7 @@ export function checkEvents<S, I, O>(
   return checkOperations(model, toOperations(events), options);
 }
 
-/** Like `checkOperations`, for a history that is already partitioned. Small partitions are checked first. */
+/** Checks a history that is already partitioned, like `checkOperations`. Small partitions are checked first. */
 export function checkPartitions<S, I, O>(
   model: Model<S, I, O>,
   given: readonly { readonly label: string; readonly operations: readonly GivenOperation<I, O>[] }[],
@@ -61,7 +67,7 @@ export function checkPartitions<S, I, O>(
   return checkCustom(model, splitByModel(model, partitions), options);
 }
 
-/** Like `checkOperations`, for a `Recording`, whose operations were already processed as they arrived. */
+/** Checks the operations of a `Recording`, like `checkOperations`. */
 export function checkRecording<S, I, O>(
   recording: Recording<S, I, O>,
   options: CheckOptions = {},
@@ -94,10 +100,12 @@ function checkCustom<S, I, O>(
     (a, b) => Number(failed.has(b.label)) - Number(failed.has(a.label)),
   );
   for (const { label, operations } of failedFirst) {
-    for (const { input, output } of operations.toSorted((a, b) => a.return - b.return || 0))
-      audit.add({ label, input, output });
+    for (const { input, output, return: end } of operations.toSorted((a, b) => a.return - b.return || 0))
+      audit.add({ label, input, output }, end !== Infinity);
   }
-  const message = audit.findDefect(checked.verdict, options.timeout);
+  const message =
+    audit.findDefect(checked.verdict, options.timeout) ??
+    (checked.verdict === 'valid' ? audit.findUnjudgedResults(options.timeout) : undefined);
   if (message === undefined) return checked;
 
   return {
@@ -114,7 +122,14 @@ function checkCustom<S, I, O>(
   };
 }
 
-/** Creates an online checker. Throws `TypeError` if the model has `partition` but no `keyOf`. */
+/**
+ * Creates a checker that takes events as they happen. Throws `TypeError` if the model has `partition` but no `keyOf`.
+ *
+ * @example
+ * const checker = online(register());
+ * checker.push({ kind: 'call', id: 0, process: 0, input: { f: 'read' } });
+ * const violation = checker.push({ kind: 'return', id: 0, output: { value: 1 } });
+ */
 export function online<S, I, O>(model: Model<S, I, O>, options: OnlineOptions = {}): OnlineChecker<I, O> {
   if (isBuiltIn(model)) return trustingOnline(model, options);
   validateMembers(model);
@@ -132,7 +147,8 @@ export function online<S, I, O>(model: Model<S, I, O>, options: OnlineOptions = 
       else if (inputs.has(event.id)) {
         const input = inputs.get(event.id) as I;
         const output = event.kind === 'return' ? event.output : undefined;
-        if (event.kind !== 'fail') audit.add({ label: labelOfKey(model.keyOf?.(input)), input, output });
+        if (event.kind !== 'fail')
+          audit.add({ label: labelOfKey(model.keyOf?.(input)), input, output }, event.kind === 'return');
         inputs.delete(event.id);
       }
 
@@ -150,8 +166,9 @@ export function online<S, I, O>(model: Model<S, I, O>, options: OnlineOptions = 
     verdict() {
       const { verdict, keys } = checker.verdict();
       if (audit.hasNewEvidence) defect ??= audit.findDefect(verdict);
-      if (defect === undefined) return { verdict, keys };
-      const reason = { kind: 'model', message: defect, costly: [] } as const;
+      const message = defect ?? (verdict === 'valid' ? audit.findUnjudgedResults() : undefined);
+      if (message === undefined) return { verdict, keys };
+      const reason = { kind: 'model', message, costly: [] } as const;
       return {
         verdict: 'unknown',
         keys: keys.map(({ key }) => ({ key, verdict: 'unknown', explained: 0, reason })),

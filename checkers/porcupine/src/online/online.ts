@@ -2,7 +2,7 @@
  * An incremental linearizability check that consumes events during a run and reports a violation as soon as one occurs.
  * It gives the same verdicts as the whole-history checks, without storing the history. See `KeyChecker`.
  */
-import { MalformedHistory, type Event } from '../events.ts';
+import { MalformedHistory, refuseMisplacedOutput, type Event } from '../events.ts';
 import { labelOfKey } from '../custom/members.ts';
 import { KeyInterner } from '../structures/key.ts';
 import type { Model, Verdict } from '../model.ts';
@@ -77,6 +77,7 @@ export function online<S, I, O>(model: Model<S, I, O>, options: OnlineOptions = 
 
   return {
     push(event) {
+      if (event.kind === 'return') refuseMisplacedOutput(event);
       if (event.kind !== 'call') return resolve(event);
       call(event.id, event.input);
       return undefined;
