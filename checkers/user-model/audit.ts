@@ -3,7 +3,7 @@
  * in it. The check is repeated if an assumption about the model turns out to be wrong: that it ignores the process
  * (`user-model.ts`), or that a repeated argument is a result (`echoes.ts`).
  */
-import { ModelAudit, type Model } from 'porcupine-ts';
+import { ModelAudit, splittersOf, type Model } from 'porcupine-ts';
 import { isClientOp, type Op } from '../../history/op.ts';
 import { withCaveats } from '../caveats.ts';
 import { CHANCE, DEFECT } from '../conclusion.ts';
@@ -46,6 +46,9 @@ class ModelAuditChecker implements Checker {
   }
 
   async finish(): Promise<CheckResult> {
+    const keyless = this.#describeKeylessOperation();
+    if (keyless !== undefined) return this.#unknownResult(keyless);
+
     const result = await this.#check(this.#ops);
     if (result.verdict === 'valid') return result;
 
@@ -73,6 +76,7 @@ class ModelAuditChecker implements Checker {
     model.onStep = (state, input, output, next) => {
       audit.observe(state, input, output, next);
       advice.observeStep(state);
+      model.absentFields.probe(state, input, output);
     };
 
     let result: CheckResult | undefined;
@@ -108,6 +112,16 @@ class ModelAuditChecker implements Checker {
       summary,
       details: null,
     };
+  }
+
+  /** An operation such as `size` or `clear` concerns all keys, but would be checked as an object of its own. */
+  #describeKeylessOperation(): string | undefined {
+    const { keyOf, partition } = splittersOf(this.#model.source);
+    if (keyOf !== undefined || partition !== undefined) return undefined;
+
+    const keyless = this.#ops.find(({ type, key }) => type === 'invoke' && key === undefined);
+    if (keyless === undefined || this.#ops.every(({ key }) => key === undefined)) return undefined;
+    return `${keyless.f} (op ${keyless.index}) has no key, but other operations do, and each key is checked separately; give your model "${this.#model.unguarded.name}" \`keyOf: () => 'all'\` to check them together, or \`keyOf: ({ key }) => key\` if ${keyless.f} is independent of the keys`;
   }
 
   #findFunctionsWithoutResult(): readonly string[] {

@@ -13,6 +13,7 @@ import {
   type Model,
 } from 'porcupine-ts';
 import type { Input, Output } from '../linearizable/recorded-operations.ts';
+import { AbsentFields } from './absent-fields.ts';
 
 /** An exception in a function of the user's model. The message includes the location. */
 export class ModelError extends Error {
@@ -28,6 +29,7 @@ export interface UserModel extends RecordedModel {
   readonly unguarded: RecordedModel;
   /** Whether the model has read the `process` of an input from `watchProcess`. */
   readsProcess: boolean;
+  readonly absentFields: AbsentFields;
   /** Returns and clears the first exception. The search catches exceptions, so they are also kept here. */
   takeError(): ModelError | undefined;
   /** Called with the arguments and the result of each call of the user's `step`. */
@@ -102,6 +104,7 @@ export function wrapUserModel(
     source,
     unguarded,
     readsProcess: false,
+    absentFields: new AbsentFields(source),
     takeError() {
       const error = firstError;
       firstError = undefined;
