@@ -12,6 +12,8 @@ export type RuleViolation = {
   readonly what: string;
   /** The invocations of the operations that prove the breach. */
   readonly ops: readonly number[];
+  /** For a read that exceeds a limit on staleness: its staleness in ns. */
+  readonly age?: number;
 };
 
 export type BreachDetails = {

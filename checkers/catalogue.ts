@@ -44,6 +44,10 @@ import { addDurableAfterOption, type DurableAfterOptions } from './objects/durab
 import { WellFormednessGuard } from './well-formed.ts';
 import { UNIQUE_IDS_FUNCTIONS, createUniqueIdsChecker } from './objects/unique-ids.ts';
 import { SettledStateChecker } from './run/settled-state.ts';
+import { withStalenessLimit } from './objects/staleness-limit.ts';
+import type { Guarantee } from './sessions/guarantees.ts';
+import { SESSION_FUNCTIONS } from './sessions/history.ts';
+import { SessionChecker } from './sessions/sessions.ts';
 
 /** The options of all checkers. Each checker uses a subset. */
 export interface CheckerOptions
@@ -64,6 +68,8 @@ export interface CheckerOptions
   readonly invariants?: SystemInvariants | undefined;
   /** The isolation level of transactions. Defaults to strict serializable. */
   readonly level?: RequestedLevel;
+  /** For how long `regular-register` and `regular-set` let a read miss an acknowledged write, in ms. */
+  readonly staleness?: number | undefined;
   /** The search timeout in ms. */
   readonly timeout: number;
   /** Callback of the `transactions` check; see `TransactionOptions.onDecided`. */
@@ -109,7 +115,7 @@ const checkerDefinitions = {
   sequential: {
     name: 'sequential',
     anomaly: 'no order explains it',
-    summary: 'all operations have one order that respects each process and the model; for small histories',
+    summary: 'all operations have one order that respects each process and the model',
     functions: undefined,
     make: ({ model, timeout, deadline, memory, modelOptions }) =>
       wrapWithModelAudit(
@@ -153,14 +159,23 @@ const checkerDefinitions = {
     name: 'regular-register',
     summary: 'read-after-write: each read returns the latest acknowledged write, or a concurrent one',
     functions: REGULAR_REGISTER_FUNCTIONS,
-    make: ({ modelOptions }) => createRegularRegisterChecker(modelOptions?.initial as Json | undefined),
+    make: ({ modelOptions, staleness }) =>
+      withStalenessLimit(staleness, (limit) =>
+        createRegularRegisterChecker(modelOptions?.initial as Json | undefined, limit),
+      ),
   },
   'regular-set': {
     name: 'regular-set',
     summary: 'read-after-write: each read contains every element that was acknowledged before it began',
     functions: SET_FUNCTIONS,
-    make: createRegularSetChecker,
+    make: ({ staleness }) => withStalenessLimit(staleness, createRegularSetChecker),
   },
+  causal: sessionCheck('causal', 'a process that sees a write also sees everything that led to it'),
+  'read-your-writes': sessionCheck('read-your-writes', 'each process sees its own writes, or newer ones'),
+  'monotonic-reads': sessionCheck(
+    'monotonic-reads',
+    'no process reads something older than it has read before',
+  ),
   echo: {
     name: 'echo',
     anomaly: 'wrong echo',
@@ -327,6 +342,16 @@ const checkerDefinitions = {
 export type CheckerName = keyof typeof checkerDefinitions;
 export const checkersByName: { readonly [Name in CheckerName]: CatalogueEntry } = checkerDefinitions;
 export const CHECKER_NAMES = Object.keys(checkerDefinitions) as CheckerName[];
+
+function sessionCheck(name: Guarantee, summary: string): CatalogueEntry {
+  return {
+    name,
+    summary,
+    functions: SESSION_FUNCTIONS,
+    make: ({ modelOptions, timeout, deadline }) =>
+      new SessionChecker(name, { initial: modelOptions?.initial as Json | undefined, timeout, deadline }),
+  };
+}
 
 function getNumericInitialValue({ initial }: ModelOptions = {}): number | undefined {
   return typeof initial === 'number' ? initial : undefined;

@@ -30,6 +30,7 @@ import type { DurabilityDetails } from './transactions/durability.ts';
 import type { TransactionsDetails } from './transactions/transactions.ts';
 import type { CheckResult } from './types.ts';
 import type { SettledState } from './run/settled-state.ts';
+import type { SessionDetails } from './sessions/sessions.ts';
 
 /** The details of one object, for the checkers that judge each key separately. */
 interface ObjectDetailsByChecker {
@@ -52,6 +53,9 @@ type DetailsByChecker = {
   [Name in keyof ObjectDetailsByChecker]: ObjectsDetails<ObjectDetailsByChecker[Name]>;
 } & {
   assertions: AssertionsDetails;
+  causal: SessionDetails;
+  'monotonic-reads': SessionDetails;
+  'read-your-writes': SessionDetails;
   availability: AvailabilityDetails;
   draws: LinearizableDetails;
   durability: DurabilityDetails;

@@ -23,6 +23,8 @@ export type LinearizableDetails = {
   readonly keys: readonly KeyDetails[];
   /** The keys whose first violation is a read of an impossible value, checked again without such reads. */
   readonly rechecked?: readonly KeyDetails[];
+  /** For a violation: which weaker guarantees hold, in one line. */
+  readonly stillHolds?: string;
   /** The duration of the check in ms. */
   readonly elapsed: number;
   /** Set if the history was checked in segments, because it was too long to hold in memory. */

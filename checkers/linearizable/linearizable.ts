@@ -13,6 +13,7 @@ import { keyDetails, buildCheckResult, createUnknownResult } from './details.ts'
 import { checkByElement } from './elements.ts';
 import { OperationPairing } from './operations.ts';
 import { checkInParallel, type ParallelOptions } from './parallel.ts';
+import { describeWhatStillHolds } from './still-holds.ts';
 
 export type { CounterexampleDetails, KeyDetails, LinearizableDetails, OperationDetails } from './details.ts';
 
@@ -55,9 +56,12 @@ export class LinearizabilityChecker implements Checker {
     const checked = await checkByElement(operations.recording, (recording) =>
       checkInParallel(recording, { ...options, counterexample: explain }),
     );
+    const stillHolds =
+      explain && checked.verdict === 'invalid' ? describeWhatStillHolds(operations) : undefined;
     return buildCheckResult(this.#model, {
       operations: operations.length,
       keys: checked.partitions.map((partition) => keyDetails(partition, operations, this.#model)),
+      ...(stillHolds !== undefined && { stillHolds }),
       elapsed: checked.elapsed,
     });
   }

@@ -48,6 +48,8 @@ export interface ParallelOptions extends Omit<CheckOptions, 'onProgress' | 'exha
   readonly onProgress?: (decided: number, keys: number) => void;
   /** The total time in ms for the first attempt, without threads. */
   readonly firstTry?: number;
+  /** Set if only the earliest violation is shown. No thread then works on the counterexample of another key. */
+  readonly showsOneKey?: boolean;
   /** The options with which the model was created, so that threads can recreate it by name. */
   readonly modelOptions?: ModelOptions;
   /** Starts `partition-worker` threads with `memory` bytes each. If omitted, no threads are used. */
@@ -73,7 +75,7 @@ export async function checkInParallel<S, I, O>(
   { signal, onProgress, startThreads, modelOptions = {}, firstTry: tryFor, ...limits }: ParallelOptions,
 ): Promise<CheckedHistory> {
   const start = performance.now();
-  const { deadline, spareMemory, timeout: allowed = Infinity, ...options } = limits;
+  const { deadline, spareMemory, showsOneKey, timeout: allowed = Infinity, ...options } = limits;
   const timeout = timeLeft(allowed, deadline);
   const spare = spareMemory === undefined ? Infinity : spareMemory() / MEMORY_OVERHEAD_FACTOR;
   const memoryFor = (searches: number): number =>
@@ -94,8 +96,11 @@ export async function checkInParallel<S, I, O>(
     ...(onProgress && { onProgress: ({ decided }) => onProgress(decided, keys) }),
   });
   const results = [...first.partitions];
-  const open = [...results.keys()].filter((key) =>
-    needsMoreTime(results[key]!, options, first.elapsed >= firstTry),
+  const earliest = results.reduce((min, { blocked = Infinity }) => Math.min(min, blocked), Infinity);
+  const isHidden = ({ verdict, blocked = Infinity }: CheckedPartition): boolean =>
+    showsOneKey === true && verdict === 'invalid' && blocked > earliest;
+  const open = [...results.keys()].filter(
+    (key) => !isHidden(results[key]!) && needsMoreTime(results[key]!, options, first.elapsed >= firstTry),
   );
   if (threaded && open.length > 0 && firstTry < timeout) {
     const threads = Math.min(availableParallelism(), open.length, Math.floor(spare / THREAD_MEMORY_BYTES));

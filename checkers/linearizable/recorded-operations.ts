@@ -213,6 +213,38 @@ export class RecordedOperations {
     return isUnknown ? this.#reader.inputOfUnknown(request) : this.#reader.inputOf(request);
   }
 
+  /**
+   * Returns the history of a built-in model up to the completion of its first `count` operations. It has no nodes, and no
+   * completions of unknown outcome. A `fail` is a refusal that the model judges, such as the mismatch of a `cas`.
+   */
+  toOps(count = this.#length): readonly Op[] {
+    const ops: Op[] = [];
+    let end = -1;
+    for (let i = 0; i < this.#length; i++) {
+      const { floats } = this.#chunks[Math.floor(i / CHUNK_CAPACITY)]!;
+      const row = FLOATS_PER_ROW * (i % CHUNK_CAPACITY);
+      if (i >= count && floats[row + CALL_COLUMN]! > end) continue;
+
+      const { process, input, output, call, return: index } = this.at(i);
+      const { f, key = '', value = null } = input;
+      ops.push({ index: call, time: floats[row + INVOKED_COLUMN]!, process, type: 'invoke', f, key, value });
+      if (output === undefined || i >= count) continue;
+
+      const type = output.ok === false ? 'fail' : 'ok';
+      ops.push({
+        index,
+        time: floats[row + COMPLETED_COLUMN]!,
+        process,
+        type,
+        f,
+        key,
+        value: output.value ?? null,
+      });
+      end = index;
+    }
+    return ops.sort((a, b) => a.index - b.index);
+  }
+
   /** Returns the operations whose invocations have these indexes, by index. Takes linear time. */
   findAll(ids: ReadonlySet<number>): ReadonlyMap<number, Operation<Input, Output> & OperationTiming> {
     const found = new Map<number, Operation<Input, Output> & OperationTiming>();

@@ -18,14 +18,16 @@ import { TOO_FEW_OPERATIONS, valid } from '../conclusion.ts';
 import { identityKey } from '../identity.ts';
 import { plural } from '../../history/wording.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
+import { countLeading } from '../sorted.ts';
+import type { StalenessLimit } from './staleness-limit.ts';
 
 export const REGULAR_REGISTER_FUNCTIONS = ['read', 'write', 'get', 'put', 'cas', 'delete'] as const;
 
-export function createRegularRegisterChecker(initial: Json = null): PerObjectChecker {
+export function createRegularRegisterChecker(initial: Json = null, limit?: StalenessLimit): PerObjectChecker {
   return new PerObjectChecker({
     name: 'regular-register',
     functions: REGULAR_REGISTER_FUNCTIONS,
-    judge: () => new RegularRegisterJudge(initial),
+    judge: () => new RegularRegisterJudge(initial, limit),
   });
 }
 
@@ -41,6 +43,7 @@ interface Write {
 interface Read {
   readonly value: Json;
   readonly start: number;
+  readonly startTime: number;
   readonly end: number;
   /** Of the writes that were acknowledged before the read began, the one that began last. */
   readonly latestWrite: Write;
@@ -54,8 +57,12 @@ class RegularRegisterJudge implements ObjectJudge {
   /** For each pending invocation: its own write, or the `latestWrite` of a read. */
   readonly #pending = new Map<number, Write>();
   #latestWrite: Write;
+  /** Each write that has been `#latestWrite`, with the time of its acknowledgement. Kept only with a limit. */
+  readonly #replacements: { readonly write: Write; readonly time: number }[] = [];
+  readonly #limit: StalenessLimit | undefined;
 
-  constructor(initial: Json) {
+  constructor(initial: Json, limit: StalenessLimit | undefined) {
+    this.#limit = limit;
     this.#latestWrite = { value: initial, start: -2, end: -1, hasFailed: false };
     this.#writes = [this.#latestWrite];
   }
@@ -72,17 +79,26 @@ class RegularRegisterJudge implements ObjectJudge {
     this.#pending.set(invocation.index, write);
   }
 
-  onCompletion(invocation: Op, { type, index: end, value = null }: Op): void {
+  onCompletion(invocation: Op, { type, index: end, time, value = null }: Op): void {
     const write = this.#pending.get(invocation.index)!;
     this.#pending.delete(invocation.index);
     if (isRead(invocation)) {
-      if (type === 'ok') this.#reads.push({ value, start: invocation.index, end, latestWrite: write });
+      if (type === 'ok')
+        this.#reads.push({
+          value,
+          start: invocation.index,
+          startTime: invocation.time,
+          end,
+          latestWrite: write,
+        });
       return;
     }
     write.hasFailed = type === 'fail';
     if (type !== 'ok') return;
     write.end = end;
-    if (write.start > this.#latestWrite.start) this.#latestWrite = write;
+    if (write.start < this.#latestWrite.start) return;
+    this.#latestWrite = write;
+    if (this.#limit !== undefined) this.#replacements.push({ write, time });
   }
 
   finish(): Judgement {
@@ -99,12 +115,27 @@ class RegularRegisterJudge implements ObjectJudge {
         if (best === undefined || best.hasFailed || (!write.hasFailed && write.end > best.end))
           sources.set(identityKey(write.value), write);
       }
-      const breach = findBreach(read, sources.get(identityKey(read.value)));
+      const breach = this.#judgeRead(read, sources.get(identityKey(read.value)));
       if (breach !== undefined) breaches.push(breach);
     }
     if (breaches.length > 0) return judgementOfBreaches(breaches);
-    const summary = `${plural(this.#reads.length, 'read')} returned the latest write or a concurrent one`;
+    const summary = `${plural(this.#reads.length, 'read')} returned the latest write or a concurrent one${this.#limit ? ', within the limit on staleness' : ''}`;
     return { ...valid(this.#reads.length), summary, details: null };
+  }
+
+  #judgeRead(read: Read, source: Write | undefined): RuleViolation | undefined {
+    const breach = findBreach(read, source);
+    if (this.#limit === undefined || breach?.kind !== 'stale read') return breach;
+
+    // A value is stale from its first replacement on.
+    const first =
+      this.#replacements[countLeading(this.#replacements, ({ write }) => write.start < source!.end)]!;
+    const age = read.startTime - first.time;
+    this.#limit.countStaleRead(age);
+    if (this.#limit.allows(age)) return undefined;
+
+    const { kind, what, ops } = findBreach({ ...read, latestWrite: first.write }, source)!;
+    return { kind, what: what + this.#limit.describeExcess(age), ops, age };
   }
 }
 
@@ -135,7 +166,7 @@ function isRead({ f }: Op): boolean {
   return f === 'read' || f === 'get';
 }
 
-function writtenValue(invocation: Op): Json {
+export function writtenValue(invocation: Op): Json {
   const { f, value } = invocation;
   if (f === 'delete') return null;
   if (value === undefined) throw new MalformedOpError(invocation, 'expected a value');

@@ -15,12 +15,13 @@ import { plural } from '../../history/wording.ts';
 import { Additions } from './additions.ts';
 import { MalformedOpError, PerObjectChecker, type Judgement, type ObjectJudge } from './objects.ts';
 import { SET_FUNCTIONS } from './set.ts';
+import type { StalenessLimit } from './staleness-limit.ts';
 
-export function createRegularSetChecker(): PerObjectChecker {
+export function createRegularSetChecker(limit?: StalenessLimit): PerObjectChecker {
   return new PerObjectChecker({
     name: 'regular-set',
     functions: SET_FUNCTIONS,
-    judge: () => new RegularSetJudge(),
+    judge: () => new RegularSetJudge(limit),
   });
 }
 
@@ -29,17 +30,23 @@ interface AcknowledgedElement {
   /** The indices of the invocation and the completion of its addition. */
   readonly start: number;
   readonly end: number;
+  readonly endTime: number;
   /** The invocation of the first read that should have contained the element and did not. */
-  firstMiss?: number;
+  firstMiss?: Op;
   /** The invocation of the last read so far, if it missed the element too. */
-  lastMiss?: number | undefined;
+  lastMiss?: Op | undefined;
 }
 
 class RegularSetJudge implements ObjectJudge {
   readonly #additions = new Additions();
   /** In the order of acknowledgement. */
   readonly #acknowledged = new Map<string | number, AcknowledgedElement>();
+  readonly #limit: StalenessLimit | undefined;
   #readCount = 0;
+
+  constructor(limit: StalenessLimit | undefined) {
+    this.#limit = limit;
+  }
 
   onInvocation(invocation: Op): void {
     if (invocation.f === 'add') this.#additions.onInvocation(invocation);
@@ -55,23 +62,26 @@ class RegularSetJudge implements ObjectJudge {
         element,
         start: invocation.index,
         end: completion.index,
+        endTime: completion.time,
       });
   }
 
   finish(finalReads = Infinity): Judgement {
     if (this.#readCount === 0) return { ...TOO_FEW_OPERATIONS, summary: 'no read succeeded', details: null };
     const misses = [...this.#acknowledged.values()].flatMap(
-      ({ element, start, firstMiss, lastMiss = -1 }): RuleViolation[] => {
+      ({ element, start, endTime, firstMiss, lastMiss }): RuleViolation[] => {
         if (firstMiss === undefined) return [];
-        const isLost = lastMiss > finalReads;
-        const read = isLost ? lastMiss : firstMiss;
+        const isLost = lastMiss !== undefined && lastMiss.index > finalReads;
+        const { index: read, time } = isLost ? lastMiss : firstMiss;
         const what = `the ${isLost ? 'final ' : ''}read in op ${read} lacks ${formatValue(element)}, whose addition had been acknowledged (op ${start})`;
-        return [{ kind: isLost ? 'lost element' : 'stale read', what, ops: [start, read] }];
+        const breach = { kind: isLost ? 'lost element' : 'stale read', what, ops: [start, read] };
+        const age = time - endTime;
+        return [this.#limit ? { ...breach, what: what + this.#limit.describeExcess(age), age } : breach];
       },
     );
     const breaches = [...misses, ...this.#additions.breaches()];
     if (breaches.length > 0) return judgementOfBreaches(breaches);
-    const summary = `${plural(this.#readCount, 'read')} of ${plural(this.#acknowledged.size, 'acknowledged element')} missed none that came before`;
+    const summary = `${plural(this.#readCount, 'read')} of ${plural(this.#acknowledged.size, 'acknowledged element')} missed none that came before${this.#limit ? ', within the limit on staleness' : ''}`;
     return { ...valid(this.#readCount), summary, details: null };
   }
 
@@ -81,10 +91,18 @@ class RegularSetJudge implements ObjectJudge {
     this.#readCount++;
     for (const element of elements) this.#additions.onResult(element, invocation);
     const present = new Set(elements.map(identityKey));
+    let stalest: number | undefined;
     for (const [identity, acknowledged] of this.#acknowledged) {
       if (acknowledged.end > invocation.index) break;
-      acknowledged.lastMiss = present.has(identity) ? undefined : invocation.index;
-      if (!present.has(identity)) acknowledged.firstMiss ??= invocation.index;
+      acknowledged.lastMiss = undefined;
+      if (present.has(identity)) continue;
+
+      const age = invocation.time - acknowledged.endTime;
+      stalest ??= age;
+      if (this.#limit?.allows(age)) continue;
+      acknowledged.lastMiss = invocation;
+      acknowledged.firstMiss ??= invocation;
     }
+    if (stalest !== undefined) this.#limit?.countStaleRead(stalest);
   }
 }

@@ -9,7 +9,8 @@
  *     process 1   write y 1 · read x → nothing      but not both reads can precede the other write
  *
  * All keys are therefore searched together, which requires a small history. Two shortcuts decide most histories: if all
- * keys are linearizable the history is valid, and if one key alone has no order it is invalid.
+ * keys are linearizable the history is valid, and if one key alone has no order it is invalid. Larger histories
+ * of registers go to the engine for transactions first (`as-transactions.ts`).
  *
  * A client that continues under a new process number after an unknown outcome counts as a separate process.
  *
@@ -34,6 +35,7 @@ import {
 import type { Checker, CheckResult } from '../types.ts';
 import { isUserModel } from '../user-model/user-model.ts';
 import { plural } from '../../history/wording.ts';
+import { decideAsTransactions } from './as-transactions.ts';
 
 export interface SequentialOptions {
   /** The total time limit in ms. Defaults to one minute. */
@@ -53,8 +55,8 @@ export type SequentialDetails = {
   readonly operations: number;
   readonly processes: number;
   readonly keys: number;
-  /** What decided the verdict: linearizability, a search of one key, or a search of all keys. */
-  readonly by: 'linearizability' | { readonly key: string } | 'search';
+  /** What decided the verdict: linearizability, the engine for transactions, a search of one key, or a search of all keys. */
+  readonly by: 'linearizability' | 'transactions' | { readonly key: string } | 'search';
   readonly configurations: number;
   /** The duration of the check in ms. */
   readonly elapsed: number;
@@ -65,7 +67,7 @@ export type SequentialDetails = {
   /**
    * For an invalid history: a minimal set of read-only operations that has no valid order together with all updates
    * (empty if the updates alone conflict), or the one operation that needs a state that is never produced. Null if time
-   * ran out.
+   * ran out. If the engine for transactions decided, the set may not be minimal.
    */
   readonly conflict: readonly ExplainedOperation[] | null;
 };
@@ -84,6 +86,8 @@ export type BlockedOperation = ExplainedOperation & {
 
 const DEFAULT_TIMEOUT_MS = 60_000;
 const DEFAULT_MAX_CONFIGURATIONS = 500_000;
+/** Up to this many operations, the search comes first, because it also finds an order or a minimal conflict. */
+const SMALL_HISTORY = 200;
 
 export class SequentialConsistencyChecker implements Checker {
   readonly #model: Model;
@@ -120,10 +124,10 @@ export class SequentialConsistencyChecker implements Checker {
   finish(): CheckResult {
     if (this.#malformedError)
       return createCheckResult(DEFECT, `malformed history: ${this.#malformedError.message}`, null);
-    const { recording } = this.#pairing.finish();
-    if (recording.length === 0) return createCheckResult(TOO_FEW_OPERATIONS, 'no operation to check', null);
+    const operations = this.#pairing.finish();
+    if (operations.length === 0) return createCheckResult(TOO_FEW_OPERATIONS, 'no operation to check', null);
     const { timeout, deadline, configurations, memory = Infinity } = this.#limits;
-    return new SequentialCheck(recording, {
+    return new SequentialCheck(operations, {
       ...this.#limits,
       timeout: timeLeft(timeout, deadline),
       configurations: Math.min(configurations, Math.ceil(memory / 100)),
@@ -136,18 +140,17 @@ interface KeyHistory {
   readonly operations: readonly Omit<ObjectOperation, 'object'>[];
 }
 
-type History = RecordedOperations['recording'];
-
 class SequentialCheck {
-  readonly #recording: History;
+  readonly #operations: RecordedOperations;
   readonly #model: Model;
   readonly #limits: Required<SequentialOptions>;
   readonly #keys: readonly KeyHistory[];
   readonly #startTime = performance.now();
   #configurations = 0;
 
-  constructor(recording: History, limits: Required<SequentialOptions>) {
-    this.#recording = recording;
+  constructor(operations: RecordedOperations, limits: Required<SequentialOptions>) {
+    const { recording } = operations;
+    this.#operations = operations;
     this.#model = recording.model as Model;
     this.#limits = limits;
     const { name, partition } = recording.model;
@@ -159,13 +162,18 @@ class SequentialCheck {
     // Give the linearizability shortcut a third of the time, since most violations are found quickly.
     const timeout = this.#limits.timeout / 3;
     const { memory = Infinity } = this.#limits;
-    const linear = checkRecording(this.#recording, {
+    const linear = checkRecording(this.#operations.recording, {
       timeout,
       longest: false,
       audit: false,
       ...(memory < Infinity && { memory }),
     });
     if (linear.verdict === 'valid') return this.#validResult('linearizability', null);
+
+    const isSmall = this.#operations.length <= SMALL_HISTORY;
+    const decided = isSmall ? undefined : this.#resultOfEngine();
+    if (decided !== undefined) return decided;
+
     const doubtful = new Set(
       linear.partitions.filter(({ verdict }) => verdict !== 'valid').map(({ label }) => label),
     );
@@ -176,7 +184,36 @@ class SequentialCheck {
     }
     const found = this.#search(this.#keys, this.#deadline(3 / 4));
     if (found.kind === 'explained') return this.#validResult('search', operationIds(found.order));
-    return found.kind === 'undecided' ? this.#unknownResult(found) : this.#invalidResult(found, this.#keys);
+    if (found.kind === 'inexplicable') return this.#invalidResult(found, this.#keys);
+    return (isSmall ? this.#resultOfEngine() : undefined) ?? this.#unknownResult(found);
+  }
+
+  #resultOfEngine(): CheckResult | undefined {
+    const timeout = (this.#deadline(1) - performance.now()) / 3;
+    const found =
+      timeout > 0
+        ? decideAsTransactions(this.#operations, { timeout, memory: this.#limits.memory })
+        : undefined;
+    if (found === undefined) return undefined;
+    if (found.verdict === 'valid') return this.#validResult('transactions', null);
+
+    const cited = new Set(found.conflict);
+    const conflict = groupOperationsByProcess(this.#keys)
+      .flat()
+      .filter(({ id }) => cited.has(id))
+      .sort((a, b) => a.id - b.id)
+      .map((operation) => this.#toExplainedOperation(operation, this.#keys));
+    const results = conflict.length === 0 ? 'all results' : describeOperations(conflict);
+    return createCheckResult(
+      INVALID,
+      `not sequentially consistent: no order of the updates fits ${results}`,
+      {
+        ...this.#commonDetails('transactions'),
+        order: null,
+        blocked: [],
+        conflict: conflict.length === 0 ? null : conflict,
+      },
+    );
   }
 
   #deadline(share: number): number {

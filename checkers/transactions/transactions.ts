@@ -23,6 +23,7 @@ import { MalformedTransactionError } from './steps.ts';
 import { Timings } from './timings.ts';
 import { hasPredicates, PredicateHistory } from './predicates.ts';
 import { decideRequestedLevel, levelToJudge, type RequestedLevelResult } from './requested.ts';
+import { withCaveats } from '../caveats.ts';
 
 export type TransactionsDetails = {
   /** The requested level. */
@@ -146,13 +147,30 @@ export class TransactionsChecker implements Checker {
     if (committed === 0) return this.#buildResult(TOO_FEW_OPERATIONS, 'no transaction committed', details);
     const rest =
       transactions > committed ? `; ${transactions - committed} more failed or have an unknown outcome` : '';
+    const claim = `${countText} ${committed === 1 ? 'is' : 'are'} ${this.#level}`;
+    if (this.#level === 'causal') return this.#causalResult(claim, rest, details);
     const isStrongest = details.holds.some((level) => level === this.#level || level === 'read-committed');
     const strongerSuffix = isStrongest ? '' : `, even ${details.holds.join(' and ')}`;
-    return this.#buildResult(
-      valid(committed),
-      `${countText} ${committed === 1 ? 'is' : 'are'} ${this.#level}${strongerSuffix}${rest}`,
-      details,
-    );
+    return this.#buildResult(valid(committed), `${claim}${strongerSuffix}${rest}`, details);
+  }
+
+  /** Most users mean `session-causal` by causal consistency, so a pass of the weaker level says whether that holds. */
+  #causalResult(claim: string, rest: string, details: TransactionsDetails): CheckResult {
+    const passed = (text: string): CheckResult =>
+      this.#buildResult(valid(details.committed), `${claim}${text}${rest}`, details);
+    if (details.holds.some((level) => implies(level, 'session-causal'))) {
+      const stronger = details.holds.filter((level) => level !== 'session-causal');
+      return passed(` and session-causal${stronger.length === 0 ? '' : `, even ${stronger.join(' and ')}`}`);
+    }
+
+    const status = details.undecided.includes('session-causal') ? 'undecided' : 'broken';
+    return withCaveats(passed(`, but session-causal is ${status}`), [
+      {
+        cause: 'advice',
+        reason: `the level causal lets a client miss its own writes or go back in time, and session-causal, which forbids that, is ${status}`,
+        remedy: 'require session-causal if the system promises it',
+      },
+    ]);
   }
 
   #recordRunnerOp(op: Op): void {

@@ -5,7 +5,10 @@
 import { emitCaveats } from './caveats.ts';
 import { Failed } from './failed.ts';
 import {
+  judgeGuarantee,
   judgeHistory,
+  type Guarantee,
+  type GuaranteeOptions,
   type GivenHistory,
   type GivenModel,
   type LinearizableOptions,
@@ -17,6 +20,8 @@ export {
   judgeHistory,
   type GivenHistory,
   type GivenModel,
+  type Guarantee,
+  type GuaranteeOptions,
   type Judged,
   type LinearizableOptions,
 } from './linearizable.ts';
@@ -51,6 +56,24 @@ export async function assertLinearizable(
   options?: LinearizableOptions,
 ): Promise<void> {
   const { verdict, message, caveats } = await judgeHistory(history, model, options);
+  if (verdict !== 'valid') throw new Failed(message, verdict, 'valid');
+  emitCaveats(caveats);
+}
+
+/**
+ * Asserts that a history of registers or growing sets keeps a guarantee that is weaker than linearizability. Rejects like
+ * `assertLinearizable`.
+ *
+ * @example
+ * await assertGuarantee(history, 'causal');
+ * await assertGuarantee(history, 'regular-register', { staleness: 500 });
+ */
+export async function assertGuarantee(
+  history: GivenHistory,
+  guarantee: Guarantee,
+  options?: GuaranteeOptions,
+): Promise<void> {
+  const { verdict, message, caveats } = await judgeGuarantee(history, guarantee, options);
   if (verdict !== 'valid') throw new Failed(message, verdict, 'valid');
   emitCaveats(caveats);
 }

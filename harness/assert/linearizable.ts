@@ -1,5 +1,5 @@
 /**
- * Checks linearizability in a test, with the same logic and messages as `faultline check`. An inconclusive check does
+ * Checks linearizability or a weaker guarantee in a test, with the same logic and messages as `faultline check`. An inconclusive check does
  * not pass.
  */
 import { createHash } from 'node:crypto';
@@ -49,6 +49,9 @@ import {
   STRING_RULE,
   type OptionRules,
 } from './options.ts';
+import { GUARANTEES } from '../../checkers/sessions/guarantees.ts';
+import { refuseDroppedFields } from './dropped-fields.ts';
+import { CheckExplainer } from '../judge/explain/checks/index.ts';
 
 /** An array of ops, or the path of a run folder or of a file in any format that `faultline check` reads. */
 export type GivenHistory = readonly GivenOp[] | string;
@@ -73,6 +76,19 @@ export interface LinearizableOptions {
   /** The folder in which a failing history is saved. Defaults to `results`; `false` disables saving. */
   readonly keepIn?: string | false;
 }
+
+const GUARANTEE_CHECKS = [...GUARANTEES, 'regular-register', 'regular-set'] as const;
+/** A check that is weaker than linearizability, and needs no model. */
+export type Guarantee = (typeof GUARANTEE_CHECKS)[number];
+
+/** These options match the options of `faultline check` with the same names. */
+export interface GuaranteeOptions extends Pick<LinearizableOptions, 'key' | 'init' | 'map' | 'keepIn'> {
+  /** For `regular-register` and `regular-set`: for how many ms a read may miss an acknowledged write. */
+  readonly staleness?: number;
+}
+
+type RequestOptions = LinearizableOptions &
+  GuaranteeOptions & { readonly checker: Guarantee | 'linearizable' };
 
 export interface Judged {
   readonly verdict: Verdict;
@@ -138,30 +154,65 @@ export async function judgeHistory(
     throw new HistoryMistake(
       '`nilReads` has no effect on a model of your own; let its `step` accept reads of null',
     );
+  if (model === undefined && typeof history !== 'string')
+    throw new HistoryMistake(`expected a model: ${Object.keys(models).join(', ')}, or one of your own`);
+  return judgeGiven(history, model, { ...options, checker: 'linearizable' });
+}
+
+/** Like `judgeHistory`, for a weaker guarantee of registers or of sets that only grow. */
+export async function judgeGuarantee(
+  history: GivenHistory,
+  guarantee: Guarantee,
+  options: GuaranteeOptions = {},
+): Promise<Judged> {
+  if (!GUARANTEE_CHECKS.includes(guarantee))
+    throw new HistoryMistake(
+      `unknown guarantee \`${guarantee}\`; expected one of ${GUARANTEE_CHECKS.join(', ')}`,
+    );
+
+  const { key, init, map, keepIn } = OPTION_RULES;
+  checkOptions(
+    options,
+    { key, init, map, keepIn, staleness: positiveNumberRule('milliseconds') },
+    HistoryMistake,
+  );
+  return judgeGiven(history, undefined, { ...options, checker: guarantee });
+}
+
+async function judgeGiven(
+  history: GivenHistory,
+  model: GivenModel | undefined,
+  options: RequestOptions,
+): Promise<Judged> {
   if (typeof history === 'string') {
     const found = await checkFile(history, model, options);
     return {
       verdict: found.verdict,
       caveats: caveatsOf(found.checks),
-      message: formatOutcomeMessage(found, formatCheckCommand(history, model, options)),
+      message: formatOutcomeMessage(options.checker, found, formatCheckCommand(history, model, options)),
     };
   }
-  if (model === undefined) {
-    throw new HistoryMistake(`expected a model: ${Object.keys(models).join(', ')}, or one of your own`);
-  }
+
   const isOwn = typeof model === 'object';
   const { key, ...others } = options;
   if (key !== undefined && !['none', 'value', 'key'].includes(key))
-    return judgeHistory(assignKeysFromField(key, history), model, others);
+    return judgeGiven(assignKeysFromField(key, history), model, others);
   const ops = parseGivenOps(history, isOwn);
   const hasNativeValues = isOwn && ops.some(({ value }) => hasTag(value));
-  const found = await checkOps(ops, toCheckRequest(model, options, hasNativeValues));
+  const checkRequest = toCheckRequest(model, options, hasNativeValues);
+  const found = await checkOps(ops, checkRequest);
+  await refuseDroppedFields(history, checkRequest.ownModel);
+
   const { verdict } = found;
   const savedFile = verdict === 'valid' ? undefined : saveHistory(ops, options.keepIn ?? 'results');
   return {
     verdict,
     caveats: caveatsOf(found.checks),
-    message: formatOutcomeMessage(found, savedFile && formatCheckCommand(savedFile, model, options)),
+    message: formatOutcomeMessage(
+      options.checker,
+      found,
+      savedFile && formatCheckCommand(savedFile, model, options),
+    ),
   };
 }
 
@@ -188,12 +239,16 @@ async function checkOps(ops: readonly Op[], checkRequest: CheckRequest): Promise
       memory: checkRequest.memory,
       explain,
       longest: explain,
+      showsOneKey: true,
     };
     const judgement = new RunningCheck({ ...judgeOptions, linearizable });
     for (const op of translatedOps) judgement.push(op);
     const { verdict, checks, ops: operations } = await judgement.finish();
     const results = checks as readonly CheckResult[];
-    const explainer = Explainer.forChecks(results);
+    const weaker = results.find(
+      (check) => check.verdict === 'invalid' && GUARANTEE_CHECKS.some((name) => name === check.checker),
+    );
+    const explainer = weaker === undefined ? Explainer.forChecks(results) : new CheckExplainer(weaker);
     for (const op of explainer === undefined ? [] : translatedOps) explainer?.push(op);
     const explanation = explainer?.finish();
     return {
@@ -238,7 +293,7 @@ function translateOps(
 async function checkFile(
   path: string,
   model: GivenModel | undefined,
-  options: LinearizableOptions,
+  options: RequestOptions,
 ): Promise<CheckOutcome> {
   const silent = { read: () => {}, reportDecidedKeys: () => {}, clear: () => {} };
   const checkRequest = toCheckRequest(model, options);
@@ -249,6 +304,7 @@ async function checkFile(
       silent,
     );
     const { verdict, checks, ops: operations } = judged;
+    await refuseDroppedFields(path, checkRequest.ownModel);
     const { about } = preparedHistory;
     return {
       verdict,
@@ -268,7 +324,7 @@ async function checkFile(
 /** Converts the model and options to a check request. Throws `HistoryMistake` if the model name is unknown. */
 function toCheckRequest(
   model: GivenModel | undefined,
-  options: LinearizableOptions,
+  options: RequestOptions,
   hasNativeValues = false,
 ): CheckRequest {
   const { timeout = TIMEOUT_MS, memory = MEMORY_BYTES, keepIn: _, map, init, ...userOptions } = options;
@@ -277,7 +333,7 @@ function toCheckRequest(
   return {
     ...userOptions,
     ...(init !== undefined && { init: toHistoryValue(init, 'init') }),
-    checker: 'linearizable',
+    showsOneKey: true,
     timeout,
     memory,
     ...(map && {
@@ -300,17 +356,18 @@ function rethrowAsHistoryMistake<T>(decide: () => T): T {
 }
 
 /** Formats the result. If the verdict is not valid, omits the checks that passed. */
-function formatOutcomeMessage(checkOutcome: CheckOutcome, command: string | undefined): string {
+function formatOutcomeMessage(
+  checker: string,
+  checkOutcome: CheckOutcome,
+  command: string | undefined,
+): string {
   const { verdict, checks, explanation, operations, interpretationText, otherChoice } = checkOutcome;
   const reportedChecks = verdict === 'valid' ? checks : checks.filter((check) => check.verdict !== 'valid');
-  const userOptions =
-    verdict === 'invalid'
-      ? 'not linearizable'
-      : verdict === 'valid'
-        ? 'linearizable'
-        : 'unknown whether linearizable';
+  const verdictText = { valid: checker, invalid: `not ${checker}`, unknown: `unknown whether ${checker}` }[
+    verdict
+  ];
   const lines = [
-    `${userOptions}: ${operations} operations, ${interpretationText}`,
+    `${verdictText}: ${operations} operations, ${interpretationText}`,
     ...formatCaveats(caveatsOf(checks)),
     ...formatCheckResults(verdict, reportedChecks, explanation),
     ...(otherChoice === undefined
@@ -324,7 +381,7 @@ function formatOutcomeMessage(checkOutcome: CheckOutcome, command: string | unde
 function formatCheckCommand(
   path: string,
   model: GivenModel | undefined,
-  { key, init, nilReads, failedCas, map = {} }: LinearizableOptions,
+  { key, init, nilReads, failedCas, map = {}, staleness, checker }: RequestOptions,
 ): string | undefined {
   // Only a model name can appear in the command that repeats the check; a model object cannot.
   if (typeof model === 'object') return undefined;
@@ -335,12 +392,13 @@ function formatCheckCommand(
     ['init', init === undefined ? undefined : formatValue(toHistoryValue(init, 'init'))],
     ['nil-reads', nilReads],
     ['failed-cas', failedCas],
+    ['staleness', staleness === undefined ? undefined : `${staleness}ms`],
     ['map', names.length === 0 ? undefined : names.join(',')],
   ];
   const userOptions = options.flatMap(([name, value]) =>
     value === undefined ? [] : [` --${name} ${shellWord(value)}`],
   );
-  return `faultline check ${shellWord(relative(process.cwd(), path) || '.')}${userOptions.join('')} --checker linearizable`;
+  return `faultline check ${shellWord(relative(process.cwd(), path) || '.')}${userOptions.join('')} --checker ${checker}`;
 }
 
 /**

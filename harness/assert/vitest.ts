@@ -8,7 +8,10 @@ import type { RequestedLevel } from '../../checkers/transactions/levels.ts';
 import { emitCaveats } from './caveats.ts';
 import { type IsolationOptions, judgeTransactions } from './isolated.ts';
 import {
+  judgeGuarantee,
   judgeHistory,
+  type Guarantee,
+  type GuaranteeOptions,
   type GivenHistory,
   type GivenModel,
   type Judged,
@@ -20,6 +23,8 @@ export { runPlan } from './run.ts';
 interface CustomMatchers<R> {
   /** Must be awaited. If the check is inconclusive, the assertion fails both with and without `.not`. */
   toBeLinearizable(model?: GivenModel, options?: LinearizableOptions): Promise<R>;
+  /** Asserts that registers or growing sets keep a weaker guarantee, such as `causal`. */
+  toSatisfyGuarantee(guarantee: Guarantee, options?: GuaranteeOptions): Promise<R>;
   /** Asserts that the transactions (`f: 'txn'`) are serializable. Real-time order is not required. */
   toBeSerializable(options?: IsolationOptions): Promise<R>;
   toSatisfyLevel(level: RequestedLevel, options?: IsolationOptions): Promise<R>;
@@ -35,6 +40,9 @@ declare module 'vitest' {
 expect.extend({
   async toBeLinearizable(history: GivenHistory, model?: GivenModel, options?: LinearizableOptions) {
     return toMatcherResult(await judgeHistory(history, model, options), this.isNot);
+  },
+  async toSatisfyGuarantee(history: GivenHistory, guarantee: Guarantee, options?: GuaranteeOptions) {
+    return toMatcherResult(await judgeGuarantee(history, guarantee, options), this.isNot);
   },
   async toBeSerializable(history: GivenHistory, options?: IsolationOptions) {
     return toMatcherResult(await judgeTransactions(history, 'serializable', options), this.isNot);

@@ -46,6 +46,7 @@ export function historyJudgeOptions(
     invariants,
     checks,
     ...(plan ? sharedOptionsOf(plan) : { require: undefined }),
+    ...(interpretation.staleness !== undefined && { staleness: interpretation.staleness }),
     timeout,
     ...(interpretation.level && { level: interpretation.level.value }),
     linearizable: { modelOptions },

@@ -89,6 +89,8 @@ export interface JudgeOptions {
   readonly logPattern?: string | undefined;
   /** The set checks allow losing an element that is younger than this at a crash or power loss, in ms. */
   readonly durableAfter?: number | undefined;
+  /** For how long the checks of read-after-write let a read miss a write, in ms. */
+  readonly staleness?: number | undefined;
   /** What change streams promise; for the check `watch`. */
   readonly delivery?: Delivery | undefined;
   /** How the resource behind a lock is protected; for the check `lease`. */
@@ -328,6 +330,7 @@ function checkersFor(
     expect,
     logPattern,
     durableAfter,
+    staleness,
     delivery,
     guard,
     logs,
@@ -360,6 +363,7 @@ function checkersFor(
                 model: workload.model,
                 check: workload.check,
                 durableAfter,
+                staleness,
                 delivery,
                 guard,
                 invariants,

@@ -42,9 +42,9 @@ export function sharedOptionsOf(
   plan: Plan,
 ): Pick<
   JudgeOptions,
-  'require' | 'finalChecks' | 'goals' | 'logPattern' | 'durableAfter' | 'delivery' | 'guard'
+  'require' | 'finalChecks' | 'goals' | 'logPattern' | 'durableAfter' | 'staleness' | 'delivery' | 'guard'
 > {
-  const { logPattern, durableAfter, delivery, guard } = plan;
+  const { logPattern, durableAfter, staleness, delivery, guard } = plan;
   const goals = goalsOf(plan);
   return {
     require: requirementsOf(plan),
@@ -52,6 +52,7 @@ export function sharedOptionsOf(
     ...(goals && { goals }),
     logPattern,
     durableAfter,
+    staleness,
     delivery,
     guard,
   };

@@ -34,6 +34,8 @@ export interface CheckRequest extends UserOptions {
   readonly algorithm?: NonNullable<JudgeOptions['linearizable']>['algorithm'];
   /** The path of the witness file. */
   readonly witness?: string;
+  /** Set if only the counterexample of the earliest violation is shown. */
+  readonly showsOneKey?: boolean;
 }
 
 export interface PreparedHistory {
@@ -99,6 +101,8 @@ export async function prepareHistory(
         ...judgeOptions.linearizable,
         memory,
         witness: witness !== undefined,
+        // The findings of a run are named after the counterexamples of all its keys.
+        showsOneKey: checkRequest.showsOneKey === true && plan === undefined,
         ...(algorithm !== undefined && { algorithm }),
         onProgress: (decided, keys) => progress.reportDecidedKeys(history, decided, keys),
       },

@@ -9,6 +9,7 @@ import { acceptsInitialValue } from './interpret/models.ts';
 import { KEYLESS_CHECKS } from './interpret/suggestions.ts';
 import type { HistoryProfile } from './interpret/history-profile.ts';
 import { AmbiguousHistoryError } from './interpret/operations/ambiguous-history-error.ts';
+import { isGuarantee } from '../../checkers/sessions/guarantees.ts';
 
 /** Options of `faultline check` that only the check `linearizable` uses. */
 export interface SearchOptions {
@@ -20,6 +21,10 @@ export interface SearchOptions {
 /** For these checks `--init` is an integer: the counter's first value, or the bank's total. */
 const INTEGER_INIT_CHECKS: readonly CheckerName[] = ['counter', 'final-sum', 'bank'];
 const FORMATS_WITH_OPERATIONS: readonly FormatName[] = ['jsonl', 'json', 'csv'];
+
+/** Whether a check judges registers without a model. */
+export const checksRegisters = (check: CheckerName): boolean =>
+  check === 'regular-register' || isGuarantee(check);
 
 /** Throws `AmbiguousHistoryError` if the user gave an option that no selected check uses. */
 export function refuseUnusedOptions(
@@ -47,7 +52,15 @@ export function refuseUnusedOptions(
       refuse('--workload', `${subject} is not one of its checks`);
   }
   if (userOptions.level !== undefined && !isTransactional)
-    refuse('--level', `it applies to the check transactions, not to ${subject}`);
+    refuse(
+      '--level',
+      `it applies to the check transactions, not to ${subject}${userOptions.level.endsWith('causal') ? '; for registers and sets, use --checker causal' : ''}`,
+    );
+  if (userOptions.staleness !== undefined && !checks.some((check) => check.startsWith('regular-')))
+    refuse(
+      '--staleness',
+      `it applies to the checks regular-register and regular-set, not to ${checks.join(', ')}`,
+    );
   if (userOptions.nilReads === 'unknown' && name === undefined && !checks.includes('counter'))
     refuse('--nil-reads', `it applies to the checks linearizable, sequential and counter, not to ${subject}`);
   if (
@@ -60,7 +73,7 @@ export function refuseUnusedOptions(
     const takesInteger = checks.some((check) => INTEGER_INIT_CHECKS.includes(check));
     if (takesInteger && !Number.isSafeInteger(userOptions.init))
       throw new AmbiguousHistoryError(`--init: ${subject} starts with an integer`);
-    if (!takesInteger && !acceptsInitialValue(name) && !checks.includes('regular-register'))
+    if (!takesInteger && !acceptsInitialValue(name) && !checks.some(checksRegisters))
       refuse('--init', `${subject} has no initial value to set`);
   }
   for (const option of ['algorithm', 'witness', 'counterexample'] as const) {

@@ -99,6 +99,8 @@ export interface Plan {
   readonly calmPeriods?: readonly { readonly at: number; readonly kind: CalmKind }[] | undefined;
   /** The set checks allow losing an element that is younger than this at a crash or power loss, in ms. */
   readonly durableAfter?: number | undefined;
+  /** For how long `regular-register` and `regular-set` let a read miss an acknowledged write, in ms. */
+  readonly staleness?: number | undefined;
   /** What change streams promise; for the check `watch`. */
   readonly delivery?: Delivery | undefined;
   /** How the resource behind a lock is protected; for the check `lease`. */

@@ -94,6 +94,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     ...(plan.traceSends !== undefined && { traceSends: plan.traceSends }),
     ...(plan.traceFiles !== undefined && { traceFiles: plan.traceFiles }),
     ...(plan.durableAfter !== undefined && { durableAfter: plan.durableAfter }),
+    ...(plan.staleness !== undefined && { staleness: plan.staleness }),
     ...(plan.delivery !== undefined && { delivery: plan.delivery }),
     ...(plan.guard !== undefined && { guard: plan.guard }),
     ...(plan.logPattern !== undefined && { logPattern: plan.logPattern }),

@@ -83,8 +83,8 @@ function usesDenseFaults({ explore, host, require }: Plan): boolean {
 }
 
 /** Returns whether the plan's checks rely on the clocks of the nodes or on the timeout of its clients. */
-export function dependsOnTime({ checks, durableAfter, workload }: Plan): boolean {
-  return checks.includes('lease') || durableAfter !== undefined || 'acquire' in workload.ops;
+export function dependsOnTime({ checks, durableAfter, staleness, workload }: Plan): boolean {
+  return checks.includes('lease') || (durableAfter ?? staleness) !== undefined || 'acquire' in workload.ops;
 }
 
 /**

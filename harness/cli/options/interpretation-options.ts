@@ -5,6 +5,7 @@ import { parseValue } from '../../../history/formats/parse-value.ts';
 import { formatValue } from '../../../history/notation.ts';
 import type { FunctionNames } from '../../judge/interpret/operations/function-names.ts';
 import type { UserOptions } from '../../judge/interpret/interpretation.ts';
+import { parseDurationOrZero } from './parsers.ts';
 
 /**
  * The valid values of these options. Passed in by the caller, because loading them would dominate the time of `--help`.
@@ -28,6 +29,7 @@ export function formatCheckArguments(userOptions: UserOptions): readonly string[
     '--nil-reads': words.nilReads,
     '--failed-cas': words.failedCas,
     '--level': words.level,
+    '--staleness': words.staleness === undefined ? undefined : `${words.staleness}ms`,
     '--map': map && [...map].map(([userName, canonicalName]) => `${canonicalName}=${userName}`).join(','),
   };
   return Object.entries(valuesByOption).flatMap(([option, value]) =>
@@ -90,6 +92,11 @@ export function addInterpretationOptions(
         '--level <name>',
         'required transaction isolation level; defaults to strict-serializable. The verdict also lists the levels that hold',
       ).choices(names.levels),
+    )
+    .option(
+      '--staleness <duration>',
+      'for regular-register and regular-set: how long a read may miss a write after its acknowledgement, such as 500ms',
+      parseDurationOrZero,
     );
 }
 

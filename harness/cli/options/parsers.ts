@@ -14,6 +14,12 @@ export function parseDurationArgument(text: string): number {
   return parsed.value;
 }
 
+export function parseDurationOrZero(text: string): number {
+  const parsed = parseDuration(text);
+  if ('problem' in parsed) throw new InvalidArgumentError(parsed.problem);
+  return parsed.value;
+}
+
 export function parseSeedArgument(text: string): number {
   if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError('expected a non-negative integer');
   return Number(text);

@@ -6,6 +6,7 @@ import { evidenceOf } from '../../judge/explain/evidence.ts';
 import { signatureOf } from '../../judge/findings/finding.ts';
 import { narrowToKind } from '../../judge/findings/narrow.ts';
 import type { TrialRun } from '../../run/plan/trial/trial.ts';
+import { isGuarantee } from '../../../checkers/sessions/guarantees.ts';
 
 export type CheckedHistory = Pick<TrialRun, 'checks' | 'history' | 'loggedTimes'>;
 
@@ -58,7 +59,7 @@ export function failureTimeOf(run: CheckedHistory, finding: SoughtFinding): numb
     const { indexes } = evidenceFor(run, finding);
     return run.history.findLast(({ index }) => indexes.includes(index))?.time ?? end;
   }
-  const proof = checker === 'linearizable' ? proofOperations(run, finding) : [];
+  const proof = checker === 'linearizable' || isGuarantee(checker) ? proofOperations(run, finding) : [];
   return proof.length === 0
     ? end
     : Math.max(...proof.map(({ invocation, completion = invocation }) => completion.time));

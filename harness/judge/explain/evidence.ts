@@ -3,8 +3,10 @@ import { getOwnProperty, listAt, isObject } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { violationDetailsOf } from '../../../checkers/details.ts';
-import type { KeyDetails } from '../../../checkers/linearizable/linearizable.ts';
+import type { CounterexampleDetails, KeyDetails } from '../../../checkers/linearizable/linearizable.ts';
 import { extractTransactionProofs } from './proofs.ts';
+import { isGuarantee } from '../../../checkers/sessions/guarantees.ts';
+import type { SessionDetails } from '../../../checkers/sessions/sessions.ts';
 
 export interface Evidence {
   /** Indexes of invocations or completions, most relevant first. */
@@ -25,7 +27,7 @@ export function evidenceOf(
   explanation: { readonly sentences: readonly string[] } | null | undefined,
 ): Evidence {
   const failed = checks.filter(({ verdict }) => verdict === 'invalid');
-  const { operations = [], blocked } = invalidKeys(checks)[0]?.counterexample ?? {};
+  const { operations = [], blocked } = provingOperations(checks)[0] ?? {};
   const proven = [
     ...(blocked === undefined ? [] : [blocked]),
     ...operations.map(({ invoke }) => invoke),
@@ -35,7 +37,9 @@ export function evidenceOf(
     ),
   ];
   const others = failed.filter(({ checker }) =>
-    checker === 'linearizable' ? invalidKeys(checks).length === 0 : checker !== 'transactions',
+    checker === 'linearizable'
+      ? invalidKeys(checks).length === 0
+      : checker !== 'transactions' && !isGuarantee(checker),
   );
   const details = others.map((check) =>
     check.checker === 'invariants' ? citedSamples(check) : ((check.details ?? null) as Json),
@@ -56,6 +60,25 @@ export function evidenceOf(
 export function invalidKeys(checks: RunVerdict['checks']): readonly KeyDetails[] {
   const keys = violationDetailsOf(checks, 'linearizable')?.keys ?? [];
   return keys.filter(({ verdict }) => verdict === 'invalid');
+}
+
+/** Returns the details of the first guarantee of sessions that is broken. */
+export function sessionViolationOf(
+  checks: Parameters<typeof violationDetailsOf>[0],
+): SessionDetails | undefined {
+  return checks.flatMap((check) =>
+    isGuarantee(check.checker) ? (violationDetailsOf([check], check.checker) ?? []) : [],
+  )[0];
+}
+
+/** Returns the counterexamples of linearizability, and then the proofs that a guarantee of sessions is broken. */
+export function provingOperations(
+  checks: RunVerdict['checks'],
+): readonly Pick<CounterexampleDetails, 'operations' | 'blocked'>[] {
+  return [
+    ...invalidKeys(checks).flatMap(({ counterexample }) => counterexample ?? []),
+    ...(sessionViolationOf(checks)?.proofs ?? []),
+  ];
 }
 
 /** An invariant's evidence is the system's own data, in which an `index` may be a position in a log. */

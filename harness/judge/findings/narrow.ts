@@ -62,6 +62,12 @@ function detailsOfAnomaly(check: Check, anomaly: Anomaly): object | undefined {
       const proof = [...levels.broken, ...levels.others].find((one) => titleOf(one) === kind);
       return proof && { ...levels, broken: [proof], others: [] };
     }
+    case 'causal':
+    case 'monotonic-reads':
+    case 'read-your-writes': {
+      const sessions = violationDetailsOf([check], checker)!;
+      return { ...sessions, proofs: sessions.proofs.filter((proof) => proof.kind === kind) };
+    }
     case 'watch':
     case 'lease':
       return breachOfKind(check.details, kind);

@@ -3,7 +3,7 @@
  * from unambiguous evidence in the history, an option, the run's plan, or a documented default. Otherwise `AmbiguousHistoryError` is
  * thrown with the alternatives.
  */
-import { refuseUnusedOptions } from '../unused-options.ts';
+import { checksRegisters, refuseUnusedOptions } from '../unused-options.ts';
 import { adviceForNumericFunctions, suggestOptions } from './suggestions.ts';
 import { OUTCOME_ALIASES } from '../../../history/formats/outcome-names.ts';
 import { ednMapEntries, formatAsName } from '../../../history/edn-json.ts';
@@ -102,11 +102,14 @@ function interpretWithoutAliases(
             from: 'option',
           }
         : // In Porcupine's tests an unwritten key holds the empty string.
-          format === 'porcupine-kv' && model?.value === 'kv' && !profile.hasNilAnswers
+          format === 'porcupine-kv' &&
+            (model?.value === 'kv' || checks.some(checksRegisters)) &&
+            !profile.hasNilAnswers
           ? { value: '', from: 'history' }
           : { value: null, from: 'default' },
     nilReads: optionOrDefault(userOptions.nilReads, 'initial'),
     failedCas: optionOrDefault(userOptions.failedCas, 'mismatch'),
+    staleness: userOptions.staleness,
     transactionsOn: profile.hasAppends ? 'lists' : 'registers',
     level: !isTransactional
       ? undefined

@@ -26,6 +26,8 @@ export interface UserOptions {
   readonly failedCas?: FailedCas;
   /** The isolation level to check. */
   readonly level?: RequestedLevel;
+  /** The tolerance of `regular-register` and `regular-set`, in ms. */
+  readonly staleness?: number;
   /** Maps the history's function names to the model's. */
   readonly map?: FunctionNames;
   /** A user-supplied model, used instead of `model`. */
@@ -68,6 +70,8 @@ export interface Interpretation {
   readonly readsHaveValues: boolean;
   /** Undefined if no transactions are checked. */
   readonly level: SourcedSetting<RequestedLevel> | undefined;
+  /** The user's tolerance for stale reads, which replaces that of the plan. */
+  readonly staleness?: number | undefined;
   /** The kind of object that transactions access. */
   readonly transactionsOn: 'lists' | 'registers';
 }

@@ -4,6 +4,7 @@ import { matchingFunction, type FunctionNames } from './operations/function-name
 import { findSupportingModels } from './models.ts';
 import type { Shape } from './operations/shapes.ts';
 import type { HistoryProfile } from './history-profile.ts';
+import { isGuarantee } from '../../../checkers/sessions/guarantees.ts';
 
 /** What a read returns, for the models and checks that share their function names. */
 const READ_SHAPES: { readonly [name: string]: Shape } = {
@@ -35,6 +36,8 @@ export function suggestOptions(profile: HistoryProfile, map: FunctionNames = new
     const { functions, importedFunctions = [] } = checkersByName[check];
     if (typeof functions !== 'object' || (hasKeys && KEYLESS_CHECKS.includes(check))) return false;
     if (check === 'transactions') return profile.transactions !== 'none' && !profile.hasOtherSteps;
+    // These accept both registers and sets, so they would not settle what the history is.
+    if (isGuarantee(check)) return false;
     if (check === 'watch' && !names.includes('open')) return false;
     if (check.startsWith('acked-queue') && !names.includes('receive')) return false;
     if (check === 'lease' && !names.includes('renew')) return false;

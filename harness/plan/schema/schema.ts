@@ -301,6 +301,11 @@ export const planSchema = strictObjectSchema({
     .describe(
       'For the checks `set` and `set-full`: an element may be lost if it was acknowledged less than this long before a crash or power loss.',
     ),
+  staleness: duration()
+    .optional()
+    .describe(
+      'For the checks `regular-register` and `regular-set`: a read may miss a write for this long after its acknowledgement.',
+    ),
   delivery: z
     .enum(DELIVERY_GUARANTEES)
     .optional()

@@ -59,8 +59,13 @@ export function validateChecksField(
   });
 }
 
-/** The fields that configure checks, each with those checks. The first check has a workload of the same name. */
-const CHECK_OPTIONS = { durableAfter: ['set', 'set-full'], delivery: ['watch'], guard: ['lease'] };
+/** The fields that configure checks, each with those checks. */
+const CHECK_OPTIONS = {
+  durableAfter: ['set', 'set-full'],
+  delivery: ['watch'],
+  guard: ['lease'],
+  staleness: ['regular-register', 'regular-set'],
+};
 
 /** Rejects fields that no check would use. */
 export function checkOptionsOfChecks(data: unknown, workload: WorkloadEntry | undefined): Diagnostic[] {
@@ -69,7 +74,9 @@ export function checkOptionsOfChecks(data: unknown, workload: WorkloadEntry | un
   return Object.entries(CHECK_OPTIONS).flatMap(([field, users]): Diagnostic[] => {
     if (ownProperty(data, field) === undefined || users.some((check) => checks.includes(check))) return [];
     const message = `${inBackticks(field)} applies only to the check${users.length > 1 ? 's' : ''} ${users.map(inBackticks).join(' and ')}`;
-    return [{ path: [field], at: 'name', message, hint: `use the workload ${inBackticks(users[0]!)}` }];
+    const hint =
+      field === 'staleness' ? 'add one of them to `checks`' : `use the workload ${inBackticks(users[0]!)}`;
+    return [{ path: [field], at: 'name', message, hint }];
   });
 }
 

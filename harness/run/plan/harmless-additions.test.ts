@@ -46,6 +46,9 @@ const SCRIPTS: Record<
 > = {
   linearizable: REGISTER,
   sequential: REGISTER,
+  causal: REGISTER,
+  'read-your-writes': REGISTER,
+  'monotonic-reads': REGISTER,
   'regular-register': REGISTER,
   'gfs-regions': 'write "1" "1"; read null <"1"|"9">',
   set: SET,

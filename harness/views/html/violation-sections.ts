@@ -5,7 +5,14 @@ import { code, link, narrowColumn, note, numberColumn, table } from './component
 import type { Section } from './document.ts';
 import { joinContent, markup, type Content } from './markup.ts';
 
-export function counterexampleSection({ key, of, operations, minimal, orders }: Counterexample): Section {
+export function counterexampleSection({
+  key,
+  of,
+  operations,
+  minimal,
+  orders,
+  proof,
+}: Counterexample): Section {
   const context = operations.filter(({ needed }) => needed === false).map(({ id }) => `op ${id}`);
   const size =
     context.length > 0
@@ -14,7 +21,9 @@ export function counterexampleSection({ key, of, operations, minimal, orders }: 
   const options = orders.map(
     (_, index) => markup`<option value="${index}">Order ${index + 1} of ${orders.length}</option>`,
   );
-  const body = markup`<p>${operations.length} of the ${formatWithCommas(of)} operations${key !== '' && [' on key ', code(key)]} show the violation${size}. No order of them can include the operation marked&nbsp;✗.</p>
+  const conclusion =
+    proof === undefined ? 'No order of them can include' : `The symptom, “${proof.kind}”, appears in`;
+  const body = markup`<p>${operations.length} of the ${formatWithCommas(of)} operations${key !== '' && [' on key ', code(key)]} show the violation${size}. ${conclusion} the operation marked&nbsp;✗.</p>
 <div class="controls"><span class="controls"${orders.length === 0 && ' hidden'}><button id="earlier">Previous step</button><button id="later">Next step</button><select id="orders" aria-label="Order"${orders.length < 2 && ' hidden'}>${options}</select><span id="place" class="soft"></span></span>
 <span class="controls end"><button id="zoom-out" aria-label="Zoom out">−</button><button id="zoom-in" aria-label="Zoom in">+</button><label><input type="checkbox" id="to-scale"> To scale</label></span></div>
 <div id="timeline" class="timeline" tabindex="0" aria-label="Counterexample; the arrow keys step, and plus and minus zoom"></div>

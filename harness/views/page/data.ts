@@ -117,6 +117,8 @@ export interface Counterexample {
   readonly operations: readonly Operation[];
   /** Possible linearizations of the operations before the blocked one. */
   readonly orders: readonly LinearizationOrder[];
+  /** A guarantee of sessions has no orders to step through, but a proof in words. */
+  readonly proof?: { readonly kind: string; readonly sentences: readonly string[] };
 }
 
 export interface Operation {

@@ -7,22 +7,24 @@ import { workloadOf } from '../../../workloads/index.ts';
 import { isSystemPath } from '../../hosts/system-path.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
-import type { Counterexample } from '../page/data.ts';
+import type { Counterexample, Operation } from '../page/data.ts';
 import { buildLinearizationOrders } from './steps.ts';
-import { invalidKeys } from '../../judge/explain/evidence.ts';
+import { invalidKeys, sessionViolationOf } from '../../judge/explain/evidence.ts';
+import type { OperationDetails } from '../../../checkers/linearizable/linearizable.ts';
 
 /** Display limits: the last operations of a large counterexample, and the start of long strings. */
 const MAX_OPERATIONS = 60;
 const MAX_TEXT_LENGTH = 500;
 
-/** Returns the counterexample of the `nth` invalid key (from 0), if any. Orders are only computed with a `model`. */
+/** Returns the `nth` of `provingOperations` (from 0), if any. Orders are only computed with a `model`. */
 export function counterexampleOf(
   checks: RunVerdict['checks'],
   model: Model | undefined,
   nth = 0,
 ): Counterexample | undefined {
-  const key = invalidKeys(checks)[nth];
-  if (key?.counterexample == null) return undefined;
+  const keys = invalidKeys(checks).filter(({ counterexample }) => counterexample != null);
+  const key = keys[nth];
+  if (key?.counterexample == null) return sessionCounterexampleOf(checks, nth - keys.length);
   const { operations, blocked, minimal } = key.counterexample;
   const sorted = [...operations].sort((a, b) => a.invoke - b.invoke);
   const keptOperations = sorted.slice(-MAX_OPERATIONS);
@@ -31,23 +33,42 @@ export function counterexampleOf(
     of: key.operations,
     minimal,
     blocked,
-    operations: keptOperations.map(
-      ({ invoke, complete, process, description, node, invoked, completed, needed }) => ({
-        id: invoke,
-        end: complete,
-        process: String(process),
-        text: truncateText(description),
-        needed: needed !== false,
-        node,
-        from: invoked / 1e6,
-        until: completed === null || complete === null ? null : completed / 1e6,
-      }),
-    ),
+    operations: keptOperations.map(toPageOperation),
     // Omit the linearization orders if the list of operations was truncated.
     orders:
       model === undefined || keptOperations.length < sorted.length
         ? []
         : buildLinearizationOrders(key.counterexample, model),
+  };
+}
+
+function sessionCounterexampleOf(checks: RunVerdict['checks'], nth: number): Counterexample | undefined {
+  const details = sessionViolationOf(checks);
+  const proof = details?.proofs[nth];
+  if (details === undefined || proof === undefined) return undefined;
+
+  return {
+    key: '',
+    of: details.operations,
+    minimal: false,
+    blocked: proof.blocked,
+    operations: proof.operations.slice(-MAX_OPERATIONS).map(toPageOperation),
+    orders: [],
+    proof: { kind: proof.kind, sentences: proof.sentences.map(truncateText) },
+  };
+}
+
+function toPageOperation(operation: OperationDetails): Operation {
+  const { invoke, complete, process, description, node, invoked, completed, needed } = operation;
+  return {
+    id: invoke,
+    end: complete,
+    process: String(process),
+    text: truncateText(description),
+    needed: needed !== false,
+    node,
+    from: invoked / 1e6,
+    until: completed === null || complete === null ? null : completed / 1e6,
   };
 }
 

@@ -1,13 +1,13 @@
 /** Selects the operations most relevant to a violation, whose messages are worth showing. */
 import { violationDetailsOf } from '../../../checkers/details.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
-import { invalidKeys } from '../../judge/explain/evidence.ts';
+import { provingOperations } from '../../judge/explain/evidence.ts';
 
 const MAX_RELEVANT_OPS = 6;
 
 /** Returns op indexes by relevance: the blocked operation, the rest of the counterexample, then lost elements. */
 export function relevantOps(checks: RunVerdict['checks']): readonly number[] {
-  const { operations = [], blocked } = invalidKeys(checks)[0]?.counterexample ?? {};
+  const { operations = [], blocked } = provingOperations(checks)[0] ?? {};
   const others = operations.filter(({ invoke, needed }) => invoke !== blocked && needed !== false);
   const details = violationDetailsOf(checks, 'everywhere');
   return (

@@ -277,6 +277,9 @@ export function formatCheckResults(
     ),
   );
   if (verdict !== 'invalid') return lines;
+  const stillHolds = violationDetailsOf(checks, 'linearizable')?.stillHolds;
+  if (stillHolds !== undefined)
+    lines.push(...wrapText(`  ${chalk.dim('·')} ${printable(stillHolds)}`, room.columns, '    '));
   if (explanation !== undefined && !repeatsProof(explanation, checks))
     lines.push('', ...explanationLines(explanation, room));
   const recovery = violationDetailsOf(checks, 'recovery');

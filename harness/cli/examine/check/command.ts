@@ -1,9 +1,10 @@
 /** `faultline check HISTORY...`: checks recorded histories offline, including those written by other tools. */
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { CHECK_MEMORY_BYTES, CHECK_TIMEOUT_MS } from '../../../judge/limits.ts';
-import { formatDuration, parseDuration } from '../../../plan/fields/units.ts';
+import { formatDuration } from '../../../plan/fields/units.ts';
 import { addInterpretationOptions, type InterpretationNames } from '../../options/interpretation-options.ts';
 import type { CheckCliOptions } from './check.ts';
+import { parseDurationOrZero } from '../../options/parsers.ts';
 
 const MEMORY_UNITS: { readonly [unit: string]: number } = { KB: 2 ** 10, MB: 2 ** 20, GB: 2 ** 30 };
 
@@ -22,7 +23,7 @@ export function checkCommand(names: InterpretationNames): Command {
         '--timeout <duration>',
         'time limit for reading, checking and explaining each history; an unfinished check is unknown. Without this option, only the search for a valid order of operations is limited',
       )
-        .argParser(parseDurationOption)
+        .argParser(parseDurationOrZero)
         .default(CHECK_TIMEOUT_MS, formatDuration(CHECK_TIMEOUT_MS)),
     )
     .addOption(
@@ -61,6 +62,8 @@ Examples:
   faultline check queue.edn --checker total-queue
   faultline check locks.edn --model owned-mutex
   faultline check gossip.jsonl --checker set-full --map add=publish,read=look
+  faultline check replicas.jsonl --checker causal
+  faultline check replicas.jsonl --checker regular-register --staleness 500ms
   faultline check knossos.edn --nil-reads unknown
   faultline check elle.edn --level snapshot-isolation
 
@@ -73,17 +76,12 @@ Exit codes: 0 valid, 1 invalid, 2 unknown, 254 invalid arguments or unreadable h
     .action(async (files: string[], options: CheckCliOptions) => {
       const checkRequest = {
         ...options,
+        showsOneKey: !options.json && options.counterexample === undefined,
         isTimeoutDefault: command.getOptionValueSource('timeout') === 'default',
         isMemoryDefault: command.getOptionValueSource('memory') === 'default',
       };
       process.exitCode = await (await import('./check.ts')).check(files, checkRequest);
     });
-}
-
-function parseDurationOption(text: string): number {
-  const parsed = parseDuration(text);
-  if ('problem' in parsed) throw new InvalidArgumentError(parsed.problem);
-  return parsed.value;
 }
 
 function parseByteSize(text: string): number {

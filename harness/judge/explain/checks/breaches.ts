@@ -38,6 +38,8 @@ const RULE_TEXTS: { readonly [kind: string]: string } = {
   'redelivery after ack': 'Once an ack has succeeded, the queue must not deliver its message again.',
 };
 
+const STALENESS_RULE = 'A read may miss an acknowledged write only for as long as `staleness` allows.';
+
 const PER_KEY_CHECKS = ['regular-register', 'regular-set', 'acked-queue', 'acked-queue-strict'] as const;
 
 const OUTCOME_PHRASES = {
@@ -48,7 +50,7 @@ const OUTCOME_PHRASES = {
 };
 
 export function ruleViolationExplainer(check: CheckResult): ViolationExplainer {
-  const { kind, what, ops } = firstBreachOf(check);
+  const { kind, what, ops, age } = firstBreachOf(check);
   return {
     retain: (operation) => (ops.includes(operation.op) ? operation : undefined),
     explain: (citedOperations) => ({
@@ -56,7 +58,7 @@ export function ruleViolationExplainer(check: CheckResult): ViolationExplainer {
       sentences: [
         `${/^h\d/.test(what) ? what : capitalize(what)}.`,
         ...citedOperations.map(describeWithOrigin),
-        RULE_TEXTS[kind]!,
+        age === undefined ? RULE_TEXTS[kind]! : STALENESS_RULE,
       ],
       citedOperations,
       isLoss: kind === 'lost element' || kind === 'lost message',

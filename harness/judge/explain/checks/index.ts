@@ -21,6 +21,8 @@ import { stallExplainer, unservingExplainer } from './stalls.ts';
 import type { CheckExplanation, ViolationExplainer } from './topic.ts';
 import { settledStateExplainer, unappliedWriteExplainer } from './settling.ts';
 import { waitSentence, type Waited } from '../../../../checkers/run/waited.ts';
+import { byGuarantee } from '../../../../checkers/sessions/guarantees.ts';
+import { sessionExplainer } from './sessions.ts';
 
 type ExplainerFactory = (check: CheckResult) => ViolationExplainer;
 
@@ -36,6 +38,7 @@ const EXPLAINER_BY_CHECKER: { readonly [checker: string]: ExplainerFactory | rea
   'unique-ids': uniqueIdsExplainer,
   echo: echoExplainer,
   sequential: sequentialExplainer,
+  ...byGuarantee(() => sessionExplainer),
   draws: drawsCheckExplainer,
   watch: ruleViolationExplainer,
   lease: ruleViolationExplainer,

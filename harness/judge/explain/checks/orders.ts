@@ -21,7 +21,7 @@ export function sequentialExplainer(check: CheckResult): ViolationExplainer {
   const { conflict, model } = detailsOf([check], 'sequential')!;
   const citedIndices = new Set(conflict?.map(({ invoke }) => invoke));
   return {
-    // Keep every operation. That is affordable, because the `sequential` check supports only small histories.
+    // Keep every operation. The check has held them all in memory too.
     retain: (operation) => operation,
     explain(operations) {
       const results = operations.filter(({ op }) => citedIndices.has(op));

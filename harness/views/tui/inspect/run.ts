@@ -7,7 +7,7 @@ import { resolveHistoryPath } from '../../../../history/find.ts';
 import { NoHistoryError } from '../../../../history/malformed.ts';
 import { canParseLinesSeparately } from '../../../../history/reader.ts';
 import { counterexampleOf, modelOf } from '../../report/counterexample.ts';
-import { invalidKeys } from '../../../judge/explain/evidence.ts';
+import { provingOperations } from '../../../judge/explain/evidence.ts';
 import { readLogsInInterval } from '../../../store/read-node-logs.ts';
 import type { Counterexample, LogLine } from '../../page/data.ts';
 import { readVerdict } from '../../../store/read-verdict.ts';
@@ -130,7 +130,7 @@ export class Run {
   }
 
   #recordFindings({ checks }: CheckFindings, seen: number | undefined): void {
-    const counterexamples = invalidKeys(checks).flatMap(({ counterexample }) => counterexample ?? []);
+    const counterexamples = provingOperations(checks);
     const blocked = counterexamples.map((one) => one.blocked);
     this.violations = blocked.length > 0 ? blocked : seen !== undefined ? [seen] : citedOps(checks);
     this.involvedOps = new Set(
@@ -146,7 +146,7 @@ export class Run {
     this.#model ??= folder === undefined ? Promise.resolve(undefined) : modelOf(folder);
     const model = await this.#model;
     const { checks } = findings;
-    return invalidKeys(checks).flatMap((_, nth) => counterexampleOf(checks, model, nth) ?? []);
+    return provingOperations(checks).flatMap((_, nth) => counterexampleOf(checks, model, nth) ?? []);
   }
 }
 

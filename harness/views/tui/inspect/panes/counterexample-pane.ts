@@ -125,7 +125,9 @@ export class CounterexamplePane implements Pane {
       { key: '←→', description: 'step' },
       { key: 'Home/End', description: 'first, last' },
       ...(counterexample.orders.length > 1 ? [{ key: 'o', description: 'another order' }] : []),
-      ...((this.#counterexamples?.length ?? 0) > 1 ? [{ key: 'n', description: 'next key' }] : []),
+      ...((this.#counterexamples?.length ?? 0) > 1
+        ? [{ key: 'n', description: counterexample.proof ? 'next proof' : 'next key' }]
+        : []),
       { key: 'Enter', description: 'go to op' },
       { key: 'l', description: 'node logs' },
     ];
@@ -213,7 +215,7 @@ export class CounterexamplePane implements Pane {
 }
 
 function headerLines(
-  { key, operations, of, minimal, blocked }: Counterexample,
+  { key, operations, of, minimal, blocked, proof }: Counterexample,
   orders: readonly LinearizationOrder[],
   nth: number,
   width: number,
@@ -229,7 +231,7 @@ function headerLines(
   const positionSuffix = orders.length > 1 ? ` · order ${nth + 1} of ${orders.length}` : '';
   return [
     ...wrapText(
-      `${operations.length} of the ${plural(of, 'operation')}${keySuffix} are enough to show it${size}${before}${positionSuffix}`,
+      `${operations.length} of the ${plural(of, 'operation')}${keySuffix} are enough to show it${proof ? `: ${proof.kind}` : size}${before}${positionSuffix}`,
       width,
       'bold',
     ),
@@ -272,8 +274,11 @@ function stepLines(
   ];
 }
 
-/** Explains why there is nothing to step through: the counterexample was truncated, or the model is unknown. */
+/** Gives the proof in words, or says why there is nothing to step through: the counterexample was truncated, or the model is unknown. */
 function explainMissingLinearization(shownCounterexample: Counterexample, width: number): readonly Line[] {
+  const { proof } = shownCounterexample;
+  if (proof !== undefined) return proof.sentences.flatMap((sentence) => wrapText(sentence, width));
+
   const operation = shownCounterexample.operations.find(({ id }) => id === shownCounterexample.blocked);
   return wrapText(
     `No valid order allows op ${shownCounterexample.blocked}, process ${operation?.process}: ${operation?.text}. Stepping is not available, because there are too many operations or the plan's model is unknown.`,

@@ -1,0 +1,57 @@
+/** Says which weaker guarantees a history keeps although it is not linearizable. */
+import { isList } from '../../history/json.ts';
+import type { Json } from '../../history/op.ts';
+import { plural } from '../../history/wording.ts';
+import { MalformedOpError } from '../objects/objects.ts';
+import { decideGuarantees, describeDecisions } from '../sessions/decide.ts';
+import { GUARANTEES } from '../sessions/guarantees.ts';
+import { SessionHistory } from '../sessions/history.ts';
+import { measureStaleness } from '../sessions/stale-reads.ts';
+import { describeStaleness } from '../staleness.ts';
+import type { RecordedOperations } from './recorded-operations.ts';
+
+const MODELS = ['register', 'kv', 'set'];
+
+/** Only the start of a longer history is examined, so that the verdict is not delayed. */
+const MAX_OPERATIONS = 20_000;
+const MAX_ELEMENTS = 500_000;
+
+/** Returns undefined unless the operations are those of registers, or of sets that only grow. */
+export function describeWhatStillHolds(operations: RecordedOperations): string | undefined {
+  const { model } = operations.recording;
+  if (!MODELS.includes(model.name)) return undefined;
+
+  const count = affordableCount(operations);
+  const history = new SessionHistory(model.init() as Json);
+  try {
+    for (const op of operations.toOps(count)) history.push(op);
+  } catch (error) {
+    if (error instanceof MalformedOpError) return undefined;
+    throw error;
+  }
+  if (history.hasSets !== (model.name === 'set')) return undefined;
+
+  const staleness = measureStaleness(history);
+  if (staleness.reads === 0) return undefined;
+
+  const decisions = decideGuarantees(history);
+  const subject = `the ${count < operations.length ? 'first ' : ''}${plural(history.successes.length, 'successful operation')}`;
+  const guarantees =
+    decisions.causal.verdict === 'valid'
+      ? `${subject} ${history.successes.length === 1 ? 'is' : 'are'} causal`
+      : `in ${subject}, ${describeDecisions(decisions, GUARANTEES)}`;
+  return staleness.staleReads === 0 ? guarantees : `${guarantees}; ${describeStaleness(staleness)}`;
+}
+
+function affordableCount(operations: RecordedOperations): number {
+  let count = 0;
+  for (
+    let elements = 0;
+    count < Math.min(operations.length, MAX_OPERATIONS) && elements < MAX_ELEMENTS;
+    count++
+  ) {
+    const result = operations.at(count).output?.value;
+    if (isList(result)) elements += result.length;
+  }
+  return count;
+}

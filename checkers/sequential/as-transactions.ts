@@ -1,0 +1,117 @@
+/**
+ * Decides sequential consistency of registers with the engine for transactions. With each operation as a transaction, it
+ * is the level `session-serializable`.
+ *
+ * A transaction cannot express a `cas` that found another value, or one that may not have happened. The first is left
+ * out and the second becomes a plain write, so with either only a violation is conclusive.
+ */
+import type { Json, Op } from '../../history/op.ts';
+import { detailsOf } from '../details.ts';
+import { identityKey } from '../identity.ts';
+import type { RecordedOperations } from '../linearizable/recorded-operations.ts';
+import { MalformedOpError } from '../objects/objects.ts';
+import { SessionHistory, type Access } from '../sessions/history.ts';
+import type { TransactionOptions } from '../transactions/limits.ts';
+import { TransactionsChecker } from '../transactions/transactions.ts';
+import type { CheckResult } from '../types.ts';
+
+export type EngineVerdict =
+  | { readonly verdict: 'valid' }
+  /** `conflict` has the invocations of operations that fit no order of the updates, if a few of them show that. */
+  | { readonly verdict: 'invalid'; readonly conflict: readonly number[] | undefined };
+
+type Limits = Pick<TransactionOptions, 'timeout' | 'memory'>;
+
+/** Returns undefined if the engine does not apply or cannot decide. */
+export function decideAsTransactions(
+  operations: RecordedOperations,
+  limits: Limits,
+): EngineVerdict | undefined {
+  const { model } = operations.recording;
+  if (model.name !== 'register' && model.name !== 'kv') return undefined;
+
+  const history = new SessionHistory(model.init() as Json);
+  try {
+    for (const op of operations.toOps()) history.push(op);
+  } catch (error) {
+    if (error instanceof MalformedOpError) return undefined;
+    throw error;
+  }
+
+  const { certain, possible } = effectiveAccesses(history);
+  const result = check(history, [...certain], possible, limits);
+  if (result.verdict === 'unknown') return undefined;
+  if (result.verdict === 'valid') {
+    const hasMismatch = [...history.keys.values()].some(({ writes }) =>
+      writes.some(({ outcome }) => outcome === 'fail'),
+    );
+    return hasMismatch || possible.some(({ f }) => f === 'cas') ? undefined : { verdict: 'valid' };
+  }
+
+  const cited = new Set(
+    detailsOf([result], 'transactions')!.broken[0]!.transactions.map(({ begin }) => begin),
+  );
+  const kept = history.successes.filter(({ written, start }) => written !== undefined || cited.has(start));
+  const unanswered = [...certain, ...possible].filter(({ outcome }) => outcome === 'info');
+  const conflict = kept
+    .filter(({ read, start }) => read !== undefined && cited.has(start))
+    .map(({ start }) => start);
+  const isEnough = conflict.length > 0 && check(history, kept, unanswered, limits).verdict === 'invalid';
+  return { verdict: 'invalid', conflict: isEnough ? conflict : undefined };
+}
+
+/** A write of unknown outcome is certain if only it explains a certain read, and irrelevant if it explains no read. */
+function effectiveAccesses(history: SessionHistory): {
+  readonly certain: ReadonlySet<Access>;
+  readonly possible: readonly Access[];
+} {
+  const certain = new Set(history.successes);
+  for (const { key, read } of certain) {
+    const writes = read === undefined || history.isInitial(read) ? [] : key.writesOf(read);
+    if (writes.length === 1) certain.add(writes[0]!);
+  }
+
+  const relevant = new Set(certain);
+  const visited = new Set<readonly Access[]>();
+  for (const { key, read } of relevant) {
+    const writes = read === undefined ? [] : key.writesOf(read);
+    if (writes.length === 0 || visited.has(writes)) continue;
+    visited.add(writes);
+    for (const write of writes) relevant.add(write);
+  }
+  return { certain, possible: [...relevant].filter((access) => !certain.has(access)) };
+}
+
+function check(
+  history: SessionHistory,
+  certain: readonly Access[],
+  possible: readonly Access[],
+  limits: Limits,
+): CheckResult {
+  // Numbers stand for the values, since the engine gives null and lists a meaning.
+  const numbers = new Map([[identityKey(history.initial), 0]]);
+  function step(f: 'r' | 'w', { key }: Access, value: Json | undefined): readonly Json[] {
+    if (value === undefined) return [];
+    const identity = identityKey(value);
+    if (!numbers.has(identity)) numbers.set(identity, numbers.size);
+    return [[f, key.id, numbers.get(identity)!]];
+  }
+
+  const ops: Op[] = [];
+  const record = (type: Op['type'], index: number, { process }: Access, value: Json): void =>
+    void ops.push({ index, time: index, process, type, f: 'txn', value });
+  let lastIndex = [...certain, ...possible].reduce(
+    (last, { start }) => Math.max(last, start),
+    history.successes.at(-1)?.end ?? 0,
+  );
+  for (const access of possible) record('invoke', access.start, access, step('w', access, access.written));
+  for (const access of certain) {
+    const steps = [...step('r', access, access.read), ...step('w', access, access.written)];
+    record('invoke', access.start, access, steps);
+    record('ok', access.outcome === 'ok' ? access.end : ++lastIndex, access, steps);
+  }
+
+  const checker = new TransactionsChecker('session-serializable', { ...limits, initial: 0 });
+  for (const op of ops.sort((a, b) => a.index - b.index)) checker.push(op);
+  return checker.finish();
+}

@@ -1,0 +1,166 @@
+/**
+ * The causal order of a history. The causes of an access are the earlier accesses of its session, the writes that it
+ * read, and their causes. Accesses are added after their causes, and get increasing ranks. A clock holds, for each
+ * session, the rank of its last write among the causes.
+ */
+import { countLeading } from '../sorted.ts';
+import { Clocks, type Clock } from './clocks.ts';
+import type { Access, SessionHistory } from './history.ts';
+
+/** With more writers of a key than this, comparing two clocks is cheaper than looking at each writer. */
+const FEW_WRITERS = 4;
+/** How many of a key's last writes are tried as a shortcut; see `latestWrites`. */
+const RECENT_WRITES = 64;
+
+interface KeyWrites {
+  readonly all: Access[];
+  readonly bySession: Map<number, Access[]>;
+}
+
+export class Causes {
+  readonly #clocks: Clocks;
+  readonly #sessionClocks: Clock[];
+  /** For each session: the rank of the last write of each other session that it has read itself. */
+  readonly #directlyRead: (Map<number, number> | undefined)[];
+  readonly #writesByKey: readonly KeyWrites[];
+  /** These are indexed by access. */
+  readonly #ranks: Int32Array;
+  readonly #writeClocks: Clock[];
+  readonly #sources: (Access[] | undefined)[];
+  #lastRank = 0;
+
+  constructor({ length, sessionCount, keys }: SessionHistory) {
+    this.#clocks = new Clocks(sessionCount);
+    this.#sessionClocks = new Array<Clock>(sessionCount).fill(0);
+    this.#directlyRead = new Array<undefined>(sessionCount);
+    this.#writesByKey = Array.from(keys, () => ({ all: [], bySession: new Map() }));
+    this.#ranks = new Int32Array(length);
+    this.#writeClocks = new Array<Clock>(length).fill(0);
+    this.#sources = new Array<undefined>(length);
+  }
+
+  has({ id }: Access): boolean {
+    return this.#ranks[id] !== 0;
+  }
+
+  /** Records that `read`, which is about to be added, returned `source`, which has been added. */
+  addSource(read: Access, source: Access): void {
+    const { session } = read;
+    if (source.session === session || this.hasReadWriter(read, source)) return;
+
+    const rank = this.#ranks[source.id]!;
+    (this.#directlyRead[session] ??= new Map()).set(source.session, rank);
+    if (this.#sources[read.id] === undefined) this.#sources[read.id] = [source];
+    else this.#sources[read.id]!.push(source);
+
+    const clock = this.#sessionClocks[session]!;
+    if (!this.#includes(clock, source))
+      this.#sessionClocks[session] = this.#clocks.join(clock, this.#writeClocks[source.id]!);
+  }
+
+  add(access: Access): void {
+    const { id, session, key } = access;
+    this.#ranks[id] = ++this.#lastRank;
+    if (access.written === undefined) return;
+
+    const clock = this.#clocks.with(this.#sessionClocks[session]!, session, this.#lastRank);
+    this.#sessionClocks[session] = this.#writeClocks[id] = clock;
+
+    const { all, bySession } = this.#writesByKey[key.id]!;
+    const own = bySession.get(session);
+    all.push(access);
+    if (own === undefined) bySession.set(session, [access]);
+    else own.push(access);
+  }
+
+  /** Whether one write is a cause of another. */
+  precedes(write: Access, later: Access): boolean {
+    return write !== later && this.has(write) && this.#includes(this.#writeClocks[later.id]!, write);
+  }
+
+  /** Whether the session of `read` has so far read `write` or a later write of the same writer. */
+  hasReadWriter(read: Access, write: Access): boolean {
+    return (this.#directlyRead[read.session]?.get(write.session) ?? 0) >= this.#ranks[write.id]!;
+  }
+
+  /** The writes of its session to the key of `next`, which is about to be added. */
+  ownWrites(next: Access): readonly Access[] {
+    return this.#writesByKey[next.key.id]!.bySession.get(next.session) ?? [];
+  }
+
+  /** All writes to the key of `next` among its causes. */
+  allWrites(next: Access): readonly Access[] {
+    const clock = this.#sessionClocks[next.session]!;
+    return this.#writesByKey[next.key.id]!.all.filter((write) => this.#includes(clock, write));
+  }
+
+  /** Some of `allWrites`, such that each of the others is a cause of one of them. */
+  latestWrites(next: Access): readonly Access[] {
+    const clock = this.#sessionClocks[next.session]!;
+    const { all } = this.#writesByKey[next.key.id]!;
+
+    // A recent write stands for all its own causes, which leaves few sessions to look at.
+    for (let at = all.length - 1; at >= 0 && at >= all.length - RECENT_WRITES; at--)
+      if (this.#includes(clock, all[at]!)) return this.latestWritesBeyond(next, all[at], [all[at]!]);
+    return this.latestWritesBeyond(next, undefined);
+  }
+
+  /** Of `allWrites`, adds the last of each session to `found`, unless it is `known` or one of its causes. */
+  latestWritesBeyond(next: Access, known: Access | undefined, found: Access[] = []): readonly Access[] {
+    const clock = this.#sessionClocks[next.session]!;
+    const knownClock = known === undefined ? 0 : this.#writeClocks[known.id]!;
+    const { bySession } = this.#writesByKey[next.key.id]!;
+
+    const visit = (session: number): void => {
+      const writes = bySession.get(session);
+      if (writes === undefined) return;
+      let write = writes[writes.length - 1];
+      if (!this.#includes(clock, write!))
+        write = writes[countLeading(writes, (one) => this.#includes(clock, one)) - 1];
+      if (write !== undefined && !this.#includes(knownClock, write)) found.push(write);
+    };
+    if (bySession.size <= (known === undefined ? RECENT_WRITES : FEW_WRITERS))
+      for (const session of bySession.keys()) visit(session);
+    else this.#clocks.forEachAhead(clock, knownClock, visit);
+    return found;
+  }
+
+  /**
+   * Returns the chain from `write` to an access that it causes, with the fewest changes of session. Each access either
+   * follows its predecessor in one session, or has read it.
+   */
+  chain(write: Access, effect: Access): readonly Access[] {
+    const next = new Map<Access, Access>();
+    const visited = new Set<Access>();
+    const queue = new Set([effect]);
+    const rank = this.#ranks[write.id]!;
+
+    for (const last of queue) {
+      if (last.session === write.session) {
+        const chain = last === write ? [] : [write];
+        for (let link: Access | undefined = last; link !== undefined; link = next.get(link)) chain.push(link);
+        return chain;
+      }
+
+      let read: Access | undefined = last;
+      for (
+        ;
+        read && (read === last || this.#ranks[read.id]! > rank) && !visited.has(read);
+        read = read.previous
+      ) {
+        visited.add(read);
+        for (const source of this.#sources[read.id] ?? []) {
+          if (next.has(source) || (source !== write && !this.precedes(write, source))) continue;
+          if (read !== last && !next.has(read)) next.set(read, last);
+          next.set(source, read);
+          queue.add(source);
+        }
+      }
+    }
+    throw new Error(`op ${write.start} is not a cause of op ${effect.start}`);
+  }
+
+  #includes(clock: Clock, write: Access): boolean {
+    return this.#clocks.get(clock, write.session) >= this.#ranks[write.id]!;
+  }
+}

@@ -1,0 +1,66 @@
+/**
+ * Immutable vector clocks, stored as trees that share their unchanged branches. Every timeout starts a new session, so
+ * flat vectors would need quadratic time and memory. Here the entries of sessions that ended long ago lie in branches
+ * that all clocks share, which joins and comparisons skip.
+ */
+
+/** A leaf is one entry. Zero also stands for a branch whose entries are all zero. */
+export type Clock = number | readonly Clock[];
+
+const BITS = 4;
+const WIDTH = 1 << BITS;
+
+export class Clocks {
+  /** The bits of a session's number below those that select a branch of the root. */
+  readonly #rootShift: number;
+  readonly #emptyBranch: readonly Clock[];
+
+  constructor(sessions: number) {
+    let shift = 0;
+    while (WIDTH * 2 ** shift < sessions) shift += BITS;
+    this.#rootShift = shift;
+    this.#emptyBranch = Array.from({ length: Math.min(WIDTH, sessions) }, () => 0);
+  }
+
+  get(clock: Clock, session: number): number {
+    let branch = clock;
+    for (let shift = this.#rootShift; typeof branch !== 'number'; shift -= BITS)
+      branch = branch[(session >> shift) % WIDTH]!;
+    return branch;
+  }
+
+  with(clock: Clock, session: number, entry: number, shift = this.#rootShift): Clock {
+    const copy = (typeof clock === 'number' ? this.#emptyBranch : clock).slice();
+    const at = (session >> shift) % WIDTH;
+    copy[at] = shift === 0 ? entry : this.with(copy[at]!, session, entry, shift - BITS);
+    return copy;
+  }
+
+  /** Returns the larger of each pair of entries. Of two equal branches it keeps `b`, so that they come to be shared. */
+  join(a: Clock, b: Clock): Clock {
+    if (typeof a === 'number') return typeof b === 'number' && a > b ? a : b;
+    if (typeof b === 'number' || a === b) return a;
+
+    let joined: Clock[] | undefined;
+    let isA = true;
+    for (let at = 0; at < a.length; at++) {
+      const branch = a[at] === b[at] ? a[at]! : this.join(a[at]!, b[at]!);
+      if (branch !== b[at]) (joined ??= b.slice())[at] = branch;
+      if (branch !== a[at]) isA = false;
+    }
+    return joined === undefined ? b : isA ? a : joined;
+  }
+
+  /** Visits the sessions whose entry in `a` is larger than in `b`. */
+  forEachAhead(a: Clock, b: Clock, visit: (session: number) => void, prefix = 0): void {
+    if (typeof a === 'number') {
+      if (typeof b === 'number' && a > b) visit(prefix);
+      return;
+    }
+
+    for (let at = 0; at < a.length; at++) {
+      const other = typeof b === 'number' ? 0 : b[at]!;
+      if (a[at] !== other) this.forEachAhead(a[at]!, other, visit, prefix * WIDTH + at);
+    }
+  }
+}

@@ -1,0 +1,13 @@
+/** Explains a violation of a session's guarantee. The checker has already put its proof into words. */
+import type { CheckResult } from '../../../../checkers/types.ts';
+import { sessionViolationOf } from '../evidence.ts';
+import type { ViolationExplainer } from './topic.ts';
+
+export function sessionExplainer(check: CheckResult): ViolationExplainer {
+  const { kind, sentences, operations } = sessionViolationOf([check])!.proofs[0]!;
+  const cited = new Set(operations.map(({ invoke }) => invoke));
+  return {
+    retain: (operation) => (cited.has(operation.op) ? operation : undefined),
+    explain: (citedOperations) => ({ pattern: kind, sentences, citedOperations }),
+  };
+}
