@@ -13,7 +13,7 @@ import type { RecordedOperations } from './recorded-operations.ts';
 const MODELS = ['register', 'kv', 'set'];
 
 /** Only the start of a longer history is examined, so that the verdict is not delayed. */
-const MAX_OPERATIONS = 20_000;
+const MAX_OPERATIONS = 10_000;
 const MAX_ELEMENTS = 500_000;
 
 /** Returns undefined unless the operations are those of registers, or of sets that only grow. */

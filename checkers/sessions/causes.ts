@@ -7,13 +7,14 @@ import { countLeading } from '../sorted.ts';
 import { Clocks, type Clock } from './clocks.ts';
 import type { Access, SessionHistory } from './history.ts';
 
-/** With more writers of a key than this, comparing two clocks is cheaper than looking at each writer. */
-const FEW_WRITERS = 4;
 /** How many of a key's last writes are tried as a shortcut; see `latestWrites`. */
-const RECENT_WRITES = 64;
+const RECENT_WRITES = 16;
 
 interface KeyWrites {
   readonly all: Access[];
+  /** Those of `all`, in columns that are quick to scan. */
+  readonly ranks: number[];
+  readonly sessions: number[];
   readonly bySession: Map<number, Access[]>;
 }
 
@@ -33,7 +34,7 @@ export class Causes {
     this.#clocks = new Clocks(sessionCount);
     this.#sessionClocks = new Array<Clock>(sessionCount).fill(0);
     this.#directlyRead = new Array<undefined>(sessionCount);
-    this.#writesByKey = Array.from(keys, () => ({ all: [], bySession: new Map() }));
+    this.#writesByKey = Array.from(keys, () => ({ all: [], ranks: [], sessions: [], bySession: new Map() }));
     this.#ranks = new Int32Array(length);
     this.#writeClocks = new Array<Clock>(length).fill(0);
     this.#sources = new Array<undefined>(length);
@@ -66,9 +67,11 @@ export class Causes {
     const clock = this.#clocks.with(this.#sessionClocks[session]!, session, this.#lastRank);
     this.#sessionClocks[session] = this.#writeClocks[id] = clock;
 
-    const { all, bySession } = this.#writesByKey[key.id]!;
+    const { all, ranks, sessions, bySession } = this.#writesByKey[key.id]!;
     const own = bySession.get(session);
     all.push(access);
+    ranks.push(this.#lastRank);
+    sessions.push(session);
     if (own === undefined) bySession.set(session, [access]);
     else own.push(access);
   }
@@ -94,42 +97,38 @@ export class Causes {
     return this.#writesByKey[next.key.id]!.all.filter((write) => this.#includes(clock, write));
   }
 
-  /** Some of `allWrites`, such that each of the others is a cause of one of them. */
-  latestWrites(next: Access): readonly Access[] {
+  /** Some of `allWrites`, such that each of the others is `known`, or a cause of `known` or of one of the results. */
+  latestWrites(next: Access, known?: Access): readonly Access[] {
     const clock = this.#sessionClocks[next.session]!;
-    const { all } = this.#writesByKey[next.key.id]!;
+    const { all, ranks, sessions, bySession } = this.#writesByKey[next.key.id]!;
+    const clocks = this.#clocks;
+    const found: Access[] = [];
+    let covered = known === undefined ? 0 : this.#writeClocks[known.id]!;
 
-    // A recent write stands for all its own causes, which leaves few sessions to look at.
-    for (let at = all.length - 1; at >= 0 && at >= all.length - RECENT_WRITES; at--)
-      if (this.#includes(clock, all[at]!)) return this.latestWritesBeyond(next, all[at], [all[at]!]);
-    return this.latestWritesBeyond(next, undefined);
-  }
+    // A write stands for all its own causes, so the recent ones leave few sessions to look at.
+    const oldest = Math.max(0, all.length - RECENT_WRITES);
+    for (let at = all.length - 1; at >= oldest; at--) {
+      if (clocks.get(covered, sessions[at]!) >= ranks[at]! || clocks.get(clock, sessions[at]!) < ranks[at]!)
+        continue;
+      found.push(all[at]!);
+      covered = clocks.join(covered, this.#writeClocks[all[at]!.id]!);
+    }
+    if (oldest === 0) return found;
 
-  /** Of `allWrites`, adds the last of each session to `found`, unless it is `known` or one of its causes. */
-  latestWritesBeyond(next: Access, known: Access | undefined, found: Access[] = []): readonly Access[] {
-    const clock = this.#sessionClocks[next.session]!;
-    const knownClock = known === undefined ? 0 : this.#writeClocks[known.id]!;
-    const { bySession } = this.#writesByKey[next.key.id]!;
-
-    const visit = (session: number): void => {
-      const writes = bySession.get(session);
-      if (writes === undefined) return;
-      let write = writes[writes.length - 1];
-      if (!this.#includes(clock, write!))
-        write = writes[countLeading(writes, (one) => this.#includes(clock, one)) - 1];
-      if (write !== undefined && !this.#includes(knownClock, write)) found.push(write);
-    };
-    if (bySession.size <= (known === undefined ? RECENT_WRITES : FEW_WRITERS))
-      for (const session of bySession.keys()) visit(session);
-    else this.#clocks.forEachAhead(clock, knownClock, visit);
+    clocks.forEachAhead(clock, covered, (session, rank, coveredRank) => {
+      const writes = coveredRank < ranks[oldest - 1]! ? bySession.get(session) : undefined;
+      const write = writes?.[countLeading(writes, ({ id }) => this.#ranks[id]! <= rank) - 1];
+      if (write !== undefined && this.#ranks[write.id]! > coveredRank) found.push(write);
+    });
     return found;
   }
 
   /**
    * Returns the chain from `write` to an access that it causes, with the fewest changes of session. Each access either
-   * follows its predecessor in one session, or has read it.
+   * follows its predecessor in one session, or has read it. With `isBeforeResult`, the chain does not rely on what
+   * `effect` itself has read.
    */
-  chain(write: Access, effect: Access): readonly Access[] {
+  chain(write: Access, effect: Access, isBeforeResult = false): readonly Access[] {
     const next = new Map<Access, Access>();
     const visited = new Set<Access>();
     const queue = new Set([effect]);
@@ -149,6 +148,7 @@ export class Causes {
         read = read.previous
       ) {
         visited.add(read);
+        if (isBeforeResult && read === effect) continue;
         for (const source of this.#sources[read.id] ?? []) {
           if (next.has(source) || (source !== write && !this.precedes(write, source))) continue;
           if (read !== last && !next.has(read)) next.set(read, last);

@@ -25,42 +25,55 @@ export class Clocks {
   get(clock: Clock, session: number): number {
     let branch = clock;
     for (let shift = this.#rootShift; typeof branch !== 'number'; shift -= BITS)
-      branch = branch[(session >> shift) % WIDTH]!;
+      branch = branch[(session >> shift) & (WIDTH - 1)]!;
     return branch;
   }
 
   with(clock: Clock, session: number, entry: number, shift = this.#rootShift): Clock {
     const copy = (typeof clock === 'number' ? this.#emptyBranch : clock).slice();
-    const at = (session >> shift) % WIDTH;
+    const at = (session >> shift) & (WIDTH - 1);
     copy[at] = shift === 0 ? entry : this.with(copy[at]!, session, entry, shift - BITS);
     return copy;
   }
 
   /** Returns the larger of each pair of entries. Of two equal branches it keeps `b`, so that they come to be shared. */
   join(a: Clock, b: Clock): Clock {
-    if (typeof a === 'number') return typeof b === 'number' && a > b ? a : b;
+    if (typeof a === 'number') return b;
     if (typeof b === 'number' || a === b) return a;
 
     let joined: Clock[] | undefined;
     let isA = true;
     for (let at = 0; at < a.length; at++) {
-      const branch = a[at] === b[at] ? a[at]! : this.join(a[at]!, b[at]!);
-      if (branch !== b[at]) (joined ??= b.slice())[at] = branch;
-      if (branch !== a[at]) isA = false;
+      const ofA = a[at]!;
+      const ofB = b[at]!;
+      // Entries are compared apart from branches, because `===` is slow where it meets both types.
+      if (typeof ofA === 'number' && typeof ofB === 'number') {
+        if (ofA > ofB) (joined ??= b.slice())[at] = ofA;
+        else if (ofA < ofB) isA = false;
+        continue;
+      }
+
+      const branch = this.join(ofA, ofB);
+      if (branch !== ofB) (joined ??= b.slice())[at] = branch;
+      if (branch !== ofA) isA = false;
     }
     return joined === undefined ? b : isA ? a : joined;
   }
 
   /** Visits the sessions whose entry in `a` is larger than in `b`. */
-  forEachAhead(a: Clock, b: Clock, visit: (session: number) => void, prefix = 0): void {
-    if (typeof a === 'number') {
-      if (typeof b === 'number' && a > b) visit(prefix);
-      return;
-    }
+  forEachAhead(
+    a: Clock,
+    b: Clock,
+    visit: (session: number, inA: number, inB: number) => void,
+    prefix = 0,
+  ): void {
+    if (typeof a === 'number' || a === b) return;
 
     for (let at = 0; at < a.length; at++) {
-      const other = typeof b === 'number' ? 0 : b[at]!;
-      if (a[at] !== other) this.forEachAhead(a[at]!, other, visit, prefix * WIDTH + at);
+      const ofA = a[at]!;
+      const ofB = typeof b === 'number' ? 0 : b[at]!;
+      if (typeof ofA !== 'number') this.forEachAhead(ofA, ofB, visit, prefix * WIDTH + at);
+      else if (typeof ofB === 'number' && ofA > ofB) visit(prefix * WIDTH + at, ofA, ofB);
     }
   }
 }

@@ -133,7 +133,9 @@ class ProofWriter {
   }
 
   #chainOf({ read, write, earlierRead }: Obligation): readonly Access[] {
-    return earlierRead === undefined ? this.#evidence.causes.chain(write, read) : [write, earlierRead, read];
+    return earlierRead === undefined
+      ? this.#evidence.causes.chain(write, read, !this.#hasSets)
+      : [write, earlierRead, read];
   }
 
   #sayOlder(older: Access, newer: Access): void {
@@ -192,7 +194,7 @@ class ProofWriter {
   /** Says why a cited write happened at all, and why a cited read has no other source. */
   #sayPremisesOf(access: Access): void {
     const reader = this.#evidence.confirmations.get(access);
-    if (reader !== undefined)
+    if (reader !== undefined && !this.#cited.has(reader))
       this.#say(
         `op ${access.start} was not acknowledged, but took effect: process ${reader.process} ${this.#action(reader)}`,
       );
@@ -206,9 +208,9 @@ class ProofWriter {
   }
 
   #finish(kind: Kind, what: string, blocked: Access): SessionProof {
-    this.#sentences.push(RULE_BY_KIND[kind]);
     // The loop also reaches the accesses that it cites itself.
     for (const access of this.#cited) this.#sayPremisesOf(access);
+    this.#sentences.push(RULE_BY_KIND[kind]);
 
     const operations = [...this.#cited].sort((a, b) => a.start - b.start).map(operationDetailsOf);
     return { kind, what, sentences: [...new Set(this.#sentences)], operations, blocked: blocked.start };

@@ -167,7 +167,7 @@ class RegisterPass {
     const seesEarlier =
       !earlierRead || this.#require('monotonic-reads', read, this.#writeReadBy(earlierRead)!, earlierRead);
     if (seesOwn && seesEarlier)
-      for (const write of causes.latestWritesBeyond(read, source)) this.#require('causal', read, write);
+      for (const write of causes.latestWrites(read, source)) this.#require('causal', read, write);
 
     if (source === undefined) return;
     lastReads.set(read.session, read);
