@@ -143,7 +143,7 @@ services() {
 # The README and the pages that walk through examples have their own steps, which also compare the output.
 pages() {
   local page pages=()
-  local walked='guides/(tutorial|races|exploring-programs|crashes|debugging|ci)|/(javascript|services|exec|crash-testing)'
+  local walked='guides/(tutorial|guarantees|races|exploring-programs|crashes|debugging|ci)|/(javascript|services|exec|crash-testing)'
   for page in docs/{guides,reference}/*.md; do [[ $page =~ ($walked)\.md$ ]] || pages+=("$page"); done
   node .ci/pages.mjs systems/README.md "${pages[@]}"
 }
@@ -172,6 +172,8 @@ step computes guide-races 'docs/guides/races|docs/reference/exec|harness/campaig
   'the guide for races and the reference of exec print what they show' walk_through docs/guides/races.md docs/reference/exec.md
 step computes guide-exploring 'docs/guides/exploring-programs|systems/programs/redis/|harness/campaign/(report|space)/' \
   'the guide for exploring prints what it shows' walk_through docs/guides/exploring-programs.md
+step computes guide-guarantees 'docs/guides/guarantees|checkers/(sessions/|staleness|objects/(regular|staleness))|harness/run/plan/load/delivery' \
+  'the guide for guarantees prints what it shows' walk_through docs/guides/guarantees.md
 step computes guide-crashes 'docs/guides/crashes|docs/reference/crash-testing|harness/run/crash/' \
   'the guide and the reference for crashes print what they show' walk_through docs/guides/crashes.md docs/reference/crash-testing.md
 step computes guide-debugging 'docs/guides/debugging|harness/diagnose/' \

@@ -13,6 +13,7 @@ const built = (path: string): string => fileURLToPath(new URL(path, import.meta.
 const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   check: { measures: 'checking linearizability' },
   logs: { measures: 'checking the histories in a checkout of Porcupine' },
+  guarantees: { measures: 'checking causal consistency' },
   transactions: {
     measures: 'checking transactions',
     node: ['--max-old-space-size=8000', built('transactions.js')],

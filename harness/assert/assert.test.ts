@@ -53,6 +53,7 @@ describe('a history in a test', () => {
     expect(message.replace(file!, 'FILE')).toMatchInlineSnapshot(`
       "not linearizable: 2 operations, register from null, one object
         ✗ linearizable  not linearizable: no valid order allows read → null (op 2)
+        · the 2 successful operations are causal; 1 of 1 read was stale
 
       stale read
         process 2 read nothing at 0.000 s (op 2).

@@ -170,7 +170,14 @@ function callsOf(drawn: Case): readonly Call[] {
   const [encode, decode] = REPRESENTATIONS[drawn.representation];
   const states = new Map<string, number>();
   return drawn.calls.map(({ f, argument, key, type, error, wrongResult, before, after }, process) => {
-    const input = { f: drawn.names[f]!, key, value: drawn.values[argument], process };
+    // Without `keyOf` or `partition`, either all operations have a key or none.
+    const needsKey = drawn.split === 'key' && drawn.calls.some((call) => call.key !== undefined);
+    const input = {
+      f: drawn.names[f]!,
+      key: needsKey ? (key ?? 'b') : key,
+      value: drawn.values[argument],
+      process,
+    };
     const { next, result } = rowOf(drawn, states.get(objectOf(drawn, input)) ?? 0, input);
     if (type === 'ok' || (type === 'info' && after % 2 === 0))
       states.set(objectOf(drawn, input), decode(encode(next)));

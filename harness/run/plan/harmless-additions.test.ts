@@ -48,7 +48,7 @@ const SCRIPTS: Record<
   sequential: REGISTER,
   causal: REGISTER,
   'read-your-writes': REGISTER,
-  'monotonic-reads': REGISTER,
+  'monotonic-reads': 'put "1" "1"; put "2" "2"; get null "2"; get null <"2"|"1">',
   'regular-register': REGISTER,
   'gfs-regions': 'write "1" "1"; read null <"1"|"9">',
   set: SET,
