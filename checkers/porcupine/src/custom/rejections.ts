@@ -167,5 +167,7 @@ function forgedOutputs(output: unknown, state: unknown, samples: readonly Sample
   const mayBeRead = !isObject(state) && typeof state === typeof (hasValue ? output['value'] : output);
   const values = mayBeRead ? [null, state] : [null];
   const replaced = hasValue ? values.map((value) => ({ ...output, value })) : isObject(output) ? [] : values;
-  return [alterValue(output), ...replaced, ...borrowed];
+  // The harness gives `ok` to a `cas` without a result, also if the model reads only `value`.
+  const added = isObject(output) && Object.keys(output).join() === 'ok' ? [{ ...output, value: '?' }] : [];
+  return [alterValue(output), ...replaced, ...added, ...borrowed];
 }
