@@ -416,6 +416,8 @@ export interface SystemTraits {
   readonly readsEachNode?: boolean;
   /** If true, the client sends an invocation to its `node`, so that a plan can ask for `replicas` or `everywhere`. */
   readonly readsOwnCopies?: boolean;
+  /** If true, a search aims faults at the requests on the nodes' own connections. The host finds this out. */
+  readonly usesSockets?: boolean;
   /**
    * The fields of `workload` that the client supports. For `route`, it must send an invocation to its `node`. For `resend`,
    * it must also pass on the `requestId`.
@@ -431,5 +433,7 @@ export interface System extends SystemTraits {
   createNode(env: Env, config: SystemConfig): Node;
   /** If true, handlers may be `async` and use global timers, and their continuations may call `env`. */
   readonly asynchronous?: boolean;
+  /** Packages that all simulated nodes share, with their dependencies, instead of evaluating them at every start. */
+  readonly shared?: readonly string[];
   readonly actions?: { readonly [name: string]: NodeAction };
 }

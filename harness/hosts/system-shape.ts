@@ -124,6 +124,7 @@ const traitsShape = z.object(
 const nodesShape = traitsShape.extend({
   createNode: functionSchema,
   asynchronous: z.boolean({ error: 'expected true or false' }).optional(),
+  shared: stringListSchema.optional(),
   actions: z
     .record(z.string(), z.object({ ...aboutField, run: functionSchema }), {
       error: 'expected a mapping of actions',

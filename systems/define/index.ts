@@ -10,7 +10,9 @@ export type * from './types.ts';
 
 const DEFAULT_CALL_TIMEOUT_MS = 500;
 const MEMBERS =
-  'node name about nodes callTimeout bugs marks options invariants operations roles leaderRole'.split(' ');
+  'node name about nodes callTimeout bugs marks options invariants shared operations roles leaderRole'.split(
+    ' ',
+  );
 
 /**
  * ```ts

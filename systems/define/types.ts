@@ -111,6 +111,8 @@ export interface SystemDefinition<Bug extends string = string, Options extends O
   readonly marks?: { readonly [name: string]: string };
   readonly options?: Options;
   readonly invariants?: readonly (() => Invariant<Any>)[];
+  /** Packages that all simulated nodes share, which is faster. They must keep no state in their modules. */
+  readonly shared?: readonly string[];
   /** Faultline finds these by simulating the nodes for a moment. List the operations if the nodes cannot be simulated. */
   readonly operations?: readonly string[];
   readonly roles?: readonly string[];

@@ -63,6 +63,7 @@ export function scenarioSpace(
     hasMembership: membership !== undefined,
     hasDatagrams: runsPrograms(host),
     stopsThreads: canHoldThreads(host),
+    usesSockets: system.usesSockets === true,
     hasStartup: runsPrograms(host) && plan.startup === undefined && plan.fromCopy !== true,
     // A simulation keeps the plan's rate, which is usually high already.
     hasBursts:

@@ -17,7 +17,7 @@ const LEADER_ROLE = /leader|primary|master|coordinator/i;
 /** A node that reports one of these takes part in elections, even if none has ended yet. */
 const ELECTION_ROLES = ['leader', 'follower', 'candidate'];
 
-type Traits = Pick<System, 'operations' | 'roles' | 'leaderRole'>;
+type Traits = Pick<System, 'operations' | 'roles' | 'leaderRole' | 'usesSockets'>;
 
 /** Rejects with `SetupError` if no node starts. */
 export async function discoverTraits(
@@ -54,6 +54,7 @@ export async function discoverTraits(
       );
   } finally {
     stopGuard();
+    await host.stop();
   }
 
   if (operations.size === 0) throw new SetupError(whyNoOperations(failure));
@@ -65,7 +66,7 @@ export async function discoverTraits(
   if (roles.has('leader') && roles.has('follower')) roles.add('candidate');
   const all = [...roles];
   const leaderRole = system.leaderRole || (all.find((role) => LEADER_ROLE.test(role)) ?? all[0]!);
-  return { operations: [...operations], roles: all, leaderRole };
+  return { operations: [...operations], roles: all, leaderRole, usesSockets: host.tcp.listeners.size > 0 };
 }
 
 async function watch(host: SimHost, operations: Set<string>, roles: Set<string>): Promise<void> {

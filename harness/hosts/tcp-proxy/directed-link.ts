@@ -12,6 +12,8 @@ interface LinkListener {
 
 /** How long a message is held back so that later ones overtake it, ms. */
 const REORDER_DELAY_MS = { min: 10, max: 100 } as const;
+/** How long TCP takes to send a lost segment again, ms. */
+const RETRANSMISSION_MS = 200;
 
 /** One scheduled delivery of a message. A lost message has no copies; a duplicated one has two. */
 export interface ScheduledDelivery {
@@ -77,6 +79,11 @@ export class DirectedLink {
       ? { dueTime: dueTime + min + this.#random() * (max - min), mayBeOvertaken: true }
       : { dueTime, mayBeOvertaken: false };
     return isDuplicated ? [copy, copy] : [copy];
+  }
+
+  /** Returns the delivery time of a part of a stream, which loss only delays. */
+  segmentDeliveryTime(now: number): number {
+    return this.scheduleDeliveries(now)[0]?.dueTime ?? this.deliveryTime(now) + RETRANSMISSION_MS;
   }
 
   #drawChance(probability: number): boolean {

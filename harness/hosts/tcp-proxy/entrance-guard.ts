@@ -26,7 +26,7 @@ export class ConnectionAuthenticator {
   }
 
   /** Calls `enter` after a valid hello, with the bytes read so far pushed back onto the socket. */
-  admit(socket: Socket, enter: () => void): void {
+  admit(socket: Socket, enter: (isTunnel: boolean) => void): void {
     let read = Buffer.alloc(0);
     const done = (): void => {
       this.#unidentifiedSockets.delete(socket);
@@ -35,13 +35,13 @@ export class ConnectionAuthenticator {
     const leave = (): void => void socket.destroy();
     const take = (chunk: Buffer): void => {
       read = Buffer.concat([read, chunk]);
-      const knows = this.#hasValidHello(read);
-      if (knows === undefined) return;
+      const hello = this.#validHello(read);
+      if (hello === undefined) return;
       done();
-      if (knows) {
+      if (hello) {
         socket.pause();
         socket.unshift(read);
-        enter();
+        enter(hello.port !== undefined);
         socket.resume();
         return;
       }
@@ -54,8 +54,8 @@ export class ConnectionAuthenticator {
     if (this.#unidentifiedSockets.size > MAX_UNIDENTIFIED_CONNECTIONS) oldest?.destroy();
   }
 
-  /** Returns whether the first frame is a hello with the secret, or undefined if that frame is incomplete. */
-  #hasValidHello(bytes: Buffer): boolean | undefined {
+  /** Returns the first frame if it is a hello with the secret, undefined if it is incomplete, and otherwise false. */
+  #validHello(bytes: Buffer): Extract<Frame, { kind: 'hello' }> | false | undefined {
     if (bytes.length < HEADER_SIZE) return undefined;
     const length = bytes.readUInt32BE(0);
     if (length > MAX_HELLO_BYTES) return false;
@@ -69,7 +69,7 @@ export class ConnectionAuthenticator {
     } catch (error) {
       if (!(error instanceof WireError)) throw error;
     }
-    return first?.kind === 'hello' && matchesSecret(first.secret, this.#secret);
+    return first?.kind === 'hello' && matchesSecret(first.secret, this.#secret) && first;
   }
 }
 

@@ -4,6 +4,8 @@
  */
 import { Worker } from 'node:worker_threads';
 import type { Endpoint, LinkCounters } from '../../../nemesis/host.ts';
+import type { HeldNode, Moment } from '../../../nemesis/moments/moment.ts';
+import type { SendKind } from '../../../nemesis/moments/sends.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address } from '../../../systems/program.ts';
 import { builtModule } from '../../../platform/node/built.ts';
@@ -19,6 +21,9 @@ import type {
 } from './proxy-protocol.ts';
 
 export class LinkProxy {
+  /** What the nodes had sent through tunnels when the latest wait for a send ended. */
+  sendKinds: readonly SendKind[] | undefined;
+  #lastWaitId = 0;
   readonly #worker: Worker;
   readonly #peer: Peer<ProxyApi>;
   readonly #whenReady: Promise<void>;
@@ -53,6 +58,21 @@ export class LinkProxy {
 
   sendCommand(command: ProxyCommand): Promise<readonly LinkCounters[]> {
     return this.#peer.call('apply', command);
+  }
+
+  /** Waits for the moment `before: send` in a tunnel. */
+  async holdAt(moment: Moment, signal: AbortSignal): Promise<HeldNode | undefined> {
+    if (signal.aborted) return undefined;
+    const id = ++this.#lastWaitId;
+    const release = (): Promise<void> => this.#peer.call('release', id).catch(() => undefined);
+    const abort = (): void => void release();
+
+    signal.addEventListener('abort', abort, { once: true });
+    const reached = await this.#peer.call('holdAt', id, moment).catch(() => undefined);
+    signal.removeEventListener('abort', abort);
+
+    this.sendKinds = reached?.kinds;
+    return reached?.node === undefined ? undefined : { node: reached.node, release };
   }
 
   /** Returns the most recent messages recorded since the previous call. */

@@ -17,6 +17,7 @@ import type { DeliveryOutcome } from '../host.ts';
 import type { DirectedLink } from './directed-link.ts';
 import { FrameAssembler, frameEnd, concatenateFrames, writeAll } from './frames.ts';
 import { resetSocket } from './reset.ts';
+import type { Tap } from './tunnel-moments.ts';
 
 /** Bytes to queue on a stalled link before reading stops. */
 const MAX_STALLED_BYTES = 256 * 1024;
@@ -38,6 +39,9 @@ export class Pipe {
   /** Resets both sockets of the connection. */
   readonly #resetConnection: () => void;
   readonly #assembler: FrameAssembler;
+  /** Present in a tunnel. */
+  readonly #tap: Tap | undefined;
+  #isHeld = false;
   #source: Socket | undefined;
   #sink: Socket | undefined;
   #queue: QueuedItem[] = [];
@@ -55,14 +59,25 @@ export class Pipe {
   /** `carries` is true for the connecting direction, which uses its link even before any data is sent. */
   constructor(
     link: DirectedLink,
-    { carries, isRaw }: { readonly carries: boolean; readonly isRaw: boolean },
+    {
+      carries,
+      isRaw,
+      tap,
+    }: { readonly carries: boolean; readonly isRaw: boolean; readonly tap?: Tap | undefined },
     resetConnection: () => void,
   ) {
     this.#link = link;
+    this.#tap = tap;
     this.#assembler = new FrameAssembler(isRaw);
     this.#hasUsedLink = carries;
     this.#resetConnection = resetConnection;
     link.pipes.add(this);
+  }
+
+  /** TCP sends discarded bytes again, so a tunnel only stalls. */
+  get mode(): DirectedLink['mode'] {
+    const { mode } = this.#link;
+    return mode === 'discard' && this.#tap !== undefined ? 'stall' : mode;
   }
 
   readFrom(source: Socket): void {
@@ -98,7 +113,7 @@ export class Pipe {
   /** Stops delivery permanently. Keeps reading the source in order to detect its close. */
   finish(): void {
     this.#isDone = true;
-    this.#recordQueuedOutcomes(this.#link.mode === 'open' ? 'down' : 'cut');
+    this.#recordQueuedOutcomes(this.mode === 'open' ? 'down' : 'cut');
     this.#queue = [];
     this.#head = 0;
     this.#queuedBytes = 0;
@@ -108,11 +123,11 @@ export class Pipe {
   }
 
   modeChanged(): void {
-    if (this.#link.mode === 'reset' && this.#hasUsedLink) {
+    if (this.mode === 'reset' && this.#hasUsedLink) {
       this.#resetConnection();
       return;
     }
-    if (this.#link.mode === 'discard') this.#discardQueue();
+    if (this.mode === 'discard') this.#discardQueue();
     this.#deliverDueItems();
   }
 
@@ -125,16 +140,26 @@ export class Pipe {
     if (this.#isDone) return;
     this.#link.offeredBytes += chunk.length;
     this.#hasUsedLink = true;
+    this.#isHeld ||= this.#tap?.(chunk, (isSent) => this.#release(isSent)) ?? false;
     const pieces = this.#assembler.pushWithoutJoining(chunk);
     if (pieces.length > 0) this.#forwardOrQueue(pieces);
     if (this.#assembler.isMalformed) this.#forwardOrQueue([this.#assembler.takeRemainder()]);
-    if (this.#link.mode === 'reset') this.#resetConnection();
+    if (this.mode === 'reset') this.#resetConnection();
+  }
+
+  #release(isSent: boolean): void {
+    this.#isHeld = false;
+    if (isSent) return this.#deliverDueItems();
+
+    this.#discardQueue();
+    this.fail();
+    // What the dead node wrote later must not arrive without the bytes before it.
+    this.#source?.destroy();
   }
 
   /** Forwards or queues complete frames, given in pieces, or the raw bytes of an unframed stream. */
   #forwardOrQueue(pieces: readonly Buffer[]): void {
-    const { mode, shape } = this.#link;
-    if (mode !== 'discard' && shape === null && this.#isWritable() && this.#head === this.#queue.length) {
+    if (this.#link.shape === null && this.#isWritable() && this.#head === this.#queue.length) {
       this.#sawHandshake = true;
       this.#write(pieces, performance.now());
     } else this.#queueOrDiscard(concatenateFrames(pieces));
@@ -144,7 +169,7 @@ export class Pipe {
   /** Queues or discards data that cannot be forwarded immediately. */
   #queueOrDiscard(run: Buffer): void {
     const now = performance.now();
-    if (this.#link.mode === 'discard') {
+    if (this.mode === 'discard') {
       if (this.#assembler.isMalformed) this.#resetConnection();
       else {
         this.#link.recordOutcome('cut', now, now, [run]);
@@ -152,7 +177,10 @@ export class Pipe {
           this.#queueItem(this.#createDataItem(run.subarray(0, frameEnd(run, 0))), now);
       }
     } else if (this.#assembler.isMalformed) {
-      this.#queueItem(this.#createDataItem(run), this.#link.deliveryTime(now));
+      this.#queueItem(
+        this.#createDataItem(run),
+        this.#tap ? this.#link.segmentDeliveryTime(now) : this.#link.deliveryTime(now),
+      );
       this.#deliverDueItems();
     } else {
       // Queue each message separately: each has its own delay, and a later discard may drop any of them.
@@ -179,7 +207,7 @@ export class Pipe {
 
   #queueClose(end: 'end' | 'reset'): void {
     if (this.#isDone) return;
-    if (this.#link.mode === 'reset') {
+    if (this.mode === 'reset') {
       this.#resetConnection();
       return;
     }
@@ -199,7 +227,7 @@ export class Pipe {
   }
 
   #isWritable(): boolean {
-    return this.#link.mode === 'open' && this.#sink !== undefined && !this.#isSinkFull;
+    return this.mode === 'open' && this.#sink !== undefined && !this.#isSinkFull && !this.#isHeld;
   }
 
   /** Delivers the items that are due and schedules a timer for the rest. */
@@ -273,7 +301,7 @@ export class Pipe {
   }
 
   #hasQueueSpace(): boolean {
-    switch (this.#link.mode) {
+    switch (this.mode) {
       case 'discard':
       case 'reset':
         return true;

@@ -9,6 +9,7 @@ import type { DirectedLink } from './directed-link.ts';
 import { FrameAssembler } from './frames.ts';
 import { Pipe } from './pipe.ts';
 import { resetSocket } from './reset.ts';
+import type { TunnelTaps } from './tunnel-moments.ts';
 
 export class ProxiedConnection {
   readonly #clientSocket: Socket;
@@ -20,19 +21,22 @@ export class ProxiedConnection {
   #isClosed = false;
   readonly #isRaw: boolean;
 
-  /** `target` returns undefined while the target is down. `isRaw` means that the traffic is not framed. */
+  /** `target` returns undefined while the target is down. `isRaw` means that the traffic is not framed. A tunnel has `taps`. */
   constructor(
     clientSocket: Socket,
     { link, reverse }: { readonly link: DirectedLink; readonly reverse: DirectedLink },
     target: () => Address | undefined,
     isRaw: boolean,
+    taps?: TunnelTaps,
   ) {
     this.#clientSocket = clientSocket;
     this.#link = link;
     this.#target = target;
     this.#isRaw = isRaw;
-    this.#pipeToServer = new Pipe(link, { carries: true, isRaw }, () => this.reset());
-    this.#pipeToClient = new Pipe(reverse, { carries: false, isRaw }, () => this.reset());
+    this.#pipeToServer = new Pipe(link, { carries: true, isRaw, tap: taps?.toServer }, () => this.reset());
+    this.#pipeToClient = new Pipe(reverse, { carries: false, isRaw, tap: taps?.toClient }, () =>
+      this.reset(),
+    );
     this.#pipeToServer.readFrom(clientSocket);
     this.#pipeToClient.writeTo(clientSocket);
   }
@@ -40,7 +44,7 @@ export class ProxiedConnection {
   /** Connects to the target. Returns false while the link is stalled. Do not call again after it returns true. */
   dial(): boolean {
     if (this.#isClosed) return true;
-    if (this.#link.mode === 'stall') return false;
+    if (this.#pipeToServer.mode === 'stall') return false;
     const address = this.#target();
     if (this.#link.mode === 'reset') this.reset();
     else if (address === undefined) this.#refuse();

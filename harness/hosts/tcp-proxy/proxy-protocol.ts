@@ -1,5 +1,7 @@
 /** Messages between the host thread and the link proxy's worker thread. */
 import type { CutMode, Endpoint, Link, LinkCounters, Shape } from '../../../nemesis/host.ts';
+import type { Moment } from '../../../nemesis/moments/moment.ts';
+import type { SendKind } from '../../../nemesis/moments/sends.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address } from '../../../systems/program.ts';
 import type { EncodedMessageLog } from './kept-messages.ts';
@@ -51,6 +53,12 @@ export interface ProxyApi {
     /** Returns counters only for the command `counters`. */
     apply(command: ProxyCommand): readonly LinkCounters[];
     takeMessages(): EncodedMessageLog;
+    /** Resolves with the node that has reached the moment, or with none after `release`. */
+    holdAt(
+      id: number,
+      moment: Moment,
+    ): Promise<{ readonly node: NodeId | undefined; readonly kinds: readonly SendKind[] | undefined }>;
+    release(id: number): Promise<void>;
   };
 }
 

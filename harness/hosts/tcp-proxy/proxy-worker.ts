@@ -14,5 +14,10 @@ const hostPeer = connect<ProxyOwner, ProxyApi>(parentPort, {
     listen: () => proxyServer.listen(),
     apply: (command) => proxyServer.execute(command),
     takeMessages: () => proxyServer.takeMessages(),
+    holdAt: async (id, moment) => ({
+      node: await proxyServer.moments.wait(id, moment),
+      kinds: proxyServer.moments.sends.kinds,
+    }),
+    release: (id) => proxyServer.moments.release(id),
   },
 });

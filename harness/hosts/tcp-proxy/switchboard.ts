@@ -15,6 +15,7 @@ import { ConnectionOwners, FOREIGN_PEER } from './connection-owners.ts';
 import type { ProxyAddresses, LinkListenAddress, ProxyCommand, ProxyOptions } from './proxy-protocol.ts';
 import { MessageRecorder, type EncodedMessageLog } from './kept-messages.ts';
 import { ProxiedConnection } from './proxied-connection.ts';
+import { TunnelMoments } from './tunnel-moments.ts';
 import { uniformRandom } from '../../../platform/os/random.ts';
 
 /** Connections on one link at a time; further ones are closed. */
@@ -25,6 +26,7 @@ const MAX_CONNECTIONS_PER_LISTENER = 2048;
 const MAX_STALLED_CONNECTS = 256;
 
 export class ProxyServer {
+  readonly moments: TunnelMoments = new TunnelMoments();
   readonly #nodes: readonly NodeId[];
   readonly #secret: string | undefined;
   readonly #proxyAddresses: ProxyAddresses | undefined;
@@ -86,8 +88,10 @@ export class ProxyServer {
   /** Executes a command completely before any more data is forwarded. Throws if a link does not exist. */
   execute(command: ProxyCommand): readonly LinkCounters[] {
     if (command.kind === 'address') {
-      if (command.address === null) this.#addresses.delete(command.node);
-      else this.#addresses.set(command.node, command.address);
+      if (command.address === null) {
+        this.#addresses.delete(command.node);
+        this.moments.onNodeEnded(command.node);
+      } else this.#addresses.set(command.node, command.address);
       return [];
     }
     if (command.kind === 'began') {
@@ -124,9 +128,15 @@ export class ProxyServer {
 
   async #listen(link: DirectedLink): Promise<LinkListenAddress> {
     const pair = { link, reverse: this.#directedLink({ from: link.to, to: link.from }) };
-    const enter = (clientSocket: Socket): void =>
+    const enter = (clientSocket: Socket, isTunnel = false): void =>
       this.#admitConnection(
-        new ProxiedConnection(clientSocket, pair, () => this.#addresses.get(link.to), false),
+        new ProxiedConnection(
+          clientSocket,
+          pair,
+          () => this.#addresses.get(link.to),
+          isTunnel,
+          isTunnel ? this.moments.tapsFor(link.from, link.to) : undefined,
+        ),
         link,
       );
     const guard =
@@ -135,7 +145,7 @@ export class ProxyServer {
         : new ConnectionAuthenticator(this.#secret, () => this.#onForeignConnection(link.to as NodeId));
     const server = createServer({ allowHalfOpen: true, noDelay: true }, (clientSocket) => {
       if (guard === undefined) enter(clientSocket);
-      else guard.admit(clientSocket, () => enter(clientSocket));
+      else guard.admit(clientSocket, (isTunnel) => enter(clientSocket, isTunnel));
     });
     server.maxConnections = MAX_CONNECTIONS;
     return { from: link.from, to: link.to, address: await listenAt(server) };

@@ -7,6 +7,9 @@
  *   clients → node   ["request", <id>, <body>]
  *   node → clients   ["reply", <id>, <response>]
  *
+ * A hello with a port as its fourth element opens a *tunnel* to a server of the user's code. The node answers with one byte, and all
+ * further bytes are the user's.
+ *
  * The last digits of a request id are the client's process number, so that recorded messages can be attributed.
  *
  * A client sends requests only after the welcome. A request to a node that refuses connections was therefore definitely
@@ -23,14 +26,16 @@ import {
 } from './frames.ts';
 
 export type Frame =
-  | { readonly kind: 'hello'; readonly from: string; readonly secret: string }
+  | { readonly kind: 'hello'; readonly from: string; readonly secret: string; readonly port?: number }
   | { readonly kind: 'welcome' }
   | { readonly kind: 'message'; readonly message: Message }
   | { readonly kind: 'request'; readonly id: number; readonly body: Message }
   | { readonly kind: 'reply'; readonly id: number; readonly body: Message };
 
 /** `secret` is the run's secret (`secret.ts`). */
-export const helloFrame = (from: string, secret: string): string => JSON.stringify(['hello', from, secret]);
+export const helloFrame = (from: string, secret: string, ...port: [number] | []): string =>
+  JSON.stringify(['hello', from, secret, ...port]);
+export const TUNNEL_ACCEPTED = '+';
 export const WELCOME_FRAME = '["welcome"]';
 export const messageFrame = (body: Message): Payload => framePayload('["message",', body);
 export const requestFrame = (id: number, body: Message): Payload => framePayload(`["request",${id},`, body);
@@ -98,11 +103,12 @@ function parseFrame(text: string, bytes: Uint8Array | undefined): Frame {
     throw new WireError('a frame that is not JSON');
   }
   if (!Array.isArray(frame)) throw new WireError('a frame that is not an array');
-  const [kind, first, second]: unknown[] = frame;
+  const [kind, first, second, port]: unknown[] = frame;
   switch (kind) {
     case 'hello':
-      if (frame.length === 3 && typeof first === 'string' && typeof second === 'string')
-        return { kind, from: first, secret: second };
+      if (typeof first !== 'string' || typeof second !== 'string') break;
+      if (frame.length === 3) return { kind, from: first, secret: second };
+      if (frame.length === 4 && typeof port === 'number') return { kind, from: first, secret: second, port };
       break;
     case 'welcome':
       if (frame.length === 1) return { kind };

@@ -51,6 +51,8 @@ interface DenseSpace {
   readonly hasOwnActions: boolean;
   /** Whether the host has the network moments. */
   readonly stopsThreads: boolean;
+  /** Whether the nodes of a JavaScript system have connections of their own. */
+  readonly usesSockets?: boolean;
   readonly hasStartup: boolean;
   /** Whether the nodes have real sockets. */
   readonly hasDatagrams?: boolean;

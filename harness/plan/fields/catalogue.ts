@@ -36,6 +36,7 @@ export type SystemEntry = Pick<
   | 'marks'
   | 'readsEachNode'
   | 'readsOwnCopies'
+  | 'usesSockets'
   | 'delivery'
 > & {
   /** Undefined if the roles are known only at run time. */

@@ -15,6 +15,7 @@ import {
   type Diagnostic,
   type Path,
 } from '../fields/diagnostic.ts';
+import { findHost } from '../../hosts/registry.ts';
 import { canHoldThreads, threadHoldingHost } from '../schema/holds-field.ts';
 import { nodeRange } from '../node-names.ts';
 
@@ -98,7 +99,8 @@ export function checkMoment(path: Path, entry: object, setting: MomentContext): 
       expected,
     });
   }
-  if (isThreadMoment({ operation }) && !canHoldThreads(setting.host)) {
+  const isSendOfModule = operation === 'send' && findHost(setting.host)?.runs === 'modules';
+  if (isThreadMoment({ operation }) && !isSendOfModule && !canHoldThreads(setting.host)) {
     const momentText = operation === 'enter' ? 'in a function' : 'that uses a connection';
     const message = `host ${inBackticks(setting.host)} cannot stop a thread ${momentText}`;
     mistakes.push(diagnosticFor(first!, message, `this works for programs on: ${threadHoldingHost}`));

@@ -2,12 +2,14 @@
  * Runs an experiment on the simulated host, using the caller's recorder. The plan, its seeds and the Faultline version
  * fully determine the run.
  */
+import { caveatEntry } from '../../../checkers/caveats.ts';
 import { onlineChecks } from '../../../checkers/online-checks.ts';
 import type { FoundViolation } from '../../../checkers/linearizable/online.ts';
 import type { RecordedFault } from '../../../nemesis/index.ts';
 import type { Json, NodeId } from '../../../systems/contract.ts';
 import type { Recorder } from '../../../history/recorder.ts';
 import type { TraceListener } from '../../hosts/javascript/sim/draws.ts';
+import type { UserCopier } from '../../hosts/javascript/system-copies.ts';
 import { prepareSystem } from '../../hosts/prepare.ts';
 import { SimHost, type FateListener, type SimOptions } from '../../hosts/javascript/sim/index.ts';
 import { loadModuleSystem, systemFileOf } from '../../hosts/system.ts';
@@ -73,7 +75,7 @@ export async function runSimulation(plan: Plan, options: SimulationOptions): Pro
 
 async function simulateSystem(
   plan: Plan,
-  { system, copier }: Pick<SimOptions, 'system' | 'copier'>,
+  { system, copier }: Pick<SimOptions, 'system'> & { readonly copier?: UserCopier },
   options: SimulationOptions,
 ): Promise<SimulationEnding> {
   const { onEvent, onLog, onFate, onMark, onChange, trace } = options;
@@ -111,6 +113,12 @@ async function simulateSystem(
     watching,
     (limit, work) => host.runUntilSettled(limit, work),
   );
+
+  for (const [name, cause] of copier?.sharedPackages ?? []) {
+    const reason = `all nodes share any state of the package ${name}, because ${cause}`;
+    const remedy = 'if it keeps data, run the plan on the host `process` too';
+    history.record(caveatEntry({ check: 'host', cause: 'host-limit', part: name, reason, remedy }));
+  }
   options.onEnd?.(host);
   await host.stop();
   return { ...ending, marks: host.marks, events: host.queue.executedCount };

@@ -1,5 +1,5 @@
 /**
- * Compiles a user's JavaScript or TypeScript file into a function that evaluates it, and resolves its imports.
+ * Compiles a JavaScript or TypeScript file into a function that evaluates it, and resolves its imports.
  * jiti does the translation. It keeps every statement on its line, so stack traces need no source map.
  */
 import { mkdirSync, readFileSync, statSync } from 'node:fs';
@@ -10,23 +10,33 @@ import { runInThisContext, Script } from 'node:vm';
 import type * as JitiPackage from 'jiti';
 import { builtModule } from '../built.ts';
 import { cacheFolder } from '../cache-folder.ts';
+import { packageFolderOf } from './packages.ts';
 
 /** What the code of a module refers to, besides globals. The names that begin with `jiti` are those in jiti's output. */
 export interface ModuleScope {
   readonly exports: object;
-  readonly module: { exports: unknown };
+  readonly module: { exports: unknown } | undefined;
   readonly require: unknown;
+  readonly globalThis: object;
+  readonly global: object;
+  readonly process: object;
   readonly __filename: string;
   readonly __dirname: string;
   readonly __importMeta: object;
   /** Performs a static import without waiting. */
   readonly __importNow: (specifier: string) => unknown;
+  /** Performs a dynamic import of a CommonJS file. */
+  readonly __importLater: (specifier: string) => Promise<unknown>;
   readonly jitiImport: (specifier: string) => Promise<unknown>;
   readonly jitiESMResolve: (specifier: string) => string;
 }
 
 export interface CompiledModule {
   readonly file: string;
+  readonly url: string;
+  readonly isCommonJs: boolean;
+  /** Whether the code may get at the global object other than through its scope: it is not strict, or it compiles code. */
+  readonly mayReachRealGlobal: boolean;
   readonly staticImports: readonly string[];
   /** The dynamic imports and `require` calls whose argument is a string literal. */
   readonly lazyImports: readonly string[];
@@ -35,17 +45,21 @@ export interface CompiledModule {
   readonly evaluateAsync: (scope: ModuleScope) => Promise<void>;
   /** Returns the path of a file, or the name of a built-in module. Throws if there is no such module. */
   readonly resolve: (specifier: string) => string;
+  /** The same for `require`, to which a package may offer other files. */
+  readonly resolveRequired: (specifier: string) => string;
 }
 
 const TYPESCRIPT_FILE = /\.[cm]?tsx?$/;
 
 const PARAMETERS =
-  '{ exports, module, require, __filename, __dirname, __importMeta, __importNow, jitiImport, jitiESMResolve }';
+  '{ exports, module, require, globalThis, global, process, __filename, __dirname, __importMeta, __importNow, __importLater, jitiImport, jitiESMResolve }';
 const STATIC_IMPORT = /\bawait jitiImport\(("[^"]+")\)/g;
-const LAZY_IMPORT = /(?:=> jitiImport|\brequire)\(\s*(["'])([^"']+)\1\s*\)/g;
+const LAZY_IMPORT = /(?:=> jitiImport|__importLater|\brequire)\(\s*(["'])([^"']+)\1\s*\)/g;
+const DYNAMIC_IMPORT = /(?<![\w$#])import\b(?=\s*\()/g;
 const SYNTAX_ERROR = /^exports\.__JITI_ERROR__ = (.*)/;
 
 const scriptTexts = new Map<string, string>();
+let jitiOfLibraries: JitiPackage.Jiti | undefined;
 
 /** Returns the text that V8 has compiled for a file, to which the offsets of its coverage refer. */
 export function compiledTextOf(file: string): string | undefined {
@@ -53,39 +67,77 @@ export function compiledTextOf(file: string): string | undefined {
 }
 
 /** Throws a `SyntaxError` that names the line. */
-export function compileModule(file: string): CompiledModule {
-  const jiti = createJiti(file);
-  const code = translate(file, jiti);
+export function compileModule(file: string, isLibrary: boolean): CompiledModule {
+  const url = pathToFileURL(file).href;
+  // A library's `tsconfig.json` was for its build, and may extend a file that is not installed.
+  const jiti = isLibrary ? (jitiOfLibraries ??= createJiti(file, false)) : createJiti(file, true);
+  const source = readFileSync(file, 'utf8').replace(/^\uFEFF/, '');
+  const commonJs = asCommonJs(file, source);
+  const code = commonJs ?? translate(file, source, jiti);
   const syncCode = code.replaceAll(STATIC_IMPORT, '__importNow($1)');
 
   // An `await` is a syntax error in a static block, whereas a function would take `await (x)` for a call.
-  const awaits = /\bawait\b/.test(syncCode) && !isScript(`(class { static { ${syncCode}\n} })`);
+  const awaits =
+    commonJs === undefined && /\bawait\b/.test(syncCode) && !isScript(`(class { static { ${syncCode}\n} })`);
   const compile = <Run>(keyword: string, body: string): Run => {
     // The inner function lets the module declare a name such as `require` itself.
     const text = `((${PARAMETERS}) => (${keyword} function () { ${body}\n}).call(exports))`;
     scriptTexts.set(file, text);
-    return runInThisContext(text, { filename: pathToFileURL(file).href }) as Run;
+    return runInThisContext(text, { filename: url }) as Run;
   };
   let evaluateAsync: CompiledModule['evaluateAsync'] | undefined;
 
-  const resolved = new Map<string, string>();
+  const resolve = memoized((specifier) => resolveImport(specifier, file, jiti));
   return {
     file,
+    url,
+    isCommonJs: commonJs !== undefined,
+    mayReachRealGlobal:
+      (commonJs !== undefined && !file.endsWith('.json')) || /\b(Function\(|eval\b)/.test(code),
     staticImports: [...code.matchAll(STATIC_IMPORT)].map(([, text]) => JSON.parse(text!) as string),
     lazyImports: [...code.matchAll(LAZY_IMPORT)].map(([, , specifier]) => specifier!),
     evaluate: awaits ? undefined : compile<NonNullable<CompiledModule['evaluate']>>('', syncCode),
     evaluateAsync: (scope) =>
       (evaluateAsync ??= compile<CompiledModule['evaluateAsync']>('async', code))(scope),
-    resolve(specifier) {
-      if (!resolved.has(specifier)) resolved.set(specifier, resolveImport(specifier, file, jiti));
-      return resolved.get(specifier)!;
-    },
+    resolve,
+    resolveRequired: requireResolver(file, isLibrary ? undefined : resolve),
   };
 }
 
-function createJiti(file: string): JitiPackage.Jiti {
+/** Resolves as Node.js does. `resolveOwn` comes first for the user's files, which may be TypeScript. */
+export function requireResolver(file: string, resolveOwn?: Resolver): Resolver {
+  return memoized((specifier) => {
+    try {
+      const target = resolveOwn?.(specifier);
+      if (target !== undefined && packageFolderOf(target) === packageFolderOf(file)) return target;
+    } catch {
+      // Node.js throws the error that callers of `require` expect.
+    }
+    return createRequire(file).resolve(specifier);
+  });
+}
+
+type Resolver = (specifier: string) => string;
+
+/** Remembers failures too, because libraries look for their optional dependencies at every start. */
+function memoized(resolve: Resolver): Resolver {
+  const results = new Map<string, string | { readonly error: unknown }>();
+  return (specifier) => {
+    try {
+      if (!results.has(specifier)) results.set(specifier, resolve(specifier));
+    } catch (error) {
+      results.set(specifier, { error });
+    }
+
+    const result = results.get(specifier)!;
+    if (typeof result !== 'string') throw result.error;
+    return result;
+  };
+}
+
+function createJiti(file: string, tsconfigPaths: boolean): JitiPackage.Jiti {
   const jiti = createRequire(import.meta.url)('jiti') as typeof JitiPackage;
-  return jiti.createJiti(file, { fsCache: usableCacheFolder() ?? false, tsconfigPaths: true });
+  return jiti.createJiti(file, { fsCache: usableCacheFolder() ?? false, tsconfigPaths });
 }
 
 /** Translating takes half a second in each process, because it loads Babel. The folder is private, since it holds the user's code. */
@@ -99,14 +151,22 @@ function usableCacheFolder(): string | undefined {
   }
 }
 
-function translate(file: string, jiti: JitiPackage.Jiti): string {
-  const source = readFileSync(file, 'utf8').replace(/^\uFEFF/, '');
+/** CommonJS needs no translation, which would also make it strict. Returns undefined for other code. */
+function asCommonJs(file: string, source: string): string | undefined {
   if (file.endsWith('.json')) return `module.exports = JSON.parse(${JSON.stringify(source)});`;
 
-  // CommonJS needs no translation, which would also make it strict.
-  const isCommonJs = /\.c?js$/.test(file) && !/\bimport\(/.test(source) && isScript(source);
-  if (isCommonJs) return source.replace(/^#!/, '//');
+  const isBody = (text: string): boolean => isScript(`(function () { ${text}\n})`);
+  const code = source.replace(/^#!/, '//');
+  if (!/\.c?js$/.test(file) || !isBody(code)) return undefined;
 
+  // Another reserved word is a syntax error only in place of a real dynamic import, and not in a string, a comment or a method's name.
+  if (code.search(DYNAMIC_IMPORT) < 0 || isBody(code.replaceAll(DYNAMIC_IMPORT, 'enum'))) return code;
+  return code.replaceAll(DYNAMIC_IMPORT, (word, at: number) =>
+    isBody(`${code.slice(0, at)}enum${code.slice(at + word.length)}`) ? word : '__importLater',
+  );
+}
+
+function translate(file: string, source: string, jiti: JitiPackage.Jiti): string {
   const code = jiti.transform({ source, filename: file, ts: TYPESCRIPT_FILE.test(file), async: true });
   const error = SYNTAX_ERROR.exec(code)?.[1];
   if (error !== undefined) {
@@ -131,7 +191,7 @@ function isScript(text: string): boolean {
 function resolveImport(specifier: string, importer: string, jiti: JitiPackage.Jiti): string {
   if (isBuiltin(specifier)) return specifier;
 
-  const url = jiti.esmResolve(specifier, { try: true });
+  const url = jiti.esmResolve(specifier, { try: true, parentURL: pathToFileURL(importer) });
   if (url?.startsWith('file:') === false) return url;
   if (url !== undefined && statSync(fileURLToPath(url), { throwIfNoEntry: false })?.isFile())
     return fileURLToPath(url);

@@ -1,6 +1,6 @@
 /** Imports a user's JavaScript or TypeScript file in the same way on every supported Node.js. */
 import { pathToFileURL } from 'node:url';
-import type { Exports } from './module-graph.ts';
+import type { Exports } from './namespaces.ts';
 
 /** Node.js reports these before it has evaluated any file. They come from JavaScript that imports TypeScript. */
 const TYPESCRIPT_ERRORS = [
@@ -27,7 +27,8 @@ export async function importFile(file: string): Promise<Exports> {
 
 async function translateAndEvaluate(file: string): Promise<Exports> {
   const { ModuleGraph } = await import('./module-graph.ts');
-  return (await ModuleGraph.load(file, false)).createImporter()(file);
+  const { ModuleCopy } = await import('./module-copy.ts');
+  return new ModuleCopy(new ModuleGraph(file, 'shared')).load();
 }
 
 /** Returns the export `name`, or else the default export. */

@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../testing/temporary-folder.ts';
 import { importFile } from './import-file.ts';
+import { ModuleCopy } from './module-copy.ts';
 import { ModuleGraph } from './module-graph.ts';
 
 /** Returns the path of the first file. */
@@ -17,7 +18,7 @@ function project(files: Record<string, string>): string {
 
 const COUNTER = 'let count = 0; export const next = () => ++count;';
 
-test('each copy has fresh variables in own files and linked packages, and shares those of libraries', async () => {
+test('each copy has fresh variables in own files, linked packages and libraries', async () => {
   const root = project({
     'main.ts': `
       import * as own from './own.js';
@@ -38,12 +39,14 @@ test('each copy has fresh variables in own files and linked packages, and shares
     'node_modules/library/index.js': COUNTER,
   });
   symlinkSync('../packages/linked', join(dirname(root), 'node_modules/linked'));
-  const graph = await ModuleGraph.load(root, true);
-  const [first, second] = [graph.copy(), graph.copy()] as { next: () => Promise<number[]> }[];
+  const graph = new ModuleGraph(root, 'copied');
+  const [first, second] = [1, 2].map(() => new ModuleCopy(graph).importNow()) as {
+    next: () => Promise<number[]>;
+  }[];
 
   expect(await first!.next()).toEqual([1, 1, 1, 1, 1, 1]);
   expect(await first!.next()).toEqual([2, 2, 2, 2, 2, 2]);
-  expect(await second!.next()).toEqual([1, 1, 1, 1, 1, 3]);
+  expect(await second!.next()).toEqual([1, 1, 1, 1, 1, 1]);
 });
 
 test.each<[string, Record<string, string>]>([

@@ -1,171 +1,127 @@
 /**
- * A user's module and all that it imports, which can be evaluated many times. Each *copy* has fresh variables in the
- * user's own files, as a new process would. Libraries, which are the files in `node_modules`, are loaded once, by Node.js.
+ * A user's module and all that it imports, compiled once so that it can be evaluated many times (`module-copy.ts`). *Libraries* are the
+ * files in `node_modules`. A *shared* module is not copied, but loaded once, by Node.js.
  */
 import { realpathSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { dirname, isAbsolute, sep } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { createRequire, isBuiltin } from 'node:module';
+import { isAbsolute } from 'node:path';
 import { packagePath } from '../built.ts';
-import { compileModule, type CompiledModule, type ModuleScope } from './compile.ts';
+import { compileModule, type CompiledModule } from './compile.ts';
+import { commonJsNamespace, importNatively, type Exports } from './namespaces.ts';
+import { findPackage, packageFolderOf, packageNameOf, withDependencies } from './packages.ts';
 
-export type Exports = { readonly [name: string]: unknown };
-
-type Copies = Map<string, { exports: unknown }>;
+export type ModuleKind = 'own' | 'library' | 'shared';
 
 const SOURCE_FILE = /\.([cm]?[jt]sx?|json)$/;
 /** A project can link to a checkout of Faultline, whose files are then not in `node_modules`. */
 const FAULTLINE_FOLDERS = ['dist/', 'checkers/porcupine/dist/'].map(packagePath);
 
 export class ModuleGraph {
-  readonly #root: string;
+  readonly root: string;
+  readonly #copiesLibraries: boolean;
+  readonly #sharedFolders = new Set<string>();
+  readonly #kinds = new Map<string, ModuleKind>();
   readonly #modules = new Map<string, CompiledModule>();
-  readonly #libraries = new Map<string, Exports>();
+  readonly #sharedModules = new Map<string, Exports>();
+  readonly #awaitingFiles = new Map<string, readonly string[]>();
 
-  private constructor(root: string) {
-    this.#root = root;
+  constructor(file: string, libraries: 'copied' | 'shared') {
+    this.root = realpathSync(file);
+    this.#copiesLibraries = libraries === 'copied';
   }
 
-  /**
-   * Compiles the user's files and imports the libraries. With `includesLazyImports`, a later `import('name')` also needs no
-   * input or output.
-   */
-  static async load(file: string, includesLazyImports: boolean): Promise<ModuleGraph> {
-    const graph = new ModuleGraph(realpathSync(file));
-    await graph.#load(graph.#root, includesLazyImports);
-    return graph;
+  /** The files that have been loaded so far. A library's `require` and dynamic imports add to them when they run. */
+  get files(): readonly string[] {
+    return [...new Set([...this.#modules.keys(), ...this.#sharedModules.keys()])].filter(isAbsolute);
   }
 
-  /** If true, only `createImporter` works. */
-  get hasTopLevelAwait(): boolean {
-    return [...this.#modules.values()].some(({ evaluate }) => evaluate === undefined);
-  }
+  /** Compiles what a file imports, and imports the shared modules, so that evaluating a copy need not wait for them. */
+  async load(target: string = this.root, seen = new Set<string>()): Promise<void> {
+    if (seen.has(target) || isBuiltin(target)) return;
+    seen.add(target);
 
-  copy(): Exports {
-    return asNamespace(this.#evaluate(this.#root, new Map()));
-  }
+    const kind = this.kindOf(target);
+    if (kind === 'shared') return void this.#sharedModules.set(target, await importNatively(target));
 
-  /** Returns a function that imports files into one new copy. */
-  createImporter(): (file: string) => Promise<Exports> {
-    const copies: Copies = new Map();
-    return async (file) => this.#importInto(realpathSync(file), copies);
-  }
-
-  #isOwn(target: string): boolean {
-    if (target === this.#root) return true;
-    if (!isAbsolute(target) || !SOURCE_FILE.test(target)) return false;
-    const isFaultline = FAULTLINE_FOLDERS.some((folder) => target.startsWith(folder));
-    return !isFaultline && packageFolderOf(target) === packageFolderOf(this.#root);
-  }
-
-  async #load(target: string, includesLazyImports: boolean): Promise<void> {
-    if (this.#modules.has(target) || this.#libraries.has(target)) return;
-    if (!this.#isOwn(target)) return void this.#libraries.set(target, await importLibrary(target));
-
-    const { staticImports, lazyImports, resolve } = this.#compile(target);
-    for (const specifier of staticImports) await this.#load(resolve(specifier), includesLazyImports);
-    for (const specifier of includesLazyImports ? lazyImports : []) {
-      try {
-        await this.#load(resolve(specifier), true);
-      } catch {
-        // The import may be optional. If it runs, it fails again.
+    try {
+      const { staticImports, lazyImports, resolve } = this.compile(target);
+      for (const specifier of staticImports) await this.load(resolve(specifier), seen);
+      for (const specifier of this.#copiesLibraries && kind === 'own' ? lazyImports : []) {
+        try {
+          await this.load(resolve(specifier), seen);
+        } catch {
+          // The import may be optional. If it runs, it fails again.
+        }
       }
+    } catch (error) {
+      // A library fails again when it is evaluated, which tells the caller whose error it is.
+      if (kind === 'own') throw error;
     }
   }
 
-  #compile(file: string): CompiledModule {
-    if (!this.#modules.has(file)) this.#modules.set(file, compileModule(file));
+  /** Returns the folders of the installed packages with this name. */
+  findPackages(name: string): readonly string[] {
+    const files = [...this.files, findPackage(name, this.root) ?? ''];
+    const folders = files.filter((file) => packageNameOf(file) === name).map(packageFolderOf);
+    return [...new Set(folders)].filter((folder) => folder !== '');
+  }
+
+  /** Its dependencies are shared too, or their classes would exist twice. */
+  async share(packageFolder: string): Promise<void> {
+    for (const folder of withDependencies(packageFolder)) this.#sharedFolders.add(folder);
+    this.#kinds.clear();
+    this.#awaitingFiles.clear();
+    await this.load();
+  }
+
+  kindOf(target: string): ModuleKind {
+    if (!this.#kinds.has(target)) this.#kinds.set(target, this.#classify(target));
+    return this.#kinds.get(target)!;
+  }
+
+  compile(file: string): CompiledModule {
+    if (!this.#modules.has(file))
+      this.#modules.set(file, compileModule(file, this.kindOf(file) === 'library'));
     return this.#modules.get(file)!;
   }
 
-  /** A module of a cycle gets the exports that the other has so far. */
-  #evaluate(file: string, copies: Copies): unknown {
-    if (!copies.has(file)) {
-      const compiled = this.#compile(file);
-      if (compiled.evaluate === undefined)
-        throw new Error(`${file} has a top-level await, so it cannot be required`);
-      compiled.evaluate(this.#scopeOf(compiled, copies));
+  sharedModule(target: string): Exports {
+    if (!this.#sharedModules.has(target)) {
+      const exports = createRequire(this.root)(target) as Exports | undefined;
+      const isNamespace = Object.prototype.toString.call(exports) === '[object Module]';
+      this.#sharedModules.set(target, isNamespace ? exports! : commonJsNamespace(exports));
     }
-    return copies.get(file)!.exports;
+    return this.#sharedModules.get(target)!;
   }
 
-  async #importInto(target: string, copies: Copies): Promise<Exports> {
-    // Every copy must take the same number of turns, so a module that is loaded is not awaited.
-    if (!this.#modules.has(target) && !this.#libraries.has(target)) await this.#load(target, false);
-    if (!this.#isOwn(target)) return this.#libraries.get(target)!;
+  /** Returns the files with a top-level `await` among a file and all that it imports statically. */
+  awaitingFiles(file: string = this.root): readonly string[] {
+    if (this.#awaitingFiles.has(file)) return this.#awaitingFiles.get(file)!;
 
-    const compiled = this.#compile(target);
-    if (!copies.has(target) && this.hasTopLevelAwait)
-      await compiled.evaluateAsync(this.#scopeOf(compiled, copies));
-    return asNamespace(this.#evaluate(target, copies));
+    const awaiting: string[] = [];
+    const reached = new Set([file]);
+    for (const target of reached) {
+      if (this.kindOf(target) === 'shared') continue;
+      try {
+        const { evaluate, staticImports, resolve } = this.compile(target);
+        if (evaluate === undefined) awaiting.push(target);
+        for (const specifier of staticImports) reached.add(resolve(specifier));
+      } catch {
+        // Evaluating the file reports the error.
+      }
+    }
+    this.#awaitingFiles.set(file, awaiting);
+    return awaiting;
   }
 
-  #scopeOf({ file, resolve }: CompiledModule, copies: Copies): ModuleScope {
-    const module = { exports: {} };
-    copies.set(file, module);
+  #classify(target: string): ModuleKind {
+    if (target === this.root) return 'own';
+    if (!isAbsolute(target) || !SOURCE_FILE.test(target)) return 'shared';
+    if (FAULTLINE_FOLDERS.some((folder) => target.startsWith(folder))) return 'shared';
 
-    const url = pathToFileURL(file).href;
-    const resolveUrl = (specifier: string): string => urlOf(resolve(specifier));
-    const require = (specifier: string): unknown => {
-      const target = tryTo(() => resolve(specifier));
-      const isOwn = target !== undefined && this.#isOwn(target);
-      return isOwn ? this.#evaluate(target, copies) : createRequire(file)(specifier);
-    };
-    return {
-      module,
-      exports: module.exports,
-      require: Object.assign(require, { resolve: (name: string) => createRequire(file).resolve(name) }),
-      __filename: file,
-      __dirname: dirname(file),
-      __importMeta: { url, filename: file, dirname: dirname(file), main: false, resolve: resolveUrl },
-      __importNow: (specifier) => {
-        const target = resolve(specifier);
-        return this.#libraries.get(target) ?? asNamespace(this.#importNow(target, copies));
-      },
-      jitiImport: async (specifier) => this.#importInto(resolve(specifier), copies),
-      jitiESMResolve: resolveUrl,
-    };
-  }
-
-  /** A file that was only required has had no chance to import its libraries. */
-  #importNow(target: string, copies: Copies): unknown {
-    return this.#isOwn(target) ? this.#evaluate(target, copies) : createRequire(this.#root)(target);
-  }
-}
-
-const urlOf = (target: string): string => (isAbsolute(target) ? pathToFileURL(target).href : target);
-
-/** Returns the folder of the installed package that has the file, or the empty string. */
-function packageFolderOf(file: string): string {
-  const parts = file.split(sep);
-  const at = parts.lastIndexOf('node_modules');
-  return at < 0 ? '' : parts.slice(0, at + (parts[at + 1]?.startsWith('@') ? 3 : 2)).join(sep);
-}
-
-async function importLibrary(target: string): Promise<Exports> {
-  if (/\.(json|node)$/.test(target)) return asNamespace(createRequire(import.meta.url)(target));
-  const namespace = (await import(urlOf(target))) as Exports;
-
-  return new Proxy(namespace, {
-    get(_, name: string) {
-      if (name === '__esModule') return true;
-      if (name in namespace || name === 'then') return namespace[name];
-      // Node.js does not detect every export of a CommonJS module, but TypeScript lets a file import them all by name.
-      return (namespace['default'] as Exports | undefined)?.[name];
-    },
-  });
-}
-
-/** Gives the exports of a CommonJS or JSON file the form in which they are imported. Translated code tests `__esModule` for that form. */
-function asNamespace(exports: unknown): Exports {
-  if ((exports as Exports | null | undefined)?.['__esModule'] === true) return exports as Exports;
-  return Object.defineProperty({ ...(exports as object), default: exports }, '__esModule', { value: true });
-}
-
-function tryTo<T>(action: () => T): T | undefined {
-  try {
-    return action();
-  } catch {
-    return undefined;
+    const folder = packageFolderOf(target);
+    if (folder === packageFolderOf(this.root)) return 'own';
+    const isShared = this.#sharedFolders.has(folder) || packageNameOf(target) === 'faultline';
+    return this.#copiesLibraries && !isShared ? 'library' : 'shared';
   }
 }

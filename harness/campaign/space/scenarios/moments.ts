@@ -142,6 +142,31 @@ export function atRequests(
   };
 }
 
+/** Breaks or silences the connections of a JavaScript system while a request or a reply is on its way. */
+export function inFlight(scene: Scene): Draft {
+  const { time, lanes, random } = scene;
+  const interruption = (): NemesisEntry => {
+    const fault = pick(allowed(scene, 'partition', 'partition', 'partition', 'crash'), random);
+    const fields =
+      fault === 'partition' && canReset(scene) && chance(50, random)
+        ? RESET
+        : takeAway(fault, 'trigger', scene);
+    // The first writes of a connection are its handshake and its first exchange of state, so low numbers are the most likely.
+    const on = {
+      before: 'send',
+      [pick(['request', 'replyTo'], random)]: ANY_REQUEST,
+      nth: logUniformInteger(1, 30, random),
+    };
+    return entry({
+      ...fields,
+      on,
+      for: time * between(1 / 200, 1 / 3, scene),
+      every: time * between(1 / 20, 1, scene),
+    });
+  };
+  return { nemesis: Array.from({ length: Math.ceil(lanes / 2) }, interruption) };
+}
+
 /** Faults while the cluster forms, and while `prepare` runs. */
 export function startup(scene: Scene): Draft {
   const { space, random } = scene;

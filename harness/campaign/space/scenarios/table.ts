@@ -5,7 +5,7 @@
 import { pick } from '../../../plan/faults/draw.ts';
 import { action, bursts, calmPeriods, jitter, lossyLinks, rejoin, crowd, slowDisks } from './background.ts';
 import { churn, churnAtReplies, churnWithPauses, churnWithRestarts, CHURN_ELECTIONS } from './churn.ts';
-import { atRequests, canInterrupt, INTERRUPTIONS, moment, seesSends, startup } from './moments.ts';
+import { atRequests, canInterrupt, inFlight, INTERRUPTIONS, moment, seesSends, startup } from './moments.ts';
 import { allowed, kills, type Scenario, type Scene, isRestart } from './scene.ts';
 import { absence, blackout, catchUp, longOutage, LONG_OUTAGES_MS, periodic, sparse } from './timed.ts';
 
@@ -40,7 +40,7 @@ const canKill: Condition = (scene) => kills(scene).length > 0;
 const hasKills: Condition = (scene) => scene.families.some(isRestart) || hasMain('blackout')(scene);
 const isTimeFree: Condition = ({ fullTime }) => fullTime !== undefined;
 /** The other main scenarios set their own conditions, which further faults would disturb. */
-const isGeneral = hasMain('periodic', 'sparse', 'catch-up', 'blackout');
+const isGeneral = hasMain('periodic', 'sparse', 'catch-up', 'blackout', 'in-flight');
 
 const CHURN = [isDense, hasRoles, canSpareNode, allows('partition')];
 const churnTime: Scenario['time'] = (full, { election }) =>
@@ -74,6 +74,7 @@ export const MAIN_SCENARIOS: readonly Row[] = [
   ...INTERRUPTIONS.map((one) =>
     row(one.name, 2, (scene) => atRequests(one, scene), [hasPeers, (scene) => canInterrupt(one, scene)]),
   ),
+  row('in-flight', 40, inFlight, [hasPeers, has('usesSockets'), allows('partition', 'crash')]),
   row('long-outage', 20, longOutage, [...OUTAGE, lacksRoles], outageTime),
   // Heartbeats and status probes make an idle minute of a cluster cost as much as several seeds.
   row('long-outage', 1, longOutage, [...OUTAGE, hasRoles], outageTime),

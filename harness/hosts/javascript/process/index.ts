@@ -14,6 +14,8 @@ import type {
   Shape,
   Skew,
 } from '../../../../nemesis/host.ts';
+import type { HeldNode, Moment } from '../../../../nemesis/moments/moment.ts';
+import type { SendKind } from '../../../../nemesis/moments/sends.ts';
 import type { ClientEnv, Json, NodeId, NodeStatus } from '../../../../systems/contract.ts';
 import { subSeed } from '../../../../nemesis/random.ts';
 import type { Host, HostOptions, ObservedMessage } from '../../host.ts';
@@ -193,6 +195,14 @@ class ProcessHost implements Host {
 
   reached(mark: string, signal: AbortSignal): Promise<NodeId | undefined> {
     return this.#marks.waitForMark(mark, signal);
+  }
+
+  holdAt(moment: Moment, signal: AbortSignal): Promise<HeldNode | undefined> {
+    return this.#proxy.holdAt(moment, signal);
+  }
+
+  sendKinds(): readonly SendKind[] | undefined {
+    return this.#proxy.sendKinds;
   }
 
   stop(): Promise<void> {

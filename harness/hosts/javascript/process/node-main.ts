@@ -14,6 +14,7 @@ import type { NodeApi, NodeConfig, NodeOwner } from './control.ts';
 import { EndOfTurn } from '../../../../platform/os/end-of-turn.ts';
 import { NodeLog } from '../../../../platform/os/node-log.ts';
 import { NodeRuntime, systemConfig } from './node-runtime.ts';
+import { NodeSockets } from './node-sockets.ts';
 import { takeSecret } from '../../tcp-proxy/secret.ts';
 
 const NEVER_RESOLVES = new Promise<never>(() => {});
@@ -31,9 +32,14 @@ let hostPeer: Peer<NodeOwner> | undefined;
 const clock = new NodeClock();
 // Libraries keep `Date.now` when they are imported.
 if (isSystemPath(config.system)) skewDate(() => clock.offset());
+const sockets = new NodeSockets(config, runSecret);
+if (isSystemPath(config.system)) sockets.install();
 
 const runtime = await loadRuntime().catch(failToStart);
-process.on('uncaughtException', (error) => runtime.fail(error));
+process.prependListener('uncaughtException', (error) => {
+  // The node may have a listener of its own.
+  if (process.listenerCount('uncaughtException') === 1) runtime.fail(error);
+});
 const whenStarted = deferred<true>();
 
 hostPeer = connect<NodeOwner, NodeApi>(process, {
@@ -42,6 +48,7 @@ hostPeer = connect<NodeOwner, NodeApi>(process, {
     async start({ peers, watches, conditions }) {
       log.write('start', { system: config.system, bugs: config.bugs, options: config.options });
       runtime.applyConditions(conditions);
+      sockets.start(peers);
       if (!runtime.start(peers, watches)) return NEVER_RESOLVES;
       whenStarted.resolve(true);
     },
@@ -70,6 +77,7 @@ async function loadRuntime(): Promise<NodeRuntime> {
     onEnd: reportAndExit,
     onReached: (watches) => void hostPeer?.emit('reached', watches),
     onForeignConnection: () => void hostPeer?.emit('stranger'),
+    onTunnel: (socket, from, port) => sockets.acceptTunnel(socket, from, port),
     onDiskHit: (disk) => void hostPeer?.emit('disk', disk),
   });
 }

@@ -27,7 +27,7 @@ import type { EndOfTurn } from '../../../../platform/os/end-of-turn.ts';
 import { Marks } from './marks.ts';
 import type { NodeLog } from '../../../../platform/os/node-log.ts';
 import type { NodeClock } from './node-clock.ts';
-import { NodeServer } from './node-server.ts';
+import { NodeServer, type ServerOptions } from './node-server.ts';
 import { PeerLink } from './peer-link.ts';
 import { uniformRandom } from '../../../../platform/os/random.ts';
 import { setTimer } from '../../../../platform/os/timer.ts';
@@ -43,6 +43,7 @@ export interface RuntimeOptions {
   readonly onEnd: (end: 'halted' | 'failed', reason: string) => void;
   readonly onReached: (watches: readonly number[]) => void;
   readonly onForeignConnection: () => void;
+  readonly onTunnel: ServerOptions['onTunnel'];
   /** Called whenever a disk fault delays or fails an operation. */
   readonly onDiskHit: (counters: DiskCounters) => void;
 }
@@ -77,6 +78,7 @@ export class NodeRuntime implements Env {
       peers: this.peers,
       secret: options.secret,
       onForeignConnection: options.onForeignConnection,
+      onTunnel: options.onTunnel,
       endOfTurn,
       log,
       onMessage: (from, message) => this.#runHandler((node) => node.onMessage(from, message)),

@@ -26,6 +26,8 @@ export interface ServerOptions {
   readonly log: NodeLog;
   readonly onMessage: (from: NodeId, message: Message) => void;
   readonly onRequest: (request: RequestId, body: Message) => void;
+  /** Takes over a connection to a server of the user's code. */
+  readonly onTunnel: (socket: Socket, from: NodeId, port: number) => void;
   /** Called after closing a connection that sent something other than a valid hello. */
   readonly onForeignConnection: () => void;
 }
@@ -94,6 +96,8 @@ export class NodeServer {
       try {
         reader.push(chunk, (frame) => {
           this.#onFrame(connection, frame);
+          if (frame.kind === 'hello' && frame.port !== undefined)
+            this.#options.onTunnel(socket, frame.from, frame.port);
           return !this.#isClosed && !socket.destroyed;
         });
       } catch (error) {

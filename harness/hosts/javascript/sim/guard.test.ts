@@ -97,12 +97,18 @@ describe('an asynchronous node', () => {
     ['readFileSync() of node:fs', () => fs.readFileSync('nothing')],
     ['writeFile() of node:fs/promises', () => fs.promises.writeFile('/nowhere/nothing', '')],
     ['spawn() of node:child_process', () => childProcess.spawn('true')],
-    ['a server socket', () => net.createServer().listen(0, '127.0.0.1')],
-    ['fetch()', () => fetch('data:,')],
-    ['crypto.subtle.digest()', () => crypto.subtle.digest('SHA-256', new Uint8Array(1))],
-    ['gzip() of node:zlib', () => zlib.gzip('a', () => {})],
+    ['a Unix socket', () => net.createServer().listen('/nowhere/socket')],
+    ['TLS to n1', () => fetch('https://n1/')],
+    ['TLS', () => process.getBuiltinModule('node:https').get('https://n1/')],
+    ['TLS', () => process.getBuiltinModule('node:https').createServer().listen(0, '127.0.0.1')],
+    ['HTTP/2', () => process.getBuiltinModule('node:http2').connect('http://n1/')],
+    ['HTTP/2', () => process.getBuiltinModule('node:http2').createServer().listen(0, '127.0.0.1')],
+    ['a UDP socket', () => process.getBuiltinModule('node:dgram').createSocket('udp4')],
+    ['crypto.subtle.generateKey() with ED25519', () => crypto.subtle.generateKey('Ed25519', true, ['sign'])],
+    ['checkPrime() of node:crypto', () => nodeCrypto.checkPrime(7n, () => {})],
+    ['a BroadcastChannel', () => new BroadcastChannel('tabs')],
     ['scrypt() of node:crypto', () => nodeCrypto.scrypt('a', 'b', 8, () => {})],
-    ['a real MESSAGEPORT resource', () => new MessageChannel().port1.close()],
+    ['a MessageChannel', () => new MessageChannel().port1.close()],
   ])('is refused %s, also after an await', async (what, code) => {
     const running = simulate(() => sleep(5).then(swallowing(code)));
     await expect(running).rejects.toThrow(`n1 used ${what}`);

@@ -2,6 +2,22 @@
  * Tracks which node's code is running, so that clocks, timers and randomness can belong to it (`globals/`). If that code uses
  * something that a simulation cannot repeat, the first such use ends the run with a stack trace.
  */
+import type { EventEmitter } from 'node:events';
+import type { Tcp } from './tcp/index.ts';
+
+/** What an incarnation has instead of a process (`globals/realm.ts`). */
+export interface NodeRealm {
+  /** What `globalThis` and `process` mean in the node's modules. */
+  readonly global: object;
+  readonly process: object;
+  readonly ownGlobals: object;
+  /** Whether some module can write to the real global object, as an assignment to an undeclared variable does. */
+  mayBeBypassed: boolean;
+  /** Has the node's listeners for the events of `process`, once there are any. */
+  processEvents: EventEmitter | undefined;
+  /** Registers the release of something that Node.js would keep, and with it all of the node's memory. */
+  onDispose(cleanup: () => void): void;
+}
 
 /** One incarnation of a node, as the replaced globals see it. */
 export interface RunningNode {
@@ -11,8 +27,9 @@ export interface RunningNode {
   isLoading: boolean;
   /** How often the node has read a clock in the current event. */
   clockReads: number;
-  /** The node's own listeners for the event `unhandledRejection`. */
-  readonly rejectionListeners: ((...args: unknown[]) => unknown)[];
+  readonly realm: NodeRealm;
+  /** Undefined if the node has no network, because it has ended or is not part of a simulation. */
+  readonly tcp: Tcp | undefined;
   /** The wall clock in ms since the start of the run. Clock faults affect it. */
   now(): number;
   /** The monotonic clock in ms since the start of the incarnation. */
@@ -22,15 +39,20 @@ export interface RunningNode {
   /** Runs `callback` as an event of the node. Returns a function that cancels it. */
   schedule(delay: number, callback: () => void): () => void;
   print(text: string): void;
-  /** Ends the node, as an uncaught exception would end a process. */
-  fail(error: unknown): void;
+  /** Reports an uncaught exception, which ends the node unless it listens for those. */
+  fail(error: unknown, origin?: 'unhandledRejection'): void;
+  /** Ends the node. */
+  exit(error: unknown): void;
 }
 
 /** Node code used something that a simulation cannot repeat, which invalidates the run. */
 export class NondeterminismError extends Error {
+  readonly apiName: string;
+
   constructor(node: string, apiName: string, advice: string) {
     super(`node code of ${node} used ${apiName}, which a simulation cannot repeat; ${advice}`);
     this.name = 'NondeterminismError';
+    this.apiName = apiName;
   }
 }
 
@@ -74,6 +96,11 @@ export function leaveNode(outer?: RunningNode): void {
   const violation = pendingViolation;
   pendingViolation = undefined;
   throw violation;
+}
+
+/** Throws the violation of the current event again, in case the node's code has caught it. */
+export function throwViolation(): void {
+  if (pendingViolation !== undefined) throw pendingViolation;
 }
 
 /** Runs harness code from within node code, with the real globals. */

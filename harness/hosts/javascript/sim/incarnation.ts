@@ -3,7 +3,9 @@ import type { Disk, Env, Json, Message, NodeId, RequestId, TimerId } from '../..
 import type { RandomDraw } from './draws.ts';
 import type { SimEvent } from './event.ts';
 import type { EventQueue } from './event-queue.ts';
-import { assertInNode, runAsHarness, type RunningNode } from './guard.ts';
+import { Realm } from './globals/realm.ts';
+import { assertInNode, currentNode, runAsHarness, type RunningNode } from './guard.ts';
+import type { Tcp } from './tcp/index.ts';
 
 /** What the incarnations of a node share. */
 export interface Machine {
@@ -11,6 +13,7 @@ export interface Machine {
   readonly peers: readonly NodeId[];
   readonly queue: EventQueue;
   readonly disk: Disk;
+  readonly tcp: Tcp;
   readonly isAsynchronous: boolean;
   /** If true, timers fire only through `fireEarliestTimer`. */
   readonly hasManualTimers: boolean;
@@ -30,6 +33,8 @@ export interface Machine {
   fail(error: unknown): void;
 }
 
+const MAX_PID = 4_000_000;
+
 interface Timer {
   readonly dueTime: number;
   readonly event: SimEvent | undefined;
@@ -40,13 +45,13 @@ interface Timer {
 export class Incarnation implements RunningNode {
   readonly id: NodeId;
   readonly isAsynchronous: boolean;
-  readonly rejectionListeners: RunningNode['rejectionListeners'] = [];
   isLoading = false;
   clockReads = 0;
   readonly #machine: Machine;
   readonly #startTime: number;
   readonly #timerLabel: string;
   readonly #timers = new Map<TimerId, Timer>();
+  #realm: Realm | undefined;
   #hasEnded = false;
 
   constructor(machine: Machine) {
@@ -57,10 +62,24 @@ export class Incarnation implements RunningNode {
     this.#timerLabel = `${machine.id} timer`;
   }
 
+  get realm(): Realm {
+    return (this.#realm ??= new Realm(() => 2 + Math.floor(this.random() * MAX_PID)));
+  }
+
+  get tcp(): Tcp | undefined {
+    return this.#hasEnded ? undefined : this.#machine.tcp;
+  }
+
+  /** Must not be called during an event of the node. */
+  dispose(): void {
+    this.#realm?.dispose();
+  }
+
   /** The rest of the current event still runs, but has no effect. */
   end(): void {
     this.#hasEnded = true;
     for (const timer of this.#timers.keys()) this.#cancelTimer(timer);
+    this.#machine.tcp.closeSocketsOf(this.id);
   }
 
   now(): number {
@@ -84,7 +103,17 @@ export class Incarnation implements RunningNode {
     if (!this.#hasEnded) runAsHarness(() => this.#machine.log('output', { text: text.trimEnd() }));
   }
 
-  fail(error: unknown): void {
+  fail(error: unknown, origin = 'uncaughtException'): void {
+    const events = this.#hasEnded || currentNode() !== this ? undefined : this.#realm?.processEvents;
+    try {
+      events?.emit('uncaughtExceptionMonitor', error, origin);
+      if (!events?.emit('uncaughtException', error, origin)) this.exit(error);
+    } catch (thrown) {
+      this.exit(thrown);
+    }
+  }
+
+  exit(error: unknown): void {
     if (!this.#hasEnded) runAsHarness(() => this.#machine.fail(error));
   }
 

@@ -14,6 +14,8 @@ import {
   type Shape,
   type Skew,
 } from '../../../../nemesis/host.ts';
+import type { HeldNode, Moment } from '../../../../nemesis/moments/moment.ts';
+import type { SendKind } from '../../../../nemesis/moments/sends.ts';
 import type {
   ClientEnv,
   Json,
@@ -30,18 +32,22 @@ import { LOSE_ALL_UNSYNCED, type CrashSurvival } from './disk.ts';
 import { createRandomDraw, type RandomDraw, type TraceListener } from './draws.ts';
 import { driveSimulation } from './drive.ts';
 import { EventQueue } from './event-queue.ts';
-import { runAsHarness } from './guard.ts';
+import { runAsHarness, type RunningNode } from './guard.ts';
 import { Marks } from './marks.ts';
 import { Network, type LinkState } from './network.ts';
 import { SimNode, type ChangeListener } from './node.ts';
 import { Requests } from './requests.ts';
+import { SendWaiters } from '../../send-waiters.ts';
 import { CLOSE_MESSAGE, serialise } from './serialise.ts';
 import type { SimSeeds, SimSettings } from './settings.ts';
+import { Tcp } from './tcp/index.ts';
 import { VirtualTimeline } from './timeline.ts';
 import { Turns } from './turns.ts';
 
 /** Makes a copy of a user's system with fresh module variables. Loading may need real time, as a top-level `await` does. */
-export type SystemCopier = { readonly copy: () => System } | { readonly load: () => Promise<System> };
+export type SystemCopier =
+  | { readonly copy: (node: RunningNode) => System }
+  | { readonly load: (node: RunningNode) => Promise<() => System> };
 
 export interface SimOptions {
   readonly system: System;
@@ -88,6 +94,7 @@ export class SimHost implements Host {
   readonly queue: EventQueue;
   readonly timeline: VirtualTimeline;
   readonly network: Network;
+  readonly tcp: Tcp;
   readonly #options: SimOptions;
   readonly #nodes = new Map<NodeId, SimNode>();
   readonly #requests: Requests;
@@ -95,8 +102,11 @@ export class SimHost implements Host {
   readonly #crashRandomDraw: RandomDraw;
   readonly #branching: Branching | undefined;
   readonly #turns: Turns | undefined;
-  /** The copy with which each node starts next, if copies are loaded in advance. */
-  readonly #loadedCopies = new Map<NodeId, System>();
+  readonly #sends = new SendWaiters((call) => {
+    this.timeline.markSettled();
+    if (this.#turns === undefined) call();
+    else this.#turns.afterTurn(call);
+  });
   #isStopped = false;
 
   constructor(options: SimOptions) {
@@ -117,8 +127,11 @@ export class SimHost implements Host {
       trace,
       branching,
     );
+    this.tcp = new Tcp(nodes, this.queue, this.network, this.#sends);
     const onFate = outsideNodes(options.onFate);
     if (onFate !== undefined) {
+      this.tcp.onFate = (fate, sent, from, to, message) =>
+        onFate(fate === 'ok' && this.getNode(to).isDown ? 'down' : fate, sent, from, to, message);
       this.network.listener = (fate, { from, to }, { message, sent, client = CLIENTS }) => {
         if (message === CLOSE_MESSAGE) return;
         const isDown = fate === 'ok' && to !== CLIENTS && this.getNode(to).isDown;
@@ -133,14 +146,15 @@ export class SimHost implements Host {
       const disk = createRandomDraw(seeds.disks, id, trace, branching);
       const peers = nodes.filter((peer) => peer !== id).sort();
       const { min, max } = settings.fsync;
-      const copySystem = (): System =>
-        this.#loadedCopies.get(id) ?? (copier && 'copy' in copier ? copier.copy() : system);
+      const copySystem = (node: RunningNode): System =>
+        copier && 'copy' in copier ? copier.copy(node) : system;
       const node = new SimNode(
         {
           id,
           peers,
           config,
           queue: this.queue,
+          tcp: this.tcp,
           turns: this.#turns,
           draw: createRandomDraw(seeds.nodes, id, trace, branching),
           drawForGlobals: createRandomDraw(seeds.nodes, `${id} globals`, trace, branching),
@@ -208,6 +222,7 @@ export class SimHost implements Host {
 
   async cut(links: readonly Link[], mode: CutMode): Promise<void> {
     this.network.cut(links, mode);
+    this.tcp.onLinksChanged();
     if (mode !== 'reset') return;
     for (const { from, to } of links) {
       if (from === CLIENTS) this.#requests.reset(to);
@@ -217,6 +232,7 @@ export class SimHost implements Host {
 
   async heal(links: readonly Link[]): Promise<void> {
     this.network.heal(links);
+    this.tcp.onLinksChanged();
   }
 
   async shape(links: readonly Link[], shape: Shape | null): Promise<void> {
@@ -249,7 +265,8 @@ export class SimHost implements Host {
   }
 
   async restart(node: NodeId): Promise<void> {
-    if (this.#loadedCopies.size > 0) await this.timeline.standStill(() => this.#loadCopy(node));
+    const { copier } = this.#options;
+    if (copier && 'load' in copier) await this.timeline.standStill(() => this.#loadCopy(node));
     this.getNode(node).start();
   }
 
@@ -271,6 +288,15 @@ export class SimHost implements Host {
         resolve(node);
       });
     });
+  }
+
+  /** The only such moment of a simulation is `before: send`. The node runs on, but its bytes wait. */
+  holdAt(moment: Moment, signal: AbortSignal): Promise<HeldNode | undefined> {
+    return this.#sends.wait(moment, signal);
+  }
+
+  sendKinds(): readonly SendKind[] | undefined {
+    return this.#sends.kinds;
   }
 
   async skew(node: NodeId, skew: Skew | null): Promise<void> {
@@ -308,6 +334,8 @@ export class SimHost implements Host {
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.network.close();
+    this.tcp.close();
+    for (const node of this.#nodes.values()) node.dispose();
   }
 
   readonly #randomSurvival: CrashSurvival = (pending, nextAppend) => ({
@@ -317,7 +345,7 @@ export class SimHost implements Host {
 
   async #loadCopy(node: NodeId): Promise<void> {
     const { copier } = this.#options;
-    if (copier && 'load' in copier) this.#loadedCopies.set(node, await copier.load());
+    if (copier && 'load' in copier) await this.getNode(node).prepare(copier.load);
   }
 
   #send(routes: ReadonlyMap<NodeId, Route>, to: NodeId, message: Message): void {

@@ -22,6 +22,8 @@ const MAX_MESSAGES_IN_FLIGHT = 100_000;
 const MIN_LATENCY_FRACTION = 0.2;
 /** Maximum extra delay of a reordered message, as a multiple of the maximum latency. */
 const REORDER_DELAY_FACTOR = 4;
+/** TCP sends a lost segment again after these times, in ms. The last attempt always succeeds. */
+const RETRANSMISSION_MS = [200, 400, 800, 1600];
 
 /** Delivers a message to its receiver. */
 export type DeliverMessage<Given> = (json: Message, argument: Given) => void;
@@ -138,6 +140,20 @@ export class Network {
       const copy = serialise(message.json);
       this.#dispatch(link, this.#createMessage(link, copy, parcel.deliver, argument, sent, client), true);
     }
+  }
+
+  /** Returns how long a segment of a connection takes. TCP turns loss and reordering into delay, and drops duplicates. */
+  drawSegmentDelay(link: LinkState): number {
+    const { loss, reorder } = this.#settings;
+    const { shape } = link;
+    this.#drawChance(link, 'duplicate', 0, shape?.duplicate);
+
+    let delay = this.#drawLatency(link, this.#drawChance(link, 'reorder', reorder, shape?.reorder));
+    for (const timeout of RETRANSMISSION_MS) {
+      if (!this.#drawChance(link, 'loss', loss, shape?.loss)) break;
+      delay += timeout;
+    }
+    return delay;
   }
 
   /** Delivers a message that has reached the end of its link, unless the link is cut. */

@@ -18,8 +18,9 @@ import type {
 import { LOSE_ALL_UNSYNCED, SimDisk, type CrashSurvival } from './disk.ts';
 import type { RandomDraw } from './draws.ts';
 import type { EventQueue } from './event-queue.ts';
-import { enterNode, NondeterminismError, runAsNode } from './guard.ts';
+import { enterNode, NondeterminismError, runAsNode, type RunningNode } from './guard.ts';
 import { Incarnation, type Machine } from './incarnation.ts';
+import type { Tcp } from './tcp/index.ts';
 import type { Turns } from './turns.ts';
 
 /** Maximum events queued for a paused node. Further events are dropped. */
@@ -33,6 +34,7 @@ export interface SimNodeOptions {
   readonly peers: readonly NodeId[];
   readonly config: SystemConfig;
   readonly queue: EventQueue;
+  readonly tcp: Tcp;
   /** Present if the system is asynchronous. */
   readonly turns: Turns | undefined;
   readonly draw: RandomDraw;
@@ -62,7 +64,9 @@ export class SimNode {
   readonly #queue: EventQueue;
   readonly #machine: Machine;
   /** Evaluates the system's modules anew, if they are the user's. */
-  readonly #copySystem: () => System;
+  readonly #copySystem: (node: RunningNode) => System;
+  /** The next incarnation, if its modules had to be loaded in advance. */
+  #prepared: { readonly incarnation: Incarnation; readonly copySystem: () => System } | undefined;
   #incarnation: Incarnation | undefined;
   #node: Node | undefined;
   #state: NodeState = 'down';
@@ -80,7 +84,7 @@ export class SimNode {
   #lastFailureTime = -1;
   #skew: { readonly offset: number; readonly rate: number; readonly startTime: number } | undefined;
 
-  constructor(options: SimNodeOptions, copySystem: () => System) {
+  constructor(options: SimNodeOptions, copySystem: (node: RunningNode) => System) {
     const { id, queue, fsync } = options;
     this.id = id;
     this.#options = options;
@@ -120,6 +124,16 @@ export class SimNode {
     return this.#generation;
   }
 
+  async prepare(load: (node: RunningNode) => Promise<() => System>): Promise<void> {
+    const incarnation = new Incarnation(this.#machine);
+    this.#prepared = { incarnation, copySystem: await load(incarnation) };
+  }
+
+  /** Releases the node's memory at the end of a simulation. */
+  dispose(): void {
+    this.#incarnation?.dispose();
+  }
+
   start(): void {
     if (this.#incarnation !== undefined)
       throw new Error(`${this.id} is ${this.#state}, so it cannot be started`);
@@ -128,10 +142,13 @@ export class SimNode {
     // Discard the unsynced data of a node that ended on its own.
     this.disk.crash(LOSE_ALL_UNSYNCED);
 
-    const incarnation = (this.#incarnation = new Incarnation(this.#machine));
+    const { incarnation = new Incarnation(this.#machine), copySystem = this.#copySystem } =
+      this.#prepared ?? {};
+    this.#incarnation = incarnation;
+    this.#prepared = undefined;
     this.runOnNode(() => {
       incarnation.isLoading = true;
-      const system = this.#copySystem();
+      const system = copySystem(incarnation);
       incarnation.isLoading = false;
 
       const node = system.createNode(incarnation.createEnv(), this.#options.config);
@@ -241,6 +258,8 @@ export class SimNode {
       if (this.#incarnation !== incarnation) return;
       if (this.#state === 'paused') return this.#deferCall(handler, firstArg, secondArg);
 
+      const { realm } = incarnation;
+      if (realm.mayBeBypassed || this.#node === undefined) turns.afterTurn(realm.watchRealGlobal());
       turns.afterTurn(this.#afterHandler);
       enterNode(incarnation);
       try {
@@ -302,7 +321,10 @@ export class SimNode {
   }
 
   #endIncarnation(state: NodeState): void {
-    this.#incarnation?.end();
+    const incarnation = this.#incarnation;
+    incarnation?.end();
+    this.#options.turns?.afterTurn(() => incarnation?.dispose());
+
     this.#incarnation = undefined;
     this.#node = undefined;
     this.#state = state;
@@ -326,6 +348,7 @@ export class SimNode {
       draw,
       drawForGlobals,
       disk: this.disk,
+      tcp: this.#options.tcp,
       isAsynchronous: turns !== undefined,
       hasManualTimers: this.#options.hasManualTimers === true,
       now: () => this.now(),
@@ -345,7 +368,12 @@ export class SimNode {
           reason: error instanceof Error ? (error.stack ?? error.message) : String(error),
         });
         // Omit the stack: it contains local paths, and a history must be identical on every machine.
-        endByItself('exited', String(error));
+        endByItself(
+          'exited',
+          String(error)
+            .trim()
+            .replace(/^([^\n]*:)\s*\n\s*/, '$1 '),
+        );
       },
     };
   }

@@ -1,4 +1,5 @@
 /** Gives each node its own `Date` and monotonic clocks. */
+import os from 'node:os';
 import { currentNode, refuse, type RunningNode } from '../guard.ts';
 import { replace, replaceWith } from './replace.ts';
 
@@ -20,6 +21,7 @@ export function replaceClocks(): void {
   replaceDate();
   replace(performance, 'now', uptimeOf);
   replace(process, 'uptime', (node) => uptimeOf(node) / 1000);
+  replace(os, 'uptime', (node) => uptimeOf(node) / 1000);
   replace(process.hrtime, 'bigint', nanosecondsOf);
   replace(process, 'hrtime', (node, [since = [0, 0]]) => {
     const elapsed = nanosecondsOf(node) - BigInt(since[0]) * 1_000_000_000n - BigInt(since[1]);
@@ -35,6 +37,25 @@ export function replaceClocks(): void {
       return node === undefined ? timeOrigin : START_DATE + node.now() - node.uptime();
     },
   });
+}
+
+/** An event that Node.js creates gets its time when that is first read. */
+export function replaceEventTimes(): void {
+  const times = new WeakMap<object, number>();
+  const stamp = (event: object): object => {
+    const node = currentNode();
+    if (node !== undefined && !times.has(event)) times.set(event, node.uptime());
+    return event;
+  };
+
+  const real = Object.getOwnPropertyDescriptor(Event.prototype, 'timeStamp');
+  Object.defineProperty(Event.prototype, 'timeStamp', {
+    get(this: Event): unknown {
+      return times.get(stamp(this)) ?? real?.get?.call(this);
+    },
+  });
+  replaceWith(globalThis, 'Event', { construct: (...call) => stamp(Reflect.construct(...call) as object) });
+  Event.prototype.constructor = Event;
 }
 
 function replaceDate(): void {

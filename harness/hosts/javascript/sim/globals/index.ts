@@ -5,12 +5,21 @@
 import { syncBuiltinESMExports } from 'node:module';
 import { promiseHooks } from 'node:v8';
 import { ASYNCHRONOUS_ADVICE, currentNode, noteViolation } from '../guard.ts';
-import { replaceClocks } from './clocks.ts';
+import { replaceFetch } from '../sockets/fetch.ts';
+import { replaceHttp } from '../sockets/http.ts';
+import { replaceNames } from '../sockets/names.ts';
+import { replaceNet } from '../sockets/net.ts';
+import { replaceClocks, replaceEventTimes } from './clocks.ts';
+import { replaceKeyGeneration } from './keys.ts';
+import { replaceLifetimes } from './lifetimes.ts';
 import { refuseInputAndOutput, watchForNativeWork } from './outside.ts';
 import { replaceProcess } from './process.ts';
 import { replaceRandomness } from './random.ts';
 import { countReplacements } from './replace.ts';
+import { replaceSubtle } from './subtle.ts';
+import { replaceBlobStreams, replaceCompression, replaceWebAssembly } from './thread-pool.ts';
 import { replaceTimers } from './timers.ts';
+import { replaceUserTiming } from './user-timing.ts';
 
 /** Each simulation calls this again, because a test's fake timers or mocks may have put other functions in place. */
 export function replaceGlobals(): void {
@@ -20,9 +29,27 @@ export function replaceGlobals(): void {
   replaceRandomness();
   replaceTimers();
   replaceProcess();
-  if (before === 0) refuseInputAndOutput();
+  replaceFetch();
+  if (before === 0) replaceOnce();
 
   if (countReplacements() > before) syncBuiltinESMExports();
+}
+
+function replaceOnce(): void {
+  replaceNames();
+  replaceNet();
+  replaceHttp();
+
+  replaceSubtle();
+  replaceKeyGeneration();
+  replaceCompression();
+  replaceWebAssembly();
+  replaceBlobStreams();
+
+  replaceEventTimes();
+  replaceUserTiming();
+  replaceLifetimes();
+  refuseInputAndOutput();
 }
 
 /** Guards a simulation of a user's system. Returns a function that ends the part of the guard that costs time. */

@@ -1,6 +1,6 @@
 /**
- * Refuses what happens outside the simulation, and so ends at a time that no seed determines: files, sockets, other
- * processes, and work on Node.js's thread pool. Synchronous systems may call the synchronous forms.
+ * Refuses what happens outside the simulation, and so ends at a time that no seed determines: files, other processes,
+ * protocols that Node.js implements natively, and work on Node.js's thread pool. Synchronous systems may call the synchronous forms.
  */
 import asyncHooks from 'node:async_hooks';
 import childProcess from 'node:child_process';
@@ -8,16 +8,19 @@ import nodeCrypto from 'node:crypto';
 import dgram from 'node:dgram';
 import dns from 'node:dns';
 import fs from 'node:fs';
-import net from 'node:net';
+import perfHooks from 'node:perf_hooks';
 import workerThreads from 'node:worker_threads';
-import zlib from 'node:zlib';
 import { ownModulesFolder } from '../../../../../platform/node/built.ts';
 import { currentNode, noteViolation, refuse, runAsHarness, withFullStack } from '../guard.ts';
 import { replace, replaceWith, type InNode } from './replace.ts';
 
 const IO_ADVICE =
   "use the node's own messages and storage, or run the program unchanged on the host `lockstep`";
-const POOL_ADVICE =
+export const PLAIN_ADVICE =
+  'use http://, ws:// or plain TCP between the nodes, or run the program unchanged on the host `lockstep`';
+const THREAD_ADVICE =
+  'it connects the threads of the real process; turn off the option that uses it, or use the host `process` or `lockstep`';
+export const POOL_ADVICE =
   'it runs on another thread, so use a synchronous function, or run the program on the host `lockstep`';
 
 const CRYPTO_JOBS = [
@@ -27,10 +30,16 @@ const CRYPTO_JOBS = [
   'generateKeyPair',
   'generateKey',
   'generatePrime',
+  'checkPrime',
+  'argon2',
+  'diffieHellman',
+  'encapsulate',
+  'decapsulate',
   'sign',
   'verify',
 ];
 
+/** Leaves alone the functions that have been replaced already. */
 export function refuseInputAndOutput(): void {
   const modules = {
     fs,
@@ -43,38 +52,57 @@ export function refuseInputAndOutput(): void {
     for (const name of functionNamesOf(functions))
       replace(functions, name, refusal(`${name}() of node:${module}`));
 
-  replace(net.Socket.prototype, 'connect', refusal('a socket'));
-  replace(net.Server.prototype, 'listen', refusal('a server socket'));
   replace(dgram, 'createSocket', refusal('a UDP socket'));
-  replace(globalThis, 'fetch', refusal('fetch()'));
-  replaceWith(workerThreads, 'Worker', {
-    construct: (target, args, newTarget) =>
-      currentNode()
-        ? refuse('a worker thread', IO_ADVICE)
-        : (Reflect.construct(target, args, newTarget) as object),
-  });
+  refuseClass(dgram, 'Socket', 'a UDP socket', IO_ADVICE);
+  for (const owner of [dns, dns.promises]) refuseClass(owner, 'Resolver', 'a DNS resolver', IO_ADVICE);
+  replace(process.getBuiltinModule('node:tls'), 'connect', () => refuse('TLS', PLAIN_ADVICE));
+  replace(process.getBuiltinModule('node:http2'), 'connect', () => refuse('HTTP/2', PLAIN_ADVICE));
 
-  for (const name of functionNamesOf(zlib).filter((name) => !/Sync$|^crc32$/.test(name)))
-    replace(zlib, name, () => refuse(`${name}() of node:zlib`, POOL_ADVICE));
+  // A channel must not even be created, because an open port keeps the process alive.
+  refuseClass(workerThreads, 'Worker', 'a worker thread', IO_ADVICE);
+  for (const name of ['BroadcastChannel', 'MessageChannel'])
+    for (const owner of [globalThis, workerThreads]) refuseClass(owner, name, `a ${name}`, THREAD_ADVICE);
+  const locks = Reflect.get(workerThreads, 'locks') as object | undefined;
+  for (const name of locks === undefined ? [] : ['request', 'query'])
+    replace(Object.getPrototypeOf(locks) as object, name, () =>
+      refuse('Web Locks (navigator.locks)', THREAD_ADVICE),
+    );
+  replace(Atomics, 'waitAsync', () => refuse('Atomics.waitAsync()', THREAD_ADVICE));
+  replace(perfHooks.PerformanceObserver.prototype, 'observe', () =>
+    refuse('a PerformanceObserver', 'it observes the real process, so read performance.getEntries() instead'),
+  );
+
   for (const name of CRYPTO_JOBS)
     replace(nodeCrypto, name, (_, args, original) =>
       typeof args.at(-1) === 'function' ? refuse(`${name}() of node:crypto`, POOL_ADVICE) : original(),
     );
-  for (const name of functionNamesOf(Object.getPrototypeOf(crypto.subtle) as object))
-    replace(crypto.subtle, name, () => refuse(`crypto.subtle.${name}()`, POOL_ADVICE));
-  for (const name of ['compile', 'instantiate'])
-    replace(Reflect.get(globalThis, 'WebAssembly') as object, name, (_, __, original) =>
-      isCalledByNodeJs()
-        ? runAsHarness(original)
-        : refuse(
-            `WebAssembly.${name}()`,
-            'it runs on another thread, so await it at the top level of the module',
-          ),
-    );
+}
+
+/** Call this before a node gets a built-in module. Loading `node:sqlite` in advance would print a warning. */
+export function guardBuiltIn(name: string): void {
+  if (name !== 'node:sqlite') return;
+  const sqlite = runAsHarness(() => process.getBuiltinModule(name)) ?? {};
+  for (const className of ['DatabaseSync', 'Database'])
+    refuseClass(sqlite, className, 'a file of node:sqlite', IO_ADVICE, ([path]) => path === ':memory:');
+}
+
+function refuseClass(
+  owner: object,
+  name: string,
+  apiName: string,
+  advice: string,
+  isAllowed?: (args: readonly unknown[]) => boolean,
+): void {
+  replaceWith(owner, name, {
+    construct: (target, args, newTarget) =>
+      currentNode() && !isAllowed?.(args)
+        ? refuse(apiName, advice)
+        : (Reflect.construct(target, args, newTarget) as object),
+  });
 }
 
 /** Leaves out classes, and accessors, which may load further modules. */
-function functionNamesOf(owner: object): readonly string[] {
+export function functionNamesOf(owner: object): readonly string[] {
   return Object.entries(Object.getOwnPropertyDescriptors(owner))
     .filter(([name, { value }]) => typeof value === 'function' && /^(?!constructor$)[a-z]/.test(name))
     .map(([name]) => name);
@@ -100,7 +128,7 @@ function refusal(apiName: string): InNode {
   };
 }
 
-/** `require.resolve` reads files, and the first use of `Headers` compiles Node.js's HTTP parser. */
+/** `require.resolve` reads files, for example. */
 function isCalledByNodeJs(): boolean {
   const frames =
     withFullStack(() => new Error())
@@ -109,15 +137,15 @@ function isCalledByNodeJs(): boolean {
   return /[ (]node:/.test(frames.find((frame) => !frame.includes(ownModulesFolder())) ?? '');
 }
 
-/** Node.js's native resources, except those that synchronous functions create too. */
+/** Node.js's native resources, except those that synchronous functions and the HTTP parser create. */
 const NATIVE_RESOURCES = new Set(
   [...Object.keys(asyncHooks.asyncWrapProviders), 'Timeout', 'Immediate'].filter(
-    (type) => !/^(PROMISE|ZLIB|DIRHANDLE|BLOBREADER)$|^(?!HTTP).*REQUEST$/.test(type),
+    (type) => !/^(PROMISE|ZLIB|DIRHANDLE|BLOBREADER|HTTPINCOMINGMESSAGE)$|REQUEST$/.test(type),
   ),
 );
 
 /**
- * Detects what the replaced functions miss, such as a `MessageChannel` or a native addon, while asynchronous nodes run. Returns a
+ * Detects what the replaced functions miss, such as the work of a native addon, while asynchronous nodes run. Returns a
  * function that stops it.
  */
 export function watchForNativeWork(): () => void {

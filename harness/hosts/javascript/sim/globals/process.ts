@@ -1,21 +1,46 @@
 /** Makes the end of the process, its uncaught errors and its output those of the node. */
+import { EventEmitter } from 'node:events';
 import Module from 'node:module';
 import { currentNode, runAsHarness } from '../guard.ts';
 import { replace, replaceWith, type InNode } from './replace.ts';
 
+const LISTENER_METHODS = [
+  'on',
+  'once',
+  'addListener',
+  'prependListener',
+  'prependOnceListener',
+  'off',
+  'removeListener',
+  'removeAllListeners',
+  'listeners',
+  'rawListeners',
+  'listenerCount',
+  'eventNames',
+  'setMaxListeners',
+  'getMaxListeners',
+] as const;
+
 export function replaceProcess(): void {
   replace(process, 'exit', (node, [code]) => {
     const error = new Error(`process.exit(${code ?? ''}) was called`);
-    node.fail(error);
+    node.exit(error);
     throw error;
   });
 
   // A test runner's own listener would report the rejection as a failure of the test.
   replace(process, 'emit', (node, [event, ...args], original) => {
-    if (event !== 'unhandledRejection' || !node.isAsynchronous) return original();
+    const events = node.realm.processEvents;
+    if (event === 'warning') node.print(String(args[0]));
+    // Node.js itself reports an exception of a callback that its native code has called.
+    if (event === 'uncaughtExceptionMonitor') return false;
+    if (event !== 'unhandledRejection' && event !== 'uncaughtException')
+      return events?.emit(event, ...args) ?? false;
+    if (!node.isAsynchronous) return original();
+
     try {
-      if (node.rejectionListeners.length === 0) node.fail(args[0]);
-      for (const listener of node.rejectionListeners) listener(...args);
+      if (event === 'uncaughtException') node.fail(args[0]);
+      else if (!events?.emit(event, ...args)) node.fail(args[0], event);
     } catch (error) {
       node.fail(error);
     }
@@ -23,10 +48,11 @@ export function replaceProcess(): void {
   });
 
   // A simulated node gets no signals, and its listeners must not outlive it.
-  for (const name of ['on', 'once', 'addListener', 'prependListener'])
-    replace(process, name, (node, [event, listener]) => {
-      if (event === 'unhandledRejection') node.rejectionListeners.push(listener);
-      return process;
+  for (const name of LISTENER_METHODS)
+    replace(process, name, ({ realm }, args) => {
+      const events = (realm.processEvents ??= new EventEmitter());
+      const result: unknown = Reflect.apply(events[name], events, args);
+      return result === events ? realm.process : result;
     });
 
   for (const stream of [process.stdout, process.stderr]) replace(stream, 'write', print);

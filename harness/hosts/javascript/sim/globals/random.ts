@@ -2,7 +2,7 @@
 import nodeCrypto from 'node:crypto';
 import type { RunningNode } from '../guard.ts';
 import { replace, type InNode } from './replace.ts';
-import { assertAsynchronous } from './timers.ts';
+import { assertAsynchronous, startTimer } from './timers.ts';
 
 type Bytes = ArrayBufferView | ArrayBuffer;
 
@@ -45,13 +45,13 @@ const nodeCryptoFillSync = nodeCrypto.randomFillSync;
 
 /** Passes the result to the last argument, in a later event, if that argument is a function. */
 function withCallback(compute: InNode): InNode {
-  return (node, args, original) => {
+  return (node, args, original, self) => {
     const callback = args.at(-1);
-    if (typeof callback !== 'function') return compute(node, args, original);
+    if (typeof callback !== 'function') return compute(node, args, original, self);
 
     assertAsynchronous(node, 'a callback of node:crypto');
-    const result = compute(node, args.slice(0, -1), original);
-    node.schedule(0, () => callback(null, result));
+    const result = compute(node, args.slice(0, -1), original, self);
+    startTimer(node, 0, () => callback(null, result));
     return undefined;
   };
 }

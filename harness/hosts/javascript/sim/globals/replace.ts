@@ -4,7 +4,12 @@ import { currentNode, type RunningNode } from '../guard.ts';
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- each replacement declares the arguments of its own function
 type Arguments = any[];
 /** `original` calls the replaced function, by default with the same arguments. */
-export type InNode = (node: RunningNode, args: Arguments, original: (args?: Arguments) => unknown) => unknown;
+export type InNode = (
+  node: RunningNode,
+  args: Arguments,
+  original: (args?: Arguments) => unknown,
+  self: Arguments[number],
+) => unknown;
 type Callable = (...args: Arguments) => unknown;
 
 const replacements = new WeakSet<object>();
@@ -34,7 +39,7 @@ export function replace(owner: object, name: PropertyKey, inNode: InNode): void 
     apply(target, self, args) {
       const node = currentNode();
       if (node === undefined) return Reflect.apply(target, self, args) as unknown;
-      return inNode(node, args, (others = args) => Reflect.apply(target, self, others) as unknown);
+      return inNode(node, args, (others = args) => Reflect.apply(target, self, others) as unknown, self);
     },
   });
 }

@@ -2,7 +2,8 @@
 import { AsyncResource } from 'node:async_hooks';
 import timers from 'node:timers';
 import timerPromises from 'node:timers/promises';
-import { ASYNCHRONOUS_ADVICE, currentNode, refuse, type RunningNode } from '../guard.ts';
+import { ASYNCHRONOUS_ADVICE, currentNode, refuse, runAsHarness, type RunningNode } from '../guard.ts';
+import { perNode } from './realm.ts';
 import { replace, replaceWith, type InNode } from './replace.ts';
 
 /** Node.js takes any delay outside this range for 1 ms. */
@@ -24,12 +25,7 @@ class NodeTimers {
   chain = { length: 0, dueTime: -1 };
 }
 
-const timersByNode = new WeakMap<RunningNode, NodeTimers>();
-
-function timersOf(node: RunningNode): NodeTimers {
-  if (!timersByNode.has(node)) timersByNode.set(node, new NodeTimers());
-  return timersByNode.get(node)!;
-}
+const timersOf = perNode(() => new NodeTimers());
 
 /** As an `AsyncResource`, a timer keeps the store of an `AsyncLocalStorage`. */
 class Timer extends AsyncResource {
@@ -91,9 +87,12 @@ class Timer extends AsyncResource {
 
   #fire(): void {
     const cancel = this.#cancel;
-    this.runInAsyncScope(this.#callback, this);
-    // The callback may have refreshed the timer itself.
-    if (this.#isRepeating && this.#cancel === cancel) this.refresh();
+    try {
+      this.runInAsyncScope(this.#callback, this);
+    } finally {
+      // The callback may have refreshed the timer itself.
+      if (this.#isRepeating && this.#cancel === cancel) this.refresh();
+    }
   }
 }
 
@@ -109,13 +108,24 @@ export function replaceTimers(): void {
     for (const name of ['clearTimeout', 'clearInterval', 'clearImmediate']) replaceClearing(owner, name);
   }
 
-  replace(timerPromises, 'setTimeout', (_, [delay, value, options]) => sleep(delay, value, options));
-  replace(timerPromises, 'setImmediate', (_, [value, options]) => waitFor(setImmediate, value, options));
-  replace(timerPromises, 'setInterval', (_, [delay, value, options]) => ticks(delay, value, options));
-  replace(timerPromises.scheduler, 'wait', (_, [delay, options]) => sleep(delay, undefined, options));
+  // The originals reject invalid arguments before they start a timer.
+  replace(timerPromises, 'setTimeout', (_, [delay, value, options], original) =>
+    isValid(delay, options) ? sleep(delay, value, options) : original(),
+  );
+  replace(timerPromises, 'setImmediate', (_, [value, options], original) =>
+    isValid(0, options) ? waitFor(setImmediate, value, options) : original(),
+  );
+  replace(timerPromises, 'setInterval', (_, [delay, value, options], original) =>
+    isValid(delay, options) ? ticks(delay, value, options) : original(),
+  );
+  replace(timerPromises.scheduler, 'wait', (_, [delay, options], original) =>
+    isValid(delay, options) ? sleep(delay, undefined, options) : original(),
+  );
   replace(timerPromises.scheduler, 'yield', () => waitFor(setImmediate, undefined));
 
-  replace(AbortSignal, 'timeout', (_, [delay]) => {
+  replace(AbortSignal, 'timeout', (_, [delay], original) => {
+    if (typeof delay !== 'number' || delay !== delay >>> 0) return runAsHarness(original);
+
     const controller = new AbortController();
     const reason = new DOMException('The operation was aborted due to timeout', 'TimeoutError');
     setTimeout(() => controller.abort(reason), delay);
@@ -136,10 +146,17 @@ function timerFunction(name: string, isRepeating: boolean): InNode {
     // The original throws Node.js's own error.
     if (typeof callback !== 'function') return original();
 
-    const ms = Number(delay) >= 1 && Number(delay) <= MAX_DELAY_MS ? Math.trunc(Number(delay)) : 1;
+    // Unlike `Number()`, a product throws for a bigint, as Node.js does.
+    const given = delay * 1;
+    const ms = given >= 1 && given <= MAX_DELAY_MS ? Math.trunc(given) : 1;
     const timer: Timer = new Timer(node, ms, () => callback.apply(timer, args), isRepeating);
     return timer;
   };
+}
+
+/** Unlike that of `setTimeout`, the delay is not rounded. */
+export function startTimer(node: RunningNode, delay: number, callback: () => void): void {
+  new Timer(node, delay, callback, false);
 }
 
 function startImmediate(node: RunningNode, callback: () => void): Timer {
@@ -185,6 +202,16 @@ function deferral(apiName: string): InNode {
 }
 
 type Options = { readonly signal?: AbortSignal } | undefined;
+
+/** Only later versions of Node.js require a delay to be a number. */
+const CHECKS_DELAY = /validateNumber\(after/.test(String(timerPromises.setTimeout));
+
+function isValid(delay: unknown = 1, options: unknown = {}): boolean {
+  if (typeof options !== 'object' || options === null || (CHECKS_DELAY && typeof delay !== 'number'))
+    return false;
+  const { signal, ref = true } = options as { signal?: unknown; ref?: unknown };
+  return typeof ref === 'boolean' && (signal === undefined || 'aborted' in Object(signal));
+}
 
 function sleep<T>(delay: number | undefined, value: T, options: Options): Promise<T> {
   return waitFor((fire) => setTimeout(fire, delay), value, options);

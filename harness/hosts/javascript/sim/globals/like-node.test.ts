@@ -1,0 +1,135 @@
+/** Runs the same code in Node.js and in a simulated node, and compares the results. */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import nodeCrypto from 'node:crypto';
+import type { EventEmitter } from 'node:events';
+import os from 'node:os';
+import { text } from 'node:stream/consumers';
+import timers from 'node:timers/promises';
+import { promisify } from 'node:util';
+import zlib from 'node:zlib';
+import { expect, test } from 'vitest';
+import { simulate } from '../testing/simulate.ts';
+
+async function outcomeOf(code: () => unknown): Promise<unknown> {
+  try {
+    const value = await code();
+    return value instanceof ArrayBuffer ? Buffer.from(value).toString('hex') : value;
+  } catch (error) {
+    return `threw ${(error as Error).name} ${(error as NodeJS.ErrnoException).code}`;
+  }
+}
+
+async function simulated(code: () => unknown, seed = 1): Promise<unknown> {
+  let outcome: unknown = 'never finished';
+  await simulate(async () => (outcome = await outcomeOf(code)), undefined, { seed });
+  return outcome;
+}
+
+const { subtle } = crypto;
+const data = Buffer.from('some bytes');
+const HMAC = { name: 'HMAC', hash: 'SHA-384' };
+const hmacKey = (...usages: ('sign' | 'verify')[]) => subtle.importKey('raw', data, HMAC, false, usages);
+const material = (name: string) => subtle.importKey('raw', data, name, false, ['deriveBits', 'deriveKey']);
+const derivation = (name: string) => ({ name, hash: 'SHA-256', salt: data, info: data, iterations: 3 });
+
+test.each<[string, () => unknown]>([
+  ['a digest', () => subtle.digest({ name: 'sha-1' }, data.subarray(2))],
+  ['an unknown digest', () => subtle.digest('MD5', data)],
+  ['a digest of a string', () => subtle.digest('SHA-256', 'text' as never)],
+  ['a signature', async () => subtle.sign('HMAC', await hmacKey('sign'), data)],
+  ['a key for another use', async () => subtle.sign('HMAC', await hmacKey('verify'), data)],
+  ['a wrong signature', async () => subtle.verify('HMAC', await hmacKey('verify'), data, data)],
+  [
+    'a right signature',
+    async () =>
+      subtle.verify(
+        'HMAC',
+        await hmacKey('verify'),
+        await subtle.sign('HMAC', await hmacKey('sign'), data),
+        data,
+      ),
+  ],
+  ['PBKDF2', async () => subtle.deriveBits(derivation('PBKDF2'), await material('PBKDF2'), 128)],
+  ['an odd number of bits', async () => subtle.deriveBits(derivation('HKDF'), await material('HKDF'), 9)],
+  [
+    'a key from HKDF',
+    async () =>
+      subtle.exportKey(
+        'raw',
+        await subtle.deriveKey(derivation('HKDF'), await material('HKDF'), HMAC, true, ['sign']),
+      ),
+  ],
+  ['gzip', async () => (await promisify(zlib.gunzip)(await promisify(zlib.gzip)('a'.repeat(99_999)))).length],
+  [
+    'a stream of Brotli',
+    () => text(zlib.createBrotliCompress().end(data).pipe(zlib.createBrotliDecompress())),
+  ],
+  ['damaged gzip', () => promisify(zlib.gunzip)(data)],
+  ['the stream of a blob', () => text(new Blob(['a', 'b']).stream())],
+  ['a timeout with a fraction', () => AbortSignal.timeout(1.5)],
+  ['a sleep for a string', () => timers.setTimeout('1' as never, 'woken')],
+  ['a sleep with a wrong signal', () => timers.setTimeout(1, 0, { signal: 1 as never })],
+  ['a missing mark', () => performance.measure('span', 'missing')],
+  [
+    'an event of process',
+    (emitter: EventEmitter = process) => [emitter.once('own', () => {}).emit('own'), emitter.emit('own')],
+  ],
+  [
+    'the context of randomBytes',
+    (storage = new AsyncLocalStorage()) =>
+      new Promise((resolve) =>
+        storage.run(7, () => nodeCrypto.randomBytes(1, () => resolve(storage.getStore()))),
+      ).finally(() => storage.disable()),
+  ],
+])('%s', async (_, code) => {
+  expect(await simulated(code)).toEqual(await outcomeOf(code));
+});
+
+test('marks, events and the uptime follow the clock of the node', async () => {
+  const times = await simulated(async () => {
+    await timers.setTimeout(100);
+    performance.mark('start');
+    const event = new Event('early');
+    await timers.setTimeout(400);
+    return [
+      performance.measure('wait', 'start').duration,
+      event.timeStamp,
+      os.uptime(),
+      performance.getEntries().length,
+    ];
+  });
+  expect(times).toEqual([400, 100, 0.5, 2]);
+});
+
+test.each([
+  ['ed25519', {}],
+  ['ec', { namedCurve: 'P-256' }],
+  ['ec', { namedCurve: 'P-521' }],
+  ['rsa', { modulusLength: 512 }],
+])('a key pair of %s works, and depends only on the seed', async (type, options) => {
+  const generate = (): unknown => {
+    const { publicKey, privateKey } = nodeCrypto.generateKeyPairSync(type as 'ed25519', options);
+    const isValid = nodeCrypto.verify(null, data, publicKey, nodeCrypto.sign(null, data, privateKey));
+    return isValid && publicKey.export({ format: 'pem', type: 'spki' });
+  };
+  const first = await simulated(generate);
+  expect(first).toContain('PUBLIC KEY');
+  expect(await simulated(generate)).toBe(first);
+  expect(await simulated(generate, 2)).not.toBe(first);
+});
+
+test('a listener for uncaught exceptions keeps the node alive, until it is gone', async () => {
+  let count = 0;
+  const { ends } = await simulate(() => {
+    process.once('uncaughtException', () => {});
+    setInterval(() => {
+      throw new Error(`\n  number ${++count}`);
+    }, 5);
+  });
+  expect(ends).toEqual(['n1 exited: Error: number 2']);
+});
+
+test('Web Locks are refused, where Node.js has them', async () => {
+  const { locks } = Object(Reflect.get(globalThis, 'navigator')) as { locks?: { query(): unknown } };
+  if (locks !== undefined) await expect(simulated(() => locks.query())).rejects.toThrow('Web Locks');
+});

@@ -1,0 +1,78 @@
+/** Resolves host names inside the simulation: a node's ID is its name, and `localhost` is the node itself. */
+import dns from 'node:dns';
+import { isIP } from 'node:net';
+import os from 'node:os';
+import { LOOPBACK, nodeAddress } from '../../addresses.ts';
+import { errorNumber } from '../../net-internals.ts';
+import { perNode } from '../globals/realm.ts';
+import { replace } from '../globals/replace.ts';
+import type { RunningNode } from '../guard.ts';
+
+export function replaceNames(): void {
+  replace(dns, 'lookup', (node, args, original) => {
+    const [name, options] = args;
+    const done = args.at(-1);
+    if (typeof done !== 'function' || !name || isIP(name) !== 0) return original();
+
+    const address = addressOf(node, name);
+    if (address === undefined)
+      setTimeout(
+        done,
+        1,
+        Object.assign(outsideError(node, 'getaddrinfo', 'ENOTFOUND', name), { hostname: name }),
+      );
+    else if (options?.all) setImmediate(done, null, [{ address, family: 4 }]);
+    else setImmediate(done, null, address, 4);
+    return {};
+  });
+  replace(
+    dns.promises,
+    'lookup',
+    (_, [name, options = {}]) =>
+      new Promise((resolve, reject) =>
+        dns.lookup(name, options as dns.LookupOptions, (error, address, family) =>
+          error ? reject(error) : resolve(Array.isArray(address) ? address : { address, family }),
+        ),
+      ),
+  );
+
+  replace(os, 'hostname', ({ id }) => id);
+  replace(os, 'networkInterfaces', (node) => {
+    const entry = (address: string, internal: boolean): os.NetworkInterfaceInfo[] => [
+      {
+        address,
+        netmask: '255.255.255.0',
+        family: 'IPv4',
+        mac: '00:00:00:00:00:00',
+        internal,
+        cidr: `${address}/24`,
+      },
+    ];
+    return { lo: entry(LOOPBACK, true), eth0: entry(addressOf(node, node.id)!, false) };
+  });
+}
+
+function addressOf({ id, tcp }: RunningNode, name: string): string | undefined {
+  return name.toLowerCase() === 'localhost' ? LOOPBACK : nodeAddress(tcp?.nodes ?? [id], name);
+}
+
+const loggedHosts = perNode(() => new Set<string>());
+
+/** The node's log gets the message too, because code that reconnects often drops its errors. */
+export function outsideError(
+  node: RunningNode,
+  syscall: string,
+  code: 'ENOTFOUND' | 'ENETUNREACH',
+  host: string,
+): Error {
+  const names = [...(node.tcp?.nodes ?? []), 'localhost'].join(', ');
+  const message = `${syscall} ${code} ${host}: this host is outside the simulation, whose hosts are ${names}`;
+  if (!loggedHosts(node).has(host)) node.print(message);
+  loggedHosts(node).add(host);
+
+  return Object.assign(new Error(message), {
+    errno: errorNumber(code === 'ENOTFOUND' ? 'EAI_NONAME' : code),
+    code,
+    syscall,
+  });
+}

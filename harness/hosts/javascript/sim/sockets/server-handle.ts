@@ -1,0 +1,51 @@
+/** Takes the place of libuv's TCP handle below a `net.Server`. */
+import { AsyncResource } from 'node:async_hooks';
+import { errorNumber } from '../../net-internals.ts';
+import type { RunningNode } from '../guard.ts';
+import type { Endpoint } from '../tcp/endpoint.ts';
+import type { Listener } from '../tcp/connection.ts';
+import { SocketHandle, writeAddress } from './socket-handle.ts';
+
+export class ServerHandle {
+  /** Set by Node.js. */
+  onconnection!: (status: number, handle: SocketHandle) => void;
+  readonly #node: RunningNode;
+  readonly #listener: Listener;
+
+  constructor(node: RunningNode, address: string, port: number) {
+    const handOver = AsyncResource.bind((endpoint: Endpoint): void => {
+      if (!node.tcp?.listeners.has(this.#listener)) endpoint.close(true);
+      else this.onconnection(0, new SocketHandle(node, endpoint, address.includes(':')));
+    });
+
+    this.#node = node;
+    this.#listener = {
+      node: node.id,
+      address,
+      port: port || (node.tcp?.freePort(node.id) ?? 1),
+      accept: (endpoint) => void node.schedule(0, () => handOver(endpoint)),
+    };
+  }
+
+  listen(): number {
+    const { id, tcp } = this.#node;
+    if (tcp === undefined) return 0;
+    if (tcp.nodeAt(this.#listener.address, id) !== id) return errorNumber('EADDRNOTAVAIL');
+    if (tcp.listenerAt(this.#listener) !== undefined) return errorNumber('EADDRINUSE');
+
+    tcp.listeners.add(this.#listener);
+    return 0;
+  }
+
+  getsockname(out: object): number {
+    return writeAddress(out, this.#listener);
+  }
+
+  close(): void {
+    this.#node.tcp?.listeners.delete(this.#listener);
+  }
+
+  /** A node lives until it is stopped, so a reference changes nothing. */
+  ref(): void {}
+  unref(): void {}
+}

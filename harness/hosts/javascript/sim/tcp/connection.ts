@@ -1,0 +1,156 @@
+/** A connection between two nodes, or within one: its handshake, and what partitions do to it. */
+import type { Message } from '../../../../../systems/contract.ts';
+import type { SendWaiters } from '../../../send-waiters.ts';
+import { Traffic } from '../../../traffic.ts';
+import type { SimEvent } from '../event.ts';
+import type { EventQueue } from '../event-queue.ts';
+import type { Network } from '../network.ts';
+import { Endpoint, type EndpointPair, type SocketAddress } from './endpoint.ts';
+import { Flow, type Payload, type Segment } from './flow.ts';
+
+export interface Listener extends SocketAddress {
+  accept(endpoint: Endpoint): void;
+}
+
+export interface ConnectionHost {
+  readonly queue: EventQueue;
+  readonly network: Network;
+  readonly sends: SendWaiters;
+  readonly connections: Set<Connection>;
+  readonly onFate:
+    | ((fate: 'ok' | 'cut', sent: number, from: string, to: string, message: Message) => void)
+    | undefined;
+  listenerAt(address: SocketAddress): Listener | undefined;
+}
+
+/** Linux gives up on a connection attempt after six retransmissions. */
+const CONNECT_LIMIT_MS = 127_000;
+/** How long a `reset` partition takes to refuse an attempt. Without a delay, a loop of attempts would stop the clock. */
+const REFUSAL_MS = 1;
+
+export class Connection implements EndpointPair {
+  readonly client: Endpoint;
+  readonly server: Endpoint;
+  readonly #traffic = new Traffic();
+  readonly #tcp: ConnectionHost;
+  /** Present during a silent partition. */
+  #timeouts: readonly SimEvent[] | undefined;
+
+  constructor(tcp: ConnectionHost, from: SocketAddress, to: SocketAddress) {
+    this.#tcp = tcp;
+    this.client = this.#createEndpoint(from, to);
+    this.server = this.#createEndpoint(to, from);
+
+    this.client.signal('connect');
+    if (this.#ends.some(({ outgoing }) => outgoing.link?.cutMode !== undefined))
+      tcp.queue.scheduleAfter(REFUSAL_MS, 'connect', () => this.onLinksChanged());
+  }
+
+  onLinksChanged(): void {
+    const modes = this.#ends.map(({ outgoing }) => outgoing.link?.cutMode);
+    if (modes.includes('reset')) return this.#break(this.#ends, 'ECONNRESET');
+
+    for (const { outgoing } of this.#ends) outgoing.resume();
+    if (modes.some((mode) => mode !== undefined))
+      this.#timeouts ??= this.#ends.flatMap((end) => this.#startTimeout(end));
+    else {
+      for (const timeout of this.#timeouts ?? []) this.#tcp.queue.cancel(timeout);
+      this.#timeouts = undefined;
+    }
+  }
+
+  /** Must precede each write. If a fault waits for this one, its bytes stay back, and `onStruck` must release them. */
+  announce(sender: Endpoint, bytes: Buffer, onStruck: () => void): void {
+    const { outgoing, local, isOver } = sender;
+    if (bytes.length === 0 || outgoing.link === undefined) return;
+
+    this.#traffic.observe(bytes, sender === this.client);
+    const side = sender === this.client ? 'request' : 'replyTo';
+    if (isOver || outgoing.isHeld) return;
+    if (this.#tcp.sends.observe(local.node, side, this.#traffic.requestName, onStruck)) outgoing.hold();
+  }
+
+  /** Returns undefined if nobody records the messages of the run. */
+  describe(payload: Payload): readonly Message[] | undefined {
+    if (this.#tcp.onFate === undefined) return undefined;
+    if (typeof payload !== 'string') return this.#traffic.describe(payload);
+    return [{ type: `tcp ${payload}`, ports: this.#ports }];
+  }
+
+  dropSegments(sender: Endpoint): void {
+    for (const segment of sender.outgoing.drop()) this.#report('cut', sender, segment);
+  }
+
+  forgetIfOver(): void {
+    const isOver = this.client.isOver && this.server.state !== 'open';
+    if (isOver && this.#ends.every(({ outgoing }) => outgoing.isEmpty)) this.#tcp.connections.delete(this);
+  }
+
+  get #ends(): readonly Endpoint[] {
+    return [this.client, this.server];
+  }
+
+  get #ports(): string {
+    return `${this.client.local.port}→${this.server.local.port}`;
+  }
+
+  #createEndpoint(local: SocketAddress, remote: SocketAddress): Endpoint {
+    const { queue, network } = this.#tcp;
+    const link = local.node === remote.node ? undefined : network.link(local.node, remote.node);
+    const flow = new Flow({
+      queue,
+      network,
+      link,
+      onArrival: (segment) => this.#onArrival(endpoint, segment),
+    });
+    const endpoint: Endpoint = new Endpoint(this, local, flow);
+    return endpoint;
+  }
+
+  #onArrival(sender: Endpoint, segment: Segment): void {
+    const receiver = sender.peer;
+    this.#report('ok', sender, segment);
+
+    if (segment.payload !== 'connect') receiver.receive(segment.payload);
+    else {
+      const listener = this.#tcp.listenerAt(receiver.local);
+      receiver.state = listener === undefined ? 'closed' : 'open';
+      receiver.signal(listener === undefined ? 'refuse' : 'accept');
+      listener?.accept(receiver);
+    }
+    this.forgetIfOver();
+  }
+
+  #startTimeout(end: Endpoint): readonly SimEvent[] {
+    const limit = end === this.client && end.state === 'connecting' ? CONNECT_LIMIT_MS : end.keepAliveLimit;
+    if (limit === undefined) return [];
+
+    const expire = (): void => {
+      // A socket sends no probes while it retransmits data.
+      if (end.isOver || (end.state === 'open' && !end.outgoing.isEmpty)) return;
+      this.#break([end], 'ETIMEDOUT');
+      if (end.peer.state === 'open') end.signal('reset');
+    };
+    return [this.#tcp.queue.scheduleAfter(limit, 'connection times out', expire)];
+  }
+
+  #break(ends: readonly Endpoint[], error: 'ECONNRESET' | 'ETIMEDOUT'): void {
+    for (const end of ends) this.dropSegments(end);
+
+    const open = ends.find(({ state }) => state === 'open');
+    const messages = [{ type: 'tcp broken', ports: this.#ports, error }];
+    if (open !== undefined) this.#report('cut', open, { sent: this.#tcp.queue.now, messages });
+
+    for (const end of ends) end.fail(error);
+    this.forgetIfOver();
+  }
+
+  #report(
+    fate: 'ok' | 'cut',
+    { local, peer }: Endpoint,
+    { sent, messages }: Pick<Segment, 'sent' | 'messages'>,
+  ): void {
+    if (messages === undefined || local.node === peer.local.node) return;
+    for (const message of messages) this.#tcp.onFate?.(fate, sent, local.node, peer.local.node, message);
+  }
+}

@@ -1,0 +1,73 @@
+/** TCP in memory: the addresses, ports and connections of all nodes. `../sockets/` puts Node.js's modules on top of it. */
+import type { NodeId } from '../../../../../systems/contract.ts';
+import { isLoopback, isWildcard, LOOPBACK, nodeAddress } from '../../addresses.ts';
+import type { EventQueue } from '../event-queue.ts';
+import type { Network } from '../network.ts';
+import type { SendWaiters } from '../../../send-waiters.ts';
+import { Connection, type ConnectionHost, type Listener } from './connection.ts';
+import type { Endpoint, SocketAddress } from './endpoint.ts';
+
+const EPHEMERAL_PORTS = { first: 32_768, count: 28_232 } as const;
+
+export class Tcp implements ConnectionHost {
+  readonly nodes: readonly NodeId[];
+  readonly queue: EventQueue;
+  readonly network: Network;
+  readonly sends: SendWaiters;
+  readonly connections = new Set<Connection>();
+  readonly listeners = new Set<Listener>();
+  onFate: ConnectionHost['onFate'];
+  #portCount = 0;
+
+  constructor(nodes: readonly NodeId[], queue: EventQueue, network: Network, sends: SendWaiters) {
+    this.nodes = nodes;
+    this.queue = queue;
+    this.network = network;
+    this.sends = sends;
+  }
+
+  /** Returns the node that `from` reaches at an IP address, or undefined if the address is outside the simulation. */
+  nodeAt(address: string, from: NodeId): NodeId | undefined {
+    if (isLoopback(address) || isWildcard(address)) return from;
+    return this.nodes.find((node) => nodeAddress(this.nodes, node) === address.replace(/^::ffff:/, ''));
+  }
+
+  freePort(node: NodeId): number {
+    const port = EPHEMERAL_PORTS.first + (this.#portCount++ % EPHEMERAL_PORTS.count);
+    return this.listenerAt({ node, address: '::', port }) === undefined ? port : this.freePort(node);
+  }
+
+  listenerAt({ node, address, port }: SocketAddress): Listener | undefined {
+    const overlaps = (other: string): boolean =>
+      other === address || isWildcard(other) || isWildcard(address);
+    return [...this.listeners].find((one) => one.node === node && one.port === port && overlaps(one.address));
+  }
+
+  connect(node: NodeId, to: SocketAddress, port: number = this.freePort(node)): Endpoint {
+    const target = isWildcard(to.address) ? LOOPBACK : to.address.replace(/^::ffff:/, '');
+    const address = isLoopback(target) ? target : nodeAddress(this.nodes, node)!;
+    const connection = new Connection(this, { node, address, port }, { ...to, address: target });
+    this.connections.add(connection);
+    return connection.client;
+  }
+
+  onLinksChanged(): void {
+    for (const connection of this.connections) connection.onLinksChanged();
+  }
+
+  /** Closes the sockets of a node that has ended, as its kernel would. */
+  closeSocketsOf(node: NodeId): void {
+    for (const listener of this.listeners) if (listener.node === node) this.listeners.delete(listener);
+    for (const { client, server } of this.connections) {
+      if (client.local.node === node) client.abandon();
+      if (server.local.node === node && server.state !== 'connecting') server.abandon();
+    }
+  }
+
+  /** Reports what a partition still holds as cut. */
+  close(): void {
+    for (const connection of this.connections)
+      for (const end of [connection.client, connection.server])
+        if (end.outgoing.link?.cutMode !== undefined) connection.dropSegments(end);
+  }
+}

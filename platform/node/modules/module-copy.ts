@@ -1,0 +1,185 @@
+/** One evaluation of a module graph. A *copy* has fresh variables in every module that is not shared, as a new process would. */
+import Module, { createRequire } from 'node:module';
+import { dirname } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { requireResolver, type CompiledModule, type ModuleScope } from './compile.ts';
+import type { ModuleGraph } from './module-graph.ts';
+import { commonJsNamespace, urlOf, type Exports } from './namespaces.ts';
+
+/** Lets a simulation give a copy its own globals, and tell the copy's code from the work of loading it. */
+export interface CopyContext {
+  readonly global: object;
+  readonly process: object;
+  /** Runs work that reads files, and that only the first copy needs. */
+  load<T>(work: () => T): T;
+  /** Called before the copy gets a shared module. */
+  onShared?(target: string): void;
+  /** Runs the top level of a file that has no `await` there. */
+  evaluate(file: string, run: () => void): void;
+}
+
+interface Instance {
+  readonly module: { exports: unknown; loaded: boolean };
+  namespace?: Exports;
+  /** Settles when a top level with `await` has ended. */
+  evaluation?: Promise<void>;
+}
+
+const PLAIN_CONTEXT: CopyContext = {
+  global: globalThis,
+  process,
+  load: (work) => work(),
+  evaluate: (_, run) => run(),
+};
+
+export class ModuleCopy {
+  readonly #graph: ModuleGraph;
+  readonly #context: CopyContext;
+  readonly #instances = new Map<string, Instance>();
+
+  constructor(graph: ModuleGraph, context: CopyContext = PLAIN_CONTEXT) {
+    this.#graph = graph;
+    this.#context = context;
+  }
+
+  /** Throws if it reaches a file with a top-level `await` that `load` has not evaluated. */
+  importNow(target: string = this.#graph.root): Exports {
+    const builtIn = this.#ownBuiltIn(target);
+    if (builtIn !== undefined) return (builtIn.namespace ??= commonJsNamespace(builtIn.module.exports));
+
+    const kind = this.#graph.kindOf(target);
+    if (kind === 'shared') return this.#loadShared(target, () => this.#graph.sharedModule(target));
+
+    const instance = this.#evaluate(target);
+    const exports = instance.module.exports as Exports | undefined;
+    const mayBeTranslated = kind === 'own' || !this.#graph.compile(target).isCommonJs;
+    if (mayBeTranslated && exports?.['__esModule'] === true) return exports;
+    return instance.module.loaded
+      ? (instance.namespace ??= commonJsNamespace(exports))
+      : commonJsNamespace(exports);
+  }
+
+  /** `importers` are the files that wait for this one, and for which it therefore must not wait. */
+  async load(target: string = this.#graph.root, importers: readonly string[] = []): Promise<Exports> {
+    // A simulation cannot wait for real input, and has loaded its shared modules in advance.
+    if (this.#context === PLAIN_CONTEXT) await this.#graph.load(target);
+
+    if (
+      !this.#instances.has(target) &&
+      this.#context.load(() => this.#graph.awaitingFiles(target)).length > 0
+    ) {
+      const compiled = this.#graph.compile(target);
+      const scope = this.#instantiate(compiled, [...importers, target]);
+      const instance = this.#instances.get(target)!;
+      instance.evaluation = compiled.evaluateAsync(scope).then(() => void (instance.module.loaded = true));
+    }
+    if (!importers.includes(target)) await this.#instances.get(target)?.evaluation;
+    return this.importNow(target);
+  }
+
+  #loadShared<T>(target: string, load: () => T): T {
+    this.#context.onShared?.(target);
+    return this.#context.load(load);
+  }
+
+  /** A module of a cycle gets the exports that the other has so far. */
+  #evaluate(file: string): Instance {
+    if (this.#instances.has(file)) return this.#instances.get(file)!;
+
+    try {
+      this.#context.evaluate(file, () => {
+        const compiled = this.#context.load(() => this.#graph.compile(file));
+        if (compiled.evaluate === undefined)
+          throw new Error(`${file} has a top-level await, so it cannot be required`);
+        compiled.evaluate(this.#instantiate(compiled, []));
+      });
+    } catch (error) {
+      this.#instances.delete(file);
+      throw error;
+    }
+
+    const instance = this.#instances.get(file)!;
+    instance.module.loaded = true;
+    return instance;
+  }
+
+  #instantiate(compiled: CompiledModule, importers: readonly string[]): ModuleScope {
+    const { file, url } = compiled;
+    const { global, process, load } = this.#context;
+    const resolve = (specifier: string): string => load(() => compiled.resolve(String(specifier)));
+    const resolveUrl = (specifier: string): string => urlOf(resolve(specifier));
+
+    const require = this.#createRequire(file, compiled.resolveRequired);
+    const folder = dirname(file);
+    // A script takes the lack of a parent to mean that it is the main program.
+    const module = {
+      exports: {},
+      id: file,
+      filename: file,
+      path: folder,
+      paths: [],
+      parent: {},
+      loaded: false,
+      require,
+    };
+    this.#instances.set(file, { module });
+
+    // Libraries test for these names to find out which kind of module they are.
+    const hasCommonJsNames = compiled.isCommonJs || this.#graph.kindOf(file) === 'own';
+    return {
+      exports: module.exports,
+      module: hasCommonJsNames ? module : undefined,
+      require: hasCommonJsNames ? require : undefined,
+      globalThis: global,
+      global,
+      process,
+      __filename: file,
+      __dirname: folder,
+      __importMeta: { url, filename: file, dirname: folder, main: false, resolve: resolveUrl },
+      __importNow: (specifier) => this.importNow(resolve(specifier)),
+      __importLater: async (specifier) => this.load(resolve(await Promise.resolve(specifier))),
+      jitiImport: async (specifier) => this.load(resolve(specifier), importers),
+      jitiESMResolve: resolveUrl,
+    };
+  }
+
+  #createRequire(file: string, resolve: (specifier: string) => string): (specifier: string) => unknown {
+    const { load } = this.#context;
+    const require = (specifier: string): unknown => {
+      const target = load(() => resolve(specifier));
+      const instance =
+        this.#graph.kindOf(target) === 'shared' ? this.#ownBuiltIn(target) : this.#evaluate(target);
+      if (instance === undefined) return this.#loadShared(target, () => requireNatively(target) as unknown);
+
+      const { exports } = instance.module;
+      return Object.hasOwn(Object(exports) as object, 'module.exports')
+        ? (exports as Exports)['module.exports']
+        : exports;
+    };
+    require.resolve = (name: string, options?: { paths?: string[] }): string =>
+      load(() => createRequire(file).resolve(name, options));
+    require.cache = {};
+    require.extensions = {};
+    return require;
+  }
+
+  /** Replaces the two built-in modules that would lead out of the copy. */
+  #ownBuiltIn(target: string): Instance | undefined {
+    const name = /^(?:node:)?(process|module)$/.exec(target)?.[1];
+    if (name === undefined || this.#context === PLAIN_CONTEXT) return undefined;
+
+    const createOwnRequire = (place: string | URL): unknown => {
+      const file = String(place).startsWith('file:') ? fileURLToPath(place) : String(place);
+      return this.#createRequire(file, requireResolver(file));
+    };
+    const get = (_: object, key: PropertyKey): unknown =>
+      key === 'createRequire' ? createOwnRequire : Reflect.get(Module, key);
+    if (!this.#instances.has(name)) {
+      const exports = name === 'process' ? this.#context.process : new Proxy(Module, { get });
+      this.#instances.set(name, { module: { exports, loaded: true } });
+    }
+    return this.#instances.get(name);
+  }
+}
+
+const requireNatively = createRequire(import.meta.url);

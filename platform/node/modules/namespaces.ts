@@ -1,0 +1,37 @@
+/** Gives the exports of a module the form in which translated code imports them, which it recognizes by `__esModule`. */
+import { createRequire } from 'node:module';
+import { isAbsolute } from 'node:path';
+import { pathToFileURL } from 'node:url';
+
+export type Exports = { readonly [name: string]: unknown };
+
+export const urlOf = (target: string): string => (isAbsolute(target) ? pathToFileURL(target).href : target);
+
+export async function importNatively(target: string): Promise<Exports> {
+  if (/\.(json|node)$/.test(target)) return commonJsNamespace(createRequire(import.meta.url)(target));
+  const namespace = (await import(urlOf(target))) as Exports;
+
+  return new Proxy(namespace, {
+    get(_, name: string) {
+      if (name === '__esModule') return true;
+      if (name in namespace || name === 'then') return namespace[name];
+      // Node.js does not detect every export of a CommonJS module, but TypeScript lets a file import them all by name.
+      return (namespace['default'] as Exports | undefined)?.[name];
+    },
+  });
+}
+
+/** As in Node.js, the default export is `module.exports`, even if that has `__esModule`. */
+export function commonJsNamespace(exports: unknown): Exports {
+  const members = Object(exports) as Exports;
+  const namespace = Object.create(members, {
+    __esModule: { value: true },
+    default: { value: exports, enumerable: true },
+    then: { value: undefined },
+  }) as Exports;
+
+  for (const name of Object.keys(members))
+    if (!Object.hasOwn(namespace, name))
+      Object.defineProperty(namespace, name, { get: () => members[name], enumerable: true });
+  return namespace;
+}
