@@ -31,6 +31,10 @@ const SYSTEMS_IN_JAVASCRIPT = [
 ];
 
 export const TESTED_FROM_OUTSIDE: readonly Row[] = [
+  {
+    sources: ['checkers/run/', ...inFolder('harness/run/plan', 'load/final- convergence/')],
+    tests: ['harness/cli/passes/'],
+  },
   // The tracer
   {
     sources: ['tracer/', ...inFolder('harness/hosts/programs', 'lockstep/ netns/ nodes/')],

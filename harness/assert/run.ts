@@ -83,6 +83,11 @@ export async function runPlan(
       return [`faultline replay ${displayPath}`, `faultline run ${displayPath}/plan.yaml`];
     },
   });
+  return passOrFailRun(outcome);
+}
+
+/** Returns the outcome of a run that has passed, after printing its caveats. Otherwise throws `Failed`. */
+export function passOrFailRun(outcome: RunOutcome): RunOutcome {
   const { verdict, folder } = outcome;
   if (verdict.met) {
     emitCaveats(verdict.caveats, verdict.plan);
