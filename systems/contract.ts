@@ -418,6 +418,8 @@ export interface SystemTraits {
   readonly readsOwnCopies?: boolean;
   /** If true, a search aims faults at the requests on the nodes' own connections. The host finds this out. */
   readonly usesSockets?: boolean;
+  /** Whether the status has a `term` and a `commit`, which every follower of a leader must reach. The host finds this out. */
+  readonly reportsProgress?: boolean;
   /**
    * The fields of `workload` that the client supports. For `route`, it must send an invocation to its `node`. For `resend`,
    * it must also pass on the `requestId`.
@@ -435,5 +437,7 @@ export interface System extends SystemTraits {
   readonly asynchronous?: boolean;
   /** Packages that all simulated nodes share, with their dependencies, instead of evaluating them at every start. */
   readonly shared?: readonly string[];
+  /** Turns off the rules of consensus: all of them, or those with the value `false`. */
+  readonly consensus?: false | { readonly [rule: string]: boolean };
   readonly actions?: { readonly [name: string]: NodeAction };
 }

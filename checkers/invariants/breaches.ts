@@ -12,6 +12,7 @@ import type { Json, Op } from '../../history/op.ts';
 import type { Broken, Invariant, NodeSample } from '../../systems/contract.ts';
 import { describeFailedAssertion } from '../failed-assertion.ts';
 import { mayChangeMembers, memberChangeExcuse } from '../run/membership.ts';
+import { ModuleRule } from './consensus/module-rules.ts';
 import { parseNodeSample } from './samples.ts';
 import { toExactJson } from './status/exact-numbers.ts';
 import type { Excuse } from '../caveats.ts';
@@ -38,14 +39,22 @@ export class InvariantViolationTracker {
   readonly #statusCountByNode = new Map<string, number>();
   /** Set from the first fault on that may have changed the members. */
   memberChange: Excuse | undefined;
+  onBug: ((invariant: string, bug: string) => void) | undefined;
   readonly #rejoinedNodes = new Set<Json>();
 
   constructor(invariants: readonly MakeInvariant[]) {
-    this.#invariantStates = invariants.map((make) => ({
-      invariant: make(),
-      breach: undefined,
-      bug: undefined,
-    }));
+    this.#invariantStates = invariants
+      .map((make) => ({
+        invariant: make(),
+        breach: undefined,
+        bug: undefined,
+      }))
+      // A system's own invariant replaces the rule of the same name.
+      .filter(
+        ({ invariant }, at, all) =>
+          !(invariant instanceof ModuleRule) ||
+          at === all.findIndex((one) => one.invariant.name === invariant.name),
+      );
   }
 
   /** The number of status responses per node; 0 for a node that was queried but never responded. */
@@ -54,7 +63,14 @@ export class InvariantViolationTracker {
   }
 
   get states(): readonly InvariantState[] {
-    return this.#invariantStates;
+    return this.#invariantStates.filter((state) => lackedFieldsOf(state).length === 0);
+  }
+
+  /** The rules of consensus that did not apply, with the fields that would turn each on. */
+  get unapplied(): readonly { readonly name: string; readonly fields: readonly string[] }[] {
+    return this.#invariantStates
+      .map((state) => ({ name: state.invariant.name, fields: lackedFieldsOf(state) }))
+      .filter(({ fields }) => fields.length > 0);
   }
 
   /** Takes the next op of the history and returns any new violations. */
@@ -66,6 +82,7 @@ export class InvariantViolationTracker {
     }
     if (op.f === 'rejoin.start')
       for (const node of listAt(op.value, 'targets')) this.#rejoinedNodes.add(node);
+    if (op.process === 'host' && op.f === 'invariant') return this.#adopt(op);
     const sample = parseNodeSample(op);
     if (sample === undefined) return [];
     if (this.memberChange === undefined) return this.#observeSample(sample);
@@ -74,6 +91,17 @@ export class InvariantViolationTracker {
       isReconfigured: true,
       mayBeWiped: this.#rejoinedNodes.has(sample.node),
     });
+  }
+
+  /** Takes over what a simulation has found in a state that the history does not have. */
+  #adopt({ value, time, index }: Op): readonly InvariantViolation[] {
+    const { name, broken, bug } = value as unknown as { name: string; broken?: Broken; bug?: string };
+    const state = this.#invariantStates.find(({ invariant }) => invariant.name === name);
+    if (state === undefined || state.breach !== undefined) return [];
+
+    state.bug ??= bug;
+    state.breach = broken && { ...broken, invariant: name, time, index };
+    return state.breach === undefined ? [] : [state.breach];
   }
 
   #observeSample(sample: NodeSample): readonly InvariantViolation[] {
@@ -88,19 +116,23 @@ export class InvariantViolationTracker {
       if (watched.breach !== undefined || watched.bug !== undefined) continue;
       const { invariant } = watched;
       try {
-        const broken = observe(invariant, sample);
+        const broken = observeSample(invariant, sample);
         if (broken === undefined) continue;
         watched.breach = { invariant: invariant.name, ...broken, time, index };
         invariantViolations.push(watched.breach);
       } catch (error) {
         watched.bug = describeInvariantError(error);
+        this.onBug?.(invariant.name, watched.bug);
       }
     }
     return invariantViolations;
   }
 }
 
-function observe(invariant: Invariant, sample: NodeSample): Broken | undefined {
+const lackedFieldsOf = ({ invariant, breach }: InvariantState): readonly string[] =>
+  breach === undefined && invariant instanceof ModuleRule ? invariant.lackedFields : [];
+
+export function observeSample(invariant: Invariant, sample: NodeSample): Broken | undefined {
   try {
     return parseViolation(invariant.observe(sample));
   } catch (error) {

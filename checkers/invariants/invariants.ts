@@ -33,6 +33,8 @@ export type InvariantsDetails = {
   /** Why an invariant has no verdict, if another is broken. */
   readonly undecided?: string;
   readonly system: string | null;
+  /** The rules of consensus that further fields of a JavaScript system's status would turn on. */
+  readonly unapplied?: readonly { readonly name: string; readonly fields: readonly string[] }[];
   /** The number of status responses per node. */
   readonly answers: { readonly [node: string]: number };
   readonly invariants: readonly {
@@ -96,6 +98,7 @@ export class InvariantsChecker implements Checker {
     const details: InvariantsDetails = {
       system: this.#systemInvariants?.system ?? null,
       answers: Object.fromEntries(responseCounts),
+      ...(this.#breaches.unapplied.length > 0 && { unapplied: this.#breaches.unapplied }),
       invariants: states.map(({ invariant: { name, about, compared }, breach, bug }) => ({
         name,
         about,
@@ -174,6 +177,8 @@ export class InvariantsChecker implements Checker {
     const faulty = states.find(({ bug }) => bug !== undefined);
     if (faulty !== undefined) return `the invariant ${faulty.invariant.name} has a bug: ${faulty.bug}`;
     if (this.#systemInvariants?.loadProblem !== undefined) return this.#systemInvariants.loadProblem;
+    const [unapplied] = this.#breaches.unapplied;
+    if (states.length === 0 && unapplied !== undefined) return this.#describeIdleRule();
     if (states.length === 0) {
       return this.#systemInvariants === undefined
         ? 'the history does not name its system'
@@ -184,6 +189,10 @@ export class InvariantsChecker implements Checker {
 
   /** A requested rule that had nothing to check may name a wrong field. */
   #describeIdleRule(): string | undefined {
+    if (this.#breaches.states.length === 0 && this.#breaches.unapplied.length > 0)
+      return this.#systemInvariants?.isOptional
+        ? undefined
+        : 'no rule of consensus applied, because no status had a `term`';
     const requested = [...this.#untestedInvariants()].find(([, { isDefault }]) => !isDefault);
     return requested && `${requested[0]} was not checked: ${requested[1].why}`;
   }

@@ -16,6 +16,8 @@ import type { Fault } from './faults.ts';
 export interface FinalChecks extends FailureContext {
   readonly settle?: number | undefined;
   readonly findsStalls?: boolean;
+  /** Whether the client knows the form of each answer, and records any other as wrong. */
+  readonly hasProtocol?: boolean;
 
   readonly hasStateRules?: boolean;
   /** Whether nodes may do work in the background, which then waits if they have crashed. */

@@ -95,6 +95,8 @@ export interface ExplorationResult extends CampaignResults {
 export interface FinishedExploration extends ExplorationResult {
   readonly mutators: readonly MutatorResult[];
   readonly exposure: Exposure | undefined;
+  /** The rules of consensus that applied in no seed of a JavaScript system. */
+  readonly uncheckedInvariants: JudgedSeed['uncheckedInvariants'];
   readonly pace: PaceReport | undefined;
   readonly situations: readonly CoveredSituation[];
   readonly earlier: EarlierReport | undefined;
@@ -126,6 +128,7 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
     .slice(0, Math.min(MAX_EARLIER_PARENTS, Math.floor(options.seeds / 2)));
   let seedCount = 0;
   let exposure: Exposure | undefined;
+  let unchecked: JudgedSeed['uncheckedInvariants'];
 
   function candidateAt(index: number): Candidate | undefined {
     const place = placeInCampaign(shard, index);
@@ -152,6 +155,8 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
     const { plan } = candidate;
 
     exposure = addExposure(exposure, outcome.course);
+    if ((outcome.uncheckedInvariants?.length ?? Infinity) < (unchecked?.length ?? Infinity))
+      unchecked = outcome.uncheckedInvariants;
     observed.coverage.add(outcome.marks);
     if (outcome.observed !== undefined) situations.add(outcome.observed);
     traits.addBlocks(observed.code.add(outcome.code ?? [], outcome.observed?.firstDisruption));
@@ -216,6 +221,7 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
     ...results,
     ...observed,
     mutators: search.results,
+    uncheckedInvariants: unchecked?.length ? unchecked : undefined,
     exposure,
     pace: search.pace.reportFor(space),
     situations: situations.items,

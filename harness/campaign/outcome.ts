@@ -1,6 +1,7 @@
 /** The outcome of one seed of a plan. Kept small, so that it is cheap to send between threads and to store by the thousand. */
 import { caveatsOf } from '../../checkers/caveats.ts';
 import { detailsOf } from '../../checkers/details.ts';
+import type { InvariantsDetails } from '../../checkers/invariants/invariants.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { deriveFindingKind } from '../judge/findings/finding.ts';
 import type { RunCoverage } from '../../tracer/index.ts';
@@ -26,6 +27,9 @@ export interface JudgedSeed extends Judged {
   readonly events: number;
   readonly marks: { readonly [mark: string]: number };
   readonly course?: Course;
+  /** The types of message that simulated nodes have sent to each other. */
+  readonly messages?: readonly string[] | undefined;
+  readonly uncheckedInvariants?: InvariantsDetails['unapplied'];
   readonly observed?: RunObservations;
   readonly divergence?: Divergence;
   /** The program's blocks that earlier seeds had not reached, and its functions that fewer than `COMMON_SEEDS` had. */
@@ -54,6 +58,8 @@ export function outcomeOf(run: TrialRun, time = Infinity): SeedOutcome {
   const findings = findingsOf({ checks, explanation: recording?.verdict.explanation });
   const divergence = findDivergence(run, findings);
   const caveats = caveatsOf(checks);
+  const rules = detailsOf(checks, 'invariants');
+  const uncheckedInvariants = rules && (rules.unapplied ?? []);
   return {
     kind: 'judged',
     verdict,
@@ -63,6 +69,8 @@ export function outcomeOf(run: TrialRun, time = Infinity): SeedOutcome {
     ops,
     marks,
     course: courseOf(run),
+    ...(run.messages && { messages: run.messages }),
+    ...(uncheckedInvariants && { uncheckedInvariants }),
     virtual,
     events,
     faults: faultsAndOverlaps(run.schedule),

@@ -83,11 +83,16 @@ export class RunCaveats {
     const isValid = results.every(({ verdict }) => verdict === 'valid');
     const isFaultless = this.#isRun && detailsOf(results, 'non-vacuity')?.faults.on === 0;
     const caveats: readonly OwnCaveat[] = [
-      ...this.#caveats,
       ...this.#failures.caveats,
+      ...this.#caveats,
       ...this.#trailing.caveats,
       ...(isFaultless ? [NO_FAULTS] : []),
-    ].filter(({ cause }) => isValid || !ONLY_FOR_PASSES.includes(cause));
+    ]
+      .filter(({ cause }) => isValid || !ONLY_FOR_PASSES.includes(cause))
+      // One mistake shows in the history, and in the log of each node.
+      .filter(
+        ({ cause }, at, all) => cause !== 'type-error' || at === all.findIndex((one) => one.cause === cause),
+      );
 
     const names = results.map(({ checker }) => checker);
     const ownerOf = ({ check = '' }: OwnCaveat): string => (names.includes(check) ? check : 'non-vacuity');

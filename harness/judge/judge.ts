@@ -3,9 +3,10 @@
  * and the given options.
  */
 import { CHANCE } from '../../checkers/conclusion.ts';
-import { violationDetailsOf } from '../../checkers/details.ts';
+import { detailsOf, violationDetailsOf } from '../../checkers/details.ts';
 import { dirname } from 'node:path';
 import type { Guard } from '../../checkers/leases/guard.ts';
+import { AnswersChecker } from '../../checkers/run/answers.ts';
 import type { Delivery } from '../../checkers/streams/stream.ts';
 import type { RequestedLevel } from '../../checkers/transactions/levels.ts';
 import { AvailabilityChecker } from '../../checkers/run/availability.ts';
@@ -276,18 +277,26 @@ export class RunningCheck {
   }
 
   #visibleChecks(checkResults: readonly CheckResult[]): RunVerdict['checks'] {
-    // `unreadable` only names a cause of unanswered reads, so it appears only if it found one.
     const results = withCrashBeforeConsequences(checkResults, this.#finalChecks)
-      .filter(
-        ({ checker, verdict, details }) =>
-          (checker !== 'unreadable' || verdict === 'invalid') &&
-          (checker !== 'replicas' || details !== null || verdict !== 'valid'),
-      )
+      .filter((result) => !isInapplicable(result, this.#requestedChecks))
       .map((result) => requireComparisons(result, this.#requestedChecks.includes(result.checker)));
     const judged = this.#caveats.addTo(this.#isRun ? withMalformedResults(results) : results);
     // The cast is safe: the details are JSON, but zod gives them another type.
     return (this.#endedEarly ? adjustForEarlyEnd(judged) : judged) as RunVerdict['checks'];
   }
+}
+
+/** Some checks are added to every run, and appear only if they had something to say. */
+function isInapplicable(result: CheckResult, requested: readonly string[]): boolean {
+  const { checker, verdict, details } = result;
+  const rules = detailsOf([result], 'invariants');
+  if (checker === 'unreadable' || (checker === 'answers' && !requested.includes(checker)))
+    return verdict !== 'invalid';
+  if (verdict !== 'valid') return false;
+  return (
+    (checker === 'replicas' && details === null) ||
+    (rules?.unapplied !== undefined && rules.invariants.length === 0)
+  );
 }
 
 function plannedCaveats({
@@ -387,6 +396,7 @@ function checkersFor(
     ),
     ...(require && finalPhaseCheckers(expect === 'invalid', finalChecks, stuckIn)),
     ...(require && !checks.includes('replicas') && { replicas: new ReplicasChecker() }),
+    ...(finalChecks?.hasProtocol && !checks.includes('answers') && { answers: new AnswersChecker() }),
     ...(goals && { goals: new GoalsChecker(goals) }),
     nodes: new NodeCrashChecker({
       logs: wasCallRefused === true ? undefined : logs,

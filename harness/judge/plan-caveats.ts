@@ -1,12 +1,18 @@
-/** Lists what a system offers, and its plan leaves unused. */
+/** The caveats of a run that its history does not show: what the plan leaves unused, and the errors that nodes only log. */
 import type { Caveat } from '../../checkers/caveats.ts';
+import { ModuleRule } from '../../checkers/invariants/consensus/module-rules.ts';
+import { formatLogLine } from '../../checkers/run/crashes/log-lines.ts';
+import { PROGRAMMING_ERROR } from '../../checkers/run/failed-operations.ts';
+import type { Json } from '../../history/op.ts';
 import { joinWithAnd } from '../../history/wording.ts';
 import type { SystemTraits } from '../../systems/contract.ts';
 import { workloads } from '../../workloads/index.ts';
 import type { Workload } from '../../workloads/types.ts';
+import { hosts } from '../hosts/registry.ts';
 import { isSystemPath } from '../hosts/system-path.ts';
 import type { Plan } from '../plan/plan.ts';
 import { hasInvariants } from '../plan/system/chosen-invariants.ts';
+import { readRunLogs } from './logs.ts';
 
 export function caveatsOfPlan(plan: Plan, system: SystemTraits, workload: Workload): readonly Caveat[] {
   return [...unusedInvariants(plan, system), ...unusedOperations(plan, system, workload)];
@@ -15,9 +21,12 @@ export function caveatsOfPlan(plan: Plan, system: SystemTraits, workload: Worklo
 /** A plan that lists its `checks` gets no others. */
 function unusedInvariants(
   { checks, system: { name, described } }: Plan,
-  { invariants = [] }: Pick<SystemTraits, 'invariants'>,
+  { invariants = [], reportsProgress }: SystemTraits,
 ): readonly Caveat[] {
-  const hasRules = hasInvariants(described) || (isSystemPath(name) && invariants.length > 0);
+  const hasRules =
+    hasInvariants(described) ||
+    (isSystemPath(name) &&
+      (reportsProgress || invariants.some((create) => !(create() instanceof ModuleRule))));
   if (!hasRules || checks.includes('invariants')) return [];
   return [
     {
@@ -54,4 +63,31 @@ function unusedOperations(
       remedy: `the workload has ${joinWithAnd(Object.keys(workload.functions))}`,
     },
   ];
+}
+
+/** A caller must catch the errors of its calls, so a mistake in a function of `calls` shows only in the node's log. */
+export function caveatsOfLoggedError(
+  event: string,
+  { in: name, error }: { readonly [key: string]: Json },
+): readonly Caveat[] {
+  const [text = ''] = event === 'threw' ? String(error).split('\n', 1) : [];
+  if (text.search(PROGRAMMING_ERROR) !== 0) return [];
+  return [
+    {
+      check: 'some operations',
+      cause: 'type-error',
+      reason: `${String(name)}() threw ${formatLogLine(text)}`,
+      remedy: "fix that error, whose stack is in the node's log",
+    },
+  ];
+}
+
+export function caveatsOfLogs({ host, system }: Plan, historyFile: string): readonly Caveat[] {
+  if (hosts[host].runs !== 'modules' || !isSystemPath(system.name)) return [];
+  const caveats: Caveat[] = [];
+  for (const { lines } of readRunLogs(historyFile))
+    for (const line of lines)
+      if (/^\{"time":[^{]*"event":"threw".*\}\}$/.test(line))
+        caveats.push(...caveatsOfLoggedError('threw', JSON.parse(line).data));
+  return caveats;
 }

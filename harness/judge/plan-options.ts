@@ -14,6 +14,9 @@ import type { JudgeOptions } from './judge.ts';
 import { CHECK_TIMEOUT_MS } from './limits.ts';
 import type { FinalChecks } from '../../checkers/run/final-omissions.ts';
 
+/** A search draws shorter timeouts than this in order to provoke them. */
+const PATIENT_TIMEOUT_MS = 1000;
+
 /** `system` and `workload` must be the ones that the plan names. */
 export function planJudgeOptions(
   plan: Plan,
@@ -77,7 +80,8 @@ function finalChecksOf(plan: Plan): FinalChecks {
       !plan.network?.loss &&
       !plan.holds &&
       !plan.startup &&
-      plan.require.faults !== 'some',
+      (plan.require.faults !== 'some' || plan.workload.opTimeout >= PATIENT_TIMEOUT_MS),
+    hasProtocol: runs === 'maelstrom',
     findsStalls: isVirtual,
   };
 }

@@ -9,6 +9,9 @@ export const ANY_REQUEST = '*';
 /** The name of a request that prepares a statement without executing it. */
 export const PREPARATION = 'PREPARE';
 
+/** A search tries only this many kinds, because the name of a request may be data. */
+export const MAX_SEND_KINDS = 48;
+
 export interface SendKind {
   readonly node: string;
   /** The field of a moment that selects these sends. */

@@ -10,7 +10,7 @@ export type * from './types.ts';
 
 const DEFAULT_CALL_TIMEOUT_MS = 500;
 const MEMBERS =
-  'node name about nodes callTimeout bugs marks options invariants shared operations roles leaderRole'.split(
+  'node name about nodes callTimeout bugs marks options invariants consensus shared operations roles leaderRole'.split(
     ' ',
   );
 
@@ -61,7 +61,8 @@ export function defineSystem<
     asynchronous: true,
     readsOwnCopies: true,
     delivery: ['route', 'resend'],
-    createNode: (env, config) => new AsyncNode(env, config, node, callTimeout),
+    createNode: (env, config) =>
+      new AsyncNode(env, config, node, callTimeout, Boolean(traits.invariants?.length)),
     createClient,
   };
 }

@@ -13,10 +13,10 @@ import type {
   TimerId,
 } from '../contract.ts';
 import { isRead } from '../programs/kit/outcome.ts';
-import { describeNonJsonPart } from '../programs/kit/results.ts';
 import { Calls, type AnswerMessage, type CallMessage } from './calls.ts';
 import { describeError, describeThrown, isDefinite, isProgrammingError, UsageError } from './errors.ts';
 import { NO_OPERATION, responseOf, STILL_STARTING, type Response } from './responses.ts';
+import { completeStatus } from './status.ts';
 import { DurableStorage } from './storage.ts';
 import type {
   Call,
@@ -35,15 +35,11 @@ type PeerMessage = CallMessage | AnswerMessage | OneWayMessage;
 /** The stacks of this many different errors are written to the node's log. */
 const MAX_LOGGED_ERRORS = 20;
 const MAX_WAITING_MESSAGES = 10_000;
-const STATUS_FIELDS = new Set(
-  'role leader term logEnd commit applied commitTerm commitHash snapshot lastTerm vote stateHash matchIndex nextIndex group facts details logTerms logCommands'.split(
-    ' ',
-  ),
-);
 
 /** A promise that these handlers do not catch is an unhandled rejection, which ends the node on every host. */
 export class AsyncNode implements Node {
   readonly #env: Env;
+  readonly #hasInvariants: boolean;
   readonly #run: () => ReturnType<NodeFunction>;
   readonly #storage: DurableStorage;
   readonly #calls: Calls;
@@ -52,8 +48,15 @@ export class AsyncNode implements Node {
   /** The messages that arrived before the node's function returned. */
   #waiting: [from: NodeId, message: PeerMessage][] = [];
 
-  constructor(env: Env, { bugs, options }: SystemConfig, run: NodeFunction, callTimeout: number) {
+  constructor(
+    env: Env,
+    { bugs, options }: SystemConfig,
+    run: NodeFunction,
+    callTimeout: number,
+    hasInvariants: boolean,
+  ) {
     this.#env = env;
+    this.#hasInvariants = hasInvariants;
     this.#storage = new DurableStorage(env);
     this.#calls = new Calls(env, callTimeout);
 
@@ -86,6 +89,7 @@ export class AsyncNode implements Node {
       throw new UsageError("a node's function must return an object with its `operations`");
     refuseMisplacedMembers(started);
     this.#started = started;
+    this.#storage.isServing = true;
     this.#calls.serveWith(started.calls);
 
     for (const [from, message] of this.#waiting.splice(0)) void this.onMessage(from, message);
@@ -114,6 +118,7 @@ export class AsyncNode implements Node {
 
   onTimer(timer: TimerId): void {
     this.#calls.onTimer(timer);
+    this.#storage.onTimer(timer);
   }
 
   onDisk(completion: DiskCompletion): void {
@@ -125,34 +130,10 @@ export class AsyncNode implements Node {
   }
 
   status(): NodeStatus {
-    const status = this.#started?.status?.() ?? {};
-    if (status instanceof Promise)
-      throw new UsageError('status() must not be async; keep its fields in variables');
-
-    const reported = Object.entries(status).filter(([, value]) => value !== undefined);
-    const details = reported
-      .filter(([field]) => !STATUS_FIELDS.has(field))
-      .map(([field, value]) => [
-        field,
-        typeof value === 'object' ? JSON.stringify(encodeValue(value)) : value,
-      ]);
-
-    // The cluster view hides the fields that the node does not report.
-    const defaults = { term: 0, logEnd: 0, commit: 0, applied: 0, leader: null };
-    const fields = Object.fromEntries(reported.filter(([field]) => STATUS_FIELDS.has(field)));
-    const unfit = describeNonJsonPart(fields['facts'] ?? null);
-    if (unfit !== undefined)
-      throw new UsageError(
-        `the \`facts\` of a status contain ${unfit}, which cannot reach an invariant whole; convert it to plain objects and arrays`,
-      );
-
-    const hidden = Object.keys(defaults).flatMap((field) => (field in fields ? [] : [[field, null]]));
-    return {
-      role: this.#started === undefined ? 'starting' : 'peer',
-      ...defaults,
-      ...fields,
-      details: { ...Object.fromEntries([...hidden, ...details]), ...(fields['details'] as object) },
-    };
+    return completeStatus(
+      this.#started === undefined ? { role: 'starting' } : (this.#started.status?.() ?? {}),
+      this.#hasInvariants,
+    );
   }
 
   async #perform(
@@ -187,8 +168,9 @@ export class AsyncNode implements Node {
   /** An error only makes an outcome unknown, so the log is the one place that shows where it came from. */
   #logError(name: string, error: unknown): void {
     const text = describeError(error);
-    if (isDefinite(error) || this.#loggedErrors.has(text) || this.#loggedErrors.size >= MAX_LOGGED_ERRORS)
-      return;
+    // Ordinary errors must not crowd out a likely mistake, which the verdict takes from the log.
+    const room = MAX_LOGGED_ERRORS * (/^\w+Error: /.test(text) ? 2 : 1);
+    if (isDefinite(error) || this.#loggedErrors.has(text) || this.#loggedErrors.size >= room) return;
 
     this.#loggedErrors.add(text);
     this.#env.log('threw', { in: name, error: error instanceof Error ? (error.stack ?? text) : text });

@@ -2,7 +2,7 @@
  * A node's durable keys and values, as a file of changes that is rewritten when most of it is outdated. If the disk fails or
  * the file is damaged, the node halts, because it can no longer know what it has promised.
  */
-import type { DiskCompletion, DiskToken, Env, Json } from '../contract.ts';
+import type { DiskCompletion, DiskToken, Env, Json, TimerId } from '../contract.ts';
 import { decodeText, encodeJson, parseJson } from '../kit/json-records.ts';
 import { scanRecords } from '../kit/records.ts';
 import { UsageError } from './errors.ts';
@@ -10,6 +10,7 @@ import type { Storage } from './types.ts';
 import { decodeValue, encodeValue } from './values.ts';
 
 const FILE = 'storage';
+const READ_MS = 0.5;
 /** The file is rewritten when it has grown by this many bytes, and to twice its size. */
 const MIN_GROWTH_BYTES = 64 * 1024;
 
@@ -26,6 +27,10 @@ export class DurableStorage {
   /** The changes that wait for the running write, with the functions that resolve their promises. */
   #queued: { readonly record: Uint8Array; readonly resolve: () => void }[] = [];
   #writing: { readonly token: DiskToken; readonly resolvers: readonly (() => void)[] } | undefined;
+
+  #reading: { readonly timer: TimerId; readonly resolvers: (() => void)[] } | undefined;
+  /** Until the node has started, none of its handlers can run, so reads need not wait. */
+  isServing = false;
 
   constructor(env: Env) {
     this.#env = env;
@@ -51,11 +56,11 @@ export class DurableStorage {
 
   readonly api: Storage = {
     get: <Value>(key: string) =>
-      Promise.resolve(
+      this.#later(
         this.#values.has(checked(key)) ? (decodeValue(this.#values.get(key)!) as Value) : undefined,
       ),
-    entries: async <Value>() =>
-      [...this.#values].map(([key, json]) => [key, decodeValue(json)] as [string, Value]),
+    entries: <Value>() =>
+      this.#later([...this.#values].map(([key, json]) => [key, decodeValue(json)] as [string, Value])),
     set: (key, value) => this.#write(['set', checked(key), encodeValue(value)]),
     append: (key, element) => this.#write(['append', checked(key), encodeValue(element)]),
     delete: (key) => this.#write(['delete', checked(key)]),
@@ -68,6 +73,19 @@ export class DurableStorage {
     for (const resolve of this.#writing.resolvers) resolve();
     this.#writing = undefined;
     this.#startWrite();
+  }
+
+  onTimer(timer: TimerId): void {
+    if (timer !== this.#reading?.timer) return;
+    for (const resolve of this.#reading.resolvers) resolve();
+    this.#reading = undefined;
+  }
+
+  /** Resolves in a later event, as a real store does, so that other handlers can run between a read and the next write. */
+  #later<Value>(value: Value): Promise<Value> {
+    if (!this.isServing) return Promise.resolve(value);
+    const { resolvers } = (this.#reading ??= { timer: this.#env.setTimer(READ_MS), resolvers: [] });
+    return new Promise((resolve) => resolvers.push(() => resolve(value)));
   }
 
   #write(change: Change): Promise<void> {

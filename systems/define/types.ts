@@ -90,7 +90,9 @@ export interface StartedNode {
   readonly calls?: { readonly [name: string]: CallHandler };
   onMessage?(message: Any, from: NodeId): unknown;
   /** Faults can target the `role`, and invariants get the `facts`. The cluster view shows any further fields. */
-  status?(): Partial<ProgramStatus> & { readonly [field: string]: unknown };
+  status?(): Partial<Omit<ProgramStatus, 'vote'>> & { readonly vote?: string | null | undefined } & {
+    readonly [field: string]: unknown;
+  };
 }
 
 export type NodeFunction<Bug extends string = string, Options extends OptionSpecs = OptionSpecs> = (
@@ -111,6 +113,8 @@ export interface SystemDefinition<Bug extends string = string, Options extends O
   readonly marks?: { readonly [name: string]: string };
   readonly options?: Options;
   readonly invariants?: readonly (() => Invariant<Any>)[];
+  /** The rules of consensus apply to a status with a role, `term` and `commit`. This turns off all of them, or those with the value `false`. */
+  readonly consensus?: false | { readonly [rule: string]: boolean };
   /** Packages that all simulated nodes share, which is faster. They must keep no state in their modules. */
   readonly shared?: readonly string[];
   /** Faultline finds these by simulating the nodes for a moment. List the operations if the nodes cannot be simulated. */

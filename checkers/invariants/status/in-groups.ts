@@ -11,6 +11,9 @@ export interface GroupedRule {
   readonly isDefault: boolean;
 }
 
+/** All rules get the same sample in turn. */
+let latest: { readonly sample?: NodeSample; readonly observation?: Observation | undefined } = {};
+
 export class PerGroupInvariant implements Invariant {
   readonly name: string;
   readonly about: string;
@@ -26,7 +29,8 @@ export class PerGroupInvariant implements Invariant {
   }
 
   observe(sample: NodeSample): Broken | undefined {
-    const observation = observationOf(sample);
+    if (latest.sample !== sample) latest = { sample, observation: observationOf(sample) };
+    const { observation } = latest;
     const group = observation && this.#rule.groupOf(observation);
     if (observation === undefined || group === undefined) return undefined;
     if (!this.#groups.has(group)) this.#groups.set(group, this.#rule.createRule());

@@ -3,17 +3,20 @@ import { isSystemPath } from '../../hosts/system-path.ts';
 import type { Plan } from '../../plan/index.ts';
 import type { JournalHeader } from '../folder/journal.ts';
 import { shardName } from '../shards/shard.ts';
-import { digestOf, digestOfPlan } from '../workers/queue/identity.ts';
+import { digestOfModule, digestOfPlan } from '../workers/queue/identity.ts';
 import type { ExplorationSettings } from './exploration.ts';
 
-export function explorationIdentity(
+export async function explorationIdentity(
   plan: Plan,
   { steer, shard, variant, moments }: Pick<ExplorationSettings, 'steer' | 'shard' | 'variant' | 'moments'>,
-): JournalHeader['identity'] {
+): Promise<JournalHeader['identity']> {
   const { name } = plan.system;
   return {
     'the plan’s text': digestOfPlan({ ...plan, seed: 0 }),
-    ...(isSystemPath(name) && { 'the code of your system': digestOf(name) }),
+    ...(isSystemPath(name) && { 'the code of your system': await digestOfModule(name) }),
+    ...(isSystemPath(plan.workload.name) && {
+      'the code of your workload': await digestOfModule(plan.workload.name, 'workload'),
+    }),
     ...(shard && { 'the shard': shardName(shard) }),
     steering: String(steer),
     ...(variant && { '--variant': variantChoices(variant).join(' ') }),

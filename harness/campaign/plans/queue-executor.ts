@@ -20,7 +20,7 @@ import {
   type FetchedRun,
   type FetchedRunOptions,
 } from '../workers/queue/fetched-run.ts';
-import { digestOf } from '../workers/queue/identity.ts';
+import { digestOfModule } from '../workers/queue/identity.ts';
 import { omittedFilesMessage } from '../workers/queue/packed-folder.ts';
 import { QueueUnusable } from '../workers/queue/redis.ts';
 import type { PackedRun } from '../workers/queue/wire.ts';
@@ -73,7 +73,7 @@ export async function queueExecutor(
       fallback,
       project: space.isProgram ? process.cwd() : undefined,
       limit,
-      module: isOwn ? { path: systemDisplayPath(name), digest: digestOf(name) } : undefined,
+      module: isOwn ? { path: systemDisplayPath(name), digest: await digestOfModule(name) } : undefined,
     },
     onRun: (_, run) => save(run, (path) => [replay(path)], false).folder,
   });

@@ -176,7 +176,7 @@ async function reportOf(
     expect: plan.expect,
     ...(plan.expectedFindings && { expectedFindings: plan.expectedFindings }),
     maxUnknown: plan.explore?.maxUnknown ?? MAX_UNKNOWN_FRACTION,
-    uncheckedInvariants: uncheckedInvariantsOf(plan),
+    uncheckedInvariants: uncheckedInvariantsOf(plan) ?? explored.uncheckedInvariants,
     file,
     host: plan.host,
     first: plan.seed,

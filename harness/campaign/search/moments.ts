@@ -4,12 +4,12 @@
  */
 import type { Losses } from '../../../nemesis/host.ts';
 import { parseOperation, type Moment, momentOfSend } from '../../../nemesis/moments/moment.ts';
+import { MAX_SEND_KINDS } from '../../../nemesis/moments/sends.ts';
 import { momentToPlanFields } from '../../plan/faults/moment-fields.ts';
 import { nemesisEntry, type Plan } from '../../plan/index.ts';
 import type { RunObservations } from '../report/observed.ts';
 import { withinLimits, type FaultLimits } from '../space/fault-limits.ts';
 import { repeatPlanAsSeed, type Candidate, type Strategy } from '../strategy.ts';
-import { MAX_SEND_KINDS } from './mutators/at-send.ts';
 
 const AFTER_REPLY_MOMENT: Moment = { when: 'after', operation: 'reply' };
 

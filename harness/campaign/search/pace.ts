@@ -2,7 +2,9 @@
  * Fits dense faults and the length of runs to the time that a system takes to elect and to recover. A fault that ends
  * before an election changes nothing, and faults that follow each other faster than a recovery leave no operation to check.
  */
+import { MAX_SEND_KINDS } from '../../../nemesis/moments/sends.ts';
 import { clamp, roundToThreeDigits } from '../../plan/faults/draw.ts';
+import { TRACE_EVERY_MS } from '../../run/plan/recorders/statuses.ts';
 import type { JudgedSeed } from '../outcome.ts';
 import type { ReactionTimes } from '../report/history/reaction-times.ts';
 import type { SearchSpace } from '../space/space.ts';
@@ -31,6 +33,8 @@ export interface PaceReport extends ReactionTimes {
 
 export class Pace {
   readonly #elections: number[] = [];
+  readonly #firstElections: number[] = [];
+  readonly #messages = new Set<string>();
   readonly #recoveries: number[] = [];
   /** How long a restart interrupts the service if no other node can take over. */
   readonly #outages: number[] = [];
@@ -38,7 +42,10 @@ export class Pace {
   /** Whether no node has connected to another in any seed of a cluster. Undefined before the first. */
   #lacksSends: boolean | undefined;
 
-  add({ course, findings, observed }: JudgedSeed, nodes = 1): void {
+  add({ course, findings, observed, messages = [] }: JudgedSeed, nodes = 1): void {
+    for (const type of messages) if (this.#messages.size < MAX_SEND_KINDS) this.#messages.add(type);
+    if (course?.firstElection !== undefined && this.#firstElections.length < MAX_SAMPLES)
+      this.#firstElections.push(course.firstElection);
     if (observed !== undefined && nodes > 1)
       this.#lacksSends = this.#lacksSends !== false && observed.sends?.length === 0;
 
@@ -55,8 +62,11 @@ export class Pace {
   }
 
   /** Returns undefined until something has been measured, and for a space without dense faults. */
-  reportFor({ base, faults, isTimeFree }: SearchSpace): PaceReport | undefined {
-    const election = median(this.#elections);
+  reportFor({ base, faults, isTimeFree, mayStretch }: SearchSpace): PaceReport | undefined {
+    // No fault may last long enough to show a slow election. In a simulation, the first one takes about as long.
+    const first = mayStretch ? median(this.#firstElections) : undefined;
+    const election =
+      median(this.#elections) ?? (first !== undefined && first > TRACE_EVERY_MS ? first : undefined);
     const outage = base.system.nodes === 1 ? median(this.#outages) : undefined;
     // Recoveries differ much with the fault, so one says little.
     const recovery = outage ?? (this.#recoveries.length > 1 ? median(this.#recoveries) : undefined);
@@ -65,7 +75,8 @@ export class Pace {
     // A cluster serves while one node recovers. A single node needs as long again to serve.
     const reaction = Math.max(election ?? usual, (recovery ?? 0) / 2, 2 * (outage ?? 0));
     const scale = clamp(powerOfTwo(reaction / usual), FAULT_SCALES.min, FAULT_SCALES.max);
-    if (isTimeFree !== true) return { election, recovery, scale };
+    const isSlow = mayStretch === true && election !== undefined && scale > 1;
+    if (isTimeFree !== true && !isSlow) return { election, recovery, scale };
     const cycle = (election ?? usual) + (recovery ?? election!);
     const stretch = Math.min(powerOfTwo((CYCLES.long * cycle) / base.time), scale, MAX_TIME_SCALE);
     const long = base.time * Math.max(1, stretch);
@@ -84,8 +95,14 @@ export class Pace {
   }
 
   #fitOne(given: SearchSpace): SearchSpace {
+    const learned = {
+      ...(this.#lacksSends && { lacksSends: true }),
+      ...(this.#messages.size > 0 && { messages: [...this.#messages] }),
+    };
     const space =
-      this.#lacksSends && given.faults ? { ...given, faults: { ...given.faults, lacksSends: true } } : given;
+      given.faults && Object.keys(learned).length > 0
+        ? { ...given, faults: { ...given.faults, ...learned } }
+        : given;
     const report = this.reportFor(space);
     if (report === undefined) return space;
     const { scale, times } = report;

@@ -8,6 +8,7 @@ import type { FaultName, NemesisEntry } from '../../../nemesis/faults/index.ts';
 import { unsupportedFunctions } from '../../../checkers/catalogue.ts';
 import type { Span } from '../../../nemesis/entry.ts';
 import type { OptionValue } from '../../../systems/contract.ts';
+import { isSystemPath } from '../../hosts/system-path.ts';
 import type { HostEntry, SystemEntry, WorkloadEntry } from '../../plan/fields/catalogue.ts';
 import type { Expectation } from '../../judge/findings/expectation.ts';
 import { defaultSupportedWeights } from '../../plan/catalogue/offered.ts';
@@ -42,6 +43,8 @@ export interface SearchSpace {
   readonly time: Choice<number>;
   /** Whether the search may replace `time` with lengths that suit the system. */
   readonly isTimeFree?: boolean;
+  /** Whether it may lengthen the seeds of a simulation whose elections turn out to be slow. */
+  readonly mayStretch?: boolean;
   /** Whether the command line sets `onViolation`, so that the search must not change it. */
   readonly isOnViolationFixed?: boolean;
   readonly options: { readonly [option: string]: Choice<OptionValue> };
@@ -100,8 +103,10 @@ export function buildSpace(givenPlan: Plan, catalogue: Catalogue, host: Plan['ho
     ? { ...givenPlan, explore: programDefaults({ ...givenPlan, host }, system, hostEntry) }
     : givenPlan;
   const { explore = {}, ...rest } = plan;
+  const hasOwnRoles = !isProgram && isSystemPath(plan.system.name) && (system.roles?.length ?? 0) > 1;
   // An empty `explore.faults` removes the plan's own faults.
   const base: Plan = {
+    ...(hasOwnRoles && { traceStatus: true }),
     ...rest,
     host,
     ...(explore.faults?.length === 0 && { nemesis: [] }),
@@ -130,6 +135,7 @@ export function buildSpace(givenPlan: Plan, catalogue: Catalogue, host: Plan['ho
     opTimeout: explore.opTimeout ?? { min: workload.opTimeout / 4, max: workload.opTimeout * 2 },
     time,
     isTimeFree: isProgram && explore.time === undefined,
+    mayStretch: hasOwnRoles && explore.time === undefined,
     options: explore.options ?? {},
     counts: Object.entries(system.options).flatMap(([name, { kind }]) => (kind === 'count' ? [name] : [])),
     ops: explore.ops ?? operationWeightChoices(plan, system, planWorkloadEntry(workload, catalogue)),

@@ -7,6 +7,8 @@ import { describe, expect, test } from 'vitest';
 import { caveatsOf } from '../../../checkers/caveats.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { temporaryFolder } from '../../../testing/temporary-folder.ts';
+import type { GivenOp } from '../../assert/given-history.ts';
+import { judgeHistory } from '../../assert/linearizable.ts';
 import type { HostDefinition } from '../../hosts/definition.ts';
 import { lockstepAvailability } from '../../hosts/programs/lockstep/support.ts';
 import { unpassedChecks } from '../../judge/findings/undecided.ts';
@@ -29,7 +31,7 @@ const TABLE = {
   'stale read': '✗ regular-set, ✗ regular-set, ✗ regular-set, ✗ regular-set, ✗ regular-set, ✗ linearizable',
   'late duplicate': '! late-work, ! late-work, ! late-work, ✗ set, ! late-work, ✗ linearizable',
   'node that never returns': '✗ recovery, ✗ recovery, ✗ recovery, ✗ recovery, ✗ recovery, ! tolerated',
-  'differing copies': '✗ replicas, ✗ replicas, ✗ replicas, ✗ regular-set, ✗ regular-set, ✗ linearizable',
+  'differing copies': '✗ replicas, ✗ replicas, ✗ replicas, ✗ set, ✗ set, ✗ linearizable',
   stall: '✗ recovery, ✗ recovery, ✗ recovery, ✗ recovery, ✗ recovery, ! tolerated',
   'uncaught exception': '✗ nodes, ✗ nodes, ✗ nodes, ✗ nodes, ✗ nodes, ! not-judged',
   'malformed result': '✗ answers, ✗ answers, ✗ answers, ✗ answers, ✗ answers, ✗ linearizable',
@@ -121,20 +123,32 @@ async function historyOf(bug: string) {
 }
 
 async function outcomeOf(entrance: Entrance, bug: string) {
-  let command = ['run', 'plan.yaml'];
+  // Only an assertion takes a model of one's own.
+  if (entrance === 'history' && bug === 'broken-check') {
+    const { model } = await import(pathToFileURL(join(folder, 'broken-check.mjs')).href);
+    const { verdict, message } = await judgeHistory((await historyOf(bug)) as GivenOp[], model, {
+      keepIn: false,
+    });
+    return {
+      cell: verdict === 'unknown' && message.includes('not iterable') ? '? defect' : verdict,
+      text: message,
+    };
+  }
+
+  let command = ['run', 'store.yaml'];
   if (entrance === 'history') {
     writeFileSync(
       join(folder, 'history.jsonl'),
       (await historyOf(bug)).map((op, index) => JSON.stringify({ index, time: index, ...op })).join('\n'),
     );
-    command = ['check', 'history.jsonl', '--model', bug === 'broken-check' ? './broken-check.mjs' : 'set'];
-  } else writeFileSync(join(folder, 'plan.yaml'), JSON.stringify(planOf(entrance, bug)));
+    command = ['check', 'history.jsonl', '--model', 'set'];
+  } else writeFileSync(join(folder, 'store.yaml'), JSON.stringify(planOf(entrance, bug)));
 
   const { exitCode, stdout, stderr } = await faultlineIn(folder, ...command, '--json');
   if (exitCode > 2) return { cell: exitCode === 254 ? 'refused' : 'error', text: stderr };
 
   const output = JSON.parse(stdout);
-const { checks }: { checks: CheckResult[] } = entrance === 'history' ? output : output.verdict;
+  const { checks }: { checks: CheckResult[] } = entrance === 'history' ? output : output.verdict;
   const text = checks.map(({ summary, warnings = [] }) => [summary, ...warnings].join('\n')).join('\n');
   const [first] = unpassedChecks(checks);
   if (exitCode !== 0)

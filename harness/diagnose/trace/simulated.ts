@@ -1,4 +1,5 @@
 /** Runs a recorded simulation again, to list what no folder holds: every message, mark and change of state. */
+import { observeSample } from '../../../checkers/invariants/breaches.ts';
 import type { Op } from '../../../history/op.ts';
 import { readHistory } from '../../../history/reader.ts';
 import { createOpFromEntry } from '../../../history/recorder.ts';
@@ -36,6 +37,7 @@ export async function simulateEvents(
   const secrets = new Secrets(plan.system);
   const recorded = readHistory(run.history)[Symbol.iterator]();
   const diverged = new AbortController();
+  const starts = new Map<string, number>();
   const opOrders: number[] = [];
   const latest = new Map<string, StatusEvent>();
   const changes = new ChangeFilter(new StateTracker((text) => secrets.hide(text)), spans, (event) => {
@@ -83,10 +85,13 @@ export async function simulateEvents(
       },
       onChange(node, state, status) {
         changes.push({ node, state, status, time: now(), order: order++ });
+        if (status === undefined) starts.set(node, (starts.get(node) ?? 0) + 1);
         for (const invariant of watched) {
           const copy = status && (JSON.parse(JSON.stringify(status)) as typeof status);
-          const broken = invariant.observe({
+          const broken = observeSample(invariant, {
             node,
+            incarnation: starts.get(node) ?? 0,
+            isPrinted: true,
             time: now(),
             index: opOrders.length,
             state,

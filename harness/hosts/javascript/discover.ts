@@ -2,6 +2,7 @@
  * Finds out which operations and roles a system has, by simulating it briefly without clients or faults. A node of
  * `defineSystem` returns its operations when it has started, but a plan is validated before any run.
  */
+import { LEADER_ROLE } from '../../../checkers/invariants/consensus/module-rules.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
 import { thrownText } from '../../../platform/node/user-error.ts';
 import type { System, SystemConfig } from '../../../systems/contract.ts';
@@ -13,11 +14,11 @@ const POLL_MS = 100;
 /** How long a node may take to start, and how long the nodes are then watched for their roles. */
 const START_LIMIT_MS = 60_000;
 const WATCH_MS = 2000;
-const LEADER_ROLE = /leader|primary|master|coordinator/i;
+
 /** A node that reports one of these takes part in elections, even if none has ended yet. */
 const ELECTION_ROLES = ['leader', 'follower', 'candidate'];
 
-type Traits = Pick<System, 'operations' | 'roles' | 'leaderRole' | 'usesSockets'>;
+type Traits = Pick<System, 'operations' | 'roles' | 'leaderRole' | 'usesSockets' | 'reportsProgress'>;
 
 /** Rejects with `SetupError` if no node starts. */
 export async function discoverTraits(
@@ -41,11 +42,12 @@ export async function discoverTraits(
 
   const operations = new Set<string>();
   const roles = new Set(system.roles);
+  let reportsProgress = false;
   const stopGuard = guardSimulation(true);
   try {
     await host.loadCopies();
     host.start();
-    await host.runUntilSettled(Infinity, watch(host, operations, roles));
+    reportsProgress = await host.runUntilSettled(Infinity, watch(host, operations, roles));
   } catch (error) {
     // A run shows such an error too, unless it is on processes, where a node may use real files and sockets.
     if (operations.size === 0)
@@ -66,10 +68,18 @@ export async function discoverTraits(
   if (roles.has('leader') && roles.has('follower')) roles.add('candidate');
   const all = [...roles];
   const leaderRole = system.leaderRole || (all.find((role) => LEADER_ROLE.test(role)) ?? all[0]!);
-  return { operations: [...operations], roles: all, leaderRole, usesSockets: host.tcp.listeners.size > 0 };
+  return {
+    operations: [...operations],
+    roles: all,
+    leaderRole,
+    reportsProgress,
+    usesSockets: host.tcp.listeners.size > 0,
+  };
 }
 
-async function watch(host: SimHost, operations: Set<string>, roles: Set<string>): Promise<void> {
+/** Resolves with whether a status had a `term` and a `commit`. */
+async function watch(host: SimHost, operations: Set<string>, roles: Set<string>): Promise<boolean> {
+  let reportsProgress = false;
   const { timeline, nodes } = host;
   const { signal } = new AbortController();
   let end = START_LIMIT_MS;
@@ -81,10 +91,13 @@ async function watch(host: SimHost, operations: Set<string>, roles: Set<string>)
       if (offered === undefined) continue;
       end = Math.min(end, timeline.now() + WATCH_MS);
       for (const name of offered) operations.add(name);
-      const role = node.status()?.role;
-      if (role !== undefined) roles.add(role);
+      const { role, details } = node.status() ?? {};
+      if (role === undefined) continue;
+      roles.add(role);
+      reportsProgress ||= details?.['term'] !== null && details?.['commit'] !== null;
     }
   }
+  return reportsProgress;
 }
 
 function whyNoOperations(stack: string | undefined): string {

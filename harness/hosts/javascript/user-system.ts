@@ -1,5 +1,7 @@
 /** Loads a user's system. */
 import { readFileSync } from 'node:fs';
+import { consensusRulesOf, LEADER_ROLE } from '../../../checkers/invariants/consensus/module-rules.ts';
+import { CONSENSUS_RULES } from '../../../checkers/invariants/consensus/rules.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
 import { thrownText } from '../../../platform/node/user-error.ts';
 import type { System, SystemConfig } from '../../../systems/contract.ts';
@@ -29,6 +31,7 @@ export async function loadUserSystem(file: string, importSystem: () => Promise<u
   } else if (copiesByFile.get(file)?.importsSockets)
     Reflect.set(system, 'usesSockets', system.usesSockets ?? true);
 
+  system = withConsensusRules(system);
   systems.set(file, system);
   return system;
 }
@@ -47,6 +50,39 @@ async function describeQuietly(file: string): Promise<System | undefined> {
     if (error instanceof SetupError) throw error;
     return undefined;
   }
+}
+
+/** The export has not been validated yet. A system that was not simulated gets the rules in case its status turns out to fit them. */
+function withConsensusRules(system: System): System {
+  const { consensus: choices, roles, leaderRole, reportsProgress, invariants = [] } = system;
+  if (typeof system.createNode !== 'function' || !Array.isArray(roles) || !Array.isArray(invariants))
+    return system;
+
+  const unknown = Object.keys(choices || {}).find((name) => !Object.hasOwn(CONSENSUS_RULES, name));
+  if (unknown !== undefined)
+    throw new SetupError(
+      `\`consensus\` names ${unknown}, which is no rule; "faultline list invariants" shows them`,
+    );
+
+  const applies =
+    choices !== false && reportsProgress !== false && roles.length > 1 && LEADER_ROLE.test(leaderRole);
+  if (!applies && !reportsProgress) return system;
+  const rules = applies
+    ? consensusRulesOf({ leaderRole, choices, omitsUnusedFields: system.readsOwnCopies === true })
+    : [];
+  return Object.assign(Object.create(Object.getPrototypeOf(system)), system, {
+    invariants: [...invariants, ...rules],
+    reportsProgress: applies && reportsProgress === true && leaderRole === 'leader',
+  });
+}
+
+/** Returns the files that a system imports, or that it loaded when its nodes were first started. */
+export async function loadedFilesOf(file: string): Promise<readonly string[]> {
+  // A module that describes a program cannot run as a node, but its imports are known all the same.
+  await copiesOf(file)
+    .describe()
+    .catch(() => undefined);
+  return copiesOf(file).graph.files;
 }
 
 function copiesOf(file: string): SystemCopies {

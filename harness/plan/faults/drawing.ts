@@ -32,6 +32,8 @@ export interface FaultSpace {
   readonly hasFixedLeader?: boolean;
   /** Set once a campaign has seen that no node connects to another, so that `before: send` never comes. */
   readonly lacksSends?: boolean;
+  /** The types of message that the nodes of a user's simulated system have sent in earlier seeds. */
+  readonly messages?: readonly string[];
   /** The measured time in which the system reacts to a fault, and in which it elects a leader, in ms. */
   readonly pace?: number | undefined;
   readonly election?: number | undefined;

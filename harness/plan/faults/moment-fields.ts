@@ -24,10 +24,10 @@ export const momentFields = strictObjectSchema({
       'Holds a node just before this file operation, or in lockstep before it writes to another node.',
     ),
   after: z
-    .enum([...FILE_OPERATIONS, 'reply', 'connect', 'accept', 'role-change', 'term-change'])
+    .enum([...FILE_OPERATIONS, 'reply', 'send', 'connect', 'accept', 'role-change', 'term-change'])
     .optional()
     .describe(
-      "Holds a node just after this file operation, or in lockstep after it has connected to or accepted another node. `reply`: a node has acknowledged a write. `role-change` and `term-change`: a node's status has changed.",
+      "Holds a node just after this file operation, or in lockstep after it has connected to or accepted another node. `reply`: a node has acknowledged a write. `send`: on `sim`, a node has sent a message, a call or its answer. `role-change` and `term-change`: a node's status has changed.",
     ),
   during: z
     .enum(['transfer', 'action'])
@@ -40,7 +40,9 @@ export const momentFields = strictObjectSchema({
     .describe('How much of a transfer is sent before the moment. Defaults to 4096.'),
   request: nonEmptyStringSchema(REQUEST_ERROR_TEXT)
     .optional()
-    .describe('Limits `send` to requests with these first words. A final `*` is any text.'),
+    .describe(
+      'Limits `send` to requests with these first words, or to messages of this type. A final `*` is any text.',
+    ),
   replyTo: nonEmptyStringSchema(REQUEST_ERROR_TEXT)
     .optional()
     .describe('Limits `send` to the replies to such requests.'),

@@ -15,7 +15,7 @@ import {
   type Diagnostic,
   type Path,
 } from '../fields/diagnostic.ts';
-import { findHost } from '../../hosts/registry.ts';
+import { findHost, isSimulator } from '../../hosts/registry.ts';
 import { canHoldThreads, threadHoldingHost } from '../schema/holds-field.ts';
 import { nodeRange } from '../node-names.ts';
 
@@ -98,6 +98,25 @@ export function checkMoment(path: Path, entry: object, setting: MomentContext): 
       message: `no node ${inBackticks(node)}`,
       expected,
     });
+  }
+  if (first === 'after' && operation === 'send') {
+    if (!isSimulator(setting.host))
+      mistakes.push(
+        diagnosticFor(
+          'after',
+          'only host `sim` can stop a node after a send',
+          'use `--host sim`, or `before: send` for a socket',
+        ),
+      );
+    if (has('replyTo'))
+      mistakes.push(
+        diagnosticFor(
+          'replyTo',
+          '`after: send` takes no `replyTo`',
+          'the answer to a call has the type NAME_ok; give that as `request`',
+        ),
+      );
+    return mistakes;
   }
   const isSendOfModule = operation === 'send' && findHost(setting.host)?.runs === 'modules';
   if (isThreadMoment({ operation }) && !isSendOfModule && !canHoldThreads(setting.host)) {

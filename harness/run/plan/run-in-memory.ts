@@ -1,11 +1,13 @@
 /** A simulated run that is recorded and checked in memory, for running thousands of seeds. */
+import type { Caveat } from '../../../checkers/caveats.ts';
 import type { RecordedFault } from '../../../nemesis/index.ts';
 import type { FoundViolation } from '../../../checkers/linearizable/online.ts';
 import { MemoryHistory } from '../../../history/recorder.ts';
 import type { Op } from '../../../history/op.ts';
+import { isSystemPath } from '../../hosts/system-path.ts';
 import { withLinearizableAnomalies } from '../../judge/explain/anomalies.ts';
 import type { TraceListener } from '../../hosts/javascript/sim/draws.ts';
-import { caveatsOfPlan } from '../../judge/plan-caveats.ts';
+import { caveatsOfLoggedError, caveatsOfPlan } from '../../judge/plan-caveats.ts';
 import { loadPlanWorkload, type Plan } from '../../plan/index.ts';
 import { loadPlanSystem } from '../../plan/system/system-of.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
@@ -55,6 +57,7 @@ export async function simulate(plan: Plan, options: SimulateOptions = {}): Promi
     trace,
   } = options;
   let history: MemoryHistory | undefined;
+  const logged: Caveat[] = [];
   const ending = await runSimulation(plan, {
     recorder: (now) => (history = new MemoryHistory(now)),
     checksOnline: watched,
@@ -62,13 +65,16 @@ export async function simulate(plan: Plan, options: SimulateOptions = {}): Promi
     schedule,
     trace,
     onEvent: undefined,
+    ...(isSystemPath(plan.system.name) && {
+      onLog: (_node, _ms, event, data) => void logged.push(...caveatsOfLoggedError(event, data)),
+    }),
   });
   const ops = history?.ops ?? [];
   const system = await loadPlanSystem(plan.system);
   const workload = await loadPlanWorkload(plan.workload);
   const judgeOptions = {
     ...planJudgeOptions(plan, system, workload),
-    caveats: caveatsOfPlan(plan, system, workload),
+    caveats: [...caveatsOfPlan(plan, system, workload), ...logged],
     timeout: checkTimeout,
     includesMeasurements: measured,
   };

@@ -10,7 +10,7 @@ import { storedDecision, storedFindings } from '../../judge/findings.ts';
 import { readTranslatedOps } from '../../judge/interpret/operations/read-translated.ts';
 import { judge, type JudgeOptions } from '../../judge/judge.ts';
 import type { SeenViolation } from '../../judge/online/online-protocol.ts';
-import { caveatsOfPlan } from '../../judge/plan-caveats.ts';
+import { caveatsOfLogs, caveatsOfPlan } from '../../judge/plan-caveats.ts';
 import { planJudgeOptions } from '../../judge/plan-options.ts';
 import { loadPlanWorkload, type Plan } from '../../plan/index.ts';
 import { loadPlanSystem } from '../../plan/system/system-of.ts';
@@ -35,7 +35,7 @@ export async function judgeRun(
   const workload = await loadPlanWorkload(plan.workload);
   const judgeOptions = {
     ...planJudgeOptions(plan, system, workload),
-    caveats: caveatsOfPlan(plan, system, workload),
+    caveats: [...caveatsOfPlan(plan, system, workload), ...caveatsOfLogs(plan, folder.history)],
   };
 
   // Check.

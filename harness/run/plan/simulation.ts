@@ -21,6 +21,7 @@ import { hostEventToEntry } from './recorders/host-events.ts';
 import type { RunContext } from './load/make-load.ts';
 import { longestDuration } from './load/final-limits.ts';
 import { watchRequiredMarks } from './recorders/reached.ts';
+import { StateWatcher } from './recorders/state-watcher.ts';
 import { deriveStreamSeed } from './seeds.ts';
 import { OnlineRecorder } from './recorders/online-recorder.ts';
 
@@ -52,6 +53,7 @@ export interface SimulationEnding {
   /** Elapsed virtual time in ms. `events` is the number of simulation events in that time. */
   readonly virtual: number;
   readonly events: number;
+  readonly messages?: readonly string[] | undefined;
   /** The violation that an online check found, if any. */
   readonly onlineViolation: FoundViolation | undefined;
 }
@@ -80,7 +82,13 @@ async function simulateSystem(
 ): Promise<SimulationEnding> {
   const { onEvent, onLog, onFate, onMark, onChange, trace } = options;
   const workload = await loadPlanWorkload(plan.workload);
-  const host = new SimHost({
+  // The statuses of the built-in systems are costly, and their invariants are written for samples.
+  const invariants = copier && plan.checks.includes('invariants') ? system.invariants : undefined;
+  const showState: SimOptions['onChange'] = (node, state, status) => {
+    onChange?.(node, state, status);
+    if (watcher!.isWatching) watcher!.onStatus(node, state, host.getNode(node).generation, status);
+  };
+  const host: SimHost = new SimHost({
     system,
     copier,
     config: { bugs: plan.system.bugs, options: plan.system.options },
@@ -99,11 +107,17 @@ async function simulateSystem(
     ...(onLog && { onLog: (node, event, data) => onLog(node, timeline.now(), event, data) }),
     ...(onFate && { onFate }),
     ...(onMark && { onMark }),
-    onChange,
+    onChange: invariants ? showState : onChange,
     ...(trace && { trace }),
   });
   const { timeline } = host;
-  const { history, ...watching } = createCheckedRecorder(plan, { system, workload, timeline }, options);
+  const { history: recorder, ...watching } = createCheckedRecorder(
+    plan,
+    { system, workload, timeline },
+    options,
+  );
+  const watcher = invariants && new StateWatcher(invariants, recorder, () => timeline.now());
+  const history = watcher ?? recorder;
   await host.loadCopies();
   host.start();
   const ending = await runInVirtualTime(
@@ -121,7 +135,12 @@ async function simulateSystem(
   }
   options.onEnd?.(host);
   await host.stop();
-  return { ...ending, marks: host.marks, events: host.queue.executedCount };
+  return {
+    ...ending,
+    marks: host.marks,
+    events: host.queue.executedCount,
+    ...(copier && { messages: [...host.messageTypes] }),
+  };
 }
 
 /** State of online checking. `signal` also aborts at the first violation if the plan says to stop. */

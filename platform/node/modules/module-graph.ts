@@ -16,6 +16,9 @@ const SOURCE_FILE = /\.([cm]?[jt]sx?|json)$/;
 /** A project can link to a checkout of Faultline, whose files are then not in `node_modules`. */
 const FAULTLINE_FOLDERS = ['dist/', 'checkers/porcupine/dist/'].map(packagePath);
 
+export const isFaultlineFile = (file: string): boolean =>
+  FAULTLINE_FOLDERS.some((folder) => file.startsWith(folder)) || packageNameOf(file) === 'faultline';
+
 export class ModuleGraph {
   readonly root: string;
   readonly #copiesLibraries: boolean;

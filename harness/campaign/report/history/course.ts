@@ -24,6 +24,8 @@ export interface Exposure {
 
 export interface Course extends Exposure {
   readonly reactions: ReactionTimes;
+  /** When a status first showed a leader, in ms. */
+  readonly firstElection?: number | undefined;
 }
 
 export function courseOf({ history, schedule }: TrialRun): Course {
@@ -37,6 +39,7 @@ export function courseOf({ history, schedule }: TrialRun): Course {
     : [];
   return {
     reactions: measureReactions(start, findDisruptions(start), takeovers),
+    firstElection: takeovers[0]?.at,
     leaderChanges: takeovers.length === 0 ? undefined : takeovers.length - 1,
     restarts: restarts.flatMap(({ targets }) => targets).length,
     requests: distinct(

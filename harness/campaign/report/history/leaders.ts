@@ -8,7 +8,9 @@ export interface Takeover {
 }
 
 const isLeading = ({ node, status }: NodeSample): boolean =>
-  status?.role === 'leader' || status?.leader === node;
+  status?.role === 'leader' ||
+  (status?.role === 'primary' && status.leader === null) ||
+  status?.leader === node;
 
 /** The first is the initial leader. A deposed leader that has not noticed yet does not take over again. */
 export function findTakeovers(samples: readonly NodeSample[]): readonly Takeover[] {

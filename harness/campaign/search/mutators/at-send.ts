@@ -1,5 +1,10 @@
 /** Interrupts each kind of request in each way. Its first seed only counts requests, and so shows their kinds. */
-import { isReadOrLogin, mergeSendKinds, type SendKind } from '../../../../nemesis/moments/sends.ts';
+import {
+  isReadOrLogin,
+  MAX_SEND_KINDS,
+  mergeSendKinds,
+  type SendKind,
+} from '../../../../nemesis/moments/sends.ts';
 import { planTopology, type Plan } from '../../../plan/index.ts';
 import type { JudgedSeed } from '../../outcome.ts';
 import { atRequests, canInterrupt, INTERRUPTIONS, type Interruption } from '../../space/scenarios/moments.ts';
@@ -8,9 +13,6 @@ import { aimedCandidate, type Mutator, type Proposal, type ProposalRequest } fro
 import { callsOtherKinds } from '../../../plan/system/service.ts';
 import { allowed, type Scenario } from '../../space/scenarios/scene.ts';
 import { longOutage, LONG_OUTAGES_MS } from '../../space/scenarios/timed.ts';
-
-/** Only the most frequent kinds are tried, because the first words of a request may be data. */
-export const MAX_SEND_KINDS = 48;
 
 const longestTime = (full: number): number => full + Math.max(...LONG_OUTAGES_MS);
 

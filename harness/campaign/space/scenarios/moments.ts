@@ -167,6 +167,24 @@ export function inFlight(scene: Scene): Draft {
   return { nemesis: Array.from({ length: Math.ceil(lanes / 2) }, interruption) };
 }
 
+/** Crashes a node just after it has sent a message, which shows whether it promised something before that was durable. Rare types are drawn as often as common ones. */
+export function afterMessages(scene: Scene): Draft {
+  const { space, pace, lanes, random } = scene;
+  const types = new Set(
+    Array.from({ length: 1 + Math.ceil(lanes / 2) }, () => pick(space.messages!, random)),
+  );
+  return {
+    nemesis: [...types].map((request) =>
+      entry({
+        fault: 'crash',
+        on: { after: 'send', request, nth: logUniformInteger(1, 4, random) },
+        for: chance(50, random) ? 0 : pace * between(1 / 400, 1 / 10, scene),
+        every: pace * between(1 / 2, 3, scene),
+      }),
+    ),
+  };
+}
+
 /** Faults while the cluster forms, and while `prepare` runs. */
 export function startup(scene: Scene): Draft {
   const { space, random } = scene;

@@ -193,10 +193,10 @@ test('each seed names one main scenario, and every scenario that applies occurs'
   const namesOf = (rows: typeof ADDITIONS, ...absent: string[]) =>
     joinDistinctSorted(rows.map(({ name }) => name).filter((name) => !absent.includes(name)));
   expect(joinDistinctSorted(plans.map(({ scenarios }) => scenarios![0]!))).toBe(
-    namesOf(MAIN_SCENARIOS, 'long-outage', 'in-flight'),
+    namesOf(MAIN_SCENARIOS, 'long-outage', 'in-flight', 'crash-after-message'),
   );
   expect(joinDistinctSorted(plans.flatMap(({ scenarios }) => scenarios!.slice(1)))).toBe(
-    namesOf(ADDITIONS, 'rejoin'),
+    namesOf(ADDITIONS, 'rejoin', 'crash-after-message'),
   );
   const churning = plans.filter(({ scenarios }) => scenarios![0]!.startsWith('churn'));
   expect(Math.abs(churning.length / plans.length - 0.3)).toBeLessThan(0.1);

@@ -5,7 +5,16 @@
 import { pick } from '../../../plan/faults/draw.ts';
 import { action, bursts, calmPeriods, jitter, lossyLinks, rejoin, crowd, slowDisks } from './background.ts';
 import { churn, churnAtReplies, churnWithPauses, churnWithRestarts, CHURN_ELECTIONS } from './churn.ts';
-import { atRequests, canInterrupt, inFlight, INTERRUPTIONS, moment, seesSends, startup } from './moments.ts';
+import {
+  afterMessages,
+  atRequests,
+  canInterrupt,
+  inFlight,
+  INTERRUPTIONS,
+  moment,
+  seesSends,
+  startup,
+} from './moments.ts';
 import { allowed, kills, type Scenario, type Scene, isRestart } from './scene.ts';
 import { absence, blackout, catchUp, longOutage, LONG_OUTAGES_MS, periodic, sparse } from './timed.ts';
 
@@ -45,6 +54,12 @@ const isGeneral = hasMain('periodic', 'sparse', 'catch-up', 'blackout', 'in-flig
 const CHURN = [isDense, hasRoles, canSpareNode, allows('partition')];
 const churnTime: Scenario['time'] = (full, { election }) =>
   Math.max(full, Math.min(CHURN_ELECTIONS * election, MAX_CHURN_STRETCH * full));
+const AFTER_MESSAGES: Condition[] = [
+  isDense,
+  hasPeers,
+  allows('crash'),
+  ({ space }) => space.messages !== undefined,
+];
 const OUTAGE = [seesSends, hasPeers, isTimeFree, allows('crash', 'partition', 'pause')];
 const outageTime: Scenario['time'] = (full, { random }) => full + pick(LONG_OUTAGES_MS, random);
 
@@ -75,6 +90,7 @@ export const MAIN_SCENARIOS: readonly Row[] = [
     row(one.name, 2, (scene) => atRequests(one, scene), [hasPeers, (scene) => canInterrupt(one, scene)]),
   ),
   row('in-flight', 40, inFlight, [hasPeers, has('usesSockets'), allows('partition', 'crash')]),
+  row('crash-after-message', 25, afterMessages, AFTER_MESSAGES),
   row('long-outage', 20, longOutage, [...OUTAGE, lacksRoles], outageTime),
   // Heartbeats and status probes make an idle minute of a cluster cost as much as several seeds.
   row('long-outage', 1, longOutage, [...OUTAGE, hasRoles], outageTime),
@@ -90,6 +106,10 @@ export const ADDITIONS: readonly Row[] = [
   row('action', 50, action, [({ space }) => space.dense!.actions.length > 0]),
   row('rejoin', 50, rejoin, [isGeneral, canSpareNode, has('hasMembership')]),
   row('moment', 60, moment, [isGeneral]),
+  row('crash-after-message', 25, afterMessages, [
+    ...AFTER_MESSAGES,
+    (scene) => !hasMain('crash-after-message')(scene),
+  ]),
   row('startup', 20, startup, [hasPeers, has('hasStartup'), allows('partition', 'pause')]),
   row('bursts', 30, bursts, [isGeneral, has('hasBursts')]),
   // A shortened seed has time for only two elections, which a calm period would use up.

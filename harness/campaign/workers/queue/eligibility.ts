@@ -1,11 +1,12 @@
 /** Checks that a worker can serve a campaign: both need the same Faultline build and the same user system files. */
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve, sep } from 'node:path';
+import { thrownText } from '../../../../platform/node/user-error.ts';
 import { systems } from '../../../../systems/index.ts';
 import { findHost } from '../../../hosts/registry.ts';
 import { isSystemPath } from '../../../hosts/system-path.ts';
 import { isPlanName, type Plan } from '../../../plan/index.ts';
-import { digestOf } from './identity.ts';
+import { digestOfModule } from './identity.ts';
 import { relocatePlan, type CampaignNotice } from './wire.ts';
 
 export interface WorkerAbilities {
@@ -19,10 +20,10 @@ export interface WorkerAbilities {
 const MODULE_EXTENSIONS = ['', '.js', '.mjs', '.ts'];
 
 /** Returns why the worker cannot serve the campaign, or undefined if it can. */
-export function whyIneligible(
+export async function whyIneligible(
   { faultline, module, host, tests }: CampaignNotice,
   workerAbilities: WorkerAbilities,
-): string | undefined {
+): Promise<string | undefined> {
   if (faultline !== workerAbilities.faultline)
     return `the campaign uses Faultline ${faultline}, but the worker runs ${workerAbilities.faultline}; install the same version on both`;
   if (tests !== undefined || startsPrograms(host))
@@ -35,10 +36,16 @@ export function whyIneligible(
   const path = resolveAllowedPath(module.path, workerAbilities.modules);
   if (path === undefined)
     return `there is no ${module.path} in ${workerAbilities.modules}, which --allow-modules names`;
-  const digest = digestOf(path);
+
+  let digest: string;
+  try {
+    digest = await digestOfModule(path);
+  } catch (error) {
+    return `${thrownText(error)}; copy the project again and restart the worker`;
+  }
   return digest === module.digest
     ? undefined
-    : `${module.path} is ${module.digest} where the campaign was started and ${digest} on the worker; copy the project again and restart the worker`;
+    : `${module.path} is ${module.digest} where the campaign was started and ${digest} on the worker, counting the files and libraries that it loads; copy the project again and restart the worker`;
 }
 
 function startsPrograms(host: string): boolean {

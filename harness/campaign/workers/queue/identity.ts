@@ -1,54 +1,42 @@
 /** Digests of what must match on client and worker for a seed to produce the same run: the plan and the user's system. */
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
-import { dirname, join, relative, resolve, sep } from 'node:path';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { isFaultlineFile } from '../../../../platform/node/modules/module-graph.ts';
+import { packageFolderOf } from '../../../../platform/node/modules/packages.ts';
+import { loadSystem, systemFileOf } from '../../../hosts/system.ts';
 import { stringifyPlan, type Plan } from '../../../plan/index.ts';
 
-/** Files that are not published or do not affect a run. */
-const EXCLUDED_FILES = /\.test\.|\.d\.[cm]?ts$|^(fixtures|testing|bench|node_modules)$/;
-const RELATIVE_IMPORT = /\b(?:from|import|require)\s*\(?\s*['"](\.\.?\/[^'"\n]*)['"]/g;
-/** Suffixes that a path given to `require` may omit. */
-const MODULE_SUFFIXES = ['', '.js', '.json', '/index.js'];
+/** Hashes the files that a user's module loads, and the versions of its libraries. The result is the same in any copy of the project. */
+export async function digestOfModule(path: string, kind: 'system' | 'workload' = 'system'): Promise<string> {
+  const { loadedFilesOf } = await import('../../../hosts/javascript/user-system.ts');
+  if (kind === 'system') await loadSystem(path);
+  const root = systemFileOf(path);
+  const ownPackage = packageFolderOf(realpathSync(root));
 
-/**
- * Hashes the code in a folder recursively or, for a file, the code files beside it. Also hashes every file that this code
- * imports by a relative path. The subfolders beside a file are not hashed whole, because they may hold results.
- */
-export function digestOf(path: string): string {
-  const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
-  const root = resolve(isFolder ? path : dirname(path));
-  const hash = createHash('sha256');
-  // A Set also iterates over the items that are added during the loop.
-  const files = new Set(listCodeFiles(root, isFolder));
-  for (const file of files) {
-    const content = readFileSync(file);
-    hash.update(relative(root, file).replaceAll(sep, '/')).update(content);
-    for (const [, specifier] of content.toString().matchAll(RELATIVE_IMPORT)) {
-      const imported = MODULE_SUFFIXES.map((ending) => resolve(dirname(file), specifier!) + ending).find(
-        isFile,
-      );
-      if (imported !== undefined) files.add(imported);
-    }
-  }
-  return hash.digest('hex').slice(0, 8);
+  const files = (await loadedFilesOf(root)).filter((file) => !isFaultlineFile(file) || file === root);
+  const own = files
+    .filter((file) => packageFolderOf(file) === ownPackage)
+    .map((file) => `${basename(file)} ${sha256(readFileSync(file))}`);
+  const libraries = [...new Set(files.map(packageFolderOf))]
+    .filter((folder) => folder !== ownPackage)
+    .flatMap(releaseOf);
+  return sha256([...new Set([...own, ...libraries])].sort().join()).slice(0, 8);
 }
 
-function listCodeFiles(folder: string, isRecursive: boolean): string[] {
-  return readdirSync(folder, { withFileTypes: true })
-    .filter(({ name }) => !EXCLUDED_FILES.test(name))
-    .sort((a, b) => (a.name < b.name ? -1 : 1))
-    .flatMap((entry) => {
-      const path = join(folder, entry.name);
-      if (entry.isDirectory()) return isRecursive ? listCodeFiles(path, true) : [];
-      return /\.([cm]?js|ts)$/.test(entry.name) ? [path] : [];
-    });
+/** A package that holds the binary for one platform differs between machines, so its parent stands for it. */
+function releaseOf(folder: string): readonly string[] {
+  const file = join(folder, 'package.json');
+  const { name, version, os } = (existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {}) as Record<
+    string,
+    unknown
+  >;
+  return os === undefined ? [`${name}@${version}`] : [];
 }
 
-function isFile(path: string): boolean {
-  return existsSync(path) && statSync(path).isFile();
-}
+const sha256 = (data: string | Buffer): string => createHash('sha256').update(data).digest('hex');
 
 /** Hashes the resolved plan, regardless of how its file is formatted. */
 export function digestOfPlan(plan: Plan): string {
-  return createHash('sha256').update(stringifyPlan(plan, process.cwd())).digest('hex').slice(0, 8);
+  return sha256(stringifyPlan(plan, process.cwd())).slice(0, 8);
 }

@@ -8,7 +8,7 @@ import { buildSpace } from '../../space/space.ts';
 import { drawVariation, planForVariation } from '../../space/variation.ts';
 import type { Plan } from '../../../plan/index.ts';
 import { resolveQueuedPlan, whyIneligible } from './eligibility.ts';
-import { digestOf } from './identity.ts';
+import { digestOfModule } from './identity.ts';
 import { omittedFilesMessage, packFolder, unpackFolder } from './packed-folder.ts';
 import { describeConnectionError } from './redis.ts';
 import { serializePlan, deserializePlan, type CampaignNotice } from './wire.ts';
@@ -80,62 +80,83 @@ describe('worker eligibility', () => {
     limit: 1000,
     module: undefined,
   };
-  const createModuleCampaign = (): CampaignNotice => {
+  const createModuleCampaign = async (): Promise<CampaignNotice> => {
     mkdirSync(join(folder, 'project/system'), { recursive: true });
     writeFileSync(join(folder, 'project/system/index.js'), 'export const system = 1;');
-    return { ...campaign, module: { path: 'system', digest: digestOf(join(folder, 'project/system')) } };
+    return {
+      ...campaign,
+      module: { path: 'system', digest: await digestOfModule(join(folder, 'project/system')) },
+    };
   };
 
-  test('a queue worker rejects a job from a different build, and names both versions', () => {
-    expect(whyIneligible(campaign, abilities)).toBeUndefined();
-    expect(whyIneligible(campaign, { ...abilities, faultline: '2 (b)' })).toMatch(/1 \(a\).*2 \(b\)/);
+  test('a queue worker rejects a job from a different build, and names both versions', async () => {
+    expect(await whyIneligible(campaign, abilities)).toBeUndefined();
+    expect(await whyIneligible(campaign, { ...abilities, faultline: '2 (b)' })).toMatch(/1 \(a\).*2 \(b\)/);
   });
 
-  test('a queue worker runs a user module only with permission, and only if its copy is identical', () => {
+  test('a queue worker runs a user module only with permission, and only if its copy is identical', async () => {
     const modules = join(folder, 'project');
-    const moduleCampaign = createModuleCampaign();
-    expect(whyIneligible(moduleCampaign, abilities)).toMatch(/--allow-modules DIR/);
-    expect(whyIneligible(moduleCampaign, { ...abilities, modules })).toBeUndefined();
+    const moduleCampaign = await createModuleCampaign();
+    expect(await whyIneligible(moduleCampaign, abilities)).toMatch(/--allow-modules DIR/);
+    expect(await whyIneligible(moduleCampaign, { ...abilities, modules })).toBeUndefined();
     writeFileSync(join(folder, 'project/system/index.js'), 'export const system = 2;');
-    expect(whyIneligible(moduleCampaign, { ...abilities, modules })).toMatch(
+    expect(await whyIneligible(moduleCampaign, { ...abilities, modules })).toMatch(
       /is \w+ where the campaign was started and \w+ on the worker/,
     );
   });
 
-  test('the digest of a single-file module covers what it imports from other folders, but not results', () => {
-    const write = (name: string, text: string): string => {
-      mkdirSync(join(folder, name, '..'), { recursive: true });
-      writeFileSync(join(folder, name), text);
-      return digestOf(join(folder, 'project/system.js'));
+  test.each([
+    ['a file that is imported under another suffix', 'src/limit.ts', 'export const limit = 2;', false],
+    ['a file that is required', 'src/old.cjs', 'exports.old = 2;', false],
+    [
+      'the version of a library',
+      'node_modules/lib/package.json',
+      '{ "name": "lib", "version": "2.0.0" }',
+      false,
+    ],
+    ['a neighbor that is never loaded', 'test/other.ts', 'export {};', true],
+  ])('after a change to %s (%s: %s), a copy has the same digest: %s', async (_, name, text, isSame) => {
+    const digestOfCopy = (copy: string, changes: object) => {
+      const files = {
+        'test/system.ts':
+          "import 'lib'; import '../src/index.cjs'; export { limit as system } from '../src/limit.js';",
+        'src/limit.ts': 'export const limit = 1;',
+        'src/index.cjs': "require('./old.cjs');",
+        'src/old.cjs': 'exports.old = 1;',
+        'node_modules/lib/package.json': '{ "name": "lib", "version": "1.0.0" }',
+        'node_modules/lib/index.js': '',
+        ...changes,
+      };
+      for (const [path, content] of Object.entries(files)) {
+        mkdirSync(join(folder, copy, path, '..'), { recursive: true });
+        writeFileSync(join(folder, copy, path), content);
+      }
+      return digestOfModule(join(folder, copy, 'test/system.ts'));
     };
-    write('project/system.js', "import './lib/log.js';");
-    write('project/lib/log.js', "export const limit = require('../../common/limit');");
-    const before = write('common/limit.js', 'module.exports = 1;');
-    expect(write('project/results/run/report.js', '')).toBe(before);
-    expect(write('common/limit.js', 'module.exports = 2;')).not.toBe(before);
+    expect((await digestOfCopy('a', {})) === (await digestOfCopy('b', { [name]: text }))).toBe(isSame);
   });
 
-  test('a queue worker runs a program only with --allow-programs, in its own copy of the project', () => {
+  test('a queue worker runs a program only with --allow-programs, in its own copy of the project', async () => {
     const asked: CampaignNotice = { ...campaign, host: 'netns', project: '/srv/app' };
     const system = { ...plan.system, program: '/srv/app/server', bin: '/srv/apple' };
     const program: Plan = { ...plan, host: 'netns', system };
-    expect(whyIneligible(asked, abilities)).toMatch(/--allow-programs DIR/);
+    expect(await whyIneligible(asked, abilities)).toMatch(/--allow-programs DIR/);
     expect(() => resolveQueuedPlan({ ...plan, host: 'netns' }, asked, abilities)).toThrow(/invalid plan/);
     const allowing = { ...abilities, programs: '/copy' };
-    expect(whyIneligible(asked, allowing)).toBeUndefined();
+    expect(await whyIneligible(asked, allowing)).toBeUndefined();
     expect(resolveQueuedPlan(program, asked, allowing).system).toMatchObject({
       program: '/copy/server',
       bin: '/srv/apple',
     });
   });
 
-  test('a worker rejects paths outside the allowed folder, including through links', () => {
-    const moduleCampaign = createModuleCampaign();
+  test('a worker rejects paths outside the allowed folder, including through links', async () => {
+    const moduleCampaign = await createModuleCampaign();
     mkdirSync(join(folder, 'allowed'));
     symlinkSync(join(folder, 'project/system'), join(folder, 'allowed/system'));
     for (const path of ['../project/system', 'system'])
       expect(
-        whyIneligible(
+        await whyIneligible(
           { ...moduleCampaign, module: { ...moduleCampaign.module!, path } },
           { ...abilities, modules: join(folder, 'allowed') },
         ),

@@ -60,7 +60,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
     const campaignNotices = await unlessAborted(campaigns.read(), signal).catch(() => undefined);
     for (const [id, campaign] of campaignNotices ?? []) {
       if (servedCampaigns.has(id) || refuses[id] !== undefined) continue;
-      const reason = whyIneligible(campaign, abilities) ?? (await startServing(campaign));
+      const reason = (await whyIneligible(campaign, abilities)) ?? (await startServing(campaign));
       if (reason !== undefined) refuses[id] = reason;
       onEvent(
         reason === undefined ? { kind: 'joined', campaign } : { kind: 'refused', campaign, why: reason },

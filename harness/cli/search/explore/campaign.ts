@@ -54,7 +54,7 @@ export async function loadCampaign(
     command: 'explore',
     subject: name,
     parent: join(options.out, name),
-    identity: explorationIdentity(hosted.plan, options),
+    identity: await explorationIdentity(hosted.plan, options),
     seed: options.seed === undefined ? undefined : seed,
     resume: options.resume,
     from: options.from,

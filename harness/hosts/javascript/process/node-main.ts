@@ -58,7 +58,12 @@ hostPeer = connect<NodeOwner, NodeApi>(process, {
       const status = runtime.status();
       if (status === undefined) return NEVER_RESOLVES;
       const { marks, diskHealth } = runtime;
-      return { status, marks: marks.counts, clockError: clock.error(), disk: diskHealth.counters };
+      return {
+        status: isSystemPath(config.system) ? { ...status, incarnation: config.incarnation } : status,
+        marks: marks.counts,
+        clockError: clock.error(),
+        disk: diskHealth.counters,
+      };
     },
   },
   events: { watch: (watch) => runtime.marks.watch(watch), unwatch: (watch) => runtime.marks.unwatch(watch) },

@@ -15,7 +15,7 @@ import {
   type Skew,
 } from '../../../../nemesis/host.ts';
 import type { HeldNode, Moment } from '../../../../nemesis/moments/moment.ts';
-import type { SendKind } from '../../../../nemesis/moments/sends.ts';
+import { ANY_REQUEST, MAX_SEND_KINDS, type SendKind } from '../../../../nemesis/moments/sends.ts';
 import type {
   ClientEnv,
   Json,
@@ -86,6 +86,7 @@ interface Route {
   readonly to: SimNode;
 }
 
+const releaseNothing = (): void => {};
 const callOnMessage = (node: Node, from: NodeId, message: Message): void => node.onMessage(from, message);
 const deliverMessage = (json: Message, { from, to }: Route): void => to.runOnNode(callOnMessage, from, json);
 
@@ -102,11 +103,15 @@ export class SimHost implements Host {
   readonly #crashRandomDraw: RandomDraw;
   readonly #branching: Branching | undefined;
   readonly #turns: Turns | undefined;
-  readonly #sends = new SendWaiters((call) => {
+  readonly #notify = (call: () => void): void => {
     this.timeline.markSettled();
     if (this.#turns === undefined) call();
     else this.#turns.afterTurn(call);
-  });
+  };
+  readonly #sends = new SendWaiters(this.#notify);
+  readonly #messages = new SendWaiters(this.#notify);
+  /** The types of message that the nodes have sent to each other. */
+  readonly messageTypes = new Set<string>();
   #isStopped = false;
 
   constructor(options: SimOptions) {
@@ -276,6 +281,9 @@ export class SimHost implements Host {
 
   async status(node: NodeId): Promise<NodeStatus | undefined> {
     const status = this.getNode(node).status();
+    // The rules of consensus compare statuses only within one start of a node.
+    if (status?.term && this.#options.copier)
+      return JSON.parse(JSON.stringify({ ...status, incarnation: this.getNode(node).generation }));
     if (status?.facts === undefined) return status;
     // Copy the facts, as IPC would, so that a recorded status does not change with the node.
     return { ...status, facts: JSON.parse(JSON.stringify(status.facts)) as Json };
@@ -290,13 +298,15 @@ export class SimHost implements Host {
     });
   }
 
-  /** The only such moment of a simulation is `before: send`. The node runs on, but its bytes wait. */
+  /** The node runs on. With `before: send` the bytes of its socket wait, and with `after: send` its message is on its way. */
   holdAt(moment: Moment, signal: AbortSignal): Promise<HeldNode | undefined> {
-    return this.#sends.wait(moment, signal);
+    return (moment.when === 'after' ? this.#messages : this.#sends).wait(moment, signal);
   }
 
   sendKinds(): readonly SendKind[] | undefined {
-    return this.#sends.kinds;
+    return this.#messages.kinds === undefined
+      ? this.#sends.kinds
+      : [...(this.#sends.kinds ?? []), ...this.#messages.kinds];
   }
 
   async skew(node: NodeId, skew: Skew | null): Promise<void> {
@@ -352,6 +362,11 @@ export class SimHost implements Host {
     const route = routes.get(to);
     if (route === undefined) throw new Error(`no peer is named ${JSON.stringify(to)}`);
     this.network.send(route.link, serialise(message), false, deliverMessage, route);
+
+    const { type, kind } = Object(message) as { type?: unknown; kind?: unknown };
+    const name = String(type ?? kind ?? ANY_REQUEST);
+    if (this.messageTypes.size < MAX_SEND_KINDS) this.messageTypes.add(name);
+    this.#messages.observe(route.from, 'request', () => name, releaseNothing);
   }
 
   #onEnded(node: NodeId, state: 'halted' | 'exited', reason: string): void {

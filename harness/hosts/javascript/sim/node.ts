@@ -280,14 +280,19 @@ export class SimNode {
     if (onChange === undefined) return;
 
     let status: NodeStatus | undefined;
-    if (this.#node !== undefined)
-      runAsNode(
-        this.#incarnation!,
-        (node) => void (status = node.status(true)),
-        this.#node,
-        undefined,
-        undefined,
-      );
+    try {
+      if (this.#node !== undefined)
+        runAsNode(
+          this.#incarnation!,
+          (node) => void (status = node.status(true)),
+          this.#node,
+          undefined,
+          undefined,
+        );
+    } catch (error) {
+      if (error instanceof NondeterminismError) throw error;
+      this.#incarnation?.fail(error);
+    }
     onChange(this.id, this.#state, status);
   }
 

@@ -41,6 +41,10 @@ export function invariantsExplainer(check: CheckResult): ViolationExplainer {
           span: { from: 0, completionIndex: first.index, nodes: first.nodes },
         };
       }
+      const isModule = getOwnProperty(first.evidence, 'isModule') === true;
+      const setting = isModule
+        ? `\`consensus: { '${first.name}': false }\` in the system's definition`
+        : `\`system.invariants: { ${first.name}: false }\``;
       const inOrder = observations.toSorted((a, b) => a.index - b.index);
       const one = inOrder[0]!;
       const other = inOrder.at(-1)!;
@@ -49,16 +53,14 @@ export function invariantsExplainer(check: CheckResult): ViolationExplainer {
         pattern: 'broken invariant',
         sentences: [
           `The invariant \`${first.name}\` requires: ${first.about}.`,
-          ...observations.map(observationSentence),
+          ...observations.map((cited) => observationSentence(cited, isModule)),
           ...(isRestarted ? [`${one.node} was restarted in between.`] : []),
           `${capitalize(`so ${first.what}`)}.`,
-          ...(Object.hasOwn(CONSENSUS_RULES, first.name) && one.node !== other.node
+          ...(Object.hasOwn(CONSENSUS_RULES, first.name) && one.node !== other.node && !isModule
             ? [REPLICA_GROUPS_HINT]
             : []),
           ...(Object.hasOwn(CONSENSUS_RULES, first.name)
-            ? [
-                `If the protocol allows this by design, turn the rule off with \`system.invariants: { ${first.name}: false }\`.`,
-              ]
+            ? [`If the protocol allows this by design, turn the rule off with ${setting}.`]
             : []),
         ],
         citedOperations: [],
@@ -69,23 +71,22 @@ export function invariantsExplainer(check: CheckResult): ViolationExplainer {
   };
 }
 
-function observationSentence({
-  node,
-  time,
-  index,
-  isPrinted,
-  fields,
-}: Omit<CitedObservation, 'incarnation'>): string {
+function observationSentence(
+  { node, time, index, isPrinted, fields }: Omit<CitedObservation, 'incarnation'>,
+  isModule = false,
+): string {
   const fieldTexts = Object.entries(fields).map(
     ([name, value]) => `${name} ${typeof value === 'string' ? value : jsonText(value)}`,
   );
   const text = elideMiddle(fieldTexts.join(', '), MAX_FIELDS_TEXT_LENGTH);
+  // A simulation sees states that are not in its history.
+  if (isModule && isPrinted) return `At ${(time / 1e9).toFixed(3)} s, ${node} had ${text}.`;
   return `At ${(time / 1e9).toFixed(3)} s, ${node} ${isPrinted ? 'printed' : 'reported'} ${text} (op ${index}).`;
 }
 
 function statusSentence({ node = '', time, index, value }: Op): string {
   const fields = Object.entries(value as object).filter(
-    ([name, field]) => name !== 'state' && typeof field !== 'object',
+    ([name, field]) => name !== 'state' && name !== 'incarnation' && typeof field !== 'object',
   );
   return observationSentence({ node, time, index, isPrinted: false, fields: Object.fromEntries(fields) });
 }

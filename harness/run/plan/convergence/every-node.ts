@@ -52,7 +52,7 @@ async function ask(
     read !== undefined && service?.isRead !== false ? read : nextWrite(load.clientProcessNumbers[0]!, writes);
   if (invocation === undefined) return undefined;
 
-  const [completion] = await load.invokeUnrecorded([{ client: 0, invocation, node }]);
+  const [completion] = await load.invokeUnrecorded([{ client: 0, invocation, node, isRetry: true }]);
   if (completion !== undefined && invocation !== read) writes.generator.completed?.(invocation, completion);
   // Some clients choose their nodes themselves.
   if (completion === undefined || completion.type === 'ok' || completion.node !== node) return undefined;

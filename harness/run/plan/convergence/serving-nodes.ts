@@ -13,7 +13,7 @@ interface Service {
 
 export class ServingNodes {
   readonly #services = new Map<NodeId, Service>();
-  /** `NODE FUNCTION`, for each function that a node has served beside another. */
+  /** The nodes that have served beside another. */
   readonly #equals = new Set<string>();
   /** For each function, the nodes that have served it so far, the latest last. */
   readonly #turns = new Map<string, NodeId[]>();
@@ -33,15 +33,14 @@ export class ServingNodes {
 
     const turns = this.#turns.get(f) ?? [];
     if (this.#isDisturbed || turns.at(-1) === node) return;
-    if (turns.includes(node))
-      for (const equal of turns.slice(turns.indexOf(node))) this.#equals.add(`${equal} ${f}`);
+    if (turns.includes(node)) for (const equal of turns.slice(turns.indexOf(node))) this.#equals.add(equal);
     this.#turns.set(f, [...turns.filter((other) => other !== node), node]);
   }
 
   /** Returns undefined if the node has never served a client. */
   serviceOf(node: NodeId): (Service & { readonly isEqual: boolean }) | undefined {
     const service = this.#services.get(node);
-    return service && { ...service, isEqual: this.#equals.has(`${node} ${service.last.f}`) };
+    return service && { ...service, isEqual: this.#equals.has(node) };
   }
 
   hasAnsweredFinalRead(node: NodeId): boolean {

@@ -52,8 +52,8 @@ export class FinalReadQueue {
     return this.#delayedCount > 0;
   }
 
-  get isExpired(): boolean {
-    return this.#timeline.now() >= this.#retryDeadline;
+  isExpired(extraMs: number): boolean {
+    return this.#timeline.now() - extraMs >= this.#retryDeadline;
   }
 
   takeDueRead(): Invocation | undefined {

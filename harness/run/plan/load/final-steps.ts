@@ -105,7 +105,7 @@ export function offersOf(
   return {
     copies: !hasCopies ? 'none' : isServer ? 'after write' : 'before write',
     judgesEachCopy: checks.includes('everywhere') && readsEachCopy(plan, system) && !waitsItself,
-    progress: isServer,
+    progress: isServer || system.reportsProgress === true,
     nodeChoice: isUsersSystem(plan) && plan.system.nodes > 1,
     rules: stateRulesOf(plan.system.described ?? plan.system.extension).length > 0,
     lateWork: lateWorkOf(plan),

@@ -74,7 +74,7 @@ export async function runFinalWrite(options: FinalWriteOptions): Promise<FinalWr
       .slice(0, round === 0 ? 1 : undefined)
       .flatMap((process, client) => {
         const invocation = nextWrite(process, options);
-        return invocation === undefined ? [] : [{ client, invocation }];
+        return invocation === undefined ? [] : [{ client, invocation, isRetry: round > 1 }];
       });
     attempts += writes.length;
     const results = await load.invokeUnrecorded(writes);

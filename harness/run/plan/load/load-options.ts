@@ -24,6 +24,8 @@ export interface LoadOptions {
   readonly opTimeout: number;
   /** Whether a write is repeated until its outcome is known. */
   readonly resend?: boolean | undefined;
+  /** A final read that times out gets twice as long next time, up to this many ms. Later operations keep that time. */
+  readonly longestTimeout?: number | undefined;
   readonly timeline: Timeline;
   readonly history: Recorder;
   /** Returns a new env for each logical process. `client` is the index of its worker. */

@@ -36,9 +36,11 @@ export class Load {
   #pausedAt: number | undefined;
   #onIdle: (() => void) | undefined;
   #hasFailed = false;
+  #timeout: number;
 
   constructor(options: LoadOptions) {
     this.#options = options;
+    this.#timeout = options.opTimeout;
     this.#pool = new WorkerPool(options, { onIdle: this.#onWorkDue, onError: (error) => this.#fail(error) });
     this.holds = this.#pool.holds;
     if (options.resend || options.config.route === 'any')
@@ -123,6 +125,7 @@ export class Load {
     return invokeUnrecorded(operations, {
       pool: this.#pool,
       options: this.#options,
+      opTimeout: this.#timeout,
       isClosed: () => this.#phase === 'idle',
       runGuarded: (work) => this.#runGuarded(work),
       replaceWatchdog: (start) => {
@@ -201,7 +204,7 @@ export class Load {
   }
 
   #dispatch(worker: Worker, invocation: Invocation, isFinalRead: boolean): void {
-    const { history, timeline, workload, opTimeout } = this.#options;
+    const { history, timeline, workload } = this.#options;
     const { process, connection } = worker;
     const { f, key, value, node: asked } = invocation;
     const { index, time } = history.record({ process, type: 'invoke', f, key, value, node: asked });
@@ -230,7 +233,7 @@ export class Load {
       else if (worker.currentOperation === pending)
         this.holds.deliverWhenReleased(worker.client, () => this.#receive(worker, pending, answer));
     };
-    if (this.#delivery === undefined || isFinalRead) connection.invoke(request, opTimeout, done);
+    if (this.#delivery === undefined || isFinalRead) connection.invoke(request, this.#timeout, done);
     else deliver(worker, request, this.#delivery, done);
   }
 
@@ -265,12 +268,17 @@ export class Load {
   }
 
   #finishOperation(worker: Worker, completion: Completion): void {
-    const { invocation, isFinalRead } = worker.currentOperation!;
+    const { invocation, isFinalRead, startedAt } = worker.currentOperation!;
     worker.currentOperation = undefined;
     if (completion.type === 'info') this.#pool.reconnect(worker);
     if (isFinalRead && completion.type !== 'ok') {
       this.#finalReads.retryFailed(invocation);
-      if (this.#finalReads.isExpired) this.#phase = 'draining';
+      const { timeline, opTimeout, longestTimeout = opTimeout } = this.#options;
+      const latency = timeline.now() - startedAt;
+      // The system may have recovered during a long attempt, so the extra time of that attempt does not count.
+      if (this.#finalReads.isExpired(Math.max(0, Math.min(latency, this.#timeout) - opTimeout)))
+        this.#phase = 'draining';
+      this.#timeout = Math.max(this.#timeout, Math.min(2 * latency, longestTimeout));
       const pause = this.#finalReads.pauseAfterFailure(this.#phase === 'final', this.#options.clients);
       this.#options.timeline.setTimer(pause, () => this.#pool.release(worker));
       return;
@@ -298,8 +306,7 @@ export class Load {
     for (const worker of this.#pool.workers) {
       const pending = worker.currentOperation;
       if (pending === undefined || this.holds.hasResult(worker.client)) continue;
-      if ((worker.connection.waited?.() ?? now - pending.sentAt) < this.#options.opTimeout + GRACE_MS)
-        continue;
+      if ((worker.connection.waited?.() ?? now - pending.sentAt) < this.#timeout + GRACE_MS) continue;
       const { f, key, value } = pending.invocation;
       const completion = NO_ANSWER;
       this.#options.history.record({

@@ -1,14 +1,17 @@
 /** Builds the clients of a run from its plan, and tracks which of their operations have succeeded. */
+import { SETTLE_MS } from '../../../../checkers/run/fault-excuses.ts';
 import type { Recorder } from '../../../../history/recorder.ts';
 import { createBranching, type Branching } from '../../../../nemesis/branching.ts';
 import { CLIENTS } from '../../../../nemesis/host.ts';
 import type { Occurrences } from '../../../../nemesis/moments/occurrences.ts';
 import { createRandom, subSeed, type Random } from '../../../../nemesis/random.ts';
 import type { Invocation, System, SystemTraits } from '../../../../systems/contract.ts';
+import { isProgram } from '../../../../systems/program.ts';
 import { isRead } from '../../../../systems/programs/kit/outcome.ts';
 import type { Workload } from '../../../../workloads/types.ts';
 import type { Host } from '../../../hosts/host.ts';
 import { isSimulator } from '../../../hosts/registry.ts';
+import { isSystemPath } from '../../../hosts/system-path.ts';
 import type { Timeline } from '../../../hosts/timeline.ts';
 import type { Plan } from '../../../plan/index.ts';
 import type { StatementLog } from '../recorders/statement-log.ts';
@@ -97,6 +100,9 @@ export function makeLoad(
     clients,
     opTimeout,
     resend,
+    // A search draws timeouts that a correct system of the user's may never meet.
+    longestTimeout:
+      !isProgram(system) && isSystemPath(plan.system.name) ? (plan.settle ?? SETTLE_MS) / 4 : undefined,
     timeline,
     history,
     clientEnv: (process, client) => host.clientEnv(subSeed(clientSeed, String(process)), client, process),

@@ -10,6 +10,7 @@ export interface ClientOperation {
   /** Asks for the own copy of the invocation's `node`. */
   readonly isLocal?: boolean;
   readonly isFinalRead?: boolean;
+  readonly isRetry?: boolean;
   /** The node to ask, if the client must not choose. */
   readonly node?: NodeId;
 }
@@ -18,6 +19,7 @@ export interface ClientOperation {
 interface LoadContext {
   readonly pool: WorkerPool;
   readonly options: LoadOptions;
+  readonly opTimeout: number;
   readonly isClosed: () => boolean;
   /** Runs `work`, and reports its exception as a failure of the load. */
   readonly runGuarded: (work: () => void) => void;
@@ -28,9 +30,11 @@ interface LoadContext {
 /** Resolves with the completions as soon as one operation succeeds, or when all have ended. The clients must be idle. */
 export function invokeUnrecorded(
   operations: readonly ClientOperation[],
-  { pool, options, isClosed, runGuarded, replaceWatchdog }: LoadContext,
+  { pool, options, opTimeout, isClosed, runGuarded, replaceWatchdog }: LoadContext,
 ): Promise<readonly (Completion | undefined)[]> {
-  const { timeline, workload, opTimeout } = options;
+  const { timeline, workload, longestTimeout = 0 } = options;
+  // A write may be much slower than any read.
+  const timeout = operations.some(({ isRetry }) => isRetry) ? Math.max(opTimeout, longestTimeout) : opTimeout;
   const results: (Completion | undefined)[] = operations.map(() => undefined);
   return new Promise((resolve) => {
     let isOver = false;
@@ -52,7 +56,7 @@ export function invokeUnrecorded(
       settle();
     };
     replaceWatchdog(() =>
-      timeline.setTimer(2 * opTimeout + GRACE_MS, () =>
+      timeline.setTimer(2 * timeout + GRACE_MS, () =>
         operations.forEach((_, index) => runGuarded(() => complete(index, NO_ANSWER))),
       ),
     );
@@ -65,7 +69,7 @@ export function invokeUnrecorded(
             ...(isFinalRead && { final: true }),
             ...(isLocal && { node: invocation.node!, final: true, local: true }),
           },
-          opTimeout,
+          timeout,
           (answer) => runGuarded(() => complete(index, answer)),
         ),
       );

@@ -36,6 +36,8 @@ export interface TrialOptions {
 
 export interface TrialRun extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'> {
   readonly history: readonly Op[];
+  /** The types of message that the nodes of a user's simulated system have sent. */
+  readonly messages?: readonly string[] | undefined;
   /** The faults that were injected. */
   readonly schedule: readonly RecordedFault[];
   /** The threads that were held, if the plan has `holds`. */
