@@ -87,6 +87,7 @@ async function simulateSystem(
   const showState: SimOptions['onChange'] = (node, state, status) => {
     onChange?.(node, state, status);
     if (watcher!.isWatching) watcher!.onStatus(node, state, host.getNode(node).generation, status);
+    else host.getNode(node).onChange = onChange;
   };
   const host: SimHost = new SimHost({
     system,

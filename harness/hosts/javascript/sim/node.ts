@@ -75,6 +75,7 @@ export class SimNode {
    * delivered.
    */
   #generation = 0;
+  onChange: ChangeListener | undefined;
   #lastTimerId = 0;
   /** Events queued while paused, to run on resume. */
   #deferredEvents: (() => void)[] = [];
@@ -88,6 +89,7 @@ export class SimNode {
     const { id, queue, fsync } = options;
     this.id = id;
     this.#options = options;
+    this.onChange = options.onChange;
     this.#queue = queue;
     this.#copySystem = copySystem;
     const label = `${id} disk`;
@@ -276,7 +278,7 @@ export class SimNode {
   };
 
   #reportChange(): void {
-    const { onChange } = this.#options;
+    const { onChange } = this;
     if (onChange === undefined) return;
 
     let status: NodeStatus | undefined;

@@ -9,8 +9,9 @@ import type { Entry, Recorder } from '../../../../history/recorder.ts';
 import type { NodeState } from '../../../../nemesis/host.ts';
 import type { NodeId, NodeStatus } from '../../../../systems/contract.ts';
 
-/** The most characters of statuses that one run compares. If a status holds a whole log, the cost grows with the square of the run's length. */
-const MAX_CHARACTERS = 50_000_000;
+/** If a status holds a whole log, the cost grows with the square of the run's length. So the characters beyond a usual status are limited. */
+const USUAL_CHARACTERS = 1000;
+const MAX_CHARACTERS = 10_000_000;
 const TOO_LARGE: Caveat = {
   check: 'invariants',
   cause: 'host-limit',
@@ -56,7 +57,7 @@ export class StateWatcher implements Recorder {
       logTerms: undefined,
       logCommands: undefined,
     });
-    this.#characters += text.length;
+    this.#characters += Math.max(0, text.length - USUAL_CHARACTERS);
     if (!this.isWatching) this.record(caveatEntry(TOO_LARGE));
     if (text === this.#latest.get(node)) return;
     this.#latest.set(node, text);
