@@ -3,6 +3,7 @@ import { isClientOp, type Op } from '../../history/op.ts';
 import { DEFECT } from '../conclusion.ts';
 import { describeStaleness, formatAge, hasRealTimes } from '../staleness.ts';
 import type { Checker, CheckResult } from '../types.ts';
+import { withCaveats } from '../caveats.ts';
 
 /** All keys of a history share one. An age is the time in ns from the acknowledgement until the read began. */
 export class StalenessLimit {
@@ -57,7 +58,17 @@ export function withStalenessLimit(
         return { checker: result.checker, ...DEFECT, summary, details: null };
       }
       const measured = describeStaleness({ reads: result.compared!, staleReads, stalest });
-      return { ...result, summary: `no read shows a staleness above ${formatAge(limit.ns)}; ${measured}` };
+      const passed = {
+        ...result,
+        summary: `no read shows a staleness above ${formatAge(limit.ns)}; ${measured}`,
+      };
+      const duration = last!.time - first!.time;
+      if (staleReads === 0 || !limit.allows(duration)) return passed;
+
+      const reason = `the history lasts only ${formatAge(duration)}, so no read could exceed the limit on staleness`;
+      return withCaveats(passed, [
+        { cause: 'not-exercised', reason, remedy: 'record for longer, and give times in nanoseconds' },
+      ]);
     },
   };
 }

@@ -79,6 +79,7 @@ test.each([
   expect((await check(name, script, { staleness: 189 })).summary).toContain(
     '(op 2); it was at least 190 ms stale',
   );
+  expect((await check(name, script, { staleness: 400 })).caveats?.[0]?.reason).toContain('lasts only 310 ms');
   expect((await check(name, untimed, { staleness: 190 })).verdict).toBe('unknown');
 });
 

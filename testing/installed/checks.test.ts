@@ -17,9 +17,9 @@ type Case = readonly [name: string, check: CheckerName, plan: (isBuggy: boolean)
 const nodeExecutable = JSON.stringify(process.execPath);
 
 const storePlanFactory =
-  (workload: string, more: Fields = {}) =>
+  (workload: string, more: Fields = {}, bug = 'forgets') =>
   (isBuggy: boolean): Fields => ({
-    system: { name: './store.js', bugs: isBuggy ? ['forgets'] : [], options: { workload } },
+    system: { name: './store.js', bugs: isBuggy ? [bug] : [], options: { workload } },
     host: 'sim',
     workload: { name: workload, clients: 2, rate: '50/s', ...more },
     time: '2s',
@@ -119,9 +119,9 @@ const CASES: readonly Case[] = [
   ['set-full', 'set-full', storePlanFactory('set')],
   ['total-queue', 'total-queue', storePlanFactory('queue')],
   ['regular-register', 'regular-register', storePlanFactory('kv')],
-  ['causal', 'causal', storePlanFactory('kv')],
+  ['causal', 'causal', storePlanFactory('kv', { keys: 1 })],
   ['read-your-writes', 'read-your-writes', storePlanFactory('set')],
-  ['monotonic-reads', 'monotonic-reads', storePlanFactory('kv')],
+  ['monotonic-reads', 'monotonic-reads', storePlanFactory('kv', { keys: 1 }, 'wavers')],
   ['regular-set', 'regular-set', storePlanFactory('set')],
   ['acked-queue', 'acked-queue', storePlanFactory('acked-queue')],
   ['acked-queue-strict', 'acked-queue-strict', storePlanFactory('acked-queue')],
