@@ -6,13 +6,12 @@
  * out and the second becomes a plain write, so with either only a violation is conclusive.
  */
 import type { Json, Op } from '../../history/op.ts';
-import { detailsOf } from '../details.ts';
 import { identityKey } from '../identity.ts';
 import type { RecordedOperations } from '../linearizable/recorded-operations.ts';
 import { MalformedOpError } from '../objects/objects.ts';
 import { SessionHistory, type Access } from '../sessions/history.ts';
 import type { TransactionOptions } from '../transactions/limits.ts';
-import { TransactionsChecker } from '../transactions/transactions.ts';
+import { TransactionsChecker, type TransactionsDetails } from '../transactions/transactions.ts';
 import type { CheckResult } from '../types.ts';
 
 export type EngineVerdict =
@@ -49,7 +48,7 @@ export function decideAsTransactions(
   }
 
   const cited = new Set(
-    detailsOf([result], 'transactions')!.broken[0]!.transactions.map(({ begin }) => begin),
+    (result.details as TransactionsDetails).broken[0]!.transactions.map(({ begin }) => begin),
   );
   const kept = history.successes.filter(({ written, start }) => written !== undefined || cited.has(start));
   const unanswered = [...certain, ...possible].filter(({ outcome }) => outcome === 'info');
