@@ -159,7 +159,7 @@ step computes test always "the README's test command" npm test
 step computes lint always "types, lint rules, formatting, import rules and unused exports" npm run lint
 step computes packed always 'the package, installed into an empty project' bash .ci/packed.sh archive
 step computes git-url 'build/(prepare|types)|\.npmrc' 'the package, installed from a Git URL' bash .ci/packed.sh git
-step computes newest 'tracer/tools/dumps/|platform/node/|harness/hosts/javascript/sim/globals/|\.ci/newest' \
+step computes newest 'tracer/tools/dumps/|platform/node/|harness/hosts/javascript/(net-internals|process/node-sockets|sim/(globals|sockets|tcp)/)|\.ci/newest' \
   'the newest Node.js, Go and Python' bash .ci/newest.sh "$scratch/newest"
 step computes matrix "harness/campaign/(search|space)/|plans/(bugs|explore)/|bench/matrix/" 'searches find the seeded bugs' niced matrix
 step computes explored "$SYSTEMS|plans/explore/|harness/hosts/javascript/sim/" \

@@ -14,7 +14,7 @@ const MAX_LINE_BYTES = 8192;
 const MAX_SHOWN_BYTES = 4096;
 const FRAME_TYPES: { readonly [opcode: number]: string } = {
   0: 'continuation',
-  1: 'text',
+  1: 'message',
   2: 'binary',
   8: 'close',
   9: 'ping',

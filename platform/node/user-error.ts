@@ -17,16 +17,18 @@ export function userErrorText(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
   if (SELF_EXPLANATORY_ERRORS.includes(error.name)) return error.message;
   const frames = parseStackFrames(error);
-  if (error.name === 'NondeterminismError') return `${error.message}${formatUserCodeLocation(frames)}`;
+  if (error.name === 'NondeterminismError') return thrownText(error);
   if (frames[0]?.isOwn !== false) return undefined;
   return `your code threw ${error.name}: ${error.message}${formatUserCodeLocation(frames)}`;
 }
 
 /** Returns the message of an error that the user's code is known to have thrown, with its place in that code. */
 export function thrownText(error: unknown): string {
-  return error instanceof Error
-    ? `${error.message}${formatUserCodeLocation(parseStackFrames(error))}`
-    : String(error);
+  if (!(error instanceof Error)) return String(error);
+  const place = formatUserCodeLocation(parseStackFrames(error));
+  // A library can be refused in a callback of its own, without any of the user's code on the stack.
+  const needsLibrary = place === '' && error.name === 'NondeterminismError';
+  return error.message + (needsLibrary ? formatUserCodeLocation(parseStackFrames(error, true)) : place);
 }
 
 interface Frame {
@@ -36,11 +38,13 @@ interface Frame {
 }
 
 /** Returns the calls in Faultline and in the user's code, innermost first. */
-function parseStackFrames({ stack = '' }: Error): readonly Frame[] {
+function parseStackFrames({ stack = '' }: Error, includesPackages = false): readonly Frame[] {
   return [...stack.matchAll(STACK_FRAME)].flatMap(([, location = '', line = '']) => {
     const file = location.startsWith('file:') ? fileURLToPath(location) : location;
     const isOwn = file.startsWith(FAULTLINE_CODE_FOLDER);
-    return LIBRARY_PATH.test(file) || (!isOwn && PACKAGE_PATH.test(file)) ? [] : [{ file, line, isOwn }];
+    return LIBRARY_PATH.test(file) || (!isOwn && !includesPackages && PACKAGE_PATH.test(file))
+      ? []
+      : [{ file, line, isOwn }];
   });
 }
 

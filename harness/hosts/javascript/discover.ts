@@ -59,7 +59,7 @@ export async function discoverTraits(
     await host.stop();
   }
 
-  if (operations.size === 0) throw new SetupError(whyNoOperations(failure));
+  if (operations.size === 0) throw new SetupError(whyNoOperations(failure) + realServerAdvice(host));
   if (
     ELECTION_ROLES.slice(1).some((role) => roles.has(role)) &&
     ![...roles].some((role) => LEADER_ROLE.test(role))
@@ -98,6 +98,17 @@ async function watch(host: SimHost, operations: Set<string>, roles: Set<string>)
     }
   }
   return reportsProgress;
+}
+
+/** The nodes may have failed only because they need a server that a simulation cannot reach. */
+function realServerAdvice({ tcp }: SimHost): string {
+  const [outside] = tcp.outsideHosts;
+  if (outside === undefined && !tcp.hasUsedLoopback) return '';
+  const fact =
+    outside === undefined
+      ? 'In a simulation, localhost is the node itself'
+      : `${outside} is outside the simulation`;
+  return `. ${fact}. To use a real server on the host \`process\`, list the \`operations\` in defineSystem()`;
 }
 
 function whyNoOperations(stack: string | undefined): string {

@@ -6,6 +6,7 @@ import { ModuleCopy } from '../../../platform/node/modules/module-copy.ts';
 import { ModuleGraph } from '../../../platform/node/modules/module-graph.ts';
 import { packageFolderOf, packageNameOf } from '../../../platform/node/modules/packages.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
+import { withUnreferencedChannels } from '../../../platform/node/unreferenced.ts';
 import type { System, SystemConfig } from '../../../systems/contract.ts';
 import { prepareSystem } from '../prepare.ts';
 import { guardSimulation } from './sim/globals/index.ts';
@@ -96,7 +97,7 @@ export class SystemCopies {
 
   async #share(folder: string, reason: string): Promise<void> {
     this.#reasonsToShare.set(packageNameOf(folder), reason);
-    await this.graph.share(folder);
+    await withUnreferencedChannels(() => this.graph.share(folder));
   }
 
   #copyFor(node: RunningNode, sharedPackages: Map<string, string>): ModuleCopy {

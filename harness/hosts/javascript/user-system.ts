@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { consensusRulesOf, LEADER_ROLE } from '../../../checkers/invariants/consensus/module-rules.ts';
 import { CONSENSUS_RULES } from '../../../checkers/invariants/consensus/rules.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
+import { withUnreferencedChannels } from '../../../platform/node/unreferenced.ts';
 import { thrownText } from '../../../platform/node/user-error.ts';
 import type { System, SystemConfig } from '../../../systems/contract.ts';
 import type { AnySystem } from '../../../systems/program.ts';
@@ -22,7 +23,7 @@ export async function loadUserSystem(file: string, importSystem: () => Promise<u
   if (systems.has(file)) return systems.get(file)!;
 
   replaceGlobals();
-  let system = (await describeQuietly(file)) ?? ((await importSystem()) as System);
+  let system = (await describeQuietly(file)) ?? ((await withUnreferencedChannels(importSystem)) as System);
   if (system.asynchronous === true && system.operations?.length === 0) {
     const { discoverTraits } = await import('./discover.ts');
     const defaults = Object.entries(system.options).map(([name, option]) => [name, option.default]);

@@ -8,6 +8,7 @@ import type { FoundViolation } from '../../../checkers/linearizable/online.ts';
 import type { RecordedFault } from '../../../nemesis/index.ts';
 import type { Json, NodeId } from '../../../systems/contract.ts';
 import type { Recorder } from '../../../history/recorder.ts';
+import { simulationCaveats } from '../../hosts/javascript/sim/caveats.ts';
 import type { TraceListener } from '../../hosts/javascript/sim/draws.ts';
 import type { UserCopier } from '../../hosts/javascript/system-copies.ts';
 import { prepareSystem } from '../../hosts/prepare.ts';
@@ -129,11 +130,8 @@ async function simulateSystem(
     (limit, work) => host.runUntilSettled(limit, work),
   );
 
-  for (const [name, cause] of copier?.sharedPackages ?? []) {
-    const reason = `all nodes share any state of the package ${name}, because ${cause}`;
-    const remedy = 'if it keeps data, run the plan on the host `process` too';
-    history.record(caveatEntry({ check: 'host', cause: 'host-limit', part: name, reason, remedy }));
-  }
+  for (const caveat of simulationCaveats(copier?.sharedPackages ?? [], host.tcp.outsideHosts))
+    history.record(caveatEntry(caveat));
   options.onEnd?.(host);
   await host.stop();
   return {

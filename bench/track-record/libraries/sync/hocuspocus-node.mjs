@@ -7,7 +7,11 @@ export async function startEditor(id, serverHost) {
     const { Server } = await import('@hocuspocus/server');
     await new Server({ quiet: true }).listen(1234);
   }
-  const { document } = new HocuspocusProvider({ url: `ws://${serverHost}:1234`, name: 'sets', WebSocketPolyfill: WebSocket });
+  const { document } = new HocuspocusProvider({
+    url: `ws://${serverHost}:1234`,
+    name: 'sets',
+    WebSocketPolyfill: WebSocket,
+  });
 
   return {
     add: ({ key, value }) => document.getArray(key).push([value]),

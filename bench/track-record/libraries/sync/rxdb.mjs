@@ -8,11 +8,16 @@ const properties = { element: { type: 'string', maxLength: 20 }, set: { type: 's
 const schema = { version: 0, type: 'object', primaryKey: 'element', properties };
 
 export default defineSystem(async ({ id }) => {
-  const database = await createRxDatabase({ name: 'sets', storage: getRxStorageMemory(), multiInstance: false });
+  const database = await createRxDatabase({
+    name: 'sets',
+    storage: getRxStorageMemory(),
+    multiInstance: false,
+  });
   const { elements: collection } = await database.addCollections({ elements: { schema } });
 
   if (id === 'n1') startWebsocketServer({ database, port: 80 });
-  else replicateWithWebsocketServer({ collection, url: 'ws://n1', replicationIdentifier: 'sets', live: true });
+  else
+    replicateWithWebsocketServer({ collection, url: 'ws://n1', replicationIdentifier: 'sets', live: true });
 
   return {
     operations: {

@@ -31,7 +31,9 @@ async function renewSynchronizer(store) {
 }
 
 export default defineSystem({
-  options: { renew: { about: 'create a synchronizer for each connection', kind: 'flag', default: false } },
+  options: {
+    renew: { about: 'create a synchronizer for each connection', kind: 'flag', default: false, fixed: true },
+  },
   node({ id, options }) {
     if (id === 'n1') createWsServer(new WebSocketServer({ port: 80 }));
     const store = createMergeableStore();

@@ -120,6 +120,11 @@ function refusal(apiName: string): InNode {
       if (typeof args.at(-1) === 'function') node.schedule(0, () => args.at(-1)(null, bytes.length, data));
       return bytes.length;
     }
+    // Loaders of native addons read a file synchronously, but close it with a callback.
+    if (node.isLoading && apiName === 'close() of node:fs') {
+      fs.closeSync(descriptor);
+      return void node.schedule(0, () => data?.(null));
+    }
     // A failed `assert(x)` would quote its source file, in which the translated code's column is another expression. It can do without.
     if (apiName.startsWith('openSync(') && isCalledByNodeJs()) throw new Error('the source is not available');
 

@@ -78,6 +78,8 @@ export function perNode<T>(create: (node: RunningNode) => T): (node: RunningNode
   };
 }
 
+export const isLoadingOutside = (): boolean => loadingRealm !== undefined && currentNode() === undefined;
+
 export async function whileLoading<T>(realm: NodeRealm, load: () => Promise<T>): Promise<T> {
   loadingRealm = realm;
   try {

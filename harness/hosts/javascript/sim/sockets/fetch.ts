@@ -10,6 +10,7 @@ import { replace } from '../globals/replace.ts';
 import { assertAsynchronous } from '../globals/timers.ts';
 import { refuse, runAsHarness } from '../guard.ts';
 import { refuseLayout } from './layout.ts';
+import { addressOf } from './names.ts';
 
 type Undici = { readonly fetch?: (...args: unknown[]) => unknown; readonly [name: string]: unknown };
 
@@ -47,7 +48,10 @@ export function replaceFetch(): void {
     assertAsynchronous(node, 'fetch()');
     // The socket would be refused too, but in a later event, whose stack lacks the user's line.
     const url = URL.parse(String(args[0]?.url ?? args[0]));
-    if (url?.protocol === 'https:') refuse(`TLS to ${url.hostname}`, PLAIN_ADVICE);
+    if (url?.protocol === 'https:') {
+      const place = addressOf(node, url.hostname) === undefined ? ', a host outside the simulation' : '';
+      refuse(`TLS to ${url.hostname}${place}`, PLAIN_ADVICE);
+    }
     return undiciOf(node).fetch!(...args);
   });
   for (const name of CLASSES) if (name in globalThis) routeGlobal(name, (node) => undiciOf(node)[name]);

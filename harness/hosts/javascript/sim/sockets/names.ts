@@ -4,7 +4,6 @@ import { isIP } from 'node:net';
 import os from 'node:os';
 import { LOOPBACK, nodeAddress } from '../../addresses.ts';
 import { errorNumber } from '../../net-internals.ts';
-import { perNode } from '../globals/realm.ts';
 import { replace } from '../globals/replace.ts';
 import type { RunningNode } from '../guard.ts';
 
@@ -52,13 +51,11 @@ export function replaceNames(): void {
   });
 }
 
-function addressOf({ id, tcp }: RunningNode, name: string): string | undefined {
+export function addressOf({ id, tcp }: RunningNode, name: string): string | undefined {
   return name.toLowerCase() === 'localhost' ? LOOPBACK : nodeAddress(tcp?.nodes ?? [id], name);
 }
 
-const loggedHosts = perNode(() => new Set<string>());
-
-/** The node's log gets the message too, because code that reconnects often drops its errors. */
+/** The run gets a caveat too, because code that reconnects often drops its errors. */
 export function outsideError(
   node: RunningNode,
   syscall: string,
@@ -67,8 +64,7 @@ export function outsideError(
 ): Error {
   const names = [...(node.tcp?.nodes ?? []), 'localhost'].join(', ');
   const message = `${syscall} ${code} ${host}: this host is outside the simulation, whose hosts are ${names}`;
-  if (!loggedHosts(node).has(host)) node.print(message);
-  loggedHosts(node).add(host);
+  node.tcp?.outsideHosts.add(host);
 
   return Object.assign(new Error(message), {
     errno: errorNumber(code === 'ENOTFOUND' ? 'EAI_NONAME' : code),

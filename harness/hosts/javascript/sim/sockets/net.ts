@@ -1,10 +1,12 @@
 /** Gives the sockets and servers of `node:net` simulated handles. */
 import net from 'node:net';
+import { SetupError } from '../../../../../platform/node/setup-error.ts';
 import { binding, connectArguments, setHandle, symbolOf } from '../../net-internals.ts';
 import { PLAIN_ADVICE } from '../globals/outside.ts';
-import { replace, type InNode } from '../globals/replace.ts';
+import { isLoadingOutside } from '../globals/realm.ts';
+import { replace, replaceWith, type InNode } from '../globals/replace.ts';
 import { assertAsynchronous } from '../globals/timers.ts';
-import { refuse, runAsHarness } from '../guard.ts';
+import { currentNode, refuse, runAsHarness } from '../guard.ts';
 import { adoptHttpServer, releaseParserAtEnd } from './http.ts';
 import { assertKnownHandles, refuseLayout } from './layout.ts';
 import { outsideError } from './names.ts';
@@ -26,18 +28,31 @@ export function replaceNet(): void {
   replace(net.Socket.prototype, 'setTimeout', setIdleTimeout);
   replace(net.Socket.prototype, 'resetAndDestroy', resetAndDestroy);
   replace(net.Server.prototype, '_listen2', listen);
-  replace(net.Server.prototype, 'listen', (node, _, original, server: net.Server) => {
-    assertAsynchronous(node, 'a server socket');
-    assertKnownHandles();
-    if ('setSecureContext' in server) refuse('TLS', PLAIN_ADVICE);
-    if ('updateSettings' in server) refuse('HTTP/2', PLAIN_ADVICE);
-    return original();
+  replaceWith(net.Server.prototype, 'listen', {
+    apply: (original, server: net.Server, args) => (
+      checkListen(server, args),
+      Reflect.apply(original, server, args)
+    ),
   });
 
   // Whatever gets hold of a real handle must not use it.
   const real = binding<{ TCP: { prototype: object } }>('tcp_wrap')?.TCP.prototype ?? {};
   for (const name of ['bind', 'bind6', 'listen', 'connect', 'connect6'])
     replace(real, name, () => refuse('a real socket', 'open it with connect() or listen() of node:net'));
+}
+
+function checkListen(server: net.Server, args: readonly unknown[]): void {
+  if (isLoadingOutside() && Number(connectArguments(args)[0].port) > 0)
+    throw new SetupError(
+      "a system with a top-level `await` loads outside the simulation, so it cannot listen there; import the server's file dynamically, inside the node's function",
+    );
+
+  const node = currentNode();
+  if (node === undefined) return;
+  assertAsynchronous(node, 'a server socket');
+  assertKnownHandles();
+  if ('setSecureContext' in server) refuse('TLS', PLAIN_ADVICE);
+  if ('updateSettings' in server) refuse('HTTP/2', PLAIN_ADVICE);
 }
 
 const connect: InNode = (node, args, original, socket: Socket) => {

@@ -213,8 +213,8 @@ test('a run records connections, requests and frames, but no query', async () =>
       "n1→n2 ok {"type":"tcp accept","ports":"32768→80"}",
       "n2→n1 ok {"type":"GET /room"}",
       "n1→n2 ok {"type":"HTTP 101"}",
-      "n2→n1 ok {"type":"ws text","text":"hello"}",
-      "n2→n1 ok {"type":"ws text","json":{"add":1}}",
+      "n2→n1 ok {"type":"ws message","text":"hello"}",
+      "n2→n1 ok {"type":"ws message","json":{"add":1}}",
       "n2→n1 ok {"type":"ws binary","size":300}",
       "n2→n1 cut {"type":"tcp broken","ports":"32768→80","error":"ECONNRESET"}",
     ]

@@ -16,6 +16,9 @@ export class Tcp implements ConnectionHost {
   readonly sends: SendWaiters;
   readonly connections = new Set<Connection>();
   readonly listeners = new Set<Listener>();
+  /** The hosts outside the simulation that nodes have tried to reach. */
+  readonly outsideHosts = new Set<string>();
+  hasUsedLoopback = false;
   onFate: ConnectionHost['onFate'];
   #portCount = 0;
 
@@ -47,6 +50,7 @@ export class Tcp implements ConnectionHost {
     const target = isWildcard(to.address) ? LOOPBACK : to.address.replace(/^::ffff:/, '');
     const address = isLoopback(target) ? target : nodeAddress(this.nodes, node)!;
     const connection = new Connection(this, { node, address, port }, { ...to, address: target });
+    this.hasUsedLoopback ||= isLoopback(target);
     this.connections.add(connection);
     return connection.client;
   }
