@@ -79,7 +79,10 @@ function createControlMethods(
         if (end !== CLIENTS) threads.group(end).hostName = end;
     },
     markDependency: (node) => void (threads.group(node).isDependency = true),
-    logRequests: () => (network.requests ??= new RequestLog(world.clock, network.moments)).contents,
+    logRequests() {
+      if (network.requests === undefined) interceptSends();
+      return (network.requests ??= new RequestLog(world.clock, network.moments)).contents;
+    },
     processesOf: (node) =>
       [...threads.processes.values()].filter(({ group }) => group.name === node).map(({ id }) => id),
     followOutput: (fd, bell, patterns) =>

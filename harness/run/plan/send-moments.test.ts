@@ -51,6 +51,31 @@ describe.runIf((await lockstepAvailability()).available)('before: send', { tags:
     expect((await faultlineIn(cwd, 'replay')).stdout).toContain('identical');
   });
 
+  test('every request on a connection from before the load is counted', async () => {
+    writeFileSync(
+      join(cwd, 'sink.cjs'),
+      "require('net').createServer((peer) => peer.resume()).listen(7000);",
+    );
+    writeFileSync(
+      join(cwd, 'pooled.cjs'),
+      `const store = require('net').connect(7000, 'db1', () => {
+        for (let count = 0; count < 100; count++) store.write('PING');
+        require('http').createServer((_, response) => store.write('ADD total', () => response.end('0'))).listen(8080);
+      });`,
+    );
+    const settings = [
+      'system.kinds.db.command=node sink.cjs',
+      'system.kinds.app.command=node pooled.cjs',
+      'workload.ops={ read: 1 }',
+    ];
+    await faultlineIn(cwd, 'run', 'plan.yaml', ...settings.flatMap((setting) => ['--set', setting]));
+
+    const stored = (name: string): unknown =>
+      JSON.parse(readFileSync(join(cwd, 'results/latest', name), 'utf8'));
+    const [kind] = stored('sends.json') as { count: number }[];
+    expect(kind!.count).toBeGreaterThanOrEqual((stored('verdict.json') as { ops: number }).ops);
+  });
+
   test('a request that is lost itself counts once', async () => {
     const { exitCode, stdout } = await resetAt("request: 'ADD*'");
     expect(exitCode, stdout).toBe(0);
