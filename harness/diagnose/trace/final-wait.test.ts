@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { TraceEvent } from './event.ts';
-import { foldIdlePolling } from './final-wait.ts';
+import { FinalWait, foldIdlePolling } from './final-wait.ts';
 
 const message = (seconds: number, text: string): TraceEvent => ({
   time: seconds * 1e9,
@@ -27,4 +27,16 @@ test('polls are folded only within the wait, and late work stays with the poll t
     expect.stringMatching(/19 events .* --time 21s..39s/),
     40,
   ]);
+});
+
+test.each([
+  ['last-reads', 185, { from: 5e9, until: 185e9 }],
+  ['last-reads', 6, undefined],
+  ['gave-up', 185, undefined],
+])('the wait of a run with `%s` that ends at %i s', (marker, end, period) => {
+  const wait = new FinalWait();
+  for (const f of ['final-reads', marker])
+    wait.push({ index: 0, time: 5e9, process: 'runner', type: 'info', f });
+  wait.push({ index: 0, time: end * 1e9, process: 0, type: 'ok', f: 'read' });
+  expect(wait.period).toEqual(period);
 });

@@ -21,11 +21,14 @@ export interface WaitPeriod {
 export class FinalWait {
   #from = Infinity;
   #until = 0;
+  /** False for a run whose end is long only because its system is stuck. */
+  #awaitsLateWork = false;
 
   push({ process, f, time }: Op): void {
+    this.#until = time;
     if (process !== 'runner') return;
     if (f === 'final-reads') this.#from = Math.min(this.#from, time);
-    if (f === 'waited' || f === 'last-reads') this.#until = time;
+    this.#awaitsLateWork ||= ['waited', 'last-reads', 'settled-state'].includes(f);
   }
 
   get hasBegun(): boolean {
@@ -34,7 +37,8 @@ export class FinalWait {
 
   /** Undefined unless the run had a long wait. */
   get period(): WaitPeriod | undefined {
-    return this.#until - this.#from < MIN_WAIT_NS ? undefined : { from: this.#from, until: this.#until };
+    const isLong = this.#awaitsLateWork && this.#until - this.#from >= MIN_WAIT_NS;
+    return isLong ? { from: this.#from, until: this.#until } : undefined;
   }
 }
 
