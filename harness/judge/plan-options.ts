@@ -8,7 +8,6 @@ import type { Plan } from '../plan/index.ts';
 import { hosts, runsPrograms } from '../hosts/registry.ts';
 import { isSystemPath } from '../hosts/system-path.ts';
 import { planTopology } from '../plan/node-names.ts';
-import { seeingSecrets } from '../plan/secrets/status-secrets.ts';
 import { hasReplicasWithStatus } from '../plan/system/replica-groups.ts';
 import type { JudgeOptions } from './judge.ts';
 import { CHECK_TIMEOUT_MS } from './limits.ts';
@@ -27,7 +26,7 @@ export function planJudgeOptions(
     workload,
     invariants: {
       system: system.name,
-      invariants: seeingSecrets(system.invariants ?? [], plan.system),
+      invariants: system.invariants ?? [],
       isOptional: plan.require.comparisons === false,
     },
     checks: plan.checks,
