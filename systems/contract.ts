@@ -85,6 +85,8 @@ export interface Env {
   readonly disk: Disk;
   /** Writes an event with optional data to the node's log. */
   log(event: string, data?: { readonly [key: string]: Json }): void;
+  /** True if the log is discarded, as in the seeds of a search, so that costly data can be omitted. */
+  readonly discardsLog?: boolean;
   /**
    * Reports that a notable state was reached, such as `voted`. Marks are counted for coverage and can trigger faults.
    */

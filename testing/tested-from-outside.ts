@@ -32,8 +32,19 @@ const SYSTEMS_IN_JAVASCRIPT = [
 
 export const TESTED_FROM_OUTSIDE: readonly Row[] = [
   {
-    sources: ['checkers/run/', ...inFolder('harness/run/plan', 'load/final- convergence/')],
+    sources: [
+      'checkers/run/',
+      ...inFolder('harness/run/plan', 'load/final-steps.ts load/final-phase.ts convergence/'),
+    ],
     tests: ['harness/cli/passes/'],
+  },
+  {
+    sources: [
+      'harness/run/plan/source/',
+      'harness/diagnose/debug/simulation.ts',
+      'harness/campaign/workers/source-coverage.ts',
+    ],
+    tests: ['harness/cli/diagnose/debug/simulation'],
   },
   // The tracer
   {

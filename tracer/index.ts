@@ -10,7 +10,7 @@ export { writeGoSymbols } from './binaries/go-symbols/symbol-file.ts';
 export { noFunctionText, similarNames } from './binaries/similar-names.ts';
 export { runInLockstep, type CommandOptions } from './client/command.ts';
 export { compareRuns, readSummary, type Comparison } from './client/comparison.ts';
-export { unpackCodeMap, type MappedFunction } from './client/coverage/code-map.ts';
+export { packCodeMap, unpackCodeMap, type MappedFunction } from './client/coverage/code-map.ts';
 export { COVERAGE_FILE, readCoverage, type RunCoverage } from './client/coverage/run-coverage.ts';
 export {
   END_POSITION,

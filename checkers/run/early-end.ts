@@ -10,7 +10,7 @@ export function adjustForEarlyEnd(results: readonly CheckResult[]): readonly Che
   if (!others.some(({ verdict }) => verdict === 'invalid')) return results;
   return others.map((result) =>
     result.checker === 'non-vacuity' && result.verdict === 'unknown'
-      ? { ...result, summary: 'not checked: the run ended early' }
+      ? { ...result, summary: 'not checked: the run ended early', caveats: [] }
       : result,
   );
 }

@@ -180,6 +180,7 @@ describe('a plan in a test', () => {
 
   test('runPlan reports all errors of an invalid plan and starts nothing', async () => {
     const resultsFolder = join(folder, 'results');
+    // @ts-expect-error The type of a plan has no such field.
     await expect(runPlan({ ...plan, host: 'simm', tiem: '1s' }, { out: resultsFolder })).rejects.toThrow(
       /simm[^]*tiem|tiem[^]*simm/,
     );

@@ -15,10 +15,11 @@ import {
   expandFields,
   PlanMistake,
   SCALAR_RULE,
-  SETTINGS_RULE,
   settingLines,
+  SETTINGS_RULE,
   SIGNAL_RULE,
   type PlanFields,
+  type PlanObject,
   type Settings,
 } from './plan-fields.ts';
 
@@ -40,6 +41,8 @@ export interface ExploreOptions {
   readonly keepGoing?: boolean;
   /** Whether to shrink a failure. Defaults to true. */
   readonly shrink?: boolean;
+  /** Records which code of the system the seeds reach. The report's `code` has the result. */
+  readonly coverage?: boolean;
   /** A file of known findings, which do not fail the search. */
   readonly known?: string;
   /** The parent folder of run folders. Defaults to `results`. */
@@ -68,6 +71,7 @@ const OPTION_RULES: OptionRules<ExploreOptions> = {
   jobs: COUNT_RULE,
   keepGoing: FLAG_RULE,
   shrink: FLAG_RULE,
+  coverage: FLAG_RULE,
   known: STRING_RULE,
   out: STRING_RULE,
   signal: SIGNAL_RULE,
@@ -85,7 +89,7 @@ const OPTION_RULES: OptionRules<ExploreOptions> = {
  * ```
  */
 export async function explore(
-  plan: string | URL | PlanFields,
+  plan: string | URL | PlanObject,
   options: ExploreOptions = {},
 ): Promise<CampaignReport> {
   checkOptions(options, OPTION_RULES, PlanMistake);
@@ -129,7 +133,14 @@ export function passOrFail(report: CampaignReport, exitCode: number, output: str
   throw new Failed(output, verdict, report.expect);
 }
 
-function argumentsOf({ set, keepGoing, shrink, signal: _, ...values }: ExploreOptions): readonly string[] {
+function argumentsOf({
+  set,
+  keepGoing,
+  shrink,
+  coverage,
+  signal: _,
+  ...values
+}: ExploreOptions): readonly string[] {
   const seeds = values.seeds ?? (values.for === undefined ? DEFAULT_SEEDS : undefined);
   return [
     ...Object.entries({ ...values, seeds }).flatMap(([name, value]) =>
@@ -137,6 +148,7 @@ function argumentsOf({ set, keepGoing, shrink, signal: _, ...values }: ExploreOp
     ),
     ...settingLines(set).map((line) => `--set=${line}`),
     ...(keepGoing === undefined ? [] : [keepGoing ? '--keep-going' : '--no-keep-going']),
+    ...(coverage === undefined ? [] : [coverage ? '--coverage' : '--no-coverage']),
     ...(shrink === false ? ['--no-shrink'] : []),
   ];
 }

@@ -26,7 +26,7 @@ export {
   type LinearizableOptions,
 } from './linearizable.ts';
 export { explore, type ExploreOptions } from './explore.ts';
-export { PlanMistake, type PlanFields } from './plan-fields.ts';
+export { PlanMistake, type PlanFields, type PlanObject } from './plan-fields.ts';
 export { runPlan, type RunPlanOptions } from './run.ts';
 export * from '../../systems/define/index.ts';
 export type { CampaignReport } from '../campaign/report/report.ts';

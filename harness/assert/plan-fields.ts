@@ -1,4 +1,6 @@
 /** The plans that tests pass as objects, and the options that override their fields. */
+import type { z } from 'zod';
+import type { planSchema } from '../plan/schema/schema.ts';
 import { basename, dirname, extname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isSystemPath, resolveSystemPath } from '../hosts/system-path.ts';
@@ -8,6 +10,29 @@ import { isPlainObject, STRING_RULE, type OptionRule } from './options.ts';
  * The fields of a plan, as in its YAML (docs/reference/plan.md). Paths are relative to the working directory. `system` and `workload`
  * may be only a name, a path or a URL.
  */
+export type PlanObject = Written<Omit<PlanInput, 'system' | 'workload'>> & {
+  readonly system?: Section<PlanInput['system']> | undefined;
+  readonly workload?: Section<PlanInput['workload']> | undefined;
+};
+
+type PlanInput = z.input<typeof planSchema>;
+type Section<Fields> =
+  | string
+  | URL
+  | (Written<Omit<Fields, 'name'>> & { readonly name?: string | URL | undefined });
+
+/** Any field may be inherited. Known strings are only suggested, because a plan in a variable has the type `string` for them. */
+type Written<Value> = Value extends string
+  ? Value | (string & {})
+  : Value extends boolean
+    ? boolean
+    : Value extends readonly (infer Element)[]
+      ? readonly Written<Element>[]
+      : Value extends object
+        ? { readonly [Field in keyof Value]?: Written<Value[Field]> | null | undefined }
+        : Value;
+
+/** A plan whose fields are checked only when it runs. */
 export type PlanFields = { readonly [field: string]: unknown };
 
 /** `['system.nodes=1']`, or `{ 'system.nodes': 1 }`. */

@@ -17,7 +17,7 @@ import {
   SETTINGS_RULE,
   settingLines,
   SIGNAL_RULE,
-  type PlanFields,
+  type PlanObject,
   type Settings,
 } from './plan-fields.ts';
 
@@ -47,7 +47,7 @@ const OPTION_RULES: OptionRules<RunPlanOptions> = {
  * `PlanMistake` for an invalid plan or option, and with the underlying error if the run fails.
  */
 export async function runPlan(
-  plan: string | URL | PlanFields,
+  plan: string | URL | PlanObject,
   options: RunPlanOptions = {},
 ): Promise<RunOutcome> {
   checkOptions(options, OPTION_RULES, PlanMistake);

@@ -19,6 +19,8 @@ import { triage, type Finished, type Triage } from './triage.ts';
 
 /** Without learning, this many finished cases may wait for an earlier one. */
 const MAX_WAITING_CASES = 4096;
+/** Further seeds with the same finding are only counted, so that a long campaign does not fill the disk. */
+const FAILURE_GROUPS: GroupLimits = { seeds: 100 };
 /** The limits for the groups of known findings and of unknown seeds. */
 const BRIEF_GROUPS: GroupLimits = { seeds: 10 };
 const UNKNOWN_VERDICT_FINDING: Finding = { checker: 'verdict', kind: 'unknown', summary: 'unknown' };
@@ -70,6 +72,8 @@ export interface CampaignOptions<Case, Result extends Judged> {
   readonly documentedFindings?: (testCase: Case) => Expectation | undefined;
   /** Returns what the groups list about a case. */
   readonly describe: (counted: CountedCase<Case, Result>) => Failure & { readonly test?: string };
+  /** Saves the plan of a failing case that a group lists, and returns its path. */
+  readonly savePlan?: (counted: CountedCase<Case, Result>) => string;
   /** Returns how nodes restarted in a run; see `Failure.withoutRestart`. */
   readonly restartOf?: (outcome: Result) => RestartKind | undefined;
   /** Returns whether the campaign ends at a case with these findings. */
@@ -100,11 +104,11 @@ export async function runCampaign<Case, Result extends Judged>(
   const { learning, required = 0 } = strategy;
   const results: CampaignResults = {
     tally: EMPTY_TALLY,
-    failures: new Failures(groupLimits),
+    failures: new Failures(groupLimits ?? FAILURE_GROUPS),
     knownFailures: new Failures(groupLimits ?? BRIEF_GROUPS),
     unknownSeeds: new Failures(BRIEF_GROUPS),
   };
-  const deadline = now() + options.duration;
+  let deadline = now() + options.duration;
   const isTimeUp = (): boolean => {
     const left = deadline - now();
     return left <= 0 || (left < options.duration / 2 && left <= (options.closingMs?.() ?? 0));
@@ -128,10 +132,11 @@ export async function runCampaign<Case, Result extends Judged>(
     const judged = outcome.kind === 'judged' ? outcome : undefined;
     results.tally = addToTally(results.tally, outcome, counted);
     if (caveats.length > 0) results.caveats = addCaveatsOfSeed(results.caveats ?? [], caveats);
-    const { plan, ...seed } = { ...options.describe(counted), folder: folderOf(outcome) };
+    const savePlan = (): string | undefined => options.savePlan?.(counted);
+    const seed = { ...options.describe(counted), folder: folderOf(outcome) };
     const reasons = status === 'unknown' ? [doubt ?? UNKNOWN_VERDICT_FINDING] : [];
     const isKept = [
-      results.failures.add(failures, { ...seed, plan }, judged && options.restartOf?.(judged)),
+      results.failures.add(failures, seed, judged && options.restartOf?.(judged), savePlan),
       results.knownFailures.add(knownFindings, seed),
       results.unknownSeeds.add(reasons, seed),
     ];
@@ -147,6 +152,8 @@ export async function runCampaign<Case, Result extends Judged>(
     awaitsResults: () => strategy.awaitsOutcomes?.() === true,
     required,
     caseAt(index) {
+      // Replaying a journal does not use up the time for new cases.
+      if (index > 0 && index === journal?.size) deadline = now() + options.duration;
       if (index >= untimed && isTimeUp()) return undefined;
       if (learning !== undefined && taken - unlearned.length <= index - learning.lagAt(index)) learnNext();
       return strategy.caseAt(index);

@@ -160,6 +160,7 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
     observed.coverage.add(outcome.marks);
     if (outcome.observed !== undefined) situations.add(outcome.observed);
     traits.addBlocks(observed.code.add(outcome.code ?? [], outcome.observed?.firstDisruption));
+    observed.code.add(outcome.sources ?? []);
     variationCoverage.add(plan, outcome.faults ?? [], candidate.space.variants);
     traits.add(candidate, outcome, counted);
   }
@@ -197,21 +198,17 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
         plan,
         space: { variants },
       },
-      outcome,
-      failures,
     }) => ({
       seed: plan.seed,
       ...(variants && { variants }),
       ...(plan.scenarios && { scenarios: plan.scenarios }),
-      ...(failures.length > 0 && {
-        plan: options.save(outcome.kind === 'judged' ? planAsExecuted(plan, outcome) : plan),
-      }),
     }),
+    savePlan: ({ testCase: { plan }, outcome }) =>
+      options.save(outcome.kind === 'judged' ? planAsExecuted(plan, outcome) : plan),
     restartOf: (outcome) => outcome.observed?.restart,
     endsAt: (triaged) => !keepGoing && endsSearch(triaged, space.base),
     isOver: ({ tally, failures }) =>
-      whyExplorationStops({ tally, failures: failures.count, signatures: failures.groups.length }) !==
-      undefined,
+      whyExplorationStops({ tally, signatures: failures.groups.length }) !== undefined,
     onCase(counted, soFar) {
       observe(counted);
       options.onSeed?.({ ...soFar, ...observed, areRerunsDone: counted.index >= reruns.length - 1 });

@@ -110,9 +110,10 @@ function searchContextOf<Runner extends Executor>(
     signal: queue === undefined ? signal : AbortSignal.any([signal, queue.failureSignal]),
     elapsedMs: () => (storage?.journal.elapsedMs ?? 0) + performance.now() - begin,
     async watch(cases, watcher) {
-      const deadline = performance.now() + duration;
+      let deadline = performance.now() + duration;
       const ticks = setInterval(() => {
         watcher.showProgress();
+        if (storage?.journal.isReplaying === true) deadline = performance.now() + duration;
         if (performance.now() >= deadline && !watcher.hasRequiredCases()) queue?.withdraw();
       }, TICK_MS);
       const results = await cases.finally(() => clearInterval(ticks));

@@ -10,6 +10,7 @@ import { firstCheckCrash } from '../judge/failed-check.ts';
 import type { Plan } from '../plan/index.ts';
 import type { TrialRun } from '../run/plan/trial/trial.ts';
 import type { Judged, Outcome, Subject } from '../run/subject.ts';
+import type { SavedCode } from '../store/coverage/reached-code.ts';
 import { courseOf, type Course } from './report/history/course.ts';
 import { faultsAndOverlaps } from './report/variation-coverage.ts';
 import { observeRun, type RunObservations } from './report/observed.ts';
@@ -34,6 +35,8 @@ export interface JudgedSeed extends Judged {
   readonly divergence?: Divergence;
   /** The program's blocks that earlier seeds had not reached, and its functions that fewer than `COMMON_SEEDS` had. */
   readonly code?: RunCoverage;
+  /** What ran of a simulated system's own files, if the plan asks. It does not steer. */
+  readonly sources?: SavedCode;
   /** The host on which the seed ran instead of its plan's host, and the reason. */
   readonly fallback?: { readonly host: Plan['host']; readonly why: string };
 

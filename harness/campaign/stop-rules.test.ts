@@ -1,17 +1,16 @@
 import { expect, test } from 'vitest';
 import { whyExplorationStops, whyTestsStop, type StopReason, type TestCampaignFacts } from './stop-rules.ts';
 
-test.each<[number, number, number, number, StopReason | undefined]>([
-  [5, 5, 5, 1, 'every seed ends in one error'],
-  [4, 4, 4, 1, undefined],
-  [6, 5, 5, 1, undefined],
-  [5, 5, 5, 2, undefined],
-  [20_000, 0, 10_000, 3, 'too many runs are kept'],
-  [20_000, 0, 9999, 3, undefined],
+test.each<[number, number, number, StopReason | undefined]>([
+  [5, 5, 1, 'every seed ends in one error'],
+  [4, 4, 1, undefined],
+  [6, 5, 1, undefined],
+  [5, 5, 2, undefined],
+  [20_000, 0, 3, undefined],
 ])(
-  'an exploration of %i seeds with %i errors, %i failures and %i signatures stops: %s',
-  (seeds, crashed, failures, signatures, reason) => {
-    expect(whyExplorationStops({ tally: { seeds, crashed }, failures, signatures })).toBe(reason);
+  'an exploration of %i seeds with %i errors and %i signatures stops: %s',
+  (seeds, crashed, signatures, reason) => {
+    expect(whyExplorationStops({ tally: { seeds, crashed }, signatures })).toBe(reason);
   },
 );
 

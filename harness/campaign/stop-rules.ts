@@ -20,17 +20,11 @@ export type StopReason =
 
 export interface ExplorationFacts {
   readonly tally: Pick<Tally, 'seeds' | 'crashed'>;
-  /** The number of failures, and of their different signatures. */
-  readonly failures: number;
+  /** The number of different signatures among the failures. */
   readonly signatures: number;
 }
 
-export function whyExplorationStops({
-  tally,
-  failures,
-  signatures,
-}: ExplorationFacts): StopReason | undefined {
-  if (failures >= MAX_KEPT_RUNS) return 'too many runs are kept';
+export function whyExplorationStops({ tally, signatures }: ExplorationFacts): StopReason | undefined {
   // A missing client library is such an error.
   const isAlwaysError = tally.crashed === tally.seeds && tally.seeds >= INITIAL_SEEDS;
   return isAlwaysError && signatures === 1 ? 'every seed ends in one error' : undefined;

@@ -260,6 +260,7 @@ describe('from a test', () => {
 
   test.each([explore, runPlan])('an imported system gets the advice to pass its path', async (run) => {
     const system = defineSystem(() => ({ operations: {} }));
+    // @ts-expect-error A plan names its system.
     await expect(run({ system, workload: 'kv' })).rejects.toThrow("new URL('./system.ts', import.meta.url)");
   });
 });

@@ -239,6 +239,6 @@ export interface Exploration {
   readonly keepGoing?: boolean;
   /** The tolerated share of unknown seeds. */
   readonly maxUnknown?: number;
-  /** False turns off the code coverage of programs. */
+  /** Whether to record code coverage. By default, only programs have it. */
   readonly coverage?: boolean;
 }

@@ -18,14 +18,15 @@ export interface ThreadPool {
  */
 const YOUNG_GENERATION_MB = 192;
 
-/** `memory` is the heap limit of each thread, in bytes. */
-export function threadPool(module: URL, threads: number, memory: number): ThreadPool {
+/** `memory` is the heap limit of each thread, in bytes. Beyond the `initial` ones, threads start as tasks need them. */
+export function threadPool(module: URL, threads: number, memory: number, initial = threads): ThreadPool {
   // Loaded on first use, because most checks start no thread.
   const { Piscina } = createRequire(import.meta.url)('piscina') as typeof import('piscina');
   const pool = new Piscina({
     filename: THREAD_SCRIPT,
     workerData: module.href,
-    minThreads: threads,
+    minThreads: initial,
+    idleTimeout: Infinity,
     maxThreads: threads,
     execArgv: [],
     recordTiming: false,

@@ -72,12 +72,12 @@ export class Calls {
 
     // A rejection comes from a later event, whose stack would not show who made the call.
     const origin: { stack?: string } = {};
-    Error.captureStackTrace(origin);
+    if (this.#env.discardsLog !== true) Error.captureStackTrace(origin);
     return new Promise((resolve, reject) => {
       const timer = this.#env.setTimer(timeout);
       const fail = (reason: CallError['reason'], text: string): void => {
         const error = new CallError(`${type}() on ${to}: ${text}`, reason);
-        error.stack = origin.stack!.replace(/.*/, () => String(error));
+        if (origin.stack !== undefined) error.stack = origin.stack.replace(/.*/, () => String(error));
         reject(error);
       };
       this.#pending.set(call, { timer, resolve, reject: fail });

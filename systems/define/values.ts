@@ -16,8 +16,14 @@ export function encodeValue(value: unknown, depth = 0): Json {
   if (typeof value !== 'object') throw new UsageError(`a ${typeof value} cannot be sent or stored`);
   if (depth > MAX_DEPTH) throw new UsageError('a value that contains itself cannot be sent or stored');
 
+  if (Object.getPrototypeOf(value) === Object.prototype) return encodeObject(value, depth);
+  if (Array.isArray(value)) {
+    const elements: Json[] = [];
+    for (const element of value) elements.push(encodeValue(element, depth + 1));
+    return elements;
+  }
+
   const encode = (part: unknown): Json => encodeValue(part, depth + 1);
-  if (Array.isArray(value)) return Array.from(value, encode);
   if (value instanceof Uint8Array)
     return { [Buffer.isBuffer(value) ? '$buffer' : '$bytes']: base64Of(value) };
   if (value instanceof ArrayBuffer) return { $arrayBuffer: base64Of(new Uint8Array(value)) };
@@ -31,20 +37,35 @@ export function encodeValue(value: unknown, depth = 0): Json {
     const hint = type === 'Promise' ? '; is an `await` missing?' : '';
     throw new UsageError(`an instance of ${type} cannot be sent or stored${hint}`);
   }
-  const entries = Object.entries(value).map(([key, part]) => [key, encode(part)] as const);
-  return entries.length === 1 && entries[0]![0].startsWith('$')
-    ? { $object: entries }
-    : Object.fromEntries(entries);
+  return encodeObject(value, depth);
+}
+
+function encodeObject(object: object, depth: number): Json {
+  const keys = Object.keys(object);
+  const fields: Record<string, Json> = {};
+  for (const key of keys) setField(fields, key, encodeValue(Reflect.get(object, key), depth + 1));
+  return isTag(keys) ? { $object: Object.entries(fields) } : fields;
+}
+
+const isTag = (keys: readonly string[]): boolean => keys.length === 1 && keys[0]!.startsWith('$');
+
+/** Assigning to `__proto__` would set the prototype. */
+function setField(object: Record<string, unknown>, key: string, value: unknown): void {
+  if (key !== '__proto__') object[key] = value;
+  else Object.defineProperty(object, key, { value, enumerable: true, writable: true, configurable: true });
 }
 
 export function decodeValue(json: Json): unknown {
   if (typeof json !== 'object' || json === null) return json;
   if (Array.isArray(json)) return json.map(decodeValue);
 
-  const entries = Object.entries(json);
-  const [tag = '', content = null] = entries[0] ?? [];
-  if (entries.length === 1 && tag.startsWith('$')) return DECODERS[tag]!(content as never);
-  return Object.fromEntries(entries.map(([key, part]) => [key, decodeValue(part)]));
+  const fields = json as Record<string, Json>;
+  const keys = Object.keys(fields);
+  if (isTag(keys)) return DECODERS[keys[0]!]!(fields[keys[0]!] as never);
+
+  const object = {};
+  for (const key of keys) setField(object, key, decodeValue(fields[key]!));
+  return object;
 }
 
 const DECODERS: { readonly [tag: string]: (content: never) => unknown } = {

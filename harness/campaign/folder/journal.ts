@@ -54,6 +54,7 @@ export class Journal {
   /** Outcomes that were read but not yet requested. Lines are in order of completion. */
   readonly #bufferedOutcomes = new Map<number, Outcome>();
   #hasAppended = false;
+  #readCount = 0;
 
   /** Opens the journal that has `head`. */
   constructor(folder: string, head: JournalHeader, now = () => performance.now()) {
@@ -90,6 +91,10 @@ export class Journal {
     const file = join(folder, JOURNAL_FILE);
     const [first] = isSafeFile(folder, file) ? readCompleteLines(file) : [];
     return journalHeaderSchema.safeParse(tryParseJson(first ?? '')).data;
+  }
+
+  get isReplaying(): boolean {
+    return this.#readCount < this.size;
   }
 
   get isEmpty(): boolean {
@@ -129,6 +134,7 @@ export class Journal {
     while (!this.#bufferedOutcomes.has(index)) {
       const next = this.#unreadEntries.next();
       if (next.done) return undefined;
+      this.#readCount++;
       this.#bufferedOutcomes.set(next.value[0], next.value[1]);
     }
     const outcome = this.#bufferedOutcomes.get(index);

@@ -1,10 +1,25 @@
 /** The caveats of a campaign: those of its seeds, added up, and those of the campaign as a whole. */
 import { describeCaveat, isGap, isOmission, type Caveat } from '../../../checkers/caveats.ts';
 import { formatWithCommas, plural } from '../../../history/wording.ts';
-import type { CampaignReport } from './report.ts';
+import type { FailureGroup } from './failures.ts';
+import type { Tally } from './tally.ts';
 
 /** `seeds` is the number of seeds that had the caveat, of which it quotes the first. It is absent for a caveat of the campaign. */
 export type CountedCaveat = Caveat & { readonly seeds?: number | undefined };
+
+/** The fields of a campaign's report from which its caveats follow. */
+interface CaveatFields {
+  readonly tally: Tally;
+  readonly failures: readonly FailureGroup[];
+  readonly unknowns: readonly FailureGroup[];
+  readonly tests?: unknown;
+  readonly uncheckedInvariants?:
+    | readonly { readonly name: string; readonly fields: readonly string[] }[]
+    | undefined;
+  readonly bestAddition?: string | undefined;
+  readonly caveats?: readonly CountedCaveat[] | undefined;
+  readonly leftOut?: readonly CountedCaveat[] | undefined;
+}
 
 const NO_FAULTS_TEXT = 'no fault was injected, so the seeds say nothing about fault tolerance';
 
@@ -16,10 +31,10 @@ export function addCaveatsOfSeed(
 }
 
 /** Sets `caveats` and `leftOut`. `counted` may come from the seeds, or from the reports of shards. */
-export function withCampaignCaveats(
-  report: CampaignReport,
+export function withCampaignCaveats<Report extends CaveatFields>(
+  report: Report,
   counted: readonly CountedCaveat[],
-): CampaignReport {
+): Report {
   const ofSeeds = sumCaveats(
     counted.filter(({ seeds, cause }) => seeds !== undefined && cause !== 'no-faults'),
   ).filter((caveat) => !isGap(caveat) || caveat.seeds >= report.tally.valid);
@@ -32,7 +47,7 @@ export function withCampaignCaveats(
 }
 
 /** The reports of earlier releases have no `caveats`. */
-export function caveatsOfCampaign(report: CampaignReport): readonly CountedCaveat[] {
+export function caveatsOfCampaign(report: CaveatFields): readonly CountedCaveat[] {
   return report.caveats ?? [...(report.leftOut ?? []), ...caveatsOfWhole(report)];
 }
 
@@ -61,7 +76,7 @@ function sumCaveats(caveats: readonly CountedCaveat[]): readonly (Caveat & { rea
   return [...sums.values()];
 }
 
-function caveatsOfWhole(report: CampaignReport): readonly Caveat[] {
+function caveatsOfWhole(report: CaveatFields): readonly Caveat[] {
   const { tally, unknowns, failures, uncheckedInvariants = [], bestAddition } = report;
   const caveats: Caveat[] = [];
 
@@ -88,7 +103,7 @@ function caveatsOfWhole(report: CampaignReport): readonly Caveat[] {
 }
 
 /** Lists each invariant under the last field that it lacks. */
-function describeLackedFields(invariants: NonNullable<CampaignReport['uncheckedInvariants']>): string {
+function describeLackedFields(invariants: NonNullable<CaveatFields['uncheckedInvariants']>): string {
   const names = new Map<string | undefined, readonly string[]>();
   for (const { name, fields } of invariants)
     names.set(fields.at(-1), [...(names.get(fields.at(-1)) ?? []), name]);

@@ -142,22 +142,27 @@ export class Failures {
     causes: readonly LocatedFinding[],
     { folder, test, ...failure }: Failure & { readonly test?: string },
     restart: RestartKind = 'none',
+    savePlan?: () => string | undefined,
   ): boolean {
     if (causes.length === 0) return false;
     this.#count++;
     let isKept = false;
+    let plan: string | undefined;
     for (const [group, { summary }] of new Map(causes.map((cause) => [this.#groupOf(cause, test), cause]))) {
       const milder = milderField(group.failures, restart, summary);
       const isExample = group.count === 0 || milder !== undefined;
       isKept ||= isExample;
-      if (isExample || group.failures.length < this.#maxKept)
-        group.failures.push({
-          ...failure,
-          ...(isExample && folder && { folder }),
-          ...(isExample && restart !== 'none' && { restart }),
-          ...milder,
-        });
       group.count++;
+      if (!isExample && group.failures.length >= this.#maxKept) continue;
+
+      plan ??= savePlan?.();
+      group.failures.push({
+        ...failure,
+        ...(plan && { plan }),
+        ...(isExample && folder && { folder }),
+        ...(isExample && restart !== 'none' && { restart }),
+        ...milder,
+      });
     }
     return isKept;
   }

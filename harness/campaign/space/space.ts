@@ -111,7 +111,7 @@ export function buildSpace(givenPlan: Plan, catalogue: Catalogue, host: Plan['ho
     host,
     ...(explore.faults?.length === 0 && { nemesis: [] }),
     // Whoever runs a seed has only its plan.
-    ...(explore.coverage === false && { explore: { coverage: false } }),
+    ...(explore.coverage !== undefined && { explore: { coverage: explore.coverage } }),
   };
   const { workload } = plan;
   const time = explore.time ?? [plan.time];

@@ -16,6 +16,9 @@ const WORKER_MODULE = builtModule(import.meta.url, 'seed-worker');
 /** Memory limit of a simulation thread in bytes, far more than any in-memory run needs. */
 export const THREAD_MEMORY_BYTES = 2 ** 31;
 
+/** A thread needs about this long to warm up, and many searches end sooner. So the threads double at this interval, from one. */
+const GROWTH_INTERVAL_MS = 2000;
+
 export interface ThreadsOptions {
   readonly threads: number;
   /** Timeout per seed in ms of wall time, excluding the wait for a thread. */
@@ -38,15 +41,21 @@ export function createSeedThreadPool({
   worker = WORKER_MODULE,
 }: ThreadsOptions): SeedRunnerPool {
   tuneGarbageCollector(threads);
-  const pool = threadPool(worker, threads, memory);
+  const pool = threadPool(worker, threads, memory, 1);
   // Queue seeds here rather than in the pool, so that waiting does not count against their timeout.
-  const whenFree = pLimit(threads);
+  const whenFree = pLimit(1);
+  const growth = setInterval(() => {
+    if (whenFree.pendingCount > 0 && confirming === 0)
+      whenFree.concurrency = Math.min(threads, 2 * whenFree.concurrency);
+  }, GROWTH_INTERVAL_MS).unref();
+  let confirming = 0;
   const confirm = createConfirmation();
   const closing = new AbortController();
   return {
     run: (plan, signal) =>
       whenFree(async () => confirm(await run(pool, plan, signal), () => runInFreshThread(plan, signal))),
     close() {
+      clearInterval(growth);
       closing.abort();
       return pool.destroy();
     },
@@ -54,9 +63,11 @@ export function createSeedThreadPool({
 
   async function runInFreshThread(plan: Plan, signal: AbortSignal): Promise<ThreadOutcome> {
     const fresh = threadPool(worker, 1, memory);
+    confirming++;
     try {
       return await run(fresh, { ...plan, isConfirmation: true }, AbortSignal.any([signal, closing.signal]));
     } finally {
+      confirming--;
       await fresh.destroy();
     }
   }

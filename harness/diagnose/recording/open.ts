@@ -51,9 +51,7 @@ async function openPlanRun(
   { host, bin, lockstep = false, needsTracer }: OpenOptions,
 ): Promise<PlanRecording> {
   if (needsTracer === true && readSummary(run.path) === undefined)
-    throw new SetupError(
-      `${path} was not recorded under the tracer; a program's plan needs --host lockstep, and a simulation can run under "node --inspect-brk"`,
-    );
+    throw new SetupError(`${path} was not recorded under the tracer; a program's plan needs --host lockstep`);
   if (!existsSync(run.plan) || !existsSync(run.schedule))
     throw new SetupError(
       `${path} cannot be replayed: expected a run folder with plan.yaml, history.jsonl and schedule.json`,

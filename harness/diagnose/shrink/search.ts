@@ -19,6 +19,8 @@ import { crashesOf } from '../recording/same-failure.ts';
 
 /** Number of extra network seeds per candidate in each stage. */
 const EXTRA_SEEDS = [0, 2, 8, 24];
+/** A plan this small rarely gains from the last stage, which costs more than all others together. */
+const FEW_OPERATIONS = 4;
 
 /** A pass that made progress. */
 export interface ShrinkStep {
@@ -166,7 +168,10 @@ export async function search(
   }
 
   try {
-    for (const redraws of retriesPerStage) while (await runRound(redraws));
+    for (const redraws of retriesPerStage) {
+      if (redraws === EXTRA_SEEDS.at(-1) && measurePlanSize(smallestRun).ops <= FEW_OPERATIONS) break;
+      while (await runRound(redraws));
+    }
   } finally {
     await earlyRuns.stopAll();
   }

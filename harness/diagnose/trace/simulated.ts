@@ -7,6 +7,7 @@ import type { RecordedMessage } from '../../judge/explain/messages/recorded.ts';
 import { loadModuleSystem } from '../../hosts/system.ts';
 import { messageJson } from '../../run/plan/recorders/message-line.ts';
 import { runSimulation } from '../../run/plan/simulation.ts';
+import { isSameOp } from '../../run/plan/source/replay.ts';
 import type { PlanRecording } from '../recording/plan-recording.ts';
 import { ChangeFilter } from './changes.ts';
 import type { DetailSpans } from './detail-spans.ts';
@@ -15,7 +16,6 @@ import { messageEvent } from './messages.ts';
 import { historyEvents } from './recorded.ts';
 import { StateTracker, type StatusEvent } from './states.ts';
 import { Secrets } from '../../secrets/secrets.ts';
-import { isSameButForSecrets } from '../../secrets/comparison.ts';
 
 /**
  * Calls `add` with the events of the run, in no particular order, and with details only for `spans`, if given. Returns
@@ -134,14 +134,4 @@ export async function simulateEvents(
   for (const event of historyEvents(() => readHistory(run.history), opOrders, spans))
     if (event.kind !== 'status') add(event);
   return true;
-}
-
-function isSameOp(one: Op, other: Op | undefined): boolean {
-  if (other === undefined || one.time !== other.time || one.process !== other.process) return false;
-  if (one.type !== other.type || one.f !== other.f || one.key !== other.key || one.node !== other.node)
-    return false;
-  return (
-    one.value === other.value ||
-    isSameButForSecrets(JSON.stringify(one.value ?? null), JSON.stringify(other.value ?? null))
-  );
 }

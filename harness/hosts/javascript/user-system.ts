@@ -86,6 +86,12 @@ export async function loadedFilesOf(file: string): Promise<readonly string[]> {
   return copiesOf(file).graph.files;
 }
 
+/** Returns the JavaScript and TypeScript files that a system has loaded so far, without its libraries. */
+export function ownFilesOf(file: string): readonly string[] {
+  const { graph } = copiesOf(file);
+  return graph.files.filter((one) => graph.kindOf(one) === 'own' && !one.endsWith('.json'));
+}
+
 function copiesOf(file: string): SystemCopies {
   if (!copiesByFile.has(file)) copiesByFile.set(file, new SystemCopies(file));
   return copiesByFile.get(file)!;

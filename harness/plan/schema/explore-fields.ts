@@ -138,7 +138,9 @@ export const exploreSchema = strictObjectSchema({
   coverage: z
     .boolean({ error: 'true or false' })
     .optional()
-    .describe('Whether to record which code of a program the seeds reach, in lockstep. Defaults to true.'),
+    .describe(
+      'Whether to record which code the seeds reach. Defaults to true for a program in lockstep, and to false for a simulation.',
+    ),
   finds: z
     .array(nonEmptyStringSchema('the name of a bug'), { error: 'a list of bugs' })
     .optional()

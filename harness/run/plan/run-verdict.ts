@@ -3,6 +3,7 @@ import { SUSPECT } from '../../../checkers/conclusion.ts';
 import type { SystemInvariants } from '../../../checkers/invariants/invariants.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { REFUSED_CALL_MESSAGE } from '../../../tracer/index.ts';
+import { isSystemPath } from '../../hosts/system-path.ts';
 import { withLinearizableAnomalies } from '../../judge/explain/anomalies.ts';
 import { explainFile } from '../../judge/explain/index.ts';
 import { withLaterExplanations } from '../../judge/explain/later-findings.ts';
@@ -57,6 +58,13 @@ export async function judgeRun(
     folder.path,
   );
 
+  const lines =
+    explanation === undefined || plan.host !== 'sim' || !isSystemPath(plan.system.name)
+      ? []
+      : await (
+          await import('./source/locate.ts')
+        ).sourceSentences({ ...options, plan, history: folder.history }, { checks, explanation });
+
   // Decide.
   const result = { verdict: checked.verdict, checks, explanation };
   const policy = {
@@ -83,7 +91,8 @@ export async function judgeRun(
     expect: plan.expect,
     interrupted,
     seen: seen === undefined ? null : recordedViolation(seen),
-    explanation: explanation === undefined ? null : { ...explanation, sentences: [...explanation.sentences] },
+    explanation:
+      explanation === undefined ? null : { ...explanation, sentences: [...explanation.sentences, ...lines] },
     environment: describeEnvironment(programs),
     reproduce: [...followUpCommands(folder, options.reproduce(folder.path))],
   };

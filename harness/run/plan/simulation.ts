@@ -29,7 +29,7 @@ import { OnlineRecorder } from './recorders/online-recorder.ts';
 /** Slack after the longest possible run, ms of virtual time; past it the simulation counts as hung. */
 const MARGIN_MS = 300_000;
 
-export interface SimulationOptions extends Pick<SimOptions, 'onMark' | 'onChange'> {
+export interface SimulationOptions extends Pick<SimOptions, 'onMark' | 'onChange' | 'probe'> {
   /** Creates the recorder. `now` returns ns since the start. */
   readonly recorder: (now: () => number) => Recorder;
   /** Whether to check the history as it grows. The first violation ends the run if the plan says so. */
@@ -102,6 +102,7 @@ async function simulateSystem(
       nodes: deriveStreamSeed(plan, 'nodes', 'nodes'),
     },
     branches: plan.branches,
+    probe: options.probe,
     onEvent: (event) => {
       history.record(hostEventToEntry(event));
       onEvent?.({ kind: 'host', event, ms: timeline.now() });

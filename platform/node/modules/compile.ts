@@ -83,7 +83,9 @@ export function compileModule(file: string, isLibrary: boolean): CompiledModule 
     // The inner function lets the module declare a name such as `require` itself.
     const text = `((${PARAMETERS}) => (${keyword} function () { ${body}\n}).call(exports))`;
     scriptTexts.set(file, text);
-    return runInThisContext(text, { filename: url }) as Run;
+    return runInThisContext(isLibrary ? text : text + sourceMapComment(url, source), {
+      filename: url,
+    }) as Run;
   };
   let evaluateAsync: CompiledModule['evaluateAsync'] | undefined;
 
@@ -102,6 +104,14 @@ export function compileModule(file: string, isLibrary: boolean): CompiledModule 
     resolve,
     resolveRequired: requireResolver(file, isLibrary ? undefined : resolve),
   };
+}
+
+/** Makes a debugger show the file as it was written. Each line maps to itself. */
+function sourceMapComment(url: string, source: string): string {
+  const mappings = `AAAA${';AACA'.repeat(source.split('\n').length - 1)}`;
+  const map = JSON.stringify({ version: 3, sources: [url], sourcesContent: [source], names: [], mappings });
+  // Build tools would take the whole word for the source map of this file.
+  return `\n//# ${'source'.concat('MappingURL')}=data:application/json;base64,${Buffer.from(map).toString('base64')}`;
 }
 
 /** Resolves as Node.js does. `resolveOwn` comes first for the user's files, which may be TypeScript. */

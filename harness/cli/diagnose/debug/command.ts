@@ -1,4 +1,4 @@
-/** `faultline debug [RUN]`: replays a run to a moment, and opens gdb on one node. */
+/** `faultline debug [RUN]`: replays a run to a moment, and stops one node in a debugger. */
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { parseDuration } from '../../../plan/fields/units.ts';
 import { parseCountArgument, parseSeedArgument } from '../../options/parsers.ts';
@@ -6,7 +6,7 @@ import type { DebugOptions } from './debug.ts';
 
 export function debugCommand(): Command {
   return new Command('debug')
-    .description('replay a lockstep run or a failing seed to a moment, and open gdb there')
+    .description('replay a run or a failing seed to a moment, and stop there in a debugger')
     .usage('[run] [options] [-- gdb-arguments...]')
     .argument('[run]', 'run folder, or folder of a failing seed (default: "results/latest")')
     .argument('[gdb-arguments...]', 'passed to gdb, which has already connected when it runs their commands')
@@ -25,7 +25,10 @@ export function debugCommand(): Command {
       parseSeedArgument(text.replace(/^#/, '')),
     )
     .option('--program <name>', 'the executable to debug if the node runs several; defaults to the busiest')
-    .option('--listen [socket]', "do not start gdb; wait for an editor's debugger on a Unix socket")
+    .option(
+      '--listen [socket]',
+      "do not start gdb; wait for an editor's debugger on a Unix socket, or on this port for a simulation",
+    )
     .addOption(
       new Option(
         '--core <file>',
@@ -43,6 +46,10 @@ Breakpoints, watchpoints, "continue", "step" and "reverse-continue" work; changi
 time, a step or an op to stop at, it ends where gdb has left it.
 For a test of go-test that ran as WebAssembly, the stacks of its goroutines are printed instead.
 
+A simulation of your own system runs under Node.js's inspector instead, on
+127.0.0.1:9229. When Chrome or VS Code attaches, it stops in the function that
+got the failing operation, or that ran when an invariant broke.
+
 Examples:
   faultline debug results/latest
   faultline debug results/latest --node n2 --at 1.5s
@@ -52,7 +59,7 @@ Examples:
   faultline debug results/latest --listen .debug.sock       # in gdb: target remote .debug.sock
 
 Exit codes: 0 the run ended with the recorded hash; 2 it diverged; 130 interrupted; 254 invalid arguments,
-gdb is missing or did not connect, or the run was not recorded under the tracer.`,
+gdb is missing or did not connect, or the run cannot be replayed exactly.`,
     )
     .action(async (run: string | undefined, rest: string[], options: DebugOptions) => {
       const { debug } = await import('./debug.ts');

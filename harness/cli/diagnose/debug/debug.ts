@@ -6,18 +6,21 @@ import { arch, coreLines, type Comparison } from '../../../../tracer/index.ts';
 import { writeCoreFiles, type CoreRequest } from '../../../diagnose/debug/core-files.ts';
 import { debugWithGdb } from '../../../diagnose/debug/gdb-session.ts';
 import { dumpGoroutines } from '../../../diagnose/debug/goroutines.ts';
+import { debugSimulation } from '../../../diagnose/debug/simulation.ts';
 import type { StopPointOptions } from '../../../diagnose/debug/stop-point.ts';
 import { needsNativeRun } from '../../../diagnose/recording/locate.ts';
 import { isWasm, type AnyRecording } from '../../../diagnose/recording/open.ts';
+import type { PlanRecording } from '../../../diagnose/recording/plan-recording.ts';
 import type { WasmRecording } from '../../../diagnose/recording/wasm-seed.ts';
+import { isSystemPath } from '../../../hosts/system-path.ts';
 import { recordedBuildLines } from '../../../views/terminal/change-lines.ts';
 import { divergenceLines } from '../../../views/terminal/comparison-lines.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { stderr, stdout } from '../../output.ts';
-import { withRecording } from '../with-recording.ts';
+import { withRecording, type RecordingOptions } from '../with-recording.ts';
 import { interruptibly } from '../../interruption.ts';
 
-export interface DebugOptions extends StopPointOptions {
+export interface DebugOptions extends StopPointOptions, RecordingOptions {
   readonly listen?: string | true;
   readonly core?: string;
 }
@@ -31,7 +34,10 @@ export function debug(
   const startsGdb = (listen ?? core) === undefined;
   if (!startsGdb && gdbArguments.length > 0)
     throw new SetupError(`${listen ? '--listen' : '--core'} starts no gdb, so it takes no arguments for gdb`);
-  return withRecording(path, { ...options, needsTracer: true }, async (recording) => {
+  return withRecording(path, options, async (recording) => {
+    if (recording.kind === 'plan' && recording.summary === undefined)
+      return openInspector(recording, gdbArguments, options);
+
     stderr.lines(recordedBuildLines(recording));
     if (isWasm(recording)) {
       if (gdbArguments.length > 0) throw needsNativeRun('gdb');
@@ -53,6 +59,35 @@ export function debug(
     });
     return comparison === undefined ? EXIT.interrupted : finish(comparison, recording);
   });
+}
+
+async function openInspector(
+  recording: PlanRecording,
+  gdbArguments: readonly string[],
+  options: DebugOptions,
+): Promise<ExitCode> {
+  const { host, system } = recording.plan;
+  if (host !== 'sim' || !isSystemPath(system.name))
+    throw new SetupError(
+      "the run was not recorded under the tracer; a program's plan needs --host lockstep, and a JavaScript system of your own needs --host sim",
+    );
+
+  const misplaced = (['step', 'program', 'core'] as const).find((name) => options[name] !== undefined);
+  if (misplaced !== undefined) throw new SetupError(`--${misplaced} does not apply to a simulation`);
+  if (gdbArguments.length > 0)
+    throw new SetupError('a simulation starts no gdb, so it takes no arguments for gdb');
+  const port = typeof options.listen === 'string' ? Number(options.listen) : undefined;
+  if (port !== undefined && !(Number.isInteger(port) && port >= 0 && port < 2 ** 16))
+    throw new SetupError('for a simulation, --listen takes a port, such as 9230');
+
+  if (
+    await debugSimulation(recording, { ...options, port, write: (line) => stderr.line(printableLine(line)) })
+  )
+    return EXIT.met;
+  stderr.line(
+    'the replay diverged from the recording; if the code has changed, record it again with "faultline replay"',
+  );
+  return EXIT.unknown;
 }
 
 function finish(comparison: Comparison, recording: AnyRecording): ExitCode {

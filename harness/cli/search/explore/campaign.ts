@@ -9,6 +9,7 @@ import type { SearchSpace } from '../../../campaign/space/space.ts';
 import { describeLimits } from '../../../campaign/space/fault-limits.ts';
 import { loadSwarmSpace } from '../../../campaign/space/swarm-file.ts';
 import { hosts } from '../../../hosts/registry.ts';
+import { isSystemPath } from '../../../hosts/system-path.ts';
 import { findBuiltInSwarmPlan } from '../../../plan/catalogue/find-plans.ts';
 import { selectTrialRunner } from '../../../run/plan/trial/index.ts';
 import { overridesOf } from '../../options/overrides.ts';
@@ -38,7 +39,10 @@ export async function loadCampaign(
     (planArgument && findBuiltInSwarmPlan(planArgument)) ||
     fileOfPlan(planArgument, ['explore', 'faultline', 'plan']);
   if (file === undefined) return undefined;
-  const set = [...(options.set ?? []), ...(options.coverage === false ? ['explore.coverage=false'] : [])];
+  const set = [
+    ...(options.set ?? []),
+    ...(options.coverage === undefined ? [] : [`explore.coverage=${options.coverage}`]),
+  ];
   const planOverrides = overridesOf({ ...options, set });
   const overrides = await withLockstepPreferred(
     file,
@@ -79,6 +83,14 @@ export async function loadCampaign(
     stderr.line(describeLimits(space.limits));
   if (hosts[plan.host].runs === 'programs' && hosts[plan.host].isDeterministic)
     reportMissingIsolation((note) => stderr.line(note));
+  if (
+    options.coverage === true &&
+    plan.host !== 'lockstep' &&
+    !(plan.host === 'sim' && isSystemPath(plan.system.name))
+  )
+    return void printError(
+      '--coverage needs a system of your own on the host sim, or a program on the host lockstep',
+    );
   const trial = selectTrialRunner(plan);
   const defaults = DEFAULTS[trial.cost];
   return {

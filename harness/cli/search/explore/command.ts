@@ -58,6 +58,10 @@ export function exploreCommand(): Command {
         'with --moments, which data a power loss discards (see below); defaults to unsynced',
       ).choices(['nothing', ...DATA_LOSS_KINDS]),
     )
+    .option(
+      '--coverage',
+      'write the coverage of your simulated system, and list the functions that never ran',
+    )
     .option('--no-coverage', 'do not record which code of a program the seeds reach')
     .option('--no-shrink', 'do not shrink failures to a minimal case')
     .option(

@@ -28,6 +28,7 @@ export interface Machine {
   send(to: NodeId, message: Message): void;
   reply(request: RequestId, response: Message): void;
   log(event: string, data: { readonly [key: string]: Json }): void;
+  readonly discardsLog: boolean;
   reached(mark: string): void;
   halt(reason: string): void;
   fail(error: unknown): void;
@@ -149,6 +150,7 @@ export class Incarnation implements RunningNode {
       random: (purpose) => (isAlive('random'), machine.draw(purpose)),
       disk: this.isAsynchronous ? guardedDisk(machine.disk, isAlive) : machine.disk,
       log: (event, data = {}) => runAsHarness(() => machine.log(event, data)),
+      discardsLog: machine.discardsLog,
       reached: (mark) => {
         if (isAlive('reached')) runAsHarness(() => machine.reached(mark));
       },

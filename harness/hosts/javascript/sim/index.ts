@@ -35,7 +35,7 @@ import { EventQueue } from './event-queue.ts';
 import { runAsHarness, type RunningNode } from './guard.ts';
 import { Marks } from './marks.ts';
 import { Network, type LinkState } from './network.ts';
-import { SimNode, type ChangeListener } from './node.ts';
+import { SimNode, type ChangeListener, type Probe } from './node.ts';
 import { Requests } from './requests.ts';
 import { SendWaiters } from '../../send-waiters.ts';
 import { CLOSE_MESSAGE, serialise } from './serialise.ts';
@@ -63,6 +63,7 @@ export interface SimOptions {
   readonly onMark?: (node: NodeId, mark: string) => void;
   readonly onFate?: FateListener;
   readonly onChange?: ChangeListener | undefined;
+  readonly probe?: Probe | undefined;
   /** Called for every event and every random draw. */
   readonly trace?: TraceListener;
   /** If true, node timers fire only through `SimNode.fireTimer`. */
@@ -171,6 +172,7 @@ export class SimHost implements Host {
           reply: (from, request, response) => this.#requests.reply(from, request, response),
           onLog: options.onLog,
           onChange: options.onChange,
+          probe: options.probe,
           onMark: (node, mark) => {
             options.onMark?.(node, mark);
             this.#marks.notifyReached(mark, node);
@@ -187,7 +189,7 @@ export class SimHost implements Host {
         if (peer !== id) routes.set(peer, { link: this.network.link(id, peer), from: id, to });
       }
     }
-    this.#requests = new Requests(this.queue, this.network, this.#nodes);
+    this.#requests = new Requests(this.queue, this.network, this.#nodes, options.probe);
   }
 
   /** Must precede `start` if there is a `copier`. */

@@ -29,6 +29,17 @@ const MAX_QUEUED_EVENTS = 1_000_000;
 /** `status` is undefined while the node is down. */
 export type ChangeListener = (node: NodeId, state: NodeState, status: NodeStatus | undefined) => void;
 
+/** Follows the code of the nodes in a replay. It must not change the run. */
+export interface Probe {
+  beforeTurn(node: SimNode): void;
+  afterTurn(): void;
+  /** `process` is that of the client in the history. */
+  onSent(request: RequestId, process: number | undefined): void;
+  /** These two are called within the node's turn. */
+  onRequest(request: RequestId): void;
+  onReply(request: RequestId, response: Message): void;
+}
+
 export interface SimNodeOptions {
   readonly id: NodeId;
   readonly peers: readonly NodeId[];
@@ -49,6 +60,7 @@ export interface SimNodeOptions {
   readonly onEnd: (node: NodeId, state: 'halted' | 'exited', reason: string) => void;
   /** Called whenever the node's state or status may have changed. */
   readonly onChange?: ChangeListener | undefined;
+  readonly probe?: Probe | undefined;
   /** If true, timers fire only through `fireTimer`. */
   readonly hasManualTimers?: boolean;
 }
@@ -239,6 +251,7 @@ export class SimNode {
     secondArg: B,
   ): void {
     const incarnation = this.#incarnation!;
+    this.#options.probe?.beforeTurn(this);
     try {
       runAsNode(incarnation, handler, this.#node!, firstArg, secondArg);
     } catch (error) {
@@ -263,6 +276,7 @@ export class SimNode {
       const { realm } = incarnation;
       if (realm.mayBeBypassed || this.#node === undefined) turns.afterTurn(realm.watchRealGlobal());
       turns.afterTurn(this.#afterHandler);
+      this.#options.probe?.beforeTurn(this);
       enterNode(incarnation);
       try {
         handler(this.#node!, firstArg, secondArg);
@@ -273,6 +287,7 @@ export class SimNode {
   }
 
   readonly #afterHandler = (): void => {
+    this.#options.probe?.afterTurn();
     this.#reportChange();
     if (this.#pendingDiskFailures.length > 0) this.#deliverDiskFailures();
   };
@@ -365,6 +380,7 @@ export class SimNode {
       send: (to, message) => send(id, to, message),
       reply: (request, response) => reply(id, request, response),
       log: (event, data) => onLog?.(id, event, data),
+      discardsLog: onLog === undefined,
       reached: (mark) => notify(() => onMark(id, mark)),
       halt: (reason) => {
         onLog?.(id, 'halted', { reason });

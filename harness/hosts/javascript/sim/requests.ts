@@ -8,11 +8,8 @@ import type { RandomDraw } from './draws.ts';
 import type { SimEvent } from './event.ts';
 import type { EventQueue } from './event-queue.ts';
 import type { LinkState, Network } from './network.ts';
-import type { SimNode } from './node.ts';
+import type { Probe, SimNode } from './node.ts';
 import { CLOSE_MESSAGE, serialise } from './serialise.ts';
-
-const callOnRequest = (node: Node, request: RequestId, message: Message): void =>
-  node.onRequest(request, message);
 
 interface NodeConnection {
   readonly node: SimNode;
@@ -32,12 +29,6 @@ interface PendingRequest extends SimEvent {
   readonly done: (answer: Answer) => void;
 }
 
-/** Delivers a request, unless the node has ended or restarted since it was sent. */
-const deliverRequest = (message: Message, { request, connection, nodeGeneration }: PendingRequest): void => {
-  if (connection.node.generation === nodeGeneration)
-    connection.node.runOnNode(callOnRequest, request, message);
-};
-
 const completeAsNotSent = (done: PendingRequest['done']): void => done({ kind: 'not-sent' });
 
 /** The array of pending requests is compacted once this many finished entries have accumulated at its start. */
@@ -48,6 +39,7 @@ export class Requests {
   readonly processes = new Map<string, number>();
   readonly #queue: EventQueue;
   readonly #network: Network;
+  readonly #probe: Probe | undefined;
   readonly #nodes: readonly NodeId[];
   readonly #connections: ReadonlyMap<NodeId, NodeConnection>;
   /** Pending requests, indexed by request id minus `#firstRequestId`. */
@@ -57,7 +49,8 @@ export class Requests {
   #finishedCount = 0;
   #clientCount = 0;
 
-  constructor(queue: EventQueue, network: Network, nodes: ReadonlyMap<NodeId, SimNode>) {
+  constructor(queue: EventQueue, network: Network, nodes: ReadonlyMap<NodeId, SimNode>, probe?: Probe) {
+    this.#probe = probe;
     this.#queue = queue;
     this.#network = network;
     this.#nodes = [...nodes.keys()].sort();
@@ -113,12 +106,14 @@ export class Requests {
       done,
     };
     open.firstArg = open;
+    this.#probe?.onSent(open.request, this.processes.get(client ?? ''));
     this.#openRequests.push(open);
     this.#queue.scheduleEvent(this.#queue.now + timeout, open);
-    this.#network.send(connection.requestLink, serialise(body), true, deliverRequest, open, client);
+    this.#network.send(connection.requestLink, serialise(body), true, this.#deliver, open, client);
   }
 
   reply(from: NodeId, request: RequestId, response: Message): void {
+    this.#probe?.onReply(request, response);
     const connection = this.#connectionTo(from);
     const pendingRequest = this.#openRequests[request - this.#firstRequestId];
     const open = pendingRequest?.connection === connection ? pendingRequest : undefined;
@@ -151,6 +146,16 @@ export class Requests {
   }
 
   // These callbacks are shared by all requests, to avoid allocating closures for each.
+  readonly #deliver = (message: Message, { request, connection, nodeGeneration }: PendingRequest): void => {
+    if (connection.node.generation === nodeGeneration)
+      connection.node.runOnNode(this.#handle, request, message);
+  };
+
+  readonly #handle = (node: Node, request: RequestId, message: Message): void => {
+    this.#probe?.onRequest(request);
+    node.onRequest(request, message);
+  };
+
   readonly #onTimeout = (openRequest: PendingRequest): void =>
     this.#completeRequest(openRequest, { kind: 'no-answer', why: 'timeout' });
   readonly #onConnectionClosed = (_: Message, openRequest: PendingRequest): void =>

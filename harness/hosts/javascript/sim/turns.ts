@@ -3,7 +3,7 @@
  * continuations that follow from it. The node owns the thread for its whole turn, so everything that runs then is its own.
  *
  * Node.js drains those callbacks, and reports unhandled rejections, between any two `setImmediate` callbacks. Each such callback
- * therefore does one thing: it begins a turn, or it runs one event of the harness.
+ * therefore ends as soon as it has begun a turn, or settled a promise of the harness.
  */
 import type { EventQueue } from './event-queue.ts';
 import { leaveNode } from './guard.ts';
@@ -34,9 +34,14 @@ export class Turns {
     work.then(done, done);
 
     const step = (): void => {
-      if (this.#endTurn() || timeline.hold !== undefined || isDone || this.#beginTurn()) return;
-      if (!queue.step(limit))
-        throw new Error(`the simulation did not end within ${limit / 1000} s of virtual time`);
+      this.#endTurn();
+      for (let events = 0; events < BATCH_SIZE; events++) {
+        // The promises of the harness must continue before the next turn or event.
+        if (timeline.consumeSettledFlag() || timeline.hold !== undefined || isDone) return;
+        if (this.#notifications.length > 0 || this.#beginTurn()) return;
+        if (!queue.step(limit))
+          throw new Error(`the simulation did not end within ${limit / 1000} s of virtual time`);
+      }
     };
     while (!isDone) {
       while (timeline.hold !== undefined) await timeline.hold;
@@ -71,14 +76,11 @@ export class Turns {
     return true;
   }
 
-  /** Returns whether the harness was called, whose promises must then be drained. */
-  #endTurn(): boolean {
+  #endTurn(): void {
     leaveNode();
-    if (this.#notifications.length === 0) return false;
-
+    if (this.#notifications.length === 0) return;
     const notifications = this.#notifications;
     this.#notifications = [];
     for (const notify of notifications) notify();
-    return true;
   }
 }

@@ -1,0 +1,135 @@
+/**
+ * Records which code of a simulated system's own files runs in this thread. The result has the form of a program's coverage,
+ * with a file for a binary, and with a block for each function and each statement.
+ */
+import { readFileSync } from 'node:fs';
+import type { Profiler } from 'node:inspector';
+import { Session } from 'node:inspector/promises';
+import { relative } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { parse, type AnyNode, type Program } from 'acorn';
+import { convert } from 'ast-v8-to-istanbul';
+import { compiledTextOf } from '../../../platform/node/modules/compile.ts';
+import { packCodeMap } from '../../../tracer/index.ts';
+import { ownFilesOf } from '../../hosts/javascript/user-system.ts';
+import { loadModuleSystem, systemFileOf } from '../../hosts/system.ts';
+import type { SavedCode } from '../../store/coverage/reached-code.ts';
+
+type FileCoverage = Awaited<ReturnType<typeof convert>>[string];
+type Position = FileCoverage['statementMap'][string]['start'];
+
+/** Matches the text before a function that takes its name from a variable or a property. */
+const ASSIGNED_NAME = /([\w$#]+)\s*[:=]\s*$/;
+
+export class SourceCoverage {
+  readonly #session = new Session();
+  readonly #root: string;
+  readonly #programs = new Map<string, Program>();
+
+  private constructor(system: string) {
+    this.#root = systemFileOf(system);
+  }
+
+  /** Must precede the first use of the system, because V8 counts blocks only in code that it compiles afterwards. */
+  static async start(system: string): Promise<SourceCoverage> {
+    const coverage = new SourceCoverage(system);
+    const session = coverage.#session;
+    session.connect();
+    await session.post('Profiler.enable');
+    await session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
+
+    // Loading runs the nodes with default options, which is not part of any seed.
+    await loadModuleSystem(system);
+    await session.post('Profiler.takePreciseCoverage');
+    return coverage;
+  }
+
+  /** Returns what has run since the previous call. A file has its map the first time. */
+  async take(): Promise<SavedCode> {
+    const { result: scripts } = await this.#session.post('Profiler.takePreciseCoverage');
+    const files: SavedCode = [];
+    for (const file of ownFilesOf(this.#root)) {
+      const code = compiledTextOf(file);
+      if (code === undefined) continue;
+      const isNew = !this.#programs.has(file);
+      if (isNew) this.#programs.set(file, parse(code, { ecmaVersion: 'latest' }));
+
+      const covered = await convertFile(file, code, this.#programs.get(file)!, scripts);
+      if (covered === undefined) continue;
+      const counts = [...Object.values(covered.f), ...Object.values(covered.s)];
+      const path = relative(process.cwd(), file);
+      const blocks = counts.flatMap((count, block) => (count > 0 ? block : []));
+      // Without a time for each function, none can be ranked as code for faults.
+      files.push({
+        id: path,
+        path,
+        blocks,
+        ...(isNew && {
+          map: mapOf(path, code, covered),
+          calmFunctions: Object.values(covered.f).map((_, block) => block),
+        }),
+      });
+    }
+    return files;
+  }
+}
+
+async function convertFile(
+  file: string,
+  code: string,
+  ast: Program,
+  scripts: readonly Profiler.ScriptCoverage[],
+): Promise<FileCoverage | undefined> {
+  const url = pathToFileURL(file).href;
+  // Node.js may also have imported the file itself, without the function that encloses the compiled text.
+  const isWrapper = ({ ranges }: Profiler.FunctionCoverage): boolean =>
+    ranges[0]!.endOffset === code.length - 1;
+  const coverage = scripts.find((script) => script.url === url && script.functions.some(isWrapper));
+  const source = readFileSync(file, 'utf8');
+
+  const files = await convert<AnyNode, Program>({
+    code,
+    ast,
+    coverage: coverage ?? { url, functions: [] },
+    ignoreNode(node) {
+      const isAdded = node.type === 'FunctionDeclaration' && !source.includes(node.id!.name);
+      if (isAdded || code.startsWith('Object.defineProperty(exports,', node.start))
+        return 'ignore-this-and-nested-nodes';
+      return node.end > code.lastIndexOf('\n');
+    },
+  });
+  return Object.values(files)[0];
+}
+
+function mapOf(path: string, code: string, { fnMap, statementMap }: FileCoverage): string {
+  const lines = code.split('\n');
+  const declared = Object.values(fnMap);
+  const functions = declared.map(({ name, decl: { start } }, block) => {
+    const text = lines[start.line - 1]!;
+    const method = /^(?:(?:static|async|get|set) |\*)*(?!async\b|function\b)([\w$#]+)\s*\(/.exec(
+      text.slice(start.column),
+    );
+    const ownName = name.startsWith('(')
+      ? (method ?? ASSIGNED_NAME.exec(text.slice(0, start.column)))?.[1]
+      : name;
+    return { name: `${ownName ?? '(anonymous)'}:${start.line}`, blocks: [block], lines: [[0, start.line]] };
+  });
+
+  const topLevel: (typeof functions)[number] = { name: '(top level)', blocks: [], lines: [] };
+  for (const [nth, { start }] of Object.values(statementMap).entries()) {
+    const innermost = declared.findLastIndex(
+      ({ loc }) => !isBefore(start, loc.start) && isBefore(start, loc.end),
+    );
+    const owner = functions[innermost] ?? topLevel;
+    owner.blocks.push(functions.length + nth);
+    owner.lines.push([0, start.line]);
+  }
+
+  const mapped = [topLevel, ...functions]
+    .filter(({ blocks }) => blocks.length > 0)
+    .map((func) => ({ ...func, package: path, isOwn: true }));
+  return packCodeMap({ functions: mapped, files: [path], hasInlinedCode: false }).toString('base64');
+}
+
+const isBefore = (one: Position, other: Position): boolean =>
+  (one.line - other.line || one.column - other.column) < 0;

@@ -1,0 +1,95 @@
+/** Replays a simulation under Node.js's inspector, and stops in the user's code. */
+import inspector from 'node:inspector';
+import { SetupError } from '../../../platform/node/setup-error.ts';
+import { nodeNames } from '../../plan/node-names.ts';
+import { describeFrame, locateTargets, type SourcePlace } from '../../run/plan/source/locate.ts';
+import { replayWithProbe, type ReplayProbe } from '../../run/plan/source/replay.ts';
+import { citedOperations, targetsOf, type SourceTarget } from '../../run/plan/source/targets.ts';
+import type { PlanRecording } from '../recording/plan-recording.ts';
+import type { StopPointOptions } from './stop-point.ts';
+
+/** Chrome and VS Code look for this port. Whoever connects can run any code, so only loopback is offered. */
+const DEFAULT_PORT = 9229;
+
+export interface SimulationDebugOptions extends Pick<StopPointOptions, 'node' | 'at' | 'op'> {
+  readonly port: number | undefined;
+  readonly write: (line: string) => void;
+}
+
+/** Returns whether the replay was the recorded run. Blocks the thread until a debugger attaches, and while that has stopped it. */
+export async function debugSimulation(
+  recording: PlanRecording,
+  options: SimulationDebugOptions,
+): Promise<boolean> {
+  const { port = DEFAULT_PORT, write } = options;
+  const run = { plan: recording.plan, history: recording.run.history, signal: new AbortController().signal };
+  if (inspector.url() !== undefined)
+    throw new SetupError(
+      'a debugger is already enabled for this process; run "faultline debug" in an ordinary terminal',
+    );
+
+  const places = await locateTargets(run, chosenTargets(recording, options));
+  if (places === undefined) return false;
+  const { stop } =
+    places.find(({ stop: one }) => one && (options.node ?? one.turn.node) === one.turn.node) ?? {};
+  if (stop === undefined)
+    throw new SetupError('none of your code ran there; choose an event with --op, or with --at and --node');
+  for (const { sentences } of places) sentences.forEach((sentence) => write(sentence));
+
+  inspector.open(port, '127.0.0.1');
+  if (inspector.url() === undefined)
+    throw new SetupError(`port ${port} is not free; choose another with --listen PORT`);
+  write(`The replay will stop on ${stop.turn.node}, in ${describeFrame(stop.frame)}.`);
+  write('Waiting for a debugger: open chrome://inspect in Chrome, or attach to this port in VS Code.');
+  inspector.waitForDebugger();
+
+  const session = new inspector.Session();
+  try {
+    return await replayWithProbe(run, stoppingProbe(session, stop));
+  } finally {
+    session.disconnect();
+    inspector.close();
+  }
+}
+
+function chosenTargets(
+  { plan, run, verdict }: PlanRecording,
+  { node, at, op }: SimulationDebugOptions,
+): readonly SourceTarget[] {
+  const nodes = nodeNames(plan);
+  if (node !== undefined && !nodes.includes(node))
+    throw new SetupError(`the run has no node ${node}; its nodes are ${nodes.join(', ')}`);
+  if (at === 'end') throw new SetupError('no code runs at the end of a simulation; give --at a time');
+  if (op !== undefined) return citedOperations(run.history, { indexes: [op], values: [] });
+
+  const ofFailure = at === undefined && verdict !== undefined ? targetsOf(run.history, verdict) : [];
+  return ofFailure.length > 0
+    ? ofFailure
+    : [{ kind: 'time', time: typeof at === 'number' ? at * 1e6 : 0, node }];
+}
+
+/** A breakpoint of this process's own session stops the attached debugger too. */
+function stoppingProbe(
+  session: inspector.Session,
+  { turn, frame }: NonNullable<SourcePlace['stop']>,
+): ReplayProbe {
+  const ignore = (): void => {};
+  let turns = 0;
+  session.connect();
+  session.post('Debugger.enable');
+
+  return {
+    beforeTurn() {
+      if (++turns !== turn.number) return;
+      session.post('Debugger.setBreakpoint', { location: frame.location }, (_, { breakpointId }) =>
+        session.once('Debugger.paused', () => session.post('Debugger.removeBreakpoint', { breakpointId })),
+      );
+    },
+    onEntry: () => false,
+    onStart: ignore,
+    afterTurn: ignore,
+    onSent: ignore,
+    onRequest: ignore,
+    onReply: ignore,
+  };
+}
