@@ -65,7 +65,7 @@ function describeFrame({ type, payload }: Frame): Message {
   return { type: 'ws close', code: payload.readUInt16BE(), ...contentOf(payload.subarray(2)) };
 }
 
-/** JSON is parsed, so that secrets are recognized by the names of their fields. */
+/** JSON is shown as such, unless parsing would change it, as it does a large integer. */
 function contentOf(bytes: Buffer): { readonly [field: string]: Json } {
   if (bytes.length === 0) return {};
   const whole = bytes.length <= MAX_SHOWN_BYTES && isUtf8(bytes) ? bytes.toString() : undefined;
@@ -73,7 +73,8 @@ function contentOf(bytes: Buffer): { readonly [field: string]: Json } {
 
   const text = SINGLE_CHUNK.exec(whole)?.[1] ?? whole;
   try {
-    return /^[[{]/.test(text) ? { json: JSON.parse(text) as Json } : { text };
+    const json = /^[[{]/.test(text) ? (JSON.parse(text) as Json) : undefined;
+    return json !== undefined && JSON.stringify(json) === text.trimEnd() ? { json } : { text };
   } catch {
     return { text };
   }

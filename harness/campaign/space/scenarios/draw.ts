@@ -68,7 +68,8 @@ export function drawScenarios(
     drafts.push(draft);
   }
   const drawn = drafts.flatMap((draft) => draft.nemesis ?? []).filter((one) => fitsRun(one, scene));
-  const nemesis = withNamedPowerLosses(space.program ? withCertainFault(drawn, scene) : drawn, space);
+  const mayMissAll = space.program !== undefined || space.dense?.usesSockets === true;
+  const nemesis = withNamedPowerLosses(mayMissAll ? withCertainFault(drawn, scene) : drawn, space);
   return { ...drafts.reduce((all, draft) => ({ ...draft, ...all })), nemesis, time, scenarios: names };
 }
 
