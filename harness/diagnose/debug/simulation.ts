@@ -1,8 +1,11 @@
 /** Replays a simulation under Node.js's inspector, and stops in the user's code. */
 import inspector from 'node:inspector';
+import { pathToFileURL } from 'node:url';
+import { builtModule } from '../../../platform/node/built.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
+import { threadPool } from '../../../platform/node/thread-pool.ts';
 import { nodeNames } from '../../plan/node-names.ts';
-import { describeFrame, locateTargets, type SourcePlace } from '../../run/plan/source/locate.ts';
+import { describeFrame, type SourcePlace } from '../../run/plan/source/locate.ts';
 import { replayWithProbe, type ReplayProbe } from '../../run/plan/source/replay.ts';
 import { citedOperations, targetsOf, type SourceTarget } from '../../run/plan/source/targets.ts';
 import type { PlanRecording } from '../recording/plan-recording.ts';
@@ -10,6 +13,7 @@ import type { StopPointOptions } from './stop-point.ts';
 
 /** Chrome and VS Code look for this port. Whoever connects can run any code, so only loopback is offered. */
 const DEFAULT_PORT = 9229;
+const THREAD_MEMORY_BYTES = 2 ** 31;
 
 export interface SimulationDebugOptions extends Pick<StopPointOptions, 'node' | 'at' | 'op'> {
   readonly port: number | undefined;
@@ -22,13 +26,17 @@ export async function debugSimulation(
   options: SimulationDebugOptions,
 ): Promise<boolean> {
   const { port = DEFAULT_PORT, write } = options;
-  const run = { plan: recording.plan, history: recording.run.history, signal: new AbortController().signal };
+  const run = { plan: recording.plan, history: recording.run.history };
   if (inspector.url() !== undefined)
     throw new SetupError(
       'a debugger is already enabled for this process; run "faultline debug" in an ordinary terminal',
     );
 
-  const places = await locateTargets(run, chosenTargets(recording, options));
+  const targets = chosenTargets(recording, options);
+  const thread = threadPool(builtModule(import.meta.url, 'locate-worker'), 1, THREAD_MEMORY_BYTES);
+  const places = (await thread.run({ ...run, targets }).finally(() => thread.destroy())) as
+    | readonly SourcePlace[]
+    | undefined;
   if (places === undefined) return false;
   const { stop } =
     places.find(({ stop: one }) => one && (options.node ?? one.turn.node) === one.turn.node) ?? {};
@@ -45,7 +53,10 @@ export async function debugSimulation(
 
   const session = new inspector.Session();
   try {
-    return await replayWithProbe(run, stoppingProbe(session, stop));
+    return await replayWithProbe(
+      { ...run, signal: new AbortController().signal },
+      stoppingProbe(session, stop),
+    );
   } finally {
     session.disconnect();
     inspector.close();
@@ -81,7 +92,9 @@ function stoppingProbe(
   return {
     beforeTurn() {
       if (++turns !== turn.number) return;
-      session.post('Debugger.setBreakpoint', { location: frame.location }, (_, { breakpointId }) =>
+      const { lineNumber, columnNumber = 0 } = frame.location;
+      const place = { url: pathToFileURL(frame.file).href, lineNumber, columnNumber };
+      session.post('Debugger.setBreakpointByUrl', place, (_, { breakpointId }) =>
         session.once('Debugger.paused', () => session.post('Debugger.removeBreakpoint', { breakpointId })),
       );
     },

@@ -66,7 +66,7 @@ interface Ending extends FinalPhase {
   hasGivenUp: boolean;
 }
 
-const STEPS: { readonly [step in FinalStep]: (ending: Ending) => Promise<unknown> | void } = {
+const STEPS: { readonly [step in FinalStep]: (ending: Ending) => unknown } = {
   'await copies': awaitCopies,
   read,
   'compare copies': compareCopies,

@@ -4,7 +4,7 @@ import { readHistory } from '../../../../history/reader.ts';
 import { createOpFromEntry } from '../../../../history/recorder.ts';
 import type { Probe } from '../../../hosts/javascript/sim/node.ts';
 import type { Plan } from '../../../plan/plan.ts';
-import { isSameButForSecrets } from '../../../plan/secrets/status-secrets.ts';
+import { isSameButForSecrets } from '../../../secrets/comparison.ts';
 import { runSimulation, type SimulationOptions } from '../simulation.ts';
 
 export interface RecordedSimulation extends Pick<SimulationOptions, 'schedule' | 'signal'> {
