@@ -94,8 +94,8 @@ function stoppingProbe(
       if (++turns !== turn.number) return;
       const { lineNumber, columnNumber = 0 } = frame.location;
       const place = { url: pathToFileURL(frame.file).href, lineNumber, columnNumber };
-      session.post('Debugger.setBreakpointByUrl', place, (_, { breakpointId }) =>
-        session.once('Debugger.paused', () => session.post('Debugger.removeBreakpoint', { breakpointId })),
+      session.post('Debugger.setBreakpointByUrl', place, (_, breakpoint) =>
+        session.once('Debugger.paused', () => session.post('Debugger.removeBreakpoint', breakpoint)),
       );
     },
     onEntry: () => false,
