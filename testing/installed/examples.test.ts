@@ -289,7 +289,13 @@ describe('in the installed package', { tags: ['deep'] }, () => {
       );
       const system = { name: './store.js', bugs, options: { workload: 'watch' } };
       expect(
-        await run({ system, host: 'sim', workload: { name: './checked.js', rate: '50/s' }, time: '2s' }),
+        await run({
+          system,
+          host: 'sim',
+          workload: { name: './checked.js', rate: '50/s' },
+          time: '2s',
+          onViolation: 'continue',
+        }),
       ).toContain(summary);
     },
   );
