@@ -1,7 +1,6 @@
 /** JSON in checksummed records, the format of all node files. */
 import type { Json } from '../contract.ts';
 import { encodeTextRecord, HEADER_BYTES, type FoundRecord } from './records.ts';
-import { plainJsonRecord } from './plain-json.ts';
 
 const SPACE = 32;
 const OPEN_BRACKET = 91;
@@ -10,7 +9,7 @@ const CLOSE_BRACKET = 93;
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
 export function encodeJson(json: Json): Uint8Array {
-  return plainJsonRecord(json) ?? encodeTextRecord(JSON.stringify(json));
+  return encodeTextRecord(JSON.stringify(json));
 }
 
 /** Decodes UTF-8, or returns `undefined` if invalid. With a valid checksum, that means another program wrote it. */

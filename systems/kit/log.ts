@@ -16,7 +16,6 @@ import type { Disk, DiskToken, Json } from '../contract.ts';
 import { isCount, isList, isObject } from '../../history/json.ts';
 import { CorruptFile, decodeText, encodeJson, parseAll, parseJson } from './json-records.ts';
 import { encodeRecord, scanRecords } from './records.ts';
-import { encodeEntriesRecord } from './run-record.ts';
 import { allocateBytes } from './slab.ts';
 
 const LOG_FILE = 'log';
@@ -131,7 +130,7 @@ export class Log<Entry extends LogEntry> {
     this.#truncateAfter(from - 1);
     this.#scannedIndex = Math.min(this.#scannedIndex, from - 1);
     for (const entry of entries) this.#entries.push(entry);
-    this.#disk.append(LOG_FILE, encodeEntriesRecord(from, entries));
+    this.#disk.append(LOG_FILE, encodeJson({ from, entries }));
     this.#isDirty = true;
     this.sync();
   }

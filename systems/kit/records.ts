@@ -72,7 +72,7 @@ function putAscii(record: Uint8Array, text: string): boolean {
 }
 
 /** Fills in the header of a record whose payload is already in place. */
-export function writeHeader(record: Uint8Array): Uint8Array {
+function writeHeader(record: Uint8Array): Uint8Array {
   putUint32(record, 0, record.length - HEADER_BYTES);
   putUint32(record, 4, crc32(record, HEADER_BYTES, record.length));
   putUint32(record, 8, crc32(record, 0, 8));

@@ -3,7 +3,6 @@
  * faster to make. Nodes never share an object, so one cannot observe another's mutations.
  */
 import type { Json, Message } from '../../../../systems/contract.ts';
-import { specializePerKind } from './copiers.ts';
 
 /** A copied message and its approximate encoded size in bytes. */
 export interface SerialisedMessage {
@@ -14,13 +13,13 @@ export interface SerialisedMessage {
 /** Empty message that represents a connection close travelling over a link. */
 export const CLOSE_MESSAGE: SerialisedMessage = { json: null, size: 0 };
 
-/** Running size of the message being copied, and the helpers that the recompiled `copyObject` needs. */
-const copyContext = { size: 0, copyOf, copyList, put: setOwnProperty };
+/** Running size of the message being copied. */
+let copiedSize = 0;
 
 export function serialise(message: Message): SerialisedMessage {
-  copyContext.size = 0;
+  copiedSize = 0;
   const json = copyOf(message, true) ?? null;
-  return { json, size: copyContext.size };
+  return { json, size: copiedSize };
 }
 
 /**
@@ -30,14 +29,14 @@ export function serialise(message: Message): SerialisedMessage {
 function copyOf(value: unknown, isMessage = false): Json | undefined {
   switch (typeof value) {
     case 'string':
-      copyContext.size += value.length + 2;
+      copiedSize += value.length + 2;
       return value;
     case 'number':
-      copyContext.size += 4;
+      copiedSize += 4;
       if (!Number.isFinite(value)) return null;
       return value === 0 ? 0 : value; // JSON turns -0 into 0
     case 'boolean':
-      copyContext.size += 5;
+      copiedSize += 5;
       return value;
     case 'object':
       break;
@@ -45,10 +44,10 @@ function copyOf(value: unknown, isMessage = false): Json | undefined {
       return undefined;
   }
   if (value === null) {
-    copyContext.size += 4;
+    copiedSize += 4;
     return null;
   }
-  return Array.isArray(value) ? copyList(value) : copierOf(value)(value, isMessage, copyContext);
+  return Array.isArray(value) ? copyList(value) : copyObject(value, isMessage);
 }
 
 /**
@@ -65,11 +64,11 @@ function copyList(list: readonly unknown[]): Json {
     else if (typeof inner === 'number' && inner - inner === 0 && inner !== 0) size += 4;
     else copy[at] = (Array.isArray(inner) ? copyList(inner) : copyOf(inner)) ?? null;
   }
-  copyContext.size += size;
+  copiedSize += size;
   return copy;
 }
 
-function copyObject(value: object, isMessage: boolean, to: typeof copyContext): Json {
+function copyObject(value: object, isMessage: boolean): Json {
   const copy = { ...value } as { [key: string]: Json };
   let size = 2;
   for (const key in copy) {
@@ -85,19 +84,17 @@ function copyObject(value: object, isMessage: boolean, to: typeof copyContext): 
     }
     if (isMessage && key === 'bytes' && inner instanceof Uint8Array) {
       size += 4 + inner.length;
-      to.put(copy, key, inner.slice());
+      setOwnProperty(copy, key, inner.slice());
       continue;
     }
-    const carried = Array.isArray(inner) ? to.copyList(inner) : to.copyOf(inner);
+    const carried = Array.isArray(inner) ? copyList(inner) : copyOf(inner);
     if (carried === undefined) Reflect.deleteProperty(copy, key);
-    else if (key === '__proto__') to.put(copy, key, carried);
+    else if (key === '__proto__') setOwnProperty(copy, key, carried);
     else if (carried !== inner || carried === 0) copy[key] = carried;
   }
-  to.size += size;
+  copiedSize += size;
   return copy;
 }
-
-const copierOf = specializePerKind(copyObject);
 
 /** Sets an own property, even if `key` is `__proto__`. */
 function setOwnProperty(
