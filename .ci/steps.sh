@@ -143,7 +143,7 @@ services() {
 # The README and the pages that walk through examples have their own steps, which also compare the output.
 pages() {
   local page pages=()
-  local walked='guides/(tutorial|guarantees|races|exploring-programs|crashes|debugging|ci)|/(javascript|services|exec|crash-testing)'
+  local walked='guides/(tutorial|your-system|clients|guarantees|races|exploring-programs|crashes|debugging|ci)|/(javascript|services|exec|crash-testing)'
   for page in docs/{guides,reference}/*.md; do [[ $page =~ ($walked)\.md$ ]] || pages+=("$page"); done
   node .ci/pages.mjs systems/README.md "${pages[@]}"
 }
@@ -168,6 +168,10 @@ step computes lockstep 'tracer/|harness/hosts/programs/lockstep/|\.ci/lockstep' 
   'real programs repeat exactly, and none outlives the harness' lockstep
 step computes services 'docs/guides/services|templates/service/|harness/(plan/system|judge/explain)/service|harness/run/plan/load/delivery|nemesis/moments/|harness/campaign/.*/at-send' \
   'the guide for services prints what it shows' services
+step computes guide-program 'docs/guides/your-system|harness/plan/system/clients/http|harness/hosts/programs/nodes/' \
+  'the guide for your own program prints what it shows' walk_through docs/guides/your-system.md
+step computes guide-clients 'docs/guides/clients|harness/plan/system/clients/' \
+  'the guide for clients prints what it shows' walk_through docs/guides/clients.md
 step computes guide-races 'docs/guides/races|docs/reference/exec|harness/campaign/tests/|harness/run/runners/|tracer/probes/holds/' \
   'the guide for races and the reference of exec print what they show' walk_through docs/guides/races.md docs/reference/exec.md
 step computes guide-exploring 'docs/guides/exploring-programs|systems/programs/redis/|harness/campaign/(report|space)/' \

@@ -9,7 +9,7 @@ const MOVED_PAGES = {
   'guides/clients.md': {},
   'guides/compose.md': {},
   'guides/labs.md': {},
-  'guides/machines.md': { 'machines-over-ssh': 'Machines over SSH' },
+  'reference/machines.md': { 'machines-over-ssh': 'Machines over SSH' },
   'guides/sql.md': {},
   'reference/faults.md': {
     clocks: 'The limits of clock faults, such as waits with `pthread_cond_timedwait`',

@@ -14,6 +14,6 @@ test('the plan in the Kubernetes example is valid, and equals the one in the doc
     plan: { host: 'attached' },
   });
   const [, exampleYaml = ''] =
-    /## Kubernetes\n.*?```yaml\n([^`]+)```/s.exec(readDocument('guides/machines.md')) ?? [];
+    /## Kubernetes\n.*?```yaml\n([^`]+)```/s.exec(readDocument('reference/machines.md')) ?? [];
   expect(parse(exampleYaml)).toEqual({ system: (parse(plan) as { system: unknown }).system });
 });

@@ -28,8 +28,8 @@ const PAGES: Readonly<Record<string, string>> = {
   worker: 'reference/campaigns.md#workers',
   merge: 'guides/ci.md#shards',
   maelstrom: 'guides/labs.md#maelstrom-nodes',
-  isolation: 'guides/sql.md#isolation-levels',
-  script: 'guides/sql.md#scripts',
+  isolation: 'reference/sql.md#isolation-levels',
+  script: 'reference/sql.md#scripts',
 };
 
 /** Replaces the table of commands in the index of the manual. */

@@ -169,13 +169,13 @@ export const planSchema = strictObjectSchema({
       .enum(['sticky', 'any'])
       .optional()
       .describe(
-        'With `any`, each operation goes to a [random node](../guides/clients.md#resending-and-routing), as behind a load balancer. Defaults to `sticky`: a client stays with a node that serves it.',
+        'With `any`, each operation goes to a [random node](clients.md#resending-and-routing), as behind a load balancer. Defaults to `sticky`: a client stays with a node that serves it.',
       ),
     resend: z
       .boolean({ error: 'true or false' })
       .optional()
       .describe(
-        'Whether clients [repeat a write](../guides/clients.md#resending-and-routing) until its outcome is known, and sometimes after a success. The system must apply it only once.',
+        'Whether clients [repeat a write](clients.md#resending-and-routing) until its outcome is known, and sometimes after a success. The system must apply it only once.',
       ),
     txnLength: boundedIntegerSchema(1, 100)
       .optional()
@@ -211,7 +211,7 @@ export const planSchema = strictObjectSchema({
   settle: duration({ positive: true })
     .optional()
     .describe(
-      'Time allowed, after all faults are healed, for the final reads to succeed and show all writes. Defaults to 15s, or 90s for `acked-queue`; a program gets [longer for a backlog](services.md#slow-or-lost).',
+      'Time allowed, after all faults are healed, for the final reads to succeed and show all writes. Defaults to 15s, or 90s for `acked-queue`; [some waits are longer](plan.md#settle).',
     ),
   seed: boundedIntegerSchema(0, MAX_SEED)
     .optional()

@@ -115,7 +115,7 @@ describe('built-in clients', { tags: ['deep'] }, () => {
       await checkClient(site, 'postgres', port, 'tester', 'list-append', /password authentication failed/);
 
       writeFileSync(join(site.folder, 'ca.pem'), site.read('cert.pem'));
-      const documented = findCodeBlock('docs/guides/machines.md', 'database: scratch');
+      const documented = findCodeBlock('docs/reference/machines.md', 'database: scratch');
       const { system, ...fields } = parse(documented.replace('db.example', `'127.0.0.1:${port}'`)) as {
         system: object;
       };

@@ -403,9 +403,7 @@ export const programFields = {
     ),
   membership: membershipSchema
     .optional()
-    .describe(
-      'How to [remove and add a member](../guides/your-system.md#changes-of-membership), for the fault `rejoin`.',
-    ),
+    .describe('How to [remove and add a member](programs.md#changes-of-membership), for the fault `rejoin`.'),
   client: clientSchema.optional().describe('How clients send operations to the program.'),
 };
 

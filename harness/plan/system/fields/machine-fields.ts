@@ -46,7 +46,7 @@ export const machineFields = {
     )
     .optional()
     .describe(
-      'The [machines](../guides/machines.md) on which the nodes run, one for each node: a list, or a file with one machine on each line.',
+      'The [machines](machines.md) on which the nodes run, one for each node: a list, or a file with one machine on each line.',
     ),
   ssh: commandLineSchema
     .optional()
