@@ -1,7 +1,7 @@
-/** The assertion error for an unexpected verdict. Works with any test runner. */
 import { AssertionError } from 'node:assert';
 import type { Verdict } from '../../checkers/types.ts';
 
+/** Reports an unexpected verdict, with the explanation as its message. Any test runner shows it as a failed assertion. */
 export class Failed extends AssertionError {
   readonly verdict: Verdict;
 

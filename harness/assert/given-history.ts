@@ -16,7 +16,7 @@ export interface GivenOp extends Omit<Entry, 'value'> {
   readonly time?: number | undefined;
 }
 
-/** The input is not a valid history. The message gives the position and what was expected. */
+/** Reports that the input is not a valid history. The message gives the position and what was expected. */
 export class HistoryMistake extends TypeError {
   override readonly name = 'HistoryMistake';
 }

@@ -1,6 +1,6 @@
 /**
  * The package's public API: assertions for any test runner (`node:test`, …), and what a custom
- * system is written with. Vitest matchers are in `faultline/vitest`.
+ * system is written with. Vitest matchers are in `faultline/vitest`. Every name here is a promise to users.
  */
 import { emitCaveats } from './caveats.ts';
 import { Failed } from './failed.ts';
@@ -28,14 +28,56 @@ export {
 export { explore, type ExploreOptions } from './explore.ts';
 export { PlanMistake, type PlanFields, type PlanObject } from './plan-fields.ts';
 export { runPlan, type RunPlanOptions } from './run.ts';
-export * from '../../systems/define/index.ts';
+export { CallError, defineSystem, Refused } from '../../systems/define/index.ts';
+export type {
+  Call,
+  CallHandler,
+  CallTarget,
+  NodeFunction,
+  NodeTools,
+  Operation,
+  Operations,
+  OptionSpecs,
+  StartedNode,
+  Storage,
+  SystemDefinition,
+} from '../../systems/define/index.ts';
 export type { CampaignReport } from '../campaign/report/report.ts';
 export type { RunOutcome } from '../run/plan/run.ts';
 export type { Caveat } from '../../checkers/caveats.ts';
 export type { RunVerdict } from '../store/verdict.ts';
 export { ILLEGAL, type Model } from 'porcupine-ts';
-export type * from '../../systems/contract.ts';
-export type * from '../../systems/program.ts';
+export type {
+  ActionEnd,
+  Answer,
+  Broken,
+  Client,
+  ClientEnv,
+  Completion,
+  Disk,
+  DiskCompletion,
+  DiskToken,
+  Env,
+  Invariant,
+  Invocation,
+  Json,
+  Message,
+  Node,
+  NodeAction,
+  NodeId,
+  NodeSample,
+  NodeStatus,
+  OptionSpec,
+  OptionValue,
+  OptionValues,
+  ProgramStatus,
+  RequestId,
+  System,
+  SystemConfig,
+  TimerId,
+  WithBytes,
+} from '../../systems/contract.ts';
+export type { Address, Credentials, ProgramEnv } from '../../systems/program.ts';
 export type {
   ClientModule,
   ClientOptions,
@@ -45,10 +87,42 @@ export type {
 } from '../plan/system/clients/function-client.ts';
 export type { CheckedOperation, HistoryCheck, HistoryCheckResult } from '../../checkers/workload-check.ts';
 export type { UserWorkload as Workload } from '../plan/catalogue/user-workload.ts';
+export type {
+  Action,
+  ActionSkipped,
+  AnySystem,
+  bytesOf,
+  Command,
+  Executable,
+  isProgram,
+  Job,
+  Kind,
+  MembershipSteps,
+  NodeProgram,
+  NodesByKind,
+  PrintedStatus,
+  Program,
+  ProgramNode,
+  ProgramSystem,
+  ProgramVersion,
+  ReportedStatus,
+  RunOn,
+  RunShape,
+  RunTiming,
+  SentStatement,
+  StopSignal,
+  SystemTraits,
+  Trace,
+  WeakMode,
+} from './deprecated.ts';
 
 /**
- * Rejects with `Failed`, whose message is the explanation, if the history is not linearizable or the check is
- * inconclusive. Rejects with `HistoryMistake` if the input is not a valid history.
+ * Asserts that a history is linearizable. Rejects with `Failed`, whose message is the explanation, if it is not or if the
+ * check is inconclusive. Rejects with `HistoryMistake` if the input is not a valid history.
+ *
+ * @example
+ * await assertLinearizable(history, 'register');
+ * await assertLinearizable('history.edn', 'register', { init: 0 });
  */
 export async function assertLinearizable(
   history: GivenHistory,

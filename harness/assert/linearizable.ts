@@ -132,8 +132,12 @@ interface CheckOutcome {
 }
 
 /**
+ * Checks whether a history is linearizable, and resolves with the verdict and its explanation, whatever the verdict is.
  * `model` is optional for a run folder, whose plan names the model, and for a file from which it can be inferred.
  * Rejects with `HistoryMistake` if the history is invalid or ambiguous.
+ *
+ * @example
+ * const { verdict, message } = await judgeHistory(history, 'register');
  */
 export async function judgeHistory(
   history: GivenHistory,

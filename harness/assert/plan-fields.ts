@@ -38,7 +38,7 @@ export type PlanFields = { readonly [field: string]: unknown };
 /** `['system.nodes=1']`, or `{ 'system.nodes': 1 }`. */
 export type Settings = readonly string[] | { readonly [path: string]: unknown };
 
-/** The plan is invalid and nothing was started. The message lists every error with its position. */
+/** Reports an invalid plan, of which nothing was started. The message lists every error with its position. */
 export class PlanMistake extends Error {
   override readonly name = 'PlanMistake';
 }

@@ -43,8 +43,12 @@ const OPTION_RULES: OptionRules<RunPlanOptions> = {
 };
 
 /**
+ * Runs a plan once, from a file or an object.
  * Resolves if the verdict is the one that the plan expects. Rejects with `Failed` for any other verdict, with
  * `PlanMistake` for an invalid plan or option, and with the underlying error if the run fails.
+ *
+ * @example
+ * const { folder, verdict } = await runPlan('plan.yaml', { host: 'sim', seed: 1 });
  */
 export async function runPlan(
   plan: string | URL | PlanObject,

@@ -21,12 +21,19 @@ import {
 export { runPlan } from './run.ts';
 
 interface CustomMatchers<R> {
-  /** Must be awaited. If the check is inconclusive, the assertion fails both with and without `.not`. */
+  /**
+   * Asserts that a history is linearizable. Must be awaited. If the check is inconclusive, the assertion fails both with
+   * and without `.not`.
+   *
+   * @example
+   * await expect(history).toBeLinearizable('register');
+   */
   toBeLinearizable(model?: GivenModel, options?: LinearizableOptions): Promise<R>;
   /** Asserts that registers or growing sets keep a weaker guarantee, such as `causal`. */
   toSatisfyGuarantee(guarantee: Guarantee, options?: GuaranteeOptions): Promise<R>;
   /** Asserts that the transactions (`f: 'txn'`) are serializable. Real-time order is not required. */
   toBeSerializable(options?: IsolationOptions): Promise<R>;
+  /** Asserts that the transactions satisfy an isolation level, such as `snapshot-isolation`. */
   toSatisfyLevel(level: RequestedLevel, options?: IsolationOptions): Promise<R>;
 }
 

@@ -8,7 +8,7 @@ export class Refused extends Error {
   readonly definite = true;
 }
 
-/** A call has failed. Its handler may have run nevertheless. */
+/** Reports that a call to a node has failed. The call's handler may have run nevertheless. */
 export class CallError extends Error {
   override readonly name = 'CallError';
   /** `timeout` if no answer arrived, `refused` if the handler threw a `Refused`, and `error` if it threw anything else. */

@@ -1,4 +1,3 @@
-/** Defines a system whose node is one async function. The result is an ordinary `System`, for the hosts `sim` and `process`. */
 import type { System } from '../contract.ts';
 import { createClient } from './client.ts';
 import { UsageError } from './errors.ts';
@@ -15,6 +14,8 @@ const MEMBERS =
   );
 
 /**
+ * Defines a system whose node is one async function. The result is an ordinary `System`, for the hosts `sim` and `process`.
+ *
  * ```ts
  * export default defineSystem(async ({ peers, call, storage }) => {
  *   const store = (key: string, value: string) => storage.set(key, value);
