@@ -85,7 +85,7 @@ const exported = async (path) => Object.keys(await import(pathToFileURL(resolve(
 const manifest = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8'));
 const exports = {
   faultline: await exported(manifest.exports['.'].default),
-  'faultline/porcupine': await exported('checkers/porcupine/dist/published.js'),
+  'faultline/porcupine': await exported(manifest.exports['./porcupine'].default),
 };
 const text = JSON.stringify({ options, outputs, exports });
 writeFileSync(join(folder, 'release.json'), text.replaceAll(folder, '.').replaceAll(resolve(checkout), '.'));
