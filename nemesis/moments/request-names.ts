@@ -17,9 +17,7 @@ const POSTGRES = {
   laterExecution: /E\0\0\0[\t-@][ -~]*\0/,
 } as const;
 const MYSQL = {
-  // eslint-disable-next-line no-control-regex -- the code of the command
   preparation: /^[^]{2}\0\0\x16\s*[ -~]{3}/,
-  // eslint-disable-next-line no-control-regex -- the code of the command
   execution: /^[^]{3}\0\x17([^]{4})/,
 } as const;
 

@@ -71,8 +71,8 @@ function fold(repeats: readonly TraceEvent[], next: number): readonly TraceEvent
   const idle = repeats.filter(({ time }) => time < next - ACTIVITY_NS);
   if (idle.length <= MAX_LISTED) return repeats;
 
-  const { time, kind } = idle[0]!;
+  const { time } = idle[0]!;
   const span = `${Math.floor(time / 1e6) / 1e3}s..${Math.ceil(idle.at(-1)!.time / 1e6) / 1e3}s`;
   const text = `… ${plural(idle.length, 'event')} of the final wait repeat earlier ones; --time ${span} lists them`;
-  return [{ time, kind, nodes: [], text }, ...repeats.slice(idle.length)];
+  return [{ time, kind: 'event', nodes: [], text }, ...repeats.slice(idle.length)];
 }

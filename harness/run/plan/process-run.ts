@@ -290,7 +290,7 @@ function hostOptionsOf(
 }
 
 /** Writes the messages between nodes to the run folder, for hosts that provide them only at the end. */
-async function saveMessageLog(host: Host | undefined, { plan, folder, timeline }: RunContext): Promise<void> {
+async function saveMessageLog(host: Host | undefined, { folder, timeline }: RunContext): Promise<void> {
   const messages = await host?.messages?.();
   if (messages === undefined) return;
   const start = performance.now() - timeline.now();

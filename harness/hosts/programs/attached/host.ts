@@ -4,7 +4,7 @@ import { lookup } from 'node:dns/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorText } from '../../../../nemesis/holds.ts';
 import { CLIENTS, type Link, type NodeState, type PastPoint } from '../../../../nemesis/host.ts';
-import type { ClientEnv, Json, NodeId, ProgramStatus } from '../../../../systems/contract.ts';
+import type { ClientEnv, Json, NodeId } from '../../../../systems/contract.ts';
 import type { ProgramEnv, RunOn } from '../../../../systems/program.ts';
 import { withTimeout } from '../../../../systems/programs/wire/within.ts';
 import type { Topology } from '../../topology.ts';
@@ -131,7 +131,6 @@ class AttachedHost implements Host {
 
   async status(node: NodeId, timeout = 500): Promise<HostStatus | undefined> {
     const incarnation = this.#incarnations.get(node) ?? 0;
-    const { roles } = this.#options.system;
     const statusPromise = this.#options.system.program.status?.(
       this.#programEnv(0),
       node,

@@ -33,7 +33,7 @@ export async function startInOrder(
     if (migrators.some((other) => earlierOf(other).includes(kind))) return [];
     return migrators.filter((other) => earlierOf(other).some((name) => earlierOf(kind).includes(name)));
   };
-  const migrations = new Map(migrators.map((kind) => [kind, deferred<void>()]));
+  const migrations = new Map(migrators.map((kind) => [kind, deferred<undefined>()]));
   const migrationsOf = (names: readonly string[]): Promise<unknown> =>
     Promise.all(names.map((name) => migrations.get(name)!.promise));
   const completion = async (names: readonly string[]): Promise<void> => {
@@ -63,7 +63,7 @@ export async function startInOrder(
       await migrationsOf(related.slice(0, related.indexOf(name!)));
       await setUpOnce(first);
       await readiness.awaitWhileAlive(first.migrate(), nodes);
-      migrations.get(name!)!.resolve();
+      migrations.get(name!)!.resolve(undefined);
     }
     if (related.length > 0) await migrationsOf(related);
 
