@@ -33,7 +33,7 @@ export default defineSystem({
     }, 100);
     return {
       calls: { read, write },
-      status: () => ({ role: id === 'n1' ? 'leader' : 'follower', term }),
+      status: () => ({ role: id === 'n1' ? 'leader' : 'follower', term, commit: 1 }),
       operations: {
         async get({ key }) {
           if (id === 'n2' && bugs.includes('refuses')) throw new Refused('not the leader'); // begins
