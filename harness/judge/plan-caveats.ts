@@ -12,10 +12,29 @@ import { hosts } from '../hosts/registry.ts';
 import { isSystemPath } from '../hosts/system-path.ts';
 import type { Plan } from '../plan/plan.ts';
 import { hasInvariants } from '../plan/system/chosen-invariants.ts';
+import { dependencyOf } from '../plan/system/service.ts';
 import { readRunLogs } from './logs.ts';
 
 export function caveatsOfPlan(plan: Plan, system: SystemTraits, workload: Workload): readonly Caveat[] {
-  return [...unusedInvariants(plan, system), ...unusedOperations(plan, system, workload)];
+  return [
+    ...unusedInvariants(plan, system),
+    ...unusedOperations(plan, system, workload),
+    ...unusedVariables(plan),
+  ];
+}
+
+function unusedVariables({ system }: Plan): readonly Caveat[] {
+  return Object.values(system.described?.kinds ?? {}).flatMap((kind) =>
+    Object.entries(kind.env ?? {})
+      .filter(([name, value]) => dependencyOf(kind)?.imageSetting.test(`${name}=${String(value)}`))
+      .map(([name]): Caveat => ({
+        check: 'plan',
+        part: name,
+        cause: 'host-limit',
+        reason: `\`${name}\` has no effect on a built-in server`,
+        remedy: 'give settings in `args`, and create users and databases in `migrate`',
+      })),
+  );
 }
 
 /** A plan that lists its `checks` gets no others. */

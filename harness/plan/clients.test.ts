@@ -124,8 +124,7 @@ test.each([
 });
 
 test.each([
-  ['POSTGRES_USER: postgres, POSTGRES_PASSWORD: x', '', /^$/],
-  ['POSTGRES_USER: shop', '', /POSTGRES_USER` would have no effect/],
+  ['POSTGRES_USER: shop, POSTGRES_PASSWORD: x', '', /^$/],
   ['', "headers: { authorization: 'Bearer ${TOKEN}' }", /unknown placeholder `\{TOKEN\}`/],
   ['', "delete: { do: 'GET /', ok: 200, to: ap }", /^system.client.delete.to: unknown node or kind/],
   ['', "delete: { do: 'GET /', ok: 200, to: db }", /does not answer HTTP/],

@@ -48,7 +48,6 @@ export function checkDependencies(data: unknown): Diagnostic[] {
         'name a kind of your own, or query the server in a rule',
       ),
     ),
-    ...names.flatMap((name) => checkImageSettings(name, ownProperty(kinds, name))),
     ...names.flatMap((name) =>
       mappingEntries(ownProperty(kinds, name)).flatMap(([field, value]) =>
         refuse(
@@ -62,17 +61,6 @@ export function checkDependencies(data: unknown): Diagnostic[] {
       ),
     ),
   ];
-}
-
-function checkImageSettings(name: string, kind: unknown): Diagnostic[] {
-  return mappingEntries(ownProperty(kind, 'env')).flatMap(([variable, value]) =>
-    refuse(
-      dependencyOf(kind)?.imageSetting.test(`${variable}=${String(value)}`) === true,
-      ['kinds', name, 'env', variable],
-      `${inBackticks(variable)} would have no effect: only a container image reads it, not a built-in server`,
-      "remove it; give the server its settings in `args`, and create users and databases in your service's `migrate`",
-    ),
-  );
 }
 
 /** Refuses a `cwd` that could not take effect, because the node's command is not a program of the plan on this machine. */
