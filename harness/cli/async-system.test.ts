@@ -190,7 +190,9 @@ describe('a shared library that keeps state between runs', () => {
   const search = ['--seeds', '6', '--jobs', '1', '--no-shrink'];
 
   test('is named with the first event that differs', async () => {
-    const { withPlan, faultline } = project(library('generate: () => ++state.count + " " + process.ppid'));
+    const { withPlan, faultline } = project(
+      library('generate: () => ++state.count + " " + performance.nodeTiming.bootstrapComplete'),
+    );
     const plan = ['workload: { name: unique-ids, clients: 2, rate: 20/s }', 'explore: { faults: [] }'];
     expect(await withPlan('explore', plan, ...search)).toMatch(
       /^exit 0.*seed does not repeat.*first event that differs is op \d+: `ok generate/s,
