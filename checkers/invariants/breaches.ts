@@ -39,6 +39,7 @@ export class InvariantViolationTracker {
   readonly #statusCountByNode = new Map<string, number>();
   /** Set from the first fault on that may have changed the members. */
   memberChange: Excuse | undefined;
+  hasSeenFacts = false;
   onBug: ((invariant: string, bug: string) => void) | undefined;
   readonly #rejoinedNodes = new Set<Json>();
 
@@ -111,6 +112,7 @@ export class InvariantViolationTracker {
       (this.#statusCountByNode.get(node) ?? 0) + (status === undefined ? 0 : 1),
     );
     deepFreeze(status?.facts);
+    this.hasSeenFacts ||= status?.facts !== undefined;
     const invariantViolations: InvariantViolation[] = [];
     for (const watched of this.#invariantStates) {
       if (watched.breach !== undefined || watched.bug !== undefined) continue;

@@ -158,16 +158,26 @@ export class InvariantsChecker implements Checker {
     );
   }
 
-  /** Returns the invariants of a program that had nothing to check, by name. */
+  /** Returns the invariants that had nothing to check, by name. */
   #untestedInvariants(): ReadonlyMap<string, { readonly why: string; readonly isDefault: boolean }> {
     return new Map(
-      this.#breaches.states.flatMap(({ invariant }) => {
-        if (!(invariant instanceof PerGroupInvariant)) return [];
-        const reason = invariant.missingEvidence();
-        return reason === undefined
-          ? []
-          : [[invariant.name, { why: reason, isDefault: invariant.isDefault }] as const];
-      }),
+      this.#breaches.states.flatMap(
+        ({ invariant }): (readonly [string, { why: string; isDefault: boolean }])[] => {
+          if (!(invariant instanceof PerGroupInvariant)) {
+            const lacksFacts =
+              !this.#breaches.hasSeenFacts &&
+              !invariant.compared &&
+              /\bfacts\b/.test(String(Reflect.get(invariant, 'observe')));
+            return lacksFacts
+              ? [[invariant.name, { why: 'no status had `facts`', isDefault: true }] as const]
+              : [];
+          }
+          const reason = invariant.missingEvidence();
+          return reason === undefined
+            ? []
+            : [[invariant.name, { why: reason, isDefault: invariant.isDefault }] as const];
+        },
+      ),
     );
   }
 

@@ -45,7 +45,7 @@ export class Diagnosis {
     const { details = {} } = status as Partial<NodeStatus>;
     const { role, leader } = status;
     const [term, commit] = (['term', 'commit'] as const).map((name) =>
-      details[name] === null ? undefined : status[name],
+      details[name] === null || (role === 'peer' && status[name] === 0) ? undefined : status[name],
     );
     this.#nodes.set(node, {
       lastStatusText: term === undefined ? role : `${role} in term ${term}`,

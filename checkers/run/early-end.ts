@@ -9,7 +9,9 @@ export function adjustForEarlyEnd(results: readonly CheckResult[]): readonly Che
   const others = results.filter(({ checker }) => checker !== 'goals');
   if (!others.some(({ verdict }) => verdict === 'invalid')) return results;
   return others.map((result) =>
-    result.checker === 'non-vacuity' && result.verdict === 'unknown'
+    (result.checker === 'non-vacuity' ||
+      (result.checker === 'invariants' && result.lacksOperations === true)) &&
+    result.verdict === 'unknown'
       ? { ...result, summary: 'not checked: the run ended early', caveats: [] }
       : result,
   );

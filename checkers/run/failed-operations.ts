@@ -40,6 +40,7 @@ export interface FailureContext {
 export class FailedOperations {
   readonly #context: FailureContext;
   readonly #unjudgedReads = new ErrorCounts();
+  readonly #thrownWrites = new ErrorCounts();
   /** The processes that have invoked an operation since the first success. Before that, the system may still be starting. */
   readonly #served = new Set<ProcessId>();
   #hasSucceeded = false;
@@ -81,6 +82,14 @@ export class FailedOperations {
           : undefined,
       });
 
+    const thrown = this.#thrownWrites.mostCommon();
+    if (thrown !== undefined)
+      caveats.push({
+        cause: 'tolerated',
+        part: 'errors',
+        reason: `${plural(this.#thrownWrites.total, 'write')} threw without any fault: ${formatLogLine(thrown.error)}`,
+      });
+
     if (this.#hung !== undefined) {
       const { first, count } = this.#hung;
       caveats.push({
@@ -100,8 +109,16 @@ export class FailedOperations {
     this.#programmingError ??= mistake;
     if (mistake !== undefined || !this.#hasSucceeded) return;
 
-    if (!this.#hasFault && this.#served.has(process) && /^(timeout|no.answer)\b/.test(error))
+    const isUnprovoked = !this.#hasFault && this.#served.has(process);
+    if (isUnprovoked && /^(timeout|no.answer)\b/.test(error))
       (this.#hung ??= { first: op, count: 0 }).count++;
+    else if (
+      isUnprovoked &&
+      op.type === 'info' &&
+      this.#context.isUsersModule &&
+      errorKind(error) === 'definite'
+    )
+      this.#thrownWrites.add(error);
 
     if (MAY_FIND_NOTHING.test(f) || !isReadOp(op) || errorKind(error) !== 'definite') return;
     const mayBeRefusal = this.#context.isUsersModule ? !THROWN_ERROR.test(error) : SERVER_ERROR.test(error);

@@ -6,7 +6,7 @@
  */
 import type { Json, Op } from '../../history/op.ts';
 import { plural } from '../../history/wording.ts';
-import { withCaveats } from '../caveats.ts';
+import { withCaveats, type OwnCaveat } from '../caveats.ts';
 import { CHANCE, DEFECT, INVALID, TOO_FEW_OPERATIONS, valid } from '../conclusion.ts';
 import { timeLeft } from '../limits.ts';
 import { MalformedOpError } from '../objects/objects.ts';
@@ -49,6 +49,7 @@ export class SessionChecker implements Checker {
   readonly #options: SessionOptions;
   readonly #history: SessionHistory;
   #malformed: CheckResult | undefined;
+  #unknownReads = 0;
 
   constructor(guarantee: Guarantee, options: SessionOptions = {}) {
     this.#guarantee = guarantee;
@@ -58,6 +59,7 @@ export class SessionChecker implements Checker {
 
   push(op: Op): void {
     if (this.#malformed !== undefined) return;
+    if (op.type === 'info' && (op.f === 'read' || op.f === 'get')) this.#unknownReads++;
     try {
       this.#history.push(op);
     } catch (error) {
@@ -115,8 +117,24 @@ export class SessionChecker implements Checker {
       ...report(`holds for ${plural(details.operations, 'operation')}`),
       ...valid(staleness.reads),
     };
-    const reason = `${checker} was not put to the test: ${UNTESTED_REASONS[checker]}`;
-    return obligedReads > 0 ? passed : withCaveats(passed, [{ cause: 'not-exercised', reason }]);
+    return withCaveats(passed, this.#caveats(obligedReads));
+  }
+
+  #caveats(obligedReads: number): readonly OwnCaveat[] {
+    const caveats: OwnCaveat[] = [];
+    if (obligedReads === 0 || this.#history.successes.every(({ previous }) => previous === undefined)) {
+      const why =
+        obligedReads === 0 ? UNTESTED_REASONS[this.#guarantee] : 'no process has two successful operations';
+      caveats.push({ cause: 'not-exercised', reason: `${this.#guarantee} was not put to the test: ${why}` });
+    }
+
+    if (this.#unknownReads > 0)
+      caveats.push({
+        cause: 'not-judged',
+        reason: `${plural(this.#unknownReads, 'read')} with an unknown outcome ended a session, so the client's later reads need not see its earlier writes`,
+        remedy: 'record such a read as `fail`',
+      });
+    return caveats;
   }
 }
 

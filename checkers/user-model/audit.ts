@@ -5,11 +5,12 @@
  */
 import { ModelAudit, splittersOf, type Model } from 'porcupine-ts';
 import { isClientOp, type Op } from '../../history/op.ts';
-import { withCaveats } from '../caveats.ts';
+import { withCaveats, type OwnCaveat } from '../caveats.ts';
 import { CHANCE, DEFECT } from '../conclusion.ts';
 import { detailsOf } from '../details.ts';
 import { OperationReader, type Input, type Output } from '../linearizable/operations.ts';
 import { MalformedHistoryError, Pairing } from '../pairing.ts';
+import { isReadOp } from '../run/failed-operations.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { Echoes, withoutResults } from './echoes.ts';
 import { EqualAdvice } from './equal-advice.ts';
@@ -101,7 +102,8 @@ class ModelAuditChecker implements Checker {
     if (result.verdict === 'unknown' && error !== undefined) return this.#unknownResult(error.message);
     if (result.verdict === 'unknown' && advice.text !== undefined)
       return { ...result, summary: `${result.summary}; ${advice.text}` };
-    if (result.verdict !== 'valid' || !audit.acceptsMadeUpResults) return result;
+    if (result.verdict !== 'valid') return result;
+    if (!audit.acceptsMadeUpResults) return withCaveats(result, unjudgedReads(ops, audit));
 
     // The only function whose results the model judges may never have succeeded.
     const succeeded = new Set(ops.filter(({ type }) => type === 'ok').map(({ f }) => f));
@@ -162,6 +164,22 @@ class ModelAuditChecker implements Checker {
   #unknownResult(summary: string): CheckResult {
     return { checker: this.#name, ...DEFECT, summary, details: null };
   }
+}
+
+/** A model may rightly ignore what a write returns. */
+function unjudgedReads(
+  ops: readonly Op[],
+  audit: { acceptsMadeUpResultsOf(f: string): boolean },
+): readonly OwnCaveat[] {
+  const functions = new Set(
+    ops.filter((op) => audit.acceptsMadeUpResultsOf(op.f) && isReadOp(op)).map(({ f }) => f),
+  );
+  return [...functions].map((f) => ({
+    cause: 'not-judged',
+    part: f,
+    reason: `your model also accepts made-up results of ${f}`,
+    remedy: 'return ILLEGAL for a wrong one',
+  }));
 }
 
 /** The later that a reading of the history fails, the more of it that reading explains. */

@@ -1,15 +1,17 @@
 /** The caveats of a run that its history does not show: what the plan leaves unused, and the errors that nodes only log. */
+import { readFileSync } from 'node:fs';
 import type { Caveat } from '../../checkers/caveats.ts';
 import { ModuleRule } from '../../checkers/invariants/consensus/module-rules.ts';
 import { formatLogLine } from '../../checkers/run/crashes/log-lines.ts';
 import { PROGRAMMING_ERROR } from '../../checkers/run/failed-operations.ts';
 import type { Json } from '../../history/op.ts';
 import { joinWithAnd } from '../../history/wording.ts';
-import type { SystemTraits } from '../../systems/contract.ts';
+import type { System, SystemTraits } from '../../systems/contract.ts';
 import { workloads } from '../../workloads/index.ts';
 import type { Workload } from '../../workloads/types.ts';
 import { hosts } from '../hosts/registry.ts';
 import { isSystemPath } from '../hosts/system-path.ts';
+import { resolveModuleFile } from '../hosts/system.ts';
 import type { Plan } from '../plan/plan.ts';
 import { hasInvariants } from '../plan/system/chosen-invariants.ts';
 import { dependencyOf } from '../plan/system/service.ts';
@@ -20,7 +22,57 @@ export function caveatsOfPlan(plan: Plan, system: SystemTraits, workload: Worklo
     ...unusedInvariants(plan, system),
     ...unusedOperations(plan, system, workload),
     ...unusedVariables(plan),
+    ...unusedRules(plan, system),
+    ...unusedExports(plan, system, workload),
   ];
+}
+
+const hasOwnInvariants = ({ invariants = [] }: SystemTraits): boolean =>
+  invariants.some((create) => !(create() instanceof ModuleRule));
+
+/** The fields may have other names, such as `currentTerm`. */
+function unusedRules(
+  plan: Plan,
+  { roles, invariants = [], consensus }: SystemTraits & Pick<System, 'consensus'>,
+): readonly Caveat[] {
+  if (!isSystemPath(plan.system.name) || hosts[plan.host].runs !== 'modules' || consensus === false)
+    return [];
+  if (
+    !roles.includes('leader') ||
+    roles.length < 2 ||
+    invariants.some((create) => create() instanceof ModuleRule)
+  )
+    return [];
+  return [
+    {
+      check: 'invariants',
+      cause: 'advice',
+      reason: 'no rule of consensus was checked, such as one leader in a term',
+      remedy: 'give `status` the fields `term` and `commit`, or set `consensus: false`',
+    },
+  ];
+}
+
+/** These members count only as part of the system or the workload. */
+function unusedExports(plan: Plan, system: SystemTraits, workload: Workload): readonly Caveat[] {
+  const members = [
+    ['system', 'invariants', () => hasOwnInvariants(system)],
+    ['workload', 'check', () => workload.check !== undefined],
+  ] as const;
+  return members.flatMap(([owner, name, isUsed]): readonly Caveat[] => {
+    if (!isSystemPath(plan[owner].name) || isUsed()) return [];
+    const source = readFileSync(resolveModuleFile(plan[owner].name, owner), 'utf8');
+    if (!new RegExp(`^export (const|(async )?function) ${name}\\b`, 'm').test(source)) return [];
+    return [
+      {
+        check: 'plan',
+        part: name,
+        cause: 'not-judged',
+        reason: `the export \`${name}\` was not used`,
+        remedy: `make it a member of the ${owner}`,
+      },
+    ];
+  });
 }
 
 function unusedVariables({ system }: Plan): readonly Caveat[] {
@@ -40,12 +92,10 @@ function unusedVariables({ system }: Plan): readonly Caveat[] {
 /** A plan that lists its `checks` gets no others. */
 function unusedInvariants(
   { checks, system: { name, described } }: Plan,
-  { invariants = [], reportsProgress }: SystemTraits,
+  system: SystemTraits,
 ): readonly Caveat[] {
   const hasRules =
-    hasInvariants(described) ||
-    (isSystemPath(name) &&
-      (reportsProgress || invariants.some((create) => !(create() instanceof ModuleRule))));
+    hasInvariants(described) || (isSystemPath(name) && (system.reportsProgress || hasOwnInvariants(system)));
   if (!hasRules || checks.includes('invariants')) return [];
   return [
     {

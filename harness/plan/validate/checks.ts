@@ -24,7 +24,7 @@ export function validateChecksField(
         message,
         hint: system.isProgram
           ? 'give `status` a role, `term` and `commit`, or declare rules in `system.invariants`'
-          : '`faultline list invariants` shows the built-in ones; a custom system exports its own as `invariants`',
+          : '`faultline list invariants` shows the built-in ones; a custom system has its own in the member `invariants`',
       };
     }
     if (check === 'settled-state' && system?.hasStateRules !== true)

@@ -89,6 +89,11 @@ export class ModelAudit<S, I, O> {
   get acceptsMadeUpResults(): boolean {
     return this.#rejections?.acceptsMadeUpResults === true;
   }
+
+  /** The same for one function. */
+  acceptsMadeUpResultsOf(f: string): boolean {
+    return this.#rejections?.acceptsMadeUpResultsOf(f) === true;
+  }
 }
 
 /** Returns undefined if the time runs out. */

@@ -24,7 +24,7 @@ export class Rejections<I, O> {
   readonly #doubtfulResults = new Map<unknown, string>();
   /** A result that is a mistake unless any function returns `ILLEGAL`. */
   #possibleSubstitute: string | undefined;
-  #hasForged = false;
+  readonly #forgedFunctions = new Set<unknown>();
   /** Whether `step` returned nothing where the model has no such state. */
   lacksReturn = false;
 
@@ -67,8 +67,8 @@ export class Rejections<I, O> {
 
       const forged = forgedOutputs(output, state, samples) as readonly O[];
       // A model that throws at a made-up result has not accepted it.
-      this.#hasForged ||=
-        forged.length > 0 && tryStep(this.#model, state, { input, output: forged[0] }) !== THREW;
+      if (forged.length > 0 && tryStep(this.#model, state, { input, output: forged[0] }) !== THREW)
+        this.#forgedFunctions.add(functionOf(input));
       this.#compareOutputs(state, input, [output, ...forged]);
 
       const after = next === ILLEGAL || next === THREW ? state : next;
@@ -94,8 +94,12 @@ export class Rejections<I, O> {
     return `${neverRejects ? 'never rejects a result: it ' : ''}returned ${result}; return only the next state, or ${IMPORT} to reject a result`;
   }
 
+  acceptsMadeUpResultsOf(f: string): boolean {
+    return this.#forgedFunctions.has(f) && !this.#rejectingFunctions.has(f);
+  }
+
   get acceptsMadeUpResults(): boolean {
-    return this.#hasForged && this.#rejectingFunctions.size === 0;
+    return this.#forgedFunctions.size > 0 && this.#rejectingFunctions.size === 0;
   }
 
   /** A rejection shows as a result that depends on the output. */

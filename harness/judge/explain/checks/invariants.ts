@@ -85,8 +85,12 @@ function observationSentence(
 }
 
 function statusSentence({ node = '', time, index, value }: Op): string {
-  const fields = Object.entries(value as object).filter(
+  const all = Object.entries(value as object).filter(
     ([name, field]) => name !== 'state' && name !== 'incarnation' && typeof field !== 'object',
   );
+  // `defineSystem` fills in these values for a node that reports only facts.
+  const isFiller = all.every(([, field]) => field === 0 || field === 'peer');
+  const facts = getOwnProperty(value, 'facts');
+  const fields = isFiller && facts !== undefined ? [['facts', facts]] : all;
   return observationSentence({ node, time, index, isPrinted: false, fields: Object.fromEntries(fields) });
 }
