@@ -1,6 +1,13 @@
 /** Reports the failed operations that no fault explains. The checks of data ignore failures, so a bug that only causes errors would pass in silence. */
 import { isList } from '../../history/json.ts';
-import { CAS_MISMATCH_ERROR, isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
+import {
+  CAS_MISMATCH_ERROR,
+  isClientOp,
+  type Json,
+  type Op,
+  type OpAttempt,
+  type ProcessId,
+} from '../../history/op.ts';
 import { plural } from '../../history/wording.ts';
 import type { OwnCaveat } from '../caveats.ts';
 import { formatLogLine } from './crashes/log-lines.ts';
@@ -19,6 +26,7 @@ export const PROGRAMMING_ERROR =
   /\b(?:Type|Range|Reference|Assertion|Syntax|URI)Error: (?!fetch failed|terminated).*/s;
 /** Fewer failures in a row can be chance. */
 const MIN_FAILURES = 10;
+const MIN_DUPLICATES = 5;
 
 const stepsOf = ({ f, value }: Op): readonly string[] =>
   f === 'txn' && isList(value) ? value.map((step) => String(isList(step) && step[0])) : [f];
@@ -43,6 +51,8 @@ export class FailedOperations {
   readonly #thrownWrites = new ErrorCounts();
   /** The processes that have invoked an operation since the first success. Before that, the system may still be starting. */
   readonly #served = new Set<ProcessId>();
+  readonly #failedDuplicates = new ErrorCounts();
+  #hasAcceptedDuplicate = false;
   #hasSucceeded = false;
   #hasFault = false;
   #programmingError: string | undefined;
@@ -53,6 +63,7 @@ export class FailedOperations {
   }
 
   push(op: Op): void {
+    if (Array.isArray(op.attempts)) this.#addDuplicate(op.attempts);
     if (!isClientOp(op)) this.#hasFault ||= String(op.process).startsWith('nemesis') && op.f !== 'heal';
     else if (op.type === 'ok') this.#hasSucceeded = true;
     else if (op.type !== 'invoke') this.#addFailure(op);
@@ -82,6 +93,14 @@ export class FailedOperations {
           : undefined,
       });
 
+    const duplicates = this.#failedDuplicates;
+    if (duplicates.total >= MIN_DUPLICATES && !this.#hasAcceptedDuplicate)
+      caveats.push({
+        cause: 'not-exercised',
+        part: 'duplicates',
+        reason: `none of ${duplicates.total} repetitions of a successful write was acknowledged: ${formatLogLine(duplicates.mostCommon()!.error)}`,
+      });
+
     const thrown = this.#thrownWrites.mostCommon();
     if (thrown !== undefined)
       caveats.push({
@@ -102,6 +121,13 @@ export class FailedOperations {
     return caveats;
   }
 
+  #addDuplicate(attempts: readonly OpAttempt[]): void {
+    if (attempts.at(-2)?.type !== 'ok') return;
+    const { type, error } = attempts.at(-1)!;
+    if (type === 'ok') this.#hasAcceptedDuplicate = true;
+    else this.#failedDuplicates.add(error);
+  }
+
   #addFailure(op: Op): void {
     const { f, process, error } = op;
     if (error === undefined) return;
@@ -112,12 +138,7 @@ export class FailedOperations {
     const isUnprovoked = !this.#hasFault && this.#served.has(process);
     if (isUnprovoked && /^(timeout|no.answer)\b/.test(error))
       (this.#hung ??= { first: op, count: 0 }).count++;
-    else if (
-      isUnprovoked &&
-      op.type === 'info' &&
-      this.#context.isUsersModule &&
-      errorKind(error) === 'definite'
-    )
+    else if (isUnprovoked && op.type === 'info' && this.#context.isUsersModule && error !== 'closed')
       this.#thrownWrites.add(error);
 
     if (MAY_FIND_NOTHING.test(f) || !isReadOp(op) || errorKind(error) !== 'definite') return;

@@ -2,6 +2,8 @@
 import assert from 'node:assert';
 import { expect, test } from 'vitest';
 import { caveatsOf } from '../../checkers/caveats.ts';
+import { combineConclusions, DEFECT, TOO_FEW_OPERATIONS } from '../../checkers/conclusion.ts';
+import { FailedWrites } from '../../checkers/run/failed-operations.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { unpassedChecks } from './findings/undecided.ts';
@@ -17,6 +19,16 @@ const failedRead = (error: string) => perform('read', 'fail', { error });
 const entry = (process: string, f: string, value: Json = null, fields = {}): Step => [
   { process, type: 'info', f, value, ...fields },
 ];
+const duplicates = (type: 'ok' | 'info') =>
+  Array.from({ length: 5 }, () =>
+    perform('read', 'ok', {
+      value: 1,
+      attempts: [
+        { time: 0, type: 'ok' },
+        { time: 0, type, error: '409' },
+      ],
+    }),
+  );
 const FAULT = entry('nemesis', 'other');
 const RUN = { require: { okOps: 1, faults: 0 } };
 const COPIES = { keys: 1, nodes: ['n1', 'n2'], unread: {}, differing: 0, differences: [], within: 1 };
@@ -54,6 +66,8 @@ async function outcomeOf(steps: readonly Step[], options: Partial<JudgeOptions>)
 
 test.each<[string, Step[], Partial<JudgeOptions>, string]>([
   ['a plain history', [], {}, ''],
+  ['duplicates that always fail', duplicates('info'), {}, 'not-exercised'],
+  ['duplicates that sometimes fail', [...duplicates('info'), ...duplicates('ok')], {}, ''],
   ['a run without faults', [], RUN, 'no-faults'],
   ['a result of the wrong type in a file', [read('0+1')], {}, 'counter: defect'],
   ['a result of the wrong type in a run', [read('0+1')], RUN, 'answers: invalid'],
@@ -130,4 +144,20 @@ test.each<[string, Step[], Partial<JudgeOptions>, string]>([
   ['a check that `checks` omits', [], { workload: { check: () => assert.fail() } }, 'not-judged'],
 ])('%s', async (_, steps, options, expected) => {
   expect(await outcomeOf(steps, options)).toBe(expected);
+});
+
+test('a whole takes the most serious class of its parts, and lacks operations only if all do', () => {
+  expect(combineConclusions([TOO_FEW_OPERATIONS, DEFECT])).toEqual(DEFECT);
+  expect(combineConclusions([TOO_FEW_OPERATIONS, TOO_FEW_OPERATIONS])).toEqual(TOO_FEW_OPERATIONS);
+});
+
+test.each([
+  [0, 1],
+  [1, 0],
+])('writes with unknown outcomes and a read of %i give %i problems', (value, count) => {
+  const writes = new FailedWrites();
+  for (const op of [...Array.from({ length: 10 }, () => perform('add', 'info')), read(value)].flat())
+    writes.push({ process: 0, ...op } as Op);
+
+  expect(writes.problems).toHaveLength(count);
 });

@@ -3,7 +3,6 @@ import { SUSPECT } from '../../../checkers/conclusion.ts';
 import type { SystemInvariants } from '../../../checkers/invariants/invariants.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { REFUSED_CALL_MESSAGE } from '../../../tracer/index.ts';
-import { isSystemPath } from '../../hosts/system-path.ts';
 import { withLinearizableAnomalies } from '../../judge/explain/anomalies.ts';
 import { explainFile } from '../../judge/explain/index.ts';
 import { withLaterExplanations } from '../../judge/explain/later-findings.ts';
@@ -21,6 +20,7 @@ import { withOnlineConfirmation, withUnknownResult } from './confirm.ts';
 import { describeEnvironment } from './environment.ts';
 import type { RecordedRun, RunOptions } from './executor.ts';
 import { addStatementsToProofs } from './recorders/statement-log.ts';
+import { simulatesOwnCode } from './source/own-code.ts';
 import { withTracerCaveats } from './tracer-caveats.ts';
 
 export async function judgeRun(
@@ -59,7 +59,7 @@ export async function judgeRun(
   );
 
   const lines =
-    explanation === undefined || plan.host !== 'sim' || !isSystemPath(plan.system.name)
+    explanation === undefined || !simulatesOwnCode(plan)
       ? []
       : await (
           await import('./source/locate.ts')

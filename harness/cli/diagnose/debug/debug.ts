@@ -12,7 +12,7 @@ import { needsNativeRun } from '../../../diagnose/recording/locate.ts';
 import { isWasm, type AnyRecording } from '../../../diagnose/recording/open.ts';
 import type { PlanRecording } from '../../../diagnose/recording/plan-recording.ts';
 import type { WasmRecording } from '../../../diagnose/recording/wasm-seed.ts';
-import { isSystemPath } from '../../../hosts/system-path.ts';
+import { simulatesOwnCode } from '../../../run/plan/source/own-code.ts';
 import { recordedBuildLines } from '../../../views/terminal/change-lines.ts';
 import { divergenceLines } from '../../../views/terminal/comparison-lines.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
@@ -66,8 +66,7 @@ async function openInspector(
   gdbArguments: readonly string[],
   options: DebugOptions,
 ): Promise<ExitCode> {
-  const { host, system } = recording.plan;
-  if (host !== 'sim' || !isSystemPath(system.name))
+  if (!simulatesOwnCode(recording.plan))
     throw new SetupError(
       "the run was not recorded under the tracer; a program's plan needs --host lockstep, and a JavaScript system of your own needs --host sim",
     );

@@ -133,7 +133,8 @@ test(
 test('coverage lists what never ran, and does not change the search', { tags: ['deep'] }, async () => {
   const search = async (...options: string[]) =>
     JSON.parse((await faultline('explore', 'plan.yaml', '--seeds=8', '--json', ...options)).stdout);
-  const [plain, { code, tally }] = [await search(), await search('--coverage')];
+  const plain = await search();
+  const { code, tally } = await search('--coverage');
   const lcov = readFileSync(join(folder, code.folder, 'lcov.info'), 'utf8');
 
   expect([plain.code, plain.tally]).toEqual([undefined, tally]);

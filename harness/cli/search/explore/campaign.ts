@@ -9,8 +9,8 @@ import type { SearchSpace } from '../../../campaign/space/space.ts';
 import { describeLimits } from '../../../campaign/space/fault-limits.ts';
 import { loadSwarmSpace } from '../../../campaign/space/swarm-file.ts';
 import { hosts } from '../../../hosts/registry.ts';
-import { isSystemPath } from '../../../hosts/system-path.ts';
 import { findBuiltInSwarmPlan } from '../../../plan/catalogue/find-plans.ts';
+import { simulatesOwnCode } from '../../../run/plan/source/own-code.ts';
 import { selectTrialRunner } from '../../../run/plan/trial/index.ts';
 import { overridesOf } from '../../options/overrides.ts';
 import { readKnownOption, withContinueOnViolation } from '../../options/known-option.ts';
@@ -81,13 +81,9 @@ export async function loadCampaign(
     );
   if (space.isProgram && space.faults !== undefined && space.limits !== undefined && !options.moments)
     stderr.line(describeLimits(space.limits));
-  if (hosts[plan.host].runs === 'programs' && hosts[plan.host].isDeterministic)
-    reportMissingIsolation((note) => stderr.line(note));
-  if (
-    options.coverage === true &&
-    plan.host !== 'lockstep' &&
-    !(plan.host === 'sim' && isSystemPath(plan.system.name))
-  )
+  const isTraced = hosts[plan.host].runs === 'programs' && hosts[plan.host].isDeterministic;
+  if (isTraced) reportMissingIsolation((note) => stderr.line(note));
+  if (options.coverage === true && !isTraced && !simulatesOwnCode(plan))
     return void printError(
       '--coverage needs a system of your own on the host sim, or a program on the host lockstep',
     );

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { plansIn } from '../../../judge/testing/statuses.ts';
 import type { Plan } from '../../../plan/plan.ts';
+import { caveatsOfSkippedSteps } from './final-caveats.ts';
 import { finalSteps, lateWorkOf, type Offers } from './final-steps.ts';
 
 const { planOf } = plansIn('/project');
@@ -48,6 +49,7 @@ test.each([
   ['one node with a health check', { nodes: 1, status: HEALTH }, {}, 'awaited'],
   ['several kinds with a health check', { kinds: KINDS, status: HEALTH }, {}, 'awaited'],
   ['several kinds that run a consensus protocol', { kinds: KINDS, status: CONSENSUS }, {}, 'not awaited'],
+  ['one simulated node', {}, { host: 'sim', system: { name: '/store.js', nodes: 1 } }, 'awaited'],
   ['a cluster', { nodes: 3 }, {}, 'not awaited'],
   ['a cluster with a long `settle`', { nodes: 3 }, { settle: 60_000 }, 'awaited'],
   ['the same in real time', { nodes: 3 }, { settle: 60_000, host: 'netns' }, 'not awaited'],
@@ -55,4 +57,13 @@ test.each([
 ])('the late work of %s', (_, system, fields, expected) => {
   const plan = planOf(system, { nemesis: [{ fault: 'crash' }] });
   expect(lateWorkOf({ ...plan, host: 'lockstep', checks: ['set'], ...fields } as Plan)).toBe(expected);
+});
+
+test('a comparison of copies that was skipped leaves a caveat', () => {
+  const plan = planOf({ nodes: 3, status: CONSENSUS });
+
+  expect(caveatsOfSkippedSteps(['compare copies'], plan, {} as Offers)).toMatchObject([
+    { check: 'replicas' },
+  ]);
+  expect(caveatsOfSkippedSteps([], plan, {} as Offers)).toEqual([]);
 });

@@ -43,7 +43,7 @@ export function explorationHeader(
 }
 
 export function explorationListener(
-  { plan, knownSignatures }: Exploration,
+  { knownSignatures }: Exploration,
   progress: ExploreProgress,
   write: (line: string) => void,
   { verbose }: VerboseOptions,
