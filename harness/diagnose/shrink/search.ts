@@ -20,7 +20,7 @@ import { crashesOf } from '../recording/same-failure.ts';
 /** Number of extra network seeds per candidate in each stage. */
 const EXTRA_SEEDS = [0, 2, 8, 24];
 /** A plan this small rarely gains from the last stage, which costs more than all others together. */
-const FEW_OPERATIONS = 4;
+const FEW_OPERATIONS = 8;
 
 /** A pass that made progress. */
 export interface ShrinkStep {

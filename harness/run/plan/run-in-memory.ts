@@ -66,6 +66,7 @@ export async function simulate(plan: Plan, options: SimulateOptions = {}): Promi
     trace,
     onEvent: undefined,
     ...(isSystemPath(plan.system.name) && {
+      discardsLog: true,
       onLog: (_node, _ms, event, data) => void logged.push(...caveatsOfLoggedError(event, data)),
     }),
   });

@@ -29,7 +29,7 @@ import { OnlineRecorder } from './recorders/online-recorder.ts';
 /** Slack after the longest possible run, ms of virtual time; past it the simulation counts as hung. */
 const MARGIN_MS = 300_000;
 
-export interface SimulationOptions extends Pick<SimOptions, 'onMark' | 'onChange' | 'probe'> {
+export interface SimulationOptions extends Pick<SimOptions, 'onMark' | 'onChange' | 'probe' | 'discardsLog'> {
   /** Creates the recorder. `now` returns ns since the start. */
   readonly recorder: (now: () => number) => Recorder;
   /** Whether to check the history as it grows. The first violation ends the run if the plan says so. */
@@ -103,6 +103,7 @@ async function simulateSystem(
     },
     branches: plan.branches,
     probe: options.probe,
+    discardsLog: options.discardsLog,
     onEvent: (event) => {
       history.record(hostEventToEntry(event));
       onEvent?.({ kind: 'host', event, ms: timeline.now() });

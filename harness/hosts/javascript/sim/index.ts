@@ -64,6 +64,8 @@ export interface SimOptions {
   readonly onFate?: FateListener;
   readonly onChange?: ChangeListener | undefined;
   readonly probe?: Probe | undefined;
+  /** See `Env.discardsLog`. */
+  readonly discardsLog?: boolean | undefined;
   /** Called for every event and every random draw. */
   readonly trace?: TraceListener;
   /** If true, node timers fire only through `SimNode.fireTimer`. */
@@ -173,6 +175,7 @@ export class SimHost implements Host {
           onLog: options.onLog,
           onChange: options.onChange,
           probe: options.probe,
+          discardsLog: options.discardsLog,
           onMark: (node, mark) => {
             options.onMark?.(node, mark);
             this.#marks.notifyReached(mark, node);

@@ -61,6 +61,7 @@ export interface SimNodeOptions {
   /** Called whenever the node's state or status may have changed. */
   readonly onChange?: ChangeListener | undefined;
   readonly probe?: Probe | undefined;
+  readonly discardsLog?: boolean | undefined;
   /** If true, timers fire only through `fireTimer`. */
   readonly hasManualTimers?: boolean;
 }
@@ -380,7 +381,7 @@ export class SimNode {
       send: (to, message) => send(id, to, message),
       reply: (request, response) => reply(id, request, response),
       log: (event, data) => onLog?.(id, event, data),
-      discardsLog: onLog === undefined,
+      discardsLog: this.#options.discardsLog === true,
       reached: (mark) => notify(() => onMark(id, mark)),
       halt: (reason) => {
         onLog?.(id, 'halted', { reason });
