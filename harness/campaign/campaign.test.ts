@@ -95,14 +95,29 @@ test.each<[outcome: Judged, known: string[], count: number | undefined]>([
 
 test('saves the plans of the first hundred seeds of a finding, and counts the rest', async () => {
   let saved = 0;
-  const { failures } = await campaignOf({ subject: { run: async () => FAILED }, strategy: { caseAt: upTo(150) }, savePlan: () => `${++saved}.yaml` });
+  const { failures } = await campaignOf({
+    subject: { run: async () => FAILED },
+    strategy: { caseAt: upTo(150) },
+    savePlan: () => `${++saved}.yaml`,
+  });
 
-  expect([failures.count, saved, failures.groups[0]!.failures.at(-1)]).toEqual([150, 100, { seed: 99, plan: '100.yaml' }]);
+  expect([failures.count, saved, failures.groups[0]!.failures.at(-1)]).toEqual([
+    150,
+    100,
+    { seed: 99, plan: '100.yaml' },
+  ]);
 });
 
 test('a defect counts even behind another undecided check', async () => {
-  const undecided = (['chance', 'defect'] as const).map((unknownClass) => ({ checker: unknownClass, kind: '', summary: '', unknownClass }));
-  const { tally } = await campaignOf({ subject: { run: async () => ({ ...PASSED, verdict: 'unknown', undecided }) } });
+  const undecided = (['chance', 'defect'] as const).map((unknownClass) => ({
+    checker: unknownClass,
+    kind: '',
+    summary: '',
+    unknownClass,
+  }));
+  const { tally } = await campaignOf({
+    subject: { run: async () => ({ ...PASSED, verdict: 'unknown', undecided }) },
+  });
 
   expect(tally.defective).toBe(20);
 });
@@ -112,6 +127,11 @@ test('replaying a journal does not use up the time', async () => {
   await campaignOf({ journal: Journal.begin(folder, head) });
 
   let cases = 0;
-  const { started } = await campaignOf({ journal: new Journal(folder, head), strategy: { caseAt: () => cases++ }, now: () => 10 * cases, duration: 30 });
+  const { started } = await campaignOf({
+    journal: new Journal(folder, head),
+    strategy: { caseAt: () => cases++ },
+    now: () => 10 * cases,
+    duration: 30,
+  });
   expect(started).toEqual([20, 21, 22]);
 });

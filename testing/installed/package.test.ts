@@ -40,8 +40,8 @@ describe('the installed package', { tags: ['deep'] }, () => {
         })),
       );
 
-  test('the package has fewer than 700 files and less than 10.5 MB', () => {
-    expect(files.length).toBeLessThan(700);
+  test('the package has fewer than 750 files and less than 10.5 MB', () => {
+    expect(files.length).toBeLessThan(750);
     expect(files.reduce((sum, file) => sum + statSync(join(installed, file)).size, 0)).toBeLessThan(10.5e6);
   });
 

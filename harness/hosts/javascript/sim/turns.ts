@@ -3,7 +3,7 @@
  * continuations that follow from it. The node owns the thread for its whole turn, so everything that runs then is its own.
  *
  * Node.js drains those callbacks, and reports unhandled rejections, between any two `setImmediate` callbacks. Each such callback
- * therefore ends as soon as it has begun a turn, or settled a promise of the harness.
+ * therefore runs at most one event, and then begins at most one turn.
  */
 import type { EventQueue } from './event-queue.ts';
 import { leaveNode } from './guard.ts';
@@ -33,15 +33,18 @@ export class Turns {
     const done = (): void => void (isDone = true);
     work.then(done, done);
 
+    // The promises of the harness must continue before the next turn or event.
+    const mustDrain = (): boolean =>
+      timeline.consumeSettledFlag() ||
+      timeline.hold !== undefined ||
+      isDone ||
+      this.#notifications.length > 0;
     const step = (): void => {
       this.#endTurn();
-      for (let events = 0; events < BATCH_SIZE; events++) {
-        // The promises of the harness must continue before the next turn or event.
-        if (timeline.consumeSettledFlag() || timeline.hold !== undefined || isDone) return;
-        if (this.#notifications.length > 0 || this.#beginTurn()) return;
-        if (!queue.step(limit))
-          throw new Error(`the simulation did not end within ${limit / 1000} s of virtual time`);
-      }
+      if (mustDrain() || this.#beginTurn()) return;
+      if (!queue.step(limit))
+        throw new Error(`the simulation did not end within ${limit / 1000} s of virtual time`);
+      if (!mustDrain()) this.#beginTurn();
     };
     while (!isDone) {
       while (timeline.hold !== undefined) await timeline.hold;

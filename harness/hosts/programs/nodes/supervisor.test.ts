@@ -185,11 +185,19 @@ describe('with `restart`', () => {
   });
 });
 
-test.each([false, true])('`restart` excuses an uncaught exception only if the database was away: %s', (wasAway) => {
-  const { start, cutBriefly } = setUp({ after: ['db'], restart: 'always' });
-  const policy = start();
-  if (wasAway) cutBriefly();
+test.each([false, true])(
+  '`restart` excuses an uncaught exception only if the database was away: %s',
+  (wasAway) => {
+    const { start, cutBriefly } = setUp({ after: ['db'], restart: 'always' });
+    const policy = start();
+    if (wasAway) cutBriefly();
 
-  const thrown = withOutput(EXIT, ['Error: no row', '    at save (/app/main.js:3:9)', '', 'Node.js v20.19.0']);
-  expect(policy.isRestartedAfter(thrown)).toBe(wasAway);
-});
+    const thrown = withOutput(EXIT, [
+      'Error: no row',
+      '    at save (/app/main.js:3:9)',
+      '',
+      'Node.js v20.19.0',
+    ]);
+    expect(policy.isRestartedAfter(thrown)).toBe(wasAway);
+  },
+);
