@@ -4,7 +4,7 @@
  * that all clocks share, which joins and comparisons skip.
  */
 
-/** A leaf is one entry. Zero also stands for a branch whose entries are all zero. */
+/** A tree whose leaves are the entries of the sessions. A branch in which every entry is zero is stored as the number 0. */
 export type Clock = number | readonly Clock[];
 
 const BITS = 4;

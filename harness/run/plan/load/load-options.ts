@@ -24,7 +24,7 @@ export interface LoadOptions {
   readonly opTimeout: number;
   /** Whether a write is repeated until its outcome is known. */
   readonly resend?: boolean | undefined;
-  /** A final read that times out gets twice as long next time, up to this many ms. Later operations keep that time. */
+  /** The limit of the timeout of final operations, in ms. That timeout doubles whenever a final read exceeds it. */
   readonly longestTimeout?: number | undefined;
   readonly timeline: Timeline;
   readonly history: Recorder;

@@ -27,7 +27,7 @@ export function writeAddress(out: object, from: SocketAddress | undefined, isIPv
 }
 
 export class SocketHandle {
-  /** Set by Node.js. It may return the buffer for the next read. */
+  /** The callback through which Node.js receives data. It may return the buffer for the next read. */
   onread!: (bytes?: ArrayBufferLike) => Uint8Array | undefined;
   bytesRead = 0;
   bytesWritten = 0;
