@@ -44,12 +44,12 @@ export async function debugSimulation(
     throw new SetupError('none of your code ran there; choose an event with --op, or with --at and --node');
   for (const { sentences } of places) sentences.forEach((sentence) => write(sentence));
 
-  inspector.open(port, '127.0.0.1');
-  if (inspector.url() === undefined)
-    throw new SetupError(`port ${port} is not free; choose another with --listen PORT`);
   write(`The replay will stop on ${stop.turn.node}, in ${describeFrame(stop.frame)}.`);
   write('Waiting for a debugger: open chrome://inspect in Chrome, or attach to this port in VS Code.');
-  inspector.waitForDebugger();
+  // A separate wait would never end if a debugger had attached in between.
+  inspector.open(port, '127.0.0.1', true);
+  if (inspector.url() === undefined)
+    throw new SetupError(`port ${port} is not free; choose another with --listen PORT`);
 
   const session = new inspector.Session();
   try {
