@@ -324,9 +324,7 @@ test('a search by time has no total, and lists each failure with its output', as
     fieldsOf: () => ({ folder: 'run', output: 'run/log' }),
   });
   expect([report.tests?.total, notes]).toEqual([undefined, []]);
-  expect(report.failures[0]!.failures).toStrictEqual([
-    { seed: 5, plan: undefined, folder: 'run', output: 'run/log' },
-  ]);
+  expect(report.failures[0]!.failures).toStrictEqual([{ seed: 5, folder: 'run', output: 'run/log' }]);
 });
 
 test('the time limit ends a new seed that takes an hour, but not the rerun of a finding', async () => {

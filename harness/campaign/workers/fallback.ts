@@ -4,7 +4,7 @@ import { isFileMoment, isThreadMoment } from '../../../nemesis/moments/moment.ts
 import { hosts } from '../../hosts/registry.ts';
 import type { Plan } from '../../plan/index.ts';
 import { isServicePlan } from '../../plan/system/service.ts';
-import { withHostLimit, type SeedOutcome } from '../outcome.ts';
+import { withHostLimit, type JudgedSeed, type SeedOutcome } from '../outcome.ts';
 import { createBusyLoopPredictor, releaseKey, type BusyLoopPredictor } from '../space/spinning.ts';
 
 type RunSeed = (plan: Plan, signal: AbortSignal) => Promise<SeedOutcome>;
@@ -56,10 +56,14 @@ export function withFallback(
     if (unfinished !== undefined) discard(unfinished);
     if (outcome.kind !== 'judged') return outcome;
 
-    const why = predicted ?? fallbackReason;
-    const how = host === plan.host ? 'without holds and coverage' : `on ${host} where ${plan.host} cannot`;
-    return withHostLimit({ ...outcome, fallback: { host, why } }, 'fallback', `running seeds ${how}: ${why}`);
+    return asFallback(outcome, plan, host, predicted ?? fallbackReason);
   };
+}
+
+/** Marks a seed that ran on another `host` than that of its plan, or on the same one without breakpoints. */
+export function asFallback(outcome: JudgedSeed, plan: Plan, host: Plan['host'], why: string): JudgedSeed {
+  const how = host === plan.host ? 'without holds and coverage' : `on ${host} where ${plan.host} cannot`;
+  return withHostLimit({ ...outcome, fallback: { host, why } }, 'fallback', `running seeds ${how}: ${why}`);
 }
 
 const firstLine = (text: string): string => text.split('\n', 1)[0]!;

@@ -2,6 +2,7 @@
 import { canHoldThreads } from '../../plan/schema/holds-field.ts';
 import type { Plan } from '../../plan/index.ts';
 import type { SeedOutcome } from '../outcome.ts';
+import { asFallback } from './fallback.ts';
 
 type RunSeed = (plan: Plan, signal: AbortSignal) => Promise<SeedOutcome>;
 
@@ -42,7 +43,7 @@ export function withBreakpointFallback(run: RunSeed, discard: (outcome: SeedOutc
     }
     const outcome = await run(withoutHolds(plan, false), signal);
     return outcome.kind === 'judged'
-      ? { ...outcome, fallback: { host: plan.host, why: BREAKPOINTS_DETECTED_REASON } }
+      ? asFallback(outcome, plan, plan.host, BREAKPOINTS_DETECTED_REASON)
       : outcome;
   };
 }
