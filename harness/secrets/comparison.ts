@@ -1,5 +1,8 @@
 /** Compares what was stored by shells that knew different secrets. */
+import { templateOf } from '../../checkers/run/crashes/log-template.ts';
+import { escapeRegExp } from '../../platform/text/escape.ts';
 import { isPlainText } from './credentials.ts';
+import { projectVariables } from './env-files.ts';
 
 const LABEL = /\*\*\*\[[\w.:-]+\]/;
 /** A word of a signature, where `#` stands for digits. */
@@ -34,15 +37,26 @@ export function withoutRandomWords(template: string): string {
 
 /**
  * Whether two signatures differ only where one has `***`. Earlier releases hid more values, so in a listed signature that
- * stands for any word. In a finding, it stands for a credential, which is no plain word.
+ * stands for any word, or for the several words of a variable. In a finding, it stands for a credential, which is no plain word.
  */
 export function matchesButForSecrets(listed: string, found: string): boolean {
-  return hiddenWords(listed, found) !== undefined || hiddenWords(found, listed)?.some(isPlainText) === false;
+  return (
+    hiddenTexts(listed, found, '\\S+') !== undefined ||
+    hiddenTexts(found, listed, '\\S+')?.some(isPlainText) === false ||
+    (hiddenTexts(listed, found, '.+') !== undefined &&
+      hiddenTexts(listed, found, `${patternOfVariables()}|\\S+`) !== undefined)
+  );
 }
 
-/** Returns the words that `text` has in place of each `***`, or undefined if it differs elsewhere. */
-function hiddenWords(template: string, text: string): readonly string[] | undefined {
+function patternOfVariables(): string {
+  const variables = [...Object.entries(process.env), ...projectVariables({ folder: process.cwd() })];
+  const phrases = variables.map(([, value = '']) => templateOf(value)).filter((text) => text.includes(' '));
+  return phrases.map(escapeRegExp).join('|') || '(?!)';
+}
+
+/** Returns the matches of `pattern` that `text` has in place of each `***`, or undefined if it differs elsewhere. */
+function hiddenTexts(template: string, text: string, pattern: string): readonly string[] | undefined {
   if (!template.includes('***')) return undefined;
-  const parts = template.split(/\*{3,}/).map((part) => part.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
-  return new RegExp(`^${parts.join('(\\S+)')}$`).exec(text)?.slice(1);
+  const parts = template.split(/\*{3,}/).map(escapeRegExp);
+  return new RegExp(`^${parts.join(`(${pattern})`)}$`).exec(text)?.slice(1);
 }

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { templateOf } from '../../checkers/run/crashes/log-template.ts';
 import { compressBlock, decompressBlocks } from '../../history/blocks.ts';
 import { elideMiddle } from '../../platform/text/text.ts';
@@ -141,6 +141,11 @@ test.each([
   ['bad key open-sesame', 'bad key ***', true],
   ['bad key undefined', 'bad key ***', false],
   ['Error: ***', 'Error: disk is full', false],
+  ['no shop ***, key ***', 'no shop Corner Shop (No. #), key ***', true],
+  ['no shop ***', 'no shop Corner Shop (No. #) is open', false],
 ])('the known finding `%s` matches `%s`: %s', (listed, found, matches) => {
+  vi.stubEnv('SHOP', 'Corner Shop (No. 2)');
+  onTestFinished(() => void vi.unstubAllEnvs());
+
   expect(matchesButForSecrets(listed, found)).toBe(matches);
 });

@@ -4,6 +4,7 @@
  */
 import { templateOf } from '../../checkers/run/crashes/log-template.ts';
 import { requestName } from '../../nemesis/moments/sends.ts';
+import { escapeRegExp } from '../../platform/text/escape.ts';
 import { findCredentials, isPlainText, looksRandom, type SystemSettings } from './credentials.ts';
 
 const HIDDEN = '***';
@@ -145,13 +146,12 @@ function formsOf(secret: string): readonly string[] {
 }
 
 function patternOf(form: string): string {
-  const escape = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&');
-  if (isPlainText(form)) return `(?<![\\w./-])${escape(form)}(?![\\w/-])`;
-  if (!looksRandom(form.replaceAll('#', '0'))) return escape(form);
+  if (isPlainText(form)) return `(?<![\\w./-])${escapeRegExp(form)}(?![\\w/-])`;
+  if (!looksRandom(form.replaceAll('#', '0'))) return escapeRegExp(form);
 
   // The words before the random part, as in `order-service-7d9f…`, identify nothing.
   const words = /^([A-Za-z][a-z]*[-_])*/.exec(form)![0];
-  return escape(form.slice(0, Math.max(PART_LENGTH.anywhere, words.length + 4)));
+  return escapeRegExp(form.slice(0, Math.max(PART_LENGTH.anywhere, words.length + 4)));
 }
 
 /** Returns how much of the start of `form` is in `text` at `index`. */
