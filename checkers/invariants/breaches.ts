@@ -12,6 +12,7 @@ import type { Json, Op } from '../../history/op.ts';
 import type { Broken, Invariant, NodeSample } from '../../systems/contract.ts';
 import { describeFailedAssertion } from '../failed-assertion.ts';
 import { mayChangeMembers, memberChangeExcuse } from '../run/membership.ts';
+import { AbsentFields } from './absent-fields.ts';
 import { ModuleRule } from './consensus/module-rules.ts';
 import { parseNodeSample } from './samples.ts';
 import { toExactJson } from './status/exact-numbers.ts';
@@ -32,6 +33,7 @@ export interface InvariantState {
   readonly breach: InvariantViolation | undefined;
   /** A one-line description of a bug in the invariant itself. */
   readonly bug: string | undefined;
+  readonly absentFields: AbsentFields;
 }
 
 export class InvariantViolationTracker {
@@ -39,14 +41,16 @@ export class InvariantViolationTracker {
   readonly #statusCountByNode = new Map<string, number>();
   /** Set from the first fault on that may have changed the members. */
   memberChange: Excuse | undefined;
-  hasSeenFacts = false;
+
   onBug: ((invariant: string, bug: string) => void) | undefined;
   readonly #rejoinedNodes = new Set<Json>();
 
   constructor(invariants: readonly MakeInvariant[]) {
     this.#invariantStates = invariants
-      .map((make) => ({
-        invariant: make(),
+      .map((make) => make())
+      .map((invariant) => ({
+        invariant,
+        absentFields: new AbsentFields(invariant),
         breach: undefined,
         bug: undefined,
       }))
@@ -112,11 +116,12 @@ export class InvariantViolationTracker {
       (this.#statusCountByNode.get(node) ?? 0) + (status === undefined ? 0 : 1),
     );
     deepFreeze(status?.facts);
-    this.hasSeenFacts ||= status?.facts !== undefined;
+
     const invariantViolations: InvariantViolation[] = [];
     for (const watched of this.#invariantStates) {
       if (watched.breach !== undefined || watched.bug !== undefined) continue;
       const { invariant } = watched;
+      watched.absentFields.observe(sample);
       try {
         const broken = observeSample(invariant, sample);
         if (broken === undefined) continue;

@@ -11,7 +11,12 @@ import type { Json, Op } from '../../history/op.ts';
 import { CHANCE, DEFECT, INVALID, TOO_FEW_OPERATIONS, valid, type Conclusion } from '../conclusion.ts';
 import { MalformedHistoryError, Pairing } from '../pairing.ts';
 import type { Checker, CheckResult } from '../types.ts';
-import { InvariantViolationTracker, type InvariantViolation, type MakeInvariant } from './breaches.ts';
+import {
+  InvariantViolationTracker,
+  type InvariantState,
+  type InvariantViolation,
+  type MakeInvariant,
+} from './breaches.ts';
 import { PerGroupInvariant } from './status/in-groups.ts';
 import { withCaveats, type OwnCaveat } from '../caveats.ts';
 import { isRuleOverPeers } from './consensus/rules.ts';
@@ -153,6 +158,7 @@ export class InvariantsChecker implements Checker {
           part,
           reason: `${part} was not checked: ${why}`,
         })),
+        ...states.filter(({ invariant }) => !untested.has(invariant.name)).flatMap(caveatsOfAbsentFields),
         ...(this.#systemInvariants?.caveats ?? []),
       ],
     );
@@ -162,13 +168,9 @@ export class InvariantsChecker implements Checker {
   #untestedInvariants(): ReadonlyMap<string, { readonly why: string; readonly isDefault: boolean }> {
     return new Map(
       this.#breaches.states.flatMap(
-        ({ invariant }): (readonly [string, { why: string; isDefault: boolean }])[] => {
+        ({ invariant, absentFields }): (readonly [string, { why: string; isDefault: boolean }])[] => {
           if (!(invariant instanceof PerGroupInvariant)) {
-            const lacksFacts =
-              !this.#breaches.hasSeenFacts &&
-              !invariant.compared &&
-              /\bfacts\b/.test(String(Reflect.get(invariant, 'observe')));
-            return lacksFacts
+            return !invariant.compared && absentFields.first === 'status.facts'
               ? [[invariant.name, { why: 'no status had `facts`', isDefault: true }] as const]
               : [];
           }
@@ -221,6 +223,21 @@ export class InvariantsChecker implements Checker {
   #buildResult(conclusion: Conclusion, summary: string, details: InvariantsDetails | null): CheckResult {
     return { checker: 'invariants', ...conclusion, summary, details };
   }
+}
+
+function caveatsOfAbsentFields({
+  invariant: { name, compared },
+  absentFields: { first },
+}: InvariantState): readonly OwnCaveat[] {
+  if (compared || first === undefined) return [];
+  return [
+    {
+      cause: 'nothing-compared',
+      part: name,
+      reason: `${name} reads \`${first}\`, which was absent from every sample`,
+      remedy: first.startsWith('status.') ? 'an invariant gets your own fields only in `facts`' : undefined,
+    },
+  ];
 }
 
 function breachDetails({

@@ -18,6 +18,13 @@ const NO_FAULTS: Caveat = {
   reason: 'no fault was injected, so this says nothing about fault tolerance',
 };
 
+const UNCOMPARED_COPIES: Caveat = {
+  check: 'set-full',
+  cause: 'not-judged',
+  reason: 'some reads were stale, and no check showed that every node caught up',
+  remedy: 'add `replicas` to `checks`',
+};
+
 /** Beside a failure, these would only distract. */
 const ONLY_FOR_PASSES: readonly Caveat['cause'][] = ['no-faults', 'late-work', 'not-judged', 'tolerated'];
 
@@ -61,15 +68,19 @@ export class RunCaveats {
   readonly #failures: FailedOperations;
   readonly #trailing = new TrailingFailures();
   readonly #isRun: boolean;
+  /** The nodes of a user's module that have answered a read of a set. */
+  readonly #readNodes: Set<string | undefined> | undefined;
 
   constructor(planned: readonly Caveat[], context: FailureContext, isRun: boolean) {
     this.#caveats = [...planned];
     this.#failures = new FailedOperations(context);
     this.#isRun = isRun;
+    this.#readNodes = context.isUsersModule ? new Set() : undefined;
   }
 
   push(op: Op): void {
     this.#failures.push(op);
+    if (op.f === 'read' && op.type === 'ok') this.#readNodes?.add(op.node);
     if (!this.#isRun) this.#trailing.push(op);
     if (op.f !== 'caveat' || op.process !== 'runner') return;
 
@@ -86,6 +97,7 @@ export class RunCaveats {
       ...this.#failures.caveats,
       ...this.#caveats,
       ...this.#trailing.caveats,
+      ...((this.#readNodes?.size ?? 0) > 1 && hasUncomparedLag(results) ? [UNCOMPARED_COPIES] : []),
       ...(isFaultless ? [NO_FAULTS] : []),
     ]
       .filter(({ cause }) => isValid || !ONLY_FOR_PASSES.includes(cause))
@@ -103,4 +115,10 @@ export class RunCaveats {
       ),
     );
   }
+}
+
+/** The final read of a set reaches one node, which may be the only one that has every element. */
+function hasUncomparedLag(results: readonly CheckResult[]): boolean {
+  if (results.some(({ checker }) => checker === 'replicas' || checker === 'everywhere')) return false;
+  return detailsOf(results, 'set-full')?.objects.some(({ details }) => details?.stale.count) === true;
 }

@@ -1,5 +1,6 @@
 /** The caveats of a run that its history does not show: what the plan leaves unused, and the errors that nodes only log. */
 import { readFileSync } from 'node:fs';
+import { checkersByName } from '../../checkers/catalogue.ts';
 import type { Caveat } from '../../checkers/caveats.ts';
 import { ModuleRule } from '../../checkers/invariants/consensus/module-rules.ts';
 import { formatLogLine } from '../../checkers/run/crashes/log-lines.ts';
@@ -24,6 +25,7 @@ export function caveatsOfPlan(plan: Plan, system: SystemTraits, workload: Worklo
     ...unusedVariables(plan),
     ...unusedRules(plan, system),
     ...unusedExports(plan, system, workload),
+    ...unusedModel(plan, workload),
   ];
 }
 
@@ -62,17 +64,35 @@ function unusedExports(plan: Plan, system: SystemTraits, workload: Workload): re
   return members.flatMap(([owner, name, isUsed]): readonly Caveat[] => {
     if (!isSystemPath(plan[owner].name) || isUsed()) return [];
     const source = readFileSync(resolveModuleFile(plan[owner].name, owner), 'utf8');
-    if (!new RegExp(`^export (const|(async )?function) ${name}\\b`, 'm').test(source)) return [];
+    const isExported = new RegExp(`^export (const|(async )?function) ${name}\\b`, 'm').test(source);
+    const isMethod = new RegExp(`^\\s+(async )?${name}(\\(.*\\{$|: .*=>)`, 'm').test(source);
+    if (!isExported && !isMethod) return [];
     return [
       {
         check: 'plan',
         part: name,
         cause: 'not-judged',
-        reason: `the export \`${name}\` was not used`,
+        reason: isExported
+          ? `the export \`${name}\` was not used`
+          : `\`${name}\` was not used to judge the run`,
         remedy: `make it a member of the ${owner}`,
       },
     ];
   });
+}
+
+function unusedModel({ checks, workload: { name } }: Plan, workload: Workload): readonly Caveat[] {
+  if (!isSystemPath(name) || !workload.checks.includes('linearizable')) return [];
+  if (checks.some((check) => checkersByName[check].functions !== 'any')) return [];
+  return [
+    {
+      check: 'plan',
+      part: 'model',
+      cause: 'not-judged',
+      reason: "no check used the workload's model",
+      remedy: 'add `linearizable` to `checks`',
+    },
+  ];
 }
 
 function unusedVariables({ system }: Plan): readonly Caveat[] {

@@ -26,6 +26,8 @@ const MISTAKES = [
   ['commit:', 'commitIndex:', 'no rule of consensus was checked'],
   ['{ invariants,', '{', 'the export `invariants` was not used'],
   ['facts:', 'fact:', 'no status had `facts`'],
+  ['facts?.puts', 'facts?.put', 'reads `facts.put`, which was absent'],
+  ['facts?.puts', 'puts', 'your own fields only in `facts`'],
   ['puts++;', "if (++puts === 5) throw new Error('gap');", '1 write threw without any fault'],
 ] as const;
 let systems = 0;
@@ -50,6 +52,66 @@ test.each([['', '', ''] as const, ...MISTAKES])(
     ]).toEqual([0, caveat]);
   },
 );
+
+const SETS = `import { defineSystem } from 'faultline';
+export default defineSystem(({ id, peers, send }) => {
+  const all = new Set();
+  setInterval(() => peers.forEach((peer) => send(peer, [...all])), 50);
+  return {
+    onMessage: (elements) => elements.forEach((one) => all.add(one)),
+    operations: { add: ({ value }) => all.add(value), read: () => all },
+  };
+});`;
+const workloadWith = (inGenerator: string, inWorkload: string) => `export const workload = {
+  functions: { get: 1, put: 1 },
+  model: 'kv',
+  generator: ({ drawFunction }) => ({
+    next: () => (drawFunction() === 'get' ? { f: 'get', key: 'k' } : { f: 'put', key: 'k', value: 'v' }),
+    final: () => [{ f: 'get', key: 'k' }],
+    ${inGenerator}
+  }),
+  ${inWorkload}
+};`;
+const CHECK = "check: () => ({ verdict: 'valid', summary: 'fine' }),";
+const FILES = {
+  'kv.mjs': CORRECT,
+  'sets.mjs': SETS,
+  'inside.mjs': workloadWith(CHECK, ''),
+  'beside.mjs': workloadWith('', CHECK),
+};
+for (const [name, text] of Object.entries(FILES)) writeFileSync(join(folder, name), text);
+
+test.each([
+  ['./kv.mjs', './beside.mjs', 'linearizable', undefined],
+  ['./kv.mjs', './beside.mjs', 'workload', "no check used the workload's model"],
+  ['./kv.mjs', './inside.mjs', 'linearizable', '`check` was not used to judge the run'],
+  ['./sets.mjs', 'set', 'set-full', 'no check showed that every node caught up'],
+  ['./sets.mjs', 'set', 'set-full, replicas', undefined],
+])(
+  '%s with the workload %s and the checks %s',
+  { tags: ['deep'] },
+  async (system, workload, checks, caveat) => {
+    writeFileSync(
+      join(folder, 'plan.yaml'),
+      `{ system: ${system}, host: sim, seed: 1, time: 2s, workload: { name: ${workload}, rate: 100/s }, checks: [${checks}] }`,
+    );
+    const { exitCode, stdout } = await faultlineIn(folder, 'run', 'plan.yaml');
+
+    expect([exitCode, /(no check|`check`) [^;]+/.exec(stdout)?.[0]], stdout).toEqual([0, caveat]);
+  },
+);
+
+test('a read without `return` is pointed out beside the lost elements', { tags: ['deep'] }, async () => {
+  writeFileSync(join(folder, 'silent.mjs'), SETS.replace('() => all }', '() => { all; } }'));
+  writeFileSync(
+    join(folder, 'plan.yaml'),
+    '{ system: ./silent.mjs, host: sim, seed: 1, time: 2s, workload: { name: set, rate: 100/s } }',
+  );
+
+  expect((await faultlineIn(folder, 'run', 'plan.yaml')).stdout).toMatch(
+    /All\s+\d+\s+reads\s+of\s+this\s+set\s+were\s+empty/,
+  );
+});
 
 const operation = (process: number, f: string, value: number, type: 'ok' | 'fail' | 'info' = 'ok') =>
   [

@@ -37,6 +37,9 @@ function firstSuspectElement(details: Json, check: CheckResult): Json | undefine
   return getOwnProperty(details, 'ok') === undefined ? getOwnProperty(entry, 'element') : entry;
 }
 
+/** With this many adds and reads, it is no chance that every read is empty. */
+const MANY = 5;
+
 /** Explains a violation of a set. Keeps only the contents of the last read, to limit memory use. */
 export function setExplainer(check: CheckResult): ViolationExplainer {
   const { key, details } = (worstObjectOf([check], 'set') ?? worstObjectOf([check], 'set-full'))!;
@@ -47,6 +50,7 @@ export function setExplainer(check: CheckResult): ViolationExplainer {
   let last: ObservedOperation | undefined;
   const holders: ObservedOperation[] = [];
   let unapplied: Json | undefined;
+  let emptyReads: number | undefined = 0;
   return {
     observe(op) {
       if (op.f === 'write-not-applied' && (op.key ?? '') === key)
@@ -57,6 +61,8 @@ export function setExplainer(check: CheckResult): ViolationExplainer {
       if (operation.f === 'add') return operation;
       if (operation.outcome !== 'ok') return undefined;
       if (last === undefined || operation.op > last.op) last = operation;
+      if (emptyReads !== undefined)
+        emptyReads = elementsOf(operation).length === 0 ? emptyReads + 1 : undefined;
       if (vanished !== undefined && elementsOf(operation).some((one) => isSameValue(one, vanished)))
         witness ??= operation;
       const copies =
@@ -79,7 +85,11 @@ export function setExplainer(check: CheckResult): ViolationExplainer {
       );
       if (lost.length > 0 && (suspect === undefined || reportsElements(check, 'lost'))) {
         const closing = `The last read${key && ` of key ${displayValue(key)}`} lacks ${lost.length === 1 ? displayValue(lost[0]!.value) : 'all of them'}: ${describeResponse(read)}.`;
-        return explainLostElements(lost, closing, read);
+        const hint =
+          lost.length >= MANY && (emptyReads ?? 0) >= MANY
+            ? ` All ${emptyReads} reads of this set were empty; check that the read returns its result.`
+            : '';
+        return explainLostElements(lost, closing + hint, read);
       }
       // The element's add was never acknowledged, so cite an earlier read as proof that the element was present.
       if (
