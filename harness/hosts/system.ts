@@ -23,15 +23,23 @@ const MODULE_EXTENSIONS = ['.js', '.mjs', '.ts', '.mts'];
 /** Cache of built-in systems. A campaign needs one for every seed, and `import()` is slow even for loaded modules. */
 const builtInCache = new Map<string, AnySystem>();
 
+interface LoadOptions {
+  /** If true, the top level of a user's system cannot open a real socket. */
+  readonly isSimulated?: boolean;
+}
+
 /**
  * Loads a system. Rejects with `SetupError`, which explains the failure and how to fix it. The export is not validated
  * here, because that happened when the plan was validated (`system-shape.ts`).
  */
-export async function loadSystem(name: string): Promise<AnySystem> {
+export async function loadSystem(
+  name: string,
+  { isSimulated = false }: LoadOptions = {},
+): Promise<AnySystem> {
   if (isSystemPath(name)) {
     const { loadUserSystem } = await import('./javascript/user-system.ts');
     const file = systemFileOf(name);
-    return loadUserSystem(file, () => importUserExport(file, 'system'));
+    return loadUserSystem(file, () => importUserExport(file, 'system'), isSimulated);
   }
   const cached = builtInCache.get(name);
   if (cached !== undefined) return cached;
@@ -54,8 +62,8 @@ export async function loadSystemOfNode(name: string): Promise<System> {
 }
 
 /** Like `loadSystem`, but rejects if the system is an external program. */
-export async function loadModuleSystem(name: string): Promise<System> {
-  const system = await loadSystem(name);
+export async function loadModuleSystem(name: string, options?: LoadOptions): Promise<System> {
+  const system = await loadSystem(name, options);
   if (!isProgram(system)) return system;
   throw new SetupError(`${system.name} is an external program, which this host cannot run`);
 }

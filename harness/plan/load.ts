@@ -24,6 +24,7 @@ export function loadPlan(file: string, overrides: Overrides, catalogue: Catalogu
 /** The unvalidated sections that decide what a plan needs loaded. They are undefined if the plan cannot be parsed. */
 export interface RawSections {
   readonly file: string;
+  readonly host?: unknown;
   readonly system?: unknown;
   readonly workload?: unknown;
 }
@@ -36,7 +37,12 @@ export function readRawSections(source: PlanSource, overrides: Overrides): RawSe
   applyOverrides(plan.doc, overrides);
   const content = documentToPlainData(plan.doc);
   return 'data' in content
-    ? { file, system: ownProperty(content.data, 'system'), workload: ownProperty(content.data, 'workload') }
+    ? {
+        file,
+        host: ownProperty(content.data, 'host'),
+        system: ownProperty(content.data, 'system'),
+        workload: ownProperty(content.data, 'workload'),
+      }
     : { file };
 }
 

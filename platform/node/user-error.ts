@@ -16,6 +16,8 @@ const SELF_EXPLANATORY_ERRORS = ['SetupError', 'ModelError', 'TextEncodingError'
 export function userErrorText(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
   if (SELF_EXPLANATORY_ERRORS.includes(error.name)) return error.message;
+  // `fetch` wraps the error of a socket that was refused.
+  if (error.cause instanceof Error && error.cause.name === 'SetupError') return error.cause.message;
   const frames = parseStackFrames(error);
   if (error.name === 'NondeterminismError') return thrownText(error);
   if (frames[0]?.isOwn !== false) return undefined;

@@ -19,6 +19,8 @@ import { InertNode } from './sim/inert-node.ts';
 export type UserCopier = SystemCopier & {
   /** The packages whose state the copies so far have in common, each with the reason. */
   readonly sharedPackages: ReadonlyMap<string, string>;
+  /** Set once a copy that was loaded outside the simulation has left a timer running. */
+  hasRealTimers?: true;
 };
 
 export class SystemCopies {

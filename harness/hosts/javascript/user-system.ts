@@ -11,19 +11,42 @@ import { systemDisplayPath } from '../system-path.ts';
 import { replaceGlobals } from './sim/globals/index.ts';
 import { NondeterminismError } from './sim/guard.ts';
 import type { SystemCopier } from './sim/index.ts';
+import { withoutRealSockets } from './sim/sockets/loading.ts';
 import { copyQuietly, SystemCopies, type UserCopier } from './system-copies.ts';
 
+const ASYNCHRONOUS_SOURCE = /\b(defineSystem|asynchronous)\b|^export \{.*\bdefault\b.*\} from/m;
+
 const systems = new Map<string, AnySystem>();
+/** Keeps a refusal, because the refused top level may never end. */
+const guardedLoads = new Map<string, Promise<AnySystem>>();
 const copiesByFile = new Map<string, SystemCopies>();
 /** The systems whose client comes from a shared module, as that of `defineSystem` does. */
 const withSharedClient = new WeakSet<System>();
 
 /** `importSystem` returns the export of `file`. What a system from `defineSystem` leaves open is filled in. */
-export async function loadUserSystem(file: string, importSystem: () => Promise<unknown>): Promise<AnySystem> {
+export async function loadUserSystem(
+  file: string,
+  importSystem: () => Promise<unknown>,
+  isSimulated: boolean,
+): Promise<AnySystem> {
   if (systems.has(file)) return systems.get(file)!;
 
+  // A search asks for a simulation even before it knows whether the module describes a program.
+  const source = readFileSync(file, 'utf8');
+  const mayBeAsynchronous = ASYNCHRONOUS_SOURCE.test(source);
+  if (isSimulated && (mayBeAsynchronous || source.includes('createNode'))) {
+    if (!guardedLoads.has(file))
+      guardedLoads.set(
+        file,
+        withoutRealSockets(() => loadUserSystem(file, importSystem, false)),
+      );
+    return guardedLoads.get(file)!;
+  }
+
   replaceGlobals();
-  let system = (await describeQuietly(file)) ?? ((await withUnreferencedChannels(importSystem)) as System);
+  let system =
+    (mayBeAsynchronous ? await describeQuietly(file) : undefined) ??
+    ((await withUnreferencedChannels(importSystem)) as System);
   if (system.asynchronous === true && system.operations?.length === 0) {
     const { discoverTraits } = await import('./discover.ts');
     const defaults = Object.entries(system.options).map(([name, option]) => [name, option.default]);
@@ -42,8 +65,6 @@ export async function loadUserSystem(file: string, importSystem: () => Promise<u
  * if the file needs a real import: it may describe a program, or have an error that the import explains.
  */
 async function describeQuietly(file: string): Promise<System | undefined> {
-  if (!/\b(defineSystem|asynchronous)\b|^export \{.*\bdefault\b.*\} from/m.test(readFileSync(file, 'utf8')))
-    return undefined;
   try {
     const system = await copiesOf(file).describe();
     return system.asynchronous === true ? system : undefined;
@@ -97,7 +118,7 @@ function copiesOf(file: string): SystemCopies {
   return copiesByFile.get(file)!;
 }
 
-export async function copierOf(file: string, system: System, config: SystemConfig): Promise<UserCopier> {
+async function copierOf(file: string, system: System, config: SystemConfig): Promise<UserCopier> {
   try {
     await copiesOf(file).describe();
   } catch (error) {
@@ -108,6 +129,26 @@ export async function copierOf(file: string, system: System, config: SystemConfi
       );
   }
   return copiesOf(file).copier(system.prepare && config);
+}
+
+/** The copier of a run. That of `discoverTraits` also serves the host `process`, where a top level may use real sockets. */
+export async function simulationCopierOf(
+  file: string,
+  system: System,
+  config: SystemConfig,
+): Promise<UserCopier> {
+  const copier = await copierOf(file, system, config);
+  if (!('load' in copier)) return copier;
+
+  const guarded: UserCopier = {
+    ...copier,
+    load: (node) =>
+      withoutRealSockets(
+        () => copier.load(node),
+        () => (guarded.hasRealTimers = true),
+      ),
+  };
+  return guarded;
 }
 
 /** Returns the system with a client from a fresh copy, so that no run sees the variables of an earlier run's clients. */

@@ -10,7 +10,7 @@ import { workloads } from '../../../workloads/index.ts';
 import type { FaultLimit, MachineNeeds } from '../../../platform/os/availability.ts';
 import type { HostDefinition, SystemKind } from '../../hosts/definition.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
-import { HOST_NAMES, hosts as definitions } from '../../hosts/registry.ts';
+import { HOST_NAMES, hosts as definitions, isSimulator } from '../../hosts/registry.ts';
 import { systemProblemText } from '../../hosts/system-shape.ts';
 import { loadSystem } from '../../hosts/system.ts';
 import { isSystemPath, systemDisplayPath } from '../../hosts/system-path.ts';
@@ -147,13 +147,16 @@ async function loadUserModules(plans: readonly RawSections[]): Promise<UserModul
     }
     return known;
   };
-  const systems = await loadedAs('system', loadSystemEntry);
+  const systems = await loadedAs('system', (path) => loadSystemEntry(path, plans));
   const workloads = await loadedAs('workload', loadWorkloadEntry);
   return { systems, workloads, moduleLoadErrors };
 }
 
-async function loadSystemEntry(path: string): Promise<SystemEntry> {
-  const system = await loadSystem(path);
+async function loadSystemEntry(path: string, plans: readonly RawSections[]): Promise<SystemEntry> {
+  const isSimulated = plans
+    .filter((plan) => customModulePath(plan, 'system') === path)
+    .every(({ host }) => HOST_NAMES.some((name) => name === host && isSimulator(name)));
+  const system = await loadSystem(path, { isSimulated });
   const problem = systemProblemText(system);
   if (problem === undefined) return createLoadedSystemEntry(system);
   throw new SetupError(`${systemDisplayPath(path)} exports an invalid \`system\`: ${problem}`);

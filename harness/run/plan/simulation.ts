@@ -60,14 +60,14 @@ export interface SimulationEnding {
 }
 
 export async function runSimulation(plan: Plan, options: SimulationOptions): Promise<SimulationEnding> {
-  const system = await loadModuleSystem(plan.system.name);
+  const system = await loadModuleSystem(plan.system.name, { isSimulated: true });
   await prepareSystem(system, plan.system);
   // The built-in systems keep no state in modules and use no globals, which the lint rules ensure.
   if (!isSystemPath(plan.system.name)) return simulateSystem(plan, { system }, options);
 
-  const { copierOf, withFreshClients } = await import('../../hosts/javascript/user-system.ts');
+  const { simulationCopierOf, withFreshClients } = await import('../../hosts/javascript/user-system.ts');
   const { guardSimulation } = await import('../../hosts/javascript/sim/globals/index.ts');
-  const copier = await copierOf(systemFileOf(plan.system.name), system, plan.system);
+  const copier = await simulationCopierOf(systemFileOf(plan.system.name), system, plan.system);
   const stopGuard = guardSimulation(system.asynchronous === true);
   try {
     return await simulateSystem(plan, { system: await withFreshClients(system, copier), copier }, options);
@@ -132,7 +132,11 @@ async function simulateSystem(
     (limit, work) => host.runUntilSettled(limit, work),
   );
 
-  for (const caveat of simulationCaveats(copier?.sharedPackages ?? [], host.tcp.outsideHosts))
+  for (const caveat of simulationCaveats(
+    copier?.sharedPackages ?? [],
+    host.tcp.outsideHosts,
+    copier?.hasRealTimers,
+  ))
     history.record(caveatEntry(caveat));
   options.onEnd?.(host);
   await host.stop();

@@ -2,10 +2,16 @@
 import type { Caveat } from '../../../../checkers/caveats.ts';
 
 const MAX_NAMED_HOSTS = 3;
+const REAL_TIMERS = {
+  part: 'timers',
+  reason: 'a timer was not simulated, because it was started while a system with a top-level `await` loaded',
+  remedy: "start it in the node's function",
+};
 
 export function simulationCaveats(
   sharedPackages: Iterable<[name: string, cause: string]>,
   outsideHosts: Iterable<string>,
+  hasRealTimers = false,
 ): readonly Caveat[] {
   const shared = [...sharedPackages].map(([name, cause]) => ({
     part: name,
@@ -17,5 +23,9 @@ export function simulationCaveats(
     reason: `a node could not reach ${host}, which is outside the simulation`,
     remedy: 'run that server on a node, whose ID is its host name',
   }));
-  return [...shared, ...outside].map((caveat) => ({ check: 'host', cause: 'host-limit', ...caveat }));
+  return [...shared, ...outside, ...(hasRealTimers ? [REAL_TIMERS] : [])].map((caveat) => ({
+    check: 'host',
+    cause: 'host-limit',
+    ...caveat,
+  }));
 }

@@ -12,6 +12,7 @@ import perfHooks from 'node:perf_hooks';
 import workerThreads from 'node:worker_threads';
 import { ownModulesFolder } from '../../../../../platform/node/built.ts';
 import { currentNode, noteViolation, refuse, runAsHarness, withFullStack } from '../guard.ts';
+import { refuseSocketWhileLoading } from '../sockets/loading.ts';
 import { replace, replaceWith, type InNode } from './replace.ts';
 
 const IO_ADVICE =
@@ -52,7 +53,7 @@ export function refuseInputAndOutput(): void {
     for (const name of functionNamesOf(functions))
       replace(functions, name, refusal(`${name}() of node:${module}`));
 
-  replace(dgram, 'createSocket', refusal('a UDP socket'));
+  replace(dgram, 'createSocket', refusal('a UDP socket'), refuseSocketWhileLoading);
   refuseClass(dgram, 'Socket', 'a UDP socket', IO_ADVICE);
   for (const owner of [dns, dns.promises]) refuseClass(owner, 'Resolver', 'a DNS resolver', IO_ADVICE);
   replace(process.getBuiltinModule('node:tls'), 'connect', () => refuse('TLS', PLAIN_ADVICE));

@@ -33,13 +33,15 @@ export function replaceWith(owner: object, name: PropertyKey, handler: ProxyHand
   replacementCount++;
 }
 
-/** Calls `inNode` instead of the function while a node's code runs. */
-export function replace(owner: object, name: PropertyKey, inNode: InNode): void {
+/** Calls `inNode` instead of the function while a node's code runs. For other code, `checkOutside` precedes the function. */
+export function replace(owner: object, name: PropertyKey, inNode: InNode, checkOutside?: () => void): void {
   replaceWith(owner, name, {
     apply(target, self, args) {
       const node = currentNode();
-      if (node === undefined) return Reflect.apply(target, self, args) as unknown;
-      return inNode(node, args, (others = args) => Reflect.apply(target, self, others) as unknown, self);
+      if (node !== undefined)
+        return inNode(node, args, (others = args) => Reflect.apply(target, self, others) as unknown, self);
+      checkOutside?.();
+      return Reflect.apply(target, self, args) as unknown;
     },
   });
 }

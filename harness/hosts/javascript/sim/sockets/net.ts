@@ -9,6 +9,7 @@ import { assertAsynchronous } from '../globals/timers.ts';
 import { currentNode, refuse, runAsHarness } from '../guard.ts';
 import { adoptHttpServer, releaseParserAtEnd } from './http.ts';
 import { assertKnownHandles, refuseLayout } from './layout.ts';
+import { refuseSocketWhileLoading } from './loading.ts';
 import { outsideError } from './names.ts';
 import { ServerHandle } from './server-handle.ts';
 import { SocketHandle } from './socket-handle.ts';
@@ -24,7 +25,7 @@ type Socket = net.Socket & {
 const PORT_ADVICE = 'use a TCP port, or run the program unchanged on the host `lockstep`';
 
 export function replaceNet(): void {
-  replace(net.Socket.prototype, 'connect', connect);
+  replace(net.Socket.prototype, 'connect', connect, refuseSocketWhileLoading);
   replace(net.Socket.prototype, 'setTimeout', setIdleTimeout);
   replace(net.Socket.prototype, 'resetAndDestroy', resetAndDestroy);
   replace(net.Server.prototype, '_listen2', listen);
@@ -48,7 +49,7 @@ function checkListen(server: net.Server, args: readonly unknown[]): void {
     );
 
   const node = currentNode();
-  if (node === undefined) return;
+  if (node === undefined) return refuseSocketWhileLoading();
   assertAsynchronous(node, 'a server socket');
   assertKnownHandles();
   if ('setSecureContext' in server) refuse('TLS', PLAIN_ADVICE);
