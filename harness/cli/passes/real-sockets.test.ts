@@ -21,7 +21,7 @@ mkdirSync(join(folder, 'node_modules'));
 symlinkSync(root, join(folder, 'node_modules/faultline'));
 writeFileSync(
   join(folder, 'plan.yaml'),
-  '{ system: ./system.mjs, seed: 1, time: 1s, workload: { name: kv, rate: 50/s } }',
+  '{ system: ./system.mjs, seed: 1, time: 1s, workload: { name: kv, rate: 50/s }, explore: { faults: [] } }',
 );
 
 async function runWith(top: string, command: string, ...options: string[]) {
