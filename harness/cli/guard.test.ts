@@ -179,7 +179,7 @@ describe('an error in a check', () => {
       phantom,
       '/linearizable/parallel.js',
       `(source) => source
-        .replace('FIRST_TRY_MS = 1000', 'FIRST_TRY_MS = -1000')
+        .replace('FIRST_TRY_MS = ', 'FIRST_TRY_MS = -')
         .replace('startThreads(threads', 'brokenThreads(threads') +
         "\\nfunction brokenThreads() { return { run: async () => { ${THROW_STATEMENT} }, destroy() {} }; }"`,
     ],
