@@ -24,6 +24,8 @@ writeFileSync(
   '{ system: ./system.mjs, seed: 1, time: 1s, workload: { name: kv, rate: 50/s }, explore: { faults: [] } }',
 );
 
+writeFileSync(join(folder, 'indirect.mjs'), "import made from './system.mjs'; export default made;");
+
 async function runWith(top: string, command: string, ...options: string[]) {
   let connections = 0;
   const server = createServer((_, response) => response.end()).on('connection', () => connections++);
@@ -63,6 +65,12 @@ test.each([
 
   expect(result, output).toEqual({ exitCode: 254, connections: 0 });
   expect(output).toMatch(/tried to open a real socket.*node's function/s);
+});
+
+test('a system that another file defines is refused too', async () => {
+  const result = await runWith('await fetch(url);', 'run', '--host=sim', '--set=system.name=./indirect.mjs');
+
+  expect(result).toMatchObject({ exitCode: 254, connections: 0 });
 });
 
 test('a search refuses a connection with its line', async () => {

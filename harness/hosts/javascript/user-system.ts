@@ -31,10 +31,11 @@ export async function loadUserSystem(
 ): Promise<AnySystem> {
   if (systems.has(file)) return systems.get(file)!;
 
-  // A search asks for a simulation even before it knows whether the module describes a program.
+  // A module that describes an external program may use sockets. Before the import, only its text can tell that it does.
   const source = readFileSync(file, 'utf8');
   const mayBeAsynchronous = ASYNCHRONOUS_SOURCE.test(source);
-  if (isSimulated && (mayBeAsynchronous || source.includes('createNode'))) {
+  const mayBeProgram = !mayBeAsynchronous && !source.includes('createNode') && /program/i.test(source);
+  if (isSimulated && !mayBeProgram) {
     if (!guardedLoads.has(file))
       guardedLoads.set(
         file,
