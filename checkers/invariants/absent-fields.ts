@@ -1,9 +1,9 @@
-/** Finds the fields that an invariant reads and no status has. It would hold for lack of anything to see. */
+/** Finds the fields that an invariant reads but that no status contains. Such an invariant passes without checking anything. */
 import type { Invariant, NodeSample } from '../../systems/contract.ts';
 import { ModuleRule } from './consensus/module-rules.ts';
 import { PerGroupInvariant } from './status/in-groups.ts';
 
-/** Matches `status.holder` and `facts?.holder` in the source of a function. */
+/** Matches a property access on `status` or `facts` in source text, and captures the variable and the property. */
 const FIELD_ACCESS = /\b(status|facts)(?=\??\.([\w$]+))/g;
 
 export class AbsentFields {
@@ -18,7 +18,7 @@ export class AbsentFields {
     this.#absent = /\bfacts\b/.test(source) ? [['status', 'facts'], ...accesses] : accesses;
   }
 
-  /** The first of them, such as `status.facts` or `facts.holder`. */
+  /** The first field that no status has contained so far, such as `status.facts` or `facts.holder`. */
   get first(): string | undefined {
     return this.#absent[0]?.join('.');
   }

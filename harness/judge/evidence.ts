@@ -68,7 +68,7 @@ export class RunCaveats {
   readonly #failures: FailedOperations;
   readonly #trailing = new TrailingFailures();
   readonly #isRun: boolean;
-  /** The nodes of a user's module that have answered a read of a set. */
+  /** The nodes that have answered a read, to tell whether several hold a copy. Undefined unless the system is a user's JavaScript module. */
   readonly #readNodes: Set<string | undefined> | undefined;
 
   constructor(planned: readonly Caveat[], context: FailureContext, isRun: boolean) {

@@ -54,7 +54,7 @@ function patternOfVariables(): string {
   return phrases.map(escapeRegExp).join('|') || '(?!)';
 }
 
-/** Returns the matches of `pattern` that `text` has in place of each `***`, or undefined if it differs elsewhere. */
+/** Matches `text` against `template`, in which each `***` is a wildcard for the regular expression `pattern`. Returns what the wildcards matched. */
 function hiddenTexts(template: string, text: string, pattern: string): readonly string[] | undefined {
   if (!template.includes('***')) return undefined;
   const parts = template.split(/\*{3,}/).map(escapeRegExp);

@@ -75,7 +75,7 @@ export async function withLockstepMessages(
 /** Adds lockstep mode to the overrides of a Maelstrom plan, unless the user has chosen or the tracer is unavailable. */
 export async function withLockstepPreferred(file: string, overrides: Overrides): Promise<Overrides> {
   if (overrides.host !== undefined) return overrides;
-  // A JavaScript system will be simulated, and must be loaded for that.
+  // A search simulates a JavaScript system, so its import must not open real sockets.
   const catalogue = await loadCatalogue([file], { ...overrides, host: 'sim' });
   const result = loadPlan(file, overrides, catalogue);
   if (!('plan' in result) || hosts[result.plan.host].runs !== 'maelstrom') return overrides;

@@ -47,7 +47,7 @@ async function runWith(top: string, command: string, ...options: string[]) {
     { cwd: folder, reject: false, all: true, nodeOptions: [], timeout: 120_000, killSignal: 'SIGKILL' },
   );
 
-  // Connections are accepted in order, so any from the command come before this one.
+  // The server accepts connections in order. Once it has answered this request, it has counted all that the command made.
   await fetch(url);
   return { exitCode, output: all, connections: connections - 1 };
 }

@@ -19,7 +19,7 @@ import { InertNode } from './sim/inert-node.ts';
 export type UserCopier = SystemCopier & {
   /** The packages whose state the copies so far have in common, each with the reason. */
   readonly sharedPackages: ReadonlyMap<string, string>;
-  /** Set once a copy that was loaded outside the simulation has left a timer running. */
+  /** True if a module has started a timer before the simulation began. Such a timer runs in real time, which is a caveat. */
   hasRealTimers?: true;
 };
 

@@ -17,7 +17,7 @@ import { copyQuietly, SystemCopies, type UserCopier } from './system-copies.ts';
 const ASYNCHRONOUS_SOURCE = /\b(defineSystem|asynchronous)\b|^export \{.*\bdefault\b.*\} from/m;
 
 const systems = new Map<string, AnySystem>();
-/** Keeps a refusal, because the refused top level may never end. */
+/** Caches failures too. A module that retries a refused connection never finishes loading, so a second import would hang. */
 const guardedLoads = new Map<string, Promise<AnySystem>>();
 const copiesByFile = new Map<string, SystemCopies>();
 /** The systems whose client comes from a shared module, as that of `defineSystem` does. */
@@ -31,7 +31,7 @@ export async function loadUserSystem(
 ): Promise<AnySystem> {
   if (systems.has(file)) return systems.get(file)!;
 
-  // A module that describes an external program may use sockets. Before the import, only its text can tell that it does.
+  // A module that describes an external program may use sockets. Before the import, it can be recognized only by its text.
   const source = readFileSync(file, 'utf8');
   const mayBeAsynchronous = ASYNCHRONOUS_SOURCE.test(source);
   const mayBeProgram = !mayBeAsynchronous && !source.includes('createNode') && /program/i.test(source);
@@ -132,7 +132,10 @@ async function copierOf(file: string, system: System, config: SystemConfig): Pro
   return copiesOf(file).copier(system.prepare && config);
 }
 
-/** The copier of a run. That of `discoverTraits` also serves the host `process`, where a top level may use real sockets. */
+/**
+ * Like `copierOf`, but the copies cannot open real sockets while they load. `copierOf` must allow that, because it also
+ * discovers the operations of systems that run on the host `process`.
+ */
 export async function simulationCopierOf(
   file: string,
   system: System,

@@ -37,7 +37,7 @@ function firstSuspectElement(details: Json, check: CheckResult): Json | undefine
   return getOwnProperty(details, 'ok') === undefined ? getOwnProperty(entry, 'element') : entry;
 }
 
-/** With this many adds and reads, it is no chance that every read is empty. */
+/** Suggest a broken read only after this many lost elements and empty reads. A single crash can explain fewer. */
 const MANY = 5;
 
 /** Explains a violation of a set. Keeps only the contents of the last read, to limit memory use. */

@@ -1,4 +1,7 @@
-/** Keeps real sockets from the code that runs before a simulation: a top level with `await`, and that of a shared package. */
+/**
+ * Prevents a simulated system from opening real sockets while it is imported. Modules with a top-level `await` and shared packages
+ * are evaluated before the simulation starts, so the simulated network does not apply to them.
+ */
 import { AsyncLocalStorage, createHook } from 'node:async_hooks';
 import { SetupError } from '../../../../../platform/node/setup-error.ts';
 import { thrownText } from '../../../../../platform/node/user-error.ts';
@@ -9,13 +12,13 @@ interface Load {
   onTimer(timer: NodeJS.Timeout): void;
 }
 
-/** Tells the system's code from other code in this thread, such as a test's. */
+/** Has a value only in code that a guarded import has started, so other code in this thread can still use sockets. */
 const loading = new AsyncLocalStorage<Load>();
 const timerHook = createHook({
   init: (_, type, __, timer) =>
     void (type === 'Timeout' && loading.getStore()?.onTimer(timer as NodeJS.Timeout)),
 });
-/** The loads that are in progress, or may have left code behind. */
+/** The number of guarded imports whose code may still run, because they are in progress, have failed or have pending timers. */
 let activeLoads = 0;
 
 /** Rejects with `SetupError` at the first attempt to open a socket, even if the code catches the error and tries again. */
@@ -29,21 +32,21 @@ export async function withoutRealSockets<T>(load: () => Promise<T>, onTimersLeft
   const result = await new Promise<T>(
     (resolve, fail) => void loading.run({ fail, onTimer }, load).then(resolve, fail),
   ).finally(() => {
-    // The timers that are left, such as those of retries, must not keep the command from ending.
+    // A pending timer of the module, such as that of a retry loop, would keep the process alive.
     isOver = true;
     for (const timer of timers) timer.unref();
   });
 
   if (timers.some((timer) => !Reflect.get(timer, '_destroyed'))) onTimersLeft?.();
   else if (--activeLoads === 0) {
-    // These slow down every promise.
+    // Async hooks slow down every promise, so they are enabled only while they are needed.
     timerHook.disable();
     loading.disable();
   }
   return result;
 }
 
-/** Call this before code outside a node opens a socket. */
+/** Throws if the caller is code that `withoutRealSockets` has started. The replaced socket functions call this first. */
 export function refuseSocketWhileLoading(): void {
   const load = loading.getStore();
   if (load === undefined) return;
