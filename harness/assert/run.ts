@@ -76,7 +76,7 @@ export async function runPlan(
       : plan instanceof URL
         ? fileURLToPath(plan)
         : { text: stringify(expandFields(plan)), file: resolve('plan.yaml') };
-  const catalogue = await loadCatalogue([source], overrides);
+  const catalogue = await loadCatalogue([source], overrides, { willRun: true });
   const loaded =
     typeof source === 'string'
       ? loadPlan(source, overrides, catalogue)

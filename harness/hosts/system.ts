@@ -14,6 +14,7 @@ import { isProgram, type AnySystem } from '../../systems/program.ts';
 import { systems } from '../../systems/index.ts';
 import { exportOf, importFile } from '../../platform/node/modules/import-file.ts';
 import { SetupError } from '../../platform/node/setup-error.ts';
+import type { Destination } from './javascript/user-system.ts';
 import { isSystemPath, resolveSystemPath, systemDisplayPath } from './system-path.ts';
 
 /** Index files tried for a folder, in order. */
@@ -24,8 +25,7 @@ const MODULE_EXTENSIONS = ['.js', '.mjs', '.ts', '.mts'];
 const builtInCache = new Map<string, AnySystem>();
 
 interface LoadOptions {
-  /** If true, the timers that the top level of a user's system leaves behind cannot open a real socket. */
-  readonly isSimulated?: boolean;
+  readonly destination?: Destination;
 }
 
 /**
@@ -34,12 +34,12 @@ interface LoadOptions {
  */
 export async function loadSystem(
   name: string,
-  { isSimulated = false }: LoadOptions = {},
+  { destination = 'unknown' }: LoadOptions = {},
 ): Promise<AnySystem> {
   if (isSystemPath(name)) {
     const { loadUserSystem } = await import('./javascript/user-system.ts');
     const file = systemFileOf(name);
-    return loadUserSystem(file, () => importUserExport(file, 'system'), isSimulated);
+    return loadUserSystem(file, (load) => importUserExport(file, 'system', load), destination);
   }
   const cached = builtInCache.get(name);
   if (cached !== undefined) return cached;
@@ -87,8 +87,12 @@ export async function importUserModule(
 }
 
 /** Returns the export `name` of a user's module. Rejects with `SetupError`. */
-export async function importUserExport(path: string, name: 'system' | 'workload'): Promise<unknown> {
-  const module = await importUserModule(path, name);
+export async function importUserExport(
+  path: string,
+  name: 'system' | 'workload',
+  load?: typeof importFile,
+): Promise<unknown> {
+  const module = await importUserModule(path, name, load);
   const displayPath = systemDisplayPath(resolveModuleFile(path, name));
   const exported = exportOf(module, name);
   if (exported === undefined) {

@@ -66,7 +66,7 @@ export async function loadPlans(
   overrides: Overrides,
   { explainsHost = true } = {},
 ): Promise<LoadedPlans | undefined> {
-  const catalogue = await loadCatalogue(files, overrides);
+  const catalogue = await loadCatalogue(files, overrides, { willRun: true });
   const loaded = files.map((file) => ({ file, result: loadPlan(file, overrides, catalogue) }));
   const problems = loaded.flatMap(({ result }) => ('problems' in result ? result.problems : []));
   if (problems.length > 0) {

@@ -41,7 +41,7 @@ test.each<[string, object, string | undefined]>([
     leaderRole,
     invariants = [],
     lacksLeaderRole,
-  } = await loadModuleSystem(file, { isSimulated: true });
+  } = await loadModuleSystem(file, { destination: 'simulation' });
   expect(invariants.length > 0 ? leaderRole : undefined).toBe(expected);
   // This causes the caveat that no rule was checked.
   if (expected === undefined) expect(lacksLeaderRole).toBe(true);

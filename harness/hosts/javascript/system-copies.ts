@@ -10,6 +10,7 @@ import { SetupError } from '../../../platform/node/setup-error.ts';
 import { withUnreferencedChannels } from '../../../platform/node/unreferenced.ts';
 import type { System, SystemConfig } from '../../../systems/contract.ts';
 import { prepareSystem } from '../prepare.ts';
+import { bindFileModules } from './sim/bound-modules.ts';
 import type { OutsideUse } from './sim/caveats.ts';
 import { unlessMissing } from './sim/files/errors.ts';
 import { guardSimulation } from './sim/globals/index.ts';
@@ -34,6 +35,8 @@ export type UserCopier = SystemCopier & OutsideUse;
 export class SystemCopies {
   readonly graph: ModuleGraph;
   importsSockets = false;
+  /** True while the system runs on a real host, where its clients and invariants have the real files. */
+  runsOnRealHost = false;
   /** How code that is no node's has reached the real machine. */
   readonly escapes = new Set<Escape>();
   readonly #reasonsToShare = new Map<string, string>();
@@ -177,7 +180,15 @@ export class SystemCopies {
       node.escapes.add('native');
       sharedPackages.set(name, 'it has native code');
     };
+    const builtIn = bindFileModules(() => (this.runsOnRealHost ? undefined : node.files));
+    Reflect.set(
+      realm.process,
+      'getBuiltinModule',
+      (name: string) => builtIn(name) ?? process.getBuiltinModule(name),
+    );
+
     return new ModuleCopy(this.graph, {
+      builtIn,
       global: realm.global,
       process: realm.process,
       main,

@@ -1,5 +1,6 @@
 /** Loads a user's system. */
 import { readFileSync } from 'node:fs';
+import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { consensusRulesOf } from '../../../checkers/invariants/consensus/module-rules.ts';
 import { CONSENSUS_RULES } from '../../../checkers/invariants/consensus/rules.ts';
 import { exportOf, importAgain, isExportedBeside } from '../../../platform/node/modules/import-file.ts';
@@ -8,6 +9,7 @@ import { withUnreferencedChannels } from '../../../platform/node/unreferenced.ts
 import { thrownText } from '../../../platform/node/user-error.ts';
 import type { System, SystemConfig } from '../../../systems/contract.ts';
 import { isProgram, type AnySystem } from '../../../systems/program.ts';
+import { prepareSystem } from '../prepare.ts';
 import { systemDisplayPath } from '../system-path.ts';
 import { escapeWarnings } from './sim/caveats.ts';
 import { replaceGlobals } from './sim/globals/index.ts';
@@ -18,26 +20,39 @@ import { copyQuietly, SystemCopies, type UserCopier } from './system-copies.ts';
 import { mayBeLeadingRole, normalizeRole } from '../../../history/roles.ts';
 import { unusedExport } from '../../../systems/define/unused.ts';
 
+/** Where a system will run. On a real host its code has the real files. Otherwise it has none, unless it describes a program. */
+export type Destination = 'simulation' | 'real' | 'unknown';
+
 const ASYNCHRONOUS_SOURCE = /\b(defineSystem|asynchronous)\b|^export \{.*\bdefault\b.*\} from/m;
 
-const systems = new Map<string, AnySystem>();
+const guardedSystems = new Map<string, AnySystem>();
+const realSystems = new Map<string, AnySystem>();
+/** The files that Node.js has imported under a guard, and would not evaluate again. */
+const guardedImports = new Set<string>();
 const copiesByFile = new Map<string, SystemCopies>();
 /** The systems whose client comes from a shared module, as that of `defineSystem` does. */
 const withSharedClient = new WeakSet<System>();
 
-/** `importSystem` returns the export of `file`. What a system from `defineSystem` leaves open is filled in. */
+/**
+ * `importSystem` returns the export of `file`. What a system from `defineSystem` leaves open is filled in. A caller that does not know
+ * the destination gets the latest known one, which worker threads inherit.
+ */
 export async function loadUserSystem(
   file: string,
-  importSystem: () => Promise<unknown>,
-  isSimulated: boolean,
+  importSystem: (load?: typeof importAgain) => Promise<unknown>,
+  destination: Destination,
 ): Promise<AnySystem> {
+  const key = `faultline: ${file} runs on a real host`;
+  if (destination !== 'unknown') setEnvironmentData(key, destination === 'real');
+  const isReal = (copiesOf(file).runsOnRealHost = getEnvironmentData(key) === true);
+  const systems = isReal ? realSystems : guardedSystems;
   if (systems.has(file)) return systems.get(file)!;
 
   replaceGlobals();
-  const mayBeAsynchronous = ASYNCHRONOUS_SOURCE.test(readFileSync(file, 'utf8'));
-  let system =
-    (mayBeAsynchronous ? await describeQuietly(file) : undefined) ??
-    (await importGuarded(file, importSystem, isSimulated));
+  let system = isReal
+    ? await importForRealHost(file, importSystem)
+    : ((await describeQuietly(file)) ??
+      (await importGuarded(file, importSystem, destination === 'simulation')));
   if (isExportedBeside(system, 'invariants') && !system.invariants?.length)
     Reflect.set(system, 'unused', [unusedExport('invariants', 'system')]);
   if (system.asynchronous === true && system.operations?.length === 0) {
@@ -47,27 +62,43 @@ export async function loadUserSystem(
     system = { ...system, ...(await discoverTraits(system, await copierOf(file, system, config), config)) };
   } else if (copiesByFile.get(file)?.importsSockets)
     Reflect.set(system, 'usesSockets', system.usesSockets ?? true);
-  if (!isProgram(Object(system) as System) && copiesByFile.get(file)?.importsFiles)
+  if (!describesProgram(system) && copiesByFile.get(file)?.importsFiles)
     Reflect.set(system, 'usesFiles', true);
 
   system = withConsensusRules(system);
-  systems.set(file, system);
+  for (const known of describesProgram(system) ? [guardedSystems, realSystems] : [systems])
+    known.set(file, system);
   return system;
 }
 
 /**
- * Evaluates an asynchronous system without starting the timers of its top level, which would keep this process alive. Returns undefined
+ * Evaluates a system without starting the timers of its top level, which would keep this process alive. Returns undefined
  * if the file needs a real import: it may describe a program, or have an error that the import explains.
  */
 async function describeQuietly(file: string): Promise<System | undefined> {
   try {
     const system = await copiesOf(file).describe();
-    return system.asynchronous === true ? system : undefined;
+    return typeof system.createNode === 'function' && !describesProgram(system) ? system : undefined;
   } catch (error) {
     if (error instanceof SetupError) throw error;
     return undefined;
   }
 }
+
+/** The pattern only spares this process the top level of a server, which the nodes' processes run anyway. */
+async function importForRealHost(
+  file: string,
+  importSystem: (load?: typeof importAgain) => Promise<unknown>,
+): Promise<System> {
+  const mayBeAsynchronous = ASYNCHRONOUS_SOURCE.test(readFileSync(file, 'utf8'));
+  const described = mayBeAsynchronous ? await describeQuietly(file).catch(() => undefined) : undefined;
+  if (described?.asynchronous === true) return described;
+  return (await withUnreferencedChannels(() =>
+    importSystem(guardedImports.has(file) ? importAgain : undefined),
+  )) as System;
+}
+
+const describesProgram = (value: unknown): boolean => isProgram(Object(value) as System);
 
 /** Only the export tells whether a module describes an external program. Its code is not simulated, so it may write real files. */
 async function importGuarded(
@@ -75,7 +106,7 @@ async function importGuarded(
   importSystem: () => Promise<unknown>,
   isSimulated: boolean,
 ): Promise<System> {
-  const describesProgram = (value: unknown): boolean => isProgram(Object(value) as System);
+  guardedImports.add(file);
   const files = createOutsideFiles();
   const system = await withUnreferencedChannels(() =>
     loadOutside({ files, escapes: copiesOf(file).escapes, isSimulated }, importSystem, describesProgram),
@@ -126,9 +157,10 @@ export function ownFilesOf(file: string): readonly string[] {
   return graph.files.filter((one) => graph.kindOf(one) === 'own' && !one.endsWith('.json'));
 }
 
-/** Says how the top level of a system has reached the real machine. That of a module which describes a program may do so. */
+/** Says how the top level of a system has reached the real machine. That of a program's description, or for a real host, may do so. */
 export function warningsOfLoadedSystem(file: string): readonly string[] {
-  return isProgram(Object(systems.get(file)) as System) ? [] : escapeWarnings(copiesOf(file).escapes);
+  const { runsOnRealHost, escapes } = copiesOf(file);
+  return runsOnRealHost || describesProgram(guardedSystems.get(file)) ? [] : escapeWarnings(escapes);
 }
 
 export function copiesOf(file: string): SystemCopies {
@@ -152,6 +184,13 @@ export async function copierOf(
       );
   }
   return copiesOf(file).copier(system.prepare && config, isSimulated);
+}
+
+/** Prepares the copy that describes a simulated system. The modules that its options name are simulated code too. */
+export function prepareDescription(file: string, system: System, config: SystemConfig): Promise<void> {
+  if (system.prepare === undefined) return Promise.resolve();
+  const options = { files: createOutsideFiles(), escapes: copiesOf(file).escapes, isSimulated: true };
+  return loadOutside(options, () => prepareSystem(system, config));
 }
 
 /** Returns the system with a client from a fresh copy, so that no run sees the variables of an earlier run's clients. */

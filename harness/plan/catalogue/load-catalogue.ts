@@ -46,15 +46,16 @@ function createHostEntry(
 /**
  * Loads the catalogue for `plans`, importing only the built-in systems that they use. Custom systems and workloads are
  * imported too, which executes their code. Errors in a plan or module do not reject the promise; they are reported when
- * the plan is validated.
+ * the plan is validated. If the plans `willRun`, those without `host` do so on a real one.
  */
 export async function loadCatalogue(
   plans: readonly PlanSource[] = [],
   overrides: Overrides = {},
+  { willRun = false } = {},
 ): Promise<Catalogue> {
   const drafts = plans.map((plan) => readRawSections(plan, overrides));
   const builtIns = await builtInCatalogue(drafts);
-  const modules = await loadUserModules(drafts);
+  const modules = await loadUserModules(drafts, willRun);
   const knownSystems = { ...builtIns.systems, ...modules.systems };
   const parts = drafts.map(({ system }) => system);
   const kinds = parts.map((system) => systemKindOf(system, knownSystems));
@@ -129,7 +130,7 @@ interface UserModules extends Required<Pick<Catalogue, 'systems' | 'moduleLoadEr
   readonly workloads: Catalogue['workloads'];
 }
 
-async function loadUserModules(plans: readonly RawSections[]): Promise<UserModules> {
+async function loadUserModules(plans: readonly RawSections[], willRun: boolean): Promise<UserModules> {
   const moduleLoadErrors: Record<string, string> = {};
   const loadedAs = async <T>(
     part: 'system' | 'workload',
@@ -147,16 +148,28 @@ async function loadUserModules(plans: readonly RawSections[]): Promise<UserModul
     }
     return known;
   };
-  const systems = await loadedAs('system', (path) => loadSystemEntry(path, plans));
+  const systems = await loadedAs('system', (path) => loadSystemEntry(path, plans, willRun));
   const workloads = await loadedAs('workload', loadWorkloadEntry);
   return { systems, workloads, moduleLoadErrors };
 }
 
-async function loadSystemEntry(path: string, plans: readonly RawSections[]): Promise<SystemEntry> {
-  const isSimulated = plans
-    .filter((plan) => customModulePath(plan, 'system') === path)
-    .every(({ host }) => HOST_NAMES.some((name) => name === host && isSimulator(name)));
-  const system = await loadSystem(path, { isSimulated });
+async function loadSystemEntry(
+  path: string,
+  plans: readonly RawSections[],
+  willRun: boolean,
+): Promise<SystemEntry> {
+  const hosts = plans.filter((plan) => customModulePath(plan, 'system') === path).map(({ host }) => host);
+  const isSimulated = (host: unknown): boolean =>
+    HOST_NAMES.some((name) => name === host && isSimulator(name));
+  const isReal = (host: unknown): boolean => HOST_NAMES.some((name) => name === host && !isSimulator(name));
+  const runsForReal = willRun && hosts.every((host) => host === undefined || isReal(host));
+  const destination = hosts.every(isSimulated) ? 'simulation' : runsForReal ? 'real' : 'unknown';
+
+  const system = await loadSystem(path, { destination }).catch((error: unknown) => {
+    // A top level that is meant for a real host may fail without the real files.
+    if (runsForReal || !hosts.every(isReal)) throw error;
+    return loadSystem(path, { destination: 'real' });
+  });
   const problem = systemProblemText(system);
   if (problem === undefined) return createLoadedSystemEntry(system);
   throw new SetupError(`${systemDisplayPath(path)} exports an invalid \`system\`: ${problem}`);

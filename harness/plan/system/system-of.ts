@@ -3,6 +3,7 @@ import type { SystemTraits } from '../../../systems/contract.ts';
 import { isProgram } from '../../../systems/program.ts';
 import type { LaunchSpecs } from './compose/launches.ts';
 import type { Layout } from '../../hosts/topology.ts';
+import type { Destination } from '../../hosts/javascript/user-system.ts';
 import { loadSystem } from '../../hosts/system.ts';
 import { withoutServerHooks, withKeyPrefix } from './attached.ts';
 import { containerizeSystem } from './contained.ts';
@@ -21,8 +22,11 @@ interface NamedSystem {
 }
 
 /** Returns the plan's system. Rejects with `SetupError` if it cannot be loaded. */
-export async function loadPlanSystem(namedSystem: NamedSystem): Promise<SystemTraits> {
-  const system = await systemWithPlanFields(namedSystem);
+export async function loadPlanSystem(
+  namedSystem: NamedSystem,
+  destination: Destination = 'unknown',
+): Promise<SystemTraits> {
+  const system = await systemWithPlanFields(namedSystem, destination);
   const fields = namedSystem.described ?? namedSystem.extension;
   if (fields?.at !== undefined && isProgram(system)) return withKeyPrefix(system, fields);
   const count = namedSystem.layout?.kinds?.flatMap(({ nodes }) => nodes).length;
@@ -30,18 +34,15 @@ export async function loadPlanSystem(namedSystem: NamedSystem): Promise<SystemTr
   return count === undefined ? system : { ...system, nodes: { default: count, min: count, max: count } };
 }
 
-async function systemWithPlanFields({
-  name,
-  described,
-  extension,
-  args,
-  launches,
-}: NamedSystem): Promise<SystemTraits> {
+async function systemWithPlanFields(
+  { name, described, extension, args, launches }: NamedSystem,
+  destination: Destination,
+): Promise<SystemTraits> {
   if (described !== undefined)
     return described.protocol !== undefined
       ? maelstromSystem(described)
       : applyPlanSqlSettings(createSystemFromSpec(described, args, launches), described);
-  const namedSystem = await loadSystem(name);
+  const namedSystem = await loadSystem(name, { destination });
   if (!isProgram(namedSystem) || (extension ?? args) === undefined) return namedSystem;
   const fields = { folder: process.cwd(), ...extension, args };
   const system =

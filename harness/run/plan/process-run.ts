@@ -87,7 +87,7 @@ export async function runInRealTime(
     throw new SetupError(
       'SQL scripts drop and create a fixed schema, so they do not run on a system with `at`',
     );
-  const system = await loadPlanSystem(plan.system);
+  const system = await loadPlanSystem(plan.system, 'real');
   const userCode = describeUserModules(plan);
   // For an external program, this is the sandbox process, so uncaught errors may come from the user's client code.
   if (isProgram(system)) catchUncaughtErrors(userCode, fail);

@@ -29,15 +29,20 @@ export async function runSimulation(plan: Plan, options: SimulationOptions): Pro
   if (plan.system.described !== undefined)
     return (await import('./simulated-program.ts')).simulateProgram(plan, options);
 
-  const system = await loadModuleSystem(plan.system.name, { isSimulated: true });
-  await prepareSystem(system, plan.system);
+  const system = await loadModuleSystem(plan.system.name, { destination: 'simulation' });
   // The built-in systems keep no state in modules and use no globals, which the lint rules ensure.
-  if (!isSystemPath(plan.system.name)) return simulateSystem(plan, { system }, options);
+  if (!isSystemPath(plan.system.name)) {
+    await prepareSystem(system, plan.system);
+    return simulateSystem(plan, { system }, options);
+  }
 
-  const { copierOf, withFreshClients } = await import('../../hosts/javascript/user-system.ts');
+  const { copierOf, prepareDescription, withFreshClients } =
+    await import('../../hosts/javascript/user-system.ts');
   const { guardSimulation } = await import('../../hosts/javascript/sim/globals/index.ts');
+  const file = systemFileOf(plan.system.name);
+  await prepareDescription(file, system, plan.system);
   startStallWatch(runAsHarness);
-  const copier = await copierOf(systemFileOf(plan.system.name), system, plan.system, true);
+  const copier = await copierOf(file, system, plan.system, true);
   const stopGuard = guardSimulation(system.asynchronous === true);
   try {
     return await simulateSystem(plan, { system: await withFreshClients(system, copier), copier }, options);

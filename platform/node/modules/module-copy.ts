@@ -1,5 +1,5 @@
 /** One evaluation of a module graph. A *copy* has fresh variables in every module that is not shared, as a new process would. */
-import Module, { createRequire } from 'node:module';
+import Module, { createRequire, isBuiltin } from 'node:module';
 import { dirname, isAbsolute, resolve as resolvePath } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { formatPath } from '../../text/paths.ts';
@@ -16,7 +16,9 @@ export interface CopyContext {
   /** Runs work that reads files, and that only the first copy needs. */
   load<T>(work: () => T): T;
   /** Runs Node.js's loader, and with it the top level of a shared module. */
-  loadShared<T>(work: () => T): T;
+  loadShared<T>(target: string, work: () => T): T;
+  /** Returns what the copy gets in place of a built-in module, if anything. */
+  builtIn?(name: string): object | undefined;
   /** Returns the text of a JSON file, if the copy sees another than the real one. */
   changedText?(file: string): string | undefined;
   /** Called before the copy gets a shared module. */
@@ -38,7 +40,7 @@ const PLAIN_CONTEXT: CopyContext = {
   global: globalThis,
   process,
   load: (work) => work(),
-  loadShared: (work) => work(),
+  loadShared: (_, work) => work(),
   evaluate: (_, run) => run(),
 };
 
@@ -89,7 +91,7 @@ export class ModuleCopy {
 
   #loadShared<T>(target: string, load: () => T): T {
     this.#context.onShared?.(target);
-    return this.#context.loadShared(load);
+    return this.#context.loadShared(target, load);
   }
 
   /** A module of a cycle gets the exports that the other has so far. */
@@ -241,10 +243,21 @@ export class ModuleCopy {
     return Object.defineProperty(require, 'main', { get: mainModule, configurable: true });
   }
 
-  /** Replaces the two built-in modules that would lead out of the copy. */
+  /** Replaces the built-in modules that would lead out of the copy. */
   #ownBuiltIn(target: string): Instance | undefined {
-    const name = /^(?:node:)?(process|module)$/.exec(target)?.[1];
-    if (name === undefined || this.#context === PLAIN_CONTEXT) return undefined;
+    if (this.#context === PLAIN_CONTEXT || !isBuiltin(target)) return undefined;
+
+    const name = target.replace(/^(node:)?/, 'node:');
+    if (!this.#instances.has(name)) {
+      const exports = this.#createBuiltIn(name);
+      if (exports !== undefined) this.#instances.set(name, { module: { exports, loaded: true } });
+    }
+    return this.#instances.get(name);
+  }
+
+  #createBuiltIn(name: string): object | undefined {
+    if (name === 'node:process') return this.#context.process;
+    if (name !== 'node:module') return this.#context.builtIn?.(name);
 
     const createOwnRequire = (place: string | URL): unknown => {
       const file = String(place).startsWith('file:') ? fileURLToPath(place) : String(place);
@@ -252,11 +265,7 @@ export class ModuleCopy {
     };
     const get = (_: object, key: PropertyKey): unknown =>
       key === 'createRequire' ? createOwnRequire : Reflect.get(Module, key);
-    if (!this.#instances.has(name)) {
-      const exports = name === 'process' ? this.#context.process : new Proxy(Module, { get });
-      this.#instances.set(name, { module: { exports, loaded: true } });
-    }
-    return this.#instances.get(name);
+    return new Proxy(Module, { get });
   }
 }
 

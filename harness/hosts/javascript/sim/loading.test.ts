@@ -3,9 +3,10 @@
  *
  * @module-tag deep
  */
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { ended, project } from './testing/project.ts';
+import { ended, PASSED, project } from './testing/project.ts';
 
 describe("a system's top level changes no real file", () => {
   // The second part writes without `node:fs`.
@@ -78,6 +79,47 @@ describe("a system's top level changes no real file", () => {
     expect(await faultline('validate', 'plan.yaml')).toMatchObject({ exitCode: 0 });
     expect(await run()).toEqual(ended(0, /^VALID[^]*trace that the code asked for was not written/m));
     expect(readdirSync(folder).filter((name) => name !== 'results')).toEqual(before);
+  });
+
+  const WRITE = "() => fs.writeFileSync('mine.txt', 'changed')";
+  const LATER = `for (const event of ['exit', 'beforeExit']) process.on(event, ${WRITE});
+    const { emit } = process;
+    process.emit = function (event, ...args) { if (event === 'exit') (${WRITE})(); return emit.call(this, event, ...args); };
+    fs.readFile('mine.txt', () => setImmediate(() => setImmediate(${WRITE})));
+    setTimeout(async () => (await 0, (${WRITE})()), 1);`;
+
+  test.each<[string, Record<string, string>]>([
+    ['of a module with an await', { 'system.mjs': `${HEAD} await 0; ${LATER} ${DEFINED}` }],
+    [
+      'of a factory',
+      {
+        'system.mjs': "import create from './inner.mjs'; export default create();",
+        'inner.mjs': HEAD + LATER + DEFINED.replace('default', 'default () =>'),
+      },
+    ],
+    [
+      'of a shared library, and of one that it requires later',
+      {
+        'system.mjs': `import later from 'library'; ${HEAD} ${DEFINED.replace('node() {', 'node() { later();')}`,
+        'node_modules/library/index.js': `const fs = require('fs'); new MessageChannel(); ${LATER} module.exports = () => require('./later.js');`,
+        'node_modules/library/later.js': `const fs = require('fs'); ${LATER}`,
+      },
+    ],
+    [
+      'that the harness calls',
+      {
+        'system.mjs': `${HEAD} ${DEFINED.replace(
+          'nodes: 1,',
+          "nodes: 1, invariants: [() => ({ name: 'saves', about: '', observe() { fs.createWriteStream('mine.txt').end(); fs.promises.writeFile('mine.txt', ''); } })],",
+        )}`,
+      },
+    ],
+  ])('nor does a callback %s', async (_, files) => {
+    const plan = '{ system: ./system.mjs, workload: { name: set, rate: 20/s }, time: 1s }';
+    const { run, folder } = project({ ...files, 'plan.yaml': plan, 'mine.txt': 'mine' });
+
+    expect(await run()).toEqual(PASSED);
+    expect(readFileSync(join(folder, 'mine.txt'), 'utf8')).toBe('mine');
   });
 
   test.each([

@@ -3,6 +3,7 @@
  * that describes the system. Its files are simulated. What else it reaches is real, and is noted for a caveat.
  */
 import { AsyncLocalStorage, createHook } from 'node:async_hooks';
+import { isBuiltin } from 'node:module';
 import type { Server, Socket } from 'node:net';
 import { SetupError } from '../../../../platform/node/setup-error.ts';
 import { thrownText } from '../../../../platform/node/user-error.ts';
@@ -24,6 +25,11 @@ interface Load extends LoadOptions {
   /** Whether it has started real work whose callback may run at any time. */
   mayResume: boolean;
   pendingSteps: number;
+  /** The IDs of its calls on real files that have not called back yet. */
+  readonly pendingCalls: Set<number>;
+  readonly immediates: object[];
+  /** The changes to the real process that it has asked for. They are made only if it is released. */
+  readonly withheld: (() => void)[];
   /** What would keep the process alive. */
   readonly handles: { unref(): unknown }[];
 }
@@ -32,23 +38,28 @@ interface Load extends LoadOptions {
 const DESCRIPTOR_RANGE = 2 ** 20;
 /** How many passes of the event loop a load gets to finish the calls on files that it did not await. */
 const MAX_FINAL_PASSES = 1000;
-/** The resources that do not outlast those passes. */
-const BRIEF_RESOURCE = /^(PROMISE|TickObject|Microtask|Immediate|FSREQ|FILEHANDLE|Simulated)/;
+/** The resources that have no callback after the current pass. */
+const BRIEF_RESOURCE = /^(PROMISE|TickObject|Microtask|FILEHANDLE$|Simulated)/;
+const FILE_CALL = /^(FSREQ|FILEHANDLECLOSEREQ)/;
 
 /** Has a value only in code that a guarded load has started, so other code in this thread is unaffected. */
 const loading = new AsyncLocalStorage<Load | undefined>();
 const resourceHook = createHook({
-  init(_, type, __, resource) {
+  init(id, type, _, resource) {
     const load = BRIEF_RESOURCE.test(type) ? undefined : currentLoad();
     if (load === undefined) return;
     if (type === 'Timeout') keep(load, resource as NodeJS.Timeout);
+    else if (type === 'Immediate' && !load.isOver) load.immediates.push(resource);
+    else if (FILE_CALL.test(type)) load.pendingCalls.add(id);
     else load.mayResume = true;
   },
+  after: (id) => void loading.getStore()?.pendingCalls.delete(id),
 });
 /** The number of guarded loads whose code may still run, because they are in progress, have failed or have work pending. */
 let activeLoads = 0;
 
 const outsideFiles: FileCalls[] = [];
+const loadedPackages = new Set<string>();
 const realSockets = new WeakSet<object>();
 let filesOfSharedPackages: FileCalls | undefined;
 /** The files of the code that is running, if that is a shared package or a stray callback of a node. */
@@ -60,34 +71,77 @@ export async function loadOutside<T>(
   run: () => Promise<T>,
   isExempt?: (result: T) => boolean,
 ): Promise<T> {
-  const load: Load = {
+  const load = startLoad(options);
+  try {
+    const result = await loading.run(load, run);
+    load.isReleased = isExempt?.(result) === true;
+    await new Promise<void>((resolve) => settle(load, resolve));
+    return result;
+  } finally {
+    endLoad(load);
+  }
+}
+
+/** Like `loadOutside`, for synchronous code. What it starts keeps `files`. */
+export function runOutside<T>(files: FileCalls, run: () => T): T {
+  const load = startLoad({ files, escapes: new Set(), isSimulated: false });
+  try {
+    return loading.run(load, () => withFiles(files, run));
+  } finally {
+    leaveLoad(() => settle(load, () => endLoad(load)));
+  }
+}
+
+function startLoad(options: LoadOptions): Load {
+  activeLoads++;
+  resourceHook.enable();
+  return {
     ...options,
     isOver: false,
     isReleased: false,
     mayResume: false,
     pendingSteps: 0,
+    pendingCalls: new Set(),
+    immediates: [],
+    withheld: [],
     handles: [],
   };
-  activeLoads++;
-  resourceHook.enable();
-  try {
-    const result = await loading.run(load, run);
-    load.isReleased = isExempt?.(result) === true;
-    for (let pass = 0; pass === 0 || (load.pendingSteps > 0 && pass < MAX_FINAL_PASSES); pass++)
-      await new Promise((resolve) => setImmediate(resolve));
+}
 
-    const hasTimers = load.handles.some((handle) => Reflect.get(handle, '_destroyed') === false);
+const isPending = (timer: object): boolean => Reflect.get(timer, '_destroyed') === false;
+
+/** Waits for the brief work that a load did not await, and ends the guard if none of its code can run again. */
+function settle(load: Load, done: () => void, pass = 1): void {
+  setImmediate(() => {
+    const isBusy = load.pendingSteps > 0 || load.pendingCalls.size > 0 || load.immediates.some(isPending);
+    if (isBusy && pass < MAX_FINAL_PASSES) return runAsHarness(() => settle(load, done, pass + 1));
+
+    const hasTimers = load.handles.some(isPending);
     if (hasTimers && !load.escapes.has('socket')) load.escapes.add('timer');
-    if ((load.isReleased || !(hasTimers || load.mayResume || load.pendingSteps > 0)) && --activeLoads === 0) {
+    if ((load.isReleased || !(hasTimers || load.mayResume || isBusy)) && --activeLoads === 0) {
       // Async hooks slow down every promise, so they are enabled only while they are needed.
       resourceHook.disable();
       loading.disable();
     }
-    return result;
-  } finally {
-    load.isOver = true;
-    for (const handle of load.isReleased ? [] : load.handles) handle.unref();
-  }
+    done();
+  });
+}
+
+function endLoad(load: Load): void {
+  load.isOver = true;
+  if (load.isReleased) for (const change of load.withheld) change();
+  else for (const handle of load.handles) handle.unref();
+}
+
+/**
+ * Returns true if simulated code is running. It must not make `change` to the real process, such as adding a listener,
+ * which would later run without a guard.
+ */
+export function withholds(change: () => void): boolean {
+  if (filesInUse() === undefined) return false;
+  const load = currentLoad();
+  if (load?.isOver === false) load.withheld.push(change);
+  return true;
 }
 
 function currentLoad(): Load | undefined {
@@ -136,7 +190,12 @@ export const sharedFiles = (): FileCalls => (filesOfSharedPackages ??= createOut
 export const sharedVolume = (): Volume | undefined => filesOfSharedPackages?.volume;
 
 /** Runs the top level of a package that all nodes share. It belongs to none of them, so it gets real globals and the shared files. */
-export const loadSharedPackage = <T>(load: () => T): T => runAsHarness(() => withFiles(sharedFiles(), load));
+export function loadSharedPackage<T>(target: string, load: () => T): T {
+  const mayEvaluate = !isBuiltin(target) && !loadedPackages.has(target);
+  const exports = runAsHarness(() => (mayEvaluate ? runOutside : withFiles)(sharedFiles(), load));
+  loadedPackages.add(target);
+  return exports;
+}
 
 /** Runs code that is no node's on simulated files. */
 export function withFiles<T>(files: FileCalls | undefined, run: () => T): T {

@@ -13,6 +13,7 @@ import { replaceClocks, replaceDateFormats, replaceEventTimes } from './clocks.t
 import { watchForContinuations } from './continuations.ts';
 import { replaceKeyGeneration } from './keys.ts';
 import { replaceLifetimes } from './lifetimes.ts';
+import { replaceListeners } from './listeners.ts';
 import { replaceLocks } from './locks.ts';
 import { showMainThread } from './main-thread.ts';
 import { guardNativeWrites } from './native-writes.ts';
@@ -38,6 +39,7 @@ export function replaceGlobals(): void {
   replaceRandomness();
   replaceTimers();
   replaceProcess();
+  replaceListeners();
   replaceFetch();
   if (before === 0) replaceOnce();
 

@@ -14,7 +14,6 @@ export function replaceLifetimes(): void {
       return reference;
     },
   });
-  replace(FinalizationRegistry.prototype, 'register', () => undefined);
 
   // Before Node.js 24, every storage that is enabled slows down every promise of the thread.
   const users = new WeakMap<object, number>();

@@ -1,32 +1,14 @@
 /** Makes the end of the process, its signals, its uncaught errors, its working directory and its output those of the node. */
-import { EventEmitter } from 'node:events';
 import fs from 'node:fs';
-import Module from 'node:module';
+import Module, { isBuiltin } from 'node:module';
 import { constants } from 'node:os';
 import { parseEnv } from 'node:util';
 import { usesRealFiles } from '../../../../../platform/node/real-files.ts';
 import { modeOf, pathOf } from '../files/arguments.ts';
 import { codedError, systemError } from '../files/errors.ts';
-import { currentNode, ProcessExit, runAsHarness, type RunningNode } from '../guard.ts';
+import { ProcessExit, runAsHarness, type RunningNode } from '../guard.ts';
 import { loadSharedPackage } from '../loading.ts';
-import { replace, replaceWith, type InNode } from './replace.ts';
-
-const LISTENER_METHODS = [
-  'on',
-  'once',
-  'addListener',
-  'prependListener',
-  'prependOnceListener',
-  'off',
-  'removeListener',
-  'removeAllListeners',
-  'listeners',
-  'rawListeners',
-  'listenerCount',
-  'eventNames',
-  'setMaxListeners',
-  'getMaxListeners',
-] as const;
+import { replace, type InNode } from './replace.ts';
 
 /** The signals that leave a process running if it does not listen for them. */
 const HARMLESS_SIGNALS = ['SIGCHLD', 'SIGCONT', 'SIGPIPE', 'SIGURG', 'SIGUSR1', 'SIGWINCH'];
@@ -98,28 +80,13 @@ export function replaceProcess(): void {
     return true;
   });
 
-  // A node's listeners must not outlive it.
-  for (const name of LISTENER_METHODS)
-    replace(process, name, ({ realm }, args) => {
-      const events = (realm.processEvents ??= new EventEmitter());
-      const result: unknown = Reflect.apply(events[name], events, args);
-      return result === events ? realm.process : result;
-    });
-
   for (const stream of [process.stdout, process.stderr]) replace(stream, 'write', print);
 
   // These read files on behalf of any code: a library's lazy `require`, and a test runner's source maps.
-  for (const [owner, name, run] of [
-    [Module, '_load', loadSharedPackage],
-    [Error, 'prepareStackTrace', runAsHarness],
-  ] as const)
-    replaceWith(owner, name, {
-      apply(target, self, args) {
-        return currentNode()
-          ? run(() => Reflect.apply(target, self, args))
-          : Reflect.apply(target, self, args);
-      },
-    });
+  replace(Module, '_load', (_, [request, parent], original) =>
+    loadSharedPackage(isBuiltin(request) ? request : `${request} in ${parent?.filename}`, original),
+  );
+  replace(Error, 'prepareStackTrace', (_, __, original) => runAsHarness(original));
 }
 
 /** A node is the only process on its machine. */

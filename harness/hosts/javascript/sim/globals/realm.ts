@@ -135,7 +135,8 @@ const plainProperty = (value: unknown): PropertyDescriptor => ({
   configurable: true,
 });
 
-function overlay(
+/** Returns a view of `real` whose changes go to `own`. */
+export function overlay(
   real: object,
   own: object,
   isInherited: (key: PropertyKey) => boolean,

@@ -1,0 +1,73 @@
+/**
+ * Keeps the callbacks of simulated code out of the real process, where they would run after the simulation, with the real files. A node
+ * has listeners of its own. Those of code that loads outside a simulation (`loading.ts`) are dropped.
+ */
+import { EventEmitter } from 'node:events';
+import { currentNode } from '../guard.ts';
+import { withholds } from '../loading.ts';
+import { replaceWith } from './replace.ts';
+
+const CHANGING_METHODS = [
+  'on',
+  'once',
+  'addListener',
+  'prependListener',
+  'prependOnceListener',
+  'off',
+  'removeListener',
+  'removeAllListeners',
+] as const;
+const OTHER_METHODS = [
+  'listeners',
+  'rawListeners',
+  'listenerCount',
+  'eventNames',
+  'setMaxListeners',
+  'getMaxListeners',
+] as const;
+
+export function replaceListeners(): void {
+  for (const name of [...CHANGING_METHODS, ...OTHER_METHODS]) {
+    const isChange = CHANGING_METHODS.some((method) => method === name);
+    replaceWith(process, name, {
+      apply(target, self, args) {
+        const original = (): unknown => Reflect.apply(target, self, args);
+        const realm = currentNode()?.realm;
+        if (realm === undefined) return isChange && withholds(original) ? (self as unknown) : original();
+
+        const events = (realm.processEvents ??= new EventEmitter());
+        const result: unknown = Reflect.apply(events[name], events, args);
+        return result === events ? realm.process : result;
+      },
+    });
+  }
+
+  // The language allows an engine never to call a finalizer.
+  for (const [owner, name] of [
+    [FinalizationRegistry.prototype, 'register'],
+    [process, 'setUncaughtExceptionCaptureCallback'],
+  ] as const)
+    replaceWith(owner, name, {
+      apply(target, self, args) {
+        const original = (): unknown => Reflect.apply(target, self, args);
+        return withholds(original) ? undefined : original();
+      },
+    });
+
+  for (const name of ['emit', 'reallyExit']) protectMethod(name);
+}
+
+/** Packages such as `signal-exit` learn of the end of the process by replacing its methods. */
+function protectMethod(name: string): void {
+  const descriptor = Object.getOwnPropertyDescriptor(process, name);
+  if (descriptor === undefined || !('value' in descriptor)) return;
+
+  let method: unknown = descriptor.value;
+  Object.defineProperty(process, name, {
+    get: () => method,
+    set(value: unknown) {
+      const change = (): void => void (method = value);
+      if (!withholds(change)) change();
+    },
+  });
+}
