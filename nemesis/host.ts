@@ -45,6 +45,12 @@ export interface Shape {
   readonly late?: number;
 }
 
+const REORDER_DELAY_MS = { min: 10, max: 100 } as const;
+
+/** Returns how long a reordered message is held back on any host, in ms. `fraction` is drawn from [0, 1). */
+export const reorderDelay = (fraction: number): number =>
+  REORDER_DELAY_MS.min + fraction * (REORDER_DELAY_MS.max - REORDER_DELAY_MS.min);
+
 /** The range of a late datagram's delay, in ms: longer than an election, so that it meets a later term. */
 export const LATE_DELAY_MS = { min: 1000, max: 10_000 } as const;
 

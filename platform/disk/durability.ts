@@ -55,7 +55,7 @@ export class Durability {
     const random = randomStream(seed, 'power-loss');
     const { history, files, positions } = this.log.read();
     const byFolders =
-      LOSS_MODES[loses].names === 'by-folder' ? this.nameLog.drawLossByFolders(random) : undefined;
+      LOSS_MODES[loses].names === 'by-folder' ? this.nameLog.unsynced.drawLoss(random) : undefined;
     const earliestCut = countWhile(positions, (position) => position < (byFolders?.afterKept ?? 0));
     const stop = drawStop(history, loses, random, earliestCut);
     const isLost = lossTest(stop);

@@ -1,7 +1,6 @@
 /**
  * Undoes creations, removals and renames in the real folders, newest first, so the result is always a state that the
- * folders have been in. The disk's log decides how many. Only the rule of `loses: folders`, which is stricter than any
- * file system of the model, is here: a change stays until its folder is synced.
+ * folders have been in. The disk's log decides how many, or for `loses: folders`, `UnsyncedNames`.
  */
 import {
   chmodSync,
@@ -18,15 +17,10 @@ import {
   symlinkSync,
   unlinkSync,
 } from 'node:fs';
-import type { Random } from '../../nemesis/random.ts';
 import type { Inode, Inodes } from './inodes.ts';
 import type { NameChange } from './live/entries.ts';
 import type { LiveLog } from './live/live-log.ts';
-
-/**
- * The maximum length of the log, because each removed file in it holds a descriptor. Older changes count as durable.
- */
-const MAX_CHANGES = 500;
+import { UnsyncedNames, type ChangeOfName } from './unsynced-names.ts';
 
 export interface NameInFolder {
   readonly folder: Inode;
@@ -42,13 +36,8 @@ export interface PendingRemoval {
   release(): void;
 }
 
-interface PendingChange {
-  readonly position: number;
-  /** The position after the previous change to a name. */
-  readonly positionAfterPrevious: number;
+interface PendingChange extends ChangeOfName<Inode> {
   readonly description: string;
-  /** A sync of any of these folders makes the change durable. */
-  readonly folders: readonly Inode[];
   readonly removal: PendingRemoval | undefined;
   undo(): void;
 }
@@ -58,9 +47,7 @@ export class NameLog {
   readonly #isEnabled: boolean;
   readonly #inodes: Inodes;
   readonly #onInodeUnused: (inode: Inode) => void;
-  /** The pending changes, oldest first. */
-  #changes: PendingChange[] = [];
-  #positionAfterLastChange = 0;
+  readonly unsynced = new UnsyncedNames<Inode, PendingChange>();
 
   /**
    * Unless the log is enabled, every change is durable at once. `onGone` is called for a file that has no name left and
@@ -75,12 +62,13 @@ export class NameLog {
 
   /** Whether a power loss may bring back this removed file. */
   mayRestore(inode: Inode): boolean {
-    return this.#changes.some(({ removal }) => removal?.inode === inode);
+    return this.unsynced.changes.some(({ removal }) => removal?.inode === inode);
   }
 
   /** Returns the removed file with this backing inode number, if a power loss may bring it back. */
   findRestorable(backing: bigint): Inode | undefined {
-    return this.#changes.findLast(({ removal }) => removal?.inode.backingInode === backing)?.removal?.inode;
+    return this.unsynced.changes.findLast(({ removal }) => removal?.inode.backingInode === backing)?.removal
+      ?.inode;
   }
 
   /** Call before `directoryName` is removed or replaced, and pass the result to `recordRemoval` or `recordRename`. */
@@ -158,34 +146,12 @@ export class NameLog {
   /** Call when a sync of a folder or everything is requested, and call the result if the sync succeeds. */
   sync(scope: Inode | 'all'): () => void {
     const limit = this.#log.nextPosition;
-    return () => {
-      const synced = new Set([scope]);
-      const durable = new Set<PendingChange>();
-      // Making a change durable also makes durable the earlier changes in every folder that the change touches or
-      // removes.
-      for (const change of this.#changes.toReversed()) {
-        if (change.position >= limit) continue;
-        if (scope !== 'all' && !change.folders.some((folder) => synced.has(folder))) continue;
-        durable.add(change);
-        for (const folder of change.folders) synced.add(folder);
-        if (change.removal !== undefined) synced.add(change.removal.inode);
-      }
-      this.#dropDurable((change) => durable.has(change));
-    };
-  }
-
-  /** Draws the position of the first change to undo, if any is pending. `afterKept` follows the change before it. */
-  drawLossByFolders(random: Random): { readonly firstLost: number; readonly afterKept: number } {
-    const first = this.#changes.length === 0 ? undefined : this.#changes[random.int(this.#changes.length)];
-    return {
-      firstLost: first?.position ?? Infinity,
-      afterKept: first?.positionAfterPrevious ?? this.#positionAfterLastChange,
-    };
+    return () => this.#makeDurable(scope, limit);
   }
 
   /** Returns the descriptions of the undone changes, newest first. */
   undoFrom(position: number): readonly string[] {
-    const lost = this.#changes.filter((change) => change.position >= position).reverse();
+    const lost = this.unsynced.changes.filter((change) => change.position >= position).reverse();
     for (const change of lost) change.undo();
     return lost.map(({ description }) => description);
   }
@@ -193,7 +159,7 @@ export class NameLog {
   /** Makes all names durable, and with them everything before them in the journal. */
   clear(): void {
     this.#log.commit();
-    this.#dropDurable(() => true);
+    this.#makeDurable('all', Infinity);
   }
 
   #add(
@@ -204,25 +170,22 @@ export class NameLog {
   ): void {
     if (!this.#isEnabled) return this.#log.commit();
     const position = this.#log.changeName(change);
-    this.#changes.push({
+    const folders = [change.folder, change.toFolder ?? change.folder];
+    const oldest = this.unsynced.add({
       position,
-      positionAfterPrevious: this.#positionAfterLastChange,
       description,
-      folders: [change.folder, change.toFolder ?? change.folder],
+      folders,
+      removed: removal?.inode,
       removal,
       undo,
     });
-    this.#positionAfterLastChange = position + 1;
-    if (this.#changes.length <= MAX_CHANGES) return;
-    const oldest = this.#changes.shift()!;
+    if (oldest === undefined) return;
     this.#log.commit(oldest.position + 1);
     oldest.removal?.release();
   }
 
-  #dropDurable(isDurable: (change: PendingChange) => boolean): void {
-    const durable = this.#changes.filter(isDurable);
-    this.#changes = this.#changes.filter((change) => !isDurable(change));
-    for (const { removal } of durable) removal?.release();
+  #makeDurable(scope: Inode | 'all', limit: number): void {
+    for (const { removal } of this.unsynced.sync(scope, limit)) removal?.release();
   }
 
   /** Removes a tree. Undoing the creation of a folder also loses its synced contents. */

@@ -1,9 +1,6 @@
 /** One directed link: its effect on messages, and its counters. */
-import type { CutMode, Shape } from '../../../nemesis/host.ts';
+import { reorderDelay, type CutMode, type Shape } from '../../../nemesis/host.ts';
 import type { NetworkSettings } from './settings.ts';
-
-/** How long a message is held back so that later ones overtake it, ms. */
-const REORDER_DELAY_MS = { min: 10, max: 100 } as const;
 
 export class Link {
   mode: 'open' | CutMode = 'open';
@@ -38,13 +35,11 @@ export class Link {
     if (isLost || isTwice || isLate) this.mangledCount++;
     if (isLost) return [];
     const added = shape === null ? 0 : shape.delay + this.#random() * shape.jitter;
-    const reorderDelay = isLate
-      ? REORDER_DELAY_MS.min + this.#random() * (REORDER_DELAY_MS.max - REORDER_DELAY_MS.min)
-      : 0;
+    const heldBack = isLate ? reorderDelay(this.#random()) : 0;
     const copies = isTwice ? 2 : 1;
     return Array.from({ length: copies }, () => {
       const baseLatency = this.#drawLatency(latency, spread);
-      return Math.max(baseLatency, Math.min(baseLatency + added, longest)) + reorderDelay;
+      return Math.max(baseLatency, Math.min(baseLatency + added, longest)) + heldBack;
     });
   }
 

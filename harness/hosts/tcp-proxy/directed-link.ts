@@ -1,5 +1,5 @@
 /** One directed link of the proxy: its cut mode, traffic shape, counters and connections. */
-import { CLIENTS, type CutMode, type Endpoint, type Shape } from '../../../nemesis/host.ts';
+import { reorderDelay, CLIENTS, type CutMode, type Endpoint, type Shape } from '../../../nemesis/host.ts';
 import type { DeliveryOutcome } from '../host.ts';
 import type { MessageRecorder } from './kept-messages.ts';
 
@@ -10,8 +10,6 @@ interface LinkListener {
   capDeliveryTime(latest: number): void;
 }
 
-/** How long a message is held back so that later ones overtake it, ms. */
-const REORDER_DELAY_MS = { min: 10, max: 100 } as const;
 /** How long TCP takes to send a lost segment again, ms. */
 const RETRANSMISSION_MS = 200;
 
@@ -74,9 +72,8 @@ export class DirectedLink {
     if (lost || isDuplicated || isReordered) this.mangledCount++;
     if (lost) return [];
     const dueTime = this.deliveryTime(now);
-    const { min, max } = REORDER_DELAY_MS;
     const copy = isReordered
-      ? { dueTime: dueTime + min + this.#random() * (max - min), mayBeOvertaken: true }
+      ? { dueTime: dueTime + reorderDelay(this.#random()), mayBeOvertaken: true }
       : { dueTime, mayBeOvertaken: false };
     return isDuplicated ? [copy, copy] : [copy];
   }

@@ -83,8 +83,13 @@ export function lossTest({ moment, endPage = Infinity, lost = [] }: Stop): (vers
   };
 }
 
-export function stateAt(history: DiskHistory, stop: Stop): DiskState {
-  const folders = foldersAt(history, stop);
+/** `undoesName` selects other changes of names than the stop's cut does. */
+export function stateAt(
+  history: DiskHistory,
+  stop: Stop,
+  undoesName = (index: number): boolean => isUndone(history, stop, index),
+): DiskState {
+  const folders = foldersAt(history, stop, undoesName);
   const isLost = lossTest(stop);
   const state = new Map<string, StateFile>();
   const addEntries = (folder: NodeId, path: string): void => {
@@ -111,7 +116,11 @@ export function digestOfState(state: DiskState): number {
 export const identityOf = ({ kind, attributes, contents, target }: StateFile): string =>
   `${kind} ${attributes.mode} ${target ?? contents.digest}`;
 
-function foldersAt(history: DiskHistory, stop: Stop): ReadonlyMap<NodeId, ReadonlyMap<string, NodeId>> {
+function foldersAt(
+  history: DiskHistory,
+  stop: Stop,
+  undoesName: (index: number) => boolean,
+): ReadonlyMap<NodeId, ReadonlyMap<string, NodeId>> {
   const folders = new Map<NodeId, Map<string, NodeId>>();
   const bind = ({ folder, name }: Name, node: NodeId | undefined): void => {
     if (!folders.has(folder)) folders.set(folder, new Map());
@@ -122,7 +131,7 @@ function foldersAt(history: DiskHistory, stop: Stop): ReadonlyMap<NodeId, Readon
   for (const index of history.nameChanges) {
     if (index >= stop.moment) break;
     const operation = history.operations[index]!;
-    if (!('at' in operation) || isUndone(history, stop, index)) continue;
+    if (!('at' in operation) || undoesName(index)) continue;
     if (operation.kind === 'rename') {
       bind(operation.at, operation.isExchange ? operation.replaced : undefined);
       bind(operation.to, operation.node);

@@ -3,6 +3,7 @@
  * real time. The tracer holds data back before the kernel sees it.
  */
 import {
+  reorderDelay,
   CLIENTS,
   LATE_DELAY_MS,
   type CutMode,
@@ -27,9 +28,8 @@ import { awaitDelivery, disconnect, send, socketTypeOf, wasReset } from './socke
 import type { Timers } from '../timers.ts';
 import type { RequestLog } from './request-log.ts';
 
-/** What TCP takes to resend a lost segment, and how long a reordered datagram is held, in ms. */
+/** What TCP takes to resend a lost segment, in ms. */
 const RESEND_DELAY_MS = 200;
-const REORDER_DELAY_MS = 10;
 /** The size of a segment without data. */
 const SEGMENT_HEADER_SIZE = 60;
 const RANDOM_RESOLUTION = 1 << 30;
@@ -242,10 +242,7 @@ export class Network {
       for (let copies = this.#faultOccurs(link, shape.duplicate) ? 2 : 1; copies > 0; copies--) {
         const { min, max } = LATE_DELAY_MS;
         const lateness = this.#faultOccurs(link, shape.late) ? min + this.#random.int(max - min) : 0;
-        const at = this.#arrivalTime(
-          shape,
-          lateness + (this.#faultOccurs(link, shape.reorder) ? REORDER_DELAY_MS : 0),
-        );
+        const at = this.#arrivalTime(shape, lateness + this.#drawReorderDelay(link));
         this.datagrams.add(socket, path.from, at, arrive);
       }
       return 0;
@@ -322,14 +319,18 @@ export class Network {
     // TCP hides duplicated and reordered segments, and turns a lost one into a delay.
     const isLost = this.#faultOccurs(link, shape?.loss);
     this.#faultOccurs(link, shape?.duplicate);
-    const extra =
-      (isLost ? RESEND_DELAY_MS : 0) + (this.#faultOccurs(link, shape?.reorder) ? REORDER_DELAY_MS : 0);
+    const extra = (isLost ? RESEND_DELAY_MS : 0) + this.#drawReorderDelay(link);
     outbox.add(
       content,
       shape === null ? this.#clock.now : this.#arrivalTime(shape, extra),
       this.#beginWrite(socket, link, content),
     );
     return true;
+  }
+
+  #drawReorderDelay(link: LinkState): number {
+    if (!this.#faultOccurs(link, link.shape?.reorder)) return 0;
+    return Math.round(reorderDelay(this.#random.int(RANDOM_RESOLUTION) / RANDOM_RESOLUTION));
   }
 
   #faultOccurs(link: LinkState, probability = 0): boolean {

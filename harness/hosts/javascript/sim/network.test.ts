@@ -141,7 +141,7 @@ test('loss, duplication and reordering occur at about the requested rates, and a
   const share = (n: number): number => n / count;
   network.shape([LINK], { delay: 0, jitter: 0, loss: 0.2 });
   for (let i = 0; i < count; i++) send();
-  queue.run(100);
+  queue.run(200);
   expect(share(arrived.length)).toBeGreaterThan(0.77);
   expect(share(arrived.length)).toBeLessThan(0.83);
   expect(network.counters([LINK])[0]!.mangled).toBe(count - arrived.length);
@@ -149,7 +149,7 @@ test('loss, duplication and reordering occur at about the requested rates, and a
   network.shape([LINK], { delay: 0, jitter: 0, duplicate: 0.2 });
   arrived.length = 0;
   for (let i = 0; i < count; i++) send();
-  queue.run(100);
+  queue.run(200);
   expect(share(arrived.length)).toBeGreaterThan(1.17);
   expect(share(arrived.length)).toBeLessThan(1.23);
 
@@ -159,7 +159,7 @@ test('loss, duplication and reordering occur at about the requested rates, and a
     send();
     queue.run(0.5);
   }
-  queue.run(100);
+  queue.run(200);
   expect(arrived).toHaveLength(100);
   expect(arrived).not.toEqual([...arrived].sort((a, b) => a - b));
 });

@@ -7,7 +7,13 @@
  * `reset` drop them.
  */
 import type { Branching } from '../../../../nemesis/branching.ts';
-import type { CutMode, Link, LinkCounters, Shape } from '../../../../nemesis/host.ts';
+import {
+  reorderDelay,
+  type CutMode,
+  type Link,
+  type LinkCounters,
+  type Shape,
+} from '../../../../nemesis/host.ts';
 import type { Message } from '../../../../systems/contract.ts';
 import { createRandomDraw, type RandomDraw, type TraceListener } from './draws.ts';
 import type { SimEvent } from './event.ts';
@@ -20,8 +26,6 @@ const MAX_STALLED_BYTES = 64 * 1024 * 1024;
 const MAX_MESSAGES_IN_FLIGHT = 100_000;
 /** Fraction of the latency range that the shortest link uses. The longest link uses the whole range. */
 const MIN_LATENCY_FRACTION = 0.2;
-/** Maximum extra delay of a reordered message, as a multiple of the maximum latency. */
-const REORDER_DELAY_FACTOR = 4;
 /** TCP sends a lost segment again after these times, in ms. The last attempt always succeeds. */
 const RETRANSMISSION_MS = [200, 400, 800, 1600];
 
@@ -266,7 +270,7 @@ export class Network {
     const { min, max } = this.#settings.latency;
     const tail = link.draw('latency');
     let latency = min + (max - min) * link.latencyFraction * tail * tail * tail;
-    if (outOfOrder) latency += REORDER_DELAY_FACTOR * max * link.draw('held back');
+    if (outOfOrder) latency += reorderDelay(link.draw('held back'));
     const { shape } = link;
     if (shape !== undefined) {
       latency += shape.delay;

@@ -8,6 +8,7 @@ import type { Effect, Name, NodeId, Operation, Stop } from '../../../../../platf
 import { isUndone, stateAt } from '../../../../../platform/disk/log/state.ts';
 import { drawStop, type UndoneChanges } from '../../../../../platform/disk/losses.ts';
 import { PAGE_BYTES } from '../../../../../platform/disk/pages.ts';
+import { UnsyncedNames } from '../../../../../platform/disk/unsynced-names.ts';
 import type { Inode } from './inode.ts';
 import type { FileTree } from './tree.ts';
 
@@ -82,47 +83,48 @@ export class ChangeLog {
   /** Undoes the changes after the first `moment`. The earlier ones stay as durable as they were. */
   rollBack(moment: number): void {
     this.#operations.length = moment;
-    this.#restore(this.#history(), { moment });
+    this.#restore(this.#history(), { moment }, new Set());
   }
 
   /** Changes the tree into a state that a power loss can leave. The log must not be used afterwards. */
   losePower(loses: Losses, random: Random, shorten: (path: string) => string): UndoneChanges {
-    const isByFolder = LOSS_MODES[loses].names === 'by-folder';
-    const dropped = isByFolder ? this.#dropNamesOfUnsyncedFolders(random) : [];
     const history = this.#history();
-    const stop = drawStop(history, isByFolder ? 'torn' : loses, random);
-    const lostBytes = this.#restore(history, stop);
+    const unsynced = LOSS_MODES[loses].names === 'by-folder' ? this.#unsyncedNames() : undefined;
+    const { firstLost = Infinity, afterKept } = unsynced?.drawLoss(random) ?? {};
+    const stop = drawStop(history, loses, random, afterKept);
+    const undone =
+      unsynced?.changes.map(({ position }) => position).filter((index) => index >= firstLost) ??
+      history.nameChanges.filter((index) => isUndone(history, stop, index));
+    const lostBytes = this.#restore(history, stop, new Set(undone));
 
     const files: { file: string; bytes: number }[] = [];
     this.#tree.forEach(({ inode, path }) => {
       if (lostBytes.get(inode)) files.push({ file: shorten(path), bytes: lostBytes.get(inode)! });
     });
-    const undone = history.nameChanges.filter((index) => isUndone(history, stop, index));
-    const names = [...undone.map((index) => this.#operations[index]!), ...dropped].map(
-      ({ kind, path, toPath }) =>
+    const names = undone
+      .map((index) => this.#operations[index]!)
+      .map(({ kind, path, toPath }) =>
         kind === 'rename'
           ? `rename ${shorten(path)} to ${shorten(toPath!)}`
           : `${kind === 'link' ? 'create' : 'remove'} ${shorten(path)}`,
-    );
+      );
     return { files, names: names.reverse() };
   }
 
-  /** Removes and returns some of the last changes of names. A sync of a folder saves the changes in it and all earlier ones. */
-  #dropNamesOfUnsyncedFolders(random: Random): readonly Operation[] {
-    const synced = new Set<NodeId | undefined>();
-    const unsynced: Operation[] = [];
-    for (const operation of this.#operations.toReversed()) {
-      if (operation.kind === 'sync' && operation.error === undefined) synced.add(operation.node);
-      if (!('at' in operation)) continue;
-      if (synced.has((operation.kind === 'rename' ? operation.to : operation.at).folder)) break;
-      unsynced.unshift(operation);
+  #unsyncedNames(): UnsyncedNames<NodeId> {
+    const unsynced = new UnsyncedNames<NodeId>();
+    for (const [position, one] of this.#operations.entries()) {
+      if (one.kind === 'sync' && one.error === undefined) unsynced.sync(one.node ?? 'all', one.covers);
+      else if (one.kind === 'rename')
+        unsynced.add({ position, folders: [one.at.folder, one.to.folder], removed: one.replaced });
+      else if ('at' in one)
+        unsynced.add({
+          position,
+          folders: [one.at.folder],
+          removed: one.kind === 'unlink' ? one.node : undefined,
+        });
     }
-
-    const dropped = new Set(unsynced.slice(random.int(unsynced.length + 1)));
-    this.#operations = this.#operations.map((one) =>
-      dropped.has(one) ? { kind: 'refusal', call: one.call, path: one.path, step: 0, time: 0 } : one,
-    );
-    return [...dropped];
+    return unsynced;
   }
 
   #history(): DiskHistory {
@@ -139,8 +141,8 @@ export class ChangeLog {
   }
 
   /** Returns how many bytes of each file have changed. */
-  #restore(history: DiskHistory, stop: Stop): ReadonlyMap<Inode, number> {
-    const state = stateAt(history, stop);
+  #restore(history: DiskHistory, stop: Stop, undoneNames: ReadonlySet<number>): ReadonlyMap<Inode, number> {
+    const state = stateAt(history, stop, (index) => undoneNames.has(index));
     const inodes = [...this.#inodes.keys()];
     for (const inode of inodes) {
       inode.linkCount = 0;

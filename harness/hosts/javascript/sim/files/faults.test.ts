@@ -81,7 +81,7 @@ test.each<[string, () => unknown, string[]]>([
 test('with `loses: folders`, only a sync of the folder saves a name', async () => {
   const syncFile = (): void => (replaceFile(true, false), fs.fsyncSync(fs.openSync(file, 'r')));
 
-  expect(await outcomesOf(syncFile, 'folders')).toEqual(['new', 'old']);
+  expect(await outcomesOf(syncFile, 'folders')).toEqual(['old']);
   expect(await outcomesOf(() => replaceFile(true, true), 'folders')).toEqual(['new']);
 });
 

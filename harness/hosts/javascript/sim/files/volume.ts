@@ -104,9 +104,10 @@ export class Volume {
     this.#change('write', path, () => {
       this.existingData.noteChange(path, inode);
       this.#log.keepContents(inode);
+      const isChange = size !== inode.size;
       inode.resize(size);
       inode.touch(time);
-      this.#log.add({ kind: 'resize', node: this.#log.idOf(inode), size });
+      if (isChange) this.#log.add({ kind: 'resize', node: this.#log.idOf(inode), size });
     });
   }
 
