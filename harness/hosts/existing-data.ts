@@ -1,4 +1,4 @@
-/** The caveat for nodes that start with data from before the run. No operation has written it, so a correct system seems to invent values. */
+/** The caveats for nodes that start with data which no operation has written. A correct system then seems to invent or lose values. */
 import type { Caveat } from '../../checkers/caveats.ts';
 import { joinWithAnd } from '../../history/wording.ts';
 
@@ -11,4 +11,14 @@ export function existingDataCaveats(files: readonly string[], remedy: string): r
   const names = joinWithAnd([...new Set(files)].sort(), MAX_NAMED_FILES);
   const reason = `a node started with what your project already had in ${names}, which no operation of this run wrote`;
   return [{ check: 'host', cause: 'host-limit', part: EXISTING_DATA, reason, remedy }];
+}
+
+export function overwrittenFileCaveat(file: string): Caveat {
+  return {
+    check: 'host',
+    cause: 'host-limit',
+    part: EXISTING_DATA,
+    reason: `\`files\` overwrote ${file} at a restart, although it had changed since the previous start`,
+    remedy: 'if it holds data, let the program or `setup` create it instead',
+  };
 }

@@ -41,6 +41,8 @@ export interface HostOptions {
    */
   readonly onWaiting?: (node: NodeId, end: ProcessEnd, isByPolicy: boolean) => void;
   readonly onRestarted?: (node: NodeId) => void;
+  /** Called before a start replaces one of the program's `files` that has changed since the previous start. */
+  readonly onOverwrite?: (file: string) => void;
   /** Called with the versions of the external programs that the nodes run, and again if a fault changes them. */
   readonly onPrograms?: (programs: readonly ProgramVersion[]) => void;
   /** Called with something that the user should know about the run. */

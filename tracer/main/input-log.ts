@@ -14,8 +14,8 @@ const [OPEN, OPENAT, MMAP, EXECVE, EXECVEAT] = ['open', 'openat', 'mmap', 'execv
 const PROT_EXEC = 4;
 const AT_FDCWD = -100;
 const WRITE_ACCESS = 3;
-/** Files of the machine, and libraries, which count only if they are loaded. */
-const IGNORED_PATH = /^\/(proc|sys|dev|etc|run|var|lib\w*|usr(?!\/src))\/|\.so[.\d]*$/;
+const MACHINE_PATH = /^\/(proc|sys|dev|etc|run|var|lib\w*|usr(?!\/src))\//;
+const LIBRARY_PATH = /\.so[.\d]*$/;
 /** Python reads this cache instead of the source, and another checkout has other bytes in it. */
 const BYTECODE_PATH = /__pycache__\/([^/]+?)\.[^/]+\.pyc$/;
 const MAX_FILES = 2000;
@@ -24,13 +24,15 @@ const MAX_FILE_SIZE = 64 * 1024 * 1024;
 export class InputLog implements Observer {
   readonly #startedAt: number;
   readonly #view: FileView | undefined;
+  readonly #project: string | undefined;
   readonly #inputs = new Map<string, Input>();
   /** The processes whose current executable is noted. */
   readonly #recordedProcesses = new WeakSet<Process>();
   readonly #openedPaths = new Set<string>();
 
   /** Files that changed after `startedAt`, in ms since 1970, are the run's own output. */
-  constructor(startedAt: number, view: FileView | undefined) {
+  constructor(startedAt: number, view: FileView | undefined, project: string | undefined) {
+    this.#project = project;
     this.#view = view;
     this.#startedAt = startedAt;
   }
@@ -75,7 +77,7 @@ export class InputLog implements Observer {
     if ((thread.intArg(at + 1) & WRITE_ACCESS) !== 0 || this.#inputs.size >= MAX_FILES) return;
     const rawPath = thread.memory.readString(thread.arg(at)).replace(BYTECODE_PATH, '$1.py');
     const key = `${thread.process.pid} ${folder} ${rawPath}`;
-    if (IGNORED_PATH.test(rawPath) || this.#openedPaths.has(key)) return;
+    if (this.#isIgnored(rawPath) || this.#openedPaths.has(key)) return;
     this.#openedPaths.add(key);
     const isAbsolute = rawPath.startsWith('/');
     const start = `/proc/${thread.tid}/${isAbsolute ? 'root' : folder === AT_FDCWD ? 'cwd' : `fd/${folder}`}`;
@@ -86,8 +88,14 @@ export class InputLog implements Observer {
     if (stats?.isFile() !== true || stats.size > MAX_FILE_SIZE) return;
     const shown = isAbsolute ? '/' : this.#view?.shownTargetOf(start);
     const path = join(shown === undefined ? readlinkSync(start) : fromBytePath(shown), rawPath);
-    if (!IGNORED_PATH.test(path) && (entry !== undefined || stats.ctimeMs < this.#startedAt))
+    if (!this.#isIgnored(path) && (entry !== undefined || stats.ctimeMs < this.#startedAt))
       this.#add('file', path, source, stats);
+  }
+
+  /** A library counts only if it is loaded. A project may lie among the files of the machine, as in `/var/www`. */
+  #isIgnored(path: string): boolean {
+    const isInProject = this.#project !== undefined && path.startsWith(`${this.#project}/`);
+    return LIBRARY_PATH.test(path) || (MACHINE_PATH.test(path) && !isInProject);
   }
 
   #add(kind: Input['kind'], path: string, source: string, { dev, ino, nlink }: Stats): void {

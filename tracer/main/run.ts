@@ -126,7 +126,7 @@ export class Run {
       this.#world.view &&
       new FileLog(this.#world, this.#world.view, new Places(this.#world), fileLog, folder);
     if (restart !== undefined) this.#world.clock.now = restart.time * MILLISECOND;
-    this.#inputs = new InputLog(startedAt, this.#world.view);
+    this.#inputs = new InputLog(startedAt, this.#world.view, options.tools?.userFiles?.project);
     // A command is usually a test, for which more schedules are worth more steps.
     const monitors = isDriver ? new GoMonitors(this.#world.clock) : undefined;
     this.#scheduler = new Scheduler(this.#world, queue, new RandomWalk(this.#world.streams, monitors));

@@ -1,38 +1,6 @@
-/** Splits a command line into words with shell quoting rules, without any expansion or execution. */
+/** A command in a plan, which is split into words without any expansion or execution. */
 import { z } from 'zod';
-
-const SHELL_WORD = /[^\s'"\\]+|'[^']*'|"(?:[^"\\]|\\.)*"|\\./gsy;
-
-/** Returns undefined if a quote is not closed. */
-function splitWords(text: string): readonly string[] | undefined {
-  const words: string[] = [];
-  let at = 0;
-  let isOpen = false;
-  while (at < text.length) {
-    const space = /\s(?:\s|\\\n)*/y;
-    space.lastIndex = at;
-    const gap = space.exec(text);
-    if (gap !== null) {
-      at += gap[0].length;
-      isOpen = false;
-      continue;
-    }
-    SHELL_WORD.lastIndex = at;
-    const part = SHELL_WORD.exec(text)?.[0];
-    if (part === undefined) return undefined;
-    at += part.length;
-    if (!isOpen) words.push('');
-    isOpen = true;
-    words[words.length - 1] += unquote(part);
-  }
-  return words;
-}
-
-function unquote(part: string): string {
-  if (part.startsWith("'")) return part.slice(1, -1);
-  if (part.startsWith('"')) return part.slice(1, -1).replaceAll(/\\(["\\$`])/g, '$1');
-  return part.startsWith('\\') ? part.slice(1) : part;
-}
+import { splitWords } from '../../../platform/text/shell-words.ts';
 
 /** Quotes and joins words. The inverse of `splitWords`. */
 function joinWords(words: readonly string[]): string {

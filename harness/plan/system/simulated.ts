@@ -1,8 +1,14 @@
 /** Decides whether the host `sim` can run the program that a plan describes. */
-import { parseNodeCommand, unknownFlagIn } from '../../hosts/javascript/sim/programs/command.ts';
+import { resolve } from 'node:path';
+import {
+  parseCommand,
+  parseNodeOptions,
+  type ParsedCommand,
+} from '../../hosts/javascript/sim/programs/command.ts';
 import { ownProperty } from '../fields/diagnostic.ts';
 import { mappingEntries } from '../placeholders.ts';
 import { commandLineSchema } from './command-line.ts';
+import { locateFiles, workingDirectoryOf } from './node-templates.ts';
 
 /** The fields of `system` or of a kind that need a real process, each with what it stands for. */
 const REAL_FIELDS = {
@@ -39,9 +45,7 @@ export function unsimulatedPartOf(system: unknown): string | undefined {
   const problems = [
     ...parts.map((part) => firstPresent(part, REAL_FIELDS)),
     firstPresent(ownProperty(system, 'client'), REAL_CLIENTS),
-    ...(kinds.length > 0 ? kinds : [system]).map((part) =>
-      commandProblem(ownProperty(part, 'command') ?? ownProperty(system, 'command')),
-    ),
+    ...(kinds.length > 0 ? kinds : [system]).map((part) => commandProblem(part, system)),
     ...parts.map(optionsProblem),
     ...steps.map((step) =>
       firstPresent(step, { command: 'a probe or step with a `command`', sql: 'a step with `sql`' }),
@@ -54,13 +58,25 @@ function firstPresent(part: unknown, names: { readonly [field: string]: string }
   return Object.entries(names).find(([field]) => ownProperty(part, field) !== undefined)?.[1];
 }
 
-function commandProblem(command: unknown): string | undefined {
+function commandProblem(part: unknown, system: unknown): string | undefined {
+  const field = (name: string): unknown => ownProperty(part, name) ?? ownProperty(system, name);
+  const folder = resolve(String(ownProperty(system, 'folder') ?? '.'));
+  const fields = { folder, cwd: typeof field('cwd') === 'string' ? String(field('cwd')) : undefined };
   // The schema reports a command that cannot be read.
-  const parsed = parseNodeCommand(commandLineSchema.safeParse(command).data ?? ['node', 'FILE']);
-  return 'problem' in parsed ? parsed.problem : undefined;
+  const written = commandLineSchema.safeParse(field('command')).data ?? ['node', 'FILE'];
+  const words = locateFiles(
+    written.map((word) => word.replaceAll('{folder}', () => folder)),
+    fields,
+  );
+
+  // The name of a script may be known only when a node starts.
+  if (/^np[mx]$/.test(words[0] ?? '') && words.some((word) => word.includes('{'))) return undefined;
+  return problemOf(parseCommand(words, workingDirectoryOf(fields) ?? folder));
 }
 
 function optionsProblem(part: unknown): string | undefined {
-  const flag = unknownFlagIn(String(ownProperty(ownProperty(part, 'env'), 'NODE_OPTIONS') ?? ''));
-  return flag && `the Node.js flag \`${flag}\` in NODE_OPTIONS`;
+  return problemOf(parseNodeOptions(String(ownProperty(ownProperty(part, 'env'), 'NODE_OPTIONS') ?? '')));
 }
+
+const problemOf = (parsed: ParsedCommand): string | undefined =>
+  'problem' in parsed ? parsed.problem : undefined;

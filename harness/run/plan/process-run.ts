@@ -21,7 +21,7 @@ import { nodeNames, loadPlanWorkload, type Plan } from '../../plan/index.ts';
 import { writeFileOperations, writeSendKinds } from '../../store/file-operations.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import { runExperiment } from './experiment/index.ts';
-import { hostEventToEntry, waitingEntry } from './recorders/host-events.ts';
+import { hostEventToEntry, recordOverwrites, waitingEntry } from './recorders/host-events.ts';
 import { LineFile } from './recorders/line-file.ts';
 import { measureMachineLoad } from './recorders/machine-load.ts';
 import { messageLine } from './recorders/message-line.ts';
@@ -254,6 +254,7 @@ function hostOptionsOf(
       if (exited.size === plan.system.nodes) stop.abort();
     },
     onWaiting: (...wait) => history.record(waitingEntry(plan, ...wait)),
+    onOverwrite: recordOverwrites(plan, (entry) => history.record(entry)),
     onRestarted: (node) => history.record({ process: 'host', type: 'info', f: 'node.restarted', node }),
     signal: options.signal,
     marks: plan.require.marks ?? [],

@@ -1,4 +1,4 @@
-/** Runs an experiment on a program whose commands are `node FILE`, on the simulated host. */
+/** Runs an experiment on a program whose commands start Node.js, on the simulated host. */
 import { realpathSync } from 'node:fs';
 import { caveatEntry } from '../../../checkers/caveats.ts';
 import { startStallWatch } from '../../../platform/node/stall-watch.ts';
@@ -12,7 +12,7 @@ import { diskPlanOf } from '../../hosts/programs/fuse/disk-plan.ts';
 import { onlineProgramInvariants } from '../../judge/program-invariants.ts';
 import { loadPlanWorkload, planTopology, type Plan } from '../../plan/index.ts';
 import { loadPlanSystem } from '../../plan/system/system-of.ts';
-import { hostEventToEntry, waitingEntry } from './recorders/host-events.ts';
+import { hostEventToEntry, recordOverwrites, waitingEntry } from './recorders/host-events.ts';
 import { shouldRecordStatuses, statusEntry } from './recorders/statuses.ts';
 import {
   createCheckedRecorder,
@@ -41,6 +41,7 @@ export async function simulateProgram(plan: Plan, options: SimulationOptions): P
       onEvent?.({ kind: 'host', event, ms: timeline.now() });
     },
     onWaiting: (...wait) => history.record(waitingEntry(plan, ...wait)),
+    onOverwrite: recordOverwrites(plan, (entry) => history.record(entry)),
     onRestarted: (node) => history.record({ process: 'host', type: 'info', f: 'node.restarted', node }),
     onStatus: (node, status) => shouldRecordStatuses(plan) && history.record(statusEntry(node, 'up', status)),
     onNotice: (text) => onEvent?.({ kind: 'notice', text }),

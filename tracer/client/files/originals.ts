@@ -24,6 +24,8 @@ export interface OriginalFile {
 export interface UserFileOptions {
   /** The real paths at which programs reach the run folder. */
   readonly runFolders: readonly string[];
+  /** The root of the user's project, as programs see it. */
+  readonly project?: string | undefined;
   readonly blobFolder: string;
   /** Set for a rerun, which starts from these files and works on copies. Other runs change the real files. */
   readonly originals?: readonly OriginalFile[] | undefined;

@@ -80,6 +80,7 @@ export async function createNodes(
           ? undefined
           : [nodeProgram.says ?? [], Object.values(program.shows ?? {})].flat(),
       onEnd,
+      onOverwrite: hostOptions.onOverwrite,
     });
     nodesById.set(id, node);
     // The executable's name may contain a placeholder, so the name is known only once the node exists.

@@ -1,4 +1,5 @@
 /** Runs commands and writes files as a node would: on its machine, in its container and namespaces, and as its user. */
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
 import { PLAN_COMMAND_VARIABLE } from '../../../../platform/disk/command-writes.ts';
 import { SetupError } from '../../../../platform/node/setup-error.ts';
@@ -76,4 +77,15 @@ export async function writeNodeFiles(
     ...new Set(Object.keys(files).map((path) => join(backingFolder, path.split(sep)[0]!))),
   ];
   if (user !== undefined && createdPaths.length > 0) await user.takeOwnership(createdPaths);
+}
+
+/** Returns those of the written `files` that have other contents now. The files of another machine are not compared. */
+export function changedNodeFiles(
+  { backingFolder }: Pick<CommandPlace, 'backingFolder'>,
+  files: { readonly [path: string]: string },
+): readonly string[] {
+  return Object.keys(files).filter((name) => {
+    const path = resolve(backingFolder, name);
+    return existsSync(path) && statSync(path).isFile() && readFileSync(path, 'utf8') !== files[name];
+  });
 }

@@ -12,7 +12,13 @@ import { ProgramSetupError, type SetupError } from '../../../../platform/node/se
 import { logExcerpt } from '../../../../platform/text/log-excerpt.ts';
 import { ClockAndDisk } from './clock-and-disk.ts';
 import { localMachine, type NodeProcess } from './machine.ts';
-import { commandInNode, runInNode, writeNodeFiles, type CommandPlace } from './node-commands.ts';
+import {
+  changedNodeFiles,
+  commandInNode,
+  runInNode,
+  writeNodeFiles,
+  type CommandPlace,
+} from './node-commands.ts';
 import { hintsForNode, migrateNode, setUpNode, type SetupOptions } from './node-setup.ts';
 import { ProcessSet, type ProcessFaultStates } from './process-set.ts';
 import type { ProgramProcessOptions } from './program-process.ts';
@@ -44,6 +50,7 @@ export interface ProgramNodeOptions extends CommandPlace, SetupOptions {
   readonly urgentLines: readonly string[] | undefined;
   /** Called when the program ends without the host asking it to. */
   readonly onEnd: (event: HostEvent) => void;
+  readonly onOverwrite?: ((file: string) => void) | undefined;
   /** Called before each start of a process. Returns undefined if every exit is final. */
   readonly supervise: (node: ProgramNode) => RestartPolicy | undefined;
 }
@@ -70,6 +77,8 @@ export class ProgramNode {
   isReady = false;
   readonly clockAndDisk: ClockAndDisk;
   readonly #processFaultStates: ProcessFaultStates = new Map();
+  /** What `files` wrote before the latest start. */
+  #givenFiles: { readonly [path: string]: string } = {};
   readonly #options: ProgramNodeOptions;
   readonly #sdkOutput: SdkOutput;
   readonly #lifecycle: NodeLifecycle<NodeProcess | ProcessSet>;
@@ -201,7 +210,9 @@ export class ProgramNode {
     return this.#lifecycle.enqueueChange(async () => {
       this.#lifecycle.checkStartable();
       const { program, description } = this;
-      await writeNodeFiles(this.#options, program.files?.(description) ?? {});
+      for (const file of changedNodeFiles(this.#options, this.#givenFiles)) this.#options.onOverwrite?.(file);
+      this.#givenFiles = program.files?.(description) ?? {};
+      await writeNodeFiles(this.#options, this.#givenFiles);
       await this.clockAndDisk.beforeStart();
       await this.container?.files.mount();
       if (this.#options.hasUnsyncedStartup === true && !this.hasStarted)

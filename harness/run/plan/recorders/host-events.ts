@@ -1,5 +1,7 @@
-/** Records the nodes that end by themselves. */
+/** Records what a host reports about its nodes, such as that one has ended by itself. */
+import { caveatEntry } from '../../../../checkers/caveats.ts';
 import type { Entry } from '../../../../history/recorder.ts';
+import { overwrittenFileCaveat } from '../../../hosts/existing-data.ts';
 import type { HostEvent } from '../../../hosts/host.ts';
 import type { ProcessEnd } from '../../../hosts/process-end.ts';
 import { planTopology, type Plan } from '../../../plan/index.ts';
@@ -27,4 +29,12 @@ export function waitingEntry(
   const isStandIn = planTopology(plan).standIns.includes(node);
   const value = { ending, ...(isByPolicy && { policy: true }), ...(isStandIn && { standIn: true }) };
   return { process: 'host', type: 'info', f: 'node.waiting', node, error: reason, value };
+}
+
+/** Returns the listener for overwritten `files`. It ignores those of a built-in server, which may rewrite its configuration. */
+export function recordOverwrites({ system }: Plan, record: (entry: Entry) => void): (file: string) => void {
+  const fields = system.described ?? system.extension;
+  const parts = [fields, ...Object.values(fields?.kinds ?? {})];
+  const unreported = new Set(parts.flatMap((part) => Object.keys(part?.files ?? {})));
+  return (file) => void (unreported.delete(file) && record(caveatEntry(overwrittenFileCaveat(file))));
 }

@@ -37,6 +37,7 @@ export function tracedUserFiles(
   const originals = rerun?.of === undefined ? [] : readOriginalFiles(rerun.of);
   return {
     runFolders: [realpathSync(folder), shown(realpathSync(folder))],
+    project: readSurroundings(folder)?.project?.shownAs,
     blobFolder: blobFolder(),
     originals: usesCopies ? originals.map(({ path, file }) => ({ path: shown(path), file })) : undefined,
   };

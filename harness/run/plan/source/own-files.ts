@@ -11,6 +11,10 @@ export async function watchOwnFiles(plan: Plan): Promise<() => readonly string[]
   const roots =
     plan.system.described === undefined
       ? [systemFileOf(plan.system.name)]
-      : entriesOf((await loadPlanSystem(plan.system)) as ProgramSystem, planTopology(plan));
+      : entriesOf(
+          (await loadPlanSystem(plan.system)) as ProgramSystem,
+          planTopology(plan),
+          plan.system.described.folder,
+        );
   return () => [...new Set(roots.flatMap(ownFilesOf))];
 }

@@ -30,10 +30,10 @@ export function programOf({ program }: ProgramSystem, { kind }: Pick<ProgramNode
 }
 
 /** Returns the files that the commands of a program's nodes name. */
-export function entriesOf(system: ProgramSystem, topology: Topology): readonly string[] {
+export function entriesOf(system: ProgramSystem, topology: Topology, folder: string): readonly string[] {
   const entries = topology.nodes.map((id) => {
     const description = { ...describeNode(id, topology, {}), restarted: false };
-    return launchOf(programOf(system, description), description).main;
+    return launchOf(programOf(system, description), description, folder).main;
   });
   return [...new Set(entries)];
 }

@@ -1,5 +1,5 @@
 /**
- * Runs a program whose commands are `node FILE` in the simulator. Its clients, readiness checks, status requests and supervisor are
+ * Runs a program whose commands start Node.js in the simulator. Its clients, readiness checks, status requests and supervisor are
  * those of the other hosts for programs, and run on two further machines (`observer.ts`).
  */
 import { realpathSync } from 'node:fs';
@@ -29,6 +29,7 @@ import type {
 import type { ProgramEnv, ProgramSystem, RunOn } from '../../../../../systems/program.ts';
 import type { HostOptions, HostStatus } from '../../../host.ts';
 import { prepareSystem } from '../../../prepare.ts';
+import { changedNodeFiles } from '../../../programs/nodes/node-commands.ts';
 import { NodeStatuses } from '../../../programs/nodes/node-statuses.ts';
 import { Readiness } from '../../../programs/nodes/readiness.ts';
 import { Restarts } from '../../../programs/nodes/restarts.ts';
@@ -51,7 +52,7 @@ import { exitIfIdle, startProcess } from './process.ts';
 export interface SimProgramOptions
   extends
     Omit<SimOptions, 'system' | 'copier' | 'nodes' | 'onEvent'>,
-    Pick<HostOptions, 'onEvent' | 'onWaiting' | 'onRestarted' | 'onStatus' | 'onNotice'> {
+    Pick<HostOptions, 'onEvent' | 'onWaiting' | 'onRestarted' | 'onOverwrite' | 'onStatus' | 'onNotice'> {
   readonly system: ProgramSystem;
   readonly topology: Topology;
   /** The folder of the plan, from which messages name the project's files. */
@@ -334,10 +335,16 @@ export class SimProgramHost extends SimHost {
   }
 
   #createNode(node: RunningNode): Node {
-    const launch = this.#nodes.get(node.id)?.launch;
+    const { launch, givenFiles = {} } = this.#nodes.get(node.id) ?? {};
+    const onStart = (): void => {
+      if (launch === undefined) return;
+      for (const file of changedNodeFiles({ backingFolder: launch.data }, givenFiles))
+        this.notify(() => this.#options.onOverwrite?.(file));
+      startProcess(node, launch);
+    };
     const ignore = (): void => {};
     return {
-      onStart: () => launch && startProcess(node, launch),
+      onStart,
       onMessage: ignore,
       onTimer: ignore,
       onRequest: ignore,

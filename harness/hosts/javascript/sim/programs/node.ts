@@ -39,6 +39,8 @@ export class SimProgramNode implements WatchedNode {
   /** Why the node has ended by itself. */
   reason: string | undefined;
   launch: Launch | undefined;
+  /** What `files` wrote at the start before that of `launch`. */
+  givenFiles: Launch['files'] = {};
   policy: RestartPolicy | undefined;
   readonly #options: SimProgramNodeOptions;
   readonly #readyPattern: RegExp | undefined;
@@ -149,7 +151,8 @@ export class SimProgramNode implements WatchedNode {
   }
 
   #startProcess(): void {
-    this.launch = launchOf(this.program, this.description);
+    this.givenFiles = this.launch?.files ?? {};
+    this.launch = launchOf(this.program, this.description, this.#options.folder);
     this.machine.volume.homes = [this.launch.data, this.launch.cwd, this.#options.folder];
     this.#failuresAtStart = this.machine.volume.counters.failed;
     this.#waiting = this.reason = undefined;

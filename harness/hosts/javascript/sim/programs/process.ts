@@ -1,8 +1,10 @@
 /** Starts a program's command as the code of a simulated node, and ends it as Node.js would. */
 import fs, { realpathSync, statSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { basename, dirname, resolve, sep } from 'node:path';
+import { createRequire, type default as Module } from 'node:module';
+import { basename, dirname, join, resolve, sep } from 'node:path';
 import { Readable } from 'node:stream';
+import { fileURLToPath } from 'node:url';
+import type { ModuleCopy } from '../../../../../platform/node/modules/module-copy.ts';
 import { withRealFiles } from '../../../../../platform/node/real-files.ts';
 import { SetupError } from '../../../../../platform/node/setup-error.ts';
 import { formatPath } from '../../../../../platform/text/paths.ts';
@@ -10,7 +12,7 @@ import type { NodeProgram, ProgramNode } from '../../../../../systems/program.ts
 import { copiesOf } from '../../user-system.ts';
 import { exitProcess, loadEnvFile } from '../globals/process.ts';
 import { LOCKSTEP_ADVICE, refuse, runAsHarness, type RunningNode } from '../guard.ts';
-import { parseNodeCommand, type NodeCommand } from './command.ts';
+import { parseCommand, parseNodeOptions, type NodeCommand, type ParsedCommand } from './command.ts';
 
 /** One start of a node, with all placeholders expanded. */
 export interface Launch extends NodeCommand {
@@ -19,6 +21,7 @@ export interface Launch extends NodeCommand {
   readonly cwd: string;
   readonly data: string;
   readonly env: { readonly [name: string]: string };
+  /** By their paths in the data folder. */
   readonly files: { readonly [path: string]: string };
 }
 
@@ -28,21 +31,21 @@ const EXIT_DELAY_MS = 1;
 /** The folder exists only in the simulation, and has the same name on every machine. */
 export const dataFolderOf = (node: string): string => resolve('/faultline', node, 'data');
 
-/** Throws `SetupError` if the command cannot be simulated. */
-export function launchOf(program: NodeProgram, node: ProgramNode): Launch {
-  const { argv, env = {}, cwd = node.data } = program.command!(node);
-  const command = parseNodeCommand(argv);
-  if ('problem' in command)
-    throw new SetupError(`host \`sim\` cannot run ${command.problem}; ${LOCKSTEP_ADVICE}`);
+/** `folder` is that of the plan. Throws `SetupError` if the command cannot be simulated. */
+export function launchOf(program: NodeProgram, node: ProgramNode, folder: string): Launch {
+  const given = program.command!(node);
+  const command = accepted(
+    runAsHarness(() => withRealFiles(() => parseCommand(given.argv, given.cwd ?? folder))),
+  );
+  const cwd = command.packageFolder ?? given.cwd ?? node.data;
+  const env = { ...given.env, ...command.variables };
+  const preloads = [...accepted(parseNodeOptions(env['NODE_OPTIONS'])).preloads, ...command.preloads];
 
-  const files = Object.entries(program.files?.(node) ?? {}).map(([name, text]) => {
-    const path = resolve(node.data, name);
-    if (!path.startsWith(node.data + sep))
-      throw new SetupError(`the file ${name} is outside the node's folder`);
-    return [path, text] as const;
-  });
+  const files = program.files?.(node) ?? {};
+  const outside = Object.keys(files).find((name) => !resolve(node.data, name).startsWith(node.data + sep));
+  if (outside !== undefined) throw new SetupError(`the file ${outside} is outside the node's folder`);
   const entry = resolve(cwd, command.entry);
-  if (files.some(([path]) => path === entry))
+  if (Object.keys(files).some((name) => resolve(node.data, name) === entry))
     throw new SetupError(
       `host \`sim\` cannot run a file from \`files\`; put ${command.entry} next to the plan, or ${LOCKSTEP_ADVICE}`,
     );
@@ -50,7 +53,12 @@ export function launchOf(program: NodeProgram, node: ProgramNode): Launch {
   const main = runAsHarness(() =>
     withRealFiles(() => resolveEntry(entry, cwd === node.data ? command.entry : formatPath(entry))),
   );
-  return { ...command, main, cwd, data: node.data, env, files: Object.fromEntries(files) };
+  return { ...command, preloads, main, cwd, data: node.data, env, files };
+}
+
+function accepted(command: ParsedCommand): NodeCommand {
+  if (!('problem' in command)) return command;
+  throw new SetupError(`host \`sim\` cannot run ${command.problem}; ${LOCKSTEP_ADVICE}`);
 }
 
 function resolveEntry(path: string, name: string): string {
@@ -69,7 +77,8 @@ function resolveEntry(path: string, name: string): string {
 export function startProcess(node: RunningNode, launch: Launch): void {
   const { main, flags, args, cwd, data, env, files, envFiles } = launch;
   fs.mkdirSync(data, { recursive: true });
-  for (const [path, text] of Object.entries(files)) {
+  for (const [name, text] of Object.entries(files)) {
+    const path = resolve(data, name);
     fs.mkdirSync(dirname(path), { recursive: true });
     fs.writeFileSync(path, text, { flush: true });
   }
@@ -91,7 +100,18 @@ export function startProcess(node: RunningNode, launch: Launch): void {
   });
 
   const copy = runAsHarness(() => copiesOf(main)).copyForProcess(node, main);
-  copy.load().catch((error: unknown) => node.fail(error));
+  loadModules(copy, launch).catch((error: unknown) => node.fail(error));
+}
+
+/** As in Node.js, the modules of `--require` precede those of `--import`. */
+async function loadModules(copy: ModuleCopy, { preloads, cwd }: Launch): Promise<void> {
+  const { createRequire: createOwn } = copy.importNow('node:module') as unknown as typeof Module;
+  const require = createOwn(join(cwd, 'preload'));
+  for (const { specifier, isRequired } of preloads) if (isRequired) require(specifier);
+  for (const { specifier, isRequired } of preloads)
+    if (!isRequired)
+      await copy.load(require.resolve(specifier.startsWith('file:') ? fileURLToPath(specifier) : specifier));
+  await copy.load();
 }
 
 const idleNodes = new WeakSet<RunningNode>();

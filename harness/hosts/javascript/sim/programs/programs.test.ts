@@ -77,6 +77,21 @@ describe('data that the project already has', () => {
     },
   );
 
+  test.each(process.platform === 'linux' && process.arch === 'x64' ? ['sim', 'lockstep'] : ['sim'])(
+    'is named on `%s` if `files` has put it back',
+    async (host) => {
+      const { faultline } = project({
+        'server.mjs': storeWith(ATOMIC),
+        'plan.yaml': `${PLAN.replace('cwd: .', "files: { db.json: '{}', same.conf: x }")}
+nemesis: [{ fault: crash, after: 400ms, for: 50ms }]`,
+      });
+      const { output } = await faultline('run', 'plan.yaml', `--host=${host}`, '--time=800ms');
+
+      expect(output).toMatch(/false alarm: `files` overwrote db\.json/);
+      expect(output).not.toContain('same.conf');
+    },
+  );
+
   test('does not include a configuration, a log or an empty file', async () => {
     const top = `fs.readFileSync('settings.json'); fs.appendFileSync('app.log', 'up');
       fs.readFileSync('empty'); fs.writeFileSync('empty', 'now');`;
@@ -232,6 +247,22 @@ test('a process has its arguments, variables, files and main module', async () =
   expect(log()).toMatch(/"true --id,1 n1 yes 7"[^]*"up false"/);
 });
 
+test('`npm start` runs its script, after the modules that it preloads', async () => {
+  const start = 'MODE=quick node --import ./second.mjs -r ./first.cjs --import tsx server.mjs';
+  const { run, log } = project({
+    'package.json': JSON.stringify({ version: '1.2.3', scripts: { start } }),
+    'first.cjs': "globalThis.order = ['first'];",
+    'second.mjs': "order.push(await 'second');",
+    'server.mjs': storeWith(
+      ATOMIC,
+      'console.log(...order, process.env.MODE, process.env.npm_package_version);',
+    ),
+  });
+
+  expect(await run('system.command=npm start')).toEqual(PASSED);
+  expect(log()).toContain('first second quick 1.2.3');
+});
+
 test.each([
   ["process.on('SIGTERM', () => server.close()); process.on('exit', flush);", 0],
   ["process.on('SIGTERM', () => { flush(); process.exit(); });", 0],
@@ -281,7 +312,7 @@ test('a server that cannot start is reported with its output', async () => {
 describe('what cannot be simulated is refused by name', () => {
   test.each([
     ['system.command=python3 server.py', 'python3'],
-    ['system.command=node --import tsx server.mjs', '--import'],
+    ['system.command=node --inspect server.mjs', '--inspect'],
     ['system.setup=touch marker', 'setup'],
     ['system.ready={ command: touch marker }', 'command'],
     ['system.client={ program: touch marker, operations: [add, read] }', 'client program'],
