@@ -59,6 +59,12 @@ export class Rejections<I, O> {
   /** Steps the model through the samples, with their real outputs and with made-up ones. */
   probe(samples: readonly Sample<I, O>[]): void {
     const states = new Map<string, unknown>();
+    const outputs = new Map(
+      samples.flatMap(({ input, output }) => (output === undefined ? [] : [[functionOf(input), output]])),
+    );
+    const hasConstantOutputs = samples.every(
+      ({ input, output }) => output === undefined || sameContent(output, outputs.get(functionOf(input))),
+    );
     for (const sample of samples) {
       const { label, input, output } = sample;
       const state = states.has(label) ? states.get(label) : this.#model.init();
@@ -81,6 +87,8 @@ export class Rejections<I, O> {
       if (next === true && again === false) this.#possibleSubstitute ??= this.#describe(again, input, output);
       // Where the history has no results, only a made-up one can show that the model rejects anything.
       this.#compareOutputs(after, input, forged.length > 0 ? forged : [{ value: '?' } as O]);
+      if (hasConstantOutputs && this.#judgesInput(state, sample))
+        this.#rejectingFunctions.add(functionOf(input));
     }
   }
 
@@ -101,6 +109,22 @@ export class Rejections<I, O> {
 
   get acceptsMadeUpResults(): boolean {
     return this.#forgedFunctions.size > 0 && this.#rejectingFunctions.size === 0;
+  }
+
+  /** As in Knossos, an input may carry the value that was read. The model then rejects another value there. */
+  #judgesInput(state: unknown, { input, output }: Sample<I, O>): boolean {
+    if (!isObject(input)) return false;
+    return Object.entries(input).some(([name, value]) => {
+      const altered = Object.assign(
+        Array.isArray(input) ? [] : (Object.create(Object.getPrototypeOf(input) as object) as object),
+        input,
+        { [name]: alterValue(value) },
+      ) as I;
+      return (
+        functionOf(altered) === functionOf(input) &&
+        tryStep(this.#model, state, { input: altered, output }) === ILLEGAL
+      );
+    });
   }
 
   /** A rejection shows as a result that depends on the output. */
