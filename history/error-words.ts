@@ -22,6 +22,17 @@ const NOT_NOW = [
 ].join('|');
 const ABSENT = 'not ?found|no ?such|does(n t| not) exist';
 
+/** The request was turned down, or never left. */
+const REFUSED = [
+  'invalid|illegal|malformed|bad|reject|(e?conn)?refuse?|den(y|ied)|forbidden|not (allowed|permitted|supported|sent)|unsupported|expired?',
+  'abort|roll ?back|constraint|violate?|duplicate|(already )?exist|mismatch|precondition|condition(al)?|cas|compare|too (large|long|big)|quota|full|insufficient|read ?only',
+  'enotfound|eai|enospc|eacces|eperm|enoent|eexist|erofs|einval|eaddr[a-z]+|no ?key',
+].join('|');
+/** These also count inside a word, as in `ESOCKETTIMEDOUT` and `WSAECONNRESET`. */
+const OPEN_PART =
+  /time.?d?.?out|deadline|unknown|indeterminate|unavailable|reset|closed|cancel|conn(ection)?.?abort|abort.?error|(operation|request) (was )?aborted|^fetch failed(?!.*(refused|enotfound))/i;
+const CLIENT_ERROR_STATUS = /(?<![\d.:])4(?!08|99)\d\d(?![\d.])/;
+
 const PREFIX = '(un|re|dis|not?|err?)?';
 const SUFFIX = '(s|d|ed|ing|ions?|ivity|ation|y|able|less|ship|ness|down|error)?';
 
@@ -42,5 +53,11 @@ function matcherOf(...lists: readonly string[]): (text: string) => boolean {
 export const saysNoAnswer = matcherOf(CUT_OFF, UNDELIVERED);
 export const saysNotNow = matcherOf(NOT_NOW);
 export const saysAbsent = matcherOf(ABSENT);
-/** Returns whether an operation that failed with this error may still have taken effect. */
-export const saysOutcomeIsOpen = matcherOf(CUT_OFF, IN_DOUBT);
+const saysCutOff = matcherOf(CUT_OFF, IN_DOUBT);
+const saysRefused = matcherOf(REFUSED, NOT_NOW, ABSENT);
+
+/** Returns whether the error says that its operation may still have taken effect. */
+export const saysOutcomeIsOpen = (text: string): boolean => OPEN_PART.test(text) || saysCutOff(text);
+/** Returns whether the error says that its operation had no effect. An error of an unknown kind says neither. */
+export const saysNoEffect = (text: string): boolean =>
+  !saysOutcomeIsOpen(text) && (saysRefused(text) || CLIENT_ERROR_STATUS.test(text));

@@ -24,7 +24,7 @@ import {
   type Status,
 } from './outcome-names.ts';
 import { shellWord } from '../shell-word.ts';
-import { saysOutcomeIsOpen } from '../error-words.ts';
+import { saysNoEffect, saysOutcomeIsOpen } from '../error-words.ts';
 
 export interface Outcome {
   readonly type: 'ok' | 'fail' | 'info';
@@ -137,8 +137,7 @@ export class OutcomeClassifier {
     }
     const failure = signals.get('fail');
     const error = signals.get('error');
-    // `type` is the field of Jepsen's format, in which `fail` promises that the operation had no effect.
-    if (failure && (failure.normalizedName === 'type' || !error || !saysOutcomeIsOpen(errorText(error))))
+    if (failure && (!error || this.#hadNoEffect(call, failure, errorText(error))))
       return ended('fail', 'fail');
     if (error) return ended('info', 'error');
     const unsuccessful = signals.get('unsuccessful');
@@ -154,6 +153,16 @@ export class OutcomeClassifier {
       if (returned !== undefined || !isFlag) return { type: 'ok', value };
     }
     return { type: 'ok', value: returnedValue(call, returned, signals.has('present')) };
+  }
+
+  #hadNoEffect({ kind }: Call, { name, normalizedName, value }: RecordField, error: string): boolean {
+    // `type` is the field of Jepsen's format, in which `fail` promises that the operation had no effect.
+    if (normalizedName === 'type') return true;
+
+    // Unlike `rejected` or `aborted`, programs say `failed` of any exception.
+    const word = typeof value === 'string' && parseBoolean(value) === undefined ? value : name;
+    const isVague = /fail/i.test(word) && !this.#aliases.has(word) && kind !== 'read' && kind !== 'contains';
+    return isVague ? saysNoEffect(error) : !saysOutcomeIsOpen(error);
   }
 
   #statusOf(value: Json): Status | undefined {
