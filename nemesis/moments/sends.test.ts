@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { matchesBySchema, matchesRequest, requestName } from './sends.ts';
+import { matchesEarlyName, matchesRequest, requestName } from './sends.ts';
 
 test.each([
   ['*3\r\n$3\r\nSET\r\n$7\r\nlock:k1\r\n$3\r\n0.5\r\n', 'SET lock'],
@@ -22,6 +22,8 @@ test.each([
     'Q\0\0\0\x50/* controller=orders */ INSERT INTO subscription_invoice_line_items',
     'INSERT subscription_invoice_line_items',
   ],
+  ['Q\0\0\0\x50-- name: AddOrder :exec\n/* app */ -- more\nINSERT INTO orders', 'INSERT orders'],
+  ['P\0\0\0\x50stmt_1\0-- name: AddOrder :exec\nINSERT INTO orders', 'INSERT orders'],
   ['POST /api/orders HTTP/1.1\r\n', 'POST api/orders'],
   ['POST /api/v2/orders/7f3a/line-items?token=abc HTTP/1.1\r\n', 'POST api/orders/line-items'],
   ['GET /api/tokens/swordfish HTTP/1.1\r\n', 'GET api/tokens'],
@@ -79,11 +81,12 @@ test('a path matches the requests below it, as its shorter name did', () => {
 
 test('`INSERT public` selects only the inserts that name this schema', () => {
   const selects = (pattern: string, sql: string): boolean =>
-    matchesRequest(pattern, requestName(Buffer.from(sql))) || matchesBySchema(pattern, Buffer.from(sql));
+    matchesRequest(pattern, requestName(Buffer.from(sql))) || matchesEarlyName(pattern, Buffer.from(sql));
 
   expect(selects('INSERT public', 'INSERT INTO "public"."Order" VALUES (1)')).toBe(true);
   expect(selects('INSERT public', 'INSERT INTO orders VALUES (1)')).toBe(false);
   expect(selects('SELECT public', 'SELECT public.transfer(1, 2)')).toBe(true);
+  expect(selects('name AddOrder', '-- name: AddOrder\nINSERT INTO orders')).toBe(true);
   expect(selects('SELECT public', 'SELECT balance FROM accounts')).toBe(false);
   expect(selects('INSERT orders', 'INSERT INTO orders.items VALUES (1)')).toBe(false);
 });

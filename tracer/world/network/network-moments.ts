@@ -6,7 +6,7 @@ import type { Descriptor } from '../descriptors.ts';
 import type { Links } from './links.ts';
 import type { Task, Thread } from '../thread.ts';
 import { SendTrace } from './send-trace.ts';
-import { matchesBySchema, matchesRequest, type SendKind } from '../../../nemesis/moments/sends.ts';
+import { matchesEarlyName, matchesRequest, type SendKind } from '../../../nemesis/moments/sends.ts';
 
 /** Writes to a connection belong to one transfer if they are at most this far apart. */
 const MAX_WRITE_GAP_NS = 2 * MILLISECOND;
@@ -90,7 +90,7 @@ export class NetworkMoments {
       if (
         pattern === undefined
           ? (request ?? replyTo) === undefined
-          : matchesRequest(pattern, name) || matchesBySchema(pattern, bytes)
+          : matchesRequest(pattern, name) || matchesEarlyName(pattern, bytes)
       )
         yield* this.#reachMoment(watch, thread);
     }
