@@ -23,9 +23,14 @@ search="explore({ system: './store.ts', workload: 'kv' }, { seed: 1, jobs: 1, sh
 cat >store.test.js <<END
 const { explore, runPlan } = require('faultline');
 test('a search', () => expect($search).rejects.toThrow('not linearizable'), 300_000);
+test('a variable', async () => {
+  process.env.STORE_MODE = 'of the test';
+  require('node:fs').writeFileSync('mode.mjs', 'throw new Error(process.env.STORE_MODE);');
+  await expect(explore({ system: './mode.mjs', workload: 'kv' })).rejects.toThrow('of the test');
+}, 300_000);
 test('a run', () => runPlan({ system: 'raft-kv', workload: 'kv', host: 'sim', time: '2s', seed: 1 }), 300_000);
 END
-expect 'Jest without configuration' 0 '2 passed' jest store.test.js
+expect 'Jest without configuration' 0 '3 passed' jest store.test.js
 
 cat >model.test.ts <<'END'
 import { isDeepStrictEqual } from 'node:util';

@@ -26,6 +26,9 @@ const commonJsEntry = (
 ) => `// The require() of Jest cannot load ES modules, so this uses that of Node.js.
 const { createRequire } = require('node:vm').runInThisContext('process').getBuiltinModule('node:module');
 module.exports = createRequire(__filename)('./${name}.js');
+// Jest also gives each test file its own process.env.
+const { explore } = module.exports;
+if (explore) explore[Symbol.for('faultline.process')] = process;
 `;
 
 async function bundle() {

@@ -114,7 +114,8 @@ export async function explore(
       nodeOptions: [],
       // Bun and Deno cannot read the format that Node.js uses for its IPC messages.
       ...(otherRuntime && { nodePath: findNode(), serialization: 'json' }),
-      env: { NO_COLOR: '1', FORCE_COLOR: undefined, NODE_TEST_CONTEXT: undefined },
+      extendEnv: false,
+      env: { ...environmentOfTest(), NO_COLOR: '1', FORCE_COLOR: undefined, NODE_TEST_CONTEXT: undefined },
       forceKillAfterDelay: false,
       ...(signal && { cancelSignal: signal }),
     },
@@ -131,8 +132,12 @@ export async function explore(
   return passOrFail(result.report, exitCode, output);
 }
 
+/** The CommonJS entry names the `process` that its importer sees (`build/bundle.js`). */
+const environmentOfTest = (): NodeJS.ProcessEnv =>
+  ((Reflect.get(explore, Symbol.for('faultline.process')) as NodeJS.Process | undefined) ?? process).env;
+
 function findNode(): string {
-  const path = findExecutable('node', process.env['PATH'] ?? '');
+  const path = findExecutable('node', environmentOfTest()['PATH'] ?? '');
   if (path === undefined)
     throw new Error(`${needsNodeMessage('explore()')}; install Node.js, so that \`node\` is on the PATH`);
   return path;

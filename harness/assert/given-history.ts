@@ -4,14 +4,14 @@ import { toHistoryJson, UnsupportedValue } from './native-values.ts';
 import { parseFailure, type Json, type Op } from '../../history/op.ts';
 import type { Entry } from '../../history/recorder.ts';
 import { FieldLookup } from '../../history/formats/members.ts';
-import { TimestampConverter } from '../../history/formats/moment.ts';
+import { timesOf, type GivenTimes } from './given-times.ts';
 
 /** See `history/op.ts` for the meaning of each field. */
 export interface GivenOp extends Omit<Entry, 'value'> {
   /** JSON, or a `Set`, `Map`, `Buffer`, `Date` or bigint, at any depth. */
   readonly value?: unknown;
   readonly index?: number | undefined;
-  /** Nanoseconds since an arbitrary start, or a Unix time such as `Date.now()`. */
+  /** Nanoseconds since an arbitrary start, or a recent Unix time such as `Date.now()`. */
   readonly time?: number | undefined;
 }
 
@@ -71,29 +71,24 @@ export function parseGivenOps(givenOps: readonly GivenOp[], isExact = false): re
       ...(failure && { failure }),
     };
   });
-  return withNanoseconds(ops);
+  const { times } = givenTimes(givenOps);
+  let time = 0;
+  return ops.map((op, at) => ((time = times[at] ?? Math.max(time, 0)) === op.time ? op : { ...op, time }));
 }
 
-/** Accepts the other names that the fields of a file may have, such as `client` and `timestamp`. */
+/** Accepts the other names that the fields of a file may have, such as `client`. */
 export function withUsualNames(op: GivenOp): GivenOp {
   if (!hasOtherFields(op)) return op;
 
   const fields = new FieldLookup(op as unknown as { readonly [name: string]: Json });
   const { process = fields.get('process'), type = fields.get('type'), f = fields.get('f') } = op;
-  const time = op.time ?? fields.get('time');
-  return { ...op, process, type, f, ...(typeof time === 'number' && { time }) } as GivenOp;
+  return { ...op, process, type, f } as GivenOp;
 }
 
 export const hasOtherFields = (op: unknown): boolean =>
   typeof op === 'object' && op !== null && Object.keys(op).some((name) => !OP_FIELDS.includes(name));
 
-function withNanoseconds(ops: readonly Op[]): readonly Op[] {
-  const [first] = ops;
-  if (first === undefined) return ops;
-
-  const clock = new TimestampConverter(first.time, (ops.at(-1)!.time - first.time) / ops.length);
-  return clock.isIdentity ? ops : ops.map((op) => ({ ...op, time: clock.sinceStart(op.time) }));
-}
+export const givenTimes = (ops: readonly GivenOp[]): GivenTimes => timesOf(ops, ops.some(hasOtherFields));
 
 /** Returns the ops with the value of `field` as their key. */
 export function assignKeysFromField(field: string, givenOps: readonly GivenOp[]): readonly GivenOp[] {

@@ -212,7 +212,11 @@ async function judgeGiven(
   const usedFields = new Set(isUserModel(ownModel) ? ownModel.absentFields.ofInputs : []);
   const found = {
     ...checked,
-    checks: withMisnamedFields(checked.checks, history, { usedFields, hasKeys: key !== undefined }),
+    checks: withMisnamedFields(checked.checks, history, {
+      usedFields,
+      hasKeys: key !== undefined,
+      usesTimes: options.staleness !== undefined,
+    }),
   };
 
   const { verdict } = found;

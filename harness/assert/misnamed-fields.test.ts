@@ -29,9 +29,9 @@ test.each([
 
 test.each([
   ['time', 0, 1e9],
-  ['time', 1.8e12, 1e3],
-  ['timestamp', 1.8e15, 1e6],
-])('a `%s` from %d counts in its own unit', async (name, start, second) => {
+  ['time', Date.now(), 1e3],
+  ['timestamp', Date.now() * 1e3, 1e6],
+])('the `%s` of case %# counts in its own unit', async (name, start, second) => {
   const ops = staleRead({ value: 1 }, (at) => ({ [name]: start + at * second }));
   const verdictWith = async (staleness: number) =>
     (await judgeGuarantee(ops, 'regular-register', { staleness, keepIn: false })).verdict;

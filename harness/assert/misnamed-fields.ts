@@ -4,24 +4,33 @@ import { isReadName } from '../../checkers/run/reads.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { FieldError } from '../../history/formats/field-error.ts';
 import { FieldLookup } from '../../history/formats/members.ts';
-import { hasOtherFields, HistoryMistake, withUsualNames, type GivenOp } from './given-history.ts';
+import { functionKind } from '../../history/formats/function-kind.ts';
+import { isHttpStatus, statusWord } from '../../history/formats/outcome-names.ts';
+import type { Json } from '../../history/op.ts';
+import { givenTimes, hasOtherFields, HistoryMistake, withUsualNames, type GivenOp } from './given-history.ts';
+
+const WITHOUT_RESULT = /^(acquire|release|(un)?lock)$/i;
 
 interface FieldUse {
   /** The further fields that a user's model gets. */
   readonly usedFields?: ReadonlySet<string>;
   /** Whether the caller has said where the keys are. */
   readonly hasKeys: boolean;
+  /** Whether the check depends on the times of the ops, and not only on their order. */
+  readonly usesTimes?: boolean;
 }
 
 /** Throws `HistoryMistake` if results are in such a field, so that they were not judged. Any other may be a note of the test's own, and gets a caveat. */
 export function withMisnamedFields(
   checks: readonly CheckResult[],
   ops: readonly GivenOp[],
-  { usedFields = new Set(), hasKeys }: FieldUse,
+  { usedFields = new Set(), hasKeys, usesTimes = false }: FieldUse,
 ): readonly CheckResult[] {
-  const hasResults = ops.some(({ type, value }) => type === 'ok' && value !== undefined);
+  const withResults = new Set(
+    ops.map(withUsualNames).flatMap(({ type, f, value }) => (type === 'ok' && value !== undefined ? f : [])),
+  );
   const lacksKeys = !hasKeys && ops.every(({ key }) => key === undefined);
-  let reason: string | undefined;
+  let reason = usesTimes ? givenTimes(ops).doubt : undefined;
 
   for (const [at, op] of ops.entries()) {
     const { process, type, f } = withUsualNames(op);
@@ -32,7 +41,15 @@ export function withMisnamedFields(
     );
     const fields = new FieldLookup(Object.fromEntries(entries));
     const ofValue = problemOf(() => fields.value());
-    if (ofValue !== undefined && type === 'ok' && (!hasResults || isReadName(f)))
+    const lacksResults = isReadName(f)
+      ? !withResults.has(f)
+      : withResults.size === 0 && !WITHOUT_RESULT.test(f) && functionKind(f) !== 'write';
+    // Only a value that is no status can be the result.
+    const mayBeResult = (): boolean =>
+      problemOf(() =>
+        new FieldLookup(Object.fromEntries(entries.filter(([, value]) => !isStatus(value as Json)))).value(),
+      ) !== undefined;
+    if (ofValue !== undefined && type === 'ok' && lacksResults && mayBeResult())
       throw new HistoryMistake(`op ${at}: ${ofValue}`);
 
     const problem =
@@ -47,6 +64,8 @@ export function withMisnamedFields(
   const caveat = { part: 'fields', cause: 'not-judged', reason } as const;
   return checks.map((check, at) => (at === 0 ? withCaveats(check, [caveat]) : check));
 }
+
+const isStatus = (value: Json): boolean => statusWord(value) !== undefined || isHttpStatus(value);
 
 function problemOf(read: () => unknown): string | undefined {
   try {
