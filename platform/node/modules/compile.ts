@@ -8,7 +8,7 @@ import type * as JitiPackage from 'jiti';
 import { builtModule } from '../built.ts';
 import { packageFolderOf } from './packages.ts';
 import { translate, type Translation } from './translate.ts';
-import { typeScriptSettingsOf, type ImportFormat } from './typescript.ts';
+import { pathsMatcherOf, typeScriptSettingsOf, type ImportFormat } from './typescript.ts';
 
 /** What the code of a module refers to, besides globals. The names that begin with `jiti` are those in jiti's output. */
 export interface ModuleScope {
@@ -35,6 +35,7 @@ export interface CompiledModule extends Pick<Translation, 'usedImports'> {
   readonly isCommonJs: boolean;
   readonly isTypeScript: boolean;
   readonly format: ImportFormat;
+  readonly hasCallableNamespaces: boolean;
   readonly guessesDecorators: boolean;
   /** Whether the code may get at the global object other than through its scope: it is not strict, or it compiles code. */
   readonly mayReachRealGlobal: boolean;
@@ -74,9 +75,20 @@ export function compileModule(file: string, isLibrary: boolean): CompiledModule 
   const source = readFileSync(file, 'utf8').replace(/^\uFEFF/, '');
   const commonJs = asCommonJs(file, source);
   const settings = TYPESCRIPT_FILE.test(file) ? typeScriptSettingsOf(file, source, !isLibrary) : undefined;
-  const translation = commonJs === undefined ? translate(file, source, jiti, settings?.classes) : undefined;
-  const code = commonJs ?? withImportMeta(translation!.code);
-  const syncCode = code.replaceAll(STATIC_IMPORT, '__importNow($1)');
+  const resolveFrom = (specifier: string, importer: string): string =>
+    resolveImport(specifier, importer, jiti, isLibrary);
+  const translation =
+    commonJs === undefined ? translate(file, source, jiti, settings, resolveFrom) : undefined;
+  const code = commonJs ?? translation!.code;
+
+  // The source may have such a text itself, in a string. As in `asCommonJs`, only code is broken by a reserved word.
+  const staticImports: string[] = [];
+  const mayQuote = source.includes('jitiImport');
+  const syncCode = code.replaceAll(STATIC_IMPORT, (call, specifier: string, at: number) => {
+    if (mayQuote && isScript(`(async () => { ${code.slice(0, at)}enum ${code.slice(at)}\n})`)) return call;
+    staticImports.push(JSON.parse(specifier) as string);
+    return `__importNow(${specifier})`;
+  });
 
   // An `await` is a syntax error in a static block, whereas a function would take `await (x)` for a call.
   const awaits =
@@ -91,18 +103,19 @@ export function compileModule(file: string, isLibrary: boolean): CompiledModule 
   };
   let evaluateAsync: CompiledModule['evaluateAsync'] | undefined;
 
-  const resolve = memoized((specifier) => resolveImport(specifier, file, jiti));
+  const resolve = memoized((specifier) => resolveFrom(specifier, file));
   return {
     file,
     url,
     isCommonJs: commonJs !== undefined,
     isTypeScript: settings !== undefined,
     format: settings?.format ?? 'module',
+    hasCallableNamespaces: settings?.hasCallableNamespaces === true,
     guessesDecorators: settings?.guessesDecorators === true,
     usedImports: isLibrary ? {} : (translation?.usedImports ?? {}),
     mayReachRealGlobal:
       (commonJs !== undefined && !file.endsWith('.json')) || /\b(Function\(|eval\b)/.test(code),
-    staticImports: [...code.matchAll(STATIC_IMPORT)].map(([, text]) => JSON.parse(text!) as string),
+    staticImports,
     lazyImports: [...code.matchAll(LAZY_IMPORT)].map(([, , specifier]) => specifier!),
     evaluate: awaits ? undefined : compile<NonNullable<CompiledModule['evaluate']>>('', syncCode),
     evaluateAsync: (scope) =>
@@ -171,12 +184,6 @@ function asCommonJs(file: string, source: string): string | undefined {
   );
 }
 
-/** jiti replaces only the common members of `import.meta`. */
-function withImportMeta(code: string): string {
-  const hasImportMeta = code.includes('import.meta') && !isScript(`(async () => { ${code}\n})`);
-  return hasImportMeta ? code.replaceAll('import.meta', '__importMeta') : code;
-}
-
 function isScript(text: string): boolean {
   try {
     new Script(text);
@@ -186,10 +193,20 @@ function isScript(text: string): boolean {
   }
 }
 
-function resolveImport(specifier: string, importer: string, jiti: JitiPackage.Jiti): string {
+function resolveImport(
+  specifier: string,
+  importer: string,
+  jiti: JitiPackage.Jiti,
+  isLibrary: boolean,
+): string {
   if (isBuiltin(specifier)) return specifier;
 
-  const url = jiti.esmResolve(specifier, { try: true, parentURL: pathToFileURL(importer) });
+  const urlOf = (name: string): string | undefined =>
+    jiti.esmResolve(name, { try: true, parentURL: pathToFileURL(importer) });
+  // jiti knows only the `paths` of the nearest `tsconfig.json`, and not those of a project that it refers to.
+  const url =
+    urlOf(specifier) ??
+    (isLibrary ? undefined : pathsMatcherOf(importer)?.(specifier).map(urlOf).find(Boolean));
   if (url?.startsWith('file:') === false) return url;
   if (url !== undefined && statSync(fileURLToPath(url), { throwIfNoEntry: false })?.isFile())
     return fileURLToPath(url);

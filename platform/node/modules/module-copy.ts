@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { formatPath } from '../../text/paths.ts';
 import { requireResolver, type CompiledModule, type ModuleScope } from './compile.ts';
 import type { ModuleGraph } from './module-graph.ts';
-import { commonJsNamespace, urlOf, withCheckedNames, type Exports } from './namespaces.ts';
+import { callableNamespace, commonJsNamespace, urlOf, withCheckedNames, type Exports } from './namespaces.ts';
 
 /** Lets a simulation give a copy its own globals, and tell the copy's code from the work of loading it. */
 export interface CopyContext {
@@ -129,7 +129,15 @@ export class ModuleCopy {
     if (compiled?.isCommonJs !== false && exports?.['__esModule'] === true) {
       if (importer.format === 'commonjs') namespace = exports;
       else if (importer.format === 'module' && given === exports) namespace = commonJsNamespace(exports);
-    }
+    } else if (
+      compiled?.isCommonJs !== false &&
+      importer.hasCallableNamespaces &&
+      typeof exports === 'function'
+    )
+      namespace = callableNamespace(exports);
+
+    // To code that is compiled to CommonJS, a name that another such module lacks is `undefined`. Its declaration may allow that.
+    if (importer.format === 'commonjs' && (compiled?.isCommonJs ?? !isBuiltin(target))) return namespace;
 
     const names = Object.hasOwn(importer.usedImports, specifier) ? importer.usedImports[specifier]! : [];
     const isComplete = compiled?.isCommonJs === false && instance!.module.loaded && !importer.isTypeScript;

@@ -36,6 +36,15 @@ export function commonJsNamespace(exports: unknown): Exports {
   return namespace;
 }
 
+/** Without `esModuleInterop`, `import * as` gives `module.exports` itself, which may be a function or a class. */
+export function callableNamespace(exports: object): Exports {
+  const added: Exports = { __esModule: true, default: exports, then: undefined };
+  return new Proxy(exports, {
+    get: (_, name: string): unknown =>
+      Object.hasOwn(added, name) ? added[name] : Reflect.get(exports, name),
+  }) as Exports;
+}
+
 /**
  * Makes the use of a missing export an error, instead of `undefined`. Unless the module `isComplete`, the error waits for that use,
  * because a module in a cycle, or one in CommonJS, may still add the name.

@@ -9,12 +9,15 @@ import { basename, join } from 'node:path';
 import type { Jiti } from 'jiti';
 import { formatPath } from '../../text/paths.ts';
 import { cacheFolder } from '../cache-folder.ts';
-import { stripTypes, type ClassOptions } from './typescript.ts';
+import { resolveMetadataTypes } from './metadata-types.ts';
+import { DECORATOR, stripTypes, type TypeScriptSettings } from './typescript.ts';
 
 export interface Translation {
   readonly code: string;
   /** By specifier: the imported names whose values the code uses. */
   readonly usedImports: { readonly [specifier: string]: readonly string[] };
+  /** The other files whose types have gone into the code. */
+  readonly dependencies: readonly string[];
 }
 
 /** The parts of Babel's interface that the plugins below use. */
@@ -45,26 +48,32 @@ interface Babel {
 }
 
 /** Raise this when a change here, or an upgrade of jiti or SWC, changes what is produced. */
-const CACHE_VERSION = 2;
+const CACHE_VERSION = 3;
 const SYNTAX_ERROR = /^exports\.__JITI_ERROR__ = (.*)/;
 /** jiti differs from `tsc` only in files with one of these words. Others are spared the time that SWC takes to load. */
-const NEEDS_SWC = /\b(class|using)\b/;
+const NEEDS_SWC = /\b(class|using)\b|\b(namespace|module)\s+[\w$.]+\s*\{/;
 
-/** `classes` is present for TypeScript. Throws a `SyntaxError` that names the line. */
+/** `settings` is present for TypeScript. Throws a `SyntaxError` that names the line. */
 export function translate(
   file: string,
   source: string,
   jiti: Jiti,
-  classes: ClassOptions | undefined,
+  settings: TypeScriptSettings | undefined,
+  resolve: (specifier: string, importer: string) => string,
 ): Translation {
-  return cached(file, JSON.stringify([CACHE_VERSION, classes, source]), () => {
+  return cached(file, JSON.stringify([CACHE_VERSION, settings, source]), () => {
+    const { classes, metadata } = settings ?? {};
     const fail = (message: string, line: number): never => {
       throw new SyntaxError(`${message.trim()} (${formatPath(file)}:${line})`);
     };
 
+    const { source: typed, dependencies } =
+      metadata && DECORATOR.test(source)
+        ? resolveMetadataTypes(file, source, metadata.isStrict, resolve)
+        : { source, dependencies: [] };
     let stripped;
     try {
-      stripped = classes && NEEDS_SWC.test(source) ? stripTypes(file, source, classes) : undefined;
+      stripped = classes && NEEDS_SWC.test(source) ? stripTypes(file, typed, classes) : undefined;
     } catch (error) {
       if (error instanceof SyntaxError) fail(error.message, Reflect.get(error, 'line') as number);
       throw error;
@@ -77,30 +86,50 @@ export function translate(
       filename: file,
       ts: classes !== undefined && stripped === undefined,
       async: true,
-      babel: { plugins: [collectImports(usedImports), ...(map ? [restoreLines(map)] : [])] },
+      babel: {
+        plugins: [
+          collectImports(usedImports, classes !== undefined),
+          renameImportMeta,
+          ...(map ? [restoreLines(map)] : []),
+        ],
+      },
     });
 
     const error = SYNTAX_ERROR.exec(code)?.[1];
-    if (error === undefined) return { code, usedImports };
+    if (error === undefined) return { code, usedImports, dependencies };
     const { message, line, column } = JSON.parse(error) as { message: string } & Position;
     return fail(message, (map && sourceLineOf(map, { line, column })) ?? line);
   });
 }
 
-/** A name that is only exported again, tested with `typeof` or used as a type may be missing, because it may be a type. */
-function collectImports(found: Record<string, string[]>): () => object {
+/** A name that is only exported again, tested with `typeof` or used as a type may be missing, because it may be a type. So may one that TypeScript treats as optional. */
+function collectImports(found: Record<string, string[]>, isTypeScript: boolean): () => object {
+  const isTested = ({ node, parent }: NodePath): boolean =>
+    parent['operator'] === 'typeof' ||
+    (isTypeScript &&
+      /^(Optional|Logical|If|Conditional)/.test(parent.type) &&
+      ['callee', 'object', 'left', 'test'].some((part) => parent[part] === node));
   const isUse = ({ parent }: NodePath): boolean =>
     !/^(TS(?!As|NonNull|Satisfies)|Export(Specifier|Named|Default))/.test(parent.type);
   const Program = ({ scope }: NodePath): void => {
     for (const { path, referencePaths } of Object.values(scope.bindings)) {
       if (!/^Import(Default)?Specifier$/.test(path.node.type) || !referencePaths.some(isUse)) continue;
-      if (referencePaths.some(({ parent }) => parent['operator'] === 'typeof')) continue;
+      if (referencePaths.some(isTested)) continue;
 
       const { name, value = 'default' } = (path.node['imported'] ?? {}) as { name?: string; value?: string };
       (found[(path.parent['source'] as { value: string }).value] ??= []).push(name ?? value);
     }
   };
   return () => ({ visitor: { Program } });
+}
+
+/** jiti replaces only the common members of `import.meta`. */
+function renameImportMeta({ types }: Babel): object {
+  const rename = (node: SyntaxNode): void => {
+    if (node.type === 'MetaProperty' && (node['meta'] as { name: string }).name === 'import')
+      Object.assign(node, { type: 'Identifier', name: '__importMeta' });
+  };
+  return { visitor: {}, post: ({ ast }: { readonly ast: SyntaxNode }) => types.traverseFast(ast, rename) };
 }
 
 function sourceLineOf(map: SourceMap, { line, column }: Position): number | undefined {
@@ -158,10 +187,11 @@ function cached(file: string, input: string, compute: () => Translation): Transl
 
   const digestOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 24);
   const path = join(folder, `${basename(file).slice(0, 60)}.${digestOf(file)}.json`);
-  const key = digestOf(input);
+  const keyOf = ({ dependencies }: Translation): string =>
+    digestOf([input, ...dependencies.map((other) => readFileSync(other, 'utf8'))].join('\0'));
   try {
     const stored = JSON.parse(readFileSync(path, 'utf8')) as Translation & { readonly key: string };
-    if (stored.key === key) return stored;
+    if (stored.key === keyOf(stored)) return stored;
   } catch {
     // It has not been translated yet.
   }
@@ -170,7 +200,7 @@ function cached(file: string, input: string, compute: () => Translation): Transl
   try {
     const temporary = `${path}.${randomUUID()}`;
     mkdirSync(folder, { recursive: true, mode: 0o700 });
-    writeFileSync(temporary, JSON.stringify({ key, ...translation }));
+    writeFileSync(temporary, JSON.stringify({ key: keyOf(translation), ...translation }));
     renameSync(temporary, path);
   } catch {
     // The cache may be read-only.

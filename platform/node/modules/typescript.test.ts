@@ -130,6 +130,76 @@ test('a statement keeps its line, although fields and decorators are moved', asy
     ]);
 });
 
+const withOptions = (compilerOptions: object) => ({ 'tsconfig.json': JSON.stringify({ compilerOptions }) });
+const COMMONJS = withOptions({ module: 'commonjs' });
+
+test.each<[string, Record<string, string>, unknown]>([
+  [
+    'a function from `import * as`',
+    {
+      'a.ts': "import * as f from './f.cjs'; export default [f(), f.more];",
+      'f.cjs': 'module.exports = () => 1; module.exports.more = 2;',
+      ...COMMONJS,
+    },
+    [1, 2],
+  ],
+  [
+    'fields without a target',
+    { 'a.ts': 'class C { x?: number } export default Object.keys(new C());', ...COMMONJS },
+    [],
+  ],
+  [
+    'the paths of a referenced project',
+    {
+      'a.ts': "export { default } from '@app/b';",
+      'b.ts': 'export default 1;',
+      'tsconfig.json': '{ "files": [], "references": [{ "path": "./tsconfig.app.json" }] }',
+      'tsconfig.app.json': '{ "compilerOptions": { "paths": { "@app/*": ["./*"] } } }',
+    },
+    1,
+  ],
+  [
+    'merged namespaces',
+    {
+      'a.ts': 'namespace N { export let a = 1; } namespace N { export const b = a + 1; } export default N.b;',
+    },
+    2,
+  ],
+  [
+    'a string that looks like code',
+    {
+      'a.mjs': `const { url } = import.meta; export default ['import.meta', 'await jitiImport("x")', typeof url];`,
+    },
+    ['import.meta', 'await jitiImport("x")', 'string'],
+  ],
+])('%s', async (_, files, expected) => {
+  expect(await resultOf(files)).toEqual(expected);
+});
+
+test.each([
+  [false, 'String Number String String String Array Date Object String'],
+  [true, 'String Number String Object Object Array Object Object String'],
+])('decorator metadata follows types into other files, with `strict: %s`', async (strict, expected) => {
+  const file = save({
+    'a.ts': `import { Role, type Level as Rank } from './index'; import type { Id } from './types';
+      const seen: string[] = []; // é
+      (Reflect as any).metadata = (key: string, value: any) => () => void (key === 'design:type' && seen.push(value.name));
+      const d = () => {};
+      type Name = string | null; type Ids = Id[];
+      class C { @d a: Role; @d b: Rank; @d c: Id; @d e: Name; @d f: string | null; @d g: Ids; @d h: Date | null; @d i: Role | Rank; @d j: Role.A }
+      delete (Reflect as any).metadata;
+      export default seen.join(' ');`,
+    'index.ts': "export * from './types';",
+    'types.ts':
+      "export enum Role { A = 'a' } export enum Level { Low } export type Id = string & { brand: 1 };",
+    ...withOptions({ ...LEGACY, emitDecoratorMetadata: true, strict }),
+  });
+  expect((await importAgain(file))['default']).toBe(expected);
+
+  writeFileSync(join(file, '../types.ts'), 'export enum Role { A } export enum Level {} export type Id = 1;');
+  expect((await importAgain(file))['default']).toMatch(/^Number Number Number/);
+});
+
 test('a syntax error names its line', async () => {
   await expect(resultOf({ 'a.ts': 'class C {}\n\n\n\nlet a: = 1;\n' })).rejects.toThrow(/a\.ts:5\)/);
 });

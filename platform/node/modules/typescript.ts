@@ -1,9 +1,15 @@
 /** What a project's `tsconfig.json` makes of a TypeScript file. SWC applies those options, which jiti ignores. */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, resolve, sep } from 'node:path';
 import type * as Swc from '@swc/wasm';
-import { createFilesMatcher, getTsconfig, parseTsconfig, type TsConfigResult } from 'get-tsconfig';
+import {
+  createFilesMatcher,
+  createPathsMatcher,
+  getTsconfig,
+  parseTsconfig,
+  type TsConfigResult,
+} from 'get-tsconfig';
 
 /** The options that change what a class does. */
 export interface ClassOptions {
@@ -19,12 +25,16 @@ export type ImportFormat = 'module' | 'commonjs' | 'open';
 export interface TypeScriptSettings {
   readonly classes: ClassOptions;
   readonly format: ImportFormat;
+  /** Whether `import * as` gives the value of `module.exports` itself, as it does without `esModuleInterop`. */
+  readonly hasCallableNamespaces: boolean;
+  /** Present if the project asks for decorator metadata, which depends on `strictNullChecks`. */
+  readonly metadata: { readonly isStrict: boolean } | undefined;
   /** Whether the file seems to have decorators, and no `tsconfig.json` says of which kind. */
   readonly guessesDecorators: boolean;
 }
 
 const TARGET_WITHOUT_FIELDS = /^es(3|5|6|201\d|202[01])$/i;
-const DECORATOR = /(?:^|[({,;]|\bexport)[ \t]*@[A-Za-z_$][\w$.]*[\s(]/m;
+export const DECORATOR = /(?:^|[({,;]|\bexport)[ \t]*@[A-Za-z_$][\w$.]*[\s(]/m;
 /** Only code with standard decorators uses these. */
 const OF_STANDARD_DECORATORS = /DecoratorContext\b|\.addInitializer\(|\baccessor +[#\w]+ *[=:;]/;
 
@@ -32,27 +42,52 @@ const OF_STANDARD_DECORATORS = /DecoratorContext\b|\.addInitializer\(|\baccessor
 export function typeScriptSettingsOf(file: string, source: string, hasProject: boolean): TypeScriptSettings {
   const project = hasProject ? projectOf(file) : undefined;
   const options = project?.config.compilerOptions ?? {};
-  const isDeclared =
-    project !== undefined && (options.experimentalDecorators !== undefined || includes(project, file));
+  const isIncluded = project !== undefined && isPartOf(project, file);
+  const isDeclared = isIncluded || options.experimentalDecorators !== undefined;
+  const module = (isIncluded && options.module?.toLowerCase()) || '';
+  const format = formatOf(file, module);
+  // Unless `module` implies another, the default target of TypeScript 5 is ES5.
+  const target = options.target ?? (isIncluded && !module.startsWith('node') ? 'es5' : 'esnext');
   // Without a declaration, decorators are legacy ones, as they are for jiti alone.
   const legacyDecorator = isDeclared
     ? options.experimentalDecorators === true
     : !OF_STANDARD_DECORATORS.test(source);
   return {
     classes: {
-      useDefineForClassFields:
-        options.useDefineForClassFields ?? !TARGET_WITHOUT_FIELDS.test(options.target ?? ''),
+      useDefineForClassFields: options.useDefineForClassFields ?? !TARGET_WITHOUT_FIELDS.test(target),
       legacyDecorator,
       decoratorMetadata: legacyDecorator && (options.emitDecoratorMetadata ?? !isDeclared),
-      verbatimModuleSyntax: options.verbatimModuleSyntax === true,
+      verbatimModuleSyntax: isIncluded && options.verbatimModuleSyntax === true,
     },
-    format: formatOf(file, options.module?.toLowerCase() ?? ''),
+    format,
+    hasCallableNamespaces: isIncluded && format !== 'module' && options.esModuleInterop !== true,
+    metadata:
+      legacyDecorator && options.emitDecoratorMetadata === true
+        ? { isStrict: options.strictNullChecks ?? options.strict === true }
+        : undefined,
     guessesDecorators: hasProject && !isDeclared && DECORATOR.test(source),
   };
 }
 
 const includes = (project: TsConfigResult, file: string): boolean =>
   createFilesMatcher(project)(file) !== undefined;
+
+/** A project that lists its entry points in `files` also has what they import, which is taken to be all that lies beside them. */
+function isPartOf(project: TsConfigResult, file: string): boolean {
+  const { files = [], include } = project.config;
+  const liesBeside = (entry: string): boolean =>
+    file.startsWith(dirname(resolve(dirname(project.path), entry)) + sep);
+  return (
+    includes(project, file) ||
+    (!include?.length && packageTypeOf(dirname(file)) !== 'module' && files.some(liesBeside))
+  );
+}
+
+/** Returns a function that lists the paths for which a specifier may stand, by the `paths` of the file's project. */
+export function pathsMatcherOf(file: string): ((specifier: string) => readonly string[]) | undefined {
+  const project = projectOf(file);
+  return project?.config.compilerOptions?.paths && (createPathsMatcher(project) ?? undefined);
+}
 
 /** The nearest `tsconfig.json` may only refer to the ones that apply. */
 function projectOf(file: string): TsConfigResult | undefined {
@@ -86,13 +121,15 @@ function packageTypeOf(folder: string): unknown {
   }
 }
 
+export const loadSwc = (): typeof Swc => createRequire(import.meta.url)('@swc/wasm') as typeof Swc;
+
 /** Returns JavaScript and its source map. Throws a `SyntaxError` whose `line` is that of the source. */
 export function stripTypes(
   file: string,
   source: string,
   classes: ClassOptions,
 ): { readonly code: string; readonly map: string } {
-  const swc = createRequire(import.meta.url)('@swc/wasm') as typeof Swc;
+  const swc = loadSwc();
   const transform = (type: 'es6' | 'commonjs'): Swc.Output =>
     swc.transformSync(source, {
       filename: file,
