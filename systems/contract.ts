@@ -87,6 +87,8 @@ export interface Env {
   log(event: string, data?: { readonly [key: string]: Json }): void;
   /** True if the log is discarded, as in the seeds of a search, so that costly data can be omitted. */
   readonly discardsLog?: boolean;
+  /** Whether a simulation still disturbs the nodes in the background. That ends with the load, before the final reads. */
+  hasBackgroundFaults?(): boolean;
   /**
    * Reports that a notable state was reached, such as `voted`. Marks are counted for coverage and can trigger faults.
    */

@@ -147,7 +147,7 @@ export function observeSample(invariant: Invariant, sample: NodeSample): Broken 
     return {
       what: `an assertion failed on the status of ${sample.node}: ${message}`,
       nodes: [sample.node],
-      evidence: sample.status?.facts ?? null,
+      evidence: toExactJson(sample.status?.facts ?? null),
     };
   }
 }

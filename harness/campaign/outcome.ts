@@ -30,6 +30,8 @@ export interface JudgedSeed extends Judged {
   readonly course?: Course;
   /** The types of message that simulated nodes have sent to each other. */
   readonly messages?: readonly string[] | undefined;
+  /** The size of all that they have sent to each other. */
+  readonly sentBytes?: number | undefined;
   readonly uncheckedInvariants?: InvariantsDetails['unapplied'];
   readonly observed?: RunObservations;
   readonly divergence?: Divergence;
@@ -74,6 +76,7 @@ export function outcomeOf(run: TrialRun, time = Infinity): SeedOutcome {
     marks,
     course: courseOf(run),
     ...(run.messages && { messages: run.messages }),
+    ...(run.sentBytes !== undefined && { sentBytes: run.sentBytes }),
     ...(uncheckedInvariants && { uncheckedInvariants }),
     virtual,
     events,

@@ -30,8 +30,13 @@ export type Outcome<Result extends Judged = Judged> =
       readonly lacksFunction?: true;
       readonly folder?: string;
     }
-  /** The run exceeded `limit` ms of wall time, and was ended. `stack` is the user's code in which a simulation was busy. */
-  | { readonly kind: 'hung'; readonly limit: number; readonly stack?: readonly CodeFrame[] }
+  /** The run exceeded `limit` ms of wall time, and was ended. `stack` is the user's code in which a simulation was busy, unless its time `isAdvancing`. */
+  | {
+      readonly kind: 'hung';
+      readonly limit: number;
+      readonly stack?: readonly CodeFrame[];
+      readonly isAdvancing?: true;
+    }
   /** The run was aborted and is not counted. */
   | { readonly kind: 'aborted' };
 
@@ -53,7 +58,7 @@ export interface Judged {
   readonly findings: readonly LocatedFinding[];
   /** The reasons for an unknown verdict. The most likely cause of the others comes first. */
   readonly undecided: readonly (Finding & Undecided)[];
-  /** Set if no test ran. Such a run counts neither for nor against a campaign. */
+  /** Set if no test ran, or if the search has abandoned the run. Such a run counts neither for nor against a campaign. */
   readonly isSkipped?: true;
   /** Virtual time in ms. */
   readonly virtual: number;

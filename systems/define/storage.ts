@@ -13,6 +13,10 @@ const FILE = 'storage';
 const READ_MS = 0.5;
 /** In a share of a node's lives, the reads of a share of its keys take longer, up to `mostMs`. So reads can finish out of order. */
 const SLOW_READS = { ofLives: 0.5, ofKeys: 0.4, mostMs: 100 };
+/** Only the first reads of a series are slow, because a scan of many keys would otherwise take longer than any timeout. */
+const MAX_SLOW_IN_SERIES = 4;
+/** A read continues a series if it begins this soon after another has ended. */
+const SERIES_GAP_MS = 0.1;
 /** The file is rewritten when it has grown by this many bytes, and to twice its size. */
 const MIN_GROWTH_BYTES = 64 * 1024;
 
@@ -31,6 +35,7 @@ export class DurableStorage {
   #writing: { readonly token: DiskToken; readonly resolvers: readonly (() => void)[] } | undefined;
 
   readonly #reading = new Map<TimerId, () => void>();
+  #lastRead = { end: -Infinity, place: 0 };
   #readSeed: number | undefined;
   #slowReadCount = 0;
   /** Until the node has started, none of its handlers can run, so reads need not wait. */
@@ -91,13 +96,21 @@ export class DurableStorage {
   /** Resolves in a later event, as a real store does, so that other handlers can run between a read and the next write. */
   #later<Value>(key: string, value: Value): Promise<Value> {
     if (!this.isServing) return Promise.resolve(value);
+
+    const { end, place: before } = this.#lastRead;
+    const place = Math.abs(this.#env.now() - end) < SERIES_GAP_MS ? before + 1 : 1;
     return new Promise((resolve) =>
-      this.#reading.set(this.#env.setTimer(this.#readMs(key)), () => resolve(value)),
+      this.#reading.set(this.#env.setTimer(place > MAX_SLOW_IN_SERIES ? READ_MS : this.#readMs(key)), () => {
+        this.#lastRead = { end: this.#env.now(), place };
+        resolve(value);
+      }),
     );
   }
 
   /** Slowness belongs to a key and not to the nth read, so that a failure stays when shrinking removes other operations. */
   #readMs(key: string): number {
+    if (this.#env.hasBackgroundFaults?.() === false) return READ_MS;
+
     const { ofLives, ofKeys, mostMs } = SLOW_READS;
     this.#readSeed ??= this.#env.random('slow reads');
     const slowness = this.#readSeed < ofLives ? fractionOf(`${this.#readSeed} ${key}`) / ofKeys : 1;

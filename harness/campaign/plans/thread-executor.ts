@@ -11,12 +11,13 @@ import type { PlanExecutor, ShrinkRun } from './executor.ts';
 import type { Exploration, ExplorationListener, ExplorationSettings } from './exploration.ts';
 
 export function threadExecutor(
-  { plan, limit, seeds, knownSignatures }: Exploration,
+  { plan, space, limit, seeds, knownSignatures }: Exploration,
   { jobs, out: resultsFolder, verbose }: ExplorationSettings,
   listener: ExplorationListener,
   shouldShrink: boolean,
 ): PlanExecutor {
-  const pool = createSeedThreadPool({ threads: jobs, limit, memory: THREAD_MEMORY_BYTES, seeds });
+  const time = space.mayStretch === true ? plan.time : undefined;
+  const pool = createSeedThreadPool({ threads: jobs, limit, memory: THREAD_MEMORY_BYTES, seeds, time });
   // Naming the user's lines is slow, so it is left to the run that will be shown.
   const namesLines = !shouldShrink || verbose === true;
   const withoutLines = new Map<string, RunOutcome>();

@@ -201,6 +201,11 @@ export function describeSeedError(outcome: Extract<Outcome, { kind: 'crashed' | 
   if (outcome.kind === 'hung') {
     const { limit, stack = [] } = outcome;
     const place = describeBusyPlace(stack);
+    if (outcome.isAdvancing)
+      return cause(
+        'harness',
+        `timed out after ${limit} ms of real time, while virtual time was still advancing`,
+      );
     if (place === undefined) return cause('harness', `timed out after ${limit} ms of real time`);
     const summary = `still running after ${limit / 1000} s of real time, in ${place}`;
     return {

@@ -4,6 +4,7 @@
  */
 import { MAX_SEND_KINDS } from '../../../nemesis/moments/sends.ts';
 import { clamp, roundToThreeDigits } from '../../plan/faults/draw.ts';
+import type { FaultSpace } from '../../plan/faults/drawing.ts';
 import { TRACE_EVERY_MS } from '../../run/plan/recorders/statuses.ts';
 import type { JudgedSeed } from '../outcome.ts';
 import type { ReactionTimes } from '../report/history/reaction-times.ts';
@@ -24,6 +25,9 @@ const FIXED_LEADER_SEEDS = 6;
 /** Corrects a program's measured election time, which is too high: it is the slowest of a run, and includes polling delay. */
 const PROGRAM_ELECTION_FACTOR = 0.6;
 
+/** Until a seed has shown otherwise, a system is too costly for a long outage. */
+const UNKNOWN_COST = { events: Infinity, bytes: 0, ops: 1 } as const;
+
 export interface PaceReport extends ReactionTimes {
   /** The factor on the length of faults and on the time between them. */
   readonly scale: number;
@@ -38,11 +42,15 @@ export class Pace {
   readonly #recoveries: number[] = [];
   /** How long a restart interrupts the service if no other node can take over. */
   readonly #outages: number[] = [];
+  readonly #costs: NonNullable<FaultSpace['usualCost']>[] = [];
   #seedsWithOneLeader = 0;
   /** Whether no node has connected to another in any seed of a cluster. Undefined before the first. */
   #lacksSends: boolean | undefined;
 
-  add({ course, findings, observed, messages = [] }: JudgedSeed, nodes = 1): void {
+  add(outcome: JudgedSeed, nodes = 1): void {
+    const { course, findings, observed, messages = [], events, sentBytes = 0, virtual, ops } = outcome;
+    if (virtual > 0 && ops > 0 && this.#costs.length < MAX_SAMPLES)
+      this.#costs.push({ events: events / virtual, bytes: sentBytes / virtual, ops });
     for (const type of messages) if (this.#messages.size < MAX_SEND_KINDS) this.#messages.add(type);
     if (course?.firstElection !== undefined && this.#firstElections.length < MAX_SAMPLES)
       this.#firstElections.push(course.firstElection);
@@ -95,7 +103,12 @@ export class Pace {
   }
 
   #fitOne(given: SearchSpace): SearchSpace {
+    const usual = (name: 'events' | 'bytes' | 'ops'): number =>
+      median(this.#costs.map((cost) => cost[name])) ?? UNKNOWN_COST[name];
     const learned = {
+      ...(given.faults?.dense?.isOwnCode === true && {
+        usualCost: { events: usual('events'), bytes: usual('bytes'), ops: usual('ops') },
+      }),
       ...(this.#lacksSends && { lacksSends: true }),
       ...(this.#messages.size > 0 && { messages: [...this.#messages] }),
     };

@@ -19,6 +19,8 @@ import {
 
 /** A thread runs its first seed of a user's system twice, and then one seed in this many, and each with a new finding. */
 const REPEAT_EVERY = 100;
+/** How often a thread reports that virtual time has advanced. */
+const WATCH_INTERVAL_MS = 100;
 
 const repeatedFindings = new Set<string>();
 let seedCount = 0;
@@ -26,13 +28,20 @@ let seedCount = 0;
 let mayKeepState = false;
 let coverage: SourceCoverage | undefined;
 
-export default async function runSeedInThread(plan: ThreadPlan): Promise<ThreadOutcome> {
+export default async function runSeedInThread(
+  plan: ThreadPlan,
+  context?: TaskContext,
+): Promise<ThreadOutcome> {
+  let now = (): number => 0;
+  let last = 0;
+  const watch = setInterval(() => last !== (last = now()) && context?.onAdvance(), WATCH_INTERVAL_MS);
+  const options = { isQuick: true, onClock: (clock: () => number) => void (now = clock) };
   try {
     const isOwn = simulatesOwnCode(plan);
     if (isOwn && plan.explore?.coverage === true)
       coverage ??= await (await import('./source-coverage.ts')).SourceCoverage.start(plan);
 
-    const run = await simulatedTrial.run(plan, { isQuick: true });
+    const run = await simulatedTrial.run(plan, options);
     const judged = outcomeOf(run);
     if (!isOwn || judged.kind !== 'judged') return judged;
     const outcome = { ...judged, ...(coverage && { sources: await coverage.take() }) };
@@ -42,7 +51,7 @@ export default async function runSeedInThread(plan: ThreadPlan): Promise<ThreadO
     if (seedCount++ % REPEAT_EVERY !== 0 && !isNew) return outcome;
 
     const lines = historyLines(run.history);
-    const again = await simulatedTrial.run(plan, { isQuick: true });
+    const again = await simulatedTrial.run(plan, options);
     const difference = describeDifference(lines, historyLines(again.history));
     mayKeepState ||=
       difference !== undefined || outcome.caveats?.some(({ cause }) => cause === 'host-limit') === true;
@@ -53,6 +62,8 @@ export default async function runSeedInThread(plan: ThreadPlan): Promise<ThreadO
     const text = userErrorText(error);
     if (text === undefined) throw error;
     return { kind: 'crashed', error: text, isUsers: true };
+  } finally {
+    clearInterval(watch);
   }
 }
 

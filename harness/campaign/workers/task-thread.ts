@@ -10,13 +10,16 @@ export type ThreadRequest = { readonly task: string; readonly input: unknown } |
 export type ThreadAnswer =
   | { readonly result: unknown }
   | { readonly error: object }
-  | { readonly isProgress: true };
+  | { readonly isProgress: true }
+  | { readonly isAdvancing: true };
 
 /** The second argument of a task. */
 export interface TaskContext {
   readonly signal: AbortSignal;
   /** Restarts the task's time limit. */
   readonly onProgress: () => void;
+  /** Says that virtual time has advanced. The task's time limit still holds. */
+  readonly onAdvance: () => void;
 }
 
 export interface TaskOptions {
@@ -31,7 +34,7 @@ export interface TaskOptions {
 export type TaskEnd<Result> =
   | { readonly kind: 'done'; readonly result: Result }
   | { readonly kind: 'failed'; readonly error: unknown }
-  | { readonly kind: 'hung'; readonly stack: readonly CodeFrame[] }
+  | { readonly kind: 'hung'; readonly stack: readonly CodeFrame[]; readonly isAdvancing: boolean }
   | { readonly kind: 'aborted' };
 
 export const isOutOfMemory = (error: unknown): boolean =>
@@ -40,6 +43,7 @@ export const isOutOfMemory = (error: unknown): boolean =>
 export class TaskThread {
   readonly #worker: Worker;
   #hasEnded = false;
+  #advancedAt = -Infinity;
   #onAnswer: (answer: ThreadAnswer) => void = () => undefined;
   #onFailure: (error: unknown) => void = () => undefined;
 
@@ -78,12 +82,14 @@ export class TaskThread {
     const interrupt = (): void => this.#worker.postMessage('abort' satisfies ThreadRequest);
     const timer = setTimeout(() => {
       this.#onAnswer = () => undefined;
-      void this.sampleStack().then((stack) => settle({ kind: 'hung', stack }));
+      if (this.hasAdvancedWithin(limit / 4)) settle({ kind: 'hung', stack: [], isAdvancing: true });
+      else void this.sampleStack().then((stack) => settle({ kind: 'hung', stack, isAdvancing: false }));
     }, limit);
 
     this.#onFailure = (error) => settle({ kind: 'failed', error });
     this.#onAnswer = (answer) => {
       if ('isProgress' in answer) timer.refresh();
+      else if ('isAdvancing' in answer) this.#advancedAt = performance.now();
       else if ('error' in answer) settle({ kind: 'failed', error: Object.assign(new Error(), answer.error) });
       else settle({ kind: 'done', result: answer.result as Result });
     };
@@ -100,6 +106,11 @@ export class TaskThread {
     if (end.kind === 'hung' || end.kind === 'aborted') await this.end();
     else this.#worker.unref();
     return end;
+  }
+
+  /** A simulation whose time advances is only slow, and whatever code it is in is not at fault. */
+  hasAdvancedWithin(ms: number): boolean {
+    return performance.now() - this.#advancedAt < ms;
   }
 
   /** Returns the user's code that the thread is running. Never rejects. */

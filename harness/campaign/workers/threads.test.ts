@@ -98,6 +98,19 @@ test('a worker thread in an endless loop is terminated at the time limit of its 
   expect(await runSeed(3)).toEqual({ kind: 'hung', limit: 1000 });
 });
 
+test('a seed whose virtual time advances is not blamed, and one that the search has made longer is abandoned', async () => {
+  const worker = new URL(
+    'data:text/javascript,export default (_, { onAdvance }) => new Promise(() => setInterval(onAdvance, 10))',
+  );
+  threads = createSeedThreadPool({ threads: 1, limit: 8000, memory: 64 * 2 ** 20, worker, time: plan.time });
+
+  expect(await runSeed(1)).toEqual({ kind: 'hung', limit: 8000, isAdvancing: true });
+  expect(await threads.run({ ...plan, time: 2 * plan.time }, neverAborted)).toMatchObject({
+    isSkipped: true,
+    caveats: [{ part: 'long seeds' }],
+  });
+});
+
 test('the time that a seed waits for a worker thread does not count towards its time limit', async () => {
   startThreads({ threads: 1, limit: 5000 });
   const outcomes = await Promise.all([runSeed(3), runSeed(6), runSeed(7)]);

@@ -12,7 +12,7 @@ import type { Plan } from '../../plan/index.ts';
 import { builtModule } from '../../../platform/node/built.ts';
 import { describeBusyPlace, type CodeFrame } from '../../../platform/node/busy-stack.ts';
 import type * as Precompiled from '../../../platform/node/precompiled.ts';
-import type { PlanSubject } from '../outcome.ts';
+import { withHostLimit, type JudgedSeed, type PlanSubject } from '../outcome.ts';
 import { createConfirmation, type ThreadOutcome, type ThreadPlan } from './repetition.ts';
 import type * as SeedWorker from './seed-worker.ts';
 import { isOutOfMemory, TaskThread, type TaskEnd, type TaskOptions } from './task-thread.ts';
@@ -30,6 +30,25 @@ const TUNING_MS = 8000;
 /** A seed that has used so many CPU ms is asked what it is doing. */
 const SLOW_SEED_MS = 10_000;
 
+/** The cost of a seed that the search itself has made longer must not fail the search. */
+const ABANDONED = withHostLimit<JudgedSeed>(
+  {
+    kind: 'judged',
+    verdict: 'unknown',
+    isSkipped: true,
+    findings: [],
+    undecided: [],
+    virtual: 0,
+    ops: 0,
+    events: 0,
+    marks: {},
+    faults: [],
+  },
+  'long seeds',
+  'a seed that the search had made longer than the plan was abandoned at the time limit',
+  'raise --limit to finish such seeds, or fix their length with --time',
+);
+
 export interface ThreadsOptions {
   readonly threads: number;
   /** Timeout per seed in ms of wall time, excluding the wait for a thread. */
@@ -38,6 +57,8 @@ export interface ThreadsOptions {
   readonly memory: number;
   /** The most seeds that will run. */
   readonly seeds?: number | undefined;
+  /** The time that the user has given a seed, if the search may exceed it for a slow system. */
+  readonly time?: number | undefined;
   /** URL of a built module that takes a plan and returns a `Judged`. */
   readonly worker?: URL;
 }
@@ -69,7 +90,7 @@ interface RunningSeed {
 }
 
 export function createSeedThreadPool(options: ThreadsOptions): SeedThreadPool {
-  const { threads, limit, memory, seeds = Infinity, worker = WORKER_MODULE } = options;
+  const { threads, limit, memory, seeds = Infinity, time = Infinity, worker = WORKER_MODULE } = options;
   const idle = [new TaskThread(worker, memory)];
   const all = new Set(idle);
   const running = new Map<TaskThread, RunningSeed>();
@@ -116,7 +137,8 @@ export function createSeedThreadPool(options: ThreadsOptions): SeedThreadPool {
     for (const [thread, seed] of running) {
       const before = Math.floor(seed.cpuMs / SLOW_SEED_MS);
       seed.cpuMs += Math.min(TICK_MS, addedMs / running.size);
-      if (Math.floor(seed.cpuMs / SLOW_SEED_MS) > before)
+      if (thread.hasAdvancedWithin(SLOW_SEED_MS / 2)) seed.stack = [];
+      else if (Math.floor(seed.cpuMs / SLOW_SEED_MS) > before)
         void thread.sampleStack().then((stack) => stack.length > 0 && (seed.stack = stack));
     }
 
@@ -167,6 +189,8 @@ export function createSeedThreadPool(options: ThreadsOptions): SeedThreadPool {
     if (end.kind === 'done') return end.result;
     if (end.kind === 'aborted') return end;
     if (end.kind === 'hung') {
+      const isLengthened = plan.time > time || plan.scenarios?.includes('long-outage') === true;
+      if (end.isAdvancing) return isLengthened ? ABANDONED : { kind: 'hung', limit, isAdvancing: true };
       const stack = end.stack.length > 0 ? end.stack : seed.stack;
       return { kind: 'hung', limit, ...(stack.length > 0 && { stack }) };
     }

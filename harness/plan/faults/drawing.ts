@@ -34,6 +34,8 @@ export interface FaultSpace {
   readonly lacksSends?: boolean;
   /** The types of message that the nodes of a user's simulated system have sent in earlier seeds. */
   readonly messages?: readonly string[];
+  /** What a virtual ms of that system has cost in earlier seeds, and in how many operations. */
+  readonly usualCost?: { readonly events: number; readonly bytes: number; readonly ops: number };
   /** The measured time in which the system reacts to a fault, and in which it elects a leader, in ms. */
   readonly pace?: number | undefined;
   readonly election?: number | undefined;

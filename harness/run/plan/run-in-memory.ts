@@ -48,6 +48,8 @@ export interface SimulateOptions {
   readonly signal?: AbortSignal;
   readonly schedule?: readonly RecordedFault[];
   readonly trace?: TraceListener;
+  /** Gets the virtual clock when the run starts. */
+  readonly onClock?: ((now: () => number) => void) | undefined;
 }
 
 /** Simulates and checks a run. The plan, its seeds and `schedule` determine everything except the checking time. */
@@ -65,7 +67,10 @@ export async function simulate(plan: Plan, options: SimulateOptions = {}): Promi
   const isProgram = plan.system.described !== undefined;
   const output = new Map<string, LogLines & { readonly lines: string[] }>();
   const ending = await runSimulation(plan, {
-    recorder: (now) => (history = new MemoryHistory(now)),
+    recorder: (now) => {
+      options.onClock?.(now);
+      return (history = new MemoryHistory(now));
+    },
     checksOnline: watched,
     signal,
     schedule,

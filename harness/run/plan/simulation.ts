@@ -101,7 +101,7 @@ async function simulateSystem(
       ...ending,
       marks: host.marks,
       events: host.queue.executedCount,
-      ...(copier && { messages: [...host.messageTypes] }),
+      ...(copier && { messages: [...host.messageTypes], sentBytes: host.network.sentBytes }),
     };
   } finally {
     await host.stop();

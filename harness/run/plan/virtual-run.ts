@@ -45,6 +45,8 @@ export interface SimulationEnding {
   readonly virtual: number;
   readonly events: number;
   readonly messages?: readonly string[] | undefined;
+  /** The size of all that they have sent to each other. */
+  readonly sentBytes?: number | undefined;
   /** The violation that an online check found, if any. */
   readonly onlineViolation: FoundViolation | undefined;
 }

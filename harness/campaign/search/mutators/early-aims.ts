@@ -1,5 +1,10 @@
 /** Gives a user's simulated system, among its first seeds, the scenarios that ordinary bugs need and that chance would draw late. */
-import { blackoutAtReplies, longOutage, LONG_OUTAGES_MS } from '../../space/scenarios/timed.ts';
+import {
+  blackoutAtReplies,
+  longOutage,
+  LONG_OUTAGES_MS,
+  timeWithOutage,
+} from '../../space/scenarios/timed.ts';
 import { allowed, kills, type Scenario } from '../../space/scenarios/scene.ts';
 import { aimedCandidate, type Mutator, type Proposal, type ProposalRequest } from './mutator.ts';
 
@@ -10,18 +15,18 @@ const AT_REPLIES: Scenario = {
 
 const OUTAGE: Scenario = {
   name: 'long-outage',
-  time: (full) => full + LONG_OUTAGES_MS[1],
+  time: (full, scene) => timeWithOutage(full, LONG_OUTAGES_MS[1], scene),
   draw: (scene) =>
     scene.fullTime !== undefined && scene.nodes > 1 && allowed(scene, 'crash').length > 0
       ? longOutage(scene, 'crash')
       : {},
 };
 
-/** By the seed's place in the campaign. Ordinary seeds come first, because they often show a shallow bug. */
+/** By the seed's place in the campaign. Ordinary seeds come first, because they often show a shallow bug. An outage needs the cost of one. */
 const AIMS = new Map([
   [3, AT_REPLIES],
-  [5, OUTAGE],
-  [7, AT_REPLIES],
+  [5, AT_REPLIES],
+  [7, OUTAGE],
   [11, OUTAGE],
 ]);
 

@@ -24,6 +24,7 @@ import {
   catchUp,
   longOutage,
   LONG_OUTAGES_MS,
+  timeWithOutage,
   periodic,
   sparse,
 } from './timed.ts';
@@ -76,7 +77,8 @@ const SIMULATED_OUTAGE: Condition[] = [
   hasPeers,
   allows('crash', 'partition', 'pause'),
 ];
-const outageTime: Scenario['time'] = (full, { random }) => full + pick(LONG_OUTAGES_MS, random);
+const outageTime: Scenario['time'] = (full, scene) =>
+  timeWithOutage(full, pick(LONG_OUTAGES_MS, scene.random), scene);
 
 const row = (
   name: string,

@@ -5,6 +5,7 @@
  * for operations to succeed, without which a run is unknown. `pick` is uniform, so a value that is listed three times is three times as likely.
  * Before you change one, measure it with `npm run bench -- search`.
  */
+import { SETTLE_MS } from '../../../../checkers/run/fault-excuses.ts';
 import type { FaultName, NemesisEntry } from '../../../../nemesis/faults/index.ts';
 import { chance, pick } from '../../../plan/faults/draw.ts';
 import { longestDelay } from '../../../plan/faults/drawing.ts';
@@ -204,6 +205,27 @@ const BACKOFF_FACTOR = 3;
 /** Operations per second. With fewer, a function may never succeed in the few seconds outside the outage, and the seed is unknown. */
 const SIMULATED_OUTAGE_RATE = 20;
 
+/** The outage of a system that is too costly for a long one. The usual `settle` covers its backoff. */
+const BRIEF_OUTAGE_MS = SETTLE_MS / BACKOFF_FACTOR;
+/** What a simulated seed with an outage may cost, in events. That is a few CPU seconds. */
+const MAX_OUTAGE_COST = 400_000;
+/** Encoding, copying and parsing this many bytes costs about as much as an event. */
+const BYTES_PER_EVENT = 100;
+
+/** Returns the length of a seed with the longest outage, up to `wanted` ms, that the cost of earlier seeds allows. */
+export function timeWithOutage(fullTime: number, wanted: number, { space: { usualCost } }: Scene): number {
+  const fits = (outage: number): boolean => {
+    if (usualCost === undefined) return true;
+    // Nodes may exchange all of their data, which grows with the operations.
+    const growth = Math.max(1, (SIMULATED_OUTAGE_RATE * (fullTime + outage)) / 1000 / usualCost.ops);
+    const length = fullTime + outage + SETTLE_MS + BACKOFF_FACTOR * outage;
+    return length * (usualCost.events + (growth * usualCost.bytes) / BYTES_PER_EVENT) <= MAX_OUTAGE_COST;
+  };
+  return (
+    fullTime + (LONG_OUTAGES_MS.findLast((outage) => outage <= wanted && fits(outage)) ?? BRIEF_OUTAGE_MS)
+  );
+}
+
 /** A simulated seed is short, so its outage begins by the clock. The first node is usually the one that the others depend on. */
 function simulatedOutage(scene: Scene, fault: FaultName): Draft {
   const { time, fullTime = time, random } = scene;
@@ -212,7 +234,7 @@ function simulatedOutage(scene: Scene, fault: FaultName): Draft {
   return {
     rate: SIMULATED_OUTAGE_RATE,
     nemesis: [entry({ ...takeAway(fault, target, scene), ...timing })],
-    extraSettle: BACKOFF_FACTOR * (time - fullTime),
+    ...(time - fullTime > 2 * BRIEF_OUTAGE_MS && { extraSettle: BACKOFF_FACTOR * (time - fullTime) }),
   };
 }
 

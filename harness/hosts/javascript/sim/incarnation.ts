@@ -48,6 +48,7 @@ export interface Machine {
   log(event: string, data: { readonly [key: string]: Json }): void;
   print(text: string): void;
   readonly discardsLog: boolean;
+  readonly hasBackgroundFaults: () => boolean;
   reached(mark: string): void;
   halt(reason: string): void;
   fail(error: unknown): void;
@@ -212,6 +213,7 @@ export class Incarnation implements RunningNode {
       disk: this.isAsynchronous ? guardedDisk(machine.disk, isAlive) : machine.disk,
       log: (event, data = {}) => runAsHarness(() => machine.log(event, data)),
       discardsLog: machine.discardsLog,
+      hasBackgroundFaults: machine.hasBackgroundFaults,
       reached: (mark) => {
         if (isAlive('reached')) this.#perform(() => runAsHarness(() => machine.reached(mark)));
       },

@@ -377,7 +377,9 @@ export class SimHost implements Host {
   #send(routes: ReadonlyMap<NodeId, Route>, to: NodeId, message: Message): void {
     const route = routes.get(to);
     if (route === undefined) throw new Error(`no peer is named ${JSON.stringify(to)}`);
-    this.network.send(route.link, serialise(message), false, deliverMessage, route);
+    const serialised = serialise(message);
+    this.network.sentBytes += serialised.size;
+    this.network.send(route.link, serialised, false, deliverMessage, route);
 
     const { type, kind } = Object(message) as { type?: unknown; kind?: unknown };
     const name = String(type ?? kind ?? ANY_REQUEST);

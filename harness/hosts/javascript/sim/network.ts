@@ -75,6 +75,9 @@ export class LinkState implements Link {
 }
 
 export class Network {
+  hasBackgroundFaults = true;
+  /** The size of all that the nodes have sent to each other. */
+  sentBytes = 0;
   readonly #queue: EventQueue;
   #settings: NetworkSettings;
   readonly links: readonly Link[];
@@ -206,6 +209,7 @@ export class Network {
 
   /** Removes background network faults, because recovery is only checked on a healthy network. */
   stopBackgroundFaults(): void {
+    this.hasBackgroundFaults = false;
     const { latency } = this.#settings;
     this.#settings = {
       ...HEALTHY_SETTINGS,

@@ -454,6 +454,7 @@ export class SimNode {
       log: (event, data) => onLog?.(id, event, data),
       print: (text) => (onOutput ? onOutput(id, text) : onLog?.(id, 'output', { text: text.trimEnd() })),
       discardsLog: this.#options.discardsLog === true,
+      hasBackgroundFaults: () => this.#options.tcp.network.hasBackgroundFaults,
       reached: (mark) => notify(() => onMark(id, mark)),
       halt: (reason) => {
         onLog?.(id, 'halted', { reason });

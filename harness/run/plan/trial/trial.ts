@@ -21,6 +21,8 @@ export interface TrialOptions {
   readonly signal?: AbortSignal;
   /** Skips the work that does not affect the verdict, if that work is a noticeable part of the run. */
   readonly isQuick?: boolean;
+  /** Gets the virtual clock of a simulation when it starts. */
+  readonly onClock?: (now: () => number) => void;
   /** Records the code that programs execute, if the host can. */
   readonly coverage?: CoverageOptions | undefined;
   readonly cutOff?: RunOptions['cutOff'];
@@ -38,6 +40,8 @@ export interface TrialRun extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'>
   readonly history: readonly Op[];
   /** The types of message that the nodes of a user's simulated system have sent. */
   readonly messages?: readonly string[] | undefined;
+  /** The size of all that they have sent to each other. */
+  readonly sentBytes?: number | undefined;
   /** The faults that were injected. */
   readonly schedule: readonly RecordedFault[];
   /** The threads that were held, if the plan has `holds`. */

@@ -2,7 +2,12 @@
 import chalk from 'chalk';
 import { caveatsOfCampaign } from '../../../campaign/report/caveats.ts';
 import type { CampaignReport } from '../../../campaign/report/report.ts';
-import { hasVerdict, milderCaseOf, type FailureGroup } from '../../../campaign/report/failures.ts';
+import {
+  hasVerdict,
+  milderCaseOf,
+  USER_CODE_CHECKER,
+  type FailureGroup,
+} from '../../../campaign/report/failures.ts';
 import { campaignResult } from '../../../campaign/report/campaign-result.ts';
 import { RELATION_EVIDENCE } from '../../../campaign/report/related-findings.ts';
 import { quotedSignature, signatureOf } from '../../../judge/findings/finding.ts';
@@ -89,7 +94,11 @@ export function resultLines(report: CampaignReport): readonly string[] {
     status === 'unknown' ? `${chalk.yellow.bold('UNKNOWN')}: ${reason}${advice}` : chalk.red(reason);
   return [
     ...(reason === undefined || report.interrupted ? [] : [verdict]),
-    ...(report.tally.hung > 0 && isSimulator(report.host) ? [SLOW_SIMULATION_ADVICE] : []),
+    ...(report.tally.hung > 0 &&
+    isSimulator(report.host) &&
+    report.failures.some(({ checker }) => checker === USER_CODE_CHECKER)
+      ? [SLOW_SIMULATION_ADVICE]
+      : []),
     // `unknownVerdictLines` lists the unknown seeds in full.
     ...formatCaveats(
       caveatsOfCampaign(report).filter(({ cause }) => cause !== 'unknown'),
@@ -123,7 +132,7 @@ function coverageLine({ marks }: CampaignReport): string {
 }
 
 function resultHeadline({ tally, expect, interrupted }: CampaignReport): string {
-  const { seeds, valid, invalid, unknown, crashed, hung, known = 0 } = tally;
+  const { seeds, valid, invalid, unknown, crashed, hung, known = 0, skipped = 0 } = tally;
   const found = invalid > 0 ? (expect === 'invalid' ? chalk.green : chalk.red) : (text: string) => text;
   const parts = [
     chalk.bold(plural(seeds, 'seed')),
@@ -131,6 +140,7 @@ function resultHeadline({ tally, expect, interrupted }: CampaignReport): string 
     ...(known > 0 ? [`${formatWithCommas(known)} known`] : []),
     `${formatWithCommas(valid)} valid`,
     ...(unknown > 0 ? [chalk.yellow(`${formatWithCommas(unknown)} unknown`)] : []),
+    ...(skipped > 0 ? [`${formatWithCommas(skipped)} abandoned`] : []),
     ...(crashed > 0 ? [chalk.red(`${formatWithCommas(crashed)} crashed`)] : []),
     ...(hung > 0 ? [chalk.red(`${formatWithCommas(hung)} hung`)] : []),
     ...(interrupted ? [chalk.yellow('interrupted')] : []),

@@ -70,6 +70,7 @@ export class Connection implements EndpointPair {
     const { outgoing, local, isOver } = sender;
     if (bytes.length === 0 || outgoing.link === undefined || this.client.local.node === CLIENTS) return;
 
+    this.#tcp.network.sentBytes += bytes.length;
     this.#traffic.observe(bytes, sender === this.client);
     const side = sender === this.client ? 'request' : 'replyTo';
     if (isOver || outgoing.isHeld) return;

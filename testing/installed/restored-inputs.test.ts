@@ -1,0 +1,195 @@
+/** Correct inputs that one release has accepted and a later one has broken. As in `released-inputs.test.ts`, do not edit one to suit a change. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { checkOperations, type Model } from 'porcupine-ts';
+import { describe, expect, test } from 'vitest';
+import { ILLEGAL, judgeHistory, type GivenOp } from '../../harness/assert/index.ts';
+import { judgeGuarantee } from '../../harness/assert/linearizable.ts';
+import { faultlineIn } from '../../harness/cli/testing/in-process.ts';
+import { ended, project } from '../../harness/hosts/javascript/sim/testing/project.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+
+const folder = temporaryFolder('restored-inputs');
+
+test.each([
+  ['failed', 'ESOCKETTIMEDOUT', 0],
+  ['failed', 'ECANCELED', 0],
+  ['failed', 'WSAECONNRESET', 0],
+  ['failed', 'fetch failed', 0],
+  ['failed', 'This operation was aborted', 0],
+  ['failed', 'terminated', 0],
+  ['failed', 'HTTP 502', 0],
+  ['failed', 'invalid value', 1],
+  ['failed', 'HTTP 409', 1],
+  ['failed', 'fetch failed: connect ECONNREFUSED 127.0.0.1:80', 1],
+  ['rejected', 'terminated', 1],
+])('reading a write that %s with `%s` exits with %i', async (status, error, exitCode) => {
+  const ops = [
+    { client: 0, op: 'write', value: 1, start: 1, end: 2, status: 'ok' },
+    { client: 0, op: 'write', value: 2, start: 3, end: 4, status, error },
+    { client: 1, op: 'read', value: 2, start: 5, end: 6, status: 'ok' },
+  ];
+  writeFileSync(join(folder, 'history.jsonl'), ops.map((op) => `${JSON.stringify(op)}\n`).join(''));
+
+  expect(await faultlineIn(folder, 'check', 'history.jsonl', '--model=register')).toMatchObject({ exitCode });
+});
+
+describe('arrays of ops', () => {
+  const done = (f: string, value: unknown, end: object = {}): GivenOp[] => [
+    { process: 0, type: 'invoke', f, ...(f !== 'read' && { value }) },
+    { process: 0, type: 'ok', f, value, ...end },
+  ];
+  const options = { keepIn: false } as const;
+
+  test.each([
+    [14 * 86_400e9, 1e6, 'valid', 1],
+    [1.5e12, 2000, 'valid', 1],
+    [1.5e12, 1e6, 'valid', 0],
+  ])('a read is one step stale, from %d in steps of %d ns', async (start, step, verdict, caveats) => {
+    const ops = [done('write', 1), done('write', 2), done('read', 1), done('read', 2)].flat();
+    const timed = ops.map((op, at) => ({ ...op, time: start + at * step }));
+    const judged = await judgeGuarantee(timed, 'regular-register', { staleness: 500, ...options });
+
+    expect([judged.verdict, judged.caveats?.filter(({ part }) => part === 'fields').length]).toEqual([
+      verdict,
+      caveats,
+    ]);
+  });
+
+  test('a completion may repeat the `timestamp` of its call', async () => {
+    const write = { process: 0, f: 'write', value: 1, timestamp: 1_790_000_000_000 };
+    const read = { process: 1, f: 'read', timestamp: 1_790_000_000_001 };
+    const ops: GivenOp[] = [
+      { ...write, type: 'invoke' },
+      { ...read, type: 'invoke' },
+      { ...read, type: 'ok', value: 1 },
+      { ...write, type: 'ok' },
+    ];
+
+    expect(await judgeHistory(ops, 'register')).toMatchObject({ verdict: 'valid' });
+  });
+
+  test.each([
+    ['register', [done('read', undefined, { response: 404 }), done('write', 1), done('read', 1)]],
+    [
+      'mutex',
+      [done('acquire', undefined, { response: 'OK' }), done('release', undefined, { response: true })],
+    ],
+  ])('an op of a %s may have a note `response`', async (model, ops) => {
+    expect(await judgeHistory(ops.flat(), model, options)).toMatchObject({
+      verdict: 'valid',
+      caveats: [{ part: 'fields' }],
+    });
+  });
+});
+
+test.each([
+  [true, 1, 'valid'],
+  [true, 2, 'invalid'],
+  [false, 1, 'unknown'],
+])(
+  'a model may take the value read from its input; if it does is %s, reading %i is %s',
+  (compares, value, verdict) => {
+    const model: Model<number, { f: string; value: number }, string> = {
+      name: 'register',
+      init: () => 0,
+      step: (state, input) =>
+        input.f === 'write' ? input.value : !compares || input.value === state ? state : ILLEGAL,
+    };
+    const operations = [
+      { input: { f: 'write', value: 1 }, output: 'ok', call: 0, return: 1 },
+      { input: { f: 'read', value }, output: 'ok', call: 2, return: 3 },
+    ];
+
+    expect(checkOperations(model, operations as never).verdict).toBe(verdict);
+  },
+);
+
+describe('systems', { tags: ['deep'] }, () => {
+  const store = (
+    top: string,
+    members = '',
+    get = 'values.get(key)',
+  ): string => `import { defineSystem } from 'faultline';
+    ${top}
+    export default defineSystem({ nodes: 1, ${members} node({ storage, peers, send }) {
+      const values = new Map();
+      return { status: () => ({ facts: { size: values.size } }), operations: { get: async ({ key }) => ${get}, put: ({ key, value }) => void values.set(key, value) } };
+    } });`;
+  const planOf = (system: string, rest = 'host: sim'): string =>
+    `{ system: ./${system}, workload: { name: kv, clients: 2, rate: 10/s, ops: { get: 1, put: 1 } }, time: 2s, seed: 1, ${rest} }`;
+  const CHILD = `import { execFileSync } from 'node:child_process'; import fs from 'node:fs';
+    const keys = fs.mkdtempSync('keys-');
+    execFileSync(process.execPath, ['-e', 'fs.writeFileSync(process.argv[1], "")', keys + '/key']);
+    fs.readFileSync(keys + '/key');`;
+
+  test.each<[string, Record<string, string>]>([
+    [
+      'an ES module beside a tsconfig.json for other files',
+      {
+        'system.ts': store("import built from 'built'; built.make();"),
+        'package.json': '{ "type": "module" }',
+        'tsconfig.json': '{ "compilerOptions": { "module": "commonjs" }, "include": ["src"] }',
+        'node_modules/built/index.js': 'exports.__esModule = true; exports.make = () => 1;',
+      },
+    ],
+    [
+      'an optional export',
+      {
+        'system.ts': store("import { onStart } from './config'; const hook = onStart; hook?.();"),
+        'tsconfig.json': '{ "compilerOptions": { "module": "commonjs" } }',
+        'config.js': 'module.exports = { port: 1 };',
+      },
+    ],
+    [
+      'a read that scans the storage',
+      {
+        'system.ts': store(
+          '',
+          '',
+          '{ const value = values.get(key); for (let slot = 0; slot < 600; slot++) await storage.get(`${slot}`); return value; }',
+        ),
+        'plan.yaml': planOf('system.ts'),
+      },
+    ],
+    ...['host: process', ''].map((host): [string, Record<string, string>] => [
+      `a folder for a child process, with \`${host}\``,
+      { 'system.ts': store(CHILD, "operations: ['get', 'put'],"), 'plan.yaml': planOf('system.ts', host) },
+    ]),
+  ])('%s', async (name, files) => {
+    const { faultline } = project({ 'plan.yaml': planOf('system.ts'), ...files });
+
+    expect(await faultline('run', 'plan.yaml', ...(name.includes('scans') ? ['--repeat=4'] : []))).toEqual(
+      ended(0, /valid/i),
+    );
+  });
+
+  test('a search of nodes that often exchange all their data gets no long outage', async () => {
+    const { explore } = project({
+      'system.ts': store('')
+        .replace('nodes: 1', 'nodes: 3')
+        .replace(
+          'return { status',
+          `setInterval(() => peers.forEach((peer) => send(peer, 'x'.repeat(20_000))), 20); return { onMessage() {}, status`,
+        ),
+      'plan.yaml': planOf('system.ts', 'explore: { faults: [crash] }').replace('get: 1, put: 1', 'get: 1'),
+    });
+    const { output } = await explore('--seeds=12', '--json');
+
+    expect(
+      (JSON.parse(output.slice(output.indexOf('{'))) as { tally: { virtual: number } }).tally.virtual,
+    ).toBeLessThan(50_000);
+  });
+
+  test("an invariant's failed assertion is a finding of a search", async () => {
+    const { explore } = project({
+      'system.ts': store(
+        "import assert from 'node:assert';",
+        "invariants: [() => ({ name: 'empty', about: '', observe: ({ status }) => assert(!status?.facts.size) })],",
+      ),
+      'plan.yaml': planOf('system.ts'),
+    });
+
+    expect(await explore('--seeds=2', '--no-shrink')).toEqual(ended(1, /an assertion failed/));
+  });
+});
