@@ -9,7 +9,8 @@ install() {
   local begin=$SECONDS
   npm install "$2" 2>&1 | tee install.txt
   echo "installed from $2 in $((SECONDS - begin)) s"
-  if grep -i 'warn' install.txt; then
+  # A registry may deprecate an indirect dependency at any time.
+  if grep -i 'warn' install.txt | grep -v 'warn deprecated'; then
     echo 'an install should not warn'
     exit 1
   fi
@@ -31,13 +32,13 @@ echo "\$ $again"
 bash -c "$again" | tail -1
 npx faultline init demo
 cd demo
-npx faultline run --host sim | grep VALID
+npx faultline run --host sim --seed 1 | grep VALID
 npx faultline validate plan.yaml bug.yaml explore.yaml
-npx faultline run bug.yaml | grep -v ' s  *[0-9,]* ok'
-npx faultline explore explore.yaml --seeds 20 --keep-going
+npx faultline run bug.yaml --host sim --seed 1 | grep -v ' s  *[0-9,]* ok'
+npx faultline explore explore.yaml --seed 1 --seeds 20 --keep-going
 cat >one.test.js <<'TEST'
 import { test } from 'node:test';
 import { assertLinearizable, runPlan } from 'faultline';
-test('plan', async () => assertLinearizable((await runPlan('plan.yaml', { host: 'sim' })).folder));
+test('plan', async () => assertLinearizable((await runPlan('plan.yaml', { host: 'sim', seed: 1 })).folder));
 TEST
 node --test

@@ -3,7 +3,7 @@ PACKAGES=(git iproute2 procps util-linux python3 nftables chromium etcd-server r
   docker.io busybox-static socat openssh-server curl gcc g++ make rustc cargo default-jdk-headless sqlite3 libsqlite3-dev gdb elfutils lcov
   gcc-aarch64-linux-gnu g++-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-arm cpio e2fsprogs xz-utils)
 # Only some deep tests need these, and are skipped without them.
-[ "$share" != all ] || PACKAGES+=(mariadb-server cmake kotlin ruby-rspec)
+[ -z "$all" ] || PACKAGES+=(mariadb-server cmake kotlin ruby-rspec)
 # From conda-forge, for the tests of `go-test` and the lab template.
 TOOLCHAIN=go-nocgo
 
@@ -12,42 +12,34 @@ faultline() { node dist/harness/cli/main.js "$@"; }
 niced() { renice -n 15 -p "$BASHPID" >/dev/null && "$@"; }
 
 deep_tests() {
-  if [ "$share" = all ]; then
+  if [ -n "$all" ]; then
     with_compose npm run --silent test:deep
   else
-    CHANGED_SINCE=$last EARLIER_SINCE=$since npm run --silent test:deep -- --shard "$((share + 1))/$SHARES"
+    CHANGED_SINCE=$since GATE_COMMIT=$(git rev-parse HEAD 2>/dev/null || echo none) npm run --silent test:deep
   fi
 }
-# Each share compares other histories.
 soak() {
-  local part status=0
-  for part in $(rotate $(seq "$PARTS")); do
-    SEED=$(((seed * PARTS + part) * 25000)) HISTORIES=25000 node dist/checkers/transactions/testing/soak.js &&
-      node checkers/porcupine/dist/testing/soak.js 20 $((seed * PARTS + part)) || status=1
-  done
-  return "$status"
+  SEED=$((seed * 100000)) HISTORIES=100000 node dist/checkers/transactions/testing/soak.js &&
+    node checkers/porcupine/dist/testing/soak.js 80 "$seed"
 }
 maelstrom() {
-  local workloads
-  mapfile -t workloads < <(rotate echo unique-ids broadcast g-set g-counter pn-counter lin-kv txn-{list-append,rw-register} kafka)
-  bash .ci/maelstrom.sh "$shared/maelstrom/nodes" "${workloads[@]}"
+  bash .ci/maelstrom.sh "$shared/maelstrom/nodes" echo unique-ids broadcast g-set g-counter pn-counter lin-kv \
+    txn-{list-append,rw-register} kafka
 }
 correct_plans() {
-  local raft others status=0
-  mapfile -t raft < <(rotate plans/raft-kv-{partition,crash,packet,clock,disk}.yaml)
-  mapfile -t others < <(rotate plans/{primary-backup,mapreduce}.yaml plans/gfs*.yaml plans/txn-kv*.yaml)
-  .ci/on-processes.sh 3 "$scratch/correct" "${raft[@]}" -- --time 20s || status=1
-  .ci/on-processes.sh 3 "$scratch/correct" "${others[@]}" || status=1
+  local status=0
+  .ci/on-processes.sh 3 "$scratch/correct" plans/raft-kv-{partition,crash,packet,clock,disk}.yaml -- --time 20s || status=1
+  .ci/on-processes.sh 3 "$scratch/correct" plans/{primary-backup,mapreduce}.yaml plans/gfs*.yaml plans/txn-kv*.yaml || status=1
   return "$status"
 }
 seeded_bugs() {
-  local bugs=plans/bugs plans
-  mapfile -t plans < <(rotate $(grep -L '^host: sim' $bugs/raft-kv/*.yaml) \
+  local bugs=plans/bugs raft
+  mapfile -t raft < <(grep -L '^host: sim' $bugs/raft-kv/*.yaml)
+  .ci/on-processes.sh 5 "$scratch/bugs" "${raft[@]}" \
     $bugs/primary-backup/{no-output-rule,loser-keeps-serving}.yaml \
     $bugs/txn-kv/{reads-unchecked,retry-commits-twice,checkpoint-splits-commit}.yaml \
     $bugs/gfs/{ack-before-secondaries,no-append-dedup}.yaml \
-    $bugs/mapreduce/{lost-map-output-not-rerun,unstable-partitioner}.yaml)
-  .ci/on-processes.sh 5 "$scratch/bugs" "${plans[@]}"
+    $bugs/mapreduce/{lost-map-output-not-rerun,unstable-partitioner}.yaml
 }
 simulated_plans() {
   faultline run plans/*.yaml --host sim --out "$scratch/simulated" | grep -v ' s  *[0-9,]* ok'
@@ -56,7 +48,7 @@ simulated_plans() {
 explored() {
   local plan status=0
   faultline validate plans/explore/*.yaml || status=1
-  for plan in $(rotate plans/explore/*.yaml); do
+  for plan in plans/explore/*.yaml; do
     # A seed of a real program takes seconds.
     if grep -qE '^host: (netns|proxies)$' <<<"$(faultline validate --resolved "$plan")"; then continue; fi
     # At its low priority, this step can wait for the CPU for longer than the default limit of a seed.
@@ -65,23 +57,11 @@ explored() {
   return "$status"
 }
 # Each seeded bug must be found by a swarm that is not aimed at it. The deep tests run each bug's own plan.
-matrix() {
-  local bug options=()
-  if [ "$share" != all ]; then
-    for bug in $(rotate plans/bugs/*/*.yaml); do options+=(--bug "$(basename "$bug" .yaml)"); done
-  fi
-  npm run --silent matrix -- --only swarm --seed "$seed" --for 20m --out "$scratch/matrix" "${options[@]}"
-}
+matrix() { npm run --silent matrix -- --only swarm --seed "$seed" --for 20m --out "$scratch/matrix"; }
 real_programs() {
-  local plans
-  mapfile -t plans < <(rotate redis redis-cluster kvd violations/{kvd-copies,etcd-serializable,redis-sentinel,postgres-async})
-  bash .ci/real.sh postgres "${plans[@]}"
+  bash .ci/real.sh postgres redis redis-cluster kvd violations/{kvd-copies,etcd-serializable,redis-sentinel,postgres-async}
 }
-lockstep() {
-  local plans
-  mapfile -t plans < <(rotate etcd redis-sentinel postgres python)
-  SEED=$seed bash .ci/lockstep.sh "${plans[@]}"
-}
+lockstep() { SEED=$seed bash .ci/lockstep.sh etcd redis-sentinel postgres python; }
 # Runs a command with docker-compose on the PATH. The lock keeps two steps from installing it at once.
 with_compose() {
   (
@@ -91,14 +71,14 @@ with_compose() {
   ) 8>"$scratch/compose.lock" && PATH=$PATH:$scratch/compose/bin "$@"
 }
 compose() {
-  with_compose bash .ci/compose.sh faults contained_stale image $(rotate shop lost_writes contained_faults killed first_plan explore restart)
+  with_compose bash .ci/compose.sh faults contained_stale image shop lost_writes contained_faults killed first_plan explore restart
 }
 # Starts each built-in server that no other step starts. They are large, so only this step installs them.
 servers() {
   local plan code status=0
   install_packages mariadb-server galera-4 rsync rabbitmq-server >/dev/null &&
     micromamba create -q -y -p "$scratch/servers" --override-channels -c conda-forge mongodb seaweedfs || return
-  for plan in $(rotate mysql galera rabbitmq mongodb seaweedfs); do
+  for plan in mysql galera rabbitmq mongodb seaweedfs; do
     # On a busy machine, a cluster can be unavailable until the run ends, which proves too little (exit 2). A violation is never retried.
     for _ in 1 2; do
       PATH=$PATH:$scratch/servers/bin faultline run "plans/real/$plan.yaml" --out "$scratch/servers-results" | tail -8
@@ -121,12 +101,15 @@ races() {
 track_record() {
   npm run --silent track-record -- --only etcd-14370-aimed etcd-11651 --releases "$scratch/releases" --out "$scratch/track-record"
 }
-# Cases that end at once run at every commit.
 guards() {
-  local slow
-  mapfile -t slow < <(rotate no-write postgres-failed-sync sync-all cas-in-body reset timed-wait chatter \
-    files-on-full-disk proxy-variable silent-redis)
-  bash "$shared/guards/try.sh" setup-fails header client-throws client-exits see-again report-link long-run "${slow[@]}"
+  bash "$shared/guards/try.sh" setup-fails header client-throws client-exits see-again report-link long-run no-write \
+    postgres-failed-sync sync-all cas-in-body reset timed-wait chatter files-on-full-disk proxy-variable silent-redis
+}
+cases() {
+  local topic status=0
+  for topic in craft wild protocols sync; do bash "$shared/$topic/try.sh" || status=1; done
+  bash "$shared/cases.sh" "$shared/kept/cases" || status=1
+  return "$status"
 }
 # Each page starts in an empty folder.
 walk_through() {
@@ -154,97 +137,68 @@ pages() {
   node .ci/pages.mjs systems/README.md "${pages[@]}"
 }
 
-# The files that belong to several steps.
-SYSTEMS='systems/(raft-kv|primary-backup|gfs|mapreduce|txn-kv|kit)/'
-PROGRAM_HOSTS='harness/hosts/programs/(netns|nodes|proxies)/|platform/(os|sandbox)/'
-ON_PROCESSES='harness/hosts/(javascript/process|tcp-proxy)/|\.ci/on-processes'
-FORMATS='history/|harness/judge/interpret/'
+# A step may be in the gate only if it cannot fail without a defect of Faultline: it uses exact hosts, fixed seeds and pinned
+# versions. The exceptions are what a new user runs first, and the promise to earlier releases.
+step gate computes deep "the deep tests, or for the gate a share of them" deep_tests
+step gate computes test "the README's test command" npm test
+step gate computes lint "types, lint rules, formatting, import rules and unused exports" npm run lint
+step gate computes packed 'the package, installed into an empty project' bash .ci/packed.sh archive
+step gate computes kept 'the inputs and stored runs of earlier releases' npm run --silent test:deep -- testing/installed/{release,restored}
+step all computes git-url 'the package, installed from a Git URL' bash .ci/packed.sh git
+step all computes runners 'Jest, ts-jest, Bun and Deno' bash .ci/runners.sh
+step all computes newest 'the newest Node.js, Go and Python' bash .ci/newest.sh "$scratch/newest"
+step all computes matrix 'searches find the seeded bugs' niced matrix
+step all computes explored 'correct systems have no violation in simulation' niced explored
+step all computes lockstep 'real programs repeat exactly, and none outlives the harness' lockstep
+step all computes services 'the guide for services prints what it shows' services
+step all computes guide-program 'the guide for your own program prints what it shows' walk_through docs/guides/your-system.md
+step all computes guide-races 'the guide for races prints what it shows' walk_through docs/guides/races.md
+step all computes guide-guarantees 'the guide for guarantees prints what it shows' walk_through docs/guides/guarantees.md
+step all computes guide-crashes 'the guide for crashes and the reference of exec print what they show' walk_through docs/guides/crashes.md docs/reference/exec.md
+step all computes guide-debugging 'the guide for debugging prints what it shows' walk_through docs/guides/debugging.md
+step all computes guide-ci 'the guide for CI prints what it shows' walk_through docs/guides/ci.md
+step all computes arm64 'the tracer works in an emulated arm64 machine' bash .ci/arm64/emulate.sh
+step all computes travel 'a finding replays in another path, as another user and from another installation' bash .ci/travel.sh
+step all computes campaign 'a campaign on a queue survives the loss of a worker, the client and Redis' bash .ci/campaign.sh
+step all computes simulated 'every shipped plan in simulation' niced simulated_plans
+step all computes soak 'every model agrees with its definition on random histories' niced soak
 
-step computes deep always "the deep tests of the changes, and a share of the others" deep_tests
-step computes test always "the README's test command" npm test
-step computes lint always "types, lint rules, formatting, import rules and unused exports" npm run lint
-step computes packed always 'the package, installed into an empty project' bash .ci/packed.sh archive
-step computes git-url 'build/(prepare|types)|\.npmrc' 'the package, installed from a Git URL' bash .ci/packed.sh git
-step computes runners 'build/(bundle|types)|platform/node/runtime|harness/assert/|\.ci/(runners|installed-copy)' \
-  'Jest, ts-jest, Bun and Deno' bash .ci/runners.sh
-step computes newest 'tracer/tools/dumps/|platform/node/|harness/hosts/javascript/(net-internals|process/node-sockets|sim/(globals|sockets|tcp)/)|\.ci/newest' \
-  'the newest Node.js, Go and Python' bash .ci/newest.sh "$scratch/newest"
-step computes matrix "harness/campaign/(search|space)/|plans/(bugs|explore)/|bench/matrix/" 'searches find the seeded bugs' niced matrix
-step computes explored "$SYSTEMS|plans/explore/|harness/hosts/javascript/sim/" \
-  'correct systems have no violation in simulation' niced explored
-step computes lockstep 'tracer/|harness/hosts/programs/lockstep/|\.ci/lockstep' \
-  'real programs repeat exactly, and none outlives the harness' lockstep
-step computes services 'docs/guides/services|templates/service/|harness/(plan/system|judge/explain)/service|harness/run/plan/load/delivery|nemesis/moments/|harness/campaign/.*/at-send' \
-  'the guide for services prints what it shows' services
-step computes guide-program 'docs/guides/your-system|harness/plan/system/clients/|harness/hosts/programs/nodes/' \
-  'the guide for your own program prints what it shows' walk_through docs/guides/your-system.md
-step computes guide-races 'docs/guides/races|harness/campaign/tests/|harness/run/runners/|tracer/probes/holds/' \
-  'the guide for races prints what it shows' walk_through docs/guides/races.md
-step computes guide-guarantees 'docs/guides/guarantees|checkers/(sessions/|staleness|objects/(regular|staleness))|harness/run/plan/load/delivery' \
-  'the guide for guarantees prints what it shows' walk_through docs/guides/guarantees.md
-step computes guide-crashes 'docs/guides/crashes|docs/reference/exec|harness/run/(crash|runners)/' \
-  'the guide for crashes and the reference of exec print what they show' walk_through docs/guides/crashes.md docs/reference/exec.md
-step computes guide-debugging 'docs/guides/debugging|harness/diagnose/' \
-  'the guide for debugging prints what it shows' walk_through docs/guides/debugging.md
-step computes guide-ci 'docs/guides/ci|templates/primary-kv/|harness/campaign/(report|shards)/' \
-  'the guide for CI prints what it shows' walk_through docs/guides/ci.md
-step computes arm64 'tracer/(arch|kernel)/|\.ci/arm64/' 'the tracer works in an emulated arm64 machine' bash .ci/arm64/emulate.sh
-step computes travel 'harness/store/files/|harness/diagnose/replay/|\.ci/travel' \
-  'a finding replays in another path, as another user and from another installation' bash .ci/travel.sh
-step computes campaign 'harness/campaign/workers/queue/|\.ci/campaign' \
-  'a campaign on a queue survives the loss of a worker, the client and Redis' bash .ci/campaign.sh
-step computes simulated "$SYSTEMS|plans/[^/]*$" 'every shipped plan in simulation' niced simulated_plans
-step computes soak 'checkers/(porcupine|transactions)/' 'every model agrees with its definition on random histories' niced soak
-
-step waits start always "the README's main job" npm start -- --out "$scratch/start"
-step waits readme always 'the README prints what it shows' readme
-step waits tutorial always 'the tutorial prints what it shows' node .ci/tutorial.mjs docs/guides/tutorial.md
-step waits etcd always 'a real server' faultline run etcd --out "$scratch/etcd"
-step waits real "$PROGRAM_HOSTS|systems/programs/(etcd|kit|postgres|redis)|plans/real/|\.ci/real" \
-  'other real programs' real_programs
-step waits compose 'harness/plan/(system|starters)/compose/|harness/hosts/programs/containers/|\.ci/(compose|make-image|with-engine)' \
-  'compose files, directly and with the sandbox in a container' compose
-step waits servers '(systems/programs|plans/real)/(mysql|galera|rabbitmq|mongodb|seaweedfs)[/.]' 'the other built-in servers' servers
-step waits old-release 'systems/programs/postgres/' 'the oldest supported PostgreSQL' old_release
-step waits track-record 'bench/track-record/|plans/published/' \
-  'published bugs are found, and not in the releases that fix them' track_record
-step waits attached 'harness/hosts/programs/attached/|\.ci/(attached|machine)' \
-  'a running etcd cluster: verdicts, faults and SIGKILL' .ci/machines.sh bash .ci/attached.sh
-step waits ssh 'harness/hosts/programs/ssh/|\.ci/(ssh|machine)' 'etcd on machines over SSH' .ci/machines.sh bash .ci/ssh.sh verdicts
-step waits ssh-orphans 'harness/hosts/programs/ssh/|\.ci/(ssh|machine)' \
-  'machines clean up after a lost harness, and runs share them' .ci/machines.sh bash .ci/ssh.sh orphans
-step waits javascript 'docs/.*/javascript|templates/primary-kv/|harness/hosts/javascript/|systems/define/' \
-  'the JavaScript guide and reference print what they show' walk_through docs/{guides,reference}/javascript.md
-step waits pages 'docs/|systems/README|harness/cli/.*command\.ts|\.ci/pages' 'every command in the documentation runs' pages
-step waits wine 'harness/hosts/javascript/(process|sim/files)/|platform/(os/(process-group|supervisor)|text/paths)|history/shell-word|harness/(store/project|plan/recorded-paths)|\.ci/(wine|installed-copy)' \
-  'Node.js for Windows, under Wine' under_wine
-step waits orphans 'platform/os/|harness/hosts/javascript/process/|\.ci/(orphans|eventually)' 'no process outlives the harness' bash .ci/orphans.sh
-step waits full-disk 'history/writer|harness/store/run-folder|\.ci/full-disk' 'a full disk for results' bash .ci/full-disk.sh "$scratch/full"
-step waits correct "$SYSTEMS|$ON_PROCESSES|plans/[^/]*$" 'correct systems are valid on processes' correct_plans
-step waits bugs "$ON_PROCESSES|plans/bugs/" 'seeded bugs are found on processes' seeded_bugs
+step gate waits start "the README's main job" npm start -- --out "$scratch/start"
+step gate waits readme 'the README prints what it shows' readme
+step gate waits tutorial 'the tutorial prints what it shows' node .ci/tutorial.mjs docs/guides/tutorial.md
+step all waits etcd 'a real server' faultline run etcd --out "$scratch/etcd"
+step all waits real 'other real programs' real_programs
+step all waits compose 'compose files, directly and with the sandbox in a container' compose
+step all waits servers 'the other built-in servers' servers
+step all waits old-release 'the oldest supported PostgreSQL' old_release
+step all waits track-record 'published bugs are found, and not in the releases that fix them' track_record
+step all waits attached 'a running etcd cluster: verdicts, faults and SIGKILL' .ci/machines.sh bash .ci/attached.sh
+step all waits ssh 'etcd on machines over SSH' .ci/machines.sh bash .ci/ssh.sh verdicts
+step all waits ssh-orphans 'machines clean up after a lost harness, and runs share them' .ci/machines.sh bash .ci/ssh.sh orphans
+step all waits javascript 'the JavaScript guide and reference print what they show' walk_through docs/{guides,reference}/javascript.md
+step all waits pages 'every command in the documentation runs' pages
+step all waits wine 'Node.js for Windows, under Wine' under_wine
+step all waits orphans 'no process outlives the harness' bash .ci/orphans.sh
+step all waits full-disk 'a full disk for results' bash .ci/full-disk.sh "$scratch/full"
+step all waits correct 'correct systems are valid on processes' correct_plans
+step all waits bugs 'seeded bugs are found on processes' seeded_bugs
 
 # The remaining steps read third-party histories and programs, which are kept beside the repository. Steps that need
 # only the repository go above this line.
 shared=$PWD/../shared
 [ -d "$shared/release" ] || skip_reason='needs the folder ../shared'
-step waits release always 'what worked in earlier releases still works' bash "$shared/release/try.sh"
-step computes upgrades 'harness/(plan/validate|assert)/|checkers/user-model/|platform/node/modules/|systems/define/' \
-  'unusual inputs of earlier releases still work' bash "$shared/upgrades/try.sh"
-step waits maelstrom 'harness/hosts/stdio/|workloads/maelstrom/|\.ci/maelstrom' \
-  "a correct and a wrong node for each of Maelstrom's workloads" maelstrom
-step computes races 'tracer/(schedule|probes)/|\.ci/races' \
-  'races between threads are found, and not in the corrected programs' races
-step computes inputs "$FORMATS" 'histories as people bring them' bash "$shared/inputs/try.sh"
-step waits learners 'harness/hosts/stdio/' 'correct Maelstrom nodes with unusual habits' bash "$shared/learners/try.sh"
-step waits guards 'checkers/run/|harness/plan/system/clients/' 'mistakes and misbehaving programs get the right verdict' guards
-step computes readers "$FORMATS" "other tools' histories" bash "$shared/inputs/try.sh" "$shared/readers/inputs"
-step computes research 'checkers/transactions/registers/|history/formats/' \
-  'register transactions from research data sets' bash "$shared/inputs/try.sh" "$shared/readers/research"
-step computes verdicts 'checkers/(porcupine|linearizable)/|\.ci/verdicts' 'histories with known verdicts' bash .ci/verdicts.sh "$shared/histories"
-step computes compat 'tracer/(calls|kernel|world)/|platform/disk/' \
-  'programs behave in lockstep as on Linux, also after a power loss' bash "$shared/compat/try.sh"
-step waits audit 'harness/judge/findings/|harness/campaign/(report/campaign-result|triage|shards/)' \
-  'gates fail when a campaign found something or tested too little' bash "$shared/audit/try.sh"
-step computes levels 'checkers/transactions/|\.ci/levels' 'transactions with known isolation levels' node .ci/levels.mjs "$shared/transactions/corpus"
-step computes users 'harness/plan/(system|starters)/compose/|history/formats/' \
-  'compose files, histories and hand-written files as users bring them' with_compose bash "$shared/users/try.sh"
+step gate waits release 'what worked in earlier releases still works' bash "$shared/release/try.sh"
+step all computes upgrades 'unusual inputs of earlier releases still work' bash "$shared/upgrades/try.sh"
+step all computes cases 'JavaScript systems and histories with known answers' cases
+step all waits maelstrom "a correct and a wrong node for each of Maelstrom's workloads" maelstrom
+step all computes races 'races between threads are found, and not in the corrected programs' races
+step all computes inputs 'histories as people bring them' bash "$shared/inputs/try.sh"
+step all waits learners 'correct Maelstrom nodes with unusual habits' bash "$shared/learners/try.sh"
+step all waits guards 'mistakes and misbehaving programs get the right verdict' guards
+step all computes readers "other tools' histories" bash "$shared/inputs/try.sh" "$shared/readers/inputs"
+step all computes research 'register transactions from research data sets' bash "$shared/inputs/try.sh" "$shared/readers/research"
+step all computes verdicts 'histories with known verdicts' bash .ci/verdicts.sh "$shared/histories"
+step all computes compat 'programs behave in lockstep as on Linux, also after a power loss' bash "$shared/compat/try.sh"
+step all waits audit 'gates fail when a campaign found something or tested too little' bash "$shared/audit/try.sh"
+step all computes levels 'transactions with known isolation levels' node .ci/levels.mjs "$shared/transactions/corpus"
+step all computes users 'compose files, histories and hand-written files as users bring them' with_compose bash "$shared/users/try.sh"

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { ROOT } from '../build/paths.js';
 import { isTest, readSources } from './imports.ts';
-import { divideIntoShares, selectForChanges } from './selection.ts';
+import { selectForChanges, selectForGate } from './selection.ts';
 import { suitesOf } from './suites.ts';
 import { TESTED_FROM_OUTSIDE } from './tested-from-outside.ts';
 
@@ -26,41 +26,40 @@ const SOURCES = new Map([
 const TESTS = [BESIDE, OUTSIDE, IMPORTER, DISTANT, JAVA, SYSTEM];
 
 test.each([
-  ['nothing', [], [], []],
-  ['a page', ['harness/campaign/README.md'], [], []],
-  ['a page that a test reads', ['docs/guides/scenes.md'], [SYSTEM], []],
-  ['another part of the tracer', ['tracer/layout/files.ts'], [JAVA], []],
-  ['a file in a subfolder', ['harness/campaign/space/swarm.ts'], [BESIDE, OUTSIDE], []],
-  ['a test file', [BESIDE], [BESIDE], []],
-  ['an imported file', ['history/op.ts'], [IMPORTER], [DISTANT]],
-  ['a fixture', ['tracer/java/fixtures/Race.java'], [JAVA], []],
-  ['a part of a system', ['systems/gfs/master/lookups.ts'], [SYSTEM], []],
-  ['a file that a command runs', ['harness/campaign/triage.ts'], [BESIDE, OUTSIDE], []],
-])('the deep tests for a change of %s', (_, changes, belonging, nearby) => {
-  expect(selectForChanges(TESTS, { changes }, SOURCES, () => 1)).toEqual({ belonging, nearby, leftOut: [] });
+  ['nothing', [], []],
+  ['a page', ['harness/campaign/README.md'], []],
+  ['a page that a test reads', ['docs/guides/scenes.md'], [SYSTEM]],
+  ['another part of the tracer', ['tracer/layout/files.ts'], [JAVA]],
+  ['a file in a subfolder', ['harness/campaign/space/swarm.ts'], [BESIDE, OUTSIDE]],
+  ['a test file', [BESIDE], [BESIDE]],
+  ['an imported file', ['history/op.ts'], [IMPORTER]],
+  ['a fixture', ['tracer/java/fixtures/Race.java'], [JAVA]],
+  ['a part of a system', ['systems/gfs/master/lookups.ts'], [SYSTEM]],
+  ['a file that a command runs', ['harness/campaign/triage.ts'], [BESIDE, OUTSIDE]],
+])('the deep tests for a change of %s', (_, changes, belonging) => {
+  expect(selectForChanges(TESTS, changes, SOURCES)).toEqual(belonging);
 });
 
-test('slow tests that belong to a change all run, and only displace the nearby ones', () => {
-  expect(
-    selectForChanges(TESTS, { changes: ['history/op.ts', 'tracer/java/jvms.ts'] }, SOURCES, () => 3600),
-  ).toEqual({
-    belonging: [IMPORTER, JAVA],
-    nearby: [],
-    leftOut: [],
+describe('the gate', () => {
+  const MANY = Array.from({ length: 100 }, (_, at) => `systems/s${at}/node.test.ts`);
+  const sources = new Map(MANY.map((path, at) => [path, at === 0 ? "test.runIf(has('etcd'))" : '']));
+  const select = (changes: readonly string[], commit: string): readonly string[] =>
+    selectForGate(MANY, { changes, commit }, sources, () => 60);
+
+  test('costs the same for any change, and begins with the changed tests', () => {
+    const chosen = select([...MANY.map((path) => path.replace('.test', '')), MANY[7]!], 'a');
+
+    expect([chosen.length, chosen[0]]).toEqual([7, MANY[7]]);
   });
-});
 
-test('the tests of earlier commits come before distant ones, and those that do not fit are listed', () => {
-  const changed = { changes: ['history/op.ts'], earlier: ['tracer/java/jvms.ts', 'systems/gfs/node.ts'] };
-  expect(selectForChanges(TESTS, changed, SOURCES, (path) => (path === JAVA ? 3600 : 900))).toEqual({
-    belonging: [IMPORTER, SYSTEM],
-    nearby: [],
-    leftOut: [JAVA],
+  test('runs the same files for one commit, and in time all that need no server', () => {
+    const reached = new Set(
+      Array.from({ length: 400 }, (_, commit) => select([MANY[0]!], `${commit}`)).flat(),
+    );
+
+    expect(select([], 'a')).toEqual(select([], 'a'));
+    expect(reached).toEqual(new Set(MANY.slice(1)));
   });
-});
-
-test('every file is in exactly one share', () => {
-  expect(divideIntoShares(TESTS, 4).flat().sort()).toEqual(TESTS.toSorted());
 });
 
 test('the table of outside tests names only sources and deep tests that exist', () => {

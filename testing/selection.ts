@@ -2,20 +2,24 @@
  * Selects the deep test files for a change.
  *
  * A test file *belongs* to a changed file if it is that file, imports or names it, lies in its component or in a folder that
- * contains it, or runs it from outside. A small change also gets the *nearby* files, which reach it through further imports.
+ * contains it, or runs it from outside.
  */
 import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 import DEEP_SECONDS from './deep-seconds.json' with { type: 'json' };
 import { importDistances, isTest, type Sources } from './imports.ts';
 import { TESTED_FROM_OUTSIDE } from './tested-from-outside.ts';
 
 /** The estimate for a file that `deep-seconds.json` does not list. */
-const USUAL_SECONDS = 5;
-/** Nearby files are added while the selection is estimated at less than this. */
-const NEARBY_SECONDS = 600;
-/** The same limit for the files of earlier commits. Without it, a change to most folders would exceed CI's 90 minutes. */
-const EARLIER_SECONDS = 2700;
+const USUAL_SECONDS = 10;
+/** The CPU seconds that the gate spends on the files of a change, and on others. No file may take more than the latter. */
+const GATE_SECONDS = { ofChanges: 300, ofOthers: 120 };
+/** A file that names such a server, and skips tests if something is not installed, may run it in real time. */
+const OTHERS_SERVER = /etcd|redis|postgres|mysql|mariadb|docker|podman|compose|sshd|chromium/i;
+const MAY_SKIP = /\b(skipIf|runIf|skip)\b/;
+/** The step `kept` runs these. */
+const OF_RELEASES = /^testing\/installed\/(release|restored)/;
 
 export function deepSecondsOf(path: string): number {
   return (DEEP_SECONDS as Readonly<Record<string, number>>)[path] ?? USUAL_SECONDS;
@@ -32,12 +36,12 @@ function liesBeside(test: string, changed: string): boolean {
   );
 }
 
-/** Returns how far each test is from the changes: 0 if it belongs to them, or else the number of imports between them. */
-function distancesFrom(
-  changes: readonly string[],
+/** `tests` are the paths of the deep test files. */
+export function selectForChanges(
   tests: readonly string[],
+  changes: readonly string[],
   sources: Sources,
-): Map<string, number> {
+): readonly string[] {
   const code = changes.filter((path) => !isTest(path) && !/\.(md|png|svg)$/.test(path));
   const imports = importDistances(code, sources);
   const outside = TESTED_FROM_OUTSIDE.filter((row) =>
@@ -51,49 +55,32 @@ function distancesFrom(
     outside.some((start) => test.startsWith(start)) ||
     pages.some((page) => sources.get(test)!.includes(posix.basename(page)));
 
-  return new Map(tests.map((test) => [test, belongs(test) ? 0 : (imports.get(test) ?? Infinity)]));
+  return tests.filter(belongs);
 }
 
-export interface Selection {
-  readonly belonging: readonly string[];
-  readonly nearby: readonly string[];
-  /** The files that belong to the earlier changes, but did not fit. */
-  readonly leftOut: readonly string[];
-}
-
-/** `tests` are the paths of the deep test files. `earlier` are files of commits that CI may not have seen. */
-export function selectForChanges(
+/**
+ * Returns as many files as fit into the gate, however large the change: changed tests first, then those that belong to the change, and
+ * then some others. `commit` decides among equals, so a commit always runs the same files, and the next one runs others.
+ */
+export function selectForGate(
   tests: readonly string[],
-  { changes, earlier = [] }: { readonly changes: readonly string[]; readonly earlier?: readonly string[] },
+  { changes, commit }: { readonly changes: readonly string[]; readonly commit: string },
   sources: Sources,
   secondsOf = deepSecondsOf,
-): Selection {
-  const own = distancesFrom(changes, tests, sources);
-  const distances = distancesFrom([...changes, ...earlier], tests, sources);
-  const required = tests.filter((test) => own.get(test) === 0);
-  const others = tests
-    .filter((test) => own.get(test) !== 0 && distances.get(test) !== Infinity)
-    .sort((a, b) => distances.get(a)! - distances.get(b)! || secondsOf(a) - secondsOf(b));
-  const ofEarlier = others.filter((test) => distances.get(test) === 0);
+): readonly string[] {
+  const mayRunServer = (text: string): boolean => OTHERS_SERVER.test(text) && MAY_SKIP.test(text);
+  const rankOf = (test: string): string =>
+    Number(!changes.includes(test)) + createHash('sha256').update(`${commit} ${test}`).digest('hex');
+  const eligible = tests
+    .filter((test) => !OF_RELEASES.test(test) && !mayRunServer(sources.get(test)!))
+    .filter((test) => secondsOf(test) <= GATE_SECONDS.ofOthers)
+    .sort((a, b) => (rankOf(a) < rankOf(b) ? -1 : 1));
 
-  let seconds = required.reduce((sum, test) => sum + secondsOf(test), 0);
-  const takeUpTo = (limit: number, files: readonly string[]): string[] =>
-    files.filter((test) => (seconds += secondsOf(test)) <= limit);
-  const fitting = takeUpTo(EARLIER_SECONDS, ofEarlier);
-  const nearby = takeUpTo(NEARBY_SECONDS, others.slice(ofEarlier.length));
-
-  return { belonging: [...required, ...fitting], nearby, leftOut: ofEarlier.slice(fitting.length) };
-}
-
-/** Divides the files into `count` shares of about equal duration. */
-export function divideIntoShares(tests: readonly string[], count: number): readonly (readonly string[])[] {
-  const shares = Array.from({ length: count }, () => ({ seconds: 0, tests: [] as string[] }));
-  for (const test of tests.toSorted().sort((a, b) => deepSecondsOf(b) - deepSecondsOf(a))) {
-    const shortest = shares.reduce((one, other) => (other.seconds < one.seconds ? other : one));
-    shortest.tests.push(test);
-    shortest.seconds += deepSecondsOf(test);
-  }
-  return shares.map((share) => share.tests);
+  const take = (files: readonly string[], seconds: number): readonly string[] =>
+    files.filter((test) => secondsOf(test) <= seconds && (seconds -= secondsOf(test)) >= 0);
+  const ofChanges = take(selectForChanges(eligible, changes, sources), GATE_SECONDS.ofChanges);
+  const others = eligible.filter((test) => !ofChanges.includes(test));
+  return [...ofChanges, ...take(others, GATE_SECONDS.ofOthers)];
 }
 
 /** Lists the files that differ from the commit at which `HEAD` left `since`, including uncommitted ones. */

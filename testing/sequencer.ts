@@ -1,23 +1,17 @@
 /**
  * Chooses the test files that have tests in the current suite, and starts the slowest ones first. With `CHANGED_SINCE=COMMIT`,
- * it chooses those for the changes since that commit, and `--shard` adds a share of the others. `EARLIER_SINCE=COMMIT`
- * adds the tests of earlier changes, as far as they fit.
+ * it chooses those for the changes since that commit. With `GATE_COMMIT`, it chooses the gate's share for that commit.
  */
 import { readFileSync } from 'node:fs';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { ROOT, relativePath } from '../build/paths.js';
 import { readSources } from './imports.ts';
-import { deepSecondsOf, divideIntoShares, readChanges, selectForChanges } from './selection.ts';
+import { deepSecondsOf, readChanges, selectForChanges, selectForGate } from './selection.ts';
 import { currentSuite, FEW_FILES, suitesOf } from './suites.ts';
 
 const pathOf = (file: TestSpecification): string => relativePath(ROOT, file.moduleId);
 
 export class DurationSequencer extends BaseSequencer {
-  /** `sort` takes the share, because Vitest calls it with and without `--shard`. */
-  override async shard(files: TestSpecification[]): Promise<TestSpecification[]> {
-    return files;
-  }
-
   /** Keeps each project's files together, because a worker is reused only for consecutive files of one project. */
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const ofSuite = files.filter((file) =>
@@ -33,32 +27,25 @@ export class DurationSequencer extends BaseSequencer {
   }
 
   #choose(paths: readonly string[]): readonly string[] {
-    const { shard } = this.ctx.config;
-    const share = shard && divideIntoShares(paths, shard.count)[shard.index - 1]!;
-    const since = process.env['CHANGED_SINCE'];
-    if (since === undefined) return share ?? paths;
+    const { CHANGED_SINCE: since, GATE_COMMIT: commit } = process.env;
+    if (since === undefined) return paths;
 
-    const earlierSince = process.env['EARLIER_SINCE'];
-    const changed = {
-      changes: readChanges(ROOT, since),
-      earlier: earlierSince ? readChanges(ROOT, earlierSince) : [],
-    };
-    const { belonging, nearby, leftOut } = selectForChanges(paths, changed, readSources());
-    const chosen = [...new Set([...belonging, ...nearby, ...(share ?? [])])];
+    const changes = since === '' ? [] : readChanges(ROOT, since);
+    const sources = readSources();
+    const belonging = selectForChanges(paths, changes, sources);
+    const chosen = commit === undefined ? belonging : selectForGate(paths, { changes, commit }, sources);
     const minutes = Math.ceil(chosen.reduce((sum, path) => sum + deepSecondsOf(path), 0) / 120);
-    this.ctx.logger.log(
-      `${chosen.length} of ${paths.length} files run, in about ${minutes} min: ${belonging.length} belong to the changes, and ${nearby.length} are nearby.`,
-    );
+    this.ctx.logger.log(`${chosen.length} of ${paths.length} files run, in about ${minutes} min.`);
 
-    if (chosen.length === 0 && changed.changes.length === 0)
+    if (chosen.length === 0 && changes.length === 0)
       this.ctx.logger.log(
         `Nothing has changed since ${since}. To test the last commit, run: CHANGED_SINCE=HEAD~1 npm run test:changed`,
       );
 
-    const missing = leftOut.filter((path) => !chosen.includes(path));
-    if (missing.length > 0)
+    const leftOut = belonging.filter((path) => !chosen.includes(path));
+    if (leftOut.length > 0)
       this.ctx.logger.log(
-        `Left out: ${missing.length} files that belong to earlier commits. Run them with: CHANGED_SINCE=${earlierSince} npm run test:changed`,
+        `Left out: ${leftOut.length} files that belong to the changes. Run them with: CHANGED_SINCE=${since} npm run test:changed`,
       );
     return chosen;
   }
