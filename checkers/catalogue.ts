@@ -24,6 +24,7 @@ import { LeaseChecker, type LeaseOptions } from './leases/lease.ts';
 import { LEASE_FUNCTIONS } from './leases/leases.ts';
 import { LinearizabilityChecker, type LinearizableOptions } from './linearizable/linearizable.ts';
 import { LongHistoryChecker, type LongHistoryOptions } from './linearizable/long/long-linearizable.ts';
+import { wrapWithSetResults } from './linearizable/set-results.ts';
 import { AnswersChecker } from './run/answers.ts';
 import { LogPatternChecker, PANIC_PATTERN, type LogPatternOptions } from './run/crashes/log-pattern.ts';
 import { MessageLogChecker, LOGS_FUNCTIONS } from './objects/logs.ts';
@@ -107,7 +108,16 @@ const checkerDefinitions = {
         ? wrapWithModelAudit(
             'linearizable',
             model,
-            () => new LinearizabilityChecker(requireModel(model), options),
+            () =>
+              wrapWithSetResults(
+                requireModel(model),
+                (chosen, added, isTrial) =>
+                  new LinearizabilityChecker(chosen, {
+                    ...options,
+                    modelOptions: { ...options.modelOptions, ...added },
+                    ...(isTrial && { explain: false, longest: false }),
+                  }),
+              ),
             options.timeout,
           )
         : new LongHistoryChecker(requireModel(model), options, segmentation),
@@ -118,16 +128,17 @@ const checkerDefinitions = {
     summary: 'all operations have one order that respects each process and the model',
     functions: undefined,
     make: ({ model, timeout, deadline, memory, modelOptions }) =>
-      wrapWithModelAudit(
-        'sequential',
-        model,
-        () =>
-          new SequentialConsistencyChecker(requireModel(model), {
-            timeout,
-            deadline,
-            memory,
-            nullReads: modelOptions?.nullReads,
-          }),
+      wrapWithModelAudit('sequential', model, () =>
+        wrapWithSetResults(
+          requireModel(model),
+          (chosen) =>
+            new SequentialConsistencyChecker(chosen, {
+              timeout,
+              deadline,
+              memory,
+              nullReads: modelOptions?.nullReads,
+            }),
+        ),
       ),
   },
   set: {

@@ -4,11 +4,12 @@ import { basename, dirname, join } from 'node:path';
 import { readChunks, hasCompressionMagic, readChunksSync, readRunChunksSync } from './chunks.ts';
 import { detectFormat, createParser, type FormatName } from './formats/detect.ts';
 import { JsonLinesParser } from './formats/json/jsonl.ts';
-import type { KeySource, Parser } from './formats/parser.ts';
+import type { KeySource, Parser, ParserOptions } from './formats/parser.ts';
 import { isRunHistory } from './long.ts';
 import { HistoryFormatError, type TornLine } from './malformed.ts';
 import type { Op } from './op.ts';
 import { isReadOnce } from './read-once.ts';
+import { wasRecordedByRun } from './run-folder.ts';
 import { OpSequenceValidator } from './processes.ts';
 
 export { HistoryFormatError, type TornLine } from './malformed.ts';
@@ -50,6 +51,7 @@ export interface ReadOptions {
   readonly aliases?: ReadonlyMap<string, string> | undefined;
   /** See `ParserOptions.keepsValues`. */
   readonly keepsValues?: boolean;
+  readonly keptResults?: ParserOptions['keptResults'];
   /** Validates an op. Returns an error message if the op is invalid. */
   problemOf?(op: Op): string | undefined;
   readonly onTorn?: (tornLine: TornLine) => void;
@@ -70,6 +72,7 @@ export async function readOps(
     key = DEFAULT_KEY_SOURCE,
     aliases,
     keepsValues = false,
+    keptResults,
     problemOf,
     onTorn = () => {},
     onChange = () => {},
@@ -95,6 +98,7 @@ export async function readOps(
         key,
         aliases,
         keepsValues,
+        keptResults,
         isWrittenByRun: isWrittenByRun(file),
         emit,
         onTorn,
@@ -139,7 +143,8 @@ export function canParseLinesSeparately(file: string): boolean {
   }
 }
 
-/** Whether a Faultline run wrote the file, judging by its name and a plan next to it. */
+/** Whether a Faultline run wrote the file, judging by its name and the files next to it. */
 function isWrittenByRun(file: string): boolean {
-  return isRunHistory(basename(file)) && existsSync(join(dirname(file), 'plan.yaml'));
+  const folder = dirname(file);
+  return isRunHistory(basename(file)) && existsSync(join(folder, 'plan.yaml')) && wasRecordedByRun(folder);
 }

@@ -62,7 +62,9 @@ test.each<[string, string]>([
   expect(() => planOf(workload)).toThrow(expectedMessage);
 });
 
-describe.each(Object.keys(models).filter((name) => name !== 'multi-register'))('%s', (model) => {
+describe.each(
+  Object.keys(models).filter((name) => name !== 'multi-register' && name !== 'versioned-register'),
+)('%s', (model) => {
   const definition: OwnWorkload = { model, functions: defaultFunctions(model) };
   const workload = ownWorkload(definition);
 

@@ -43,9 +43,11 @@ function signatureOf(model: string, f: string): FunctionSignature {
 /** The argument types that can be generated if the plan specifies no values. */
 const GENERATED_TYPES = ['value', 'number', 'integer', 'text', '[expected, new]'];
 
-/** Returns all functions of a model that need no explicit values, with equal weights. */
+/** Returns the functions of a model that need no explicit values, with equal weights. Few queues have `peek`. */
 export function defaultFunctions(model: string): OwnWorkload['functions'] {
-  const names = Object.keys(models[model]?.functions ?? {}).filter((f) => !needsExplicitValues(model, f));
+  const names = Object.keys(models[model]?.functions ?? {}).filter(
+    (f) => f !== 'peek' && !needsExplicitValues(model, f),
+  );
   return Object.fromEntries(names.map((f) => [f, { weight: 1 }]));
 }
 

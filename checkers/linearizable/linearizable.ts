@@ -6,6 +6,7 @@
  */
 import type { Model } from 'porcupine-ts';
 import type { Op } from '../../history/op.ts';
+import { withCaveats } from '../caveats.ts';
 import { DEFECT, TOO_FEW_OPERATIONS } from '../conclusion.ts';
 import { MalformedHistoryError } from '../pairing.ts';
 import type { Checker, CheckResult } from '../types.ts';
@@ -58,11 +59,12 @@ export class LinearizabilityChecker implements Checker {
     );
     const stillHolds =
       explain && checked.verdict === 'invalid' ? describeWhatStillHolds(operations) : undefined;
-    return buildCheckResult(this.#model, {
+    const result = buildCheckResult(this.#model, {
       operations: operations.length,
       keys: checked.partitions.map((partition) => keyDetails(partition, operations, this.#model)),
       ...(stillHolds !== undefined && { stillHolds }),
       elapsed: checked.elapsed,
     });
+    return withCaveats(result, this.#pairing.caveats);
   }
 }

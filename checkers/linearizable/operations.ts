@@ -13,8 +13,11 @@
  * A user's model gets the argument, the result and the process as they were recorded. Only a cas also has `ok`.
  */
 import { models, type Model } from 'porcupine-ts';
-import { CAS_MISMATCH_ERROR, type Op } from '../../history/op.ts';
+import { CAS_MISMATCH_ERROR, type Json, type Op } from '../../history/op.ts';
+import { isList } from '../../history/json.ts';
+import type { OwnCaveat } from '../caveats.ts';
 import { Pairing } from '../pairing.ts';
+import { IgnoredResults } from './ignored-results.ts';
 import {
   RecordedOperations,
   type RequestFields,
@@ -46,6 +49,7 @@ export class OperationReader implements InputReader {
   readonly #model: Model;
   readonly #userModel: UserModel | undefined;
   readonly needsProcess: boolean;
+  readonly ignoredResults = new IgnoredResults();
   readonly #isReadOnlyCache = new Map<string, boolean>();
   readonly #nullReads: NullReads;
 
@@ -88,17 +92,36 @@ export class OperationReader implements InputReader {
       return f === 'cas' && error === CAS_MISMATCH_ERROR ? CAS_MISMATCH_OUTCOME : NO_EFFECT;
     if (this.#userModel && value !== undefined)
       return { kind: 'known', output: f === 'cas' ? { value, ok: value !== false } : { value } };
-    if (f === 'cas') return CAS_MATCH_OUTCOME;
+    if (f === 'cas') {
+      if (!isList(value)) return CAS_MATCH_OUTCOME;
+      if (this.#model.name === 'versioned-register') return { kind: 'known', output: { value, ok: true } };
+      if (!isSamePair(value, invocation.value)) this.ignoredResults.add(invocation, value);
+      return CAS_MATCH_OUTCOME;
+    }
     if (this.#userModel) return NO_OUTPUT;
     if (this.#nullReads === 'unknown' && (value ?? null) === null && this.#isReadOnly(invocation))
       return NO_EFFECT;
     if (value === undefined) return NO_OUTPUT;
+    if (value !== invocation.value && this.#ignoresResult(invocation, value))
+      this.ignoredResults.add(invocation, value);
     // The result of a read, or of an update that returns the counter, can equal the argument by chance.
     return value === invocation.value &&
       !this.#isReadOnly(invocation) &&
       this.#model.name !== 'atomic-counter'
       ? NO_OUTPUT
       : { kind: 'known', output: { value } };
+  }
+
+  /** An update that is legal in every state cannot depend on its result. */
+  #ignoresResult(invocation: Op, value: Json): boolean {
+    if (invocation.value === undefined || this.#isReadOnly(invocation)) return false;
+    const { name } = this.#model;
+    // `set-results.ts` examines these.
+    if (name === 'set' && (typeof value === 'boolean' || value === 0 || value === 1)) return false;
+    if (name === 'multi-register') return invocation.f === 'write';
+
+    const kind = this.#model.effect?.(this.inputOf(invocation), { value })?.kind;
+    return kind === 'write' || kind === 'update';
   }
 
   /** Whether the function is read-only. Cached per function, since the argument rarely matters. */
@@ -117,6 +140,10 @@ export class OperationReader implements InputReader {
     if (kind === 'noop' || kind === 'read' || kind === 'reject') return true;
     return this.#model.pure?.(input, undefined) === true;
   }
+}
+
+function isSamePair(a: readonly Json[], b: Json | undefined): boolean {
+  return isList(b) && a.length === 2 && a[0] === b[0] && a[1] === b[1];
 }
 
 /** Takes the ops of a history one by one, in order. */
@@ -142,6 +169,10 @@ export class OperationPairing {
     const outcome = this.#reader.outcomeOf(invocation, completion);
     if (outcome.kind === 'known') this.#operations.add(invocation, completion, outcome.output);
     else if (outcome.kind === 'unknown') this.#addUnknown(invocation, completion);
+  }
+
+  get caveats(): readonly OwnCaveat[] {
+    return this.#reader.ignoredResults.caveats;
   }
 
   /** Returns the operations in completion order. Pending ones get an unknown outcome. Call once, at the end. */

@@ -21,6 +21,7 @@ import { withoutTags } from '../../history/notation.ts';
 import type { Json, Op, ProcessId } from '../../history/op.ts';
 import { CHANCE, DEFECT, INVALID, TOO_FEW_OPERATIONS, valid, type Conclusion } from '../conclusion.ts';
 import { timeLeft } from '../limits.ts';
+import { withCaveats } from '../caveats.ts';
 import { OperationPairing, type NullReads } from '../linearizable/operations.ts';
 import { MalformedHistoryError } from '../pairing.ts';
 import type { RecordedOperations } from '../linearizable/recorded-operations.ts';
@@ -127,11 +128,12 @@ export class SequentialConsistencyChecker implements Checker {
     const operations = this.#pairing.finish();
     if (operations.length === 0) return createCheckResult(TOO_FEW_OPERATIONS, 'no operation to check', null);
     const { timeout, deadline, configurations, memory = Infinity } = this.#limits;
-    return new SequentialCheck(operations, {
+    const check = new SequentialCheck(operations, {
       ...this.#limits,
       timeout: timeLeft(timeout, deadline),
       configurations: Math.min(configurations, Math.ceil(memory / 100)),
-    }).result();
+    });
+    return withCaveats(check.result(), this.#pairing.caveats);
   }
 }
 

@@ -9,6 +9,7 @@ import { isClientOp, type Op } from '../../history/op.ts';
 import { withCaveats, type OwnCaveat } from '../caveats.ts';
 import { CHANCE, DEFECT } from '../conclusion.ts';
 import { detailsOf } from '../details.ts';
+import { IgnoredResults } from '../linearizable/ignored-results.ts';
 import { OperationReader, type Input, type Output } from '../linearizable/operations.ts';
 import { MalformedHistoryError, Pairing } from '../pairing.ts';
 import type { Checker, CheckResult } from '../types.ts';
@@ -131,7 +132,14 @@ class ModelAuditChecker implements Checker {
     if (result.verdict === 'unknown' && advice.text !== undefined)
       return { ...result, summary: `${result.summary}; ${advice.text}` };
     if (result.verdict !== 'valid') return result;
-    if (!audit.acceptsMadeUpResults) return withCaveats(result, unjudgedReads(ops, writes, audit));
+    if (!audit.acceptsMadeUpResults) {
+      const ignored = new IgnoredResults();
+      this.#visitOperations(ops, ({ f }, output, _, invocation) => {
+        if (writes.has(f)) ignored.add(invocation, output?.value);
+      });
+      const unjudgedWrites = ignored.caveats.filter(({ part }) => audit.acceptsMadeUpResultsOf(part!));
+      return withCaveats(result, [...unjudgedReads(ops, writes, audit), ...unjudgedWrites]);
+    }
 
     // The only function whose results the model judges may never have succeeded.
     const succeeded = new Set(ops.filter(({ type }) => type === 'ok').map(({ f }) => f));
@@ -168,7 +176,7 @@ class ModelAuditChecker implements Checker {
 
   #visitOperations(
     ops: readonly Op[],
-    visit: (input: Input, output: Output | undefined, completion: Op) => void,
+    visit: (input: Input, output: Output | undefined, completion: Op, invocation: Op) => void,
   ): void {
     const pairing = new Pairing();
     try {
@@ -180,6 +188,7 @@ class ModelAuditChecker implements Checker {
           this.#reader.inputOf(paired.invocation),
           outcome.kind === 'known' ? outcome.output : undefined,
           op,
+          paired.invocation,
         );
       }
     } catch (error) {
@@ -193,7 +202,7 @@ class ModelAuditChecker implements Checker {
   }
 }
 
-/** A model may rightly ignore what a write returns. A function that never changed the state is a read. */
+/** A function that never changed the state is a read. */
 function unjudgedReads(
   ops: readonly Op[],
   writes: ReadonlySet<string>,

@@ -21,6 +21,13 @@ import { MODELS, unsupportedOpDetector } from './interpret/models.ts';
 import type { TranslationSettings } from './interpret/operations/translator.ts';
 import { AmbiguousHistoryError } from './interpret/operations/ambiguous-history-error.ts';
 
+const KEPT_RESULTS = new Map<string | undefined, 'flag' | 'value'>([
+  ['set', 'flag'],
+  ['register', 'value'],
+  ['kv', 'value'],
+  ['versioned-register', 'value'],
+]);
+
 /** `customModel` is a user-supplied model. `invariants` are those of the plan's system, if checked. Throws `AmbiguousHistoryError`. */
 export function historyJudgeOptions(
   interpretation: Interpretation,
@@ -53,6 +60,7 @@ export function historyJudgeOptions(
     readOptions: {
       aliases: interpretation.aliases,
       keepsValues: customModel !== undefined,
+      keptResults: customModel === undefined ? KEPT_RESULTS.get(model?.name) : undefined,
       key: keys.value.from === 'member' || keys.value.from === 'nowhere' ? keys.value : DEFAULT_KEY_SOURCE,
       // A history that Faultline recorded already uses the function names that its checks expect.
       translation:
@@ -96,6 +104,7 @@ function translationSettingsOf(
       keys.value.from === 'value' ? 'in values' : keys.value.from === 'steps' ? 'in steps' : 'as they are',
     hasLateArguments,
     isPlain: isOwn,
+    isFalseAResult: model?.value === 'set',
     convertOp: [failedCasConversion(failedCas.value), nil, echoConversion(echoingUpdates), words].reduce(
       chainConversions,
     ),

@@ -51,3 +51,21 @@ test('a run folder is found from its own path and from the path of a file in it'
   expect(findRunFolder(folder.history)?.path).toBe(folder.path);
   expect(findRunFolder(join(resultsFolder, 'nowhere'))).toBeUndefined();
 });
+
+test.each([
+  [{}, false],
+  [{ 'verdict.json': '{}' }, false],
+  [{ 'run.json': '{"command":"npm start"}' }, false],
+  [{ 'run.json': '{"format":1}' }, true],
+  [{ 'schedule.json': '[]', 'verdict.json': '{}' }, true],
+])('a folder with a plan, a history and %j is a run: %s', (files, isRun) => {
+  for (const [name, text] of Object.entries({ 'plan.yaml': '', 'history.jsonl': '', ...files }))
+    writeFileSync(join(resultsFolder, name), text);
+  expect(findRunFolder(join(resultsFolder, 'history.jsonl')) !== undefined).toBe(isRun);
+});
+
+test('an old run that ended before its verdict is recognized by its name', () => {
+  const folder = createRunFolder(resultsFolder, 'raft-kv', 1, startTime);
+  for (const file of [folder.plan, folder.history]) writeFileSync(file, '');
+  expect(findRunFolder(join(resultsFolder, 'latest'))).toBeDefined();
+});

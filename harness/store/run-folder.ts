@@ -1,6 +1,7 @@
 /** The layout of a run folder, `<out>/<plan>/<time>-<seed>/`. */
 import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync, lstatSync, unlinkSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
+import { wasRecordedByRun } from '../../history/run-folder.ts';
 import { SetupError } from '../../platform/node/setup-error.ts';
 import { METADATA_FILE, rejectNewerFormat } from './about-run.ts';
 import { makeFolder } from '../../platform/os/make-folder.ts';
@@ -140,6 +141,7 @@ export function findRunFolder(path: string): RunFolder | undefined {
   for (const candidate of [path, dirname(path)]) {
     const folder = new RunFolder(candidate);
     if (!existsSync(folder.history)) continue;
+    if (existsSync(folder.plan) && !wasRecordedByRun(folder.path)) continue;
     const records = [folder.metadata, folder.plan, folder.schedule, folder.verdict, folder.shrink];
     // A history that the user names may be a pipe or a link, unless it is part of a run.
     const isRun = candidate === path || records.some(existsSync);

@@ -8,7 +8,7 @@
 export type FunctionKind = 'read' | 'write' | 'update' | 'cas' | 'contains' | 'other';
 
 const NAME_PATTERNS_BY_KIND: readonly (readonly [FunctionKind, RegExp])[] = [
-  ['read', /^(?:read|get|r|load|dequeue|deq|pop|drain|generate)$/],
+  ['read', /^(?:read|get|r|load|dequeue|deq|pop|peek|drain|generate)$/],
   ['write', /^(?:put|write|w|set|store|insert|enqueue|enq|offer|push|delete|del|remove|broadcast)$/],
   ['update', /^(?:append|add|send|(?:inc|dec)(?:r|rement)?)$/],
   ['cas', /^(?:cas$|compare)/],

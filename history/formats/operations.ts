@@ -54,7 +54,7 @@ export class OperationSplitter {
   constructor(maker: OpMaker, options: ParserOptions) {
     this.#opMaker = maker;
     this.#options = options;
-    this.#outcomes = new OutcomeClassifier(options.aliases, options.keepsValues);
+    this.#outcomes = new OutcomeClassifier(options.aliases, options.keepsValues, options.keptResults);
   }
 
   /** Throws `FieldError`. */

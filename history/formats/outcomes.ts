@@ -4,6 +4,7 @@
  *
  * A field that may hold the outcome and is not understood is an error: ignoring it could change the verdict either way.
  */
+import type { ParserOptions } from './parser.ts';
 import { excerpt, formatValue } from '../notation.ts';
 import { CAS_MISMATCH_ERROR, type Json } from '../op.ts';
 import type { Call } from './call.ts';
@@ -60,13 +61,19 @@ export class OutcomeClassifier {
   /** Status words that clients also wrote as values, which a read may therefore return. */
   readonly #writtenStatusWords = new Set<Json | undefined>();
   readonly #keepsValues: boolean;
+  readonly #keptResults: ParserOptions['keptResults'];
   /** With `keepsValues`: the functions that have a field of their own for the result. */
   readonly #functionsWithResults = new Set<string>();
   #calls = 0;
   #hasFoundFlag = false;
 
   /** `aliases` maps field names and status values to the names of `OUTCOME_ALIASES`. */
-  constructor(aliases: ReadonlyMap<string, string> = new Map(), keepsValues = false) {
+  constructor(
+    aliases: ReadonlyMap<string, string> = new Map(),
+    keepsValues = false,
+    keptResults?: ParserOptions['keptResults'],
+  ) {
+    this.#keptResults = keptResults;
     this.#keepsValues = keepsValues;
     this.#aliases = new Map([...aliases].filter(([, meaning]) => OUTCOME_ALIASES.has(meaning)));
     this.#unusedAliases = new Set(this.#aliases.keys());
@@ -152,6 +159,14 @@ export class OutcomeClassifier {
       const isFlag = kind === 'cas' || kind === 'contains';
       if (returned !== undefined || !isFlag) return { type: 'ok', value };
     }
+    const isWrite = kind === 'write' || kind === 'update';
+    if (isWrite && this.#keptResults === 'flag' && returned !== undefined)
+      return {
+        type: 'ok',
+        value: typeof returned === 'string' ? (parseBoolean(returned) ?? returned) : returned,
+      };
+    if (kind === 'write' && this.#keptResults === 'value' && (call.argument ?? null) !== null)
+      return { type: 'ok', value: returned };
     return { type: 'ok', value: returnedValue(call, returned, signals.has('present')) };
   }
 
@@ -258,7 +273,9 @@ export class OutcomeClassifier {
     if (kind === 'read' && this.#writtenStatusWords.has(value)) return undefined;
     const isWrite = kind === 'write' || kind === 'update';
     if (typeof value === 'boolean')
-      return kind === 'write' && !value && !this.#keepsValues ? 'unsuccessful' : undefined;
+      return kind === 'write' && !value && !this.#keepsValues && this.#keptResults !== 'flag'
+        ? 'unsuccessful'
+        : undefined;
     if (typeof value !== 'string') return isWrite ? this.#statusOf(value) : undefined;
     const isStatusColumn = this.#usage.get(name)!.hasStatusWords && (kind !== 'read' || other !== undefined);
     if (isStatusColumn && value !== '' && kind !== 'other') return this.#requiredStatus(result);

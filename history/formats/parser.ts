@@ -29,6 +29,8 @@ export interface ParserOptions {
   readonly aliases?: ReadonlyMap<string, string> | undefined;
   /** Keeps the argument and result of a JSON or CSV record, even if a function of that name usually has none. */
   readonly keepsValues?: boolean;
+  /** Keeps the result of a record that writes: a `flag` such as whether a set changed, or any other `value`. */
+  readonly keptResults?: 'flag' | 'value' | undefined;
   /** Whether a Faultline run wrote the file, so that the strict format applies. */
   readonly isWrittenByRun: boolean;
   /** `line` is the 1-based line on which the op starts. */

@@ -6,6 +6,7 @@
  */
 import type { Model, UnknownReason } from 'porcupine-ts';
 import type { Op } from '../../../history/op.ts';
+import { withCaveats } from '../../caveats.ts';
 import { DEFECT, TOO_FEW_OPERATIONS } from '../../conclusion.ts';
 import { MalformedHistoryError } from '../../pairing.ts';
 import type { Checker, CheckResult } from '../../types.ts';
@@ -76,7 +77,7 @@ export class LongHistoryChecker implements Checker {
     const keys = this.#segments.finish();
     if (keys.length === 0) return createUnknownResult(TOO_FEW_OPERATIONS, 'no operation to check');
     const rechecked = await this.#recheckKeys(keys.filter(({ failure }) => failure !== undefined));
-    return buildCheckResult(this.#model, {
+    const result = buildCheckResult(this.#model, {
       operations: keys.reduce((sum, { operations }) => sum + operations, 0),
       keys: keys.map(
         (key) => rechecked.get(key.label) ?? this.#keyDetails(key, key.reason, key.explainedCount),
@@ -84,6 +85,7 @@ export class LongHistoryChecker implements Checker {
       elapsed: performance.now() - this.#startTime,
       segmented: true,
     });
+    return withCaveats(result, this.#segments.caveats);
   }
 
   async #recheckKeys(keys: readonly KeyProgress[]): Promise<ReadonlyMap<string, KeyDetails>> {

@@ -4,6 +4,7 @@
  */
 import type { CheckOptions, ChosenAlgorithm, Model, UnknownReason } from 'porcupine-ts';
 import type { Op } from '../../../history/op.ts';
+import type { OwnCaveat } from '../../caveats.ts';
 import { Pairing } from '../../pairing.ts';
 import { OperationReader, type NullReads, type Output } from '../operations.ts';
 import { HistoryTail, type KeyModel, type TailOperation } from './tail.ts';
@@ -57,6 +58,10 @@ export class SegmentChecker {
     this.#model = model as KeyModel;
     this.#options = options;
     this.#reader = new OperationReader(model, options.nullReads);
+  }
+
+  get caveats(): readonly OwnCaveat[] {
+    return this.#reader.ignoredResults.caveats;
   }
 
   /** Throws `MalformedHistoryError`. */

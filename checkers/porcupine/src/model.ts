@@ -88,11 +88,12 @@ export type Effect<S> =
  *
  * - `fifo`: a queue. The element inserted first is removed first.
  * - `lifo`: a stack. The element inserted last is removed first.
+ * - `least`: a priority queue, whose keys are numbers. The smallest is removed first.
  * - `bag`: any element can be removed.
  * - `set`: any element can be removed, and inserting an element that is present changes nothing.
  */
 export interface Collection<I, O> {
-  readonly kind: 'fifo' | 'lifo' | 'bag' | 'set';
+  readonly kind: 'fifo' | 'lifo' | 'least' | 'bag' | 'set';
   /** Describes an operation as a `CollectionEvent`, or returns undefined if no kind of event fits. */
   event(input: I, output: O | undefined): CollectionEvent | undefined;
 }
@@ -102,6 +103,7 @@ export interface Collection<I, O> {
  *
  * - `insert`: always legal.
  * - `remove`: legal if and only if the element is present and may be removed next.
+ * - `peek`: legal under the same condition. Leaves the element in place.
  * - `take`: always legal. Removes an element that may be removed next, or nothing if the collection is empty (a removal
  *   of unknown outcome). In a bag, later states leave open which element was removed.
  * - `empty`: legal if and only if the collection is empty. Changes nothing.
@@ -110,7 +112,7 @@ export interface Collection<I, O> {
  * - `noop`: always legal, changes nothing.
  */
 export type CollectionEvent =
-  | { readonly kind: 'insert' | 'remove' | 'present' | 'absent'; readonly element: ElementKey }
+  | { readonly kind: 'insert' | 'remove' | 'peek' | 'present' | 'absent'; readonly element: ElementKey }
   | { readonly kind: 'whole'; readonly elements: readonly ElementKey[] }
   | { readonly kind: 'take' | 'empty' | 'noop' };
 

@@ -14,6 +14,7 @@ import { formatCompletionTime, type ViolationText } from './phrases.ts';
 import { explainSet } from './objects/sets.ts';
 import { explainRepeatedPiece, explainText } from './objects/texts.ts';
 import { explainTransaction } from './objects/transactions.ts';
+import { explainVersion } from './objects/versioned.ts';
 import { displayValue } from './value.ts';
 import { possibleWriters, valueObservedBy, collectValueVersions } from './versions.ts';
 
@@ -84,6 +85,8 @@ const transactionFamily: ModelFamily = {
 
 const setFamily: ModelFamily = {
   describeResult({ process, f, value, result }, at) {
+    if (f === 'add' || f === 'remove')
+      return `the ${f} of process ${process} returned ${displayValue(result)}${at}, so the set ${(f === 'add') === (result === true) ? 'lacked' : 'had'} ${displayValue(value)}`;
     if (f === 'contains')
       return `process ${process} was told${at} that the set ${result === true ? 'has' : 'lacks'} ${displayValue(value)}`;
     return `process ${process} read ${isList(result) && result.length > 0 ? displayValue(result) : 'an empty set'}${at}`;
@@ -117,7 +120,7 @@ function queueFamily(name: string, order: RemovalOrder): ModelFamily {
     describeResult: ({ process, f, result }, at) =>
       result === null
         ? `process ${process} found the ${name} empty${at}`
-        : `process ${process} ${f === 'pop' ? 'popped' : 'dequeued'} ${displayValue(result)}${at}`,
+        : `process ${process} ${f === 'peek' ? 'peeked at' : f === 'pop' ? 'popped' : 'dequeued'} ${displayValue(result)}${at}`,
     findExplanation: (subject) => explainQueue(subject, order),
   };
 }
@@ -147,6 +150,11 @@ const semaphoreFamily: ModelFamily = {
 const FAMILIES: { readonly [model: string]: ModelFamily } = {
   register: registerFamily,
   'cas-register': registerFamily,
+  'versioned-register': {
+    describeResult: ({ process, f, result }, at) =>
+      result === null ? undefined : `the ${f} of process ${process} returned ${displayValue(result)}${at}`,
+    findExplanation: explainVersion,
+  },
   kv: registerFamily,
   'string-append': textFamily,
   'multi-register': transactionFamily,

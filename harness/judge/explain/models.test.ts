@@ -19,6 +19,11 @@ const HISTORIES: { readonly [model: string]: { readonly [pattern: string]: strin
     'a compare-and-set that should have succeeded': `0 write 1; 0 ok; 1 cas [1,2]; 1 fail mismatch`,
   },
   'cas-register': { 'a stale compare-and-set': `0 write 1; 0 ok; 0 write 2; 0 ok; 1 cas [1,3]; 1 ok` },
+  'versioned-register': {
+    'an old version': `0 write [null,1]; 0 ok [1,1]; 0 write [null,1]; 0 ok [2,1]; 1 read; 1 ok [1,1]`,
+    'a version that is made twice': `0 write [null,1]; 1 write [null,2]; 0 ok [1,1]; 1 ok [1,2]`,
+    'a version that is skipped': `0 write [null,1]; 0 ok [2,1]`,
+  },
   kv: {
     'a stale read': `0 put @pen {"stock":8}; 0 ok; 0 put @pen {"stock":7}; 0 ok; 1 get @pen; 1 ok {"stock":8}`,
     'an append that is missing': `0 put @x "a"; 0 ok; 0 append @x "b"; 0 ok; 1 get @x; 1 ok "a"`,
@@ -53,6 +58,7 @@ const HISTORIES: { readonly [model: string]: { readonly [pattern: string]: strin
     'an element that went away': `0 add 1; 1 read; 1 ok [1]; 1 read; 1 ok []; 0 ok`,
     'an element named twice': `0 add 1; 0 ok; 1 read; 1 ok [1,1]`,
     'two that were seen alone': `0 add 1; 1 add 2; 2 read; 2 ok [1]; 2 read; 2 ok [2]; 0 ok; 1 ok`,
+    'an add that finds an absent element': `0 add 1; 0 ok true; 0 remove 1; 0 ok true; 1 add 1; 1 ok false`,
     'an element that is not found': `0 add 1; 0 ok; 1 contains 1; 1 ok false`,
   },
   'atomic-counter': { 'a lost increment': `0 inc; 0 ok 1; 0 inc; 0 ok 2; 1 read; 1 ok 1` },
@@ -77,6 +83,7 @@ const HISTORIES: { readonly [model: string]: { readonly [pattern: string]: strin
   },
   'priority-queue': { 'a greater one first': `0 enqueue 1; 0 ok; 0 enqueue 2; 0 ok; 1 dequeue; 1 ok 2` },
   stack: {
+    'a peek below the top': `0 push 1; 0 ok; 0 push 2; 0 ok; 1 peek; 1 ok 1`,
     'not the newest': `0 push 1; 0 ok; 0 push 2; 0 ok; 1 pop; 1 ok 1`,
     'a stack that is not empty': `0 push 1; 0 ok; 1 pop; 1 ok null`,
   },

@@ -19,6 +19,8 @@ export interface HistoryProfile {
   readonly functions: ReadonlyMap<string, FunctionShapes>;
   /** The functions that returned a number other than their argument. */
   readonly functionsReturningNumbers: ReadonlySet<string>;
+  /** Set if an update was invoked with `[null, value]` and completed with `[version, value]`, alone or after a key. */
+  readonly versions?: 'alone' | 'after keys' | undefined;
   /** Whether any op has a key field. */
   readonly hasKeys: boolean;
   /** Whether values are `[key value]`. `perhaps`: all are pairs, but nothing shows that the first element is a key. */
@@ -45,6 +47,7 @@ export class HistoryProfiler {
   readonly #functions = new Map<string, ShapeSets>();
   readonly #openOperations = new Map<ProcessId, Op>();
   readonly #functionsReturningNumbers = new Set<string>();
+  #versions: HistoryProfile['versions'];
   #hasKeys = false;
   #areAllValuesPairs = true;
   /**
@@ -96,6 +99,7 @@ export class HistoryProfiler {
     if (!this.#hasNilReads && (asKeyValuePair(value) ?? [null, value])[1] === null)
       this.#hasNilReads = matchingFunction(op.f, ['read']) !== undefined;
     if (isSameValue(invokedValue, value)) return;
+    this.#versions ??= findVersion(op, invokedValue);
     if (typeof (asKeyValuePair(value)?.[1] ?? value) === 'number') this.#functionsReturningNumbers.add(op.f);
     use.resultShapes.add(shapeOf(value));
     const pair = asKeyValuePair(value);
@@ -109,6 +113,7 @@ export class HistoryProfiler {
     return {
       functions: this.#functions,
       functionsReturningNumbers: this.#functionsReturningNumbers,
+      versions: this.#versions,
       hasKeys: this.#hasKeys,
       keysInValues: this.#keysInValues(),
       transactions: this.#transactions,
@@ -149,6 +154,21 @@ export class HistoryProfiler {
     else if (isCas || pair[1] === null) this.#hasKeyEvidence = true;
     else if (!nameOrSynonymNeedsArgument(f)) this.#hasWeakKeyEvidence = true;
   }
+}
+
+function findVersion({ f, value }: Op, argument: Json | undefined): HistoryProfile['versions'] {
+  const addsVersion = (before: Json | undefined, after: Json | undefined): boolean =>
+    isList(before) &&
+    isList(after) &&
+    before.length === 2 &&
+    before[0] === null &&
+    before[1] !== null &&
+    Number.isInteger(after[0]) &&
+    isSameValue(before[1], after[1]);
+
+  if (!isList(argument) || !nameOrSynonymNeedsArgument(f)) return undefined;
+  if (addsVersion(argument, value)) return 'alone';
+  return addsVersion(asKeyValuePair(argument)?.[1], asKeyValuePair(value)?.[1]) ? 'after keys' : undefined;
 }
 
 function isSameValue(a: Json | undefined, b: Json | undefined): boolean {

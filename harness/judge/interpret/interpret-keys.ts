@@ -13,6 +13,11 @@ export function interpretKeys(
   userOptions: UserOptions,
 ): SourcedSetting<KeyInterpretation> {
   if (userOptions.key !== undefined) return { value: keySourceOf(userOptions.key), from: 'option' };
+  if (model === 'versioned-register' && (profile.versions !== undefined || profile.keysInValues !== 'yes'))
+    return {
+      value: profile.versions === 'after keys' ? { from: 'value' } : DEFAULT_KEY_SOURCE,
+      from: 'history',
+    };
   if (profile.transactions === 'single' && model !== 'multi-register')
     return { value: { from: 'steps' }, from: 'history' };
   if (model === 'multi-register' && !profile.hasKeys) return { value: { from: 'nowhere' }, from: 'history' };

@@ -16,13 +16,16 @@ import type { HistoryProfile } from './history-profile.ts';
 import { AmbiguousHistoryError } from './operations/ambiguous-history-error.ts';
 import { shellWord } from '../../../platform/text/shell-words.ts';
 
-/** Switches to the model that checks results if the updates of a counter return numbers. */
+/** Switches to the model that checks results if the updates of a counter return numbers, or those of a register versions. */
 export function preferResultCheckingModel(
   model: SourcedSetting<string>,
-  { functionsReturningNumbers: returnNumbers }: HistoryProfile,
+  { functionsReturningNumbers: returnNumbers, versions }: HistoryProfile,
   { map, ownModel }: UserOptions,
 ): SourcedSetting<string> {
-  if (model.value !== 'counter' || model.from === 'plan' || ownModel !== undefined) return model;
+  if (model.from === 'plan' || ownModel !== undefined) return model;
+  if (versions !== undefined && ['register', 'cas-register'].includes(model.value))
+    return { value: 'versioned-register', from: 'history' };
+  if (model.value !== 'counter') return model;
   const hasResults = [...returnNumbers].some(
     (f) => matchingFunction(map?.get(f) ?? f, ['add', 'inc', 'dec']) !== undefined,
   );

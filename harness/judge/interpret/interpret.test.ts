@@ -501,6 +501,7 @@ test(
 );
 
 test("a run whose plan cannot be fully read is still checked with the plan's checks", async () => {
+  writeFileSync(join(folder, 'run.json'), '{"format":1}');
   writeFileSync(join(folder, 'plan.yaml'), 'name: x\nnonsense: 1\n');
   const line = FORMATS['json']!;
   writeFileSync(

@@ -50,7 +50,7 @@ export function findSupportingModels(functions: readonly string[]): readonly str
     const [common] = having(Object.keys(COMMON_MODELS), has);
     if (common !== undefined) return [common];
     const all = having(
-      Object.keys(MODELS).filter((name) => name !== 'atomic-counter'),
+      Object.keys(MODELS).filter((name) => name !== 'atomic-counter' && name !== 'versioned-register'),
       has,
     );
     if (all.length > 0) return all;
@@ -63,6 +63,7 @@ export function acceptsInitialValue(name: string | undefined): boolean {
   return [
     'register',
     'cas-register',
+    'versioned-register',
     'kv',
     'multi-register',
     'counter',

@@ -23,6 +23,7 @@ const MAX_IDENTICAL_OPERATIONS = 2;
 const OBJECT_NOUNS: { readonly [model: string]: string } = {
   register: 'register',
   'cas-register': 'register',
+  'versioned-register': 'register',
   'multi-register': 'registers',
   'string-append': 'text',
   etcd: 'store',

@@ -31,6 +31,7 @@ const LONG_TIMEOUT = { timeout: 600_000 };
 const OPERATION_WEIGHTS_BY_KIND: Readonly<Record<Kind, CollectionSimulation['weights']>> = {
   fifo: { insert: 4, remove: 5, whole: 0 },
   lifo: { insert: 4, remove: 5, whole: 0 },
+  least: { insert: 4, remove: 4, peek: 1, whole: 0 },
   bag: { insert: 4, remove: 5, whole: 0 },
   set: { insert: 2, remove: 0, whole: 1, contains: 1 },
 };
@@ -41,7 +42,7 @@ class VerdictCounts {
   undecided = 0;
 }
 
-describe.each<Kind>(['fifo', 'lifo', 'bag', 'set'])('%s', (kind) => {
+describe.each<Kind>(['fifo', 'lifo', 'least', 'bag', 'set'])('%s', (kind) => {
   const model = createCollectionModel(kind);
 
   const agree = (draw: (random: Random) => readonly CollectionOperation[]): void => {
@@ -52,7 +53,7 @@ describe.each<Kind>(['fifo', 'lifo', 'bag', 'set'])('%s', (kind) => {
       if (problem !== undefined) expect.fail(`seed ${seed}: ${problem}\n${JSON.stringify(history)}`);
     }
     if (process.env['RUNS']) console.log(kind, { ...count });
-    expect(count.undecided).toBeLessThan(kind === 'lifo' ? RUNS / 500 : 1);
+    expect(count.undecided).toBeLessThan(kind === 'lifo' || kind === 'least' ? RUNS / 500 : 1);
     expect(Math.min(count.valid, count.invalid)).toBeGreaterThan(RUNS / 5);
   };
 
@@ -95,6 +96,8 @@ function findVerdictError(
   if (answer.kind === 'undecided') return undefined;
   if ((answer.kind === 'valid') !== isLinearizable(model, history)) return `it is not ${answer.kind}`;
   if (answer.kind === 'valid') return verifyWitness(model, history, answer.witness);
+  // In a priority queue, an element can be held up by a chain of others that the suspects omit.
+  if (model.name === 'least') return undefined;
   const { suspects } = answer;
   const suspectHistory = suspects && history.filter(({ id }) => suspects.includes(id));
   return suspectHistory && isLinearizable(model, suspectHistory)
@@ -108,8 +111,9 @@ function findVerdictError(
  */
 function generateOverlappingHistory(kind: Kind, random: Random): CollectionOperation[] {
   return Array.from({ length: random.int(8) }, (_, id) => {
+    const take = kind === 'least' && random.int(3) === 0 ? 'peek' : 'remove';
     const f =
-      random.int(2) === 0 ? 'insert' : kind !== 'set' ? 'remove' : random.int(2) === 0 ? 'whole' : 'contains';
+      random.int(2) === 0 ? 'insert' : kind !== 'set' ? take : random.int(2) === 0 ? 'whole' : 'contains';
     const input: CollectionInput =
       f === 'insert' ? { f, value: id } : f === 'contains' ? { f, value: random.int(5) } : { f };
     const call = random.int(10);
@@ -119,6 +123,7 @@ function generateOverlappingHistory(kind: Kind, random: Random): CollectionOpera
     const output = {
       insert: {},
       remove: { value: removed === 6 ? null : removed },
+      peek: { value: removed === 6 ? null : removed },
       contains: { found: random.int(2) === 0 },
       whole: { values: [0, 1, 2, 3, 4].filter(() => random.int(2) === 0) },
     }[f];

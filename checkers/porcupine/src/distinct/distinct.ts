@@ -7,7 +7,8 @@ import type { Budget } from '../budget.ts';
 import type { PartitionOperations, Model } from '../model.ts';
 import { checkGrowOnlySet } from './grow-only.ts';
 import { decideBag, checkQueueHistory } from './queue.ts';
-import { parseHistory } from './parse-history.ts';
+import { parseHistory, type ParsedHistory } from './parse-history.ts';
+import { checkPriorityQueueHistory } from './priority.ts';
 import { checkStackHistory } from './stack.ts';
 
 export function createDistinctElementsAlgorithm<S, I, O>(
@@ -33,7 +34,20 @@ function decideCollection<S, I, O>(
 
   const reading = parseHistory(collection, operations, budget);
   if (reading.kind !== 'reading') return reading;
-  switch (collection.kind) {
+  if (collection.kind === 'least') return checkPriorityQueueHistory(reading, budget);
+
+  // A history that is invalid without its peeks is invalid with them.
+  const answer = decideWithoutPeeks(collection.kind, reading, budget);
+  const isPartial = answer.kind === 'valid' && reading.elementSpans.some(({ peeks }) => peeks);
+  return isPartial ? { kind: 'undecided', why: 'the history has peeks' } : answer;
+}
+
+function decideWithoutPeeks(
+  kind: 'fifo' | 'lifo' | 'bag',
+  reading: ParsedHistory,
+  budget: Budget,
+): AlgorithmResult {
+  switch (kind) {
     case 'fifo':
       return checkQueueHistory(reading, budget);
     case 'lifo':

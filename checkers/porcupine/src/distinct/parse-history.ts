@@ -3,7 +3,7 @@
  *
  * Unnecessary operations of unknown outcome are dropped here without changing the verdict. Dropping all operations on
  * one element keeps a sequence legal, so a linearizable history has a linearization in which:
- * - every insertion of unknown outcome is omitted, unless a known removal returned its element;
+ * - every insertion of unknown outcome is omitted, unless a known removal or peek returned its element;
  * - every removal of unknown outcome either removes an element that was certainly inserted or is omitted.
  */
 import type { Budget } from '../budget.ts';
@@ -18,8 +18,11 @@ export interface Span {
 
 /** The insertion of an element, and its removal if known. */
 export interface ElementSpan {
+  readonly key: ElementKey;
   readonly insert: Span;
   readonly remove: Span | undefined;
+  /** The completed peeks that found the element. */
+  readonly peeks: readonly Span[] | undefined;
 }
 
 export interface ParsedHistory {
@@ -45,6 +48,7 @@ export function parseHistory<I, O>(
 ): ParsedHistory | ParseFailure {
   const inserts = new Map<ElementKey, Span>();
   const removes = new Map<ElementKey, Span>();
+  const peeksByElement = new Map<ElementKey, Span[]>();
   const takes: Span[] = [];
   const empties: Span[] = [];
   const others: Span[] = [];
@@ -66,6 +70,10 @@ export function parseHistory<I, O>(
         else removes.set(event.element, operation);
         break;
       }
+      case 'peek':
+        if (isOutcomeKnown && !peeksByElement.get(event.element)?.push(operation))
+          peeksByElement.set(event.element, [operation]);
+        break;
       case 'take':
         if (isOutcomeKnown)
           return undecidedResult(`operation ${operation.id} returned, but its result is unknown`);
@@ -85,13 +93,21 @@ export function parseHistory<I, O>(
   }
   if (twice) return invalidResult(twice);
   const stays: ElementSpan[] = [];
+  let matched = 0;
   for (const [element, insert] of inserts) {
     const remove = removes.get(element);
-    removes.delete(element);
+    const peeks = peeksByElement.get(element);
+    if (remove) matched++;
     if (remove && remove.return < insert.call) return invalidResult([insert, remove]);
-    if (remove || insert.return !== Infinity) stays.push({ insert, remove });
+    const early = peeks?.find((peek) => peek.return < insert.call);
+    if (early) return invalidResult([insert, early]);
+    const late = remove && peeks?.find((peek) => remove.return < peek.call);
+    if (late) return invalidResult([insert, remove, late]);
+    if (remove || peeks || insert.return !== Infinity) stays.push({ key: element, insert, remove, peeks });
   }
-  for (const remove of removes.values()) return invalidResult([remove]);
+  if (matched < removes.size)
+    for (const [element, remove] of removes) if (!inserts.has(element)) return invalidResult([remove]);
+  for (const [element, peeks] of peeksByElement) if (!inserts.has(element)) return invalidResult([peeks[0]!]);
   return {
     kind: 'reading',
     elementSpans: stays,

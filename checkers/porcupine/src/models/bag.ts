@@ -11,7 +11,7 @@
  * that a newer one is available to. The dequeue is legal if every unknown dequeue can still be assigned an element.
  */
 import { ILLEGAL, type Illegal, type Model } from '../model.ts';
-import { createCollectionDescriptor } from './container.ts';
+import { containerHints } from './container.ts';
 import { extendSequenceHash } from './list.ts';
 import { partitionByKey, describeStep, keyOf, removedElement, type Answer } from './observe.ts';
 import type { QueueInput } from './queue.ts';
@@ -44,6 +44,8 @@ export function bag(): Model<BagState, QueueInput, Answer> {
         case 'dequeue':
           if (output === undefined) return removeUnknownElement(state);
           return removeElement(state, removedElement(output));
+        case 'peek':
+          return output === undefined ? state : peek(state, removedElement(output));
         default:
           throw new TypeError(`an unordered queue has no operation ${JSON.stringify(input)}`);
       }
@@ -56,11 +58,7 @@ export function bag(): Model<BagState, QueueInput, Answer> {
       ),
     partition: partitionByKey,
     keyOf,
-    collection: createCollectionDescriptor('bag', 'enqueue'),
-    effect(input, output) {
-      if (input.f === 'enqueue' || output === undefined) return { kind: 'update' };
-      return removedElement(output) === null ? { kind: 'read', state: EMPTY_BAG } : undefined;
-    },
+    ...containerHints('bag', 'enqueue', EMPTY_BAG),
     describeOperation: (input, output) => describeStep(input, output, 'empty'),
     describeState: (state) => state.map(describeLevel).join(', then '),
   };
@@ -71,6 +69,13 @@ function removeElement(state: BagState, value: Value): BagState | Illegal {
   const text = describeValue(value);
   const newest = state.findLastIndex(({ elements }) => get(elements, text) !== undefined);
   return newest < 0 ? ILLEGAL : normalizeLevels(adjustElementCount(state, newest, text, -1));
+}
+
+/** No earlier dequeue of unknown outcome took the element, so it moves to the newest level. */
+function peek(state: BagState, value: Value): BagState | Illegal {
+  const rest = removeElement(state, value);
+  if (rest === ILLEGAL || value === null) return rest;
+  return adjustElementCount(rest, rest.length - 1, describeValue(value), 1);
 }
 
 function removeUnknownElement(state: BagState): BagState | Illegal {

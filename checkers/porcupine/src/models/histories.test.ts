@@ -8,6 +8,28 @@ import { models, type ModelOptions } from './models.ts';
 type Row = readonly [name: string, verdict: Verdict, drawing: string, options?: ModelOptions];
 
 const QUEUE_CASES: readonly Row[] = [
+  [
+    'a peek leaves its element',
+    'valid',
+    `enqueue 1     |--|
+     peek → 1           |--|
+     dequeue → 1             |--|
+     peek → empty                 |--|`,
+  ],
+  [
+    'a peek of unknown outcome removes nothing',
+    'invalid',
+    `enqueue 1         |--|
+     peek → ?               |----
+     dequeue → empty             |--|`,
+  ],
+  [
+    'a peek finds an element that is gone',
+    'invalid',
+    `enqueue 1     |--|
+     dequeue → 1        |--|
+     peek → 1                |--|`,
+  ],
   ['empty at first', 'valid', 'dequeue → empty |--|'],
   [
     'an element that was never enqueued is dequeued',
@@ -59,6 +81,22 @@ const CASES_BY_MODEL: Readonly<Record<string, readonly Row[]>> = {
       `write 1       |--|
        cas 1 2 → ?        |----
        read → 2                |--|`,
+    ],
+  ],
+  'versioned-register': [
+    [
+      'a write of unknown outcome uses up a version',
+      'valid',
+      `write [null,1] → ?      |----
+       write [null,2] → [2,2]     |--|
+       read → [2,2]                    |--|`,
+    ],
+    [
+      'the right value has an old version',
+      'invalid',
+      `write [null,1] → [1,1]  |--|
+       write [null,1] → [2,1]       |--|
+       read → [1,1]                      |--|`,
     ],
   ],
   'multi-register': [

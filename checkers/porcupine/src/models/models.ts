@@ -23,6 +23,7 @@ import { stack } from './stack.ts';
 import { stringAppend } from './string-append.ts';
 import { uniqueIds } from './unique-ids.ts';
 import { isList, type Value } from './value.ts';
+import { versionedRegister } from './versioned-register.ts';
 
 /** Each model ignores the options that it does not support. */
 export interface ModelOptions {
@@ -34,8 +35,10 @@ export interface ModelOptions {
   readonly mostHolds?: number;
   /** `fenced-mutex`: the value that an acquire returns if it was given no token. */
   readonly noToken?: number;
-  /** `multi-register`: whether a read of null observed null or observed nothing. */
+  /** `multi-register`, `versioned-register`: whether a read of null observed null or observed nothing. */
   readonly nullReads?: 'null' | 'unknown';
+  /** `set`: the functions that return true only if they changed the set. */
+  readonly reportsChange?: readonly ('add' | 'remove')[];
 }
 
 export interface ModelEntry {
@@ -56,7 +59,7 @@ const REGISTER_FUNCTIONS = {
   write: 'value',
   cas: '[expected, new]',
 };
-const QUEUE_FUNCTIONS = { enqueue: 'value', dequeue: '→ value, or empty' };
+const QUEUE_FUNCTIONS = { enqueue: 'value', dequeue: '→ value, or empty', peek: '→ value, or empty' };
 const LOCK_FUNCTIONS = { acquire: '', release: '' };
 
 const MODEL_ENTRIES: readonly ModelEntry[] = [
@@ -73,6 +76,17 @@ const MODEL_ENTRIES: readonly ModelEntry[] = [
     functions: REGISTER_FUNCTIONS,
     refusal: 'a cas found an unexpected value',
     make: ({ initial = null } = {}) => register(initial),
+  },
+  {
+    name: 'versioned-register',
+    summary: "a register that counts its updates, as in Jepsen's etcd test",
+    functions: {
+      read: '→ [version, value]',
+      write: '[null, value] → [version, value]',
+      cas: '[null, [expected, new]] → [version, [expected, new]]',
+    },
+    refusal: 'a cas found an unexpected value',
+    make: ({ initial, nullReads } = {}) => versionedRegister(initial, nullReads),
   },
   {
     name: 'multi-register',
@@ -121,14 +135,14 @@ const MODEL_ENTRIES: readonly ModelEntry[] = [
   {
     name: 'priority-queue',
     summary: 'a queue that dequeues the smallest number first',
-    functions: { enqueue: 'number', dequeue: '→ number, or empty' },
+    functions: { enqueue: 'number', dequeue: '→ number, or empty', peek: '→ number, or empty' },
     refusal: 'the collection was empty',
     make: () => priorityQueue(),
   },
   {
     name: 'stack',
     summary: 'a stack',
-    functions: { push: 'value', pop: '→ value, or empty' },
+    functions: { push: 'value', pop: '→ value, or empty', peek: '→ value, or empty' },
     refusal: 'the collection was empty',
     make: () => stack(),
   },
@@ -137,7 +151,7 @@ const MODEL_ENTRIES: readonly ModelEntry[] = [
     summary: 'a set',
     functions: { add: 'value', remove: 'value', contains: 'value → true or false', read: '→ [value, …]' },
     refusal: 'the set does not contain the value',
-    make: () => set(),
+    make: (options) => set(options),
   },
   {
     name: 'counter',

@@ -3,14 +3,15 @@
  * elements, and a dequeue of unknown outcome removes the smallest.
  */
 import type { Model } from '../model.ts';
+import { containerHints, withoutRemoving } from './container.ts';
 import { iterateElements, EMPTY_LIST, prepend, sameList, type List } from './list.ts';
-import { partitionByKey, describeStep, keyOf, removedElement, type Answer } from './observe.ts';
+import { partitionByKey, describeStep, keyOf, type Answer } from './observe.ts';
 import { removeHead } from './stack.ts';
 import { describeValue } from './value.ts';
 
 export type PriorityQueueInput = { readonly key?: string } & (
   | { readonly f: 'enqueue'; readonly value: number }
-  | { readonly f: 'dequeue' }
+  | { readonly f: 'dequeue' | 'peek' }
 );
 
 /** Creates the model of a queue of numbers that returns the smallest first. */
@@ -24,6 +25,8 @@ export function priorityQueue(): Model<List, PriorityQueueInput, Answer> {
           return insertSorted(state, input.value);
         case 'dequeue':
           return removeHead(state, output);
+        case 'peek':
+          return withoutRemoving(state, removeHead(state, output));
         default:
           throw new TypeError(`a priority queue has no operation ${JSON.stringify(input)}`);
       }
@@ -32,10 +35,7 @@ export function priorityQueue(): Model<List, PriorityQueueInput, Answer> {
     hash: ({ hash }) => hash,
     partition: partitionByKey,
     keyOf,
-    effect(input, output) {
-      if (input.f === 'enqueue' || output === undefined) return { kind: 'update' };
-      return removedElement(output) === null ? { kind: 'read', state: EMPTY_LIST } : undefined;
-    },
+    ...containerHints('least', 'enqueue', EMPTY_LIST),
     describeOperation: (input, output) => describeStep(input, output, 'empty'),
     describeState: (state) => describeValue([...iterateElements(state)]),
   };

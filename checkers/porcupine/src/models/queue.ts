@@ -6,7 +6,7 @@
  * both ends are cheap to access. The hash does not depend on how the elements are split between the lists.
  */
 import { ILLEGAL, type Illegal, type Model } from '../model.ts';
-import { createCollectionDescriptor } from './container.ts';
+import { containerHints, withoutRemoving } from './container.ts';
 import {
   iterateElements,
   EMPTY_LIST,
@@ -22,7 +22,7 @@ import { describeValue, sameValue, type Value } from './value.ts';
 
 export type QueueInput = { readonly key?: string } & (
   | { readonly f: 'enqueue'; readonly value: Value }
-  | { readonly f: 'dequeue' }
+  | { readonly f: 'dequeue' | 'peek' }
 );
 
 export interface QueueState {
@@ -47,6 +47,8 @@ export function fifoQueue(): Model<QueueState, QueueInput, Answer> {
           return enqueue(state, input.value);
         case 'dequeue':
           return dequeue(state, output);
+        case 'peek':
+          return withoutRemoving(state, dequeue(state, output));
         default:
           throw new TypeError(`a queue has no operation ${JSON.stringify(input)}`);
       }
@@ -55,11 +57,7 @@ export function fifoQueue(): Model<QueueState, QueueInput, Answer> {
     hash: ({ hash }) => hash,
     partition: partitionByKey,
     keyOf,
-    collection: createCollectionDescriptor('fifo', 'enqueue'),
-    effect(input, output) {
-      if (input.f === 'enqueue' || output === undefined) return { kind: 'update' };
-      return removedElement(output) === null ? { kind: 'read', state: EMPTY_QUEUE } : undefined;
-    },
+    ...containerHints('fifo', 'enqueue', EMPTY_QUEUE),
     describeOperation: (input, output) => describeStep(input, output, 'empty'),
     describeState: (state) => describeValue(listElementsOldestFirst(state)),
   };

@@ -1,18 +1,18 @@
 /**
  * A set with `add`, `remove`, `contains` and `read`, which returns all elements in any order.
  *
- * Adding a present element or removing an absent element is legal and changes nothing. A read that returns a duplicate
+ * Adding a present element or removing an absent element changes nothing, and only such an update may return false. A read that returns a duplicate
  * is illegal. If the history has no `read`, elements are independent.
  */
 import {
   ILLEGAL,
   type CollectionEvent,
-  type ElementKey,
   type Effect,
   type Model,
   type Operation,
   type Partition,
 } from '../model.ts';
+import { elementOf } from './container.ts';
 import { partitionByKey, describeStep, keyOf, type Answer } from './observe.ts';
 import {
   entries,
@@ -35,17 +35,34 @@ export type SetInput = { readonly key?: string } & (
 /** The elements, keyed by serialized value. */
 export type SetState = TextMap<true>;
 
+interface SetOptions {
+  /** The functions that return true only if they changed the set. For the others, true may just mean "done". */
+  readonly reportsChange?: readonly ('add' | 'remove')[];
+}
+
 /** Creates the model of a set with `add`, `remove`, `contains` and `read`. */
-export function set(): Model<SetState, SetInput, Answer> {
+export function set({ reportsChange = [] }: SetOptions = {}): Model<SetState, SetInput, Answer> {
+  /** Returns whether an update changed the set, or undefined if its result does not say. */
+  const changeOf = (input: SetInput, output: Answer | undefined): boolean | undefined => {
+    const result = output?.value;
+    if (typeof result !== 'boolean' || (input.f !== 'add' && input.f !== 'remove')) return undefined;
+    // A result that equals the element may only repeat it.
+    return reportsChange.includes(input.f) || (!result && input.value !== false) ? result : undefined;
+  };
+
   return {
     name: 'set',
     init: () => null,
     step(state, input, output) {
       switch (input.f) {
         case 'add':
-          return put(state, describeValue(input.value), true);
-        case 'remove':
-          return removeKey(state, describeValue(input.value));
+        case 'remove': {
+          const text = describeValue(input.value);
+          const isChange = (get(state, text) === true) === (input.f === 'remove');
+          if ((changeOf(input, output) ?? isChange) !== isChange) return ILLEGAL;
+          if (!isChange) return state;
+          return input.f === 'add' ? put(state, text, true) : removeKey(state, text);
+        }
         case 'contains': {
           const found = get(state, describeValue(input.value)) === true;
           return output === undefined || found === membershipResult(output) ? state : ILLEGAL;
@@ -62,9 +79,20 @@ export function set(): Model<SetState, SetInput, Answer> {
     hash: hashOf,
     partition: (history) => partitionByKey(history).flatMap(partitionByElement),
     keyOf,
-    collection: { kind: 'set', event: getCollectionEvent },
-    pure: (input) => input.f === 'read' || input.f === 'contains',
-    effect: getOperationEffect,
+    collection: {
+      kind: 'set',
+      event(input, output) {
+        const isChange = changeOf(input, output);
+        if (isChange === undefined || input.f === 'read') return getCollectionEvent(input, output);
+        return isChange
+          ? undefined
+          : { kind: input.f === 'add' ? 'present' : 'absent', element: elementOf(input.value) };
+      },
+    },
+    pure: (input, output) =>
+      input.f === 'read' || input.f === 'contains' || changeOf(input, output) === false,
+    effect: (input, output) =>
+      changeOf(input, output) === undefined ? getOperationEffect(input, output) : undefined,
     describeOperation: (input, output) => describeStep(input, output, 'no'),
     describeState: (state) => `{${[...entries(state)].map(([text]) => text).join(',')}}`,
   };
@@ -93,11 +121,6 @@ function getCollectionEvent(input: SetInput, output: Answer | undefined): Collec
   if (!isList(seen)) return undefined;
   const elements = seen.map(elementOf);
   return new Set(elements).size === elements.length ? { kind: 'whole', elements } : undefined;
-}
-
-/** Numbers are used as keys directly, which is faster and cannot collide with the string keys of other elements. */
-function elementOf(value: Value): ElementKey {
-  return typeof value === 'number' ? value : describeValue(value);
 }
 
 function membershipResult({ value, ok }: Answer): boolean {

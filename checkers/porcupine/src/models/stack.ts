@@ -3,14 +3,14 @@
  * empty. A pop of unknown outcome removes the top element, if any.
  */
 import { ILLEGAL, type Illegal, type Model } from '../model.ts';
-import { createCollectionDescriptor } from './container.ts';
+import { containerHints, withoutRemoving } from './container.ts';
 import { iterateElements, EMPTY_LIST, prepend, sameList, type List } from './list.ts';
 import { partitionByKey, describeStep, keyOf, removedElement, type Answer } from './observe.ts';
 import { describeValue, sameValue, type Value } from './value.ts';
 
 export type StackInput = { readonly key?: string } & (
   | { readonly f: 'push'; readonly value: Value }
-  | { readonly f: 'pop' }
+  | { readonly f: 'pop' | 'peek' }
 );
 
 /** Creates the model of a stack with `push` and `pop`. */
@@ -24,6 +24,8 @@ export function stack(): Model<List, StackInput, Answer> {
           return prepend(input.value, state);
         case 'pop':
           return removeHead(state, output);
+        case 'peek':
+          return withoutRemoving(state, removeHead(state, output));
         default:
           throw new TypeError(`a stack has no operation ${JSON.stringify(input)}`);
       }
@@ -32,11 +34,7 @@ export function stack(): Model<List, StackInput, Answer> {
     hash: ({ hash }) => hash,
     partition: partitionByKey,
     keyOf,
-    collection: createCollectionDescriptor('lifo', 'push'),
-    effect(input, output) {
-      if (input.f === 'push' || output === undefined) return { kind: 'update' };
-      return removedElement(output) === null ? { kind: 'read', state: EMPTY_LIST } : undefined;
-    },
+    ...containerHints('lifo', 'push', EMPTY_LIST),
     describeOperation: (input, output) => describeStep(input, output, 'empty'),
     describeState: (state) => describeValue([...iterateElements(state)]),
   };

@@ -8,7 +8,7 @@ import { ILLEGAL, type Collection, type Model } from '../model.ts';
 export type Kind = Collection<unknown, unknown>['kind'];
 
 export interface CollectionInput {
-  readonly f: 'insert' | 'remove' | 'whole' | 'contains';
+  readonly f: 'insert' | 'remove' | 'peek' | 'whole' | 'contains';
   readonly value?: number;
 }
 
@@ -28,20 +28,23 @@ export function createCollectionModel(kind: Kind): CollectionModel {
     name: kind,
     init: () => [],
     step(state, { f, value }, output) {
+      if (f === 'insert' && kind === 'least') return [...state, value!].sort((a, b) => a! - b!);
       if (f === 'insert') return kind === 'set' && state.includes(value!) ? state : [...state, value!];
       if (f === 'whole')
         return output === undefined || equalsElements(state, output.values!) ? state : ILLEGAL;
       if (f === 'contains')
         return output === undefined || output.found === state.includes(value!) ? state : ILLEGAL;
       if (output === undefined) {
+        if (f === 'peek') return state;
         if (kind === 'bag') return sizeOf(state) === 0 ? state : [...state, null];
         return kind === 'lifo' ? state.slice(0, -1) : state.slice(1);
       }
       if (output.value === null) return sizeOf(state) === 0 ? [] : ILLEGAL;
-      const at = kind === 'fifo' ? 0 : kind === 'lifo' ? state.length - 1 : state.indexOf(output.value!);
+      const at = kind === 'bag' ? state.indexOf(output.value!) : kind === 'lifo' ? state.length - 1 : 0;
       if (at < 0 || state[at] !== output.value) return ILLEGAL;
       const left = state.toSpliced(at, 1);
-      return left.every((_, i) => sizeOf(left.slice(0, i + 1)) >= 0) ? left : ILLEGAL;
+      if (left.some((_, i) => sizeOf(left.slice(0, i + 1)) < 0)) return ILLEGAL;
+      return f !== 'peek' ? left : kind === 'bag' ? [...left, output.value!] : state;
     },
     equal: (a, b) => a.length === b.length && a.every((value, i) => value === b[i]),
     hash: (state) => state.join(),
@@ -52,8 +55,8 @@ export function createCollectionModel(kind: Kind): CollectionModel {
         if (f === 'whole') return output ? { kind: 'whole', elements: output.values! } : { kind: 'noop' };
         if (f === 'contains')
           return output ? { kind: output.found ? 'present' : 'absent', element: value! } : { kind: 'noop' };
-        if (output === undefined) return { kind: 'take' };
-        return output.value === null ? { kind: 'empty' } : { kind: 'remove', element: output.value! };
+        if (output === undefined) return { kind: f === 'peek' ? 'noop' : 'take' };
+        return output.value === null ? { kind: 'empty' } : { kind: f, element: output.value! };
       },
     },
   };

@@ -17,7 +17,7 @@ export function firstDisagreement<S, I, O>(
   const definition = createCollectionModel(kind);
   const numbers = new Map<ElementKey, number>();
   const numberOf = (element: ElementKey): number => {
-    const number = numbers.get(element) ?? numbers.size;
+    const number = kind === 'least' ? Number(element) : (numbers.get(element) ?? numbers.size);
     numbers.set(element, number);
     return number;
   };
@@ -46,7 +46,8 @@ function toCollectionStep(
     case 'insert':
       return [{ f: 'insert', value: numberOf(event.element) }, {}];
     case 'remove':
-      return [{ f: 'remove' }, { value: numberOf(event.element) }];
+    case 'peek':
+      return [{ f: event.kind }, { value: numberOf(event.element) }];
     case 'empty':
       return [{ f: 'remove' }, { value: null }];
     case 'take':

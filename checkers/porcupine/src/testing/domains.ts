@@ -44,8 +44,8 @@ const registerDomain: ModelTestDomain = {
 
 function containerDomain(put: string, take: string, values: readonly Value[]): ModelTestDomain {
   return {
-    inputs: [...inputsFor(put, values), ...repeatInput(values.length, take)],
-    answers: ({ f }) => getAnswersForFunction(f, { [take]: [...valuesToAnswers(values), REFUSED_ANSWER] }),
+    inputs: [...inputsFor(put, values), ...repeatInput(values.length, take), { f: 'peek' }],
+    answers: ({ f }) => (f === put ? [OK_ANSWER] : [...valuesToAnswers(values), REFUSED_ANSWER]),
   };
 }
 
@@ -64,6 +64,24 @@ const lockDomain: ModelTestDomain = {
 export const testDomainsByModel: Readonly<Record<string, ModelTestDomain>> = {
   register: registerDomain,
   'cas-register': registerDomain,
+  'versioned-register': {
+    inputs: [
+      ...repeatInput(3, 'read'),
+      ...inputsFor('write', [
+        [null, 1],
+        [null, 2],
+      ]),
+      ...inputsFor('cas', [
+        [null, [1, 2]],
+        [null, [2, 1]],
+      ]),
+    ],
+    answers({ f, value }) {
+      const values = f === 'read' ? [null, 1, 2] : [(value as readonly Value[])[1]!];
+      const pairs = [null, 1, 2, 3].flatMap((version) => values.map((one) => [version, one]));
+      return [...valuesToAnswers(pairs), ...(f === 'cas' ? [REFUSED_ANSWER] : [])];
+    },
+  },
   'multi-register': {
     inputs: [
       ...inputsFor('write', [{ x: 1 }, { y: 2 }, { x: 1, y: 2 }, { x: 2, y: null }]),
@@ -118,12 +136,15 @@ export const testDomainsByModel: Readonly<Record<string, ModelTestDomain>> = {
   'priority-queue': containerDomain('enqueue', 'dequeue', [1, 2, 3]),
   stack: containerDomain('push', 'pop', [1, 2, 3]),
   set: {
+    options: { reportsChange: ['add'] },
     inputs: [
       ...['add', 'remove', 'contains'].flatMap((f) => inputsFor(f, [1, 2])),
       ...repeatInput(2, 'read'),
     ],
     answers: ({ f }) =>
       getAnswersForFunction(f, {
+        add: [OK_ANSWER, OK_ANSWER, ...valuesToAnswers([true, false])],
+        remove: [OK_ANSWER, ...valuesToAnswers([true, false])],
         contains: valuesToAnswers([true, false]),
         read: [OK_ANSWER, ...valuesToAnswers([...SET_VALUES, [1, 1]])],
       }),

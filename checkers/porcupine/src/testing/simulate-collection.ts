@@ -12,7 +12,8 @@ export interface CollectionSimulation {
   readonly kind: Kind;
   readonly operations: number;
   readonly clients: number;
-  readonly weights: Readonly<Record<Exclude<CollectionInput['f'], 'contains'>, number>> & {
+  readonly weights: Readonly<Record<Exclude<CollectionInput['f'], 'contains' | 'peek'>, number>> & {
+    readonly peek?: number;
     readonly contains?: number;
   };
   /** The share of operations of unknown outcome. */
@@ -42,7 +43,7 @@ interface PlannedOperation extends CollectionOperation {
 
 /** Chooses the times of all operations. After an unknown outcome, the client continues as a new process. */
 function scheduleOperations(
-  { operations, clients, weights, unknownOutcomeShare }: CollectionSimulation,
+  { kind, operations, clients, weights, unknownOutcomeShare }: CollectionSimulation,
   random: Random,
 ): PlannedOperation[] {
   const free = Array.from({ length: clients }, (_, process) => ({ process, at: random.fraction() * 10 }));
@@ -57,8 +58,8 @@ function scheduleOperations(
     client.at = lost ? call + CLIENT_TIMEOUT : returned + random.fraction() * 2;
     if (lost) client.process = processes++;
     const hasNoEffect = lost && random.fraction() < 0.5;
-    const f = random.pickWeighted({ contains: 0, ...weights });
-    const value = f === 'contains' ? random.int(id + 1) : id;
+    const f = random.pickWeighted({ contains: 0, peek: 0, ...weights });
+    const value = f === 'contains' ? random.int(id + 1) : kind === 'least' ? scatter(id) : id;
     const input = f === 'insert' || f === 'contains' ? { f, value } : { f };
     return {
       id,
@@ -70,6 +71,11 @@ function scheduleOperations(
       effect: hasNoEffect ? Infinity : effect,
     };
   });
+}
+
+/** Maps ids to distinct priorities in no particular order. The first eight ids keep their range. */
+function scatter(id: number): number {
+  return id < 8 ? (id * 5) % 8 : 8 + ((id * 7919) % 1_000_003);
 }
 
 class CollectionState {
@@ -88,14 +94,17 @@ class CollectionState {
     if (f === 'whole') return { values: [...this.#elements] };
     if (f === 'contains') return { found: this.#elements.includes(value!) };
     if (f === 'remove') return { value: this.#remove() ?? null };
+    if (f === 'peek')
+      return { value: this.#elements.at(this.#kind === 'fifo' ? this.#removedCount : -1) ?? null };
     this.#elements.push(value!);
+    if (this.#kind === 'least') this.#elements.sort((a, b) => b - a);
     return {};
   }
 
   #remove(): number | undefined {
     if (this.#kind === 'fifo')
       return this.#removedCount < this.#elements.length ? this.#elements[this.#removedCount++] : undefined;
-    if (this.#kind === 'lifo' || this.#elements.length === 0) return this.#elements.pop();
+    if (this.#kind !== 'bag' || this.#elements.length === 0) return this.#elements.pop();
     const at = this.#random.int(this.#elements.length);
     const removed = this.#elements[at];
     this.#elements[at] = this.#elements.at(-1)!;

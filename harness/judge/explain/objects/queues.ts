@@ -17,6 +17,7 @@ export type RemovalOrder = 'fifo' | 'lifo' | 'least' | 'any';
 
 interface QueueOperations {
   readonly failingOperation: ObservedOperation;
+  readonly verb: 'pushed' | 'enqueued';
   readonly puts: readonly ObservedOperation[];
   /** Dequeues or pops that returned an element. */
   readonly removals: readonly ObservedOperation[];
@@ -28,15 +29,15 @@ export function explainQueue(
   { failingOperation, operations }: ViolationInput,
   order: RemovalOrder,
 ): ViolationText | undefined {
-  if (failingOperation.f !== 'dequeue' && failingOperation.f !== 'pop') return undefined;
+  const take = order === 'lifo' ? 'pop' : 'dequeue';
+  if (failingOperation.f !== take && failingOperation.f !== 'peek') return undefined;
   const takers = operations.filter(
     (operation) =>
-      operation.f === failingOperation.f &&
-      operation !== failingOperation &&
-      operation.op < failingOperation.end,
+      operation.f === take && operation !== failingOperation && operation.op < failingOperation.end,
   );
   const moves: QueueOperations = {
     failingOperation,
+    verb: order === 'lifo' ? 'pushed' : 'enqueued',
     puts: operations.filter(({ f }) => f === 'enqueue' || f === 'push'),
     removals: takers.filter((operation) => operation.outcome === 'ok' && operation.result !== null),
     unknownTakes: takers.filter((operation) => operation.outcome === 'unknown'),
@@ -50,13 +51,10 @@ export function explainQueue(
   );
 }
 
-const putVerb = ({ f }: ObservedOperation): string => (f === 'pop' ? 'pushed' : 'enqueued');
-
 function explainImpossibleElement(
   element: Json,
-  { failingOperation, puts }: QueueOperations,
+  { failingOperation, verb, puts }: QueueOperations,
 ): ViolationText | undefined {
-  const verb = putVerb(failingOperation);
   const attempts = puts.filter(({ value }) => isSameValue(value, element));
   const values = puts.filter(mayTakeEffect).map(({ value }) => value);
   return explainImpossibleOrigin(attempts, failingOperation, {
@@ -71,7 +69,7 @@ function explainImpossibleElement(
 
 function explainDuplicateRemoval(
   element: Json,
-  { failingOperation, puts, removals }: QueueOperations,
+  { failingOperation, verb, puts, removals }: QueueOperations,
 ): ViolationText | undefined {
   // Count only removals that ended before `failingOperation`: a later removal may have taken a copy that was added later.
   const before = removals.filter(
@@ -87,9 +85,9 @@ function explainDuplicateRemoval(
   const timesText = before.length === 1 ? '' : ` ${formatTimes(before.length)}, including`;
   const bound = elementPuts.every((operation) => operation.end < failingOperation.end) ? '' : 'at most ';
   return {
-    pattern: 'duplicate element',
+    pattern: failingOperation.f === 'peek' ? 'removed element' : 'duplicate element',
     sentences: [
-      `${displayValue(element)} had already been returned${timesText} to ${describeProcess(lastCompleted(before)!)}. It was ${putVerb(failingOperation)} ${bound}${formatTimes(elementPuts.length)} by then.`,
+      `${displayValue(element)} had already been returned${timesText} to ${describeProcess(lastCompleted(before)!)}. It was ${verb} ${bound}${formatTimes(elementPuts.length)} by then.`,
     ],
   };
 }
@@ -136,7 +134,7 @@ function explainFalselyEmpty(moves: QueueOperations): ViolationText | undefined 
   const left =
     taken === 0
       ? 'had not been removed'
-      : `had been ${putVerb(failingOperation)} at least ${formatTimes(puts.length)} and removed at most ${formatTimes(taken)}`;
+      : `had been ${moves.verb} at least ${formatTimes(puts.length)} and removed at most ${formatTimes(taken)}`;
   return {
     pattern: 'wrongly empty',
     sentences: [

@@ -14,9 +14,15 @@ import {
 } from '../phrases.ts';
 import { isSameValue, formatValueList, displayValue, canonicalText } from '../value.ts';
 
-export function explainSet({ failingOperation, operations }: ViolationInput): ViolationText | undefined {
-  if (failingOperation.f === 'contains') {
-    return failingOperation.result === true
+export function explainSet({ failingOperation, operations: all }: ViolationInput): ViolationText | undefined {
+  const { f, result } = failingOperation;
+  // An update that returned false changed nothing, and no update can have found its own effect.
+  const operations = all.filter(
+    (one) =>
+      !isUpdate(one) || (one.op !== failingOperation.op && (one.result !== false || one.value === false)),
+  );
+  if (f === 'contains' || isUpdate(failingOperation)) {
+    return result === (f !== 'add')
       ? explainUnexpectedElement([failingOperation.value], failingOperation, operations)
       : explainMissingElement(new Set(), failingOperation, operations, [failingOperation.value]);
   }
@@ -35,6 +41,10 @@ export function explainSet({ failingOperation, operations }: ViolationInput): Vi
     explainMissingElement(readElements, failingOperation, operations) ??
     explainIncomparableReads(readElements, failingOperation, operations)
   );
+}
+
+function isUpdate({ f }: ObservedOperation): boolean {
+  return f === 'add' || f === 'remove';
 }
 
 function explainDuplicateElement(elements: readonly Json[]): ViolationText | undefined {

@@ -34,14 +34,21 @@ const registerDomain: ModelDomain = {
   answers: { read: answersWithValues(null, 1, 2, 3), cas: CAS_ANSWERS },
 };
 const queueDomain = (put: string, take: string): ModelDomain => ({
-  steps: [...stepsWithValues(put, 1, 2, 3), { f: take }, { f: take }, { f: take }],
-  answers: { [take]: [...answersWithValues(1, 2, 3), { ok: false }] },
+  steps: [...stepsWithValues(put, 1, 2, 3), { f: take }, { f: take }, { f: take }, { f: 'peek' }],
+  answers: { [take]: [...answersWithValues(1, 2, 3), { ok: false }], peek: answersWithValues(1, 2, 3, null) },
 });
 const lockDomain: ModelDomain = { steps: [{ f: 'acquire' }, { f: 'release' }], answers: {} };
 
 export const modelDomains: { readonly [model: string]: ModelDomain } = {
   register: registerDomain,
   'cas-register': registerDomain,
+  'versioned-register': {
+    steps: [{ f: 'read' }, ...stepsWithValues('write', [null, 1], [null, 1])],
+    answers: {
+      read: answersWithValues([0, null], [1, 1], [2, 1]),
+      write: answersWithValues([1, 1], [2, 1], [3, 1]),
+    },
+  },
   kv: {
     steps: [
       { f: 'get' },

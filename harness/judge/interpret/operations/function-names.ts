@@ -22,7 +22,7 @@ const SYNONYMS: readonly (readonly string[])[] = [
 ];
 const KNOWN_FUNCTIONS = new Set([
   ...SYNONYMS.flat(),
-  ...'append push pop remove generate drain txn transfer tick draw echo send'.split(' '),
+  ...'append push pop peek remove generate drain txn transfer tick draw echo send'.split(' '),
 ]);
 const FUNCTIONS_WITH_ARGUMENT = new Set([
   'write',
@@ -99,7 +99,10 @@ export function resolveFunctionNames(
   const hasArgument = [...argumentShapes].some((shape) => shape !== 'nothing');
   // Do not guess for a numeric code or a name with a known, different meaning.
   if (KNOWN_FUNCTIONS.has(normalizeName(f)) || /^\d+$/.test(f)) return names;
-  const free = knownFunctions.filter((name) => !usedNames.has(name) && needsArgument(name) === hasArgument);
+  // Most histories of a queue have no `peek`, so its absence is no evidence.
+  const free = knownFunctions.filter(
+    (name) => !usedNames.has(name) && name !== 'peek' && needsArgument(name) === hasArgument,
+  );
   if (free.length === 1) names.set(f, free[0]!);
   return names;
 }

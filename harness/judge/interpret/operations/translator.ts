@@ -21,6 +21,8 @@ export interface TranslationSettings {
   readonly hasLateArguments: boolean;
   /** For a user's model: the name of a function says nothing about its argument or result. */
   readonly isPlain?: boolean;
+  /** Whether an update may return false because it had nothing to change. */
+  readonly isFalseAResult?: boolean;
   /** Converts sets, steps and failed compare-and-sets to the form that the model expects. */
   readonly convertOp: ((op: Op) => Op) | undefined;
   /** Returns an error message if the model cannot interpret the op. */
@@ -126,7 +128,7 @@ export class Translator {
   }
 
   #complete(op: Op): string | undefined {
-    if (this.#settings.isPlain) return this.#validateAndEmit(op);
+    if (this.#settings.isPlain || this.#settings.isFalseAResult) return this.#validateAndEmit(op);
     const { type, f, value } = op;
     const hasWrittenFalse =
       this.#processesWritingFalse.size > 0 && this.#processesWritingFalse.delete(op.process);
