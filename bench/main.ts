@@ -12,6 +12,7 @@ const built = (path: string): string => fileURLToPath(new URL(path, import.meta.
 
 const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   check: { measures: 'checking linearizability' },
+  hard: { measures: 'checking hard histories, beside Porcupine' },
   logs: { measures: 'checking the histories in a checkout of Porcupine' },
   guarantees: { measures: 'checking causal consistency' },
   transactions: {

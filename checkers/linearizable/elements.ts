@@ -44,8 +44,9 @@ function mergeElementResults(
   elements: readonly CheckedPartition[],
 ): CheckedPartition {
   const byId = new Map(operations.map((operation) => [operation.id, operation]));
-  const failedAt = ({ blocked }: CheckedPartition): number =>
-    blocked === undefined ? Infinity : byId.get(blocked)!.return;
+  const isAnyExplained = elements.some(({ counterexample }) => counterexample);
+  const failedAt = ({ blocked, counterexample }: CheckedPartition): number =>
+    blocked === undefined || (isAnyExplained && !counterexample) ? Infinity : byId.get(blocked)!.return;
   const worst = elements.reduce((a, b) =>
     (VERDICT_RANK[b.verdict] - VERDICT_RANK[a.verdict] || failedAt(b) - failedAt(a)) < 0 ? b : a,
   );

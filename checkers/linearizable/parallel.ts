@@ -38,7 +38,7 @@ const GROUPS_PER_THREAD = 16;
 /** The prefix of the reason for a key whose thread died. */
 const THREAD_EXITED = 'the worker thread exited';
 
-export interface ParallelOptions extends Omit<CheckOptions, 'onProgress' | 'exhaustive'> {
+export interface ParallelOptions extends Omit<CheckOptions, 'onProgress' | 'exhaustive' | 'earliestOnly'> {
   readonly signal?: AbortSignal;
   /** A value of `performance.now()` that shortens `timeout`, if reading has used part of the time. */
   readonly deadline?: number | undefined;
@@ -48,7 +48,7 @@ export interface ParallelOptions extends Omit<CheckOptions, 'onProgress' | 'exha
   readonly onProgress?: (decided: number, keys: number) => void;
   /** The total time in ms for the first attempt, without threads. */
   readonly firstTry?: number;
-  /** Set if only the earliest violation is shown. No thread then works on the counterexample of another key. */
+  /** Set if only the earliest violation is shown. The other keys may then have no counterexample. */
   readonly showsOneKey?: boolean;
   /** The options with which the model was created, so that threads can recreate it by name. */
   readonly modelOptions?: ModelOptions;
@@ -82,13 +82,19 @@ export async function checkInParallel<S, I, O>(
     Math.min(options.memory ?? DEFAULT_MEMORY_BYTES, spare / searches);
   const { model, partitions } = recording;
   const keys = partitions.length;
+  // A thread would start a single key again. A supervised check can be interrupted without one.
+  const isAlone = keys === 1 && spareMemory !== undefined;
   const threaded =
-    startThreads && createModelByName(model.name) !== undefined && spare >= 2 * THREAD_MEMORY_BYTES;
+    startThreads &&
+    !isAlone &&
+    createModelByName(model.name) !== undefined &&
+    spare >= 2 * THREAD_MEMORY_BYTES;
   const firstTry = threaded
     ? (tryFor ?? FIRST_TRY_MS + FIRST_TRY_MS_PER_OPERATION * recording.length + FIRST_TRY_MS_PER_KEY * keys)
     : timeout;
   const first = checkRecording(recording, {
     ...options,
+    earliestOnly: showsOneKey === true,
     audit: false, // `user-model/audit.ts` does that
     timeout: Math.min(firstTry, timeout),
     memory: memoryFor(1),
@@ -127,7 +133,7 @@ export async function checkInParallel<S, I, O>(
             label: partitions[key]!.label,
             operations: partitions[key]!.operations,
           })),
-          options: threadOptionsOf({ ...options, memory }, share),
+          options: threadOptionsOf({ ...options, memory, earliestOnly: showsOneKey === true }, share),
         };
         const before = group.map((key) => results[key]!);
         const after = (await Promise.race([checkInThread(pool, task, before, signal), overdue])) ?? before;
@@ -161,10 +167,10 @@ export async function checkInParallel<S, I, O>(
 
 /** Selects the options for a worker thread. Options of other checkers may not be cloneable. */
 function threadOptionsOf(
-  { memory, witness, counterexample, longest, algorithm }: CheckOptions,
+  { memory, witness, counterexample, earliestOnly, longest, algorithm }: CheckOptions,
   timeout: number,
 ): PartitionTask['options'] {
-  const checkOptions = { memory, witness, counterexample, longest, algorithm };
+  const checkOptions = { memory, witness, counterexample, earliestOnly, longest, algorithm };
   return {
     timeout,
     ...Object.fromEntries(Object.entries(checkOptions).filter(([, value]) => value !== undefined)),

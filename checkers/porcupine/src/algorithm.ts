@@ -4,6 +4,7 @@
  */
 import type { Budget } from './budget.ts';
 import type { PartitionOperations, Model } from './model.ts';
+import type { AlgorithmName } from './result.ts';
 import type { Columns } from './structures/rows.ts';
 import type { History, UndecidedResult } from './zones/history.ts';
 
@@ -48,7 +49,20 @@ export interface RowLinearization {
   readonly initialState: number;
 }
 
+/** A search that can be interrupted. */
+export interface ResumableAlgorithm {
+  /** Does about `work` units of work. Returns undefined if it needs more. Throws `OutOfBudget`. */
+  resume(work: number): AlgorithmResult | undefined;
+  progress(): Progress;
+  /** As in `progress`, but cheap. */
+  readonly explainedCount: number;
+  /** Approximate memory use. */
+  readonly bytes: number;
+}
+
 export interface Algorithm {
+  /** Set if the algorithm delegates to others, and one of those has decided. */
+  readonly decidedBy?: { readonly name: AlgorithmName; readonly why: string } | undefined;
   /** Throws `OutOfBudget`. */
   run(): AlgorithmResult;
   /** Returns the progress made. Call after `run` has returned or thrown. */
@@ -63,6 +77,8 @@ export interface Progress {
    * examined.
    */
   readonly isMaximal?: boolean;
+  /** True if the history is known to be invalid up to the last return among the result's suspects. */
+  readonly isInvalidUpToSuspects?: boolean;
   /** Ids of a few operations that prove that the next completion cannot be linearized, if such a proof is known. */
   readonly suspects?: readonly number[];
   /** Operation ids, in linearization order, of the history prefix that is known to be linearizable. */
@@ -70,6 +86,8 @@ export interface Progress {
   /** Maps the id of an operation of unknown outcome to how often that operation or an equivalent one was tried. */
   readonly attemptCounts?: ReadonlyMap<number, number>;
 }
+
+export const NO_PROGRESS: Progress = { explainedCount: 0, longestLinearization: [] };
 
 /**
  * Creates an algorithm. `givenOperations.operations` may be collected lazily, so access it only if needed. `read` returns the

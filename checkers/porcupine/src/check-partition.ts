@@ -1,5 +1,5 @@
 /** Checks one partition, verifies the witness of a valid one, and explains an invalid or undecided one. */
-import type { AlgorithmResult, Progress, HistoryOrUndecided } from './algorithm.ts';
+import { NO_PROGRESS, type AlgorithmResult, type Progress, type HistoryOrUndecided } from './algorithm.ts';
 import { Budget, OutOfBudget, withCurrentBudget } from './budget.ts';
 import { algorithmsForSubhistory, chooseAlgorithms } from './choose.ts';
 import { costliestOperations } from './costly.ts';
@@ -9,7 +9,7 @@ import { FirstToDecide } from './first-to-decide.ts';
 import { CONTRADICTORY } from './structures/kinds.ts';
 import type { Model, Operation } from './model.ts';
 import { firstViolation } from './counterexample/prefix.ts';
-import type { CheckedPartition, CheckOptions, UnknownReason } from './result.ts';
+import type { CheckedPartition, CheckOptions, Counterexample, UnknownReason } from './result.ts';
 import type { Rows } from './structures/rows.ts';
 import { ScratchArena } from './structures/scratch.ts';
 import type { LazyPartition } from './split.ts';
@@ -22,6 +22,11 @@ import { adviceOnEqual, hashOfIdentity } from './structures/content.ts';
 const IDENTITY_TICKS_PER_OPERATION = 20;
 const IDENTITY_BASE_TICKS = 2000;
 
+/** With the option `earliestOnly`, the counterexample of an invalid partition is left to the caller. */
+export interface PartitionResult extends CheckedPartition {
+  readonly explain?: (budget: Budget) => Counterexample;
+}
+
 export function checkPartition<S, I, O>(
   model: Model<S, I, O>,
   part: LazyPartition<I, O>,
@@ -29,7 +34,7 @@ export function checkPartition<S, I, O>(
   options: CheckOptions,
   budget: Budget,
   scratch: ScratchArena,
-): CheckedPartition {
+): PartitionResult {
   return withCurrentBudget(budget, () => {
     const result = decidePartition(model, part, rows, options, budget, scratch);
     if (model.equal || model.effect || (result.verdict !== 'invalid' && result.reason?.kind !== 'internal'))
@@ -136,8 +141,6 @@ function whyNotLinearization<S, I, O>(
   return fault && verificationErrors[fault.kind](part.operations[fault.operation]?.id ?? fault.operation);
 }
 
-const NO_PROGRESS: Progress = { explainedCount: 0, longestLinearization: [] };
-
 /** Builds an `unknown` result with no progress, because partial results cannot be trusted after an internal error. */
 function internalErrorResult<S, I, O>(
   model: Model<S, I, O>,
@@ -160,7 +163,7 @@ function whyInvalid<S, I, O>(
   options: CheckOptions,
   budget: Budget,
   verdictWork: number,
-): Pick<CheckedPartition, 'longest' | 'blocked' | 'counterexample'> & { verdict: 'invalid' } {
+): Pick<PartitionResult, 'longest' | 'blocked' | 'counterexample' | 'explain'> & { verdict: 'invalid' } {
   let progress = NO_PROGRESS;
   try {
     progress = decision.progress();
@@ -169,13 +172,16 @@ function whyInvalid<S, I, O>(
       new FirstToDecide(choices, model, { operations: prefix }, allowed).run();
     const violation = firstViolation(model, operations, progress, suspects, decide, budget);
     const lacksSupplier = decision.chosenAlgorithm.name === 'jit' && violation.suspects.length > 0;
+    const explain = (allowed: Budget): Counterexample =>
+      withCurrentBudget(allowed, () =>
+        buildCounterexample(model, { ...violation, lacksSupplier }, allowed, verdictWork),
+      );
     return {
       verdict: 'invalid',
       longest: violation.longestLinearization,
       blocked: violation.blockedOperation.id,
-      ...(options.counterexample && {
-        counterexample: buildCounterexample(model, { ...violation, lacksSupplier }, budget, verdictWork),
-      }),
+      ...(options.counterexample &&
+        (options.earliestOnly ? { explain } : { counterexample: explain(budget) })),
     };
   } catch (error) {
     if (!(error instanceof OutOfBudget)) throw error;

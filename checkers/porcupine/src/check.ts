@@ -24,7 +24,7 @@ import {
 import { STATE_BYTES } from './structures/states.ts';
 import { decideInTimeSlices } from './turns.ts';
 import { BYTES_PER_OPERATION } from './zones/history.ts';
-import { checkPartition } from './check-partition.ts';
+import { checkPartition, type PartitionResult } from './check-partition.ts';
 import { ProgressReporter } from './progress-reporter.ts';
 
 /** Throws `MalformedHistory`. A failed search gives the verdict `unknown`. */
@@ -132,15 +132,38 @@ function checkWithScratch<S, I, O>(
   });
   progress.decidedCount = partitions.length - open.length;
   const bySize = open.sort((a, b) => partitions[a]!.length - partitions[b]!.length);
+  let earliest:
+    | {
+        readonly at: number;
+        readonly blocked: number;
+        readonly explain: NonNullable<PartitionResult['explain']>;
+      }
+    | undefined;
+  const ownOptions =
+    options.earliestOnly && open.length === 1 ? { ...options, earliestOnly: false } : options;
+  const explainEarliest = (): void => {
+    const result = earliest && results[earliest.at]!;
+    if (result && !result.counterexample)
+      results[earliest!.at] = { ...result, counterexample: earliest!.explain(budget) };
+  };
   decideInTimeSlices(bySize, budget, (i, share) => {
+    // The last partition, and any that is tried again, may use up the time.
+    if (results[i] !== undefined || (i === bySize.at(-1) && share.remainingMs < Infinity)) explainEarliest();
     const part = partitions[i]!;
     progress.label = part.label;
-    const result = checkPartition(model, part, rowsOfPart(i), options, share, scratch);
+    let result = checkPartition(model, part, rowsOfPart(i), ownOptions, share, scratch);
+    if (result.explain) {
+      const { explain, ...rest } = result;
+      if (rest.blocked! < (earliest?.blocked ?? Infinity))
+        earliest = { at: i, blocked: rest.blocked!, explain };
+      result = rest;
+    }
     results[i] = betterResult(results[i], result);
-    if (hasTimedOut(result, options) && share.isPastDeadline) return 'late';
+    if (hasTimedOut(result, ownOptions) && share.isPastDeadline) return 'late';
     progress.decidedCount++;
     return options.exhaustive === false && result.verdict === 'invalid' ? 'enough' : 'decided';
   });
+  explainEarliest();
   progress.report();
   // Omit partitions that were skipped after an early stop.
   const checked = results.filter((result) => result !== undefined);
@@ -161,7 +184,11 @@ export function betterResult(first: CheckedPartition | undefined, retry: Checked
 }
 
 /** Returns whether more time could give the partition a verdict, or a smaller counterexample. */
-function hasTimedOut({ verdict, reason, counterexample }: CheckedPartition, options: CheckOptions): boolean {
+function hasTimedOut(
+  { verdict, reason, blocked, counterexample }: CheckedPartition,
+  options: CheckOptions,
+): boolean {
+  if (options.earliestOnly && blocked !== undefined) return false;
   if (verdict === 'invalid') return options.counterexample === true && counterexample?.minimal !== true;
   return reason?.kind === 'timeout';
 }

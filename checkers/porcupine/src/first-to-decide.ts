@@ -35,6 +35,9 @@ export class FirstToDecide<S, I, O> implements Algorithm {
       this.chosenAlgorithm = { name, make, why: [...passed, why].join('; ') };
       this.#algorithm = make(this.#model, this.#givenOperations, this.#budget, this.#readHistory);
       const answer = this.#algorithm.run();
+      const { decidedBy } = this.#algorithm;
+      if (decidedBy)
+        this.chosenAlgorithm = { name: decidedBy.name, make, why: [...passed, decidedBy.why].join('; ') };
       if (answer.kind !== 'undecided') return answer;
       passed.push(`${name}: ${answer.why}`);
     }

@@ -25,6 +25,8 @@ export interface CheckOptions {
   readonly witness?: boolean;
   /** Search for a minimal invalid sub-history of each invalid partition. */
   readonly counterexample?: boolean;
+  /** With `counterexample`: search for one only in the partition whose `blocked` is the lowest. */
+  readonly earliestOnly?: boolean;
   /** Find the longest linearizable prefix of an invalid partition. Defaults to true. Implied by `counterexample`. */
   readonly longest?: boolean;
   /**

@@ -121,7 +121,9 @@ function recheckCounterexample<S, I, O>(
   try {
     const compiledProblem = compile(model, operations, budget, hints);
     const position = keptOperations(compiledProblem).findIndex(({ id }) => id === blocked);
-    const search = new Search(compiledProblem, budget, compiledProblem.returnedAt[position]);
+    const search = new Search(compiledProblem, budget, {
+      sampledEvent: compiledProblem.returnedAt[position],
+    });
     if (search.run())
       throw new NoCounterexample(
         `a search ${hints ? 'with' : 'without'} hints finds the counterexample valid`,

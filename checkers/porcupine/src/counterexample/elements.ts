@@ -12,6 +12,8 @@ export interface HelperOperations<I, O> {
   readonly operations: readonly Operation<I, O>[];
   /** Ids of operations outside the candidate counterexample that can safely be assumed to have taken effect. */
   readonly assumedIds: ReadonlySet<number>;
+  /** True for a set in which a kept read saw the element of each other insertion, so that none can be left out. */
+  readonly areInsertionsNeeded: boolean;
 }
 
 /** Returns undefined if any operation cannot be described as a collection event. */
@@ -48,5 +50,5 @@ export function helperOperationsFor<I, O>(
     if (seen === wholes) givenIds.add(id);
     return seen > 0;
   });
-  return { operations: candidates, assumedIds: givenIds };
+  return { operations: candidates, assumedIds: givenIds, areInsertionsNeeded: kind === 'set' && isPlain };
 }

@@ -8,6 +8,7 @@
  * later, and testing each operation once is enough.
  */
 import { OutOfBudget, type Budget } from '../budget.ts';
+import { checkGrowOnlySet } from '../distinct/grow-only.ts';
 import { helperOperationsFor } from './elements.ts';
 import { rejectedOperationsAmong } from './rejects.ts';
 import { fewestExplainingOperations } from './search.ts';
@@ -133,6 +134,13 @@ class MinimalSearch<S, I, O> {
       }
       const { collection } = this.#model;
       const helpers = collection && helperOperationsFor(collection, operations, keptIds);
+      if (helpers?.areInsertionsNeeded) {
+        const insertions = helpers.operations.filter(
+          ({ id, input, output }) => !keptIds.has(id) && collection!.event(input, output)?.kind === 'insert',
+        );
+        const { kind } = checkGrowOnlySet(collection!, [...candidates, ...insertions], budget);
+        if (kind !== 'undecided') return kind === 'valid' ? insertions : undefined;
+      }
       if (helpers)
         return fewestExplainingOperations(
           this.#model,

@@ -87,6 +87,7 @@ export function firstViolation<S, I, O>(
       low = high;
     }
   };
+  if (progress.isInvalidUpToSuspects) high = Math.max(low, shown());
   if (progress.isMaximal && progress.suspects) {
     high = low;
     shownBy = progress.suspects;

@@ -6,6 +6,7 @@
  * enqueue and dequeue each element as early as possible after its predecessors.
  */
 import type { Budget } from '../budget.ts';
+import { sortByTime } from '../structures/by-time.ts';
 import type { Lifetime } from './lifetime.ts';
 
 export type FifoResult =
@@ -22,10 +23,16 @@ export type FifoResult =
  * dequeued, so B is certainly enqueued after A. So a cycle of any length implies a cycle of two elements.
  */
 export function findFifoOrder(lifetimes: readonly Lifetime[], budget: Budget): FifoResult {
-  const insertFrom = Float64Array.from(lifetimes, (lifetime) => lifetime.earliestInsert);
-  const insertBy = Float64Array.from(lifetimes, (lifetime) => lifetime.latestInsert);
-  const removeFrom = Float64Array.from(lifetimes, (lifetime) => lifetime.earliestRemove);
-  const removeBy = Float64Array.from(lifetimes, (lifetime) => lifetime.latestRemove);
+  const insertFrom = new Float64Array(lifetimes.length);
+  const insertBy = insertFrom.slice();
+  const removeFrom = insertFrom.slice();
+  const removeBy = insertFrom.slice();
+  lifetimes.forEach((lifetime, i) => {
+    insertFrom[i] = lifetime.earliestInsert;
+    insertBy[i] = lifetime.latestInsert;
+    removeFrom[i] = lifetime.earliestRemove;
+    removeBy[i] = lifetime.latestRemove;
+  });
   const inserts = new CandidateTracker(insertFrom, insertBy);
   const removes = new CandidateTracker(removeFrom, removeBy);
   const readiness = new Uint8Array(lifetimes.length);
@@ -55,8 +62,8 @@ export function findFifoOrder(lifetimes: readonly Lifetime[], budget: Budget): F
 class CandidateTracker {
   readonly #startTimes: Float64Array;
   readonly #deadlines: Float64Array;
-  readonly #byStartTime: Uint32Array;
-  readonly #byDeadline: Uint32Array;
+  readonly #byStartTime: Int32Array;
+  readonly #byDeadline: Int32Array;
   #admittedCount = 0;
   #removedCount = 0;
 
@@ -84,12 +91,8 @@ class CandidateTracker {
 }
 
 /** Returns the indices of `keys`, sorted by key. */
-function sortedIndices(keys: Float64Array): Uint32Array {
-  const positions = Uint32Array.from(keys, (_, i) => i);
-  return positions.sort((a, b) => compare(keys[a]!, keys[b]!));
-}
-
-/** Comparator that, unlike subtraction, treats Infinity as equal to itself. */
-function compare(a: number, b: number): number {
-  return a < b ? -1 : a > b ? 1 : 0;
+function sortedIndices(keys: Float64Array): Int32Array {
+  const positions = new Int32Array(keys.length).map((_, i) => i);
+  sortByTime(positions, keys);
+  return positions;
 }

@@ -8,60 +8,73 @@
  * has fewer subsets to try. Either search can decide the history, but each is exponentially slower than the other on
  * some histories.
  */
-import type { Algorithm, AlgorithmResult, Progress } from '../algorithm.ts';
+import type { Algorithm, AlgorithmResult, Progress, ResumableAlgorithm } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
-import type { PartitionOperations, Model, Operation } from '../model.ts';
+import type { PartitionOperations, Model } from '../model.ts';
 import { buildSearchLayout } from './layout.ts';
 import { Search, type UnknownOutcomeStrategy } from './search.ts';
 import { TransitionCache } from './steps.ts';
 
-/** Steps in the first turn (an amount per operation plus a fixed amount), and the growth factor per turn. */
-const STEPS_PER_OPERATION = 8;
-const BASE_STEPS = 1000;
-const BUDGET_GROWTH = 2;
-/** The `early` search gets this many times more steps, because most histories are valid. */
-const EARLY_SEARCH_STEP_FACTOR = 2;
+const WORK_PER_TURN = 100_000;
+/** The `early` search gets more of the work, because most histories are valid. */
+const EARLY_SHARE = 2 / 3;
 
 export function createGeneralAlgorithm<S, I, O>(
   model: Model<S, I, O>,
-  { operations }: PartitionOperations<I, O>,
+  givenOperations: PartitionOperations<I, O>,
   budget: Budget,
 ): Algorithm {
-  return new GeneralAlgorithm(model, operations, budget);
+  return new GeneralAlgorithm(model, givenOperations, budget);
 }
 
-class GeneralAlgorithm<S, I, O> implements Algorithm {
+export class GeneralAlgorithm<S, I, O> implements Algorithm, ResumableAlgorithm {
   readonly #model: Model<S, I, O>;
-  readonly #operations: readonly Operation<I, O>[];
+  readonly #givenOperations: PartitionOperations<I, O>;
   readonly #budget: Budget;
+  #steps: TransitionCache<S, I, O> | undefined;
   #searches: readonly Search<S, I, O>[] = [];
 
-  constructor(model: Model<S, I, O>, operations: readonly Operation<I, O>[], budget: Budget) {
+  constructor(model: Model<S, I, O>, givenOperations: PartitionOperations<I, O>, budget: Budget) {
     this.#model = model;
-    this.#operations = operations;
+    this.#givenOperations = givenOperations;
     this.#budget = budget;
   }
 
+  get explainedCount(): number {
+    return Math.max(0, ...this.#searches.map(({ explainedCount }) => explainedCount));
+  }
+
+  get bytes(): number {
+    return this.#searches.reduce((sum, { bytes }) => sum + bytes, this.#steps?.bytes ?? 0);
+  }
+
   run(): AlgorithmResult {
-    const steps = new TransitionCache(this.#model, this.#budget);
-    const layout = buildSearchLayout(this.#operations, steps, this.#budget);
-    const hold = (): void => {
-      this.#budget.checkMemory(this.#searches.reduce((sum, { bytes }) => sum + bytes, steps.bytes));
-    };
-    const unknownOutcomeStrategies: readonly UnknownOutcomeStrategy[] =
-      layout.unknownOperations.length > 0 ? ['early', 'late'] : ['late'];
-    this.#searches = unknownOutcomeStrategies.map(
-      (unknowns) => new Search(layout, unknowns, steps, this.#budget, hold),
-    );
-    for (let turn = BASE_STEPS + STEPS_PER_OPERATION * layout.count; ; turn *= BUDGET_GROWTH) {
-      for (const search of this.#searches) {
-        const found = search.run(
-          search.unknownOutcomeStrategy === 'early' ? EARLY_SEARCH_STEP_FACTOR * turn : turn,
-        );
-        if (found === true) return { kind: 'valid', witness: search.longestLinearization };
-        if (found === false) return { kind: 'invalid' };
-      }
+    for (;;) {
+      const result = this.resume(WORK_PER_TURN);
+      if (result) return result;
     }
+  }
+
+  resume(work: number): AlgorithmResult | undefined {
+    if (!this.#steps) this.#start();
+    for (const search of this.#searches) {
+      const share = search.unknownOutcomeStrategy === 'early' ? EARLY_SHARE : 1 - EARLY_SHARE;
+      const found = search.run(this.#searches.length === 1 ? work : share * work);
+      if (found === true) return { kind: 'valid', witness: search.longestLinearization };
+      if (found === false) return { kind: 'invalid' };
+    }
+    return undefined;
+  }
+
+  #start(): void {
+    const steps = (this.#steps = new TransitionCache(this.#model, this.#budget));
+    const layout = buildSearchLayout(this.#givenOperations.operations, steps, this.#budget);
+    const strategies: readonly UnknownOutcomeStrategy[] =
+      layout.unknownOperations.length > 0 ? ['early', 'late'] : ['late'];
+    this.#searches = strategies.map(
+      (strategy) =>
+        new Search(layout, strategy, steps, this.#budget, () => this.#budget.checkMemory(this.bytes)),
+    );
   }
 
   progress(): Progress {

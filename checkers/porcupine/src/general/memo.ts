@@ -10,6 +10,7 @@
  *
  * Entries are located by hash and compared exactly.
  */
+import type { Budget } from '../budget.ts';
 import type { InternedBitSets } from './sets.ts';
 
 const HEADER_SIZE = 4;
@@ -20,13 +21,15 @@ export class Memo {
   readonly #wordsPerSet: number;
   readonly #entrySize: number;
   readonly #usedUnknownSets: InternedBitSets;
+  readonly #budget: Budget;
   /** Entry layout: k, state, spent, offset of the next entry in the bucket, then the words of `done`. */
   #entries: Int32Array;
   #bucketHeads = new Int32Array(1 << 10).fill(-1);
   #usedLength = 0;
   #count = 0;
 
-  constructor(words: number, usedUnknownSets: InternedBitSets) {
+  constructor(words: number, usedUnknownSets: InternedBitSets, budget: Budget) {
+    this.#budget = budget;
     this.#wordsPerSet = words;
     this.#entrySize = HEADER_SIZE + words;
     this.#usedUnknownSets = usedUnknownSets;
@@ -49,13 +52,19 @@ export class Memo {
     const entries = this.#entries;
     const head = this.#hashConfiguration(k, state, done, 0);
     let left = MAX_COMPARISONS;
-    for (let at = this.#bucketHeads[head]!; at >= 0 && left > 0; at = entries[at + 3]!, left--) {
+    let isCovered = false;
+    for (
+      let at = this.#bucketHeads[head]!;
+      !isCovered && at >= 0 && left > 0;
+      at = entries[at + 3]!, left--
+    ) {
       if (entries[at] !== k || entries[at + 1] !== state || !this.#hasSameDoneSet(at + HEADER_SIZE, done))
         continue;
-      if (this.#usedUnknownSets.isSubset(entries[at + 2]!, usedUnknownsSetId)) return true;
+      isCovered = this.#usedUnknownSets.isSubset(entries[at + 2]!, usedUnknownsSetId);
     }
-    this.#add(head, k, state, usedUnknownsSetId, done);
-    return false;
+    this.#budget.spend((MAX_COMPARISONS - left) >> 3);
+    if (!isCovered) this.#add(head, k, state, usedUnknownsSetId, done);
+    return isCovered;
   }
 
   #hasSameDoneSet(at: number, done: Int32Array): boolean {

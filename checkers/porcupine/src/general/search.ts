@@ -97,7 +97,7 @@ export class Search<S, I, O> {
     this.#reportMemory = reportMemory;
     this.#remainingOperations = new RemainingOperations(layout);
     this.#internedBitSets = new InternedBitSets(layout.unknownOperations.length);
-    this.#memo = new Memo(this.#remainingOperations.linearizedSlots.length, this.#internedBitSets);
+    this.#memo = new Memo(this.#remainingOperations.linearizedSlots.length, this.#internedBitSets, budget);
     this.#state = steps.initialState;
     this.#usedPerGroup = new Int32Array(layout.groups.length);
     this.#nextAvailableAt = Int32Array.from(
@@ -138,13 +138,14 @@ export class Search<S, I, O> {
   }
 
   /**
-   * Returns whether a linearization exists, or undefined if the search is unfinished after `maxSteps` steps. Call again to
+   * Returns whether a linearization exists, or undefined if the search is unfinished after `maxWork` units of work. Call again to
    * resume. Throws `OutOfBudget`.
    */
-  run(maxSteps: number): boolean | undefined {
+  run(maxWork: number): boolean | undefined {
     const { count } = this.#layout;
-    for (let left = maxSteps; this.#remainingOperations.firstReturnIndex < count; left--) {
-      if (left === 0) return undefined;
+    const end = this.#budget.work + maxWork;
+    while (this.#remainingOperations.firstReturnIndex < count) {
+      if (this.#budget.work >= end) return undefined;
       if (!this.#linearizeNext() && !this.#stepBack()) return false;
     }
     return true;

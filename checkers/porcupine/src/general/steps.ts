@@ -69,6 +69,10 @@ export class TransitionCache<S, I, O> {
     const before = this.#states.get(state);
     const next = this.#model.step(before, input, output);
     if (next === ILLEGAL) return NO_STATE;
-    return Object.is(next, before) ? state : this.#states.intern(next);
+    if (Object.is(next, before)) return state;
+
+    // Without a hash, the state is compared with all others.
+    if (this.#model.equal && !this.#model.hash) this.#budget.spend(this.#states.size >> 4);
+    return this.#states.intern(next);
   }
 }

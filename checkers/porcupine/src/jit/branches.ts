@@ -18,9 +18,11 @@
  *
  * - If the returning operation is a write that may already have been overwritten, and no remaining operation observes
  *   its value, then applying the write now is usually no better than keeping the current state (`#canDeferUnobservedWrite`).
+ *
+ * - Of two pending operations of one class, the one that returns first can go first (`#hasEarlierTwin`).
  */
 import { NO_STATE } from './classes.ts';
-import { UNKNOWN_CAS, CAS, FAILED_CAS, UPDATE, WRITE } from '../structures/kinds.ts';
+import { UNKNOWN_CAS, CAS, FAILED_CAS, OPAQUE, UPDATE, WRITE } from '../structures/kinds.ts';
 import type { SearchProblem } from './compile.ts';
 import { Lookahead } from './lookahead.ts';
 import { hasSlot, lowestSlot } from './slots.ts';
@@ -52,6 +54,7 @@ export class Branches {
   readonly #lookahead: Lookahead;
   readonly #hasUpdateOperations: boolean;
   readonly #knownAttempts: boolean;
+  readonly #skipsTwins: boolean;
   /**
    * The classes (groups with the same effect) of the operations of unknown outcome. `#writeClassByState` maps a state to the
    * class among them that writes that state.
@@ -75,7 +78,8 @@ export class Branches {
   #round = 0;
   #isAnyStateUseful = false;
 
-  constructor(position: SearchPosition) {
+  constructor(position: SearchPosition, skipsTwins: boolean) {
+    this.#skipsTwins = skipsTwins;
     const { problem } = position;
     const { classes, classOf, slotOf, slots, horizon, states } = problem;
     this.#position = position;
@@ -121,12 +125,12 @@ export class Branches {
    * - other operations;
    * - `CHOICE_ALREADY_LINEARIZED`, which counts the returning operation as linearized earlier and leaves the state unchanged.
    */
-  collect(): void {
+  collect(mayUseUnknown: boolean): void {
     this.count = 0;
     // The dead-end check is needed only if the current state cannot be produced again, which is rare.
     const comesAgain = this.#lookahead.canStateRecur();
     if (!comesAgain && this.#lookahead.isDeadEnd()) return;
-    this.#gatherChoices();
+    this.#gatherChoices(mayUseUnknown);
     let keptCount = 0;
     for (let i = 0; i < this.count; i++) {
       const choice = this.choices[i]!;
@@ -136,7 +140,7 @@ export class Branches {
     this.count = keptCount;
   }
 
-  #gatherChoices(): void {
+  #gatherChoices(mayUseUnknown: boolean): void {
     const position = this.#position;
     const { classes, classOf, slotOf } = this.#problem;
     const operation = position.returningOperation;
@@ -152,6 +156,7 @@ export class Branches {
     this.#findTargetStates(kind);
     if (!this.#isAnyStateUseful && !this.#hasUpdateOperations && this.#targetCount === 0) return;
     this.#addSlots(slot);
+    if (!mayUseUnknown) return;
     if (this.#isAnyStateUseful || this.#hasUpdateOperations) this.#addAnyUnknown(kind);
     else this.#addUnknownProducers();
   }
@@ -301,6 +306,7 @@ export class Branches {
         const kind = classes.kind[classOf[position.operationBySlot[slot]!]!];
         const result = position.stateAfterChoice(FIRST_SLOT_CHOICE + slot);
         if (result === NO_STATE) continue;
+        if ((kind === UPDATE || kind === OPAQUE) && this.#skipsTwins && this.#hasEarlierTwin(slot)) continue;
         if (result === position.state) {
           if (kind === WRITE && this.#isWorthOverwriting(slot, deadlineSlot))
             this.#add(FIRST_SLOT_CHOICE + slot, this.#rankOf(result));
@@ -311,16 +317,51 @@ export class Branches {
     }
   }
 
+  /**
+   * Returns whether another open operation of the same class returns earlier. Swapping the two in a linearization keeps it
+   * legal, unless only the other one may count as linearized already.
+   */
+  #hasEarlierTwin(slot: number): boolean {
+    const { classOf, returnedAt } = this.#problem;
+    const {
+      wordCount,
+      operationBySlot,
+      alwaysLegalSlots,
+      conditionalSlots,
+      linearizedSlots,
+      maybeLinearizedSlots,
+    } = this.#position;
+    const operation = operationBySlot[slot]!;
+    const isMaybeLinearized = hasSlot(maybeLinearizedSlots, slot);
+    for (let w = 0; w < wordCount; w++) {
+      const excluded = linearizedSlots[w]! | (isMaybeLinearized ? 0 : maybeLinearizedSlots[w]!);
+      for (
+        let left = (alwaysLegalSlots[w]! | conditionalSlots[w]!) & ~excluded;
+        left !== 0;
+        left &= left - 1
+      ) {
+        const other = operationBySlot[lowestSlot(w, left)]!;
+        if (classOf[other] === classOf[operation] && returnedAt[other]! < returnedAt[operation]!) return true;
+      }
+    }
+    return false;
+  }
+
   #addAnyUnknown(deadlineKind: number): void {
     const { classes, slots, hasOpaqueOperations, observedRanges } = this.#problem;
-    const { event, state, calledCounts, usedCounts } = this.#position;
+    const { event, state, calledCounts, usedCounts, poolsUnknowns } = this.#position;
+    if (
+      poolsUnknowns &&
+      this.#unknownClasses.reduce((spare, one) => spare + calledCounts[one]! - usedCounts[one]!, 0) === 0
+    )
+      return;
     let deadWrite = false;
     let deadUpdate = false;
     let deadAttempt = false;
     for (const classNumber of this.#unknownClasses) {
       const kind = classes.kind[classNumber]!;
       if (
-        calledCounts[classNumber] === usedCounts[classNumber] ||
+        calledCounts[classNumber] === (poolsUnknowns ? 0 : usedCounts[classNumber]) ||
         (kind === UNKNOWN_CAS && classes.from[classNumber] !== state)
       )
         continue;

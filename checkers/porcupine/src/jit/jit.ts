@@ -1,6 +1,8 @@
 /** The algorithm `jit`: compiles the partition, runs the just-in-time search and builds the witness. */
 import {
   LazyLinearization,
+  NO_PROGRESS,
+  type ResumableAlgorithm,
   type Algorithm,
   type AlgorithmResult,
   type Progress,
@@ -10,7 +12,7 @@ import type { Budget } from '../budget.ts';
 import type { PartitionOperations, Model } from '../model.ts';
 import type { History } from '../zones/history.ts';
 import { compile, compileFromRows, isUnknown, keptOperations, type CompiledProblem } from './compile.ts';
-import { Search } from './search.ts';
+import { Search, type SearchPath } from './search.ts';
 import { linearize } from './witness.ts';
 import { findUnsuppliedState } from './supply.ts';
 
@@ -24,12 +26,13 @@ export function createJitAlgorithm<S, I, O>(
   return new JitAlgorithm(model, givenOperations, budget, read);
 }
 
-class JitAlgorithm<S, I, O> implements Algorithm {
+export class JitAlgorithm<S, I, O> implements Algorithm, ResumableAlgorithm {
   readonly #model: Model<S, I, O>;
   readonly #givenOperations: PartitionOperations<I, O>;
   readonly #budget: Budget;
   readonly #readHistory: (() => HistoryOrUndecided<S, I, O>) | undefined;
-  #compiledProblem: CompiledProblem<S, I, O> | undefined;
+  #history: History<S, I, O> | undefined;
+  #problem: CompiledProblem<S, I, O> | undefined;
   #search: Search | undefined;
 
   constructor(
@@ -44,47 +47,74 @@ class JitAlgorithm<S, I, O> implements Algorithm {
     this.#readHistory = read;
   }
 
+  /** The compiled partition, which other searches may share. */
+  get problem(): CompiledProblem<S, I, O> {
+    if (this.#problem) return this.#problem;
+    const read = this.#readHistory?.();
+    // The numeric form does not fully describe appends.
+    this.#history = read && !('why' in read) && read.appends.size === 0 ? read : undefined;
+    return (this.#problem = this.#history
+      ? compileFromRows(this.#model, this.#history, this.#budget)
+      : compile(this.#model, this.#givenOperations.operations, this.#budget));
+  }
+
+  get explainedCount(): number {
+    return this.#search ? this.completionsBefore(this.#search.furthestEvent) : 0;
+  }
+
+  get bytes(): number {
+    return this.#search?.bytes ?? 0;
+  }
+
   run(): AlgorithmResult {
-    const history = this.#numericHistory();
-    const compiled = history
-      ? compileFromRows(this.#model, history, this.#budget)
-      : compile(this.#model, this.#givenOperations.operations, this.#budget);
-    this.#compiledProblem = compiled;
-    const proof = findUnsuppliedState(compiled);
+    return this.resume(Infinity)!;
+  }
+
+  resume(work: number): AlgorithmResult | undefined {
+    const { problem } = this;
+    const proof = this.#search ? undefined : findUnsuppliedState(problem);
     if (proof) {
-      const positions = Int32Array.from(proof, (operation) => compiled.positions[operation]!);
-      return { kind: 'invalid', suspects: idsOf(compiled, positions) };
+      const positions = Int32Array.from(proof, (operation) => problem.positions[operation]!);
+      return { kind: 'invalid', suspects: idsOf(problem, positions) };
     }
-    this.#search = new Search(compiled, this.#budget);
-    if (!this.#search.run()) return { kind: 'invalid' };
-    const order = positionsOf(compiled, this.#search.choices);
+
+    this.#search ??= new Search(problem, this.#budget);
+    const isValid = this.#search.run(work);
+    if (isValid === undefined) return undefined;
+    return isValid ? this.linearizationOf(this.#search.choices) : { kind: 'invalid' };
+  }
+
+  linearizationOf(path: SearchPath): AlgorithmResult {
+    const { problem } = this;
+    const history = this.#history;
+    const order = positionsOf(problem, path);
     const isRead = history !== undefined && history.givenOperations === this.#givenOperations;
     const rowLinearization = isRead
       ? { order, columns: history, initialState: history.initialState }
       : undefined;
-    return new LazyLinearization(() => idsOf(compiled, order), rowLinearization);
+    return new LazyLinearization(() => idsOf(problem, order), rowLinearization);
   }
 
   progress(): Progress {
-    if (!this.#compiledProblem || !this.#search) return { explainedCount: 0, longestLinearization: [] };
-    let explainedCount = 0;
-    for (let e = 0; e < this.#search.furthestEvent; e++)
-      explainedCount += this.#compiledProblem.events[e]! & 1;
-    const attemptCounts = countAttemptsByOperationId(this.#compiledProblem, this.#search.attemptCounts);
-    const longestLinearization = idsOf(
-      this.#compiledProblem,
-      positionsOf(this.#compiledProblem, this.#search.longestPath),
-    );
-    return { explainedCount, longestLinearization, attemptCounts };
+    if (!this.#search) return NO_PROGRESS;
+    const attemptCounts = countAttemptsByOperationId(this.problem, this.#search.attemptCounts);
+    return { ...this.progressOf(this.#search.longestPath, this.#search.furthestEvent), attemptCounts };
   }
 
-  /**
-   * Returns the history in numeric form, or undefined if that form is unavailable or the history has appends, which the
-   * numeric form does not fully describe.
-   */
-  #numericHistory(): History<S, I, O> | undefined {
-    const read = this.#readHistory?.();
-    return read && !('why' in read) && read.appends.size === 0 ? read : undefined;
+  progressOf(path: SearchPath, event: number): Progress {
+    const { problem } = this;
+    return {
+      explainedCount: this.completionsBefore(event),
+      longestLinearization: idsOf(problem, positionsOf(problem, path)),
+    };
+  }
+
+  /** Operations are numbered in call order, so the last call before an event tells how many there were. */
+  completionsBefore(event: number): number {
+    const { events } = this.problem;
+    let at = event - 1;
+    while (at >= 0 && (events[at]! & 1) === 1) at--;
+    return at < 0 ? 0 : event - 1 - (events[at]! >> 1);
   }
 }
 

@@ -10,6 +10,7 @@
  *
  * Entries are located by the hash of (e, state) and compared exactly.
  */
+import type { Budget } from '../budget.ts';
 import type { MultisetTable } from './spent.ts';
 
 const HEADER_SIZE = 4;
@@ -20,13 +21,15 @@ export class Memo {
   readonly #wordsPerSet: number;
   readonly #entrySize: number;
   readonly #multisetTable: MultisetTable;
+  readonly #budget: Budget;
   /** Entry layout: e, state, spent, offset of the next entry in the bucket, then the words of D and of K. */
   #entries: Int32Array;
   #bucketHeads = new Int32Array(1 << 10).fill(-1);
   #usedLength = 0;
   #count = 0;
 
-  constructor(words: number, spent: MultisetTable) {
+  constructor(words: number, spent: MultisetTable, budget: Budget) {
+    this.#budget = budget;
     this.#wordsPerSet = words;
     this.#entrySize = HEADER_SIZE + 2 * words;
     this.#multisetTable = spent;
@@ -56,16 +59,20 @@ export class Memo {
     const entries = this.#entries;
     const head = this.#hashConfiguration(e, state);
     let left = MAX_COMPARISONS;
-    for (let at = this.#bucketHeads[head]!; at >= 0 && left > 0; at = entries[at + 3]!, left--) {
+    let isCovered = false;
+    for (
+      let at = this.#bucketHeads[head]!;
+      !isCovered && at >= 0 && left > 0;
+      at = entries[at + 3]!, left--
+    ) {
       if (entries[at] !== e || entries[at + 1] !== state) continue;
-      if (
+      isCovered =
         this.#coversConfiguration(at, done, maybeDone, pure) &&
-        this.#multisetTable.isSubset(entries[at + 2]!, usedUnknownsSetId)
-      )
-        return true;
+        this.#multisetTable.isSubset(entries[at + 2]!, usedUnknownsSetId);
     }
-    this.#add(head, e, state, usedUnknownsSetId, done, maybeDone);
-    return false;
+    this.#budget.spend((MAX_COMPARISONS - left) >> 4);
+    if (!isCovered) this.#add(head, e, state, usedUnknownsSetId, done, maybeDone);
+    return isCovered;
   }
 
   #coversConfiguration(at: number, done: Int32Array, maybeDone: Int32Array, pure: Int32Array): boolean {

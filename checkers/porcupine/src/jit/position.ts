@@ -51,7 +51,11 @@ export class SearchPosition {
   readonly multisetTable = new MultisetTable();
   readonly problem: SearchProblem;
 
-  constructor(problem: SearchProblem) {
+  /** See `SearchOptions`. */
+  readonly poolsUnknowns: boolean;
+
+  constructor(problem: SearchProblem, poolsUnknowns = false) {
+    this.poolsUnknowns = poolsUnknowns;
     this.problem = problem;
     this.state = problem.initialState;
     this.wordCount = Math.ceil(problem.slots / 32);
@@ -109,7 +113,10 @@ export class SearchPosition {
       this.#linearize(classOf[this.operationBySlot[other]!]!, slot);
     } else {
       const classNumber = choice - FIRST_SLOT_CHOICE - slots;
-      this.usedUnknownsSetId = this.multisetTable.addOperation(this.usedUnknownsSetId, classNumber);
+      this.usedUnknownsSetId = this.multisetTable.addOperation(
+        this.usedUnknownsSetId,
+        this.poolsUnknowns ? 0 : classNumber,
+      );
       this.usedCounts[classNumber]!++;
       this.#linearize(classNumber, slot);
     }

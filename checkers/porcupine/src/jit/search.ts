@@ -26,6 +26,20 @@ const MAX_SAMPLES = 64;
 /** A path of the search: one choice for each call of `Position.apply`. */
 export type SearchPath = Int32Array;
 
+export interface SearchOptions {
+  /** The event at which the search collects the paths to its configurations. */
+  readonly sampledEvent?: number | undefined;
+  /** Follows `path` up to `event`, and never revises those choices. A failure then proves nothing. */
+  readonly start?: { readonly path: SearchPath; readonly event: number };
+  /** Limits the operations of unknown outcome that take effect at one event. A failure then proves nothing. */
+  readonly maxUnknownsAt?: (event: number) => number;
+  /**
+   * Counts the operations of unknown outcome without telling them apart, so that one may take effect several times in
+   * place of others. A success then proves nothing. Requires `hasOpaqueOperations`, because lookahead tells them apart.
+   */
+  readonly poolsUnknowns?: boolean;
+}
+
 export class Search {
   readonly #problem: SearchProblem;
   readonly #budget: Budget;
@@ -45,20 +59,32 @@ export class Search {
   #sharedPrefixLength = 0;
   /** The event at which the search collects the paths to its configurations, or -1. */
   readonly #sampledEvent: number;
+  readonly #maxUnknownsAt: SearchOptions['maxUnknownsAt'];
   readonly #samples: SearchPath[] = [];
   #hasMoreSamples = false;
   /** For each class, the number of times an operation of unknown outcome was linearized. */
   readonly attemptCounts: Float64Array;
 
-  constructor(problem: SearchProblem, budget: Budget, sampledEvent = -1) {
+  constructor(
+    problem: SearchProblem,
+    budget: Budget,
+    { sampledEvent = -1, start, maxUnknownsAt, poolsUnknowns }: SearchOptions = {},
+  ) {
     this.#problem = problem;
     this.#budget = budget;
     this.#sampledEvent = sampledEvent;
-    this.#position = new SearchPosition(problem);
-    this.#branches = new Branches(this.#position);
-    this.#memo = new Memo(this.#position.wordCount, this.#position.multisetTable);
+    this.#position = new SearchPosition(problem, poolsUnknowns);
+    this.#maxUnknownsAt = maxUnknownsAt;
+    // A counterexample lists every configuration, also those that mirror another.
+    this.#branches = new Branches(this.#position, sampledEvent < 0);
+    this.#memo = new Memo(this.#position.wordCount, this.#position.multisetTable, budget);
     this.#frameSize = FRAME_SIZE + 2 * this.#position.wordCount;
     this.attemptCounts = new Float64Array(problem.classes.size);
+
+    for (const choice of start?.path ?? []) {
+      if (!this.#position.advance() || this.#position.event >= start!.event) break;
+      this.#applyChoice(choice);
+    }
   }
 
   /**
@@ -84,14 +110,22 @@ export class Search {
     return this.#choices.copy();
   }
 
-  /** Returns whether a linearization exists. Throws `OutOfBudget`. */
-  run(): boolean {
+  /**
+   * Returns whether a linearization exists, or undefined if that is still open after `maxWork` units of work. Call again
+   * to resume. Throws `OutOfBudget`.
+   */
+  run(maxWork = Infinity): boolean | undefined {
+    const { hasOpaqueOperations, slots, observedRanges } = this.#problem;
+    // Without lookahead, each step looks at every operation that is open.
+    const workPerStep = hasOpaqueOperations ? 1 + ((slots + observedRanges.size) >> 3) : 1;
+    const end = this.#budget.work + maxWork;
     const position = this.#position;
     const branches = this.#branches;
     while (position.advance()) {
-      this.#budget.tick();
+      if (this.#budget.work >= end) return undefined;
+      this.#budget.spend(workPerStep);
       if (position.event === this.#sampledEvent) this.#samplePath();
-      branches.collect();
+      branches.collect(this.#mayUseUnknown());
       if (branches.count === 1) this.#applyChoice(branches.choices[0]!);
       else if (branches.count > 1 && !this.#wasVisited()) {
         this.#memoize();
@@ -99,6 +133,15 @@ export class Search {
       } else if (!this.#stepBack()) return false;
     }
     return true;
+  }
+
+  #mayUseUnknown(): boolean {
+    if (this.#maxUnknownsAt === undefined) return true;
+    const { items, length } = this.#choices;
+    let used = 0;
+    for (let at = length - 1; at >= 0 && items[at]! >= FIRST_SLOT_CHOICE; at--)
+      if (items[at]! >= FIRST_SLOT_CHOICE + this.#problem.slots) used++;
+    return used < this.#maxUnknownsAt(this.#position.event);
   }
 
   #applyChoice(choice: number): void {
@@ -148,7 +191,7 @@ export class Search {
     for (let w = 0; w < maybeLinearizedSlots.length; w++) frames.push(maybeLinearizedSlots[w]!);
     const { choices, count } = this.#branches;
     for (let i = count - 1; i > 0; i--) this.#untriedChoices.push(choices[i]!);
-    if ((this.#memo.count & 1023) === 0) this.#budget.checkMemory(this.#bytesInUse());
+    if ((this.#memo.count & 1023) === 0) this.#budget.checkMemory(this.bytes);
   }
 
   /** Backtracks to the most recent untried choice and applies it. Returns false if there is none. */
@@ -189,7 +232,7 @@ export class Search {
     else this.#hasMoreSamples = true;
   }
 
-  #bytesInUse(): number {
+  get bytes(): number {
     return (
       this.#memo.bytes +
       this.#position.multisetTable.bytes +

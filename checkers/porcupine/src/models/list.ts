@@ -2,7 +2,7 @@
  * Immutable linked lists with shared tails and a hash that is extended in constant time. Used for the states of stacks
  * and logs, and for the two halves of a queue.
  */
-import { hashOfText } from './hash.ts';
+import { hashOfText, scatterHash } from './hash.ts';
 import { describeValue, sameValue, type Value } from './value.ts';
 
 export interface List {
@@ -48,7 +48,9 @@ export function sameList(a: List, b: List): boolean {
 
 /** Returns a well-mixed hash of an element, suitable for hash sums. */
 export function hashElement(value: Value): number {
-  return hashOfText(describeValue(value));
+  return typeof value === 'number' && value === (value | 0)
+    ? scatterHash(~value)
+    : hashOfText(describeValue(value));
 }
 
 /** Yields the elements, starting at the head. */

@@ -65,7 +65,7 @@ export function fifoQueue(): Model<QueueState, QueueInput, Answer> {
 
 function enqueue(state: QueueState, value: Value): QueueState {
   const hash = extendSequenceHash(state.hash, hashElement(value));
-  return { ...state, back: prepend(value, state.back), size: state.size + 1, hash };
+  return { front: state.front, back: prepend(value, state.back), size: state.size + 1, hash };
 }
 
 function dequeue(state: QueueState, answer: Answer | undefined): QueueState | Illegal {
