@@ -58,7 +58,9 @@ export class LinearizabilityChecker implements Checker {
       checkInParallel(recording, { ...options, counterexample: explain }),
     );
     const stillHolds =
-      explain && checked.verdict === 'invalid' ? describeWhatStillHolds(operations) : undefined;
+      explain && checked.verdict === 'invalid'
+        ? describeWhatStillHolds(operations, options.showsOneKey)
+        : undefined;
     const result = buildCheckResult(this.#model, {
       operations: operations.length,
       keys: checked.partitions.map((partition) => keyDetails(partition, operations, this.#model)),

@@ -82,8 +82,8 @@ export async function checkInParallel<S, I, O>(
     Math.min(options.memory ?? DEFAULT_MEMORY_BYTES, spare / searches);
   const { model, partitions } = recording;
   const keys = partitions.length;
-  // A thread would start a single key again. A supervised check can be interrupted without one.
-  const isAlone = keys === 1 && spareMemory !== undefined;
+  // A thread would start a single key again. Only a check with a signal needs one, to hear that signal.
+  const isAlone = keys === 1 && showsOneKey === true && signal === undefined;
   const threaded =
     startThreads &&
     !isAlone &&

@@ -17,12 +17,17 @@ const MAX_OPERATIONS = 10_000;
 const OPERATIONS_OF_START = 1000;
 const MAX_ELEMENTS = 500_000;
 
-/** Returns undefined unless the operations are those of registers, or of sets that only grow. */
-export function describeWhatStillHolds(operations: RecordedOperations): string | undefined {
+/**
+ * Returns undefined unless the operations are those of registers, or of sets that only grow. With `isBrief`, also if most
+ * written values repeat: reads then have no certain source, and the guarantees usually stay undecided.
+ */
+export function describeWhatStillHolds(operations: RecordedOperations, isBrief = false): string | undefined {
   const { model } = operations.recording;
   if (!MODELS.includes(model.name)) return undefined;
 
   const count = affordableCount(operations);
+  if (isBrief && doMostValuesRepeat(operations, count)) return undefined;
+
   const history = new SessionHistory(model.init() as Json);
   try {
     for (const op of operations.toOps(count)) history.push(op);
@@ -43,6 +48,20 @@ export function describeWhatStillHolds(operations: RecordedOperations): string |
       ? `${subject} ${history.successes.length === 1 ? 'is' : 'are'} causal`
       : `in ${subject}, ${describeDecisions(decisions, GUARANTEES)}`;
   return staleness.staleReads === 0 ? guarantees : `${guarantees}; ${describeStaleness(staleness)}`;
+}
+
+function doMostValuesRepeat(operations: RecordedOperations, count: number): boolean {
+  const values = new Set<string>();
+  let writes = 0;
+  for (let at = 0; at < count; at++) {
+    const { input, output } = operations.at(at);
+    if (input.value === undefined || input.f === 'contains' || output?.ok === false) continue;
+    values.add(
+      JSON.stringify([input.key, input.f === 'cas' && isList(input.value) ? input.value[1] : input.value]),
+    );
+    writes++;
+  }
+  return writes > 2 * values.size;
 }
 
 function affordableCount(operations: RecordedOperations): number {

@@ -15,6 +15,8 @@ const PATIENCE = 3000;
 /** The events that the first attempt goes back. This doubles too. */
 const RETREAT = 2;
 
+const SETUP_WORK = 200;
+
 export class FewUnknownsSearch<S, I, O> implements ResumableAlgorithm {
   readonly #jit: JitAlgorithm<S, I, O>;
   readonly #budget: Budget;
@@ -62,7 +64,7 @@ export class FewUnknownsSearch<S, I, O> implements ResumableAlgorithm {
     const { path, event: stuckAt } = this.#furthest;
     const limit = 1 + (this.#failures >> 1);
     this.#idleWork = 0;
-    this.#budget.spend(1 + ((path.length + (this.#jit.problem.states.size >> 4)) >> 2));
+    this.#budget.spend(SETUP_WORK + ((path.length + (this.#jit.problem.states.size >> 4)) >> 2));
     return new Search(this.#jit.problem, this.#budget, {
       start: { path, event: stuckAt - RETREAT * 2 ** this.#failures },
       maxUnknownsAt: (event) => (event <= stuckAt ? limit : 0),

@@ -13,6 +13,7 @@ import { drawHistory } from './drawing.ts';
 import { eventsOf } from './events.ts';
 import { modelOf, randomHistory, type SmallHistory } from './histories.ts';
 import { Random } from './random.ts';
+import { SHORTCUTS, withoutHints } from './shortcuts.ts';
 
 export interface Comparison {
   /** The verdict of the brute-force check. */
@@ -34,6 +35,10 @@ const ALL_ALGORITHMS: Readonly<Record<string, VerdictFunction>> = {
   general: createVerdictFunction('general'),
   zones: createVerdictFunction('zones'),
   distinct: createVerdictFunction('distinct'),
+  ...SHORTCUTS,
+  'jit without hints': (model, history) => createVerdictFunction('jit')(withoutHints(model), history),
+  'few unknowns without hints': (model, history) => SHORTCUTS['few unknowns'](withoutHints(model), history),
+  'pooled without hints': (model, history) => SHORTCUTS.pooled(withoutHints(model), history),
   online(model, history) {
     const checker = online(model);
     for (const event of eventsOf(history)) checker.push(event);
