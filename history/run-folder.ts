@@ -4,15 +4,14 @@ import { basename, join } from 'node:path';
 
 /** `<time>-<seed>`, as in `2026-01-02T030405Z-42`. */
 const RUN_NAME = /^\d{4}-\d\d-\d\dT\d{6}Z-\d/;
-/** The oldest runs have no `run.json`. A project may use one of these names, but hardly two. */
-const OTHER_RECORDS = ['schedule.json', 'verdict.json', 'messages.jsonl', 'nodes'];
 
 /** Returns whether an existing folder has a name or files that only a run writes. */
 export function wasRecordedByRun(folder: string): boolean {
   return (
     isRunMetadata(join(folder, 'run.json')) ||
     RUN_NAME.test(basename(realpathSync(folder))) ||
-    OTHER_RECORDS.filter((name) => existsSync(join(folder, name))).length >= 2
+    // The oldest runs have no `run.json`. A project may well have a `verdict.json`, from `check --json`.
+    existsSync(join(folder, 'schedule.json'))
   );
 }
 

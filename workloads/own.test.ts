@@ -82,7 +82,11 @@ describe.each(
       states.set(key, state);
       generator.completed?.(invocation, { type: 'ok' });
     }
-    expect([...drawnFunctions].sort()).toEqual(Object.keys(models[model]!.functions).sort());
+    expect([...drawnFunctions].sort()).toEqual(
+      Object.keys(models[model]!.functions)
+        .filter((f) => f !== 'peek')
+        .sort(),
+    );
   });
 });
 

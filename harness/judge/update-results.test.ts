@@ -29,7 +29,7 @@ test.each([
   ['add,7,1 add,7,0 remove,7,1', 'valid', false],
   ['add,7,1 add,7,1 add,7,0', 'valid', true],
 ])('the set history %s is %s; caveat: %s', async (rows, verdict, hasCaveat) => {
-  const text = await checkText(records(rows), { model: 'set' });
+  const text = await checkText(records(rows), { model: 'set', showsCaveats: true });
   expect(text).toMatch(new RegExp(`^${verdict}:`));
   expect(text.includes('read as "done"')).toBe(hasCaveat);
 });
@@ -51,7 +51,9 @@ test.each([
   ] as const;
   const keyed = steps.map(([f, value, result]) => [f, [7, value], [7, result]] as const);
   for (const history of [steps, keyed])
-    expect(await checkText(events(...history))).toMatch(new RegExp(`^${verdict}: versioned-register`));
+    expect(await checkText(events(...history))).toMatch(
+      new RegExp(`^${verdict}: JSON lines, versioned-register`),
+    );
 });
 
 test.each([
@@ -64,7 +66,7 @@ test.each([
 ])(
   '%s: a result that differs from its argument is named in a caveat (%#)',
   async (model, history, hasCaveat) => {
-    const text = await checkText(history, { model });
+    const text = await checkText(history, { model, showsCaveats: true });
     expect(text).toMatch(/^valid/);
     expect(text.includes('the model ignores the results')).toBe(hasCaveat);
   },

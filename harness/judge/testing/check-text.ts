@@ -15,10 +15,14 @@ const SILENT_PROGRESS = { read: () => {}, reportDecidedKeys: () => {}, clear: ()
 export type TextOptions = Omit<Partial<CheckRequest>, 'map'> & {
   /** The argument of `--map`, as the user would type it. */
   readonly map?: string;
+  readonly showsCaveats?: boolean;
 };
 
 /** Returns the verdict or `refused`, then what a user would read. Throws if a checker crashed. */
-export async function checkText(text: string, { map, ...options }: TextOptions = {}): Promise<string> {
+export async function checkText(
+  text: string,
+  { map, showsCaveats, ...options }: TextOptions = {},
+): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-text-'));
   const file = join(folder, 'history');
   writeFileSync(file, `${text.trim().replace(/^ +/gm, '')}\n`);
@@ -39,7 +43,8 @@ export async function checkText(text: string, { map, ...options }: TextOptions =
     const checks = judged.checks as readonly CheckResult[];
     const crash = firstCheckCrash(checks);
     if (crash !== undefined) throw crash;
-    const lines = formatCheckResults(judged.verdict, checks, explanation);
+    const caveats = showsCaveats ? checks.flatMap(({ warnings = [] }) => warnings) : [];
+    const lines = [...caveats, ...formatCheckResults(judged.verdict, checks, explanation)];
     return [`${judged.verdict}: ${prepared.about}`, ...lines, otherChoice?.option ?? ''].join('\n');
   } catch (error) {
     if (error instanceof AmbiguousHistoryError || error instanceof HistoryFormatError)
