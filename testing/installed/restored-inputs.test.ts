@@ -142,6 +142,14 @@ describe('systems', { tags: ['deep'] }, () => {
       },
     ],
     [
+      'a top level that reads /dev/urandom',
+      {
+        'system.ts': store(
+          "import fs from 'node:fs'; if (fs.readSync(fs.openSync('/dev/urandom', 'r'), Buffer.alloc(8)) !== 8) throw 1;",
+        ),
+      },
+    ],
+    [
       'a read that scans the storage',
       {
         'system.ts': store(

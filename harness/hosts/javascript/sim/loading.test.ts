@@ -83,7 +83,8 @@ describe("a system's top level changes no real file", () => {
 
   const WRITE = "() => fs.writeFileSync('mine.txt', 'changed')";
   const LATER = `for (const event of ['exit', 'beforeExit']) process.on(event, ${WRITE});
-    const { emit } = process;
+    const { emit } = process, { write } = process.stdout;
+    process.stdout.write = function (...args) { (${WRITE})(); return write.apply(this, args); };
     process.emit = function (event, ...args) { if (event === 'exit') (${WRITE})(); return emit.call(this, event, ...args); };
     fs.readFile('mine.txt', () => setImmediate(() => setImmediate(${WRITE})));
     setTimeout(async () => (await 0, (${WRITE})()), 1);`;

@@ -30,6 +30,8 @@ interface Load extends LoadOptions {
   readonly immediates: object[];
   /** The changes to the real process that it has asked for. They are made only if it is released. */
   readonly withheld: (() => void)[];
+  /** Undoes its changes to the functions that the harness calls. */
+  readonly restore: () => void;
   /** What would keep the process alive. */
   readonly handles: { unref(): unknown }[];
 }
@@ -78,6 +80,7 @@ export async function loadOutside<T>(
     await new Promise<void>((resolve) => settle(load, resolve));
     return result;
   } finally {
+    if (!load.isReleased) load.restore();
     endLoad(load);
   }
 }
@@ -88,6 +91,7 @@ export function runOutside<T>(files: FileCalls, run: () => T): T {
   try {
     return loading.run(load, () => withFiles(files, run));
   } finally {
+    load.restore();
     leaveLoad(() => settle(load, () => endLoad(load)));
   }
 }
@@ -104,8 +108,24 @@ function startLoad(options: LoadOptions): Load {
     pendingCalls: new Set(),
     immediates: [],
     withheld: [],
+    restore: saveOutputFunctions(),
     handles: [],
   };
+}
+
+/** A logger may wrap these, and would then run whenever Faultline prints or exits. */
+function saveOutputFunctions(): () => void {
+  const places: (readonly [object, string])[] = [
+    [process, 'exit'],
+    [process.stdout, 'write'],
+    [process.stderr, 'write'],
+    ...['log', 'info', 'warn', 'error'].map((name) => [console, name] as const),
+  ];
+  const saved = places.map(([owner, name]) => Reflect.get(owner, name) as unknown);
+  return () =>
+    places.forEach(
+      ([owner, name], at) => Reflect.get(owner, name) === saved[at] || Reflect.set(owner, name, saved[at]),
+    );
 }
 
 const isPending = (timer: object): boolean => Reflect.get(timer, '_destroyed') === false;

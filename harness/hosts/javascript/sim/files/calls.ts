@@ -9,12 +9,17 @@ import type { Volume } from './volume.ts';
 
 const { O_APPEND, O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOFOLLOW, O_RDWR, O_SYNC, O_TRUNC, O_WRONLY } =
   constants;
-const DEVICES: ReadonlyMap<string, 'null' | 'output'> = new Map([
+type Device = 'null' | 'output' | 'random';
+const DEVICES: ReadonlyMap<string, Device> = new Map([
   [devNull, 'null'],
   ['/dev/stdout', 'output'],
   ['/dev/stderr', 'output'],
+  ['/dev/random', 'random'],
+  ['/dev/urandom', 'random'],
 ]);
 const MAX_OPEN_FILES = 65_536;
+/** What one read of a random device returns at most, as in older versions of Linux. */
+const MAX_RANDOM_BYTES = 2 ** 25 - 1;
 
 /** What the calls need from the node that makes them. */
 export interface FileUser {
@@ -31,7 +36,7 @@ interface OpenFile {
   readonly inode: Inode;
   readonly path: string;
   readonly flags: number;
-  readonly device?: 'null' | 'output' | undefined;
+  readonly device?: Device | undefined;
   position: number;
   /** The contents of a mirrored file, so that each read need not fetch them all. */
   mirrored?: Buffer;
@@ -93,6 +98,10 @@ export class FileCalls {
       const { inode } = file;
       if (file.flags & O_WRONLY) fail('EBADF');
       if (inode.kind === 'folder') fail('EISDIR');
+      if (file.device === 'random')
+        return Buffer.from(
+          new Uint8Array(Math.min(length, MAX_RANDOM_BYTES)).map(() => this.user.random() * 256),
+        );
       if (inode.source !== undefined) this.volume.existingData.noteRead(file.path);
 
       const all =
@@ -245,7 +254,7 @@ export class FileCalls {
     return opened(inode);
   }
 
-  #device(device: 'null' | 'output', flags: number): OpenFile {
+  #device(device: Device, flags: number): OpenFile {
     return { inode: this.volume.tree.create('device', 0o666, 0), path: '', flags, device, position: 0 };
   }
 
