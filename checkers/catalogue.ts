@@ -49,6 +49,8 @@ import { withStalenessLimit } from './objects/staleness-limit.ts';
 import type { Guarantee } from './sessions/guarantees.ts';
 import { SESSION_FUNCTIONS } from './sessions/history.ts';
 import { SessionChecker } from './sessions/sessions.ts';
+import { RacesChecker } from './races/races.ts';
+import { REQUEST } from './races/trials.ts';
 
 /** The options of all checkers. Each checker uses a subset. */
 export interface CheckerOptions
@@ -327,6 +329,12 @@ const checkerDefinitions = {
     summary: 'no lock changes hands before its lease can have ended, and tokens rise',
     functions: LEASE_FUNCTIONS,
     make: (options) => new WellFormednessGuard('lease', new LeaseChecker(options)),
+  },
+  races: {
+    name: 'races',
+    summary: 'two requests that are sent together have an outcome that some order of them gives',
+    functions: [REQUEST],
+    make: () => new WellFormednessGuard('races', new RacesChecker()),
   },
   answers: {
     name: 'answers',

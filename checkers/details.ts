@@ -31,6 +31,7 @@ import type { TransactionsDetails } from './transactions/transactions.ts';
 import type { CheckResult } from './types.ts';
 import type { SettledState } from './run/settled-state.ts';
 import type { SessionDetails } from './sessions/sessions.ts';
+import type { RacesDetails } from './races/races.ts';
 
 /** The details of one object, for the checkers that judge each key separately. */
 interface ObjectDetailsByChecker {
@@ -67,6 +68,7 @@ type DetailsByChecker = {
   'log-pattern': LogPatternDetails;
   nodes: NodesDetails;
   'non-vacuity': NonVacuityDetails;
+  races: RacesDetails;
   recovery: RecoveryDetails;
   replicas: ReplicaReport;
   sequential: SequentialDetails;

@@ -27,6 +27,7 @@ import { watch } from './watch.ts';
 import { ownWorkload, type OwnWorkload } from './own.ts';
 import type { Workload } from './types.ts';
 import { predicate } from './predicate.ts';
+import { requests } from './requests.ts';
 
 export const workloads: Record<string, Workload> = {
   'gfs-file': gfsFile,
@@ -55,6 +56,7 @@ export const workloads: Record<string, Workload> = {
   predicate,
   queue,
   register,
+  requests,
   'rw-register': rwRegister,
   set,
   tick,

@@ -15,6 +15,8 @@ import type { Fault } from './faults.ts';
 /** What a plan checks at the end of a run in which nothing is excused. */
 export interface FinalChecks extends FailureContext {
   readonly findsStalls?: boolean;
+  /** Whether the run has no final operations, because its trials read for themselves. */
+  readonly endsWithTrials?: boolean;
   /** Whether the client knows the form of each answer, and records any other as wrong. */
   readonly hasProtocol?: boolean;
 

@@ -56,6 +56,7 @@ export function checkersFor(
   segmentation: LongHistoryOptions | undefined,
   onDecided: ((result: CheckResult) => void) | undefined,
 ): Record<string, Checker> {
+  const hasFinalPhase = require !== undefined && finalChecks?.endsWithTrials !== true;
   const assertions = sdkOutputs?.() ?? [];
   return {
     ...Object.fromEntries(
@@ -93,8 +94,8 @@ export function checkersFor(
       isUserModel(workload.model),
       operations,
     ),
-    ...(require && finalPhaseCheckers(expect === 'invalid', finalChecks, stuckIn)),
-    ...(require && !checks.includes('replicas') && { replicas: new ReplicasChecker() }),
+    ...(hasFinalPhase && finalPhaseCheckers(expect === 'invalid', finalChecks, stuckIn)),
+    ...(hasFinalPhase && !checks.includes('replicas') && { replicas: new ReplicasChecker() }),
     ...(finalChecks?.hasProtocol && !checks.includes('answers') && { answers: new AnswersChecker() }),
     ...(goals && { goals: new GoalsChecker(goals) }),
     nodes: new NodeCrashChecker({

@@ -51,6 +51,8 @@ const STREAMING_CHECKS: readonly CheckerName[] = ['log-pattern', 'answers', 'inv
  */
 export function estimateNeeds(plan: Plan, available: () => AvailableResources): ResourceNeeds | undefined {
   const { workload, time, checks } = plan;
+  if (workload.requests !== undefined) return undefined;
+
   const rate = workload.rate === Infinity ? ASSUMED_OPS_PER_SECOND : workload.rate;
   const operations = workload.operations?.length ?? Math.round((rate * time) / 1000);
   if (operations * PLAIN_BYTES_PER_OPERATION <= LONG_HISTORY_BYTES) return undefined;

@@ -83,6 +83,7 @@ function finalChecksOf(plan: Plan): FinalChecks {
       (plan.require.faults !== 'some' || plan.workload.opTimeout >= PATIENT_TIMEOUT_MS),
     hasProtocol: runs === 'maelstrom',
     findsStalls: isVirtual,
+    endsWithTrials: plan.workload.requests !== undefined,
   };
 }
 

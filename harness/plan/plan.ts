@@ -25,6 +25,7 @@ import type { StartupFaults } from './schema/startup-field.ts';
 import type { SwarmFields } from './schema/swarm-fields.ts';
 import type { PlanOperation } from './schema/operation-fields.ts';
 import type { Choice } from './faults/draw.ts';
+import type { ListItem } from './requests/fields.ts';
 
 /** The checks that a plan can select. Excludes the checks that every run gets. */
 export const SELECTABLE_CHECKS = CHECKER_NAMES;
@@ -183,6 +184,8 @@ export interface PlanWorkload {
   readonly openAhead?: number;
   /** An explicit list that replaces generated operations. `rate` and `ops` are then ignored. */
   readonly operations?: readonly PlanOperation[];
+  /** The list of the workload `requests`. Of the other fields, only `rate` and `opTimeout` then apply. */
+  readonly requests?: ListItem[] | undefined;
 }
 
 /** Periods with another rate of operations. Times are in ms. */

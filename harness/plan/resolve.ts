@@ -41,6 +41,7 @@ import {
 } from './source.ts';
 import { leadingComment } from './story.ts';
 import { stringifyPlan } from './stringify.ts';
+import { withRequestListDefaults } from './requests/defaults.ts';
 
 const MAX_PROBLEMS = 500;
 /** Text below this length stays within `MAX_CHARS` even after defaults and aliases are expanded. */
@@ -88,7 +89,7 @@ export function resolvePlan(
   if ('mistakes' in content) return { problems: firstProblems([...syntax, ...content.mistakes], inText) };
 
   const given = expandComposeServices(
-    withAbsolutePaths(withEmptyNemesisList(content.data), dirname(file)),
+    withAbsolutePaths(withRequestListDefaults(withEmptyNemesisList(content.data)), dirname(file)),
     catalogue,
   );
   const written = applyFaultDefaults(given.data, catalogue);

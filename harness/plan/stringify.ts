@@ -63,11 +63,15 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     host: plan.host,
     sim: plan.sim,
     ...(plan.network && { network: plan.network }),
-    workload: {
-      ...(own ? { model: own.model, functions: { ...own.functions } } : { name: relocatePath(name) }),
-      ...workload,
-      ...(operations ? { operations: [...operations] } : { rate, ...(burst && { burst }), ops: { ...ops } }),
-    },
+    workload: workload.requests
+      ? { requests: workload.requests, rate, opTimeout: workload.opTimeout }
+      : {
+          ...(own ? { model: own.model, functions: { ...own.functions } } : { name: relocatePath(name) }),
+          ...workload,
+          ...(operations
+            ? { operations: [...operations] }
+            : { rate, ...(burst && { burst }), ops: { ...ops } }),
+        },
     nemesis: plan.nemesis.map(entryToFields).map(withPlacedRelease),
     ...(plan.schedule !== undefined && {
       schedule: plan.schedule.map(faultToScheduleEntry).map(withPlacedRelease),

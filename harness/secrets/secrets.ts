@@ -128,6 +128,18 @@ export class Secrets {
   }
 }
 
+/** Returns the filter for a plan, whose list of requests may have credentials too. */
+export function secretsOf({
+  system,
+  workload,
+}: {
+  readonly system?: SystemSettings;
+  readonly workload?: { readonly requests?: unknown };
+}): Secrets {
+  const settings = { ...system, listedRequests: workload?.requests };
+  return new Secrets(settings);
+}
+
 function formsOf(secret: string): readonly string[] {
   if (isPlainText(secret)) return [secret];
   const bytes = Buffer.from(secret);

@@ -157,3 +157,7 @@ export function findRunFolder(path: string): RunFolder | undefined {
   }
   return undefined;
 }
+
+/** The file in a run's folder that shows a race with curl. */
+export const raceScriptName = ({ position }: { readonly position: number }): string =>
+  `race-${position + 1}.sh`;

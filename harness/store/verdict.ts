@@ -7,6 +7,11 @@ import { OUTCOME_KINDS } from '../../checkers/run/operation-table.ts';
 const explanationSchema = z.strictObject({
   pattern: z.string().describe('The kind of violation, such as stale read or lost write.'),
   sentences: z.array(z.string()),
+  figure: z
+    .array(z.string())
+    .readonly()
+    .optional()
+    .describe('The lines of a table that follows the sentences.'),
   sources: z
     .array(
       z.strictObject({

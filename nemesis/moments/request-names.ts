@@ -21,6 +21,10 @@ const MYSQL = {
   execution: /^[^]{3}\0\x17([^]{4})/,
 } as const;
 
+const STRING_LITERAL = /'[^']*'/g;
+const TABLE_OF_QUERY = /\bfrom\s+(?:["`]?\w+["`]?\.)?["`]?([a-z_]\w{0,62})/i;
+const LOCKING_CLAUSE = /\bfor (?:update|share)\b/i;
+
 export class RequestNames {
   readonly #byHandle = new Map<string, string>();
   /** The statements whose handle the server has chosen, and that have not been executed yet. */
@@ -28,9 +32,15 @@ export class RequestNames {
   /** The name that the next request takes if it has no words. */
   #inherited: string | undefined;
 
+  readonly #nameOf: (bytes: Buffer) => string;
+
+  constructor(nameOf: (bytes: Buffer) => string = requestName) {
+    this.#nameOf = nameOf;
+  }
+
   /** Call for each request, in order. */
   next(bytes: Buffer): string {
-    const name = requestName(bytes);
+    const name = this.#nameOf(bytes);
     const inherited = this.#inherited;
     this.#inherited = undefined;
 
@@ -49,7 +59,7 @@ export class RequestNames {
     const executed = handle === undefined ? undefined : (this.#byHandle.get(handle) ?? name);
 
     const prepared = [...text.matchAll(POSTGRES.preparation)];
-    for (const match of prepared) this.#remember(match[1]!, requestName(bytes.subarray(match.index)));
+    for (const match of prepared) this.#remember(match[1]!, this.#nameOf(bytes.subarray(match.index)));
 
     const onlyPrepares =
       prepared.length > 0 && bytes.length <= EXAMINED_BYTES && !POSTGRES.laterExecution.test(text);
@@ -79,4 +89,15 @@ export class RequestNames {
     if (this.#byHandle.size === MAX_STATEMENTS) this.#byHandle.clear();
     this.#byHandle.set(handle, name);
   }
+}
+
+/** Like `requestName`, but names a query by the first table that it reads, and says if it locks. */
+export function statementName(bytes: Buffer): string {
+  const name = requestName(bytes);
+  const text = /^(select|with)\b/i.test(name)
+    ? bytes.toString('latin1', 0, EXAMINED_BYTES).replaceAll(STRING_LITERAL, '')
+    : '';
+  const table = TABLE_OF_QUERY.exec(text)?.[1];
+  if (table === undefined) return name;
+  return [name.split(' ', 1)[0], table, ...(LOCKING_CLAUSE.exec(text) ?? [])].join(' ');
 }

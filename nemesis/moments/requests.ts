@@ -7,6 +7,8 @@ export interface LoggedRequest {
   readonly connection: number;
   readonly content: number;
   readonly name: string;
+  /** For a query: its verb and table, such as `SELECT bookings`. Its `name` may have a column instead. */
+  readonly statement?: string | undefined;
   readonly size: number;
   /** The virtual times of the write and of the outcome, in ns. */
   readonly sent: number;

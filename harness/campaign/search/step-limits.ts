@@ -39,7 +39,9 @@ export class StepLimits {
   /** Returns the candidate unchanged if the user has set a limit, or if its host does not count steps. */
   apply(candidate: Candidate): Candidate {
     const { space, plan } = candidate;
-    if (space.base.maxSteps !== undefined || !canHoldThreads(plan.host)) return candidate;
+    // The trials of a list of requests have no verdict if they are cut short.
+    if ((space.base.maxSteps ?? plan.workload.requests) !== undefined || !canHoldThreads(plan.host))
+      return candidate;
     const rates = this.#stepRatesByConfiguration.get(configurationKey(candidate));
     if (rates === undefined) return { ...candidate, plan: { ...plan, maxSteps: initialLimit(plan.time) } };
     const median = rates.toSorted((a, b) => a - b)[(rates.length - 1) >> 1]!;

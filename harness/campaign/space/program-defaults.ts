@@ -23,6 +23,14 @@ const MAELSTROM_FAULTS: readonly FaultName[] = ['partition'];
 
 /** Returns the plan's `explore` section with the defaults for programs. Without `faults`, the plan's own are kept. */
 export function programDefaults(plan: Plan, system: SystemEntry, host: HostEntry): Exploration {
+  if (plan.workload.requests !== undefined)
+    return {
+      nodes: [plan.system.nodes],
+      rate: [plan.workload.rate],
+      opTimeout: [plan.workload.opTimeout],
+      ...plan.explore,
+    };
+
   const faults = defaultFaults(plan, system).filter((name) => host.available && host.faults.includes(name));
   const { opTimeout } = plan.workload;
   const variesTimeout =

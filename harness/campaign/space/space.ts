@@ -29,6 +29,7 @@ import { faultLimitsOf, type FaultLimits } from './fault-limits.ts';
 import { fitsRun } from './scenarios/scene.ts';
 import { dependsOnTime, programDefaults, scenarioSpace } from './program-defaults.ts';
 import { revalidate } from '../../plan/revalidate.ts';
+import { requestFaultsOf } from './request-faults.ts';
 
 export interface SearchSpace {
   readonly base: Plan;
@@ -61,6 +62,8 @@ export interface SearchSpace {
   readonly marks: readonly string[];
   /** Undefined if every seed uses the plan's own faults. */
   readonly faults: FaultSpace | undefined;
+  /** For a list of requests, in place of `faults`: the kinds of fault that strike its writes. */
+  readonly requestFaults?: readonly FaultName[] | undefined;
   /** What the plan's own faults say about those that are generated. */
   readonly limits?: FaultLimits | undefined;
   /** Entries of `explore.nemesis` that are added to every variation of this space. */
@@ -118,7 +121,8 @@ export function buildSpace(givenPlan: Plan, catalogue: Catalogue, host: Plan['ho
   };
   const { workload } = plan;
   const time = explore.time ?? [plan.time];
-  const families = faultSpaceOf(plan, system, hostEntry);
+  const isList = workload.requests !== undefined;
+  const families = isList ? undefined : faultSpaceOf(plan, system, hostEntry);
   const faults = families && { ...families, ...scenarioSpace({ ...givenPlan, host }, system) };
   const { min, max } = system.nodes;
   const sizes = [...new Set([...CLUSTER_SIZES.map((n) => clamp(n, min, max)), plan.system.nodes])].sort(
@@ -137,7 +141,7 @@ export function buildSpace(givenPlan: Plan, catalogue: Catalogue, host: Plan['ho
     keys: explore.keys ?? { min: 1, max: 2 * workload.keys },
     opTimeout: explore.opTimeout ?? { min: workload.opTimeout / 4, max: workload.opTimeout * 2 },
     time,
-    isTimeFree: isProgram && explore.time === undefined,
+    isTimeFree: isProgram && !isList && explore.time === undefined,
     mayStretch: hasOwnRoles && explore.time === undefined,
     options: explore.options ?? {},
     counts: Object.entries(system.options).flatMap(([name, { kind }]) => (kind === 'count' ? [name] : [])),
@@ -153,6 +157,7 @@ export function buildSpace(givenPlan: Plan, catalogue: Catalogue, host: Plan['ho
     lanes: explore.lanes ?? LANE_COUNTS,
     marks: Object.keys(system.marks ?? {}),
     faults,
+    ...(isList && { requestFaults: requestFaultsOf(givenPlan, hostEntry) }),
     limits: faultLimitsOf({ ...givenPlan, nemesis: base.nemesis }),
     ...(isProgram && { whyInvalid: (candidate) => revalidate(candidate, catalogue).problem }),
   };

@@ -17,6 +17,7 @@ import { withinLimits } from './fault-limits.ts';
 import { drawScenarios } from './scenarios/draw.ts';
 import { fitsRun, type Draft, type Scenario } from './scenarios/scene.ts';
 import type { SearchSpace } from './space.ts';
+import { drawRequestFaults } from './request-faults.ts';
 
 export interface Variation extends Pick<Draft, 'burst' | 'startup' | 'calmShares' | 'extraSettle'> {
   readonly nodes: number;
@@ -53,6 +54,11 @@ export function drawVariation(space: SearchSpace, seed: number, aim?: Scenario):
     sim: drawSim(space, seed),
     nemesis: base.nemesis,
   };
+  if (space.requestFaults !== undefined)
+    return {
+      ...variation,
+      nemesis: drawRequestFaults(base, space.requestFaults, randomStream(seed, 'explore', 'faults')),
+    };
   if (faults === undefined) return variation;
   const lanes = drawInteger(space.lanes, seed, 'lanes');
   const fullTime = space.isTimeFree === true ? maxOfChoice(space.time) : undefined;
@@ -83,7 +89,7 @@ export function drawVariation(space: SearchSpace, seed: number, aim?: Scenario):
 
 /** Returns an ordinary plan, which runs the same way outside the exploration. */
 export function planForVariation(
-  { base, faults, limits, isProgram, extraFaults = [] }: SearchSpace,
+  { base, faults, requestFaults, limits, isProgram, extraFaults = [] }: SearchSpace,
   variation: Variation,
   seed: number,
 ): Plan {
@@ -117,7 +123,7 @@ export function planForVariation(
   const extra = extraFaults.filter((entry) => fitsRun(entry, variation));
   // Do not require every generated fault to occur: one may wait for a mark that is never reached, or find its target
   // already down.
-  const mayMiss = extra.length > 0 || faults !== undefined;
+  const mayMiss = extra.length > 0 || (faults ?? requestFaults) !== undefined;
   const limited = (entry: NemesisEntry): NemesisEntry =>
     faults === undefined ? entry : withinLimits(entry, limits);
   return {
@@ -132,7 +138,8 @@ export function planForVariation(
       ...extra,
     ],
     ...(startup && { startup: mapStartupFaults(startup, limited) }),
-    ...(canHoldThreads(base.host) && { holds: base.holds ?? true }),
+    // A hold would also delay the trials that serve as references.
+    ...(canHoldThreads(base.host) && !base.workload.requests && { holds: base.holds ?? true }),
     ...calm,
     ...(extraSettle !== undefined && { settle: (base.settle ?? SETTLE_MS) + extraSettle }),
     time,

@@ -2,6 +2,7 @@
 import type { Plan } from '../../plan/index.ts';
 import type { TrialRun } from '../../run/plan/trial/trial.ts';
 import { loadStartOf } from './load-start.ts';
+import { requestsOf } from '../../plan/requests/fields.ts';
 
 export interface FailingRun {
   readonly plan: Plan;
@@ -42,13 +43,13 @@ export interface PlanSize {
 }
 
 export function measurePlanSize({ plan, run }: FailingRun): PlanSize {
-  const { clients, keys, operations } = plan.workload;
+  const { clients, keys, operations, requests } = plan.workload;
   return {
     nodes: plan.system.nodes,
     clients,
     keys,
-    faults: plan.schedule?.length ?? run.schedule.length,
-    ops: operations?.length ?? run.ops,
+    faults: requests ? plan.nemesis.length : (plan.schedule?.length ?? run.schedule.length),
+    ops: (requests?.flatMap(requestsOf) ?? operations)?.length ?? run.ops,
     time: plan.time,
   };
 }

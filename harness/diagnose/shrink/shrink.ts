@@ -20,7 +20,7 @@ import { OutOfTimeError, runBefore } from '../recording/deadline.ts';
 import type { FailingRun, Pass } from './failing.ts';
 import { firstFailure, sameFinding, storedFailure } from './initial-failure.ts';
 import { KeptRuns } from './kept-runs.ts';
-import { briefPasses, selectShrinkPasses } from './passes/index.ts';
+import { briefPasses, requestListPasses, selectShrinkPasses } from './passes/index.ts';
 import { search, type SearchResult, type Progress } from './search.ts';
 import { withOrigins } from '../recording/origins.ts';
 import { matchingFinding } from '../recording/same-failure.ts';
@@ -121,7 +121,7 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
     let cutOff: TrialOptions['cutOff'];
     const onFailing = (smaller: FailingRun): void => {
       keptRuns.removeAllBut(smaller);
-      if (isTraced) cutOff = cutOffAfter(smaller.run, finding);
+      if (isTraced && plan.workload.requests === undefined) cutOff = cutOffAfter(smaller.run, finding);
     };
     onFailing(start);
     const settle = isServicePlan(plan) ? SERVICE_SETTLE_MS + lastProgressOf(start.run) : SETTLE_MS;
@@ -144,7 +144,8 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
         cutOff,
         isQuick: brief !== undefined,
       });
-    const passes = selectShrinkPasses(system, finding, trial);
+    const isList = plan.workload.requests !== undefined;
+    const passes = isList ? requestListPasses(finding, system) : selectShrinkPasses(system, finding, trial);
     const found = await search(start, (trialRun) => findingIn(trialRun) !== undefined, {
       async run(candidate, runSignal) {
         if (trial.cost === 'thread') return tryCandidate(candidate, runSignal);
@@ -158,9 +159,11 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
       },
       jobs: isTraced ? (options.jobs ?? 1) : 1,
       passes: stored ? passes.toSpliced(TRUSTING_PASSES, 0, confirmationOf(start)) : passes,
-      ...(brief && briefPasses(passes, system, finding)),
+      ...(brief && !isList && briefPasses(passes, system, finding)),
       // In real time, a candidate that passed once gets a second run.
       ...(trial.cost === 'processes' && { retriesPerStage: trial.isDeterministic ? [0] : [0, 1] }),
+      // A run of a list has many trials already.
+      ...(isList && { retriesPerStage: [0] }),
       hasTimeLeft: () => elapsed() < budget,
       signal,
       onProgress,

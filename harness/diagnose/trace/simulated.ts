@@ -15,7 +15,7 @@ import type { TraceEvent } from './event.ts';
 import { messageEvent } from './messages.ts';
 import { historyEvents } from './recorded.ts';
 import { StateTracker, type StatusEvent } from './states.ts';
-import { Secrets } from '../../secrets/secrets.ts';
+import { secretsOf } from '../../secrets/secrets.ts';
 
 /**
  * Calls `add` with the events of the run, in no particular order, and with details only for `spans`, if given. Returns
@@ -34,7 +34,7 @@ export async function simulateEvents(
       .map((create) => create())
       .filter(({ name }) => findings.some(({ checker, kind }) => checker === 'invariants' && kind === name)),
   );
-  const secrets = new Secrets(plan.system);
+  const secrets = secretsOf(plan);
   const recorded = readHistory(run.history)[Symbol.iterator]();
   const diverged = new AbortController();
   const starts = new Map<string, number>();

@@ -35,6 +35,7 @@ import { displayValue } from './value.ts';
 import { serviceAccount } from './service/index.ts';
 import { alwaysThrowingSentences } from './thrown.ts';
 import { attemptSentences } from './attempts.ts';
+import { explainRace } from './races.ts';
 
 export interface Explanation {
   /**
@@ -43,6 +44,8 @@ export interface Explanation {
    */
   readonly pattern: string;
   readonly sentences: readonly string[];
+  /** Lines that follow the sentences, in a font of fixed width and without wrapping. */
+  readonly figure?: readonly string[] | undefined;
   /** For each cited operation of a user's simulated system: its lines in brief, and those of `sentences` that are about them. */
   readonly sources?:
     | readonly {
@@ -172,7 +175,7 @@ export async function explainFile(
   const found = await explainViolation(...args);
   if (found === undefined) return undefined;
   const [file, checks] = args;
-  const { pattern, sentences, period = WHOLE_RUN, waited } = found;
+  const { pattern, sentences, figure, period = WHOLE_RUN, waited } = found;
   const check = checks.find(({ verdict }) => verdict === 'invalid')!;
   // No wait brings back what a power loss has undone.
   const mayBeLate = waited !== undefined && (isStillProgressing(waited) || !undidDataDuring(checks, period));
@@ -186,6 +189,7 @@ export async function explainFile(
       ...powerLossSentences(checks, period),
       ...(mayBeLate ? [waitSentence(waited)] : []),
     ],
+    ...(figure && { figure }),
   };
 }
 
@@ -219,6 +223,10 @@ async function explainCheck(
     const anomaly = detailsOf([check], 'transactions')!.broken[0]!;
     return { ...explanationOf(anomaly), period: periodOf(anomaly.transactions) };
   }
+  const [race] = violationDetailsOf([check], 'races')?.proofs ?? [];
+  if (race !== undefined)
+    return { ...explainRace(file, race), period: { from: race.from, endTime: race.until } };
+
   const specific = explainFailedRestart([check]) ?? (await LostUpdates.forChecks([check])?.finish(file));
   if (specific !== undefined) return specific;
   const explainer = new CheckExplainer(check);

@@ -68,6 +68,10 @@ function detailsOfAnomaly(check: Check, anomaly: Anomaly): object | undefined {
       const sessions = violationDetailsOf([check], checker)!;
       return { ...sessions, proofs: sessions.proofs.filter((proof) => proof.kind === kind) };
     }
+    case 'races': {
+      const races = violationDetailsOf([check], checker)!;
+      return { ...races, proofs: races.proofs.filter((proof) => proof.scenario === kind) };
+    }
     case 'watch':
     case 'lease':
       return breachOfKind(check.details, kind);

@@ -39,6 +39,7 @@ import { customFunctionsSchema } from './own-fields.ts';
 import { SELECTABLE_CHECKS, type SeedName } from '../plan.ts';
 import { simSchema } from './sim-fields.ts';
 import { DATE_FORMS, parseStartDate } from '../fields/start-date.ts';
+import { requestListSchema } from '../requests/fields.ts';
 
 const MAX_OPS = 1_000_000_000;
 const MAX_SEED = 2 ** 32 - 1;
@@ -127,7 +128,7 @@ export const planSchema = strictObjectSchema({
     name: nonEmptyStringSchema('the name of a workload')
       .optional()
       .describe(
-        'A built-in workload (`faultline list workloads`), or the path of your own module relative to the plan, such as `./workload.js`. Required unless `model` is given.',
+        'A built-in workload (`faultline list workloads`), or the path of your own module relative to the plan, such as `./workload.js`. Required unless `model` or `requests` is given.',
       ),
     model: nonEmptyStringSchema('the name of a model')
       .optional()
@@ -135,13 +136,14 @@ export const planSchema = strictObjectSchema({
     functions: customFunctionsSchema
       .optional()
       .describe('The operations of `model` that clients invoke. Defaults to all.'),
+    requests: requestListSchema,
     clients: boundedIntegerSchema(1, MAX_CLIENTS)
       .optional()
       .describe('Number of concurrent clients. Defaults to 10, or to the number used in `operations`.'),
     rate: rate
       .optional()
       .describe(
-        'Total rate across all clients, or `max` for no limit. Defaults to 500/s, or 80/s for `gfs-snapshot`.',
+        'Total rate across all clients, or `max` for no limit. Defaults to 500/s, 80/s for `gfs-snapshot`, or `max` for `requests`.',
       ),
     burst: strictObjectSchema({
       rate: rate.describe('Total rate during a burst.'),
@@ -164,7 +166,9 @@ export const planSchema = strictObjectSchema({
       ),
     opTimeout: duration({ positive: true })
       .optional()
-      .describe('Client timeout per operation. Defaults to 1s, or 5s for `gfs-snapshot`.'),
+      .describe(
+        'Client timeout per operation. Defaults to 1s, 5s for `gfs-snapshot`, or 20s for `requests`.',
+      ),
     route: z
       .enum(['sticky', 'any'])
       .optional()
@@ -207,7 +211,7 @@ export const planSchema = strictObjectSchema({
   startup: startupSchema.optional(),
   time: duration({ positive: true })
     .prefault(DEFAULTS.time)
-    .describe('Duration of the workload and fault injection.'),
+    .describe('Duration of the workload and fault injection. For `requests`, a limit that defaults to 1h.'),
   settle: duration({ positive: true })
     .optional()
     .describe(

@@ -169,17 +169,16 @@ function checkOperation(path: Path, operation: unknown, words: readonly string[]
 /** Checks the body and the headers of a request. */
 export function checkContent(path: Path, request: unknown): Diagnostic[] {
   const mistakes = checkHeaders([...path, 'headers'], ownProperty(request, 'headers'));
-  if (ownProperty(request, 'body') === undefined || ownProperty(request, 'json') === undefined)
-    return mistakes;
-  return [
-    ...mistakes,
-    { path: [...path, 'json'], at: 'name', message: '`body` and `json` are mutually exclusive' },
-  ];
+  const [one, other] = ['body', 'json', 'form'].filter((field) => ownProperty(request, field) !== undefined);
+  if (one === undefined || other === undefined) return mistakes;
+
+  const message = `${inBackticks(one)} and ${inBackticks(other)} are mutually exclusive`;
+  return [...mistakes, { path: [...path, other], at: 'name', message }];
 }
 
-function checkRequest(path: Path, request: unknown, words: readonly string[]): Diagnostic[] {
+export function checkRequest(path: Path, request: unknown, words: readonly string[]): Diagnostic[] {
   const mistakes = [
-    ...['do', 'body', 'json', 'headers'].flatMap((field) =>
+    ...['do', 'body', 'json', 'form', 'headers'].flatMap((field) =>
       checkPlaceholders([...path, field], ownProperty(request, field), words),
     ),
     ...checkRequestLine([...path, 'do'], ownProperty(request, 'do')),

@@ -46,6 +46,7 @@ import { checkShellSyntax } from './shell-syntax.ts';
 import { checkDeclaredChanges } from './membership.ts';
 import { checkDependencies, checkWorkingDirectories } from './dependencies.ts';
 import { checkModeHasChecks, weakModeOf } from '../weak-mode.ts';
+import { checkRequestList } from './request-list.ts';
 
 export function checkSemantics(data: unknown, general: Catalogue): Diagnostic[] {
   const system = ownProperty(data, 'system');
@@ -121,6 +122,7 @@ export function checkSemantics(data: unknown, general: Catalogue): Diagnostic[] 
       : []),
     ...checkTracerFields(data, planHostOrDefault(data, knownSystem, catalogue.hosts)),
     ...checkOperations(data, knownWorkload),
+    ...checkRequestList(data),
     ...checkMaelstrom(data),
     ...(catalogue.isForReading ? [] : checkLockstepPlatform(data)),
   ];

@@ -16,9 +16,9 @@ import { REQUEST_PLACEHOLDERS } from '../system/template-vars.ts';
 import { isMapping } from '../paths.ts';
 
 const PROBE_TYPES = ['http', 'command', 'send'];
-const HTTP_FIELDS = ['body', 'json', 'headers', 'aws', 'ok'];
+const HTTP_FIELDS = ['body', 'json', 'form', 'headers', 'aws', 'ok'];
 /** The fields that can have placeholders. */
-const TEXT_FIELDS = [...PROBE_TYPES, 'body', 'json', 'headers'];
+const TEXT_FIELDS = [...PROBE_TYPES, 'body', 'json', 'form', 'headers'];
 
 /** Checks that a probe has exactly one of `http`, `command` and `send`. */
 function checkProbe(path: Path, probe: unknown): Diagnostic[] {
@@ -68,7 +68,7 @@ export function checkNodeSteps(
         ...checkValues(
           step,
           takenBy([...prepare, ...steps.slice(0, index)]),
-          Array.isArray(action) ? TEXT_FIELDS : ['json', 'headers'],
+          Array.isArray(action) ? TEXT_FIELDS : ['json', 'form', 'headers'],
         ),
       ]),
     ),

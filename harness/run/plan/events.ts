@@ -27,6 +27,14 @@ export type RunEvent =
   /** All nodes accept connections. `ms` is the time since the run started. */
   | { readonly kind: 'up'; readonly ms: number }
   | { readonly kind: 'first-op'; readonly ms: number }
+  /** The trials of a scenario begin. `name` is empty for the first passes through the list of requests. */
+  | {
+      readonly kind: 'scenario';
+      readonly name: string;
+      readonly done: number;
+      readonly total: number;
+      readonly ms: number;
+    }
   /** Statistics for the last second of load. `ms` is the time since the run started. */
   | { readonly kind: 'second'; readonly second: SecondStats; readonly ms: number }
   /** A nemesis history entry: the invocation or completion of a fault's start or stop. */

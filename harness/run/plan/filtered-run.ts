@@ -1,7 +1,7 @@
 /** Passes everything that leaves a run through the filter of secrets: its events, its error, its verdict and its files. */
 import type { Plan } from '../../plan/index.ts';
 import { hideInRunFiles, markUnfiltered } from '../../secrets/run-files.ts';
-import { Secrets } from '../../secrets/secrets.ts';
+import { secretsOf, type Secrets } from '../../secrets/secrets.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import type { RunOptions } from './executor.ts';
 
@@ -17,7 +17,7 @@ export async function hidingSecrets<Result>(
   options: RunOptions,
   run: (options: RunOptions & { readonly secrets: Secrets }) => Promise<Result>,
 ): Promise<Result> {
-  const secrets = new Secrets(plan.system);
+  const secrets = secretsOf(plan);
   const onEvent: RunOptions['onEvent'] = (event) => {
     if (event.kind !== 'started') return options.onEvent(secrets.hideIn(event));
     if (unfiltered.size === 0) process.on('exit', filterAllFolders);

@@ -41,7 +41,7 @@ const lease = (holder: string): string => `{"holder":"${holder}","ttl":2000}`;
 
 /** `<RIGHT|WRONG>` gives the two forms of a script. Checks that read no results get their defects from `DEFECTS`. */
 const SCRIPTS: Record<
-  Exclude<CheckerName, 'invariants' | 'log-pattern' | 'replicas' | 'settled-state' | 'workload'>,
+  Exclude<CheckerName, 'invariants' | 'log-pattern' | 'races' | 'replicas' | 'settled-state' | 'workload'>,
   string
 > = {
   linearizable: REGISTER,

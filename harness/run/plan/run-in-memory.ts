@@ -20,7 +20,7 @@ import { programInvariants } from '../../judge/program-invariants.ts';
 import { withOnlineConfirmation } from './confirm.ts';
 import { outputLinesOf } from './recorders/program-output.ts';
 import { runSimulation } from './simulation.ts';
-import { Secrets } from '../../secrets/secrets.ts';
+import { secretsOf } from '../../secrets/secrets.ts';
 
 export interface SimulationResult extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'> {
   readonly history: readonly Op[];
@@ -115,7 +115,7 @@ export async function simulate(plan: Plan, options: SimulateOptions = {}): Promi
   const mayQuote = checks.some(({ verdict, caveats = [] }) => verdict !== 'valid' || caveats.length > 0);
   return {
     ...judgeResult,
-    checks: mayQuote ? new Secrets(plan.system).hideIn(checks) : checks,
+    checks: mayQuote ? secretsOf(plan).hideIn(checks) : checks,
     history: ops,
     ...ending,
   };

@@ -75,6 +75,8 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     const { judgeRun } = await import('./run-verdict.ts');
     const judged = await judgeRun(plan, run, invariants, filtered);
 
+    if (plan.workload.requests !== undefined)
+      (await import('./races/scripts.ts')).saveRaceScripts(plan, run.folder, judged);
     await tidyFolder(plan, run.folder, judged, options);
     return { folder: run.folder, verdict: hideInVerdict(judged, filtered.secrets) };
   });

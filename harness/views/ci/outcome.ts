@@ -68,7 +68,9 @@ export function failureSummaryOf(
       ),
       ...(explanation === undefined || repeatsProof(explanation, failedChecks) ? [] : explanation.sentences),
     ],
-    proof: proofLines(unpassedChecks(checksToShow(verdict, signature))).map(stripVTControlCharacters),
+    proof:
+      explanation?.figure ??
+      proofLines(unpassedChecks(checksToShow(verdict, signature))).map(stripVTControlCharacters),
     commands: verdict.reproduce,
     folder,
   };

@@ -35,6 +35,8 @@ export interface RunPage extends Pick<Page, 'kind' | 'title' | 'facts' | 'home'>
   readonly commands: readonly { readonly purpose: string; readonly line: string }[];
   /** The stacks of crashed or stuck threads. */
   readonly stacks?: readonly string[];
+  /** The tables of the findings that have one. */
+  readonly figures?: readonly { readonly title: string; readonly lines: readonly string[] }[];
   readonly whyReport?: WhyReport | undefined;
   /** With `later`, the page has the view's frame, and `lateClusterHtml` supplies the data. */
   readonly cluster?: ClusterData | 'later' | undefined;
@@ -66,6 +68,13 @@ export function runPageHtml(run: RunPage): string {
     sections: [
       counterexample === null ? undefined : counterexampleSection(counterexample),
       ...run.proofs.map(proofSection),
+      run.figures?.length
+        ? {
+            id: 'outcomes',
+            title: 'Outcomes',
+            body: run.figures.map(({ title, lines }) => [note(title), codeBlock(lines)]),
+          }
+        : undefined,
       run.stacks?.length ? { id: 'stacks', title: 'Stacks', body: codeBlock(run.stacks) } : undefined,
       whyReport && whySection(whyReport),
       isExcerptTheProof ? excerpt : undefined,

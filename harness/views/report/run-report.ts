@@ -104,6 +104,10 @@ export async function stageRunReport(
       ...diagnosticCommands(folder, verdict),
     ],
     stacks: readStackLines(folder.path, checks as readonly CheckResult[]),
+    figures: (verdict.findings ?? []).flatMap(({ summary, explanation: own }, at) => {
+      const lines = (at === 0 ? verdict.explanation : own)?.figure;
+      return lines ? { title: summary, lines } : [];
+    }),
     whyReport: whyOfShownFinding(folder, verdict),
     story: storyOf(folder, verdict),
     proofs: proofsForHtmlReport(checks),

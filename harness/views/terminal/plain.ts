@@ -18,6 +18,8 @@ import {
 } from '../../../platform/text/text.ts';
 import { verdictLines } from './verdict.ts';
 import type { VerboseOptions } from './verbose.ts';
+import { scenarioText } from './run/run-progress.ts';
+import { requestsOf } from '../../plan/requests/fields.ts';
 
 type StartedEvent = Extract<RunEvent, { kind: 'started' }>;
 
@@ -36,7 +38,8 @@ export function plainPrinter(
   const startedLanes = new Set<Op['process']>();
   const isShown = (event: RunEvent): boolean => {
     if (verbose) return true;
-    if (event.kind === 'first-op' || event.kind === 'violation') return isRealTime;
+    if (event.kind === 'first-op' || event.kind === 'violation' || event.kind === 'scenario')
+      return isRealTime;
     if (event.kind !== 'fault') return !PROGRESS_EVENTS.includes(event.kind);
     const { op } = event;
     if (op.type === 'fail' || op.type === 'info') return true;
@@ -60,6 +63,9 @@ export function plainPrinter(
         return;
       case 'up':
         write(withTimestamp(event.ms, `all nodes up`));
+        return;
+      case 'scenario':
+        write(withTimestamp(event.ms, printableLine(scenarioText(event))));
         return;
       case 'first-op':
         write(withTimestamp(event.ms, 'first operation answered'));
@@ -135,7 +141,7 @@ function shortHeader({ plan, nodes }: StartedEvent): readonly string[] {
       ? chalk.yellow(` · seeded bug${system.bugs.length > 1 ? 's' : ''}: ${system.bugs.join(', ')}`)
       : '';
   return [
-    `${chalk.bold(`faultline ${packageVersion()}`)} · ${chalk.bold(printableLine(plan.name))} · seed ${chalk.bold(String(plan.seed))} · ${formatMilliseconds(plan.time)}`,
+    `${chalk.bold(`faultline ${packageVersion()}`)} · ${chalk.bold(printableLine(plan.name))} · seed ${chalk.bold(String(plan.seed))} · ${plan.workload.requests ? plural(plan.workload.requests.flatMap(requestsOf).length, 'request') : formatMilliseconds(plan.time)}`,
     `${printableLine(systemDisplayPath(system.name))}, ${plural(nodes.length, 'node')} on host ${plan.host}${bugs}`,
   ];
 }
@@ -147,7 +153,9 @@ function runHeader(event: StartedEvent): readonly string[] {
     workload.rate === Infinity ? 'as fast as possible' : `${formatWithCommas(workload.rate)} ops/s`;
   return [
     ...shortHeader(event),
-    `${printableLine(systemDisplayPath(workload.name))}: ${plural(workload.clients, 'client')}, ${rate}, ${plural(workload.keys, 'key')}, for ${formatMilliseconds(plan.time)}`,
+    workload.requests
+      ? `a list of requests, ${rate}`
+      : `${printableLine(systemDisplayPath(workload.name))}: ${plural(workload.clients, 'client')}, ${rate}, ${plural(workload.keys, 'key')}, for ${formatMilliseconds(plan.time)}`,
     ...plan.nemesis.map((entry, lane) => `fault ${lane}: ${describeNemesis(entry)}`),
     chalk.dim(`recording to ${printableLine(formatPath(folder))}`),
     chalk.dim(

@@ -108,6 +108,12 @@ function planLines(
   isMinimal: boolean,
   history: readonly Op[],
 ): readonly string[] {
+  if (workload.requests !== undefined)
+    return workload.requests.flatMap(({ do: line, race }) =>
+      (race?.map((racer, at) => `${'AB'[at]} ${racer.do}`) ?? [`  ${line}`]).map(
+        (text) => `  ${printableLine(text)}`,
+      ),
+    );
   if (workload.operations === undefined) {
     if (!isMinimal) return ['operations and faults are still generated from the seed'];
     return [

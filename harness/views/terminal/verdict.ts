@@ -8,7 +8,7 @@ import { detailsOf, violationDetailsOf } from '../../../checkers/details.ts';
 import type { CheckResult, Verdict } from '../../../checkers/types.ts';
 import type { Explanation } from '../../judge/explain/index.ts';
 import { STACKS_FILE, SUMMARY_FILE } from '../../../tracer/index.ts';
-import { RunFolder } from '../../store/run-folder.ts';
+import { raceScriptName, RunFolder } from '../../store/run-folder.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { hasOnlyKnownFindings } from '../../judge/findings/expectation.ts';
 import { checksToShow, explanationToShow, laterFindingToShow } from '../../judge/findings/shown.ts';
@@ -98,6 +98,7 @@ export function verdictLines(
     ...formatCheckResults('valid', decisive, undefined, terminalSize),
     '',
     ...viewLines(run, folder, terminalSize),
+    ...raceScriptLines(run, folder, signature),
     ...formatReproduceCommands(run, 1),
     ...debugLinesOf(run, folder, signature),
     ...firstStepLines(run, folder),
@@ -114,6 +115,7 @@ export function fullVerdictLines(
   return [
     ...findingLines(run, folder, room, signature),
     '',
+    ...raceScriptLines(run, folder, signature),
     ...formatReproduceCommands(run),
     ...debugLinesOf(run, folder, signature),
     ...messagesLine(run, folder),
@@ -203,6 +205,7 @@ function findingLines(
       ? totalsLines(detailsOf(run.checks, 'non-vacuity')?.operations, room.columns)
       : []),
     ...formatCheckResults(run.verdict, failedChecks, explanationToShow(run, signature), room),
+    ...furtherFigureLines(run, signature),
     ...nodeLogLines(run, folder, failedChecks),
     ...stackDumpLines(folder, failedChecks),
     ...signatureLines(run, room),
@@ -318,11 +321,39 @@ export function proofLines(checks: readonly CheckResult[], room = UNLIMITED_SIZE
 }
 
 /** Formats an explanation. Wraps and escapes the sentences, because they can be long and can contain client data. */
-function explanationLines({ pattern, sentences }: Explanation, { columns }: TerminalSize): readonly string[] {
+function explanationLines(
+  { pattern, sentences, figure }: Explanation,
+  { columns }: TerminalSize,
+): readonly string[] {
   return [
     chalk.bold(printable(pattern)),
     ...sentences.flatMap((sentence) =>
       wrapText(`  ${printable(sentence)}`, Math.min(columns, WIDTH), '    '),
     ),
+    ...figureLines(figure),
   ];
+}
+
+const figureLines = (figure: Explanation['figure']): readonly string[] =>
+  figure === undefined
+    ? []
+    : ['', ...figure.map((line) => line && `  ${printable(line).replace(/^✗/, VERDICT_SYMBOLS.invalid)}`)];
+
+/** Each race has a cause of its own, so the table of its outcome is shown too. */
+function furtherFigureLines(run: RunVerdict, signature: string | undefined): readonly string[] {
+  const shown = laterFindingToShow(run, signature) ?? run.findings?.[0];
+  return (signature === undefined ? (run.findings ?? []) : []).flatMap((finding) => {
+    const figure = finding.explanation?.figure;
+    if (finding === shown || finding.known || figure === undefined) return [];
+    const table = figure.includes('') ? figure.slice(0, figure.indexOf('')) : figure;
+    return ['', `  ${VERDICT_SYMBOLS.invalid} ${printable(finding.summary)}`, ...figureLines(table)];
+  });
+}
+
+function raceScriptLines(run: RunVerdict, folder: string, signature: string | undefined): readonly string[] {
+  const { proofs = [] } = violationDetailsOf(checksToShow(run, signature), 'races') ?? {};
+  return proofs
+    .map((proof) => join(folder, raceScriptName(proof)))
+    .filter((file) => existsSync(file))
+    .map((file, at) => `${at === 0 ? 'with curl:   ' : '             '}  sh ${shownPath(file)}`);
 }

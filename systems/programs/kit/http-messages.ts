@@ -11,6 +11,8 @@ export interface HttpRequest {
 export interface HttpResponse {
   readonly status: number;
   readonly body: string;
+  /** The body before it was decoded as UTF-8. */
+  readonly bytes?: Buffer;
   /** By lowercase name. */
   readonly headers?: IncomingHttpHeaders;
 }

@@ -19,8 +19,12 @@ export class ResponseReader {
   /** The bytes that are missing from the content or the chunk. Infinity if the content ends with the connection. */
   #missingBytes = 0;
 
+  get bytes(): Buffer {
+    return Buffer.concat(this.#body);
+  }
+
   get body(): string {
-    return Buffer.concat(this.#body).toString();
+    return this.bytes.toString();
   }
 
   /** Whether the end of the connection completes the response. */

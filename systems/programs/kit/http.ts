@@ -59,13 +59,15 @@ export class HttpSender implements RequestSender {
           reject(new Error(`the response is longer than ${MAX_RESPONSE_MB} MB`));
           sent.destroy();
         });
-        response.on('end', () =>
+        response.on('end', () => {
+          const bytes = Buffer.concat(chunks);
           resolve({
             status: response.statusCode ?? 0,
-            body: Buffer.concat(chunks).toString(),
+            body: bytes.toString(),
+            bytes,
             headers: response.headers,
-          }),
-        );
+          });
+        });
         response.on('error', reject);
       });
       attempt.onAbort(() => sent.destroy());

@@ -148,8 +148,8 @@ class Connection {
   #complete(): void {
     const current = this.#pendingExchange!;
     this.#pendingExchange = undefined;
-    const { status, body, headers } = current.reader;
-    current.resolve({ status, body, headers });
+    const { status, bytes, headers } = current.reader;
+    current.resolve({ status, body: bytes.toString(), bytes, headers });
   }
 
   #closeOnError(work: () => void): void {

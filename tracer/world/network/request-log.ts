@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { CLIENTS, type Link } from '../../../nemesis/host.ts';
 import type { LoggedRequest, RequestLogContents } from '../../../nemesis/moments/requests.ts';
-import { RequestNames } from '../../../nemesis/moments/request-names.ts';
+import { RequestNames, statementName } from '../../../nemesis/moments/request-names.ts';
 import type { Origin } from '../../client/holds/hold.ts';
 import type { Clock } from '../clock.ts';
 import type { Descriptor } from '../descriptors.ts';
@@ -17,6 +17,7 @@ const MAX_REQUESTS = 20_000;
 interface Connection {
   readonly number: number;
   readonly names: RequestNames;
+  readonly statements: RequestNames;
   /** The requests that have arrived since the last reply. */
   readonly unanswered: LoggedRequest[];
 }
@@ -44,11 +45,12 @@ export class RequestLog {
   onWrite(socket: Descriptor, { from, to }: Link, bytes: Buffer): ReportFate | undefined {
     if (from === CLIENTS || to === CLIENTS || !socketTypeOf(socket).isStream) return undefined;
     this.#moments.noteSend(from, socket, bytes);
-    const { number, names, unanswered } = this.#connectionOf(socket);
+    const { number, names, statements, unanswered } = this.#connectionOf(socket);
     if (!this.#moments.sends.hasConnected(socket))
       return this.#follow(unanswered.splice(0), 'answered', 'reply-lost');
     if (this.#requests.length === MAX_REQUESTS) return undefined;
     const name = names.next(bytes);
+    const statement = statements.next(bytes);
     const checksum = `${name} ${bytes.length} ${crc32(bytes)}`;
     if (!this.#contents.has(checksum)) this.#contents.set(checksum, this.#contents.size);
     const { origin } = this;
@@ -58,6 +60,7 @@ export class RequestLog {
       connection: number,
       content: this.#contents.get(checksum)!,
       name,
+      statement: statement === name ? undefined : statement,
       size: bytes.length,
       sent: this.#clock.now,
       at: this.#clock.now,
@@ -90,7 +93,12 @@ export class RequestLog {
     if (!this.#bySocket.has(socket)) {
       const key = connectionKey(socket);
       if (!this.#byKey.has(key))
-        this.#byKey.set(key, { number: this.#byKey.size, names: new RequestNames(), unanswered: [] });
+        this.#byKey.set(key, {
+          number: this.#byKey.size,
+          names: new RequestNames(),
+          statements: new RequestNames(statementName),
+          unanswered: [],
+        });
       this.#bySocket.set(socket, this.#byKey.get(key)!);
     }
     return this.#bySocket.get(socket)!;

@@ -11,6 +11,8 @@ import { SendMutator } from './at-send.ts';
 
 /** Returns the mutators of one search. Those whose feedback a system lacks never make a proposal. */
 export function mutatorsFor(space: SearchSpace): readonly Mutator[] {
+  if (space.base.workload.requests !== undefined) return [new FreshMutator(space)];
+
   const optional = [
     new VariationMutator(),
     new FileOperationMutator(),

@@ -49,6 +49,7 @@ import {
 } from './settings.ts';
 import { closeGaps, endAtViolationPass, roundAllTimes, roundTimes, shorterRun } from './times.ts';
 import { oneRequest } from './one-request.ts';
+import { fewerRequests, onlyTheScenario } from './request-list.ts';
 
 /** Gaps of at least this fraction of the run are closed before individual operations are removed. */
 const LARGE_GAP_SHARE = 0.1;
@@ -140,6 +141,11 @@ export function selectShrinkPasses(
     shorterRun,
     roundTimes,
   ];
+}
+
+/** Returns the passes for a list of requests, on any host. */
+export function requestListPasses({ kind }: SoughtFinding, { nodes }: SystemEntry): readonly Pass[] {
+  return [onlyTheScenario(kind), fewerLanes, fewerRequests, fewerNodes(nodes.min)];
 }
 
 /**

@@ -36,8 +36,11 @@ export function serviceAccount(history: string, check: CheckResult, period: Proo
   const ops = [...readHistory(history)];
   const faultLog = new FaultLog();
   for (const op of ops) faultLog.push(op);
+  // The faults of other trials have struck other data.
+  const start = check.checker === 'races' ? period.from : 0;
   const all = findInterruptions(requests, faultLog.faults).filter(
-    ({ time, request }) => time <= period.endTime && request.node === (exit?.node ?? request.node),
+    ({ time, request }) =>
+      time >= start && time <= period.endTime && request.node === (exit?.node ?? request.node),
   );
 
   const rule = violationDetailsOf([check], 'settled-state')?.rules.find(({ count }) => count > 0);

@@ -14,10 +14,11 @@ import { PlainHttpSender } from '../../../../systems/programs/kit/plain-http.ts'
 import { httpRequestsByOperation, type ClientFields, type HttpStep } from '../fields/fields.ts';
 import { memberAt } from '../json-path.ts';
 import { textOf } from '../steps/filters.ts';
-import { buildRequest } from '../steps/request.ts';
+import { buildRequest, expandTarget } from '../steps/request.ts';
 import { select, selectRequired, takeValues } from '../steps/selector.ts';
-import { expandTemplate, findPlaceholders, type TemplateVars } from '../template-vars.ts';
+import { findPlaceholders, type TemplateVars } from '../template-vars.ts';
 import { hasNothingToReturn, isStatusMapping, responseToOutcome } from './http-response.ts';
+import { LISTED_CALL, readListedResponse, type ListedCall } from './listed-response.ts';
 
 /** A changed revision does not prove that the value differs, so checkers must not read this as a mismatch. */
 const CONFLICT: Outcome = { kind: 'declined', error: 'conflict' };
@@ -48,6 +49,8 @@ export class HttpAdapter implements Adapter {
   }
 
   async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
+    if (invocation.object === LISTED_CALL) return this.#sendListed(invocation.value as ListedCall, attempt);
+
     const steps = this.#requests.get(invocation.local ? 'local' : invocation.f);
     if (steps === undefined)
       return { kind: 'declined', error: `the plan has no request for ${invocation.f}` };
@@ -87,6 +90,16 @@ export class HttpAdapter implements Adapter {
     this.#http.close();
   }
 
+  /** Sends a request of `workload.requests`. Any response is a result. */
+  async #sendListed({ request, vars: own }: ListedCall, attempt: Attempt): Promise<Outcome> {
+    const vars = { ...this.#preparedValues, ...own };
+    const response = await this.#send({ ...request, readOnly: false }, vars, attempt);
+    return {
+      kind: 'ok',
+      value: { ...readListedResponse(request, response, vars), prepared: this.#preparedValues },
+    };
+  }
+
   /** Keeps the client's node if `names` include it. */
   #nodeAmong(names: readonly string[], current: NodeId): NodeId {
     const { kinds = {} } = this.#env;
@@ -101,7 +114,7 @@ export class HttpAdapter implements Adapter {
     this.#checkedFunctions.add(f);
 
     const request = JSON.stringify(
-      steps.map((step) => [step.do, step.body, step.json, step.headers]),
+      steps.map((step) => [step.do, step.body, step.json, step.form, step.headers]),
     ).replaceAll(WITH_DEFAULT, '');
     const names = findPlaceholders(request);
     if (names.includes('value')) return;
@@ -145,11 +158,11 @@ export class HttpAdapter implements Adapter {
     }
   }
 
-  #send(step: HttpStep, vars: TemplateVars, attempt: Attempt): Promise<HttpResponse> {
+  #send(step: Omit<HttpStep, 'ok'>, vars: TemplateVars, attempt: Attempt): Promise<HttpResponse> {
     const { http = 0, headers, aws } = this.#fields;
     const [, method = '', port = http, path = ''] = /^(\w+) (?::(\d+))?(.*)/.exec(step.do)!;
     const address = this.#env.reach(attempt.node!, Number(port));
-    const line = { method, path: expandTemplate(path, vars, encodeURIComponent) };
+    const line = { method, path: expandTarget(path, vars) };
     const content = { ...step, aws, headers: { ...headers, ...step.headers } };
     const isReadOnly = step.readOnly ?? step.compare !== undefined;
     return this.#http.send(address, buildRequest(address, line, content, vars), attempt, !isReadOnly);

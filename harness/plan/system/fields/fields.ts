@@ -28,6 +28,7 @@ import {
 import {
   HTTP_METHODS,
   awsSchema,
+  formSchema,
   headersSchema,
   jsonSchema,
   selectorSchema,
@@ -78,7 +79,7 @@ const successSchema = z.union(
   },
 );
 
-const httpStepSchema = strictObjectSchema({
+export const httpStepSchema = strictObjectSchema({
   do: requestSchema.describe(
     'Method and path, such as `PUT /kv/{key}`, or `PUT :9000/kv/{key}` for another port. Placeholders: `{key}`, `{value}`, `{requestId}`; `{old}` and `{new}` for a cas; `{from}`, `{to}` and `{amount}` for a transfer.',
   ),
@@ -89,6 +90,7 @@ const httpStepSchema = strictObjectSchema({
     ),
   body: nonEmptyStringSchema('a string').optional().describe('Request body, such as `{value}`.'),
   json: jsonSchema.optional().describe("JSON request body, such as `{ expect: '{old}', value: '{new}' }`."),
+  form: formSchema,
   headers: headersSchema.optional().describe("Headers for this request, such as `{ if-match: '{old}' }`."),
   ok: successSchema.describe(
     'Status codes that mean success. For reads, map each code to the result: `{ 200: text, 404: null }`. For writes, map a code to a flag that must be true: `{ 200: json.succeeded }`.',

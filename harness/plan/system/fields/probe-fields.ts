@@ -5,6 +5,7 @@ import { commandLineSchema } from '../command-line.ts';
 import {
   HTTP_METHODS,
   awsSchema,
+  formSchema,
   headersSchema,
   jsonSchema,
   statusCodesSchema,
@@ -47,6 +48,7 @@ export const probeFields = {
   http: endpointSchema.optional().describe('A request that must succeed, such as `GET :8080/status`.'),
   body: nonEmptyStringSchema('a string').optional().describe('Body of the `http` request.'),
   json: jsonSchema.optional().describe('JSON body of the `http` request.'),
+  form: formSchema,
   headers: headersSchema.optional().describe('Headers of the `http` request.'),
   aws: awsSchema,
   ok: statusCodesSchema.optional().describe('Status codes that mean success. Defaults to 200 to 299.'),

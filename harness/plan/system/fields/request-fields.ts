@@ -17,7 +17,16 @@ export const headersSchema = z.record(z.string(), z.string({ error: 'a string' }
   error: 'a mapping of headers',
 });
 
-const SELECTOR_ERROR_TEXT = 'a selector: text, json, json.PATH, header.NAME, /PATTERN/ or /PATTERN/g';
+const formValueSchema = z.union([z.string(), z.number(), z.boolean()]);
+export const formSchema = z
+  .record(z.string(), z.union([formValueSchema, z.array(formValueSchema)]), {
+    error: 'a mapping of fields to values',
+  })
+  .optional()
+  .describe('Request body as an HTML form sends it. A list repeats its field.');
+
+const SELECTOR_ERROR_TEXT =
+  'a selector: text, json, json.PATH, header.NAME, cookies, /PATTERN/ or /PATTERN/g';
 export const selectorSchema = z.string({ error: SELECTOR_ERROR_TEXT }).refine(isValidSelector, {
   error: SELECTOR_ERROR_TEXT,
   params: { hint: `each filter follows a \`|\`: ${FILTER_FORMS}` },
@@ -49,6 +58,7 @@ export type AwsFields = NonNullable<z.output<typeof awsSchema>>;
 export interface RequestContent {
   readonly body?: string | undefined;
   readonly json?: unknown;
+  readonly form?: z.output<typeof formSchema>;
   readonly headers?: z.output<typeof headersSchema> | undefined;
   readonly aws?: AwsFields | undefined;
 }

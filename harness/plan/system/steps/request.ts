@@ -8,24 +8,48 @@ import type { HttpRequest } from '../../../../systems/programs/kit/http.ts';
 import type { AwsFields, RequestContent } from '../fields/request-fields.ts';
 import { expandJson, expandTemplate, type TemplateVars } from '../template-vars.ts';
 
+/** Expands the target of a request line. Of a URL at its start, only the path and the query are used, so it leads to no other server. */
+export function expandTarget(target: string, vars: TemplateVars): string {
+  const [, url, rest = ''] = /^(\{[^{}]+\})?(.*)$/s.exec(target)!;
+  const path = expandTemplate(rest, vars, encodeURIComponent);
+  if (url === undefined) return path;
+
+  const { pathname, search } = new URL(expandTemplate(url, vars), 'http://localhost');
+  return pathname + search + path;
+}
+
 /** `path` is already expanded. */
 export function buildRequest(
   address: Address,
   line: Pick<HttpRequest, 'method' | 'path'>,
-  { body, json, headers = {}, aws }: RequestContent,
+  content: RequestContent,
   vars: TemplateVars,
 ): HttpRequest {
+  const { json, form, headers = {}, aws } = content;
+  const type = json !== undefined ? 'application/json' : form && 'application/x-www-form-urlencoded';
   const given = Object.entries(headers).map(([name, text]) => [name, expandTemplate(text, vars)] as const);
   const hasType = given.some(([name]) => name.toLowerCase() === 'content-type');
   const request: HttpRequest = {
     ...line,
-    body: json === undefined ? body && expandTemplate(body, vars) : jsonText(expandJson(json as Json, vars)),
+    body: bodyOf(content, vars),
     headers: {
-      ...(json !== undefined && !hasType && { 'content-type': 'application/json' }),
+      ...(type !== undefined && !hasType && { 'content-type': type }),
       ...Object.fromEntries(given),
     },
   };
   return aws === undefined ? request : signRequest(request, address, aws);
+}
+
+function bodyOf({ body, json, form }: RequestContent, vars: TemplateVars): string | undefined {
+  if (json !== undefined) return jsonText(expandJson(json as Json, vars));
+  if (form === undefined) return body && expandTemplate(body, vars);
+
+  const fields = Object.entries(form).flatMap(([name, values]) =>
+    [values]
+      .flat()
+      .map((value): [string, string] => [expandTemplate(name, vars), expandTemplate(String(value), vars)]),
+  );
+  return new URLSearchParams(fields).toString();
 }
 
 /** Adds an AWS Signature Version 4. */

@@ -1,4 +1,4 @@
-/** A selector names a part of a response: `text`, `json.a.b`, `header.etag`, `/id=(\d+)/` or `/<Key>(.*?)</g`. */
+/** A selector names a part of a response: `text`, `json.a.b`, `header.etag`, `cookies`, `/id=(\d+)/` or `/<Key>(.*?)</g`. */
 import { valueAt } from '../../../../history/json.ts';
 import type { Json } from '../../../../systems/contract.ts';
 import type { HttpResponse } from '../../../../systems/programs/kit/http.ts';
@@ -11,7 +11,7 @@ export type Answer = Pick<HttpResponse, 'body' | 'headers'>;
 
 export interface Selector {
   readonly source:
-    | { readonly kind: 'text' }
+    | { readonly kind: 'text' | 'cookies' }
     | { readonly kind: 'json'; readonly path: string }
     | { readonly kind: 'header'; readonly name: string }
     | { readonly kind: 'pattern'; readonly pattern: string; readonly isGlobal: boolean };
@@ -19,13 +19,14 @@ export interface Selector {
 }
 
 const SELECTOR_PATTERN =
-  /^(?:text|json(?<path>(?:\.[^\s.|[\]]+|\[[^\]]+\])*)|header\.(?<header>[\w-]+)|\/(?<pattern>.+)\/(?<flag>g?))(?<filters>(?:\s*\|[^|]+)*)$/s;
+  /^(?:text|(?<cookies>cookies)|json(?<path>(?:\.[^\s.|[\]]+|\[[^\]]+\])*)|header\.(?<header>[\w-]+)|\/(?<pattern>.+)\/(?<flag>g?))(?<filters>(?:\s*\|[^|]+)*)$/s;
 
 /** Returns undefined if the text has not the form of a selector. */
 export function parseSelector(text: string): Selector | undefined {
   const groups = SELECTOR_PATTERN.exec(text)?.groups;
   if (groups === undefined) return undefined;
-  const { path, header, pattern, flag, filters = '' } = groups;
+  const { path, header, cookies, pattern, flag, filters = '' } = groups;
+  if (cookies !== undefined) return { source: { kind: 'cookies' }, filters };
   if (pattern !== undefined) return { source: { kind: 'pattern', pattern, isGlobal: flag === 'g' }, filters };
   if (header !== undefined) return { source: { kind: 'header', name: header.toLowerCase() }, filters };
   return { source: path === undefined ? { kind: 'text' } : { kind: 'json', path }, filters };
@@ -64,6 +65,8 @@ function selectSource(source: Selector['source'], answer: Answer, vars: Template
   switch (source.kind) {
     case 'text':
       return body;
+    case 'cookies':
+      return cookieHeaderOf(headers?.['set-cookie']?.toString());
     case 'header':
       return headers?.[source.name]?.toString();
     case 'json': {
@@ -77,4 +80,11 @@ function selectSource(source: Selector['source'], answer: Answer, vars: Template
       return source.isGlobal ? found : found[0];
     }
   }
+}
+
+/** Returns the value of a `cookie` header. Repeated headers have been joined by commas, which a date has too, but not before a name. */
+function cookieHeaderOf(setCookie: string | undefined): string | undefined {
+  const pairs = setCookie?.split(/,(?=\s*[^\s,;=]+=)/).map((cookie) => cookie.split(';', 1)[0]!.trim());
+  // A login may clear a cookie and then set it again.
+  return pairs && [...new Map(pairs.map((pair) => [pair.split('=', 1)[0], pair])).values()].join('; ');
 }

@@ -17,6 +17,7 @@ import { injectFaults } from './faults.ts';
 import { setUp, type Experiment, type ExperimentOptions } from './set-up.ts';
 import { askClosingQuestions } from '../load/closing-questions.ts';
 import { serversOf, watchServers } from './idle-servers.ts';
+import { runTrials } from '../races/index.ts';
 
 /**
  * Resolves with the faults that were injected. The phases are:
@@ -33,6 +34,8 @@ export async function runExperiment(
   context: RunContext,
   options: ExperimentOptions,
 ): Promise<readonly RecordedFault[]> {
+  if (plan.workload.requests !== undefined) return runTrials(plan, context, options).then(() => []);
+
   const experiment = setUp(plan, context, options);
   try {
     const servers = serversOf(plan, context);

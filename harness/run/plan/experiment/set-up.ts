@@ -119,7 +119,7 @@ export function setUp(plan: Plan, context: RunContext, options: ExperimentOption
 }
 
 /** `onLiveEvent` is present if a dashboard shows the statuses. */
-function startStatusPolls(
+export function startStatusPolls(
   plan: Plan,
   stage: RunContext,
   signal: AbortSignal,

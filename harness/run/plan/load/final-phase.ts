@@ -300,7 +300,13 @@ function recordWrite({ write, findings, history }: Ending): void {
 }
 
 /** Evaluates the plan's rules on the settled state, and records their last answers. */
-async function evaluateRules({ plan, host, history, timeline, signal }: Ending): Promise<void> {
+export async function evaluateRules({
+  plan,
+  host,
+  history,
+  timeline,
+  signal,
+}: Pick<Ending, 'plan' | 'host' | 'history' | 'timeline' | 'signal'>): Promise<void> {
   const fields = plan.system.described ?? plan.system.extension;
   const names = stateRulesOf(fields);
 

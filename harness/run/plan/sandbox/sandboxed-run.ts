@@ -29,7 +29,7 @@ import { setUpSandbox } from './sandbox-setup.ts';
 import { recordSurroundings } from './surroundings.ts';
 import { protectUserFiles, tracedUserFiles } from './user-files.ts';
 import { saveWritesAsMessages } from '../recorders/program-writes.ts';
-import { Secrets } from '../../../secrets/secrets.ts';
+import { secretsOf } from '../../../secrets/secrets.ts';
 
 /** How many characters of the sandbox's output are kept to explain a crash. */
 const OUTPUT_TAIL_CHARS = 20_000;
@@ -45,7 +45,7 @@ export const sandboxExecutor: RunExecutor = async (plan, folder, options) => {
     appendFileSync(folder.history, '');
     return { interrupted: true, seen: undefined };
   }
-  const { secrets = new Secrets(plan.system) } = options;
+  const { secrets = secretsOf(plan) } = options;
   if (sandbox.plan.system.launches !== undefined) secrets.add(sandbox.plan.system);
   const output = captureOutput(sandbox, folder.clientLog);
   let executionResult: ExecutionResult | undefined;

@@ -3,11 +3,16 @@ import { resolveExecutionMode } from '../../../hosts/execution.ts';
 import type { RunEvent } from '../../../run/plan/events.ts';
 import type { StatusLine } from '../../../../platform/text/status-line.ts';
 import { plural } from '../../../../platform/text/text.ts';
+import { printableLine } from '../../../../platform/text/printable.ts';
 
 export interface RunProgress {
   onEvent(event: RunEvent): void;
   /** Erases the line until the next event. Call this before printing anything else. */
   clear(): void;
+}
+
+export function scenarioText({ name, done, total }: Extract<RunEvent, { kind: 'scenario' }>): string {
+  return name === '' ? 'sending the list in order' : `scenario ${done + 1} of ${total}: ${name}`;
 }
 
 export function runProgress(status: StatusLine): RunProgress {
@@ -24,7 +29,10 @@ export function runProgress(status: StatusLine): RunProgress {
       total = `${planned} s${resolveExecutionMode(event.plan).isVirtual ? ' of virtual time' : ''}`;
       phase = 'starting the nodes';
     } else if (event.kind === 'up') phase = `0 of ${total}`;
-    else if (event.kind === 'second' && isLoading) {
+    else if (event.kind === 'scenario') {
+      isLoading = false;
+      phase = printableLine(scenarioText(event));
+    } else if (event.kind === 'second' && isLoading) {
       operations += event.second.ok + event.second.fail + event.second.info;
       phase = `${Math.min(++seconds, planned)} of ${total} · ${plural(operations, 'operation')}`;
     } else if (event.kind === 'final-reads') {

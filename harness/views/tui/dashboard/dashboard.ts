@@ -21,7 +21,7 @@ import {
   type ViolationDecision,
   type UiState,
 } from './ui.ts';
-import { Secrets } from '../../../secrets/secrets.ts';
+import { secretsOf } from '../../../secrets/secrets.ts';
 import { hideInLogLine } from '../../../secrets/run-files.ts';
 
 /** Each frame delays the clients of this process. */
@@ -148,7 +148,7 @@ export class Dashboard implements View {
 
   #onStarted({ folder, nodes, plan }: Extract<RunEvent, { kind: 'started' }>): void {
     this.#startTime = this.#clock();
-    const secrets = new Secrets(plan.system);
+    const secrets = secretsOf(plan);
     this.#logTail = new LogTail(folder, (line) => hideInLogLine(line, secrets));
     this.#menu = faultMenu({ nodes, leaderRole: 'leader' });
     void loadPlanSystem(plan.system).then(

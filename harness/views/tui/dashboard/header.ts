@@ -66,10 +66,14 @@ export function headerLines(
   ];
 }
 
-function progressBar({ plan, nodesUpAt, phase, isPaused, violation }: DashboardState, now: number): Line {
+function progressBar(
+  { plan, nodesUpAt, phase, isPaused, violation, scenarios }: DashboardState,
+  now: number,
+): Line {
   const time = plan?.time ?? 0;
   const elapsed = nodesUpAt === undefined ? 0 : Math.max(0, now - nodesUpAt);
-  const full = time > 0 ? Math.min(BAR_WIDTH, Math.round((elapsed / time) * BAR_WIDTH)) : 0;
+  const share = scenarios ? scenarios.done / scenarios.total : time > 0 ? elapsed / time : 0;
+  const full = Math.min(BAR_WIDTH, Math.round(share * BAR_WIDTH));
   const seconds = (ms: number): string => (ms / 1000).toFixed(1);
   return [
     span('█'.repeat(full), 'chart'),
@@ -77,7 +81,14 @@ function progressBar({ plan, nodesUpAt, phase, isPaused, violation }: DashboardS
     // Both times are on the clock of the timeline below, which includes the start of the nodes.
     span(` ${seconds(now)} s`),
     ...(phase === 'running' && !isPaused && !violation
-      ? [span(`, until ${seconds((nodesUpAt ?? now) + time)} s`, 'dim')]
+      ? [
+          span(
+            scenarios
+              ? `, ${scenarios.done} of ${scenarios.total} done`
+              : `, until ${seconds((nodesUpAt ?? now) + time)} s`,
+            'dim',
+          ),
+        ]
       : []),
   ];
 }

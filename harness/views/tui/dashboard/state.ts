@@ -15,6 +15,7 @@ import { applyNemesisOp, type FaultView } from './fault-views.ts';
 import type { BandSection, Fields } from '../../page/cluster/data.ts';
 import { nextSection } from '../../page/cluster/bands.ts';
 import { flattenStatus } from '../../../diagnose/trace/states.ts';
+import { scenarioText } from '../../terminal/run/run-progress.ts';
 
 /** Limits on the per-second samples, timeline lines and sections of a band that are kept. */
 const MAX_RETAINED_SECONDS = 7200;
@@ -67,6 +68,8 @@ export interface DashboardState {
   readonly faults: readonly FaultView[];
   readonly timeline: readonly TimelineLine[];
   readonly isPaused: boolean;
+  /** For a list of requests, whose run has no fixed length. */
+  readonly scenarios?: { readonly done: number; readonly total: number };
   readonly onlineProgress: (OnlineThreadProgress & { readonly recorded: number }) | undefined;
   readonly onlineCheckError: string | undefined;
   readonly violation: ShownViolation | undefined;
@@ -149,6 +152,8 @@ function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
         'all nodes up',
       );
     }
+    case 'scenario':
+      return addTimelineNote({ ...before, scenarios: event }, event.ms, scenarioText(event));
     case 'first-op':
       return addTimelineNote(before, event.ms, 'first operation answered');
     case 'second':

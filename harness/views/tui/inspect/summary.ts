@@ -107,6 +107,7 @@ function explanationLines({ explanation }: CheckFindings, width: number): readon
         ...part,
       ]),
     ),
+    ...(explanation.figure ? ['', ...explanation.figure] : []).map((text) => line(`  ${text}`)),
     [],
   ];
 }

@@ -1,0 +1,42 @@
+/**
+ * Compares what is left of generated values: how many are distinct, and how many two fields share. That shows two invoices with one
+ * number, or a reply whose ID no list has.
+ */
+import type { Json } from '../../history/op.ts';
+import { addTo, type Fields } from './samples.ts';
+
+/** A value that more fields hold is related to the first of them only, so that the pairs stay few. */
+const MAX_FIELDS_PER_VALUE = 8;
+
+/** For the distinct values of one field, both are the same. */
+export interface Relation {
+  readonly fields: readonly [string, string];
+  readonly count: number;
+}
+
+export function countShared(values: Fields, [one, other]: Relation['fields']): number {
+  const others = new Set(values.get(other));
+  return new Set(values.get(one)?.filter((value) => value !== null && others.has(value))).size;
+}
+
+/** Returns the relations between the `generated` fields on which all repeats agree. */
+export function learnRelations(
+  repeats: readonly Fields[],
+  generated: readonly string[],
+): readonly Relation[] {
+  const [first] = repeats;
+  if (first === undefined || repeats.length < 2) return [];
+
+  const fieldsByValue = new Map<Json, string[]>();
+  for (const field of generated)
+    for (const value of new Set(first.get(field))) addTo(fieldsByValue, value, field);
+
+  const pairs = new Map<string, Relation['fields']>(generated.map((field) => [field, [field, field]]));
+  for (const fields of fieldsByValue.values())
+    for (const [at, one] of fields.slice(0, MAX_FIELDS_PER_VALUE).entries())
+      for (const other of fields.slice(at + 1)) pairs.set(`${one}\n${other}`, [one, other]);
+
+  return [...pairs.values()]
+    .map((fields) => ({ fields, count: countShared(first, fields) }))
+    .filter(({ fields, count }) => count > 0 && repeats.every((one) => countShared(one, fields) === count));
+}

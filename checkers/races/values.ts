@@ -1,0 +1,46 @@
+/** The kinds of value that are recognized by their shape: times, durations and texts. */
+import type { Json } from '../../history/op.ts';
+
+const ISO_TIME = /\d{4}-\d\d-\d\d[T ]\d\d:\d\d(?::\d\d(?:[.,]\d+)?)?(?: ?Z|[+-]\d\d(?::?\d\d)?| UTC)?/;
+const HTTP_TIME = /\w{3}, \d\d? \w{3} \d{4} \d\d:\d\d:\d\d (?:GMT|[+-]\d{4})/;
+const WHOLE_TIME = new RegExp(`^(?:${ISO_TIME.source}|${HTTP_TIME.source})$`);
+/** Within a text, a time of day counts too. */
+const TIME_IN_TEXT = new RegExp(
+  `${ISO_TIME.source}|${HTTP_TIME.source}|\\b\\d\\d?:\\d\\d(?::\\d\\d)?(?: ?[AaPp][Mm])?\\b`,
+  'g',
+);
+/** Unix times from 2017 to 2049, in seconds. */
+const UNIX_TIMES = { min: 1.5e9, max: 2.5e9 };
+const DURATION_NAME = /([a-z]Ms|_ms|[mM]illis|[tT]ook|[dD]uration|[eE]lapsed|[lL]atency|[tT]ime)$/;
+const SEGMENT_START =
+  /\n|(?=<(?:li|tr|div|p|article|section|option|h\d|[uo]l|table)\b)|(?=<\/(?:[uo]l|table|tbody|select)>)/i;
+const WORD = /[\p{L}\p{N}_{}*]+(?:[+/:.,-]+[\p{L}\p{N}_{}*]+)*/gu;
+
+/** Returns a time in ms since 1970, or undefined if the value has not the shape of one. A time without a zone is taken as UTC. */
+export function instantOf(value: Json | undefined): number | undefined {
+  if (typeof value === 'number' || (typeof value === 'string' && /^\d{10,19}(\.\d+)?$/.test(value))) {
+    const seconds = [1, 1e3, 1e6, 1e9].map((unit) => Number(value) / unit);
+    const found = seconds.find((one) => one > UNIX_TIMES.min && one < UNIX_TIMES.max);
+    return found && found * 1000;
+  }
+
+  if (typeof value !== 'string' || !WHOLE_TIME.test(value)) return undefined;
+  const instant = Date.parse(
+    /:\d\d([.,]\d+)?$/.test(value) && !/[+-]\d\d:\d\d$/.test(value) ? `${value}Z` : value,
+  );
+  return Number.isNaN(instant) ? undefined : instant;
+}
+
+export const isDurationName = (name: string): boolean => DURATION_NAME.test(name);
+
+/** A text is compared by its words if it varies. Any other string is compared whole. */
+export const isText = (value: Json): value is string => typeof value === 'string' && /[\s<]/.test(value);
+
+export const withoutTimes = (text: string): string => text.replace(TIME_IN_TEXT, '{time}');
+
+/** Splits a text into lines, and HTML also into its blocks. */
+export const segmentsOf = (text: string): readonly string[] => text.split(SEGMENT_START);
+
+/** The names of HTML's tags are no words. */
+export const wordsOf = (text: string): readonly string[] =>
+  text.replaceAll(/<\/?\w+/g, ' ').match(WORD) ?? [];

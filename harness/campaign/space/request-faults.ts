@@ -1,0 +1,56 @@
+/** The faults of a search over a list of requests. The runner strikes each write with them, at one occurrence of a moment after another. */
+import type { FaultName, NemesisEntry } from '../../../nemesis/faults/index.ts';
+import type { Random } from '../../../nemesis/random.ts';
+import { canHoldThreads } from '../../plan/schema/holds-field.ts';
+import { isSimulator } from '../../hosts/registry.ts';
+import { nemesisEntry } from '../../plan/fill-in.ts';
+import type { Plan } from '../../plan/index.ts';
+import { dependencyKindsOf } from '../../plan/system/service.ts';
+import type { HostEntry } from '../../plan/fields/catalogue.ts';
+import { INTERRUPTING_FAULTS } from '../../plan/requests/fields.ts';
+
+/** A power loss is left out, because few services promise to sync before they reply. */
+const DEFAULT_FAULTS: readonly FaultName[] = ['partition', 'crash'];
+
+const FILE_MOMENTS = [{ before: 'write' }, { after: 'write' }, { before: 'rename' }, { before: 'remove' }];
+
+/** Returns undefined if the plan keeps its own faults. A running system has only those for which the plan has commands. */
+export function requestFaultsOf(
+  { explore = {}, nemesis, system }: Plan,
+  host: HostEntry,
+): readonly FaultName[] | undefined {
+  if (explore.faults === undefined && nemesis.length > 0) return undefined;
+
+  const { at, faults: commands = {} } = system.described ?? system.extension ?? {};
+  const wanted = explore.faults === 'all' ? INTERRUPTING_FAULTS : (explore.faults ?? DEFAULT_FAULTS);
+  return wanted.filter(
+    (fault) => host.available && host.faults.includes(fault) && (at === undefined || fault in commands),
+  );
+}
+
+/** Returns the entries for one of `families`. */
+export function drawRequestFaults(
+  { host, system }: Plan,
+  families: readonly FaultName[],
+  random: Random,
+): readonly NemesisEntry[] {
+  const seesMoments = isSimulator(host) || canHoldThreads(host);
+  const callsOthers = seesMoments && Object.keys(system.described?.kinds ?? {}).length > 1;
+  const usesOwnFiles = seesMoments && dependencyKindsOf(system.described).length === 0;
+
+  const fieldsOf = (fault: FaultName): readonly object[] => {
+    // A reply that is lost on its way to the client leaves the request whole.
+    if (fault === 'partition')
+      return callsOthers
+        ? [{ fault, shape: 'one', mode: 'reset', on: { before: 'send', replyTo: '*' }, for: 20 }]
+        : [];
+
+    const moments = [
+      ...(callsOthers ? [{ before: 'send', request: '*' }] : []),
+      ...(usesOwnFiles ? FILE_MOMENTS : []),
+    ];
+    return [...moments.map((on) => ({ fault, on })), ...(callsOthers ? [] : [{ fault }])];
+  };
+  const choices = families.map(fieldsOf).filter((some) => some.length > 0);
+  return choices.length === 0 ? [] : choices[random.int(choices.length)]!.map(nemesisEntry);
+}

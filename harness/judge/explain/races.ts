@@ -1,0 +1,116 @@
+/** Puts the proof of the check `races` into words and tables. It adds what the service sent to its database, if the host has logged that. */
+import { dirname } from 'node:path';
+import type { ProofRow } from '../../../checkers/races/differences.ts';
+import type { RaceProof } from '../../../checkers/races/races.ts';
+import type { LoggedRequest } from '../../../nemesis/moments/requests.ts';
+import { ANY_REQUEST, PREPARATION } from '../../../nemesis/moments/sends.ts';
+import { formatMilliseconds, plural } from '../../../platform/text/text.ts';
+import { readRequests } from '../../store/requests.ts';
+import type { ViolationText } from './phrases.ts';
+
+const MAX_STATEMENTS = 16;
+const MAX_CONNECTIONS = 4;
+const RACERS = ['A', 'B'];
+
+export function explainRace(
+  history: string,
+  proof: RaceProof,
+): ViolationText & { readonly figure: readonly string[] } {
+  const { fault, references, lasted, hasDamaged } = proof;
+  const statements = statementLines(readRequests(dirname(history)), proof);
+  return {
+    pattern: fault === null ? 'race' : 'interrupted request',
+    sentences: [
+      `${timingText(proof)} None of ${references} trials ${fault === null ? 'in sequence' : 'without a fault'} had this outcome.`,
+      ...(lasted > 0
+        ? [`The difference was still there after ${formatMilliseconds(Number(lasted.toPrecision(2)))}.`]
+        : []),
+      ...(hasDamaged ? ['Afterwards the service failed without concurrency too, so the run ended.'] : []),
+    ],
+    figure: [...outcomeLines(proof), ...(statements.length > 0 ? ['', ...statements] : [])],
+  };
+}
+
+function timingText({ timing, fault }: RaceProof): string {
+  if (fault !== null) return `A ${fault} struck inside A.`;
+  if ('order' in timing) {
+    const [first, second] = timing.order.map((racer) => RACERS[racer]);
+    return `${second} was sent as soon as ${first} had its reply.`;
+  }
+
+  const offset = 'offset' in timing ? timing.offset : 0;
+  if (offset === 0) return 'A and B were sent together.';
+  const [first, second] = offset < 0 ? RACERS.toReversed() : RACERS;
+  return `${second} was sent ${formatMilliseconds(Number(Math.abs(offset).toPrecision(2)))} after ${first}.`;
+}
+
+function orderText({ order, fault }: RaceProof): string {
+  const names = order.map((racer) => RACERS[racer]);
+  if (fault !== null) return names.length === 0 ? 'without A' : 'without a fault';
+  return names.length === 2 ? names.join(', then ') : names.length === 1 ? `${names[0]} alone` : 'neither';
+}
+
+function outcomeLines(proof: RaceProof): readonly string[] {
+  const cellsOf = ({
+    label,
+    differs,
+    differences,
+    more,
+    ...row
+  }: ProofRow): readonly (readonly string[])[] => [
+    [`${differs ? '✗' : ' '} ${label || ' '} ${row.do}`, row.actual, row.expected],
+    ...differences.map(({ path, actual, expected }) => [`      ${path}`, actual, expected]),
+    ...(more > 0 ? [[`      and ${plural(more, 'more path')}`]] : []),
+  ];
+  const heading =
+    proof.fault !== null
+      ? `with the ${proof.fault}`
+      : 'order' in proof.timing
+        ? 'without a pause'
+        : 'together';
+  return alignColumns([['', heading, orderText(proof)], ...proof.rows.flatMap(cellsOf)]);
+}
+
+/** Which connection served which racer is not known, so the columns have no such names. */
+function statementLines(logged: readonly LoggedRequest[], { from, until }: RaceProof): readonly string[] {
+  const nameOf = ({ statement, name }: LoggedRequest): string => statement ?? name;
+  const requests = logged.filter(
+    (request) =>
+      request.sent >= from && request.sent <= until && ![ANY_REQUEST, PREPARATION].includes(nameOf(request)),
+  );
+  const connections = [...new Set(requests.map(({ connection }) => connection))].slice(0, MAX_CONNECTIONS);
+  if (connections.length === 0) return [];
+
+  const heading = connections.map((connection) => {
+    const { node, peer } = requests.find((request) => request.connection === connection)!;
+    return `    ${node} → ${peer}`;
+  });
+  const runs: { readonly connection: number; readonly name: string; count: number }[] = [];
+  for (const request of requests.filter(({ connection }) => connections.includes(connection))) {
+    const last = runs.at(-1);
+    const name = nameOf(request);
+    if (last?.connection === request.connection && last.name === name) last.count++;
+    else runs.push({ connection: request.connection, name, count: 1 });
+  }
+
+  const rows = runs.map(({ connection, name, count }) =>
+    connections.map((one) => (one === connection ? `    ${name}${count > 1 ? ` (${count}×)` : ''}` : '')),
+  );
+  // The writes of a request come last.
+  const omitted = Math.max(0, rows.length - MAX_STATEMENTS);
+  return alignColumns([
+    heading,
+    ...(omitted > 0 ? [[`    (${omitted} earlier)`]] : []),
+    ...rows.slice(omitted),
+  ]);
+}
+
+function alignColumns(rows: readonly (readonly string[])[]): readonly string[] {
+  const widths = rows[0]!.map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
+  return rows.map((row) =>
+    row
+      .map((cell, column) => cell.padEnd(widths[column]!))
+      .join('  ')
+      .trimEnd(),
+  );
+}

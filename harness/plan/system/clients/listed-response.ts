@@ -1,0 +1,136 @@
+/** Reads the response to a request of `workload.requests` into what the check `races` compares. */
+import { isUtf8 } from 'node:buffer';
+import { createHash } from 'node:crypto';
+import { brotliDecompressSync, unzipSync } from 'node:zlib';
+import { parseXml, XmlElement } from '@rgrove/parse-xml';
+import { parseExactJson } from '../../../../checkers/invariants/status/exact-numbers.ts';
+import type { Content, Reply } from '../../../../checkers/races/trials.ts';
+import type { Json } from '../../../../systems/contract.ts';
+import { MAX_RESPONSE_MB, type HttpResponse } from '../../../../systems/programs/kit/http.ts';
+import type { ListedRequest } from '../../requests/fields.ts';
+import { select } from '../steps/selector.ts';
+import type { TemplateVars } from '../template-vars.ts';
+import { isStatusMapping, statusCodesOf } from './http-response.ts';
+
+/** The `object` of an invocation whose value is a `ListedCall`. */
+export const LISTED_CALL = 'listed request';
+
+export type ListedCall = { readonly request: ListedRequest; readonly vars: TemplateVars } & Json;
+
+export type ListedResponse = {
+  readonly reply: Reply;
+  readonly taken: TemplateVars;
+  /** Why some value of `take` is missing. */
+  readonly lack: string | null;
+};
+
+export function readListedResponse(
+  { ok, take = {} }: ListedRequest,
+  received: HttpResponse,
+  vars: TemplateVars,
+): ListedResponse {
+  const { status, headers = {} } = received;
+  const bytes = decompress(received);
+  const type = headers['content-type'] ?? '';
+  const text = decode(bytes, type);
+  const selectPart = (selector: string): Json | undefined => {
+    try {
+      return select(selector, { body: text ?? '', headers }, vars);
+    } catch {
+      return undefined;
+    }
+  };
+
+  const hasSucceeded = ok === undefined ? status < 400 : statusCodesOf(ok).includes(status);
+  const values = Object.entries(take).map(([name, selector]) => ({
+    name,
+    selector,
+    value: hasSucceeded ? selectPart(selector) : undefined,
+  }));
+  const missing = values.find(({ value }) => value === undefined);
+
+  const resultSelector = ok !== undefined && isStatusMapping(ok) ? ok[status] : undefined;
+  const { location } = headers;
+  return {
+    reply: {
+      status,
+      date: Date.now(),
+      ...contentOf(bytes, text, type),
+      ...(resultSelector && { result: selectPart(resultSelector) ?? null }),
+      // A form's outcome is where it redirects to. The host is left out, because the racers may have asked different nodes.
+      ...(status >= 300 &&
+        status < 400 &&
+        location && { location: location.replace(/^(\w+:)?\/\/[^/]*/, '') }),
+    },
+    taken: Object.fromEntries(
+      values.flatMap(({ name, value }) => (value === undefined ? [] : [[name, value]])),
+    ),
+    lack: missing === undefined ? null : `it has no ${missing.selector}`,
+  };
+}
+
+/** Headers that were copied from a browser ask for compression. */
+function decompress({ bytes = Buffer.alloc(0), headers = {} }: HttpResponse): Buffer {
+  const encoding = bytes.length === 0 ? undefined : headers['content-encoding']?.toLowerCase();
+  const inflate =
+    encoding === 'br'
+      ? brotliDecompressSync
+      : encoding === 'gzip' || encoding === 'deflate'
+        ? unzipSync
+        : undefined;
+  return inflate?.(bytes, { maxOutputLength: MAX_RESPONSE_MB * 2 ** 20 }) ?? bytes;
+}
+
+/** Returns undefined for a binary body. */
+function decode(bytes: Buffer, type: string): string | undefined {
+  if (isUtf8(bytes) && !bytes.includes(0)) return bytes.toString().replace(/^\ufeff/, '');
+  if (!/^text\/|charset=/i.test(type)) return undefined;
+  try {
+    return new TextDecoder(/charset="?([\w-]+)/i.exec(type)?.[1] ?? 'latin1').decode(bytes);
+  } catch {
+    return bytes.toString('latin1');
+  }
+}
+
+function contentOf(bytes: Buffer, text: string | undefined, type: string): Content {
+  if (bytes.length === 0) return {};
+  if (text === undefined)
+    return {
+      binary: { bytes: bytes.length, sha256: createHash('sha256').update(bytes).digest('hex').slice(0, 12) },
+    };
+
+  const json = parseExactJson(text);
+  // A page that a framework has encoded as a JSON string is still a page.
+  if (json !== undefined) return typeof json === 'string' ? { text: json } : { json };
+
+  const xml = /xml/i.test(type) || text.startsWith('<?xml') ? xmlOf(text) : undefined;
+  return xml === undefined || /html/i.test(type) ? { text } : { xml };
+}
+
+function xmlOf(text: string): Json | undefined {
+  try {
+    const { root } = parseXml(text, { ignoreUndefinedEntities: true });
+    return root === null ? undefined : { [root.name]: elementOf(root) };
+  } catch {
+    return undefined;
+  }
+}
+
+/** Attributes become `@name`, and repeated children a list. Names keep their prefixes. */
+function elementOf({ attributes, children }: XmlElement): Json {
+  const members = new Map<string, Json[]>(
+    Object.entries(attributes).map(([name, value]) => [`@${name}`, [value]]),
+  );
+  let text = '';
+  for (const child of children) {
+    if (!(child instanceof XmlElement)) text += 'text' in child ? String(child.text) : '';
+    else if (members.get(child.name)?.push(elementOf(child)) === undefined)
+      members.set(child.name, [elementOf(child)]);
+  }
+
+  if (members.size === 0) return text;
+  if (text.trim() !== '') members.set('#text', [text.trim()]);
+  return Object.fromEntries(
+    [...members].map(([name, values]) => [name, values.length === 1 ? values[0]! : values]),
+  );
+}

@@ -1,0 +1,182 @@
+/** Validates `workload.requests`, and rejects the settings that its trials would not use. */
+import {
+  formatAlternatives,
+  inBackticks,
+  missingField,
+  ownProperty,
+  type Diagnostic,
+  type Path,
+} from '../fields/diagnostic.ts';
+import { INTERRUPTING_FAULTS, isReadRequest, type ListedRequest } from '../requests/fields.ts';
+import { TRIAL_PLACEHOLDERS } from '../requests/scenarios.ts';
+import { checkRequest } from './client.ts';
+import { checkPattern, checkTake, listSteps, takenNames, type PlacedStep } from './steps.ts';
+
+const LIST_PATH = ['workload', 'requests'];
+
+/** By section. */
+const UNUSED_FIELDS = {
+  workload: [
+    'model',
+    'functions',
+    'clients',
+    'burst',
+    'keys',
+    'ops',
+    'route',
+    'resend',
+    'txnLength',
+    'writesPerKey',
+    'operations',
+  ],
+  explore: ['clients', 'keys', 'ops', 'lanes', 'triggers', 'actions', 'dense', 'time'],
+  plan: ['schedule', 'calm', 'calmPeriods', 'branches'],
+} as const;
+
+export function checkRequestList(data: unknown): Diagnostic[] {
+  const system = ownProperty(data, 'system');
+  const workload = ownProperty(data, 'workload');
+  const list = ownProperty(workload, 'requests');
+  if (list === undefined)
+    return ownProperty(workload, 'name') === 'requests'
+      ? [missingField(LIST_PATH, 'a list of requests')]
+      : [];
+  if (!Array.isArray(list)) return [];
+
+  const mistakes = [...checkUnusedFields(data), ...checkFaults(data), ...checkItems(list, system)];
+  if (ownProperty(workload, 'name') !== 'requests')
+    mistakes.push({
+      path: ['workload', 'name'],
+      at: 'name',
+      message: '`name` and `requests` are mutually exclusive',
+    });
+  if (ownProperty(ownProperty(system, 'client'), 'http') === undefined)
+    mistakes.push({
+      path: LIST_PATH,
+      at: 'name',
+      message: '`requests` needs an HTTP server',
+      hint: 'give its port: `system.client: { http: 8080 }`',
+    });
+  return mistakes;
+}
+
+function checkUnusedFields(data: unknown): Diagnostic[] {
+  return Object.entries(UNUSED_FIELDS).flatMap(([section, fields]) => {
+    const [path, owner]: readonly [Path, unknown] =
+      section === 'plan' ? [[], data] : [[section], ownProperty(data, section)];
+    return fields
+      .filter((field) => ownProperty(owner, field) !== undefined)
+      .map((field): Diagnostic => ({
+        path: [...path, field],
+        at: 'name',
+        message: `${inBackticks(field)} has no effect on a list of requests`,
+        hint: 'remove this field',
+      }));
+  });
+}
+
+/** A fault strikes inside one write, and is healed before the reads. */
+function checkFaults(data: unknown): Diagnostic[] {
+  const entries = listSteps(['nemesis'], ownProperty(data, 'nemesis') ?? []);
+  const named = ownProperty(ownProperty(data, 'explore'), 'faults');
+  const faults: readonly PlacedStep[] = [
+    ...entries.map(([path, entry]): PlacedStep => [[...path, 'fault'], ownProperty(entry, 'fault')]),
+    ...listSteps(['explore', 'faults'], Array.isArray(named) ? named : []),
+  ];
+  return [
+    ...faults
+      .filter(([, fault]) => !INTERRUPTING_FAULTS.some((name) => name === fault))
+      .map(([path, fault]): Diagnostic => ({
+        path,
+        at: 'value',
+        message: `${inBackticks(String(fault))} cannot interrupt a request of a list`,
+        expected: formatAlternatives(INTERRUPTING_FAULTS),
+      })),
+    ...entries
+      .filter(([, entry]) => typeof ownProperty(entry, 'on') === 'string')
+      .map(([path]): Diagnostic => ({
+        path: [...path, 'on'],
+        at: 'value',
+        message: 'a fault strikes inside a request, so it cannot wait for a mark',
+        hint: 'name a moment such as `{ before: write }`, or remove `on`',
+      })),
+  ];
+}
+
+function checkItems(list: readonly unknown[], system: unknown): Diagnostic[] {
+  const words = [...TRIAL_PLACEHOLDERS, ...[ownProperty(system, 'prepare')].flat().flatMap(takenNames)];
+  const mistakes: Diagnostic[] = [];
+  let hasRace = false;
+  for (const [path, item] of listSteps(LIST_PATH, list)) {
+    if (typeof item !== 'object' || item === null || Array.isArray(item)) return mistakes;
+    const race = ownProperty(item, 'race');
+    const beside = race === undefined ? undefined : Object.keys(item).find((field) => field !== 'race');
+    if (beside !== undefined)
+      mistakes.push({
+        path: [...path, beside],
+        at: 'name',
+        message: `${inBackticks(beside)} belongs in a request of the race`,
+      });
+    if ((race ?? ownProperty(item, 'do')) === undefined)
+      mistakes.push(missingField([...path, 'do'], 'a request such as POST /events'));
+
+    // Neither racer can use what the other takes.
+    const requests = race === undefined ? [[path, item] as const] : listSteps([...path, 'race'], race);
+    mistakes.push(...requests.flatMap((request) => checkListedRequest(request, words, system)));
+    words.push(...requests.flatMap(([, request]) => takenNames(request)));
+    hasRace ||= race !== undefined || !isReadRequest(item as ListedRequest);
+  }
+
+  const hint = 'add a write, or mark a `GET` that writes with `readOnly: false`';
+  return hasRace
+    ? mistakes
+    : [...mistakes, { path: LIST_PATH, at: 'name', message: 'no request writes, so nothing can race', hint }];
+}
+
+function checkListedRequest(
+  [path, request]: PlacedStep,
+  words: readonly string[],
+  system: unknown,
+): Diagnostic[] {
+  const patterns = listSteps([...path, 'ignore'], ownProperty(request, 'ignore')).filter(([, entry]) =>
+    String(entry).startsWith('/'),
+  );
+  return [
+    ...checkRequest(path, request, words),
+    ...checkTake([path, request], words, TRIAL_PLACEHOLDERS),
+    ...patterns.flatMap(([place, entry]): Diagnostic[] =>
+      /^\/.+\/$/s.test(String(entry))
+        ? checkPattern(place, String(entry).slice(1, -1))
+        : [
+            {
+              path: place,
+              at: 'value',
+              message: 'a pattern ends with `/`',
+              expected: 'a path such as json.views, or /PATTERN/',
+            },
+          ],
+    ),
+    ...checkPort(path, request, system),
+  ];
+}
+
+/** An address with a port has only that one. */
+function checkPort(path: Path, request: unknown, system: unknown): Diagnostic[] {
+  const hasFixedPort = Object.values(ownProperty(system, 'at') ?? {}).every((address) =>
+    /:\d+$/.test(String(address)),
+  );
+  if (
+    ownProperty(system, 'at') === undefined ||
+    !hasFixedPort ||
+    !/^\w+ :\d/.test(String(ownProperty(request, 'do')))
+  )
+    return [];
+  return [
+    {
+      path: [...path, 'do'],
+      at: 'value',
+      message: 'the port in `system.at` would replace this one',
+      hint: 'remove the port from `at`',
+    },
+  ];
+}

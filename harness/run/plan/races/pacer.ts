@@ -1,0 +1,69 @@
+/** The waits of trials. Each of them throws `TrialsEnded` once the run has been ended, which unwinds the trial in progress. */
+import type { Timeline } from '../../../hosts/timeline.ts';
+import { untilAborted } from '../load/final-context.ts';
+
+export class TrialsEnded extends Error {}
+
+export class Pacer {
+  readonly #timeline: Timeline;
+  readonly #signal: AbortSignal;
+  readonly #isVirtual: boolean;
+  /** The ms between two requests. */
+  readonly #interval: number;
+  #nextTurn = 0;
+  #pause: { readonly over: Promise<void>; readonly end: () => void } | undefined;
+
+  /** `rate` is in requests per second. */
+  constructor(
+    timeline: Timeline,
+    signal: AbortSignal,
+    { rate, isVirtual }: { readonly rate: number; readonly isVirtual: boolean },
+  ) {
+    this.#timeline = timeline;
+    this.#signal = signal;
+    this.#isVirtual = isVirtual;
+    this.#interval = 1000 / rate;
+  }
+
+  async sleep(ms: number): Promise<void> {
+    if (ms > 0) await this.#timeline.sleepUntil(this.#timeline.now() + ms, this.#signal);
+    if (this.#signal.aborted) throw new TrialsEnded();
+  }
+
+  /** A real timer has steps of a millisecond, which is all the time that some requests take. */
+  async sleepExactly(ms: number): Promise<void> {
+    if (this.#isVirtual) return this.sleep(ms);
+
+    const end = this.#timeline.now() + ms;
+    await this.sleep(ms - 2);
+    while (this.#timeline.now() < end)
+      await new Promise<void>((resolve) => this.#timeline.setImmediate(resolve));
+  }
+
+  /** Waits until the plan's rate allows so many requests. */
+  async awaitTurn(count: number): Promise<void> {
+    await this.sleep(this.#nextTurn + (count - 1) * this.#interval - this.#timeline.now());
+    this.#nextTurn = this.#timeline.now() + this.#interval;
+  }
+
+  async unlessEnded<T>(work: Promise<T>): Promise<T> {
+    const result = await untilAborted(work, this.#signal, this.#timeline);
+    if (this.#signal.aborted) throw new TrialsEnded();
+    return result!;
+  }
+
+  /** Holds back the next trial. Returns false if nothing has changed. */
+  setPaused(isPaused: boolean): boolean {
+    if (isPaused === (this.#pause !== undefined)) return false;
+
+    this.#pause?.end();
+    let end = (): void => {};
+    const over = new Promise<void>((resolve) => (end = resolve));
+    this.#pause = isPaused ? { over, end } : undefined;
+    return true;
+  }
+
+  async awaitResumption(): Promise<void> {
+    await (this.#pause === undefined ? this.sleep(0) : this.unlessEnded(this.#pause.over));
+  }
+}

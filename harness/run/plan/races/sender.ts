@@ -1,0 +1,141 @@
+/** Sends the requests of trials, and records each with its reply. */
+import { REQUEST } from '../../../../checkers/races/trials.ts';
+import { parseFailure, type Json } from '../../../../history/op.ts';
+import { CLIENTS } from '../../../../nemesis/host.ts';
+import { subSeed } from '../../../../nemesis/random.ts';
+import type { Client, Completion, NodeId } from '../../../../systems/contract.ts';
+import type { ProgramEnv } from '../../../../systems/program.ts';
+import type { Plan } from '../../../plan/plan.ts';
+import type { ListedRequest } from '../../../plan/requests/fields.ts';
+import {
+  LISTED_CALL,
+  type ListedCall,
+  type ListedResponse,
+} from '../../../plan/system/clients/listed-response.ts';
+import type { TemplateVars } from '../../../plan/system/template-vars.ts';
+import { ReplySecrets } from '../../../secrets/replies.ts';
+import type { RunContext } from '../load/make-load.ts';
+import { deriveStreamSeed } from '../seeds.ts';
+import { credentialNamesOf } from './credential-names.ts';
+import { condenseReply } from './long-replies.ts';
+
+/** Servers close an idle connection after two seconds or more. A request that meets the close would get no reply. In ms. */
+const MAX_IDLE_MS = 1500;
+
+/** A and B each have a connection of their own. The other steps use a third, to a third node if there is one. */
+export type Lane = 0 | 1 | 2;
+
+export interface Sending {
+  readonly trial: string;
+  readonly step: number;
+  readonly request: ListedRequest;
+  readonly vars: TemplateVars;
+  readonly lane: Lane;
+}
+
+interface Connection {
+  readonly client: Client;
+  readonly env: ProgramEnv;
+  lastUse: number;
+}
+
+export class Sender {
+  readonly #plan: Plan;
+  readonly #stage: RunContext;
+  readonly #onCompletion: (completion: Completion, latency: number) => void;
+  readonly #secrets = new ReplySecrets();
+  readonly #credentialNames: ReadonlySet<string>;
+  readonly #connections = new Map<Lane, Connection>();
+  readonly #processes = [0, 1, 2];
+  #nextProcess = 3;
+  #isClosed = false;
+
+  constructor(
+    plan: Plan,
+    stage: RunContext,
+    onCompletion: (completion: Completion, latency: number) => void,
+  ) {
+    this.#plan = plan;
+    this.#stage = stage;
+    this.#onCompletion = onCompletion;
+    this.#credentialNames = credentialNamesOf(plan);
+  }
+
+  /** Resolves with the values that the request takes. */
+  send({ trial, step, request, vars, lane }: Sending): Promise<TemplateVars> {
+    const { history, timeline } = this.#stage;
+    const connection = this.#connectionOf(lane);
+    const node = nodeFor(request, lane, connection.env);
+    const entry = { process: this.#processes[lane]!, f: REQUEST, key: trial };
+    const call = { request, vars } as ListedCall;
+
+    history.record({ ...entry, type: 'invoke', value: { step, do: request.do } });
+    const start = timeline.now();
+    return new Promise((resolve) =>
+      connection.client.invoke(
+        { f: REQUEST, object: LISTED_CALL, value: call, node },
+        this.#plan.workload.opTimeout,
+        (completion) => {
+          if (this.#isClosed) return;
+          const { type, error, failure } = completion;
+          const response =
+            type === 'ok' ? (completion.value as ListedResponse & { prepared: TemplateVars }) : undefined;
+          const value =
+            response && this.#storedReply(response.reply, { ...response.prepared, ...response.taken });
+          history.record({
+            ...entry,
+            type,
+            value,
+            node,
+            error: response?.lack ?? error,
+            failure: parseFailure(failure),
+          });
+
+          connection.lastUse = type === 'ok' ? timeline.now() : -Infinity;
+          if (type === 'info') this.#processes[lane] = this.#nextProcess++;
+          this.#onCompletion(completion, timeline.now() - start);
+          timeline.markSettled();
+          resolve(response?.taken ?? {});
+        },
+      ),
+    );
+  }
+
+  /** Drops the connections, which a fault may have broken. */
+  disconnect(): void {
+    for (const { client } of this.#connections.values()) client.close();
+    this.#connections.clear();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.disconnect();
+  }
+
+  #storedReply(reply: Json, values: TemplateVars): Json {
+    for (const [name, value] of Object.entries(values))
+      if (this.#credentialNames.has(name)) this.#secrets.add(value);
+    return this.#secrets.hide(condenseReply(reply));
+  }
+
+  #connectionOf(lane: Lane): Connection {
+    const { host, system, timeline } = this.#stage;
+    const open = this.#connections.get(lane);
+    if (open !== undefined && timeline.now() - open.lastUse < MAX_IDLE_MS) return open;
+    open?.client.close();
+
+    const { bugs, options } = this.#plan.system;
+    const process = this.#processes[lane]!;
+    const seed = subSeed(deriveStreamSeed(this.#plan, 'workload', CLIENTS), String(process));
+    const env = host.clientEnv(seed, lane, process) as ProgramEnv;
+    const connection = { client: system.createClient(env, { bugs, options }), env, lastUse: timeline.now() };
+    this.#connections.set(lane, connection);
+    return connection;
+  }
+}
+
+function nodeFor({ to }: ListedRequest, lane: Lane, { nodes, kinds = {} }: ProgramEnv): NodeId {
+  const named = [to ?? []].flat().flatMap((name) => (Object.hasOwn(kinds, name) ? kinds[name]! : name));
+  const candidates = named.length > 0 ? named : nodes;
+  return candidates[lane % candidates.length]!;
+}

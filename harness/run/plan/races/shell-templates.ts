@@ -1,0 +1,153 @@
+/** Turns the templates of requests into words of a POSIX shell. The user's text is always in single quotes, and a credential becomes a variable. */
+import { isList, isObject } from '../../../../history/json.ts';
+import { jsonText } from '../../../../history/numbers.ts';
+import type { Json } from '../../../../history/op.ts';
+import { findPlaceholders } from '../../../plan/system/template-vars.ts';
+import { isSecretName } from '../../../secrets/replies.ts';
+import type { Secrets } from '../../../secrets/secrets.ts';
+
+export class UnsupportedInScript extends Error {}
+
+const PART = /(\{\{\w+\}\}|\{\w+(?: *\|[^{}|]+)*\}|\*\*\*\[[\w.:-]+\])/;
+const PLACEHOLDER = /^\{(\w+)((?: *\|[^{}|]+)*)\}$/;
+
+/** Literal text, or an expansion that goes between double quotes. */
+type Piece = string | { readonly shell: string };
+/** Where a value goes: into plain text, a JSON string or a path. */
+type Place = 'text' | 'string' | 'path';
+
+/** The jq filters that turn a taken value into a piece of a request. */
+const FORMATS = { text: 'tostring', string: 'tostring | tojson | .[1:-1]', path: '@uri', base64: '@base64' };
+
+export const quote = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
+
+function wordOf(pieces: readonly Piece[]): string {
+  const merged: Piece[] = [];
+  for (const piece of pieces)
+    if (typeof piece === 'string' && typeof merged.at(-1) === 'string')
+      merged.push(`${merged.pop() as string}${piece}`);
+    else if (piece !== '') merged.push(piece);
+  return (
+    merged.map((piece) => (typeof piece === 'string' ? quote(piece) : `"${piece.shell}"`)).join('') || "''"
+  );
+}
+
+export class ShellTemplates {
+  /** The variables that the caller of the script must set, with what they hold. */
+  readonly required = new Map<string, string>();
+  /** The definitions of the shell functions that the words call. */
+  readonly functions = new Set<string>();
+  readonly #takenNames: readonly string[];
+  readonly #secrets: Secrets;
+  readonly #variableByLiteral = new Map<string, string>();
+
+  /** The script keeps each of `takenNames` as JSON in a variable `v_NAME`. */
+  constructor(takenNames: readonly string[], secrets: Secrets) {
+    this.#takenNames = takenNames;
+    this.#secrets = secrets;
+  }
+
+  text(template: string): string {
+    return wordOf(this.#pieces(template, 'text'));
+  }
+
+  /** The value of a header or a form, after a literal `prefix`. */
+  field(name: string, template: string, prefix: string): string {
+    return wordOf([prefix, ...this.#fieldPieces(name, template, 'text')]);
+  }
+
+  target(template: string): string {
+    const [, url, rest = ''] = /^(\{[^{}]+\})?(.*)$/s.exec(template)!;
+    const start =
+      url === undefined
+        ? []
+        : [{ shell: `$(printf %s ${this.text(url)} | sed -E 's,^([a-z]+:)?//[^/]*,,; s,^/?,/,')` }];
+    return wordOf([...start, ...this.#pieces(rest, 'path')]);
+  }
+
+  json(value: Json): string {
+    return wordOf(this.#jsonPieces(value, ''));
+  }
+
+  require(name: string, about: string): string {
+    return wordOf([this.#variable(name, about)]);
+  }
+
+  #variable(name: string, about: string): { readonly shell: string } {
+    // The prefix keeps a name such as `path` or `user` from meeting a variable of the shell.
+    const variable = `RACE_${name.replaceAll(/\W/g, '_').toUpperCase()}`;
+    this.required.set(variable, about.replaceAll(/[^\w -]/g, '_'));
+    return { shell: `\${${variable}}` };
+  }
+
+  #jsonPieces(value: Json, name: string): readonly Piece[] {
+    const join = (open: string, items: readonly (readonly Piece[])[], close: string): readonly Piece[] => [
+      open,
+      ...items.flatMap((item, at) => (at > 0 ? [',', ...item] : item)),
+      close,
+    ];
+    if (isList(value))
+      return join(
+        '[',
+        value.map((item) => this.#jsonPieces(item, name)),
+        ']',
+      );
+    if (isObject(value))
+      return join(
+        '{',
+        Object.entries(value).map(([key, item]) => [
+          '"',
+          ...this.#pieces(key, 'string'),
+          '":',
+          ...this.#jsonPieces(item, key),
+        ]),
+        '}',
+      );
+    if (typeof value !== 'string') return [jsonText(value)];
+
+    // A string that is only a placeholder becomes the value, with its type.
+    const [, word = '', filters] = PLACEHOLDER.exec(value) ?? [];
+    if (filters === '' && this.#takenNames.includes(word)) return [{ shell: `$v_${word}` }];
+    return ['"', ...this.#fieldPieces(name, value, 'string'), '"'];
+  }
+
+  #fieldPieces(name: string, template: string, place: Place): readonly Piece[] {
+    if (!isSecretName(name) || template === '' || findPlaceholders(template).length > 0)
+      return this.#pieces(template, place);
+
+    if (!this.#variableByLiteral.has(template)) {
+      const isTaken = [...this.#variableByLiteral.values()].includes(name);
+      this.#variableByLiteral.set(template, isTaken ? `${name}_${this.#variableByLiteral.size + 1}` : name);
+    }
+    return [this.#variable(this.#variableByLiteral.get(template)!, `the value of ${name}`)];
+  }
+
+  #pieces(template: string, place: Place): readonly Piece[] {
+    return this.#secrets
+      .hide(template, { hasLabels: true })
+      .split(PART)
+      .map((part, at): Piece => {
+        if (at % 2 === 1 && part.startsWith('*'))
+          return this.#variable(part.slice(4, -1), 'the secret in the plan');
+        if (at % 2 === 1 && findPlaceholders(part).length > 0) return this.#placeholder(part, place);
+
+        const literal = at % 2 === 1 && part.startsWith('{{') ? part.slice(1, -1) : part;
+        return place === 'string' ? JSON.stringify(literal).slice(1, -1) : literal;
+      });
+  }
+
+  #placeholder(text: string, place: Place): Piece {
+    const [, word = '', chain = ''] = PLACEHOLDER.exec(text)!;
+    const filter = chain.replaceAll(' ', '');
+    if (!['', '|base64'].includes(filter)) throw new UnsupportedInScript();
+
+    if (this.#takenNames.includes(word)) {
+      const format = filter !== '' ? 'base64' : place;
+      this.functions.add(`${format}_of() { printf %s "$1" | jq -r '${FORMATS[format]}'; }`);
+      return { shell: `$(${format}_of "$v_${word}")` };
+    }
+    const own = word === 'fresh' ? '${fresh}' : word === 'requestId' ? 'id-${fresh}' : undefined;
+    const shell = own ?? this.#variable(word, `the value that the preparation takes as ${word}`).shell;
+    return { shell: filter === '' ? shell : `$(printf %s "${shell}" | base64 | tr -d '\\n')` };
+  }
+}
