@@ -26,6 +26,12 @@ export const UNFINISHED: Obstacle = {
   isChance: true,
 };
 
+export const UNCONFIRMED: Obstacle = {
+  reason: 'a trial differed from every order, but was not read again for long enough',
+  remedy: 'run it again',
+  isChance: true,
+};
+
 export const NO_OVERLAP: Obstacle = {
   reason: 'its requests never overlapped',
   remedy: 'run it on a machine with less load, or on the host `lockstep`',

@@ -162,7 +162,7 @@ export class Outcomes {
 
     const differences: number[] = [];
     const compared = new Set<number>();
-    for (let step = racers[0] ?? 0; step < end; step++) {
+    for (let step = racers[0] ?? 0; step < Math.min(end, steps.length); step++) {
       const one = actual[step]!;
       const other = expected[step]!;
       if (excused.has(step) || steps[step]!.isBaseline) continue;

@@ -9,6 +9,7 @@ import {
   NO_OVERLAP,
   setupObstacle,
   unansweredObstacle,
+  UNCONFIRMED,
   UNFINISHED,
   unrepeatedObstacle,
   type Obstacle,
@@ -119,7 +120,9 @@ export function judgeScenario(whole: Scenario, trials: readonly Trial[]): Scenar
     obstacle,
     needsReferences: !isExhausted,
   });
-  if (proof !== undefined) {
+  if (differing.length > 0) {
+    if (proof === undefined) return undecided(UNCONFIRMED);
+
     const chance = chanceOfMissing(differing.length, judged.length, repetition.completeCount);
     if (repetition.unsettled !== undefined) return undecided(isExhausted ? repetition.unsettled : UNFINISHED);
     const isConfirmed = repetition.lateCount >= LATE_REPEATS.least && (chance < SIGNIFICANCE || isExhausted);
@@ -129,7 +132,7 @@ export function judgeScenario(whole: Scenario, trials: readonly Trial[]): Scenar
   if (repetition.lateCount === 0) return undecided(late.map(obstacleOf).find(Boolean) ?? UNFINISHED);
   if (repetition.change?.isFinal) return { ...result, obstacle: repetition.change.obstacle };
   if (repetition.change !== undefined) return undecided(repetition.change.obstacle);
-  return { ...result, obstacle: limit?.obstacle ?? lackOfRaces(scenario, trials, result) };
+  return { ...result, obstacle: limit?.obstacle ?? lackOfRaces(scenario, trials, judged) };
 }
 
 const repeatsOf = (order: readonly number[], trials: readonly Trial[]): readonly Trial[] =>
@@ -258,14 +261,8 @@ function learnOutcomes(
 function lackOfRaces(
   scenario: Scenario,
   trials: readonly Trial[],
-  { judged, differing }: Pick<ScenarioResult, 'judged' | 'differing'>,
+  judged: readonly JudgedTrial[],
 ): Obstacle | undefined {
-  if (differing.length > 0)
-    return {
-      reason: 'a trial differed, but was not read again for long enough',
-      remedy: 'run it again',
-      isChance: true,
-    };
   if (scenario.fault !== undefined || judged.some(({ trial }) => haveOverlapped(scenario, trial)))
     return undefined;
   return (

@@ -81,6 +81,8 @@ export async function runScenario(planned: PlannedScenario, context: TrialContex
 
   let result = judge();
   while (result.needsReferences) {
+    if (result.differing.every(({ trial }) => trial.isBrief)) runner.forgetLastingDifferences();
+
     // Races with the timing that has differed show sooner whether the difference comes from concurrency.
     const hits = scenario.fault === undefined ? result.differing.slice(-ROUNDS_PER_JUDGEMENT) : [];
     for (let round = 0; round < ROUNDS_PER_JUDGEMENT; round++) {

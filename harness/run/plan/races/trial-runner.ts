@@ -46,7 +46,7 @@ export class TrialRunner {
   #nameNumber: number;
   #planned!: PlannedScenario;
   /** The differences of this scenario that have outlasted `settle`. Further trials need not wait for them. */
-  #lasting = new Set<string>();
+  readonly #lasting = new Set<string>();
   #vars: TemplateVars = {};
 
   constructor(parts: Parts) {
@@ -64,8 +64,13 @@ export class TrialRunner {
 
   begin(planned: PlannedScenario): void {
     this.#planned = planned;
-    this.#lasting = new Set();
+    this.#lasting.clear();
     this.#note('scenario', planned.scenario);
+  }
+
+  /** Makes the next difference wait for the whole of `settle` again. */
+  forgetLastingDifferences(): void {
+    this.#lasting.clear();
   }
 
   async run(timing: Timing, options: TrialOptions = {}): Promise<Trial> {

@@ -1,0 +1,337 @@
+/** Each rule and each mask has a correct service that needs it, and the nearest bug, which must still fail. */
+import { describe, expect, test } from 'vitest';
+import { runList, type Request, type Service, type Tools } from './testing/memory-service.ts';
+
+type Item = { n: number; seat?: string };
+type State = {
+  items: Item[];
+  count: number;
+  isBusy?: boolean;
+  expires?: number;
+  cached?: { count: number; since: number };
+};
+type Handler = (
+  request: Request & { state: State },
+  tools: Tools & { bug: boolean; shared: State },
+) => unknown;
+
+/** Each first segment of a path has a state of its own. */
+const serve =
+  (write: Handler, read: Handler, bug: boolean): Service =>
+  (tools) => {
+    const states = new Map();
+    const shared = { items: [], count: 0 };
+    return (request) => {
+      const name = request.path[0];
+      const state = states.get(name) ?? states.set(name, { items: [], count: 0 }).get(name);
+      return (request.method === 'GET' ? read : write)(
+        { ...request, state },
+        { ...tools, bug, shared },
+      ) as never;
+    };
+  };
+
+const post = (json?: object, fields?: object) => ({ do: 'POST /{fresh}', json, ...fields });
+const READ = { do: 'GET /{fresh}' };
+const twice = (fields?: object) => [{ race: [post(undefined, fields), post(undefined, fields)] }, READ];
+const TWO_ITEMS = [{ race: [post({ n: 1 }), post({ n: 2 })] }, READ];
+const SHARED_LIST = [{ race: [post({ n: 1 }), post({ n: 2 })] }, { do: 'GET /all' }];
+const readState: Handler = ({ state }) => [200, { items: state.items, count: state.count }];
+
+/** Appends an item. With the bug, it overwrites one that has come meanwhile. */
+const append =
+  (item: Handler, owner = (state: State, _shared: State) => state): Handler =>
+  async (request, tools) => {
+    const list = owner(request.state, tools.shared);
+    const early = list.items;
+    await tools.sleep();
+    list.items = [...(tools.bug ? early : list.items), item(request, tools) as Item];
+    return [201];
+  };
+const appendNumber = append(({ body }) => ({ n: body['n'] }));
+const token = ({ random }: Tools) =>
+  Array.from({ length: 24 }, () => 'abcdefghijklmnopqrstuvwxyzABCDEF012345'[random(38)]).join('');
+
+/** Counts a request unless another is in progress, which then gets the reply of `busy`. */
+const exclusive =
+  (busy: Handler): Handler =>
+  async (request, tools) => {
+    const { state } = request;
+    if (state.isBusy) return busy(request, tools);
+    state.isBusy = true;
+    await tools.sleep();
+    state.isBusy = false;
+    state.count++;
+    return [200];
+  };
+
+interface Case {
+  list: readonly object[];
+  write: Handler;
+  read?: Handler;
+  caveat?: RegExp;
+  path?: string;
+}
+
+const CASES: Record<string, Case> = {
+  'list order: a ranking must stay sorted': {
+    list: TWO_ITEMS,
+    async write({ state, body }, { sleep, bug }) {
+      const place = () => state.items.filter(({ n }) => n > body['n']).length;
+      const early = place();
+      await sleep();
+      state.items.splice(bug ? early : place(), 0, body);
+      return [201];
+    },
+    path: 'json.items',
+  },
+  'list order: a shuffled list must keep its items': {
+    list: TWO_ITEMS,
+    write: appendNumber,
+    read: ({ state }, { random }) => [200, random(2) ? state.items : state.items.toReversed()],
+  },
+  'refusal: a conflict has no effect': {
+    list: twice(),
+    write: exclusive(({ state }, { bug }) => ((state.count += Number(bug)), [409])),
+    caveat: /forgiven in \d+ trials .* refused without effect/,
+  },
+  'refusal: 404 is no conflict': { list: twice(), write: exclusive((_, { bug }) => [bug ? 404 : 423]) },
+  'refusal: the plan names its status': {
+    list: twice({ refused: 400 }),
+    write: exclusive((_, { bug }) => [bug ? 403 : 400]),
+  },
+  'server error: 503 is whole or nothing': {
+    list: twice(),
+    write: exclusive(({ state }, { bug, random }) => ((state.count += bug ? 0.5 : random(2)), [503])),
+    caveat: /server error/,
+  },
+  'server error: 500 needs an order that refuses': {
+    list: twice(),
+    write: (request, tools) =>
+      request.state.count > 0 && !tools.bug ? [409] : exclusive(() => [500])(request, tools),
+  },
+  'no reply is no refusal': { list: twice(), write: exclusive((_, { bug }) => (bug ? undefined : [503])) },
+  'pending: the effect is required': {
+    list: twice(),
+    write: exclusive(({ state }, { bug }) => ((state.count += Number(!bug)), [202])),
+    caveat: /got 202/,
+  },
+  'racing body: only one caller acquires': {
+    list: twice(),
+    async write({ state }, { sleep, bug }) {
+      const wasFree = state.count === 0;
+      await sleep();
+      const acquired = bug ? wasFree : state.count === 0;
+      state.count++;
+      await sleep();
+      return [200, { count: state.count, acquired }];
+    },
+    caveat: /a racing write returned other numbers/,
+  },
+  'racing body: a selector makes a number count': {
+    list: twice({ ok: { 200: 'json.ticket' } }),
+    async write({ state }, { sleep, bug }) {
+      const ticket = ++state.count;
+      await sleep();
+      return [200, { ticket: bug ? state.count : ticket }];
+    },
+    path: 'result',
+  },
+  'deleted twice: the effect happens once': {
+    list: [{ race: [{ do: 'DELETE /{fresh}' }, { do: 'DELETE /{fresh}' }] }, READ],
+    async write({ state }, { sleep, bug }) {
+      if (state.count > 0) return [404];
+      await sleep();
+      state.count = bug ? state.count + 1 : 1;
+      return [204];
+    },
+    caveat: /two equal DELETE/,
+  },
+  'late: a wrong count must go away': {
+    list: twice(),
+    async write({ state }, { sleep, now }) {
+      const early = state.count;
+      await sleep();
+      state.count++;
+      state.cached = { count: early + 1, since: now() };
+      return [200];
+    },
+    read: ({ state: { cached, count } }, { now, bug }) => [
+      200,
+      cached && (bug || now() - cached.since < 5000) ? cached.count : count,
+    ],
+    caveat: /agreed when it was repeated/,
+  },
+  'pauses: background jobs may be late, but not race': {
+    list: twice(),
+    write({ state }, { sleep, bug }) {
+      const early = state.count;
+      void sleep(200).then(() => (state.count = (bug ? early : state.count) + 1));
+      return [202];
+    },
+  },
+  'IDs are distinct': {
+    list: twice(),
+    async write({ state }, { sleep, bug, shared }) {
+      const early = shared.count;
+      await sleep();
+      state.items.push({ n: (shared.count = (bug ? early : shared.count) + 1) });
+      return [201];
+    },
+    caveat: /masked .*json.items.n/,
+    path: 'json.items.n',
+  },
+  'IDs as keys': {
+    list: TWO_ITEMS,
+    write: append(({ body }, tools) => [token(tools).slice(0, 9), { n: body['n'] }]),
+    read: ({ state }) => [200, { byId: Object.fromEntries(state.items as never) }],
+    path: 'json.byId',
+  },
+  'times: a renewal must not be lost': {
+    list: [{ race: [post({ renews: true }), post({ renews: false })] }, READ],
+    async write({ state, body }, { sleep, bug, now }) {
+      const early = state.expires ?? now() + 1_800_000;
+      await sleep();
+      state.expires = body['renews'] ? now() + 86_400_000 : bug ? early : (state.expires ?? early);
+      return [200];
+    },
+    read: ({ state }, { now }) => [
+      200,
+      { expires: new Date(state.expires ?? 0), minute: new Date(now() - (now() % 60_000)) },
+    ],
+    path: 'json.expires',
+  },
+  'durations: a sum of them is state': {
+    list: TWO_ITEMS,
+    write: appendNumber,
+    read: ({ state }, { random }) => [
+      200,
+      { duration: state.items.reduce((sum, { n }) => sum + n, 0), tookMs: Number(random(40) === 0) },
+    ],
+    path: 'json.duration',
+  },
+  'a random choice among three': {
+    list: twice(),
+    async write({ state }, { sleep, bug, random }) {
+      const free = ['a', 'b', 'c'].filter((seat) => !state.items.some((item) => item.seat === seat));
+      if (bug) await sleep();
+      state.items.push({ n: 0, seat: free[random(free.length)]! });
+      return [201];
+    },
+  },
+  'many random choices': {
+    list: TWO_ITEMS,
+    write: append(({ body }, { random }) => ({
+      n: body['n'],
+      color: random(4),
+      icon: random(5),
+      shard: random(3),
+    })),
+  },
+  'a global sum': {
+    list: SHARED_LIST,
+    async write({ body }, { sleep, bug, shared }) {
+      const early = shared.count;
+      await sleep();
+      shared.count = (bug ? early : shared.count) + body['n'];
+      return [201];
+    },
+    read: (_, { shared }) => [200, { sum: shared.count.toFixed(2) }],
+    path: 'json.sum',
+  },
+  "other trials' items without a name": {
+    list: SHARED_LIST,
+    write: append(
+      ({ body }, { shared }) => ({ id: ++shared.count, n: body['n'] }),
+      (_, shared) => shared,
+    ),
+    read: (_, { shared }) => [200, shared.items],
+  },
+  'the newest page of a shared list': {
+    list: SHARED_LIST,
+    write: append(
+      ({ body }, { shared }) => ({ id: ++shared.count, n: body['n'] }),
+      (_, shared) => shared,
+    ),
+    read: (_, { shared }) => [200, { total: shared.items.length, page: shared.items.slice(-50) }],
+  },
+  "other trials' items must stay": {
+    list: SHARED_LIST,
+    async write({ path, body }, { sleep, bug, shared }) {
+      if (shared.count++ > 0 && bug) shared.items.shift();
+      await sleep();
+      shared.items.push({ seat: path[0]!, n: body['n'] });
+      shared.count--;
+      return [201];
+    },
+    read: (_, { shared }) => [200, shared.items],
+    path: 'earlier items',
+  },
+  'a page with a token, a time and a number that counts': {
+    list: TWO_ITEMS,
+    write: appendNumber,
+    read: ({ state }, tools) => [
+      200,
+      `<p>Total: ${state.items.reduce((sum, { n }) => sum + 20 * n, 0)}</p><p>Visit ${++tools.shared.count} at ${new Date(tools.now()).toUTCString()}</p><input name="t" value="${token(tools)}">`,
+    ],
+    path: 'text',
+  },
+  'XML with prefixes and attributes': {
+    list: TWO_ITEMS,
+    write: appendNumber,
+    read: ({ state }, tools) => [
+      200,
+      `<d:list xmlns:d="x" id="${token(tools)}"><d:sum n="${state.items.reduce((sum, { n }) => sum + n, 0)}"/></d:list>`,
+      { 'content-type': 'application/xml' },
+    ],
+    path: 'xml.d:list.d:sum.@n',
+  },
+  'a binary body': {
+    list: TWO_ITEMS,
+    write: appendNumber,
+    read: ({ state }) => [200, Buffer.from([0xff, 0x80 + state.items.reduce((sum, { n }) => sum + n, 0)])],
+    path: 'binary.sha256',
+  },
+  'where a form redirects to': {
+    list: twice(),
+    async write({ state }, { sleep, bug }) {
+      const early = state.count;
+      await sleep();
+      const hasWon = (bug ? early : state.count) === 0;
+      state.count = 1;
+      return [303, '', { location: hasWon ? '/won' : '/lost' }];
+    },
+    path: 'location',
+  },
+  'an ignored path': {
+    list: [TWO_ITEMS[0]!, { ...READ, ignore: 'json.items[].sawOther' }],
+    async write(request, tools) {
+      const sawOther = request.state.count++ > request.state.items.length;
+      return append(({ body }) => ({ n: body['n'], sawOther }))(request, tools);
+    },
+  },
+};
+
+describe.each(Object.entries(CASES))('%s', (_, { list, write, read = readState, caveat = /^/, path }) => {
+  test('passes without the bug', async () => {
+    const { verdict, summary, caveats } = await runList(list, serve(write, read, false));
+    expect(verdict, summary).toBe('valid');
+    expect(caveats).toMatch(caveat);
+    expect(caveats).not.toMatch(/no read shows/);
+  });
+
+  test('fails with it', async () => {
+    const { verdict, summary, details } = await runList(list, serve(write, read, true));
+    expect(verdict, summary).toBe('invalid');
+    const paths = details.proofs[0]!.rows.flatMap(({ differences }) => differences.map((one) => one.path));
+    if (path !== undefined) expect(paths).toContain(path);
+  });
+
+  test('gives both verdicts with other seeds', { tags: ['deep'] }, async () => {
+    for (let seed = 2; seed <= 3; seed++)
+      for (const bug of [false, true]) {
+        const { verdict, summary } = await runList(list, serve(write, read, bug), { seed });
+        expect(verdict, `seed ${seed}: ${summary}`).toBe(bug ? 'invalid' : 'valid');
+      }
+  });
+});
