@@ -29,7 +29,7 @@ const SEED = Number(process.env['SEED'] ?? 1);
 const LONG_TIMEOUT = { timeout: 600_000 };
 
 const OPERATION_WEIGHTS_BY_KIND: Readonly<Record<Kind, CollectionSimulation['weights']>> = {
-  fifo: { insert: 4, remove: 5, whole: 0 },
+  fifo: { insert: 4, remove: 4, peek: 1, whole: 0 },
   lifo: { insert: 4, remove: 5, whole: 0 },
   least: { insert: 4, remove: 4, peek: 1, whole: 0 },
   bag: { insert: 4, remove: 5, whole: 0 },
@@ -53,7 +53,9 @@ describe.each<Kind>(['fifo', 'lifo', 'least', 'bag', 'set'])('%s', (kind) => {
       if (problem !== undefined) expect.fail(`seed ${seed}: ${problem}\n${JSON.stringify(history)}`);
     }
     if (process.env['RUNS']) console.log(kind, { ...count });
-    expect(count.undecided).toBeLessThan(kind === 'lifo' || kind === 'least' ? RUNS / 500 : 1);
+    expect(count.undecided).toBeLessThan(
+      { fifo: RUNS / 50, lifo: RUNS / 500, least: RUNS / 500, bag: 1, set: 1 }[kind],
+    );
     expect(Math.min(count.valid, count.invalid)).toBeGreaterThan(RUNS / 5);
   };
 
@@ -96,8 +98,8 @@ function findVerdictError(
   if (answer.kind === 'undecided') return undefined;
   if ((answer.kind === 'valid') !== isLinearizable(model, history)) return `it is not ${answer.kind}`;
   if (answer.kind === 'valid') return verifyWitness(model, history, answer.witness);
-  // In a priority queue, an element can be held up by a chain of others that the suspects omit.
-  if (model.name === 'least') return undefined;
+  // An element can be held up by a peek, or in a priority queue by a chain of others, that the suspects omit.
+  if (model.name === 'least' || history.some(({ input }) => input.f === 'peek')) return undefined;
   const { suspects } = answer;
   const suspectHistory = suspects && history.filter(({ id }) => suspects.includes(id));
   return suspectHistory && isLinearizable(model, suspectHistory)
@@ -111,7 +113,7 @@ function findVerdictError(
  */
 function generateOverlappingHistory(kind: Kind, random: Random): CollectionOperation[] {
   return Array.from({ length: random.int(8) }, (_, id) => {
-    const take = kind === 'least' && random.int(3) === 0 ? 'peek' : 'remove';
+    const take = (kind === 'least' || kind === 'fifo') && random.int(3) === 0 ? 'peek' : 'remove';
     const f =
       random.int(2) === 0 ? 'insert' : kind !== 'set' ? take : random.int(2) === 0 ? 'whole' : 'contains';
     const input: CollectionInput =

@@ -6,7 +6,7 @@ import type { Algorithm, AlgorithmResult } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import type { PartitionOperations, Model } from '../model.ts';
 import { checkGrowOnlySet } from './grow-only.ts';
-import { decideBag, checkQueueHistory } from './queue.ts';
+import { decideBag, checkQueueHistory, checkQueueWithPeeks } from './queue.ts';
 import { parseHistory, type ParsedHistory } from './parse-history.ts';
 import { checkPriorityQueueHistory } from './priority.ts';
 import { checkStackHistory } from './stack.ts';
@@ -39,7 +39,10 @@ function decideCollection<S, I, O>(
   // A history that is invalid without its peeks is invalid with them.
   const answer = decideWithoutPeeks(collection.kind, reading, budget);
   const isPartial = answer.kind === 'valid' && reading.elementSpans.some(({ peeks }) => peeks);
-  return isPartial ? { kind: 'undecided', why: 'the history has peeks' } : answer;
+  if (!isPartial) return answer;
+  return collection.kind === 'fifo'
+    ? checkQueueWithPeeks(reading, budget)
+    : { kind: 'undecided', why: 'the history has peeks' };
 }
 
 function decideWithoutPeeks(

@@ -66,21 +66,42 @@ class CandidateTracker {
   readonly #byDeadline: Int32Array;
   #admittedCount = 0;
   #removedCount = 0;
+  /** The position in `#byDeadline` of the second remaining element. */
+  #second = 0;
+  readonly #isAdmitted: Uint8Array;
 
   constructor(from: Float64Array, by: Float64Array) {
     this.#startTimes = from;
     this.#deadlines = by;
+    this.#isAdmitted = new Uint8Array(from.length);
     this.#byStartTime = sortedIndices(from);
     this.#byDeadline = sortedIndices(by);
   }
 
   admitCandidates(isRemoved: Uint8Array, admit: (element: number) => void): void {
-    const end = this.#deadlines[this.earliestRemaining(isRemoved)]!;
+    const first = this.earliestRemaining(isRemoved);
+    const end = this.#deadlines[first]!;
+    // An element that was peeked at may start after its own deadline, and need not precede itself.
+    if (this.#startTimes[first]! > end && this.#startTimes[first]! <= this.#secondDeadline(isRemoved))
+      this.#admitOnce(first, admit);
+
     for (; this.#admittedCount < this.#byStartTime.length; this.#admittedCount++) {
       const next = this.#byStartTime[this.#admittedCount]!;
       if (this.#startTimes[next]! > end) return;
-      admit(next);
+      this.#admitOnce(next, admit);
     }
+  }
+
+  #admitOnce(element: number, admit: (element: number) => void): void {
+    if (!this.#isAdmitted[element]) admit(element);
+    this.#isAdmitted[element] = 1;
+  }
+
+  #secondDeadline(isRemoved: Uint8Array): number {
+    const order = this.#byDeadline;
+    this.#second = Math.max(this.#second, this.#removedCount + 1);
+    while (this.#second < order.length && isRemoved[order[this.#second]!]) this.#second++;
+    return this.#second < order.length ? this.#deadlines[order[this.#second]!]! : Infinity;
   }
 
   /** Returns the remaining element with the earliest deadline. */

@@ -15,7 +15,9 @@ export interface Lifetime {
   readonly earliestInsert: number;
   readonly latestInsert: number;
   readonly earliestRemove: number;
+  /** For an element of a queue that was peeked at: the time by which it must be at the head. */
   readonly latestRemove: number;
+  readonly peeks?: readonly Span[];
 }
 
 export function computeLifetime({ insert, remove }: ElementSpan): Lifetime {
@@ -26,6 +28,19 @@ export function computeLifetime({ insert, remove }: ElementSpan): Lifetime {
     latestInsert: Math.min(insert.return, remove?.return ?? Infinity),
     earliestRemove: remove ? Math.max(remove.call, insert.call) : Infinity,
     latestRemove: remove?.return ?? Infinity,
+  };
+}
+
+/** A peek, like a removal, needs its element inserted and at the head of the queue. The element must stay until then. */
+export function narrowByPeeks(lifetime: Lifetime, peeks: readonly Span[] | undefined): Lifetime {
+  if (peeks === undefined) return lifetime;
+  const firstReturn = peeks.reduce((first, peek) => Math.min(first, peek.return), Infinity);
+  return {
+    ...lifetime,
+    peeks,
+    latestInsert: Math.min(lifetime.latestInsert, firstReturn),
+    earliestRemove: peeks.reduce((last, { call }) => Math.max(last, call), lifetime.earliestRemove),
+    latestRemove: Math.min(lifetime.latestRemove, firstReturn),
   };
 }
 

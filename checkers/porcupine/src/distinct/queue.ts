@@ -19,7 +19,7 @@
 import type { AlgorithmResult } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import { findFifoOrder } from './fifo.ts';
-import { assignLifetimes, type Lifetime } from './lifetime.ts';
+import { assignLifetimes, narrowByPeeks, type Lifetime } from './lifetime.ts';
 import { findCoveringChain, OccupiedIntervals } from './occupied.ts';
 import type { ParsedHistory, Span } from './parse-history.ts';
 import { buildLinearization, type EmptyObservation } from './sequence.ts';
@@ -31,6 +31,27 @@ export function checkQueueHistory(parsedHistory: ParsedHistory, budget: Budget):
   );
   if (passed.kind === 'order') return placeEmptyObservations(passed.order, parsedHistory, true);
   return invalidResult(parsedHistory, [passed.first, passed.second]);
+}
+
+/**
+ * Like `checkQueueHistory`, but does not ignore peeks. They add to the order of the elements, so the assignment of removals
+ * of unknown outcome is then only a guess.
+ */
+export function checkQueueWithPeeks(parsedHistory: ParsedHistory, budget: Budget): AlgorithmResult {
+  const { elementSpans, unknownRemovals } = parsedHistory;
+  const lifetimes = assignLifetimes(elementSpans, unknownRemovals).map((lifetime, i) =>
+    narrowByPeeks(lifetime, elementSpans[i]!.peeks),
+  );
+  const passed = findFifoOrder(lifetimes, budget);
+  const answer =
+    passed.kind === 'order' ? placeEmptyObservations(passed.order, parsedHistory, true) : undefined;
+  if (answer?.kind === 'valid') return answer;
+  return unknownRemovals.length === 0
+    ? { kind: 'invalid' }
+    : {
+        kind: 'undecided',
+        why: 'dequeues with an unknown outcome may have removed elements that were peeked at',
+      };
 }
 
 export function decideBag(parsedHistory: ParsedHistory): AlgorithmResult {

@@ -54,9 +54,11 @@ export function buildLinearization(
     earliestInsert: insertFrom,
     latestInsert: insertBy,
     earliestRemove: removeFrom,
+    peeks,
   } of lifetimes) {
     const glimpsed = countUpTo(times, insertBy);
     const insertAt = Math.max(inserted[glimpsed]!, insertFrom);
+    const atHead = Math.max(removed[glimpsed]!, insertAt);
     const removeAt = Math.max(removed[glimpsed]!, removeFrom);
     if (isQueue) {
       inserted[glimpsed] = insertAt;
@@ -64,6 +66,9 @@ export function buildLinearization(
     }
     const section = 2 * glimpsed;
     placedPoints.push({ id: insert.id, at: insertAt, section, isRemoval: false });
+    if (peeks)
+      for (const { id, call } of peeks)
+        placedPoints.push({ id, at: Math.max(call, atHead), section, isRemoval: true });
     if (remove && removeAt < Infinity)
       placedPoints.push({ id: remove.id, at: removeAt, section, isRemoval: true });
   }

@@ -26,6 +26,8 @@ const WORK_PER_TURN = 10_000;
 /** The work that `jit` does before the others start. */
 const HEAD_START = 50_000;
 const CREDIT_PER_COMPLETION = 200;
+/** The work of a search that has not come half as far as another counts this many times. */
+const STRAGGLER_FACTOR = 4;
 
 interface Contestant {
   readonly name: AlgorithmName;
@@ -65,7 +67,7 @@ export class SharedSearch<S, I, O> implements Algorithm {
     this.#givenOperations = givenOperations;
     this.#budget = budget;
     const jit = new JitAlgorithm(model, givenOperations, budget, read);
-    const contestant = { name: 'jit', weight: 2, isComplete: true, create: () => jit } as const;
+    const contestant = { name: 'jit', weight: 1, isComplete: true, create: () => jit } as const;
     this.#entries = [{ contestant, search: jit, work: -HEAD_START }];
     this.#createOthers = () => this.#otherContestants(jit);
   }
@@ -103,31 +105,33 @@ export class SharedSearch<S, I, O> implements Algorithm {
     const model = this.#model;
     const budget = this.#budget;
     const { problem } = jit;
+    // With lookahead, `jit` is nearly always the best search.
+    const weight = problem.hasOpaqueOperations ? 1 : 1 / 4;
     const contestants: readonly (Contestant | false)[] = [
       problem.observedRanges.size > 0 && {
         name: 'jit',
         why: 'few operations of unknown outcome in a row explain the history',
-        weight: 2,
+        weight,
         create: () => new FewUnknownsSearch(jit, budget),
       },
       model.effect !== undefined && {
         name: 'jit',
         why: 'a short window of the history is invalid',
-        weight: 1,
+        weight: weight / 2,
         create: () =>
           new WindowSearch(model, this.#givenOperations.operations, budget, () => this.#explainedCount()),
       },
       {
         name: 'general',
         why: 'it decided before jit',
-        weight: 2,
+        weight,
         isComplete: true,
         create: () => new GeneralAlgorithm(model, this.#givenOperations, budget),
       },
       isWorthPooling(problem) && {
         name: 'jit',
         why: 'no choice of unknown outcomes explains the history',
-        weight: 1,
+        weight: weight / 2,
         create: () => new PooledSearch(problem, budget),
       },
     ];
@@ -156,7 +160,9 @@ export class SharedSearch<S, I, O> implements Algorithm {
       const result = (entry.search ??= entry.contestant.create()).resume(WORK_PER_TURN);
       if (result) return result;
 
-      entry.work += this.#budget.work - before;
+      const { explainedCount } = entry.search;
+      const isStraggler = explainedCount > 0 && 2 * explainedCount < this.#explainedCount();
+      entry.work += (this.#budget.work - before) * (isStraggler ? STRAGGLER_FACTOR : 1);
       culprit = this.#entries.reduce((largest, one) => (bytesOf(one) > bytesOf(largest) ? one : largest));
       this.#budget.checkMemory(this.#entries.reduce((sum, one) => sum + bytesOf(one), 0));
     } catch (error) {
