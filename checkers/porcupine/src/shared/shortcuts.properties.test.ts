@@ -5,7 +5,7 @@
  */
 import { expect, test } from 'vitest';
 import { checkOperations } from '../check.ts';
-import type { Model, Operation } from '../model.ts';
+import type { Operation } from '../model.ts';
 import { models } from '../models/models.ts';
 import { isLinearizable } from '../testing/brute-force.ts';
 import { drawHistory } from '../testing/drawing.ts';
@@ -16,16 +16,12 @@ import { SHORTCUTS, withoutHints } from '../testing/shortcuts.ts';
 
 const HISTORIES = caseCount(3000, 150);
 
-const jit = (model: Model, history: readonly Operation[]): string =>
-  checkOperations(model, history, { algorithm: 'jit', longest: false }).verdict;
-
 test.each([
   ['few unknowns', 'with', SHORTCUTS['few unknowns'], ['valid']],
   ['few unknowns', 'without', SHORTCUTS['few unknowns'], ['valid']],
   ['pooled', 'with', SHORTCUTS.pooled, ['invalid']],
   ['pooled', 'without', SHORTCUTS.pooled, ['invalid']],
   ['windows', 'with', SHORTCUTS.windows, ['invalid']],
-  ['jit, which skips twins,', 'without', jit, ['invalid', 'valid']],
 ] as const)(
   '%s %s hints agrees with brute force',
   { timeout: 600_000 },
@@ -46,5 +42,42 @@ test.each([
     }
     expect([...new Set(verdicts)].sort()).toEqual(possibleVerdicts);
     expect(verdicts.length).toBeGreaterThan(HISTORIES / 4);
+  },
+);
+
+test.each([
+  ['counter', [{ f: 'inc' }, { f: 'inc' }, { f: 'dec' }], [0, 1, 2]],
+  [
+    'set',
+    [
+      { f: 'add', value: 1 },
+      { f: 'remove', value: 1 },
+    ],
+    [[], [1]],
+  ],
+] as const)(
+  'jit agrees with brute force on a %s with many equal operations, of which it tries one',
+  { timeout: 600_000 },
+  (name, updates, results) => {
+    const model = modelOf(name);
+    const random = new Random(1);
+    for (let i = 0; i < 5 * HISTORIES; i++) {
+      const history = Array.from({ length: 8 }, (_, id): Operation => {
+        const call = random.int(12);
+        const times = { id, process: id, call, return: call + random.int(id % 2 === 0 ? 2 : 12) };
+        if (id % 2 === 0)
+          return { ...times, input: { f: 'read' }, output: { value: results[random.int(results.length)] } };
+        const input = updates[random.int(updates.length)];
+        return random.int(8) === 0
+          ? { ...times, input, output: undefined, return: Infinity }
+          : { ...times, input, output: {} };
+      });
+      const expected = isLinearizable(model, history) ? 'valid' : 'invalid';
+      for (const one of [model, withoutHints(model)])
+        expect(
+          checkOperations(one, history, { algorithm: 'jit', longest: false }).verdict,
+          `history ${i}`,
+        ).toBe(expected);
+    }
   },
 );
