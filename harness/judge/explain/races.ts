@@ -105,7 +105,7 @@ function statementLines(logged: readonly LoggedRequest[], { from, until }: RaceP
   ]);
 }
 
-function alignColumns(rows: readonly (readonly string[])[]): readonly string[] {
+export function alignColumns(rows: readonly (readonly string[])[]): readonly string[] {
   const widths = rows[0]!.map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
   return rows.map((row) =>
     row

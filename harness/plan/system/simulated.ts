@@ -22,7 +22,6 @@ const REAL_FIELDS = {
   bin: 'a release from `bin`',
   program: 'another executable from `program`',
   tls: 'TLS',
-  login: '`login`',
 };
 const REAL_CLIENTS = { program: 'a client program', sql: 'the SQL client' };
 const STEP_FIELDS = ['ready', 'status', 'prepare'];

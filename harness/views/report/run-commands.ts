@@ -7,6 +7,7 @@ import { findingsOf } from '../../judge/findings.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { shellWord } from '../../../platform/text/shell-words.ts';
+import { detailsOf } from '../../../checkers/details.ts';
 
 export interface RunCommand {
   readonly verb: string;
@@ -27,7 +28,7 @@ export function diagnosticCommands(folder: RunFolder, verdict: RunVerdict, signa
   });
   return [
     ...(existsSync(folder.shrink) ? [] : [command('shrink', 'Shrink', choice)]),
-    command('why', 'Find the cause', choice),
+    ...(detailsOf(verdict.checks, 'races') ? [] : [command('why', 'Find the cause', choice)]),
     command('trace', 'Timeline'),
     ...(arch.gdb !== undefined && existsSync(join(folder.path, SUMMARY_FILE))
       ? [command('debug', 'Debug')]

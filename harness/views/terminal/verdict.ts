@@ -151,7 +151,7 @@ const shownPath = (folder: string): string => printable(formatPathArgument(folde
 /** Only a run under the tracer can be debugged. */
 function debugLinesOf(run: RunVerdict, folder: string, signature: string | undefined): readonly string[] {
   const { verdict, reproduce, reproduced } = run;
-  if (reproduced === false) return [];
+  if (reproduced === false || detailsOf(run.checks, 'races') !== undefined) return [];
   const hasFailed = verdict === 'invalid' || existsSync(join(folder, STACKS_FILE));
   return hasFailed && reproduce.length > 0 && existsSync(join(folder, SUMMARY_FILE))
     ? debugLines(folder, laterFindingToShow(run, signature)?.signature)

@@ -39,6 +39,7 @@ import { reduceCrash } from '../reduce-crash.ts';
 import { withRecording, type RecordingOptions } from '../with-recording.ts';
 import { interruptibly } from '../../interruption.ts';
 import { findSeedOfTestAlone, type SeedOfTestAlone } from '../failed-test-alone.ts';
+import { SetupError } from '../../../../platform/node/setup-error.ts';
 
 export interface WhyOptions extends Pick<RecordingOptions, 'bin' | 'yes'> {
   readonly budget?: string;
@@ -65,6 +66,11 @@ export async function why(
     interruptibly(async (signal) => {
       const firstNew = recording.kind === 'plan' ? laterFindingToShow(recording.verdict ?? {}) : undefined;
       const finding = chosenFinding(path, recording.findings, options.finding ?? firstNew?.signature);
+      if (finding.checker === 'races')
+        throw new SetupError(
+          '`why` does not apply to a list of requests, whose run has already compared the race with each order; "faultline shrink" removes the requests that it does not need',
+        );
+
       const status = statusLine(stderr, { logEveryMs: LOG_EVERY_MS });
       stderr.lines([...changedInputLines(recording.changedInputs()), ...recordedBuildLines(recording)]);
       if (recording.kind === 'seed' && recording.seed.crash !== undefined)

@@ -34,7 +34,7 @@ export async function runExperiment(
   context: RunContext,
   options: ExperimentOptions,
 ): Promise<readonly RecordedFault[]> {
-  if (plan.workload.requests !== undefined) return runTrials(plan, context, options).then(() => []);
+  if (plan.workload.requests !== undefined) return runTrials(plan, context, options);
 
   const experiment = setUp(plan, context, options);
   try {

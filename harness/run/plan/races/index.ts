@@ -24,13 +24,19 @@ import { learnPause, runScenario, USUAL_TRIAL_COUNT } from './scenario-trials.ts
 import { Sender } from './sender.ts';
 import { Strikes } from './strikes.ts';
 import { TrialRunner } from './trial-runner.ts';
+import type { RecordedFault } from '../../../../nemesis/index.ts';
 
 /** The longest pause after a write is this share of `settle`. */
 const PAUSE_SHARE = 0.1;
 /** The usual number of passes through the list while the pause is learnt. */
 const FIRST_PASSES = 6;
 
-export async function runTrials(plan: Plan, context: RunContext, options: ExperimentOptions): Promise<void> {
+/** Resolves with the faults that were injected. */
+export async function runTrials(
+  plan: Plan,
+  context: RunContext,
+  options: ExperimentOptions,
+): Promise<readonly RecordedFault[]> {
   const { liveControl, onEvent = () => {} } = options;
   const { timeline } = context;
   const stops = new Stops(plan, context, options, () => true);
@@ -62,13 +68,15 @@ export async function runTrials(plan: Plan, context: RunContext, options: Experi
   seconds?.start(timeline, (second) => onEvent({ kind: 'second', second, ms: timeline.now() }));
   liveControl?.onHandle(createRunHandle(stage, pacer, stops, onEvent));
 
+  const faults: RecordedFault[] = [];
   try {
-    await runScenarios(plan, { stage, reader, sender, pacer, onEvent }).catch((error: unknown) => {
+    await runScenarios(plan, { stage, reader, sender, pacer, faults, onEvent }).catch((error: unknown) => {
       if (!(error instanceof TrialsEnded)) throw error;
     });
     if (plan.checks.includes('settled-state') && !stops.signal.aborted)
       await evaluateRules({ ...stage, plan, signal: stops.signal });
     await statuses.stop();
+    return faults;
   } finally {
     cancelLimit();
     stops.close();
@@ -83,6 +91,7 @@ interface Parts {
   readonly reader: TrialReader;
   readonly sender: Sender;
   readonly pacer: Pacer;
+  readonly faults: RecordedFault[];
   readonly onEvent: (event: RunEvent) => void;
 }
 

@@ -2,6 +2,8 @@
 import type { Timeline } from '../../../hosts/timeline.ts';
 import { untilAborted } from '../load/final-context.ts';
 
+const SIMULATED_INSTANT_MS = 0.001;
+
 export class TrialsEnded extends Error {}
 
 export class Pacer {
@@ -30,10 +32,15 @@ export class Pacer {
     if (this.#signal.aborted) throw new TrialsEnded();
   }
 
-  /** A real timer has steps of a millisecond, which is all the time that some requests take. */
-  async sleepExactly(ms: number): Promise<void> {
-    if (this.#isVirtual) return this.sleep(ms);
+  /** Returns undefined if there is nothing to wait for. A simulation can tell two requests apart only by their times. */
+  delayRacer(ms: number): Promise<void> | undefined {
+    if (this.#timeline.isVirtual) return this.sleep(Math.max(ms, SIMULATED_INSTANT_MS));
+    if (ms === 0) return undefined;
+    return this.#isVirtual ? this.sleep(ms) : this.#sleepExactly(ms);
+  }
 
+  /** A real timer has steps of a millisecond, which is all the time that some requests take. */
+  async #sleepExactly(ms: number): Promise<void> {
     const end = this.#timeline.now() + ms;
     await this.sleep(ms - 2);
     while (this.#timeline.now() < end)

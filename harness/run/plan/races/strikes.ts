@@ -7,7 +7,7 @@ import type { Scenario, Trial } from '../../../../checkers/races/trials.ts';
 import type { Entry } from '../../../../history/recorder.ts';
 import type { Timing } from '../../../../nemesis/entry.ts';
 import type { NemesisEntry } from '../../../../nemesis/faults/index.ts';
-import { runNemesis } from '../../../../nemesis/index.ts';
+import { runNemesis, type RecordedFault } from '../../../../nemesis/index.ts';
 import type { Random } from '../../../../nemesis/random.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import type { RunEvent } from '../events.ts';
@@ -35,6 +35,8 @@ interface Parts {
   readonly sender: Sender;
   readonly pacer: Pacer;
   readonly random: Random;
+  /** Receives the faults that were injected. */
+  readonly faults: RecordedFault[];
   readonly onEvent: (event: RunEvent) => void;
 }
 
@@ -110,7 +112,7 @@ export class Strikes {
     entry: NemesisEntry,
     work: (ended: Promise<void>) => Promise<void>,
   ): Promise<void> {
-    const { plan, stage, sender, random, onEvent } = this.#parts;
+    const { plan, stage, sender, random, faults, onEvent } = this.#parts;
     const { host, timeline, history, system } = stage;
     const start = timeline.now();
     const end = new AbortController();
@@ -149,7 +151,8 @@ export class Strikes {
       await work(ended);
     } finally {
       end.abort('over');
-      await injecting;
+      for (const fault of await injecting)
+        faults.push({ ...fault, at: start + fault.at, until: start + fault.until });
     }
     if (!hasStarted) return;
     await host.awaitSteadyNodes?.();

@@ -112,7 +112,7 @@ export class TrialRunner {
     else if ('offset' in timing) {
       await pacer.awaitTurn(2);
       const [first, second] = timing.offset < 0 ? [1, 0] : [0, 1];
-      const later = timing.offset === 0 ? undefined : pacer.sleepExactly(Math.abs(timing.offset));
+      const later = pacer.delayRacer(Math.abs(timing.offset));
       await Promise.all([send(first), later?.then(() => send(second)) ?? send(second)]);
     } else {
       const order = 'order' in timing ? timing.order : [...racers.keys()];

@@ -12,6 +12,8 @@ import type { RecordedSimulation } from './replay.ts';
 import type { SourceFrame } from './stepper.ts';
 import type { Work } from './work.ts';
 import { targetsOf, type SourceTarget } from './targets.ts';
+import { violationDetailsOf } from '../../../../checkers/details.ts';
+import { interleavingLines } from './interleaving.ts';
 
 const MAX_NAMED = 4;
 
@@ -29,6 +31,15 @@ export async function withSourceLines(
   checks: RunVerdict['checks'],
   explanation: Explanation,
 ): Promise<NonNullable<RunVerdict['explanation']>> {
+  const [race] =
+    violationDetailsOf(checks.filter(({ verdict }) => verdict === 'invalid').slice(0, 1), 'races')?.proofs ??
+    [];
+  if (race?.fault === null && explanation.figure !== undefined && debuggerUrl() === undefined) {
+    const lines = await interleavingLines(run, race);
+    const figure = lines.length === 0 ? explanation.figure : [...explanation.figure, '', ...lines];
+    return { ...explanation, sentences: [...explanation.sentences], figure };
+  }
+
   // An attached debugger would stop at every step.
   const targets = debuggerUrl() === undefined ? targetsOf(run.history, { checks, explanation }) : [];
   const places = (await locateTargets(run, targets)) ?? [];

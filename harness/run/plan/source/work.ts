@@ -2,7 +2,7 @@
  * Tells for which operation a node's code is running. Within a node, the asynchronous context links a step to its request. Between
  * nodes, a message belongs to the operation that its sender was serving at that instant. Where that is ambiguous, it belongs to none.
  */
-import { AsyncLocalStorage } from 'node:async_hooks';
+import { createHook, executionAsyncResource } from 'node:async_hooks';
 import type { Op } from '../../../../history/op.ts';
 import { CLIENTS } from '../../../../nemesis/host.ts';
 import type { Message } from '../../../../systems/contract.ts';
@@ -14,7 +14,8 @@ export interface Work {
   readonly invocation: Op | undefined;
   /** The nodes that the request has reached, beginning with the one that received it. */
   readonly nodes: Set<string>;
-  readonly steps: { readonly node: string; readonly stack: SourceStack }[];
+  /** `number` counts the steps of all requests. */
+  readonly steps: { readonly node: string; readonly stack: SourceStack; readonly number: number }[];
   readonly lost: {
     readonly src: string;
     readonly dest: string;
@@ -32,11 +33,24 @@ interface Arrivals {
 }
 
 export class WorkTracker {
-  readonly #context = new AsyncLocalStorage<Work | undefined>();
+  /** The work that has created each promise, timer or other resource. */
+  readonly #creators = new WeakMap<object, Work>();
+  /**
+   * The work of each callback in progress. `AsyncLocalStorage` cannot serve, because the debugger reports a step in a context of its own.
+   */
+  readonly #callbacks: (Work | undefined)[] = [];
+  readonly #hook = createHook({
+    init: (_id, _type, _trigger, resource) =>
+      void (this.#current && this.#creators.set(resource, this.#current)),
+    before: () =>
+      void this.#callbacks.push(this.#creators.get(executionAsyncResource()) ?? this.#callbacks.at(-1)),
+    after: () => void this.#callbacks.pop(),
+  }).enable();
   /** By node and time in ns. */
   readonly #served = new Map<string, Set<Work>>();
   /** By node. */
   readonly #arrivals = new Map<string, Arrivals>();
+  #stepCount = 0;
   #turn: { readonly node: string; readonly time: number; work: Work | undefined } = {
     node: '',
     time: 0,
@@ -52,13 +66,12 @@ export class WorkTracker {
     // A library may continue in a further turn of the same instant.
     const work = arrivals !== undefined ? arrivals.lastRead : served.length === 1 ? served[0] : undefined;
     this.#turn = { node, time, work };
-    this.#context.enterWith(work);
     return work;
   }
 
   onRequest(invocation: Op | undefined): Work {
     const work: Work = { invocation, nodes: new Set(), steps: [], lost: [], isAnswered: false };
-    this.#context.enterWith((this.#turn.work = work));
+    this.#turn.work = work;
     this.#note(work, this.#turn.node, this.#turn.time);
     return work;
   }
@@ -72,17 +85,20 @@ export class WorkTracker {
 
   onStep(stack: SourceStack): void {
     const { node, time } = this.#turn;
-    // A connection that is kept open has the context of its first request.
-    const inherited = this.#context.getStore();
-    const work = inherited?.isAnswered === false ? inherited : this.#turn.work;
+    const work = this.#current;
     if (work === undefined) return;
 
-    work.steps.push({ node, stack });
+    work.steps.push({ node, stack, number: this.#stepCount++ });
     this.#note(work, node, time);
   }
 
   onFate(time: number, ...[fate, sent, src, dest, body]: Parameters<FateListener>): void {
-    const work = chooseWork([...(this.#served.get(`${src} ${Math.round(sent * 1e6)}`) ?? [])], body);
+    // A client may send a request in the instant in which it gets the previous reply.
+    const served = [...(this.#served.get(`${src} ${Math.round(sent * 1e6)}`) ?? [])];
+    const work = chooseWork(
+      served.filter(({ isAnswered }) => src !== CLIENTS || !isAnswered),
+      body,
+    );
     if (fate !== 'ok') return void (dest !== CLIENTS && work?.lost.push({ src, dest, body, fate }));
 
     const arrivals = this.#arrivalsAt(dest, time) ?? { time, unread: [] };
@@ -92,7 +108,13 @@ export class WorkTracker {
   }
 
   close(): void {
-    this.#context.disable();
+    this.#hook.disable();
+  }
+
+  /** A connection that is kept open has the context of its first request. */
+  get #current(): Work | undefined {
+    const inherited = this.#callbacks.at(-1);
+    return inherited?.isAnswered === false ? inherited : this.#turn.work;
   }
 
   #arrivalsAt(node: string, time: number): Arrivals | undefined {

@@ -26,7 +26,7 @@ import type {
   NodeStatus,
   System,
 } from '../../../../../systems/contract.ts';
-import type { ProgramEnv, ProgramSystem, RunOn } from '../../../../../systems/program.ts';
+import type { Address, ProgramEnv, ProgramSystem, RunOn } from '../../../../../systems/program.ts';
 import type { HostOptions, HostStatus } from '../../../host.ts';
 import { prepareSystem } from '../../../prepare.ts';
 import { changedNodeFiles } from '../../../programs/nodes/node-commands.ts';
@@ -60,6 +60,7 @@ export interface SimProgramOptions
   /** See `DiskPlan`. */
   readonly isCrashPowerLoss: boolean;
   readonly hasUnsyncedStartup: boolean;
+  readonly withCredentials: (address: Address, node: NodeId) => Address;
 }
 
 const SHUTDOWN_TIMEOUT_MS = 10_000;
@@ -423,7 +424,7 @@ export class SimProgramHost extends SimHost {
       },
       notify: (text) => this.notify(() => this.#options.onNotice?.(text)),
       describe: (id) => this.#node(id).description,
-      reach: (id, port) => ({ host: nodeAddress(nodes, id)!, port }),
+      reach: (id, port) => this.#options.withCredentials({ host: nodeAddress(nodes, id)!, port }, id),
     };
   }
 
