@@ -1,6 +1,8 @@
 /** Makes the copies of a user's system that keep simulated nodes from sharing variables, and knows what they share nevertheless. */
 import { existsSync, realpathSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
 import { basename } from 'node:path';
+import { compiledTextOf } from '../../../platform/node/modules/compile.ts';
 import { exportOf } from '../../../platform/node/modules/import-file.ts';
 import { ModuleCopy } from '../../../platform/node/modules/module-copy.ts';
 import { ModuleGraph } from '../../../platform/node/modules/module-graph.ts';
@@ -10,16 +12,17 @@ import { SetupError } from '../../../platform/node/setup-error.ts';
 import { withUnreferencedChannels } from '../../../platform/node/unreferenced.ts';
 import type { System, SystemConfig } from '../../../systems/contract.ts';
 import { prepareSystem } from '../prepare.ts';
+import { standInFor } from './sim/addons.ts';
 import { bindFileModules } from './sim/bound-modules.ts';
 import type { OutsideUse } from './sim/caveats.ts';
 import { unlessMissing } from './sim/files/errors.ts';
+import { beforeBuiltIn } from './sim/globals/built-in-modules.ts';
 import { guardSimulation } from './sim/globals/index.ts';
-import { whileLoading } from './sim/globals/realm.ts';
+import { keepPolyfills, Patches, usePatches } from './sim/globals/patches.ts';
+import { isLoadingOutside, whileLoading } from './sim/globals/realm.ts';
 import {
   currentNode,
-  LOCKSTEP_ADVICE,
   NondeterminismError,
-  refuse,
   runAsHarness,
   runAsNode,
   throwViolation,
@@ -86,7 +89,7 @@ export class SystemCopies {
             if (config !== undefined)
               await prepareSystem(systemOf(copy), config, (file) => copy.load(realpathSync(file)));
             return () => systemOf(copy);
-          }),
+          }).finally(() => usePatches(undefined)),
         ),
     };
   }
@@ -175,20 +178,30 @@ export class SystemCopies {
       if (!target.endsWith('.node')) return;
 
       const name = packageNameOf(target) || basename(target);
-      if (sharedPackages === undefined) refuse(`the native addon ${name}`, LOCKSTEP_ADVICE);
       this.#hasAddons = true;
       node.escapes.add('native');
-      sharedPackages.set(name, 'it has native code');
+      sharedPackages?.set(name, 'it has native code');
     };
-    const builtIn = bindFileModules(() => (this.runsOnRealHost ? undefined : node.files));
+    const isRunning = (): boolean => currentNode() === node || isLoadingOutside();
+    const bound = bindFileModules(() => (this.runsOnRealHost ? undefined : node.files));
+    const builtIn = (name: string): object | undefined => {
+      if (isRunning() && isBuiltin(name)) beforeBuiltIn(node, name);
+      return bound(name);
+    };
     Reflect.set(
       realm.process,
       'getBuiltinModule',
       (name: string) => builtIn(name) ?? process.getBuiltinModule(name),
     );
 
-    return new ModuleCopy(this.graph, {
+    const standIn = (file: string): unknown =>
+      this.runsOnRealHost || (this.graph.kindOf(file) === 'shared' && !file.endsWith('.node'))
+        ? undefined
+        : standInFor(file, sharedPackages === undefined, (other) => copy.load(other));
+
+    const copy: ModuleCopy = new ModuleCopy(this.graph, {
       builtIn,
+      standIn,
       global: realm.global,
       process: realm.process,
       main,
@@ -196,13 +209,24 @@ export class SystemCopies {
       loadShared: loadSharedPackage,
       changedText: (file) => changedModule(node, file),
       onShared,
-      onCopied({ mayReachRealGlobal, guessesDecorators }) {
+      onCopied: ({ file, mayReachRealGlobal, guessesDecorators }) => {
+        // A module of a small system may be loaded thousands of times in a second, and patches by name if at all.
+        if (isRunning())
+          beforeTopLevel(node, file, sharedPackages === undefined || this.graph.kindOf(file) === 'library');
         realm.mayBeBypassed ||= mayReachRealGlobal;
         if (guessesDecorators) node.escapes.add('decorators');
       },
       evaluate,
     });
+    return copy;
   }
+}
+
+function beforeTopLevel(node: RunningNode, file: string, mayPatch: boolean): void {
+  node.patches ??= new Patches((name) => node.escapes.add(`patch ${name}`));
+  usePatches(node.patches);
+  node.patches.noteSource(file, compiledTextOf(file) ?? '');
+  if (mayPatch) node.patches.expectPatches();
 }
 
 /** Returns the text of a JSON file that the node has written. Code is compiled once for all nodes, so it cannot be changed. */
@@ -235,7 +259,9 @@ async function runQuietly<T>(
   const node = new InertNode(escapes);
   const stopGuard = guardSimulation(true);
   try {
-    return await node.runTurn(await prepare(node));
+    const result = await node.runTurn(await prepare(node));
+    keepPolyfills(node.patches);
+    return result;
   } finally {
     stopGuard();
     node.dispose();

@@ -19,6 +19,8 @@ export interface CopyContext {
   loadShared<T>(target: string, work: () => T): T;
   /** Returns what the copy gets in place of a built-in module, if anything. */
   builtIn?(name: string): object | undefined;
+  /** Returns the exports that the copy gets in place of a file's, if any. */
+  standIn?(file: string): unknown;
   /** Returns the text of a JSON file, if the copy sees another than the real one. */
   changedText?(file: string): string | undefined;
   /** Called before the copy gets a shared module. */
@@ -48,6 +50,7 @@ export class ModuleCopy {
   readonly #graph: ModuleGraph;
   readonly #context: CopyContext;
   readonly #instances = new Map<string, Instance>();
+  readonly #standIns = new Map<string, Instance | undefined>();
 
   constructor(graph: ModuleGraph, context: CopyContext = PLAIN_CONTEXT) {
     this.#graph = graph;
@@ -56,8 +59,8 @@ export class ModuleCopy {
 
   /** Throws if it reaches a file with a top-level `await` that `load` has not evaluated. */
   importNow(target: string = this.#graph.root): Exports {
-    const builtIn = this.#ownBuiltIn(target);
-    if (builtIn !== undefined) return (builtIn.namespace ??= commonJsNamespace(builtIn.module.exports));
+    const standIn = this.#standIn(target);
+    if (standIn !== undefined) return (standIn.namespace ??= commonJsNamespace(standIn.module.exports));
 
     const kind = this.#graph.kindOf(target);
     if (kind === 'shared') return this.#loadShared(target, () => this.#graph.sharedModule(target));
@@ -223,7 +226,8 @@ export class ModuleCopy {
     const require = (specifier: string): unknown => {
       const target = this.#resolve(specifier, file, resolve);
       const instance =
-        this.#graph.kindOf(target) === 'shared' ? this.#ownBuiltIn(target) : this.#evaluate(target);
+        this.#standIn(target) ??
+        (this.#graph.kindOf(target) === 'shared' ? undefined : this.#evaluate(target));
       if (instance === undefined) return this.#loadShared(target, () => requireNatively(target) as unknown);
 
       const { exports } = instance.module;
@@ -251,16 +255,16 @@ export class ModuleCopy {
     return Object.defineProperty(require, 'main', { get: mainModule, configurable: true });
   }
 
-  /** Replaces the built-in modules that would lead out of the copy. */
-  #ownBuiltIn(target: string): Instance | undefined {
-    if (this.#context === PLAIN_CONTEXT || !isBuiltin(target)) return undefined;
+  /** Replaces the modules that would lead out of the copy. */
+  #standIn(target: string): Instance | undefined {
+    if (this.#context === PLAIN_CONTEXT) return undefined;
 
-    const name = target.replace(/^(node:)?/, 'node:');
-    if (!this.#instances.has(name)) {
-      const exports = this.#createBuiltIn(name);
-      if (exports !== undefined) this.#instances.set(name, { module: { exports, loaded: true } });
+    const name = isBuiltin(target) ? target.replace(/^(node:)?/, 'node:') : target;
+    if (!this.#standIns.has(name)) {
+      const exports = isBuiltin(name) ? this.#createBuiltIn(name) : this.#context.standIn?.(name);
+      this.#standIns.set(name, exports === undefined ? undefined : { module: { exports, loaded: true } });
     }
-    return this.#instances.get(name);
+    return this.#standIns.get(name);
   }
 
   #createBuiltIn(name: string): object | undefined {

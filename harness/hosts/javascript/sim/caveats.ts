@@ -1,7 +1,8 @@
 /** What a simulation of a user's system could not keep apart, could not reach, or could not simulate. */
 import type { Caveat } from '../../../../checkers/caveats.ts';
 import { existingDataCaveats } from '../../existing-data.ts';
-import type { Escape } from './guard.ts';
+import { collectPatches } from './globals/patches.ts';
+import type { Escape, PlainEscape } from './guard.ts';
 import type { SimHost } from './index.ts';
 
 type Limit = Required<Pick<Caveat, 'part' | 'reason' | 'remedy'>>;
@@ -14,7 +15,7 @@ export interface OutsideUse {
 }
 
 const MAX_NAMED_HOSTS = 3;
-const ESCAPES: Readonly<Record<Escape, Limit>> = {
+const ESCAPES: Readonly<Record<PlainEscape, Limit>> = {
   timer: {
     part: 'timers',
     reason:
@@ -53,11 +54,22 @@ const ESCAPES: Readonly<Record<Escape, Limit>> = {
     reason: 'no tsconfig.json says which kind of decorator a file has, so the kind was guessed',
     remedy: 'add one that includes the file, with `experimentalDecorators` for the legacy kind',
   },
+  hooks: {
+    part: 'module hooks',
+    reason: 'the hooks that a node registered with node:module were not applied to its imports',
+    remedy: 'if the program depends on them, use the host `lockstep`',
+  },
+  'time zone': {
+    part: 'time zone',
+    reason:
+      "a node used local time with a `TZ` that the simulator does not know, and got this machine's zone",
+    remedy: 'use a name such as `Europe/Berlin`',
+  },
 };
 const SQLITE: Limit = {
   part: 'node:sqlite',
   reason:
-    'a power loss kept every committed transaction of node:sqlite, because the simulator does not see its writes',
+    'a power loss kept every committed transaction of node:sqlite or better-sqlite3, because the simulator does not see their writes',
   remedy: 'to test its `synchronous` setting, use the host `lockstep`',
 };
 
@@ -66,6 +78,23 @@ export const escapeWarnings = (escapes: ReadonlySet<Escape>): readonly string[] 
   (['process', 'native', 'socket'] as const).flatMap((kind) =>
     escapes.has(kind) ? ESCAPES[kind].reason : [],
   );
+
+function limitOf(escape: Escape): Limit {
+  if (Object.hasOwn(ESCAPES, escape)) return ESCAPES[escape as PlainEscape];
+
+  const part = escape.slice(escape.indexOf(' ') + 1);
+  return escape.startsWith('patch ')
+    ? {
+        part,
+        reason: `a node changed ${part} in a way that the simulator could not keep from other nodes`,
+        remedy: 'if they depend on that, use the host `lockstep`',
+      }
+    : {
+        part,
+        reason: `a node used ${part}, which is not simulated, so the run may not repeat`,
+        remedy: 'if it does more than compute, use the host `lockstep`',
+      };
+}
 
 export function simulationCaveats(host: SimHost, outside: OutsideUse | undefined): readonly Caveat[] {
   const shared = [...(outside?.sharedPackages ?? [])].map(([name, cause]) => ({
@@ -78,18 +107,12 @@ export function simulationCaveats(host: SimHost, outside: OutsideUse | undefined
     reason: `a node could not reach ${name}, which is outside the simulation`,
     remedy: 'run that server on a node, whose ID is its host name',
   }));
-  const escapes = (Object.keys(ESCAPES) as Escape[]).filter(
-    (kind) => host.escapes.has(kind) || outside?.escapes.has(kind),
-  );
+  collectPatches();
+  const escapes = [...new Set([...host.escapes, ...(outside?.escapes ?? [])])].sort();
   const volumes = host.nodes.flatMap((node) => host.getNode(node).usedVolume ?? []);
   const sparesDatabase = volumes.some(({ databases }) => databases.hasLostPower);
 
-  const limits = [
-    ...shared,
-    ...unreached,
-    ...escapes.map((kind) => ESCAPES[kind]),
-    ...(sparesDatabase ? [SQLITE] : []),
-  ];
+  const limits = [...shared, ...unreached, ...escapes.map(limitOf), ...(sparesDatabase ? [SQLITE] : [])];
   return [
     ...existingDataCaveats(
       volumes.flatMap((volume) => volume.existingDataFiles()),

@@ -4,6 +4,7 @@
  */
 import type { EventEmitter } from 'node:events';
 import type { FileCalls } from './files/calls.ts';
+import { usePatches, type Patches } from './globals/patches.ts';
 import type { Tcp } from './tcp/index.ts';
 
 /** What an incarnation has instead of a process (`globals/realm.ts`). */
@@ -21,7 +22,17 @@ export interface NodeRealm {
 }
 
 /** Something that simulated code has done and that the simulator cannot follow exactly. Each has a caveat (`caveats.ts`). */
-export type Escape = 'timer' | 'socket' | 'process' | 'native' | 'diagnostics' | 'promise' | 'decorators';
+export type Escape = PlainEscape | `${'patch' | 'unsimulated'} ${string}`;
+export type PlainEscape =
+  | 'timer'
+  | 'socket'
+  | 'process'
+  | 'native'
+  | 'diagnostics'
+  | 'promise'
+  | 'decorators'
+  | 'hooks'
+  | 'time zone';
 
 /** One incarnation of a node, as the replaced globals see it. */
 export interface RunningNode {
@@ -34,6 +45,8 @@ export interface RunningNode {
   /** How many of its timers, sockets and calls would keep a process alive (`references.ts`). */
   referenceCount: number;
   readonly realm: NodeRealm;
+  /** Undefined until it loads a module. */
+  patches?: Patches | undefined;
   readonly files: FileCalls;
   readonly escapes: Set<Escape>;
   /** Undefined if the node has no network, because it has ended or is not part of a simulation. */
@@ -95,23 +108,26 @@ export function runAsNode<A, B, C>(
   last: C,
 ): void {
   const outer = runningNode;
+  const outerPatches = usePatches(node.patches);
   enterNode(node);
   try {
     const result = code(firstArg, secondArg, last);
     if (result !== undefined && isThenable(result)) refuse('a promise', ASYNCHRONOUS_ADVICE);
   } finally {
-    leaveNode(outer);
+    leaveNode(outer, outerPatches);
   }
 }
 
 /** From now on, all code of this thread counts as the node's, also in promise continuations. */
 export function enterNode(node: RunningNode): void {
+  usePatches(node.patches);
   runningNode = node;
   node.clockReads = 0;
 }
 
 /** Throws `NondeterminismError` if there was a violation since `enterNode`. */
-export function leaveNode(outer?: RunningNode): void {
+export function leaveNode(outer?: RunningNode, outerPatches?: Patches): void {
+  usePatches(outerPatches);
   runningNode = outer;
   if (pendingViolation === undefined) return;
   const violation = pendingViolation;
@@ -121,6 +137,7 @@ export function leaveNode(outer?: RunningNode): void {
 
 /** Makes the code that follows count as that of `node`, or as the harness's. A violation is thrown at the end of the next event. */
 export function switchToNode(node: RunningNode | undefined): void {
+  usePatches(node?.patches);
   runningNode = node;
 }
 

@@ -69,6 +69,7 @@ export class Incarnation implements RunningNode {
   isLoading = false;
   clockReads = 0;
   referenceCount = 0;
+  patches: RunningNode['patches'];
   readonly #machine: Machine;
   readonly #startTime: number;
   readonly #timerLabel: string;

@@ -22,6 +22,7 @@ export class InertNode implements RunningNode {
   isLoading = true;
   clockReads = 0;
   referenceCount = 0;
+  patches: RunningNode['patches'];
   readonly escapes: Set<Escape>;
   #draws = 0;
 
@@ -67,7 +68,7 @@ export class InertNode implements RunningNode {
       enterNode(this);
       result = code();
     });
-    setImmediate(attempt, leaveNode);
+    setImmediate(attempt, () => leaveNode());
     await new Promise((resolve) => setImmediate(resolve));
 
     adoptGlobals!();

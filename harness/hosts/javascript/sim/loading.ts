@@ -9,6 +9,7 @@ import { SetupError } from '../../../../platform/node/setup-error.ts';
 import { thrownText } from '../../../../platform/node/user-error.ts';
 import { FileCalls } from './files/calls.ts';
 import { Volume } from './files/volume.ts';
+import { withSharedPatches } from './globals/patches.ts';
 import { currentNode, runAsHarness, withFullStack, type Escape } from './guard.ts';
 
 export interface LoadOptions {
@@ -212,7 +213,9 @@ export const sharedVolume = (): Volume | undefined => filesOfSharedPackages?.vol
 /** Runs the top level of a package that all nodes share. It belongs to none of them, so it gets real globals and the shared files. */
 export function loadSharedPackage<T>(target: string, load: () => T): T {
   const mayEvaluate = !isBuiltin(target) && !loadedPackages.has(target);
-  const exports = runAsHarness(() => (mayEvaluate ? runOutside : withFiles)(sharedFiles(), load));
+  const exports = runAsHarness(() =>
+    mayEvaluate ? withSharedPatches(() => runOutside(sharedFiles(), load)) : withFiles(sharedFiles(), load),
+  );
   loadedPackages.add(target);
   return exports;
 }

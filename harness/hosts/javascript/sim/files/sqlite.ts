@@ -15,6 +15,18 @@ interface Database {
   close(): void;
 }
 
+/** What the simulator needs of a connection, whichever library has opened it. */
+export interface SqlConnection {
+  exec(sql: string): unknown;
+  define(
+    name: string,
+    options: { varargs?: boolean; deterministic?: boolean; useBigIntArguments?: boolean },
+    compute: (...args: never[]) => unknown,
+  ): void;
+  /** Returns the column `value` of a query, from a connection whose functions are not replaced. */
+  select(sql: string, args: readonly unknown[]): unknown;
+}
+
 type DatabaseClass = new (path: string, ...options: unknown[]) => Database;
 
 /** Quoted text and comments, in which a keyword means nothing. */
@@ -60,16 +72,20 @@ export function replaceSqlite(): void {
   });
   for (const name of ['exec', 'prepare'])
     guard(prototype, name, ([sql]) => {
-      const statement = OTHER_FILES.exec(String(sql).replace(NOT_KEYWORDS, ' '))?.[1];
-      return (
-        statement && `${/^vacuum/i.test(statement) ? 'VACUUM INTO' : statement.toUpperCase()} of node:sqlite`
-      );
+      const statement = otherFileStatementIn(String(sql));
+      return statement && `${statement} of node:sqlite`;
     });
   guard(prototype, 'loadExtension', () => 'an extension of node:sqlite');
   guard(sqlite, 'backup', () => 'backup() of node:sqlite');
 
   const Statement = (Reflect.get(sqlite, 'StatementSync') as { readonly prototype: object }).prototype;
   for (const name of ['run', 'get', 'all', 'iterate']) guard(Statement, name, () => undefined);
+}
+
+/** Returns the name of a statement that would open a further file. */
+export function otherFileStatementIn(sql: string): string | undefined {
+  const statement = OTHER_FILES.exec(sql.replace(NOT_KEYWORDS, ' '))?.[1];
+  return statement && (/^vacuum/i.test(statement) ? 'VACUUM INTO' : statement.toUpperCase());
 }
 
 /** `refusalOf` returns the name of what a call would do that cannot be simulated. */
@@ -88,10 +104,17 @@ function guard(
   });
 }
 
-function realPathOf(
+function openingError(): Error {
+  const error = codedError('ERR_SQLITE_ERROR', 'unable to open database file');
+  return Object.assign(error, { errcode: 14, errstr: error.message });
+}
+
+/** Returns the path that SQLite must open in place of the node's. */
+export function realPathOf(
   files: FileCalls,
   given: unknown,
   options: { readonly readOnly?: boolean } | undefined,
+  createError = openingError,
 ): string {
   const path = pathOf(given);
   if (path === '' || /^(file:)?:memory:$/.test(path)) return path;
@@ -105,8 +128,7 @@ function realPathOf(
     // SQLite syncs the folder of a new database before its first commit.
     if (!exists) syncFolder(files, dirname(path));
   } catch {
-    const error = codedError('ERR_SQLITE_ERROR', 'unable to open database file');
-    throw Object.assign(error, { errcode: 14, errstr: error.message });
+    throw createError();
   }
 
   const inode = files.inodeOf(path, 'stat');
@@ -123,8 +145,16 @@ function syncFolder(files: FileCalls, path: string): void {
   files.close(descriptor);
 }
 
-/** Replaces the functions of SQL that would read the real clock or real random numbers. */
 function adopt(database: Database, files: FileCalls, Real: DatabaseClass): void {
+  simulateSqlFunctions(files, {
+    exec: (sql) => database.exec(sql),
+    define: (...definition) => database.function?.(...definition),
+    select: (sql, args) => (calculator ??= new Real(':memory:')).prepare(sql).get(...args).value,
+  });
+}
+
+/** Replaces the functions of SQL that would read the real clock or real random numbers. */
+export function simulateSqlFunctions(files: FileCalls, database: SqlConnection): void {
   try {
     database.exec('pragma synchronous = off');
   } catch {
@@ -132,15 +162,13 @@ function adopt(database: Database, files: FileCalls, Real: DatabaseClass): void 
   }
 
   const calculate = (name: string, args: readonly unknown[]): unknown => {
-    calculator ??= new Real(':memory:');
-    const statement = calculator.prepare(`select ${name}(${args.map(() => '?').join()}) as value`);
-    const { value } = statement.get(...args);
+    const value = database.select(`select ${name}(${args.map(() => '?').join()}) as value`, args);
     return name === 'unixepoch' && Number.isInteger(value) ? BigInt(value as number) : value;
   };
   const now = (): string => new Date(files.user.date()).toISOString();
 
   for (const [name, at] of Object.entries(TIME_FUNCTIONS))
-    database.function?.(
+    database.define(
       name,
       { varargs: true, deterministic: true, useBigIntArguments: true },
       (...args: unknown[]) => {
@@ -151,8 +179,8 @@ function adopt(database: Database, files: FileCalls, Real: DatabaseClass): void 
       },
     );
   for (const [keyword, name] of Object.entries(TIME_KEYWORDS))
-    database.function?.(keyword, {}, () => calculate(name, [now()]));
+    database.define(keyword, {}, () => calculate(name, [now()]));
 
-  database.function?.('random', {}, () => nodeCrypto.randomBytes(8).readBigInt64LE());
-  database.function?.('randomblob', {}, (size: number) => nodeCrypto.randomBytes(Math.max(1, size)));
+  database.define('random', {}, () => nodeCrypto.randomBytes(8).readBigInt64LE());
+  database.define('randomblob', {}, (size: number) => nodeCrypto.randomBytes(Math.max(1, size)));
 }

@@ -2,6 +2,7 @@
 import os from 'node:os';
 import { currentNode, refuse, type RunningNode } from '../guard.ts';
 import { replace, replaceWith } from './replace.ts';
+import { inRealZone } from './time-zone.ts';
 
 /** The date at which every simulation starts. It is fixed, so that a run repeats. */
 export const START_DATE = Date.UTC(2030, 0, 1);
@@ -58,9 +59,15 @@ export function replaceEventTimes(): void {
   Event.prototype.constructor = Event;
 }
 
+/** A context of `node:vm` may have the `Intl` of another. */
+const adoptedFormats = new WeakSet<object>();
+
 /** Without a date, these functions would format the real time. */
-export function replaceDateFormats(): void {
+export function replaceDateFormats({ Intl }: typeof globalThis): void {
   const { prototype } = Intl.DateTimeFormat;
+  if (adoptedFormats.has(prototype)) return;
+  adoptedFormats.add(prototype);
+
   const orNow = (date: unknown): unknown => (date === undefined ? Date.now() : date);
   replaceWith(prototype, 'formatToParts', {
     apply: (original, self, [date]) => Reflect.apply(original, self, [orNow(date)]),
@@ -77,8 +84,8 @@ export function replaceDateFormats(): void {
   });
 }
 
-function replaceDate(): void {
-  replaceWith(Date, 'now', {
+export function replaceDate(global = globalThis): void {
+  replaceWith(global.Date, 'now', {
     apply(realNow, self) {
       const node = currentNode();
       if (node !== undefined) return Math.floor(START_DATE + counted(node).now());
@@ -86,15 +93,21 @@ function replaceDate(): void {
     },
   });
 
+  // A node's patch of `Date.now` does not change `new Date()`.
+  const { now } = global.Date;
   const isReal = (): boolean => currentNode() === undefined && processClockError === undefined;
-  const original = Date;
-  replaceWith(globalThis, 'Date', {
+  const original = global.Date;
+  replaceWith(global, 'Date', {
     construct: (target, args, newTarget) =>
-      Reflect.construct(target, args.length > 0 || isReal() ? args : [Date.now()], newTarget) as object,
-    apply: (target) => (isReal() ? target() : new Date().toString()),
+      Reflect.construct(
+        target,
+        args.length > 0 || isReal() ? inRealZone(args) : [now()],
+        newTarget,
+      ) as object,
+    apply: (target) => (isReal() ? target() : new original(now()).toString()),
   });
   // Serializers test `value.constructor === Date`.
-  if (original.prototype.constructor === original) original.prototype.constructor = Date;
+  if (original.prototype.constructor === original) original.prototype.constructor = global.Date;
 }
 
 const uptimeOf = (node: RunningNode): number => counted(node).uptime();

@@ -3,7 +3,7 @@
  * where it would otherwise have the real files and clocks.
  */
 import { promiseHooks } from 'node:v8';
-import { currentNode, switchToNode, type RunningNode } from '../guard.ts';
+import { currentNode, runAsHarness, switchToNode, type RunningNode } from '../guard.ts';
 import { lendFiles } from '../loading.ts';
 
 interface Owner {
@@ -22,7 +22,7 @@ export function watchForContinuations(): () => void {
     const node = currentNode();
     if (parent === undefined || node?.isAsynchronous !== false) return;
 
-    (owners ??= followOwners()).set(promise, { node, isTopLevel: node.isLoading });
+    (owners ??= runAsHarness(followOwners)).set(promise, { node, isTopLevel: node.isLoading });
     if (!node.isLoading) node.escapes.add('promise');
   }) as () => void;
 }

@@ -9,7 +9,9 @@ import { replaceFetch } from '../sockets/fetch.ts';
 import { replaceHttp } from '../sockets/http.ts';
 import { replaceNames } from '../sockets/names.ts';
 import { replaceNet } from '../sockets/net.ts';
+import { guardBuiltIns, watchBuiltIns } from './built-in-modules.ts';
 import { replaceClocks, replaceDateFormats, replaceEventTimes } from './clocks.ts';
+import { replaceContexts } from './contexts.ts';
 import { watchForContinuations } from './continuations.ts';
 import { replaceKeyGeneration } from './keys.ts';
 import { replaceLifetimes } from './lifetimes.ts';
@@ -18,16 +20,21 @@ import { replaceLocks } from './locks.ts';
 import { showMainThread } from './main-thread.ts';
 import { guardNativeWrites } from './native-writes.ts';
 import { refuseInputAndOutput, watchForNativeWork } from './outside.ts';
+import { watchForPatches } from './patches.ts';
 import { replaceProcess } from './process.ts';
 import { replaceRandomness } from './random.ts';
 import { countReplacements } from './replace.ts';
+import { countWatched } from './slots.ts';
+import { replaceSubscriptions } from './subscriptions.ts';
 import { replaceSubtle } from './subtle.ts';
+import { replaceSurroundings } from './surroundings.ts';
 import {
   replaceBlobStreams,
   replaceCompression,
   replaceCryptoJobs,
   replaceWebAssembly,
 } from './thread-pool.ts';
+import { replaceTimeZone } from './time-zone.ts';
 import { replaceTimers } from './timers.ts';
 import { replaceUserTiming } from './user-timing.ts';
 
@@ -61,17 +68,25 @@ function replaceOnce(): void {
   replaceWebAssembly();
   replaceBlobStreams();
 
-  replaceDateFormats();
+  replaceTimeZone(globalThis);
+  replaceDateFormats(globalThis);
+  replaceContexts();
+  replaceSurroundings();
+  replaceSubscriptions();
   replaceEventTimes();
   replaceUserTiming();
   replaceLifetimes();
   replaceLocks();
   showMainThread();
   refuseInputAndOutput();
+  guardBuiltIns();
 }
 
-/** Guards a simulation of a user's system. Returns a function that ends the part of the guard that costs time. */
+/** Guards a simulation of a user's system. Returns a function that undoes its patches, and ends the part of the guard that costs time. */
 export function guardSimulation(isAsynchronous: boolean): () => void {
   replaceGlobals();
-  return isAsynchronous ? watchForNativeWork() : watchForContinuations();
+  if (countWatched() === 0) watchBuiltIns();
+
+  const stops = [watchForPatches(), isAsynchronous ? watchForNativeWork() : watchForContinuations()];
+  return () => stops.forEach((stop) => stop());
 }

@@ -5,7 +5,8 @@
 import { EventEmitter } from 'node:events';
 import { currentNode } from '../guard.ts';
 import { withholds } from '../loading.ts';
-import { replaceWith } from './replace.ts';
+import { perNode } from './realm.ts';
+import { replace, replaceWith } from './replace.ts';
 
 const CHANGING_METHODS = [
   'on',
@@ -42,17 +43,28 @@ export function replaceListeners(): void {
     });
   }
 
+  const capturesOf = perNode(() => new Set<(error: unknown) => void>());
+  replace(process, 'hasUncaughtExceptionCaptureCallback', (node) => capturesOf(node).size > 0);
+  replaceWith(process, 'setUncaughtExceptionCaptureCallback', {
+    apply(target, self, [callback]) {
+      const original = (): unknown => Reflect.apply(target, self, [callback]);
+      const node = currentNode();
+      if (node === undefined) return withholds(original) ? undefined : original();
+
+      for (const earlier of capturesOf(node)) process.off('uncaughtException', earlier);
+      capturesOf(node).clear();
+      if (callback !== null) capturesOf(node).add(callback);
+      return void (callback && process.on('uncaughtException', callback));
+    },
+  });
+
   // The language allows an engine never to call a finalizer.
-  for (const [owner, name] of [
-    [FinalizationRegistry.prototype, 'register'],
-    [process, 'setUncaughtExceptionCaptureCallback'],
-  ] as const)
-    replaceWith(owner, name, {
-      apply(target, self, args) {
-        const original = (): unknown => Reflect.apply(target, self, args);
-        return withholds(original) ? undefined : original();
-      },
-    });
+  replaceWith(FinalizationRegistry.prototype, 'register', {
+    apply(target, self, args) {
+      const original = (): unknown => Reflect.apply(target, self, args);
+      return withholds(original) ? undefined : original();
+    },
+  });
 
   for (const name of ['emit', 'reallyExit']) protectMethod(name);
 }

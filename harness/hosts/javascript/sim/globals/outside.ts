@@ -41,7 +41,7 @@ export function refuseInputAndOutput(): void {
   replace(dgram, 'createSocket', refusal('a UDP socket'), () => noteRealSocket());
   refuseClass(dgram, 'Socket', 'a UDP socket', LOCKSTEP_ADVICE);
   for (const owner of [dns, dns.promises]) refuseClass(owner, 'Resolver', 'a DNS resolver', LOCKSTEP_ADVICE);
-  replace(process.getBuiltinModule('node:tls'), 'connect', () => refuse('TLS', PLAIN_ADVICE));
+  refuseTls();
   replace(process.getBuiltinModule('node:http2'), 'connect', () => refuse('HTTP/2', PLAIN_ADVICE));
 
   // A channel must not even be created, because an open port keeps the process alive.
@@ -51,6 +51,18 @@ export function refuseInputAndOutput(): void {
   replace(Atomics, 'waitAsync', () => refuse('Atomics.waitAsync()', THREAD_ADVICE));
   replace(perfHooks.PerformanceObserver.prototype, 'observe', () =>
     refuse('a PerformanceObserver', 'it observes the real process, so read performance.getEntries() instead'),
+  );
+}
+
+/** Some libraries wrap a dummy stream in a TLS socket as they load, only to get at an internal class. */
+function refuseTls(): void {
+  const tls = process.getBuiltinModule('node:tls');
+  const { prototype } = tls.TLSSocket;
+  const refuseUse = (): never => refuse('TLS', PLAIN_ADVICE);
+  replace(tls, 'connect', refuseUse);
+  for (const name of ['_start', '_writeGeneric']) replace(prototype, name, refuseUse);
+  replace(prototype, '_wrapHandle', (_, [wrapped], original, socket) =>
+    wrapped?.stream === undefined || socket._tlsOptions.isServer ? refuseUse() : original(),
   );
 }
 
@@ -98,10 +110,11 @@ function dnsSetting(name: string): InNode {
 
 const dnsSettingsOf = perNode(() => new Map<string, unknown>());
 
-/** Node.js's native resources, except those that synchronous functions and the HTTP parser create. */
+/** Node.js's native resources, except those that synchronous functions, the HTTP parser and an unused TLS socket create. */
 const NATIVE_RESOURCES = new Set(
   [...Object.keys(asyncHooks.asyncWrapProviders), 'Timeout', 'Immediate'].filter(
-    (type) => !/^(PROMISE|ZLIB|DIRHANDLE|BLOBREADER|HTTPINCOMINGMESSAGE)$|REQUEST$/.test(type),
+    (type) =>
+      !/^(PROMISE|ZLIB|DIRHANDLE|BLOBREADER|HTTPINCOMINGMESSAGE|JSSTREAM|TLSWRAP)$|REQUEST$/.test(type),
   ),
 );
 

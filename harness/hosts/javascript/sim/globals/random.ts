@@ -8,7 +8,7 @@ type Bytes = ArrayBufferView | ArrayBuffer;
 
 /** Each function first calls the original, which validates the arguments and creates the result, and then overwrites it. */
 export function replaceRandomness(): void {
-  replace(Math, 'random', fractionOf);
+  replaceMathRandom(globalThis);
   replace(crypto, 'getRandomValues', (node, _, original) => fill(node, original() as Bytes));
   replace(crypto, 'randomUUID', (node) => uuidOf(node, 4));
   replace(nodeCrypto, 'randomUUID', (node) => uuidOf(node, 4));
@@ -39,6 +39,10 @@ export function replaceRandomness(): void {
       return min + Math.floor(fractionOf(node) * (max - min));
     }),
   );
+}
+
+export function replaceMathRandom({ Math }: typeof globalThis): void {
+  replace(Math, 'random', fractionOf);
 }
 
 const nodeCryptoFillSync = nodeCrypto.randomFillSync;

@@ -30,6 +30,7 @@ export class Realm implements NodeRealm {
       get pid(): number {
         return (pid ??= drawPid());
       },
+      ppid: 1,
       get env(): object {
         return (env ??= createEnvironment());
       },
@@ -121,6 +122,8 @@ export function routeGlobal(name: PropertyKey, defaultOf?: (node: RunningNode) =
   Object.defineProperty(globalThis, name, accessor);
   routedNames.add(name);
 }
+
+export const isRouted = (name: string): boolean => routedNames.has(name);
 
 /** `fetch` keeps its pool of connections under a global symbol. */
 function isInheritedGlobal(key: PropertyKey): boolean {

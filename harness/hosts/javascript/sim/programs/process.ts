@@ -1,7 +1,7 @@
 /** Starts a program's command as the code of a simulated node, and ends it as Node.js would. */
 import fs, { realpathSync, statSync } from 'node:fs';
 import { createRequire, type default as Module } from 'node:module';
-import { basename, dirname, join, resolve, sep } from 'node:path';
+import { dirname, join, resolve, sep } from 'node:path';
 import { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import type { ModuleCopy } from '../../../../../platform/node/modules/module-copy.ts';
@@ -10,8 +10,9 @@ import { SetupError } from '../../../../../platform/node/setup-error.ts';
 import { formatPath } from '../../../../../platform/text/paths.ts';
 import type { NodeProgram, ProgramNode } from '../../../../../systems/program.ts';
 import { copiesOf } from '../../user-system.ts';
+import { uncallableAddon } from '../addons.ts';
 import { exitProcess, loadEnvFile } from '../globals/process.ts';
-import { LOCKSTEP_ADVICE, refuse, runAsHarness, type RunningNode } from '../guard.ts';
+import { LOCKSTEP_ADVICE, runAsHarness, type RunningNode } from '../guard.ts';
 import { parseCommand, parseNodeOptions, type NodeCommand, type ParsedCommand } from './command.ts';
 
 /** One start of a node, with all placeholders expanded. */
@@ -96,7 +97,8 @@ export function startProcess(node: RunningNode, launch: Launch): void {
     // A worker of a search, or of a test runner, has a channel to its parent.
     send: undefined,
     connected: undefined,
-    dlopen: (_: unknown, file: string) => refuse(`the native addon ${basename(file)}`, LOCKSTEP_ADVICE),
+    dlopen: (module: { exports: unknown }, file: string) =>
+      void (module.exports = uncallableAddon(resolve(file))),
   });
 
   const copy = runAsHarness(() => copiesOf(main)).copyForProcess(node, main);

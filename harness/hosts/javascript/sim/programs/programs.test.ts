@@ -327,13 +327,8 @@ describe('what cannot be simulated is refused by name', () => {
     ["new (await import('node:worker_threads')).Worker('./serve.cjs');", 'worker thread'],
     ["(await import('node:cluster')).default.fork();", 'node:cluster'],
     ["fs.watch('.');", 'watch\\(\\)'],
-    [
-      "(await import('node:module')).createRequire(import.meta.url)('./addon.node');",
-      'native addon addon.node',
-    ],
-    ["process.dlopen({ exports: {} }, './addon.node');", 'native addon addon.node'],
   ])('%s', async (top, name) => {
-    const { run } = project({ 'server.mjs': storeWith(ATOMIC, top), 'addon.node': '' });
+    const { run } = project({ 'server.mjs': storeWith(ATOMIC, top) });
 
     expect(await run()).toEqual(ended(254, new RegExp(`${name}.*lockstep.*server\\.mjs:7`)));
   });

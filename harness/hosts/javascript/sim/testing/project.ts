@@ -1,5 +1,5 @@
 /** Small projects in temporary folders, for tests that simulate them through the command line. */
-import { mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execaNode } from 'execa';
@@ -10,6 +10,8 @@ const root = fileURLToPath(new URL('../../../../..', import.meta.url));
 const parent = temporaryFolder('sim-programs');
 mkdirSync(join(parent, 'node_modules'));
 symlinkSync(root, join(parent, 'node_modules/faultline'));
+for (const name of ['bcrypt', 'better-sqlite3', 'pino'])
+  symlinkSync(join(root, 'node_modules', name), join(parent, 'node_modules', name));
 
 const SERVE = `exports.serve = ({ add, read, status }) => require('node:http').createServer(async ({ method, url }, response) => {
   const [, key, value] = url.split('/');
@@ -76,3 +78,32 @@ export const ended = (exitCode: number, output: RegExp) => ({
   output: expect.stringMatching(output),
 });
 export const PASSED = ended(0, /^VALID| 0 violations/m);
+/** Passed without a warning. */
+export const QUIET = ended(0, /^(?![^]*\n *! )/);
+
+/** Runs a CommonJS script in Node.js and on a simulated node, and returns the lines that each has printed. It may use `await`. */
+export async function outputsOf(
+  script: string,
+  env: Record<string, string> = {},
+  args: readonly string[] = [],
+) {
+  const files = {
+    'script.cjs': `module.exports = (async () => { ${script}\n})();`,
+    'main.cjs': "require('./script.cjs').then(() => import('./server.mjs'));",
+    'server.mjs': storeWith(ATOMIC),
+  };
+  const { run, folder } = project(files);
+  const command = JSON.stringify(['node', 'main.cjs', ...args]);
+  expect(await run(`system.command=${command}`, `system.env=${JSON.stringify(env)}`, 'time=300ms')).toEqual(
+    QUIET,
+  );
+
+  const simulated = readFileSync(join(folder, 'results/latest/nodes/n1/output.log'), 'utf8')
+    .trimEnd()
+    .split('\n');
+  const leftFiles = readdirSync(folder).filter(
+    (name) => !(name in files) && !/^(serve|plan|results)/.test(name),
+  );
+  const { stdout } = await execaNode('script.cjs', args, { cwd: folder, env, nodeOptions: [] });
+  return { simulated, real: stdout.split('\n'), leftFiles };
+}

@@ -1,0 +1,71 @@
+/** Decides what simulated code gets for a file that leads outside. A program may load any addon, because many never use theirs. */
+import { createRequire } from 'node:module';
+import { basename } from 'node:path';
+import { packageNameOf } from '../../../../platform/node/modules/packages.ts';
+import { withRealFiles } from '../../../../platform/node/real-files.ts';
+import { adapterFor } from './adapters/index.ts';
+import { LOCKSTEP_ADVICE, refuse, runAsHarness } from './guard.ts';
+
+const adapters = new Map<string, ReturnType<typeof adapterFor>>();
+
+/** Returns undefined if the file is to be loaded as it is. A system that is no program shares an addon, with a caveat. */
+export function standInFor(
+  file: string,
+  isProgram: boolean,
+  importFile: (file: string) => Promise<unknown>,
+): unknown {
+  if (!adapters.has(file)) adapters.set(file, adapterFor(file));
+  const adapter = adapters.get(file);
+  if (adapter?.adapt !== undefined)
+    return adapter.adapt({ loadAddon: () => loadAddon(file), load: importFile });
+
+  if (!isProgram) return undefined;
+  return file.endsWith('.node')
+    ? uncallableAddon(file, adapter?.name)
+    : adapter && refusingFunction(adapter.name);
+}
+
+export function uncallableAddon(file: string, name = packageNameOf(file) || basename(file)): unknown {
+  return withoutNativeCode(loadAddon(file), name);
+}
+
+function loadAddon(file: string): unknown {
+  try {
+    return runAsHarness(() => withRealFiles(() => createRequire(import.meta.url)(file) as unknown));
+  } catch (error) {
+    // Such an addon loads in only one thread of a process, so a search and its replay would differ.
+    if (/did not self-register/.test(String(error)))
+      refuse(`the native addon ${packageNameOf(file) || basename(file)}`, LOCKSTEP_ADVICE);
+    throw error;
+  }
+}
+
+/** Returns a copy of an addon's exports that has its constants and its classes, but in which every function refuses. */
+function withoutNativeCode(exports: unknown, name: string, copies = new Map<unknown, object>()): unknown {
+  if (Object(exports) !== exports || ArrayBuffer.isView(exports)) return exports;
+  if (copies.has(exports)) return copies.get(exports);
+
+  const copy =
+    typeof exports === 'function'
+      ? refusingFunction(`the native addon ${name}`)
+      : Array.isArray(exports)
+        ? []
+        : {};
+  copies.set(exports, copy);
+  const copyOf = (value: unknown): unknown => withoutNativeCode(value, name, copies);
+  for (const key of Reflect.ownKeys(exports as object)) {
+    const { get, set, value, enumerable = false } = Object.getOwnPropertyDescriptor(exports, key)!;
+    const content =
+      get || set ? { get: copyOf(get), set: copyOf(set) } : { value: copyOf(value), writable: true };
+    const { configurable = true } = Object.getOwnPropertyDescriptor(copy, key) ?? {};
+    Reflect.defineProperty(copy, key, { ...content, enumerable, configurable } as PropertyDescriptor);
+  }
+  return copy;
+}
+
+/** It can also be called with `new`. */
+function refusingFunction(apiName: string): object {
+  return function () {
+    refuse(apiName, LOCKSTEP_ADVICE);
+  };
+}

@@ -1,0 +1,55 @@
+/** Gives each context of `node:vm` that a node creates the node's clock, time zone and random numbers. */
+import vm from 'node:vm';
+import { replaceDate, replaceDateFormats } from './clocks.ts';
+import { replaceMathRandom } from './random.ts';
+import { replace } from './replace.ts';
+import { replaceTimeZone } from './time-zone.ts';
+
+const REPLACED = ['Date', 'Intl', 'Math'];
+
+export function replaceContexts(): void {
+  replace(vm, 'createContext', (_, [given], original) => {
+    if (typeof given === 'object' && given !== null && vm.isContext(given)) return original();
+    const context = original() as object;
+    adopt(context, typeof given !== 'symbol');
+    return context;
+  });
+
+  replace(vm, 'runInNewContext', (_, [code, given, options], original) =>
+    original([code, newContext(given, options), options]),
+  );
+  replace(vm.Script.prototype, 'runInNewContext', (_, [given, options], original) =>
+    original([newContext(given, options), options]),
+  );
+}
+
+function newContext(
+  given: vm.Context | undefined,
+  options: vm.RunningScriptInNewContextOptions | undefined,
+): vm.Context {
+  const {
+    contextName: name,
+    contextOrigin: origin,
+    contextCodeGeneration: codeGeneration,
+    microtaskMode,
+  } = options ?? {};
+  return vm.createContext(given, { name, origin, codeGeneration, microtaskMode });
+}
+
+/** What is defined on the context's global object also appears on the user's object, which must stay as it was. */
+function adopt(context: object, hasUserObject: boolean): void {
+  const given = REPLACED.map((name) => hasUserObject && Object.getOwnPropertyDescriptor(context, name));
+  if (hasUserObject) for (const name of REPLACED) Reflect.deleteProperty(context, name);
+
+  const global = vm.runInContext('this', context) as typeof globalThis;
+  replaceTimeZone(global);
+  replaceDate(global);
+  replaceDateFormats(global);
+  replaceMathRandom(global);
+
+  if (!hasUserObject) return;
+  for (const [at, name] of REPLACED.entries()) {
+    if (given[at]) Reflect.defineProperty(context, name, given[at]);
+    else Reflect.deleteProperty(context, name);
+  }
+}

@@ -1,0 +1,87 @@
+/** Gives a node what Node.js would take from the real process: its arguments, its folders, its terminal and its use of resources. */
+import os from 'node:os';
+import tty from 'node:tty';
+import util from 'node:util';
+import workerThreads from 'node:worker_threads';
+import { currentNode, type RunningNode } from '../guard.ts';
+import { perNode } from './realm.ts';
+import { replace } from './replace.ts';
+
+const MIB = 2 ** 20;
+/** The real figures would describe Faultline's process, and differ in each run. */
+const MEMORY = {
+  rss: 64 * MIB,
+  heapTotal: 32 * MIB,
+  heapUsed: 16 * MIB,
+  external: 2 * MIB,
+  arrayBuffers: MIB,
+};
+const FREE_BYTES = 1024 * MIB;
+const IS_WINDOWS = process.platform === 'win32';
+
+const processOf = ({ realm }: RunningNode): NodeJS.Process => realm.process as NodeJS.Process;
+const zeroed = (counters: object): object =>
+  Object.fromEntries(Object.keys(counters).map((name) => [name, 0]));
+const environmentDataOf = perNode(() => new Map<unknown, unknown>());
+const priorityOf = perNode(() => ({ value: 0 }));
+
+export function replaceSurroundings(): void {
+  replace(util, 'parseArgs', (node, [config = {}], original) =>
+    typeof config === 'object'
+      ? original([{ ...config, args: config?.args ?? processOf(node).argv.slice(2) }])
+      : original(),
+  );
+  replace(
+    os,
+    'homedir',
+    (node) => processOf(node).env[IS_WINDOWS ? 'USERPROFILE' : 'HOME'] ?? os.userInfo().homedir,
+  );
+  replace(os, 'tmpdir', (node, _, original) => {
+    const { env } = processOf(node);
+    const folder = IS_WINDOWS
+      ? env['TEMP'] || env['TMP']
+      : env['TMPDIR'] || env['TMP'] || env['TEMP'] || '/tmp';
+    return folder?.replace(IS_WINDOWS ? /(?<=[^:])\\$/ : /(?<=.)\/$/, '') ?? original();
+  });
+
+  replace(
+    workerThreads,
+    'setEnvironmentData',
+    (node, [key, value]) => void environmentDataOf(node).set(key, value),
+  );
+  replace(workerThreads, 'getEnvironmentData', (node, [key]) => environmentDataOf(node).get(key));
+  replace(os, 'setPriority', (node, args) => void (priorityOf(node).value = args.at(-1)));
+  replace(os, 'getPriority', (node) => priorityOf(node).value);
+  replace(process, 'setSourceMapsEnabled', () => undefined);
+
+  replaceResourceUse();
+  replaceTerminal();
+}
+
+/** No virtual time passes while a node computes, so it has used no processor. */
+function replaceResourceUse(): void {
+  replace(process.memoryUsage, 'rss', () => MEMORY.rss);
+  replace(process, 'memoryUsage', () => ({ ...MEMORY }));
+  replace(process, 'availableMemory', () => FREE_BYTES);
+  replace(os, 'freemem', () => Math.min(FREE_BYTES, os.totalmem()));
+  for (const name of ['cpuUsage', 'threadCpuUsage', 'resourceUsage'])
+    replace(process, name, (_, __, original) => zeroed(original([]) as object));
+  replace(os, 'loadavg', () => [0, 0, 0]);
+  replace(os, 'cpus', (_, __, original) =>
+    (original() as os.CpuInfo[]).map(({ model, times }) => ({ model, speed: 0, times: zeroed(times) })),
+  );
+  for (const name of ['getActiveResourcesInfo', '_getActiveHandles', '_getActiveRequests'])
+    replace(process, name, () => []);
+}
+
+/** A node's output goes to its log, also if Faultline's goes to a terminal. */
+function replaceTerminal(): void {
+  replace(tty, 'isatty', () => false);
+  replace(process, '_rawDebug', (node, args) => node.print(`${util.format(...args)}\n`));
+  replace(process, 'openStdin', (node) => processOf(node).stdin.resume());
+  for (const stream of [process.stdout, process.stderr].filter(({ isTTY }) => isTTY))
+    Object.defineProperty(stream, 'isTTY', {
+      configurable: true,
+      get: () => currentNode() === undefined || undefined,
+    });
+}
