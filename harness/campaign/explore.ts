@@ -2,6 +2,7 @@
  * The campaign of a plan. Each seed has its own variation, which a search chooses from what earlier seeds have reached
  * (*steering*). It ends at the seed or time limit, at the earliest failing seed, or when the user interrupts it.
  */
+import { isSimulator } from '../hosts/registry.ts';
 import { isExpected } from '../judge/findings/expectation.ts';
 import { matchesAnySignature, signatureOf } from '../judge/findings/finding.ts';
 import type { KnownSignatures } from '../judge/findings/known.ts';
@@ -181,7 +182,9 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
   const { steeringLag = MAX_SEEDS_IN_FLIGHT } = options;
   // The lag of a simulation suits any number of jobs. It starts small, so that a short campaign is steered too.
   const lagAt = (index: number): number =>
-    space.isProgram ? steeringLag : Math.min(steeringLag, 4 + Math.floor(index / 2));
+    space.isProgram && !isSimulator(space.base.host)
+      ? steeringLag
+      : Math.min(steeringLag, 4 + Math.floor(index / 2));
 
   const results = await runCampaign<Candidate, JudgedSeed>({
     ...options,
@@ -208,7 +211,7 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
     restartOf: (outcome) => outcome.observed?.restart,
     endsAt: (triaged) => !keepGoing && endsSearch(triaged, space.base),
     isOver: ({ tally, failures }) =>
-      whyExplorationStops({ tally, signatures: failures.groups.length }) !== undefined,
+      whyExplorationStops({ tally, signatures: failures.groups.length, isShard: shard.of > 1 }) !== undefined,
     onCase(counted, soFar) {
       observe(counted);
       options.onSeed?.({ ...soFar, ...observed, areRerunsDone: counted.index >= reruns.length - 1 });

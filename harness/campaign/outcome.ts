@@ -13,7 +13,7 @@ import type { Judged, Outcome, Subject } from '../run/subject.ts';
 import type { SavedCode } from '../store/coverage/reached-code.ts';
 import { courseOf, type Course } from './report/history/course.ts';
 import { faultsAndOverlaps } from './report/variation-coverage.ts';
-import { observeRun, type RunObservations } from './report/observed.ts';
+import { observeRun, observeTraces, type RunObservations } from './report/observed.ts';
 import { findDivergence } from './search/consequences.ts';
 import { undecidedChecks } from '../judge/findings/undecided.ts';
 import type { Divergence } from '../judge/findings/decision.ts';
@@ -83,6 +83,7 @@ export function outcomeOf(run: TrialRun, time = Infinity): SeedOutcome {
     faults: faultsAndOverlaps(run.schedule),
     ...(caveats.length > 0 && { caveats }),
     ...(run.code && { code: run.code }),
+    ...(run.traces && { observed: observeTraces(run.traces, run, time) }),
     ...(recording && { observed: observeRun(recording.folder, run, time) }),
   };
 }

@@ -10,7 +10,29 @@ test.each<[number, number, number, StopReason | undefined]>([
 ])(
   'an exploration of %i seeds with %i errors and %i signatures stops: %s',
   (seeds, crashed, signatures, reason) => {
-    expect(whyExplorationStops({ tally: { seeds, crashed }, signatures })).toBe(reason);
+    expect(whyExplorationStops({ tally: { seeds, crashed, unknown: 0 }, signatures, isShard: false })).toBe(
+      reason,
+    );
+  },
+);
+
+test.each<[number, 'ok' | 'refused', boolean, StopReason | undefined]>([
+  [5, 'refused', false, 'every seed is unknown'],
+  [4, 'refused', false, undefined],
+  [5, 'ok', false, undefined],
+  [5, 'refused', true, undefined],
+])(
+  'with %i of 5 seeds unknown, every put %s, and as a shard %s, it stops: %s',
+  (unknown, kind, isShard, reason) => {
+    const counted = { node: 'n1', duringFault: false, count: 1 };
+    const operations = [
+      { ...counted, f: 'get', kind: 'ok' as const },
+      { ...counted, f: 'put', kind },
+    ];
+
+    expect(
+      whyExplorationStops({ tally: { seeds: 5, crashed: 0, unknown, operations }, signatures: 0, isShard }),
+    ).toBe(reason);
   },
 );
 

@@ -19,15 +19,26 @@ export type StopReason =
   | 'too many seeds are unknown';
 
 export interface ExplorationFacts {
-  readonly tally: Pick<Tally, 'seeds' | 'crashed'>;
+  readonly tally: Pick<Tally, 'seeds' | 'crashed' | 'unknown' | 'operations'>;
+  readonly isShard: boolean;
   /** The number of different signatures among the failures. */
   readonly signatures: number;
 }
 
-export function whyExplorationStops({ tally, signatures }: ExplorationFacts): StopReason | undefined {
+export function whyExplorationStops({
+  tally,
+  signatures,
+  isShard,
+}: ExplorationFacts): StopReason | undefined {
+  const { seeds, crashed, unknown, operations = [] } = tally;
+  if (seeds < INITIAL_SEEDS) return undefined;
   // A missing client library is such an error.
-  const isAlwaysError = tally.crashed === tally.seeds && tally.seeds >= INITIAL_SEEDS;
-  return isAlwaysError && signatures === 1 ? 'every seed ends in one error' : undefined;
+  if (crashed === seeds) return signatures === 1 ? 'every seed ends in one error' : undefined;
+
+  // Faults alone can make five seeds unknown, but hardly keep a function from ever succeeding.
+  const successful = new Set(operations.filter(({ kind }) => kind === 'ok').map(({ f }) => f));
+  const neverSucceeds = successful.size === 0 || operations.some(({ f }) => !successful.has(f));
+  return unknown === seeds && neverSucceeds && !isShard ? 'every seed is unknown' : undefined;
 }
 
 export interface TestCampaignFacts {

@@ -4,6 +4,7 @@ import type { Random } from '../../nemesis/random.ts';
 import type { DiskHistory, PageVersion } from './log/disk-history.ts';
 import type { LostWrites, Stop } from './log/operations.ts';
 import { groupBy } from '../node/collections.ts';
+import { isUndone, lossTest } from './log/state.ts';
 import { combinationsAt, cutsAt, lossOfPage } from './log/stops.ts';
 import { LOSS_MODES, type LossMode } from '../../nemesis/loss-modes.ts';
 
@@ -61,6 +62,16 @@ function lostPages(versions: readonly PageVersion[], mode: LossMode, random: Ran
   return pages
     .filter((page, place) => page.at(-1)!.droppedAt !== undefined || isLost(place))
     .map(([oldest]) => lossOfPage(oldest));
+}
+
+/** Returns whether the stop keeps some pages of one write, and loses others. */
+export function tearsWrite(history: DiskHistory, stop: Stop): boolean {
+  const isLost = lossTest(stop);
+  return groupBy(history.unsyncedAt(stop.moment), ({ operation }) => operation).some((versions) => {
+    const { operation } = versions[0];
+    const isInFile = history.isOverwrite(operation) || !isUndone(history, stop, operation);
+    return isInFile && versions.some(isLost) && !versions.every(isLost);
+  });
 }
 
 export function summarizeDataLoss(

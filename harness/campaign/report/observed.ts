@@ -12,6 +12,7 @@ import { readSummary, type SiteReaches } from '../../../tracer/index.ts';
 import { readFileOperations, readSendKinds } from '../../store/file-operations.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { readOutputLines } from '../../run/plan/trial/marks.ts';
+import type { ProgramTraces } from '../../run/plan/trial/traces.ts';
 import type { TrialRun } from '../../run/plan/trial/trial.ts';
 import { findDisruptions, harshestRestart, type RestartKind } from './history/disruptions.ts';
 import { findTakeovers } from './history/leaders.ts';
@@ -55,17 +56,33 @@ const MAX_LINES = 50_000;
 const TEMPLATE_LENGTH = 60;
 
 /** `time` is the planned length of the workload, in ms. */
-export function observeRun(path: string, { history, schedule }: TrialRun, time: number): RunObservations {
+export function observeRun(path: string, run: TrialRun, time: number): RunObservations {
   const folder = new RunFolder(path);
   const summary = readSummary(path);
-  const sends = readSendKinds(folder);
-  const traces = readFileOperations(folder);
+  const traces = {
+    output: readOutputLines(folder),
+    files: readFileOperations(folder),
+    sends: readSendKinds(folder),
+  };
+  return {
+    ...observeTraces(traces, run, time),
+    steps: summary?.steps,
+    reaches: summary?.holds?.reaches,
+    withoutSites: summary?.holds?.withoutSites,
+  };
+}
+
+export function observeTraces(
+  { output, files, sends }: ProgramTraces,
+  { history, schedule }: TrialRun,
+  time: number,
+): RunObservations {
   const samples = history.flatMap((op) => parseNodeSample(op) ?? []);
   const disruptions = findDisruptions(history);
   const takeovers = findTakeovers(samples);
   return {
-    features: [...extractLogTemplates(readOutputLines(folder)), ...findRoleChanges(history)],
-    ...findOperationSequences(traces, time),
+    features: [...extractLogTemplates(output), ...findRoleChanges(history)],
+    ...findOperationSequences(files, time),
     fileTriggeredEntries: [
       ...new Set(
         schedule.flatMap(({ on, lane }) => (on && isFileMoment(on) && typeof lane === 'number' ? lane : [])),
@@ -76,9 +93,6 @@ export function observeRun(path: string, { history, schedule }: TrialRun, time: 
     sends: sends && mergeSendKinds(sends),
     situations: findSituations(history, samples, takeovers),
     start: (history.find(isClientOp)?.time ?? 0) / 1e6,
-    steps: summary?.steps,
-    reaches: summary?.holds?.reaches,
-    withoutSites: summary?.holds?.withoutSites,
   };
 }
 

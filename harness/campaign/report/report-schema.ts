@@ -115,6 +115,7 @@ export const campaignReportSchema = z.object({
       restarts: wholeNumber,
       requests: z.array(z.string()).readonly(),
       fileOperations: z.array(z.string()).readonly(),
+      tornWrites: wholeNumber.optional(),
     })
     .optional(),
   pace: z

@@ -26,7 +26,8 @@ export function featuresOf({ marks, observed }: JudgedSeed): Feature[] {
 
 /** Estimates a seed's CPU time in ms. A measured time would make the campaign differ from one run to the next. */
 export function estimateCpuCost({ events, virtual, observed }: JudgedSeed): number {
-  if (observed === undefined) return CPU_COST_MS.simulation.start + events * CPU_COST_MS.simulation.event;
+  if (observed === undefined || (observed.steps === undefined && events > 0))
+    return CPU_COST_MS.simulation.start + events * CPU_COST_MS.simulation.event;
   if (observed.steps === undefined) return CPU_COST_MS.realTime.start + virtual * CPU_COST_MS.realTime.perMs;
   return CPU_COST_MS.lockstep.start + observed.steps * CPU_COST_MS.lockstep.step;
 }

@@ -75,7 +75,10 @@ export function scenarioSpace(
     hasDatagrams: runsPrograms(host),
     stopsThreads: canHoldThreads(host),
     ...(isSimulator(host) &&
-      isSystemPath(plan.system.name) && { isOwnCode: true, hasOneRole: (system.roles?.length ?? 0) <= 1 }),
+      (isSystemPath(plan.system.name) || system.isProgram === true) && {
+        isOwnCode: true,
+        hasOneRole: (system.roles?.length ?? 0) <= 1,
+      }),
     usesSockets: system.usesSockets === true || (isSimulator(host) && system.isProgram === true),
     usesFiles: isSimulator(host) && (system.usesFiles ?? system.isProgram) === true,
     hasStartup: runsPrograms(host) && plan.startup === undefined && plan.fromCopy !== true,

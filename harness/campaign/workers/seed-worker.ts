@@ -38,11 +38,11 @@ export default async function runSeedInThread(
   const options = { isQuick: true, onClock: (clock: () => number) => void (now = clock) };
   try {
     const isOwn = simulatesOwnCode(plan);
-    if (isOwn && plan.explore?.coverage === true)
+    if (isOwn && (plan.explore?.coverage ?? plan.system.described !== undefined))
       coverage ??= await (await import('./source-coverage.ts')).SourceCoverage.start(plan);
 
     const run = await simulatedTrial.run(plan, options);
-    const judged = outcomeOf(run);
+    const judged = outcomeOf(run, plan.time);
     if (!isOwn || judged.kind !== 'judged') return judged;
     const outcome = { ...judged, ...(coverage && { sources: await coverage.take() }) };
     if (plan.isConfirmation) return { ...outcome, lines: historyLines(run.history) };

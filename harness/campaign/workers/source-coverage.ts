@@ -1,6 +1,7 @@
 /**
  * Records which code of a simulated system's own files runs in this thread. The result has the form of a program's coverage,
  * with a file for a binary, and with a block for each function and each statement.
+ * Counting statements slows down every seed, so unless the plan asks for coverage, V8 only reports each function once.
  */
 import { readFileSync } from 'node:fs';
 import type { Profiler } from 'node:inspector';
@@ -10,6 +11,7 @@ import { pathToFileURL } from 'node:url';
 import type { AnyNode, Program } from 'acorn';
 import type { convert as Convert } from 'ast-v8-to-istanbul';
 import { compiledTextOf } from '../../../platform/node/modules/compile.ts';
+import { packageFolderOf } from '../../../platform/node/modules/packages.ts';
 import { packCodeMap } from '../../../tracer/index.ts';
 import type { Plan } from '../../plan/index.ts';
 import { loadPlanSystem } from '../../plan/system/system-of.ts';
@@ -21,23 +23,34 @@ type Position = FileCoverage['statementMap'][string]['start'];
 
 /** Matches the text before a function that takes its name from a variable or a property. */
 const ASSIGNED_NAME = /([\w$#]+)\s*[:=]\s*$/;
+const MAX_SOURCE_LENGTH = 300_000;
+const MAX_MEAN_LINE_LENGTH = 500;
 
 export class SourceCoverage {
   readonly #session = new Session();
   readonly #ownFiles: () => readonly string[];
   readonly #programs = new Map<string, Program>();
 
-  private constructor(ownFiles: () => readonly string[]) {
+  /** The scripts that the loader has compiled for those files. */
+  readonly #scriptIds = new Set<string>();
+  readonly #hasStatements: boolean;
+
+  private constructor(ownFiles: () => readonly string[], hasStatements: boolean) {
+    this.#hasStatements = hasStatements;
     this.#ownFiles = ownFiles;
   }
 
   /** Must precede the first use of the system, because V8 counts blocks only in code that it compiles afterwards. */
   static async start(plan: Plan): Promise<SourceCoverage> {
-    const coverage = new SourceCoverage(await watchOwnFiles(plan));
+    const hasStatements = plan.explore?.coverage === true;
+    const coverage = new SourceCoverage(await watchOwnFiles(plan), hasStatements);
     const session = coverage.#session;
     session.connect();
     await session.post('Profiler.enable');
-    await session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
+    await session.post('Profiler.startPreciseCoverage', {
+      callCount: hasStatements,
+      detailed: hasStatements,
+    });
 
     // Loading runs the nodes with default options, which is not part of any seed.
     await loadPlanSystem(plan.system);
@@ -48,17 +61,19 @@ export class SourceCoverage {
   /** Returns what has run since the previous call. A file has its map the first time. */
   async take(): Promise<SavedCode> {
     const { result: scripts } = await this.#session.post('Profiler.takePreciseCoverage');
-    // The parsers cannot run from the code cache, so they are imported lazily.
-    const { parse } = await import('acorn');
     const files: SavedCode = [];
     for (const file of this.#ownFiles()) {
       const code = compiledTextOf(file);
-      if (code === undefined) continue;
+      if (code === undefined || (!this.#hasStatements && !isWrittenByUser(file, code))) continue;
       const isNew = !this.#programs.has(file);
-      if (isNew) this.#programs.set(file, parse(code, { ecmaVersion: 'latest' }));
+      const script = this.#findScript(scripts, file, code);
+      if (!isNew && script === undefined) continue;
+      // The parsers cannot run from the code cache, so they are imported lazily.
+      if (isNew) this.#programs.set(file, (await import('acorn')).parse(code, { ecmaVersion: 'latest' }));
 
-      const covered = await convertFile(file, code, this.#programs.get(file)!, scripts);
-      if (covered === undefined) continue;
+      const all = await convertFile(file, code, this.#programs.get(file)!, script);
+      if (all === undefined) continue;
+      const covered = this.#hasStatements ? all : { ...all, s: {}, statementMap: {} };
       const counts = [...Object.values(covered.f), ...Object.values(covered.s)];
       const path = relative(process.cwd(), file);
       const blocks = counts.flatMap((count, block) => (count > 0 ? block : []));
@@ -68,26 +83,45 @@ export class SourceCoverage {
         path,
         blocks,
         ...(isNew && {
-          map: mapOf(path, code, covered),
+          map: mapOf(path, code, covered, this.#hasStatements),
           calmFunctions: Object.values(covered.f).map((_, block) => block),
         }),
       });
     }
     return files;
   }
+
+  /** Node.js may also have imported the file itself, without the function that encloses the compiled text. */
+  #findScript(
+    scripts: readonly Profiler.ScriptCoverage[],
+    file: string,
+    code: string,
+  ): Profiler.ScriptCoverage | undefined {
+    const url = pathToFileURL(file).href;
+    const isWrapper = ({ ranges }: Profiler.FunctionCoverage): boolean =>
+      ranges[0]!.endOffset === code.length - 1;
+    const script = scripts.find(
+      (one) => one.url === url && (this.#scriptIds.has(one.scriptId) || one.functions.some(isWrapper)),
+    );
+    if (script !== undefined) this.#scriptIds.add(script.scriptId);
+    return script;
+  }
+}
+
+/** The functions of an installed server or of a bundle mean little to the user, and are too many to follow. */
+function isWrittenByUser(file: string, code: string): boolean {
+  const isBundle =
+    code.length > MAX_SOURCE_LENGTH || code.length > MAX_MEAN_LINE_LENGTH * code.split('\n').length;
+  return packageFolderOf(file) === '' && !isBundle;
 }
 
 async function convertFile(
   file: string,
   code: string,
   ast: Program,
-  scripts: readonly Profiler.ScriptCoverage[],
+  coverage: Profiler.ScriptCoverage | undefined,
 ): Promise<FileCoverage | undefined> {
   const url = pathToFileURL(file).href;
-  // Node.js may also have imported the file itself, without the function that encloses the compiled text.
-  const isWrapper = ({ ranges }: Profiler.FunctionCoverage): boolean =>
-    ranges[0]!.endOffset === code.length - 1;
-  const coverage = scripts.find((script) => script.url === url && script.functions.some(isWrapper));
   const source = readFileSync(file, 'utf8');
 
   const { convert } = await import('ast-v8-to-istanbul');
@@ -106,7 +140,12 @@ async function convertFile(
   return Object.values(files)[0];
 }
 
-function mapOf(path: string, code: string, { fnMap, statementMap }: FileCoverage): string {
+function mapOf(
+  path: string,
+  code: string,
+  { fnMap, statementMap }: Pick<FileCoverage, 'fnMap' | 'statementMap'>,
+  hasLines: boolean,
+): string {
   const lines = code.split('\n');
   const declared = Object.values(fnMap);
   const functions = declared.map(({ name, decl: { start } }, block) => {
@@ -117,7 +156,11 @@ function mapOf(path: string, code: string, { fnMap, statementMap }: FileCoverage
     const ownName = name.startsWith('(')
       ? (method ?? ASSIGNED_NAME.exec(text.slice(0, start.column)))?.[1]
       : name;
-    return { name: `${ownName ?? '(anonymous)'}:${start.line}`, blocks: [block], lines: [[0, start.line]] };
+    return {
+      name: `${ownName ?? '(anonymous)'}:${start.line}`,
+      blocks: [block],
+      lines: hasLines ? [[0, start.line]] : [],
+    };
   });
 
   const topLevel: (typeof functions)[number] = { name: '(top level)', blocks: [], lines: [] };
@@ -133,7 +176,9 @@ function mapOf(path: string, code: string, { fnMap, statementMap }: FileCoverage
   const mapped = [topLevel, ...functions]
     .filter(({ blocks }) => blocks.length > 0)
     .map((func) => ({ ...func, package: path, isOwn: true }));
-  return packCodeMap({ functions: mapped, files: [path], hasInlinedCode: false }).toString('base64');
+  return packCodeMap({ functions: mapped, files: hasLines ? [path] : [], hasInlinedCode: false }).toString(
+    'base64',
+  );
 }
 
 const isBefore = (one: Position, other: Position): boolean =>

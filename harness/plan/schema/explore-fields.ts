@@ -139,7 +139,7 @@ export const exploreSchema = strictObjectSchema({
     .boolean({ error: 'true or false' })
     .optional()
     .describe(
-      'Whether to record which code the seeds reach. Defaults to true for a program in lockstep, and to false for a simulation.',
+      'Whether to record which code the seeds reach. Defaults to true in lockstep. By default, a simulated program records only functions, and a module nothing.',
     ),
   finds: z
     .array(nonEmptyStringSchema('the name of a bug'), { error: 'a list of bugs' })

@@ -21,6 +21,7 @@ import { withOnlineConfirmation } from './confirm.ts';
 import { outputLinesOf } from './recorders/program-output.ts';
 import { runSimulation } from './simulation.ts';
 import { secretsOf } from '../../secrets/secrets.ts';
+import type { ProgramTraces } from './trial/traces.ts';
 
 export interface SimulationResult extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'> {
   readonly history: readonly Op[];
@@ -31,6 +32,7 @@ export interface SimulationResult extends Pick<RunVerdict, 'verdict' | 'ops' | '
   /** Elapsed virtual time in ms. `events` is the number of simulation events in that time. */
   readonly virtual: number;
   readonly events: number;
+  readonly traces?: ProgramTraces | undefined;
   /** The violation that an online check found, if any. */
   readonly onlineViolation: FoundViolation | undefined;
 }
@@ -66,6 +68,7 @@ export async function simulate(plan: Plan, options: SimulateOptions = {}): Promi
   const logged: Caveat[] = [];
   const isProgram = plan.system.described !== undefined;
   const output = new Map<string, LogLines & { readonly lines: string[] }>();
+  const printed: string[] = [];
   const ending = await runSimulation(plan, {
     recorder: (now) => {
       options.onClock?.(now);
@@ -87,6 +90,7 @@ export async function simulate(plan: Plan, options: SimulateOptions = {}): Promi
           if (!output.has(key)) output.set(key, { node, file, lines: [] });
           output.get(key)!.lines.push(line);
         }
+        if (node !== CLIENTS) printed.push(event);
       },
     }),
   });
@@ -118,5 +122,6 @@ export async function simulate(plan: Plan, options: SimulateOptions = {}): Promi
     checks: mayQuote ? secretsOf(plan).hideIn(checks) : checks,
     history: ops,
     ...ending,
+    traces: ending.traces && { ...ending.traces, output: printed },
   };
 }

@@ -65,9 +65,18 @@ export async function simulateProgram(plan: Plan, options: SimulationOptions): P
 
     for (const caveat of simulationCaveats(host, undefined)) history.record(caveatEntry(caveat));
     options.onEnd?.(host);
-    return { ...ending, marks: host.marks, events: host.queue.executedCount };
+    return { ...ending, marks: host.marks, events: host.queue.executedCount, traces: tracesOf(host) };
   } finally {
     stopGuard();
     await host.stop();
   }
+}
+
+function tracesOf(host: SimProgramHost): SimulationEnding['traces'] {
+  const files = host.fileMoments.traces;
+  const torn = host.nodes.reduce((sum, node) => sum + host.getNode(node).volume.tornWrites, 0);
+  const hasWritten = Object.values(files).some(({ kinds }) =>
+    kinds.some(({ operation }) => operation === 'write'),
+  );
+  return { files, sends: host.sendKinds(), tornWrites: hasWritten ? torn : undefined };
 }

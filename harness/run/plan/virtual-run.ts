@@ -15,6 +15,7 @@ import { longestDuration } from './load/final-limits.ts';
 import { watchRequiredMarks } from './recorders/reached.ts';
 import { deriveStreamSeed } from './seeds.ts';
 import { OnlineRecorder } from './recorders/online-recorder.ts';
+import type { ProgramTraces } from './trial/traces.ts';
 
 /** Slack after the longest possible run, ms of virtual time; past it the simulation counts as hung. */
 const MARGIN_MS = 300_000;
@@ -47,6 +48,7 @@ export interface SimulationEnding {
   readonly messages?: readonly string[] | undefined;
   /** The size of all that they have sent to each other. */
   readonly sentBytes?: number | undefined;
+  readonly traces?: Omit<ProgramTraces, 'output'> | undefined;
   /** The violation that an online check found, if any. */
   readonly onlineViolation: FoundViolation | undefined;
 }

@@ -10,7 +10,12 @@ const MAX_PACKAGES = { brief: 4, verbose: 20 } as const;
 const MAX_FUNCTIONS = 3;
 const MAX_NAME_LENGTH = 60;
 
-export function formatCodeCoverage(code: CodeReport, isVerbose: boolean): readonly string[] {
+/** Unless it records lines, a simulation records only functions. */
+export function formatCodeCoverage(
+  code: CodeReport,
+  isVerbose: boolean,
+  isSimulated = false,
+): readonly string[] {
   const { enteredFunctions, functions, reachedBlocks, blocks, binaries, packages, folder } = code;
   const maxPackages = MAX_PACKAGES[isVerbose ? 'verbose' : 'brief'];
   const partial = packages.filter(
@@ -24,8 +29,10 @@ export function formatCodeCoverage(code: CodeReport, isVerbose: boolean): readon
   const untouched = packages.filter((codePackage) => codePackage.isOwn && codePackage.enteredFunctions === 0);
   const names = untouched.slice(0, maxPackages).map(({ name }) => shortenPackageName(name));
   const programs = binaries.slice(0, 2).map(({ path }) => basename(path));
+  const hasBlocks = code.hasLcov || !isSimulated;
+  const share = hasBlocks ? ` and ${Math.floor((100 * reachedBlocks) / blocks)}% of the blocks` : '';
   return [
-    `code: ${formatWithCommas(enteredFunctions)} of ${plural(functions, 'function')} and ${Math.floor((100 * reachedBlocks) / blocks)}% of the blocks ran in ${listNames(programs, binaries.length - programs.length)}`,
+    `code: ${formatWithCommas(enteredFunctions)} of ${plural(functions, 'function')}${share} ran in ${listNames(programs, binaries.length - programs.length)}`,
     ...(code.topics ?? [])
       .slice(0, maxPackages)
       .flatMap(({ name, advice, neverEntered }) => [
@@ -36,7 +43,7 @@ export function formatCodeCoverage(code: CodeReport, isVerbose: boolean): readon
     ...(isVerbose && names.length > 0
       ? [`  nothing ran in ${listNames(names, untouched.length - names.length)}`]
       : []),
-    ...(rows.length > 0 && !binaries[0]!.hasLines
+    ...(rows.length > 0 && hasBlocks && !binaries[0]!.hasLines
       ? ['  without debug information, a function that ran only inlined counts as not entered']
       : []),
     ...(packages.some(({ neverEntered }) => neverEntered.length > 0)

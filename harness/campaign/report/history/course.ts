@@ -20,6 +20,8 @@ export interface Exposure {
   /** The kinds at which a fault started. */
   readonly requests: readonly string[];
   readonly fileOperations: readonly string[];
+  /** The power losses that kept only a part of a write. Undefined unless a simulated program wrote files. */
+  readonly tornWrites?: number | undefined;
 }
 
 export interface Course extends Exposure {
@@ -28,7 +30,7 @@ export interface Course extends Exposure {
   readonly firstElection?: number | undefined;
 }
 
-export function courseOf({ history, schedule }: TrialRun): Course {
+export function courseOf({ history, schedule, traces }: TrialRun): Course {
   const takeovers = findTakeovers(history.flatMap((op) => parseNodeSample(op) ?? []));
   const start = history.slice(0, MEASURED_RECORDS);
   const restarts = findDisruptions(history).filter((one) => harshestRestart([one]) !== 'none');
@@ -41,6 +43,7 @@ export function courseOf({ history, schedule }: TrialRun): Course {
     reactions: measureReactions(start, findDisruptions(start), takeovers),
     firstElection: takeovers[0]?.at,
     leaderChanges: takeovers.length === 0 ? undefined : takeovers.length - 1,
+    tornWrites: traces?.tornWrites,
     restarts: restarts.flatMap(({ targets }) => targets).length,
     requests: distinct(
       moments
@@ -60,6 +63,7 @@ export function addExposure(sum: Exposure | undefined, more: Exposure | undefine
   return {
     leaderChanges:
       more.leaderChanges === undefined ? sum?.leaderChanges : more.leaderChanges + (sum?.leaderChanges ?? 0),
+    tornWrites: more.tornWrites === undefined ? sum?.tornWrites : more.tornWrites + (sum?.tornWrites ?? 0),
     restarts: more.restarts + (sum?.restarts ?? 0),
     requests: distinct([...(sum?.requests ?? []), ...more.requests]),
     fileOperations: distinct([...(sum?.fileOperations ?? []), ...more.fileOperations]),

@@ -11,10 +11,11 @@ import { atRequests, canInterrupt, INTERRUPTIONS, type Interruption } from '../.
 import type { SearchSpace } from '../../space/space.ts';
 import { aimedCandidate, type Mutator, type Proposal, type ProposalRequest } from './mutator.ts';
 import { callsOtherKinds } from '../../../plan/system/service.ts';
-import { allowed, type Scenario } from '../../space/scenarios/scene.ts';
-import { longOutage, LONG_OUTAGES_MS } from '../../space/scenarios/timed.ts';
+import { allowed, type Scenario, type Scene } from '../../space/scenarios/scene.ts';
+import { longOutage, LONG_OUTAGES_MS, timeWithOutage } from '../../space/scenarios/timed.ts';
 
-const longestTime = (full: number): number => full + Math.max(...LONG_OUTAGES_MS);
+const longestTime = (full: number, scene: Scene): number =>
+  timeWithOutage(full, Math.max(...LONG_OUTAGES_MS), scene);
 
 const LONGEST_OUTAGE: Scenario = {
   name: 'long-outage',

@@ -120,7 +120,8 @@ export const INTERRUPTIONS = [
 export type Interruption = (typeof INTERRUPTIONS)[number];
 
 export const seesSends = ({ space }: Pick<Scene, 'space'>): boolean =>
-  space.dense?.stopsThreads === true && space.lacksSends !== true;
+  (space.dense?.stopsThreads === true || (space.dense?.isOwnCode === true && space.program !== undefined)) &&
+  space.lacksSends !== true;
 
 export function canInterrupt({ fields }: Interruption, scene: Pick<Scene, 'space'>): boolean {
   const isAllowed = fields === RESET ? canReset(scene) : allowed(scene, fields.fault as FaultName).length > 0;

@@ -71,7 +71,7 @@ const AFTER_MESSAGES: Condition[] = [
   allows('crash'),
   ({ space }) => space.messages !== undefined,
 ];
-const OUTAGE = [seesSends, hasPeers, isTimeFree, allows('crash', 'partition', 'pause')];
+const OUTAGE = [has('stopsThreads'), seesSends, hasPeers, isTimeFree, allows('crash', 'partition', 'pause')];
 const SIMULATED_OUTAGE: Condition[] = [
   ({ mayOutlast }) => mayOutlast === true,
   hasPeers,

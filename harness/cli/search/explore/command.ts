@@ -60,7 +60,7 @@ export function exploreCommand(): Command {
     )
     .option(
       '--coverage',
-      'write the coverage of your simulated system, and list the functions that never ran',
+      'write the coverage of your simulated system, line by line, and list the functions that never ran',
     )
     .option('--no-coverage', 'do not record which code of a program the seeds reach')
     .addOption(new Option('--for-test').hideHelp())

@@ -4,6 +4,7 @@ import type { RandomDraw } from './draws.ts';
 import type { SimEvent } from './event.ts';
 import type { EventQueue } from './event-queue.ts';
 import { FileCalls } from './files/calls.ts';
+import { SlowCalls } from './files/slow-calls.ts';
 import type { Volume } from './files/volume.ts';
 import { START_DATE } from './globals/clocks.ts';
 import { Realm } from './globals/realm.ts';
@@ -76,6 +77,7 @@ export class Incarnation implements RunningNode {
   readonly #timers = new Map<TimerId, Timer>();
   #realm: Realm | undefined;
   #files: FileCalls | undefined;
+  #slowCalls: SlowCalls | undefined;
   #hasEnded = false;
   /** What the node has done since a moment at which a fault may still end it. */
   #heldEffects: (() => void)[] | undefined;
@@ -238,7 +240,7 @@ export class Incarnation implements RunningNode {
       ? this.#machine.fsync() + (fault?.kind === 'slow' ? fault.delay : 0)
       : drawJobTime(this);
     this.referenceCount++;
-    this.schedule(delay, () => {
+    this.schedule(delay + (this.#slowCalls ??= new SlowCalls(this)).drawDelay(), () => {
       this.referenceCount--;
       step();
     });

@@ -6,6 +6,7 @@ import type { Plan } from '../../../plan/index.ts';
 import type { RunOutcome } from '../run.ts';
 import type { ReplaySettings, RunOptions } from '../executor.ts';
 import type { RunVerdict } from '../../../store/verdict.ts';
+import type { ProgramTraces } from './traces.ts';
 
 export interface Trial {
   /** Whether a plan and its seeds determine the run. */
@@ -56,6 +57,8 @@ export interface TrialRun extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'>
   readonly virtual: number;
   /** Number of simulation events. */
   readonly events: number;
+  /** Present for a simulated program. Those of other programs are in the run folder. */
+  readonly traces?: ProgramTraces | undefined;
   /** The run folder and its verdict, if the folder was kept. */
   readonly recording?: RunOutcome;
 }

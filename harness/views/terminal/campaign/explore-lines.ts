@@ -63,7 +63,9 @@ export function explorationLines(
     ...(verbose || failures.length === 0
       ? [...paceLines(report), ...worthLines(report), ...untestedLines(report)]
       : []),
-    ...(report.code && (verbose || failures.length === 0) ? formatCodeCoverage(report.code, verbose) : []),
+    ...(report.code && (verbose || failures.length === 0)
+      ? formatCodeCoverage(report.code, verbose, isSimulator(report.host))
+      : []),
     ...(report.reach === undefined ? [] : ['', ...formatMarkSearchResults(report.reach)]),
     ...groups.flatMap((group) => [
       ...(verbose ? ['', ...formatFailureGroup(group, MAX_SEEDS)] : formatFailureGroup(group, 1)),

@@ -8,7 +8,7 @@ const MAX_KINDS = 5;
 
 export function worthLines({ exposure }: Pick<CampaignReport, 'exposure'>): readonly string[] {
   if (exposure === undefined) return [];
-  const { leaderChanges, restarts, requests, fileOperations } = exposure;
+  const { leaderChanges, restarts, requests, fileOperations, tornWrites } = exposure;
   const named = requests.filter((name) => name !== '*');
   return [
     `tested: ${leaderChanges === undefined ? '' : `${plural(leaderChanges, 'change')} of leader and `}${plural(restarts, 'restart')}`,
@@ -16,6 +16,9 @@ export function worthLines({ exposure }: Pick<CampaignReport, 'exposure'>): read
       ? ['  requests interrupted by count only']
       : kindLines('request', named)),
     ...kindLines('file operation', fileOperations),
+    ...(tornWrites === 0
+      ? ['  no write was torn; a power loss can tear only an unsynced write that spans two pages of 4 KiB']
+      : []),
   ].map(printableLine);
 }
 

@@ -6,7 +6,7 @@ import type { Contents } from '../../../../../platform/disk/log/contents.ts';
 import { DiskHistory } from '../../../../../platform/disk/log/disk-history.ts';
 import type { Effect, Name, NodeId, Operation, Stop } from '../../../../../platform/disk/log/operations.ts';
 import { isUndone, stateAt } from '../../../../../platform/disk/log/state.ts';
-import { drawStop, type UndoneChanges } from '../../../../../platform/disk/losses.ts';
+import { drawStop, tearsWrite, type UndoneChanges } from '../../../../../platform/disk/losses.ts';
 import { PAGE_BYTES } from '../../../../../platform/disk/pages.ts';
 import { UnsyncedNames } from '../../../../../platform/disk/unsynced-names.ts';
 import type { Inode } from './inode.ts';
@@ -87,7 +87,11 @@ export class ChangeLog {
   }
 
   /** Changes the tree into a state that a power loss can leave. The log must not be used afterwards. */
-  losePower(loses: Losses, random: Random, shorten: (path: string) => string): UndoneChanges {
+  losePower(
+    loses: Losses,
+    random: Random,
+    shorten: (path: string) => string,
+  ): UndoneChanges & { readonly isTorn: boolean } {
     const history = this.#history();
     const unsynced = LOSS_MODES[loses].names === 'by-folder' ? this.#unsyncedNames() : undefined;
     const { firstLost = Infinity, afterKept } = unsynced?.drawLoss(random) ?? {};
@@ -108,7 +112,7 @@ export class ChangeLog {
           ? `rename ${shorten(path)} to ${shorten(toPath!)}`
           : `${kind === 'link' ? 'create' : 'remove'} ${shorten(path)}`,
       );
-    return { files, names: names.reverse() };
+    return { files, names: names.reverse(), isTorn: tearsWrite(history, stop) };
   }
 
   #unsyncedNames(): UnsyncedNames<NodeId> {

@@ -38,6 +38,8 @@ export class Volume {
   keepsCallers = false;
   /** Set when the node has looked for a file that is missing, as a store does at its first start. */
   hasMissedFile = false;
+  /** How many power losses have kept only a part of a write. */
+  tornWrites = 0;
   readonly #counters = { syncs: 0, slowed: 0, failed: 0 };
   readonly #onOperation: FileListener | undefined;
   #log: ChangeLog;
@@ -160,6 +162,7 @@ export class Volume {
   /** Undoes the unsynced changes that `loses` and the seed select. The node must have ended. */
   losePower(loses: Losses, seed: number): DataLoss {
     const undone = this.#log.losePower(loses, randomStream(seed, 'power-loss'), (path) => this.shorten(path));
+    if (undone.isTorn) this.tornWrites++;
     this.databases.hasLostPower ||= this.databases.isUsed;
     this.makeDurable();
     return summarizeDataLoss(loses, undone, false);

@@ -68,7 +68,12 @@ export class Connection implements EndpointPair {
   /** Must precede each write. If a fault waits for this one, its bytes stay back, and `onStruck` must release them. */
   announce(sender: Endpoint, bytes: Buffer, onStruck: () => void): void {
     const { outgoing, local, isOver } = sender;
-    if (bytes.length === 0 || outgoing.link === undefined || this.client.local.node === CLIENTS) return;
+    if (
+      bytes.length === 0 ||
+      outgoing.link === undefined ||
+      [CLIENTS, PROBES].includes(this.client.local.node)
+    )
+      return;
 
     this.#tcp.network.sentBytes += bytes.length;
     this.#traffic.observe(bytes, sender === this.client);
