@@ -98,7 +98,8 @@ export function compileModule(file: string, isLibrary: boolean): CompiledModule 
     const text = `((${PARAMETERS}) => (${keyword} function () { ${body}\n}).call(exports))`;
     scriptTexts.set(file, text);
     return runInThisContext(isLibrary ? text : text + sourceMapComment(url, source), {
-      filename: url,
+      // Packages such as `bindings` compare the names in a stack with `__filename`.
+      filename: isLibrary && commonJs !== undefined ? file : url,
     }) as Run;
   };
   let evaluateAsync: CompiledModule['evaluateAsync'] | undefined;

@@ -5,7 +5,14 @@ import { fileURLToPath } from 'node:url';
 import { formatPath } from '../../text/paths.ts';
 import { requireResolver, type CompiledModule, type ModuleScope } from './compile.ts';
 import type { ModuleGraph } from './module-graph.ts';
-import { callableNamespace, commonJsNamespace, urlOf, withCheckedNames, type Exports } from './namespaces.ts';
+import {
+  callableNamespace,
+  commonJsNamespace,
+  fixExports,
+  urlOf,
+  withCheckedNames,
+  type Exports,
+} from './namespaces.ts';
 
 /** Lets a simulation give a copy its own globals, and tell the copy's code from the work of loading it. */
 export interface CopyContext {
@@ -50,6 +57,8 @@ export class ModuleCopy {
   readonly #graph: ModuleGraph;
   readonly #context: CopyContext;
   readonly #instances = new Map<string, Instance>();
+  /** The built-in modules as ES modules import them, by their namespaces that follow every change. */
+  readonly #fixedNamespaces = new Map<Exports, Exports>();
   readonly #standIns = new Map<string, Instance | undefined>();
 
   constructor(graph: ModuleGraph, context: CopyContext = PLAIN_CONTEXT) {
@@ -121,6 +130,10 @@ export class ModuleCopy {
 
   /** Returns a module as an importer sees it. The default export of CommonJS depends on the importer's format. */
   #viewFrom(importer: CompiledModule, specifier: string, target: string, given: Exports): Exports {
+    const hasFixedExports =
+      isBuiltin(target) && importer.format === 'module' && this.#context !== PLAIN_CONTEXT;
+    if (hasFixedExports) given = this.#fixedNamespace(given);
+
     const instance = this.#instances.get(target);
     const compiled =
       instance && isAbsolute(target) && !target.endsWith('.json') ? this.#graph.compile(target) : undefined;
@@ -150,6 +163,19 @@ export class ModuleCopy {
       isComplete,
       (name) => `'${specifier}' has no export named ${name}, which ${formatPath(importer.file)} imports`,
     );
+  }
+
+  #fixedNamespace(live: Exports): Exports {
+    if (!this.#fixedNamespaces.has(live)) {
+      const names = Object.keys(live).map((name) => [
+        name,
+        { get: () => live[name], enumerable: true, configurable: true },
+      ]);
+      const fixed = Object.create(live, Object.fromEntries(names)) as Exports;
+      fixExports(fixed, live['default'] as object);
+      this.#fixedNamespaces.set(live, fixed);
+    }
+    return this.#fixedNamespaces.get(live)!;
   }
 
   #changedJson(file: string): Instance | undefined {
@@ -275,8 +301,11 @@ export class ModuleCopy {
       const file = String(place).startsWith('file:') ? fileURLToPath(place) : String(place);
       return this.#createRequire(file, requireResolver(file));
     };
+    const syncBuiltinESMExports = (): void =>
+      this.#fixedNamespaces.forEach((fixed) => fixExports(fixed, fixed['default'] as object));
+    const own = { createRequire: createOwnRequire, syncBuiltinESMExports };
     const get = (_: object, key: PropertyKey): unknown =>
-      key === 'createRequire' ? createOwnRequire : Reflect.get(Module, key);
+      Reflect.get(Object.hasOwn(own, key) ? own : Module, key);
     return new Proxy(Module, { get });
   }
 }

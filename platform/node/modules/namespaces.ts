@@ -45,6 +45,19 @@ export function callableNamespace(exports: object): Exports {
   }) as Exports;
 }
 
+/** Fixes the named exports of a built-in module at their present values. As in Node.js, a later patch changes only the default export. */
+export function fixExports(namespace: Exports, exports: object): void {
+  for (const name of Object.keys(exports)) {
+    const descriptor = Object.getOwnPropertyDescriptor(exports, name)!;
+    if ('value' in descriptor && name !== 'default')
+      Object.defineProperty(namespace, name, {
+        value: Reflect.get(exports, name),
+        enumerable: true,
+        configurable: true,
+      });
+  }
+}
+
 /**
  * Makes the use of a missing export an error, instead of `undefined`. Unless the module `isComplete`, the error waits for that use,
  * because a module in a cycle, or one in CommonJS, may still add the name.

@@ -1,6 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { BUILT_IN_EXPORTS, BUILT_IN_MODULES } from './built-ins.ts';
+import { simulationCaveats } from './caveats.ts';
+import { beforeBuiltIn } from './globals/built-in-modules.ts';
+import { currentNode } from './guard.ts';
+import { simulate } from './testing/simulate.ts';
 
 /** A test runner adds properties of its own to `process`. */
 const namesInNewProcess = (expression: string): string[] =>
@@ -18,4 +22,12 @@ test.each(Object.entries(BUILT_IN_EXPORTS))('the table has every export of node:
   const names = namesInNewProcess(`Object.getOwnPropertyNames(require('${module}'))`);
 
   expect(names.filter((name) => !table.has(name))).toEqual([]);
+});
+
+test('a module of a later Node.js gets a caveat', async () => {
+  const { host } = await simulate(() =>
+    ['node:later', 'node:url'].forEach((name) => beforeBuiltIn(currentNode()!, name)),
+  );
+
+  expect(simulationCaveats(host, undefined).map(({ part }) => part)).toEqual(['node:later']);
 });

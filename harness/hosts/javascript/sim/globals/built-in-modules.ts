@@ -1,12 +1,15 @@
 /** Applies the table of `built-ins.ts` where no other file does, and has the built-in objects watched for patches. */
+import { EventEmitter } from 'node:events';
 import Module from 'node:module';
+import stream from 'node:stream';
+import util from 'node:util';
 import { BUILT_IN_EXPORTS, BUILT_IN_MODULES } from '../built-ins.ts';
 import { LOCKSTEP_ADVICE, refuse, runAsHarness, type RunningNode } from '../guard.ts';
 import { functionNamesOf } from './outside.ts';
 import { beforeDefinition, reportSharedPatch, withSharedPatches } from './patches.ts';
 import { isRouted, perNode } from './realm.ts';
 import { optionalBuiltIn, replace, replaceWith } from './replace.ts';
-import { nameOfWatched, watchGlobals, watchInstance, watchModule } from './slots.ts';
+import { nameOfWatched, watchGlobals, watchInstance, watchModule, watchSettings } from './slots.ts';
 
 /** A program reaches their classes through its requests and streams, even if it never imports them. */
 const ALWAYS_WATCHED = ['events', 'stream', 'net', 'http', 'module', 'fs'];
@@ -49,6 +52,7 @@ export function guardBuiltIns(): void {
       name,
       (node) => (node.escapes.add('hooks'), name === 'register' ? undefined : { deregister() {} }),
     );
+  // The harness's own imports must not get a node's patches.
   replace(Module, 'syncBuiltinESMExports', () => undefined);
 
   interceptDefinitions();
@@ -62,6 +66,27 @@ export function watchBuiltIns(): void {
   watchGlobals(names.filter((name) => /^[A-Z]|^(console|crypto|performance)$/.test(name)));
   for (const name of ['stdout', 'stderr', 'hrtime'] as const) watchInstance(process[name], name);
   for (const name of ALWAYS_WATCHED) guardModule(name);
+
+  const { STATUS_CODES } = process.getBuiltinModule('node:http');
+  const tables = {
+    STATUS_CODES,
+    defaultOptions: util.inspect.defaultOptions,
+    types: util.types,
+    versions: process.versions,
+  };
+  for (const [name, table] of Object.entries(tables)) watchModule(table, name);
+  const highWaterMark = (isObjectMode: boolean) => ({
+    get: () => stream.getDefaultHighWaterMark(isObjectMode),
+    set: (size: number) => stream.setDefaultHighWaterMark(isObjectMode, size),
+  });
+  watchSettings({
+    defaultMaxListeners: {
+      get: () => EventEmitter.defaultMaxListeners,
+      set: (count) => EventEmitter.setMaxListeners(count),
+    },
+    highWaterMark: highWaterMark(false),
+    objectHighWaterMark: highWaterMark(true),
+  });
 }
 
 /** Call before a node's code gets a built-in module. */

@@ -111,6 +111,17 @@ export function watchModule(exports: object, name: string): void {
   watch(exports, name);
 }
 
+/** Watches state that Node.js keeps behind functions, as if it were the exports of a module. */
+export function watchSettings(settings: Record<string, { get(): unknown; set(value: never): void }>): void {
+  const describe = (value: unknown): PropertyDescriptor => ({ value, writable: true, configurable: true });
+  const view = new Proxy(settings, {
+    get: (_, name: string) => settings[name]!.get(),
+    getOwnPropertyDescriptor: (_, name: string) => describe(settings[name]!.get()),
+    defineProperty: (_, name: string, { value }) => (settings[name]!.set(value as never), true),
+  });
+  watchModule(view, 'settings');
+}
+
 export function watchInstance(instance: object, name: string): void {
   watchObject(instance, name, true);
 }
@@ -123,7 +134,7 @@ function watch(object: object | null | undefined, name: string): void {
   watchObject(object, name, false);
 
   const parent = getPrototypeOf(object);
-  if (typeof object === 'function') watch(object.prototype as object, `${name}.prototype`);
+  if (typeof object === 'function') watch(object.prototype as object, `${object.name}.prototype`);
   if (typeof parent === 'function') watch(parent, parent.name);
   else if (parent !== null) watch(parent, `${parent.constructor?.name}.prototype`);
   for (const { key, original } of watched.get(object)!.slots.values())

@@ -38,6 +38,11 @@ describe('a patch ends with its process, and reaches no other node', () => {
     ["a module's class", "mark(http.Server.prototype, 'emit')", 'http.Server.prototype.emit.pid'],
     ['a global', "mark(Date, 'now'); mark(Array.prototype, 'at')", 'Date.now.pid ?? [].at.pid'],
     ['the output', "mark(process.stdout, 'write')", 'process.stdout.write.pid'],
+    [
+      'a setting',
+      'http.Server.defaultMaxListeners = process.pid',
+      'http.Server.defaultMaxListeners === 10 ? undefined : http.Server.defaultMaxListeners',
+    ],
     ['a deletion', 'delete Math.hypot', "'hypot' in Math ? undefined : process.pid"],
   ])('%s, at the start', async (_, patch, owner) => {
     expect(await project({ 'server.mjs': checking(patch, owner) }).run(...TWO_NODES)).toEqual(QUIET);
@@ -75,6 +80,16 @@ describe('a patch ends with its process, and reaches no other node', () => {
 
     expect(await project({ 'server.mjs': storeWith(ATOMIC, top) }).explore('--seeds=2')).toEqual(QUIET);
   });
+});
+
+test('a named import keeps its function until the exports are synchronized', async () => {
+  const top = `${IMPORTS} import { randomInt } from 'node:crypto'; import { syncBuiltinESMExports } from 'node:module';
+    mark(crypto, 'randomInt');
+    assert.equal(randomInt.pid, undefined);
+    syncBuiltinESMExports();
+    assert.equal(randomInt.pid, process.pid);`;
+
+  expect(await project({ 'server.mjs': storeWith(ATOMIC, top) }).run(...TWO_NODES)).toEqual(QUIET);
 });
 
 test('arguments and folders follow the node', async () => {

@@ -203,6 +203,39 @@ test('a server that writes, syncs, renames and syncs the folder passes, and has 
   );
 });
 
+test('a search is steered, and a pass says what it has not reached', async () => {
+  const { explore } = project({ 'server.mjs': storeWith(ATOMIC, 'syncFolder(); function neverCalled() {}') });
+
+  expect(await explore('--seeds=20', '--verbose')).toEqual(
+    ended(
+      0,
+      /by mutator: .*at-file-operation[^]*no write was torn[^]*functions ran in[^]*entered neverCalled:7/,
+    ),
+  );
+});
+
+test('a search says nothing of torn writes if it has torn one', async () => {
+  const append = "fs.appendFileSync('journal', 'x'.repeat(9000));";
+  const faults =
+    'nemesis=[{ fault: power-loss, loses: torn, on: { before: sync }, every: 100ms, for: 10ms }]';
+  const { explore } = project({ 'server.mjs': storeWith(append + ATOMIC) });
+
+  expect(await explore('--seeds=3', `--set=${faults}`)).toEqual(
+    ended(0, /^(?![^]*was torn)[^]*interrupted: sync/),
+  );
+});
+
+test('a search finds a server that listens before it has read its files', async () => {
+  const server = storeWith(ATOMIC).replace(
+    /const lists = .*/,
+    "let lists = {}; fs.promises.readFile('db.json').then((text) => (lists = JSON.parse(text)), () => {});",
+  );
+
+  expect(await project({ 'server.mjs': server }).explore('--seeds=60', '--no-shrink')).toEqual(
+    ended(1, /lost element/),
+  );
+});
+
 test('only a power loss shows a missing sync', async () => {
   const { run } = project({ 'server.mjs': storeWith("fs.writeFileSync('db.json', text)") });
 
