@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import type { Profiler } from 'node:inspector';
 import { Session } from 'node:inspector/promises';
-import { relative } from 'node:path';
+import { relative, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { AnyNode, Program } from 'acorn';
 import type { convert as Convert } from 'ast-v8-to-istanbul';
@@ -112,7 +112,11 @@ export class SourceCoverage {
 function isWrittenByUser(file: string, code: string): boolean {
   const isBundle =
     code.length > MAX_SOURCE_LENGTH || code.length > MAX_MEAN_LINE_LENGTH * code.split('\n').length;
-  return packageFolderOf(file) === '' && !isBundle;
+  // Frameworks put their builds into folders such as `.next`.
+  const isHidden = relative(process.cwd(), file)
+    .split(sep)
+    .some((name) => /^\.[^.]/.test(name));
+  return packageFolderOf(file) === '' && !isBundle && !isHidden;
 }
 
 async function convertFile(

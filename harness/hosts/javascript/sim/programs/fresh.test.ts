@@ -131,7 +131,8 @@ test("a context has the node's clock and random numbers, and its object stays as
       console.log(Math.abs(Date.now() - now) < 60000);
     console.log(Object.getOwnPropertyNames(object), object.Math === Math, vm.runInContext('new Date() instanceof Date', object));
     console.log(vm.runInNewContext('Math.random()'));`;
-  const [one, other] = [await outputsOf(script), await outputsOf(script)];
+  const one = await outputsOf(script);
+  const other = await outputsOf(script);
 
   expect(one.simulated.slice(0, -1)).toEqual(one.real.slice(0, -1));
   expect(one.simulated).toEqual(other.simulated);
