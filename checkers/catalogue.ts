@@ -1,4 +1,4 @@
-/** The checkers that plans and the command line can select by name. */
+/** Every check and its traits. Other code reads these traits instead of listing checks by name. */
 import type { Model, ModelOptions } from 'porcupine-ts';
 import { JEPSEN_LOGS_FUNCTIONS, JepsenLogsChecker } from './objects/jepsen-logs.ts';
 import type { Json } from '../history/op.ts';
@@ -38,6 +38,7 @@ import { WatchChecker, WATCH_FUNCTIONS, type WatchOptions } from './streams/watc
 import { DurabilityChecker } from './transactions/durability.ts';
 import type { RequestedLevel } from './transactions/levels.ts';
 import { TransactionsChecker } from './transactions/transactions.ts';
+import type { CheckTraits } from './traits.ts';
 import type { Checker, CheckResult } from './types.ts';
 import { wrapWithModelAudit } from './user-model/audit.ts';
 import { WorkloadCheck, type HistoryCheck } from './workload-check.ts';
@@ -96,15 +97,41 @@ export interface CatalogueEntry {
    * reads of one object, once no replica is allowed to lag.
    */
   readonly finalReadRepeats?: { readonly after: number; readonly times: number };
+  readonly traits: CheckTraits;
   make(options: CheckerOptions): Checker;
 }
 
+const SET: CheckTraits = { object: 'set', reads: 'list', ednValues: 'set or nil' };
+const GROWING_SET: CheckTraits = {
+  ...SET,
+  fields: ['durableAfter'],
+  awaits: 'elements',
+  judgesLateWrites: true,
+  showsRepeatedWork: true,
+  proof: 'elements',
+};
+const REGULAR: CheckTraits = { fields: ['staleness'], decidesAgreement: true, proof: 'breaches' };
+const COUNTER: CheckTraits = {
+  object: 'counter',
+  reads: 'plain',
+  initial: 'integer',
+  showsRepeatedWork: true,
+};
+
+/** The checks that plans and the command line can select by name. */
 const checkerDefinitions = {
   linearizable: {
     name: 'linearizable',
     anomaly: 'no order explains it',
     summary: 'the operations on each key have an order that respects real time and the model',
     functions: undefined,
+    traits: {
+      judgesLateWrites: true,
+      isWatched: true,
+      judgesPrefixes: true,
+      proof: 'counterexample',
+      generalPattern: 'no order explains it',
+    },
     make: ({ model, segmentation, ...options }) =>
       segmentation === undefined
         ? wrapWithModelAudit(
@@ -129,6 +156,7 @@ const checkerDefinitions = {
     anomaly: 'no order explains it',
     summary: 'all operations have one order that respects each process and the model',
     functions: undefined,
+    traits: { judgesLateWrites: true, proof: 'conflict', generalPattern: 'no order explains it' },
     make: ({ model, timeout, deadline, memory, modelOptions }) =>
       wrapWithModelAudit('sequential', model, () =>
         wrapWithSetResults(
@@ -147,12 +175,14 @@ const checkerDefinitions = {
     name: 'set',
     summary: 'the final read contains every added element and nothing else',
     functions: SET_FUNCTIONS,
+    traits: { ...GROWING_SET, ednValues: 'set' },
     make: addDurableAfterOption(createSetChecker),
   },
   'set-full': {
     name: 'set-full',
     summary: 'no read shows a lost or unexpected element; also measures stale reads',
     functions: SET_FUNCTIONS,
+    traits: GROWING_SET,
     make: addDurableAfterOption(createSetFullChecker),
   },
   everywhere: {
@@ -160,18 +190,21 @@ const checkerDefinitions = {
     anomaly: 'lost element',
     summary: 'every added element is in the last read of every node; also measures propagation time',
     functions: SET_FUNCTIONS,
+    traits: { ...SET, keyedAlternative: 'set-full', decidesAgreement: true },
     make: () => new KeyedConvergenceChecker(),
   },
   replicas: {
     name: 'replicas',
     summary: 'once the faults are healed, the nodes come to hold the same value for every key',
     functions: 'any',
+    traits: { judgesEndState: true, proof: 'differences' },
     make: () => new WellFormednessGuard('replicas', new ReplicasChecker({ isRequired: true })),
   },
   'regular-register': {
     name: 'regular-register',
     summary: 'read-after-write: each read returns the latest acknowledged write, or a concurrent one',
     functions: REGULAR_REGISTER_FUNCTIONS,
+    traits: { ...REGULAR, reads: 'plain', initial: 'register' },
     make: ({ modelOptions, staleness }) =>
       withStalenessLimit(staleness, (limit) =>
         createRegularRegisterChecker(modelOptions?.initial as Json | undefined, limit),
@@ -181,6 +214,7 @@ const checkerDefinitions = {
     name: 'regular-set',
     summary: 'read-after-write: each read contains every element that was acknowledged before it began',
     functions: SET_FUNCTIONS,
+    traits: { ...SET, ...REGULAR, judgesLateWrites: true },
     make: ({ staleness }) => withStalenessLimit(staleness, createRegularSetChecker),
   },
   causal: sessionCheck('causal', 'a process that sees a write also sees everything that led to it'),
@@ -194,24 +228,34 @@ const checkerDefinitions = {
     anomaly: 'wrong echo',
     summary: 'each response equals its request',
     functions: ECHO_FUNCTIONS,
+    traits: { ednValues: 'echo', proof: 'wrong echo' },
     make: createEchoChecker,
   },
   'total-queue': {
     name: 'total-queue',
     summary: 'every enqueued element is dequeued, and nothing else is',
     functions: QUEUE_FUNCTIONS,
+    traits: {
+      object: 'queue',
+      ednValues: 'drained set',
+      awaits: 'deliveries',
+      showsRepeatedWork: true,
+      proof: 'elements',
+    },
     make: createTotalQueueChecker,
   },
   'acked-queue': {
     name: 'acked-queue',
     summary: 'every enqueued message is delivered until a consumer acknowledges it, and nothing else is',
     functions: ACKED_QUEUE_FUNCTIONS,
+    traits: { distinctiveFunctions: ['receive'], proof: 'breaches' },
     make: () => createAckedQueueChecker(false),
   },
   'acked-queue-strict': {
     name: 'acked-queue-strict',
     summary: 'like acked-queue, and no message is delivered after its ack has succeeded',
     functions: ACKED_QUEUE_FUNCTIONS,
+    traits: { distinctiveFunctions: ['receive'], proof: 'breaches' },
     make: () => createAckedQueueChecker(true),
   },
   counter: {
@@ -220,6 +264,7 @@ const checkerDefinitions = {
     summary: 'each read is within the bounds that concurrent additions allow',
     functions: COUNTER_FUNCTIONS,
     importedFunctions: ['inc', 'dec'],
+    traits: { ...COUNTER, proof: 'bounds' },
     make: ({ modelOptions: { initial } = {}, ...options }) =>
       createCounterBoundsChecker({ ...options, ...(typeof initial === 'number' && { initial }) }),
   },
@@ -229,6 +274,13 @@ const checkerDefinitions = {
     summary: 'the final read of every node equals the sum of all additions',
     functions: COUNTER_FUNCTIONS,
     importedFunctions: ['inc', 'dec'],
+    traits: {
+      ...COUNTER,
+      keyedAlternative: 'counter',
+      ednValues: 'additions',
+      decidesAgreement: true,
+      proof: 'wrong sums',
+    },
     make: ({ modelOptions }) =>
       new WellFormednessGuard('final-sum', new FinalSumChecker(getNumericInitialValue(modelOptions))),
   },
@@ -237,6 +289,7 @@ const checkerDefinitions = {
     summary: 'each message keeps its offset, and polls skip no message',
     functions: LOGS_FUNCTIONS,
     importedFunctions: JEPSEN_LOGS_FUNCTIONS,
+    traits: { distinctiveFunctions: ['send', 'assign'], generalPattern: 'inconsistent log' },
     make: () => new WellFormednessGuard('logs', new JepsenLogsChecker(new MessageLogChecker())),
   },
   'unique-ids': {
@@ -244,6 +297,7 @@ const checkerDefinitions = {
     anomaly: 'duplicate id',
     summary: 'no ID is generated twice',
     functions: UNIQUE_IDS_FUNCTIONS,
+    traits: { proof: 'repeated id' },
     make: createUniqueIdsChecker,
   },
   bank: {
@@ -251,6 +305,7 @@ const checkerDefinitions = {
     anomaly: 'total changed',
     summary: 'transfers between accounts never change the total, in any read',
     functions: BANK_FUNCTIONS,
+    traits: { object: 'bank', initial: 'integer', ednValues: 'balances', proof: 'wrong total' },
     make: ({ modelOptions }) => createBankChecker(getNumericInitialValue(modelOptions)),
   },
   'gfs-regions': {
@@ -258,18 +313,21 @@ const checkerDefinitions = {
     summary: 'each read returns a value that GFS allows for its region; stale reads are allowed for a time',
     functions: REGION_FUNCTIONS,
     finalReadRepeats: { after: MAX_STALENESS_NS / 1e6, times: 4 },
+    traits: { generalPattern: 'impossible read' },
     make: createGfsRegionsChecker,
   },
   'record-append': {
     name: 'record-append',
     summary: 'records are intact and at their acknowledged offsets; stale reads are allowed for a time',
     functions: RECORD_FUNCTIONS,
+    traits: { generalPattern: 'misplaced record' },
     make: createRecordAppendChecker,
   },
   transactions: {
     name: 'transactions',
     summary: 'transactions meet the required isolation level; also reports the other levels',
     functions: ['txn', 'transaction'],
+    traits: { proof: 'dependencies' },
     make: ({ level, modelOptions, timeout, deadline, memory, onDecided }) =>
       new TransactionsChecker(level, {
         initial: modelOptions?.initial as Json | undefined,
@@ -284,24 +342,42 @@ const checkerDefinitions = {
     anomaly: 'lost append',
     summary: 'every acknowledged append of a transaction is in the final reads',
     functions: ['txn', 'transaction'],
+    traits: { needsRun: true, awaits: 'appends', proof: 'lost appends' },
     make: () => new WellFormednessGuard('durability', new DurabilityChecker()),
   },
   invariants: {
     name: 'invariants',
     summary: 'the statuses that nodes report satisfy the invariants of their system',
     functions: 'any',
+    traits: {
+      hasUsersRules: true,
+      isStreaming: true,
+      isWatched: true,
+      judgesPrefixes: true,
+      proof: 'statuses',
+      generalPattern: 'broken invariant',
+    },
     make: ({ invariants }) => new InvariantsChecker(invariants),
   },
   'settled-state': {
     name: 'settled-state',
     summary: 'the queries, commands and requests in `system.invariants` return no rows at the end',
     functions: 'any',
+    traits: {
+      hasUsersRules: true,
+      awaits: 'rules',
+      showsRepeatedWork: true,
+      judgesEndState: true,
+      proof: 'rows',
+      quotes: 'output',
+    },
     make: () => new WellFormednessGuard('settled-state', new SettledStateChecker()),
   },
   'mapreduce-output': {
     name: 'mapreduce-output',
     summary: 'each job’s output equals that of a sequential run, with every partition once',
     functions: MAPREDUCE_FUNCTIONS,
+    traits: { generalPattern: 'wrong output' },
     make: createMapReduceOutputChecker,
   },
   draws: {
@@ -309,6 +385,7 @@ const checkerDefinitions = {
     anomaly: 'wrong token',
     summary: 'generated tokens are distinct, and every read returns the latest one',
     functions: DRAWS_FUNCTIONS,
+    traits: { proof: 'wrong token', generalPattern: 'wrong token' },
     make: ({ model: _, ...options }) => new TokenDrawChecker(options),
   },
   ticks: {
@@ -316,24 +393,38 @@ const checkerDefinitions = {
     anomaly: 'time went back',
     summary: 'timestamps returned by the system never decrease',
     functions: TICKS_FUNCTIONS,
+    traits: { proof: 'earlier time' },
     make: createTicksChecker,
   },
   watch: {
     name: 'watch',
     summary: 'each change stream delivers every change once, in order and at the position its writer got',
     functions: WATCH_FUNCTIONS,
+    traits: {
+      fields: ['delivery'],
+      distinctiveFunctions: ['open'],
+      proof: 'breaches',
+      formerKinds: ['from summary'],
+    },
     make: (options) => new WellFormednessGuard('watch', new WatchChecker(options)),
   },
   lease: {
     name: 'lease',
     summary: 'no lock changes hands before its lease can have ended, and tokens rise',
     functions: LEASE_FUNCTIONS,
+    traits: {
+      fields: ['guard'],
+      distinctiveFunctions: ['renew'],
+      proof: 'breaches',
+      formerKinds: ['from summary'],
+    },
     make: (options) => new WellFormednessGuard('lease', new LeaseChecker(options)),
   },
   races: {
     name: 'races',
     summary: 'two requests that are sent together have an outcome that some order of them gives',
     functions: [REQUEST],
+    traits: { proof: 'trials' },
     make: () => new WellFormednessGuard('races', new RacesChecker()),
   },
   answers: {
@@ -341,12 +432,21 @@ const checkerDefinitions = {
     anomaly: 'malformed answer',
     summary: 'each response follows the protocol, and every operation type succeeds at least once',
     functions: 'any',
+    traits: { needsRun: true, isStreaming: true, generalPattern: 'malformed answer' },
     make: () => new WellFormednessGuard('answers', new AnswersChecker()),
   },
   'log-pattern': {
     name: 'log-pattern',
     summary: 'no line of a node’s log matches a pattern; the default pattern matches panics',
     functions: 'any',
+    traits: {
+      isStreaming: true,
+      judgesPrefixes: true,
+      proof: 'log lines',
+      reports: 'failure',
+      quotes: 'errors',
+      generalPattern: 'forbidden log line',
+    },
     make: ({ logPattern = PANIC_PATTERN, logs = () => [] }) =>
       new LogPatternChecker(new RegExp(logPattern), logs),
   },
@@ -354,6 +454,7 @@ const checkerDefinitions = {
     name: 'workload',
     summary: 'the history passes the `check` function of the workload module',
     functions: 'any',
+    traits: { awaits: 'backlog' },
     make: ({ check }) => new WellFormednessGuard('workload', new WorkloadCheck(check)),
   },
 } satisfies { readonly [name: string]: CatalogueEntry };
@@ -362,11 +463,68 @@ export type CheckerName = keyof typeof checkerDefinitions;
 export const checkersByName: { readonly [Name in CheckerName]: CatalogueEntry } = checkerDefinitions;
 export const CHECKER_NAMES = Object.keys(checkerDefinitions) as CheckerName[];
 
+/** The checks that a run or a command gets without asking for them. */
+const TRAITS_OF_ADDED_CHECKS: { readonly [name: string]: CheckTraits } = {
+  nodes: {
+    judgesPrefixes: true,
+    proof: 'exits',
+    reports: 'failure',
+    showsOutage: true,
+    unknownIs: 'cause',
+    quotes: 'errors',
+    routine: 'check',
+    generalPattern: 'crash',
+    formerKinds: ['without function'],
+  },
+  recovery: {
+    judgesEndState: true,
+    proof: 'stall',
+    reports: 'stall',
+    showsOutage: true,
+    unknownIs: 'effect',
+    routine: 'check',
+    generalPattern: 'stuck',
+    formerKinds: ['without function'],
+  },
+  assertions: {
+    reports: 'failure',
+    quotes: 'output',
+    generalPattern: 'failed assertion',
+    formerKinds: ['without numbers', 'from summary'],
+  },
+  stall: { reports: 'stall' },
+  unreadable: { judgesEndState: true },
+  goals: { generalPattern: 'missed goal' },
+  lockstep: { showsOutage: true, unknownIs: 'cause' },
+  'non-vacuity': { unknownIs: 'effect' },
+  faults: { routine: 'check' },
+  availability: { routine: 'measurement' },
+  stats: { routine: 'measurement' },
+};
+
+/** Returns undefined unless a plan can select the check. */
+export function entryOfCheck(name: string): CatalogueEntry | undefined {
+  return Object.hasOwn(checkersByName, name) ? checkersByName[name as CheckerName] : undefined;
+}
+
+/** An unknown name, as in a stored verdict of another release, has no traits. */
+export function traitsOfCheck(name: string): CheckTraits {
+  return Object.hasOwn(TRAITS_OF_ADDED_CHECKS, name)
+    ? TRAITS_OF_ADDED_CHECKS[name]!
+    : (entryOfCheck(name)?.traits ?? {});
+}
+
+/** Returns the selectable checks that have a trait. */
+export function checksWith(isWanted: (traits: CheckTraits) => boolean | undefined): readonly CheckerName[] {
+  return CHECKER_NAMES.filter((name) => isWanted(checkersByName[name].traits));
+}
+
 function sessionCheck(name: Guarantee, summary: string): CatalogueEntry {
   return {
     name,
     summary,
     functions: SESSION_FUNCTIONS,
+    traits: { initial: 'register', proof: 'sessions' },
     make: ({ modelOptions, timeout, deadline }) =>
       new SessionChecker(name, { initial: modelOptions?.initial as Json | undefined, timeout, deadline }),
   };

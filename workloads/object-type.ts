@@ -1,5 +1,6 @@
 /** Determines which type of object a workload operates on. Clients need it because `add` and `read` are ambiguous. */
 import type { Model } from 'porcupine-ts';
+import { traitsOfCheck } from '../checkers/catalogue.ts';
 import type { Invocation, Json } from '../systems/contract.ts';
 import type { Workload } from './types.ts';
 
@@ -21,23 +22,12 @@ const TYPE_BY_MODEL: { readonly [model: string]: string } = {
   semaphore: 'lock',
 };
 
-const TYPE_BY_CHECK: { readonly [check: string]: string } = {
-  bank: 'bank',
-  counter: 'counter',
-  'final-sum': 'counter',
-  set: 'set',
-  'set-full': 'set',
-  'regular-set': 'set',
-  everywhere: 'set',
-  'total-queue': 'queue',
-};
-
 /** Returns the declared type, or the type that the model or the checks imply; undefined if nothing implies one. */
 export function objectTypeOf({ object, model, checks, functions }: Workload): string | undefined {
   if (object !== undefined) return object;
   if (model !== undefined && Object.hasOwn(TYPE_BY_MODEL, model.name)) return TYPE_BY_MODEL[model.name];
-  const checked = checks.find((check) => Object.hasOwn(TYPE_BY_CHECK, check));
-  if (checked !== undefined) return TYPE_BY_CHECK[checked];
+  const checked = checks.flatMap((check) => traitsOfCheck(check).object ?? [])[0];
+  if (checked !== undefined) return checked;
   if (Object.hasOwn(functions, 'transfer')) return 'bank';
   return model !== undefined && Object.hasOwn(functions, 'add') ? typeByInitialState(model) : undefined;
 }

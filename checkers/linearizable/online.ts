@@ -3,6 +3,7 @@
  * `operations.ts`.
  */
 import { online, type Model, type OnlineChecker } from 'porcupine-ts';
+import type { ONLINE_CHECKS } from '../traits.ts';
 import type { Op } from '../../history/op.ts';
 import { OperationReader } from './operations.ts';
 import { Pairing } from '../pairing.ts';
@@ -12,7 +13,7 @@ import { isUserModel } from '../user-model/user-model.ts';
 /** A violation found during a run, such as a non-linearizable completion or a broken invariant. */
 export interface FoundViolation {
   /** The check that failed. */
-  readonly checker: 'linearizable' | 'invariants' | 'transactions';
+  readonly checker: (typeof ONLINE_CHECKS)[number];
   /** '' if the violation has no key. */
   readonly key: string;
   /** The index of the operation's invocation, or of the status sample that showed the violation. */

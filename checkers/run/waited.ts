@@ -6,9 +6,6 @@ export type Waited = {
   readonly isVirtual: boolean;
 };
 
-/** The checks whose final reads are repeated while something is missing. */
-export const BACKLOG_CHECKS: readonly string[] = ['set', 'set-full', 'total-queue', 'durability', 'workload'];
-
 /** Progress within this many ms of the end means that `settle` has cut the wait short. */
 const RECENT_MS = 2000;
 

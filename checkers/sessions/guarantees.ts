@@ -2,6 +2,9 @@
 export const GUARANTEES = ['read-your-writes', 'monotonic-reads', 'causal'] as const;
 export type Guarantee = (typeof GUARANTEES)[number];
 
+/** The checks that are weaker than linearizability, and need no model. */
+export const GUARANTEE_CHECKS = [...GUARANTEES, 'regular-register', 'regular-set'] as const;
+
 export function isGuarantee(name: string): name is Guarantee {
   return GUARANTEES.some((guarantee) => guarantee === name);
 }

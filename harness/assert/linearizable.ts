@@ -51,7 +51,7 @@ import {
   STRING_RULE,
   type OptionRules,
 } from './options.ts';
-import { GUARANTEES } from '../../checkers/sessions/guarantees.ts';
+import { GUARANTEE_CHECKS } from '../../checkers/sessions/guarantees.ts';
 import { checkWithExtraFields } from './extra-fields.ts';
 import { CheckExplainer } from '../judge/explain/checks/index.ts';
 import { withMisnamedFields } from './misnamed-fields.ts';
@@ -80,7 +80,6 @@ export interface LinearizableOptions {
   readonly keepIn?: string | false;
 }
 
-const GUARANTEE_CHECKS = [...GUARANTEES, 'regular-register', 'regular-set'] as const;
 /** A check that is weaker than linearizability, and needs no model. */
 export type Guarantee = (typeof GUARANTEE_CHECKS)[number];
 

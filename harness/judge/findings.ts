@@ -1,9 +1,8 @@
 /** Turns the results of a run's checks into its findings, and into the decision that `verdict.json` stores. */
 import { kindWithoutNumbers } from '../../checkers/run/assertions.ts';
 import { kindWithoutFunction } from '../../checkers/run/crashes/crashing-function.ts';
-import { checkersByName, type CheckerName } from '../../checkers/catalogue.ts';
+import { entryOfCheck, traitsOfCheck } from '../../checkers/catalogue.ts';
 import { anomalyKindFromOutput } from '../../checkers/run/crashes/log-template.ts';
-import { GENERAL_PATTERNS } from './explain/checks/cited.ts';
 import { deriveFindingKind, signatureOf, wideEntriesOf, type Finding } from './findings/finding.ts';
 import { undecidedChecks } from './findings/undecided.ts';
 import type { RunVerdict } from '../store/verdict.ts';
@@ -20,42 +19,34 @@ export interface CheckedRun {
   readonly explanation?: Pick<NonNullable<RunVerdict['explanation']>, 'pattern'> | null | undefined;
 }
 
-/** Checks whose summary quotes the program's output. */
-const CHECKS_QUOTING_OUTPUT = ['nodes', 'log-pattern', 'assertions', 'settled-state'];
-
-/** Those of them whose kind has a whole line of it, which may include a credential. */
-const CHECKS_QUOTING_ERRORS = ['nodes', 'log-pattern'];
-
 /** Returns one finding for each anomaly of each invalid check, in the order of the checks. */
 export function findingsOf({ checks, explanation }: CheckedRun): readonly Finding[] {
   return checks
     .filter(({ verdict }) => verdict === 'invalid')
     .flatMap((check, index) => {
       const { checker, summary } = check;
+      const { quotes, formerKinds = [] } = traitsOfCheck(checker);
       // The explanation describes only the first invalid check.
-      const pattern =
-        index === 0 && !CHECKS_QUOTING_OUTPUT.includes(checker) ? explanation?.pattern : undefined;
+      const pattern = index === 0 && quotes === undefined ? explanation?.pattern : undefined;
       const anomalies = check.anomalies?.length
         ? check.anomalies
         : [{ kind: fallbackAnomalyKind(check, pattern), summary }];
       return anomalies.map((anomaly, place) => {
         const isNamed = place === 0 || summary.includes(anomaly.summary.replace(/^".*?": /, ''));
         const isPattern = place === 0 && !anomalies.some(({ kind }) => kind === pattern);
-        const kind = CHECKS_QUOTING_ERRORS.includes(checker)
-          ? withoutRandomWords(anomaly.kind)
-          : anomaly.kind;
+        const kind = quotes === 'errors' ? withoutRandomWords(anomaly.kind) : anomaly.kind;
         const former = [
           ...legacyCatchAllKinds(check),
           ...(anomaly.formerKind === undefined ? [] : [anomaly.formerKind]),
-          ...(checker === 'nodes' || checker === 'recovery'
+          ...(formerKinds.includes('without function')
             ? [kindWithoutFunction(anomaly.kind)].filter((kind) => kind !== anomaly.kind)
             : []),
-          ...(checker === 'assertions'
+          ...(formerKinds.includes('without numbers')
             ? [kindWithoutNumbers(anomaly.kind)].filter((kind) => kind !== anomaly.kind)
             : []),
           ...(isNamed ? [deriveFindingKind(restoreLegacyWording(summary))] : []),
           ...(isPattern && pattern !== undefined ? [pattern] : []),
-          ...(['watch', 'lease', 'assertions'].includes(checker)
+          ...(formerKinds.includes('from summary')
             ? [deriveFindingKind(anomaly.summary.split(' · ', 1)[0]!)]
             : []),
         ];
@@ -75,12 +66,11 @@ function restoreLegacyWording(summary: string): string {
 
 /** Returns the kind of a check without `anomalies`: it knows only one kind, or an earlier release recorded it. */
 function fallbackAnomalyKind({ checker, summary }: CheckSummary, pattern: string | undefined): string {
-  if (CHECKS_QUOTING_OUTPUT.includes(checker))
+  if (traitsOfCheck(checker).quotes !== undefined)
     return anomalyKindFromOutput(summary.replace(/(; see \S+)?(, and \d+ more.*)?$/s, ''));
   if (checker === 'linearizable' && pattern !== undefined) return pattern.replace(/^split brain: /, '');
   if (checker === 'workload') return deriveFindingKind(summary);
-  const entry = Object.hasOwn(checkersByName, checker) ? checkersByName[checker as CheckerName] : undefined;
-  return entry?.anomaly ?? pattern ?? deriveFindingKind(summary);
+  return entryOfCheck(checker)?.anomaly ?? pattern ?? deriveFindingKind(summary);
 }
 
 /** Returns the former signatures of a check that named no kind of violation, and so stand for all of its kinds. */
@@ -88,10 +78,10 @@ function legacyCatchAllKinds({ checker, summary }: CheckSummary): readonly strin
   if (checker === 'linearizable')
     return [/^not linearizable( on key …)?/.exec(deriveFindingKind(summary))?.[0] ?? []].flat();
   if (checker === 'workload') return ['workload violation'];
-  const general = GENERAL_PATTERNS[checker];
-  return general === undefined || CHECKS_QUOTING_OUTPUT.includes(checker) || checker === 'recovery'
+  const { generalPattern, quotes, reports } = traitsOfCheck(checker);
+  return generalPattern === undefined || quotes !== undefined || reports !== undefined
     ? []
-    : [general];
+    : [generalPattern];
 }
 
 export function decideRun(run: CheckedRun, policy: Policy): Decision {

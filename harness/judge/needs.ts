@@ -3,7 +3,7 @@ import { existsSync, statfsSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { getHeapStatistics } from 'node:v8';
-import type { CheckerName } from '../../checkers/catalogue.ts';
+import { traitsOfCheck } from '../../checkers/catalogue.ts';
 import { SEGMENTED_MODELS } from '../../checkers/linearizable/long/supported.ts';
 import { LONG_HISTORY_BYTES } from '../../history/long.ts';
 import { workloadOf } from '../../workloads/index.ts';
@@ -42,8 +42,6 @@ const HEAP_SHARE = 0.5;
 const SEGMENTED_CHECK_MEMORY_BYTES = 2 ** 30;
 /** Operations per second that are assumed for `rate: max`. */
 const ASSUMED_OPS_PER_SECOND = 10_000;
-/** Checks that keep nothing for each operation. */
-const STREAMING_CHECKS: readonly CheckerName[] = ['log-pattern', 'answers', 'invariants'];
 
 /**
  * Estimates the resources that a long run needs, without loading any user module. Returns undefined for a run that is
@@ -59,7 +57,7 @@ export function estimateNeeds(plan: Plan, available: () => AvailableResources): 
   const model = isSystemPath(workload.name) && !workload.own ? undefined : workloadOf(workload).model;
   const isSegmented = model !== undefined && SEGMENTED_MODELS.includes(model.name);
   const holding = checks.filter(
-    (name) => !STREAMING_CHECKS.includes(name) && !(name === 'linearizable' && isSegmented),
+    (name) => !traitsOfCheck(name).isStreaming && !(name === 'linearizable' && isSegmented),
   );
   const bounded = holding.length === 0;
   // The uncompressed history stays on disk until its compressed copy is complete.

@@ -1,15 +1,13 @@
 /** Rejects options that none of the selected checks would use, so that no option is silently dropped. */
 import { models } from 'porcupine-ts';
-import type { CheckerName } from '../../checkers/catalogue.ts';
+import { checksWith, traitsOfCheck, type CheckerName } from '../../checkers/catalogue.ts';
 import { OUTCOME_ALIASES } from '../../history/formats/outcome-names.ts';
 import type { FormatName } from '../../history/reader.ts';
 import { workloads } from '../../workloads/index.ts';
 import type { Interpretation, UserOptions } from './interpret/interpretation.ts';
 import { acceptsInitialValue } from './interpret/models.ts';
-import { KEYLESS_CHECKS } from './interpret/suggestions.ts';
 import type { HistoryProfile } from './interpret/history-profile.ts';
 import { AmbiguousHistoryError } from './interpret/operations/ambiguous-history-error.ts';
-import { isGuarantee } from '../../checkers/sessions/guarantees.ts';
 
 /** Options of `faultline check` that only the check `linearizable` uses. */
 export interface SearchOptions {
@@ -18,13 +16,10 @@ export interface SearchOptions {
   readonly counterexample?: string | undefined;
 }
 
-/** For these checks `--init` is an integer: the counter's first value, or the bank's total. */
-const INTEGER_INIT_CHECKS: readonly CheckerName[] = ['counter', 'final-sum', 'bank'];
 const FORMATS_WITH_OPERATIONS: readonly FormatName[] = ['jsonl', 'json', 'csv'];
 
 /** Whether a check judges registers without a model. */
-export const checksRegisters = (check: CheckerName): boolean =>
-  check === 'regular-register' || isGuarantee(check);
+export const checksRegisters = (check: CheckerName): boolean => traitsOfCheck(check).initial === 'register';
 
 /** Throws `AmbiguousHistoryError` if the user gave an option that no selected check uses. */
 export function refuseUnusedOptions(
@@ -56,10 +51,11 @@ export function refuseUnusedOptions(
       '--level',
       `it applies to the check transactions, not to ${subject}${userOptions.level.endsWith('causal') ? '; for registers and sets, use --checker causal' : ''}`,
     );
-  if (userOptions.staleness !== undefined && !checks.some((check) => check.startsWith('regular-')))
+  const staleChecks = checksWith(({ fields }) => fields?.includes('staleness'));
+  if (userOptions.staleness !== undefined && !checks.some((check) => staleChecks.includes(check)))
     refuse(
       '--staleness',
-      `it applies to the checks regular-register and regular-set, not to ${checks.join(', ')}`,
+      `it applies to the checks ${staleChecks.join(' and ')}, not to ${checks.join(', ')}`,
     );
   if (userOptions.nilReads === 'unknown' && name === undefined && !checks.includes('counter'))
     refuse('--nil-reads', `it applies to the checks linearizable, sequential and counter, not to ${subject}`);
@@ -70,7 +66,7 @@ export function refuseUnusedOptions(
   )
     refuse('--failed-cas', `${subject} has no compare-and-set`);
   if (userOptions.init !== undefined && userOptions.init !== null && !isTransactional) {
-    const takesInteger = checks.some((check) => INTEGER_INIT_CHECKS.includes(check));
+    const takesInteger = checks.some((check) => traitsOfCheck(check).initial === 'integer');
     if (takesInteger && !Number.isSafeInteger(userOptions.init))
       throw new AmbiguousHistoryError(`--init: ${subject} starts with an integer`);
     if (!takesInteger && !acceptsInitialValue(name) && !checks.some(checksRegisters))
@@ -91,9 +87,9 @@ export function refuseUnusedOptions(
     if (outcome !== undefined && !FORMATS_WITH_OPERATIONS.includes(format))
       refuse(`--map ${outcome}=…`, 'it applies to records with a start and an end');
   }
-  const unkeyed = checks.find((check) => KEYLESS_CHECKS.includes(check));
+  const unkeyed = checks.find((check) => traitsOfCheck(check).keyedAlternative !== undefined);
   if (unkeyed !== undefined && !hasPlan && interpretation.hasKeys && userOptions.key !== 'none') {
-    const other = unkeyed === 'everywhere' ? 'set-full' : 'counter';
+    const other = traitsOfCheck(unkeyed).keyedAlternative;
     throw new AmbiguousHistoryError(
       `the check ${unkeyed} is for a single object, but this history has keys; use --checker ${other}`,
     );

@@ -1,5 +1,6 @@
 /** Schema of `verdict.json`: a run's verdict and the reasons for it. Every display of a verdict uses this data. */
 import { z } from 'zod';
+import { ONLINE_CHECKS } from '../../checkers/traits.ts';
 import { CAVEAT_CAUSES, EXCUSE_CAUSES } from '../../checkers/caveats.ts';
 import { UNKNOWN_CLASSES } from '../../checkers/conclusion.ts';
 import { OUTCOME_KINDS } from '../../checkers/run/operation-table.ts';
@@ -87,7 +88,7 @@ export const runVerdictSchema = z.strictObject({
   interrupted: z.boolean().describe('Whether the run was ended early.'),
   seen: z
     .strictObject({
-      checker: z.enum(['linearizable', 'invariants', 'transactions']).prefault('linearizable'),
+      checker: z.enum(ONLINE_CHECKS).prefault('linearizable'),
       key: z.string(),
       index: z.number().int().describe("Index of the operation's invocation, or of the status sample."),
       description: z.string(),

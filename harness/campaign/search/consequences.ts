@@ -7,6 +7,7 @@
  * a *consequence*, and is not counted as new. The exceptions are what the program itself reports, such as a crash, and the rules
  * that a divergence cannot break.
  */
+import { traitsOfCheck } from '../../../checkers/catalogue.ts';
 import { detailsOf } from '../../../checkers/details.ts';
 import type { CONSENSUS_RULES } from '../../../checkers/invariants/consensus/rules.ts';
 import { onsetOf, type CheckedHistory } from '../../diagnose/recording/proof.ts';
@@ -31,7 +32,6 @@ const LOCAL_RULES: readonly string[] = [
   'commit-is-replicated',
   'commits-own-term',
 ] satisfies (keyof typeof CONSENSUS_RULES)[];
-const REPORTS_OF_PROGRAM = ['nodes', 'assertions', 'log-pattern'];
 
 /** `findings` lists the broken rules in the order in which they broke. */
 export function findDivergence(run: CheckedHistory, findings: readonly Finding[]): Divergence | undefined {
@@ -43,7 +43,7 @@ export function findDivergence(run: CheckedHistory, findings: readonly Finding[]
   const isConsequence = (finding: Finding): boolean =>
     finding.checker === 'invariants'
       ? rules.indexOf(finding) > rules.indexOf(cause) && !LOCAL_RULES.includes(finding.kind)
-      : !REPORTS_OF_PROGRAM.includes(finding.checker) && onsetOf(run, finding) >= time;
+      : traitsOfCheck(finding.checker).reports !== 'failure' && onsetOf(run, finding) >= time;
   return { cause: signatureOf(cause), consequences: findings.filter(isConsequence).map(signatureOf) };
 }
 

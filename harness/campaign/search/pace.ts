@@ -2,6 +2,7 @@
  * Fits dense faults and the length of runs to the time that a system takes to elect and to recover. A fault that ends
  * before an election changes nothing, and faults that follow each other faster than a recovery leave no operation to check.
  */
+import { traitsOfCheck } from '../../../checkers/catalogue.ts';
 import { MAX_SEND_KINDS } from '../../../nemesis/moments/sends.ts';
 import { clamp, roundToThreeDigits } from '../../plan/faults/draw.ts';
 import type { FaultSpace } from '../../plan/faults/drawing.ts';
@@ -62,7 +63,7 @@ export class Pace {
       this.#seedsWithOneLeader += course.leaderChanges > 0 ? -Infinity : 1;
     if (election !== undefined && this.#elections.length < MAX_SAMPLES) this.#elections.push(election);
     // A system that is stuck is not slow.
-    const isStuck = findings.some(({ checker }) => checker === 'recovery' || checker === 'nodes');
+    const isStuck = findings.some(({ checker }) => traitsOfCheck(checker).showsOutage);
     if (recovery !== undefined && !isStuck && this.#recoveries.length < MAX_SAMPLES)
       this.#recoveries.push(recovery);
     if (restart !== undefined && !isStuck && this.#outages.length < MAX_SAMPLES)

@@ -2,6 +2,7 @@
  * Decides how long a variation of a failing run may go on. A run that fails stops at its violation, but one that passes
  * would continue to the end of its load, and then wait up to a minute for the nodes to recover.
  */
+import { traitsOfCheck } from '../../../checkers/catalogue.ts';
 import type { ToolOptions } from '../../../tracer/index.ts';
 import type { CutOff } from '../../run/plan/executor.ts';
 import { failureTimeOf, type CheckedHistory, type SoughtFinding } from './proof.ts';
@@ -11,12 +12,9 @@ const SLACK = { share: 0.25, ms: 3000 } as const;
 
 const withSlack = (ns: number): number => Math.ceil((ns / 1e6) * (1 + SLACK.share) + SLACK.ms);
 
-/** What these checks have found in a part of a run, they also find in all of it. */
-const PREFIX_CHECKS = ['linearizable', 'invariants', 'nodes', 'log-pattern'];
-
 /** Returns undefined if the check needs the whole run. */
 export function cutOffAfter(run: CheckedHistory, finding: SoughtFinding): CutOff | undefined {
-  if (!PREFIX_CHECKS.includes(finding.checker)) return undefined;
+  if (!traitsOfCheck(finding.checker).judgesPrefixes) return undefined;
   const failure = failureTimeOf(run, finding);
   const loadEnd = run.history.find(({ f }) => f === 'final-reads')?.time ?? failure;
   return { at: withSlack(failure), afterLoad: withSlack(Math.max(0, failure - loadEnd)) };

@@ -1,4 +1,5 @@
 /** What the verdict of a run says about where its failure is: the operations of the proof, and the time. */
+import { traitsOfCheck } from '../../../checkers/catalogue.ts';
 import { detailsOf, violationDetailsOf } from '../../../checkers/details.ts';
 import type { ElementDetails } from '../../../checkers/objects/set-full.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
@@ -71,8 +72,7 @@ export function failureTimeOf(run: CheckedHistory, finding: SoughtFinding): numb
  */
 export function onsetOf(run: CheckedHistory, finding: SoughtFinding): number {
   const provenAt = failureTimeOf(run, finding);
-  // These judge the state at the end of the run, whatever operations they cite.
-  if (['recovery', 'replicas', 'settled-state', 'unreadable'].includes(finding.checker)) return provenAt;
+  if (traitsOfCheck(finding.checker).judgesEndState) return provenAt;
   const sets = detailsOf(checksFor(run, finding), 'set-full')?.objects ?? [];
   const elementTimes = sets.flatMap(({ key, details }) =>
     details === null

@@ -1,4 +1,5 @@
 /** Shrinks a failing plan to the smallest plan that fails in the same way. */
+import { traitsOfCheck } from '../../../checkers/catalogue.ts';
 import { abortAfterGrace } from '../../../platform/node/grace.ts';
 import { enableTracerReuse } from '../../../tracer/index.ts';
 import { resolveExecutionMode } from '../../hosts/execution.ts';
@@ -77,8 +78,6 @@ class StaleRecording extends Error {}
 /** The smallest plan loses nothing if its final reads wait as long as the plan says. */
 class OnlyLag extends Error {}
 
-/** The final reads of these checks are repeated while an element is missing, so a run that fails waits out all of `settle`. */
-const WAITING_CHECKS = ['set', 'set-full', 'total-queue', 'durability', 'settled-state'];
 /** The workers of a service may look for jobs only every few seconds. In ms. */
 const SERVICE_SETTLE_MS = 5000;
 
@@ -132,10 +131,12 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
       keptRuns.discard(hastyRun);
       return findingIn(hastyRun) !== undefined;
     };
+    // A run that fails such a check waits out all of `settle`. A workload's own check may fail for any reason.
+    const { awaits } = traitsOfCheck(finding.checker);
     const isHasty =
       isTraced &&
       options.waitsInFull !== true &&
-      (WAITING_CHECKS.includes(finding.checker) || finding.kind === 'write not applied') &&
+      ((awaits !== undefined && awaits !== 'backlog') || finding.kind === 'write not applied') &&
       (failing.settle ?? Infinity) > settle &&
       (await showsInHaste());
     const tryCandidate = (candidate: Plan, runSignal: AbortSignal): Promise<TrialRun> =>

@@ -1,4 +1,5 @@
 /** Decides which findings a plan or a variant expects. */
+import { traitsOfCheck } from '../../../checkers/catalogue.ts';
 import { CRASH_PREFIX } from '../../../checkers/run/crashes/exits.ts';
 import { matchesAnySignature, type Finding } from './finding.ts';
 
@@ -7,9 +8,6 @@ export interface Expectation {
   /** The signatures that `expect` lists. Undefined if it is a bare `valid` or `invalid`. */
   readonly expectedFindings?: readonly string[] | undefined;
 }
-
-/** The checks that report a failure of the program itself instead of a wrong result. */
-const PROGRAM_FAILURE_CHECKS = ['nodes', 'log-pattern', 'assertions', 'recovery'];
 
 /** A bare `expect: invalid` in a plan stands for any finding except a crash, which would hide the intended one. */
 export function isExpected(finding: Finding, { expect, expectedFindings }: Expectation): boolean {
@@ -21,7 +19,7 @@ export function isExpected(finding: Finding, { expect, expectedFindings }: Expec
 export function isDocumented(finding: Finding, variant: Expectation): boolean {
   return (
     isExpected(finding, variant) &&
-    (variant.expectedFindings !== undefined || !PROGRAM_FAILURE_CHECKS.includes(finding.checker))
+    (variant.expectedFindings !== undefined || traitsOfCheck(finding.checker).reports === undefined)
   );
 }
 

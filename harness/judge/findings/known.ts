@@ -8,6 +8,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { isMap, isSeq, parseDocument, type Document, type Node, type YAMLSeq } from 'yaml';
 import { z } from 'zod';
+import { traitsOfCheck } from '../../../checkers/catalogue.ts';
 import { readTextFile, TextEncodingError } from '../../../platform/node/text-file.ts';
 import { exactMark, quotedSignature, signatureOf, type Finding } from './finding.ts';
 import { kindWithoutFunction } from '../../../checkers/run/crashes/crashing-function.ts';
@@ -98,7 +99,7 @@ function entryOf(
 }
 
 const looksWide = ({ checker, kind }: Finding): boolean =>
-  checker === 'exit' || (['stall', 'recovery'].includes(checker) && kind === kindWithoutFunction(kind));
+  checker === 'exit' || (traitsOfCheck(checker).reports === 'stall' && kind === kindWithoutFunction(kind));
 
 function readDocument(file: string): Document {
   // YAML accepts neither the no-break spaces of text from a web page nor tabs as indentation.

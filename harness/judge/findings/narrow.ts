@@ -1,4 +1,6 @@
 /** Separates the evidence of one finding from that of a check's other findings. */
+import type { SessionDetails } from '../../../checkers/sessions/sessions.ts';
+import { traitsOfCheck } from '../../../checkers/catalogue.ts';
 import { ANOMALY_BY_ELEMENT_CLASS, type Anomaly } from '../../../checkers/anomalies.ts';
 import type { BreachDetails } from '../../../checkers/breaches.ts';
 import { violationDetailsOf } from '../../../checkers/details.ts';
@@ -25,28 +27,27 @@ export function narrowToKind<T extends Check>(check: T, kind: string | undefined
 }
 
 function detailsOfAnomaly(check: Check, anomaly: Anomaly): object | undefined {
-  const { checker } = check;
   const { kind, summary } = anomaly;
-  switch (checker) {
-    case 'invariants': {
-      const rules = violationDetailsOf([check], checker)!;
+  switch (traitsOfCheck(check.checker).proof) {
+    case 'statuses': {
+      const rules = violationDetailsOf([check], 'invariants')!;
       return { ...rules, invariants: rules.invariants.filter(({ name }) => name === kind) };
     }
-    case 'settled-state': {
-      const state = violationDetailsOf([check], checker)!;
+    case 'rows': {
+      const state = violationDetailsOf([check], 'settled-state')!;
       return { ...state, rules: state.rules.filter(({ name }) => name === kind) };
     }
-    case 'recovery': {
-      const recovery = violationDetailsOf([check], checker)!;
+    case 'stall': {
+      const recovery = violationDetailsOf([check], 'recovery')!;
       const lagging = recovery.catchUp?.lagging.filter((one) => kindOfLag(one) === kind) ?? [];
       return lagging.length === 0 ? undefined : { ...recovery, catchUp: { ...recovery.catchUp, lagging } };
     }
-    case 'nodes':
-      return detailsOfCrash(violationDetailsOf([check], checker)!, anomaly);
-    case 'log-pattern':
-      return detailsOfLogLine(violationDetailsOf([check], checker)!, anomaly);
-    case 'linearizable': {
-      const orders = violationDetailsOf([check], checker)!;
+    case 'exits':
+      return detailsOfCrash(violationDetailsOf([check], 'nodes')!, anomaly);
+    case 'log lines':
+      return detailsOfLogLine(violationDetailsOf([check], 'log-pattern')!, anomaly);
+    case 'counterexample': {
+      const orders = violationDetailsOf([check], 'linearizable')!;
       // A later read of an impossible value has no counterexample, so it keeps no key.
       const keys = [...orders.keys, ...(orders.rechecked ?? [])].filter(
         (key, place) =>
@@ -57,32 +58,24 @@ function detailsOfAnomaly(check: Check, anomaly: Anomaly): object | undefined {
       );
       return { ...orders, keys };
     }
-    case 'transactions': {
-      const levels = violationDetailsOf([check], checker)!;
+    case 'dependencies': {
+      const levels = violationDetailsOf([check], 'transactions')!;
       const proof = [...levels.broken, ...levels.others].find((one) => titleOf(one) === kind);
       return proof && { ...levels, broken: [proof], others: [] };
     }
-    case 'causal':
-    case 'monotonic-reads':
-    case 'read-your-writes': {
-      const sessions = violationDetailsOf([check], checker)!;
+    case 'sessions': {
+      const sessions = check.details as SessionDetails;
       return { ...sessions, proofs: sessions.proofs.filter((proof) => proof.kind === kind) };
     }
-    case 'races': {
-      const races = violationDetailsOf([check], checker)!;
+    case 'trials': {
+      const races = violationDetailsOf([check], 'races')!;
       return { ...races, proofs: races.proofs.filter((proof) => proof.scenario === kind) };
     }
-    case 'watch':
-    case 'lease':
-      return breachOfKind(check.details, kind);
-    case 'regular-register':
-    case 'regular-set':
-    case 'acked-queue':
-    case 'acked-queue-strict':
-      return objectOfAnomaly(check.details, anomaly, breachOfKind);
-    case 'set':
-    case 'set-full':
-    case 'total-queue':
+    case 'breaches':
+      return 'objects' in (check.details as object)
+        ? objectOfAnomaly(check.details, anomaly, breachOfKind)
+        : breachOfKind(check.details, kind);
+    case 'elements':
       return objectOfAnomaly(check.details, anomaly, elementsOfKind);
     default:
       return undefined;

@@ -2,6 +2,7 @@
  * An invalid check can also have left a part of the run undecided. For example, a thread crashes, and the node later exits for
  * a reason that may be harmless. That exit alone makes a run unknown, so it must not pass when the crash is known.
  */
+import { traitsOfCheck } from '../../../checkers/catalogue.ts';
 import { combineConclusions, DEFECT, SUSPECT } from '../../../checkers/conclusion.ts';
 import { detailsOf } from '../../../checkers/details.ts';
 import { resultSummary } from '../../../checkers/linearizable/details.ts';
@@ -26,10 +27,9 @@ export function uncheckedParts(checks: readonly Check[]): readonly CheckResult[]
       ? `no verdict on key ${JSON.stringify(key.key)}: ${key.summary}`
       : describeUncheckedPart(check);
     if (summary === undefined) return [];
-    const isUsersCheck = check.checker === 'invariants' || check.checker === 'settled-state';
     return {
       checker: check.checker,
-      ...(key ? combineConclusions(keys) : isUsersCheck ? DEFECT : SUSPECT),
+      ...(key ? combineConclusions(keys) : traitsOfCheck(check.checker).hasUsersRules ? DEFECT : SUSPECT),
       summary,
       details: null,
     };

@@ -4,28 +4,30 @@
  * EDN sets, maps and keywords are stored as tagged objects so that distinct values stay distinct. They are unwrapped
  * only where they are structure (the result of a set's read, the name of a step), never where they are stored data.
  */
+import { traitsOfCheck } from '../../../checkers/catalogue.ts';
+import type { CheckTraits } from '../../../checkers/traits.ts';
 import { ednMapEntries, formatAsName } from '../../../history/edn-json.ts';
 import { isList, unwrapTag } from '../../../history/json.ts';
 import type { Json, Op } from '../../../history/op.ts';
 
 export type OpConversion = (op: Op) => Op;
 
-const CONVERSION_BY_CHECK: { readonly [name: string]: OpConversion } = {
+const CONVERSIONS: Record<NonNullable<CheckTraits['ednValues']>, OpConversion> = {
   set: convertResults('read', (value) => unwrapSet(value)),
-  'set-full': convertResults('read', (value) => unwrapSet(value ?? [])),
-  'regular-set': convertResults('read', (value) => unwrapSet(value ?? [])),
-  everywhere: convertResults('read', (value) => unwrapSet(value ?? [])),
-  'total-queue': convertResults('drain', (value) => unwrapSet(value ?? [])),
-  bank: convertResults('read', balancesOf),
+  'set or nil': convertResults('read', (value) => unwrapSet(value ?? [])),
+  'drained set': convertResults('drain', (value) => unwrapSet(value ?? [])),
+  balances: convertResults('read', balancesOf),
   echo: convertResults('echo', extractEcho),
-  'final-sum': incDecToAdd,
-  'multi-register': (op) =>
-    op.value === undefined ? op : { ...op, value: convertStepsOrRegisters(op.value) },
+  additions: incDecToAdd,
 };
 
-/** Returns undefined if the model or checker `name` takes values as they are. */
+/** Returns undefined if the model or checker `name` takes values as they are. The model `set` shares its check's name. */
 export function conversionFor(name: string): OpConversion | undefined {
-  return Object.hasOwn(CONVERSION_BY_CHECK, name) ? CONVERSION_BY_CHECK[name] : undefined;
+  if (name === 'multi-register')
+    return (op) => (op.value === undefined ? op : { ...op, value: convertStepsOrRegisters(op.value) });
+
+  const { ednValues } = traitsOfCheck(name);
+  return ednValues && CONVERSIONS[ednValues];
 }
 
 /** Rewrites `inc` and `dec`, with or without an amount, as `add`. */

@@ -8,7 +8,7 @@ import { adviceForNumericFunctions, suggestOptions } from './suggestions.ts';
 import { OUTCOME_ALIASES } from '../../../history/formats/outcome-names.ts';
 import { ednMapEntries, formatAsName } from '../../../history/edn-json.ts';
 import type { Json } from '../../../history/op.ts';
-import { checkersByName, type CheckerName } from '../../../checkers/catalogue.ts';
+import { traitsOfCheck, checkersByName, type CheckerName } from '../../../checkers/catalogue.ts';
 import { DEFAULT_LEVEL } from '../../../checkers/transactions/transactions.ts';
 import type { FormatName } from '../../../history/reader.ts';
 import { workloads } from '../../../workloads/index.ts';
@@ -168,10 +168,9 @@ function selectChecks(
   if (userOptions.checker !== undefined) return [userOptions.checker];
   if (plan !== undefined) return plan.checks;
   const workload = userOptions.model === undefined ? workloads[userOptions.workload ?? ''] : undefined;
-  // Use the workload's checks if the history has `drain` (from Jepsen's queue workload), which no model supports. Skip
-  // `answers`, which needs the errors that Faultline's own clients record.
+  // Use the workload's checks if the history has `drain` (from Jepsen's queue workload), which no model supports.
   if (workload !== undefined && (workload.model === undefined || profile.functions.has('drain')))
-    return workload.checks.filter((check) => check !== 'answers' && check !== 'durability');
+    return workload.checks.filter((check) => !traitsOfCheck(check).needsRun);
   const hasModel = (userOptions.ownModel ?? userOptions.model ?? userOptions.workload) !== undefined;
   const isTransactional =
     profile.transactions === 'many' || (profile.transactions === 'single' && userOptions.level !== undefined);

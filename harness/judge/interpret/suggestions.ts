@@ -1,24 +1,9 @@
 /** Finds the models and checks that can read a history, for messages that ask the user to choose. */
-import { CHECKER_NAMES, checkersByName, type CheckerName } from '../../../checkers/catalogue.ts';
+import { traitsOfCheck, CHECKER_NAMES, checkersByName } from '../../../checkers/catalogue.ts';
 import { matchingFunction, type FunctionNames } from './operations/function-names.ts';
 import { findSupportingModels } from './models.ts';
-import type { Shape } from './operations/shapes.ts';
 import type { HistoryProfile } from './history-profile.ts';
 import { isGuarantee } from '../../../checkers/sessions/guarantees.ts';
-
-/** What a read returns, for the models and checks that share their function names. */
-const READ_SHAPES: { readonly [name: string]: Shape } = {
-  set: 'list',
-  'set-full': 'list',
-  'regular-set': 'list',
-  'regular-register': 'plain',
-  everywhere: 'list',
-  counter: 'plain',
-  'final-sum': 'plain',
-};
-
-/** Checks of a single replicated object, which do not split a history by key. */
-export const KEYLESS_CHECKS: readonly CheckerName[] = ['everywhere', 'final-sum'];
 
 /** For example `--model set, --checker set or --checker set-full`. Returns undefined if nothing fits. */
 export function suggestOptions(profile: HistoryProfile, map: FunctionNames = new Map()): string | undefined {
@@ -29,19 +14,17 @@ export function suggestOptions(profile: HistoryProfile, map: FunctionNames = new
       ...(profile.keysInValues === 'yes' ? (use.pairedResultShapes ?? []) : use.resultShapes),
     ])
     .filter((shape) => shape !== 'nothing');
+  // The models `set` and `counter` read what the checks of those names do.
   const fitsReads = (name: string): boolean =>
-    !Object.hasOwn(READ_SHAPES, name) || read.every((shape) => shape === READ_SHAPES[name]);
+    read.every((shape) => shape === (traitsOfCheck(name).reads ?? shape));
   const hasKeys = profile.hasKeys || profile.keysInValues === 'yes';
   const checks = CHECKER_NAMES.filter((check) => {
-    const { functions, importedFunctions = [] } = checkersByName[check];
-    if (typeof functions !== 'object' || (hasKeys && KEYLESS_CHECKS.includes(check))) return false;
+    const { functions, importedFunctions = [], traits } = checkersByName[check];
+    if (typeof functions !== 'object' || (hasKeys && traits.keyedAlternative !== undefined)) return false;
     if (check === 'transactions') return profile.transactions !== 'none' && !profile.hasOtherSteps;
     // These accept both registers and sets, so they would not settle what the history is.
     if (isGuarantee(check)) return false;
-    if (check === 'watch' && !names.includes('open')) return false;
-    if (check.startsWith('acked-queue') && !names.includes('receive')) return false;
-    if (check === 'lease' && !names.includes('renew')) return false;
-    if (check === 'logs' && !names.includes('send') && !names.includes('assign')) return false;
+    if (traits.distinctiveFunctions?.some((f) => names.includes(f)) === false) return false;
     return (
       fitsReads(check) &&
       names.every((f) => matchingFunction(f, [...functions, ...importedFunctions]) !== undefined)

@@ -2,7 +2,7 @@
  * Validates the plan's checks against the workload's operations and model and the system's invariants. A check that
  * does not apply would make every run `unknown`.
  */
-import { checkersByName, unsupportedFunctions } from '../../../checkers/catalogue.ts';
+import { checksWith, checkersByName, unsupportedFunctions } from '../../../checkers/catalogue.ts';
 import type { SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import { formatAlternatives, ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
 import { offersCopies, operationsInvokedBy } from '../catalogue/offered.ts';
@@ -59,19 +59,13 @@ export function validateChecksField(
   });
 }
 
-/** The fields that configure checks, each with those checks. */
-const CHECK_OPTIONS = {
-  durableAfter: ['set', 'set-full'],
-  delivery: ['watch'],
-  guard: ['lease'],
-  staleness: ['regular-register', 'regular-set'],
-};
-
 /** Rejects fields that no check would use. */
 export function checkOptionsOfChecks(data: unknown, workload: WorkloadEntry | undefined): Diagnostic[] {
   const checks = ownProperty(data, 'checks') ?? workload?.checks;
   if (!Array.isArray(checks)) return [];
-  return Object.entries(CHECK_OPTIONS).flatMap(([field, users]): Diagnostic[] => {
+  const fields = new Set(SELECTABLE_CHECKS.flatMap((check) => checkersByName[check].traits.fields ?? []));
+  return [...fields].flatMap((field): Diagnostic[] => {
+    const users = checksWith((traits) => traits.fields?.includes(field));
     if (ownProperty(data, field) === undefined || users.some((check) => checks.includes(check))) return [];
     const message = `${inBackticks(field)} applies only to the check${users.length > 1 ? 's' : ''} ${users.map(inBackticks).join(' and ')}`;
     const hint =

@@ -2,6 +2,7 @@
 import chalk from 'chalk';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { traitsOfCheck } from '../../../checkers/catalogue.ts';
 import { formatPath, formatPathArgument } from '../../../platform/text/paths.ts';
 import { caveatsOf } from '../../../checkers/caveats.ts';
 import { detailsOf, violationDetailsOf } from '../../../checkers/details.ts';
@@ -54,12 +55,9 @@ const MAX_CAUSES = 5;
 const FIRST_PLAN = 'raft-kv';
 const FIRST_VIOLATION = 'faultline run bugs/raft-kv/stale-read --host sim --seed 1';
 
-/** Checks that every run gets. The short output lists them only if they did not pass. */
-const ROUTINE_CHECKS = ['recovery', 'nodes', 'faults', 'availability', 'stats'];
-
 /** How long a service's run has waited is a limit of its verdict. */
 const isRoutine = (check: CheckResult): boolean =>
-  ROUTINE_CHECKS.includes(check.checker) && detailsOf([check], 'recovery')?.waited === undefined;
+  traitsOfCheck(check.checker).routine !== undefined && detailsOf([check], 'recovery')?.waited === undefined;
 
 export interface VerdictFormat {
   /** Adds the measurement tables, every check and every reproduction command. */
@@ -301,8 +299,7 @@ export function formatCheckResults(
 
 /** The anomalies of a crash or stall each have their own cause, which the check's summary has no room for. */
 function summariesOf({ checker, summary, anomalies }: CheckResult): readonly string[] {
-  const hasCauses =
-    anomalies !== undefined && ['nodes', 'log-pattern', 'assertions', 'recovery'].includes(checker);
+  const hasCauses = anomalies !== undefined && traitsOfCheck(checker).reports !== undefined;
   if (!hasCauses || (anomalies.length === 1 && summary.startsWith(anomalies[0]!.summary))) return [summary];
   return anomalies.slice(0, MAX_CAUSES).map((anomaly) => anomaly.summary);
 }

@@ -1,6 +1,7 @@
 /** Explains a violation found by a check that lists the breaches of its rules. */
-import type { RuleViolation } from '../../../../checkers/breaches.ts';
-import { detailsOf, worstObjectOf } from '../../../../checkers/details.ts';
+import { entryOfCheck } from '../../../../checkers/catalogue.ts';
+import type { BreachDetails, RuleViolation } from '../../../../checkers/breaches.ts';
+import type { ObjectsDetails } from '../../../../checkers/objects/objects.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import type { ObservedOperation } from '../operation.ts';
 import { formatCompletionTime, formatInvocationTime } from '../phrases.ts';
@@ -40,8 +41,6 @@ const RULE_TEXTS: { readonly [kind: string]: string } = {
 
 const STALENESS_RULE = 'A read may miss an acknowledged write only for as long as `staleness` allows.';
 
-const PER_KEY_CHECKS = ['regular-register', 'regular-set', 'acked-queue', 'acked-queue-strict'] as const;
-
 const OUTCOME_PHRASES = {
   ok: 'was answered',
   refused: 'failed',
@@ -51,6 +50,7 @@ const OUTCOME_PHRASES = {
 
 export function ruleViolationExplainer(check: CheckResult): ViolationExplainer {
   const { kind, what, ops, age } = firstBreachOf(check);
+  const requirement = `The check \`${check.checker}\` requires: ${entryOfCheck(check.checker)?.summary}.`;
   return {
     retain: (operation) => (ops.includes(operation.op) ? operation : undefined),
     explain: (citedOperations) => ({
@@ -58,7 +58,7 @@ export function ruleViolationExplainer(check: CheckResult): ViolationExplainer {
       sentences: [
         `${/^h\d/.test(what) ? what : capitalize(what)}.`,
         ...citedOperations.map(describeWithOrigin),
-        age === undefined ? RULE_TEXTS[kind]! : STALENESS_RULE,
+        age === undefined ? (RULE_TEXTS[kind] ?? requirement) : STALENESS_RULE,
       ],
       citedOperations,
       isLoss: kind === 'lost element' || kind === 'lost message',
@@ -66,9 +66,9 @@ export function ruleViolationExplainer(check: CheckResult): ViolationExplainer {
   };
 }
 
-function firstBreachOf(check: CheckResult): RuleViolation {
-  const ofKey = PER_KEY_CHECKS.flatMap((name) => worstObjectOf([check], name)?.details ?? [])[0];
-  return (ofKey ?? detailsOf([check], 'watch') ?? detailsOf([check], 'lease'))!.breaches.first[0]!;
+function firstBreachOf({ details }: CheckResult): RuleViolation {
+  const all = details as BreachDetails | ObjectsDetails<BreachDetails>;
+  return ('objects' in all ? all.objects[0]!.details! : all).breaches.first[0]!;
 }
 
 function describeWithOrigin(operation: ObservedOperation): string {

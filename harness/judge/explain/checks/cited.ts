@@ -1,5 +1,5 @@
 /** Explains a violation by the rule that it breaks and by the operations that the checker's result cites. */
-import { checkersByName, type CheckerName } from '../../../../checkers/catalogue.ts';
+import { entryOfCheck, traitsOfCheck } from '../../../../checkers/catalogue.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import { isList, getOwnProperty } from '../../../../history/json.ts';
 import type { Json } from '../../../../history/op.ts';
@@ -7,30 +7,11 @@ import { capitalize, outcomeSentence, type ViolationExplainer } from './topic.ts
 
 const MAX_CITED_OPS = 6;
 
-/** The name of a violation that has no more specific explanation. */
-export const GENERAL_PATTERNS: { readonly [checker: string]: string } = {
-  linearizable: 'no order explains it',
-  sequential: 'no order explains it',
-  answers: 'malformed answer',
-  draws: 'wrong token',
-  logs: 'inconsistent log',
-  'gfs-regions': 'impossible read',
-  'record-append': 'misplaced record',
-  'mapreduce-output': 'wrong output',
-  invariants: 'broken invariant',
-  'log-pattern': 'forbidden log line',
-  assertions: 'failed assertion',
-  recovery: 'stuck',
-  nodes: 'crash',
-  goals: 'missed goal',
-};
-
 export function citedOperationsExplainer(check: CheckResult): ViolationExplainer {
   const { checker, summary } = check;
   const citedIndices = new Set([...indicesInText(summary), ...indicesInDetails(check)]);
-  const rule = Object.hasOwn(checkersByName, checker)
-    ? checkersByName[checker as CheckerName].summary
-    : undefined;
+  const rule = entryOfCheck(checker)?.summary;
+  const { proof, generalPattern } = traitsOfCheck(checker);
   return {
     retain: (operation, completion = -1) =>
       citedIndices.has(operation.op) || citedIndices.has(completion) ? operation : undefined,
@@ -38,8 +19,8 @@ export function citedOperationsExplainer(check: CheckResult): ViolationExplainer
       const citedOperations = operations.slice(-MAX_CITED_OPS);
       return {
         pattern:
-          (['recovery', 'linearizable'].includes(checker) ? check.anomalies?.[0]?.kind : undefined) ??
-          GENERAL_PATTERNS[checker] ??
+          (proof === 'stall' || proof === 'counterexample' ? check.anomalies?.[0]?.kind : undefined) ??
+          generalPattern ??
           `${checker} violation`,
         sentences: [
           ...(rule === undefined ? [] : [`The check \`${checker}\` requires: ${rule}.`]),

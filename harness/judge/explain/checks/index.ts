@@ -1,4 +1,6 @@
 /** Explains the violation of any checker that has no counterexample of linearizability. */
+import type { ProofForm } from '../../../../checkers/traits.ts';
+import { traitsOfCheck } from '../../../../checkers/catalogue.ts';
 import { faultSentences, type ProofSpan } from '../../../../checkers/run/fault-sentences.ts';
 import { FaultLog } from '../../../../checkers/run/faults.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
@@ -21,37 +23,31 @@ import { stallExplainer, unservingExplainer } from './stalls.ts';
 import type { CheckExplanation, ViolationExplainer } from './topic.ts';
 import { settledStateExplainer, unappliedWriteExplainer } from './settling.ts';
 import type { Waited } from '../../../../checkers/run/waited.ts';
-import { byGuarantee } from '../../../../checkers/sessions/guarantees.ts';
 import { sessionExplainer } from './sessions.ts';
 
 type ExplainerFactory = (check: CheckResult) => ViolationExplainer;
 
-const EXPLAINER_BY_CHECKER: { readonly [checker: string]: ExplainerFactory | readonly ExplainerFactory[] } = {
-  set: setExplainer,
-  'set-full': setExplainer,
-  'total-queue': queueExplainer,
-  durability: lostAppends,
-  bank: bankExplainer,
-  counter: counterExplainer,
-  'final-sum': finalSumExplainer,
-  ticks: ticksCheckExplainer,
-  'unique-ids': uniqueIdsExplainer,
-  echo: echoExplainer,
-  sequential: sequentialExplainer,
-  ...byGuarantee(() => sessionExplainer),
-  draws: drawsCheckExplainer,
-  watch: ruleViolationExplainer,
-  lease: ruleViolationExplainer,
-  'regular-register': ruleViolationExplainer,
-  'regular-set': ruleViolationExplainer,
-  'acked-queue': ruleViolationExplainer,
-  'acked-queue-strict': ruleViolationExplainer,
-  invariants: invariantsExplainer,
-  'settled-state': settledStateExplainer,
-  recovery: [unappliedWriteExplainer, catchUpExplainer, calmExplainer, unservingExplainer, stallExplainer],
-  nodes: crashExplainer,
-  replicas: replicasExplainer,
-};
+const EXPLAINER_BY_PROOF: { readonly [Form in ProofForm]?: ExplainerFactory | readonly ExplainerFactory[] } =
+  {
+    breaches: ruleViolationExplainer,
+    elements: (check) =>
+      (traitsOfCheck(check.checker).object === 'queue' ? queueExplainer : setExplainer)(check),
+    conflict: sequentialExplainer,
+    sessions: sessionExplainer,
+    'lost appends': lostAppends,
+    'wrong total': bankExplainer,
+    bounds: counterExplainer,
+    'wrong sums': finalSumExplainer,
+    'earlier time': ticksCheckExplainer,
+    'repeated id': uniqueIdsExplainer,
+    'wrong echo': echoExplainer,
+    'wrong token': drawsCheckExplainer,
+    statuses: invariantsExplainer,
+    rows: settledStateExplainer,
+    differences: replicasExplainer,
+    stall: [unappliedWriteExplainer, catchUpExplainer, calmExplainer, unservingExplainer, stallExplainer],
+    exits: crashExplainer,
+  };
 
 /** A read can show these long after the fault, and on any node. */
 const LASTING_PATTERNS = ['impossible count', 'duplicate element'];
@@ -72,7 +68,8 @@ export class CheckExplainer {
   waitedForLoss: Waited | undefined;
 
   constructor(check: CheckResult) {
-    const specific = EXPLAINER_BY_CHECKER[check.checker] ?? [];
+    const { proof } = traitsOfCheck(check.checker);
+    const specific = (proof && EXPLAINER_BY_PROOF[proof]) ?? [];
     this.#explainers = [specific, citedOperationsExplainer].flat().map((create) => ({
       topic: create(check),
       operations: [],

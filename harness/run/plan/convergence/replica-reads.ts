@@ -6,6 +6,7 @@
  * copies differed before, if its error suggests damage, or if it has returned no key and its error does not say that the key is elsewhere.
  * A node with damaged data or a failed disk may refuse every read.
  */
+import { traitsOfCheck } from '../../../../checkers/catalogue.ts';
 import { identityKey } from '../../../../checkers/identity.ts';
 import { hasData } from '../../../../checkers/run/reads.ts';
 import type { ReplicaDifference, ReplicaReport } from '../../../../checkers/run/replicas.ts';
@@ -35,10 +36,11 @@ const DAMAGED = /^status 500\b|corrupt|checksum|internal.error|i\/o error|\bEIO\
 const MAX_REPORTED_KEYS = 10;
 
 const SET_WORKLOADS = ['set', 'g-set', 'broadcast'];
-const SET_CHECKS = ['set', 'set-full', 'everywhere'];
 
 export function readsSets({ workload, checks }: Plan): boolean {
-  return SET_WORKLOADS.includes(workload.name) || checks.some((check) => SET_CHECKS.includes(check));
+  return (
+    SET_WORKLOADS.includes(workload.name) || checks.some((check) => traitsOfCheck(check).object === 'set')
+  );
 }
 
 export class ReplicaReads {

@@ -2,6 +2,7 @@
  * Asks what the judged steps have left open, after everything else. One success stands there for all nodes, keys and functions.
  * These steps record no operations and add only caveats, so the checks of data see the same history.
  */
+import { traitsOfCheck } from '../../../../checkers/catalogue.ts';
 import { caveatEntry, type Caveat } from '../../../../checkers/caveats.ts';
 import { SETTLE_MS } from '../../../../checkers/run/fault-excuses.ts';
 import { isSystemPath } from '../../../hosts/system-path.ts';
@@ -17,8 +18,6 @@ import type { Questions } from '../convergence/questions.ts';
 import { areAllUp, untilAborted, type FinalPhase } from './final-context.ts';
 import { offersOf, runsServers } from './final-steps.ts';
 
-/** These checks let the nodes disagree for ever about a write of unknown outcome, or compare the nodes themselves. */
-const CHECKS_OF_OWN_AGREEMENT = ['regular-register', 'regular-set', 'everywhere', 'final-sum'];
 /** Their operations belong to one connection, or may wait for another client. */
 const STATEFUL_WORKLOADS = ['watch', 'lease', 'acked-queue'];
 
@@ -64,6 +63,6 @@ function mustAgree(plan: Plan, phase: FinalPhase): boolean {
   return (
     offersOf(plan, phase).copies === 'none' &&
     !isSystemPath(plan.workload.name) &&
-    !plan.checks.some((check) => CHECKS_OF_OWN_AGREEMENT.includes(check))
+    !plan.checks.some((check) => traitsOfCheck(check).decidesAgreement)
   );
 }

@@ -2,6 +2,7 @@
  * Performs the steps that end a run, after all faults were healed; `final-steps.ts` lists them. A step records its result in the
  * history, or a caveat that says why it has none.
  */
+import { traitsOfCheck } from '../../../../checkers/catalogue.ts';
 import { caveatEntry } from '../../../../checkers/caveats.ts';
 import type { UnservingReport } from '../../../../checkers/run/unserving.ts';
 import type { Entry } from '../../../../history/recorder.ts';
@@ -35,7 +36,6 @@ import {
 } from './final-write.ts';
 import { backlogLimits, extraReadRounds, REDELIVERY_MS, retryLimit } from './final-limits.ts';
 import { excusesStall, SETTLE_MS } from '../../../../checkers/run/fault-excuses.ts';
-import { BACKLOG_CHECKS } from '../../../../checkers/run/waited.ts';
 import { awaitSettledState, type StateRules } from './settled-state.ts';
 import { stateRulesOf } from '../../../plan/system/fields/invariant-fields.ts';
 import { ownProperty } from '../../../plan/fields/diagnostic.ts';
@@ -171,7 +171,9 @@ async function read(ending: Ending): Promise<void> {
   const { plan, load, history, timeline, signal, limit, hasGivenUp } = ending;
   const settle = hasGivenUp ? 0 : (plan.settle ?? SETTLE_MS);
   const awaitsBacklog =
-    !hasGivenUp && plan.checks.some((check) => BACKLOG_CHECKS.includes(check)) && runsServers(plan);
+    !hasGivenUp &&
+    plan.checks.some((check) => (traitsOfCheck(check).awaits ?? 'rules') !== 'rules') &&
+    runsServers(plan);
   const { after, times } = extraReadRounds(plan);
 
   for (let round = 0; round <= times && ending.unanswered.length === 0; round++) {

@@ -1,4 +1,5 @@
 /** Decides what the final reads wait for, so that a lag shorter than `settle` is not reported as a loss. */
+import { traitsOfCheck } from '../../../../checkers/catalogue.ts';
 import { isRealTime } from '../../../../checkers/transactions/levels.ts';
 import { withAppendVisibilityWait } from '../../../../workloads/awaited-appends.ts';
 import { withQueueDeliveryWait, withSetVisibilityWait } from '../../../../workloads/awaited-elements.ts';
@@ -9,15 +10,16 @@ import type { Plan } from '../../../plan/index.ts';
 
 export function withSettlingFinalReads(generator: Generator, plan: Plan): Generator {
   const { checks, isolation = 'strict-serializable' } = plan;
+  const awaited = checks.map((check) => traitsOfCheck(check).awaits);
   // At a real-time isolation level, a missing append is already a violation.
-  if (checks.includes('durability') && !(checks.includes('transactions') && isRealTime(isolation)))
+  if (awaited.includes('appends') && !(checks.includes('transactions') && isRealTime(isolation)))
     return withAppendVisibilityWait(generator);
   // The built-in systems do not lag, and their simulations must reproduce the histories of earlier releases.
   const isBuiltInSimulation = isSimulator(plan.host) && !simulatesOwnCode(plan);
   if (isBuiltInSimulation || generator.isSettled !== undefined || checks.includes('linearizable'))
     return generator;
-  if (checks.includes('set') || checks.includes('set-full')) return withSetVisibilityWait(generator);
-  return checks.includes('total-queue') ? withQueueDeliveryWait(generator) : generator;
+  if (awaited.includes('elements')) return withSetVisibilityWait(generator);
+  return awaited.includes('deliveries') ? withQueueDeliveryWait(generator) : generator;
 }
 
 export function withoutFinalReads(generator: Generator): Generator {

@@ -1,5 +1,5 @@
 /** Decides which steps end a run. `final-phase.ts` performs them. */
-import { checkersByName } from '../../../../checkers/catalogue.ts';
+import { traitsOfCheck, checkersByName } from '../../../../checkers/catalogue.ts';
 import { SETTLE_MS } from '../../../../checkers/run/fault-excuses.ts';
 import { resolveExecutionMode } from '../../../hosts/execution.ts';
 import { hosts } from '../../../hosts/registry.ts';
@@ -71,14 +71,6 @@ export function finalSteps(offers: Offers): readonly FinalStep[] {
   ];
 }
 
-/** The checks that can judge the final write to a set, and the reads after it. Others compare replicas, which may lag. */
-const CHECKS_OF_LATE_WRITES: readonly string[] = [
-  'set',
-  'set-full',
-  'linearizable',
-  'sequential',
-  'regular-set',
-];
 /** The workloads in which work that is done twice shows, and whose final reads can be repeated. */
 const WORKLOADS_OF_REPEATED_WORK: readonly string[] = [
   'set',
@@ -87,15 +79,6 @@ const WORKLOADS_OF_REPEATED_WORK: readonly string[] = [
   'g-counter',
   'pn-counter',
   'queue',
-];
-/** A user's workload says what it is by its checks. */
-const CHECKS_OF_REPEATED_WORK: readonly string[] = [
-  'set',
-  'set-full',
-  'counter',
-  'final-sum',
-  'total-queue',
-  'settled-state',
 ];
 
 export function offersOf(
@@ -106,9 +89,9 @@ export function offersOf(
   const hasLocalReads = system.operations.includes('local');
   const waitsItself = writes.generator.isSettled !== undefined && system.readsOwnCopies !== true;
   const isServer = runsServers(plan);
-  const isSet = isServer && (checks.includes('set') || checks.includes('set-full'));
+  const isSet = isServer && checks.some((check) => traitsOfCheck(check).awaits === 'elements');
   const dataChecks = checks.filter((check) => checkersByName[check].functions !== 'any');
-  const judgesWrite = isSet && dataChecks.every((check) => CHECKS_OF_LATE_WRITES.includes(check));
+  const judgesWrite = isSet && dataChecks.every((check) => traitsOfCheck(check).judgesLateWrites);
   const hasCopies = hasLocalReads || (!isServer && checks.includes('replicas'));
 
   return {
@@ -132,7 +115,7 @@ export function lateWorkOf(plan: Plan): Offers['lateWork'] {
   const { checks, system, schedule, nemesis, settle = SETTLE_MS } = plan;
   const showsRepeats =
     WORKLOADS_OF_REPEATED_WORK.includes(plan.workload.name) ||
-    checks.some((check) => CHECKS_OF_REPEATED_WORK.includes(check));
+    checks.some((check) => traitsOfCheck(check).showsRepeatedWork);
   if (!isUsersSystem(plan) || !showsRepeats || (schedule ?? nemesis).length === 0) return 'none';
   return resolveExecutionMode(plan).isVirtual && (system.nodes === 1 || settle > SETTLE_MS)
     ? 'awaited'

@@ -1,4 +1,5 @@
 /** The dashboard panel that shows the progress of the online checkers. */
+import { traitsOfCheck } from '../../../../checkers/catalogue.ts';
 import { formatWithCommas, plural } from '../../../../platform/text/text.ts';
 import { span, type Line } from '../spans.ts';
 import type { DashboardState } from './state.ts';
@@ -39,7 +40,7 @@ export function checkLines(picture: DashboardState): readonly Line[] {
   const lines = (plan?.checks ?? []).map((check): Line => {
     const isWatchedNow =
       !(isProgram && check === 'invariants') &&
-      ONLINE_CHECKS.includes(check) &&
+      traitsOfCheck(check).isWatched &&
       onlineProgress !== undefined &&
       picture.onlineCheckError === undefined;
     const text = isWatchedNow
@@ -67,8 +68,6 @@ export function checkLines(picture: DashboardState): readonly Line[] {
   ];
 }
 
-const ONLINE_CHECKS: readonly string[] = ['linearizable', 'invariants'];
-
 function hasOnlineCheck(checks: readonly string[] = []): boolean {
-  return checks.some((check) => ONLINE_CHECKS.includes(check));
+  return checks.some((check) => traitsOfCheck(check).isWatched);
 }
