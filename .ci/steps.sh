@@ -190,6 +190,7 @@ shared=$PWD/../shared
 step gate waits release 'what worked in earlier releases still works' bash "$shared/release/try.sh"
 step all computes upgrades 'unusual inputs of earlier releases still work' bash "$shared/upgrades/try.sh"
 step all computes cases 'JavaScript systems and histories with known answers' cases
+step all computes requests "web services with and without a race" bash -c 'bash "$0/try.sh" && bash "$0/try.sh" "$0/twins"' "$shared/reference"
 step all waits maelstrom "a correct and a wrong node for each of Maelstrom's workloads" maelstrom
 step all computes races 'races between threads are found, and not in the corrected programs' races
 step all computes inputs 'histories as people bring them' bash "$shared/inputs/try.sh"

@@ -43,10 +43,11 @@ const SYSTEM_PROJECT: StarterProject = {
 const SERVICE_PROJECT: StarterProject = {
   template: 'service',
   formatInstructions: (folder) => [
-    `created ${folder}: an order service in TypeScript on PostgreSQL, with one bug and a test plan`,
+    `created ${folder}: two services in TypeScript on PostgreSQL, each with one bug and a test plan`,
     '',
     `  cd ${folder} && npm install`,
-    '  faultline explore plan.yaml       # finds and explains the bug',
+    '  faultline run races.yaml --host lockstep    # finds a race from a list of requests',
+    '  faultline explore plan.yaml                 # finds a bug that needs a fault',
     '',
     `It needs PostgreSQL's server and Node.js 22.18 or later. See ${folder}/README.md to test your own service.`,
   ],
