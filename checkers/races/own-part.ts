@@ -9,8 +9,8 @@ import type { Reply, Scenario, Trial } from './trials.ts';
 import { instantOf, isDurationName, isText, segmentsOf } from './values.ts';
 
 /** The members of an entry of a *map*: an object whose keys are generated, and which is therefore compared as a list. */
-export const MAP_KEY = '(key)';
-export const MAP_VALUE = '*';
+const MAP_KEY = '(key)';
+const MAP_VALUE = '*';
 
 const OWN = '{fresh}';
 const OTHER = '{other}';

@@ -28,7 +28,7 @@ interface Rule {
 
 const isRefusal = (status: number | string): boolean => Number(status) >= 400;
 
-export const RULES = {
+const RULES = {
   'list order': { text: 'the items of a list were in another order', isRoutine: true },
   'racing body': {
     text: 'a racing write returned other numbers, or other values of fields that a read also returns',
