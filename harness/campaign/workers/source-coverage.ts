@@ -33,6 +33,8 @@ export class SourceCoverage {
 
   /** The scripts that the loader has compiled for those files. */
   readonly #scriptIds = new Set<string>();
+  /** The blocks of each file that this thread has not run. */
+  readonly #unentered = new Map<string, Set<number>>();
   readonly #hasStatements: boolean;
 
   private constructor(ownFiles: () => readonly string[], hasStatements: boolean) {
@@ -60,10 +62,14 @@ export class SourceCoverage {
 
   /** Returns what has run since the previous call. A file has its map the first time. */
   async take(): Promise<SavedCode> {
+    const own = this.#ownFiles();
+    if (!this.#hasStatements && own.every((file) => this.#unentered.get(file)?.size === 0)) return [];
+
     const { result: scripts } = await this.#session.post('Profiler.takePreciseCoverage');
     const files: SavedCode = [];
-    for (const file of this.#ownFiles()) {
+    for (const file of own) {
       const code = compiledTextOf(file);
+      if (!this.#unentered.has(file)) this.#unentered.set(file, new Set());
       if (code === undefined || (!this.#hasStatements && !isWrittenByUser(file, code))) continue;
       const isNew = !this.#programs.has(file);
       const script = this.#findScript(scripts, file, code);
@@ -77,6 +83,8 @@ export class SourceCoverage {
       const counts = [...Object.values(covered.f), ...Object.values(covered.s)];
       const path = relative(process.cwd(), file);
       const blocks = counts.flatMap((count, block) => (count > 0 ? block : []));
+      if (isNew) this.#unentered.set(file, new Set(counts.keys()));
+      for (const block of blocks) this.#unentered.get(file)!.delete(block);
       // Without a time for each function, none can be ranked as code for faults.
       files.push({
         id: path,

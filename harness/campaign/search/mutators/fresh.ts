@@ -1,5 +1,6 @@
 /** Draws a plan without a parent, so that no region of the space is neglected. */
 import { subSeed } from '../../../../nemesis/random.ts';
+import { isSimulator } from '../../../hosts/registry.ts';
 import type { Plan } from '../../../plan/index.ts';
 import type { SearchSpace } from '../../space/space.ts';
 import { freshCandidate, type Candidate } from '../../strategy.ts';
@@ -40,8 +41,18 @@ export class FreshMutator implements Mutator {
   propose(request: ProposalRequest): Proposal {
     const { space, seed, source } = request;
     if (!space.isProgram) return { candidate: freshCandidate(space, seed, source) };
-    const candidates = this.#leastUsedDraws(request).map((draw) => freshCandidate(space, seed, draw.source));
-    const best = candidates.reduce((a, b) => (this.#noveltyScore(b) > this.#noveltyScore(a) ? b : a));
+    // Validating all draws would cost a simulation a fifth of its time.
+    const { whyInvalid: _, ...unvalidated } = space;
+    const drawnFrom = isSimulator(space.base.host) ? unvalidated : space;
+    const draws = this.#leastUsedDraws(request).map((draw) => ({
+      ...draw,
+      candidate: freshCandidate(drawnFrom, seed, draw.source),
+    }));
+    const chosen = draws.reduce((a, b) =>
+      this.#noveltyScore(b.candidate) > this.#noveltyScore(a.candidate) ? b : a,
+    );
+    const best = drawnFrom === space ? chosen.candidate : freshCandidate(space, seed, chosen.source);
+
     const onChosen = (): void => {
       for (const setting of candidateSettingKeys(best)) this.#seenSettingKeys.add(setting);
       this.#variants.add(best.space.variants ?? []);
