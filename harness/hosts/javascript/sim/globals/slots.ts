@@ -119,7 +119,8 @@ export function watchSettings(settings: Record<string, { get(): unknown; set(val
     getOwnPropertyDescriptor: (_, name: string) => describe(settings[name]!.get()),
     defineProperty: (_, name: string, { value }) => (settings[name]!.set(value as never), true),
   });
-  watchModule(view, 'settings');
+  // No variable has this name, so no assignment can ask for another key.
+  watchModule(view, 'Node.js');
 }
 
 export function watchInstance(instance: object, name: string): void {

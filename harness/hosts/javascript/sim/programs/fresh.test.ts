@@ -11,6 +11,7 @@ import crypto from 'node:crypto';
 import diagnostics from 'node:diagnostics_channel';
 import http from 'node:http';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
+const settings = {}; settings.port = 8080;
 const mark = (owner, key) => { const was = owner[key]; owner[key] = Object.assign(function (...args) { return was.apply(this, args); }, { pid: process.pid }); };`;
 
 /** Two nodes, of which only the first serves, and which both crash. */
