@@ -1,5 +1,5 @@
 # The steps of .ci/run, which sources this file. Steps of each kind start in the order given here.
-PACKAGES=(git iproute2 procps util-linux python3 nftables chromium etcd-server redis-server redis-sentinel postgresql-15 openssl
+PACKAGES=(git jq iproute2 procps util-linux python3 nftables chromium etcd-server redis-server redis-sentinel postgresql-15 openssl
   docker.io busybox-static socat openssh-server curl gcc g++ make rustc cargo default-jdk-headless sqlite3 libsqlite3-dev gdb elfutils lcov
   gcc-aarch64-linux-gnu g++-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-arm cpio e2fsprogs xz-utils)
 # Only some deep tests need these, and are skipped without them.

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
+import { statementName } from './request-names.ts';
 import { matchesEarlyName, matchesRequest, requestName } from './sends.ts';
 
 test.each([
@@ -53,6 +54,15 @@ test('the length of a statement never changes its name', () => {
   );
   expect(new Set(names)).toEqual(new Set(['INSERT orders']));
 });
+
+test.each([
+  ['SELECT n FROM stock WHERE id = 1 FOR UPDATE', 'SELECT stock FOR UPDATE'],
+  ["SELECT 'from x for update' FROM stock", 'SELECT stock'],
+  ['SELECT 1', 'SELECT'],
+  ['UPDATE stock SET n = 1 FROM other', 'UPDATE stock'],
+])('the statement %j is shown as %s', (text, name) =>
+  expect(statementName(Buffer.from(`Q\0\0\0\x0b${text}\0`))).toBe(name),
+);
 
 test('encrypted requests have no name', () => {
   const names = Array.from({ length: 500 }, (_, nth) =>

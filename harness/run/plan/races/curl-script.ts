@@ -164,11 +164,12 @@ class CurlScript {
 
   #loginArguments(): readonly string[] {
     const { login } = this.#system;
-    const variable = (name: string): string => this.#templates.require(name, `the ${name} of the login`);
+    const variable = (name: string): string =>
+      this.#templates.require(`login_${name}`, `the ${name} of the login`);
     if (login === undefined) return [];
-    if (login.token === undefined) return [`-u ${variable('login_user')}:${variable('login_password')}`];
+    if (login.token === undefined) return [`-u ${variable('user')}:${variable('password')}`];
     return [
-      `-H ${quote(login.header === undefined ? 'authorization: Bearer ' : `${login.header}: `)}${variable('login_token')}`,
+      `-H ${quote(login.header === undefined ? 'authorization: Bearer ' : `${login.header}: `)}${variable('token')}`,
     ];
   }
 

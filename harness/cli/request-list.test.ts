@@ -1,0 +1,167 @@
+/**
+ * A list of requests with the commands, on a simulated server and on one that is running.
+ *
+ * @module-tag deep
+ */
+import { once } from 'node:events';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer, type IncomingMessage } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { execa } from 'execa';
+import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { temporaryFolder } from '../../testing/temporary-folder.ts';
+import { canRun } from '../diagnose/debug/testing/project.ts';
+import { faultlineIn } from './testing/in-process.ts';
+
+const SERVER = `import { createServer } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
+const events = [];
+createServer(async ({ method, url }, response) => {
+  const guests = events[url.split('/')[2]];
+  if (method === 'GET') return response.end(JSON.stringify(guests));
+  if (!guests) return response.end(JSON.stringify({ id: events.push([]) - 1 }));
+  if (guests.length > 0) return response.writeHead(409).end();
+  await sleep(20);
+  guests.push('guest');
+  response.writeHead(201).end();
+}).listen(8080);
+`;
+
+const PLAN = `system: { command: node server.mjs, client: { http: 8080 } }
+host: sim
+seed: 1
+workload:
+  requests:
+    - { do: POST /events, take: { event: json.id } }
+    - { do: 'POST /events/{event}' }
+    - { do: 'GET /events/{event}' }
+`;
+
+function project(server: string, plan: string): string {
+  const folder = temporaryFolder('request-list');
+  writeFileSync(join(folder, 'server.mjs'), server);
+  writeFileSync(join(folder, 'plan.yaml'), plan);
+  return folder;
+}
+
+describe('a simulated server that sells a seat twice', () => {
+  const folder = project(SERVER, PLAN);
+  let shown: string;
+  beforeAll(async () => {
+    const run = await faultlineIn(folder, 'run', 'plan.yaml', '--reporter', 'junit=junit.xml');
+    expect(run.exitCode, run.stderr).toBe(1);
+    shown = run.stdout;
+  });
+
+  test('is shown with its interleaved lines, also in JUnit', () => {
+    expect(shown).toMatch(/B POST \/events\/\{event\} +201 +409/);
+    expect(shown.match(/server\.mjs:\S+/g)!.map((lines) => /\b10\b/.test(lines))).toEqual([
+      false,
+      false,
+      true,
+      true,
+    ]);
+    expect(readFileSync(join(folder, 'junit.xml'), 'utf8')).toMatch(/<failure[^]*201 +409/);
+  });
+
+  test('has the same verdict in check and replay', async () => {
+    expect(await faultlineIn(folder, 'check', 'results/latest')).toMatchObject({ exitCode: 1 });
+    expect((await faultlineIn(folder, 'replay', 'results/latest')).stdout).toContain('identical');
+  });
+
+  test('is shrunk to the requests that it needs', async () => {
+    const { stdout } = await faultlineIn(folder, 'shrink', 'results/latest');
+    expect(stdout).toContain('201       409');
+    expect(stdout).not.toContain('GET /events');
+  });
+
+  test('can be a known finding', async () => {
+    writeFileSync(join(folder, 'known.yaml'), "- signature: 'races: POST /events/{event} twice'");
+    const options = ['--seeds', '1', '--jobs', '1', '--known', 'known.yaml'];
+    const { exitCode, stdout } = await faultlineIn(folder, 'explore', 'plan.yaml', ...options);
+    expect(stdout).toContain('1 known');
+    expect(exitCode).toBe(0);
+  });
+});
+
+test('the server passes if it takes the seat before it waits', async () => {
+  const fixed = SERVER.replace(/( {2}await sleep.*\n)(.*\n)/, '$2$1');
+  expect(await faultlineIn(project(fixed, PLAN), 'run', 'plan.yaml')).toMatchObject({ exitCode: 0 });
+});
+
+test.each([
+  ['in two writes', "writeFileSync(file, 'paid'); writeFileSync(`${file}.receipt`, 'sent');", 1],
+  ['in one', "writeFileSync(`${file}.receipt`, 'sent');", 0],
+])('explore interrupts a request that saves its effect %s', async (_, save, exitCode) => {
+  const server = `import { existsSync, writeFileSync } from 'node:fs';
+    import { createServer } from 'node:http';
+    createServer(({ method, url }, response) => {
+      const file = url.slice(1);
+      if (method === 'POST') { ${save} }
+      response.end(JSON.stringify({ paid: existsSync(file), receipt: existsSync(\`\${file}.receipt\`) }));
+    }).listen(8080);`;
+  const plan = `system: { command: node server.mjs, client: { http: 8080 } }
+host: sim
+workload: { requests: [{ do: 'POST /{fresh}' }, { do: 'GET /{fresh}' }] }
+explore: { faults: [crash] }`;
+  const options = ['--seed', '1', '--seeds', '2', '--jobs', '1', '--no-shrink'];
+  const result = await faultlineIn(project(server, plan), 'explore', 'plan.yaml', ...options);
+  expect(result.exitCode, result.stdout + result.stderr).toBe(exitCode);
+});
+
+test.runIf(canRun('jq'))(
+  'a race in a running server is shown by a script that sends the same text, and no secret is stored',
+  async () => {
+    const NOTE = 'it\'s "$HOME" `id` $(id) \\n & ü';
+    const TOKEN = 'tok-4f9a1c77e2b0';
+    const SESSION = 'sess-9d81b6f3a5c2';
+    const seen = new Set<string>();
+    const taken = new Set<string>();
+    const answer = async (request: IncomingMessage): Promise<number> => {
+      const { url, headers } = request;
+      const note = new URLSearchParams(await text(request)).get('note');
+      if (url === '/login') return 200;
+
+      seen.add(JSON.stringify([headers.authorization, headers.cookie, note]));
+      if (taken.has(url!)) return 409;
+      // The window of the race.
+      await new Promise((resolve) => setTimeout(resolve, 30));
+      taken.add(url!);
+      return 201;
+    };
+    const server = createServer((request, response) => {
+      const headers = { 'set-cookie': [`session=${SESSION}; HttpOnly`, 'lang=de'] };
+      void answer(request).then((status) => response.writeHead(status, headers).end());
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    onTestFinished(() => void server.close().closeAllConnections());
+    vi.stubEnv('API_TOKEN', TOKEN);
+    onTestFinished(() => void vi.unstubAllEnvs());
+
+    const claim = { do: 'POST /names/{fresh}', headers: { cookie: '{jar}' }, form: { note: NOTE } };
+    const plan = {
+      system: {
+        at: { n1: '127.0.0.1' },
+        client: { http: (server.address() as AddressInfo).port },
+        login: { token: '${API_TOKEN}' },
+      },
+      settle: '1s',
+      workload: { requests: [{ do: 'POST /login', take: { jar: 'cookies' } }, { race: [claim, claim] }] },
+    };
+    const folder = project('', JSON.stringify(plan));
+    const run = await faultlineIn(folder, 'run', 'plan.yaml');
+    expect(run.exitCode, run.stdout + run.stderr).toBe(1);
+
+    const latest = join(folder, 'results/latest');
+    const stored = readdirSync(latest, { withFileTypes: true }).filter((entry) => entry.isFile());
+    for (const { name } of stored)
+      expect(readFileSync(join(latest, name), 'utf8'), name).not.toMatch(new RegExp(`${TOKEN}|${SESSION}`));
+    expect(await faultlineIn(folder, 'check', 'results/latest')).toMatchObject({ exitCode: 1 });
+
+    const script = await execa('sh', [join(latest, 'race-1.sh')], { env: { RACE_LOGIN_TOKEN: TOKEN } });
+    expect(script.stdout).toMatch(/^in turn +A 201 B 409\n[^]*together +[AB] 201 [AB] 201/);
+    expect([...seen]).toEqual([JSON.stringify([`Bearer ${TOKEN}`, `session=${SESSION}; lang=de`, NOTE])]);
+  },
+);
