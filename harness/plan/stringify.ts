@@ -2,7 +2,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { Document, isCollection, isMap, isSeq, visit } from 'yaml';
 import { z } from 'zod';
-import type { Goals } from '../../checkers/run/goals.ts';
 import { isSimulator } from '../hosts/registry.ts';
 import { HEALTHY_SETTINGS } from '../hosts/javascript/sim/settings.ts';
 import { systemPathFor } from '../hosts/system-path.ts';
@@ -55,14 +54,10 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     ]),
   );
   const { name, own, ops, rate, burst, operations, ...workload } = plan.workload;
-  // The key order here is the order in the output.
+  // Encoding puts the fields in the order of the schema.
   const written: SchemaValidPlan = {
-    name: plan.name,
-    ...(plan.scenarios && { scenarios: plan.scenarios }),
+    ...plainFieldsOf(plan),
     system: { ...system, bugs: [...system.bugs], options },
-    host: plan.host,
-    sim: plan.sim,
-    ...(plan.network && { network: plan.network }),
     workload: workload.requests
       ? { requests: workload.requests, rate, opTimeout: workload.opTimeout }
       : {
@@ -73,46 +68,11 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
             : { rate, ...(burst && { burst }), ops: { ...ops } }),
         },
     nemesis: plan.nemesis.map(entryToFields).map(withPlacedRelease),
-    ...(plan.schedule !== undefined && {
-      schedule: plan.schedule.map(faultToScheduleEntry).map(withPlacedRelease),
-    }),
-    ...(plan.startup && { startup: mapStartupFaults(plan.startup, entryToFields) }),
-    time: plan.time,
-    ...(plan.settle !== undefined && { settle: plan.settle }),
-    seed: plan.seed,
-    seeds: { ...plan.seeds },
-    ...(plan.branches?.[0] && { branches: [...plan.branches] }),
-    checks: [...plan.checks],
-    ...(plan.checkTimeout !== undefined && { checkTimeout: plan.checkTimeout }),
-    ...(plan.isolation !== undefined && { isolation: plan.isolation }),
-    ...(plan.calm !== undefined && { calm: plan.calm }),
-    ...(plan.calmPeriods !== undefined && { calmPeriods: [...plan.calmPeriods] }),
-    ...(plan.traceStatus !== undefined && { traceStatus: plan.traceStatus }),
-    ...(plan.fromCopy !== undefined && { fromCopy: plan.fromCopy }),
-    ...(plan.cpus !== undefined && { cpus: plan.cpus }),
-    ...(plan.date !== undefined && { date: plan.date }),
-    ...(plan.maxSteps !== undefined && { maxSteps: plan.maxSteps }),
-    ...(plan.holds !== undefined && { holds: serializeHolds(plan.holds) }),
-    ...(plan.inherit !== undefined && { inherit: [...plan.inherit] }),
-    ...(plan.unsyncedStartup !== undefined && { unsyncedStartup: plan.unsyncedStartup }),
-    ...(plan.traceSends !== undefined && { traceSends: plan.traceSends }),
-    ...(plan.traceFiles !== undefined && { traceFiles: plan.traceFiles }),
-    ...(plan.durableAfter !== undefined && { durableAfter: plan.durableAfter }),
-    ...(plan.staleness !== undefined && { staleness: plan.staleness }),
-    ...(plan.delivery !== undefined && { delivery: plan.delivery }),
-    ...(plan.guard !== undefined && { guard: plan.guard }),
-    ...(plan.logPattern !== undefined && { logPattern: plan.logPattern }),
-    require: {
-      okOps: plan.require.okOps,
-      ...(plan.require.faults && { faults: plan.require.faults }),
-      ...(plan.require.marks && { marks: [...plan.require.marks] }),
-      ...(plan.require.comparisons !== undefined && { comparisons: plan.require.comparisons }),
-      ...goalsOf(plan),
-    },
+    schedule: plan.schedule?.map(faultToScheduleEntry).map(withPlacedRelease),
+    startup: plan.startup && mapStartupFaults(plan.startup, entryToFields),
+    holds: plan.holds && serializeHolds(plan.holds),
     expect: plan.expect === 'invalid' && plan.expectedFindings ? [...plan.expectedFindings] : plan.expect,
-    ...(plan.onUnknown && { onUnknown: plan.onUnknown }),
-    onViolation: plan.onViolation,
-    ...(plan.explore && { explore: toWrittenExploration(plan.explore, durations) }),
+    explore: plan.explore && toWrittenExploration(plan.explore, durations),
   };
   const doc = new Document(z.encode(planSchema, written), { aliasDuplicateObjects: false });
   // Omit fields that have no effect. Also omit the generated `system.name` of a program that has `system.at` or
@@ -120,6 +80,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
   if (described?.at !== undefined || hasImages(described)) doc.deleteIn(['system', 'name']);
   if (layout?.kinds !== undefined) doc.deleteIn(['system', 'nodes']);
   if (Object.keys(plan.seeds).length === 0) doc.delete('seeds');
+  if (plan.branches?.length === 0) doc.delete('branches');
   if (!isSimulator(plan.host) && isDeepStrictEqual(plan.sim, HEALTHY_SETTINGS)) doc.delete('sim');
   if (plan.schedule !== undefined) doc.delete('nemesis');
   visit(doc, {
@@ -138,10 +99,8 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
   return doc.toString({ lineWidth: 0 });
 }
 
-function goalsOf({ require: { messagesPerOp, stable, availability } }: Plan): Goals {
-  return {
-    ...(messagesPerOp !== undefined && { messagesPerOp }),
-    ...(stable && { stable }),
-    ...(availability !== undefined && { availability }),
-  };
+/** Returns the fields that the schema knows. The caller replaces those whose resolved form differs. */
+function plainFieldsOf(plan: Plan): SchemaValidPlan {
+  const fields = Object.entries(plan).filter(([field]) => Object.hasOwn(planSchema.shape, field));
+  return Object.fromEntries(fields) as SchemaValidPlan;
 }

@@ -3,6 +3,7 @@
  * are in the second validation pass.
  */
 import { z } from 'zod';
+import { CHECKER_NAMES } from '../../../checkers/catalogue.ts';
 import { GUARD_KINDS } from '../../../checkers/leases/guard.ts';
 import { DELIVERY_GUARANTEES } from '../../../checkers/streams/stream.ts';
 import { REQUESTABLE_LEVELS } from '../../../checkers/transactions/levels.ts';
@@ -36,7 +37,6 @@ import { operationSchema } from './operation-fields.ts';
 import { MAX_CPUS } from '../../../tracer/index.ts';
 import { HOST_NAMES } from '../../hosts/registry.ts';
 import { customFunctionsSchema } from './own-fields.ts';
-import { SELECTABLE_CHECKS, type SeedName } from '../plan.ts';
 import { simSchema } from './sim-fields.ts';
 import { DATE_FORMS, parseStartDate } from '../fields/start-date.ts';
 import { requestListSchema } from '../requests/fields.ts';
@@ -62,7 +62,7 @@ export function isPlanName(name: string): boolean {
 
 /** A check name, or `{ transactions: LEVEL }`, which also sets the isolation level. */
 const checkEntrySchema = z.union([
-  z.enum(SELECTABLE_CHECKS),
+  z.enum(CHECKER_NAMES),
   strictObjectSchema({ transactions: z.enum(REQUESTABLE_LEVELS).describe('The required isolation level.') }),
 ]);
 
@@ -226,7 +226,7 @@ export const planSchema = strictObjectSchema({
     network: seedSchemaFor('latency and message loss on the `sim` host'),
     disks: seedSchemaFor('fsync latency and the data that survives a crash on the `sim` host'),
     nodes: seedSchemaFor('random numbers used by the nodes'),
-  } satisfies { [name in SeedName]: unknown })
+  })
     .prefault({})
     .describe('Overrides `seed` for one source of randomness while the others stay fixed.'),
   branches: branchesSchema.optional(),

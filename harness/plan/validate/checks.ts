@@ -2,11 +2,16 @@
  * Validates the plan's checks against the workload's operations and model and the system's invariants. A check that
  * does not apply would make every run `unknown`.
  */
-import { checksWith, checkersByName, unsupportedFunctions } from '../../../checkers/catalogue.ts';
+import {
+  CHECKER_NAMES,
+  checksWith,
+  checkersByName,
+  unsupportedFunctions,
+} from '../../../checkers/catalogue.ts';
 import type { SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import { formatAlternatives, ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
 import { offersCopies, operationsInvokedBy } from '../catalogue/offered.ts';
-import { SELECTABLE_CHECKS, type CheckName } from '../plan.ts';
+import type { CheckName } from '../plan.ts';
 
 export function validateChecksField(
   checks: unknown,
@@ -49,9 +54,9 @@ export function validateChecksField(
   };
   const nameOf = (check: unknown): unknown =>
     ownProperty(check, 'transactions') === undefined ? check : 'transactions';
-  const fitting = SELECTABLE_CHECKS.filter((check) => unfit(check) === undefined);
+  const fitting = CHECKER_NAMES.filter((check) => unfit(check) === undefined);
   return checks.flatMap((rawCheck: unknown, index) => {
-    const check = SELECTABLE_CHECKS.find((knownName) => knownName === nameOf(rawCheck));
+    const check = CHECKER_NAMES.find((knownName) => knownName === nameOf(rawCheck));
     const problem = check && unfit(check);
     return problem
       ? [{ path: ['checks', index], at: 'value', expected: formatAlternatives(fitting), ...problem }]
@@ -63,7 +68,7 @@ export function validateChecksField(
 export function checkOptionsOfChecks(data: unknown, workload: WorkloadEntry | undefined): Diagnostic[] {
   const checks = ownProperty(data, 'checks') ?? workload?.checks;
   if (!Array.isArray(checks)) return [];
-  const fields = new Set(SELECTABLE_CHECKS.flatMap((check) => checkersByName[check].traits.fields ?? []));
+  const fields = new Set(CHECKER_NAMES.flatMap((check) => checkersByName[check].traits.fields ?? []));
   return [...fields].flatMap((field): Diagnostic[] => {
     const users = checksWith((traits) => traits.fields?.includes(field));
     if (ownProperty(data, field) === undefined || users.some((check) => checks.includes(check))) return [];

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { tracedEnvironment, variablesMatching, type FolderAlias } from '../../../../tracer/index.ts';
 import { isSystemPath } from '../../../hosts/system-path.ts';
 import type { Plan } from '../../../plan/index.ts';
-import { inheritedVariablePatterns } from '../../../plan/schema/inherit-field.ts';
+import { inheritedVariablePatterns } from '../../../plan/inherited-variables.ts';
 import { isWithin, locateProject, describeProject, replaceFolderInPaths } from '../../../store/project.ts';
 import { readSurroundings, writeSurroundings, type Surroundings } from '../../../store/surroundings.ts';
 import { commandEnvironment } from '../../runners/variables.ts';
