@@ -3,10 +3,11 @@
  * one given, or else that of the first read. A different total means that money was created or lost, or that a read
  * saw half of a transfer.
  *
- * Functions: `transfer`, whose argument is ignored, and `read`, which returns a map of accounts to balances. A missing
+ * Functions: `transfer`, whose argument does not affect the verdict, and `read`, which returns a map of accounts to balances. A missing
  * account counts as 0. `details`: `BankDetails`.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { getOwnProperty } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { TOO_FEW_OPERATIONS, valid } from '../conclusion.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
@@ -26,6 +27,18 @@ export type BankDetails = {
   readonly first: BankRead | null;
   /** Reads with a different total, in completion order. */
   readonly errors: TruncatedList<BankRead>;
+  /** Set if there is an error. Earlier releases did not store it. */
+  readonly proof?: BankProof;
+};
+
+/** What surrounds the first error. Operations are invocation indices. */
+export type BankProof = {
+  readonly expected: number;
+  /** The read before it, which had the expected total. */
+  readonly previous: number | null;
+  /** The last transfer that overlaps it, may have taken effect, and moved the amount by which it is wrong. */
+  readonly transfer: number | null;
+  readonly last: { readonly invoked: number; readonly total: number };
 };
 
 export type BankRead = {
@@ -44,6 +57,11 @@ class BankJudge implements ObjectJudge<BankDetails> {
   #transferCount = 0;
   #readCount = 0;
   #firstRead: BankRead | undefined;
+  #lastRead: BankRead | undefined;
+  /** The read before the first error. */
+  #lastRightRead: BankRead | undefined;
+  /** By invocation: the transfers that began before the first error and did not fail. */
+  readonly #transfers = new Map<number, { readonly amount: Json | undefined; completed: number }>();
   readonly #errors: BankRead[] = [];
   readonly #total: number | undefined;
   #hasNegative = false;
@@ -57,13 +75,17 @@ class BankJudge implements ObjectJudge<BankDetails> {
     this.#total = total;
   }
 
-  onInvocation(): void {
-    // Only completions are checked.
+  onInvocation({ f, index, value }: Op): void {
+    if (f === 'transfer' && this.#errors.length === 0)
+      this.#transfers.set(index, { amount: getOwnProperty(value, 'amount'), completed: Infinity });
   }
 
   onCompletion(invocation: Op, completion: Op): void {
+    if (completion.type === 'fail') this.#transfers.delete(invocation.index);
     if (completion.type !== 'ok') return;
     if (invocation.f === 'transfer') {
+      const transfer = this.#transfers.get(invocation.index);
+      if (transfer !== undefined) transfer.completed = completion.index;
       this.#transferCount++;
       if (invocation.index > (this.#firstRead?.completed ?? Infinity)) this.#laterTransfers++;
       return;
@@ -81,6 +103,8 @@ class BankJudge implements ObjectJudge<BankDetails> {
     this.#hasAccount ||= Object.keys(read.balances!).length > 0;
     this.#hasNegative ||= Object.values(read.balances!).some((balance) => balance < 0);
     if (read.total !== (this.#total ?? this.#firstRead.total)) this.#errors.push(read);
+    if (this.#errors.length === 0) this.#lastRightRead = read;
+    this.#lastRead = read;
   }
 
   finish(): Judgement<BankDetails> {
@@ -99,7 +123,11 @@ class BankJudge implements ObjectJudge<BankDetails> {
       const before =
         this.#total === undefined ? `${first.total} (op ${first.completed})` : `${this.#total} at first`;
       const summary = `the total changed: ${before}, then ${worst.total} (op ${worst.completed})${others}`;
-      return { verdict: 'invalid', summary, details };
+      return {
+        verdict: 'invalid',
+        summary,
+        details: { ...details, proof: this.#prove(worst, this.#total ?? first.total) },
+      };
     }
     if (this.#transferCount === 0)
       return { ...TOO_FEW_OPERATIONS, summary: 'no transfer succeeded', details };
@@ -116,6 +144,16 @@ class BankJudge implements ObjectJudge<BankDetails> {
       details,
       caveats: [{ check: 'bank', cause: 'not-exercised', part: 'transfers', reason }],
     };
+  }
+
+  #prove(wrong: BankRead, expected: number): BankProof {
+    const [transfer = null] =
+      [...this.#transfers].findLast(
+        ([, { amount, completed }]) =>
+          completed > wrong.invoked && amount === Math.abs(wrong.total - expected),
+      ) ?? [];
+    const { invoked, total } = this.#lastRead!;
+    return { expected, previous: this.#lastRightRead?.invoked ?? null, transfer, last: { invoked, total } };
   }
 }
 

@@ -168,6 +168,11 @@ describe('counter', () => {
       parseOps(`${DECREMENT_DURING_READ} 6`),
     );
     expect((details as ObjectsDetails<CounterDetails>).objects[0]!.details).toEqual({
+      additions: {
+        initial: 0,
+        certain: { count: 0, sum: 0, last: null },
+        possible: { count: 2, up: 5, down: 3 },
+      },
       adds: 2,
       reads: 1,
       errors: { count: 1, first: [{ invoked: 1, completed: 5, lower: 0, value: 6, upper: 5 }] },

@@ -16,6 +16,7 @@
  * Stores a few numbers per operation. Functions: `add` takes an integer, `read` returns one. `details`:
  * `CounterDetails`.
  */
+import { sumAdditions, type Addition, type AdditionSums } from './addition-sums.ts';
 import type { Op, ProcessId } from '../../history/op.ts';
 import { DEFECT, TOO_FEW_OPERATIONS, valid } from '../conclusion.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
@@ -34,6 +35,8 @@ export type CounterDetails = {
   readonly reads: number;
   /** Reads outside their bounds, in completion order. */
   readonly errors: TruncatedList<ReadBounds>;
+  /** What the bounds of the first error follow from. Earlier releases did not store it. */
+  readonly additions?: AdditionSums;
   /** The bounds at the end of the history. */
   readonly final: { readonly lower: number; readonly upper: number };
 };
@@ -55,10 +58,8 @@ export function createCounterBoundsChecker(options: CounterOptions = {}): PerObj
   });
 }
 
-interface AddEvent {
+interface AddEvent extends Addition {
   readonly kind: 'add';
-  readonly delta: number;
-  outcome: 'open' | 'ok' | 'fail';
 }
 
 interface ReadEvent {
@@ -87,7 +88,13 @@ class CounterJudge implements ObjectJudge<CounterDetails> {
   onInvocation(invocation: Op): void {
     const operationEvent: AddEvent | ReadEvent =
       invocation.f === 'add'
-        ? { kind: 'add', delta: integerValueOf(invocation), outcome: 'open' }
+        ? {
+            kind: 'add',
+            delta: integerValueOf(invocation),
+            invocationIndex: invocation.index,
+            completionIndex: Infinity,
+            hasFailed: false,
+          }
         : { kind: 'read', invocationIndex: invocation.index, answer: undefined };
     this.#pendingByProcess.set(invocation.process, operationEvent);
     this.#events.push({ end: 'begins', operation: operationEvent });
@@ -97,8 +104,10 @@ class CounterJudge implements ObjectJudge<CounterDetails> {
     const operationEvent = this.#pendingByProcess.get(process);
     this.#pendingByProcess.delete(process);
     if (!operationEvent || completion.type === 'info') return;
-    if (operationEvent.kind === 'add') operationEvent.outcome = completion.type === 'ok' ? 'ok' : 'fail';
-    else if (completion.type === 'ok') {
+    if (operationEvent.kind === 'add') {
+      if (completion.type === 'ok') operationEvent.completionIndex = completion.index;
+      else operationEvent.hasFailed = true;
+    } else if (completion.type === 'ok') {
       operationEvent.answer = { completed: completion.index, value: integerValueOf(completion) };
     }
     if (completion.type === 'ok') this.#events.push({ end: 'ends', operation: operationEvent });
@@ -112,7 +121,7 @@ class CounterJudge implements ObjectJudge<CounterDetails> {
     for (const { end, operation } of this.#events) {
       if (operation.kind === 'add') {
         if (end === 'begins') adds++;
-        if (operation.outcome !== 'fail') bounds.add(end, operation.delta);
+        if (!operation.hasFailed) bounds.add(end, operation.delta);
       } else if (end === 'begins') {
         if (operation.answer) bounds.beginRead(operation);
       } else if (operation.answer) {
@@ -136,7 +145,17 @@ class CounterJudge implements ObjectJudge<CounterDetails> {
       return { ...DEFECT, summary: 'the sums exceed the safe integer range', details };
     }
     const worst = errors[0];
-    if (worst) return { verdict: 'invalid', summary: describeBadRead(worst, errors.length), details };
+    if (worst) {
+      const all = this.#events.flatMap(({ end, operation }) =>
+        end === 'begins' && operation.kind === 'add' ? [operation] : [],
+      );
+      const additions = sumAdditions(this.#initialValue, all, worst.invoked, worst.completed);
+      return {
+        verdict: 'invalid',
+        summary: describeBadRead(worst, errors.length),
+        details: { ...details, additions },
+      };
+    }
     if (reads === 0) return { ...TOO_FEW_OPERATIONS, summary: 'the counter was never read', details };
     return { ...valid(reads), summary: `${plural(reads, 'read')} within bounds`, details };
   }

@@ -148,3 +148,18 @@ describe.each(['set', 'set-full'] as const)('durableAfter with the checker %s', 
     expect((await resultOf(historyOf(8500, 'crash'), undefined)).verdict).toBe('invalid');
   });
 });
+
+test('durableAfter does not excuse the loss of an element whose add failed, but which a read returned', async () => {
+  const ops = [
+    { process: 0, type: 'invoke', f: 'add', value: 1 },
+    { process: 0, type: 'fail', f: 'add' },
+    { process: 0, type: 'invoke', f: 'read' },
+    { process: 0, type: 'ok', f: 'read', value: [1] },
+    { process: 0, type: 'invoke', f: 'read' },
+    { process: 0, type: 'ok', f: 'read', value: [] },
+  ] as const;
+  const checker = checkersByName['set-full'].make({ model: undefined, timeout: 60_000, durableAfter: 2000 });
+  for (const [index, op] of ops.entries()) checker.push({ ...op, index, time: index });
+
+  expect((await checker.finish()).summary).toBe('1 lost element (1), 1 refused element (1)');
+});

@@ -4,6 +4,7 @@
  *
  * Functions: `add` with an integer, `read`. `details`: `FinalSumDetails`.
  */
+import { sumAdditions, type Addition, type AdditionSums } from './addition-sums.ts';
 import { excerpt } from '../../history/notation.ts';
 import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
 import { DEFECT, INVALID, TOO_FEW_OPERATIONS, UNFINISHED, valid, type Conclusion } from '../conclusion.ts';
@@ -19,10 +20,14 @@ export type FinalSumDetails = {
   /** The final read of each node. */
   readonly nodes: { readonly [node: string]: { readonly index: number; readonly value: number } };
   readonly wrong: readonly string[];
+  /** What the possible sums follow from, if a node is wrong. Earlier releases did not store it. */
+  readonly additions?: AdditionSums;
 };
 
 export class FinalSumChecker implements Checker {
-  readonly #pendingAdds = new Map<ProcessId, number>();
+  readonly #pendingAdds = new Map<ProcessId, Addition>();
+  readonly #additions: Addition[] = [];
+  readonly #initial: number;
   readonly #possibleSums = new PossibleSums();
   readonly #finalReads = new FinalReads();
   /** Why the history cannot be checked. */
@@ -30,6 +35,7 @@ export class FinalSumChecker implements Checker {
   #malformedResult: number | undefined;
 
   constructor(initial = 0) {
+    this.#initial = initial;
     this.#possibleSums.add(initial, 'ok');
   }
 
@@ -42,7 +48,7 @@ export class FinalSumChecker implements Checker {
 
   finish(): CheckResult {
     // An addition that never completed may have taken effect.
-    for (const delta of this.#pendingAdds.values()) this.#possibleSums.add(delta, 'info');
+    for (const { delta } of this.#pendingAdds.values()) this.#possibleSums.add(delta, 'info');
     const { acknowledgedSum: sum, min, max } = this.#possibleSums;
     const { reads, isSettled, isComplete, unread, summarySuffix } = this.#finalReads.finish();
     const last = new Map<string, FinalSumDetails['nodes'][string]>();
@@ -63,6 +69,9 @@ export class FinalSumChecker implements Checker {
       greatest: max,
       nodes: Object.fromEntries(last),
       wrong: wrongNodes,
+      ...(wrongNodes.length > 0 && {
+        additions: sumAdditions(this.#initial, this.#additions, Infinity, Infinity),
+      }),
     };
     const result = (conclusion: Conclusion, summary: string): CheckResult => ({
       checker: 'final-sum',
@@ -88,12 +97,24 @@ export class FinalSumChecker implements Checker {
 
   #add({ process, type, value, index }: Op): void {
     if (type === 'invoke') {
-      if (typeof value === 'number' && Number.isSafeInteger(value)) this.#pendingAdds.set(process, value);
-      else this.#malformedReason ??= `op ${index}, add: expected an integer`;
+      if (typeof value === 'number' && Number.isSafeInteger(value)) {
+        const addition = {
+          delta: value,
+          invocationIndex: index,
+          completionIndex: Infinity,
+          hasFailed: false,
+        };
+        this.#pendingAdds.set(process, addition);
+        this.#additions.push(addition);
+      } else this.#malformedReason ??= `op ${index}, add: expected an integer`;
       return;
     }
-    const delta = this.#pendingAdds.get(process);
+
+    const addition = this.#pendingAdds.get(process);
     this.#pendingAdds.delete(process);
-    if (delta !== undefined) this.#possibleSums.add(delta, type);
+    if (addition === undefined) return;
+    if (type === 'ok') addition.completionIndex = index;
+    addition.hasFailed = type === 'fail';
+    this.#possibleSums.add(addition.delta, type);
   }
 }

@@ -5,11 +5,12 @@ import { identityKey } from '../identity.ts';
 import { MalformedOpError } from './objects.ts';
 
 /** An add, with the indices of its ops. */
-interface AddOperation {
+export interface AddOperation {
   readonly invocationIndex: number;
   /** Infinity while the add is pending or if its outcome is unknown. */
   completionIndex: number;
   hasFailed: boolean;
+  node: string | undefined;
 }
 
 /**
@@ -29,15 +30,28 @@ export class TrackedElement {
     this.value = value;
   }
 
-  recordAddInvocation(index: number): void {
-    this.#adds.push({ invocationIndex: index, completionIndex: Infinity, hasFailed: false });
+  recordAddInvocation({ index, node }: Op): void {
+    this.#adds.push({ invocationIndex: index, completionIndex: Infinity, hasFailed: false, node });
   }
 
-  recordAddCompletion(invoked: number, { type, index }: Op): void {
+  recordAddCompletion(invoked: number, { type, index, node }: Op): void {
     const add = this.#adds.findLast((one) => one.invocationIndex === invoked);
     if (!add || type === 'info') return;
     add.completionIndex = index;
     add.hasFailed = type === 'fail';
+    add.node = node ?? add.node;
+  }
+
+  /** In the order of their invocations. */
+  get adds(): readonly Readonly<AddOperation>[] {
+    return this.#adds;
+  }
+
+  /** The successful adds, in the order of their completions. */
+  get acknowledgedAdds(): readonly Readonly<AddOperation>[] {
+    return this.#adds
+      .filter(({ completionIndex, hasFailed }) => completionIndex < Infinity && !hasFailed)
+      .sort((a, b) => a.completionIndex - b.completionIndex);
   }
 
   get wasAttempted(): boolean {

@@ -23,8 +23,16 @@
  * Stores state per element, but not the contents of reads. Functions: `add` takes the element, `read` returns all
  * elements. `details`: `SetFullDetails`.
  */
+import {
+  anomalyOfProof,
+  proveLoss,
+  proveNoSource,
+  type ElementProof,
+  type ElementProofs,
+  type LossProof,
+} from './element-proofs.ts';
 import type { Json, Op } from '../../history/op.ts';
-import { elementAnomaly, invalidResultFields, type Anomaly, type ElementClass } from '../anomalies.ts';
+import { invalidResultFields } from '../anomalies.ts';
 import { TOO_FEW_OPERATIONS, UNFINISHED, valid } from '../conclusion.ts';
 import { identityKey } from '../identity.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
@@ -64,7 +72,7 @@ export type ElementDetails = {
   readonly latency: number | null;
 };
 
-export type SetFullDetails = {
+export type SetFullDetails = ElementProofs & {
   readonly linearizable: boolean;
   readonly attempted: number;
   readonly acknowledged: number;
@@ -112,8 +120,8 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
   readonly #options: SetFullOptions;
   readonly #elements = new ElementTable((value) => new SeenElement(value));
   readonly #order: SetOrder | undefined;
-  /** Maps an element to its highest number of occurrences in one read. */
-  readonly #duplicates = new Map<SeenElement, number>();
+  /** Maps an element to its highest number of occurrences in one read, and to that read's invocation. */
+  readonly #duplicates = new Map<SeenElement, { readonly times: number; readonly read: number }>();
   #readCount = 0;
   /** The index of the latest invocation of a successful read. */
   #lastRead = -1;
@@ -126,7 +134,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
 
   onInvocation(invocation: Op): void {
     if (invocation.f !== 'add') return;
-    this.#elements.elementAddedBy(invocation).recordAddInvocation(invocation.index);
+    this.#elements.elementAddedBy(invocation).recordAddInvocation(invocation);
   }
 
   onCompletion(invocation: Op, completion: Op): void {
@@ -146,9 +154,15 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
   finish(finalReads: number | undefined): Judgement<SetFullDetails> {
     const lacksFinalRead =
       finalReads !== undefined && this.#lastRead <= finalReads && !this.#options.linearizable;
-    const { pending, ...details } = this.#buildDetails(lacksFinalRead);
-    const violations = this.#anomaliesOf(details);
-    if (violations.length > 0) return { ...invalidResultFields(violations), details };
+    const { pending, proofs, ...details } = this.#buildDetails(lacksFinalRead);
+    if (proofs.length > 0)
+      return { ...invalidResultFields(proofs.map(anomalyOfProof)), details: { ...details, proofs } };
+    // Lost and stale elements also violate the order, but their own messages are clearer.
+    if (details.order) {
+      const summary = `not linearizable: ${describeOrder(details.order)}`;
+      return { ...invalidResultFields([{ kind: 'no order explains it', summary }]), details };
+    }
+
     const summary =
       pending > 0
         ? `${plural(pending, 'acknowledged element')} had not appeared yet, and no final read succeeded`
@@ -167,7 +181,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
     const presentElements: SeenElement[] = [];
     for (const value of elementsReadBy(completion)) {
       const element = this.#elements.getOrCreate(value);
-      if (element.read === this.#readCount) this.#recordDuplicate(element);
+      if (element.read === this.#readCount) this.#recordDuplicate(element, invocation.index);
       else {
         element.read = this.#readCount;
         element.occurrenceCount = 1;
@@ -183,12 +197,14 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
     this.#order?.addRead(invocation, completion, presentElements);
   }
 
-  #recordDuplicate(element: SeenElement): void {
-    element.occurrenceCount++;
-    this.#duplicates.set(element, Math.max(element.occurrenceCount, this.#duplicates.get(element) ?? 0));
+  #recordDuplicate(element: SeenElement, read: number): void {
+    const times = ++element.occurrenceCount;
+    if (times > (this.#duplicates.get(element)?.times ?? 0)) this.#duplicates.set(element, { times, read });
   }
 
-  #buildDetails(lacksFinalRead: boolean): SetFullDetails & { readonly pending: number } {
+  #buildDetails(
+    lacksFinalRead: boolean,
+  ): SetFullDetails & Required<ElementProofs> & { readonly pending: number } {
     const all = [...this.#elements.elements()].map((element) => ({
       element,
       outcome: outcomeOf(element.line),
@@ -199,11 +215,13 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
     const from = (provenance: Provenance): ElementOutcome[] =>
       all.filter((one) => provenanceOf(one) === provenance);
     const stable = ended('stable');
-    const stale = ended('stale');
+    const stale = ended('stale').sort(compareByLatencyDescending);
     const missing = ended('lost').filter(({ element }) => identityKey(element.value) !== this.#unapplied);
     const neverRead = ended('never-read');
     const unexcused = missing.filter(
       ({ element: { firstPossibleAddIndex: mayBeFrom, line } }) =>
+        // Without an add that may have succeeded, no write was too young to be durable.
+        mayBeFrom === Infinity ||
         !this.#options.mayBeLost?.({
           added: mayBeFrom,
           known: line.known!.index,
@@ -213,6 +231,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
     const lost = unexcused.filter(({ element }) => !lacksFinalRead || element.line.firstSeen !== undefined);
     return {
       pending: unexcused.length - lost.length,
+      proofs: this.#proofsOf(lost, stale, from),
       ...(unexcused.length < missing.length && { excused: missing.length - unexcused.length }),
       linearizable: this.#options.linearizable === true,
       attempted: attemptedElements.length,
@@ -222,42 +241,72 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
       stable: stable.length + stale.length,
       neverRead: neverRead.length,
       unproven: neverRead.filter(({ element }) => element.firstAcknowledgedAddIndex < Infinity).length,
-      stale: toTruncatedList(stale.sort(compareByLatencyDescending), elementDetails),
+      stale: toTruncatedList(stale, elementDetails),
       lost: toTruncatedList(lost, elementDetails),
       recovered: toTruncatedList(from('recovered'), elementDetails),
       refused: toTruncatedList(from('refused'), elementDetails),
       early: toTruncatedList(from('early'), elementDetails),
       phantom: toTruncatedList(from('phantom'), elementDetails),
-      duplicated: toTruncatedList([...this.#duplicates], ([{ value }, times]) => ({ element: value, times })),
+      duplicated: toTruncatedList([...this.#duplicates], ([{ value }, { times }]) => ({
+        element: value,
+        times,
+      })),
       stableLatency: quantiles([...stable, ...stale].map(latencyOf)),
       lostLatency: quantiles(lost.map(latencyOf)),
       order: this.#order?.violation(possibleAddIntervals(attemptedElements)) ?? null,
     };
   }
 
-  #anomaliesOf(details: SetFullDetails): Anomaly[] {
-    const { lost, stale, refused, early, phantom, duplicated, order, linearizable } = details;
-    const kinds = {
-      lost,
-      phantom,
-      early,
-      duplicated,
-      ...(linearizable && { stale }),
-      ...((linearizable || this.#options.refused !== 'report') && { refused }),
+  #proofsOf(
+    lost: readonly ElementOutcome[],
+    stale: readonly ElementOutcome[],
+    from: (provenance: Provenance) => readonly ElementOutcome[],
+  ): ElementProof[] {
+    const { linearizable, refused } = this.#options;
+    const unsourced = (name: 'phantom' | 'early' | 'refused'): ElementProof[] => {
+      const found = from(name);
+      return found
+        .slice(0, 1)
+        .map(({ element }) => proveNoSource(name, found.length, element, element.line.firstSeen!));
     };
-    const found = Object.entries(kinds).flatMap(([kind, { count, first }]) =>
-      count === 0 ? [] : [elementAnomaly(kind as ElementClass, count, first[0]!.element)],
-    );
-    // Lost and stale elements also violate the order, but their own messages are clearer.
-    if (found.length === 0 && order)
-      found.push({ kind: 'no order explains it', summary: `not linearizable: ${describeOrder(order)}` });
-    return found;
+    const duplicates = [...this.#duplicates]
+      .slice(0, 1)
+      .map(([{ value }, { times, read }]): ElementProof => ({
+        class: 'duplicated',
+        count: this.#duplicates.size,
+        element: value,
+        times,
+        reads: [read],
+      }));
+
+    return [
+      ...(lost.length === 0 ? [] : [proveAbsence(lost)]),
+      ...unsourced('phantom'),
+      ...unsourced('early'),
+      ...duplicates,
+      ...(linearizable && stale.length > 0
+        ? [{ ...proveAbsence(stale.slice(0, 1)), class: 'stale' as const, count: stale.length }]
+        : []),
+      ...(linearizable || refused !== 'report' ? unsourced('refused') : []),
+    ];
   }
+}
+
+/** The last read that lacks one lost element is the last of all, so it lacks the others too. */
+function proveAbsence(missing: readonly ElementOutcome[]): LossProof {
+  return proveLoss(
+    missing.map(({ element: { value, acknowledgedAdds, line } }) => ({
+      element: value,
+      write: acknowledgedAdds[0],
+      seen: line.firstSeen,
+    })),
+    missing[0]!.element.line.lastAbsent!.index,
+  );
 }
 
 function recordPresent(line: ElementTimeline, read: OpPosition, completion: Op): void {
   line.known ??= positionOf(completion);
-  line.firstSeen ??= completion.index;
+  line.firstSeen ??= { invocationIndex: read.index, completionIndex: completion.index };
   if (!line.lastPresent || line.lastPresent.index < read.index) line.lastPresent = read;
 }
 
@@ -284,7 +333,7 @@ function elementDetails({ element, outcome }: ElementOutcome): ElementDetails {
 
 /** Returns undefined if the element was never seen. */
 function provenanceOf({ element }: ElementOutcome): Provenance | undefined {
-  const seen = element.line.firstSeen;
+  const seen = element.line.firstSeen?.completionIndex;
   return seen === undefined ? undefined : element.provenance(seen);
 }
 

@@ -1,12 +1,13 @@
 /** Classifies a set element by when reads did and did not contain it. See `set-full.ts` for the terms. */
+import type { Success } from './element-proofs.ts';
 
 /** The index and time (ns) of an op in the history. */
 export type OpPosition = { readonly index: number; readonly time: number };
 
 export interface ElementTimeline {
   known: OpPosition | undefined;
-  /** The completion index of the first read that contains the element. */
-  firstSeen: number | undefined;
+  /** The first read that contains the element. */
+  firstSeen: Success | undefined;
   /** The invocations of the last read with the element and of the last read without it. */
   lastPresent: OpPosition | undefined;
   lastAbsent: OpPosition | undefined;

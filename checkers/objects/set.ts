@@ -16,8 +16,15 @@
  *
  * Functions: `add` takes the element, `read` returns all elements. `details`: `SetDetails`.
  */
+import {
+  anomalyOfProof,
+  proveLoss,
+  proveNoSource,
+  type ElementProof,
+  type ElementProofs,
+} from './element-proofs.ts';
 import type { Json, Op } from '../../history/op.ts';
-import { elementAnomaly, invalidResultFields, type Anomaly, type ElementClass } from '../anomalies.ts';
+import { invalidResultFields } from '../anomalies.ts';
 import { TOO_FEW_OPERATIONS, valid } from '../conclusion.ts';
 import { identityKey } from '../identity.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
@@ -41,7 +48,7 @@ export interface ElementLoss {
   readonly missed: number;
 }
 
-export type SetDetails = {
+export type SetDetails = ElementProofs & {
   /** The numbers of elements with an attempted add and with an acknowledged add. */
   readonly attempted: number;
   readonly acknowledged: number;
@@ -79,8 +86,7 @@ class SetJudge implements ObjectJudge<SetDetails> {
   }
 
   onInvocation(invocation: Op): void {
-    if (invocation.f === 'add')
-      this.#elements.elementAddedBy(invocation).recordAddInvocation(invocation.index);
+    if (invocation.f === 'add') this.#elements.elementAddedBy(invocation).recordAddInvocation(invocation);
   }
 
   onCompletion(invocation: Op, completion: Op): void {
@@ -98,7 +104,7 @@ class SetJudge implements ObjectJudge<SetDetails> {
   }
 
   finish(finalReads: number | undefined): Judgement<SetDetails> {
-    const details = this.#buildDetails();
+    const { details, lost } = this.#classify();
     const unknown = (summary: string): Judgement<SetDetails> => ({
       ...TOO_FEW_OPERATIONS,
       summary,
@@ -106,22 +112,41 @@ class SetJudge implements ObjectJudge<SetDetails> {
     });
     if (details.read === null) return unknown('the set was never read');
     if (finalReads !== undefined && details.read < finalReads) return unknown('no final read succeeded');
-    const violations = this.#anomaliesOf(details);
-    if (violations.length > 0) return { ...invalidResultFields(violations), details };
+    const proofs = this.#proofsOf(details, lost, this.#lastRead!);
+    if (proofs.length > 0)
+      return { ...invalidResultFields(proofs.map(anomalyOfProof)), details: { ...details, proofs } };
     if (details.acknowledged === 0) return unknown('no add was acknowledged');
     const unproven = details.unproven.count;
     if (unproven > 0) return unknown(`the last read was invoked before ${plural(unproven, 'add')} succeeded`);
     return { ...valid(details.acknowledged), summary: summaryOf(details), details };
   }
 
-  #anomaliesOf({ lost, unexpected, refused, duplicated }: SetDetails): Anomaly[] {
-    const kinds = { lost, unexpected, duplicated, ...(this.#options.refused !== 'report' && { refused }) };
-    return Object.entries(kinds).flatMap(([kind, { count, first }]) =>
-      count === 0 ? [] : [elementAnomaly(kind as ElementClass, count, first[0]!)],
-    );
+  #proofsOf(details: SetDetails, lost: readonly Json[], read: SetRead): ElementProof[] {
+    const losses = lost.map((element) => ({
+      element,
+      write: this.#elements.getOrCreate(element).acknowledgedAdds[0],
+    }));
+    const unsourced = (name: 'unexpected' | 'refused'): ElementProof[] => {
+      const { count, first } = details[name];
+      return count === 0 ? [] : [proveNoSource(name, count, this.#elements.getOrCreate(first[0]!), read)];
+    };
+    const duplicates = details.duplicated.first.slice(0, 1).map((element): ElementProof => ({
+      class: 'duplicated',
+      count: details.duplicated.count,
+      element,
+      times: read.content.filter((value) => identityKey(value) === identityKey(element)).length,
+      reads: [read.invocationIndex],
+    }));
+
+    return [
+      ...(lost.length === 0 ? [] : [proveLoss(losses, read.invocationIndex)]),
+      ...unsourced('unexpected'),
+      ...duplicates,
+      ...(this.#options.refused === 'report' ? [] : unsourced('refused')),
+    ];
   }
 
-  #buildDetails(): SetDetails {
+  #classify(): { readonly details: SetDetails; readonly lost: readonly Json[] } {
     const read = this.#lastRead ?? { invocationIndex: Infinity, completionIndex: Infinity, content: [] };
     const present = new Map<number | string, Json>();
     const found: Record<
@@ -167,7 +192,7 @@ class SetJudge implements ObjectJudge<SetDetails> {
       if (provenance === 'phantom' || provenance === 'early') found.unexpected.push(value);
     }
     const show = (value: Json): Json => value;
-    return {
+    const details: SetDetails = {
       attempted,
       acknowledged,
       read: this.#lastRead?.invocationIndex ?? null,
@@ -180,6 +205,7 @@ class SetJudge implements ObjectJudge<SetDetails> {
       unproven: toTruncatedList(found.unproven, show),
       ...(excused > 0 && { excused }),
     };
+    return { details, lost: found.lost };
   }
 }
 

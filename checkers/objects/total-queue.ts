@@ -18,9 +18,20 @@
  * Functions: `enqueue` takes the element, `dequeue` returns one (null if empty), `drain` returns all removed elements.
  * `details`: `TotalQueueDetails`.
  */
+import { TrackedElement } from './set-elements.ts';
+import {
+  anomalyOfProof,
+  proveExcessDequeues,
+  proveLoss,
+  proveNoSource,
+  type ElementProof,
+  type ElementProofs,
+  type LossProof,
+  type Success,
+} from './element-proofs.ts';
 import { isList } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
-import { elementAnomaly, invalidResultFields, type Anomaly, type ElementClass } from '../anomalies.ts';
+import { invalidResultFields } from '../anomalies.ts';
 import { TOO_FEW_OPERATIONS, UNFINISHED, valid, type Conclusion } from '../conclusion.ts';
 import { identityKey } from '../identity.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
@@ -38,7 +49,7 @@ export interface TotalQueueOptions {
 
 export type ElementCount = { readonly element: Json; readonly times: number };
 
-export type TotalQueueDetails = {
+export type TotalQueueDetails = ElementProofs & {
   readonly attempted: number;
   readonly acknowledged: number;
   readonly dequeued: number;
@@ -65,12 +76,14 @@ export function createTotalQueueChecker(options: TotalQueueOptions = {}): PerObj
 /** The counts for one value. */
 interface ElementTally {
   readonly element: Json;
+  readonly enqueues: TrackedElement;
+  /** One for each copy that came out, in the order of their completions. */
+  readonly dequeues: Success[];
   /** The numbers of enqueues invoked and failed so far. */
   attemptedCount: number;
   failedCount: number;
   /** The completion indices of the successful enqueues, in ascending order. */
   readonly acknowledgementIndices: number[];
-  dequeuedCount: number;
   /** How often the value was dequeued before any enqueue. */
   unexpectedCount: number;
   /** The largest amount by which dequeues exceeded attempted enqueues. */
@@ -94,13 +107,18 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
   onInvocation(invocation: Op): void {
     if (invocation.f === 'dequeue') this.#dequeues++;
     else if (invocation.f === 'drain') this.#drains++;
-    else this.#tallyForEnqueue(invocation).attemptedCount++;
+    else {
+      const tally = this.#tallyForEnqueue(invocation);
+      tally.attemptedCount++;
+      tally.enqueues.recordAddInvocation(invocation);
+    }
   }
 
   onCompletion(invocation: Op, completion: Op): void {
     const { f, type, index, value } = completion;
     if (f === 'enqueue') {
       const tally = this.#tallyForEnqueue(invocation);
+      tally.enqueues.recordAddCompletion(invocation.index, completion);
       if (type === 'ok') tally.acknowledgementIndices.push(index);
       else if (type === 'fail') tally.failedCount++;
       return;
@@ -109,13 +127,14 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
     if (f === 'dequeue') this.#dequeues--;
     else this.#drains--;
     if (type === 'fail') return;
+    const removal = { invocationIndex: invocation.index, completionIndex: index };
     if (f === 'dequeue') {
-      if (value !== undefined && value !== null) this.#recordDequeue(value);
+      if (value !== undefined && value !== null) this.#recordDequeue(value, removal);
       else this.#lastEmptyDequeue = Math.max(this.#lastEmptyDequeue ?? 0, invocation.index);
       return;
     }
     if (!isList(value)) throw new MalformedOpError(completion, 'expected the list of drained elements');
-    for (const element of value) this.#recordDequeue(element);
+    for (const element of value) this.#recordDequeue(element, removal);
     this.#drainedAt = Math.max(this.#drainedAt ?? 0, invocation.index);
   }
 
@@ -134,8 +153,9 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
       details,
     });
     const lost = this.#sumOverTallies((tally) => this.#lostCopies(tally));
-    const violations = this.#anomaliesOf(details, lost);
-    if (violations.length > 0) return { ...invalidResultFields(violations), details };
+    const proofs = this.#proofsOf(details, lost);
+    if (proofs.length > 0)
+      return { ...invalidResultFields(proofs.map(anomalyOfProof)), details: { ...details, proofs } };
     if (lost > 0) {
       const countText = `${plural(lost, 'acknowledged element')} never dequeued`;
       return judgement(UNFINISHED, `${countText}; dequeues with an unknown outcome may have removed them`);
@@ -154,11 +174,11 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
     return this.#tallyFor(invocation.value);
   }
 
-  #recordDequeue(element: Json): void {
+  #recordDequeue(element: Json, removal: Success): void {
     const tally = this.#tallyFor(element);
-    tally.dequeuedCount++;
+    tally.dequeues.push(removal);
     if (tally.attemptedCount === 0) tally.unexpectedCount++;
-    tally.maxExcessDequeues = Math.max(tally.maxExcessDequeues, tally.dequeuedCount - tally.attemptedCount);
+    tally.maxExcessDequeues = Math.max(tally.maxExcessDequeues, tally.dequeues.length - tally.attemptedCount);
   }
 
   #tallyFor(element: Json): ElementTally {
@@ -167,10 +187,11 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
     if (!tally) {
       tally = {
         element,
+        enqueues: new TrackedElement(element),
+        dequeues: [],
         attemptedCount: 0,
         failedCount: 0,
         acknowledgementIndices: [],
-        dequeuedCount: 0,
         unexpectedCount: 0,
         maxExcessDequeues: 0,
       };
@@ -180,29 +201,57 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
   }
 
   /** Returns the minimum number of lost copies, by matching dequeues with the enqueues before the drain first. */
-  #lostCopies({ acknowledgementIndices, dequeuedCount }: ElementTally): number {
+  #lostCopies({ acknowledgementIndices, dequeues }: ElementTally): number {
     const drained = this.#drainedAt ?? -1;
-    return Math.max(0, acknowledgementIndices.filter((index) => index < drained).length - dequeuedCount);
+    return Math.max(0, acknowledgementIndices.filter((index) => index < drained).length - dequeues.length);
   }
 
   #remainingCopies(tally: ElementTally): number {
-    return Math.max(0, tally.acknowledgementIndices.length - tally.dequeuedCount) - this.#lostCopies(tally);
+    return Math.max(0, tally.acknowledgementIndices.length - tally.dequeues.length) - this.#lostCopies(tally);
   }
 
   #sumOverTallies(count: (tally: ElementTally) => number): number {
     return [...this.#tallies.values()].reduce((sum, tally) => sum + count(tally), 0);
   }
 
-  #anomaliesOf({ unexpected, refused, duplicated, ...details }: TotalQueueDetails, lost: number): Anomaly[] {
-    const kinds = {
-      ...(lost > (details.excused ?? Infinity) && { lost: details.lost }),
-      unexpected,
-      ...(this.#options.refused !== 'report' && { refused }),
-      ...(this.#options.duplicates === 'violation' && { duplicated }),
+  #proofsOf(details: TotalQueueDetails, missing: number): ElementProof[] {
+    const ofFirst = (
+      name: 'unexpected' | 'refused' | 'duplicated',
+      prove: (count: number, tally: ElementTally) => ElementProof,
+    ): ElementProof[] => {
+      const { count, first } = details[name];
+      return count === 0 ? [] : [prove(count, this.#tallyFor(first[0]!.element))];
     };
-    return Object.entries(kinds).flatMap(([kind, { count, first }]) =>
-      count === 0 ? [] : [elementAnomaly(kind as ElementClass, count, first[0]!.element)],
+    const unexpected = ofFirst('unexpected', (count, { enqueues, dequeues }) =>
+      proveNoSource('unexpected', count, enqueues, dequeues[0]!),
     );
+    const refused = ofFirst('refused', (count, { enqueues, dequeues, unexpectedCount }) =>
+      proveNoSource('refused', count, enqueues, dequeues[unexpectedCount]!),
+    );
+    const duplicated = ofFirst('duplicated', (count, { enqueues, dequeues }) =>
+      proveExcessDequeues(count, enqueues, dequeues),
+    );
+
+    const { excused } = details;
+    return [
+      ...(excused !== null && missing > excused
+        ? [{ ...this.#proveLoss(), copies: { missing, excused } }]
+        : []),
+      ...unexpected,
+      ...(this.#options.refused === 'report' ? [] : refused),
+      ...(this.#options.duplicates === 'violation' ? duplicated : []),
+    ];
+  }
+
+  /** Cites the first enqueue of each element that no dequeue matches. */
+  #proveLoss(): LossProof {
+    const lost = [...this.#tallies.values()]
+      .filter((tally) => this.#lostCopies(tally) > 0)
+      .map(({ element, enqueues, dequeues }) => ({
+        element,
+        write: enqueues.acknowledgedAdds[dequeues.length],
+      }));
+    return proveLoss(lost, this.#drainedAt!);
   }
 
   #buildDetails(): TotalQueueDetails {
@@ -214,7 +263,7 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
     return {
       attempted: this.#sumOverTallies(({ attemptedCount }) => attemptedCount),
       acknowledged: this.#sumOverTallies(({ acknowledgementIndices }) => acknowledgementIndices.length),
-      dequeued: this.#sumOverTallies(({ dequeuedCount }) => dequeuedCount),
+      dequeued: this.#sumOverTallies(({ dequeues }) => dequeues.length),
       lost: elementCounts((tally) => this.#lostCopies(tally)),
       remaining: elementCounts((tally) => this.#remainingCopies(tally)),
       unexpected: elementCounts(({ unexpectedCount }) => unexpectedCount),
@@ -230,23 +279,23 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
 function rejectedDequeueCount({
   attemptedCount,
   failedCount,
-  dequeuedCount,
+  dequeues,
   unexpectedCount,
 }: ElementTally): number {
-  return attemptedCount === failedCount ? dequeuedCount - unexpectedCount : 0;
+  return attemptedCount === failedCount ? dequeues.length - unexpectedCount : 0;
 }
 
 function duplicateDequeueCount({
   attemptedCount,
   failedCount,
-  dequeuedCount,
+  dequeues,
   unexpectedCount,
   maxExcessDequeues,
 }: ElementTally): number {
   if (attemptedCount === failedCount) return 0;
   return Math.max(
     0,
-    Math.max(maxExcessDequeues, dequeuedCount - (attemptedCount - failedCount)) - unexpectedCount,
+    Math.max(maxExcessDequeues, dequeues.length - (attemptedCount - failedCount)) - unexpectedCount,
   );
 }
 
@@ -254,9 +303,9 @@ function recoveredDequeueCount({
   attemptedCount,
   failedCount,
   acknowledgementIndices,
-  dequeuedCount,
+  dequeues,
 }: ElementTally): number {
-  return Math.max(0, Math.min(dequeuedCount, attemptedCount - failedCount) - acknowledgementIndices.length);
+  return Math.max(0, Math.min(dequeues.length, attemptedCount - failedCount) - acknowledgementIndices.length);
 }
 
 function summaryOf({ acknowledged, dequeued, recovered, duplicated }: TotalQueueDetails): string {

@@ -1,4 +1,5 @@
 /** Separates the evidence of one finding from that of a check's other findings. */
+import type { ElementProofs } from '../../../checkers/objects/element-proofs.ts';
 import type { SessionDetails } from '../../../checkers/sessions/sessions.ts';
 import { traitsOfCheck } from '../../../checkers/catalogue.ts';
 import { ANOMALY_BY_ELEMENT_CLASS, type Anomaly } from '../../../checkers/anomalies.ts';
@@ -107,5 +108,8 @@ function elementsOfKind(details: unknown, kind: string): object {
   const emptied = Object.entries(ANOMALY_BY_ELEMENT_CLASS)
     .filter(([, other]) => other !== kind)
     .map(([name]) => [name, { count: 0, first: [] }]);
-  return { ...(details as object), ...Object.fromEntries(emptied) };
+  const proofs = (details as ElementProofs).proofs?.filter(
+    (proof) => ANOMALY_BY_ELEMENT_CLASS[proof.class] === kind,
+  );
+  return { ...(details as object), ...Object.fromEntries(emptied), ...(proofs && { proofs }) };
 }

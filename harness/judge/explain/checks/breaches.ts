@@ -1,7 +1,6 @@
 /** Explains a violation found by a check that lists the breaches of its rules. */
+import { firstBreachOf } from '../../../../checkers/proofs.ts';
 import { entryOfCheck } from '../../../../checkers/catalogue.ts';
-import type { BreachDetails, RuleViolation } from '../../../../checkers/breaches.ts';
-import type { ObjectsDetails } from '../../../../checkers/objects/objects.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import type { ObservedOperation } from '../operation.ts';
 import { formatCompletionTime, formatInvocationTime } from '../phrases.ts';
@@ -49,10 +48,9 @@ const OUTCOME_PHRASES = {
 };
 
 export function ruleViolationExplainer(check: CheckResult): ViolationExplainer {
-  const { kind, what, ops, age } = firstBreachOf(check);
+  const { kind, what, age } = firstBreachOf(check);
   const requirement = `The check \`${check.checker}\` requires: ${entryOfCheck(check.checker)?.summary}.`;
   return {
-    retain: (operation) => (ops.includes(operation.op) ? operation : undefined),
     explain: (citedOperations) => ({
       pattern: kind,
       sentences: [
@@ -64,11 +62,6 @@ export function ruleViolationExplainer(check: CheckResult): ViolationExplainer {
       isLoss: kind === 'lost element' || kind === 'lost message',
     }),
   };
-}
-
-function firstBreachOf({ details }: CheckResult): RuleViolation {
-  const all = details as BreachDetails | ObjectsDetails<BreachDetails>;
-  return ('objects' in all ? all.objects[0]!.details! : all).breaches.first[0]!;
 }
 
 function describeWithOrigin(operation: ObservedOperation): string {

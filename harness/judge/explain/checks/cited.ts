@@ -1,15 +1,14 @@
 /** Explains a violation by the rule that it breaks and by the operations that the checker's result cites. */
+import { operationsOfProof } from '../../../../checkers/proofs.ts';
 import { entryOfCheck, traitsOfCheck } from '../../../../checkers/catalogue.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
-import { isList, getOwnProperty } from '../../../../history/json.ts';
-import type { Json } from '../../../../history/op.ts';
 import { capitalize, outcomeSentence, type ViolationExplainer } from './topic.ts';
 
 const MAX_CITED_OPS = 6;
 
 export function citedOperationsExplainer(check: CheckResult): ViolationExplainer {
   const { checker, summary } = check;
-  const citedIndices = new Set([...indicesInText(summary), ...indicesInDetails(check)]);
+  const citedIndices = new Set([...indicesInText(summary), ...operationsOfProof(check)]);
   const rule = entryOfCheck(checker)?.summary;
   const { proof, generalPattern } = traitsOfCheck(checker);
   return {
@@ -19,7 +18,9 @@ export function citedOperationsExplainer(check: CheckResult): ViolationExplainer
       const citedOperations = operations.slice(-MAX_CITED_OPS);
       return {
         pattern:
-          (proof === 'stall' || proof === 'counterexample' ? check.anomalies?.[0]?.kind : undefined) ??
+          (proof === 'stall' || proof === 'counterexample' || proof === 'elements'
+            ? check.anomalies?.[0]?.kind
+            : undefined) ??
           generalPattern ??
           `${checker} violation`,
         sentences: [
@@ -38,14 +39,4 @@ function indicesInText(text: string): readonly number[] {
   return [...text.matchAll(/\bops? (\d+(?:(?:, | and )\d+(?=[,)]| and))*)/g)].flatMap(([, list]) =>
     list!.split(/\D+/).map(Number),
   );
-}
-
-function indicesInDetails({ details }: CheckResult): readonly number[] {
-  const list = (value: Json | undefined): readonly Json[] => (isList(value) ? value : []);
-  const counterexample = getOwnProperty(list(getOwnProperty(details, 'keys'))[0], 'counterexample');
-  const operations = [
-    ...list(getOwnProperty(details, 'conflict')),
-    ...list(getOwnProperty(counterexample, 'operations')),
-  ];
-  return operations.map((one) => getOwnProperty(one, 'invoke')).filter((index) => typeof index === 'number');
 }

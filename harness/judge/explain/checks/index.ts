@@ -1,4 +1,5 @@
 /** Explains the violation of any checker that has no counterexample of linearizability. */
+import { operationsOfProof } from '../../../../checkers/proofs.ts';
 import type { ProofForm } from '../../../../checkers/traits.ts';
 import { traitsOfCheck } from '../../../../checkers/catalogue.ts';
 import { faultSentences, type ProofSpan } from '../../../../checkers/run/fault-sentences.ts';
@@ -11,7 +12,7 @@ import type { ViolationText } from '../phrases.ts';
 import { bankExplainer } from './bank.ts';
 import { ruleViolationExplainer } from './breaches.ts';
 import { citedOperationsExplainer } from './cited.ts';
-import { queueExplainer, setExplainer } from './collections.ts';
+import { elementsExplainer } from './collections.ts';
 import { calmExplainer, catchUpExplainer, replicasExplainer } from './convergence.ts';
 import { counterExplainer, finalSumExplainer } from './counters.ts';
 import { crashExplainer } from './crashes.ts';
@@ -30,8 +31,7 @@ type ExplainerFactory = (check: CheckResult) => ViolationExplainer;
 const EXPLAINER_BY_PROOF: { readonly [Form in ProofForm]?: ExplainerFactory | readonly ExplainerFactory[] } =
   {
     breaches: ruleViolationExplainer,
-    elements: (check) =>
-      (traitsOfCheck(check.checker).object === 'queue' ? queueExplainer : setExplainer)(check),
+    elements: elementsExplainer,
     conflict: sequentialExplainer,
     sessions: sessionExplainer,
     'lost appends': lostAppends,
@@ -60,6 +60,7 @@ export class CheckExplainer {
     readonly operations: ObservedOperation[];
   }[];
   readonly #openOperations = new Map<ProcessId, Op>();
+  readonly #proof: ReadonlySet<number>;
   readonly #faults = new FaultLog();
   #waited: Waited | undefined;
   /** The time span of the operations that the explanation cites. Set by `finish`. */
@@ -68,6 +69,7 @@ export class CheckExplainer {
   waitedForLoss: Waited | undefined;
 
   constructor(check: CheckResult) {
+    this.#proof = new Set(operationsOfProof(check));
     const { proof } = traitsOfCheck(check.checker);
     const specific = (proof && EXPLAINER_BY_PROOF[proof]) ?? [];
     this.#explainers = [specific, citedOperationsExplainer].flat().map((create) => ({
@@ -112,8 +114,10 @@ export class CheckExplainer {
 
   #dispatchOperation(invocation: Op, completion: Op | undefined): void {
     const operation = observedOperationOf({ invocation, completion });
+    const ofProof = this.#proof.has(operation.op) || this.#proof.has(operation.end) ? operation : undefined;
     for (const { topic, operations } of this.#explainers) {
-      const retained = topic.retain(operation, completion?.index);
+      topic.notice?.(operation);
+      const retained = topic.retain ? topic.retain(operation, completion?.index) : ofProof;
       if (retained !== undefined) operations.push(retained);
     }
   }

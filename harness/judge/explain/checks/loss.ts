@@ -1,4 +1,5 @@
 /** Describes acknowledged writes that are gone: how many, who acknowledged them, and when. */
+import { groupByNode, type AcknowledgedWrites } from '../../../../checkers/objects/element-proofs.ts';
 import { detailsOf } from '../../../../checkers/details.ts';
 import { formatNsAsSeconds } from '../../../../checkers/wording.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
@@ -6,48 +7,30 @@ import type { ObservedOperation } from '../operation.ts';
 import { formatCompletionTime, describeOperation } from '../phrases.ts';
 import { displayValue } from '../value.ts';
 import { plural, joinWithAnd } from '../../../../history/wording.ts';
-import { capitalize, type ViolationExplainer } from './topic.ts';
+import { capitalize, finderOf, type ViolationExplainer } from './topic.ts';
 
-const MAX_NODES = 3;
-
-export interface LostWrite {
-  readonly text: string;
-  /** The operation that was acknowledged. */
-  readonly write: ObservedOperation;
+/** `texts` names the first few of the `total`. */
+export function lossSentence(noun: string, texts: readonly string[], total: number): string {
+  return `${plural(total, noun)} ${total === 1 ? 'is' : 'are'} lost: ${joinWithAnd(texts.slice(0, 3), 3, total)}.`;
 }
 
-/** `total` exceeds the length of `lost` if only the first losses are known. */
-export function lossSentences(
-  noun: string,
-  lost: readonly LostWrite[],
-  total = lost.length,
-): readonly string[] {
-  const byNode = new Map<string | undefined, ObservedOperation[]>();
-  for (const { write } of lost.toSorted((a, b) => a.write.end - b.write.end))
-    if (!byNode.get(write.node)?.push(write)) byNode.set(write.node, [write]);
-  const subsetText = total > lost.length ? `the first ${lost.length}` : 'them';
-  const acknowledgements = [...byNode].slice(0, MAX_NODES).map(([node, writes]) => {
-    const first = writes[0]!;
-    const last = writes.at(-1)!;
-    const nodeSuffix = node === undefined ? '' : ` by ${node}`;
-    if (writes.length === 1)
-      return `${capitalize(describeOperation(first))} was acknowledged${nodeSuffix}${formatCompletionTime(first)}.`;
-    const [from, to] = last.completed
-      ? [formatNsAsSeconds(first.completed!), formatNsAsSeconds(last.completed)]
-      : [];
-    const period = to === undefined ? '' : from === to ? ` at ${to}` : ` from ${from} to ${to}`;
-    const subject = writes.length === total ? 'They' : `${writes.length} of ${subsetText}`;
-    return `${subject} were acknowledged${nodeSuffix}${period}, starting with ${describeOperation(first)}.`;
-  });
-  const values = joinWithAnd(
-    lost.slice(0, 3).map(({ text }) => text),
-    3,
-    total,
-  );
-  return [
-    `${plural(total, `acknowledged ${noun}`)} ${total === 1 ? 'is' : 'are'} lost: ${values}.`,
-    ...acknowledgements,
-  ];
+/** `whole` is what the writes are a part of, unless they are all of the `total`. */
+export function acknowledgementSentence(
+  { count, first, last }: AcknowledgedWrites,
+  find: (index: number) => ObservedOperation,
+  total: number,
+  whole = 'them',
+): string {
+  const earliest = find(first);
+  const nodeSuffix = earliest.node === undefined ? '' : ` by ${earliest.node}`;
+  if (count === 1)
+    return `${capitalize(describeOperation(earliest))} was acknowledged${nodeSuffix}${formatCompletionTime(earliest)}.`;
+
+  const { completed } = find(last);
+  const [from, to] = completed ? [formatNsAsSeconds(earliest.completed!), formatNsAsSeconds(completed)] : [];
+  const period = to === undefined ? '' : from === to ? ` at ${to}` : ` from ${from} to ${to}`;
+  const subject = count === total ? 'They' : `${count} of ${whole}`;
+  return `${subject} were acknowledged${nodeSuffix}${period}, starting with ${describeOperation(earliest)}.`;
 }
 
 /** Describes an operation and its response, such as `process 2's read (op 9), answered by n2 at 1.200 s`. */
@@ -58,22 +41,22 @@ export function describeResponse(read: ObservedOperation): string {
 
 export function lostAppends(check: CheckResult): ViolationExplainer {
   const { first, count } = detailsOf([check], 'durability')!.lost;
-  const citedIndices = new Set(first.flatMap(({ op, read }) => [op, read]));
   return {
-    retain: (operation) => (citedIndices.has(operation.op) ? operation : undefined),
     explain(operations) {
-      const find = (index: number): ObservedOperation => operations.find(({ op }) => op === index)!;
-      const lost = first.map(({ key, element, op }) => ({
-        text: `${displayValue(element)} in ${key}`,
-        write: find(op),
-      }));
+      const find = finderOf(operations);
+      const texts = first.map(({ key, element }) => `${displayValue(element)} in ${key}`);
+      const writes = groupByNode(
+        first.map(({ op }) => ({ invocationIndex: op, completionIndex: find(op).end, node: find(op).node })),
+      );
+      const whole = count > first.length ? `the first ${first.length}` : 'them';
       const { key, element, read, reads } = first[0]!;
       const readsText =
         reads === 1 ? `the final read of ${key}` : `all ${reads} final reads of ${key}, the last of which is`;
       return {
         pattern: 'lost append',
         sentences: [
-          ...lossSentences('append', lost, count),
+          lossSentence('acknowledged append', texts, count),
+          ...writes.map((group) => acknowledgementSentence(group, find, count, whole)),
           `${displayValue(element)} is missing from ${readsText}${reads === 1 ? ',' : ''} ${describeResponse(find(read))}.`,
         ],
         citedOperations: operations,

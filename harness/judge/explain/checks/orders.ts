@@ -21,7 +21,7 @@ export function sequentialExplainer(check: CheckResult): ViolationExplainer {
   const { conflict, model } = detailsOf([check], 'sequential')!;
   const citedIndices = new Set(conflict?.map(({ invoke }) => invoke));
   return {
-    // Keep every operation. The check has held them all in memory too.
+    // The proof is the conflict together with all updates.
     retain: (operation) => operation,
     explain(operations) {
       const results = operations.filter(({ op }) => citedIndices.has(op));
@@ -72,9 +72,7 @@ function describeWriteOfRead(
 
 export function drawsCheckExplainer(check: CheckResult): ViolationExplainer {
   const proof = detailsOf([check], 'draws')?.keys[0]?.counterexample;
-  const citedIndices = new Set(proof?.operations.map(({ invoke }) => invoke));
   return {
-    retain: (operation) => (citedIndices.has(operation.op) ? operation : undefined),
     explain(operations) {
       const read = operations.find(({ op, f }) => op === proof?.blocked && f === 'read');
       if (read === undefined) return undefined;

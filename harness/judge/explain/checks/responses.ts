@@ -15,7 +15,6 @@ function explainerForOperations(
   explain: (operations: readonly ObservedOperation[]) => readonly string[],
 ): ViolationExplainer {
   return {
-    retain: (operation) => (ends.includes(operation.end) ? operation : undefined),
     explain(operations) {
       const citedOperations = ends.map((end) => operations.find((operation) => operation.end === end)!);
       return { pattern, sentences: explain(citedOperations), citedOperations };

@@ -4,10 +4,6 @@ import { sessionViolationOf } from '../evidence.ts';
 import type { ViolationExplainer } from './topic.ts';
 
 export function sessionExplainer(check: CheckResult): ViolationExplainer {
-  const { kind, sentences, operations } = sessionViolationOf([check])!.proofs[0]!;
-  const cited = new Set(operations.map(({ invoke }) => invoke));
-  return {
-    retain: (operation) => (cited.has(operation.op) ? operation : undefined),
-    explain: (citedOperations) => ({ pattern: kind, sentences, citedOperations }),
-  };
+  const { kind, sentences } = sessionViolationOf([check])!.proofs[0]!;
+  return { explain: (citedOperations) => ({ pattern: kind, sentences, citedOperations }) };
 }

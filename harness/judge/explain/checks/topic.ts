@@ -19,13 +19,24 @@ export interface CheckExplanation extends ViolationText {
 }
 
 export interface ViolationExplainer {
-  /** Called as each operation ends. Returns the operation to retain, if any. `completion` is an op index. */
-  retain(operation: ObservedOperation, completion: number | undefined): ObservedOperation | undefined;
+  /**
+   * Called as each operation ends. Returns the operation to retain, if any. `completion` is an op index. By default, those
+   * of the check's proof are retained.
+   */
+  retain?(operation: ObservedOperation, completion: number | undefined): ObservedOperation | undefined;
+  /** Called as each operation ends, to collect advice. */
+  notice?(operation: ObservedOperation): void;
   /** Called with each op that is not a client's. */
   observe?(op: Op): void;
   /** Builds the explanation from `operations`, the retained operations in invocation order. */
   explain(operations: readonly ObservedOperation[]): CheckExplanation | undefined;
 }
+
+/** Returns a function that finds a cited operation by its invocation. */
+export const finderOf =
+  (operations: readonly ObservedOperation[]) =>
+  (index: number): ObservedOperation =>
+    operations.find(({ op }) => op === index)!;
 
 /** Describes an operation's result, such as `Process 2's read (op 9) returned 7 on n2 at 1.200 s.` */
 export function outcomeSentence(operation: ObservedOperation): string {

@@ -50,6 +50,8 @@ function randomSet(seed: number): readonly Op[] {
 interface ClaimContext extends FaultContext {
   readonly records: readonly Record[];
   readonly lost: readonly Record[];
+  /** The adds that were not acknowledged, and whose elements only earlier reads returned. */
+  readonly vanished: readonly Record[];
   /** The first read that the explanation cites. */
   readonly read: Record | undefined;
 }
@@ -62,10 +64,13 @@ const addsOf = (element: string | undefined, { records }: ClaimContext): readonl
 const CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
   ...FAULT_CLAIMS,
   [
-    /^(\d+) acknowledged elements? (?:is|are) lost: (.*?)(?: and \d+ more)?\.$/,
-    ([count, values], { lost }) =>
-      lost.length === Number(count) &&
-      values!.match(/\d+/g)!.every((value) => lost.some((add) => add.value === Number(value))),
+    /^(\d+) (acknowledged )?elements? (?:is|are) lost: (.*?)(?: and \d+ more)?\.$/,
+    ([count, acknowledged, values], { lost, vanished }) =>
+      lost.length + vanished.length === Number(count) &&
+      (acknowledged === undefined) === vanished.length > 0 &&
+      values!
+        .match(/\d+/g)!
+        .every((value) => [...lost, ...vanished].some((add) => add.value === Number(value))),
   ],
   [
     /^Process \d+'s add of \d+ \(op (\d+)\) was acknowledged by (n\d) at (\S+) s\.$/,
@@ -82,13 +87,9 @@ const CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
   ],
   [
     /^The last read lacks (\d+|all of them): /,
-    ([what], { lost, read, records }) => {
-      const last = records.at(-1)!;
-      if (lost.length === 0)
-        return (
-          read!.end < last.op && countCopies(read!, Number(what)) > 0 && countCopies(last, Number(what)) === 0
-        );
-      return read === last && what === (lost.length === 1 ? String(lost[0]!.value) : 'all of them');
+    ([what], { lost, vanished }) => {
+      const [first, ...others] = [...lost, ...vanished];
+      return what === (others.length === 0 ? String(first!.value) : 'all of them');
     },
   ],
   [/^The last read lacks .*\(op (\d+)\)/, ([op], { records }) => records.at(-1)!.op === Number(op)],
@@ -107,10 +108,14 @@ const CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
     ([element], context) => addsOf(element, context).every(({ type }) => type === 'fail'),
   ],
   [
-    /^(\d+) was added only after this operation had completed, by .*, invoked at (\S+) s\.$/,
-    ([element, time], context) => {
+    /^(\d+) was (added|sent) only after this operation had completed, by .*, invoked at (\S+) s\.$/,
+    ([element, verb, time], context) => {
       const [add] = addsOf(element, context);
-      return add?.invocationTime === time && add!.type !== 'fail' && add!.op > context.read!.end;
+      return (
+        add?.invocationTime === time &&
+        (add!.type === 'fail') === (verb === 'sent') &&
+        add!.op > context.read!.end
+      );
     },
   ],
   [
@@ -151,6 +156,14 @@ test.for(['set', 'set-full'] as const)(
       const lost = records.filter(
         ({ f, type, value }) => f === 'add' && type === 'ok' && countCopies(records.at(-1)!, value) === 0,
       );
+      const vanished = records.filter(
+        ({ f, type, value }) =>
+          name === 'set-full' &&
+          f === 'add' &&
+          type !== 'ok' &&
+          countCopies(records.at(-1)!, value) === 0 &&
+          records.some((one) => one.f === 'read' && one.type === 'ok' && countCopies(one, value) > 0),
+      );
       // A failed add may end after the read that returned its element.
       const failed = records.filter(({ op }) =>
         sentences.some((one) => one.includes(`(op ${op}), was reported`)),
@@ -158,7 +171,7 @@ test.for(['set', 'set-full'] as const)(
       const shows = pattern === 'lost element' ? records.at(-1) : read;
       const violationIndex = Math.max(shows?.end ?? 0, ...failed.map(({ end }) => end));
       const falseSentences = [
-        ...unverifiedSentences(sentences, CLAIMS, { ops, records, lost, read, violationIndex }),
+        ...unverifiedSentences(sentences, CLAIMS, { ops, records, lost, vanished, read, violationIndex }),
         ...sentences.filter((sentence) => !citesCorrectly(sentence, records)),
       ];
       if (falseSentences.length === 0) continue;
