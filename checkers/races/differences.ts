@@ -140,6 +140,6 @@ function describeValue(value: Json | undefined): string {
   if (isObject(value)) return 'an object';
 
   // Masks and changes are not the service's strings.
-  const isOurs = typeof value === 'string' && /^(\{[\w+-]+\}|[+-][\d.]+)$/.test(value);
+  const isOurs = typeof value === 'string' && /^(\{(?!fresh\})[\w+-]+\}|[+-][\d.]+)$/.test(value);
   return shorten(isOurs ? value : JSON.stringify(value));
 }

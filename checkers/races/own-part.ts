@@ -92,6 +92,28 @@ export class OwnParts {
 const isUnowned = (text: string): boolean => !text.includes(OWN);
 const isOthers = (text: string): boolean => text.includes(OTHER) && isUnowned(text);
 
+type Change = ReturnType<typeof subtract>;
+
+/** A scenario is judged many times, and a shared list may be long. */
+const knownChanges = new WeakMap<
+  readonly Json[],
+  { before: readonly Json[]; name: string; change: Change }
+>();
+
+/** Compares the items as JSON texts. Those with the trial's `name` always count as added. */
+function changeOfList(items: readonly Json[], before: readonly Json[], name: string): Change {
+  const known = knownChanges.get(items);
+  if (known?.before === before && known.name === name) return known.change;
+
+  const textsOf = (list: readonly Json[]): readonly string[] => list.map((item) => JSON.stringify(item));
+  const change = subtract(
+    textsOf(items),
+    textsOf(before).filter((text) => !text.toLowerCase().includes(name)),
+  );
+  if (before.length > 0) knownChanges.set(items, { before, name, change });
+  return change;
+}
+
 class Reducer {
   lost = 0;
   readonly #name: string;
@@ -136,13 +158,7 @@ class Reducer {
 
   #reduceList(items: readonly Json[], before: readonly Json[], field: string): Json {
     // Most items of a shared list are unchanged, and need not be reduced.
-    const isOwn = (text: string): boolean => text.toLowerCase().includes(this.#name);
-    const rawOf = (list: readonly Json[]): readonly string[] => list.map((item) => JSON.stringify(item));
-    const raw = subtract(
-      rawOf(items),
-      rawOf(before).filter((text) => !isOwn(text)),
-    );
-
+    const raw = changeOfList(items, before, this.#name);
     const reduced = (texts: readonly string[]): readonly string[] =>
       texts.map((text) => JSON.stringify(this.reduce(JSON.parse(text) as Json, undefined, field)));
     const { added, gone } = subtract(reduced(raw.added), reduced(raw.gone));

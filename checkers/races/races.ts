@@ -203,11 +203,8 @@ function proofOf(
 }
 
 function summaryOf({ scenario, fault, hits, trials }: RaceProof): string {
-  const problem =
-    fault === null
-      ? 'no order gives the outcome'
-      : 'it happened neither wholly nor not at all in the outcome';
-  return `${scenario}: ${problem} of ${hits} of ${plural(trials, 'trial')}`;
+  const problem = fault === null ? 'no order gives the outcome of' : 'the request was not atomic in';
+  return `${scenario}: ${problem} ${hits} of ${plural(trials, 'trial')}`;
 }
 
 /** Returns one caveat for each reason, because one failing request stops every scenario that needs it. */

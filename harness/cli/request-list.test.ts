@@ -109,6 +109,7 @@ explore: { faults: [crash] }`;
   const options = ['--seed', '1', '--seeds', '2', '--jobs', '1', '--no-shrink'];
   const result = await faultlineIn(project(server, plan), 'explore', 'plan.yaml', ...options);
   expect(result.exitCode, result.stdout + result.stderr).toBe(exitCode);
+  if (exitCode === 1) expect(result.stdout).toMatch(/A crash struck inside A, (before|after) write zq/);
 });
 
 test.runIf(canRun('jq'))(

@@ -42,7 +42,7 @@ export function drawRequestFaults(
     // A reply that is lost on its way to the client leaves the request whole.
     if (fault === 'partition')
       return callsOthers
-        ? [{ fault, shape: 'one', mode: 'reset', on: { before: 'send', replyTo: '*' }, for: 20 }]
+        ? [{ fault, shape: 'one', mode: 'reset', on: { before: 'send', replyTo: '*' }, for: '20ms' }]
         : [];
 
     const moments = [

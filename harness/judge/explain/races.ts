@@ -2,6 +2,7 @@
 import { dirname } from 'node:path';
 import type { ProofRow } from '../../../checkers/races/differences.ts';
 import type { RaceProof } from '../../../checkers/races/races.ts';
+import { readHistory } from '../../../history/reader.ts';
 import type { LoggedRequest } from '../../../nemesis/moments/requests.ts';
 import { ANY_REQUEST, PREPARATION } from '../../../nemesis/moments/sends.ts';
 import { formatMilliseconds, plural } from '../../../platform/text/text.ts';
@@ -21,7 +22,7 @@ export function explainRace(
   return {
     pattern: fault === null ? 'race' : 'interrupted request',
     sentences: [
-      `${timingText(proof)} None of ${references} trials ${fault === null ? 'in sequence' : 'without a fault'} had this outcome.`,
+      `${fault === null ? timingText(proof) : strikeText(history, proof)} None of ${references} trials ${fault === null ? 'in sequence' : 'without a fault'} had this outcome.`,
       ...(lasted > 0
         ? [`The difference was still there after ${formatMilliseconds(Number(lasted.toPrecision(2)))}.`]
         : []),
@@ -31,8 +32,17 @@ export function explainRace(
   };
 }
 
-function timingText({ timing, fault }: RaceProof): string {
-  if (fault !== null) return `A ${fault} struck inside A.`;
+function strikeText(history: string, { fault, from, until }: RaceProof): string {
+  for (const { time, f, value } of readHistory(history)) {
+    if (time > until) break;
+    const { moment } = Object(value) as { readonly moment?: string };
+    if (time >= from && f === `${fault}.start` && moment !== undefined)
+      return `A ${fault} struck inside A, ${moment}.`;
+  }
+  return `A ${fault} struck inside A.`;
+}
+
+function timingText({ timing }: RaceProof): string {
   if ('order' in timing) {
     const [first, second] = timing.order.map((racer) => RACERS[racer]);
     return `${second} was sent as soon as ${first} had its reply.`;

@@ -84,7 +84,8 @@ export async function judgeRun(
   );
 
   // These sentences concern the whole run, and a view may show the explanation of any one finding.
-  const remarks = [...interruptions, ...doubtsAbout(plan, shownChecks)];
+  // With a list of requests, the last kill belongs to another trial than the one that is shown.
+  const remarks = [...(plan.workload.requests ? [] : interruptions), ...doubtsAbout(plan, shownChecks)];
   const withRemarks = <Text extends { readonly sentences: readonly string[] }>(text: Text) => ({
     ...text,
     sentences: [...text.sentences, ...remarks],

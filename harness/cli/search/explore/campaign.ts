@@ -97,7 +97,11 @@ export async function loadCampaign(
     space,
     trial,
     seeds: options.seeds ?? (options.for === undefined && !options.moments ? defaults.seeds : Infinity),
-    limit: options.limit ?? defaults.limit + (trial.cost === 'processes' ? maxRunTime(space) : 0),
+    limit:
+      options.limit ??
+      (trial.cost === 'processes'
+        ? defaults.limit + maxRunTime(space)
+        : (plan.workload.requests ? DEFAULTS.requests : defaults).limit),
   };
 }
 

@@ -26,5 +26,7 @@ export interface ExploreCliOptions
  */
 export const DEFAULTS = {
   thread: { seeds: 1000, limit: 60_000 },
+  /** A seed makes hundreds of trials. */
+  requests: { limit: 600_000 },
   processes: { seeds: 100, limit: 300_000 },
 } as const;

@@ -9,7 +9,10 @@ import { isSecretName } from '../../../secrets/replies.ts';
 import type { Secrets } from '../../../secrets/secrets.ts';
 import { quote, ShellTemplates, UnsupportedInScript } from './shell-templates.ts';
 
-const ATTEMPTS = 20;
+/** A script makes enough attempts to expect this many hits, within the limits. */
+const EXPECTED_HITS = 10;
+const MIN_ATTEMPTS = 20;
+const MAX_ATTEMPTS = 200;
 /** Starting a process takes about this many ms, so one curl sends both racers unless they are further apart. */
 const MIN_OFFSET_MS = 5;
 const MIN_PAUSE_MS = 100;
@@ -61,10 +64,12 @@ class CurlScript {
     const url = `${tls ? 'https' : 'http'}://${address}${/:\d+$/.test(address) ? '' : `:${client!.http}`}`;
     const isParallel =
       Math.abs('offset' in this.#proof.timing ? this.#proof.timing.offset : Infinity) < MIN_OFFSET_MS;
+    const needed = EXPECTED_HITS * Math.ceil(this.#proof.trials / this.#proof.hits);
+    const attempts = Math.min(MAX_ATTEMPTS, Math.max(MIN_ATTEMPTS, needed));
 
     return `${[
       '#!/bin/sh',
-      `# Sends two requests one after the other, and then ${ATTEMPTS} times at once. Each line shows one outcome.`,
+      `# Sends two requests one after the other, and then ${attempts} times at once. Each line shows one outcome.`,
       `# It needs curl${steps.some((line) => line.includes('jq ')) ? ' and jq' : ''}, and its data stays on the server.`,
       '# Usage: sh SCRIPT [URL [URL OF A SECOND NODE]]',
       ...[...this.#templates.required].map(([name, about]) => `: "\${${name}:?set it to ${about}}"`),
@@ -82,7 +87,7 @@ class CurlScript {
       '}',
       '',
       "trial 'in turn'",
-      `for _ in $(seq ${ATTEMPTS}); do trial together; done`,
+      `for _ in $(seq ${attempts}); do trial together; done`,
     ].join('\n')}\n`;
   }
 

@@ -34,8 +34,9 @@ export async function withSourceLines(
   const [race] =
     violationDetailsOf(checks.filter(({ verdict }) => verdict === 'invalid').slice(0, 1), 'races')?.proofs ??
     [];
-  if (race?.fault === null && explanation.figure !== undefined && debuggerUrl() === undefined) {
-    const lines = await interleavingLines(run, race);
+  if (race !== undefined && explanation.figure !== undefined) {
+    const lines =
+      race.fault === null && debuggerUrl() === undefined ? await interleavingLines(run, race) : [];
     const figure = lines.length === 0 ? explanation.figure : [...explanation.figure, '', ...lines];
     return { ...explanation, sentences: [...explanation.sentences], figure };
   }
