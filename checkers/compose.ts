@@ -94,9 +94,10 @@ export class CheckerSet {
 }
 
 function stripSummaryTags(result: CheckResult): CheckResult {
-  const anomalies = result.anomalies?.map(({ kind, key, summary, stopsService }) => ({
+  const anomalies = result.anomalies?.map(({ kind, key, formerKind, summary, stopsService }) => ({
     kind,
     ...(key && { key }),
+    ...(formerKind && { formerKind }),
     summary: withoutTags(summary),
     ...(stopsService && { stopsService }),
   }));

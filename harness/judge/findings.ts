@@ -60,6 +60,7 @@ export function findingsOf({ checks, explanation }: CheckedRun): readonly Findin
 function restoreLegacyWording(summary: string): string {
   return summary
     .replace(/^(not linearizable.*?): no valid order allows /s, '$1: nothing explains ')
+    .replace(/; thrown in .*?:\d+\)?(?=; |, and \d+ more|$)/, '')
     .replaceAll(' elements (including ', ' elements (')
     .replace(/( generated more than once): id (.*) was returned /s, '$1: $2 ');
 }

@@ -130,14 +130,21 @@ function plannedCaveats({
  */
 function withCrashBeforeConsequences(
   checks: readonly CheckResult[],
-  { hasWorkers, isUsersModule }: FinalChecks,
+  { hasWorkers }: FinalChecks,
 ): readonly CheckResult[] {
-  const crash = checks.find((check) => violationDetailsOf([check], 'nodes')?.ended.length);
-  const { checker, anomalies } = checks.find(({ verdict }) => verdict === 'invalid') ?? {};
-  if (crash === undefined || anomalies === undefined) return checks;
+  const crash = checks.find((check) => violationDetailsOf([check], 'nodes') !== undefined);
+  if (crash === undefined) return checks;
 
-  const isMissingWork =
-    checker === 'settled-state' || anomalies.every(({ kind }) => MISSING_WORK_KINDS.includes(kind));
-  const isConsequence = (hasWorkers && isMissingWork) || (isUsersModule && checker === 'recovery');
-  return isConsequence ? [crash, ...checks.filter((check) => check !== crash)] : checks;
+  const isMissingWork = ({ checker, anomalies }: CheckResult): boolean =>
+    checker === 'settled-state' || anomalies?.every(({ kind }) => MISSING_WORK_KINDS.includes(kind)) === true;
+  const hasExited = detailsOf([crash], 'nodes')!.ended.length > 0;
+  const isConsequence = (check: CheckResult): boolean =>
+    check.verdict === 'invalid' &&
+    (check.checker === 'recovery'
+      ? hasExited || check.anomalies?.[0]?.stopsService === true
+      : hasWorkers === true && hasExited && isMissingWork(check));
+
+  const others = checks.filter((check) => check !== crash);
+  const first = others.findIndex(isConsequence);
+  return first < 0 ? checks : others.toSpliced(first, 0, crash);
 }

@@ -3,6 +3,13 @@
  * last few do. The excerpt is plain text, because errors cross processes and queues as their messages.
  */
 import { stripVTControlCharacters } from 'node:util';
+import { endsWithException } from '../../checkers/run/crashes/crash-formats.ts';
+import {
+  describeThrow,
+  stackOfError,
+  stackOfLastException,
+} from '../../checkers/run/crashes/stack-frames.ts';
+import { failureCause } from './failure-cause.ts';
 import { elideMiddle } from './text.ts';
 
 const MAX_LINES = 10;
@@ -26,7 +33,23 @@ export function logExcerpt(log: string, output: readonly string[]): string {
     .filter((line) => !EMPTY_LINE.test(line))
     .slice(-MAX_LINES)
     .map((line) => `\n  | ${elideMiddle(line.replaceAll('\t', '  ').trimEnd(), MAX_LINE_LENGTH)}`);
-  return lines.length === 0 ? '' : `\nthe last lines of ${log}:${lines.join('')}`;
+  return lines.length === 0
+    ? ''
+    : `\nthe last lines of ${log}:${lines.join('')}${throwLine(text.split('\n'))}`;
+}
+
+/** The excerpt omits the stack, of which one frame matters. */
+function throwLine(output: readonly string[]): string {
+  const cause = failureCause(output) ?? '';
+  const at = output.findLastIndex(
+    (line) => /^\S/.test(line) && (cause.startsWith(line.trimEnd()) || line.startsWith(cause.slice(0, 100))),
+  );
+  const stack = cause === '' || at < 0 ? [] : stackOfError(output, at);
+  const place = describeThrow(
+    stack.length === 0 && endsWithException(output) ? stackOfLastException(output) : stack,
+    cause,
+  );
+  return place === undefined ? '' : `\n${place}`;
 }
 
 /** `excerpt` is empty or starts with a line break. */

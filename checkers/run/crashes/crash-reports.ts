@@ -5,6 +5,7 @@ import { crashingFunction } from './crashing-function.ts';
 import { isClosedConnection } from './excuses.ts';
 import { formatLogLine } from './log-lines.ts';
 import { anomalyKindFromOutput } from './log-template.ts';
+import { describeThrow, stackOfError } from './stack-frames.ts';
 import { headingAfterText } from './unfinished-lines.ts';
 import { deadlockedGoFunctions, deadlockedRubyMethods } from '../waiting-functions.ts';
 
@@ -15,6 +16,8 @@ export interface CrashReport {
   readonly template: string;
   /** The program's innermost function in the report's stack, unless `text` names it. */
   readonly function: string | undefined;
+  /** Such as `thrown in put (store.go:12)`, unless `text` names that line. */
+  readonly place?: string | undefined;
   /** For a deadlock, the functions in which the threads wait. */
   readonly waiting?: string | undefined;
   /** The report's first line, and its number, starting at 1. */
@@ -83,6 +86,7 @@ function parseReport(
     text,
     template: anomalyKindFromOutput(text),
     function: name !== undefined && text.split(/[\s'`]/).includes(name) ? undefined : name,
+    place: describeThrow(stackOfError([heading, ...following], 0), text),
     waiting: deadlockedGoFunctions(heading, stack) ?? deadlockedRubyMethods(heading, stack),
     heading,
     isDisconnect: isClosedConnection(text, stack),

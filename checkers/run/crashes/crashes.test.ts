@@ -82,7 +82,7 @@ test('a crashed thread is a finding although its node keeps running', () => {
   );
   expect([verdict, summary]).toEqual([
     'invalid',
-    'a thread or process of n1 crashed: uncaught java.lang.Error: gap; see nodes/n1/output.log:2',
+    'a thread or process of n1 crashed: uncaught java.lang.Error: gap; thrown in Log.add (Log.java:4); see nodes/n1/output.log:2',
   ]);
 });
 

@@ -1,4 +1,5 @@
 /** Names the function in which a program crashed, so that one message, such as a nil dereference, covers only one bug. */
+import { SIMULATOR_FILE } from './stack-frames.ts';
 
 /** Each pattern captures the function of one frame. These runtimes print the innermost frame first. */
 const FRAME_PATTERNS = [
@@ -26,6 +27,14 @@ const FUNCTION_SUFFIX = / \(in \S+\)$/;
 
 /** Returns the innermost function of the program in the stack that follows an error. */
 export function crashingFunction(error: string, following: readonly string[]): string | undefined {
+  return innermostFunction(
+    error,
+    following.filter((line) => !SIMULATOR_FILE.test(line)),
+  );
+}
+
+/** Earlier releases named a crash after this function, even if it was the simulator's. */
+export function innermostFunction(error: string, following: readonly string[]): string | undefined {
   if (EXHAUSTION.test(error)) return undefined;
   if (GO_TEST_TIMEOUT.test(error)) return runningGoTests(following);
   let gap = 0;

@@ -86,3 +86,15 @@ export function namingFieldsOf({ reason, ending }: ProcessExit): Ending {
   if (ending === undefined) return parseOldReason(reasonLine(reason));
   return ending.process === undefined && (ending.code ?? ending.signal) !== undefined ? ending : {};
 }
+
+/** A reason such as `it exited with code 1` says already that the node has exited. */
+export function describeNodeEnd(end: {
+  readonly node: string;
+  readonly state: string;
+  readonly reason?: string | undefined;
+}): string {
+  const { node, state, reason = '' } = end;
+  return state === 'exited' && /^it (exited|was killed) /.test(reason)
+    ? `${node}${reason.slice('it'.length)}`
+    : `${node} ${state}: ${reason}`;
+}

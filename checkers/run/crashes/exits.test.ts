@@ -3,7 +3,7 @@ import type { Fault } from '../faults.ts';
 import { crashingFunction, raisingFunction } from './crashing-function.ts';
 import { endingOf } from './ending.ts';
 import { isOrderlyExit, isCrash } from './exits.ts';
-import { functionOfExit } from './logged-crashes.ts';
+import { originOfExit } from './logged-crashes.ts';
 
 test.each([
   ['it exited with code 1: bad flag', true],
@@ -59,5 +59,5 @@ test.each([
 ])('if a node %s after a traceback, the function of its crash is %s', (end, name) => {
   const lines = ['Traceback:', '  File "a.py", line 1, in apply', "KeyError: 'a'"];
   const exit = { node: 'n1', how: 'exited', time: 2, reason: `it ${end}: KeyError: 'a'` };
-  expect(functionOfExit(exit, () => [{ node: 'n1', file: 'output.log', lines }])).toBe(name);
+  expect(originOfExit(exit, () => [{ node: 'n1', file: 'output.log', lines }]).function).toBe(name);
 });

@@ -1,16 +1,15 @@
-/** Reads from the nodes' output the crashes of threads and child processes, and the function in which a node crashed. */
+/** Reads from the nodes' output the crashes of threads and child processes, and where a node crashed. */
 import { stripVTControlCharacters } from 'node:util';
-import { CRASH_FORMATS, NODE_EXCEPTION } from './crash-formats.ts';
-import { crashingFunction, raisingFunction } from './crashing-function.ts';
-import { isFatalSignal, namingFieldsOf } from './ending.ts';
+import { CRASH_FORMATS, endsWithException, NODE_EXCEPTION } from './crash-formats.ts';
+import { crashingFunction, innermostFunction, raisingFunction } from './crashing-function.ts';
+import { endingOf, isFatalSignal, namingFieldsOf, type ProcessExit } from './ending.ts';
 import { EXCEPTION_LINE, type Exit } from './exits.ts';
 import { CONTEXT_LINES, findCrashReports, type CrashReport } from './crash-reports.ts';
 import { isRemovalNotice, NODE_LOG, extractOutputLine, type LogLines } from './log-lines.ts';
+import { stackOfError, stackOfLastException, type StackFrame } from './stack-frames.ts';
 
 const MIN_PREFIX_LENGTH = 20;
 const COMPARED_LENGTH = 100;
-/** The most lines that Python prints for one frame. */
-const PYTHON_FRAME_LINES = 10;
 
 export interface LoggedCrash extends CrashReport {
   readonly node: string;
@@ -52,40 +51,91 @@ export function loggedCrashesIn(logs: () => Iterable<LogLines>): LoggedCrashes {
   return { crashes, nodesWithIncompleteOutput: [...incomplete] };
 }
 
-/** Returns the function of the stack in an exit's reason, or else of the stack next to its cause in the node's output. */
-export function functionOfExit(exit: Exit, logs: (() => Iterable<LogLines>) | undefined): string | undefined {
-  const { node, reason } = exit;
-  const [error = '', ...stack] = reason.split('\n');
-  const ending = namingFieldsOf({ ...exit, reason: error });
-  const { cause } = ending;
-  if (cause === undefined || logs === undefined) return crashingFunction(error, stack);
-  // An exception does not end in such a signal, so the program had handled it.
-  if (isFatalSignal(ending) && EXCEPTION_LINE.test(cause)) return undefined;
-  for (const log of logs()) {
-    const name = log.node === node ? functionNextTo(cause, log) : undefined;
-    if (name !== undefined) return name;
-  }
-  return undefined;
+export interface ExitOrigin {
+  readonly function?: string | undefined;
+  /** The function that earlier releases put into the signature. */
+  readonly formerFunction?: string | undefined;
+  readonly stack: readonly StackFrame[];
 }
 
-/** Uses the last occurrence of `cause`, because the program may have handled earlier ones. */
-function functionNextTo(cause: string, { file, lines }: LogLines): string | undefined {
-  let recent: string[] = [];
-  let found: { readonly preceding: readonly string[]; readonly following: string[] } | undefined;
+/**
+ * Reads the stack in an exit's reason, or else the one next to its cause in the node's output. `laterExits` are those of the same
+ * node, whose stacks come later in that output.
+ */
+export function originOfExit(
+  exit: Exit,
+  logs: (() => Iterable<LogLines>) | undefined,
+  laterExits: readonly ProcessExit[] = [],
+): ExitOrigin {
+  const { node, reason } = exit;
+  const [error = '', ...stack] = reason.split('\n');
+  const named = namingFieldsOf({ ...exit, reason: error }).cause !== undefined;
+  const ofReason = {
+    function: crashingFunction(error, stack),
+    formerFunction: innermostFunction(error, stack),
+    stack: [],
+  };
+  const ending = endingOf({ ...exit, reason: error });
+  const { cause } = ending;
+  // An exception does not end in such a signal, so the program had handled it.
+  if (cause !== undefined && isFatalSignal(ending) && EXCEPTION_LINE.test(cause)) return { stack: [] };
+
+  const repeats = laterExits.filter((later) => endingOf(later).cause === cause).length;
+  for (const log of logs?.() ?? []) {
+    if (log.node !== node || (cause === undefined && ending.isUncaught !== true)) continue;
+    const { passages, tail } = passagesAround(cause, log, repeats + 1);
+    const [own, last] = [passages[0], passages.at(-1)];
+
+    const frames =
+      own === undefined ? [] : stackOfError([...own.preceding, ...own.rest], own.preceding.length);
+    const isLastWords = ending.isUncaught === true && laterExits.length === 0 && endsWithException(tail);
+    const origin = {
+      ...(named && own && last
+        ? {
+            function: raisingFunction(cause!, own.preceding) ?? crashingFunction(cause!, own.rest.slice(1)),
+            formerFunction:
+              raisingFunction(cause!, last.preceding) ?? innermostFunction(cause!, last.rest.slice(1)),
+          }
+        : ofReason),
+      stack: frames.length === 0 && isLastWords ? stackOfLastException(tail) : frames,
+    };
+    if ((origin.function ?? origin.formerFunction ?? origin.stack[0]) !== undefined) return origin;
+  }
+  return ofReason;
+}
+
+interface Passage {
+  readonly preceding: readonly string[];
+  /** Begins with the line of the cause. */
+  readonly rest: string[];
+}
+
+/** Returns only the last `count` occurrences of `cause`, because the program may have handled earlier ones. */
+function passagesAround(
+  cause: string | undefined,
+  { file, lines }: LogLines,
+  count: number,
+): { readonly passages: readonly Passage[]; readonly tail: readonly string[] } {
+  const tail: string[] = [];
+  const passages: Passage[] = [];
   try {
     for (const raw of lines) {
       const line = stripVTControlCharacters(outputLineOf(file, raw));
       const start = line.trim().slice(0, COMPARED_LENGTH);
       // A cause may be shortened, or joined with its next line.
-      const isCause = cause === start || (start.length >= MIN_PREFIX_LENGTH && cause.startsWith(start));
-      if (isCause && !/^\s/.test(line)) found = { preceding: recent, following: [] };
-      else if (found !== undefined && found.following.length < CONTEXT_LINES) found.following.push(line);
-      recent = [...recent.slice(-PYTHON_FRAME_LINES), line];
+      const isCause = cause === start || (start.length >= MIN_PREFIX_LENGTH && cause?.startsWith(start));
+      const open = passages.at(-1)?.rest;
+      if (isCause && !/^\s/.test(line))
+        passages.push({ preceding: tail.slice(-CONTEXT_LINES), rest: [line] });
+      else if (open !== undefined && open.length <= CONTEXT_LINES) open.push(line);
+
+      if (passages.length > count) passages.shift();
+      if (tail.push(line) === 2 * CONTEXT_LINES) tail.splice(0, CONTEXT_LINES);
     }
   } catch {
-    return undefined;
+    return { passages: [], tail: [] };
   }
-  return found && (raisingFunction(cause, found.preceding) ?? crashingFunction(cause, found.following));
+  return { passages, tail };
 }
 
 function outputLineOf(file: string, line: string): string {

@@ -24,8 +24,9 @@ import { CRASH_PREFIX, isCrash, isUncaughtException, kindOfCrash } from './exits
 import { FaultLog, isFaultlineFault, wasActive, type Fault } from '../faults.ts';
 import type { LogLines } from './log-lines.ts';
 import { anomalyKindFromOutput } from './log-template.ts';
-import { functionOfExit, loggedCrashesIn, type LoggedCrash } from './logged-crashes.ts';
+import { loggedCrashesIn, originOfExit, type ExitOrigin, type LoggedCrash } from './logged-crashes.ts';
 import { RestartTracker, type FailedRestart } from './restarts.ts';
+import { describeThrow, type StackFrame } from './stack-frames.ts';
 import { traitsOfFault } from '../../../history/fault-traits.ts';
 import { withCaveats, type Excuse, type OwnCaveat } from '../../caveats.ts';
 import { coversNode, excusesOf, isDiskExcuse } from '../fault-excuses.ts';
@@ -44,6 +45,8 @@ export type NodeEnd = {
   readonly failedRestart?: FailedRestart;
   /** Set if the exit is a violation other than a failed restart. */
   readonly isCrash?: true;
+  /** The innermost frames of the error that ended it, if its output has them. */
+  readonly stack?: readonly StackFrame[];
 };
 
 type SupervisedExit = Pick<NodeEnd, 'node' | 'time' | 'reason'>;
@@ -59,6 +62,7 @@ export type NodesDetails = {
     readonly file: string;
     readonly line: number;
     readonly text: string;
+    readonly place?: string | undefined;
   }[];
   /** What crashes and power losses undid. Absent if the host does not record it. */
   readonly losses?: readonly TimedLoss[];
@@ -144,14 +148,24 @@ export class NodeCrashChecker implements Checker {
   }
 
   finish(): CheckResult {
-    const ended = this.#nodeExits.map((end) => ({ ...end, because: this.#whyExitIsExpected(end) }));
+    const origins = new Map(this.#nodeExits.map((end) => [end.index, this.#originOf(end)]));
+    const ended = this.#nodeExits.map((end) => {
+      const { stack } = origins.get(end.index)!;
+      return { ...end, ...(stack.length > 0 && { stack }), because: this.#whyExitIsExpected(end) };
+    });
     const losses = collectDataLosses(this.#faults.faults);
     const { crashes, caveats } = this.#crashesInLogs();
     const supervised = this.#supervisedExits.flatMap(({ isByPolicy, node, time, reason }) =>
       isByPolicy ? { node, time, reason } : [],
     );
 
-    const logged = crashes.map(({ node, file, line, text }) => ({ node, file, line, text }));
+    const logged = crashes.map(({ node, file, line, text, place }) => ({
+      node,
+      file,
+      line,
+      text,
+      ...(place && { place }),
+    }));
     const details: NodesDetails = {
       ended,
       ...(supervised.length > 0 && { supervised }),
@@ -172,9 +186,17 @@ export class NodeCrashChecker implements Checker {
       const recent = traced.filter(
         ({ node, time }) => node === end.node && time <= end.time && time >= end.time - MAX_EXIT_DELAY,
       );
-      const name = functionOfExit(end, this.#options.logs) ?? tracedFunctions(kind, recent.slice(-1))[0];
+      const origin = origins.get(end.index)!;
+      const [name, formerName] = [origin.function, origin.formerFunction].map(
+        (one) => one ?? tracedFunctions(kind, recent.slice(-1))[0],
+      );
       const isNeeded = this.#neededNodes?.includes(end.node) !== false;
-      return { kind: kindWithFunction(kind, name), summary, ...(isNeeded && { stopsService: true }) };
+      return {
+        kind: kindWithFunction(kind, name),
+        ...(formerName !== name && { formerKind: kindWithFunction(kind, formerName) }),
+        summary,
+        ...(isNeeded && { stopsService: true }),
+      };
     };
     const anomalies = firstOfEachKind([
       ...unexcused.filter(({ failedRestart }) => failedRestart !== undefined).map(crashAnomaly),
@@ -206,6 +228,14 @@ export class NodeCrashChecker implements Checker {
         ...summarizeLosses(losses),
       ].join('; '),
     );
+  }
+
+  #originOf(end: NodeEnd): ExitOrigin {
+    if (this.#whyExitIsExpected(end) !== null) return { stack: [] };
+    const later = [...this.#nodeExits, ...this.#supervisedExits].filter(
+      ({ node, time }) => node === end.node && time > end.time,
+    );
+    return originOfExit(end, this.#options.logs, later);
   }
 
   #whyExitIsExpected(end: NodeEnd): string | null {
@@ -285,17 +315,20 @@ export function detailsOfCrash(details: NodesDetails, { summary }: Anomaly): Nod
 }
 
 function exitAnomaly(end: NodeEnd): Anomaly {
-  const { node, how, time, reason, ending, failedRestart } = end;
+  const { node, how, time, reason, ending, failedRestart, stack = [] } = end;
   const description =
     failedRestart === undefined ? `${how} unexpectedly` : 'could not restart on its own data';
   const text = `${node} ${description} at ${(time / 1e9).toFixed(1)} s: ${reasonLine(reason)}`;
   const repeats =
     ending?.shortRuns === undefined ? '' : `; it did not stay up in ${ending.shortRuns} starts in a row`;
+  const place = placeClause(describeThrow(stack, text));
   return {
     kind: failedRestart === undefined ? kindOfCrash(end) : anomalyKindFromOutput(text),
-    summary: how === 'exited' ? `${text}${repeats}; see nodes/${node}/node.log` : text,
+    summary: how === 'exited' ? `${text}${place}${repeats}; see nodes/${node}/node.log` : text + place,
   };
 }
+
+const placeClause = (place: string | undefined): string => (place === undefined ? '' : `; ${place}`);
 
 /** A log has only the first of several equal reports, which may stand for crashes in different functions. */
 function loggedAnomalies(crash: LoggedCrash, traced: readonly TracedCrash[]): readonly Anomaly[] {
@@ -312,8 +345,9 @@ function describeLoggedCrash({
   file,
   line,
   text,
+  place,
 }: NonNullable<NodesDetails['logged']>[number]): string {
-  return `a thread or process of ${node} crashed: ${text}; see nodes/${node}/${file}:${line}`;
+  return `a thread or process of ${node} crashed: ${text}${placeClause(place)}; see nodes/${node}/${file}:${line}`;
 }
 
 function faultExplainsExit(

@@ -116,7 +116,7 @@ test('a failed restart is summarized and explained with its cause', () => {
   );
   expect(explainFailedRestart([result])?.sentences.slice(0, 2)).toEqual([
     'n1 was stopped by a crash that was requested at 0.000 s, and its restart was requested at 2.000 s.',
-    `It exited at 3.000 s: ${error}`,
+    'It exited at 3.000 s.',
   ]);
 });
 

@@ -1,6 +1,5 @@
 /** Explains a node that could not restart on its own data, from the details of the `nodes` check. */
 import { violationDetailsOf } from '../../../checkers/details.ts';
-import { reasonLine } from '../../../checkers/run/crashes/ending.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { formatRunTime } from '../../../platform/text/text.ts';
 import type { ProofPeriod } from './power-losses.ts';
@@ -20,7 +19,7 @@ export function explainFailedRestart(
 ): (ViolationText & { readonly period: ProofPeriod }) | undefined {
   const end = violationDetailsOf(checks, 'nodes')?.ended.find(({ failedRestart }) => failedRestart);
   if (end?.failedRestart === undefined) return undefined;
-  const { node, time, reason } = end;
+  const { node, time } = end;
   const { fault, faultTime, restartTime, isSecond, wasUp } = end.failedRestart;
   const at = (ns: number): string => formatRunTime(ns / 1e6);
   const stop = `${node} was stopped by ${STOP_CAUSES[fault] ?? fault} that was requested at ${at(faultTime)}`;
@@ -31,7 +30,7 @@ export function explainFailedRestart(
       isSecond
         ? `${stop}, and exited during its restart. It was started once more at ${at(restartTime)}, after all faults were healed.`
         : `${stop}, and its restart was requested at ${at(restartTime)}.`,
-      `It exited at ${at(time)}: ${reasonLine(reason)}`,
+      `It exited at ${at(time)}.`,
       ...(wasUp
         ? ['It had started, but had answered no client yet. The cause may be a request instead of its data.']
         : []),

@@ -1,5 +1,6 @@
 /** Prints the events of a run as plain text, for CI logs and for terminals without the dashboard. */
 import chalk from 'chalk';
+import { describeNodeEnd } from '../../../checkers/run/crashes/ending.ts';
 import { formatPath } from '../../../platform/text/paths.ts';
 import { isObject } from '../../../history/json.ts';
 import type { Op } from '../../../history/op.ts';
@@ -80,12 +81,7 @@ export function plainPrinter(
         return;
       }
       case 'host':
-        write(
-          withTimestamp(
-            event.ms,
-            chalk.red(printableLine(`✗ ${event.event.node} ${event.event.state}: ${event.event.reason}`)),
-          ),
-        );
+        write(withTimestamp(event.ms, chalk.red(printableLine(`✗ ${describeNodeEnd(event.event)}`))));
         return;
       case 'misfit':
         write(withTimestamp(event.ms, chalk.yellow(printableLine(`! ${event.node}: ${event.what}`))));

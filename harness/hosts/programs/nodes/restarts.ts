@@ -27,7 +27,8 @@ export class Restarts {
 
     if (node.reason === undefined) return void this.#failedNodes.delete(node.id);
     this.#failedNodes.add(node.id);
-    throw new Error(`${name} ended when it was started again: ${node.reason}`);
+    // The exit has its own entry, with the reason.
+    throw new Error(`${name} ended when it was started again`);
   }
 
   /** Whether the node's latest restart ended with an exit. */

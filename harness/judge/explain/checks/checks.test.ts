@@ -133,7 +133,6 @@ test('the explanation of a crash has its time and the earlier faults of its node
     explainRun(new NodeCrashChecker(), [...CRASH_OPS, ...historyOf(['0 add 1', '0 ok']), exit, ...CRASH_OPS]),
   ).toEqual([
     'crash',
-    'Finding: crash: killed by SIGSEGV.',
     'n1 exited at 0.070 s.',
     'n1 had been killed by 0.020 s and was started again at 0.030 s.',
   ]);
@@ -143,9 +142,5 @@ test('the explanation of a crash omits an earlier exit that the machine caused o
   const exit = (node: string, signal: string) =>
     ({ process: 'host', f: 'node.exited', node, error: `it was killed by ${signal}` }) as const;
   const lines = [...historyOf(['0 add 1', '0 ok']), exit('n2', 'SIGKILL'), exit('n1', 'SIGSEGV')];
-  expect(explainRun(new NodeCrashChecker(), lines)).toEqual([
-    'crash',
-    'Finding: crash: killed by SIGSEGV.',
-    'n1 exited at 0.040 s.',
-  ]);
+  expect(explainRun(new NodeCrashChecker(), lines)).toEqual(['crash', 'n1 exited at 0.040 s.']);
 });

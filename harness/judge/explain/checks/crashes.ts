@@ -18,7 +18,6 @@ export function crashExplainer(check: CheckResult): ViolationExplainer {
       return {
         pattern: 'crash',
         sentences: [
-          `Finding: ${check.anomalies![0]!.kind}.`,
           `${node} exited at ${at(time)}${isRestarting ? ', during a restart' : ''}${again === undefined ? '' : `, and again at ${at(again.time)}`}.`,
         ],
         citedOperations: [],

@@ -1,11 +1,11 @@
 /** Reads the stack of an uncaught JavaScript or Python exception from a node's output. */
-import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isFaultlineCode } from '../../../../platform/node/busy-stack.ts';
 import { stripVTControlCharacters } from 'node:util';
 import { endingOf } from '../../../../checkers/run/crashes/ending.ts';
 import { NODE_LOG } from '../../../../checkers/run/crashes/log-lines.ts';
 import type { NodeEnd } from '../../../../checkers/run/crashes/nodes.ts';
+import { abridgeStack, frameOf, frameText } from '../../../../checkers/run/crashes/stack-frames.ts';
 import { RunFolder } from '../../../store/run-folder.ts';
 import { readRunLogs } from '../../logs.ts';
 
@@ -16,10 +16,8 @@ export interface SourceFrame {
 }
 
 const TAIL_LINES = 1000;
-const MAX_SHOWN_FRAMES = 4;
 const NODE_FRAME = /^ {4}at (?:async )?(?:(.+?) \()?(.+?):(\d+):\d+\)?(?: \{)?$/;
 const PYTHON_FRAME = /^ {2}File "(.+)", line (\d+), in (.+)$/;
-const LIBRARY_FILE = /^node:|^<|\/node_modules\/|\/lib\/python[\d.]*\//;
 
 /** Returns the frames, innermost first, if the output ends with the runtime's report of an uncaught exception. */
 export function parseExceptionStack(output: readonly string[]): readonly SourceFrame[] {
@@ -95,18 +93,14 @@ function isOutsideFaultline({ file }: SourceFrame): boolean {
   return !file.startsWith('node:') && !isFaultlineCode(file.startsWith('file:') ? fileURLToPath(file) : file);
 }
 
-/** Shows the innermost frame, and then those of the program's own code if there are any. */
+/** Shows the innermost frame, and then those of the program's own code if there are any. The check's summary has a single frame already. */
 export function exceptionSentences(folder: string, exit: NodeEnd): readonly string[] {
-  const [innermost, ...callers] = readExceptionStack(folder, exit);
-  if (innermost === undefined) return [];
-  const own = callers.filter(({ file }) => !LIBRARY_FILE.test(file));
-  const shown = own.length > 0 ? own : callers.filter(({ file }) => !file.startsWith('node:'));
-  return [
-    `The exception came from ${[innermost, ...shown].slice(0, MAX_SHOWN_FRAMES).map(frameText).join(', within ')}.`,
-  ];
-}
-
-function frameText({ function: name, file, line }: SourceFrame): string {
-  const place = `${/^node:.*|(?<=\/(?:node_modules|(?:site|dist)-packages)\/).*/.exec(file)?.[0] ?? basename(file)}:${line}`;
-  return name === undefined ? place : `${name} (${place})`;
+  const stack =
+    exit.stack ??
+    abridgeStack(
+      readExceptionStack(folder, exit).map((one) => frameOf(one.function, one.file, String(one.line))),
+    );
+  return stack.length > (exit.stack === undefined ? 0 : 1)
+    ? [`The exception came from ${stack.map(frameText).join(', within ')}.`]
+    : [];
 }

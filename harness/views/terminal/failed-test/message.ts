@@ -110,9 +110,10 @@ function accountLines({ folder, verdict, signature }: ShownRun, ops: readonly Op
     finding?.checker === 'linearizable'
       ? `not linearizable (${pattern ?? finding.kind})`
       : `check ${finding?.checker} failed${pattern === undefined ? '' : ` (${pattern})`}`;
-  // The explanation of a stall begins with the last success.
+  // The explanation of a stall begins with the last success, and that of a crash does not repeat its error.
   const summary = elidedSummary(finding?.summary ?? '');
-  const [first = summary, ...others] = finding?.checker === 'recovery' ? [summary, ...rest] : rest;
+  const [first = summary, ...others] =
+    finding?.checker === 'recovery' || finding?.checker === 'nodes' ? [summary, ...rest] : rest;
   const paragraphs =
     throwing === undefined
       ? [`INVALID, ${name}: ${withoutLabel(first, pattern)}`, ...others]

@@ -3,6 +3,7 @@
  * For long runs, only the most recent data is kept.
  */
 import { describeFault } from '../../../plan/faults/describe.ts';
+import { describeNodeEnd } from '../../../../checkers/run/crashes/ending.ts';
 import { formatWithCommas, elideMiddle } from '../../../../platform/text/text.ts';
 import type { BrokenLink } from '../../../../nemesis/index.ts';
 import type { NodeState } from '../../../../nemesis/host.ts';
@@ -169,11 +170,11 @@ function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
         : addTimelineNote({ ...before, faults }, ms, text, tone);
     }
     case 'host': {
-      const { node, state, reason } = event.event;
+      const { node, state } = event.event;
       const nodes = before.nodes.map((one) =>
         one.node === node ? { ...one, state, isResponsive: false } : one,
       );
-      return addTimelineNote({ ...before, nodes }, event.ms, `✗ ${node} ${state}: ${reason}`, 'bad');
+      return addTimelineNote({ ...before, nodes }, event.ms, `✗ ${describeNodeEnd(event.event)}`, 'bad');
     }
     case 'misfit':
       return addTimelineNote(before, event.ms, `! ${event.node}: ${event.what}`, 'bad');
