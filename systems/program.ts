@@ -151,8 +151,19 @@ export class ActionSkipped extends Error {
 /** A named action that a plan can run with the `do` fault, such as promoting a standby or adding a member. */
 export interface Action {
   readonly about: string;
+  /** Whether it can add or remove a member, or change its role for good. By default that is guessed from its name. */
+  readonly changesMembers?: boolean;
   /** Resolves with a result, which is recorded. Rejects if the action fails. */
   run(env: ProgramEnv, node: NodeId, runOn: RunOn): Promise<Json>;
+}
+
+/** Declares that none of the actions changes the members. */
+export function keepingMembers(actions: { readonly [name: string]: Action }): {
+  readonly [name: string]: Action;
+} {
+  return Object.fromEntries(
+    Object.entries(actions).map(([name, action]) => [name, { ...action, changesMembers: false }]),
+  );
 }
 
 /** Runs the steps of a phase that have not succeeded yet, for one node. By default they go to `receiver`. */

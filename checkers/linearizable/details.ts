@@ -179,10 +179,9 @@ function counterexampleDetails(
       result: output?.value ?? output?.ok ?? null,
       outcome,
       needed,
-      // Show the result even if it arrived after the violation. The result is not part of the proof, but users look for
-      // it.
+      // Users look for the result of an operation that only gives context. The proof lets one that it needs return anything.
       description: withoutTags(
-        outcome === 'unknown' && output !== undefined
+        outcome === 'unknown' && output !== undefined && !(needed && returned > recorded.get(blocked)!.return)
           ? (model.describeOperation?.(input, output) ?? description)
           : description,
       ),

@@ -41,7 +41,7 @@ const MIN_EARLIER_FAILURES = 10;
 const MIN_NAMED_ATTEMPTS = 3;
 
 const OVERRUN_TEXT =
-  'the nodes stayed busy after `maxSteps` had ended the workload, so the final operations were cut short; look for a storm of messages, or raise `maxSteps`';
+  'the nodes stayed busy after `maxSteps` had ended the workload, so the final operations were cut short; look for a loop that repeats a call without waiting, or for messages that multiply, or raise `maxSteps`';
 
 export interface Requirements extends FaultRequirements {
   readonly okOps: number;

@@ -9,6 +9,8 @@ import {
   readWaitingThreads,
 } from './logs.ts';
 import { canSegment, LongHistory, isLikelyLongHistory } from './long-history.ts';
+import type { LinearizableDetails } from '../../checkers/linearizable/details.ts';
+import { INVENTED_CLIENTS } from '../../history/formats/operations.ts';
 import { LONG_HISTORY_BYTES } from '../../history/long.ts';
 import type { FormatName, TornLine } from '../../history/reader.ts';
 import { readTranslatedOps, type TranslatedReadOptions } from './interpret/operations/read-translated.ts';
@@ -81,7 +83,15 @@ async function finishJudgement(
   const file = { torn: tornLine, format, changes };
   const onPartial: PartialResultListener | undefined =
     supervisor && (({ pending, ...partial }) => supervisor.onPartial({ ...partial, ...file }, pending));
-  return { ...(await judgement.finish(onPartial)), ...file };
+  const result = await judgement.finish(onPartial);
+  const checks = changes.includes(INVENTED_CLIENTS) ? result.checks.map(withoutSessions) : result.checks;
+  return { ...result, checks, ...file };
+}
+
+/** The weaker guarantees are those of sessions, which a history without clients does not have. */
+function withoutSessions<Check extends { readonly details: unknown }>(check: Check): Check {
+  const { stillHolds, ...details } = Object(check.details) as Partial<LinearizableDetails>;
+  return stillHolds === undefined ? check : { ...check, details };
 }
 
 /** Collects what the reader reports about the file. */

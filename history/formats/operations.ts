@@ -22,6 +22,8 @@ import { shellWord } from '../shell-word.ts';
 /** Go's largest time, used for an operation that never returned. */
 const NEVER_RETURNED = 2n ** 63n - 1n;
 
+export const INVENTED_CLIENTS = 'no client is named, so the processes are made up';
+
 interface Row {
   readonly call: Call;
   readonly process: Json;
@@ -48,6 +50,7 @@ export class OperationSplitter {
   /** The requests of an etcd report. They become calls at the end, because their form depends on all of them. */
   readonly #etcdRequests: (Omit<Row, 'call'> & { readonly exchange: RequestWithResponse })[] = [];
   #hasEndTimes = false;
+  #hasClients = false;
   /** The field of the first record that holds a duration. */
   #durationField: string | undefined;
 
@@ -71,6 +74,7 @@ export class OperationSplitter {
       end === undefined || end === NEVER_RETURNED || (end <= 0 && startTime > 0) ? undefined : end;
     if (endTime !== undefined && endTime < startTime)
       throw this.#formatError(line, `expected a return after the call at ${startTime}, but found ${endTime}`);
+    this.#hasClients ||= members.get('process') != null;
     const process = members.get('process') ?? 0;
     const node = members.get('node');
     if (call !== undefined) return this.#add({ call, process, node, startTime, endTime, line });
@@ -114,6 +118,7 @@ export class OperationSplitter {
     this.#requireResults();
     const events = this.#rows.splice(0).flatMap((row, operation) => this.#eventsOf(row, operation));
     if (events.length === 0) return;
+    if (!this.#hasClients) this.#options.onNormalization(INVENTED_CLIENTS);
     const isReturn = ({ op }: Event): number => (op.type === 'invoke' ? 0 : 1);
     events.sort((a, b) => (a.time < b.time ? -1 : a.time > b.time ? 1 : isReturn(a) - isReturn(b)));
     const gap = Number(events.at(-1)!.time) - Number(events[0]!.time);

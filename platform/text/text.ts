@@ -11,7 +11,11 @@ export function formatMilliseconds(ms: number): string {
 
 /** Formats a time in ms since the start of the run, such as `12.034 s`. */
 export function formatRunTime(ms: number): string {
-  return `${(ms / 1000).toFixed(3)} s`;
+  // In a history that counts in ticks, every time would be zero.
+  const seconds = (ms / 1000).toFixed(3);
+  return ms >= 1e-6 && seconds === '0.000'
+    ? `${(ms / 1000).toFixed(9).replace(/0+$/, '')} s`
+    : `${seconds} s`;
 }
 
 const MAX_TEXT_LENGTH = 160;

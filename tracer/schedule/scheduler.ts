@@ -149,7 +149,7 @@ function describeFatalError(error: unknown, thread: Thread): string {
     return `made the system call ${call}, which the tracer could not serve (${error.message})`;
   if (!(error instanceof StalledThreadError)) throw error;
   return error.isSpinning
-    ? `spins: after ${call} it made no system call at which another thread could run`
+    ? `spins: ${thread.syscall < 0 ? '' : `after ${call} `}it made no system call at which another thread could run`
     : `is blocked in the kernel, in or after ${call}`;
 }
 

@@ -12,8 +12,6 @@ import { describeInternalAnomaly } from './own.ts';
 
 type UnnamedAnomalyText = Omit<AnomalyText, 'name'>;
 
-const TIMEOUT_HINT = 'If a transaction that timed out was recorded as fail, record it as info.';
-
 export function describeMisread(labels: ProofLabels, misread: ReadAnomaly): AnomalyText {
   return { name: misread.name, ...DESCRIBE_BY_ANOMALY[misread.name](labels, misread) };
 }
@@ -55,7 +53,7 @@ const DESCRIBE_BY_ANOMALY: {
     adya: 'G1a',
     sentences: [
       `${labels.label(reader)} read ${labels.mentionElement(element)} from ${labels.keyName(key)}, which ${labels.label(other)} ${chooseVerbForWrite(labels)}, and ${labels.label(other)} failed.`,
-      TIMEOUT_HINT,
+      hintForAbortedRead(labels, reader, other),
     ],
   }),
 
@@ -122,6 +120,14 @@ const DESCRIBE_BY_ANOMALY: {
     return { adya: 'P4', sentences: [sentence] };
   },
 };
+
+/** A writer that began after the read cannot be its source, whatever its outcome. */
+function hintForAbortedRead(labels: ProofLabels, reader: number, writer: number): string {
+  const { begins, ends } = labels.recording;
+  return ends.at(reader) >= 0 && ends.at(reader) < begins.at(writer)
+    ? `${labels.label(writer)} began only after ${labels.label(reader)} had ended, so the value may be left from an earlier run.`
+    : 'If a transaction that timed out was recorded as fail, record it as info.';
+}
 
 function chooseVerbForWrite({ recording }: ProofLabels): string {
   return recording.isRegisterHistory ? 'wrote' : 'appended';

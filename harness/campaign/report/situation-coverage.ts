@@ -67,7 +67,8 @@ function describeGap(name: Name, { base, faults }: SearchSpace): readonly [gap: 
       : `if the system should survive that, add \`${fault}\` to \`explore.faults\``;
   switch (name) {
     case 'new leader':
-      return own !== undefined && !statusSettingsOf(own).some((status) => statusHasField(status, 'term'))
+      // Only a status with a term shows that the nodes hold elections.
+      return own === undefined || !statusSettingsOf(own).some((status) => statusHasField(status, 'term'))
         ? ['the leader never changed', 'if another node can take over, make it do so sooner, or raise `time`']
         : ['the leader never changed', 'shorten the election timeout, or raise `time`'];
     case 'snapshot taken':

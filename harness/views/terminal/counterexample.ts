@@ -1,6 +1,5 @@
 /**
- * Formats a linearizability counterexample as a table of operations, marking the one that cannot be linearized. Results
- * are shown as recorded, including those of operations that are only there for context.
+ * Formats a linearizability counterexample as a table of operations, marking the one that cannot be linearized.
  */
 import chalk from 'chalk';
 import type { FinalConfiguration, InFlightOperation } from 'porcupine-ts';
@@ -58,6 +57,8 @@ export function counterexampleLines(
   // A proof may treat a completed operation as optional. It then has states that the object never had.
   const isOptional = ({ outcome, complete }: OperationDetails): boolean =>
     outcome === 'unknown' && complete !== null && complete < end;
+  const isStillRunning = ({ outcome, complete }: OperationDetails): boolean =>
+    outcome === 'unknown' && complete !== null && complete > end;
   const omitsContext =
     collapseIdenticalOperations(sorted).length > MAX_OPERATIONS &&
     needed <= MAX_OPERATIONS &&
@@ -79,6 +80,7 @@ export function counterexampleLines(
     ];
   }
   const contextRemark = columns < COLUMNS_FOR_REMARKS ? 'context' : 'context only';
+  const digits = digitsToTellApart(distinct);
   const collapsedCount = sorted.length - distinct.length;
   const sufficiencyText = needed === 1 ? 'is enough to show it' : 'are enough to show it';
   const size = !counterexample.minimal
@@ -94,9 +96,9 @@ export function counterexampleLines(
       columns,
     ),
     ...operationTable(distinct, counterexample.blocked, (op) => [
-      formatInterval(op),
+      formatInterval(op, digits),
       printableLine(op.node ?? ''),
-      isNeededForViolation(op) ? '' : chalk.dim(contextRemark),
+      chalk.dim(isNeededForViolation(op) ? (isStillRunning(op) ? 'still running' : '') : contextRemark),
     ]),
     ...(collapsedCount > 0
       ? [
@@ -236,12 +238,20 @@ function operationTable(
 }
 
 /** Formats an operation's start and end times, or returns '' if the history has no timestamps. */
-function formatInterval({ invoked, complete, completed }: OperationDetails): string {
+function formatInterval({ invoked, complete, completed }: OperationDetails, digits: number): string {
+  const formatSeconds = (ns: number): string => `${(ns / 1e9).toFixed(digits)} s`;
   if (invoked === 0 && completed === 0) return '';
   return `${formatSeconds(invoked)} – ${completed === null || complete === null ? 'open' : formatSeconds(completed)}`;
 }
 
-const formatSeconds = (ns: number): string => `${(ns / 1e9).toFixed(4)} s`;
+/** Returns the decimals of a second at which most times differ. A history may count in ticks, which are read as nanoseconds. */
+function digitsToTellApart(operations: readonly OperationDetails[]): number {
+  const times = [...new Set(operations.flatMap(({ invoked, completed }) => [invoked, completed ?? invoked]))];
+  const countAt = (digits: number): number => new Set(times.map((ns) => (ns / 1e9).toFixed(digits))).size;
+  return 2 * countAt(4) > times.length
+    ? 4
+    : ([5, 6, 7, 8].find((digits) => countAt(digits) === times.length) ?? 9);
+}
 
 /** Returns the length without color codes. */
 function visibleLength(cell: string): number {

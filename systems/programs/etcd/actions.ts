@@ -68,6 +68,7 @@ export const actions: { readonly [name: string]: Action } = {
   },
   'toggle-learner': {
     about: 'add a learner that never starts, or remove it again (3.4 and later)',
+    changesMembers: true,
     async run(env, node) {
       // Older releases ignore `isLearner` and would add a voting member.
       if (!isAtLeast(env.versionOf?.(node), '3.4')) throw new ActionSkipped('this release has no learners');
@@ -85,6 +86,7 @@ export const actions: { readonly [name: string]: Action } = {
   },
   grant: {
     about: "add a permission to the clients' role, which changes the revision of the authentication store",
+    changesMembers: false,
     async run(env, node) {
       if (!hasAuth())
         await callAsRoot(env, node, 'auth/role/add', { name: USER }).catch(

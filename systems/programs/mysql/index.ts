@@ -75,7 +75,13 @@ const mysqlServer: Server = {
       const role = await fetchRole(env, node);
       return { role, leader: role === 'primary' ? node : null };
     },
-    actions: { promote: { about: 'apply what a standby has received, and make it a primary', run: promote } },
+    actions: {
+      promote: {
+        about: 'apply what a standby has received, and make it a primary',
+        changesMembers: true,
+        run: promote,
+      },
+    },
   },
 };
 

@@ -122,6 +122,7 @@ const postgresServer: Server = {
     actions: {
       promote: {
         about: 'make a standby a primary that takes writes',
+        changesMembers: true,
         async run(env, node, runOn) {
           // `pg_promote()` exists only since version 12, and `pg_ctl` waits only since version 10.
           await runOn(node, { argv: ['pg_ctl', 'promote', '-D', 'pg', '-W'] });

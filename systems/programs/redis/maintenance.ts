@@ -1,5 +1,5 @@
 /** Actions of a single server that must keep its data: they move every key away and back, or reconfigure the log. */
-import { ActionSkipped, type Action } from '../../program.ts';
+import { keepingMembers, ActionSkipped, type Action } from '../../program.ts';
 import { isAtLeast } from '../kit/version.ts';
 import { commandAction } from './shared.ts';
 
@@ -28,7 +28,7 @@ function reconfigureAction(description: string, setting: string, values: readonl
   };
 }
 
-export const SERVER_ACTIONS: { readonly [name: string]: Action } = {
+export const SERVER_ACTIONS = keepingMembers({
   'restore-keys': forEachKey(
     'replace every key by its own dump',
     `local ttl = redis.call('pttl', k)
@@ -53,4 +53,4 @@ export const SERVER_ACTIONS: { readonly [name: string]: Action } = {
     'always',
     'everysec',
   ]),
-};
+});

@@ -1,7 +1,7 @@
 /** The options, actions and marks that the three Redis systems share. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { OptionSpec, OptionValues, RunShape } from '../../contract.ts';
-import type { Action } from '../../program.ts';
+import { keepingMembers, type Action } from '../../program.ts';
 import { isAtLeast } from '../kit/version.ts';
 import { ErrorReply, type RespValue } from '../wire/resp.ts';
 import { REDIS_PORT } from './client.ts';
@@ -104,22 +104,22 @@ function isPending(reply: RespValue | undefined): boolean {
   return reply === undefined || (reply instanceof ErrorReply && reply.message.startsWith('LOADING'));
 }
 
-export const ACTIONS: { readonly [name: string]: Action } = {
+export const ACTIONS = keepingMembers({
   rewrite: commandAction('rewrite the append-only file in the background', ['bgrewriteaof']),
   snapshot: commandAction('save a snapshot in the background', ['bgsave', 'schedule']),
   'flush-scripts': commandAction('empty the script cache', ['script', 'flush']),
   'pause-writes': commandAction('delay all writes for 200 ms', ['client', 'pause', '200', 'write']),
   'drop-clients': commandAction('close the connections of all clients', ['client', 'kill', 'type', 'normal']),
-};
+});
 
-export const REPLICATION_ACTIONS: { readonly [name: string]: Action } = {
+export const REPLICATION_ACTIONS = keepingMembers({
   'drop-replicas': commandAction('close the connections of replicas, which must then resynchronize', [
     'client',
     'kill',
     'type',
     'replica',
   ]),
-};
+});
 
 /** The marks that are detected in the server's log, each with its description and its pattern. */
 const LOGGED_MARKS = {

@@ -104,7 +104,11 @@ export const system: ProgramSystem = {
         about: 'compact every volume that has garbage',
         run: (env, node) => askMaster(env, node, '/vol/vacuum?garbageThreshold=0.0001'),
       },
-      grow: { about: 'add a volume', run: (env, node) => askMaster(env, node, '/vol/grow?count=1') },
+      grow: {
+        about: 'add a volume',
+        changesMembers: false,
+        run: (env, node) => askMaster(env, node, '/vol/grow?count=1'),
+      },
     },
   },
   delivery: ['route'],

@@ -70,9 +70,15 @@ export function withSqlClient(
       },
       cleanUp: async (env) => (await current?.cleanUp(env)) ?? [],
       actions: {
-        ...Object.fromEntries(maintenance.map(({ name, send }) => [name, actionOf(send.map(statementSql))])),
+        ...Object.fromEntries(
+          maintenance.map(({ name, send }) => [
+            name,
+            { ...actionOf(send.map(statementSql)), changesMembers: false },
+          ]),
+        ),
         maintain: {
           about: 'run the next of the maintenance actions that `statements` and `subset` select',
+          changesMembers: false,
           run: (env, node) => database().maintain(env, node),
         },
         ...server.program.actions,

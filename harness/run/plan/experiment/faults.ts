@@ -1,4 +1,5 @@
 /** Connects the nemesis to an experiment: to its history, its clients and its dashboard. */
+import type { Program, ProgramSystem } from '../../../../systems/program.ts';
 import { actionOf } from '../../../../checkers/run/membership.ts';
 import { isObject } from '../../../../history/json.ts';
 import type { Entry } from '../../../../history/recorder.ts';
@@ -50,7 +51,9 @@ export function injectFaults(
       sleepUntil: (ms: number, signal: AbortSignal) => timeline.sleepUntil(start + ms, signal),
     },
     record: (entry: Entry) => {
-      const op = history.record(withDeclaredChange(entry, plan));
+      const op = history.record(
+        withDeclaredChange(entry, plan, (system as Partial<ProgramSystem>).program?.actions),
+      );
       faultLog.push(op);
       onEvent({ kind: 'fault', op });
       if (liveControl === undefined || op.type === 'invoke') return;
@@ -71,11 +74,13 @@ export function injectFaults(
   return injecting;
 }
 
-/** Records with the start of an action whether it changes the members, if the plan says so. */
-function withDeclaredChange(entry: Entry, { system }: Plan): Entry {
+/** Records with the start of an action whether it changes the members, if the plan or the system says so. */
+function withDeclaredChange(entry: Entry, { system }: Plan, actions: Program['actions']): Entry {
   const { f, type, value } = entry;
   if (f !== 'do.start' || type !== 'invoke' || !isObject(value)) return entry;
-  const changesMembers = (system.described ?? system.extension)?.changesMembers?.[actionOf(value)];
+  const changesMembers =
+    (system.described ?? system.extension)?.changesMembers?.[actionOf(value)] ??
+    actions?.[actionOf(value)]?.changesMembers;
   return typeof changesMembers === 'boolean' ? { ...entry, value: { ...value, changesMembers } } : entry;
 }
 

@@ -17,6 +17,11 @@ export const NO_WRITE: Excuse = {
   reason: 'the workload has no write that a working system must accept',
   remedy: 'use a workload with such writes',
 };
+export const NO_SUCCESSFUL_WRITE: Excuse = {
+  cause: 'no-final-write',
+  reason: 'no write had succeeded',
+  remedy: 'make the run write, or remove the cause of the failures',
+};
 
 /** Returns why nodes may be missing from a step: the excuses of the faults, and the nodes that have ended. */
 export function absencesOf({ host, excuses }: Pick<FinalPhase, 'host' | 'excuses'>): readonly Excuse[] {

@@ -23,6 +23,7 @@ import {
   caveatsOfSkippedSteps,
   caveatsOfUncomparedNodes,
   lateWorkCaveat,
+  NO_SUCCESSFUL_WRITE,
   NO_WRITE,
 } from './final-caveats.ts';
 import { areAllUp, untilAborted, type FinalPhase } from './final-context.ts';
@@ -280,7 +281,9 @@ async function converge(ending: Ending): Promise<void> {
   const caveats = caveatsOfConvergence(
     plan,
     offers,
-    ending.write === undefined ? [NO_WRITE] : absencesOf(ending),
+    ending.write === undefined
+      ? [ending.writes.functions.size === 0 ? NO_SUCCESSFUL_WRITE : NO_WRITE]
+      : absencesOf(ending),
     report,
   );
 

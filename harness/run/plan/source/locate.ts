@@ -7,12 +7,13 @@ import { calledFaultSentences, lostCallSentences } from './called-nodes.ts';
 import type { Op } from '../../../../history/op.ts';
 import { joinWithAnd } from '../../../../history/wording.ts';
 import { elideMiddle } from '../../../../platform/text/text.ts';
-import { followTargets, type FollowedTurn, type SourceStep, type Visit } from './follow.ts';
+import { followTargets, type FollowedTurn, type Visit } from './follow.ts';
 import type { RecordedSimulation } from './replay.ts';
 import type { SourceFrame } from './stepper.ts';
 import type { Work } from './work.ts';
 import { targetsOf, type SourceTarget } from './targets.ts';
 import { violationDetailsOf } from '../../../../checkers/details.ts';
+import { commonFunctions, firstSteps, listPath, type Step } from './path.ts';
 import { interleavingLines } from './interleaving.ts';
 
 const MAX_NAMED = 4;
@@ -62,6 +63,7 @@ export async function locateTargets(
   const latest = Math.max(
     ...targets.map((target) => (target.kind === 'operation' ? target.invocation.index : 0)),
   );
+  const isCommon = commonFunctions(followed?.flat().flatMap(({ work }) => work ?? []) ?? []);
   return followed?.map((visits, nth) => {
     const target = targets[nth]!;
     const turn = visits.at(-1)?.turns[0];
@@ -71,7 +73,7 @@ export async function locateTargets(
     const stop = { turn, frame: first };
     if (target.kind === 'operation')
       return {
-        ...describeOperation(target.invocation, visits, (work) =>
+        ...describeOperation(target.invocation, visits, isCommon, (work) =>
           calledFaultSentences(run.history, target.invocation, latest, work),
         ),
         stop,
@@ -85,6 +87,7 @@ export async function locateTargets(
 function describeOperation(
   invocation: Op,
   visits: readonly Visit[],
+  isCommon: (frame: SourceFrame) => boolean,
   describeFaults: (work: Work) => readonly string[],
 ): Omit<SourcePlace, 'stop'> {
   const { f, index } = invocation;
@@ -92,14 +95,14 @@ function describeOperation(
   const { node, steps } = last.turns[0]!;
   const handler = steps[0]!.stack.at(-1)!;
   const answer = answeringFrame(last);
-  const called = firstFrames(
+  const called = firstSteps(
     steps.filter(
       ({ stack }) => stack.length > 1 && stack[0]!.name !== '' && stack.at(-1)!.owner === handler.owner,
     ),
   );
   const calls =
     (answer ?? handler).owner === handler.owner && called.length > 0
-      ? `, which called ${listFrames(called)}`
+      ? `, which called ${listPath(called, isCommon)}`
       : '';
   const verb = refusalOf(last) !== undefined ? 'refused' : answer === undefined ? 'handled' : 'answered';
 
@@ -110,7 +113,11 @@ function describeOperation(
     return `${turn!.node} (${elideMiddle(reason, 60)})`;
   });
   const main = `${describeFrame(answer ?? handler)}${calls}`;
-  const further = furtherWork(last, [answer ?? handler, handler, ...(calls === '' ? [] : called)]);
+  const further = furtherWork(
+    last,
+    [answer ?? handler, handler, ...(calls === '' ? [] : called.map(({ stack }) => stack[0]!))],
+    isCommon,
+  );
 
   const sentences = [
     `${node} ${verb} the ${f} (op ${index}) in ${main}.`,
@@ -127,21 +134,27 @@ function describeOperation(
 }
 
 /** Says which other functions each node ran for a request. Nodes that ran the same ones share a clause. */
-function furtherWork({ turns, work, reply }: Visit, named: readonly SourceFrame[]): readonly string[] {
+function furtherWork(
+  { turns, work, reply }: Visit,
+  named: readonly SourceFrame[],
+  isCommon: (frame: SourceFrame) => boolean,
+): readonly string[] {
   const nodesByText = new Map<string, string[]>();
   for (const node of work!.nodes) {
     const isAsked = node === turns[0]!.node;
     const steps = work!.steps.filter((step) => step.node === node);
-    const frames = firstFrames(steps).filter(
-      ({ owner }) => !isAsked || !named.some((frame) => frame.owner === owner),
+    const entered = firstSteps(steps).filter(
+      ({ stack }) => !isAsked || !named.some((frame) => frame.owner === stack[0]!.owner),
     );
     // Of the anonymous functions, only those that a server calls directly are worth naming, such as the handler of a route.
     const isHandler = ({ owner }: SourceFrame): boolean =>
       (!isAsked || reply === undefined) &&
       steps.some(({ stack }) => stack.length === 1 && stack[0]!.owner === owner);
-    const shown = frames.filter((frame) => frame.name !== '' || isHandler(frame));
-    if (shown.length > 0)
-      nodesByText.set(listFrames(shown), [...(nodesByText.get(listFrames(shown)) ?? []), node]);
+    const shown = entered.filter(({ stack }) => stack[0]!.name !== '' || isHandler(stack[0]!));
+    if (shown.length === 0) continue;
+
+    const text = listPath(shown, isCommon);
+    nodesByText.set(text, [...(nodesByText.get(text) ?? []), node]);
   }
   return [...nodesByText].map(([text, nodes]) => `${joinWithAnd(nodes.sort())} ran ${text}`);
 }
@@ -190,11 +203,8 @@ function invariantPlace(turn: FollowedTurn): SourcePlace {
   };
 }
 
-/** Returns the first step of each function. */
-function firstFrames(steps: readonly Pick<SourceStep, 'stack'>[]): readonly SourceFrame[] {
-  const frames = steps.map(({ stack }) => stack[0]!);
-  return frames.filter((frame) => frames.find(({ owner }) => owner === frame.owner) === frame);
-}
+const firstFrames = (steps: readonly Step[]): readonly SourceFrame[] =>
+  firstSteps(steps).map(({ stack }) => stack[0]!);
 
 const listFrames = (frames: readonly SourceFrame[]): string =>
   joinWithAnd(abridge(frames.map(describeFrame)));
