@@ -287,6 +287,8 @@ export interface Program extends NodeProgram {
   readonly actions?: { readonly [name: string]: Action };
   /** Resolves with the rows that break a rule on the settled state. Rejects if the rule cannot be evaluated. */
   offendingRows?(rule: string, env: ProgramEnv, runOn: RunOn): Promise<readonly string[]>;
+  /** Resolves with true if all the data that such a rule reads is known to be empty. */
+  hasNoData?(rule: string, env: ProgramEnv, runOn: RunOn): Promise<boolean>;
   /** Called once for each `rejoin` fault, with the node that it replaces. */
   membership?(env: ProgramEnv, node: NodeId, runOn: RunOn): MembershipSteps;
   /** Returns the reason if release `to` is documented not to start on the data of release `from`. */

@@ -179,9 +179,11 @@ function counterexampleDetails(
       result: output?.value ?? output?.ok ?? null,
       outcome,
       needed,
-      // Users look for the result of an operation that only gives context. The proof lets one that it needs return anything.
+      // The proof lets a running operation return anything, so a value that it returned later would mislead.
       description: withoutTags(
-        outcome === 'unknown' && output !== undefined && !(needed && returned > recorded.get(blocked)!.return)
+        outcome === 'unknown' &&
+          output !== undefined &&
+          !((needed || output.value != null) && returned > recorded.get(blocked)!.return)
           ? (model.describeOperation?.(input, output) ?? description)
           : description,
       ),

@@ -7,7 +7,7 @@
 import type { Op } from '../../history/op.ts';
 import { joinWithAnd, plural } from '../../history/wording.ts';
 import { invalidResultFields } from '../anomalies.ts';
-import { withCaveats } from '../caveats.ts';
+import { withCaveats, type OwnCaveat } from '../caveats.ts';
 import { DEFECT, TOO_FEW_OPERATIONS, valid } from '../conclusion.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { formatLogLine } from './crashes/log-lines.ts';
@@ -29,6 +29,16 @@ export type SettledState = {
   readonly waited: Waited;
   /** The stand-ins that got no request from another node. */
   readonly idle?: readonly string[];
+  /** Set if no client has read, and every table that the rules read is empty. */
+  readonly isEmpty?: true;
+};
+
+const NOTHING_STORED: OwnCaveat = {
+  cause: 'not-exercised',
+  part: 'stored data',
+  reason:
+    'the service may have stored nothing: only rules judge its writes, and every table that they read is empty',
+  remedy: 'give the client a `read`',
 };
 
 export class SettledStateChecker implements Checker {
@@ -68,14 +78,14 @@ export class SettledStateChecker implements Checker {
 
     const names = details.rules.map(({ name }) => name);
     const summary = `${joinWithAnd(names)} ${names.length === 1 ? 'holds' : 'hold'}`;
-    return withCaveats(
-      { checker, ...valid(names.length), summary, details },
-      (details.idle ?? []).map((part) => ({
+    return withCaveats({ checker, ...valid(names.length), summary, details }, [
+      ...(details.isEmpty ? [NOTHING_STORED] : []),
+      ...(details.idle ?? []).map((part): OwnCaveat => ({
         cause: 'not-exercised',
         part,
         reason: `the stand-in ${part} got no request`,
       })),
-    );
+    ]);
   }
 }
 

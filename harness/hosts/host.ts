@@ -131,6 +131,8 @@ export interface Host extends NemesisHost {
   whyStillNotReady?(node: NodeId): Promise<string | undefined>;
   /** Evaluates a rule on the settled state of a program. Rejects if that is impossible. */
   offendingRows?(rule: string): Promise<readonly string[]>;
+  /** See `Program.hasNoData`. */
+  hasNoData?(rule: string): Promise<boolean>;
   /** Returns the requests that a running node has not answered yet, if the node can tell. */
   openRequests?(node: NodeId): Iterable<OpenRequest> | undefined;
   /** Starts the log of the requests between nodes, or returns what it has so far. Only `lockstep` has one. */

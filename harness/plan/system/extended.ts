@@ -13,7 +13,7 @@ import { locateFiles, workingDirectoryOf } from './node-templates.ts';
 import { portsOf } from './ports.ts';
 import { NodeSteps } from './steps/node-steps.ts';
 import { findPlaceholders } from './template-vars.ts';
-import { findOffendingRows } from './steps/state-rules.ts';
+import { findOffendingRows, hasNoData } from './steps/state-rules.ts';
 
 /** The program fields of a plan. */
 export interface PlanProgramFields extends ProgramFields {
@@ -91,6 +91,7 @@ function extendedProgram(
     shows: { ...program.shows, ...fields.marks },
     actions: { ...program.actions, ...Object.fromEntries(actions) },
     offendingRows: (rule, env, runOn) => findOffendingRows(rule, fields, nodeSteps, env, runOn),
+    hasNoData: (rule, env, runOn) => hasNoData(rule, fields, env, runOn),
     ...(fields.membership && { membership: (env, node, runOn) => nodeSteps.membership(env, node, runOn) }),
     ...(program.copied === undefined && usesPreparedValues(fields) && { copied: 'before-prepare' as const }),
     async prepare(env, runOn, options) {

@@ -57,8 +57,11 @@ export function counterexampleLines(
   // A proof may treat a completed operation as optional. It then has states that the object never had.
   const isOptional = ({ outcome, complete }: OperationDetails): boolean =>
     outcome === 'unknown' && complete !== null && complete < end;
-  const isStillRunning = ({ outcome, complete }: OperationDetails): boolean =>
-    outcome === 'unknown' && complete !== null && complete > end;
+  const isStillRunning = ({ outcome, complete, needed, result }: OperationDetails): boolean =>
+    outcome === 'unknown' &&
+    complete !== null &&
+    complete > end &&
+    (needed === true || (result ?? true) !== true);
   const omitsContext =
     collapseIdenticalOperations(sorted).length > MAX_OPERATIONS &&
     needed <= MAX_OPERATIONS &&
@@ -98,7 +101,7 @@ export function counterexampleLines(
     ...operationTable(distinct, counterexample.blocked, (op) => [
       formatInterval(op, digits),
       printableLine(op.node ?? ''),
-      chalk.dim(isNeededForViolation(op) ? (isStillRunning(op) ? 'still running' : '') : contextRemark),
+      chalk.dim(isStillRunning(op) ? 'still running' : isNeededForViolation(op) ? '' : contextRemark),
     ]),
     ...(collapsedCount > 0
       ? [

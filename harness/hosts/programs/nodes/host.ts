@@ -329,6 +329,11 @@ class ProgramHost implements Host {
     }
   }
 
+  async hasNoData(rule: string): Promise<boolean> {
+    const { program } = this.#options.system;
+    return (await program.hasNoData?.(rule, this.#programEnv(0, 'harness'), this.#runOnNode)) === true;
+  }
+
   offendingRows(rule: string): Promise<readonly string[]> {
     const env = { ...this.#programEnv(0, 'harness'), nodes: this.#topology.clientNodes };
     return this.#options.system.program.offendingRows!(rule, env, this.#runOnNode);

@@ -102,6 +102,11 @@ const CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
           records.some((one) => stepsOf(one).some(([, key]) => sawValue(one, String(key), value))),
         ),
   ],
+  [
+    /^(T\d+) began only after (T\d+) had ended/,
+    ([writer, reader], { transactionLabelled }) =>
+      transactionLabelled(reader).end < transactionLabelled(writer).op,
+  ],
   [/^No order of these|^If a transaction that timed out|^Suppose |^… and \d+ more steps/, () => true],
   [
     /^(T\d+) read (\d) from (\w), and no transaction \w+ that value/,

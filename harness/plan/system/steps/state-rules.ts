@@ -10,6 +10,8 @@ import { dependencyOf, sqlKindsOf } from '../service.ts';
 import type { NodeSteps } from './node-steps.ts';
 
 const COMMAND_TIMEOUT_MS = 20_000;
+const TABLES_QUERY = `select concat(table_schema, '.', table_name) as name from information_schema.tables
+  where table_schema not in ('pg_catalog', 'information_schema', 'mysql', 'performance_schema', 'sys')`;
 
 export async function findOffendingRows(
   name: string,
@@ -20,13 +22,7 @@ export async function findOffendingRows(
 ): Promise<readonly string[]> {
   const { sql, database, match, on, ...step } = fields.invariants![name] as RuleFields;
   const run: RunOn = (node, command) => runOn(node, { ...command, timeout: COMMAND_TIMEOUT_MS });
-  if (sql !== undefined) {
-    const server = on ?? sqlKindsOf(fields)[0]!;
-    const { query } = dependencyOf(fields.kinds![server])!;
-    return query!(env.describe!(server), (command) => run(server, command), sql, database).catch(
-      withoutCommandLine,
-    );
-  }
+  if (sql !== undefined) return queryOfRule({ sql, database, on }, fields, env, runOn);
 
   const nodes = on === undefined ? env.nodes.slice(0, 1) : (env.kinds?.[on] ?? [on]);
   return rowsOfAll(nodes, async (node) => {
@@ -34,6 +30,54 @@ export async function findOffendingRows(
     if (match === undefined) return parseRows(answer, step.http !== undefined);
     return compileProbePattern(match).test(answer) ? [] : (answer || '(no output)').split('\n');
   });
+}
+
+/** Returns whether a rule is a query of tables that are all empty. `rowsOf` sends a query to the rule's database. */
+export async function readsOnlyEmptyTables(
+  sql: string,
+  rowsOf: (sql: string) => Promise<readonly string[]>,
+): Promise<boolean> {
+  const listed = await rowsOf(TABLES_QUERY);
+  const words = new Set(sql.toLowerCase().match(/\w+/g));
+  const tables = listed.flatMap((row) => {
+    const [, schema, name] = /(\w+)\.(\w+)\W*$/.exec(row) ?? [];
+    if (name === undefined || !words.has(name.toLowerCase())) return [];
+    return sql.includes(`"${name}"`) ? `${schema}."${name}"` : `${schema}.${name}`;
+  });
+
+  for (const table of tables)
+    if ((await rowsOf(`select 1 as one from ${table} limit 1`)).length > 0) return false;
+  return tables.length > 0;
+}
+
+/** Resolves with false for a rule that is no query, because nothing shows what it reads. */
+export async function hasNoData(
+  name: string,
+  fields: NodeFields,
+  env: ProgramEnv,
+  runOn: RunOn,
+): Promise<boolean> {
+  const rule = fields.invariants![name] as RuleFields;
+  return (
+    rule.sql !== undefined &&
+    readsOnlyEmptyTables(rule.sql, (sql) => queryOfRule({ ...rule, sql }, fields, env, runOn))
+  );
+}
+
+function queryOfRule(
+  { sql, database, on }: RuleFields,
+  fields: NodeFields,
+  env: ProgramEnv,
+  runOn: RunOn,
+): Promise<readonly string[]> {
+  const server = on ?? sqlKindsOf(fields)[0]!;
+  const { query } = dependencyOf(fields.kinds![server])!;
+  return query!(
+    env.describe!(server),
+    (command) => runOn(server, { ...command, timeout: COMMAND_TIMEOUT_MS }),
+    sql!,
+    database,
+  ).catch(withoutCommandLine);
 }
 
 /**

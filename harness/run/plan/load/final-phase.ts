@@ -311,7 +311,9 @@ export async function evaluateRules({
   history,
   timeline,
   signal,
-}: Pick<Ending, 'plan' | 'host' | 'history' | 'timeline' | 'signal'>): Promise<void> {
+  succeededFunctions,
+}: Pick<Ending, 'plan' | 'host' | 'history' | 'timeline' | 'signal'> &
+  Partial<Pick<Ending, 'succeededFunctions'>>): Promise<void> {
   const fields = plan.system.described ?? plan.system.extension;
   const names = stateRulesOf(fields);
 
@@ -328,12 +330,20 @@ export async function evaluateRules({
   if (state === undefined) return;
 
   const idle = await findIdleStandIns(host);
+  // A read would show a missing write.
+  const isJudgedByRules = ['read', 'get'].every((f) => succeededFunctions?.has(f) === false);
+  const isEmpty = isJudgedByRules && (await untilAborted(haveNoData(names, host), signal, timeline));
   history.record({
     process: 'runner',
     type: 'info',
     f: 'settled-state',
-    value: { ...state, ...(idle.length > 0 && { idle }) },
+    value: { ...state, ...(idle.length > 0 && { idle }), ...(isEmpty === true && { isEmpty }) },
   });
+}
+
+async function haveNoData(rules: readonly string[], host: Host): Promise<boolean> {
+  for (const rule of rules) if ((await host.hasNoData?.(rule).catch(() => false)) !== true) return false;
+  return true;
 }
 
 /** A rule on a stand-in that nobody has called holds for lack of data. Only the links from other nodes count, since the rule itself asks too. */

@@ -175,6 +175,29 @@ seed: 1`;
   );
 });
 
+test('the path of a request continues after a timer and a call on files', async () => {
+  const server = `import { createServer } from 'node:http';
+    import { writeFile } from 'node:fs/promises';
+    function afterTimer() {}
+    function afterFile() {}
+    createServer(async ({ method }, response) => {
+      if (method !== 'POST') return response.end('[]');
+      await new Promise((resolve) => setTimeout(resolve, 5));
+      afterTimer();
+      await writeFile('log', 'x');
+      afterFile();
+      response.end();
+    }).listen(8080);`;
+  const plan = `${PLAN.split('workload:')[0]}workload:
+  name: set
+  operations: [{ at: 0s, client: 0, f: add, key: k1, value: 1 }]
+time: 100ms
+seed: 1`;
+  const { output } = await project({ 'server.mjs': server, 'plan.yaml': plan }).run();
+
+  expect(output.replaceAll(/\s+/g, ' ')).toMatch(/For that add .*afterTimer\(\) .* and afterFile\(\)/);
+});
+
 test("only clients reach a server on localhost by the node's name", async () => {
   const { run, log } = project({
     'server.mjs': `import { createServer } from 'node:http';
