@@ -84,7 +84,8 @@ export function originOfExit(
   for (const log of logs?.() ?? []) {
     if (log.node !== node || (cause === undefined && ending.isUncaught !== true)) continue;
     const { passages, tail } = passagesAround(cause, log, repeats + 1);
-    const [own, last] = [passages[0], passages.at(-1)];
+    const [own] = passages;
+    const last = passages.at(-1);
 
     const frames =
       own === undefined ? [] : stackOfError([...own.preceding, ...own.rest], own.preceding.length);
