@@ -2,7 +2,7 @@
 import { runJob } from '../globals/thread-pool.ts';
 import { assertAsynchronous } from '../globals/timers.ts';
 import { currentNode } from '../guard.ts';
-import type { Modules } from './index.ts';
+import type { Modules } from './modules.ts';
 
 type Addon = Record<string, (...args: unknown[]) => unknown>;
 

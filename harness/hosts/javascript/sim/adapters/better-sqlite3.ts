@@ -3,7 +3,7 @@ import { unlessMissing } from '../files/errors.ts';
 import { otherFileStatementIn, realPathOf, simulateSqlFunctions } from '../files/sqlite.ts';
 import type { FileCalls } from '../files/calls.ts';
 import { filesInUse } from '../loading.ts';
-import type { Modules } from './index.ts';
+import type { Modules } from './modules.ts';
 
 interface Statement {
   get(...values: unknown[]): { readonly value: unknown };

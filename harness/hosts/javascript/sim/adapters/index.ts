@@ -8,14 +8,8 @@ import { packageFolderOf, packageNameOf } from '../../../../../platform/node/mod
 import { withRealFiles } from '../../../../../platform/node/real-files.ts';
 import { adaptBcrypt } from './bcrypt.ts';
 import { adaptBetterSqlite } from './better-sqlite3.ts';
+import type { Modules } from './modules.ts';
 import { adaptThreadStream } from './thread-stream.ts';
-
-/** What a stand-in can get from the node's copy of the modules. */
-export interface Modules {
-  /** Loads the real file, if that is an addon. */
-  loadAddon(): unknown;
-  load(file: string): Promise<unknown>;
-}
 
 interface Adapter {
   readonly majors: readonly number[];

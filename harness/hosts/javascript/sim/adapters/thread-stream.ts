@@ -3,7 +3,7 @@ import { EventEmitter } from 'node:events';
 import type { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { asWorker } from '../globals/main-thread.ts';
-import type { Modules } from './index.ts';
+import type { Modules } from './modules.ts';
 
 interface Options {
   readonly filename: string;

@@ -1,0 +1,6 @@
+/** What a stand-in can get from the node's copy of the modules. */
+export interface Modules {
+  /** Loads the real file, if that is an addon. */
+  loadAddon(): unknown;
+  load(file: string): Promise<unknown>;
+}
