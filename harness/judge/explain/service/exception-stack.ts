@@ -93,14 +93,12 @@ function isOutsideFaultline({ file }: SourceFrame): boolean {
   return !file.startsWith('node:') && !isFaultlineCode(file.startsWith('file:') ? fileURLToPath(file) : file);
 }
 
-/** Shows the innermost frame, and then those of the program's own code if there are any. The check's summary has a single frame already. */
+/** Shows the innermost frame, and then those of the program's own code if there are any. */
 export function exceptionSentences(folder: string, exit: NodeEnd): readonly string[] {
   const stack =
     exit.stack ??
     abridgeStack(
       readExceptionStack(folder, exit).map((one) => frameOf(one.function, one.file, String(one.line))),
     );
-  return stack.length > (exit.stack === undefined ? 0 : 1)
-    ? [`The exception came from ${stack.map(frameText).join(', within ')}.`]
-    : [];
+  return stack.length === 0 ? [] : [`The exception came from ${stack.map(frameText).join(', within ')}.`];
 }
