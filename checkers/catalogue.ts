@@ -432,7 +432,12 @@ const checkerDefinitions = {
     anomaly: 'malformed answer',
     summary: 'each response follows the protocol, and every operation type succeeds at least once',
     functions: 'any',
-    traits: { needsRun: true, isStreaming: true, generalPattern: 'malformed answer' },
+    traits: {
+      needsRun: true,
+      isStreaming: true,
+      isDroppedUnlessInvalid: true,
+      generalPattern: 'malformed answer',
+    },
     make: () => new WellFormednessGuard('answers', new AnswersChecker()),
   },
   'log-pattern': {
@@ -493,7 +498,7 @@ const TRAITS_OF_ADDED_CHECKS: { readonly [name: string]: CheckTraits } = {
     formerKinds: ['without numbers', 'from summary'],
   },
   stall: { reports: 'stall' },
-  unreadable: { judgesEndState: true },
+  unreadable: { judgesEndState: true, isDroppedUnlessInvalid: true },
   goals: { generalPattern: 'missed goal' },
   lockstep: { showsOutage: true, unknownIs: 'cause' },
   'non-vacuity': { unknownIs: 'effect' },

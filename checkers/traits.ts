@@ -79,6 +79,8 @@ export interface CheckTraits {
   readonly unknownIs?: 'cause' | 'effect';
   /** What it quotes of the program's output. With `errors`, a kind has a whole line, which may include a credential. */
   readonly quotes?: 'output' | 'errors';
+  /** Whether a run that did not ask for it drops any result but `invalid`. */
+  readonly isDroppedUnlessInvalid?: true;
   /** Set if the short output omits its valid result. A `measurement` is never labelled valid. */
   readonly routine?: 'check' | 'measurement';
 

@@ -1,4 +1,5 @@
 /** Streams the ops of a history to every checker, and combines their results. */
+import { traitsOfCheck } from '../../checkers/catalogue.ts';
 import { detailsOf, violationDetailsOf } from '../../checkers/details.ts';
 import { CheckerSet } from '../../checkers/compose.ts';
 import type { LongHistoryOptions } from '../../checkers/linearizable/long/long-linearizable.ts';
@@ -102,7 +103,7 @@ export class RunningCheck {
 function isInapplicable(result: CheckResult, requested: readonly string[]): boolean {
   const { checker, verdict, details } = result;
   const rules = detailsOf([result], 'invariants');
-  if (checker === 'unreadable' || (checker === 'answers' && !requested.includes(checker)))
+  if (traitsOfCheck(checker).isDroppedUnlessInvalid && !requested.includes(checker))
     return verdict !== 'invalid';
   if (verdict !== 'valid') return false;
   return (
