@@ -55,7 +55,17 @@ export function runLater<T>(
 }
 
 export function runAsPromise<T>(files: FileCalls, steps: Steps<T>): Promise<T> {
+  // A call fails in a later turn, whose stack has no line of the program.
+  const caller: { stack?: string } = {};
+  Error.captureStackTrace(caller);
+  const withCaller = (error: Error): Error =>
+    error instanceof Object && 'syscall' in error && typeof caller.stack === 'string'
+      ? Object.assign(error, { stack: caller.stack.replace(/^.*/, () => `${error.name}: ${error.message}`) })
+      : error;
+
   return new Promise((resolve, reject) =>
-    runLater(files, steps, (error, result) => (error === null ? resolve(result!) : reject(error))),
+    runLater(files, steps, (error, result) =>
+      error === null ? resolve(result!) : reject(withCaller(error as Error)),
+    ),
   );
 }
