@@ -1,4 +1,4 @@
-/** The import rules of CONTRIBUTING.md. They apply to type imports as well. */
+/** The import rules of ARCHITECTURE.md. They apply to type imports as well. */
 
 /** Every folder may import `history/`, which imports no other folder. */
 const HISTORY = '^history/';

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 
 const root = fileURLToPath(new URL('../', import.meta.url));
 const FOLDERS =
-  '.ci bench build checkers docs harness history nemesis platform systems testing tracer workloads'.split(
+  '.ci bench build checkers docs harness history nemesis platform systems templates testing tracer workloads'.split(
     ' ',
   );
 /** Names from Linux and from other projects. */
@@ -15,7 +15,9 @@ const files = FOLDERS.flatMap((folder) =>
   readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map((path) => `${folder}/${path}`),
 ).filter((path) => !/\/(dist|node_modules|releases)\//.test(path));
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
-const pages = files.filter((path) => path.endsWith('.md')).concat('README.md', 'CONTRIBUTING.md');
+const pages = files
+  .filter((path) => path.endsWith('.md'))
+  .concat('README.md', 'CONTRIBUTING.md', 'ARCHITECTURE.md');
 const codeSpansOf = (page: string): string[] =>
   [
     ...read(page)

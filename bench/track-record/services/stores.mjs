@@ -13,7 +13,10 @@ const STORES = {
     const { JsonDB, Config } = await import('node-json-db');
     const db = new JsonDB(new Config('db', true, false, '/', true));
     await db.load();
-    return { add: (key, value) => db.push(`/${key}[]`, value), read: async (key) => (await db.getData("/"))[key] ?? [] };
+    return {
+      add: (key, value) => db.push(`/${key}[]`, value),
+      read: async (key) => (await db.getData('/'))[key] ?? [],
+    };
   },
   async nedb() {
     const db = new (await import('@seald-io/nedb')).default({ filename: 'db.json' });

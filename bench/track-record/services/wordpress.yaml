@@ -5,7 +5,11 @@ system:
   login: { user: admin, password: '${APP_PASSWORD}' }
 workload:
   requests:
-    - { do: 'POST /?rest_route=/wp/v2/posts', json: { title: '{fresh}', status: publish }, take: { id: json.id } }
+    - {
+        do: 'POST /?rest_route=/wp/v2/posts',
+        json: { title: '{fresh}', status: publish },
+        take: { id: json.id },
+      }
     - { do: 'POST /?rest_route=/wp/v2/posts/{id}', json: { content: text } }
     - { do: 'POST /?rest_route=/wp/v2/posts/{id}', json: { excerpt: summary } }
     - { do: 'GET /?rest_route=/wp/v2/posts&search={fresh}' }
