@@ -111,7 +111,7 @@ function accountLines({ folder, verdict, signature }: ShownRun, ops: readonly Op
       ? `not linearizable (${pattern ?? finding.kind})`
       : `check ${finding?.checker} failed${pattern === undefined ? '' : ` (${pattern})`}`;
   // The explanation of a stall begins with the last success, and that of a crash does not repeat its error.
-  const summary = elidedSummary(finding?.summary ?? '');
+  const summary = pattern === 'crash' && finding ? `${finding.kind}.` : elidedSummary(finding?.summary ?? '');
   const [first = summary, ...others] =
     finding?.checker === 'recovery' || finding?.checker === 'nodes' ? [summary, ...rest] : rest;
   const paragraphs =
