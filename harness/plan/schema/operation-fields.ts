@@ -18,7 +18,12 @@ import {
 /** Key names of keyed workloads: `k1`, `k2`, …. */
 export const KEY_PATTERN = /^k[1-9]\d{0,5}$/;
 
-const argumentSchema: z.ZodType<Json, Json> = z.json({
+/** Without this name, the plan's declarations would import `Json` from the package's entry, which is a cycle. */
+export interface ArgumentSchema extends z.ZodType<Json, Json> {
+  readonly def: z.ZodType['def'];
+}
+
+const argumentSchema: ArgumentSchema = z.json({
   error: 'a JSON value',
 });
 

@@ -109,6 +109,8 @@ test(
 
     expect(counts.clean).toBeGreaterThan(0);
     // A rare interleaving may be missed.
-    expect(counts.racy - counts.found, JSON.stringify(counts)).toBeLessThanOrEqual(Math.ceil(counts.racy / 10));
+    expect(counts.racy - counts.found, JSON.stringify(counts)).toBeLessThanOrEqual(
+      Math.ceil(counts.racy / 10),
+    );
   },
 );
