@@ -118,6 +118,8 @@ export class TrialReader {
     if (event?.kind === 'completed') return this.#addExchange(event.invocation, op);
 
     const { process, type, f, key = '', value, time } = op;
+    // A reader of foreign histories keeps only the keys of clients.
+    if (this.#open?.name === '' && f === REQUEST) this.#open = { ...this.#open, name: key };
     if (this.#open !== undefined && type === 'ok' && f.endsWith('.start') && !('skipped' in Object(value)))
       this.#open.wasStruck = true;
     if (process !== 'runner') return;

@@ -4,7 +4,7 @@
  * @module-tag deep
  */
 import { once } from 'node:events';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -68,6 +68,8 @@ describe('a simulated server that sells a seat twice', () => {
 
   test('has the same verdict in check and replay', async () => {
     expect(await faultlineIn(folder, 'check', 'results/latest')).toMatchObject({ exitCode: 1 });
+    copyFileSync(join(folder, 'results/latest/history.jsonl'), join(folder, 'alone.jsonl'));
+    expect((await faultlineIn(folder, 'check', 'alone.jsonl')).stdout).toContain('201       409');
     expect((await faultlineIn(folder, 'replay', 'results/latest')).stdout).toContain('identical');
   });
 

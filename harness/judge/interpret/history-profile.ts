@@ -33,6 +33,8 @@ export interface HistoryProfile {
   readonly hasUnansweredReads: boolean;
   /** Whether the history has ops of Faultline's own processes. */
   readonly isFaultlineRun: boolean;
+  /** Whether it comes from the workload `requests`. */
+  readonly hasTrials: boolean;
   /** `single` means that every transaction is one read or one write. */
   readonly transactions: 'none' | 'single' | 'many';
   /** Whether any transaction appends to a list. */
@@ -66,12 +68,14 @@ export class HistoryProfiler {
   #hasNilReads = false;
   #hasUnansweredReads = false;
   #isFaultlineRun = false;
+  #hasTrials = false;
   /** The number of client ops so far. */
   clientOpCount = 0;
 
   push(op: Op): void {
     if (!isClientOp(op)) {
       this.#isFaultlineRun ||= isFaultlineFault(op);
+      this.#hasTrials ||= op.process === 'runner' && op.f === 'trial';
       return;
     }
     this.clientOpCount++;
@@ -123,6 +127,7 @@ export class HistoryProfiler {
       hasNilReads: this.#hasNilReads,
       hasUnansweredReads: this.#hasUnansweredReads,
       isFaultlineRun: this.#isFaultlineRun,
+      hasTrials: this.#hasTrials,
     };
   }
 

@@ -172,6 +172,7 @@ function selectChecks(
   if (workload !== undefined && (workload.model === undefined || profile.functions.has('drain')))
     return workload.checks.filter((check) => !traitsOfCheck(check).needsRun);
   const hasModel = (userOptions.ownModel ?? userOptions.model ?? userOptions.workload) !== undefined;
+  if (profile.hasTrials && !hasModel) return ['races'];
   const isTransactional =
     profile.transactions === 'many' || (profile.transactions === 'single' && userOptions.level !== undefined);
   return isTransactional && !profile.hasOtherSteps && !hasModel ? ['transactions'] : ['linearizable'];
