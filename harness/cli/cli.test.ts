@@ -308,6 +308,7 @@ describe('check', () => {
     expect(standaloneRun.stderr).toMatch(/checking invariants requires the run’s plan/);
 
     plan(`${PLAN}checks: [linearizable, invariants]\n`, 'plan.yaml');
+    writeFileSync(join(folder, 'schedule.json'), '[]');
     const run = await faultline('check', '.');
     expect(run.exitCode, run.stderr).toBe(1);
     expect(run.stdout).toMatch(/✓ linearizable/);

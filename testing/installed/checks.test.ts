@@ -150,6 +150,15 @@ const CASES: readonly Case[] = [
       system: { name: './copies.ts', bugs: isBuggy ? ['forgets'] : [] },
     }),
   ],
+  [
+    'races',
+    'races',
+    (isBuggy) => ({
+      system: { command: `node claims-server.js ${isBuggy ? 'racy' : ''}`, client: { http: 8080 } },
+      host: 'sim',
+      workload: { requests: [{ do: 'POST /{fresh}' }] },
+    }),
+  ],
   ['echo', 'echo', maelstromPlan('echo')],
   ['everywhere', 'everywhere', maelstromPlan('broadcast')],
   ['final-sum', 'final-sum', maelstromPlan('g-counter')],
