@@ -104,7 +104,7 @@ function isValueRemaining(
   const maxRemovals = removalsText === undefined ? 0 : parseRepetitionCount(removalsText);
   const takes = records.filter(
     (one) =>
-      one.f === last.f &&
+      ['dequeue', 'pop'].includes(one.f) &&
       one !== last &&
       one.op < last.end &&
       (one.type === 'info' || (one.type === 'ok' && JSON.stringify(one.result) === value)),
