@@ -59,6 +59,13 @@ export interface Explanation {
 export interface ExplainOptions {
   /** The `NodeStatus.role` of a leader. */
   readonly leaderRole?: string;
+  readonly interruptions?: readonly KillSentence[];
+}
+
+/** A sentence about the call in which a fault killed a simulated node at `time`, in ns. */
+export interface KillSentence {
+  readonly time: number;
+  readonly sentence: string;
 }
 
 const GENERAL_EXPLANATION: ViolationText = {
@@ -174,7 +181,7 @@ export async function explainFile(
 ): Promise<Explanation | undefined> {
   const found = await explainViolation(...args);
   if (found === undefined) return undefined;
-  const [file, checks] = args;
+  const [file, checks, , { interruptions = [] } = {}] = args;
   const { pattern, sentences, figure, period = WHOLE_RUN, waited } = found;
   const check = checks.find(({ verdict }) => verdict === 'invalid')!;
   // No wait brings back what a power loss has undone.
@@ -188,6 +195,9 @@ export async function explainFile(
       ...serviceAccount(file, check, period).sentences,
       ...powerLossSentences(checks, period),
       ...(mayBeLate ? [waitSentence(waited)] : []),
+      ...interruptions
+        .filter(({ time }) => time >= (period.earliestStop ?? 0))
+        .map(({ sentence }) => sentence),
     ],
     ...(figure && { figure }),
   };

@@ -12,6 +12,8 @@ export interface ProofPeriod {
   readonly endTime: number;
   /** Set if only the data of this node can have caused the violation. */
   readonly node?: string;
+  /** Set for lost writes. A stop that was requested earlier was over before the first of them began, and is not cited. */
+  readonly earliestStop?: number;
 }
 
 /** For violations that only the end of a run reveals. */
@@ -36,11 +38,15 @@ export function undidDataDuring(checks: readonly CheckResult[], { from, endTime 
 /** Describes the first power losses of the period or, if the period has none, the last ones before it. */
 export function powerLossSentences(
   checks: readonly CheckResult[],
-  { from, endTime, node }: ProofPeriod,
+  { from, endTime, node, earliestStop = -Infinity }: ProofPeriod,
 ): readonly string[] {
   const details = detailsOf(checks, 'nodes');
   const losses = (details?.losses ?? []).filter(
-    (loss) => hasLostData(loss) && loss.time <= endTime && (node === undefined || loss.node === node),
+    (loss) =>
+      hasLostData(loss) &&
+      loss.time >= earliestStop &&
+      loss.time <= endTime &&
+      (node === undefined || loss.node === node),
   );
   const during = losses.filter(({ time }) => time >= from);
   const shownLosses =

@@ -11,14 +11,32 @@ import { historyOf } from './testing/explained.ts';
 
 const folder = temporaryFolder('settle-advice');
 
-/** The add is acknowledged at 10 ms. Returns the topics of the last sentences. */
-async function endingOf({ wasRead = false, powerLossMs = Infinity, idle = 30_000 }): Promise<string> {
+/** The add lasts from 10 to 20 ms. Returns the topics of the last sentences. */
+async function endingOf({
+  wasRead = false,
+  powerLossMs = Infinity,
+  idle = 30_000,
+  isInProgress = false,
+  isKilledInCall = false,
+}): Promise<string> {
   const reads = ['0 read', wasRead ? '0 ok [7]' : '0 ok []', '0 read', '0 ok []'];
-  const ops = historyOf(['0 add 7', '0 ok', ...reads]);
+  const ops = historyOf(['0 add 7', '0 ok', ...reads]).map((op) => ({
+    ...op,
+    index: op.index + 2,
+    time: op.time + 1e7,
+  }));
   const value = { total: 30_000, idle, isVirtual: true };
-  const waited: Op = { index: 6, time: 6e7, process: 'runner', type: 'info', f: 'waited', value };
+  const waited: Op = { index: 8, time: 7e7, process: 'runner', type: 'info', f: 'waited', value };
+  const fault = { time: powerLossMs * 1e6, process: 'nemesis-0', f: 'power-loss.start' };
+  const start = [
+    { ...fault, index: 0, type: 'invoke' },
+    { ...fault, index: 1, type: 'ok', value: { targets: ['n1'] } },
+  ];
   const file = join(folder, 'history.jsonl');
-  writeFileSync(file, [...ops, waited].map((op) => `${JSON.stringify(op)}\n`).join(''));
+  writeFileSync(
+    file,
+    [...(isInProgress ? start : []), ...ops, waited].map((op) => `${JSON.stringify(op)}\n`).join(''),
+  );
 
   const checker = createSetFullChecker();
   for (const op of ops) checker.push(op);
@@ -27,18 +45,34 @@ async function endingOf({ wasRead = false, powerLossMs = Infinity, idle = 30_000
   const details = { losses: powerLossMs === Infinity ? [] : [loss] };
   const nodes: CheckResult = { checker: 'nodes', verdict: 'valid', compared: null, summary: '', details };
 
-  const { sentences } = (await explainFile(file, [await checker.finish(), nodes]))!;
-  return sentences.flatMap((sentence) => /power loss|settle/.exec(sentence) ?? []).join(', ');
+  const interruptions = isKilledInCall
+    ? [{ time: loss.time, sentence: 'n1 was last killed in a call.' }]
+    : [];
+  const { sentences } = (await explainFile(file, [await checker.finish(), nodes], {}, { interruptions }))!;
+  return sentences.flatMap((sentence) => /power loss|settle|last killed/.exec(sentence) ?? []).join(', ');
 }
 
 test.each([
   ['is given if nothing else explains the loss', {}, 'settle'],
-  ['is omitted if a power loss undid data', { powerLossMs: 15 }, 'power loss'],
+  [
+    'is omitted if a power loss undid data',
+    { powerLossMs: 25, isKilledInCall: true },
+    'power loss, last killed',
+  ],
   ['is omitted if the node had returned the element', { wasRead: true }, ''],
-  ['follows a power loss that preceded the add', { powerLossMs: -1 }, 'power loss, settle'],
+  [
+    'stands alone if a power loss was over before the add',
+    { powerLossMs: 5, isKilledInCall: true },
+    'settle',
+  ],
+  [
+    'follows a power loss that was still in progress',
+    { powerLossMs: 5, isInProgress: true },
+    'power loss, settle',
+  ],
   [
     'follows a power loss if the system was still catching up',
-    { powerLossMs: 15, idle: 0 },
+    { powerLossMs: 25, idle: 0 },
     'power loss, settle',
   ],
 ])('the advice to raise `settle` %s', async (_, run, topics) => {

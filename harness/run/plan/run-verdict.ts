@@ -44,12 +44,13 @@ export async function judgeRun(
   // Check.
   const checked = await checkHistory(run, { ...judgeOptions, ...(invariants && { invariants }) });
 
-  // Explain.
+  // Explain. With a list of requests, the last kill belongs to another trial than the one that is shown.
+  const explainOptions = { leaderRole, interruptions: plan.workload.requests ? [] : interruptions };
   const explanation = await explainFile(
     folder.history,
     checked.checks as readonly CheckResult[],
     {},
-    { leaderRole },
+    explainOptions,
   );
   const readOps: Parameters<typeof withLinearizableAnomalies>[1] = (onOp) =>
     readTranslatedOps(folder.history, onOp, {});
@@ -80,12 +81,11 @@ export async function judgeRun(
     storedFindings(result, policy),
     checks as readonly CheckResult[],
     folder.history,
-    { leaderRole },
+    explainOptions,
   );
 
   // These sentences concern the whole run, and a view may show the explanation of any one finding.
-  // With a list of requests, the last kill belongs to another trial than the one that is shown.
-  const remarks = [...(plan.workload.requests ? [] : interruptions), ...doubtsAbout(plan, shownChecks)];
+  const remarks = doubtsAbout(plan, shownChecks);
   const withRemarks = <Text extends { readonly sentences: readonly string[] }>(text: Text) => ({
     ...text,
     sentences: [...text.sentences, ...remarks],

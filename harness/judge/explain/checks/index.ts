@@ -2,8 +2,8 @@
 import { operationsOfProof } from '../../../../checkers/proofs.ts';
 import type { ProofForm } from '../../../../checkers/traits.ts';
 import { traitsOfCheck } from '../../../../checkers/catalogue.ts';
-import { faultSentences, type ProofSpan } from '../../../../checkers/run/fault-sentences.ts';
-import { FaultLog } from '../../../../checkers/run/faults.ts';
+import { faultSentences, stopKindOf, type ProofSpan } from '../../../../checkers/run/fault-sentences.ts';
+import { FaultLog, wasActive } from '../../../../checkers/run/faults.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import { isClientOp, type Op, type ProcessId } from '../../../../history/op.ts';
 import { observedOperationOf, type ObservedOperation } from '../operation.ts';
@@ -101,6 +101,7 @@ export class CheckExplainer {
       undefined,
     )!;
     this.period = account.period ?? periodOf(account.citedOperations);
+    if (account.isLoss === true) this.period = { ...this.period, earliestStop: this.#earliestStop() };
     if (account.isLoss === true && account.wasPresent !== true) this.waitedForLoss = this.#waited;
     return {
       pattern: account.pattern,
@@ -110,6 +111,14 @@ export class CheckExplainer {
         ...this.#faultSentences(account, findInterrupting?.(this.period)),
       ],
     };
+  }
+
+  /** A stop takes effect some time after its request, so one that is still in progress can undo a write that began later. */
+  #earliestStop(): number {
+    const { from } = this.period;
+    return this.#faults.faults
+      .filter((fault) => wasActive(fault) && stopKindOf(fault) && (fault.endTime ?? Infinity) >= from)
+      .reduce((earliest, fault) => Math.min(earliest, fault.from), from);
   }
 
   #dispatchOperation(invocation: Op, completion: Op | undefined): void {
