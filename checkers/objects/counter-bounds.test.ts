@@ -32,7 +32,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      2 0 invoke read
      3 0 ok     read 0`,
     'invalid',
-    /op 3 read 0, but the counter was between 2 and 2/,
+    /op 2 read 0, but the counter was between 2 and 2/,
   ],
   [
     'valid: a read includes a concurrent add',
@@ -123,7 +123,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      2 0 invoke read
      3 0 ok     read 2`,
     'invalid',
-    /op 1 read 1, .* and 1 more such read$/,
+    /op 0 read 1, .* and 1 more such read$/,
   ],
   ['unknown: the counter is never read', '0 0 invoke add 1', 'unknown', /never read/],
   [

@@ -200,7 +200,7 @@ function integerValueOf(op: Op): number {
   throw new MalformedOpError(op, 'expected an integer');
 }
 
-function describeBadRead({ completed, value, lower, upper }: ReadBounds, errors: number): string {
+function describeBadRead({ invoked, value, lower, upper }: ReadBounds, errors: number): string {
   const moreSuffix = errors > 1 ? `, and ${errors - 1} more such ${errors === 2 ? 'read' : 'reads'}` : '';
-  return `op ${completed} read ${value}, but the counter was between ${lower} and ${upper}${moreSuffix}`;
+  return `op ${invoked} read ${value}, but the counter was between ${lower} and ${upper}${moreSuffix}`;
 }
