@@ -93,6 +93,8 @@ export function resolveMetadataTypes(
         return 'Function';
       case 'TsParenthesizedType':
         return inner(type.typeAnnotation);
+      case 'TsTypeOperator':
+        return type.op === 'readonly' ? inner(type.typeAnnotation) : undefined;
       case 'TsUnionType':
         return onlyOf(membersOf(type).map(inner));
       case 'TsIntersectionType':

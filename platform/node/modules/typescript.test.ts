@@ -177,8 +177,8 @@ test.each<[string, Record<string, string>, unknown]>([
 });
 
 test.each([
-  [false, 'String Number String String String Array Date Object String'],
-  [true, 'String Number String Object Object Array Object Object String'],
+  [false, 'String Number String String String Array Date Object String Array'],
+  [true, 'String Number String Object Object Array Object Object String Array'],
 ])('decorator metadata follows types into other files, with `strict: %s`', async (strict, expected) => {
   const file = save({
     'a.ts': `import { Role, type Level as Rank } from './index'; import type { Id } from './types';
@@ -186,7 +186,7 @@ test.each([
       (Reflect as any).metadata = (key: string, value: any) => () => void (key === 'design:type' && seen.push(value.name));
       const d = () => {};
       type Name = string | null; type Ids = Id[];
-      class C { @d a: Role; @d b: Rank; @d c: Id; @d e: Name; @d f: string | null; @d g: Ids; @d h: Date | null; @d i: Role | Rank; @d j: Role.A }
+      class C { @d a: Role; @d b: Rank; @d c: Id; @d e: Name; @d f: string | null; @d g: Ids; @d h: Date | null; @d i: Role | Rank; @d j: Role.A; @d k: readonly string[] }
       delete (Reflect as any).metadata;
       export default seen.join(' ');`,
     'index.ts': "export * from './types';",
