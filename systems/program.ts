@@ -203,6 +203,8 @@ export interface NodeProgram {
   readonly lacksReadyCheck?: boolean;
   /** Set for a command of the plan that runs in the node's empty data folder, although it may expect its project. */
   readonly lacksWorkingDirectory?: boolean;
+  /** Set if, in addition, the plan's folder has a `.env`. */
+  readonly missesEnvFile?: boolean;
   /** Set for a server that is not under test, to the name of its executable. Its code gets no holds and no coverage. */
   readonly dependency?: string;
   /** Startup timeout in ms. Defaults to two minutes. */

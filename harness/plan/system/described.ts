@@ -1,4 +1,6 @@
 /** Builds a system from a plan's own description of a program. `extended.ts` applies all fields except the commands. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Executable, Kind, NodeProgram, ProgramNode, ProgramSystem } from '../../../systems/program.ts';
 import { programOf } from '../../../systems/programs/dependencies.ts';
 import type { LaunchSpecs } from './compose/launches.ts';
@@ -92,9 +94,11 @@ function commandsOf(fields: NodeFields): NodeProgram {
   const { command = [], processes } = fields;
   const starting = (words: readonly string[]) => (node: ProgramNode) => expandCommand(node, words, fields);
   const lacksWorkingDirectory = (fields.cwd ?? fields.machines) === undefined;
-  if (processes === undefined) return { command: starting(command), lacksWorkingDirectory };
+  const missesEnvFile = lacksWorkingDirectory && existsSync(join(fields.folder, '.env'));
+  if (processes === undefined) return { command: starting(command), lacksWorkingDirectory, missesEnvFile };
   return {
     lacksWorkingDirectory,
+    missesEnvFile,
     processes: Object.fromEntries(Object.entries(processes).map(([name, words]) => [name, starting(words)])),
   };
 }

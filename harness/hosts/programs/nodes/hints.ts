@@ -30,6 +30,15 @@ export function workingDirectoryHint(errors: string): readonly string[] {
     : [];
 }
 
+/** Loaders such as dotenv ignore a missing file, so the error can be about anything. This guess comes after other hints. */
+export function envFileHint(errors: string): readonly string[] {
+  return MISSING_FILE.test(errors)
+    ? []
+    : [
+        'the working directory is an empty folder, without the `.env` beside the plan; if the program reads that file, set `cwd: .`',
+      ];
+}
+
 export function typeScriptHint(errors: string): readonly string[] {
   return /Unknown file extension "\.[cm]?ts"|ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX/.test(errors)
     ? ['this Node.js cannot run that TypeScript; compile it, or use `--host sim`, which translates it']

@@ -6,7 +6,14 @@ import { CommandError } from '../../../../platform/text/failure-cause.ts';
 import { logExcerpt } from '../../../../platform/text/log-excerpt.ts';
 import type { Command, NodeProgram, ProgramNode } from '../../../../systems/program.ts';
 import type { NodeContainer } from '../containers/node-container.ts';
-import { copyHint, hostNameHint, localhostHint, typeScriptHint, workingDirectoryHint } from './hints.ts';
+import {
+  copyHint,
+  envFileHint,
+  hostNameHint,
+  localhostHint,
+  typeScriptHint,
+  workingDirectoryHint,
+} from './hints.ts';
 import { parseVersion, VERSION_TIMEOUT_MS, type Release } from './release.ts';
 
 export interface SetupOptions {
@@ -73,6 +80,7 @@ export function hintsForNode(
     ...typeScriptHint(errors),
     ...hostNameHint(errors, description.nodes),
     ...(description.kind === undefined ? [] : localhostHint(errors)),
+    ...(startsEmpty && program.missesEnvFile === true ? envFileHint(errors) : []),
   ];
 }
 

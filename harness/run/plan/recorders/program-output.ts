@@ -2,14 +2,12 @@
 import { NODE_LOG } from '../../../../checkers/run/crashes/log-lines.ts';
 import type { Json } from '../../../../history/op.ts';
 
-/** Takes the arguments of `SimulationOptions.onLog`, and returns the line that each file gets. */
+/** Takes the arguments of `SimulationOptions.onLog`, and returns the line that each file gets. A note is not output of the program. */
 export function outputLinesOf(
   time: number,
   text: string,
-  { incarnation }: { readonly [key: string]: Json },
+  { incarnation, isNote }: { readonly [key: string]: Json },
 ): readonly (readonly [file: string, line: string])[] {
-  return [
-    [NODE_LOG, JSON.stringify({ time, incarnation, event: text })],
-    ['output.log', text],
-  ];
+  const record = [NODE_LOG, JSON.stringify({ time, incarnation, event: text })] as const;
+  return isNote === true ? [record] : [record, ['output.log', text]];
 }

@@ -16,7 +16,7 @@ import {
 } from '../../../../../nemesis/host.ts';
 import { errorText } from '../../../../../nemesis/holds.ts';
 import { ProgramSetupError, SetupError } from '../../../../../platform/node/setup-error.ts';
-import { thrownText } from '../../../../../platform/node/user-error.ts';
+import { placeOf, thrownText } from '../../../../../platform/node/user-error.ts';
 import type {
   Client,
   ClientEnv,
@@ -407,8 +407,15 @@ export class SimProgramHost extends SimHost {
     if (final === undefined) return void this.#probes.run(node.awaitRestart());
     node.reason = final.reason;
     // An exit during start-up is reported as a failure to start instead.
-    if (this.#isUp)
-      this.#options.onEvent(this.#restarts.annotate({ node: id, state: node.state, ...final }, node));
+    if (!this.#isUp) return;
+
+    // The report of an exit points to the log, which a silent program would otherwise lack.
+    if (error instanceof ProcessExit) {
+      const place = error.signal === null ? placeOf(error) : undefined;
+      const note = `[faultline: the process ended${place === undefined ? '' : ` at ${place}`}]`;
+      this.#options.onLog?.(id, note, { incarnation: node.startCount, isNote: true });
+    }
+    this.#options.onEvent(this.#restarts.annotate({ node: id, state: node.state, ...final }, node));
   }
 
   #programEnv(seed: number): ProgramEnv {

@@ -5,7 +5,7 @@ import { ProgramSetupError } from '../../../../../platform/node/setup-error.ts';
 import { logExcerpt } from '../../../../../platform/text/log-excerpt.ts';
 import type { NodeProgram, ProgramNode } from '../../../../../systems/program.ts';
 import { exited, withOutput, type ProcessEnd } from '../../../process-end.ts';
-import { localhostHint, workingDirectoryHint } from '../../../programs/nodes/hints.ts';
+import { envFileHint, localhostHint, workingDirectoryHint } from '../../../programs/nodes/hints.ts';
 import { awaitNextStart, type RestartPolicy } from '../../../programs/nodes/supervised-process.ts';
 import type { WatchedNode } from '../../../programs/nodes/watched-node.ts';
 import { ProcessExit } from '../guard.ts';
@@ -143,6 +143,7 @@ export class SimProgramNode implements WatchedNode {
     return [
       ...(this.program.lacksWorkingDirectory === true ? workingDirectoryHint(errors) : []),
       ...(this.kind === undefined ? [] : localhostHint(errors)),
+      ...(this.program.missesEnvFile === true ? envFileHint(errors) : []),
     ];
   }
 

@@ -108,6 +108,30 @@ nemesis: [{ fault: crash, after: 400ms, for: 50ms }]`,
   });
 });
 
+test('the log of a silent program names the line of its `process.exit`', async () => {
+  const { run, log } = project({
+    'server.mjs': storeWith(ATOMIC, 'setTimeout(() => process.exit(3), 200);'),
+  });
+
+  expect((await run('time=500ms')).output).toContain('see nodes/n1/node.log');
+  expect(log()).toContain('the process ended at server.mjs:7');
+});
+
+test.each([
+  ['.env', true],
+  ['notes', false],
+])('a failed start without `cwd`, beside %s, suggests it: %s', async (name, isSuggested) => {
+  const { run } = project({
+    [name]: 'A=1',
+    'server.mjs': 'process.env.A.trim();',
+    'plan.yaml': PLAN.replace('  cwd: .\n', ''),
+  });
+  const { output } = await run();
+
+  expect(output).toContain('n1 failed to start');
+  expect(output.includes('set `cwd: .`')).toBe(isSuggested);
+});
+
 describe("the checks read a program's output", () => {
   test('to quote the exception behind a status 500', async () => {
     const { run } = project({
