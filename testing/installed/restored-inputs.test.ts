@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { ILLEGAL, judgeHistory, type GivenOp } from '../../harness/assert/index.ts';
 import { judgeGuarantee } from '../../harness/assert/linearizable.ts';
 import { faultlineIn } from '../../harness/cli/testing/in-process.ts';
-import { ended, project } from '../../harness/hosts/javascript/sim/testing/project.ts';
+import { ATOMIC, ended, project, storeWith } from '../../harness/hosts/javascript/sim/testing/project.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 const folder = temporaryFolder('restored-inputs');
@@ -32,6 +32,16 @@ test.each([
   writeFileSync(join(folder, 'history.jsonl'), ops.map((op) => `${JSON.stringify(op)}\n`).join(''));
 
   expect(await faultlineIn(folder, 'check', 'history.jsonl', '--model=register')).toMatchObject({ exitCode });
+});
+
+test("a register's read may be named `peek`", async () => {
+  const ops = [
+    { client: 0, op: 'write', value: 1, start: 1, end: 2 },
+    { client: 0, op: 'peek', result: 1, start: 3, end: 4 },
+  ];
+  writeFileSync(join(folder, 'peek.jsonl'), ops.map((op) => `${JSON.stringify(op)}\n`).join(''));
+
+  expect(await faultlineIn(folder, 'check', 'peek.jsonl', '--model=register')).toMatchObject({ exitCode: 0 });
 });
 
 describe('arrays of ops', () => {
@@ -105,6 +115,37 @@ test.each([
   },
 );
 
+describe('simulated programs', { tags: ['deep'] }, () => {
+  const run = (top: string) => project({ 'server.mjs': storeWith(ATOMIC, top) }).run('time=500ms');
+
+  test.each([
+    [
+      'tests beside the code',
+      "import test, { it, mock } from 'node:test'; mock.fn()(); if (process.env.IS_TEST) test('a', () => it('b'));",
+    ],
+    [
+      'dropping privileges',
+      'try { process.setgid?.(process.getgid()); process.setuid?.(process.getuid()); } catch {}',
+    ],
+    ['an exit of orphans', 'if (process.ppid === 1) process.exit(1);'],
+    [
+      'contexts that hide globals',
+      `import vm from 'node:vm';
+      vm.runInNewContext('a', new Proxy({ a: 1 }, { has: () => true, get: (values, name) => values[name] }));
+      vm.runInNewContext('a', Object.freeze({ a: 1, Date: undefined }));
+      vm.runInNewContext('a', Object.create({ a: 1, Date: undefined, Intl: undefined, Math: undefined }));`,
+    ],
+  ])('%s', async (_, top) => {
+    expect(await run(top)).toEqual(ended(0, /^VALID/m));
+  });
+
+  test.each(["test('a')", "test.it.skip('a')", "describe('a')"])('%s is still refused', async (call) => {
+    expect(await run(`import test, { describe } from 'node:test'; ${call};`)).toEqual(
+      ended(254, /used node:test/),
+    );
+  });
+});
+
 describe('systems', { tags: ['deep'] }, () => {
   const store = (
     top: string,
@@ -131,6 +172,21 @@ describe('systems', { tags: ['deep'] }, () => {
         'package.json': '{ "type": "module" }',
         'tsconfig.json': '{ "compilerOptions": { "module": "commonjs" }, "include": ["src"] }',
         'node_modules/built/index.js': 'exports.__esModule = true; exports.make = () => 1;',
+      },
+    ],
+    [
+      'a CommonJS module beside a tsconfig.json for other files',
+      {
+        'system.ts': store("import built from 'built'; built();"),
+        'tsconfig.json': '{ "compilerOptions": { "module": "commonjs" }, "include": ["src"] }',
+        'node_modules/built/index.js': 'exports.__esModule = true; exports.default = () => 1;',
+      },
+    ],
+    [
+      'class fields in a project that emits nothing',
+      {
+        'system.ts': store("class A { x?: number } if (!('x' in new A())) throw 1;"),
+        'tsconfig.json': '{ "compilerOptions": { "module": "esnext", "noEmit": true } }',
       },
     ],
     [

@@ -16,7 +16,7 @@ import { standInFor } from './sim/addons.ts';
 import { bindFileModules } from './sim/bound-modules.ts';
 import type { OutsideUse } from './sim/caveats.ts';
 import { unlessMissing } from './sim/files/errors.ts';
-import { beforeBuiltIn } from './sim/globals/built-in-modules.ts';
+import { beforeBuiltIn, withoutTests } from './sim/globals/built-in-modules.ts';
 import { guardSimulation } from './sim/globals/index.ts';
 import { keepPolyfills, Patches, usePatches } from './sim/globals/patches.ts';
 import { isLoadingOutside, whileLoading } from './sim/globals/realm.ts';
@@ -186,7 +186,7 @@ export class SystemCopies {
     const bound = bindFileModules(() => (this.runsOnRealHost ? undefined : node.files));
     const builtIn = (name: string): object | undefined => {
       if (isRunning() && isBuiltin(name)) beforeBuiltIn(node, name);
-      return bound(name);
+      return name === 'node:test' ? withoutTests() : bound(name);
     };
     Reflect.set(
       realm.process,

@@ -44,10 +44,13 @@ export function typeScriptSettingsOf(file: string, source: string, hasProject: b
   const options = project?.config.compilerOptions ?? {};
   const isIncluded = project !== undefined && isPartOf(project, file);
   const isDeclared = isIncluded || options.experimentalDecorators !== undefined;
-  const module = (isIncluded && options.module?.toLowerCase()) || '';
+  // A file beside a project has its format too, unless `package.json` says otherwise.
+  const hasItsFormat = isIncluded || packageTypeOf(dirname(file)) !== 'module';
+  const module = (hasItsFormat && options.module?.toLowerCase()) || '';
   const format = formatOf(file, module);
-  // Unless `module` implies another, the default target of TypeScript 5 is ES5.
-  const target = options.target ?? (isIncluded && !module.startsWith('node') ? 'es5' : 'esnext');
+  // Unless `module` implies another, the default target of TypeScript 5 is ES5. With `noEmit`, another tool runs the code.
+  const isEmitted = isIncluded && options.noEmit !== true;
+  const target = options.target ?? (isEmitted && !module.startsWith('node') ? 'es5' : 'esnext');
   // Without a declaration, decorators are legacy ones, as they are for jiti alone.
   const legacyDecorator = isDeclared
     ? options.experimentalDecorators === true

@@ -36,9 +36,8 @@ export const BUILT_IN_EXPORTS = {
       getActiveResourcesInfo getBuiltinModule hasUncaughtExceptionCaptureCallback hrtime kill loadEnvFile mainModule memoryUsage nextTick
       openStdin pid ppid reallyExit resourceUsage send setSourceMapsEnabled setUncaughtExceptionCaptureCallback stderr stdin stdout
       threadCpuUsage title umask uptime _events _eventsCount _fatalException _getActiveHandles _getActiveRequests _maxListeners _rawDebug`,
-    refused: `addUncaughtExceptionCaptureCallback execve finalization initgroups setegid seteuid setgid setgroups setuid _debugEnd
-      _debugProcess _kill _linkedBinding`,
-    caveat: `binding report`,
+    refused: `addUncaughtExceptionCaptureCallback execve finalization _debugEnd _debugProcess _kill _linkedBinding`,
+    caveat: `binding initgroups report setegid seteuid setgid setgroups setuid`,
   }),
   os: table({
     pure: `arch availableParallelism constants devNull endianness EOL machine platform release totalmem type userInfo version`,

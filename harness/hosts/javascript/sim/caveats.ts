@@ -59,6 +59,11 @@ const ESCAPES: Readonly<Record<PlainEscape, Limit>> = {
     reason: 'the hooks that a node registered with node:module were not applied to its imports',
     remedy: 'if the program depends on them, use the host `lockstep`',
   },
+  user: {
+    part: 'user',
+    reason: 'a node changed its user or group, which has no effect in the simulator',
+    remedy: 'to test its permissions, use the host `lockstep`',
+  },
   'time zone': {
     part: 'time zone',
     reason:

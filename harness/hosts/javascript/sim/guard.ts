@@ -32,6 +32,7 @@ export type PlainEscape =
   | 'promise'
   | 'decorators'
   | 'hooks'
+  | 'user'
   | 'time zone';
 
 /** One incarnation of a node, as the replaced globals see it. */

@@ -91,7 +91,7 @@ export class Incarnation implements RunningNode {
   }
 
   get realm(): Realm {
-    return (this.#realm ??= new Realm(() => 2 + Math.floor(this.random() * MAX_PID)));
+    return (this.#realm ??= new Realm(() => 3 + Math.floor(this.random() * MAX_PID)));
   }
 
   get files(): FileCalls {

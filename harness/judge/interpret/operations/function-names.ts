@@ -22,7 +22,7 @@ const SYNONYMS: readonly (readonly string[])[] = [
 ];
 const KNOWN_FUNCTIONS = new Set([
   ...SYNONYMS.flat(),
-  ...'append push pop peek remove generate drain txn transfer tick draw echo send'.split(' '),
+  ...'append push pop remove generate drain txn transfer tick draw echo send'.split(' '),
 ]);
 const FUNCTIONS_WITH_ARGUMENT = new Set([
   'write',
@@ -103,7 +103,8 @@ export function resolveFunctionNames(
   const free = knownFunctions.filter(
     (name) => !usedNames.has(name) && name !== 'peek' && needsArgument(name) === hasArgument,
   );
-  if (free.length === 1) names.set(f, free[0]!);
+  // A peek removes nothing, so it can only be a read.
+  if (free.length === 1 && (normalizeName(f) !== 'peek' || free[0] === 'read')) names.set(f, free[0]!);
   return names;
 }
 

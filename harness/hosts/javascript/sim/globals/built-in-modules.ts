@@ -45,6 +45,10 @@ export function guardBuiltIns(): void {
     }
   }
 
+  // A server that drops its privileges would drop those of Faultline.
+  for (const name of ['initgroups', 'setegid', 'seteuid', 'setgid', 'setgroups', 'setuid'])
+    replace(process, name, (node) => void node.escapes.add('user'));
+
   // Such a hook would change how Faultline's own modules load, and not those of the node.
   for (const name of ['register', 'registerHooks'])
     replace(
@@ -95,10 +99,21 @@ export function beforeBuiltIn(node: RunningNode, specifier: string): void {
   if (modulesOf(node).has(name)) return;
   modulesOf(node).add(name);
 
-  if (name === 'test') refuse('node:test', 'move the tests out of the files that the node loads');
   if (!BUILT_IN_MODULES.has(name)) node.escapes.add(`unsimulated node:${name}`);
   if (!guardedModules.has(name)) withSharedPatches(() => runAsHarness(() => guardModule(name)));
   node.patches?.expectPatches();
+}
+
+/** Returns `node:test` for a file that has tests beside its code. The real module stays as it is, because it may be running Faultline. */
+export function withoutTests(): object {
+  const refusing: ProxyHandler<object> = {
+    apply: () => refuse('node:test', 'move the tests out of the files that the node loads'),
+    get(target, name) {
+      const value: unknown = Reflect.get(target, name);
+      return typeof value === 'function' && Object.hasOwn(target, name) ? new Proxy(value, refusing) : value;
+    },
+  };
+  return new Proxy(process.getBuiltinModule('node:test'), refusing);
 }
 
 function guardModule(name: string): void {

@@ -1,4 +1,5 @@
 /** Gives each context of `node:vm` that a node creates the node's clock, time zone and random numbers. */
+import { isProxy } from 'node:util/types';
 import vm from 'node:vm';
 import { replaceDate, replaceDateFormats } from './clocks.ts';
 import { replaceMathRandom } from './random.ts';
@@ -8,10 +9,12 @@ import { replaceTimeZone } from './time-zone.ts';
 const REPLACED = ['Date', 'Intl', 'Math'];
 
 export function replaceContexts(): void {
-  replace(vm, 'createContext', (_, [given], original) => {
+  replace(vm, 'createContext', (node, [given], original) => {
     if (typeof given === 'object' && given !== null && vm.isContext(given)) return original();
     const context = original() as object;
-    adopt(context, typeof given !== 'symbol');
+    // A proxy decides what each global is, and may forbid every change.
+    if (isProxy(context)) node.escapes.add('unsimulated a Proxy as a context of node:vm');
+    else adopt(context, typeof given !== 'symbol');
     return context;
   });
 
@@ -42,10 +45,12 @@ function adopt(context: object, hasUserObject: boolean): void {
   if (hasUserObject) for (const name of REPLACED) Reflect.deleteProperty(context, name);
 
   const global = vm.runInContext('this', context) as typeof globalThis;
-  replaceTimeZone(global);
-  replaceDate(global);
-  replaceDateFormats(global);
-  replaceMathRandom(global);
+  // A member that is frozen or inherited still hides the context's own.
+  const [date, intl, math] = REPLACED.map((name) => (hasUserObject && name in context ? globalThis : global));
+  replaceTimeZone({ Date: date!.Date, Intl: intl!.Intl });
+  if (date === global) replaceDate(global);
+  replaceDateFormats(intl!);
+  if (math === global) replaceMathRandom(global);
 
   if (!hasUserObject) return;
   for (const [at, name] of REPLACED.entries()) {

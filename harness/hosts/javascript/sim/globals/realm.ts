@@ -30,7 +30,8 @@ export class Realm implements NodeRealm {
       get pid(): number {
         return (pid ??= drawPid());
       },
-      ppid: 1,
+      // A program may take the parent 1 for a sign that it is an orphan, and exit.
+      ppid: 2,
       get env(): object {
         return (env ??= createEnvironment());
       },

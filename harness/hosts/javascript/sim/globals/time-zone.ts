@@ -90,7 +90,7 @@ export function inRealZone(args: unknown[]): unknown[] {
   ];
 }
 
-export function replaceTimeZone({ Date, Intl }: typeof globalThis): void {
+export function replaceTimeZone({ Date, Intl }: Pick<typeof globalThis, 'Date' | 'Intl'>): void {
   const { prototype } = Date;
   const inZone = (
     owner: object,
