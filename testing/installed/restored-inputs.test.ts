@@ -139,6 +139,20 @@ describe('simulated programs', { tags: ['deep'] }, () => {
     expect(await run(top)).toEqual(ended(0, /^VALID/m));
   });
 
+  test('a known crash in an asynchronous call on files', async () => {
+    const { explore } = project({
+      'server.mjs': storeWith("void fs.promises.rename('none', 'x');"),
+      'known.yaml': JSON.stringify([
+        'recovery: stuck',
+        "nodes: crash: Error: ENOENT: no such file or directory, rename 'none' -> 'x' (in systemError)",
+      ]),
+    });
+
+    expect(
+      await explore('--seeds=2', '--no-shrink', '--known=known.yaml', '--set=explore.faults=[pause]'),
+    ).toEqual(ended(0, /known/));
+  });
+
   test.each(["test('a')", "test.it.skip('a')", "describe('a')"])('%s is still refused', async (call) => {
     expect(await run(`import test, { describe } from 'node:test'; ${call};`)).toEqual(
       ended(254, /used node:test/),

@@ -54,13 +54,17 @@ export function runLater<T>(
   wait(steps.next().value);
 }
 
+/** Keeps the innermost frame, by which the known findings of earlier releases name such a crash. */
+const headOf = ({ name, message, stack }: Error): string =>
+  `${name}: ${message}${/\n +at .*/.exec(String(stack))?.[0] ?? ''}`;
+
 export function runAsPromise<T>(files: FileCalls, steps: Steps<T>): Promise<T> {
   // A call fails in a later turn, whose stack has no line of the program.
   const caller: { stack?: string } = {};
   Error.captureStackTrace(caller);
   const withCaller = (error: Error): Error =>
     error instanceof Object && 'syscall' in error && typeof caller.stack === 'string'
-      ? Object.assign(error, { stack: caller.stack.replace(/^.*/, () => `${error.name}: ${error.message}`) })
+      ? Object.assign(error, { stack: caller.stack.replace(/^.*/, () => headOf(error)) })
       : error;
 
   return new Promise((resolve, reject) =>
