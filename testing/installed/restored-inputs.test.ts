@@ -1,7 +1,14 @@
 /** Correct inputs that one release has accepted and a later one has broken. As in `released-inputs.test.ts`, do not edit one to suit a change. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { checkOperations, type Model } from 'porcupine-ts';
+import {
+  checkOperations,
+  fifoQueue,
+  type Answer,
+  type Model,
+  type QueueInput,
+  type QueueState,
+} from 'porcupine-ts';
 import { describe, expect, test } from 'vitest';
 import { ILLEGAL, judgeHistory, type GivenOp } from '../../harness/assert/index.ts';
 import { judgeGuarantee } from '../../harness/assert/linearizable.ts';
@@ -42,6 +49,13 @@ test("a register's read may be named `peek`", async () => {
   writeFileSync(join(folder, 'peek.jsonl'), ops.map((op) => `${JSON.stringify(op)}\n`).join(''));
 
   expect(await faultlineIn(folder, 'check', 'peek.jsonl', '--model=register')).toMatchObject({ exitCode: 0 });
+});
+
+test("a queue's input that is no dequeue has a value, also for the compiler", () => {
+  const model: Model<QueueState, QueueInput, Answer> = fifoQueue();
+  const valueOf = (input: QueueInput): unknown => (input.f === 'dequeue' ? null : input.value);
+
+  expect([model.name, valueOf({ f: 'enqueue', value: 1 })]).toEqual(['fifo-queue', 1]);
 });
 
 describe('arrays of ops', () => {

@@ -33,7 +33,8 @@ const EMPTY_LEVEL: BagLevel = { elements: null, size: 0, lost: 0 };
 const EMPTY_BAG: BagState = [EMPTY_LEVEL];
 
 /** Creates the model of an unordered queue, from which `dequeue` may take any element. */
-export function bag(): Model<BagState, QueueInput, Answer> {
+export function bag<Peek extends 'peek' = never>(): Model<BagState, QueueInput<Peek>, Answer>;
+export function bag(): Model<BagState, QueueInput<'peek'>, Answer> {
   return {
     name: 'unordered-queue',
     init: () => EMPTY_BAG,

@@ -9,13 +9,15 @@ import { partitionByKey, describeStep, keyOf, type Answer } from './observe.ts';
 import { removeHead } from './stack.ts';
 import { describeValue } from './value.ts';
 
-export type PriorityQueueInput = { readonly key?: string } & (
+/** It includes `peek` only on request, so that code which handles every function of the type stays complete. */
+export type PriorityQueueInput<Peek extends 'peek' = never> = { readonly key?: string } & (
   | { readonly f: 'enqueue'; readonly value: number }
-  | { readonly f: 'dequeue' | 'peek' }
+  | { readonly f: 'dequeue' | Peek }
 );
 
 /** Creates the model of a queue of numbers that returns the smallest first. */
-export function priorityQueue(): Model<List, PriorityQueueInput, Answer> {
+export function priorityQueue<Peek extends 'peek' = never>(): Model<List, PriorityQueueInput<Peek>, Answer>;
+export function priorityQueue(): Model<List, PriorityQueueInput<'peek'>, Answer> {
   return {
     name: 'priority-queue',
     init: () => EMPTY_LIST,

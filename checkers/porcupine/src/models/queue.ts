@@ -20,9 +20,10 @@ import {
 import { partitionByKey, describeStep, keyOf, removedElement, type Answer } from './observe.ts';
 import { describeValue, sameValue, type Value } from './value.ts';
 
-export type QueueInput = { readonly key?: string } & (
+/** It includes `peek` only on request, so that code which handles every function of the type stays complete. */
+export type QueueInput<Peek extends 'peek' = never> = { readonly key?: string } & (
   | { readonly f: 'enqueue'; readonly value: Value }
-  | { readonly f: 'dequeue' | 'peek' }
+  | { readonly f: 'dequeue' | Peek }
 );
 
 export interface QueueState {
@@ -37,7 +38,8 @@ export interface QueueState {
 const EMPTY_QUEUE: QueueState = { front: EMPTY_LIST, back: EMPTY_LIST, size: 0, hash: 0 };
 
 /** Creates the model of a first-in-first-out queue with `enqueue` and `dequeue`. */
-export function fifoQueue(): Model<QueueState, QueueInput, Answer> {
+export function fifoQueue<Peek extends 'peek' = never>(): Model<QueueState, QueueInput<Peek>, Answer>;
+export function fifoQueue(): Model<QueueState, QueueInput<'peek'>, Answer> {
   return {
     name: 'fifo-queue',
     init: () => EMPTY_QUEUE,

@@ -8,13 +8,15 @@ import { iterateElements, EMPTY_LIST, prepend, sameList, type List } from './lis
 import { partitionByKey, describeStep, keyOf, removedElement, type Answer } from './observe.ts';
 import { describeValue, sameValue, type Value } from './value.ts';
 
-export type StackInput = { readonly key?: string } & (
+/** It includes `peek` only on request, so that code which handles every function of the type stays complete. */
+export type StackInput<Peek extends 'peek' = never> = { readonly key?: string } & (
   | { readonly f: 'push'; readonly value: Value }
-  | { readonly f: 'pop' | 'peek' }
+  | { readonly f: 'pop' | Peek }
 );
 
 /** Creates the model of a stack with `push` and `pop`. */
-export function stack(): Model<List, StackInput, Answer> {
+export function stack<Peek extends 'peek' = never>(): Model<List, StackInput<Peek>, Answer>;
+export function stack(): Model<List, StackInput<'peek'>, Answer> {
   return {
     name: 'stack',
     init: () => EMPTY_LIST,
