@@ -12,6 +12,7 @@ function problemsOf(requests: string, rest = SYSTEM): string {
 
 test.each([
   '{ do: POST /a }',
+  '{ do: POST /a, json: { a: { other: null }, b: { fresh: true }, c: { fresh: null, n: 1 } } }',
   '{ do: GET /count, readOnly: false }',
   '{ do: POST /a, form: { x: "{fresh}" }, take: { jar: cookies } }, { do: GET /a, headers: { cookie: "{jar}" } }',
   '{ race: [{ do: POST /a, take: { id: json.id } }, { do: GET /a }] }, { do: "GET /a/{id}", ignore: [json.n, /x+/] }',
@@ -22,6 +23,11 @@ test.each([
   ['{ do: "POST /a/{id}" }, { do: POST /a, take: { id: json.id } }', '{id}'],
   ['{ race: [{ do: POST /a, take: { id: json.id } }, { do: "POST /a/{id}" }] }', '{id}'],
   ['{ race: [{ do: POST /a }, { do: POST /b }], json: {} }', '`json` belongs in a request of the race'],
+  ['{ do: POST /a, json: { email: {fresh} } }', 'without quotes, `{fresh}`'],
+  [
+    '{ do: POST /a, take: { id: json.id } }, { do: POST /b, json: { ids: [{id}] } }',
+    'without quotes, `{id}`',
+  ],
   ['{ json: {} }', '`do`'],
   ['{ do: POST /a, ignore: /x }', 'a pattern ends with `/`'],
   ['{ do: POST /a, json: {}, form: {} }', 'form'],

@@ -7,6 +7,7 @@ import {
   type Diagnostic,
   type Path,
 } from '../fields/diagnostic.ts';
+import { mappingEntries } from '../placeholders.ts';
 import { INTERRUPTING_FAULTS, isReadRequest, type ListedRequest } from '../requests/fields.ts';
 import { TRIAL_PLACEHOLDERS } from '../requests/scenarios.ts';
 import { checkRequest } from './client.ts';
@@ -143,6 +144,9 @@ function checkListedRequest(
   );
   return [
     ...checkRequest(path, request, words),
+    ...['json', 'form', 'body', 'headers'].flatMap((field) =>
+      checkQuotes([...path, field], ownProperty(request, field), words),
+    ),
     ...checkTake([path, request], words, TRIAL_PLACEHOLDERS),
     ...patterns.flatMap(([place, entry]): Diagnostic[] =>
       /^\/.+\/$/s.test(String(entry))
@@ -157,6 +161,25 @@ function checkListedRequest(
           ],
     ),
     ...checkPort(path, request, system),
+  ];
+}
+
+/** YAML reads an unquoted `{fresh}` as the mapping `{ fresh: null }`. */
+function checkQuotes(path: Path, value: unknown, words: readonly string[]): Diagnostic[] {
+  if (Array.isArray(value))
+    return value.flatMap((item: unknown, at) => checkQuotes([...path, at], item, words));
+
+  const entries = mappingEntries(value);
+  const [name = '', inner] = entries[0] ?? [];
+  if (entries.length !== 1 || inner !== null || !words.includes(name.split('|')[0]!))
+    return entries.flatMap(([field, item]) => checkQuotes([...path, field], item, words));
+  return [
+    {
+      path,
+      at: 'value',
+      message: `without quotes, ${inBackticks(`{${name}}`)} is a mapping and not a placeholder`,
+      hint: `quote it: '{${name}}'; to send a null under this name, write the JSON as text in \`body\``,
+    },
   ];
 }
 
