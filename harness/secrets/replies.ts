@@ -27,6 +27,12 @@ export const isSecretName = (name: string): boolean =>
 export class ReplySecrets {
   readonly #numbers = new Map<string, number>();
   readonly #recent = new Set<string>();
+  readonly #onSecret: (secret: string) => void;
+
+  /** `onSecret` gets each value that is given a new number. */
+  constructor(onSecret: (secret: string) => void) {
+    this.#onSecret = onSecret;
+  }
 
   /** Adds a value that the plan uses as a credential. It may be a `cookie` header. */
   add(value: Json): void {
@@ -70,7 +76,10 @@ export class ReplySecrets {
     const rest = secret.replace(FRESH_NAME, '');
     if (rest === '') return secret;
 
-    if (!this.#numbers.has(rest)) this.#numbers.set(rest, this.#numbers.size + 1);
+    if (!this.#numbers.has(rest)) {
+      this.#numbers.set(rest, this.#numbers.size + 1);
+      this.#onSecret(secret);
+    }
     return `${names.join('')}***${this.#numbers.get(rest)}`;
   }
 }

@@ -16,7 +16,10 @@ export const hideInLogLine: LineFilter = (line, secrets) =>
 
 /** The files that can quote a program. The first match applies. A replay compares those that get labels. */
 const FILTERS: readonly (readonly [name: RegExp, filter: LineFilter])[] = [
-  [/^history\.jsonl(\.gz)?$/, (line, secrets) => secrets.hideInJson(line, { hasLabels: true })],
+  [
+    /^history\.jsonl(\.gz)?$/,
+    (line, secrets) => secrets.hideInJson(line, { hasLabels: true, skipsIssued: true }),
+  ],
   [/^trace\.txt$/, (line, secrets) => secrets.hide(line, { hasLabels: true })],
   [/\.jsonl$|^(requests|sends|stacks|failed-calls)\.json$/, (line, secrets) => secrets.hideInJson(line)],
   [/\.log$/, hideInLogLine],

@@ -6,6 +6,7 @@ import { templateOf } from '../../checkers/run/crashes/log-template.ts';
 import { requestName } from '../../nemesis/moments/sends.ts';
 import { escapeRegExp } from '../../platform/text/escape.ts';
 import { findCredentials, isPlainText, looksRandom, type SystemSettings } from './credentials.ts';
+import { IssuedSecrets } from './issued.ts';
 
 const HIDDEN = '***';
 /** So many characters identify a random secret. Beside the ellipsis of a shortened text, fewer identify any secret. */
@@ -22,9 +23,13 @@ const JSON_STRING = /"[^"\\\n]*(?:\\.[^"\\\n]*)*(?:"|\\?$)/g;
 export interface HideOptions {
   /** Writes `***[DB_PASSWORD]`, so that texts that differed still differ, and a replay can tell where a secret was. */
   readonly hasLabels?: boolean;
+  /** For a history, in which `ReplySecrets` has numbered them. A further change could alter its verdict. */
+  readonly skipsIssued?: boolean;
 }
 
 export class Secrets {
+  /** What the service has handed out during the run. */
+  readonly issued = new IssuedSecrets();
   /** Each form in which a secret may appear. */
   readonly #labelByForm = new Map<string, string>();
   readonly #labelBySecret = new Map<string, string>();
@@ -55,15 +60,20 @@ export class Secrets {
 
   /** A quick test. If it is false, no method changes the text or a part of it. */
   mayOccurIn(text: string): boolean {
-    return SIGNS.some((sign) => text.includes(sign)) || text.search(this.#pattern) >= 0;
+    return (
+      SIGNS.some((sign) => text.includes(sign)) ||
+      text.search(this.#pattern) >= 0 ||
+      this.issued.occursIn(text)
+    );
   }
 
-  hide(text: string, { hasLabels = false }: HideOptions = {}): string {
+  hide(text: string, { hasLabels = false, skipsIssued = false }: HideOptions = {}): string {
     // A lone word is more likely a role or a type than a weak password.
     if (!this.mayOccurIn(text) || isPlainText(text)) return text;
     const mark = (label: string): string => (hasLabels ? `${HIDDEN}[${label}]` : HIDDEN);
 
-    return this.#hideForms(this.#hideAtEllipses(text, mark), mark)
+    const shown = this.#hideForms(this.#hideAtEllipses(text, mark), mark);
+    return (skipsIssued ? shown : this.issued.hide(shown, mark('reply')))
       .replace(CREDENTIAL_HEADER, mark('header'))
       .replace(AUTHORIZATION, mark('header'));
   }

@@ -5,7 +5,7 @@ import { readHistory } from '../../../history/reader.ts';
 import { createOpFromEntry } from '../../../history/recorder.ts';
 import type { RecordedMessage } from '../../judge/explain/messages/recorded.ts';
 import { loadModuleSystem } from '../../hosts/system.ts';
-import { messageJson } from '../../run/plan/recorders/message-line.ts';
+import { storedBody, messageJson } from '../../run/plan/recorders/message-line.ts';
 import { runSimulation } from '../../run/plan/simulation.ts';
 import { isSameOp } from '../../run/plan/source/replay.ts';
 import type { PlanRecording } from '../recording/plan-recording.ts';
@@ -74,7 +74,7 @@ export async function simulateEvents(
         const sent = Math.round(sentMs * 1e6);
         if (!isShown(sent) && !isShown(now())) return;
         const message = JSON.parse(
-          secrets.hideInJson(messageJson(src, dest, body)),
+          secrets.hideInJson(messageJson(src, dest, storedBody(plan, body))),
         ) as RecordedMessage['message'];
         add(
           messageEvent(

@@ -35,6 +35,8 @@ export type RunEvent =
       readonly total: number;
       readonly ms: number;
     }
+  /** The service has handed out a credential. The filter of secrets takes this event, and does not pass it on. */
+  | { readonly kind: 'secret'; readonly secret: string }
   /** Statistics for the last second of load. `ms` is the time since the run started. */
   | { readonly kind: 'second'; readonly second: SecondStats; readonly ms: number }
   /** A nemesis history entry: the invocation or completion of a fault's start or stop. */

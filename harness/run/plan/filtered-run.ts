@@ -18,7 +18,11 @@ export async function hidingSecrets<Result>(
   run: (options: RunOptions & { readonly secrets: Secrets }) => Promise<Result>,
 ): Promise<Result> {
   const secrets = secretsOf(plan);
+  const listed = JSON.stringify(plan.workload.requests ?? []);
   const onEvent: RunOptions['onEvent'] = (event) => {
+    // A reply may repeat a part of a request's path, which names the scenario.
+    if (event.kind === 'secret')
+      return listed.includes(event.secret) ? undefined : secrets.issued.add(event.secret);
     if (event.kind !== 'started') return options.onEvent(secrets.hideIn(event));
     if (unfiltered.size === 0) process.on('exit', filterAllFolders);
     unfiltered.set(secrets, event.folder);

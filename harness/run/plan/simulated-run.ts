@@ -13,7 +13,7 @@ import { storeReadVariables } from '../../store/read-variables.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import { LatestLines } from './recorders/latest-lines.ts';
 import { LineFile } from './recorders/line-file.ts';
-import { messageJson, messageLine } from './recorders/message-line.ts';
+import { messageJson, messageLine, storedBody } from './recorders/message-line.ts';
 import { outputLinesOf } from './recorders/program-output.ts';
 import type { RunExecutor } from './executor.ts';
 import { runSimulation } from './simulation.ts';
@@ -67,7 +67,13 @@ export const simulationExecutor: RunExecutor = async (plan, folder, options) => 
       },
       onFate: (fate, sent, src, dest, body, process) =>
         messages.push(
-          messageLine(fate, Math.round(sent * 1e6), now(), messageJson(src, dest, body), process),
+          messageLine(
+            fate,
+            Math.round(sent * 1e6),
+            now(),
+            messageJson(src, dest, storedBody(plan, body)),
+            process,
+          ),
         ),
       trace: trace && ((line) => trace.write(line)),
       onEnd(host) {

@@ -52,11 +52,16 @@ export async function runTrials(
 
   const seconds = options.onEvent && new PerSecondStats();
   let hasReply = false;
-  const sender = new Sender(plan, stage, (completion, latency) => {
-    if (!hasReply && completion.type === 'ok') onEvent({ kind: 'first-op', ms: timeline.now() });
-    hasReply ||= completion.type === 'ok';
-    seconds?.add(completion, latency);
-  });
+  const sender = new Sender(
+    plan,
+    stage,
+    (completion, latency) => {
+      if (!hasReply && completion.type === 'ok') onEvent({ kind: 'first-op', ms: timeline.now() });
+      hasReply ||= completion.type === 'ok';
+      seconds?.add(completion, latency);
+    },
+    (secret) => onEvent({ kind: 'secret', secret }),
+  );
   const pacer = new Pacer(timeline, stops.loadSignal, {
     rate: plan.workload.rate,
     ...resolveExecutionMode(plan),

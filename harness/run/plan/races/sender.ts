@@ -43,7 +43,7 @@ export class Sender {
   readonly #plan: Plan;
   readonly #stage: RunContext;
   readonly #onCompletion: (completion: Completion, latency: number) => void;
-  readonly #secrets = new ReplySecrets();
+  readonly #secrets: ReplySecrets;
   readonly #credentialNames: ReadonlySet<string>;
   readonly #connections = new Map<Lane, Connection>();
   readonly #processes = [0, 1, 2];
@@ -54,7 +54,9 @@ export class Sender {
     plan: Plan,
     stage: RunContext,
     onCompletion: (completion: Completion, latency: number) => void,
+    onSecret: (secret: string) => void,
   ) {
+    this.#secrets = new ReplySecrets(onSecret);
     this.#plan = plan;
     this.#stage = stage;
     this.#onCompletion = onCompletion;

@@ -1,6 +1,7 @@
 /** Formats lines of `messages.jsonl`, which `harness/judge/explain/messages/recorded.ts` reads. */
 import { bytesOf, type Message } from '../../../../systems/contract.ts';
 import type { RecordedMessage } from '../../../judge/explain/messages/recorded.ts';
+import type { Plan } from '../../../plan/plan.ts';
 
 /**
  * `sent` and `at` are in ns since the start of the run. `message` is JSON text. `process` is the
@@ -21,6 +22,13 @@ export function messageLine(
 function formatNanoseconds(ns: number): string {
   const ms = Math.floor(ns / 1e6);
   return ms === 0 ? `${ns}` : `${ms}${`${1e6 + (ns - ms * 1e6)}`.slice(1)}`;
+}
+
+/** A list of requests keeps no contents of messages. They may hold credentials that no recorded reply has, such as those of `prepare`. */
+export function storedBody({ workload }: Plan, body: Message): Message {
+  if (workload.requests === undefined) return body;
+  const { type, ports } = Object(body) as { readonly type?: string; readonly ports?: string };
+  return { type: type ?? 'data', ...(ports !== undefined && { ports }) };
 }
 
 /** Substitutes their length for the file contents in a body. */

@@ -143,6 +143,8 @@ function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
       const text = event.programs.map(({ name, version }) => `${name} ${version}`).join(', ');
       return text === '' ? before : addTimelineNote(before, before.ms, text);
     }
+    case 'secret':
+      return before;
     case 'notice':
       return addTimelineNote(before, before.ms, event.text);
     case 'up': {
