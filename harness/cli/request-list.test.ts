@@ -12,6 +12,7 @@ import { text } from 'node:stream/consumers';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { temporaryFolder } from '../../testing/temporary-folder.ts';
+import { explore, type Failed } from '../assert/index.ts';
 import { canRun } from '../diagnose/debug/testing/project.ts';
 import { faultlineIn } from './testing/in-process.ts';
 
@@ -79,6 +80,15 @@ describe('a simulated server that sells a seat twice', () => {
     expect(stdout).not.toContain('GET /events');
   });
 
+  test('fails `explore()` with the racers and the table of outcomes', async () => {
+    const options = { seeds: 1, jobs: 1, shrink: false, out: join(folder, 'explored') };
+    const { message } = (await explore(join(folder, 'plan.yaml'), options).catch(
+      (error: unknown) => error,
+    )) as Failed;
+    expect(message).toMatch(/POST \/events\/\{event\} twice[^]*B POST \/events\/\{event\} +201 +409/);
+    expect(message).not.toContain('what happened');
+  });
+
   test('can be a known finding', async () => {
     writeFileSync(join(folder, 'known.yaml'), "- signature: 'races: POST /events/{event} twice'");
     const options = ['--seeds', '1', '--jobs', '1', '--known', 'known.yaml'];
@@ -86,6 +96,31 @@ describe('a simulated server that sells a seat twice', () => {
     expect(stdout).toContain('1 known');
     expect(exitCode).toBe(0);
   });
+});
+
+test('no file of a run holds a credential that the service has handed out', async () => {
+  const server = `import { randomBytes } from 'node:crypto';
+    import { createServer } from 'node:http';
+    createServer(({ url }, response) => {
+      const [apiKey, refresh] = ['sk_live_', 'rt_live_'].map((start) => start + randomBytes(20).toString('hex'));
+      if (url === '/login') return response.end(JSON.stringify({ refresh }));
+      process.stdout.write('issued ' + apiKey + ' or ' + apiKey.slice(0, 30) + '\\n');
+      response.end(JSON.stringify({ apiKey }));
+    }).listen(8080);`;
+  const plan = `system: { command: node server.mjs, client: { http: 8080 }, prepare: { http: 'POST :8080/login' } }
+host: sim
+workload: { requests: [{ do: POST /keys, take: { key: json.apiKey } }, { do: 'GET /keys/{key}' }] }`;
+  const folder = project(server, plan);
+  const run = await faultlineIn(folder, 'run', 'plan.yaml', '--seed', '1');
+  expect(run.exitCode, run.stdout + run.stderr).toBe(0);
+
+  const stored = readdirSync(join(folder, 'results/latest/'), { withFileTypes: true, recursive: true })
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'utf8'))
+    .join('');
+  expect(stored.match(/.*_live_.*/)?.[0]).toBeUndefined();
+  expect(stored).toContain('issued *** or ***');
+  expect((await faultlineIn(folder, 'replay', 'results/latest')).stdout).toContain('identical');
 });
 
 test('the server passes if it takes the seat before it waits', async () => {

@@ -68,6 +68,17 @@ export async function failureMessage(
     `Found with seed ${seed}. To run it again: faultline replay ${printableLine(formatPathArgument(folder.path))}`,
   ];
 
+  // The other trials of a list of requests have no part in a race.
+  if (explanation?.figure !== undefined) {
+    const figure = explanation.figure.map((line) => line && `  ${printable(line)}`);
+    return [
+      ...account,
+      '',
+      ...clip(figure, MAX_MESSAGE_LINES - account.length - ending.length - 1),
+      ...ending,
+    ];
+  }
+
   const thrown = readThrownErrors(folder.history);
   const example = shrink === undefined ? firstThrowingOperation(ops, thrown) : undefined;
   const facts = {
@@ -112,8 +123,9 @@ function accountLines({ folder, verdict, signature }: ShownRun, ops: readonly Op
       : `check ${finding?.checker} failed${pattern === undefined ? '' : ` (${pattern})`}`;
   // The explanation of a stall begins with the last success, and that of a crash does not repeat its error.
   const summary = pattern === 'crash' && finding ? `${finding.kind}.` : elidedSummary(finding?.summary ?? '');
-  const [first = summary, ...others] =
-    finding?.checker === 'recovery' || finding?.checker === 'nodes' ? [summary, ...rest] : rest;
+  const [first = summary, ...others] = ['recovery', 'nodes', 'races'].includes(finding?.checker ?? '')
+    ? [summary, ...rest]
+    : rest;
   const paragraphs =
     throwing === undefined
       ? [`INVALID, ${name}: ${withoutLabel(first, pattern)}`, ...others]
