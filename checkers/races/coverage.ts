@@ -15,8 +15,8 @@ export type MaskedPath = { readonly do: string; readonly path: string; readonly 
 export class Coverage {
   readonly #masked = new Map<string, MaskedPath>();
   readonly #forgiven = new Map<RuleName, { count: number; readonly scenarios: Set<string> }>();
-  /** The requests that have succeeded without concurrency. For the others, how they failed. */
-  readonly #succeeded = new Set<string>();
+  /** For each request, the sequential trials in which it has succeeded, and how it first failed. */
+  readonly #succeeded = new Map<string, Set<string>>();
   readonly #failures = new Map<string, { readonly text: string; readonly isRead: boolean }>();
   /** For each racing write that has succeeded: whether a read has shown its effect. */
   readonly #isSeen = new Map<string, boolean>();
@@ -29,10 +29,11 @@ export class Coverage {
   }
 
   addRequests({ steps }: Scenario, trials: readonly Trial[]): void {
-    for (const { exchanges } of trials.filter((trial) => !isConcurrent(trial)))
+    for (const { name, exchanges } of trials.filter((trial) => !isConcurrent(trial)))
       for (const [at, step] of steps.entries()) {
         const exchange = exchanges[at];
-        if (hasSucceeded(step, exchange)) this.#succeeded.add(step.do);
+        if (hasSucceeded(step, exchange))
+          this.#succeeded.set(step.do, (this.#succeeded.get(step.do) ?? new Set()).add(name));
         else if (exchange !== undefined && !this.#failures.has(step.do))
           this.#failures.set(step.do, { text: describeExchange(step, exchange), isRead: step.isRead });
       }
@@ -84,10 +85,21 @@ export class Coverage {
     const failed = steps
       .slice(0, racers.at(-1)! + 1)
       .find((step) => !step.isRead && !this.#succeeded.has(step.do) && this.#failures.has(step.do));
-    return (
-      failed && {
+    if (failed !== undefined)
+      return {
         reason: `a request never succeeded: ${this.#failures.get(failed.do)!.text}`,
         remedy: 'correct that request, or list its status in `ok`',
+      };
+
+    const spent = racers
+      .map((step) => steps[step]!)
+      .find(
+        (step) => !step.isRead && this.#succeeded.get(step.do)?.size === 1 && this.#failures.has(step.do),
+      );
+    return (
+      spent && {
+        reason: `a request succeeded in only one trial, and then ${this.#failures.get(spent.do)!.text}`,
+        remedy: 'use `{fresh}` in names that must be new',
       }
     );
   }

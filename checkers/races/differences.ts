@@ -69,7 +69,27 @@ export function proofRowsOf(
 
 /** Returns none if the statuses differ, which explains the rest. */
 export function differencesOf(actual: StepView, expected: StepView): readonly Difference[] {
-  return actual.status === expected.status ? compareValues(actual.content, expected.content, '') : [];
+  if (actual.status !== expected.status) return [];
+  return compareValues(actual.content, expected.content, '').map((one) =>
+    one.path === 'text' ? withShownWords(one, actual.text, expected.text) : one,
+  );
+}
+
+/** An unexpected number is masked like an ID. If the texts line up, it stands where the expected word does. */
+function withShownWords(
+  difference: Difference,
+  actual: Json | undefined,
+  expected: Json | undefined,
+): Difference {
+  if (!difference.actual.includes('…') || typeof actual !== 'string' || typeof expected !== 'string')
+    return difference;
+  const words = wordsOf(actual);
+  const others = wordsOf(expected);
+  const missing = difference.expected.split(' ').slice(1);
+
+  const found = words.filter((word, at) => word !== others[at] && missing.includes(others[at]!));
+  if (words.length !== others.length || found.length === 0) return difference;
+  return { ...difference, actual: `has ${shorten([...new Set(found)].slice(0, MAX_WORDS).join(' '))}` };
 }
 
 function describeShortfall({ fields, count, expected }: Shortfall, steps: Scenario['steps']): Difference {
@@ -129,7 +149,7 @@ function compareValues(
 }
 
 const isLongText = (...texts: readonly string[]): boolean =>
-  texts.some((text) => isText(text) && text.length > MAX_VALUE_LENGTH / 2);
+  texts.some((text) => isText(text) && (text.length > MAX_VALUE_LENGTH / 2 || text.startsWith('# ')));
 
 const shorten = (text: string): string =>
   text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH - 1)}…` : text;

@@ -6,10 +6,10 @@
  * - A text that varies becomes its sorted words. Words with digits are hidden unless every repeat has them, and so are words of one trial.
  */
 import type { Json } from '../../history/op.ts';
-import { subtract, type OwnParts } from './own-part.ts';
+import { pathOf, subtract, type OwnParts } from './own-part.ts';
 import { isGenerated, samplesByField, scalarsOf, varies } from './samples.ts';
 import type { Scenario, Trial } from './trials.ts';
-import { instantOf, isText, withoutTimes, wordsOf } from './values.ts';
+import { instantOf, isText, withoutDurations, withoutTimes, wordsOf } from './values.ts';
 
 const GENERATED = '{generated}';
 const HOUR_MS = 3_600_000;
@@ -91,6 +91,8 @@ export class Masks {
     const isConstant = this.#constantFields.has(field);
     const instant = instantOf(value);
     let shown = isText(value) && !isConstant ? withoutTimes(value) : value;
+    // A measured duration may be the same in every repeat, and longer under concurrency.
+    if (isText(shown) && pathOf(field) === 'text') shown = withoutDurations(shown);
     if (instant !== undefined) {
       const hours = Math.floor((instant - trial.exchanges[step]!.reply!.date + ROUNDING_MS) / HOUR_MS);
       shown = hours === 0 ? '{now}' : isConstant ? value : `{now${hours > 0 ? '+' : ''}${hours}h}`;

@@ -1,5 +1,5 @@
 /** The outcomes that the orders of a scenario allow, learnt from its references, and the comparison of a trial with them. */
-import { isList, isObject } from '../../history/json.ts';
+import { getOwnProperty, isList, isObject } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { Masks, type MaskContext, type MaskKind } from './masks.ts';
 import { fieldRootOf, lastNameOf, memberField, type OwnParts } from './own-part.ts';
@@ -22,6 +22,8 @@ export interface StepView {
   readonly status: ReturnType<typeof statusOf>;
   /** The masked content, with its lists sorted. Of a racing write, it has only what rule `racing body` leaves. */
   readonly content: Json | undefined;
+  /** The body of a text, before it was masked. */
+  readonly text?: Json | undefined;
   /** `content` as JSON, and the same before the rules `racing body` and `list order`. */
   readonly texts: readonly [compared: string, whole: string, unsorted: string];
 }
@@ -264,7 +266,8 @@ export class Outcomes {
       const content = this.#isRacingWrite(step) ? this.#racingResult(whole, step) : whole;
       const wholeText = JSON.stringify(whole);
       const compared = content === whole ? wholeText : JSON.stringify(content);
-      return { status, content, texts: [compared, wholeText, JSON.stringify(masked)] };
+      const text = getOwnProperty(own, 'text');
+      return { status, content, text, texts: [compared, wholeText, JSON.stringify(masked)] };
     });
   }
 

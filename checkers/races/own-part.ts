@@ -15,6 +15,9 @@ const MAP_VALUE = '*';
 const OWN = '{fresh}';
 const OTHER = '{other}';
 const DECIMAL = /^\s*-?\d{1,15}(\.\d+)?\s*$/;
+/** A number that stands alone, unlike one in `#12`, `/12` or `12:30`. It is no duration. */
+const AMOUNT_IN_TEXT =
+  /(?<=^|[\s>($€£])-?\d+(?:,\d{3})*(?:\.\d+)?(?=$|[<)%€]|[.,]?\s(?!(?:ms|µs|s|secs?|(?:milli)?seconds?)\b))/g;
 /** A sequence has gaps after a rollback, so the change of an ID means nothing. */
 const ID_NAME = /(^|[._-])(id|ID)$|[a-z](Id|ID)$/;
 
@@ -177,7 +180,11 @@ class Reducer {
     const segments = segmentsOf(text);
     // A single line is no list, and its owner's name is needed where the enclosing item is filtered.
     if (segments.length === 1 && !hasBaseline) return text;
-    const own = subtract(segments, earlier.filter(isUnowned)).added.filter((segment) => !isOthers(segment));
+    const { added, gone } = subtract(segments, earlier.filter(isUnowned));
+    const byShape = new Map(gone.map((segment) => [shapeOf(segment), segment]));
+    const own = added
+      .filter((segment) => !isOthers(segment))
+      .map((segment) => withChanges(segment, byShape.get(shapeOf(segment))));
     return own.length === 0 && isOthers(text) && pathOf(field) !== 'text' ? OTHER : own.join('\n');
   }
 
@@ -209,6 +216,21 @@ function changeOf(value: Json, before: Json | undefined, field: string): string 
 
   const change = Number((Number(value) - Number(before)).toFixed(6));
   return change < 0 ? String(change) : `+${change}`;
+}
+
+const shapeOf = (segment: string): string => segment.replaceAll(/-?\d[\d,.]*/g, '0');
+
+/** A total that runs on from trial to trial is masked, so each amount that differs from `before` also gets its change: `98 {-2}`. */
+function withChanges(segment: string, before: string | undefined): string {
+  if (before === undefined) return segment;
+
+  const earlier = before.match(AMOUNT_IN_TEXT) ?? [];
+  const plain = (amount = ''): string => amount.replaceAll(',', '');
+  let nth = 0;
+  return segment.replace(AMOUNT_IN_TEXT, (amount) => {
+    const change = changeOf(plain(amount), plain(earlier[nth++]), 'text');
+    return change === undefined || change === '+0' ? amount : `${amount} {${change}}`;
+  });
 }
 
 /** Compares two multisets. */

@@ -4,6 +4,7 @@
  * An outcome that no reference has may only be rare. So it counts as a violation once chance is an unlikely reason: the references
  * have stopped giving new outcomes, and it has occurred too often, or they have been repeated too often, for them to have missed it.
  */
+import { differencesOf, type Difference } from './differences.ts';
 import {
   findRateLimit,
   NO_OVERLAP,
@@ -168,11 +169,34 @@ function hasUsualSetup(scenario: Scenario, references: readonly Trial[]): (trial
 
 function judgeTrial(trial: Trial, outcomes: Outcomes): JudgedTrial {
   const comparison = outcomes.compare(trial);
-  const wasLate =
-    fits(comparison) &&
-    trial.exchanges.some((exchange) => exchange?.first !== undefined) &&
-    !fits(outcomes.compare({ ...trial, exchanges: trial.exchanges.map((one) => one?.first ?? one) }));
-  return { trial, comparison, forgiven: wasLate ? [...comparison.forgiven, 'late'] : comparison.forgiven };
+  if (trial.exchanges.every((exchange) => exchange?.first === undefined))
+    return { trial, comparison, forgiven: comparison.forgiven };
+
+  const first = outcomes.compare({ ...trial, exchanges: trial.exchanges.map((one) => one?.first ?? one) });
+  const settled = isCausedByReading(trial, first, comparison)
+    ? { ...comparison, differences: [] }
+    : comparison;
+  const wasLate = fits(settled) && !fits(first);
+  return { trial, comparison: settled, forgiven: wasLate ? [...settled.forgiven, 'late'] : settled.forgiven };
+}
+
+/** A read may count itself, as in `views`. Then only numbers that were right at first differ after the repetitions. */
+export function isCausedByReading({ exchanges }: Trial, first: Comparison, last: Comparison): boolean {
+  return last.differences.every((step) => {
+    const pathsOf = ({ actual }: Comparison): readonly Difference[] =>
+      differencesOf(actual[step]!, last.expected[step]!);
+    const earlier = new Set(pathsOf(first).map(({ path }) => path));
+    const lasting = pathsOf(last);
+    return (
+      exchanges[step]?.first !== undefined &&
+      first.actual[step]!.status === last.actual[step]!.status &&
+      lasting.length > 0 &&
+      lasting.every(
+        ({ path, actual, expected }) =>
+          Number(actual) > Number(expected) && ![...earlier].some((other) => path.startsWith(other)),
+      )
+    );
+  });
 }
 
 /** Chooses a trial with the most common difference, among those that were read again for long enough. */

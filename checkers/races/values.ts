@@ -12,6 +12,8 @@ const TIME_IN_TEXT = new RegExp(
 /** Unix times from 2017 to 2049, in seconds. */
 const UNIX_TIMES = { min: 1.5e9, max: 2.5e9 };
 const DURATION_NAME = /([a-z]Ms|_ms|[mM]illis|[tT]ook|[dD]uration|[eE]lapsed|[lL]atency|[tT]ime)$/;
+/** Whole seconds are more often state, such as a lifetime. */
+const DURATION_IN_TEXT = /\b(?:\d+(?:\.\d+)? ?(?:ms|µs|milliseconds?)|\d+\.\d+ ?(?:s|secs?|seconds?))\b/g;
 const SEGMENT_START =
   /\n|(?=<(?:li|tr|div|p|article|section|option|h\d|[uo]l|table)\b)|(?=<\/(?:[uo]l|table|tbody|select)>)/i;
 const WORD = /[\p{L}\p{N}_{}*]+(?:[+/:.,-]+[\p{L}\p{N}_{}*]+)*/gu;
@@ -37,6 +39,8 @@ export const isDurationName = (name: string): boolean => DURATION_NAME.test(name
 export const isText = (value: Json): value is string => typeof value === 'string' && /[\s<]/.test(value);
 
 export const withoutTimes = (text: string): string => text.replace(TIME_IN_TEXT, '{time}');
+
+export const withoutDurations = (text: string): string => text.replace(DURATION_IN_TEXT, '{duration}');
 
 /** Splits a text into lines, and HTML also into its blocks. */
 export const segmentsOf = (text: string): readonly string[] => text.split(SEGMENT_START);

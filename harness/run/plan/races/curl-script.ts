@@ -16,6 +16,7 @@ const MAX_ATTEMPTS = 200;
 /** Starting a process takes about this many ms, so one curl sends both racers unless they are further apart. */
 const MIN_OFFSET_MS = 5;
 const MIN_PAUSE_MS = 100;
+const MAX_SHOWN_WORDS = 8;
 
 /** Returns undefined if a request needs what the script cannot do, such as a signature. */
 export function curlScript(plan: Plan, proof: RaceProof, secrets: Secrets): string | undefined {
@@ -210,6 +211,14 @@ class CurlScript {
   #differenceLines(step: number): readonly string[] {
     const [difference] = this.#proof.rows.find((row) => row.step === step)?.differences ?? [];
     if (difference === undefined) return [];
+
+    const words = [difference.actual, difference.expected]
+      .flatMap((text) => (/^(has|lacks) /.test(text) ? text.split(' ').slice(1) : []))
+      .filter((word) => /^[\p{L}\p{N}.,]+$/u.test(word));
+    if (difference.path === 'text' && words.length > 0) {
+      const patterns = [...new Set(words)].map((word) => `-e ${quote(word)}`).join(' ');
+      return [`printf ' %s' $(grep -oFw ${patterns} "$tmp/${step}" | head -${MAX_SHOWN_WORDS})`];
+    }
 
     const path = /^json((?:\.[^.[\]*(),]+|\[\])*)$/.exec(difference.path)?.[1];
     if (path === undefined || isSecretName(path)) return [`printf ' %s bytes' $(wc -c <"$tmp/${step}")`];

@@ -73,6 +73,9 @@ interface Case {
   path?: string;
 }
 
+/** The state of the last login, by service. */
+const sessions = new WeakMap<State, State>();
+
 const CASES: Record<string, Case> = {
   'list order: a ranking must stay sorted': {
     list: TWO_ITEMS,
@@ -266,6 +269,54 @@ const CASES: Record<string, Case> = {
     },
     read: (_, { shared }) => [200, shared.items],
     path: 'earlier items',
+  },
+  'a page with a global total': {
+    list: SHARED_LIST,
+    write: append(
+      ({ body }) => body,
+      (_, shared) => shared,
+    ),
+    read: (_, { shared }) => [200, `<h1>Mug</h1><p>${9000 - shared.items.length} in stock</p>`],
+  },
+  'a page with the total of a session, beside a clock': {
+    list: [{ do: 'POST /{fresh}/login' }, { race: [post({ n: 1 }), post({ n: 2 })] }, { do: 'GET /me' }],
+    async write(request, tools) {
+      if (request.path[1] === 'login') return (sessions.set(tools.shared, request.state), [200]);
+      return appendNumber(request, tools);
+    },
+    read: (_, { shared, now }) => [
+      200,
+      `<p>Items: ${sessions.get(shared)?.items.length}</p> at ${new Date(now() * 10).toUTCString()}`,
+    ],
+  },
+  'a page with a duration that is longer after a race': {
+    list: TWO_ITEMS,
+    async write(request, tools) {
+      const { state } = request;
+      if (state.isBusy) state.count = 1;
+      state.isBusy = true;
+      const result = await appendNumber(request, tools);
+      state.isBusy = false;
+      return result;
+    },
+    read: ({ state }) => [200, `<p>${state.items.length} votes</p><p>Made in ${state.count} ms</p>`],
+  },
+  'a read that is late, and counts itself': {
+    list: TWO_ITEMS,
+    async write(request, tools) {
+      const { state } = request;
+      if (state.isBusy) state.expires = tools.now() + 3000;
+      state.isBusy = true;
+      const result = await appendNumber(request, tools);
+      state.isBusy = false;
+      return result;
+    },
+    read: ({ state }, { now }) => [
+      200,
+      { total: now() < (state.expires ?? 0) ? 0 : state.items.length, views: ++state.count },
+    ],
+    caveat: /agreed when it was repeated/,
+    path: 'json.total',
   },
   'a page with a token, a time and a number that counts': {
     list: TWO_ITEMS,

@@ -2,7 +2,7 @@
 import { createHash, randomInt } from 'node:crypto';
 import { freshName, NAME_COUNT } from '../../../../checkers/races/names.ts';
 import { fits, type Outcomes } from '../../../../checkers/races/outcomes.ts';
-import { differenceKeyOf } from '../../../../checkers/races/scenario.ts';
+import { differenceKeyOf, isCausedByReading } from '../../../../checkers/races/scenario.ts';
 import { setupObstacle } from '../../../../checkers/races/obstacles.ts';
 import type { Timing, Trial, TrialReader } from '../../../../checkers/races/trials.ts';
 import { SETTLE_MS } from '../../../../checkers/run/fault-excuses.ts';
@@ -149,7 +149,8 @@ export class TrialRunner {
     const compareUpTo = (step: number) => outcomes.compare({ ...reader.open! }, step);
     const deadline = stage.timeline.now() + (plan.settle ?? SETTLE_MS);
 
-    let comparison = compareUpTo(end);
+    const atFirst = compareUpTo(end);
+    let comparison = atFirst;
     if (fits(comparison) || !fits(compareUpTo(first))) return false;
     for (let wait = FIRST_REREAD_WAIT_MS; ; wait = Math.min(2 * wait, MAX_REREAD_WAIT_MS)) {
       const left = deadline - stage.timeline.now();
@@ -157,7 +158,8 @@ export class TrialRunner {
       for (let step = first; step < end; step++) await this.#sendInTurn(step, 0);
 
       comparison = compareUpTo(end);
-      if (fits(comparison)) return false;
+      if (comparison.shortfalls.length === 0 && isCausedByReading(reader.open!, atFirst, comparison))
+        return false;
       if (this.#lasting.has(differenceKeyOf(comparison))) return true;
       if (wait >= left) break;
     }

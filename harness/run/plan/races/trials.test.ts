@@ -72,6 +72,14 @@ test.each<[string, Service, RegExp]>([
     /never succeeded: POST \/events\/\{event\} got 401 \(log in\)/,
   ],
   [
+    'a name is not fresh',
+    () => {
+      let count = 0;
+      return (request) => (isBooking(request) && count++ > 0 ? [409] : [0]);
+    },
+    /succeeded in only one trial.* got 409.*`\{fresh\}`/,
+  ],
+  [
     'the service limits the rate',
     () => (request) => (isBooking(request) ? [429] : [0]),
     /rate limit.*`workload.rate`/,
