@@ -96,11 +96,19 @@ test.each(['explore', 'shrink', 'repeat'])(
   },
 );
 
-const SLOW_NODE = `createNode(env, config) {
+const SLOW_NODE = `createClient(env, config) {
+  const client = base.createClient(env, config);
+  const invoke = client.invoke.bind(client);
+  client.invoke = (...args) => {
+    process._rawDebug('a request is sent');
+    invoke(...args);
+  };
+  return client;
+},
+createNode(env, config) {
   const node = base.createNode(env, config);
   const onRequest = node.onRequest.bind(node);
   node.onRequest = (...args) => {
-    process._rawDebug('a request has arrived');
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);
     onRequest(...args);
   };
@@ -121,12 +129,12 @@ describe('SIGTERM ends a simulation that would take hours', () => {
         forceKillAfterDelay: 60_000,
       });
       onTestFinished(() => void harness.kill('SIGKILL'));
-      // The files and the output of a simulated node are simulated, but `_rawDebug` writes to the real descriptor.
+      // Outside a node, `_rawDebug` writes to the real descriptor, even while the thread is busy.
       let output = '';
       harness.stderr.on('data', (text) => (output += String(text)));
       // `repeat` simulates in a child process, and keeps its output.
       if (command === 'repeat') await vi.waitFor(() => execa('pgrep', ['-P', `${harness.pid}`]), 60_000);
-      else await vi.waitFor(() => expect(output).toContain('has arrived'), 60_000);
+      else await vi.waitFor(() => expect(output).toContain('is sent'), 60_000);
       harness.kill();
       const { exitCode, stderr } = await harness;
       expect(exitCode, stderr).toBe(130);
