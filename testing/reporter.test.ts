@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { ROOT } from '../build/paths.js';
 
 test.each([
-  ['exactly one share', 0, '1 passed, 0 failed'],
+  ['the table of outside tests names only', 0, '1 passed, 0 failed'],
   ['no such name', 1, 'No test ran: these files have no quick test that matches /no such name/.'],
 ])('a run of the tests named "%s" exits with %i', { tags: ['deep'] }, async (name, code, line) => {
   const { exitCode, stdout } = await execa('vitest', ['run', 'testing/selection.test.ts', '-t', name], {
