@@ -6,7 +6,15 @@ import { describeExchange, type Obstacle } from './obstacles.ts';
 import { pathOf } from './own-part.ts';
 import { RULE_NAMES, ruleOf, type RuleName } from './rules.ts';
 import type { ScenarioResult } from './scenario.ts';
-import { hasSucceeded, isConcurrent, orderOf, type Scenario, type Trial } from './trials.ts';
+import {
+  hasSucceeded,
+  isConcurrent,
+  labelOf,
+  orderOf,
+  type Scenario,
+  type Step,
+  type Trial,
+} from './trials.ts';
 
 const MAX_LISTED_PATHS = 8;
 
@@ -17,7 +25,7 @@ export class Coverage {
   readonly #forgiven = new Map<RuleName, { count: number; readonly scenarios: Set<string> }>();
   /** For each request, the sequential trials in which it has succeeded, and how it first failed. */
   readonly #succeeded = new Map<string, Set<string>>();
-  readonly #failures = new Map<string, { readonly text: string; readonly isRead: boolean }>();
+  readonly #failures = new Map<string, string>();
   /** For each racing write that has succeeded: whether a read has shown its effect. */
   readonly #isSeen = new Map<string, boolean>();
   readonly #isIgnoreUsed = new Map<string, boolean>();
@@ -32,10 +40,11 @@ export class Coverage {
     for (const { name, exchanges } of trials.filter((trial) => !isConcurrent(trial)))
       for (const [at, step] of steps.entries()) {
         const exchange = exchanges[at];
+        const label = labelOf(step);
         if (hasSucceeded(step, exchange))
-          this.#succeeded.set(step.do, (this.#succeeded.get(step.do) ?? new Set()).add(name));
-        else if (exchange !== undefined && !this.#failures.has(step.do))
-          this.#failures.set(step.do, { text: describeExchange(step, exchange), isRead: step.isRead });
+          this.#succeeded.set(label, (this.#succeeded.get(label) ?? new Set()).add(name));
+        else if (exchange !== undefined && !this.#failures.has(label))
+          this.#failures.set(label, describeExchange(step, exchange));
       }
   }
 
@@ -64,12 +73,11 @@ export class Coverage {
     const succeeds = (step: number): boolean =>
       references.some(({ exchanges }) => hasSucceeded(steps[step]!, exchanges[step]));
     if (!racers.every(succeeds)) this.#alwaysRefused.push(name);
-    for (const [racer, step] of racers.entries())
+    for (const [racer, step] of racers.entries()) {
+      const label = labelOf(steps[step]!);
       if (!steps[step]!.isRead && succeeds(step))
-        this.#isSeen.set(
-          steps[step]!.do,
-          this.#isSeen.get(steps[step]!.do) === true || isSeen(scenario, result, racer),
-        );
+        this.#isSeen.set(label, this.#isSeen.get(label) === true || isSeen(scenario, result, racer));
+    }
 
     if (isVolatile)
       this.#caveats.push({
@@ -82,26 +90,26 @@ export class Coverage {
 
   /** A write that fails in every trial, for example for lack of a login, makes its scenarios pass without testing anything. */
   obstacleOf({ steps, racers }: Scenario): Obstacle | undefined {
-    const failed = steps
-      .slice(0, racers.at(-1)! + 1)
-      .find((step) => !step.isRead && !this.#succeeded.has(step.do) && this.#failures.has(step.do));
+    const failedWritesOf = (some: readonly Step[]): readonly string[] =>
+      some.flatMap((step) => (!step.isRead && this.#failures.has(labelOf(step)) ? labelOf(step) : []));
+
+    const failed = failedWritesOf(steps.slice(0, racers.at(-1)! + 1)).find(
+      (label) => !this.#succeeded.has(label),
+    );
     if (failed !== undefined)
       return {
-        reason: `a request never succeeded: ${this.#failures.get(failed.do)!.text}`,
+        reason: `a request never succeeded: ${this.#failures.get(failed)}`,
         remedy: 'correct that request, or list its status in `ok`',
       };
 
-    const spent = racers
-      .map((step) => steps[step]!)
-      .find(
-        (step) => !step.isRead && this.#succeeded.get(step.do)?.size === 1 && this.#failures.has(step.do),
-      );
-    return (
-      spent && {
-        reason: `a request succeeded in only one trial, and then ${this.#failures.get(spent.do)!.text}`,
-        remedy: 'use `{fresh}` in names that must be new',
-      }
+    const spent = failedWritesOf(racers.map((step) => steps[step]!)).find(
+      (label) => this.#succeeded.get(label)?.size === 1,
     );
+    if (spent === undefined) return undefined;
+    return {
+      reason: `a request succeeded in only one trial, and then ${this.#failures.get(spent)}`,
+      remedy: 'use `{fresh}` in names that must be new',
+    };
   }
 
   caveats(): readonly OwnCaveat[] {
@@ -110,7 +118,7 @@ export class Coverage {
     const unusedIgnores = [...this.#isIgnoreUsed].filter(([, isUsed]) => !isUsed);
     return [
       ...this.#caveats,
-      ...failed.map(([line, { text }]): OwnCaveat => ({
+      ...failed.map(([line, text]): OwnCaveat => ({
         cause: 'not-judged',
         part: line,
         reason: `a request never succeeded: ${text}`,

@@ -4,7 +4,7 @@ import type { Json } from '../../history/op.ts';
 import { plural } from '../../history/wording.ts';
 import type { Comparison, Shortfall, StepView } from './outcomes.ts';
 import { pathOf, subtract } from './own-part.ts';
-import type { Scenario, Trial } from './trials.ts';
+import { labelOf, type Scenario, type Trial } from './trials.ts';
 import { isText, wordsOf } from './values.ts';
 
 const MAX_DIFFERENCES = 3;
@@ -39,7 +39,7 @@ export function proofRowsOf(
   const later = differing.filter((step) => !racers.includes(step));
   const end = Math.max(racers.at(-1)!, later[0] ?? 0) + 1;
 
-  return steps.slice(0, end).flatMap(({ do: line, isRead, isBaseline }, step): ProofRow[] => {
+  return steps.slice(0, end).flatMap(({ isRead, isBaseline }, step): ProofRow[] => {
     const differs = differing.includes(step);
     if (step < racers[0]! || isBaseline || !(differs || racers.includes(step) || !isRead)) return [];
 
@@ -55,7 +55,7 @@ export function proofRowsOf(
       {
         label: step === racers[0] ? 'A' : step === racers[1] ? 'B' : '',
         step,
-        do: line,
+        do: labelOf(steps[step]!),
         index: exchanges[step]?.invocation.index ?? null,
         actual: String(actual[step]!.status),
         expected: String(expected[step]!.status),
@@ -100,7 +100,10 @@ function describeShortfall({ fields, count, expected }: Shortfall, steps: Scenar
   const [path, noun] =
     one === other
       ? [pathOf(one), 'distinct value']
-      : [`${pathOf(one)}, against ${pathOf(other)} of ${steps[parseInt(other, 10)]!.do}`, 'equal value'];
+      : [
+          `${pathOf(one)}, against ${pathOf(other)} of ${labelOf(steps[parseInt(other, 10)]!)}`,
+          'equal value',
+        ];
   return { path, actual: plural(count, noun), expected: plural(expected, noun) };
 }
 

@@ -2,6 +2,7 @@
 import { differencesOf } from './differences.ts';
 import type { Outcomes } from './outcomes.ts';
 import {
+  labelOf,
   hasSucceeded,
   isConcurrent,
   statusOf,
@@ -40,7 +41,7 @@ export const NO_OVERLAP: Obstacle = {
 
 /** Such as `POST /users got 401: {"error":"no token"}`. */
 export function describeExchange(step: Step, { reply, completion }: Exchange): string {
-  if (reply === undefined) return `${step.do} got no reply (${completion.error})`;
+  if (reply === undefined) return `${labelOf(step)} got no reply (${completion.error})`;
 
   const { json, xml, text } = reply;
   const body =
@@ -50,7 +51,7 @@ export function describeExchange(step: Step, { reply, completion }: Exchange): s
     .replaceAll(/\s+/g, ' ')
     .trim();
   const quoted = line.length > MAX_QUOTED_LENGTH ? `${line.slice(0, MAX_QUOTED_LENGTH)}…` : line;
-  return `${step.do} got ${reply.status}${quoted === '' || quoted === '""' ? '' : ` (${quoted})`}`;
+  return `${labelOf(step)} got ${reply.status}${quoted === '' || quoted === '""' ? '' : ` (${quoted})`}`;
 }
 
 const isExpected = ({ ok = [], refused = [] }: Step, status: number | string): boolean =>
@@ -99,7 +100,7 @@ export function findRateLimit(
   if (step < 0) return undefined;
 
   const remedy = "switch off the service's limit, or lower `workload.rate`";
-  return { step, obstacle: { reason: `it met a rate limit: ${steps[step]!.do} got 429`, remedy } };
+  return { step, obstacle: { reason: `it met a rate limit: ${labelOf(steps[step]!)} got 429`, remedy } };
 }
 
 export function unansweredObstacle({ steps }: Scenario, { exchanges }: Trial): Obstacle | undefined {
@@ -127,7 +128,7 @@ export function unrepeatedObstacle(
       ? `got ${before.status}, and then ${after.status}`
       : `had ${difference.actual} in ${difference.path}, and then ${difference.expected}`;
   return {
-    reason: `its orders ${hasChanged ? 'gave other outcomes after the races' : 'do not repeat'}: ${steps[step]!.do} ${change}`,
+    reason: `its orders ${hasChanged ? 'gave other outcomes after the races' : 'do not repeat'}: ${labelOf(steps[step]!)} ${change}`,
     remedy: `limit the request to data with \`{fresh}\`, ${difference === undefined ? '' : 'list the path in `ignore`, '}or raise \`settle\` if the service works in the background`,
   };
 }

@@ -13,7 +13,12 @@ import { Coverage, type MaskedPath } from './coverage.ts';
 import { proofRowsOf, type ProofRow } from './differences.ts';
 import { UNFINISHED, type Obstacle } from './obstacles.ts';
 import { haveOverlapped, judgeScenario, type JudgedTrial, type ScenarioResult } from './scenario.ts';
-import { TrialReader, type Scenario, type Timing } from './trials.ts';
+import { TrialReader, type Scenario, type Timing, type Trial } from './trials.ts';
+
+/** For a held reply, `offset` is the one that was observed. */
+export type ProofTiming =
+  | Exclude<Timing, { kind: 'inside' }>
+  | { readonly kind: 'inside'; readonly offset: number };
 
 export type RaceProof = {
   /** The name of the scenario, and its position among those of the run. */
@@ -22,7 +27,7 @@ export type RaceProof = {
   readonly fault: string | null;
   /** The fresh name of the trial that is shown. */
   readonly trial: string;
-  readonly timing: Timing;
+  readonly timing: ProofTiming;
   /** The nearest order. */
   readonly order: readonly number[];
   readonly rows: readonly ProofRow[];
@@ -188,7 +193,7 @@ function proofOf(
     position,
     fault: scenario.fault ?? null,
     trial: trial.name,
-    timing: trial.timing,
+    timing: proofTimingOf(scenario, trial),
     order: comparison.order,
     rows: proofRowsOf(scenario, trial, comparison),
     hits: result.differing.length,
@@ -200,6 +205,15 @@ function proofOf(
     lasted: Math.round(waits.reduce((longest, wait) => Math.max(longest, wait), 0) / 1e6),
     hasDamaged: result.isDamaged,
   };
+}
+
+function proofTimingOf(scenario: Scenario, trial: Trial): ProofTiming {
+  const { timing, exchanges } = trial;
+  if (timing.kind !== 'inside') return timing;
+  if (!haveOverlapped(scenario, trial)) return { kind: 'no pause', order: [timing.first, 1 - timing.first] };
+
+  const [a, b] = scenario.racers.map((step) => exchanges[step]!.invocation.time);
+  return { kind: 'inside', offset: (b! - a!) / 1e6 };
 }
 
 function summaryOf({ scenario, fault, hits, trials }: RaceProof): string {

@@ -18,7 +18,7 @@ import {
 import { fits, Outcomes, type Comparison } from './outcomes.ts';
 import type { RuleName } from './rules.ts';
 import { addTo } from './samples.ts';
-import { isConcurrent, orderOf, ordersOf, statusOf, type Scenario, type Trial } from './trials.ts';
+import { isConcurrent, labelOf, orderOf, ordersOf, statusOf, type Scenario, type Trial } from './trials.ts';
 
 /** The repeats of each complete order after the first race: before a violation, to see that they have changed, and at most. */
 const LATE_REPEATS = { least: 3, unchanging: 8, most: 40 } as const;
@@ -153,7 +153,7 @@ function damageObstacle(scenario: Scenario, trial: Trial): Obstacle {
   const symptom =
     step < 0
       ? setupObstacle(scenario, trial)!.reason
-      : `${scenario.steps[step]!.do} got ${statusOf(trial.exchanges[step])}`;
+      : `${labelOf(scenario.steps[step]!)} got ${statusOf(trial.exchanges[step])}`;
   return {
     reason: `the service stopped working during its races: ${symptom}`,
     remedy: "see the service's log and data",

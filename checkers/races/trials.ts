@@ -17,6 +17,8 @@ export const REQUEST = 'request';
 export type Step = {
   /** The method and the path, with their placeholders. */
   readonly do: string;
+  /** Its number in the list, if a different request has the same `do`, as in GraphQL. */
+  readonly number?: number;
   readonly isRead: boolean;
   readonly ok?: readonly number[];
   readonly refused?: readonly number[];
@@ -49,6 +51,8 @@ export type Timing =
   /** B starts `offset` ms after A, or before it if that is negative. */
   | { readonly kind: 'together' | 'ending together' | 'sweep'; readonly offset: number }
   | { readonly kind: 'no pause'; readonly order: readonly number[] }
+  /** The `nth` reply that the service gets from another node during racer `first` is held back, for at most `hold` ms, while the other racer runs. */
+  | { readonly kind: 'inside'; readonly first: number; readonly nth: number; readonly hold: number }
   /** A fault strikes inside A, or in `restart`, long after it. */
   | { readonly kind: 'fault' | 'restart' };
 
@@ -83,6 +87,9 @@ export interface Trial {
 }
 
 type Draft = { -readonly [Field in keyof Trial]: Trial[Field] } & { exchanges: (Exchange | undefined)[] };
+
+export const labelOf = (step: Step): string =>
+  step.number === undefined ? step.do : `${step.do} (request ${step.number})`;
 
 export const isConcurrent = ({ timing }: Trial): boolean => !['warm-up', 'order'].includes(timing.kind);
 

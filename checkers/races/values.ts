@@ -45,6 +45,6 @@ export const withoutDurations = (text: string): string => text.replace(DURATION_
 /** Splits a text into lines, and HTML also into its blocks. */
 export const segmentsOf = (text: string): readonly string[] => text.split(SEGMENT_START);
 
-/** The names of HTML's tags are no words. */
+/** Returns the words of a text, without the names of HTML tags. */
 export const wordsOf = (text: string): readonly string[] =>
   text.replaceAll(/<\/?\w+/g, ' ').match(WORD) ?? [];

@@ -128,6 +128,38 @@ test('the server passes if it takes the seat before it waits', async () => {
   expect(await faultlineIn(project(fixed, PLAN), 'run', 'plan.yaml')).toMatchObject({ exitCode: 0 });
 });
 
+test('a whole request runs between two calls of the other to their store', async () => {
+  const store = `import { createServer } from 'node:http';
+    const flags = {};
+    createServer(({ url }, response) => {
+      const [, key, value] = url.split('/');
+      response.end(flags[key] = value ?? flags[key] ?? 'off');
+    }).listen(9000);`;
+  const server = `import { createServer } from 'node:http';
+    const call = async (path) => (await fetch('http://store1:9000/' + path)).text();
+    createServer(async ({ url }, response) => {
+      const [, action, key] = url.split('/');
+      const values = [];
+      for (const value of action === 'flash' ? ['', '', '/on', '/off'] : Array(8).fill(''))
+        values.push(await call(key + value));
+      response.writeHead(values.every((value) => value === 'on') ? 500 : 200).end();
+    }).listen(8080);`;
+  const plan = `system:
+  kinds:
+    store: { command: node store.mjs, ready: { port: 9000 } }
+    app: { command: node server.mjs }
+  client: { to: app, http: 8080 }
+host: sim
+workload: { requests: [{ race: [{ do: 'POST /flash/{fresh}' }, { do: 'POST /watch/{fresh}' }] }] }`;
+  const folder = project(server, plan);
+  writeFileSync(join(folder, 'store.mjs'), store);
+
+  const run = await faultlineIn(folder, 'run', 'plan.yaml', '--seed', '1');
+  expect(run.exitCode, run.stdout + run.stderr).toBe(1);
+  expect(run.stdout).toMatch(/B was sent \S+ ms after A, while a reply to the service was held back/);
+  expect((await faultlineIn(folder, 'replay', 'results/latest')).stdout).toContain('identical');
+});
+
 test.each([
   ['in two writes', "writeFileSync(file, 'paid'); writeFileSync(`${file}.receipt`, 'sent');", 1],
   ['in one', "writeFileSync(`${file}.receipt`, 'sent');", 0],

@@ -1,11 +1,9 @@
 /** The faults of a search over a list of requests. The runner strikes each write with them, at one occurrence of a moment after another. */
 import type { FaultName, NemesisEntry } from '../../../nemesis/faults/index.ts';
 import type { Random } from '../../../nemesis/random.ts';
-import { canHoldThreads } from '../../plan/schema/holds-field.ts';
-import { isSimulator } from '../../hosts/registry.ts';
 import { nemesisEntry } from '../../plan/fill-in.ts';
 import type { Plan } from '../../plan/index.ts';
-import { dependencyKindsOf } from '../../plan/system/service.ts';
+import { seesCallsToOthers, seesOwnFiles } from '../../plan/requests/moments.ts';
 import type { HostEntry } from '../../plan/fields/catalogue.ts';
 import { INTERRUPTING_FAULTS } from '../../plan/requests/fields.ts';
 
@@ -30,13 +28,11 @@ export function requestFaultsOf(
 
 /** Returns the entries for one of `families`. */
 export function drawRequestFaults(
-  { host, system }: Plan,
+  plan: Plan,
   families: readonly FaultName[],
   random: Random,
 ): readonly NemesisEntry[] {
-  const seesMoments = isSimulator(host) || canHoldThreads(host);
-  const callsOthers = seesMoments && Object.keys(system.described?.kinds ?? {}).length > 1;
-  const usesOwnFiles = seesMoments && dependencyKindsOf(system.described).length === 0;
+  const callsOthers = seesCallsToOthers(plan);
 
   const fieldsOf = (fault: FaultName): readonly object[] => {
     // A reply that is lost on its way to the client leaves the request whole.
@@ -47,7 +43,7 @@ export function drawRequestFaults(
 
     const moments = [
       ...(callsOthers ? [{ before: 'send', request: '*' }] : []),
-      ...(usesOwnFiles ? FILE_MOMENTS : []),
+      ...(seesOwnFiles(plan) ? FILE_MOMENTS : []),
     ];
     return [...moments.map((on) => ({ fault, on })), ...(callsOthers ? [] : [{ fault }])];
   };

@@ -51,7 +51,9 @@ function timingText({ timing }: RaceProof): string {
   const offset = 'offset' in timing ? timing.offset : 0;
   if (offset === 0) return 'A and B were sent together.';
   const [first, second] = offset < 0 ? RACERS.toReversed() : RACERS;
-  return `${second} was sent ${formatMilliseconds(Number(Math.abs(offset).toPrecision(2)))} after ${first}.`;
+  const delay = formatMilliseconds(Number(Math.abs(offset).toPrecision(2)));
+  const held = timing.kind === 'inside' ? ', while a reply to the service was held back' : '';
+  return `${second} was sent ${delay} after ${first}${held}.`;
 }
 
 function orderText({ order, fault }: RaceProof): string {

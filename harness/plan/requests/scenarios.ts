@@ -194,8 +194,12 @@ export class RequestList {
   #stepOf(request: ListedRequest): Step {
     const { client } = this.#plan.system.described ?? this.#plan.system.extension ?? {};
     const refused = [...statusCodesOf(request.refused), ...statusCodesOf(client?.refused)];
+    const isAmbiguous = this.#requests.some(
+      (other) => other.do === request.do && contentOf(other) !== contentOf(request),
+    );
     return {
       do: request.do,
+      ...(isAmbiguous && { number: this.#requests.map(contentOf).indexOf(contentOf(request)) + 1 }),
       isRead: isReadRequest(request),
       ...(request.ok !== undefined && { ok: statusCodesOf(request.ok) }),
       ...(refused.length > 0 && { refused }),

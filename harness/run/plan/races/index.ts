@@ -10,6 +10,7 @@ import { createRandom } from '../../../../nemesis/random.ts';
 import { resolveExecutionMode } from '../../../hosts/execution.ts';
 import { hosts } from '../../../hosts/registry.ts';
 import type { Plan } from '../../../plan/plan.ts';
+import { seesCallsToOthers } from '../../../plan/requests/moments.ts';
 import { RequestList, type PlannedScenario } from '../../../plan/requests/scenarios.ts';
 import type { RunEvent } from '../events.ts';
 import { startStatusPolls, type ExperimentOptions } from '../experiment/set-up.ts';
@@ -112,7 +113,8 @@ async function runScenarios(plan: Plan, parts: Parts): Promise<void> {
     runner,
     random: createRandom(deriveStreamSeed(plan, 'faults', 'nemesis')),
   });
-  const context = { runner, pacer, random, strikeWrite: strikes.strikeWrite.bind(strikes) };
+  const strikeWrite = strikes.strikeWrite.bind(strikes);
+  const context = { runner, pacer, random, strikeWrite, holdsReplies: seesCallsToOthers(plan) };
   const announce = (done: number, name: string): void =>
     onEvent({ kind: 'scenario', done, total: scenarios.length, name, ms: stage.timeline.now() });
 

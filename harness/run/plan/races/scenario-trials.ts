@@ -2,12 +2,12 @@
 import { setupObstacle } from '../../../../checkers/races/obstacles.ts';
 import { fits, Outcomes } from '../../../../checkers/races/outcomes.ts';
 import { CLOCK_TICK_MS } from '../../../../checkers/races/samples.ts';
-import { judgeScenario, type ScenarioResult } from '../../../../checkers/races/scenario.ts';
+import { haveOverlapped, judgeScenario, type ScenarioResult } from '../../../../checkers/races/scenario.ts';
 import { orderOf, ordersOf, statusOf, type Scenario, type Trial } from '../../../../checkers/races/trials.ts';
 import type { Random } from '../../../../nemesis/random.ts';
 import type { PlannedScenario } from '../../../plan/requests/scenarios.ts';
 import type { Pacer } from './pacer.ts';
-import { durationsOf, raceTimings } from './timings.ts';
+import { durationsOf, occurrences, raceTimings } from './timings.ts';
 import type { TrialRunner } from './trial-runner.ts';
 
 const RACE_COUNT = 24;
@@ -22,11 +22,16 @@ const MAX_SLOW_PASSES = 5;
 /** After so many failed setups in a row, further races would show nothing. */
 const MAX_FAILED_SETUPS = 3;
 const ROUNDS_PER_JUDGEMENT = 3;
+const DENSE_STATEMENTS = 24;
+/** A reply is held back for at most so many times the usual duration of the other racer. */
+const HOLD_FACTOR = 4;
 
 export interface TrialContext {
   readonly runner: TrialRunner;
   readonly pacer: Pacer;
   readonly random: Random;
+  /** Whether the service calls other nodes, and the host can hold back their replies. */
+  readonly holdsReplies: boolean;
   /** Performs the trials of a scenario with a fault. */
   readonly strikeWrite: (scenario: Scenario, outcomes: Outcomes) => Promise<void>;
 }
@@ -117,10 +122,12 @@ async function learnOrders(scenario: Scenario, { runner, pacer }: TrialContext):
   await repeatAllOrders();
 }
 
-async function race(scenario: Scenario, outcomes: Outcomes, { runner, random }: TrialContext): Promise<void> {
+async function race(scenario: Scenario, outcomes: Outcomes, context: TrialContext): Promise<void> {
+  const { runner, random, holdsReplies } = context;
+  const durations = durationsOf(scenario, runner.trials);
   // A background job also races with the next request, even if that waits for the first reply.
   const timings = [
-    ...raceTimings(RACE_COUNT, durationsOf(scenario, runner.trials), random),
+    ...raceTimings(RACE_COUNT, durations, random),
     ...completeOrdersOf(scenario).map((order) => ({ kind: 'no pause' as const, order })),
   ];
 
@@ -129,5 +136,15 @@ async function race(scenario: Scenario, outcomes: Outcomes, { runner, random }: 
     const trial = await runner.run(timing, { outcomes });
     failedSetups = setupObstacle(scenario, trial) === undefined ? 0 : failedSetups + 1;
     if (failedSetups === MAX_FAILED_SETUPS) return;
+  }
+  if (!holdsReplies) return;
+
+  // One racer runs between each two statements of the other.
+  for (const first of scenario.isDuplicate ? [0] : [0, 1]) {
+    const hold = Math.ceil(HOLD_FACTOR * durations[1 - first]!);
+    for (const nth of occurrences(DENSE_STATEMENTS, random)) {
+      const trial = await runner.run({ kind: 'inside', first, nth, hold }, { outcomes });
+      if (!haveOverlapped(scenario, trial)) break;
+    }
   }
 }

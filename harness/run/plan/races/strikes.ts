@@ -14,13 +14,11 @@ import type { RunEvent } from '../events.ts';
 import type { RunContext } from '../load/make-load.ts';
 import type { Pacer } from './pacer.ts';
 import type { Sender } from './sender.ts';
-import { durationsOf, timesWithin } from './timings.ts';
+import { durationsOf, occurrences, timesWithin } from './timings.ts';
 import type { TrialRunner } from './trial-runner.ts';
 import type { Clients } from '../../../../nemesis/clients.ts';
 
-/** The first so many occurrences of a moment are all tried. Then the steps grow, so that a long request is covered too. */
 const DENSE_OCCURRENCES = 8;
-const MAX_STRIKES_AT_MOMENTS = 14;
 const STRIKES_BY_TIME = 4;
 /** Validation refuses the faults that suspend clients. */
 const NO_CLIENTS: Clients = {
@@ -63,15 +61,13 @@ export class Strikes {
         continue;
       }
 
-      let nth = timing.moment.nth ?? 1;
-      for (let count = 1; count <= MAX_STRIKES_AT_MOMENTS; count++) {
+      for (const nth of occurrences(DENSE_OCCURRENCES, random, timing.moment.nth)) {
         const { wasStruck } = await strikeAt({
           ...timing,
           moment: { ...timing.moment, nth },
           every: this.#once,
         });
         if (!wasStruck) break;
-        nth += count < DENSE_OCCURRENCES ? 1 : 1 + random.int(nth >> 1);
       }
     }
   }

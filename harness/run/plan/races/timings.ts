@@ -5,6 +5,7 @@ import type { Random } from '../../../../nemesis/random.ts';
 const KINDS = ['together', 'ending together', 'sweep'] as const;
 /** Racers that should end together are moved by up to this share of the shorter one, since durations vary. */
 const ENDING_JITTER = 0.25;
+const SPARSE_OCCURRENCES = 6;
 
 const fraction = (random: Random): number => random.int(1000) / 1000;
 
@@ -41,4 +42,12 @@ export function raceTimings(
 /** Returns `count` times within a request of this duration. */
 export function timesWithin(duration: number, count: number, random: Random): readonly number[] {
   return Array.from({ length: count }, (_, nth) => (duration * (nth + fraction(random))) / count);
+}
+
+/** Returns the occurrences of a moment that are tried: `dense` in a row from `first`, and then growing steps, so that a long request is covered too. */
+export function occurrences(dense: number, random: Random, first = 1): readonly number[] {
+  const chosen = Array.from({ length: dense }, (_, at) => first + at);
+  while (chosen.length < dense + SPARSE_OCCURRENCES)
+    chosen.push(chosen.at(-1)! + 1 + random.int(chosen.at(-1)! >> 1));
+  return chosen;
 }

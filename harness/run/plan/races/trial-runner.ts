@@ -7,6 +7,7 @@ import { setupObstacle } from '../../../../checkers/races/obstacles.ts';
 import type { Timing, Trial, TrialReader } from '../../../../checkers/races/trials.ts';
 import { SETTLE_MS } from '../../../../checkers/run/fault-excuses.ts';
 import type { Json } from '../../../../history/op.ts';
+import { ANY_REQUEST } from '../../../../nemesis/moments/sends.ts';
 import { resolveExecutionMode } from '../../../hosts/execution.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import type { PlannedScenario, RequestList } from '../../../plan/requests/scenarios.ts';
@@ -109,6 +110,7 @@ export class TrialRunner {
       void (taken[racer] = await this.#send(racers[racer]!, racer as Lane));
 
     if (strike !== undefined) await strike(() => send(0));
+    else if (timing.kind === 'inside') await this.#raceInside(timing, send);
     else if ('offset' in timing) {
       await pacer.awaitTurn(2);
       const [first, second] = timing.offset < 0 ? [1, 0] : [0, 1];
@@ -127,6 +129,29 @@ export class TrialRunner {
     // If both take a name, later steps use the value of A, whatever the order was.
     this.#vars = { ...this.#vars, ...taken[1], ...taken[0] };
     await pacer.sleep(pause);
+  }
+
+  /** If the first racer ends before that reply, the other follows it without a pause. */
+  async #raceInside(
+    { first, nth, hold }: Extract<Timing, { kind: 'inside' }>,
+    send: (racer: number) => Promise<void>,
+  ): Promise<void> {
+    const { stage, pacer } = this.#parts;
+    await pacer.awaitTurn(2);
+
+    const ended = new AbortController();
+    const moment = { when: 'before', operation: 'send', replyTo: ANY_REQUEST, nth } as const;
+    const reaching = stage.host.holdAt!(moment, ended.signal, true);
+    const sendOther = async (): Promise<void> => {
+      const held = await reaching;
+      // The other racer may wait for a lock of the first.
+      const cancel = stage.timeline.setTimer(hold, () => void held?.release());
+      await send(1 - first).finally(() => {
+        cancel();
+        void held?.release();
+      });
+    };
+    await Promise.all([send(first).finally(() => ended.abort()), sendOther()]);
   }
 
   /** Sends the steps from `first` on. Returns whether a difference was read again only briefly. */

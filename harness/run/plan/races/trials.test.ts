@@ -117,6 +117,27 @@ test('a write that no read sees has a caveat', async () => {
   expect(caveats).toContain('no read shows the effect of POST /events/{event}');
 });
 
+test('requests with one method and path are told apart', async () => {
+  const call = (method: string) => ({ do: 'POST /rpc', json: { method, key: '{fresh}' } });
+  const rpc: Service = () => {
+    const keys = new Set<string>();
+    return ({ body: { method, key } }: { body: { method: string; key: string } }) => {
+      if (method === 'put') keys.add(key);
+      return method === 'typo' ? [404] : [200, method === 'get' && keys.has(key)];
+    };
+  };
+  const read = { ...call('get'), readOnly: true };
+
+  const { caveats } = await runList([call('put'), call('touch'), read], rpc);
+  expect(caveats.match(/no read shows the effect of [^,]*/g)).toEqual([
+    'no read shows the effect of POST /rpc (request 2)',
+  ]);
+  expect(await runList([call('put'), call('typo'), read], rpc)).toMatchObject({
+    verdict: 'unknown',
+    summary: expect.stringContaining('never succeeded: POST /rpc (request 2) got 404'),
+  });
+});
+
 test('damage that lasts is a violation, and ends the run', async () => {
   const breaking: Service = ({ sleep }) => {
     let open = 0;

@@ -1,0 +1,15 @@
+/** Which moments inside a request the host of a plan can stop at. */
+import { isSimulator } from '../../hosts/registry.ts';
+import type { Plan } from '../plan.ts';
+import { canHoldThreads } from '../schema/holds-field.ts';
+import { dependencyKindsOf } from '../system/service.ts';
+
+type HostedPlan = Pick<Plan, 'host' | 'system'>;
+
+const seesMoments = (host: string): boolean => isSimulator(host) || canHoldThreads(host);
+
+export const seesCallsToOthers = ({ host, system }: HostedPlan): boolean =>
+  seesMoments(host) && Object.keys(system.described?.kinds ?? {}).length > 1;
+
+export const seesOwnFiles = ({ host, system }: HostedPlan): boolean =>
+  seesMoments(host) && dependencyKindsOf(system.described).length === 0;
