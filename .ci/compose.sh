@@ -71,6 +71,11 @@ case_restart() {
   RESTART=no run supervised/plan.yaml
   [ $? = 1 ] && violates nodes 'crash: Error: bad job'
 }
+case_requests() {
+  ATOMIC=1 run names/plan.yaml || return
+  run names/plan.yaml
+  [ $? = 1 ] && violates races 'POST /cgi-bin/claim?{fresh} twice'
+}
 
 # Prints the processes, containers, mounts and rules of all runs. The engine's namespaces contain nothing else of ours.
 traces() {
