@@ -15,7 +15,7 @@ import { UNFINISHED, type Obstacle } from './obstacles.ts';
 import { haveOverlapped, judgeScenario, type JudgedTrial, type ScenarioResult } from './scenario.ts';
 import { TrialReader, type Scenario, type Timing, type Trial } from './trials.ts';
 
-/** For a held reply, `offset` is the one that was observed. */
+/** An `offset` is the one that was observed, which timers can make differ from the planned one. */
 export type ProofTiming =
   | Exclude<Timing, { kind: 'inside' }>
   | { readonly kind: 'inside'; readonly offset: number };
@@ -209,11 +209,12 @@ function proofOf(
 
 function proofTimingOf(scenario: Scenario, trial: Trial): ProofTiming {
   const { timing, exchanges } = trial;
-  if (timing.kind !== 'inside') return timing;
-  if (!haveOverlapped(scenario, trial)) return { kind: 'no pause', order: [timing.first, 1 - timing.first] };
+  if (timing.kind === 'inside' && !haveOverlapped(scenario, trial))
+    return { kind: 'no pause', order: [timing.first, 1 - timing.first] };
+  if (timing.kind !== 'inside' && timing.kind !== 'ending together' && timing.kind !== 'sweep') return timing;
 
   const [a, b] = scenario.racers.map((step) => exchanges[step]!.invocation.time);
-  return { kind: 'inside', offset: (b! - a!) / 1e6 };
+  return { kind: timing.kind, offset: Number(((b! - a!) / 1e6).toFixed(2)) };
 }
 
 function summaryOf({ scenario, fault, hits, trials }: RaceProof): string {

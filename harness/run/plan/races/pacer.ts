@@ -35,8 +35,10 @@ export class Pacer {
   /** Returns undefined if there is nothing to wait for. A simulation can tell two requests apart only by their times. */
   delayRacer(ms: number): Promise<void> | undefined {
     if (this.#timeline.isVirtual) return this.sleep(Math.max(ms, SIMULATED_INSTANT_MS));
-    if (ms === 0) return undefined;
-    return this.#isVirtual ? this.sleep(ms) : this.#sleepExactly(ms);
+
+    // The timers of lockstep have steps of a millisecond, and rounding up would keep short requests from overlapping.
+    if (this.#isVirtual) return ms < 1 ? undefined : this.sleep(Math.floor(ms));
+    return ms === 0 ? undefined : this.#sleepExactly(ms);
   }
 
   /** A real timer has steps of a millisecond, which is all the time that some requests take. */
