@@ -18,7 +18,7 @@ export interface RacerReply {
 }
 
 interface Rule {
-  /** Completes "In 3 trials, …". */
+  /** What a pass says that the rule has forgiven. */
   readonly text: string;
   /** Set if nearly every service needs the rule. */
   readonly isRoutine?: true;

@@ -51,7 +51,7 @@ export type Timing =
   /** B starts `offset` ms after A, or before it if that is negative. */
   | { readonly kind: 'together' | 'ending together' | 'sweep'; readonly offset: number }
   | { readonly kind: 'no pause'; readonly order: readonly number[] }
-  /** The `nth` reply that the service gets from another node during racer `first` is held back, for at most `hold` ms, while the other racer runs. */
+  /** Racer `first` starts. The service's `nth` reply from another node is held back while the other racer runs, for at most `hold` ms. */
   | { readonly kind: 'inside'; readonly first: number; readonly nth: number; readonly hold: number }
   /** A fault strikes inside A, or in `restart`, long after it. */
   | { readonly kind: 'fault' | 'restart' };

@@ -44,7 +44,7 @@ export function withMisnamedFields(
     const lacksResults = isReadName(f)
       ? !withResults.has(f)
       : withResults.size === 0 && !WITHOUT_RESULT.test(f) && functionKind(f) !== 'write';
-    // Only a value that is no status can be the result.
+    // A field such as `result: "ok"` is a status, and not the result of the operation.
     const mayBeResult = (): boolean =>
       problemOf(() =>
         new FieldLookup(Object.fromEntries(entries.filter(([, value]) => !isStatus(value as Json)))).value(),

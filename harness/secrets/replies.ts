@@ -8,7 +8,7 @@ import { isList, isObject } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { isCredentialName, isPlainText, looksRandom } from './credentials.ts';
 
-/** These only begin like `password`. */
+/** Names that begin like `password`, but are not credentials. */
 const HARMLESS_NAME = /pass(enger|ed|age|ing)|(by|com)pass/i;
 const SESSION_NAME = /^(session([_-]?id)?|sid|jwt|nonce|otp|bearer|csrf\w*|xsrf\w*)$/i;
 const TOKEN = /[\w~+-]{16,}(?:[./][\w~+-]{8,})*={0,2}/g;

@@ -1,4 +1,4 @@
-/** Which moments inside a request the host of a plan can stop at. */
+/** Decides at which moments inside a request a plan's host can stop the service. */
 import { isSimulator } from '../../hosts/registry.ts';
 import type { Plan } from '../plan.ts';
 import { canHoldThreads } from '../schema/holds-field.ts';

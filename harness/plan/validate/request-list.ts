@@ -15,7 +15,7 @@ import { checkPattern, checkTake, listSteps, takenNames, type PlacedStep } from 
 
 const LIST_PATH = ['workload', 'requests'];
 
-/** By section. */
+/** The fields that a list does not use, by the section of the plan. */
 const UNUSED_FIELDS = {
   workload: [
     'model',

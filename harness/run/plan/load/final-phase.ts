@@ -330,7 +330,7 @@ export async function evaluateRules({
   if (state === undefined) return;
 
   const idle = await findIdleStandIns(host);
-  // A read would show a missing write.
+  // If a read has succeeded, it would have shown a missing write, so empty tables need no caveat.
   const isJudgedByRules = ['read', 'get'].every((f) => succeededFunctions?.has(f) === false);
   const isEmpty = isJudgedByRules && (await untilAborted(haveNoData(names, host), signal, timeline));
   history.record({

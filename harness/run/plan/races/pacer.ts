@@ -41,7 +41,7 @@ export class Pacer {
     return ms === 0 ? undefined : this.#sleepExactly(ms);
   }
 
-  /** A real timer has steps of a millisecond, which is all the time that some requests take. */
+  /** Polls for the last 2 ms, because a real timer has steps of a millisecond and some requests take less than that. */
   async #sleepExactly(ms: number): Promise<void> {
     const end = this.#timeline.now() + ms;
     await this.sleep(ms - 2);

@@ -22,6 +22,7 @@ const MAX_SLOW_PASSES = 5;
 /** After so many failed setups in a row, further races would show nothing. */
 const MAX_FAILED_SETUPS = 3;
 const ROUNDS_PER_JUDGEMENT = 3;
+/** The other racer starts at each of the first so many statements of a request, and at only some of the later ones. */
 const DENSE_STATEMENTS = 24;
 /** A reply is held back for at most so many times the usual duration of the other racer. */
 const HOLD_FACTOR = 4;
@@ -55,7 +56,7 @@ export async function learnPause(
     const trials: Trial[] = [];
     while (trials.length < REPEATS_PER_PAUSE) trials.push(await runner.run({ kind: 'warm-up' }, { pause }));
 
-    // A pause is no cure for a rate limit, whose scenarios have no verdict anyway.
+    // A longer pause does not help against a rate limit, and those scenarios get no verdict anyway.
     const end = planned.scenario.steps.findIndex((_, step) =>
       trials.some(({ exchanges }) => statusOf(exchanges[step]) === 429),
     );

@@ -44,7 +44,10 @@ export function timesWithin(duration: number, count: number, random: Random): re
   return Array.from({ length: count }, (_, nth) => (duration * (nth + fraction(random))) / count);
 }
 
-/** Returns the occurrences of a moment that are tried: `dense` in a row from `first`, and then growing steps, so that a long request is covered too. */
+/**
+ * Returns which occurrences of a moment to try: `dense` consecutive ones from `first`, and then a few at growing distances, so that
+ * a long request is covered too.
+ */
 export function occurrences(dense: number, random: Random, first = 1): readonly number[] {
   const chosen = Array.from({ length: dense }, (_, at) => first + at);
   while (chosen.length < dense + SPARSE_OCCURRENCES)
