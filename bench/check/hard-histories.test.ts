@@ -7,7 +7,7 @@ import {
   type KeyDetails,
   type LinearizableOptions,
 } from '../../checkers/linearizable/linearizable.ts';
-import type { Op } from '../../history/op.ts';
+import type { Json, Op } from '../../history/op.ts';
 import { FAMILIES, hardHistory, type HardSettings } from './hard-histories.ts';
 
 async function check(
@@ -44,6 +44,69 @@ test(
     expect(counterexample!.confirmed).toBe(true);
   },
 );
+
+test.each(['counter', 'set-removes'] as const)(
+  'a stale read of a %s after many timeouts is the marked operation of a short proof',
+  async (family) => {
+    const { counterexample } = await checkFamily({ family, clients: 5, timeouts: 5, violation: 'stale' });
+    const { operations, blocked, confirmed } = counterexample!;
+    expect(operations.map(({ f }) => f)).toEqual(['read', 'add', 'read']);
+    expect(operations[2]).toMatchObject({ invoke: blocked, result: operations[0]!.result });
+    expect(confirmed).toBe(true);
+  },
+);
+
+test.each([1, 2, 3])(
+  'a stale read of a versioned register is marked, not a later write (seed %i)',
+  async (seed) => {
+    const history = hardHistory({ family: 'versioned', clients: 5, timeouts: 5, seed }).map(asVersionPair());
+    const reads = history.filter(({ f, type }) => f === 'read' && type === 'ok');
+    const stale = Object.assign(reads[800]!, { value: reads[780]!.value });
+
+    const [key] = await check(models['versioned-register']!.make(), history);
+    const { operations, blocked } = key!.counterexample!;
+    expect(operations.find(({ invoke }) => invoke === blocked)!.complete).toBe(stale.index);
+    expect(operations.length).toBeLessThan(4);
+  },
+);
+
+/** Converts ops of the family `versioned` to those of the built-in model. */
+function asVersionPair(): (op: Op) => Op {
+  const argumentOf = new Map<Op['process'], Json>();
+  return (op) => {
+    if (op.type === 'invoke') argumentOf.set(op.process, op.value ?? null);
+    const argument = argumentOf.get(op.process)!;
+    const { version = null, value = null } =
+      op.type === 'ok' ? (op.value as { version: number; value: Json }) : {};
+    return { ...op, f: op.f === 'swap' ? 'cas' : op.f, value: [version, op.f === 'read' ? value : argument] };
+  };
+}
+
+test('a peek at the tail of a long queue is found despite dequeues that timed out', async () => {
+  const history = hardHistory({ family: 'queue', clients: 5, timeouts: 5, seed: 1 });
+  const peek = [
+    { f: 'enqueue', value: 0 },
+    { f: 'enqueue', value: 1 },
+    { f: 'peek', value: 1 },
+    { f: 'peek', value: 0 },
+  ].flatMap((call, i) =>
+    (['invoke', 'ok'] as const).map((type, j): Op => {
+      const index = history.length + 2 * i + j;
+      return {
+        index,
+        time: index * 1e6,
+        process: 9999,
+        type,
+        ...(type === 'invoke' && call.f === 'peek' ? { f: 'peek' } : call),
+      };
+    }),
+  );
+  const [key] = await check(models['fifo-queue']!.make(), [...history, ...peek], {
+    explain: false,
+    longest: false,
+  });
+  expect(key).toMatchObject({ verdict: 'invalid', algorithm: { name: 'distinct' } });
+});
 
 test('a stale read of a set with 100 clients has a minimal proof', { tags: ['deep'] }, async () => {
   const { counterexample } = await checkFamily({

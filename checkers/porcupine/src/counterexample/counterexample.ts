@@ -1,12 +1,15 @@
 /**
- * Reduces an invalid history to a part that shows the violation (`minimal.ts`, or else `weaken.ts`), and describes the
- * place at which every order of that part fails. The work is limited in proportion to that of the verdict.
+ * Reduces an invalid history to a part that shows the violation (`shared/bounds.ts`, `minimal.ts`, or else
+ * `weaken.ts`), and describes the place at which every order of that part fails. The work is limited in proportion to
+ * that of the verdict.
  */
 import { OutOfBudget, type Budget } from '../budget.ts';
 import { minimalCounterexample } from './minimal.ts';
 import { describeOperation, describeState } from '../describe.ts';
 import { compile, isUnknown, keptOperations, type CompiledProblem } from '../jit/compile.ts';
 import type { Model, Operation } from '../model.ts';
+import { boundsOf } from '../models/bounds.ts';
+import { BoundsSearch } from '../shared/bounds.ts';
 import { CounterexampleShrinker } from './weaken.ts';
 import { NO_STATE } from '../jit/classes.ts';
 import type { FirstViolation } from './prefix.ts';
@@ -18,6 +21,8 @@ import { linearize } from '../jit/witness.ts';
 const BASE_TICKS = 200_000;
 const TICKS_PER_OPERATION = 50;
 const VERDICT_WORK_FACTOR = 2;
+/** Up to this many operations, `minimal.ts` can afford to try them all, and finds a smaller proof than the bounds. */
+const SHORT_HISTORY = 32;
 /** Each configuration lists a whole linearization, so a long counterexample gets only a few. */
 const LONG_COUNTEREXAMPLE = 5000;
 const FEW_CONFIGURATIONS = 8;
@@ -43,6 +48,21 @@ export function buildCounterexample<S, I, O>(
   const extraWork = TICKS_PER_OPERATION * violation.operations.length + VERDICT_WORK_FACTOR * verdictWork;
   const reductionBudget = (): Budget => budget.subBudgetByWork(BASE_TICKS + extraWork);
   const blocked = violation.blockedOperation.id;
+  const bounded = boundsOf(model) && operationsOfBrokenBound(model, violation, reductionBudget());
+  if (bounded !== undefined) {
+    const fromAnchor = { ...model, init: () => bounded.stateBefore };
+    const { operations } = bounded;
+    return describeCounterexample(
+      fromAnchor,
+      operations,
+      new Set(operations),
+      blocked,
+      false,
+      budget,
+      extraWork,
+    );
+  }
+
   const minimalResult = minimalCounterexample(model, violation, reductionBudget());
   if (minimalResult !== undefined) {
     const { neededOperations, otherOperations, isMinimal } = minimalResult;
@@ -75,6 +95,33 @@ export function buildCounterexample<S, I, O>(
     budget,
     extraWork,
   );
+}
+
+/** Returns the operations that put the blocked one out of its bounds, and the state that the first of them found. */
+function operationsOfBrokenBound<S, I, O>(
+  model: Model<S, I, O>,
+  { operations, blockedOperation }: FirstViolation<I, O>,
+  budget: Budget,
+): { readonly operations: readonly Operation<I, O>[]; readonly stateBefore: S } | undefined {
+  if (operations.length <= SHORT_HISTORY) return undefined;
+  // `minimal.ts` has a quick method for a set that only grows.
+  if (operations.every(({ input, output }) => model.collection?.event(input, output))) return undefined;
+
+  try {
+    const search = new BoundsSearch(model, operations, budget);
+    const broken = search.findBrokenBound(blockedOperation);
+    if (broken === undefined) return undefined;
+
+    const { operation: anchor, state } = broken.anchor;
+    const effect = model.effect!(anchor.input, anchor.output);
+    return {
+      operations: [anchor, ...search.neededUpdates(broken), blockedOperation],
+      stateBefore: effect?.kind === 'cas' ? effect.from : state,
+    };
+  } catch (error) {
+    if (error instanceof OutOfBudget) return undefined;
+    throw error;
+  }
 }
 
 function describeCounterexample<S, I, O>(

@@ -29,7 +29,7 @@ export interface FirstViolation<I, O> {
 
 /** Number of single steps backward before the step size starts to double. */
 const LINEAR_SEARCH_STEPS = 8;
-/** The work allowed for checking the prefix before a violation that is already located. */
+/** The work allowed for checking a prefix once there are suspects. A harder prefix counts as valid. */
 const BASE_TICKS = 500_000;
 const TICKS_PER_OPERATION = 100;
 
@@ -78,13 +78,14 @@ export function firstViolation<S, I, O>(
   };
   const narrow = (probe: number): void => {
     const isLocated = shown() === high;
-    const work = isLocated ? BASE_TICKS + TICKS_PER_OPERATION * operations.length : Infinity;
+    const isSuspected = shown() >= 0;
+    const work = isSuspected ? BASE_TICKS + TICKS_PER_OPERATION * operations.length : Infinity;
     try {
       if (isExplained(probe, budget.subBudgetByWork(work))) low = probe + 1;
       else high = probe;
     } catch (error) {
-      if (!(error instanceof OutOfBudget) || !isLocated || budget.isSpent) throw error;
-      low = high;
+      if (!(error instanceof OutOfBudget) || !isSuspected || budget.isSpent) throw error;
+      low = isLocated ? high : probe + 1;
     }
   };
   if (progress.isInvalidUpToSuspects) high = Math.max(low, shown());

@@ -21,37 +21,50 @@ import type { Budget } from '../budget.ts';
 import { findFifoOrder } from './fifo.ts';
 import { assignLifetimes, narrowByPeeks, type Lifetime } from './lifetime.ts';
 import { findCoveringChain, OccupiedIntervals } from './occupied.ts';
-import type { ParsedHistory, Span } from './parse-history.ts';
+import type { ElementSpan, ParsedHistory, Span } from './parse-history.ts';
 import { buildLinearization, type EmptyObservation } from './sequence.ts';
 
 export function checkQueueHistory(parsedHistory: ParsedHistory, budget: Budget): AlgorithmResult {
-  const passed = findFifoOrder(
-    assignLifetimes(parsedHistory.elementSpans, parsedHistory.unknownRemovals),
-    budget,
-  );
-  if (passed.kind === 'order') return placeEmptyObservations(passed.order, parsedHistory, true);
-  return invalidResult(parsedHistory, [passed.first, passed.second]);
+  const { elementSpans, unknownRemovals } = parsedHistory;
+  return checkLifetimes(assignLifetimes(elementSpans, unknownRemovals), parsedHistory, budget);
 }
 
 /**
  * Like `checkQueueHistory`, but does not ignore peeks. They add to the order of the elements, so the assignment of removals
- * of unknown outcome is then only a guess.
+ * of unknown outcome is then only a guess. If it fails, it is repeated for the elements without peeks, for which it is optimal,
+ * and all others share the earliest such removal. That allows every linearization and more, so a violation that remains is real.
  */
 export function checkQueueWithPeeks(parsedHistory: ParsedHistory, budget: Budget): AlgorithmResult {
   const { elementSpans, unknownRemovals } = parsedHistory;
-  const lifetimes = assignLifetimes(elementSpans, unknownRemovals).map((lifetime, i) =>
-    narrowByPeeks(lifetime, elementSpans[i]!.peeks),
+  const check = (spans: readonly ElementSpan[]): AlgorithmResult => {
+    const lifetimes = assignLifetimes(spans, unknownRemovals).map((lifetime, i) =>
+      narrowByPeeks(lifetime, spans[i]!.peeks),
+    );
+    return checkLifetimes(lifetimes, parsedHistory, budget);
+  };
+
+  const guessed = check(elementSpans);
+  if (guessed.kind === 'valid' || unknownRemovals.length === 0) return guessed;
+
+  const earliest = unknownRemovals.reduce((first, removal) => (removal.call < first.call ? removal : first));
+  const relaxed = check(
+    elementSpans.map((span) => (span.peeks ? { ...span, remove: span.remove ?? earliest } : span)),
   );
+  if (relaxed.kind === 'invalid') return relaxed;
+  return {
+    kind: 'undecided',
+    why: 'dequeues with an unknown outcome may have removed elements that were peeked at',
+  };
+}
+
+function checkLifetimes(
+  lifetimes: readonly Lifetime[],
+  parsedHistory: ParsedHistory,
+  budget: Budget,
+): AlgorithmResult {
   const passed = findFifoOrder(lifetimes, budget);
-  const answer =
-    passed.kind === 'order' ? placeEmptyObservations(passed.order, parsedHistory, true) : undefined;
-  if (answer?.kind === 'valid') return answer;
-  return unknownRemovals.length === 0
-    ? { kind: 'invalid' }
-    : {
-        kind: 'undecided',
-        why: 'dequeues with an unknown outcome may have removed elements that were peeked at',
-      };
+  if (passed.kind === 'order') return placeEmptyObservations(passed.order, parsedHistory, true);
+  return invalidResult(parsedHistory, [passed.first, passed.second]);
 }
 
 export function decideBag(parsedHistory: ParsedHistory): AlgorithmResult {
@@ -95,8 +108,9 @@ function invalidResult(
   const left = new Set(elementSpans.filter(({ remove }) => !remove).map(({ insert }) => insert));
   let last = -Infinity;
   let end = seenSpans.reduce((latest, span) => Math.max(latest, span.return), -Infinity);
-  for (const { insert, remove, latestInsert: insertBy, latestRemove: removeBy } of lifetimes) {
+  for (const { insert, remove, peeks = [], latestInsert: insertBy, latestRemove: removeBy } of lifetimes) {
     suspects.add(insert.id);
+    for (const { id } of peeks) suspects.add(id);
     if (left.has(insert)) last = Math.max(last, insertBy);
     else {
       suspects.add(remove!.id);

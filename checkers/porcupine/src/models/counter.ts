@@ -1,5 +1,6 @@
 /** A counter: `add n`, `inc`, `dec` and `read`. Results of updates are ignored; `atomic-counter.ts` checks them. */
-import { ILLEGAL, type Model } from '../model.ts';
+import { ILLEGAL, type Model, type Operation } from '../model.ts';
+import { withBounds } from './bounds.ts';
 import { partitionByKey, describeStep, keyOf, type Answer } from './observe.ts';
 
 export type CounterInput = { readonly key?: string } & (
@@ -9,7 +10,7 @@ export type CounterInput = { readonly key?: string } & (
 
 /** Creates the model of a counter with `add`, `inc`, `dec` and `read`. */
 export function counter(initial = 0): Model<number, CounterInput, Answer> {
-  return {
+  return withBounds(mayObserve, {
     name: 'counter',
     init: () => initial,
     step(state, input, output) {
@@ -28,7 +29,22 @@ export function counter(initial = 0): Model<number, CounterInput, Answer> {
     },
     describeOperation: (input, output) => describeStep(input, output, 'refused'),
     describeState: String,
-  };
+  });
+}
+
+type CounterOperation = Operation<CounterInput, Answer>;
+
+function mayObserve(state: number, updates: readonly CounterOperation[], read: CounterOperation): boolean {
+  let least = state;
+  let greatest = state;
+  for (const { input, return: end } of updates) {
+    const amount = input.f === 'read' ? 0 : integerAmount(input);
+    if (end < read.call || amount < 0) least += amount;
+    if (end < read.call || amount > 0) greatest += amount;
+  }
+
+  const seen = read.input.f === 'read' ? read.output?.value : undefined;
+  return typeof seen !== 'number' || (least <= seen && seen <= greatest);
 }
 
 /** Integers only: a sum of fractions depends on the order of additions. */

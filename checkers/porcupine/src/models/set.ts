@@ -12,6 +12,7 @@ import {
   type Operation,
   type Partition,
 } from '../model.ts';
+import { withBounds } from './bounds.ts';
 import { elementOf } from './container.ts';
 import { partitionByKey, describeStep, keyOf, type Answer } from './observe.ts';
 import {
@@ -50,7 +51,7 @@ export function set({ reportsChange = [] }: SetOptions = {}): Model<SetState, Se
     return reportsChange.includes(input.f) || (!result && input.value !== false) ? result : undefined;
   };
 
-  return {
+  return withBounds<SetState, SetInput, Answer>(mayObserve, {
     name: 'set',
     init: () => null,
     step(state, input, output) {
@@ -95,7 +96,39 @@ export function set({ reportsChange = [] }: SetOptions = {}): Model<SetState, Se
       changeOf(input, output) === undefined ? getOperationEffect(input, output) : undefined,
     describeOperation: (input, output) => describeStep(input, output, 'no'),
     describeState: (state) => `{${[...entries(state)].map(([text]) => text).join(',')}}`,
+  });
+}
+
+type SetOperation = Operation<SetInput, Answer>;
+
+/** Each element must be as in `state` or as an update left it, unless an opposite update certainly came later. */
+function mayObserve(state: SetState, updates: readonly SetOperation[], observer: SetOperation): boolean {
+  const updatesOf = new Map<string, SetOperation[]>();
+  for (const update of updates) {
+    if (update.input.f !== 'add' && update.input.f !== 'remove') continue;
+    const text = describeValue(update.input.value);
+    if (!updatesOf.get(text)?.push(update)) updatesOf.set(text, [update]);
+  }
+
+  const mayBe = (text: string, isPresent: boolean): boolean => {
+    let lastOppositeCall = -Infinity;
+    let lastSupportingReturn = -Infinity;
+    for (const { input, call, return: end } of updatesOf.get(text) ?? []) {
+      if ((input.f === 'add') === isPresent) lastSupportingReturn = Math.max(lastSupportingReturn, end);
+      else if (end < observer.call) lastOppositeCall = Math.max(lastOppositeCall, call);
+    }
+    if (lastSupportingReturn > -Infinity) return lastSupportingReturn >= lastOppositeCall;
+    return lastOppositeCall === -Infinity && (get(state, text) === true) === isPresent;
   };
+
+  const { input, output } = observer;
+  if (output === undefined) return true;
+  if (input.f === 'contains') return mayBe(describeValue(input.value), membershipResult(output));
+
+  const seen = input.f === 'read' ? serializeDistinctElements(output.value ?? []) : undefined;
+  if (seen === undefined) return true;
+  const candidates = [...seen, ...updatesOf.keys(), ...Array.from(entries(state), ([text]) => text)];
+  return candidates.every((text) => mayBe(text, seen.has(text)));
 }
 
 function getOperationEffect(input: SetInput, output: Answer | undefined): Effect<SetState> | undefined {

@@ -2,7 +2,8 @@
  * The register of Jepsen's etcd test. Each update raises the version by one. Arguments and results are pairs
  * `[version, value]`, with the version that an update made or a read saw, or null if that is not known.
  */
-import { ILLEGAL, type Effect, type Model } from '../model.ts';
+import { ILLEGAL, type Effect, type Model, type Operation } from '../model.ts';
+import { withBounds } from './bounds.ts';
 import { describeStep, keyOf, partitionByKey, type Answer } from './observe.ts';
 import { describeValue, hashOfValue, isList, sameValue, type Value } from './value.ts';
 
@@ -25,7 +26,7 @@ export function versionedRegister(
   nullReads: 'null' | 'unknown' = 'null',
 ): Model<VersionedState, VersionedInput, Answer> {
   const isIgnored = (seen: Value): boolean => seen === null && nullReads === 'unknown';
-  return {
+  return withBounds(mayObserve, {
     name: 'versioned-register',
     init: () => ({ version: 0, value: initial }),
     step(state, input, output) {
@@ -74,7 +75,45 @@ export function versionedRegister(
       return version === null ? described : `${described}, version ${version}`;
     },
     describeState: ({ version, value }) => `${describeValue(value)} at version ${version}`,
-  };
+  });
+}
+
+type VersionedOperation = Operation<VersionedInput, Answer>;
+
+/** Versions never fall, each update raises them by one at most, and each has one value. */
+function mayObserve(
+  state: VersionedState,
+  updates: readonly VersionedOperation[],
+  observer: VersionedOperation,
+): boolean {
+  const seen = stateAfter(observer);
+  if (seen === undefined) return true;
+  const isRead = observer.input.f === 'read';
+  const found = isRead ? seen.version : seen.version - 1;
+  if (found < state.version || found > state.version + updates.length) return false;
+
+  // A read of null may say nothing about the value.
+  const contradicts = ({ version, value }: VersionedState): boolean =>
+    version === seen.version && (!isRead || (seen.value !== null && !sameValue(value, seen.value)));
+  return (
+    !contradicts(state) &&
+    updates.every((update) => {
+      const made = stateAfter(update);
+      return !made || !(contradicts(made) || (update.return < observer.call && made.version > found));
+    })
+  );
+}
+
+/** Returns the state that an operation saw or made, or undefined if its result has no version. */
+function stateAfter({ input, output }: VersionedOperation): VersionedState | undefined {
+  if (output === undefined || output.ok === false) return undefined;
+  if (input.f === 'read') {
+    const [version, value] = pairOf(output.value ?? [null, null]);
+    return version === null ? undefined : { version, value };
+  }
+
+  const { version, value } = parseUpdate(input, output);
+  return version === null ? undefined : { version, value };
 }
 
 /** `expected` is undefined for a write. */

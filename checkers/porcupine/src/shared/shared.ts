@@ -17,7 +17,9 @@ import { OutOfBudget, type Budget } from '../budget.ts';
 import { GeneralAlgorithm } from '../general/general.ts';
 import { JitAlgorithm } from '../jit/jit.ts';
 import type { Model, PartitionOperations } from '../model.ts';
+import { boundsOf } from '../models/bounds.ts';
 import type { AlgorithmName } from '../result.ts';
+import { BoundsSearch } from './bounds.ts';
 import { FewUnknownsSearch } from './few-unknowns.ts';
 import { isWorthPooling, PooledSearch } from './pooled.ts';
 import { WindowSearch } from './windows.ts';
@@ -81,8 +83,8 @@ export class SharedSearch<S, I, O> implements Algorithm {
 
       const { name, why } = entry.contestant;
       if (why !== undefined) this.decidedBy = { name, why };
-      this.#isInvalidUpToSuspects =
-        entry.search instanceof WindowSearch && result.kind === 'invalid' && result.suspects!.length > 0;
+      const isLocal = entry.search instanceof WindowSearch || entry.search instanceof BoundsSearch;
+      this.#isInvalidUpToSuspects = isLocal && result.kind === 'invalid' && result.suspects!.length > 0;
       return result;
     }
   }
@@ -108,6 +110,13 @@ export class SharedSearch<S, I, O> implements Algorithm {
     // With lookahead, `jit` is nearly always the best search.
     const weight = problem.hasOpaqueOperations ? 1 : 1 / 4;
     const contestants: readonly (Contestant | false)[] = [
+      boundsOf(model) !== undefined && {
+        name: 'jit',
+        why: 'a result is out of the bounds that earlier results set',
+        weight: 1,
+        create: () =>
+          new BoundsSearch(model, this.#givenOperations.operations, budget, () => this.#explainedCount()),
+      },
       problem.observedRanges.size > 0 && {
         name: 'jit',
         why: 'few operations of unknown outcome in a row explain the history',

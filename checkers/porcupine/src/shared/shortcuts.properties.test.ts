@@ -4,6 +4,7 @@
  * @module-tag drawn
  */
 import { expect, test } from 'vitest';
+import { Budget } from '../budget.ts';
 import { checkOperations } from '../check.ts';
 import type { Operation } from '../model.ts';
 import { models } from '../models/models.ts';
@@ -13,6 +14,7 @@ import { caseCount } from '../testing/draws.ts';
 import { modelOf, randomHistory } from '../testing/histories.ts';
 import { Random } from '../testing/random.ts';
 import { SHORTCUTS, withoutHints } from '../testing/shortcuts.ts';
+import { WindowSearch } from './windows.ts';
 
 const HISTORIES = caseCount(3000, 150);
 
@@ -22,6 +24,7 @@ test.each([
   ['pooled', 'with', SHORTCUTS.pooled, ['invalid']],
   ['pooled', 'without', SHORTCUTS.pooled, ['invalid']],
   ['windows', 'with', SHORTCUTS.windows, ['invalid']],
+  ['bounds', 'with', SHORTCUTS.bounds, ['invalid']],
 ] as const)(
   '%s %s hints agrees with brute force',
   { timeout: 600_000 },
@@ -81,3 +84,15 @@ test.each([
     }
   },
 );
+
+test('a window that starts at a wrong read blames that read, not the correct one after it', () => {
+  const history = [1, 2, 1, 4].flatMap((seen, i): Operation[] =>
+    [{ f: 'inc' }, { f: 'read' }].map((input, j) => {
+      const id = 2 * i + j;
+      return { id, process: 0, call: 2 * id, return: 2 * id + 1, input, output: j ? { value: seen } : {} };
+    }),
+  );
+  // The search starts at the last anchors, as if the others had got that far.
+  const result = new WindowSearch(modelOf('counter'), history, new Budget({}), () => 6).resume(100_000);
+  expect(result?.kind === 'invalid' && Math.max(...result.suspects!)).toBe(5);
+});

@@ -61,11 +61,7 @@ export class WindowCutter<S, I, O> {
    */
   cut({ operation: anchor, state }: Anchor<S, I, O>, end: number, hidesLateResults = false): Window<S, I, O> {
     const operations = this.#unknown.filter(({ call }) => call <= end);
-    for (let at = countBelow(this.#latestReturns, anchor.call); at < this.completed.length; at++) {
-      const operation = this.completed[at]!;
-      if (operation.call > end) break;
-      if (operation.return < anchor.call) continue;
-
+    for (const operation of this.#completedDuring(anchor.call, end)) {
       if (operation === anchor) operations.push({ ...anchor, input: RESET as I });
       else if (operation.return <= end)
         operations.push(operation.call > anchor.return ? operation : this.#overlapping(operation));
@@ -73,6 +69,33 @@ export class WindowCutter<S, I, O> {
       else operations.push({ ...operation, return: Infinity });
     }
     return { model: withReset(this.#model, state), operations };
+  }
+
+  /**
+   * Returns the updates that may take effect after `anchor` and before `observer`. Those that overlap the anchor, or return
+   * after the observer, have an unknown outcome.
+   */
+  updatesBetween({ operation: anchor }: Anchor<S, I, O>, observer: Operation<I, O>): Operation<I, O>[] {
+    const updates = this.#unknown.filter(({ call }) => call <= observer.return);
+    for (const operation of this.#completedDuring(anchor.call, observer.return)) {
+      const [optional] = makeOutcomeUnknown(this.#model, operation);
+      if (optional === undefined || operation.id === anchor.id || operation.id === observer.id) continue;
+      updates.push(
+        operation.call > anchor.return && operation.return <= observer.return ? operation : optional,
+      );
+    }
+    return updates;
+  }
+
+  /** Returns the completed operations that were running at some time from `start` to `end`. */
+  #completedDuring(start: number, end: number): readonly Operation<I, O>[] {
+    const found: Operation<I, O>[] = [];
+    for (let at = countBelow(this.#latestReturns, start); at < this.completed.length; at++) {
+      const operation = this.completed[at]!;
+      if (operation.call > end) break;
+      if (operation.return >= start) found.push(operation);
+    }
+    return found;
   }
 
   #overlapping(operation: Operation<I, O>): Operation<I, O> {

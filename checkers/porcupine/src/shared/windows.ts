@@ -114,8 +114,22 @@ export class WindowSearch<S, I, O> implements ResumableAlgorithm {
   }
 
   /** For an invalid window, the suspects end with its first completion that cannot be explained, if that is found. */
-  *#examine(anchor: Anchor<S, I, O>, end: number, work: number): Steps<AlgorithmResult | undefined> {
+  *#examine(
+    anchor: Anchor<S, I, O>,
+    end: number,
+    work: number,
+  ): Steps<Extract<AlgorithmResult, { kind: 'invalid' }> | undefined> {
     if (!(yield* this.#isInvalid(this.#cutter.cut(anchor, end), work))) return undefined;
+
+    // If the anchor's own result is wrong, the correct operations after it look wrong. A window that ends with it tells.
+    const { anchors } = this.#cutter;
+    const position = anchors.indexOf(anchor);
+    for (let back = 1; back <= Math.min(position, FIRST_LENGTH); back++) {
+      const earlier = anchors[position - back]!;
+      if (earlier.operation.return >= anchor.operation.return) continue;
+      const found = yield* this.#examine(earlier, anchor.operation.return, work);
+      if (found?.suspects?.length) return found;
+    }
 
     let suspects: readonly number[] = [];
     let low = countBelow(this.#returns, anchor.operation.return);

@@ -6,6 +6,8 @@ import { JitAlgorithm } from '../jit/jit.ts';
 import { Search } from '../jit/search.ts';
 import { findUnsuppliedState } from '../jit/supply.ts';
 import type { Model, Operation, Verdict } from '../model.ts';
+import { boundsOf } from '../models/bounds.ts';
+import { BoundsSearch } from '../shared/bounds.ts';
 import { FewUnknownsSearch } from '../shared/few-unknowns.ts';
 import { isWorthPooling, PooledSearch } from '../shared/pooled.ts';
 import { WindowCutter } from '../shared/window.ts';
@@ -28,6 +30,12 @@ export const SHORTCUTS = {
     const problem = compile(model, operations, budget);
     return isWorthPooling(problem)
       ? verdictOf(new PooledSearch(problem, budget), model, operations)
+      : 'inapplicable';
+  },
+
+  bounds(model, operations) {
+    return boundsOf(model)
+      ? verdictOf(new BoundsSearch(model, operations, new Budget({})), model, operations)
       : 'inapplicable';
   },
 
