@@ -28,10 +28,11 @@ function citedBy(check: CheckResult): readonly (number | null | undefined)[] {
       return proof === undefined ? [] : operationsOfElementProof(proof);
     }
     case 'counterexample':
-    case 'wrong token':
-      return invocationsOf(
-        (check.details as LinearizableDetails | null)?.keys?.[0]?.counterexample?.operations,
-      );
+    case 'wrong token': {
+      const { operations, related = [] } =
+        (check.details as LinearizableDetails | null)?.keys?.[0]?.counterexample ?? {};
+      return [...invocationsOf(operations), ...related];
+    }
     case 'conflict':
       return invocationsOf(detailsOf([check], 'sequential')?.conflict);
     case 'sessions':

@@ -55,6 +55,11 @@ export type CounterexampleDetails = {
   readonly operations: readonly OperationDetails[];
   /** Invocation index of the operation that cannot be linearized. */
   readonly blocked: number;
+  /**
+   * Invocation indices of the further operations of the proof (`related.ts`). Absent in verdicts of older versions, for a
+   * user's model, and after a check in segments.
+   */
+  readonly related?: readonly number[];
   /** The possible states when the blocked operation completes. Operations are given by invocation index. */
   readonly configurations: readonly FinalConfiguration[];
   /** What the operations in flight would do in those states. */
@@ -212,8 +217,14 @@ export function resultSummary({ keys, operations, segmented }: LinearizableDetai
       return `not linearizable${keySuffix}: no valid order allows ${last?.description ?? 'an answer'} (op ${counterexample.blocked})${moreSuffix}`;
     }
     case 'unknown': {
-      const { message, explained, completions } = reason!;
-      return `no verdict${keySuffix}: ${message.split('\n')[0]}; ${explained} of ${completions} completions explained`;
+      const { kind, message, explained, completions } = reason!;
+      return `no verdict${keySuffix}: ${message.split('\n')[0]}; ${explained} of ${completions} completions explained${nextStepAfter(kind)}`;
     }
   }
+}
+
+/** The work of a search grows exponentially with the operations that overlap, so an easier history often helps more than a higher limit. */
+function nextStepAfter(kind: UnknownReason['kind']): string {
+  if (kind !== 'timeout' && kind !== 'memory') return '';
+  return `; allow more with faultline check --${kind}, or record fewer clients and timeouts per key`;
 }

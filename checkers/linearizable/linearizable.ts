@@ -4,16 +4,19 @@
  *
  * `details`: `LinearizableDetails`.
  */
-import type { Model } from 'porcupine-ts';
+import type { CheckedPartition, Model } from 'porcupine-ts';
 import type { Op } from '../../history/op.ts';
 import { withCaveats } from '../caveats.ts';
 import { DEFECT, TOO_FEW_OPERATIONS } from '../conclusion.ts';
 import { MalformedHistoryError } from '../pairing.ts';
 import type { Checker, CheckResult } from '../types.ts';
-import { keyDetails, buildCheckResult, createUnknownResult } from './details.ts';
+import { isUserModel } from '../user-model/user-model.ts';
+import { keyDetails, buildCheckResult, createUnknownResult, type KeyDetails } from './details.ts';
 import { checkByElement } from './elements.ts';
 import { OperationPairing } from './operations.ts';
 import { checkInParallel, type ParallelOptions } from './parallel.ts';
+import type { RecordedOperations } from './recorded-operations.ts';
+import { relatedOperations } from './related.ts';
 import { describeWhatStillHolds } from './still-holds.ts';
 
 export type { CounterexampleDetails, KeyDetails, LinearizableDetails, OperationDetails } from './details.ts';
@@ -63,10 +66,24 @@ export class LinearizabilityChecker implements Checker {
         : undefined;
     const result = buildCheckResult(this.#model, {
       operations: operations.length,
-      keys: checked.partitions.map((partition) => keyDetails(partition, operations, this.#model)),
+      keys: checked.partitions.map((partition, i) => this.#keyDetails(partition, i, operations)),
       ...(stillHolds !== undefined && { stillHolds }),
       elapsed: checked.elapsed,
     });
     return withCaveats(result, this.#pairing.caveats);
+  }
+
+  #keyDetails(partition: CheckedPartition, position: number, operations: RecordedOperations): KeyDetails {
+    const details = keyDetails(partition, operations, this.#model);
+    const { key, counterexample, longest } = details;
+    if (counterexample === undefined || isUserModel(this.#model)) return details;
+
+    const related = relatedOperations(
+      this.#model,
+      operations.recording.partitions[position]!.operations,
+      this.#pairing.failedUpdates.get(key) ?? [],
+      { blocked: counterexample.blocked, longest },
+    ).filter((index) => !counterexample.operations.some(({ invoke }) => invoke === index));
+    return { ...details, counterexample: { ...counterexample, related } };
   }
 }

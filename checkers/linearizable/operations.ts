@@ -25,6 +25,7 @@ import {
   type InputReader,
   type Output,
 } from './recorded-operations.ts';
+import type { FailedUpdate } from './related.ts';
 import { isUserModel, watchProcess, type UserModel } from '../user-model/user-model.ts';
 
 /** Whether a read of nil observed null, or carries no information as in Knossos. */
@@ -148,6 +149,8 @@ function isSamePair(a: readonly Json[], b: Json | undefined): boolean {
 
 /** Takes the ops of a history one by one, in order. */
 export class OperationPairing {
+  /** By key. They are no operations of the model, but a proof may cite them. */
+  readonly failedUpdates = new Map<string, FailedUpdate[]>();
   readonly #reader: OperationReader;
   readonly #pairing = new Pairing();
   readonly #operations: RecordedOperations;
@@ -169,6 +172,7 @@ export class OperationPairing {
     const outcome = this.#reader.outcomeOf(invocation, completion);
     if (outcome.kind === 'known') this.#operations.add(invocation, completion, outcome.output);
     else if (outcome.kind === 'unknown') this.#addUnknown(invocation, completion);
+    else if (completion.type === 'fail') this.#addFailed(invocation);
   }
 
   get caveats(): readonly OwnCaveat[] {
@@ -179,6 +183,12 @@ export class OperationPairing {
   finish(): RecordedOperations {
     for (const invocation of this.#pairing.pendingInvocations()) this.#addUnknown(invocation, undefined);
     return this.#operations;
+  }
+
+  #addFailed({ index, f, key = '', value }: Op): void {
+    if (value === undefined) return;
+    const update = { index, f, value };
+    if (!this.failedUpdates.get(key)?.push(update)) this.failedUpdates.set(key, [update]);
   }
 
   #addUnknown(invocation: Op, completion: Op | undefined): void {

@@ -19,7 +19,8 @@ import { isUserModel, wrapUserModel } from '../../checkers/user-model/user-model
 import { isClientOp, type Op } from '../../history/op.ts';
 import { HistoryFormatError } from '../../history/reader.ts';
 import { workloads } from '../../workloads/index.ts';
-import { Explainer, type Explanation } from '../judge/explain/index.ts';
+import type { Explanation } from '../judge/explain/index.ts';
+import { Explainer } from '../judge/explain/linearizable.ts';
 import { historyJudgeOptions } from '../judge/history-options.ts';
 import { prepareHistory, type CheckRequest } from '../judge/prepare.ts';
 import { RunningCheck } from '../judge/judge.ts';

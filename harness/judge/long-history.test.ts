@@ -8,7 +8,8 @@ import { injectStaleRead } from '../../bench/check/stale-read.ts';
 import { writeHistory } from '../../bench/check/write-history.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { Excerpt } from './explain/excerpt.ts';
-import { Explainer, explainFile } from './explain/index.ts';
+import { explainFile } from './explain/index.ts';
+import { Explainer } from './explain/linearizable.ts';
 import { RunningCheck, judge, type JudgeOptions } from './judge.ts';
 import { LongHistory } from './long-history.ts';
 

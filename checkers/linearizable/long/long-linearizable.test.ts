@@ -68,9 +68,9 @@ test('a stale read near the end of a long history gets the same counterexample w
   const { summary, keys, rereadCount } = await checkInSegments(history, 500);
   expect(unsegmentedResult.verdict).toBe('invalid');
   expect([summary, rereadCount]).toEqual([unsegmentedResult.summary, 1]);
-  expect(keys[0]!.counterexample).toEqual(
-    (unsegmentedResult.details as unknown as LinearizableDetails).keys[0]!.counterexample,
-  );
+  const { related: _, ...counterexample } = (unsegmentedResult.details as unknown as LinearizableDetails)
+    .keys[0]!.counterexample!;
+  expect(keys[0]!.counterexample).toEqual(counterexample);
 });
 
 test('checking a long history in segments shows a stale read with the write of its value, even from the first segment', async () => {

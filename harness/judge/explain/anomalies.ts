@@ -14,7 +14,7 @@ import { resultSummary } from '../../../checkers/linearizable/details.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
 import type { JudgeOptions } from '../judge.ts';
-import { Explainer, objectKeyOf } from './index.ts';
+import { Explainer, objectKeyOf } from './linearizable.ts';
 import { findImpossibleReads, READ_FUNCTIONS } from './impossible-reads.ts';
 
 /** Passes every op of the history to `onOp`, in order. */

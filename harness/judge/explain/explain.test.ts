@@ -2,7 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { workloads } from '../../../workloads/index.ts';
 import type { Json, Op } from '../../../history/op.ts';
 import { RunningCheck } from '../judge.ts';
-import { Explainer, type Explanation } from './index.ts';
+import type { Explanation } from './index.ts';
+import { Explainer } from './linearizable.ts';
 
 /**
  * Parses a history with one op per line, 10 ms apart. `0 put k1 a` is an invocation by process 0 and `0 ok` its

@@ -3,7 +3,7 @@ import { isList } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
 import type { ViolationInput } from './object-context.ts';
 import type { ObservedOperation } from './operation.ts';
-import { explainCounter } from './objects/counters.ts';
+import { explainCounter, explainMissedChanges } from './objects/counters.ts';
 import { explainEtcd, etcdResult } from './objects/etcd.ts';
 import { explainDuplicateId } from './objects/ids.ts';
 import { explainFencedMutex, explainMutex, explainOwnedMutex, explainSemaphore } from './objects/locks.ts';
@@ -107,6 +107,7 @@ const logFamily: ModelFamily = {
 const counterFamily: ModelFamily = {
   describeResult: ({ process, result }, at) => `process ${process} read ${displayValue(result)}${at}`,
   findExplanation: explainCounter,
+  findFurtherExplanation: explainMissedChanges,
 };
 
 const idFamily: ModelFamily = {

@@ -23,6 +23,8 @@ export interface ObservedOperation {
   readonly completed: number | undefined;
   /** True if the counterexample's table lists the operation. */
   readonly isInProof?: boolean;
+  /** True if the proof cites the operation outside that table. */
+  readonly isRelated?: boolean;
 }
 
 export function observedOperationOf({ invocation, completion }: KeyOperation): ObservedOperation {
@@ -84,7 +86,8 @@ export function isInProgress(
 /** Returns the operation that ended last. Prefers those in the counterexample, so that sentences and table agree. */
 export function lastCompleted<T extends ObservedOperation>(operations: readonly T[]): T | undefined {
   const listed = operations.filter(({ isInProof }) => isInProof);
-  return (listed.length > 0 ? listed : operations).reduce<T | undefined>(
+  const related = operations.filter(({ isRelated }) => isRelated);
+  return ([listed, related].find((some) => some.length > 0) ?? operations).reduce<T | undefined>(
     (last, operation) => (last === undefined || operation.end > last.end ? operation : last),
     undefined,
   );

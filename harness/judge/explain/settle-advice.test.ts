@@ -18,15 +18,24 @@ async function endingOf({
   idle = 30_000,
   isInProgress = false,
   isKilledInCall = false,
+  lastRead = '[]',
+  adds = ['0 add 7', '0 ok'],
 }): Promise<string> {
-  const reads = ['0 read', wasRead ? '0 ok [7]' : '0 ok []', '0 read', '0 ok []'];
-  const ops = historyOf(['0 add 7', '0 ok', ...reads]).map((op) => ({
+  const reads = ['0 read', wasRead ? '0 ok [7]' : '0 ok []', '0 read', `0 ok ${lastRead}`];
+  const ops = historyOf([...adds, ...reads]).map((op) => ({
     ...op,
     index: op.index + 2,
     time: op.time + 1e7,
   }));
   const value = { total: 30_000, idle, isVirtual: true };
-  const waited: Op = { index: 8, time: 7e7, process: 'runner', type: 'info', f: 'waited', value };
+  const waited: Op = {
+    index: ops.length + 2,
+    time: ops.at(-1)!.time + 1e7,
+    process: 'runner',
+    type: 'info',
+    f: 'waited',
+    value,
+  };
   const fault = { time: powerLossMs * 1e6, process: 'nemesis-0', f: 'power-loss.start' };
   const start = [
     { ...fault, index: 0, type: 'invoke' },
@@ -49,10 +58,23 @@ async function endingOf({
     ? [{ time: loss.time, sentence: 'n1 was last killed in a call.' }]
     : [];
   const { sentences } = (await explainFile(file, [await checker.finish(), nodes], {}, { interruptions }))!;
-  return sentences.flatMap((sentence) => /power loss|settle|last killed/.exec(sentence) ?? []).join(', ');
+  return sentences
+    .flatMap((sentence) => /power loss|settle|last killed|overwrites/.exec(sentence) ?? [])
+    .join(', ');
 }
 
+const OVERLAPPING = { adds: ['0 add 7', '1 add 8', '0 ok', '1 ok'], lastRead: '[8]' };
+
 test.each([
+  ['is replaced if an add that was kept overlapped the lost one', OVERLAPPING, 'overwrites'],
+  ['is given if both were lost', { ...OVERLAPPING, lastRead: '[]' }, 'settle'],
+  [
+    'is given if they did not overlap',
+    { adds: ['0 add 7', '0 ok', '1 add 8', '1 ok'], lastRead: '[8]' },
+    'settle',
+  ],
+  ['is given despite an overlap if a fault was injected', { ...OVERLAPPING, isInProgress: true }, 'settle'],
+  ['is given despite an overlap if the system was catching up', { ...OVERLAPPING, idle: 0 }, 'settle'],
   ['is given if nothing else explains the loss', {}, 'settle'],
   [
     'is omitted if a power loss undid data',

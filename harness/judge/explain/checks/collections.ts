@@ -8,7 +8,7 @@ import { isList } from '../../../../history/json.ts';
 import type { Json } from '../../../../history/op.ts';
 import { mayTakeEffect, type ObservedOperation } from '../operation.ts';
 import { formatInvocationTime, describeFailedWithEffect, typeHint, describeOperation } from '../phrases.ts';
-import { differsOnlyInType, displayValue } from '../value.ts';
+import { differsOnlyInType, displayValue, isSameValue } from '../value.ts';
 import { acknowledgementSentence, describeResponse, lossSentence } from './loss.ts';
 import { capitalize, finderOf, type CheckExplanation, type ViolationExplainer } from './topic.ts';
 
@@ -26,9 +26,17 @@ export function elementsExplainer(check: CheckResult): ViolationExplainer {
   /** Signs of a mistake in the client: a written value that differs only in type, and reads that are all empty. */
   let twin: Json | undefined;
   let emptyReads = 0;
+  /** The acknowledged adds that overlap the first lost one. */
+  const rivals: ObservedOperation[] = [];
+  const firstLost = 'acknowledged' in proof ? proof.writes[0]?.first : undefined;
+  let firstLostEnd = Infinity;
   return {
-    notice({ key: own = '', f, value, outcome, result }) {
+    notice(operation) {
+      const { key: own = '', op, end, f, value, outcome, result } = operation;
       if (own !== key) return;
+      if (op === firstLost) firstLostEnd = end;
+      else if (f === 'add' && outcome === 'ok' && end > (firstLost ?? Infinity) && op < firstLostEnd)
+        rivals.push(operation);
       if (f === write && differsOnlyInType(value, proof.element)) twin ??= value;
       if (f === 'read' && outcome === 'ok')
         emptyReads += isList(result) && result.length === 0 ? 1 : -Infinity;
@@ -37,7 +45,10 @@ export function elementsExplainer(check: CheckResult): ViolationExplainer {
       const find = finderOf(operations);
       switch (proof.class) {
         case 'lost':
-          return explainLoss(proof, find, key, emptyReads);
+          return {
+            ...explainLoss(proof, find, key, emptyReads),
+            wasContended: hasAny(find(proof.read), rivals),
+          };
         case 'stale':
           return explainStaleRead(proof, find);
         case 'duplicated':
@@ -47,6 +58,11 @@ export function elementsExplainer(check: CheckResult): ViolationExplainer {
       }
     },
   };
+}
+
+/** Returns whether `read` has the element of one of the adds. */
+function hasAny({ result }: ObservedOperation, adds: readonly ObservedOperation[]): boolean {
+  return isList(result) && adds.some(({ value }) => result.some((element) => isSameValue(element, value)));
 }
 
 function explainLoss(proof: LossProof, find: Find, key: string, emptyReads: number): CheckExplanation {

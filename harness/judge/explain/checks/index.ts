@@ -23,7 +23,7 @@ import { echoExplainer, ticksCheckExplainer, uniqueIdsExplainer } from './respon
 import { stallExplainer, unservingExplainer } from './stalls.ts';
 import type { CheckExplanation, ViolationExplainer } from './topic.ts';
 import { settledStateExplainer, unappliedWriteExplainer } from './settling.ts';
-import type { Waited } from '../../../../checkers/run/waited.ts';
+import { isStillProgressing, type Waited } from '../../../../checkers/run/waited.ts';
 import { sessionExplainer } from './sessions.ts';
 
 type ExplainerFactory = (check: CheckResult) => ViolationExplainer;
@@ -51,6 +51,9 @@ const EXPLAINER_BY_PROOF: { readonly [Form in ProofForm]?: ExplainerFactory | re
 
 /** A read can show these long after the fault, and on any node. */
 const LASTING_PATTERNS = ['impossible count', 'duplicate element'];
+
+const LOST_UPDATE_HINT =
+  'No fault was injected, and the first lost add overlapped one whose element was kept. If each reads the set and writes it back, one overwrites the other.';
 
 /** Takes all ops of the history in order. */
 export class CheckExplainer {
@@ -102,15 +105,26 @@ export class CheckExplainer {
     )!;
     this.period = account.period ?? periodOf(account.citedOperations);
     if (account.isLoss === true) this.period = { ...this.period, earliestStop: this.#earliestStop() };
-    if (account.isLoss === true && account.wasPresent !== true) this.waitedForLoss = this.#waited;
+
+    const isOverwritten = account.wasContended === true && this.#waitedInCalm();
+    if (account.isLoss === true && account.wasPresent !== true && !isOverwritten)
+      this.waitedForLoss = this.#waited;
     return {
       pattern: account.pattern,
       sentences: [
         ...account.sentences,
+        ...(isOverwritten ? [LOST_UPDATE_HINT] : []),
         ...details,
         ...this.#faultSentences(account, findInterrupting?.(this.period)),
       ],
     };
+  }
+
+  /** Whether the run waited without progress, although no fault can have left work to be delivered again. */
+  #waitedInCalm(): boolean {
+    return (
+      this.#waited !== undefined && !isStillProgressing(this.#waited) && !this.#faults.faults.some(wasActive)
+    );
   }
 
   /** A stop takes effect some time after its request, so one that is still in progress can undo a write that began later. */

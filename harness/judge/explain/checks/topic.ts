@@ -12,6 +12,8 @@ export interface CheckExplanation extends ViolationText {
   readonly isLoss?: boolean;
   /** True if the node that lacks a lost element has returned it earlier, so that it cannot just be late. */
   readonly wasPresent?: boolean;
+  /** True if a lost add overlapped one whose element was kept, which may have overwritten it. */
+  readonly wasContended?: boolean;
   /** Replaces the op indexes and nodes of `citedOperations`, for an account that cites no client operations. */
   readonly span?: ProofSpan;
   /** Replaces the times of `citedOperations`. Later power losses cannot be a cause, and are not reported. */

@@ -6,7 +6,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { register } from 'porcupine-ts';
+import { models, register } from 'porcupine-ts';
 import { afterAll, expect, test } from 'vitest';
 import {
   checkersByName,
@@ -16,6 +16,7 @@ import {
 } from '../../../../checkers/catalogue.ts';
 import { detailsOf, worstObjectOf } from '../../../../checkers/details.ts';
 import { GUARD_KINDS } from '../../../../checkers/leases/guard.ts';
+import { createModelByName } from '../../../../checkers/linearizable/models.ts';
 import { operationsOfProof } from '../../../../checkers/proofs.ts';
 import { DELIVERY_GUARANTEES } from '../../../../checkers/streams/stream.ts';
 import { REQUESTABLE_LEVELS } from '../../../../checkers/transactions/levels.ts';
@@ -26,6 +27,7 @@ import { caseCount } from '../../../../testing/same-draws.ts';
 import { narrowToKind } from '../../findings/narrow.ts';
 import { explainFile } from '../index.ts';
 import { extractTransactionProofs } from '../proofs.ts';
+import { randomOps } from '../testing/broken.ts';
 import { historyOf } from '../testing/explained.ts';
 import { withFaults } from '../testing/faults.ts';
 import { recordsOf } from '../testing/records.ts';
@@ -197,13 +199,40 @@ test.for(Object.keys(SUBJECTS) as CheckerName[])(
   },
 );
 
-test('every check whose proof has client operations is among those, except linearizable', () => {
+test.for(Object.keys(models))(
+  'explanations of linearizable cite only the proof, for the model %s',
+  async (name) => {
+    let named = 0;
+    let unexplained = 0;
+    for (let seed = 1; seed <= caseCount(300, 25); seed++) {
+      const ops = withFaults(randomOps(name, seed), seed);
+      const nullReads = seed % 5 === 0 && name.endsWith('register') ? 'unknown' : 'null';
+      const options = { model: createModelByName(name, { nullReads }), modelOptions: { nullReads } };
+      const check = await judge('linearizable', ops, options);
+      if (check.verdict !== 'invalid') continue;
+
+      const text = await explain(check, ops);
+      const [blocked] = indicesIn(check.summary);
+      expect(operationsOfProof(check), `seed ${seed}\n${text}`).toEqual(
+        expect.arrayContaining(indicesIn(text)),
+      );
+      expect(indicesIn(text)[0]).toBe(blocked);
+
+      if (text.startsWith('no order explains it')) continue;
+      named++;
+      if (text.includes('No order of the operations')) unexplained++;
+    }
+    // Sentences about other operations are omitted, so a proof that is too small shows here.
+    expect(named).toBeGreaterThan(0);
+    expect(unexplained).toBeLessThanOrEqual(1 + named / 10);
+  },
+);
+
+test('every check whose proof has client operations is among those', () => {
+  // The explanation of `races` is a table of its proof's trials, and reads no operations.
   const WITHOUT_OPERATIONS = ['trials', 'statuses', 'rows', 'differences', 'log lines'];
-  // A minimal counterexample omits operations that its explanation needs, such as the failed write of a dirty read.
-  const checks = checksWith(
-    ({ proof }) => proof && proof !== 'counterexample' && !WITHOUT_OPERATIONS.includes(proof),
-  );
-  expect(Object.keys(SUBJECTS)).toEqual(expect.arrayContaining([...checks]));
+  const checks = checksWith(({ proof }) => proof && !WITHOUT_OPERATIONS.includes(proof));
+  expect([...Object.keys(SUBJECTS), 'linearizable']).toEqual(expect.arrayContaining([...checks]));
 });
 
 test.for([

@@ -1,7 +1,7 @@
 /** Explains why a counter cannot have had the value that was read. */
 import type { Json } from '../../../../history/op.ts';
 import type { ViolationInput } from '../object-context.ts';
-import { isBefore, mayTakeEffect, type ObservedOperation } from '../operation.ts';
+import { isBefore, lastCompleted, mayTakeEffect, type ObservedOperation } from '../operation.ts';
 import { describeProcess, type ViolationText } from '../phrases.ts';
 import { describeType } from '../value.ts';
 
@@ -38,6 +38,34 @@ export function explainCounter({
   if (read < low || read > high)
     return explainOutOfBounds(read, [low, high], completedChanges, open, initial, context.isFaultlineRun);
   return explainCounterJump(read, failingOperation, operations, changes);
+}
+
+/** Detects a read that lacks changes which were acknowledged after an earlier read. */
+export function explainMissedChanges({
+  failingOperation,
+  operations,
+}: ViolationInput): ViolationText | undefined {
+  const { f, result: read } = failingOperation;
+  const earlier = lastCompleted(
+    operations.filter((one) => one.f === 'read' && one.outcome === 'ok' && isBefore(one, failingOperation)),
+  );
+  if (f !== 'read' || typeof read !== 'number' || typeof earlier?.result !== 'number') return undefined;
+
+  const changes = operations.filter(
+    (one) => mayTakeEffect(one) && one.end > earlier.op && one.op < failingOperation.end,
+  );
+  const isCertain = (one: ObservedOperation): boolean =>
+    isBefore(earlier, one) && isBefore(one, failingOperation);
+  const low = earlier.result + sum(changes.filter((one) => isCertain(one) || isDecrement(one)));
+  const high = earlier.result + sum(changes.filter((one) => isCertain(one) || !isDecrement(one)));
+  if (read >= low && read <= high) return undefined;
+
+  return {
+    pattern: read < low ? 'count too low' : 'count too high',
+    sentences: [
+      `${earlier.result} had been read by ${describeProcess(earlier)}. The changes between the two reads total ${sum(changes.filter(isCertain))}, so the counter could only have been ${low === high ? low : `between ${low} and ${high}`}.`,
+    ],
+  };
 }
 
 /** Detects an update that returned a value that the counter cannot have had, either before or after the update. */

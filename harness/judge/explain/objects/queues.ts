@@ -119,10 +119,11 @@ function certainlyPresentValues(
   return [...byValue.values()].filter((one) => one.puts.length > one.taken);
 }
 
-/** Prefers a value that was never removed, because the operation that added the value is then a complete proof. */
+/** Prefers a value that was never removed, because the operation that added it then says everything, and one of the proof. */
 function clearestExample(inside: readonly RemainingValue[]): readonly RemainingValue[] {
   const untaken = inside.filter(({ taken }) => taken === 0);
-  return untaken.length > 0 ? untaken : inside;
+  const proven = untaken.filter(({ puts }) => puts[0]!.isInProof);
+  return [proven, untaken].find((some) => some.length > 0) ?? inside;
 }
 
 function explainFalselyEmpty(moves: QueueOperations): ViolationText | undefined {

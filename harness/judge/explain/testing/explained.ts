@@ -3,7 +3,8 @@ import type { ModelOptions } from 'porcupine-ts';
 import { LinearizabilityChecker } from '../../../../checkers/linearizable/linearizable.ts';
 import { createModelByName } from '../../../../checkers/linearizable/models.ts';
 import type { Json, Op, OpType } from '../../../../history/op.ts';
-import { Explainer, type Explanation } from '../index.ts';
+import type { Explanation } from '../index.ts';
+import { Explainer } from '../linearizable.ts';
 
 /**
  * Parses one op per line, 10 ms apart. `0 enqueue 7` is an invocation by process 0, and `0 ok`, `0 fail timeout` or `0

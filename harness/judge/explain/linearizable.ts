@@ -1,0 +1,145 @@
+/**
+ * Puts a counterexample of linearizability into words. The sentences cite only operations of the proof, but a claim such as
+ * "no operation wrote it" is checked against all operations on the violated object.
+ */
+import { violationDetailsOf } from '../../../checkers/details.ts';
+import type { KeyDetails, LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
+import { firstStopBetween } from '../../../checkers/run/fault-sentences.ts';
+import type { CheckResult } from '../../../checkers/types.ts';
+import { tryParseJson } from '../../../history/json.ts';
+import type { Json, Op } from '../../../history/op.ts';
+import { familyOf, formatNodeAndTime } from './families.ts';
+import { observedOperationOf, type ObservedOperation } from './operation.ts';
+import type { ViolationText } from './phrases.ts';
+import { periodOf, type ProofPeriod } from './power-losses.ts';
+import { faultContextOf } from './surroundings.ts';
+import { displayValue } from './value.ts';
+import { ViolationContext } from './violation-context.ts';
+
+export interface LeaderOptions {
+  /** The `NodeStatus.role` of a leader. */
+  readonly leaderRole?: string;
+}
+
+const GENERAL_EXPLANATION: ViolationText = {
+  pattern: 'no order explains it',
+  sentences: ['No order of the operations that respects real time produces this result.'],
+};
+
+/** The model whose registers form one object, regardless of an op's key. */
+const KEYLESS_MODEL = 'multi-register';
+
+/** Explains a linearizability violation in a second pass over the history. */
+export class Explainer {
+  /** After `finish`: the pattern that earlier releases gave to this violation, if it was another. */
+  formerPattern: string | undefined;
+  readonly #violationContext: ViolationContext;
+  readonly #details: LinearizableDetails;
+  readonly #key: KeyDetails;
+  readonly #options: LeaderOptions;
+
+  private constructor(details: LinearizableDetails, key: KeyDetails, options: LeaderOptions) {
+    this.#details = details;
+    this.#key = key;
+    this.#violationContext = new ViolationContext(objectKeyOf(key, details));
+    this.#options = options;
+  }
+
+  /** Returns undefined if there is no linearizability counterexample. */
+  static forChecks(checks: readonly CheckResult[], options: LeaderOptions = {}): Explainer | undefined {
+    return Explainer.forFirstKey(violationDetailsOf(checks, 'linearizable'), options);
+  }
+
+  /** Returns the explainer of the first key in `details`, if that key has a counterexample. */
+  static forFirstKey(
+    details: LinearizableDetails | undefined,
+    options: LeaderOptions = {},
+  ): Explainer | undefined {
+    const key = details?.keys?.[0];
+    return key?.counterexample == null ? undefined : new Explainer(details!, key, options);
+  }
+
+  get period(): ProofPeriod {
+    return periodOf(this.#key.counterexample!.operations);
+  }
+
+  push(op: Op): void {
+    this.#violationContext.push(op);
+  }
+
+  finish(): ViolationText {
+    const { blocked, operations, related } = this.#key.counterexample!;
+    const scene = this.#violationContext;
+    const proof = new Set(operations.map(({ invoke }) => invoke));
+    const acts = scene.operations.map(observedOperationOf).map((operation) => ({
+      ...operation,
+      isInProof: proof.has(operation.op),
+      isRelated: related?.includes(operation.op) === true,
+    }));
+    const failingOperation = acts.find(({ op }) => op === blocked)!;
+    const family = familyOf(this.#details.model);
+    const at = formatNodeAndTime(failingOperation);
+    const { description } = operations.find(({ invoke }) => invoke === blocked)!;
+    const resultText =
+      family?.describeResult(failingOperation, at) ??
+      `process ${failingOperation.process} got the result ${description}${at}`;
+    const objectContext = {
+      initialValue: parseInitialState(this.#details.initial),
+      isFaultlineRun: scene.isFaultlineRun,
+      finalReads: scene.finalReads,
+      crashBetween: (write: ObservedOperation, read: ObservedOperation) =>
+        firstStopBetween(scene.faults, write.node, write.end, read.end)?.index,
+      otherKeyWithValue: (value: Json) => scene.otherKeyWithValue(value),
+    };
+    const subject = { failingOperation, operations: acts, context: objectContext };
+    const first = family?.findExplanation(subject);
+    const further = first === undefined ? family?.findFurtherExplanation?.(subject) : undefined;
+    const { pattern, sentences } = first ?? further ?? GENERAL_EXPLANATION;
+    this.formerPattern = further && GENERAL_EXPLANATION.pattern;
+    const key = objectKeyOf(this.#key, this.#details) ?? '';
+    const keyPrefix = key === '' ? '' : `key ${displayValue(key)}: `;
+    const faultContext = faultContextOf(this.#key.counterexample!, scene, this.#options.leaderRole);
+    return {
+      pattern: faultContext.isSplitBrain ? `split brain: ${pattern}` : pattern,
+      sentences: [
+        `${keyPrefix}${resultText} (op ${failingOperation.op}).`,
+        ...(related ? withinProof(sentences, new Set([...proof, ...related])) : sentences),
+        ...faultContext.sentences,
+      ],
+    };
+  }
+}
+
+/**
+ * Omits the sentences that cite an operation outside the proof: they are true, but give another reason than the verdict's.
+ * Later sentences elaborate on the first citation, so they go with it.
+ */
+function withinProof(sentences: readonly string[], proof: ReadonlySet<number>): readonly string[] {
+  const citedBy = (sentence: string): number[] =>
+    Array.from(sentence.matchAll(/\(op (\d+)\)/g), ([, op]) => Number(op));
+  const isWithin = (sentence: string): boolean => citedBy(sentence).every((op) => proof.has(op));
+
+  const first = sentences.findIndex((sentence) => citedBy(sentence).length > 0);
+  if (first < 0 || isWithin(sentences[first]!)) return sentences.filter(isWithin);
+  return [...sentences.slice(0, first), ...GENERAL_EXPLANATION.sentences];
+}
+
+/**
+ * Returns the key as operations name it, or undefined if all keys form one object. The checker may treat elements or ids
+ * under one key as separate objects.
+ */
+export function objectKeyOf(
+  { key, counterexample }: KeyDetails,
+  { model }: LinearizableDetails,
+): string | undefined {
+  if (model === KEYLESS_MODEL) return undefined;
+  const last = counterexample?.operations.find(({ invoke }) => invoke === counterexample.blocked);
+  return last?.key === undefined ? key : (last.key ?? '');
+}
+
+/** Parses an initial state as models print it: `null`, `"a"`, `1 left`, `{x:0}`. */
+function parseInitialState(state: string | undefined): Json | undefined {
+  if (state === undefined) return undefined;
+  const jsonState = state.replace(/^(-?\d+) left$/, '$1').replaceAll(/([{,])([^"{},:[\]]+):/g, '$1"$2":');
+  return tryParseJson(jsonState);
+}
