@@ -46,18 +46,18 @@ export interface RunContext {
 }
 
 /**
- * Returns the random source that scatters operations in real time, which also makes clients take turns. Many bugs need
+ * Returns the random source that scatters the start times of operations, which also makes clients take turns. Many bugs need
  * overlapping operations or are visible only to the clients of one node.
  *
- * Returns undefined for the simulations that earlier releases could run, which must keep their histories and get their
- * variation elsewhere.
+ * Returns undefined for simulated handlers, which must keep the histories of earlier releases and get their variation
+ * elsewhere.
  */
 export function createJitterRandom(
   plan: Plan,
   system: Partial<System>,
   branching: Branching | undefined,
 ): Random | undefined {
-  const needsTurns = system.asynchronous === true || plan.checks.includes('replicas');
+  const needsTurns = system.asynchronous === true || runsServers(plan) || plan.checks.includes('replicas');
   return isSimulator(plan.host) && !needsTurns
     ? undefined
     : createRandom(deriveStreamSeed(plan, 'workload', 'times'), branching);
