@@ -89,6 +89,13 @@ servers() {
   done
   return "$status"
 }
+# better-sqlite3 is no development dependency, because it must be compiled. Without optimization, that takes under a minute.
+sqlite_adapter() {
+  CFLAGS=-O0 CXXFLAGS=-O0 npm_config_build_from_source=true \
+    npm install --silent --no-audit --no-fund --prefix "$scratch/better-sqlite3" better-sqlite3@12 &&
+    BETTER_SQLITE3=$scratch/better-sqlite3/node_modules/better-sqlite3 \
+      npm run --silent test:deep -- sim/adapters/adapters.test.ts -t better-sqlite3
+}
 under_wine() { install_packages wine64 >/dev/null && bash .ci/wine.sh; }
 old_release() {
   micromamba create -q -y -p "$scratch/postgres" --override-channels -c conda-forge postgresql=9.5.4 &&
@@ -146,6 +153,7 @@ step gate computes packed 'the package, installed into an empty project' bash .c
 step gate computes kept 'the inputs and stored runs of earlier releases' npm run --silent test:deep -- testing/installed/{release,restored}
 step all computes git-url 'the package, installed from a Git URL' bash .ci/packed.sh git
 step all computes runners 'Jest, ts-jest, Bun and Deno' bash .ci/runners.sh
+step all computes sqlite-adapter 'better-sqlite3 works on a simulated node as in Node.js' sqlite_adapter
 step all computes newest 'the newest Node.js, Go and Python' bash .ci/newest.sh "$scratch/newest"
 step all computes matrix 'searches find the seeded bugs' niced matrix
 step all computes explored 'correct systems have no violation in simulation' niced explored

@@ -3,11 +3,20 @@
  *
  * @module-tag deep
  */
-import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { ATOMIC, ended, outputsOf, PASSED, project, QUIET, storeWith } from '../testing/project.ts';
+import {
+  ATOMIC,
+  BETTER_SQLITE3,
+  ended,
+  outputsOf,
+  PASSED,
+  project,
+  QUIET,
+  storeWith,
+} from '../testing/project.ts';
 
 const installed = (name: string): string =>
   fileURLToPath(new URL(`../../../../../node_modules/${name}`, import.meta.url));
@@ -92,13 +101,10 @@ describe('pino', () => {
   });
 });
 
-// The versions for Node.js 20 have no binaries in their package.
-// As a development dependency, it would make an installation from Git compile it.
-describe.runIf(existsSync(installed('better-sqlite3')) && parseInt(process.versions.node) >= 22)(
-  'better-sqlite3',
-  () => {
-    test("answers as in Node.js, on the node's files and clock", async () => {
-      const { simulated, real, leftFiles } = await outputsOf(`const Database = require('better-sqlite3');
+// `.ci/run sqlite-adapter` installs the package and runs these tests.
+describe.runIf(BETTER_SQLITE3)('better-sqlite3', () => {
+  test("answers as in Node.js, on the node's files and clock", async () => {
+    const { simulated, real, leftFiles } = await outputsOf(`const Database = require('better-sqlite3');
       const failure = (run) => { try { run(); } catch (error) { return [error instanceof Database.SqliteError, error.code, error.message]; } };
       console.log(failure(() => new Database('app.db', { fileMustExist: true })));
       const db = new Database('app.db');
@@ -110,13 +116,13 @@ describe.runIf(existsSync(installed('better-sqlite3')) && parseInt(process.versi
       const { at, now, day } = db.prepare("select at, unixepoch() as now, date('2020-01-31', '+1 day') as day from items").get();
       console.log(day, [Date.parse(at + 'Z'), now * 1000].map((ms) => Math.abs(Date.now() - ms) < 60000));`);
 
-      expect(simulated).toEqual(real);
-      expect(leftFiles).toEqual([]);
-    });
+    expect(simulated).toEqual(real);
+    expect(leftFiles).toEqual([]);
+  });
 
-    test('keeps its rows beyond a crash, also with an open iterator', async () => {
-      const { run } = project({
-        'server.mjs': `import Database from 'better-sqlite3';
+  test('keeps its rows beyond a crash, also with an open iterator', async () => {
+    const { run } = project({
+      'server.mjs': `import Database from 'better-sqlite3';
         import { serve } from './serve.cjs';
         const db = new Database('app.db', { timeout: 0 }).exec('create table if not exists items (key, value)').unsafeMode();
         db.prepare("select 1 from sqlite_schema union all select 2").iterate().next();
@@ -124,17 +130,16 @@ describe.runIf(existsSync(installed('better-sqlite3')) && parseInt(process.versi
           add: (...row) => void db.prepare('insert into items values (?, ?)').run(row),
           read: (key) => db.prepare('select value from items where key = ?').pluck().all(key),
         });`,
-      });
-
-      expect(await run('nemesis=[{ fault: crash, every: 400ms, for: 50ms }]')).toEqual(PASSED);
     });
 
-    test.each([`exec("attach 'other.db' as other")`, "backup('copy.db')"])('refuses %s', async (call) => {
-      const top = `${REQUIRE} await new (require('better-sqlite3'))().${call};`;
+    expect(await run('nemesis=[{ fault: crash, every: 400ms, for: 50ms }]')).toEqual(PASSED);
+  });
 
-      expect(await project({ 'server.mjs': storeWith(ATOMIC, top) }).run()).toEqual(
-        ended(254, /of better-sqlite3/),
-      );
-    });
-  },
-);
+  test.each([`exec("attach 'other.db' as other")`, "backup('copy.db')"])('refuses %s', async (call) => {
+    const top = `${REQUIRE} await new (require('better-sqlite3'))().${call};`;
+
+    expect(await project({ 'server.mjs': storeWith(ATOMIC, top) }).run()).toEqual(
+      ended(254, /of better-sqlite3/),
+    );
+  });
+});

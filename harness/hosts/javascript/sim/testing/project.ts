@@ -10,8 +10,12 @@ const root = fileURLToPath(new URL('../../../../..', import.meta.url));
 const parent = temporaryFolder('sim-programs');
 mkdirSync(join(parent, 'node_modules'));
 symlinkSync(root, join(parent, 'node_modules/faultline'));
-for (const name of ['bcrypt', 'better-sqlite3', 'pino'])
+for (const name of ['bcrypt', 'pino'])
   symlinkSync(join(root, 'node_modules', name), join(parent, 'node_modules', name));
+
+/** The folder of that package. As a development dependency, it would make an installation of Faultline from Git compile it. */
+export const BETTER_SQLITE3 = process.env['BETTER_SQLITE3'];
+if (BETTER_SQLITE3 !== undefined) symlinkSync(BETTER_SQLITE3, join(parent, 'node_modules/better-sqlite3'));
 
 const SERVE = `exports.serve = ({ add, read, status }) => require('node:http').createServer(async ({ method, url }, response) => {
   const [, key, value] = url.split('/');
