@@ -30,7 +30,7 @@ export interface JudgedSeed extends Judged {
   readonly course?: Course;
   /** The types of message that simulated nodes have sent to each other. */
   readonly messages?: readonly string[] | undefined;
-  /** The size of all that they have sent to each other. */
+  /** The size of all data that simulated nodes have sent to each other. */
   readonly sentBytes?: number | undefined;
   readonly uncheckedInvariants?: InvariantsDetails['unapplied'];
   readonly observed?: RunObservations;

@@ -11,9 +11,6 @@ const HARNESS_EVENTS = ['reply', 'action', 'role-change', 'term-change'] as cons
 /** `enter`: a thread has called `function`. */
 export const OPERATIONS = [...FILE_OPERATIONS, ...NETWORK_OPERATIONS, ...HARNESS_EVENTS, 'enter'] as const;
 
-/** The default of `Moment.bytes`. */
-export const TRANSFER_BYTES = 4096;
-
 /** A change to a node's data folder. Paths are relative to that folder, which is itself `.`. */
 export interface FileOperation {
   readonly operation: (typeof FILE_OPERATIONS)[number];

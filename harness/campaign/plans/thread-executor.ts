@@ -5,6 +5,7 @@ import { abortAfterGrace, GRACE_MS } from '../../../platform/node/grace.ts';
 import { FINDING_SHRINK_LIMITS } from '../../diagnose/shrink/limits.ts';
 import type { RunOutcome } from '../../run/plan/run.ts';
 import { localExecutor } from '../executor.ts';
+import { withReducedPlanRetry } from '../workers/omissions.ts';
 import { isOutOfMemory, type TaskEnd } from '../workers/task-thread.ts';
 import { createSeedThreadPool, THREAD_MEMORY_BYTES } from '../workers/threads.ts';
 import type { PlanExecutor, ShrinkRun } from './executor.ts';
@@ -69,7 +70,8 @@ export function threadExecutor(
   }
 
   return {
-    ...localExecutor(pool, jobs),
+    // A simulated seed leaves no folder to discard.
+    ...localExecutor({ run: withReducedPlanRetry(pool.run, () => {}) }, jobs),
     record,
     shrink: shouldShrink ? shrink : undefined,
     status: pool.slowSeed,

@@ -67,21 +67,23 @@ export function scenarioSpace(
   const { explore = {}, nemesis, host } = plan;
   const namesNoFaults = explore.faults === undefined && nemesis.length === 0;
   const { actions = {}, membership } = plan.system.described ?? plan.system.extension ?? {};
+  const isSimulatedProgram = isSimulator(host) && system.isProgram === true;
   const dense = {
     // The actions of a built-in system include some that are documented to lose data.
     actions: explore.actions ?? (namesNoFaults && explore.nemesis === undefined ? Object.keys(actions) : []),
     hasOwnActions: explore.nemesis?.some((entry) => entry['fault'] === 'do') === true,
     hasMembership: membership !== undefined,
     hasDatagrams: runsPrograms(host),
-    stopsThreads: canHoldThreads(host),
+    isVirtualProgram: canHoldThreads(host) || isSimulatedProgram,
     ...(isSimulator(host) &&
       (isSystemPath(plan.system.name) || system.isProgram === true) && {
         isOwnCode: true,
         hasOneRole: (system.roles?.length ?? 0) <= 1,
       }),
-    usesSockets: system.usesSockets === true || (isSimulator(host) && system.isProgram === true),
+    usesSockets: system.usesSockets === true || isSimulatedProgram,
     usesFiles: isSimulator(host) && (system.usesFiles ?? system.isProgram) === true,
-    hasStartup: runsPrograms(host) && plan.startup === undefined && plan.fromCopy !== true,
+    hasStartup:
+      (runsPrograms(host) || isSimulatedProgram) && plan.startup === undefined && plan.fromCopy !== true,
     // A simulation keeps the plan's rate, which is usually high already.
     hasBursts:
       system.isProgram === true &&

@@ -67,6 +67,7 @@ export function drawVariation(space: SearchSpace, seed: number, aim?: Scenario):
   const {
     nemesis = [],
     calmShares = [],
+    keepsMix = false,
     ...drawn
   } = drawScenarios(seed, faults, { ...variation, lanes, fullTime, mayOutlast }, aim);
   const setting = (name: 'clients' | 'rate' | 'keys' | 'opTimeout'): number =>
@@ -80,8 +81,10 @@ export function drawVariation(space: SearchSpace, seed: number, aim?: Scenario):
     ...drawn,
     clients: Math.max(variation.clients, setting('clients')),
     rate: setting('rate'),
-    keys: setting('keys'),
+    // A client that ignores keys can have only one.
+    keys: Math.min(setting('keys'), maxOfChoice(space.keys)),
     opTimeout: setting('opTimeout'),
+    ...(keepsMix && !chosenFields.includes('ops') && { ops: base.workload.ops }),
     nemesis: nemesis.slice(0, limit),
     calmShares: outsideLongFaults({ ...variation, ...drawn, nemesis, calmShares }),
   };
@@ -109,7 +112,7 @@ export function planForVariation(
   } = variation;
   const isDense = faults?.dense !== undefined;
   // Only in virtual time is a lack of progress a finding.
-  const checksProgress = isDense && nodes > 1 && canHoldThreads(base.host);
+  const checksProgress = faults?.dense?.isVirtualProgram === true && nodes > 1;
   const { precedingFaults = [], ...calm } = checksProgress
     ? drawCalmPeriods(base, faults, { nodes, time, nemesis, calmShares }, seed)
     : {};

@@ -30,7 +30,7 @@ const TUNING_MS = 8000;
 /** A seed that has used so many CPU ms is asked what it is doing. */
 const SLOW_SEED_MS = 10_000;
 
-/** The cost of a seed that the search itself has made longer must not fail the search. */
+/** The outcome of a seed that the search has made longer, and that then exceeded the time limit. That is no fault of the system. */
 const ABANDONED = withHostLimit<JudgedSeed>(
   {
     kind: 'judged',

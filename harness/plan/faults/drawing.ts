@@ -53,8 +53,8 @@ interface DenseSpace {
   readonly actions: readonly string[];
   /** Whether `explore.nemesis` runs actions. */
   readonly hasOwnActions: boolean;
-  /** Whether the host has the network moments. */
-  readonly stopsThreads: boolean;
+  /** Whether the nodes are programs in virtual time. Their seeds have moments on connections, and calm periods. */
+  readonly isVirtualProgram: boolean;
   /** Whether the nodes of a JavaScript system have connections of their own. */
   readonly usesSockets?: boolean;
   /** Whether the nodes are the user's JavaScript, in a simulation. */

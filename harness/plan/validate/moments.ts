@@ -119,7 +119,13 @@ export function checkMoment(path: Path, entry: object, setting: MomentContext): 
     return mistakes;
   }
   const isSendOfModule = operation === 'send' && findHost(setting.host)?.runs === 'modules';
-  if (isThreadMoment({ operation }) && !isSendOfModule && !canHoldThreads(setting.host)) {
+  const isSimulatedConnection = operation !== 'enter' && isSimulator(setting.host);
+  if (
+    isThreadMoment({ operation }) &&
+    !isSendOfModule &&
+    !isSimulatedConnection &&
+    !canHoldThreads(setting.host)
+  ) {
     const momentText = operation === 'enter' ? 'in a function' : 'that uses a connection';
     const message = `host ${inBackticks(setting.host)} cannot stop a thread ${momentText}`;
     mistakes.push(diagnosticFor(first!, message, `this works for programs on: ${threadHoldingHost}`));

@@ -11,7 +11,7 @@ import {
 } from '../fields/diagnostic.ts';
 import { formatDuration } from '../fields/units.ts';
 import { STARTUP_PHASES } from '../../hosts/host.ts';
-import { runsPrograms } from '../../hosts/registry.ts';
+import { isSimulator, runsPrograms } from '../../hosts/registry.ts';
 import { correctedFaultName } from '../shape.ts';
 import { STARTUP_FAULTS, STARTUP_MS } from '../schema/startup-field.ts';
 import { checkEntries, nemesisContextOf } from './nemesis.ts';
@@ -24,7 +24,7 @@ export function checkStartup(
   const startup = ownProperty(data, 'startup');
   if (startup === undefined) return [];
   const setting = nemesisContextOf(data, system, catalogue);
-  if (!runsPrograms(setting.host)) {
+  if (!runsPrograms(setting.host) && !(setting.isProgram && isSimulator(setting.host))) {
     const message = `host ${inBackticks(setting.host)} cannot inject faults before the workload begins`;
     return [{ path: ['startup'], at: 'name', message, hint: 'use `nemesis` with `after: 0s`' }];
   }

@@ -14,6 +14,7 @@ import { loadPlanWorkload, planTopology, type Plan } from '../../plan/index.ts';
 import { loadPlanSystem } from '../../plan/system/system-of.ts';
 import { hostEventToEntry, recordOverwrites, waitingEntry } from './recorders/host-events.ts';
 import { shouldRecordStatuses, statusEntry } from './recorders/statuses.ts';
+import { startupFaults } from './startup-faults.ts';
 import {
   createCheckedRecorder,
   runInVirtualTime,
@@ -54,7 +55,9 @@ export async function simulateProgram(plan: Plan, options: SimulationOptions): P
 
   const stopGuard = guardSimulation(true);
   try {
-    await host.runUntilSettled(Infinity, host.startProgram());
+    const runPhase =
+      plan.startup && startupFaults(plan, { timeline, history, onEvent: onEvent ?? (() => {}) });
+    await host.runUntilSettled(Infinity, host.startProgram(runPhase));
     const ending = await runInVirtualTime(
       plan,
       { system, workload, host, timeline, history },

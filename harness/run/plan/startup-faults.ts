@@ -16,7 +16,7 @@ interface RecordingContext {
   readonly onEvent: (event: RunEvent) => void;
 }
 
-/** Returns the host option `during`. The faults of a phase are healed before the phase counts as complete. */
+/** Returns the host option `runStartupPhase`. The faults of a phase are healed before the phase counts as complete. */
 export function startupFaults(
   plan: Plan,
   { timeline, history, onEvent }: RecordingContext,

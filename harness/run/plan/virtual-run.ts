@@ -46,7 +46,7 @@ export interface SimulationEnding {
   readonly virtual: number;
   readonly events: number;
   readonly messages?: readonly string[] | undefined;
-  /** The size of all that they have sent to each other. */
+  /** The size of all data that the nodes have sent to each other. */
   readonly sentBytes?: number | undefined;
   readonly traces?: Omit<ProgramTraces, 'output'> | undefined;
   /** The violation that an online check found, if any. */

@@ -1,6 +1,7 @@
 /** Holds a thread after it has connected to or accepted another node, before it sends to one, or in the middle of a transfer. */
 import { CLIENTS, type Link } from '../../../nemesis/host.ts';
-import { TRANSFER_BYTES, type Moment } from '../../../nemesis/moments/moment.ts';
+import type { Moment } from '../../../nemesis/moments/moment.ts';
+import { Transfers } from '../../../nemesis/moments/transfers.ts';
 import { MILLISECOND } from '../clock.ts';
 import type { Descriptor } from '../descriptors.ts';
 import type { Links } from './links.ts';
@@ -8,19 +9,13 @@ import type { Task, Thread } from '../thread.ts';
 import { SendTrace } from './send-trace.ts';
 import { matchesEarlyName, matchesRequest, type SendKind } from '../../../nemesis/moments/sends.ts';
 
-/** Writes to a connection belong to one transfer if they are at most this far apart. */
-const MAX_WRITE_GAP_NS = 2 * MILLISECOND;
-/** Shorter writes are never split, because threads may rely on them not being interleaved. */
-const ATOMIC_WRITE = 4096;
-
 interface MomentWatch {
   readonly node: string;
   readonly moment: Moment;
   /** How many more occurrences it takes to reach the moment. */
   remainingCount: number;
   readonly onReached: () => void;
-  /** The latest transfer on each connection: its size so far, and the time of its last write. */
-  readonly transfers: WeakMap<Descriptor, { readonly bytes: number; readonly at: number }>;
+  readonly transfers: Transfers;
   thread?: Thread;
 }
 
@@ -43,7 +38,7 @@ export class NetworkMoments {
       moment,
       remainingCount: moment.nth ?? 1,
       onReached,
-      transfers: new WeakMap(),
+      transfers: new Transfers(moment, MILLISECOND),
     });
   }
 
@@ -114,14 +109,8 @@ export class NetworkMoments {
   ): { readonly after: number; readonly task: Task<void> } | undefined {
     if (!this.#leadsToNode(socket)) return undefined;
     for (const watch of this.#watchesOf(thread, 'transfer')) {
-      const { bytes: limit = TRANSFER_BYTES } = watch.moment;
-      const last = watch.transfers.get(socket);
-      const sent = last !== undefined && now - last.at <= MAX_WRITE_GAP_NS ? last.bytes : 0;
-      const isSplit = length > ATOMIC_WRITE && sent + length > limit;
-      const isReached = isSplit || sent >= limit;
-      // A transfer counts once, however long it continues.
-      watch.transfers.set(socket, { bytes: isReached ? -Infinity : sent + length, at: now });
-      if (isReached) return { after: Math.max(0, limit - sent), task: this.#reachMoment(watch, thread) };
+      const after = watch.transfers.addWrite(socket, length, now);
+      if (after !== undefined) return { after, task: this.#reachMoment(watch, thread) };
     }
     return undefined;
   }

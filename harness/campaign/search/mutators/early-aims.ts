@@ -5,6 +5,7 @@ import {
   LONG_OUTAGES_MS,
   timeWithOutage,
 } from '../../space/scenarios/timed.ts';
+import { canFlap, flapping } from '../../space/scenarios/flapping.ts';
 import { allowed, kills, type Scenario } from '../../space/scenarios/scene.ts';
 import { aimedCandidate, type Mutator, type Proposal, type ProposalRequest } from './mutator.ts';
 
@@ -22,12 +23,19 @@ const OUTAGE: Scenario = {
       : {},
 };
 
-/** By the seed's place in the campaign. Ordinary seeds come first, because they often show a shallow bug. An outage needs the cost of one. */
+const FLAPPING: Scenario = { name: 'flapping', draw: (scene) => (canFlap(scene) ? flapping(scene) : {}) };
+
+/**
+ * The scenario of each early seed, by its place in the campaign. Ordinary seeds come first, because they often show a shallow bug, and
+ * because their cost decides how long an outage may be.
+ */
 const AIMS = new Map([
   [3, AT_REPLIES],
   [5, AT_REPLIES],
   [7, OUTAGE],
+  [9, FLAPPING],
   [11, OUTAGE],
+  [13, FLAPPING],
 ]);
 
 export class EarlyAimMutator implements Mutator {

@@ -17,8 +17,9 @@ export function mutatorsFor(space: SearchSpace): readonly Mutator[] {
     new VariationMutator(),
     new FileOperationMutator(),
     new UnsyncedFileMutator(),
-    ...(space.isProgram ? [new FailoverMutator(), new SendMutator(space)] : []),
+    // An aim is urgent for one seed only, so it must be asked before the mutators that can wait.
     ...(space.faults?.dense?.isOwnCode === true ? [new EarlyAimMutator()] : []),
+    ...(space.isProgram ? [new FailoverMutator(), new SendMutator(space)] : []),
   ];
   return [new FreshMutator(space), ...optional.filter(({ name }) => !isLeftOut(name))];
 }

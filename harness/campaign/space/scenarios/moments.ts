@@ -20,11 +20,11 @@ import {
 
 /** Every durable program syncs, whereas some never rename or remove a file. */
 const FILE_OPERATIONS = ['sync', 'sync', 'sync', 'sync', 'write', 'create', 'rename', 'remove'];
-const RESET = { fault: 'partition', shape: 'one', mode: 'reset' };
+export const RESET = { fault: 'partition', shape: 'one', mode: 'reset' };
 /** When the faults of start-up end, in ms. A program may give up on peers that stay away for longer. */
 const STARTUP_END_MS = 5000;
 
-const canReset = ({ space }: Pick<Scene, 'space'>): boolean =>
+export const canReset = ({ space }: Pick<Scene, 'space'>): boolean =>
   space.families.includes('partition') && space.modes.includes('reset');
 
 /** Stopping a node right after a reply reveals whether it replied before the data was durable. */
@@ -91,7 +91,7 @@ export function moment(scene: Scene): Draft {
   // Without a delay, a new leader has replicated nothing yet. With one, its first entries have reached some nodes.
   const delay = chance(50, random) && { after: pace * between(0.004, 0.25, scene) };
   const action = { on: { during: 'action' }, after: between(0.5, 100, scene) };
-  const connections = space.dense?.stopsThreads === true && nodes > 1 ? connectionMoments(scene) : [];
+  const connections = space.dense?.isVirtualProgram === true && nodes > 1 ? connectionMoments(scene) : [];
   const starts = [
     ...(space.hasRoles && nodes > 1
       ? ['role-change', 'role-change', 'term-change'].map((after) => ({ on: { after }, ...delay }))
@@ -120,8 +120,7 @@ export const INTERRUPTIONS = [
 export type Interruption = (typeof INTERRUPTIONS)[number];
 
 export const seesSends = ({ space }: Pick<Scene, 'space'>): boolean =>
-  (space.dense?.stopsThreads === true || (space.dense?.isOwnCode === true && space.program !== undefined)) &&
-  space.lacksSends !== true;
+  space.dense?.isVirtualProgram === true && space.lacksSends !== true;
 
 export function canInterrupt({ fields }: Interruption, scene: Pick<Scene, 'space'>): boolean {
   const isAllowed = fields === RESET ? canReset(scene) : allowed(scene, fields.fault as FaultName).length > 0;
@@ -224,7 +223,7 @@ export function startup(scene: Scene): Draft {
   };
   // No node leads yet.
   const forming = [interruption({ hasRoles: false })];
-  if (space.dense?.stopsThreads === true && canReset(scene) && chance(50, random))
+  if (space.dense?.isVirtualProgram === true && canReset(scene) && chance(50, random))
     forming.push(
       entry({
         ...RESET,

@@ -1,5 +1,5 @@
 /** The default faults of a program. */
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { NemesisEntry } from '../../../../nemesis/faults/index.ts';
 import { isFileMoment } from '../../../../nemesis/moments/moment.ts';
 import { randomStream } from '../../../../nemesis/random.ts';
@@ -198,6 +198,7 @@ test('each seed names one main scenario, and every scenario that applies occurs'
       'long-outage',
       'in-flight',
       'inside-file-calls',
+      'flapping',
       'crash-after-message',
       'blackout-at-replies',
     ),
@@ -258,4 +259,38 @@ test.each<[string, [nodes: number, sends: [] | undefined][], boolean]>([
   const pace = new Pace();
   for (const [nodes, sends] of seeds) pace.add({ findings: [], observed: { sends } } as never, nodes);
   expect(formatTriggerOperations(drawPlans([], 100, pace)).includes('send')).toBe(expected);
+});
+
+describe('a simulated program', () => {
+  const SIMULATED = ['host=sim', 'system.command=node server.js', 'system.actions={}'];
+  const CLIENT =
+    "system.client={ http: 80, get: { do: 'GET /{key}', ok: { 200: text } }, put: { do: 'PUT /{key}', body: '{value}', ok: 200 } }";
+  const formatScenarios = (some: readonly Plan[]): string[] =>
+    joinDistinctSorted(some.flatMap(({ scenarios = [] }) => scenarios)).split(' ');
+
+  test(
+    'gets all scenarios, moments and calm periods of one on lockstep, in valid plans',
+    { tags: ['deep'] },
+    () => {
+      const real = drawPlans([...SIMULATED, CLIENT, 'host=lockstep'], 600);
+      const simulated = drawPlans([...SIMULATED, CLIENT], 600);
+      const moments = (some: readonly Plan[]): string[] => formatTriggerOperations(some).split(' ');
+
+      expect(formatScenarios(simulated)).toEqual(expect.arrayContaining(formatScenarios(real)));
+      expect(moments(simulated)).toEqual(expect.arrayContaining(moments(real)));
+      expect(simulated.every(({ calm }) => calm !== undefined)).toBe(true);
+      expect(simulated.slice(0, 200).flatMap((plan) => revalidate(plan, catalogue).problem ?? [])).toEqual(
+        [],
+      );
+    },
+  );
+
+  test('keeps to one key if its client ignores keys', () => {
+    const client =
+      "system.client={ http: 80, get: { do: 'GET /', ok: { 200: text } }, put: { do: 'PUT /', body: '{value}', ok: 200 } }";
+    const simulated = drawPlans([...SIMULATED, client, 'workload.keys=1']);
+
+    expect(formatScenarios(simulated)).toContain('flapping');
+    expect(new Set(simulated.map(({ workload }) => workload.keys))).toEqual(new Set([1]));
+  });
 });

@@ -52,6 +52,8 @@ export interface Scene extends Required<RunDimensions> {
 /** A setting of the workload applies only if `explore` leaves it open. */
 export interface Draft extends Partial<Record<'clients' | 'rate' | 'keys' | 'opTimeout', number>> {
   readonly nemesis?: readonly NemesisEntry[];
+  /** Whether the operations keep the weights of the plan. */
+  readonly keepsMix?: boolean | undefined;
   /** The ms that are added to the plan's `settle`. */
   readonly extraSettle?: number | undefined;
   readonly burst?: Burst | undefined;

@@ -5,6 +5,7 @@
 import { pick } from '../../../plan/faults/draw.ts';
 import { action, bursts, calmPeriods, jitter, lossyLinks, rejoin, crowd, slowDisks } from './background.ts';
 import { churn, churnAtReplies, churnWithPauses, churnWithRestarts, CHURN_ELECTIONS } from './churn.ts';
+import { canFlap, flapping } from './flapping.ts';
 import {
   afterMessages,
   atRequests,
@@ -52,6 +53,7 @@ const has =
   ({ space }) =>
     space.dense?.[feature] === true;
 const isDense: Condition = ({ space }) => space.dense !== undefined;
+const isNotSimulated: Condition = ({ space }) => space.dense?.isOwnCode !== true;
 const hasPeers: Condition = ({ nodes }) => nodes > 1;
 const canSpareNode: Condition = ({ nodes }) => nodes > 2;
 const hasRoles: Condition = ({ space }) => space.hasRoles;
@@ -71,7 +73,7 @@ const AFTER_MESSAGES: Condition[] = [
   allows('crash'),
   ({ space }) => space.messages !== undefined,
 ];
-const OUTAGE = [has('stopsThreads'), seesSends, hasPeers, isTimeFree, allows('crash', 'partition', 'pause')];
+const OUTAGE = [isNotSimulated, seesSends, hasPeers, isTimeFree, allows('crash', 'partition', 'pause')];
 const SIMULATED_OUTAGE: Condition[] = [
   ({ mayOutlast }) => mayOutlast === true,
   hasPeers,
@@ -108,6 +110,8 @@ export const MAIN_SCENARIOS: readonly Row[] = [
     row(one.name, 2, (scene) => atRequests(one, scene), [hasPeers, (scene) => canInterrupt(one, scene)]),
   ),
   row('in-flight', 40, inFlight, [hasPeers, has('usesSockets'), allows('partition', 'crash')]),
+  row('flapping', 3, flapping, [canFlap]),
+  row('flapping', 17, flapping, [canFlap, hasPeers]),
   row('inside-file-calls', 25, insideFileCalls, [has('usesFiles'), allows('crash', 'power-loss')]),
   row('crash-after-message', 25, afterMessages, AFTER_MESSAGES),
   row('long-outage', 20, longOutage, [...OUTAGE, lacksRoles], outageTime),
@@ -137,7 +141,7 @@ export const ADDITIONS: readonly Row[] = [
   row('calm-periods', 40, calmPeriods, [
     isGeneral,
     hasRoles,
-    has('stopsThreads'),
+    has('isVirtualProgram'),
     ({ time, fullTime = time }) => time >= fullTime,
   ]),
 ];

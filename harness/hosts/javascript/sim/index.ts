@@ -47,6 +47,7 @@ import { Requests } from './requests.ts';
 import { SendWaiters } from '../../send-waiters.ts';
 import { CLOSE_MESSAGE, serialise } from './serialise.ts';
 import { Tcp } from './tcp/index.ts';
+import { ConnectionMoments } from './tcp/moments.ts';
 import { VirtualTimeline } from './timeline.ts';
 import { Turns } from './turns.ts';
 
@@ -82,7 +83,6 @@ export class SimHost implements Host {
     if (this.#turns === undefined) call();
     else this.#turns.afterTurn(call);
   };
-  readonly #sends = new SendWaiters(this.notify);
   readonly #messages = new SendWaiters(this.notify);
   readonly fileMoments = new FileMoments(this.notify);
   /** The types of message that the nodes have sent to each other. */
@@ -107,7 +107,7 @@ export class SimHost implements Host {
       trace,
       branching,
     );
-    this.tcp = new Tcp(nodes, this.queue, this.network, this.#sends);
+    this.tcp = new Tcp(nodes, this.queue, this.network, new ConnectionMoments(this.notify));
     const onFate = outsideNodes(options.onFate);
     if (onFate !== undefined) {
       // A probe follows a request into a server on the same node.
@@ -300,10 +300,10 @@ export class SimHost implements Host {
     });
   }
 
-  /** The node runs on. With `before: send` the bytes of its socket wait, and with `after: send` its message is on its way. */
+  /** The node runs on. At a moment on a connection the bytes of its socket wait, and with `after: send` its message is on its way. */
   holdAt(moment: Moment, signal: AbortSignal): Promise<HeldNode | undefined> {
-    if (!isFileMoment(moment))
-      return (moment.when === 'after' ? this.#messages : this.#sends).wait(moment, signal);
+    if (moment.when === 'after' && moment.operation === 'send') return this.#messages.wait(moment, signal);
+    if (!isFileMoment(moment)) return this.tcp.moments.wait(moment, signal);
 
     // Stacks cost time, and only a run that records its messages is explained.
     for (const node of this.nodes)
@@ -316,9 +316,8 @@ export class SimHost implements Host {
   }
 
   sendKinds(): readonly SendKind[] | undefined {
-    return this.#messages.kinds === undefined
-      ? this.#sends.kinds
-      : [...(this.#sends.kinds ?? []), ...this.#messages.kinds];
+    const { sendKinds } = this.tcp.moments;
+    return this.#messages.kinds === undefined ? sendKinds : [...(sendKinds ?? []), ...this.#messages.kinds];
   }
 
   async skew(node: NodeId, skew: Skew | null): Promise<void> {

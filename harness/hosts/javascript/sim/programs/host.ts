@@ -173,8 +173,10 @@ export class SimProgramHost extends SimHost {
   }
 
   /** Starts the nodes, and resolves when they are ready and `prepare` has run. The simulation must be running meanwhile. */
-  async startProgram(): Promise<void> {
-    const { system, config, topology, hasUnsyncedStartup } = this.#options;
+  async startProgram(
+    runPhase: HostOptions['runStartupPhase'] = (_phase, _host, work) => work(),
+  ): Promise<void> {
+    const { system, config, hasUnsyncedStartup } = this.#options;
     const nodes = [...this.#nodes.values()];
     for (const id of [CLIENTS, PROBES]) this.getNode(id).start();
 
@@ -185,16 +187,17 @@ export class SimProgramHost extends SimHost {
           .load(),
       ),
     );
-    await this.#probes.run(async () => {
-      await startInOrder(system.program, nodes, this.#readiness, async () => {});
-      await this.#readiness.awaitAtStart(nodes);
+    await runPhase('forming', this, () =>
+      this.#probes.run(async () => {
+        await startInOrder(system.program, nodes, this.#readiness, async () => {});
+        await this.#readiness.awaitAtStart(nodes);
+      }),
+    );
+    if (system.program.prepare !== undefined)
+      await runPhase('preparing', this, () => this.#probes.run(() => this.#prepare(nodes)));
 
-      const env = { ...this.#programEnv(0), nodes: topology.clientNodes };
-      const preparing = system.program.prepare?.(env, runOn, config.options).catch((error: unknown) => {
-        throw new ProgramSetupError(errorText(error));
-      });
-      if (preparing !== undefined) await this.#readiness.awaitWhileAlive(preparing, nodes);
-
+    await this.#probes.run(() => {
+      this.#readiness.checkRunning(nodes);
       this.#isUp = true;
       this.#supervisor.noteUp();
       this.#statuses.start();
@@ -333,6 +336,15 @@ export class SimProgramHost extends SimHost {
       this.#options.onNotice?.(`no status could be read; check system.status: ${problem}`);
     this.#stop.abort();
     return super.stop();
+  }
+
+  #prepare(nodes: readonly SimProgramNode[]): Promise<void> {
+    const { system, config, topology } = this.#options;
+    const env = { ...this.#programEnv(0), nodes: topology.clientNodes };
+    const preparing = system.program.prepare!(env, runOn, config.options).catch((error: unknown) => {
+      throw new ProgramSetupError(errorText(error));
+    });
+    return this.#readiness.awaitWhileAlive(preparing, nodes);
   }
 
   #createNode(node: RunningNode): Node {

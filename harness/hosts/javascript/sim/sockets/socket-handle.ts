@@ -51,7 +51,10 @@ export class SocketHandle {
     this.#node = node;
     this.#reference = new Reference(node);
     this.#isIPv6 = isIPv6;
-    if (accepted !== undefined) this.#attach(accepted);
+    if (accepted === undefined) return;
+
+    this.#attach(accepted);
+    accepted.connection.announceOpening(accepted, this.#releaseBytes);
   }
 
   get writeQueueSize(): number {
@@ -188,7 +191,7 @@ export class SocketHandle {
   #startWrite(given: Request | null, bytes: Buffer): number | Request {
     const request = given ?? ({ writeStatus: null } as Request);
     const endpoint = this.#endpoint;
-    endpoint?.connection.announce(endpoint, bytes, () => this.#later(() => endpoint.outgoing.release()));
+    endpoint?.connection.announceWrite(endpoint, bytes, this.#releaseBytes);
 
     this.#write = { request, rest: bytes, messages: endpoint?.connection.describe(bytes) };
     const status = this.#continueWrite();
@@ -221,8 +224,11 @@ export class SocketHandle {
 
   #completeConnect(): void {
     const request = this.#connecting!;
-    const error = this.#endpoint!.takeError();
+    const endpoint = this.#endpoint!;
+    const error = endpoint.takeError();
     this.#connecting = undefined;
+
+    endpoint.connection.announceOpening(endpoint, this.#releaseBytes);
     request.oncomplete(error === undefined ? 0 : errorNumber(error), this, request, true, true);
   }
 
@@ -265,6 +271,9 @@ export class SocketHandle {
       }
     });
   }
+
+  /** Sends what has waited for a fault. That takes a turn of the node, so a paused or killed one sends nothing. */
+  readonly #releaseBytes = (): void => this.#later(() => this.#endpoint!.outgoing.release());
 
   #later(callback: () => void): void {
     this.#node.schedule(0, () => this.#context.runInAsyncScope(callback));

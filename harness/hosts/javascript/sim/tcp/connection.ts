@@ -1,13 +1,13 @@
 /** A connection between two nodes, or within one: its handshake, and what partitions do to it. */
 import { CLIENTS } from '../../../../../nemesis/host.ts';
 import type { Message } from '../../../../../systems/contract.ts';
-import type { SendWaiters } from '../../../send-waiters.ts';
 import { Traffic } from '../../../traffic.ts';
 import type { SimEvent } from '../event.ts';
 import type { EventQueue } from '../event-queue.ts';
 import type { Network } from '../network.ts';
 import { Endpoint, type EndpointPair, type SocketAddress } from './endpoint.ts';
 import { Flow, type Payload, type Segment } from './flow.ts';
+import type { ConnectionMoments } from './moments.ts';
 
 export interface Listener extends SocketAddress {
   accept(endpoint: Endpoint): void;
@@ -16,7 +16,7 @@ export interface Listener extends SocketAddress {
 export interface ConnectionHost {
   readonly queue: EventQueue;
   readonly network: Network;
-  readonly sends: SendWaiters;
+  readonly moments: ConnectionMoments;
   readonly connections: Set<Connection>;
   readonly onFate:
     | ((fate: 'ok' | 'cut', sent: number, from: string, to: string, message: Message) => void)
@@ -65,21 +65,23 @@ export class Connection implements EndpointPair {
     }
   }
 
-  /** Must precede each write. If a fault waits for this one, its bytes stay back, and `onStruck` must release them. */
-  announce(sender: Endpoint, bytes: Buffer, onStruck: () => void): void {
-    const { outgoing, local, isOver } = sender;
-    if (
-      bytes.length === 0 ||
-      outgoing.link === undefined ||
-      [CLIENTS, PROBES].includes(this.client.local.node)
-    )
-      return;
+  /** Must precede the first write of a socket. If a fault waits for this moment, `onStruck` must release the socket's bytes. */
+  announceOpening(end: Endpoint, onStruck: () => void): void {
+    if (this.#isBetweenNodes && !end.isOver && !end.outgoing.isHeld)
+      this.#tcp.moments.afterOpening(end, onStruck);
+  }
 
-    this.#tcp.network.sentBytes += bytes.length;
+  /** Must precede each write. If a fault waits for this one, its bytes stay back, and `onStruck` must release them. */
+  announceWrite(sender: Endpoint, bytes: Buffer, onStruck: () => void): void {
+    if (bytes.length === 0 || !this.#isBetweenNodes) return;
+
+    const { network, queue, moments } = this.#tcp;
+    network.sentBytes += bytes.length;
     this.#traffic.observe(bytes, sender === this.client);
-    const side = sender === this.client ? 'request' : 'replyTo';
-    if (isOver || outgoing.isHeld) return;
-    if (this.#tcp.sends.observe(local.node, side, this.#traffic.requestName, onStruck)) outgoing.hold();
+    if (sender.isOver || sender.outgoing.isHeld) return;
+
+    const write = { length: bytes.length, time: queue.now, requestName: this.#traffic.requestName };
+    moments.beforeWrite(sender, write, onStruck);
   }
 
   /** Returns undefined if nobody records the messages of the run. */
@@ -100,6 +102,10 @@ export class Connection implements EndpointPair {
 
   get #ends(): readonly Endpoint[] {
     return [this.client, this.server];
+  }
+
+  get #isBetweenNodes(): boolean {
+    return this.client.outgoing.link !== undefined && this.client.local.node !== CLIENTS;
   }
 
   get #ports(): string {

@@ -14,7 +14,8 @@ export interface SocketAddress {
 export interface EndpointPair {
   readonly client: Endpoint;
   readonly server: Endpoint;
-  announce(sender: Endpoint, bytes: Buffer, onStruck: () => void): void;
+  announceOpening(end: Endpoint, onStruck: () => void): void;
+  announceWrite(sender: Endpoint, bytes: Buffer, onStruck: () => void): void;
   describe(payload: Payload): readonly Message[] | undefined;
   dropSegments(sender: Endpoint): void;
   forgetIfOver(): void;

@@ -37,6 +37,8 @@ export class Flow {
   readonly #segments: Segment[] = [];
   /** What has been sent since a fault was aimed at a write, and waits for that fault. */
   #held: Pick<Segment, 'payload' | 'messages'>[] | undefined;
+  /** How many bytes of the next write still pass while the flow is held. */
+  #passingBytes = 0;
   #isScheduled = false;
 
   constructor(options: FlowOptions) {
@@ -53,18 +55,21 @@ export class Flow {
   }
 
   send(payload: Payload, messages: Segment['messages']): void {
-    if (this.#held !== undefined) return void this.#held.push({ payload, messages });
+    if (this.#held === undefined) return this.#transmit(payload, messages);
+    if (typeof payload === 'string' || this.#passingBytes === 0)
+      return void this.#held.push({ payload, messages });
 
-    const { queue, link } = this.#options;
-    if (link !== undefined) link.offeredBytes += sizeOf(payload);
-
-    const due = queue.now + this.#drawDelay();
-    this.#segments.push({ payload, sent: queue.now, due, messages });
-    this.#scheduleAt(due);
+    const passing = payload.subarray(0, this.#passingBytes);
+    const rest = payload.subarray(passing.length);
+    this.#passingBytes -= passing.length;
+    this.#transmit(passing, rest.length === 0 ? messages : undefined);
+    if (rest.length > 0) this.#held.push({ payload: rest, messages });
   }
 
-  hold(): void {
+  /** Keeps back what is sent from now on, apart from its first `passingBytes`. */
+  hold(passingBytes = 0): void {
     this.#held ??= [];
+    this.#passingBytes = passingBytes;
   }
 
   release(): void {
@@ -86,6 +91,15 @@ export class Flow {
   drop(): readonly Segment[] {
     this.release();
     return this.#segments.splice(0);
+  }
+
+  #transmit(payload: Payload, messages: Segment['messages']): void {
+    const { queue, link } = this.#options;
+    if (link !== undefined) link.offeredBytes += sizeOf(payload);
+
+    const due = queue.now + this.#drawDelay();
+    this.#segments.push({ payload, sent: queue.now, due, messages });
+    this.#scheduleAt(due);
   }
 
   #drawDelay(): number {

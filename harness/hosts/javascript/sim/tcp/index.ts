@@ -3,9 +3,9 @@ import type { NodeId } from '../../../../../systems/contract.ts';
 import { isLoopback, isWildcard, LOOPBACK, nodeAddress, OBSERVER_ADDRESS } from '../../addresses.ts';
 import type { EventQueue } from '../event-queue.ts';
 import type { Network } from '../network.ts';
-import type { SendWaiters } from '../../../send-waiters.ts';
 import { Connection, type ConnectionHost, type Listener } from './connection.ts';
 import type { Endpoint, SocketAddress } from './endpoint.ts';
+import type { ConnectionMoments } from './moments.ts';
 
 const EPHEMERAL_PORTS = { first: 32_768, count: 28_232 } as const;
 
@@ -13,7 +13,7 @@ export class Tcp implements ConnectionHost {
   readonly nodes: readonly NodeId[];
   readonly queue: EventQueue;
   readonly network: Network;
-  readonly sends: SendWaiters;
+  readonly moments: ConnectionMoments;
   readonly connections = new Set<Connection>();
   readonly listeners = new Set<Listener>();
   /** The hosts outside the simulation that nodes have tried to reach. */
@@ -23,11 +23,11 @@ export class Tcp implements ConnectionHost {
   reportsLoopback = false;
   #portCount = 0;
 
-  constructor(nodes: readonly NodeId[], queue: EventQueue, network: Network, sends: SendWaiters) {
+  constructor(nodes: readonly NodeId[], queue: EventQueue, network: Network, moments: ConnectionMoments) {
     this.nodes = nodes;
     this.queue = queue;
     this.network = network;
-    this.sends = sends;
+    this.moments = moments;
   }
 
   /** Returns the node that `from` reaches at an IP address, or undefined if the address is outside the simulation. */
