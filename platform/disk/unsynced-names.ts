@@ -18,7 +18,7 @@ export interface ChangeOfName<Node> {
 export interface LossOfNames {
   /** The unsynced changes from this position on are undone. */
   readonly firstLost: number;
-  /** The position after the change before that one. Sizes are kept at least so far. */
+  /** The position after the last change that precedes `firstLost`. Changes of size before it are kept too. */
   readonly afterKept: number;
 }
 

@@ -14,7 +14,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import { deferred } from '../../../platform/os/deferred.ts';
 import { temporaryFolder } from '../../../testing/temporary-folder.ts';
 import { replaceGlobals } from '../../hosts/javascript/sim/globals/index.ts';
-import { createOutsideFiles, loadOutside } from '../../hosts/javascript/sim/loading.ts';
+import { loadOutside } from '../../hosts/javascript/sim/loading.ts';
+import { createOutsideFiles } from '../../hosts/javascript/sim/outside-files.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const folder = temporaryFolder('real-sockets');

@@ -1,29 +1,21 @@
 /** Makes the copies of a user's system that keep simulated nodes from sharing variables, and knows what they share nevertheless. */
-import { existsSync, realpathSync } from 'node:fs';
-import { isBuiltin } from 'node:module';
+import { realpathSync } from 'node:fs';
 import { basename } from 'node:path';
-import { compiledTextOf } from '../../../platform/node/modules/compile.ts';
 import { exportOf } from '../../../platform/node/modules/import-file.ts';
-import { ModuleCopy } from '../../../platform/node/modules/module-copy.ts';
+import type { ModuleCopy } from '../../../platform/node/modules/module-copy.ts';
 import { ModuleGraph } from '../../../platform/node/modules/module-graph.ts';
 import { packageFolderOf, packageNameOf } from '../../../platform/node/modules/packages.ts';
-import { withRealFiles } from '../../../platform/node/real-files.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
 import { withUnreferencedChannels } from '../../../platform/node/unreferenced.ts';
 import type { System, SystemConfig } from '../../../systems/contract.ts';
 import { prepareSystem } from '../prepare.ts';
-import { standInFor } from './sim/addons.ts';
-import { bindFileModules } from './sim/bound-modules.ts';
 import type { OutsideUse } from './sim/caveats.ts';
-import { unlessMissing } from './sim/files/errors.ts';
-import { beforeBuiltIn, withoutTests } from './sim/globals/built-in-modules.ts';
 import { guardSimulation } from './sim/globals/index.ts';
-import { keepPolyfills, Patches, usePatches } from './sim/globals/patches.ts';
-import { isLoadingOutside, whileLoading } from './sim/globals/realm.ts';
+import { keepPolyfills, usePatches } from './sim/globals/patches.ts';
+import { whileLoading } from './sim/globals/realm.ts';
 import {
   currentNode,
   NondeterminismError,
-  runAsHarness,
   runAsNode,
   throwViolation,
   type Escape,
@@ -31,7 +23,9 @@ import {
 } from './sim/guard.ts';
 import type { SystemCopier } from './sim/options.ts';
 import { InertNode } from './sim/inert-node.ts';
-import { loadOutside, loadSharedPackage, sharedFiles } from './sim/loading.ts';
+import { loadOutside } from './sim/loading.ts';
+import { copyModulesForNode } from './sim/node-modules.ts';
+import { sharedFiles } from './sim/outside-files.ts';
 
 export type UserCopier = SystemCopier & OutsideUse;
 
@@ -40,7 +34,7 @@ export class SystemCopies {
   importsSockets = false;
   /** True while the system runs on a real host, where its clients and invariants have the real files. */
   runsOnRealHost = false;
-  /** How code that is no node's has reached the real machine. */
+  /** How code outside the nodes has reached the real machine. */
   readonly escapes = new Set<Escape>();
   readonly #reasonsToShare = new Map<string, string>();
   /** The innermost library whose top level threw the latest error. */
@@ -157,7 +151,6 @@ export class SystemCopies {
 
   /** Without `sharedPackages`, none may be shared. */
   #copyFor(node: RunningNode, sharedPackages: Map<string, string> | undefined, main?: string): ModuleCopy {
-    const { realm } = node;
     const evaluate = (file: string, run: () => void): void => {
       const isLibrary = this.graph.kindOf(file) === 'library';
       const { isLoading } = node;
@@ -182,67 +175,16 @@ export class SystemCopies {
       node.escapes.add('native');
       sharedPackages?.set(name, 'it has native code');
     };
-    const isRunning = (): boolean => currentNode() === node || isLoadingOutside();
-    const bound = bindFileModules(() => (this.runsOnRealHost ? undefined : node.files));
-    const builtIn = (name: string): object | undefined => {
-      if (isRunning() && isBuiltin(name)) beforeBuiltIn(node, name);
-      return name === 'node:test' ? withoutTests() : bound(name);
-    };
-    Reflect.set(
-      realm.process,
-      'getBuiltinModule',
-      (name: string) => builtIn(name) ?? process.getBuiltinModule(name),
-    );
 
-    const standIn = (file: string): unknown =>
-      this.runsOnRealHost || (this.graph.kindOf(file) === 'shared' && !file.endsWith('.node'))
-        ? undefined
-        : standInFor(file, sharedPackages === undefined, (other) => copy.load(other));
-
-    const copy: ModuleCopy = new ModuleCopy(this.graph, {
-      builtIn,
-      standIn,
-      global: realm.global,
-      process: realm.process,
+    return copyModulesForNode(this.graph, node, {
+      isProgram: sharedPackages === undefined,
+      runsOnRealHost: () => this.runsOnRealHost,
       main,
-      load: (work) => runAsHarness(() => withRealFiles(work)),
-      loadShared: loadSharedPackage,
-      changedText: (file) => changedModule(node, file),
       onShared,
-      onCopied: ({ file, mayReachRealGlobal, guessesDecorators }) => {
-        // A module of a small system may be loaded thousands of times in a second, and patches by name if at all.
-        if (isRunning())
-          beforeTopLevel(node, file, sharedPackages === undefined || this.graph.kindOf(file) === 'library');
-        realm.mayBeBypassed ||= mayReachRealGlobal;
-        if (guessesDecorators) node.escapes.add('decorators');
-      },
       evaluate,
     });
-    return copy;
   }
 }
-
-function beforeTopLevel(node: RunningNode, file: string, mayPatch: boolean): void {
-  node.patches ??= new Patches((name) => node.escapes.add(`patch ${name}`));
-  usePatches(node.patches);
-  node.patches.noteSource(file, compiledTextOf(file) ?? '');
-  if (mayPatch) node.patches.expectPatches();
-}
-
-/** Returns the text of a JSON file that the node has written. Code is compiled once for all nodes, so it cannot be changed. */
-function changedModule({ files }: RunningNode, file: string): string | undefined {
-  if (file.endsWith('.json')) files.volume.existingData.noteRead(file);
-  if (!files.volume.tree.hasChanges) return undefined;
-  const inode = unlessMissing(() => files.inodeOf(file, 'stat'));
-  if (inode?.kind !== 'file' || inode.source === file || (inode.source && isSameFile(inode.source, file)))
-    return undefined;
-  return file.endsWith('.json')
-    ? inode.bytes.toString()
-    : files.user.refuse(`a module that it has written, ${basename(file)}`);
-}
-
-const isSameFile = (one: string, other: string): boolean =>
-  withRealFiles(() => existsSync(other) && realpathSync(one) === realpathSync(other));
 
 export function copyQuietly(copier: SystemCopier, escapes?: Set<Escape>): Promise<System> {
   return runQuietly(

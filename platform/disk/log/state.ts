@@ -83,7 +83,7 @@ export function lossTest({ moment, endPage = Infinity, lost = [] }: Stop): (vers
   };
 }
 
-/** `undoesName` selects other changes of names than the stop's cut does. */
+/** If `undoesName` is given, it decides which creations, removals and renames are undone, in place of `stop`. */
 export function stateAt(
   history: DiskHistory,
   stop: Stop,

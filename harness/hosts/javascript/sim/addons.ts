@@ -1,4 +1,4 @@
-/** Decides what simulated code gets for a file that leads outside. A program may load any addon, because many never use theirs. */
+/** Decides what simulated code gets in place of a native addon, or of a file that an adapter replaces. A program may load any addon, because many never use theirs. */
 import { createRequire } from 'node:module';
 import { basename } from 'node:path';
 import { packageNameOf } from '../../../../platform/node/modules/packages.ts';
@@ -63,7 +63,7 @@ function withoutNativeCode(exports: unknown, name: string, copies = new Map<unkn
   return copy;
 }
 
-/** It can also be called with `new`. */
+/** The result is no arrow function, because an addon's classes are called with `new`. */
 function refusingFunction(apiName: string): object {
   return function () {
     refuse(apiName, LOCKSTEP_ADVICE);

@@ -12,7 +12,8 @@ import {
   type Escape,
   type RunningNode,
 } from './guard.ts';
-import { sharedVolume, stepOutside } from './loading.ts';
+import { stepOutside } from './loading.ts';
+import { sharedVolume } from './outside-files.ts';
 
 export class InertNode implements RunningNode {
   readonly id = 'n1';

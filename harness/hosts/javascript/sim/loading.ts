@@ -3,13 +3,10 @@
  * that describes the system. Its files are simulated. What else it reaches is real, and is noted for a caveat.
  */
 import { AsyncLocalStorage, createHook } from 'node:async_hooks';
-import { isBuiltin } from 'node:module';
 import type { Server, Socket } from 'node:net';
 import { SetupError } from '../../../../platform/node/setup-error.ts';
 import { thrownText } from '../../../../platform/node/user-error.ts';
-import { FileCalls } from './files/calls.ts';
-import { Volume } from './files/volume.ts';
-import { withSharedPatches } from './globals/patches.ts';
+import type { FileCalls } from './files/calls.ts';
 import { currentNode, runAsHarness, withFullStack, type Escape } from './guard.ts';
 
 export interface LoadOptions {
@@ -23,7 +20,7 @@ interface Load extends LoadOptions {
   isOver: boolean;
   /** Set if the code has turned out not to be simulated. */
   isReleased: boolean;
-  /** Whether it has started real work whose callback may run at any time. */
+  /** Whether the code has started real work whose callback may run at any time. */
   mayResume: boolean;
   pendingSteps: number;
   /** The IDs of its calls on real files that have not called back yet. */
@@ -31,14 +28,12 @@ interface Load extends LoadOptions {
   readonly immediates: object[];
   /** The changes to the real process that it has asked for. They are made only if it is released. */
   readonly withheld: (() => void)[];
-  /** Undoes its changes to the functions that the harness calls. */
+  /** Undoes its changes to `process.exit` and the output functions. */
   readonly restore: () => void;
-  /** What would keep the process alive. */
+  /** Its timers and sockets, which would keep the process alive. */
   readonly handles: { unref(): unknown }[];
 }
 
-/** Each owner of files outside a node has its own range of descriptors, above those of nodes and of the real process. */
-const DESCRIPTOR_RANGE = 2 ** 20;
 /** How many passes of the event loop a load gets to finish the calls on files that it did not await. */
 const MAX_FINAL_PASSES = 1000;
 /** The resources that have no callback after the current pass. */
@@ -61,10 +56,7 @@ const resourceHook = createHook({
 /** The number of guarded loads whose code may still run, because they are in progress, have failed or have work pending. */
 let activeLoads = 0;
 
-const outsideFiles: FileCalls[] = [];
-const loadedPackages = new Set<string>();
 const realSockets = new WeakSet<object>();
-let filesOfSharedPackages: FileCalls | undefined;
 /** The files of the code that is running, if that is a shared package or a stray callback of a node. */
 let lentFiles: FileCalls | undefined;
 
@@ -155,8 +147,8 @@ function endLoad(load: Load): void {
 }
 
 /**
- * Returns true if simulated code is running. It must not make `change` to the real process, such as adding a listener,
- * which would later run without a guard.
+ * Returns true if the caller must skip `change` to the real process, such as adding a listener, because simulated code has asked for it.
+ * The listener would later run without a guard. The change is made after all if the code turns out not to be simulated.
  */
 export function withholds(change: () => void): boolean {
   if (filesInUse() === undefined) return false;
@@ -175,7 +167,7 @@ function keep(load: Load, handle: Load['handles'][number]): void {
   else load.handles.push(handle);
 }
 
-/** Call before code that is no node's opens a socket. */
+/** Call before code outside the nodes opens a socket. */
 export function noteRealSocket(socket?: Socket | Server): void {
   const load = currentLoad();
   if (load === undefined) return;
@@ -192,7 +184,7 @@ export const isRealSocket = (socket: Socket): boolean => realSockets.has(socket)
 export const noteEscape = (escape: Escape): void =>
   void (currentNode() ?? currentLoad())?.escapes.add(escape);
 
-/** Returns the simulated files of the running code that is no node's, if it has any. */
+/** Returns the simulated files of the running code, if it belongs to no node and has any. */
 export function filesOutside(): FileCalls | undefined {
   return lentFiles ?? currentLoad()?.files;
 }
@@ -200,27 +192,7 @@ export function filesOutside(): FileCalls | undefined {
 /** Returns the simulated files of the running code. Returns undefined for code that is not simulated, such as Faultline's own. */
 export const filesInUse = (): FileCalls | undefined => currentNode()?.files ?? filesOutside();
 
-/** Returns the files outside any node that have opened a descriptor. A shared package may use it at any time. */
-export function ownerOf(descriptor: number): FileCalls | undefined {
-  return outsideFiles[Math.floor(descriptor / DESCRIPTOR_RANGE) - 1];
-}
-
-/** What shared packages write as they load is the starting point of every node's files. */
-export const sharedFiles = (): FileCalls => (filesOfSharedPackages ??= createOutsideFiles());
-
-export const sharedVolume = (): Volume | undefined => filesOfSharedPackages?.volume;
-
-/** Runs the top level of a package that all nodes share. It belongs to none of them, so it gets real globals and the shared files. */
-export function loadSharedPackage<T>(target: string, load: () => T): T {
-  const mayEvaluate = !isBuiltin(target) && !loadedPackages.has(target);
-  const exports = runAsHarness(() =>
-    mayEvaluate ? withSharedPatches(() => runOutside(sharedFiles(), load)) : withFiles(sharedFiles(), load),
-  );
-  loadedPackages.add(target);
-  return exports;
-}
-
-/** Runs code that is no node's on simulated files. */
+/** Gives code that belongs to no node simulated files while it runs. */
 export function withFiles<T>(files: FileCalls | undefined, run: () => T): T {
   const outer = lentFiles;
   lentFiles = files;
@@ -242,20 +214,6 @@ export function leaveLoad(run: () => void): void {
   else withFiles(undefined, () => loading.run(undefined, run));
 }
 
-export function createOutsideFiles(): FileCalls {
-  const user = {
-    date: () => Date.now(),
-    random: () => Math.random(),
-    print: (text: string) => void process.stderr.write(text),
-    later: stepOutside,
-    refuse(apiName: string): never {
-      throw refusalOutside(apiName);
-    },
-  };
-  outsideFiles.push(new FileCalls(new Volume(), user, (outsideFiles.length + 1) * DESCRIPTOR_RANGE));
-  return outsideFiles.at(-1)!;
-}
-
 /** Runs a step of an asynchronous call on files in real time. */
 export function stepOutside(step: () => void): void {
   const load = currentLoad() ?? { pendingSteps: 0 };
@@ -267,7 +225,7 @@ export function stepOutside(step: () => void): void {
   });
 }
 
-function refusalOutside(apiName: string): SetupError {
+export function refusalOutside(apiName: string): SetupError {
   const attempt = withFullStack(
     () => new Error(`a module that loads outside the simulation used ${apiName}`),
   );

@@ -24,7 +24,7 @@ import type { FileMoments } from './files/moments.ts';
 import { Volume } from './files/volume.ts';
 import { enterNode, NondeterminismError, runAsNode, type Escape, type RunningNode } from './guard.ts';
 import { Incarnation, type Machine } from './incarnation.ts';
-import { sharedVolume } from './loading.ts';
+import { sharedVolume } from './outside-files.ts';
 import type { Tcp } from './tcp/index.ts';
 import type { Turns } from './turns.ts';
 

@@ -41,7 +41,7 @@ interface Addon {
   initialize?(errorClass: unknown, ...factories: unknown[]): void;
 }
 
-/** The addon has one class for its errors, but each node has its own. */
+/** The addon is loaded once and can keep only one class for its errors, but each node has its own `SqliteError`. */
 const errorClasses = new WeakMap<FileCalls, ErrorClass>();
 
 export function adaptBetterSqlite(modules: Modules): object {

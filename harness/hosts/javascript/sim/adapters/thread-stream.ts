@@ -59,7 +59,7 @@ export function adaptThreadStream(modules: Modules): unknown {
       const parentPort = this.#createPort();
       const file = filename.startsWith('file:') ? fileURLToPath(filename) : filename;
 
-      // The caller sends its configuration first.
+      // pino sends its configuration right after the constructor returns, and the transport may need it.
       await Promise.resolve();
       const destination = await asWorker({ parentPort, workerData: { workerData: options } }, async () => {
         let build = await modules.load(file);

@@ -54,7 +54,7 @@ export function runLater<T>(
   wait(steps.next().value);
 }
 
-/** Keeps the innermost frame, by which the known findings of earlier releases name such a crash. */
+/** Returns the message and the innermost frame. Files of known findings from earlier releases identify a crash by that frame. */
 const headOf = ({ name, message, stack }: Error): string =>
   `${name}: ${message}${/\n +at .*/.exec(String(stack))?.[0] ?? ''}`;
 

@@ -1,21 +1,12 @@
-/** Applies the table of `built-ins.ts` where no other file does, and has the built-in objects watched for patches. */
-import { EventEmitter } from 'node:events';
+/** Gives built-in modules the refusals and caveats that `built-ins.ts` lists, unless another file of this folder simulates them. */
 import Module from 'node:module';
-import stream from 'node:stream';
-import util from 'node:util';
 import { BUILT_IN_EXPORTS, BUILT_IN_MODULES } from '../built-ins.ts';
 import { LOCKSTEP_ADVICE, refuse, runAsHarness, type RunningNode } from '../guard.ts';
 import { functionNamesOf } from './outside.ts';
-import { beforeDefinition, reportSharedPatch, withSharedPatches } from './patches.ts';
-import { isRouted, perNode } from './realm.ts';
-import { optionalBuiltIn, replace, replaceWith } from './replace.ts';
-import { nameOfWatched, watchGlobals, watchInstance, watchModule, watchSettings } from './slots.ts';
-
-/** A program reaches their classes through its requests and streams, even if it never imports them. */
-const ALWAYS_WATCHED = ['events', 'stream', 'net', 'http', 'module', 'fs'];
-/** Reading these has side effects, or they have their own copy in each node. */
-const UNWATCHED_GLOBAL =
-  /^(global|globalThis|process|navigator|Navigator|localStorage|sessionStorage|Storage)$/;
+import { withSharedPatches } from './patches.ts';
+import { perNode } from './realm.ts';
+import { optionalBuiltIn, replace } from './replace.ts';
+import { watchModule } from './slots.ts';
 
 /** Loading these modules takes time or changes others, so they are guarded only when a node first asks for them. */
 const LATE_GUARDS: { readonly [module: string]: (exports: object) => void } = {
@@ -58,39 +49,6 @@ export function guardBuiltIns(): void {
     );
   // The harness's own imports must not get a node's patches.
   replace(Module, 'syncBuiltinESMExports', () => undefined);
-
-  interceptDefinitions();
-}
-
-/** Call after `guardBuiltIns`, when the objects are as a node should find them. */
-export function watchBuiltIns(): void {
-  const isWatched = (name: string): boolean => !UNWATCHED_GLOBAL.test(name) && !isRouted(name);
-  const names = Object.getOwnPropertyNames(globalThis).filter(isWatched);
-  // `node -e` has a lazy global for each module.
-  watchGlobals(names.filter((name) => /^[A-Z]|^(console|crypto|performance)$/.test(name)));
-  for (const name of ['stdout', 'stderr', 'hrtime'] as const) watchInstance(process[name], name);
-  for (const name of ALWAYS_WATCHED) guardModule(name);
-
-  const { STATUS_CODES } = process.getBuiltinModule('node:http');
-  const tables = {
-    STATUS_CODES,
-    defaultOptions: util.inspect.defaultOptions,
-    types: util.types,
-    versions: process.versions,
-  };
-  for (const [name, table] of Object.entries(tables)) watchModule(table, name);
-  const highWaterMark = (isObjectMode: boolean) => ({
-    get: () => stream.getDefaultHighWaterMark(isObjectMode),
-    set: (size: number) => stream.setDefaultHighWaterMark(isObjectMode, size),
-  });
-  watchSettings({
-    defaultMaxListeners: {
-      get: () => EventEmitter.defaultMaxListeners,
-      set: (count) => EventEmitter.setMaxListeners(count),
-    },
-    highWaterMark: highWaterMark(false),
-    objectHighWaterMark: highWaterMark(true),
-  });
 }
 
 /** Call before a node's code gets a built-in module. */
@@ -116,7 +74,8 @@ export function withoutTests(): object {
   return new Proxy(process.getBuiltinModule('node:test'), refusing);
 }
 
-function guardModule(name: string): void {
+/** Guards a module that no node has used yet, and watches it for patches. */
+export function guardModule(name: string): void {
   guardedModules.add(name);
   if (name === 'process') return;
 
@@ -136,30 +95,4 @@ function noteCalls(owner: object, names: readonly string[], module: string): voi
       name,
       (node, _, original) => (node.escapes.add(`unsimulated ${module}`), runAsHarness(original)),
     );
-}
-
-function interceptDefinitions(): void {
-  for (const owner of [Object, Reflect])
-    replaceWith(owner, 'defineProperty', {
-      apply: (define, _, [object, key, descriptor]) =>
-        define(object, key, beforeDefinition(object, key, descriptor)),
-    });
-  replaceWith(Object, 'defineProperties', {
-    apply(define, _, [object, descriptors]) {
-      if (nameOfWatched(object) === undefined) return define(object, descriptors);
-      for (const key of Reflect.ownKeys({ ...descriptors }))
-        Object.defineProperty(object, key, descriptors[key]);
-      return object;
-    },
-  });
-
-  // These cannot be undone.
-  for (const name of ['freeze', 'seal', 'preventExtensions'])
-    replaceWith(Object, name, {
-      apply(lock, _, [object]) {
-        const locked = nameOfWatched(object);
-        if (locked !== undefined) reportSharedPatch(locked);
-        return lock(object);
-      },
-    });
 }

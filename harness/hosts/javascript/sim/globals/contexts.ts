@@ -39,13 +39,16 @@ function newContext(
   return vm.createContext(given, { name, origin, codeGeneration, microtaskMode });
 }
 
-/** What is defined on the context's global object also appears on the user's object, which must stay as it was. */
+/**
+ * Replaces the context's `Date`, `Intl` and `Math`. A property of its global object also appears on the object that the user has passed
+ * to `createContext`, so that object's own properties are removed first and restored afterwards.
+ */
 function adopt(context: object, hasUserObject: boolean): void {
   const given = REPLACED.map((name) => hasUserObject && Object.getOwnPropertyDescriptor(context, name));
   if (hasUserObject) for (const name of REPLACED) Reflect.deleteProperty(context, name);
 
   const global = vm.runInContext('this', context) as typeof globalThis;
-  // A member that is frozen or inherited still hides the context's own.
+  // A frozen or inherited property could not be removed. It hides the context's own, which then needs no replacement.
   const [date, intl, math] = REPLACED.map((name) => (hasUserObject && name in context ? globalThis : global));
   replaceTimeZone({ Date: date!.Date, Intl: intl!.Intl });
   if (date === global) replaceDate(global);

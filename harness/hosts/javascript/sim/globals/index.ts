@@ -9,7 +9,7 @@ import { replaceFetch } from '../sockets/fetch.ts';
 import { replaceHttp } from '../sockets/http.ts';
 import { replaceNames } from '../sockets/names.ts';
 import { replaceNet } from '../sockets/net.ts';
-import { guardBuiltIns, watchBuiltIns } from './built-in-modules.ts';
+import { guardBuiltIns } from './built-in-modules.ts';
 import { replaceClocks, replaceDateFormats, replaceEventTimes } from './clocks.ts';
 import { replaceContexts } from './contexts.ts';
 import { watchForContinuations } from './continuations.ts';
@@ -37,6 +37,7 @@ import {
 import { replaceTimeZone } from './time-zone.ts';
 import { replaceTimers } from './timers.ts';
 import { replaceUserTiming } from './user-timing.ts';
+import { interceptDefinitions, watchBuiltIns } from './watched-objects.ts';
 
 /** Each simulation calls this again, because a test's fake timers or mocks may have put other functions in place. */
 export function replaceGlobals(): void {
@@ -80,6 +81,7 @@ function replaceOnce(): void {
   showMainThread();
   refuseInputAndOutput();
   guardBuiltIns();
+  interceptDefinitions();
 }
 
 /** Guards a simulation of a user's system. Returns a function that undoes its patches, and ends the part of the guard that costs time. */

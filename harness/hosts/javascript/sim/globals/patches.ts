@@ -7,10 +7,11 @@
  */
 import { countWatched, findChanges, slotOf, slotsNamed, type Slot, type State } from './slots.ts';
 
-/** Its groups are the receiver, and the key unless that is computed. */
+/** Matches `Math.random =` and `console[name] =`. The groups are the object, and the key unless it is computed. */
 const ASSIGNMENT =
   /(?<![\w$])(?!this\b|exports\b)([\w$]+(?:\.prototype)?)(?:\.([\w$]+)|\[[^\]\n]{1,80}\])\s*(?:\?\?|\|\|)?=(?![=>])/g;
 
+/** The assignments in one file, and the watched properties that they may refer to. */
 interface Source {
   readonly assignments: readonly (readonly [receiver: string, key: string | undefined])[];
   suspects: readonly Slot[];
@@ -24,14 +25,14 @@ const suspects = new Set<Slot>();
 const defined = new Set<Slot>();
 /** The slots that differ from their originals now. */
 const patched = new Set<Slot>();
-/** Those who have run since all objects were last compared. */
+/** The nodes that have run since all objects were last compared. Any of them may have made a change that is found next. */
 const authors = new Set<Patches>();
 let active: Patches | undefined;
 let simulationCount = 0;
 /** The properties that the copy which describes a system has added. Its clients and invariants may need such polyfills. */
 let polyfills: ReadonlyMap<Slot, State> = new Map();
 
-/** The patches of one incarnation. */
+/** The patches of one start of a node. */
 export class Patches {
   readonly states = new Map<Slot, State>();
   /** Called for a patch that cannot be kept from other nodes. */
@@ -48,7 +49,7 @@ export class Patches {
     if (this.mustCompareAll) return;
     this.mustCompareAll = true;
 
-    // What the others have done unseen must not count as this turn's.
+    // Collect the undetected patches of other nodes first, or they would be attributed to this one.
     if ([...authors].some((other) => other !== this)) {
       collectSuspects(this);
       collectPatches();
@@ -78,7 +79,7 @@ export function usePatches(next: Patches | undefined): Patches | undefined {
   if (previous !== undefined) endTurn(previous);
   active = next;
   // An added property stays until another node runs, because changing the shape of a prototype is slow.
-  show(next?.states);
+  install(next?.states);
   return previous;
 }
 
@@ -103,7 +104,7 @@ function collectSuspects(author: Patches): void {
   defined.clear();
 }
 
-/** Compares all objects. A change that no node can have made is the harness's, and stays. */
+/** Compares all objects. If no node has run since the last comparison, Faultline made the change, and it becomes the original. */
 export function collectPatches(): void {
   for (const slot of findChanges()) {
     if (authors.size === 0) slot.original = slot.known;
@@ -111,7 +112,7 @@ export function collectPatches(): void {
     if (authors.size > 1) for (const author of authors) author.onShared(slot.name);
   }
   authors.clear();
-  show(active?.states);
+  install(active?.states);
 }
 
 function record(slot: Slot, author: Patches): void {
@@ -120,8 +121,8 @@ function record(slot: Slot, author: Patches): void {
   suspects.add(slot);
 }
 
-/** Without `states`, added properties stay. */
-function show(states: ReadonlyMap<Slot, State> | undefined): void {
+/** Restores the patched properties, and then applies `states`. Without `states`, it leaves added properties in place. */
+function install(states: ReadonlyMap<Slot, State> | undefined): void {
   for (const slot of patched) {
     if (states === undefined ? slot.original === undefined : states.has(slot)) continue;
     if (!slot.write(slot.original)) slot.original = slot.known;
@@ -130,13 +131,13 @@ function show(states: ReadonlyMap<Slot, State> | undefined): void {
   for (const [slot, state] of states ?? []) if (slot.write(state)) patched.add(slot);
 }
 
-/** Runs the top level of a module that all nodes share, and with it its patches. */
+/** Runs the top level of a module that all nodes share. Its patches apply to all of them, and are never undone. */
 export function withSharedPatches<T>(load: () => T): T {
   if (active === undefined) return load();
 
   const previous = usePatches(undefined);
   collectPatches();
-  show(new Map());
+  install(new Map());
   try {
     return load();
   } finally {
@@ -167,7 +168,7 @@ export function watchForPatches(): () => void {
   return () => {
     usePatches(undefined);
     if (authors.size > 0) collectPatches();
-    show(polyfills);
+    install(polyfills);
     if (--simulationCount === 0) suspects.clear();
   };
 }

@@ -7,7 +7,7 @@ import { usesRealFiles } from '../../../../../platform/node/real-files.ts';
 import { modeOf, pathOf } from '../files/arguments.ts';
 import { codedError, systemError } from '../files/errors.ts';
 import { ProcessExit, runAsHarness, type RunningNode } from '../guard.ts';
-import { loadSharedPackage } from '../loading.ts';
+import { loadSharedPackage } from '../outside-files.ts';
 import { replace, type InNode } from './replace.ts';
 
 /** The signals that leave a process running if it does not listen for them. */

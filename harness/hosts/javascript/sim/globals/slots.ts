@@ -15,7 +15,7 @@ const { defineProperty, deleteProperty, getOwnPropertyDescriptor, getPrototypeOf
 const FIXED_KEYS: readonly PropertyKey[] = ['length', 'name', 'prototype', 'arguments', 'caller'];
 
 const watched = new Map<object, Watched>();
-/** By names such as `Math` and `Server.prototype`. */
+/** The watched objects, by names such as `Math` and `Server.prototype`. */
 const ownersByName = new Map<string, object[]>();
 const modules: object[] = [];
 const allSlots: Slot[] = [];
@@ -24,9 +24,9 @@ const allSlots: Slot[] = [];
 export class Slot {
   readonly owner: object;
   readonly key: PropertyKey;
-  /** What a new process finds. */
+  /** The state in a new process of Node.js. */
   original: State;
-  /** What was last seen or written. */
+  /** The state that was last read or written here. */
   known: State;
 
   constructor(owner: object, key: PropertyKey, state: State) {
@@ -46,7 +46,7 @@ export class Slot {
     if (isSame(now, known)) return false;
 
     this.known = now;
-    // `realm.ts` puts accessors on the global object, and Node.js replaces a lazy accessor by its value.
+    // Two changes are no patches: `realm.ts` puts accessors on the global object, and Node.js replaces a lazy accessor by its value.
     const isLazy = known?.get !== undefined && known === this.original && now !== undefined && 'value' in now;
     if (owner === globalThis ? now?.get === undefined : !(isLazy && lazyValueOf(this) === now.value))
       return true;
@@ -82,7 +82,7 @@ const isSame = (one: State, other: State): boolean =>
       one.set === other.set &&
       one.writable === other.writable;
 
-/** A lazy getter defines the property anew, so its present state is put back. */
+/** Returns the value of a lazy getter. Calling it redefines the property, so the present state is restored afterwards. */
 function lazyValueOf({ owner, key, original, known }: Slot): unknown {
   try {
     return original!.get!.call(owner);
@@ -119,7 +119,7 @@ export function watchSettings(settings: Record<string, { get(): unknown; set(val
     getOwnPropertyDescriptor: (_, name: string) => describe(settings[name]!.get()),
     defineProperty: (_, name: string, { value }) => (settings[name]!.set(value as never), true),
   });
-  // No variable has this name, so no assignment can ask for another key.
+  // The name is no identifier, so `slotsNamed` never asks the proxy for a key that it lacks.
   watchModule(view, 'Node.js');
 }
 

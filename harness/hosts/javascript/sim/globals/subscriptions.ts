@@ -56,7 +56,7 @@ function replaceChannels(): void {
   });
 }
 
-/** Returns the same function for the same callback. Node.js rejects what is no function. */
+/** Wraps a callback so that only `node` triggers it. The wrapper is cached for `unsubscribe`. Other values are left for Node.js to reject. */
 function onlyIn(node: RunningNode, callback: Callback): Callback {
   if (typeof callback !== 'function') return callback;
 

@@ -29,7 +29,7 @@ class Zone {
     this.#names = new RealFormat('en-US', { timeZone, timeZoneName: 'long' });
   }
 
-  /** In ms. */
+  /** Returns how far local time is ahead of UTC, in ms. */
   offsetAt(time: number): number {
     if (Number.isNaN(new RealDate(time).getTime())) return NaN;
     const [, sign, hours = 0, minutes = 0, seconds = 0] =

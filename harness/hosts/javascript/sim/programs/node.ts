@@ -39,7 +39,7 @@ export class SimProgramNode implements WatchedNode {
   /** Why the node has ended by itself. */
   reason: string | undefined;
   launch: Launch | undefined;
-  /** What `files` wrote at the start before that of `launch`. */
+  /** What the plan's `files` wrote at the previous start. */
   givenFiles: Launch['files'] = {};
   policy: RestartPolicy | undefined;
   readonly #options: SimProgramNodeOptions;

@@ -22,7 +22,7 @@ export interface Launch extends NodeCommand {
   readonly cwd: string;
   readonly data: string;
   readonly env: { readonly [name: string]: string };
-  /** By their paths in the data folder. */
+  /** The text of the plan's `files`, by their paths in the data folder. */
   readonly files: { readonly [path: string]: string };
 }
 
