@@ -412,3 +412,8 @@ test.each([
     expect([result.verdict, result.warnings]).toEqual([verdict, undefined]);
   },
 );
+
+test('nodes that stay busy after the limit of steps may loop without any message', () => {
+  const { lacks } = check({ okOps: 1, faults: 0 }, `${SUCCESSFUL_PUT}\n2 runner info step-limit`);
+  expect(lacks.join()).toContain('a loop that repeats a call');
+});

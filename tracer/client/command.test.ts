@@ -143,7 +143,11 @@ describe.runIf(available)('a command in lockstep', () => {
     ],
     [
       '1 while 1',
-      { kind: 'unsupported', reason: expect.stringContaining('(perl, thread 100) spins'), isSpinning: true },
+      {
+        kind: 'unsupported',
+        reason: expect.stringMatching(/\(perl, thread 100\) spins(?!.*number -1)/),
+        isSpinning: true,
+      },
     ],
   ] as const)(
     'the tracer reports why a program cannot finish, such as a deadlock, a timeout or a signal: `%s`',

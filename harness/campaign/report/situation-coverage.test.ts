@@ -47,3 +47,11 @@ test.each([
     { gap, advice: expect.stringContaining('`explore.faults`') },
   ]);
 });
+
+test('a built-in system is not told to shorten an election timeout, which it may not have', () => {
+  const coverage = new SituationCoverage({ isProgram: true, base: { system: {} } } as SearchSpace);
+  coverage.add({ features: [], operations: {}, sequences: [], situations: { 'new leader': false } });
+  expect(untestedSituations(coverage.items)).toMatchObject([
+    { advice: expect.stringContaining('take over') },
+  ]);
+});

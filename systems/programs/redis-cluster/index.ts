@@ -102,10 +102,13 @@ export const system: ProgramSystem = {
       ...ACTIONS,
       ...REPLICATION_ACTIONS,
       ...RESHARDING_ACTIONS,
-      failover: commandAction('make a replica take over from its master without losing writes', [
-        'cluster',
-        'failover',
-      ]),
+      failover: {
+        ...commandAction('make a replica take over from its master without losing writes', [
+          'cluster',
+          'failover',
+        ]),
+        changesMembers: true,
+      },
     },
     shows: MARK_PATTERNS,
   },

@@ -111,6 +111,8 @@ function slotMoveAction(
 ): Action {
   return {
     about: description,
+    // A slot stays with its new master.
+    changesMembers: true,
     async run(env, node) {
       const move = await chooseSlotMove(env, node);
       await migrate(env, move);

@@ -91,6 +91,7 @@ export const system: ProgramSystem = {
       ...REPLICATION_ACTIONS,
       failover: {
         about: 'make the Sentinel on the node promote a replica',
+        changesMembers: true,
         run: (env, node, runOn) =>
           commandAction('', ['sentinel', 'failover', masterGroupName(env, node)], SENTINEL_PORT).run(
             env,

@@ -1,8 +1,9 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
+import type { NodeEnd } from '../../../../checkers/run/crashes/nodes.ts';
 import type { Fault } from '../../../../checkers/run/faults.ts';
 import type { LoggedRequest } from '../../../../nemesis/moments/requests.ts';
-import { parseExceptionStack } from './exception-stack.ts';
+import { exceptionSentences, parseExceptionStack } from './exception-stack.ts';
 import { caveatFor, mostSuspectFirst } from './index.ts';
 import { findInterruptions } from './interruptions.ts';
 
@@ -146,4 +147,12 @@ test("a request that precedes the finding's operation is not left to look like i
   ]);
   expect(caveatFor([{ time: 7 }], 1, [operation])).toEqual([]);
   expect(caveatFor([], 0, [operation])).toEqual([]);
+});
+
+test.each([
+  ['node:internal/deps/undici/undici', true],
+  ['server.js', false],
+])('an exception from %s alone gets advice on finding its line: %s', (file, hasAdvice) => {
+  const exit = { stack: [{ file, line: 1 }] } as Partial<NodeEnd> as NodeEnd;
+  expect(exceptionSentences('.', exit).join().includes('not awaited')).toBe(hasAdvice);
 });

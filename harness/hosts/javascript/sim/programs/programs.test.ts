@@ -380,6 +380,26 @@ nemesis: [{ fault: crash, target: leader, every: 700ms, for: 100ms }, { fault: c
   expect(await run()).toEqual(PASSED);
 });
 
+test.each(['', '.then(console.log)'])(
+  'a crash from a fetch()%s that is not awaited names its line',
+  async (rest) => {
+    const top = `setTimeout(function notify() { fetch('http://n1:81/')${rest}; }, 500);`;
+    expect(await project({ 'server.mjs': storeWith(ATOMIC, top) }).run()).toEqual(
+      ended(1, /thrown in .*notify.* \(server\.mjs:7\)/),
+    );
+  },
+);
+
+test('if every write fails, the caveat blames that and not the workload', async () => {
+  const server = `import { createServer } from 'node:http';
+    createServer(({ method }, response) => response.writeHead(method === 'POST' ? 500 : 200).end('[]')).listen(8080);`;
+  const { output } = await project({ 'server.mjs': server }).run(
+    'system.nodes=2',
+    "system.client.local={ do: 'GET /{key}', ok: { 200: json } }",
+  );
+  expect(output).toContain('no write had succeeded');
+});
+
 test('a server that cannot start is reported with its output', async () => {
   expect(await project({ 'server.mjs': 'throw new Error("no settings");' }).run()).toEqual(
     ended(254, /n1 failed to start.*no settings/),

@@ -12,7 +12,7 @@ import { refuse, runAsHarness } from '../guard.ts';
 import { refuseLayout } from './layout.ts';
 import { addressOf } from './names.ts';
 
-type Undici = { readonly fetch?: (...args: unknown[]) => unknown; readonly [name: string]: unknown };
+type Undici = { readonly fetch?: (...args: unknown[]) => Promise<unknown>; readonly [name: string]: unknown };
 
 const MODULE = 'internal/deps/undici/undici';
 const CLASSES = [
@@ -52,7 +52,18 @@ export function replaceFetch(): void {
       const place = addressOf(node, url.hostname) === undefined ? ', a host outside the simulation' : '';
       refuse(`TLS to ${url.hostname}${place}`, PLAIN_ADVICE);
     }
-    return undiciOf(node).fetch!(...args);
+    const call = new Error();
+    return undiciOf(node).fetch!(...args).catch((error: unknown) => {
+      addCallers(error, call);
+      throw error;
+    });
   });
   for (const name of CLASSES) if (name in globalThis) routeGlobal(name, (node) => undiciOf(node)[name]);
+}
+
+/** The stack of a failed `fetch` has the program's lines only if it is awaited. Otherwise the crash would name none. */
+function addCallers(error: unknown, call: Error): void {
+  const { stack } = Object(error) as { readonly stack?: unknown };
+  if (typeof stack !== 'string' || stack.includes('\n    at async ')) return;
+  Reflect.set(error as object, 'stack', stack + String(call.stack).replace(/^.*/, ''));
 }
