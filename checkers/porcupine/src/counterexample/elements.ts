@@ -16,7 +16,7 @@ export interface HelperOperations<I, O> {
   readonly areInsertionsNeeded: boolean;
 }
 
-/** Returns undefined if any operation cannot be described as a collection event. */
+/** Returns undefined if any operation cannot be described as a collection event, or if every element matters. */
 export function helperOperationsFor<I, O>(
   { kind, event }: Collection<I, O>,
   operations: readonly Operation<I, O>[],
@@ -29,6 +29,8 @@ export function helperOperationsFor<I, O>(
     const operationEvent = event(input, output);
     if (operationEvent === undefined) return undefined;
     if (!keptIds.has(id)) continue;
+    // A removal that completed without a result may have taken any element.
+    if (operationEvent.kind === 'take') return undefined;
     if (operationEvent.kind === 'whole') wholes++;
     else if (operationEvent.kind === 'present' || operationEvent.kind === 'absent') isPlain = false;
     const elements =
