@@ -7,6 +7,7 @@ import { expect, test } from 'vitest';
 import { Budget } from '../budget.ts';
 import { checkOperations } from '../check.ts';
 import type { Operation } from '../model.ts';
+import { boundsOf } from '../models/bounds.ts';
 import { models } from '../models/models.ts';
 import { isLinearizable } from '../testing/brute-force.ts';
 import { drawHistory } from '../testing/drawing.ts';
@@ -45,6 +46,24 @@ test.each([
     }
     expect([...new Set(verdicts)].sort()).toEqual(possibleVerdicts);
     expect(verdicts.length).toBeGreaterThan(HISTORIES / 4);
+  },
+);
+
+test.each(Object.keys(models).filter((name) => boundsOf(modelOf(name))))(
+  'the bounds of %s allow either order of operations whose intervals only touch',
+  { timeout: 600_000 },
+  (name) => {
+    const model = modelOf(name);
+    const random = new Random(1);
+    for (let i = 0; i < 20 * HISTORIES; i++) {
+      const history = randomHistory(name, random, 8).map((one) => ({
+        ...one,
+        call: Math.floor(one.call / 3),
+        return: Math.floor(one.return / 3),
+      }));
+      if (SHORTCUTS.bounds(model, history) === 'invalid' && isLinearizable(model, history))
+        expect.fail(`history ${i} is not invalid\n${drawHistory(model, history)}`);
+    }
   },
 );
 

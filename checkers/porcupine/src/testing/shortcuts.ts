@@ -46,7 +46,7 @@ export const SHORTCUTS = {
     const windows = cutter.anchors.flatMap((anchor) =>
       cutter.completed
         .filter((last) => last.return >= anchor.operation.return)
-        .map((last) => cutter.cut(anchor, last.return)),
+        .flatMap((last) => [cutter.cut(anchor, last.return), cutter.cut(anchor, last.return, true)]),
     );
     const isInvalid = windows.some((window) => {
       const problem = compile(window.model, window.operations, budget);
