@@ -115,6 +115,7 @@ export class Coverage {
   caveats(): readonly OwnCaveat[] {
     const failed = [...this.#failures].filter(([line]) => !this.#succeeded.has(line));
     const unseen = [...this.#isSeen].filter(([, seen]) => !seen);
+    const hasTimes = this.masked.some(({ kind }) => kind === 'time');
     const unusedIgnores = [...this.#isIgnoreUsed].filter(([, isUsed]) => !isUsed);
     return [
       ...this.#caveats,
@@ -127,7 +128,7 @@ export class Coverage {
         cause: 'not-judged',
         part: line,
         reason: `no read shows the effect of ${line}, so only its replies were compared`,
-        remedy: 'add a request that reads what it changes',
+        remedy: `add a request that reads what it changes${hasTimes ? ', or change a time by an hour or more' : ''}`,
       })),
       ...unusedIgnores.map(([entry]): OwnCaveat => ({
         cause: 'not-judged',
@@ -158,11 +159,11 @@ export class Coverage {
   }
 
   #caveatOfRule(rule: RuleName): OwnCaveat | undefined {
-    const { text, isRoutine } = ruleOf(rule);
+    const { text, remedy, isRoutine } = ruleOf(rule);
     const { count, scenarios } = this.#forgiven.get(rule) ?? { count: 0, scenarios: [] };
     if (count === 0) return undefined;
     const reason = `forgiven in ${plural(count, 'trial')} of ${joinWithAnd([...scenarios], 2)}: ${text}`;
-    return { cause: isRoutine ? 'by-plan' : 'tolerated', part: rule, reason };
+    return { cause: isRoutine ? 'by-plan' : 'tolerated', part: rule, reason, ...(remedy && { remedy }) };
   }
 
   #caveatOfMasks(kinds: readonly MaskKind[], cause: OwnCaveat['cause'], text: string): readonly OwnCaveat[] {

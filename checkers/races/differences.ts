@@ -10,6 +10,7 @@ import { isText, wordsOf } from './values.ts';
 const MAX_DIFFERENCES = 3;
 const MAX_VALUE_LENGTH = 40;
 const MAX_WORDS = 5;
+const ABSENT = 'absent';
 
 export type Difference = { readonly path: string; readonly actual: string; readonly expected: string };
 
@@ -33,6 +34,7 @@ export function proofRowsOf(
   { steps, racers }: Scenario,
   { exchanges }: Trial,
   { actual, expected, differences, shortfalls }: Comparison,
+  first: Comparison,
 ): readonly ProofRow[] {
   const differing =
     differences.length > 0 ? differences : shortfalls.map(({ step }) => step).sort((a, b) => a - b);
@@ -45,10 +47,11 @@ export function proofRowsOf(
 
     // For a random choice, that two values are equal says more than which values the nearest order had.
     const counts = shortfalls.filter((one) => one.step === step).map((one) => describeShortfall(one, steps));
+    const paths = differs ? differencesOf(actual[step]!, expected[step]!) : [];
     const found =
       differences.length === 0
         ? counts
-        : (differs ? differencesOf(actual[step]!, expected[step]!) : []).map(
+        : withoutReadCounts(paths, first.actual[step]!, expected[step]!).map(
             (one) => counts.find(({ path }) => path === one.path.replaceAll('[]', '')) ?? one,
           );
     return [
@@ -71,7 +74,35 @@ export function proofRowsOf(
 export function differencesOf(actual: StepView, expected: StepView): readonly Difference[] {
   if (actual.status !== expected.status) return [];
   return compareValues(actual.content, expected.content, '').map((one) =>
-    one.path === 'text' ? withShownWords(one, actual.text, expected.text) : one,
+    one.path === 'text'
+      ? withShownWords(one, actual.text, expected.text)
+      : {
+          path: one.path,
+          actual: one.actual === ABSENT ? describeAt(actual, one.path) : one.actual,
+          expected: one.expected === ABSENT ? describeAt(expected, one.path) : one.expected,
+        },
+  );
+}
+
+/** A read may count itself, as in `views`. Leaves out the numbers that were right in its `first` reply, and have grown since. */
+export function withoutReadCounts(
+  differences: readonly Difference[],
+  first: StepView,
+  expected: StepView,
+): readonly Difference[] {
+  if (first.status !== expected.status) return differences;
+  const earlier = differencesOf(first, expected).map(({ path }) => path);
+  return differences.filter(
+    (one) =>
+      !(Number(one.actual) > Number(one.expected)) || earlier.some((path) => one.path.startsWith(path)),
+  );
+}
+
+/** The content of a racing write lacks the values that are not compared, so its whole reply must say whether one is absent. */
+function describeAt({ texts: [, whole] }: StepView, path: string): string {
+  const reply = JSON.parse(whole || 'null') as Json;
+  return describeValue(
+    path.split('.').reduce<Json | undefined>((value, name) => getOwnProperty(value, name), reply),
   );
 }
 
@@ -158,7 +189,7 @@ const shorten = (text: string): string =>
   text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH - 1)}…` : text;
 
 function describeValue(value: Json | undefined): string {
-  if (value === undefined) return 'absent';
+  if (value === undefined) return ABSENT;
   if (isList(value)) return plural(value.length, 'item');
   if (isObject(value)) return 'an object';
 

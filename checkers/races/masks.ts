@@ -3,13 +3,13 @@
  *
  * - A time becomes its distance from the reply in whole hours, unless it is distant and always the same.
  * - A generated value, such as an ID or a token, is hidden unless every repeat has it.
- * - A text that varies becomes its sorted words. Words with digits are hidden unless every repeat has them, and so are words of one trial.
+ * - A text that varies becomes its sorted words. Words of one trial are hidden, and so are words with digits unless every repeat has them in the same place.
  */
 import type { Json } from '../../history/op.ts';
 import { pathOf, subtract, type OwnParts } from './own-part.ts';
 import { isGenerated, samplesByField, scalarsOf, varies } from './samples.ts';
 import type { Scenario, Trial } from './trials.ts';
-import { instantOf, isText, withoutDurations, withoutTimes, wordsOf } from './values.ts';
+import { instantOf, isText, segmentsOf, withoutDurations, withoutTimes, wordsOf } from './values.ts';
 
 const GENERATED = '{generated}';
 const HOUR_MS = 3_600_000;
@@ -29,7 +29,8 @@ export interface MaskContext {
 }
 
 interface TextMask {
-  /** The words that every repeat has. */
+  readonly placedWordsOf: (text: string) => readonly string[];
+  /** The placed words that every repeat has. */
   readonly constant: readonly string[];
   /** Whether the number of hidden words is the same in every repeat. */
   readonly countsHidden: boolean;
@@ -84,7 +85,9 @@ export class Masks {
     if (constants === undefined || constants.has(value)) return value;
 
     const text = this.#texts.get(field);
-    return text !== undefined && isText(value) ? this.#maskWords(wordsOf(value), text).join(' ') : GENERATED;
+    return text !== undefined && isText(value)
+      ? this.#maskWords(text.placedWordsOf(value), text).join(' ')
+      : GENERATED;
   }
 
   #withoutTime(field: string, value: Json, trial: Trial, step: number, isLearning: boolean): Json {
@@ -103,13 +106,13 @@ export class Masks {
   }
 
   #learnText(field: string, values: readonly (readonly Json[])[], repeatCount: number): void {
-    const words = values.map((some) => some.filter(isText).flatMap(wordsOf));
-    const constant = words.reduce((common, next) => [
-      ...subtract(common, subtract(common, next).added).added,
-    ]);
+    const texts = values.map((some) => some.filter(isText));
+    const placedWordsOf = createPlacer(commonWordsOf(texts.map((some) => some.flatMap(wordsOf))));
+    const words = texts.map((some) => some.flatMap(placedWordsOf));
+    const constant = commonWordsOf(words);
     const masked = words.map((some) => this.#maskWords(some, { constant, countsHidden: true }));
     const hiddenCounts = new Set(masked.map((some) => some.filter((word) => word === '#').length));
-    const mask = { constant, countsHidden: hiddenCounts.size === 1 };
+    const mask = { placedWordsOf, constant, countsHidden: hiddenCounts.size === 1 };
 
     // A text that is drawn from a stock of words, such as a generated name, is hidden whole.
     const outcomes = new Set(words.map((some) => this.#maskWords(some, mask).join(' ')));
@@ -118,9 +121,33 @@ export class Masks {
     this.kinds.set(field, 'words');
   }
 
-  #maskWords(words: readonly string[], { constant, countsHidden }: TextMask): readonly string[] {
+  #maskWords(
+    words: readonly string[],
+    { constant, countsHidden }: Omit<TextMask, 'placedWordsOf'>,
+  ): readonly string[] {
     const { added } = subtract(words, constant);
     const others = added.map((word) => (this.#context.vocabulary.has(word) ? word : '#'));
-    return [...subtract(words, added).added, ...others.filter((word) => countsHidden || word !== '#')].sort();
+    const kept = subtract(words, added).added.map((word) => word.split(' ')[0]!);
+    return [...kept, ...others.filter((word) => countsHidden || word !== '#')].sort();
   }
+}
+
+const commonWordsOf = (repeats: readonly (readonly string[])[]): readonly string[] =>
+  repeats.reduce((common, next) => subtract(common, subtract(common, next).added).added);
+
+/**
+ * Returns a function that splits a text into words, and appends a space and its *place* to each word with digits. A place stands for the
+ * common words of the same line or block. Without it, `2 users online` could make up for the lack of `Points: 2`.
+ */
+function createPlacer(common: readonly string[]): TextMask['placedWordsOf'] {
+  const labels = new Set(common.filter((word) => !/\d/.test(word)));
+  const places = new Map<string, number>();
+  return (text) =>
+    segmentsOf(text).flatMap((segment) => {
+      const words = wordsOf(segment);
+      const label = [...new Set(words.filter((word) => labels.has(word)))].sort().join(' ');
+      if (!places.has(label)) places.set(label, places.size);
+      const place = places.get(label)!;
+      return words.map((word) => (/\d/.test(word) ? `${word} ${place}` : word));
+    });
 }

@@ -187,7 +187,7 @@ export class Outcomes {
   }
 
   #findRule(
-    { wasStruck }: Trial,
+    trial: Trial,
     racer: number,
     order: readonly number[],
     { actual, expected }: Pick<Comparison, 'actual' | 'expected'>,
@@ -202,9 +202,17 @@ export class Outcomes {
       isInOrder: order.includes(racer),
       usualStatuses: this.#usualStatuses[racer]!,
       repeatsFirst: isDuplicate && order[1] === racer && expected[racers[order[0]!]!]!.status === status,
-      wasStruck,
+      isUsual: () => this.#hasUsualReply(trial, racers[racer]!),
+      wasStruck: trial.wasStruck,
     };
     return RULE_NAMES.findLast((name) => ruleOf(name).forgives?.(reply));
+  }
+
+  #hasUsualReply(trial: Trial, step: number): boolean {
+    return this.#orders.some(({ masks, outcomes }) => {
+      const reply = keyOf([this.#view(trial, masks)[step]!], 0);
+      return outcomes.some((outcome) => keyOf([outcome[step]!], 0) === reply);
+    });
   }
 
   /** Small IDs can be equal by chance, so only a count below that of the order is a difference. */

@@ -6,7 +6,7 @@ import { getOwnProperty, isList, isObject } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { FRESH_NAME } from './names.ts';
 import type { Reply, Scenario, Trial } from './trials.ts';
-import { instantOf, isDurationName, isText, segmentsOf } from './values.ts';
+import { differByClock, instantOf, isDurationName, isText, segmentsOf, withoutTimes } from './values.ts';
 
 /** The members of an entry of a *map*: an object whose keys are generated, and which is therefore compared as a list. */
 const MAP_KEY = '(key)';
@@ -182,8 +182,14 @@ class Reducer {
     if (segments.length === 1 && !hasBaseline) return text;
     const { added, gone } = subtract(segments, earlier.filter(isUnowned));
     const byShape = new Map(gone.map((segment) => [shapeOf(segment), segment]));
+    // Whether a clock has ticked since the baseline is chance.
+    const byTimeless = new Map(gone.map((segment) => [withoutTimes(segment), segment]));
+    const hasTicked = (segment: string): boolean => {
+      const old = byTimeless.get(withoutTimes(segment));
+      return old !== undefined && differByClock(segment, old) && byTimeless.delete(withoutTimes(segment));
+    };
     const own = added
-      .filter((segment) => !isOthers(segment))
+      .filter((segment) => !isOthers(segment) && !hasTicked(segment))
       .map((segment) => withChanges(segment, byShape.get(shapeOf(segment))));
     return own.length === 0 && isOthers(text) && pathOf(field) !== 'text' ? OTHER : own.join('\n');
   }

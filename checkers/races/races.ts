@@ -180,7 +180,7 @@ function proofOf(
   scenario: Scenario,
   position: number,
   result: ScenarioResult,
-  { trial, comparison }: JudgedTrial,
+  { trial, comparison, first }: JudgedTrial,
 ): RaceProof {
   const racers = scenario.racers.map((step) => trial.exchanges[step]!);
   const waits = trial.exchanges.map((one) =>
@@ -195,7 +195,7 @@ function proofOf(
     trial: trial.name,
     timing: proofTimingOf(scenario, trial),
     order: comparison.order,
-    rows: proofRowsOf(scenario, trial, comparison),
+    rows: proofRowsOf(scenario, trial, comparison, first),
     hits: result.differing.length,
     trials: result.judged.length,
     references: result.references.length,

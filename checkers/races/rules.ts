@@ -12,6 +12,8 @@ export interface RacerReply {
   readonly isInOrder: boolean;
   /** The statuses that this racer gets in any order. */
   readonly usualStatuses: ReadonlySet<number | string>;
+  /** Returns whether some order gives this racer the same status and body. */
+  readonly isUsual: () => boolean;
   /** Whether the same request comes first in the order, and gets this status there. */
   readonly repeatsFirst: boolean;
   readonly wasStruck: boolean;
@@ -20,6 +22,7 @@ export interface RacerReply {
 interface Rule {
   /** What a pass says that the rule has forgiven. */
   readonly text: string;
+  readonly remedy?: string;
   /** Set if nearly every service needs the rule. */
   readonly isRoutine?: true;
   /** Absent for the rules that `outcomes.ts` applies to contents, and `scenario.ts` to repeated reads. */
@@ -32,14 +35,16 @@ const RULES = {
   'list order': { text: 'the items of a list were in another order', isRoutine: true },
   'racing body': {
     text: 'a racing write returned other numbers, or other values of fields that a read also returns',
+    remedy: 'if such a value must be exact, name it with a selector in `ok`',
     isRoutine: true,
   },
   refusal: {
     text: 'a request was refused without effect, although no order refuses it there',
-    forgives: ({ step, status, isInOrder, usualStatuses }) =>
+    forgives: ({ step, status, isInOrder, usualStatuses, isUsual }) =>
       !isInOrder &&
       status !== 'no reply' &&
-      (step.refused?.includes(status) === true ||
+      // GraphQL and HTML forms refuse with the status of a success, so the body must tell them apart.
+      ((step.refused?.includes(status) === true && (isRefusal(status) || !isUsual())) ||
         RETRY_STATUSES.includes(status) ||
         (isRefusal(status) && usualStatuses.has(status))),
   },

@@ -4,7 +4,7 @@
  * An outcome that no reference has may only be rare. So it counts as a violation once chance is an unlikely reason: the references
  * have stopped giving new outcomes, and it has occurred too often, or they have been repeated too often, for them to have missed it.
  */
-import { differencesOf, type Difference } from './differences.ts';
+import { differencesOf, withoutReadCounts } from './differences.ts';
 import {
   findRateLimit,
   NO_OVERLAP,
@@ -31,6 +31,8 @@ const SIGNIFICANCE = 0.001;
 export interface JudgedTrial {
   readonly trial: Trial;
   readonly comparison: Comparison;
+  /** The comparison before any read was repeated. */
+  readonly first: Comparison;
   readonly forgiven: readonly RuleName[];
 }
 
@@ -170,31 +172,29 @@ function hasUsualSetup(scenario: Scenario, references: readonly Trial[]): (trial
 function judgeTrial(trial: Trial, outcomes: Outcomes): JudgedTrial {
   const comparison = outcomes.compare(trial);
   if (trial.exchanges.every((exchange) => exchange?.first === undefined))
-    return { trial, comparison, forgiven: comparison.forgiven };
+    return { trial, comparison, first: comparison, forgiven: comparison.forgiven };
 
   const first = outcomes.compare({ ...trial, exchanges: trial.exchanges.map((one) => one?.first ?? one) });
   const settled = isCausedByReading(trial, first, comparison)
     ? { ...comparison, differences: [] }
     : comparison;
   const wasLate = fits(settled) && !fits(first);
-  return { trial, comparison: settled, forgiven: wasLate ? [...settled.forgiven, 'late'] : settled.forgiven };
+  return {
+    trial,
+    comparison: settled,
+    first,
+    forgiven: wasLate ? [...settled.forgiven, 'late'] : settled.forgiven,
+  };
 }
 
-/** A read may count itself, as in `views`. Then only numbers that were right at first differ after the repetitions. */
+/** Returns whether all that differs after the repetitions of a read is caused by them. */
 export function isCausedByReading({ exchanges }: Trial, first: Comparison, last: Comparison): boolean {
   return last.differences.every((step) => {
-    const pathsOf = ({ actual }: Comparison): readonly Difference[] =>
-      differencesOf(actual[step]!, last.expected[step]!);
-    const earlier = new Set(pathsOf(first).map(({ path }) => path));
-    const lasting = pathsOf(last);
+    const lasting = differencesOf(last.actual[step]!, last.expected[step]!);
     return (
       exchanges[step]?.first !== undefined &&
-      first.actual[step]!.status === last.actual[step]!.status &&
       lasting.length > 0 &&
-      lasting.every(
-        ({ path, actual, expected }) =>
-          Number(actual) > Number(expected) && ![...earlier].some((other) => path.startsWith(other)),
-      )
+      withoutReadCounts(lasting, first.actual[step]!, last.expected[step]!).length === 0
     );
   });
 }

@@ -11,6 +11,8 @@ const TIME_IN_TEXT = new RegExp(
 );
 /** Unix times from 2017 to 2049, in seconds. */
 const UNIX_TIMES = { min: 1.5e9, max: 2.5e9 };
+/** No trial takes longer, even with a restart. */
+const MAX_TICK_MS = 5 * 60_000;
 const DURATION_NAME = /([a-z]Ms|_ms|[mM]illis|[tT]ook|[dD]uration|[eE]lapsed|[lL]atency|[tT]ime)$/;
 /** Whole seconds are more often state, such as a lifetime. */
 const DURATION_IN_TEXT = /\b(?:\d+(?:\.\d+)? ?(?:ms|µs|milliseconds?)|\d+\.\d+ ?(?:s|secs?|seconds?))\b/g;
@@ -39,6 +41,18 @@ export const isDurationName = (name: string): boolean => DURATION_NAME.test(name
 export const isText = (value: Json): value is string => typeof value === 'string' && /[\s<]/.test(value);
 
 export const withoutTimes = (text: string): string => text.replace(TIME_IN_TEXT, '{time}');
+
+/** Returns whether two texts differ only by a clock that has advanced for less than `MAX_TICK_MS`. */
+export function differByClock(text: string, earlier: string): boolean {
+  const timesOf = (one: string): readonly number[] =>
+    (one.match(TIME_IN_TEXT) ?? []).map(
+      (time) => instantOf(time) ?? Date.parse(`1970-01-01 ${time.replace(/(?<=\d)(?=[ap]m)/i, ' ')} UTC`),
+    );
+  if (withoutTimes(text) !== withoutTimes(earlier)) return false;
+
+  const before = timesOf(earlier);
+  return timesOf(text).every((time, at) => !(Math.abs(time - before[at]!) >= MAX_TICK_MS));
+}
 
 export const withoutDurations = (text: string): string => text.replace(DURATION_IN_TEXT, '{duration}');
 

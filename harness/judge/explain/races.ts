@@ -28,7 +28,12 @@ export function explainRace(
         : []),
       ...(hasDamaged ? ['Afterwards the service failed without concurrency too, so the run ended.'] : []),
     ],
-    figure: [...outcomeLines(proof), ...(statements.length > 0 ? ['', ...statements] : [])],
+    figure: [
+      ...outcomeLines(proof),
+      ...(statements.length > 0
+        ? ['', '  Sent in this order; a statement may have waited for a lock:', ...statements]
+        : []),
+    ],
   };
 }
 

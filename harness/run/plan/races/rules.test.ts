@@ -103,6 +103,16 @@ const CASES: Record<string, Case> = {
     list: twice({ refused: 400 }),
     write: exclusive((_, { bug }) => [bug ? 403 : 400]),
   },
+  'refusal: with status 200, the body must say so': {
+    list: twice({ refused: 200 }),
+    async write(request, tools) {
+      const success = () => [200, { data: { id: token(tools) } }];
+      const busy = () => (tools.bug ? success() : [200, { data: null, errors: [{ message: 'locked' }] }]);
+      const reply = (await exclusive(busy)(request, tools)) as unknown[];
+      return reply.length > 1 ? reply : success();
+    },
+    caveat: /refused without effect/,
+  },
   'server error: 503 is whole or nothing': {
     list: twice(),
     write: exclusive(({ state }, { bug, random }) => ((state.count += bug ? 0.5 : random(2)), [503])),
@@ -289,6 +299,32 @@ const CASES: Record<string, Case> = {
       `<p>Items: ${sessions.get(shared)?.items.length}</p> at ${new Date(now() * 10).toUTCString()}`,
     ],
   },
+  'a page whose clock ticks only after a race': {
+    list: SHARED_LIST,
+    async write(request, tools) {
+      if (tools.shared.isBusy) tools.shared.count++;
+      tools.shared.isBusy = true;
+      const result = await append(
+        ({ body }) => body,
+        (_, shared) => shared,
+      )(request, tools);
+      tools.shared.isBusy = false;
+      return result;
+    },
+    read: (_, { shared }) => [
+      200,
+      `<p>${shared.items.length} sold</p><p>Rendered at ${new Date(shared.count * 1000).toISOString().slice(11, 19)}</p>`,
+    ],
+  },
+  'a page with another number that may equal the missing one': {
+    list: TWO_ITEMS,
+    write: appendNumber,
+    read: ({ state }, tools) => [
+      200,
+      `<p>Points: ${state.items.length}</p><p>${1 + tools.random(2)} online</p><p>${token(tools)}1</p>`,
+    ],
+    path: 'text',
+  },
   'a page with a duration that is longer after a race': {
     list: TWO_ITEMS,
     async write(request, tools) {
@@ -376,6 +412,7 @@ describe.each(Object.entries(CASES))('%s', (_, { list, write, read = readState, 
     expect(verdict, summary).toBe('invalid');
     const paths = details.proofs[0]!.rows.flatMap(({ differences }) => differences.map((one) => one.path));
     if (path !== undefined) expect(paths).toContain(path);
+    expect(paths).not.toContain('json.views');
   });
 
   test('gives both verdicts with other seeds', { tags: ['deep'] }, async () => {
@@ -385,4 +422,15 @@ describe.each(Object.entries(CASES))('%s', (_, { list, write, read = readState, 
         expect(verdict, `seed ${seed}: ${summary}`).toBe(bug ? 'invalid' : 'valid');
       }
   });
+});
+
+test('a value of a racing write that is not compared is not called absent', async () => {
+  const write = exclusive(() => [200, { edit: null }]);
+  const reply: Handler = async (request, tools) => [
+    200,
+    ((await write(request, tools)) as unknown[])[1] ?? { edit: { n: 1 } },
+  ];
+  const { details } = await runList(twice(), serve(reply, readState, true));
+  const differences = details.proofs[0]!.rows.flatMap((row) => row.differences);
+  expect(differences).toContainEqual({ path: 'json.edit', actual: 'null', expected: 'an object' });
 });
