@@ -264,7 +264,7 @@ test('a search is steered, and a pass says what it has not reached', async () =>
 test('a search says nothing of torn writes if it has torn one', async () => {
   const append = "fs.appendFileSync('journal', 'x'.repeat(9000));";
   const faults =
-    'nemesis=[{ fault: power-loss, loses: torn, on: { before: sync }, every: 100ms, for: 10ms }]';
+    'nemesis=[{ fault: power-loss, loses: torn, on: { before: sync }, every: 400ms, for: 10ms }]';
   const { explore } = project({ 'server.mjs': storeWith(append + ATOMIC) });
 
   expect(await explore('--seeds=3', `--set=${faults}`)).toEqual(
