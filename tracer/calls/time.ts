@@ -7,6 +7,11 @@ import type { TimeBase } from '../world/timers.ts';
 import type { World } from '../world/world.ts';
 import { quietHandler, stepHandler, type HandlerTable } from './handler.ts';
 
+/**
+ * The garbage collector of Node.js 22 reads the clock for each object that it marks. That must take no virtual time,
+ * so the driver counts as watching the clock only after this many yields, or five million reads.
+ */
+const FREE_DRIVER_YIELDS = 50;
 export const TIMER_ABSTIME = 1;
 /** The raw and coarse clocks, which can only be read. */
 const READ_ONLY_CLOCKS = [4, 5, 6];
@@ -54,6 +59,8 @@ export const timeCalls: HandlerTable = {
   }),
   // A short sleep, so that time passes quickly while a thread yields in a loop.
   sched_yield: stepHandler(function* (thread, { clock, holds }) {
+    if (thread.isDriver && thread.isBusy && ++thread.busyCount <= FREE_DRIVER_YIELDS) return 0;
+
     const deadline = thread.isBusy ? holds?.loops.endOfBusyWait(thread, false) : undefined;
     if (deadline !== undefined) yield { deadline, ignoresSignals: true };
     else yield { deadline: clock.deadlineAfter(thread.isDriver && thread.isBusy ? MILLISECOND : 0) };

@@ -113,6 +113,7 @@ function runHandler(thread: Thread, context: TurnContext): Outcome | undefined {
 /** Makes the thread wait. A thread that is not stopped at a system call then continues where it was. */
 function parkThread(thread: Thread, wait: Wait, { world, policy }: TurnContext): void {
   const until = Math.max(wait.deadline ?? Infinity, world.clock.now);
+  if (!thread.isBusy) thread.busyCount = 0;
   thread.park(wait, thread.isDriver ? until : policy.deadline(thread, until));
 }
 

@@ -212,6 +212,8 @@ export class Thread extends Tracee {
   quietCallsLeft: number | undefined;
   /** Whether the thread has stopped because it read the clock many times without another system call. */
   isBusy = false;
+  /** For the driver: how often it has been busy since it last waited for another reason. */
+  busyCount = 0;
   /** For how many ns the thread was held since it read the clock. Undefined if it has waited since then. */
   heldSinceClockRead: number | undefined;
   /** How many turns the thread has begun. */

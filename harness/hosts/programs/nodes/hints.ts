@@ -41,7 +41,9 @@ export function envFileHint(errors: string): readonly string[] {
 
 export function typeScriptHint(errors: string): readonly string[] {
   return /Unknown file extension "\.[cm]?ts"|ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX/.test(errors)
-    ? ['this Node.js cannot run that TypeScript; compile it, or use `--host sim`, which translates it']
+    ? [
+        'this Node.js cannot run that TypeScript; compile it, or use Node.js 22.18 or later, or `--host sim` if all nodes run Node.js',
+      ]
     : [];
 }
 
