@@ -63,7 +63,8 @@ export function addToTally(
     ...(isPartlyRead && hasPassed && { partlyRead: (tally.partlyRead ?? 0) + 1 }),
     ...(operations?.length && { operations: sumOperations([...(tally.operations ?? []), ...operations]) }),
     ops: tally.ops + ops,
-    virtual: tally.virtual + virtual,
+    // A sum of fractions would depend on the order in which seeds end.
+    virtual: tally.virtual + Math.round(virtual),
     events: tally.events + events,
   };
 }
