@@ -25,12 +25,12 @@ export function helperOperationsFor<I, O>(
   const countByElement = new Map<ElementKey, number>();
   let wholes = 0;
   let isPlain = true;
-  for (const { id, input, output } of operations) {
+  for (const { id, input, output, return: returned } of operations) {
     const operationEvent = event(input, output);
     if (operationEvent === undefined) return undefined;
     if (!keptIds.has(id)) continue;
     // A removal that completed without a result may have taken any element.
-    if (operationEvent.kind === 'take') return undefined;
+    if (operationEvent.kind === 'take' && returned !== Infinity) return undefined;
     if (operationEvent.kind === 'whole') wholes++;
     else if (operationEvent.kind === 'present' || operationEvent.kind === 'absent') isPlain = false;
     const elements =

@@ -78,7 +78,11 @@ const OPERATIONS = {
   truncate: ({ call, path, number }) => call('truncate', path, number),
   copyFile: ({ call, path, other, number }) =>
     call('stat', path).then((stats) => stats.isFile() && call('copyFile', path, other, number % 2)),
-  rename: ({ call, path, other }) => call('rename', path, other),
+  rename: ({ call, path, other }) =>
+    call('rename', path, other).catch((error) => {
+      // If a file is moved onto its own folder with a final slash, versions of Linux differ in the error that they prefer.
+      throw other.endsWith('/') && error.code === 'ENOTEMPTY' ? 'ENOTDIR' : error;
+    }),
   link: ({ call, path, other }) => call('link', path, other),
   symlink: ({ call, path, target }) => call('symlink', target, path),
   readlink: ({ call, path }) => call('readlink', path),
