@@ -210,6 +210,12 @@ test('a node that halted without a fault makes the run unknown, with its reason'
     { ...endedLine, f: 'node.exited', error: 'Error: oh no' },
   ]);
   expect(thrown.summary).toBe('n2 exited unexpectedly at 1.0 s: Error: oh no; see nodes/n2/node.log');
+
+  const exited = runChecker(new NodeCrashChecker(), [
+    finalReadsMark,
+    { ...endedLine, f: 'node.exited', error: 'it exited with code 3' },
+  ]);
+  expect(exited.summary).toBe('n2 exited unexpectedly at 1.0 s with code 3; see nodes/n2/node.log');
 });
 
 test('a final write that fails on another node than the last successful one names the errors of both', () => {

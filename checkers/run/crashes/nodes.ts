@@ -322,9 +322,10 @@ function exitAnomaly(end: NodeEnd): Anomaly {
   const repeats =
     ending?.shortRuns === undefined ? '' : `; it did not stay up in ${ending.shortRuns} starts in a row`;
   const place = placeClause(describeThrow(stack, text));
+  const shown = failedRestart === undefined ? text.replace(' s: it exited with code', ' s with code') : text;
   return {
     kind: failedRestart === undefined ? kindOfCrash(end) : anomalyKindFromOutput(text),
-    summary: how === 'exited' ? `${text}${place}${repeats}; see nodes/${node}/node.log` : text + place,
+    summary: how === 'exited' ? `${shown}${place}${repeats}; see nodes/${node}/node.log` : text + place,
   };
 }
 

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { smallStore } from '../../../cli/testing/small-store.ts';
 import { addressHint, certificateHint, localhostHint, typeScriptHint } from './hints.ts';
 
 test.each([
@@ -29,3 +30,17 @@ test('only TypeScript that Node.js cannot run points to the simulator', () => {
   expect(typeScriptHint('Unknown file extension ".ts" for /app/server.ts').join()).toContain('--host sim');
   expect(typeScriptHint('Unknown file extension ".css" for /app/page.css')).toEqual([]);
 });
+
+test.runIf(process.platform === 'linux')(
+  'a server that listens on all interfaces behind a proxy is told where to listen',
+  { tags: ['deep'] },
+  async () => {
+    const faultline = smallStore({
+      system: { command: [process.execPath, 'server.mjs', '0.0.0.0'] },
+      plan: { host: 'proxies' },
+    });
+    const { all, exitCode } = await faultline('run', 'plan.yaml');
+    expect(exitCode, all).toBe(254);
+    expect(all).toMatch(/EADDRINUSE.*on host proxies, listen on \{ip\}/);
+  },
+);

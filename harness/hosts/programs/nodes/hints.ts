@@ -18,6 +18,15 @@ export function addressHint(errors: string): readonly string[] {
     : [];
 }
 
+/** For a node that is reached through a proxy on the same port. */
+export function proxiedPortHint(errors: string): readonly string[] {
+  return /EADDRINUSE|address already in use/i.test(errors)
+    ? [
+        'on host proxies, listen on {ip}, not on all interfaces; or start the server yourself and use `system.at`',
+      ]
+    : [];
+}
+
 const MISSING_FILE =
   /\bENOENT\b|no such file|can't open file|cannot find module|No module named|could not locate/i;
 const UNKNOWN_HOST =

@@ -19,6 +19,7 @@ import {
   writeNodeFiles,
   type CommandPlace,
 } from './node-commands.ts';
+import { proxiedPortHint } from './hints.ts';
 import { hintsForNode, migrateNode, setUpNode, type SetupOptions } from './node-setup.ts';
 import { ProcessSet, type ProcessFaultStates } from './process-set.ts';
 import type { ProgramProcessOptions } from './program-process.ts';
@@ -223,7 +224,7 @@ export class ProgramNode {
       this.#lifecycle.start((incarnation, ended) => {
         const onEnd = (raw: ProcessEnd | undefined): void => {
           if (raw === undefined) return ended(undefined);
-          const end = this.#withJobsHint(raw);
+          const end = this.#withHint(raw);
           if (this.membership === 'member' || !isOrderlyExit(end.ending))
             return ended({ state: this.#stateAfterExit(), ...end });
           this.expectedExit = end.reason;
@@ -416,8 +417,13 @@ export class ProgramNode {
     return process;
   }
 
-  /** Adds a hint about `jobs` to the reason for an exit, because a compose file does not mark one-time services. */
-  #withJobsHint(end: ProcessEnd): ProcessEnd {
+  /** Adds a hint to the reason for an exit that a mistake in the plan may have caused. */
+  #withHint(end: ProcessEnd): ProcessEnd {
+    const { address, addressOf } = this.description;
+    const [hint] = address === addressOf(this.id) ? [] : proxiedPortHint(end.reason);
+    if (hint !== undefined) return { ...end, reason: `${end.reason} (${hint})` };
+
+    // A compose file does not mark one-time services.
     if (this.container === undefined || this.kind === undefined || end.ending.code !== 0) return end;
     return {
       reason: `${end.reason} (if this service of a compose file is meant to exit, list it in \`system.jobs\`)`,
