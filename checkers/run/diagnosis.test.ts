@@ -90,3 +90,36 @@ test.each([
 test('a run with a successful operation gets no diagnosis', () => {
   expect(warningsOf('ok', [status('n1', followerStatus)], ['error'])).toBeUndefined();
 });
+
+const NODE_ERROR = ['TypeError: no name', '    at save (/app/server.js:8:3)'];
+const PYTHON_ERROR = [
+  'Traceback (most recent call last):',
+  '  File "/app/s.py", line 20, in save',
+  "KeyError: 'k'",
+];
+
+test.each([
+  [NODE_ERROR, /TypeError: no name; thrown in save \(.*server\.js:8\)$/],
+  [PYTHON_ERROR, /KeyError: 'k'; thrown in save \(.*s\.py:20\)$/],
+])('the logged exception %j is shown with its line if some or all operations failed', (lines, pattern) => {
+  const failure = ['invoke', 'info'].map((type) => ({
+    process: 1,
+    type,
+    f: 'put',
+    key: 'k',
+    failure: { kind: 'error', status: 500 },
+  }));
+  expect(warningsOf('ok', failure, lines)).toEqual([expect.stringMatching(pattern)]);
+  expect(warningsOf('info', [], lines)).toEqual([expect.stringMatching(pattern)]);
+  expect(warningsOf('ok', [], lines)).toBeUndefined();
+});
+
+test('the exception with which a node exited is not quoted again', () => {
+  const exit = {
+    process: 'host',
+    type: 'info',
+    f: 'node.exited',
+    error: `it exited with code 1: ${NODE_ERROR[0]}`,
+  };
+  expect(warningsOf('info', [exit], NODE_ERROR)).toBeUndefined();
+});

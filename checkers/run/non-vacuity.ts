@@ -18,7 +18,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { isClientOp, CAS_MISMATCH_ERROR, type Op } from '../../history/op.ts';
 import { withCaveats, type OwnCaveat } from '../caveats.ts';
 import { CHANCE, TOO_FEW_OPERATIONS, valid } from '../conclusion.ts';
-import { Diagnosis } from './diagnosis.ts';
+import { Diagnosis, quoteLoggedException } from './diagnosis.ts';
 import { FailedWrites } from './failed-operations.ts';
 import { FaultEffects, type FaultCounts, type FaultRequirements } from './fault-effects.ts';
 import type { Fault } from './faults.ts';
@@ -206,7 +206,7 @@ export class NonVacuityChecker implements Checker {
       this.#okOps === this.#okFinalReads ||
       (this.#isInFinalReads && untested.some(({ error }) => error?.error !== CAS_MISMATCH_ERROR));
     const diagnosis = hasFailedAlways
-      ? this.#diagnosis.describeFindings(this.#readLogs(), this.#errors, this.#okOps > 0)
+      ? this.#diagnosis.describeFindings(this.#readLogs, this.#errors, this.#okOps > 0)
       : [];
     const details: NonVacuityDetails = {
       okOps: this.#okOps,
@@ -224,6 +224,7 @@ export class NonVacuityChecker implements Checker {
 
     const caveats: OwnCaveat[] = [
       ...diagnosis.map((reason): OwnCaveat => ({ cause: 'diagnosis', reason })),
+      ...(hasFailedAlways ? [] : this.#caveatOfException()),
       ...faults.caveats,
       ...failed
         .filter(
@@ -247,6 +248,14 @@ export class NonVacuityChecker implements Checker {
       { checker: 'non-vacuity', ...(lacks.length > 0 ? doubt : valid(this.#okOps)), summary, details },
       caveats,
     );
+  }
+
+  /** If a node has ended, the check `nodes` shows its exception. */
+  #caveatOfException(): readonly OwnCaveat[] {
+    const hasErrors = [...this.#operations.unexcused.values()].some(({ kind }) => kind === 'error');
+    const reason =
+      hasErrors && this.#brokenBeforeExit === undefined ? quoteLoggedException(this.#readLogs) : undefined;
+    return reason === undefined ? [] : [{ cause: 'diagnosis', part: 'logged exception', reason }];
   }
 
   /**

@@ -27,9 +27,12 @@ const FUNCTION_SUFFIX = / \(in \S+\)$/;
 
 /** Returns the innermost function of the program in the stack that follows an error. */
 export function crashingFunction(error: string, following: readonly string[]): string | undefined {
+  // A built-in function, such as `Generator.next`, has no file, so it belongs to its caller.
+  const isSimulators = (line: string, at: number): boolean =>
+    SIMULATOR_FILE.test(line.endsWith('(<anonymous>)') ? (following[at + 1] ?? '') : line);
   return innermostFunction(
     error,
-    following.filter((line) => !SIMULATOR_FILE.test(line)),
+    following.filter((line, at) => !isSimulators(line, at)),
   );
 }
 

@@ -21,6 +21,13 @@ test.each([
   expect(raisingFunction(error, ['Traceback:', '  File "a.py", line 1, in apply'])).toBe(name);
 });
 
+test.each([
+  ['/app/node_modules/faultline/dist/bundled/index.js:1:1', undefined],
+  ['/app/server.js:1:1', 'Generator.next'],
+])('a built-in function that %s has called gives a crash the name %s', (caller, name) => {
+  expect(crashingFunction('Error', ['    at Generator.next (<anonymous>)', `    at ${caller}`])).toBe(name);
+});
+
 test.each<[how: string, fault: Partial<Fault>, isViolation: boolean]>([
   ['exited', { name: 'disk', mayHalt: ['n1'] }, false],
   ['halted', { name: 'disk', mayHalt: ['n1'], endTime: 1 }, false],

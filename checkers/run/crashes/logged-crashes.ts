@@ -87,8 +87,7 @@ export function originOfExit(
     const [own] = passages;
     const last = passages.at(-1);
 
-    const frames =
-      own === undefined ? [] : stackOfError([...own.preceding, ...own.rest], own.preceding.length);
+    const frames = own === undefined ? [] : stackOfPassage(own);
     const isLastWords = ending.isUncaught === true && laterExits.length === 0 && endsWithException(tail);
     const origin = {
       ...(named && own && last
@@ -104,6 +103,15 @@ export function originOfExit(
   }
   return ofReason;
 }
+
+/** Returns the stack of the last error in `log` whose first line is `heading`. */
+export function stackOfLoggedError(heading: string, log: LogLines): readonly StackFrame[] {
+  const [passage] = passagesAround(heading.trim().slice(0, COMPARED_LENGTH), log, 1).passages;
+  return passage === undefined ? [] : stackOfPassage(passage);
+}
+
+const stackOfPassage = ({ preceding, rest }: Passage): readonly StackFrame[] =>
+  stackOfError([...preceding, ...rest], preceding.length);
 
 interface Passage {
   readonly preceding: readonly string[];

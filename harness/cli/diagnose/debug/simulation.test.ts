@@ -84,12 +84,14 @@ async function debug(...options: string[]) {
       const { method, params } = JSON.parse(data.toString());
       if (params?.url?.endsWith('store.ts'))
         sources.push(JSON.parse(atob(params.sourceMapURL.split(',')[1])).sourcesContent[0]);
+      // Node.js loses this request if it arrives before the wait has begun.
+      if (method === 'NodeRuntime.waitingForDebugger') send('Runtime.runIfWaitingForDebugger');
       if (method !== 'Debugger.paused') return;
       stops.push([params.callFrames[0].functionName, params.callFrames[0].location.lineNumber + 1]);
       send('Debugger.resume');
     });
     await once(socket, 'open');
-    ['Runtime.enable', 'Debugger.enable', 'Runtime.runIfWaitingForDebugger'].forEach(send);
+    ['Runtime.enable', 'Debugger.enable', 'NodeRuntime.enable'].forEach(send);
   }
   const { exitCode, stderr } = await child;
   expect([exitCode, sources[0]], stderr).toEqual([0, SOURCE]);

@@ -17,7 +17,7 @@ export interface SourceFrame {
 
 const TAIL_LINES = 1000;
 const NO_OWN_LINE_HINT =
-  "Its stack has no line of the program, so look for a promise that is not awaited, such as that of a fetch(), or an 'error' event without a listener.";
+  "The exception's stack has no line of the program, so look for a promise that is not awaited, such as that of a fetch(), or an 'error' event without a listener.";
 const NODE_FRAME = /^ {4}at (?:async )?(?:(.+?) \()?(.+?):(\d+):\d+\)?(?: \{)?$/;
 const PYTHON_FRAME = /^ {2}File "(.+)", line (\d+), in (.+)$/;
 
@@ -105,5 +105,8 @@ export function exceptionSentences(folder: string, exit: NodeEnd): readonly stri
   if (stack.length === 0) return [];
 
   const origin = `The exception came from ${stack.map(frameText).join(', within ')}.`;
-  return stack.every(({ file }) => file.startsWith('node:')) ? [origin, NO_OWN_LINE_HINT] : [origin];
+  if (!stack.every(({ file }) => file.startsWith('node:'))) return [origin];
+
+  // The simulator runs every callback through this module.
+  return stack[0]!.file === 'node:async_hooks' ? [NO_OWN_LINE_HINT] : [origin, NO_OWN_LINE_HINT];
 }

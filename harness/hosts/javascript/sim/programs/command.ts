@@ -16,8 +16,8 @@ export interface NodeCommand {
   readonly packageFolder?: string;
 }
 
-/** `problem` completes "host `sim` cannot run". */
-export type ParsedCommand = NodeCommand | { readonly problem: string };
+/** `problem` completes "host `sim` cannot run". `advice` is set if another host would not help. */
+export type ParsedCommand = NodeCommand | { readonly problem: string; readonly advice?: string };
 
 const NODE = /(^|[\\/])node(js)?(\.exe)?$/i;
 /** These change only diagnostics or memory limits, or turn on what the simulator always has. */
@@ -97,7 +97,8 @@ function parseNpm(words: readonly string[], folder: string, depth: number): Pars
     return { problem: `\`npm ${command}\`, because there is no readable package.json` };
   const { scripts = {} } = manifest.fields;
   const text: unknown = scripts[name] ?? (name === 'start' ? 'node server.js' : undefined);
-  if (typeof text !== 'string') return { problem: `the script \`${name}\`, which package.json lacks` };
+  if (typeof text !== 'string')
+    return { problem: `the script \`${name}\`, which package.json lacks`, advice: 'check its name' };
   const hook = [`pre${name}`, `post${name}`].find((other) => scripts[other]);
   if (hook !== undefined && !flags.includes('--ignore-scripts'))
     return { problem: `the script \`${hook}\` as a second process; \`--ignore-scripts\` makes npm skip it` };

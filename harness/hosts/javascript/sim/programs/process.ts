@@ -59,7 +59,7 @@ export function launchOf(program: NodeProgram, node: ProgramNode, folder: string
 
 function accepted(command: ParsedCommand): NodeCommand {
   if (!('problem' in command)) return command;
-  throw new SetupError(`host \`sim\` cannot run ${command.problem}; ${LOCKSTEP_ADVICE}`);
+  throw new SetupError(`host \`sim\` cannot run ${command.problem}; ${command.advice ?? LOCKSTEP_ADVICE}`);
 }
 
 function resolveEntry(path: string, name: string): string {
@@ -69,7 +69,7 @@ function resolveEntry(path: string, name: string): string {
       : createRequire(path).resolve(path);
   } catch {
     throw new SetupError(
-      `the command's file ${name} does not exist; a relative path starts at \`cwd\`, or at the plan's folder`,
+      `the command's file ${name} does not exist; a relative path starts at \`cwd\`; without \`cwd\`, give the whole name of a file beside the plan`,
     );
   }
 }
