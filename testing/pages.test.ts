@@ -10,7 +10,8 @@ const FOLDERS =
     ' ',
   );
 /** Names from Linux and from other projects. */
-const OUTSIDE_NAMES = /^(FALLOC_|TCP_|PTRACE_|hostPath$|process(Command|InternalRaft))/;
+const OUTSIDE_NAMES =
+  /^(FALLOC_|TCP_|PTRACE_|hostPath$|parseJepsenLog$|etcdModel$|kvModel$|process(Command|InternalRaft))/;
 const files = FOLDERS.flatMap((folder) =>
   readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map((path) => `${folder}/${path}`),
 ).filter((path) => !/\/(dist|node_modules|releases)\//.test(path));
