@@ -5,7 +5,7 @@ import {
   LONG_OUTAGES_MS,
   timeWithOutage,
 } from '../../space/scenarios/timed.ts';
-import { canFlap, flapping } from '../../space/scenarios/flapping.ts';
+import { betweenFileSteps, canFlap, flapping } from '../../space/scenarios/flapping.ts';
 import { allowed, kills, type Scenario } from '../../space/scenarios/scene.ts';
 import { aimedCandidate, type Mutator, type Proposal, type ProposalRequest } from './mutator.ts';
 
@@ -25,6 +25,8 @@ const OUTAGE: Scenario = {
 
 const FLAPPING: Scenario = { name: 'flapping', draw: (scene) => (canFlap(scene) ? flapping(scene) : {}) };
 
+const FILE_STEPS: Scenario = { name: 'inside-file-calls', draw: betweenFileSteps };
+
 /**
  * The scenario of each early seed, by its place in the campaign. Ordinary seeds come first, because they often show a shallow bug, and
  * because their cost decides how long an outage may be.
@@ -33,9 +35,11 @@ const AIMS = new Map([
   [3, AT_REPLIES],
   [5, AT_REPLIES],
   [7, OUTAGE],
-  [9, FLAPPING],
+  [8, FILE_STEPS],
   [11, OUTAGE],
   [13, FLAPPING],
+  [15, FILE_STEPS],
+  [17, FLAPPING],
 ]);
 
 export class EarlyAimMutator implements Mutator {

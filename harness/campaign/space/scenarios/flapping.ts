@@ -1,12 +1,12 @@
 /**
- * Many brief faults under a high load on few keys. The wrong state after a lost message or a restart often lasts for only a few
+ * Scenarios with a high load. `flapping` has many brief faults on few keys. The wrong state after a lost message or a restart often lasts for only a few
  * operations, because the next message or the end of the recovery repairs it. It then takes dozens of faults until a client sees one.
  */
 import type { NemesisEntry } from '../../../../nemesis/faults/index.ts';
 import { ANY_REQUEST } from '../../../../nemesis/moments/sends.ts';
 import { pick } from '../../../plan/faults/draw.ts';
 import { canReset, RESET, seesSends, sendsNamed } from './moments.ts';
-import { between, entry, kills, takeAway, type Draft, type Scene } from './scene.ts';
+import { allowed, between, entry, kills, takeAway, type Draft, type Scene } from './scene.ts';
 
 /** The operations of a seed, and their highest rate per second. */
 const LOAD = { operations: 600, rate: 200 } as const;
@@ -20,8 +20,10 @@ export const canFlap = (scene: Scene): boolean =>
   scene.space.dense?.isOwnCode === true &&
   (canLoseMessages(scene) || kills(scene).length > 0);
 
+const highRate = ({ time }: Scene): number => Math.min(LOAD.rate, (1000 * LOAD.operations) / time);
+
 export function flapping(scene: Scene): Draft {
-  const rate = Math.min(LOAD.rate, (1000 * LOAD.operations) / scene.time);
+  const rate = highRate(scene);
   return {
     nemesis: [
       ...(canLoseMessages(scene) ? [lostMessages(1000 / rate, scene)] : []),
@@ -32,6 +34,24 @@ export function flapping(scene: Scene): Draft {
     // A drawn mix often has nearly no reads or nearly no writes, and this needs both.
     keepsMix: true,
   };
+}
+
+/**
+ * Kills nodes between the steps of procedures such as a compaction, which only many writes set off. A crash is preferred, because a
+ * power loss could undo the very step that came too early.
+ */
+export function betweenFileSteps(scene: Scene): Draft {
+  const { time, random } = scene;
+  const [fault] = [...allowed(scene, 'crash'), ...allowed(scene, 'power-loss')];
+  if (fault === undefined || !canFlap(scene)) return {};
+
+  const timing = { for: time / 100, every: time / 4 };
+  const interruptions = ['create', 'rename', 'remove'].map((before) =>
+    entry({ ...takeAway(fault, 'trigger', scene), on: { before, nth: 1 + random.int(2) }, ...timing }),
+  );
+  // A node may make no such call, so one fault goes by the clock.
+  const byClock = entry({ ...takeAway(fault, 'one', scene), ...timing, after: scene.window * 0.9 });
+  return { nemesis: [...interruptions, byClock], rate: highRate(scene), keys: 10, keepsMix: true };
 }
 
 /** Loses one message in every few. `gap` is the mean time between two operations. */

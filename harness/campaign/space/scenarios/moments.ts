@@ -61,7 +61,7 @@ export function atFileOperation(fault: FaultName, every: number, scene: Scene): 
   });
 }
 
-/** Kills a simulated node inside its calls on files. A synchronous call takes no time, so no fault by the clock can do that. */
+/** Kills a node inside its calls on files. In virtual time such a call takes no time, so no fault by the clock can do that. */
 export function insideFileCalls(scene: Scene): Draft {
   const { time, random } = scene;
   const interruption = (before: string): NemesisEntry =>

@@ -210,6 +210,10 @@ test('each seed names one main scenario, and every scenario that applies occurs'
   expect(Math.abs(churning.length / plans.length - 0.3)).toBeLessThan(0.1);
 });
 
+test('a program that only crashes is also killed inside its writes', () => {
+  expect(formatTriggerOperations(drawPlans(['explore.faults=[crash]'], 40))).toContain('write');
+});
+
 test('no scenario overrides what the section `explore` says', () => {
   const drawn = drawPlans(['explore={ clients: 2, keys: 3, rate: 7/s, opTimeout: 2s, time: 9s }'], 80);
   const settings = drawn.map(({ time, workload: { clients, keys, rate, opTimeout } }) =>

@@ -59,6 +59,7 @@ const canSpareNode: Condition = ({ nodes }) => nodes > 2;
 const hasRoles: Condition = ({ space }) => space.hasRoles;
 const lacksRoles: Condition = ({ space }) => !space.hasRoles;
 const canKill: Condition = (scene) => kills(scene).length > 0;
+const onlyCrashes: Condition = (scene) => allows('crash')(scene) && !allows('power-loss')(scene);
 const hasKills: Condition = (scene) => scene.families.some(isRestart) || hasMain('blackout')(scene);
 const isTimeFree: Condition = ({ fullTime }) => fullTime !== undefined;
 /** The other main scenarios set their own conditions, which further faults would disturb. */
@@ -113,6 +114,8 @@ export const MAIN_SCENARIOS: readonly Row[] = [
   row('flapping', 3, flapping, [canFlap]),
   row('flapping', 17, flapping, [canFlap, hasPeers]),
   row('inside-file-calls', 25, insideFileCalls, [has('usesFiles'), allows('crash', 'power-loss')]),
+  // A power loss at any time leaves what a crash inside a write does, so only plans without one need this.
+  row('inside-file-calls', 25, insideFileCalls, [isNotSimulated, has('isVirtualProgram'), onlyCrashes]),
   row('crash-after-message', 25, afterMessages, AFTER_MESSAGES),
   row('long-outage', 20, longOutage, [...OUTAGE, lacksRoles], outageTime),
   // Heartbeats and status probes make an idle minute of a cluster cost as much as several seeds.

@@ -283,6 +283,31 @@ test('a search finds a server that listens before it has read its files', async 
   );
 });
 
+const EMPTY_LOG = 'fs.truncateSync("log");';
+const REPLACE_SNAPSHOT = 'fs.renameSync("snapshot.tmp", "snapshot");';
+
+test.each([
+  ['before', EMPTY_LOG + REPLACE_SNAPSHOT, ended(1, /lost element/)],
+  ['after', REPLACE_SNAPSHOT + EMPTY_LOG, PASSED],
+])('a search interrupts a rare compaction that empties its log %s the rename', async (_, steps, result) => {
+  const server = `import fs from 'node:fs';
+import { serve } from './serve.cjs';
+const read = (file) => (fs.existsSync(file) ? fs.readFileSync(file, 'utf8').split('\\n').slice(0, -1) : []);
+const lines = new Set([...read('snapshot'), ...read('log')]);
+serve({
+  read: (key) => [...lines].filter((line) => line.startsWith(key + ' ')).map((line) => Number(line.split(' ')[1])),
+  add(key, value) {
+    fs.appendFileSync('log', key + ' ' + value + '\\n');
+    if (lines.add(key + ' ' + value).size % 120 !== 0) return;
+    fs.writeFileSync('snapshot.tmp', [...lines, ''].join('\\n'));
+    ${steps}
+  },
+});`;
+  const { explore } = project({ 'server.mjs': server });
+
+  expect(await explore('--seeds=20', '--no-shrink', '--set=explore.faults=[crash]')).toEqual(result);
+});
+
 test('only a power loss shows a missing sync', async () => {
   const { run } = project({ 'server.mjs': storeWith("fs.writeFileSync('db.json', text)") });
 
