@@ -113,7 +113,7 @@ test('explore generates every kind of fault trigger, constant jitter, load burst
   );
 });
 
-test('explore triggers periodic restarts on file operations only if the plan allows power losses', () => {
+test('in real time, explore aims restarts at file operations only if the plan allows power losses', () => {
   const faultsAtFiles = (some: readonly Plan[]): string =>
     joinDistinctSorted(
       collectNemesisEntries(some).flatMap(({ fault, timing }) =>
@@ -121,7 +121,8 @@ test('explore triggers periodic restarts on file operations only if the plan all
       ),
     );
   expect(faultsAtFiles(plans)).toBe('crash power-loss');
-  expect(faultsAtFiles(drawPlans(['explore.faults=[crash]'], 40))).toBe('');
+  expect(faultsAtFiles(drawPlans(['explore.faults=[crash]'], 40))).toBe('crash');
+  expect(faultsAtFiles(drawPlans(['explore.faults=[crash]', 'host=netns'], 40))).toBe('');
 });
 
 test('every generated plan is valid, also on the host that it falls back to', { tags: ['deep'] }, () => {
@@ -208,10 +209,6 @@ test('each seed names one main scenario, and every scenario that applies occurs'
   );
   const churning = plans.filter(({ scenarios }) => scenarios![0]!.startsWith('churn'));
   expect(Math.abs(churning.length / plans.length - 0.3)).toBeLessThan(0.1);
-});
-
-test('a program that only crashes is also killed inside its writes', () => {
-  expect(formatTriggerOperations(drawPlans(['explore.faults=[crash]'], 40))).toContain('write');
 });
 
 test('no scenario overrides what the section `explore` says', () => {
