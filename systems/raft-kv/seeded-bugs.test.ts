@@ -80,7 +80,11 @@ const plans: { readonly [bug in Bug]: Omit<FuzzOptions, 'seed' | 'bugs'> } = {
     faultWeights: { crashAll: 8 },
     operationWeights: APPEND_WEIGHTS,
   },
-  'old-snapshot-installed': CHURN,
+  'old-snapshot-installed': {
+    ...CHURN,
+    options: { ...CHURN.options, snapshotEvery: 10, snapshotChunk: 65_536 },
+    network: { duplicate: 0.3, reorder: 0.3 },
+  },
   'prev-term-unchecked': CHURN,
   'append-truncates': CHURN,
   'keep-conflicting-suffix': {

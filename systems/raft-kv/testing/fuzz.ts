@@ -29,6 +29,7 @@ export interface FuzzOptions {
   /** Fixed values that override the random choices. */
   readonly nodes?: number;
   readonly maxSyncMs?: number;
+  readonly network?: { readonly duplicate: number; readonly reorder: number };
   readonly options?: OptionValues;
   readonly faultWeights?: Partial<FaultWeights>;
   /** Relative weight of each operation. */
@@ -118,6 +119,7 @@ class RaftFuzz extends Fuzz {
             loss: draws.pick([0, 0.01, 0.05]),
             duplicate: draws.pick([0, 0.02]),
             reorder: draws.pick([0, 0.02, 0.3]),
+            ...options.network,
           },
           ...hooks,
         }),
