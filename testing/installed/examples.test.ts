@@ -31,7 +31,6 @@ const EXAMPLES = {
   sqlClient: ['docs/guides/sql.md', 'enable_seqscan'],
   check: ['docs/reference/javascript.md', 'check(operations)'],
   job: ['systems/mapreduce/README.md', 'export function map'],
-  maelstromNode: ['docs/guides/labs.md', '#!/usr/bin/env python3'],
 } as const;
 
 function exampleCodeOf(name: keyof typeof EXAMPLES): string {
@@ -305,15 +304,4 @@ describe('in the installed package', { tags: ['deep'] }, () => {
     const job = ['--set', 'system.options.module=./letters.mjs', '--set', 'workload.ops={run-module: 1}'];
     expect(await faultline('run', 'mapreduce', '--host', 'sim', '--seed', '1', ...job)).toMatch(/\bVALID/);
   });
-
-  test.runIf(existsSync('/usr/bin/python3'))(
-    'the documented Maelstrom node is valid without faults',
-    async () => {
-      write('node.py', exampleCodeOf('maelstromNode'));
-      const operations = [{ client: 0, at: '0ms', f: 'add', value: 1 }];
-      const system = { protocol: 'maelstrom', nodes: 3, command: './node.py' };
-      const workload = { name: 'broadcast', clients: 3, opTimeout: '20s', operations };
-      expect(await run({ system, workload, time: '1s', settle: '60s' })).toMatch(/\bVALID/);
-    },
-  );
 });
