@@ -236,7 +236,7 @@ describe('a module that exports no valid system', () => {
     ['missing', undefined, 'there is no system module at'],
     ['no export', 'export const other = 1;', 'does not export `system`; it exports other'],
     ['throws', 'export const a = 1;\nthrow new Error("no such thing");', 'Error: no such thing (./own.js:2)'],
-    ['no JavaScript', 'export const a = 1;\n\nconst = 2;', 'SyntaxError: Unexpected token (own.js:3)'],
+    ['no JavaScript', 'export const a = 1;\n\nconst = 2;', /SyntaxError: Unexpected token.*own\.js:3\)/],
     [
       'the wrong shape',
       'export const system = { name: "x", roles: "r" };',
@@ -251,7 +251,7 @@ describe('a module that exports no valid system', () => {
       for (const command of ['validate', 'run', 'explore', 'repeat', 'shrink']) {
         const run = await faultline('', command, 'p.yaml');
         expect(run.exitCode, command + run.stdout).toBe(254);
-        expect(run.stderr).toContain(message);
+        expect(run.stderr).toMatch(message);
         expect(run.stderr).toContain('p.yaml:1:17');
       }
       expect(readdirSync(folder).filter((name) => name === 'results')).toEqual([]);

@@ -6,6 +6,8 @@ import { runAsHarness } from '../../../hosts/javascript/sim/guard.ts';
 
 /** Setting a breakpoint takes time, so a larger system is not followed. */
 const MAX_BREAKPOINTS = 20_000;
+/** The lines of minified code tell the user nothing, and its long functions make each breakpoint slow. */
+const MINIFIED = { length: 10_000, meanLineLength: 500 } as const;
 /** A limit of V8's. */
 const LOCATIONS_PER_ANSWER = 1000;
 
@@ -64,7 +66,7 @@ export class Stepper {
   #followNewScripts(): void {
     const own = new Set(this.#unseen.size > 0 ? this.#ownFiles() : []);
     for (const [scriptId, file] of this.#unseen) {
-      if (!own.has(file)) continue;
+      if (!own.has(file) || isMinified(compiledTextOf(file) ?? '')) continue;
       this.#followed.set(scriptId, file);
 
       let start: Debugger.Location | undefined = { scriptId, lineNumber: 0, columnNumber: 0 };
@@ -114,3 +116,6 @@ export class Stepper {
     return answer;
   }
 }
+
+const isMinified = (code: string): boolean =>
+  code.length > Math.max(MINIFIED.length, MINIFIED.meanLineLength * code.split('\n').length);

@@ -199,11 +199,12 @@ seed: 1`;
   );
 });
 
-test('the path of a request continues after a timer and a call on files', async () => {
+test('the path of a request continues after a timer and a call on files, and omits minified code', async () => {
   const server = `import { createServer } from 'node:http';
     import { writeFile } from 'node:fs/promises';
+    import { minified } from './bundle.mjs';
     function afterTimer() {}
-    function afterFile() {}
+    function afterFile() { minified(); }
     createServer(async ({ method }, response) => {
       if (method !== 'POST') return response.end('[]');
       await new Promise((resolve) => setTimeout(resolve, 5));
@@ -217,8 +218,10 @@ test('the path of a request continues after a timer and a call on files', async 
   operations: [{ at: 0s, client: 0, f: add, key: k1, value: 1 }]
 time: 100ms
 seed: 1`;
-  const { output } = await project({ 'server.mjs': server, 'plan.yaml': plan }).run();
+  const bundle = `export function minified(a){return ${'a+'.repeat(200)}"${'x'.repeat(20_000)}"}`;
+  const { output } = await project({ 'server.mjs': server, 'bundle.mjs': bundle, 'plan.yaml': plan }).run();
 
+  expect(output).not.toContain('minified');
   expect(output.replaceAll(/\s+/g, ' ')).toMatch(/For that add .*afterTimer\(\) .* and afterFile\(\)/);
 });
 
