@@ -35,7 +35,7 @@ const AIMS = new Map([
   [3, AT_REPLIES],
   [5, AT_REPLIES],
   [7, OUTAGE],
-  [8, FILE_STEPS],
+  [9, FILE_STEPS],
   [11, OUTAGE],
   [13, FLAPPING],
   [15, FILE_STEPS],
