@@ -114,4 +114,4 @@ for (const page of process.argv.slice(2)) {
   }
 }
 console.log(`${run} commands run, ${problems} of them refused or failed`);
-process.exitCode = problems === 0 && run > 10 ? 0 : 1;
+process.exitCode = problems === 0 && run > 16 ? 0 : 1;
