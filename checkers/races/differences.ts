@@ -98,7 +98,7 @@ export function withoutReadCounts(
   );
 }
 
-/** The content of a racing write lacks the values that are not compared, so its whole reply must say whether one is absent. */
+/** Describes the value at `path` in the original reply. The compared copy omits some values, which would wrongly appear absent. */
 function describeAt({ texts: [, whole] }: StepView, path: string): string {
   const reply = JSON.parse(whole || 'null') as Json;
   return describeValue(

@@ -165,7 +165,7 @@ describe('an error in a check', () => {
     ...ops,
     { index: 2, time: 2, type: 'invoke', process: 0, f: 'get', key: 'a' },
     { index: 3, time: 3, type: 'ok', process: 0, f: 'get', key: 'a', value: '2' },
-    // A single key is not given to a thread.
+    // The check uses threads only if the history has a second key.
     ...ops.map((op) => ({ ...op, index: op.index + 4, time: op.time + 4, key: 'b' })),
   ];
 

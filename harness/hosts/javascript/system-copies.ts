@@ -34,7 +34,7 @@ export class SystemCopies {
   importsSockets = false;
   /** True while the system runs on a real host, where its clients and invariants have the real files. */
   runsOnRealHost = false;
-  /** How code outside the nodes has reached the real machine. */
+  /** The ways in which user code that runs on no node has bypassed the simulation. */
   readonly escapes = new Set<Escape>();
   readonly #reasonsToShare = new Map<string, string>();
   /** The innermost library whose top level threw the latest error. */

@@ -97,7 +97,7 @@ export function buildCounterexample<S, I, O>(
   );
 }
 
-/** Returns the operations that put the blocked one out of its bounds, and the state that the first of them found. */
+/** Returns the operations that make the blocked operation's result impossible, and the state before the first of them. */
 function operationsOfBrokenBound<S, I, O>(
   model: Model<S, I, O>,
   { operations, blockedOperation }: FirstViolation<I, O>,

@@ -18,7 +18,7 @@ export function addressHint(errors: string): readonly string[] {
     : [];
 }
 
-/** For a node that is reached through a proxy on the same port. */
+/** On the host `proxies`, a node's proxy uses the node's port, so the node cannot listen on all interfaces. */
 export function proxiedPortHint(errors: string): readonly string[] {
   return /EADDRINUSE|address already in use/i.test(errors)
     ? [

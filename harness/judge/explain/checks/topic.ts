@@ -12,7 +12,7 @@ export interface CheckExplanation extends ViolationText {
   readonly isLoss?: boolean;
   /** True if the node that lacks a lost element has returned it earlier, so that it cannot just be late. */
   readonly wasPresent?: boolean;
-  /** True if a lost add overlapped one whose element was kept, which may have overwritten it. */
+  /** True if the add of a lost element ran concurrently with a successful add, which may have overwritten the element. */
   readonly wasContended?: boolean;
   /** Replaces the op indexes and nodes of `citedOperations`, for an account that cites no client operations. */
   readonly span?: ProofSpan;

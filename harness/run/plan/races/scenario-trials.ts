@@ -22,7 +22,7 @@ const MAX_SLOW_PASSES = 5;
 /** After so many failed setups in a row, further races would show nothing. */
 const MAX_FAILED_SETUPS = 3;
 const ROUNDS_PER_JUDGEMENT = 3;
-/** The other racer starts at each of the first so many statements of a request, and at only some of the later ones. */
+/** Each of a request's first statements, up to this number, gets a trial in which the other request starts there. Later ones are sampled. */
 const DENSE_STATEMENTS = 24;
 /** A reply is held back for at most so many times the usual duration of the other racer. */
 const HOLD_FACTOR = 4;
