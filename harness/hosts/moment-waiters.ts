@@ -2,16 +2,36 @@
 import type { HeldNode, Moment } from '../../nemesis/moments/moment.ts';
 import type { NodeId } from '../../systems/contract.ts';
 
-interface Wait {
+export interface Wait<Progress> {
   readonly moment: Moment;
-  /** How often the moment has occurred on each node during this wait. */
-  readonly counts: Map<NodeId, number>;
+  /** How near each node has come to the moment during this wait. */
+  readonly progress: Map<NodeId, Progress>;
   readonly settle: (held: HeldNode | undefined) => void;
+}
+
+/** Resolves when the wait is settled, or with undefined when `signal` aborts, which also removes it from `waits`. */
+export function addWait<Progress>(
+  waits: Set<Wait<Progress>>,
+  moment: Moment,
+  signal: AbortSignal,
+): Promise<HeldNode | undefined> {
+  if (signal.aborted) return Promise.resolve(undefined);
+
+  return new Promise((resolve) => {
+    const abort = (): void => void (waits.delete(wait) && resolve(undefined));
+    const settle = (held: HeldNode | undefined): void => {
+      signal.removeEventListener('abort', abort);
+      resolve(held);
+    };
+    const wait: Wait<Progress> = { moment, progress: new Map(), settle };
+    signal.addEventListener('abort', abort, { once: true });
+    waits.add(wait);
+  });
 }
 
 export class MomentWaiters {
   readonly #notify: (call: () => void) => void;
-  readonly #waits = new Set<Wait>();
+  readonly #waits = new Set<Wait<number>>();
 
   /** `notify` calls the harness when the node's code has ended. */
   constructor(notify: (call: () => void) => void) {
@@ -19,24 +39,13 @@ export class MomentWaiters {
   }
 
   wait(moment: Moment, signal: AbortSignal): Promise<HeldNode | undefined> {
-    if (signal.aborted) return Promise.resolve(undefined);
-
-    return new Promise((resolve) => {
-      const abort = (): void => void (this.#waits.delete(wait) && resolve(undefined));
-      const settle: Wait['settle'] = (held) => {
-        signal.removeEventListener('abort', abort);
-        resolve(held);
-      };
-      const wait: Wait = { moment, counts: new Map(), settle };
-      signal.addEventListener('abort', abort, { once: true });
-      this.#waits.add(wait);
-    });
+    return addWait(this.#waits, moment, signal);
   }
 
   /** Counts an occurrence of the moments that match. Returns true if a wait ends; `release` is then called when its fault has struck. */
   observe(node: NodeId, matches: (moment: Moment) => boolean, release: () => void): boolean {
     for (const wait of this.#waits) {
-      const { moment, counts } = wait;
+      const { moment, progress: counts } = wait;
       if ((moment.node ?? node) !== node || !matches(moment)) continue;
       counts.set(node, (counts.get(node) ?? 0) + 1);
       if (counts.get(node)! < (moment.nth ?? 1)) continue;

@@ -111,7 +111,7 @@ test('a window that starts at a wrong read blames that read, not the correct one
       return { id, process: 0, call: 2 * id, return: 2 * id + 1, input, output: j ? { value: seen } : {} };
     }),
   );
-  // The search starts at the last anchors, as if the others had got that far.
+  // Report six completions as linearizable, so that the first window tried starts at the wrong read (operation 5).
   const result = new WindowSearch(modelOf('counter'), history, new Budget({}), () => 6).resume(100_000);
   expect(result?.kind === 'invalid' && Math.max(...result.suspects!)).toBe(5);
 });

@@ -5,7 +5,7 @@ import {
   LONG_OUTAGES_MS,
   timeWithOutage,
 } from '../../space/scenarios/timed.ts';
-import { betweenFileSteps, canFlap, flapping } from '../../space/scenarios/flapping.ts';
+import { betweenFileSteps, canFlap, flapping } from '../../space/scenarios/busy.ts';
 import { allowed, kills, type Scenario } from '../../space/scenarios/scene.ts';
 import { aimedCandidate, type Mutator, type Proposal, type ProposalRequest } from './mutator.ts';
 

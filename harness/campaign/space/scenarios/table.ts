@@ -5,7 +5,7 @@
 import { pick } from '../../../plan/faults/draw.ts';
 import { action, bursts, calmPeriods, jitter, lossyLinks, rejoin, crowd, slowDisks } from './background.ts';
 import { churn, churnAtReplies, churnWithPauses, churnWithRestarts, CHURN_ELECTIONS } from './churn.ts';
-import { canFlap, flapping } from './flapping.ts';
+import { canFlap, flapping } from './busy.ts';
 import {
   afterMessages,
   atRequests,

@@ -3,16 +3,11 @@ import { FileTracer, type FileTraces } from '../../../../../nemesis/moments/file
 import { MomentMatcher } from '../../../../../nemesis/moments/matcher.ts';
 import type { FileOperation, HeldNode, Moment } from '../../../../../nemesis/moments/moment.ts';
 import type { NodeId } from '../../../../../systems/contract.ts';
-
-interface Wait {
-  readonly moment: Moment;
-  readonly matchers: Map<NodeId, MomentMatcher>;
-  readonly settle: (held: HeldNode | undefined) => void;
-}
+import { addWait, type Wait } from '../../../moment-waiters.ts';
 
 export class FileMoments {
   readonly #notify: (call: () => void) => void;
-  readonly #waits = new Set<Wait>();
+  readonly #waits = new Set<Wait<MomentMatcher>>();
   readonly #tracers = new Map<NodeId, FileTracer>();
 
   /** `notify` calls the harness when the node's code has ended. */
@@ -29,18 +24,7 @@ export class FileMoments {
   }
 
   wait(moment: Moment, signal: AbortSignal): Promise<HeldNode | undefined> {
-    if (signal.aborted) return Promise.resolve(undefined);
-
-    return new Promise((resolve) => {
-      const abort = (): void => void (this.#waits.delete(wait) && resolve(undefined));
-      const settle: Wait['settle'] = (held) => {
-        signal.removeEventListener('abort', abort);
-        resolve(held);
-      };
-      const wait: Wait = { moment, matchers: new Map(), settle };
-      signal.addEventListener('abort', abort, { once: true });
-      this.#waits.add(wait);
-    });
+    return addWait(this.#waits, moment, signal);
   }
 
   /** `hold` stops the node at this point, and returns the function that lets it continue. */
@@ -55,7 +39,7 @@ export class FileMoments {
     if (phase === 'before') this.#tracers.get(node)!.add(at, ms);
 
     for (const wait of this.#waits) {
-      const { moment, matchers } = wait;
+      const { moment, progress: matchers } = wait;
       if ((moment.node ?? node) !== node) continue;
       if (!matchers.has(node)) matchers.set(node, new MomentMatcher(moment));
       if (!matchers.get(node)!.observe(phase, at)) continue;

@@ -121,7 +121,10 @@ function record(slot: Slot, author: Patches): void {
   suspects.add(slot);
 }
 
-/** Restores the patched properties, and then applies `states`. Without `states`, it leaves added properties in place. */
+/**
+ * Replaces the patches in effect with those of one process. Between processes, `states` is undefined: changed properties are
+ * restored, but added ones stay until the next process runs.
+ */
 function install(states: ReadonlyMap<Slot, State> | undefined): void {
   for (const slot of patched) {
     if (states === undefined ? slot.original === undefined : states.has(slot)) continue;

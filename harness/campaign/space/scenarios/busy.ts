@@ -1,7 +1,4 @@
-/**
- * Scenarios with a high load. `flapping` has many brief faults on few keys. The wrong state after a lost message or a restart often lasts for only a few
- * operations, because the next message or the end of the recovery repairs it. It then takes dozens of faults until a client sees one.
- */
+/** The scenarios with a high load, for simulated programs. `scene.ts` defines the terms. */
 import type { NemesisEntry } from '../../../../nemesis/faults/index.ts';
 import { ANY_REQUEST } from '../../../../nemesis/moments/sends.ts';
 import { pick } from '../../../plan/faults/draw.ts';
@@ -22,6 +19,10 @@ export const canFlap = (scene: Scene): boolean =>
 
 const highRate = ({ time }: Scene): number => Math.min(LOAD.rate, (1000 * LOAD.operations) / time);
 
+/**
+ * Many brief faults on few keys. The wrong state after a lost message or a restart often lasts for only a few operations, because the
+ * next message or the end of the recovery repairs it. It then takes dozens of faults until a client sees one.
+ */
 export function flapping(scene: Scene): Draft {
   const rate = highRate(scene);
   return {
