@@ -12,7 +12,7 @@ import { models } from '../models/models.ts';
 import { isLinearizable } from '../testing/brute-force.ts';
 import { drawHistory } from '../testing/drawing.ts';
 import { caseCount } from '../testing/draws.ts';
-import { modelOf, randomHistory } from '../testing/histories.ts';
+import { modelOf, randomHistory, withCoarseTimes } from '../testing/histories.ts';
 import { Random } from '../testing/random.ts';
 import { SHORTCUTS, withoutHints } from '../testing/shortcuts.ts';
 import { WindowSearch } from './windows.ts';
@@ -56,11 +56,7 @@ test.each(Object.keys(models).filter((name) => boundsOf(modelOf(name))))(
     const model = modelOf(name);
     const random = new Random(1);
     for (let i = 0; i < 20 * HISTORIES; i++) {
-      const history = randomHistory(name, random, 8).map((one) => ({
-        ...one,
-        call: Math.floor(one.call / 3),
-        return: Math.floor(one.return / 3),
-      }));
+      const history = withCoarseTimes(randomHistory(name, random, 8));
       if (SHORTCUTS.bounds(model, history) === 'invalid' && isLinearizable(model, history))
         expect.fail(`history ${i} is not invalid\n${drawHistory(model, history)}`);
     }

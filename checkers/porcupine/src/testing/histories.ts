@@ -37,6 +37,15 @@ export function randomHistory(name: string, random: Random, maxOperations = 6): 
   });
 }
 
+/** Returns the history as a coarse clock would record it, so that many intervals only touch. */
+export function withCoarseTimes(history: SmallHistory): SmallHistory {
+  return history.map((one) => ({
+    ...one,
+    call: Math.floor(one.call / 3),
+    return: Math.floor(one.return / 3),
+  }));
+}
+
 function planOperation(domain: ModelTestDomain, random: Random): PlannedOperation {
   const call = random.int(16);
   const length = random.int(6);

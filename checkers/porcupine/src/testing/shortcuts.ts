@@ -16,7 +16,8 @@ import { verifyWitness } from '../verify.ts';
 /** Gives `unknown` for a linearization that is wrong. */
 type Shortcut = (model: Model, operations: readonly Operation[]) => Verdict | 'inapplicable';
 
-const WORK = 500;
+/** Enough for about ten attempts of `FewUnknownsSearch`. */
+const WORK = 2000;
 
 export const SHORTCUTS = {
   'few unknowns'(model, operations) {

@@ -11,7 +11,7 @@ import type { AlgorithmName } from '../result.ts';
 import { isLinearizable } from './brute-force.ts';
 import { drawHistory } from './drawing.ts';
 import { eventsOf } from './events.ts';
-import { modelOf, randomHistory, type SmallHistory } from './histories.ts';
+import { modelOf, randomHistory, withCoarseTimes, type SmallHistory } from './histories.ts';
 import { Random } from './random.ts';
 import { SHORTCUTS, withoutHints } from './shortcuts.ts';
 
@@ -96,7 +96,8 @@ function main(seconds: number, seed: number): number {
   while (performance.now() < end) {
     for (const [name, count] of counts) {
       for (let i = 0; i < 100; i++) {
-        const history = randomHistory(name, random);
+        const history =
+          i % 2 === 0 ? randomHistory(name, random) : withCoarseTimes(randomHistory(name, random, 8));
         const { expected, actual } = compareWithBruteForce(name, history, ALL_ALGORITHMS);
         if (expected !== actual) {
           process.stdout.write(`${explainDisagreement(name, history)}\n`);
