@@ -5,7 +5,7 @@ import { plural } from '../../history/wording.ts';
 import type { Comparison, Shortfall, StepView } from './outcomes.ts';
 import { pathOf, subtract } from './own-part.ts';
 import { labelOf, type Scenario, type Trial } from './trials.ts';
-import { isText, wordsOf } from './values.ts';
+import { isText, withSortedSegments, wordsOf } from './values.ts';
 
 const MAX_DIFFERENCES = 3;
 const MAX_VALUE_LENGTH = 40;
@@ -78,8 +78,8 @@ export function differencesOf(actual: StepView, expected: StepView): readonly Di
       ? withShownWords(one, actual.text, expected.text)
       : {
           path: one.path,
-          actual: one.actual === ABSENT ? describeAt(actual, one.path) : one.actual,
-          expected: one.expected === ABSENT ? describeAt(expected, one.path) : one.expected,
+          actual: describeAsSent(one.actual, actual, one.path),
+          expected: describeAsSent(one.expected, expected, one.path),
         },
   );
 }
@@ -98,12 +98,21 @@ export function withoutReadCounts(
   );
 }
 
-/** Describes the value at `path` in the original reply. The compared copy omits some values, which would wrongly appear absent. */
-function describeAt({ texts: [, whole] }: StepView, path: string): string {
-  const reply = JSON.parse(whole || 'null') as Json;
-  return describeValue(
-    path.split('.').reduce<Json | undefined>((value, name) => getOwnProperty(value, name), reply),
-  );
+/** Corrects the description of a compared value. The compared copy of a reply omits some values, and sorts the lines of its texts. */
+function describeAsSent(description: string, { texts: [, , unsorted] }: StepView, path: string): string {
+  const reply = JSON.parse(unsorted || 'null') as Json;
+  if (description === ABSENT)
+    return describeValue(
+      path.split('.').reduce<Json | undefined>((value, name) => getOwnProperty(value, name), reply),
+    );
+
+  const text = textsIn(reply).find((one) => describeValue(withSortedSegments(one)) === description);
+  return text === undefined ? description : describeValue(text);
+}
+
+function textsIn(value: Json): readonly string[] {
+  if (isList(value) || isObject(value)) return Object.values(value).flatMap(textsIn);
+  return isText(value) ? [value] : [];
 }
 
 /** An unexpected number is masked like an ID. If the texts line up, it stands where the expected word does. */

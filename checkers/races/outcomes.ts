@@ -15,7 +15,7 @@ import {
   type Fields,
 } from './samples.ts';
 import { orderOf, statusOf, type Scenario, type Trial } from './trials.ts';
-import { isDurationName, isText, segmentsOf, wordsOf } from './values.ts';
+import { isDurationName, isText, withSortedSegments, wordsOf } from './values.ts';
 
 /** What is compared of one step. */
 export interface StepView {
@@ -296,7 +296,7 @@ export class Outcomes {
   }
 
   #sorted(value: Json, field: string): Json {
-    if (isText(value) && /[\n<]/.test(value)) return segmentsOf(value).toSorted().join('\n');
+    if (isText(value)) return withSortedSegments(value);
     if (isObject(value))
       return Object.fromEntries(
         Object.entries(value).map(([name, item]) => [name, this.#sorted(item, memberField(field, name))]),

@@ -217,7 +217,7 @@ function proofTimingOf(scenario: Scenario, trial: Trial): ProofTiming {
   return { kind: timing.kind, offset: Number(((b! - a!) / 1e6).toFixed(2)) };
 }
 
-function summaryOf({ scenario, fault, hits, trials }: RaceProof): string {
+export function summaryOf({ scenario, fault, hits, trials }: RaceProof): string {
   const problem = fault === null ? 'no order gives the outcome of' : 'the request was not atomic in';
   return `${scenario}: ${problem} ${hits} of ${plural(trials, 'trial')}`;
 }

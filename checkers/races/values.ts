@@ -59,6 +59,10 @@ export const withoutDurations = (text: string): string => text.replace(DURATION_
 /** Splits a text into lines, and HTML also into its blocks. */
 export const segmentsOf = (text: string): readonly string[] => text.split(SEGMENT_START);
 
+/** The lines and blocks of a text may come in any order, like the items of a list. */
+export const withSortedSegments = (text: string): string =>
+  /[\n<]/.test(text) ? segmentsOf(text).toSorted().join('\n') : text;
+
 /** Returns the words of a text, without the names of HTML tags. */
 export const wordsOf = (text: string): readonly string[] =>
   text.replaceAll(/<\/?\w+/g, ' ').match(WORD) ?? [];

@@ -67,7 +67,7 @@ function orderText({ order, fault }: RaceProof): string {
   return names.length === 2 ? names.join(', then ') : names.length === 1 ? `${names[0]} alone` : 'neither';
 }
 
-function outcomeLines(proof: RaceProof): readonly string[] {
+export function outcomeLines(proof: RaceProof): readonly string[] {
   const cellsOf = ({
     label,
     differs,

@@ -27,10 +27,11 @@ export type RunEvent =
   /** All nodes accept connections. `ms` is the time since the run started. */
   | { readonly kind: 'up'; readonly ms: number }
   | { readonly kind: 'first-op'; readonly ms: number }
-  /** The trials of a scenario begin. `name` is empty for the first passes through the list of requests. */
+  /** The trials of a scenario begin, or have come as far as `news` says. `name` is empty for the first passes through the list. */
   | {
       readonly kind: 'scenario';
       readonly name: string;
+      readonly news?: string | undefined;
       readonly done: number;
       readonly total: number;
       readonly ms: number;

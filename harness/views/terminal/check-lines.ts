@@ -6,9 +6,11 @@ import type { Report } from '../../judge/check/report.ts';
 import { describeSources } from '../../judge/interpret/interpretation-text.ts';
 import { printableLine } from '../../../platform/text/printable.ts';
 import { formatCaveats } from './caveat-lines.ts';
-import { formatCheckResults } from './verdict.ts';
+import { formatCheckResults, tableLines } from './verdict.ts';
 import { totalsLines } from './operation-totals.ts';
-import { detailsOf } from '../../../checkers/details.ts';
+import { detailsOf, violationDetailsOf } from '../../../checkers/details.ts';
+import { summaryOf } from '../../../checkers/races/races.ts';
+import { outcomeLines } from '../../judge/explain/races.ts';
 
 export function reportLines(report: Report): readonly string[] {
   const { history, prepared, judged, explanation, otherChoice, omitted } = report;
@@ -17,6 +19,7 @@ export function reportLines(report: Report): readonly string[] {
   const interpretationText = prepared === undefined ? '' : chalk.dim(` · ${printableLine(prepared.about)}`);
   const notes = prepared === undefined ? changes : [describeSources(prepared.meaning), ...changes];
   const hint = otherChoice && `With ${otherChoice.option} it is ${otherChoice.verdict}: ${otherChoice.why}.`;
+  const furtherRaces = violationDetailsOf(checks, 'races')?.proofs.slice(1) ?? [];
   return [
     `${chalk.bold(printableLine(history))} ${verdict}${interpretationText}`,
     ...notes.map((note) => chalk.dim(`  ${printableLine(note)}`)),
@@ -24,6 +27,7 @@ export function reportLines(report: Report): readonly string[] {
     ...formatCaveats(caveatsOf(checks)),
     ...(verdict === 'valid' ? totalsLines(detailsOf(checks, 'non-vacuity')?.operations) : []),
     ...formatCheckResults(verdict, checks, explanation),
+    ...furtherRaces.flatMap((proof) => tableLines(summaryOf(proof), outcomeLines(proof))),
     ...[hint, omitted].flatMap((text) => (text === undefined ? [] : ['', chalk.yellow(printableLine(text))])),
     '',
   ];

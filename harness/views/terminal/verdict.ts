@@ -342,9 +342,12 @@ function furtherFigureLines(run: RunVerdict, signature: string | undefined): rea
   return (signature === undefined ? (run.findings ?? []) : []).flatMap((finding) => {
     const figure = finding.explanation?.figure;
     if (finding === shown || finding.known || figure === undefined) return [];
-    const table = figure.includes('') ? figure.slice(0, figure.indexOf('')) : figure;
-    return ['', `  ${VERDICT_SYMBOLS.invalid} ${printable(finding.summary)}`, ...figureLines(table)];
+    return tableLines(finding.summary, figure.includes('') ? figure.slice(0, figure.indexOf('')) : figure);
   });
+}
+
+export function tableLines(summary: string, table: readonly string[]): readonly string[] {
+  return ['', `  ${VERDICT_SYMBOLS.invalid} ${printable(summary)}`, ...figureLines(table)];
 }
 
 function raceScriptLines(run: RunVerdict, folder: string, signature: string | undefined): readonly string[] {

@@ -115,8 +115,8 @@ async function runScenarios(plan: Plan, parts: Parts): Promise<void> {
   });
   const strikeWrite = strikes.strikeWrite.bind(strikes);
   const context = { runner, pacer, random, strikeWrite, holdsReplies: seesCallsToOthers(plan) };
-  const announce = (done: number, name: string): void =>
-    onEvent({ kind: 'scenario', done, total: scenarios.length, name, ms: stage.timeline.now() });
+  const announce = (done: number, name: string, news?: string): void =>
+    onEvent({ kind: 'scenario', done, total: scenarios.length, name, news, ms: stage.timeline.now() });
 
   if (hosts[plan.host].runs === 'running')
     onEvent({ kind: 'notice', text: volumeNotice(firstPass, scenarios) });
@@ -130,8 +130,10 @@ async function runScenarios(plan: Plan, parts: Parts): Promise<void> {
   announce(0, '');
   runner.pause = await learnPause(firstPass, PAUSE_SHARE * (plan.settle ?? SETTLE_MS), runner);
   for (const [done, planned] of scenarios.entries()) {
-    announce(done, planned.scenario.name);
-    const { isDamaged, isVolatile } = await runScenario(planned, context);
+    const report = (news?: string): void => announce(done, planned.scenario.name, news);
+    report();
+    const { proof, isDamaged, isVolatile } = await runScenario(planned, context, report);
+    if (proof !== undefined) report('found a violation, which the verdict will show');
     if (isDamaged || isVolatile) return;
   }
 }

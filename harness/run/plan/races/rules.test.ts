@@ -434,3 +434,11 @@ test('a value of a racing write that is not compared is not called absent', asyn
   const differences = details.proofs[0]!.rows.flatMap((row) => row.differences);
   expect(differences).toContainEqual({ path: 'json.edit', actual: 'null', expected: 'an object' });
 });
+
+test('a text is shown with its lines in the order in which they were sent', async () => {
+  const read: Handler = ({ state }) => [200, { html: state.items.length > 1 ? '<p>b</p>\n' : 'z\na' }];
+  const { details } = await runList(TWO_ITEMS, serve(appendNumber, read, true));
+  expect(details.proofs[0]!.rows.flatMap((row) => row.differences)).toEqual([
+    { path: 'json.html', actual: '"z\\na"', expected: '"<p>b</p>\\n"' },
+  ]);
+});

@@ -22,6 +22,7 @@ const MAX_SLOW_PASSES = 5;
 /** After so many failed setups in a row, further races would show nothing. */
 const MAX_FAILED_SETUPS = 3;
 const ROUNDS_PER_JUDGEMENT = 3;
+const PASSES_PER_REPORT = 4;
 /** Each of a request's first statements, up to this number, gets a trial in which the other request starts there. Later ones are sampled. */
 const DENSE_STATEMENTS = 24;
 /** A reply is held back for at most so many times the usual duration of the other racer. */
@@ -70,7 +71,7 @@ export async function learnPause(
   return longest;
 }
 
-export async function runScenario(planned: PlannedScenario, context: TrialContext): Promise<ScenarioResult> {
+export async function runScenario(planned: PlannedScenario, context: TrialContext, report: (news: string) => void): Promise<ScenarioResult> {
   const { runner } = context;
   const { scenario } = planned;
   const judge = (): ScenarioResult => judgeScenario(scenario, runner.trials);
@@ -86,7 +87,8 @@ export async function runScenario(planned: PlannedScenario, context: TrialContex
   await repeatCompleteOrders(scenario, runner);
 
   let result = judge();
-  while (result.needsReferences) {
+  for (let pass = 0; result.needsReferences; pass++) {
+    if (pass % PASSES_PER_REPORT === 0) report(`${runner.trials.length} trials so far; repeating the orders to rule out chance`);
     if (result.differing.every(({ trial }) => trial.isBrief)) runner.forgetLastingDifferences();
 
     // Races with the timing that has differed show sooner whether the difference comes from concurrency.

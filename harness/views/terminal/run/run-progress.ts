@@ -11,8 +11,8 @@ export interface RunProgress {
   clear(): void;
 }
 
-export function scenarioText({ name, done, total }: Extract<RunEvent, { kind: 'scenario' }>): string {
-  return name === '' ? 'sending the list in order' : `scenario ${done + 1} of ${total}: ${name}`;
+export function scenarioText({ name, news, done, total }: Extract<RunEvent, { kind: 'scenario' }>): string {
+  return name === '' ? 'sending the list in order' : `scenario ${done + 1} of ${total}: ${news ?? name}`;
 }
 
 export function runProgress(status: StatusLine): RunProgress {
