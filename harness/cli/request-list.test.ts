@@ -98,6 +98,18 @@ describe('a simulated server that sells a seat twice', () => {
   });
 });
 
+test('`check` shows every race of a history', async () => {
+  const folder = project(
+    SERVER,
+    PLAN.replace(/.*'POST \/events\/.*\n/, (line) => line.replace("}'", "}/a'") + line),
+  );
+  await faultlineIn(folder, 'run', 'plan.yaml', '--set', 'settle=1s');
+
+  const { stdout } = await faultlineIn(folder, 'check', 'results/latest');
+  expect(stdout.match(/✗ .*: no order gives/g)).toHaveLength(2);
+  expect(stdout.match(/201 +409/g)).toHaveLength(2);
+});
+
 test('no file of a run holds a credential that the service has handed out', async () => {
   const server = `import { randomBytes } from 'node:crypto';
     import { createServer } from 'node:http';
@@ -223,6 +235,7 @@ test.runIf(canRun('jq'))(
     const folder = project('', JSON.stringify(plan));
     const run = await faultlineIn(folder, 'run', 'plan.yaml');
     expect(run.exitCode, run.stdout + run.stderr).toBe(1);
+    expect(run.stdout).toMatch(/1 of 1: \d+ trials so far[^]*1 of 1: found a violation/);
 
     const latest = join(folder, 'results/latest');
     const stored = readdirSync(latest, { withFileTypes: true }).filter((entry) => entry.isFile());

@@ -58,6 +58,13 @@ test("a queue's input that is no dequeue has a value, also for the compiler", ()
   expect([model.name, valueOf({ f: 'enqueue', value: 1 })]).toEqual(['fifo-queue', 1]);
 });
 
+test("the same holds for the input type of the model's return type", () => {
+  type Input = Parameters<ReturnType<typeof fifoQueue>['step']>[1];
+  const valueOf = (input: Input): unknown => (input.f === 'dequeue' ? null : input.value);
+
+  expect(valueOf({ f: 'enqueue', value: 1 })).toBe(1);
+});
+
 describe('arrays of ops', () => {
   const done = (f: string, value: unknown, end: object = {}): GivenOp[] => [
     { process: 0, type: 'invoke', f, ...(f !== 'read' && { value }) },
@@ -165,6 +172,69 @@ describe('simulated programs', { tags: ['deep'] }, () => {
     expect(
       await explore('--seeds=2', '--no-shrink', '--known=known.yaml', '--set=explore.faults=[pause]'),
     ).toEqual(ended(0, /known/));
+  });
+
+  test('a known crash in a `fetch` that is not awaited', async () => {
+    const top = "setTimeout(function notify() { fetch('http://n1:81/'); }, 500);";
+    const { explore } = project({
+      'server.mjs': storeWith(ATOMIC, top),
+      'known.yaml': JSON.stringify([
+        'recovery: stuck',
+        'nodes: crash: TypeError: fetch failed (in #completeConnect)',
+      ]),
+    });
+
+    expect(
+      await explore('--seeds=2', '--no-shrink', '--known=known.yaml', '--set=explore.faults=[pause]'),
+    ).toEqual(ended(0, /known/));
+  });
+
+  test('a primary that brings its backups up to date only with the next write', async () => {
+    const server = `import fs from 'node:fs';
+import { createServer } from 'node:http';
+import { text } from 'node:stream/consumers';
+const isPrimary = process.argv[2] === 'n1';
+let log = fs.existsSync('log') ? JSON.parse(fs.readFileSync('log', 'utf8')) : [];
+function save(next) {
+  if (next.length <= log.length) return;
+  fs.writeFileSync('next', JSON.stringify((log = next)));
+  fs.renameSync('next', 'log');
+}
+async function answer({ method, url }, body) {
+  if (url === '/status') return [200, { role: isPrimary ? 'primary' : 'backup', commit: log.length }];
+  if (url === '/log') return [200, save(JSON.parse(body))];
+  if (!isPrimary) return [503];
+  if (method === 'GET') return [200, log];
+  save([...log, Number(body)]);
+  for (const backup of ['n2', 'n3'])
+    fetch('http://' + backup + ':3000/log', { method: 'POST', body: JSON.stringify(log) }).catch(() => {});
+  return [201];
+}
+createServer((request, response) =>
+  text(request).then((body) => answer(request, body)).then(
+    ([status, value]) => response.writeHead(status).end(JSON.stringify(value)),
+    () => response.destroy(),
+  ),
+).listen(3000);`;
+    const plan = `system:
+  nodes: 3
+  command: node server.mjs {node}
+  status: { http: 'GET :3000/status', role: role, commit: commit }
+  leader: primary
+  client:
+    http: 3000
+    add: { do: POST /set, body: '{value}', ok: 201 }
+    read: { do: GET /set, ok: { 200: json } }
+    refused: 503
+workload: { name: set, clients: 3, rate: 20/s }
+time: 3s
+explore: { faults: [crash, partition] }`;
+    const { explore } = project({ 'server.mjs': server, 'plan.yaml': plan });
+
+    expect(await explore('--seeds=4')).toEqual(ended(0, / 0 violations/));
+    expect(await explore('--seeds=4', '--no-shrink', '--set=calm=idle')).toEqual(
+      ended(1, /behind while idle/),
+    );
   });
 
   test.each(["test('a')", "test.it.skip('a')", "describe('a')"])('%s is still refused', async (call) => {

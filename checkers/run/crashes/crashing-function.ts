@@ -36,8 +36,20 @@ export function crashingFunction(error: string, following: readonly string[]): s
   );
 }
 
-/** Earlier releases named a crash after this function, even if it was the simulator's. */
-export function innermostFunction(error: string, following: readonly string[]): string | undefined {
+/**
+ * Returns the function after which 0.5.0 named a crash, even if it was the simulator's. A `fetch` that is not awaited then had no
+ * frames of its caller, so the name came from the stack of its cause.
+ */
+export function formerFunction(error: string, following: readonly string[]): string | undefined {
+  const cause = following.findIndex((line) => line.includes('[cause]: '));
+  const isFloatingFetch =
+    error.includes('fetch failed') &&
+    cause > 0 &&
+    !following.slice(0, cause).some((line) => line.includes(' at async '));
+  return innermostFunction(error, isFloatingFetch ? following.slice(cause) : following);
+}
+
+function innermostFunction(error: string, following: readonly string[]): string | undefined {
   if (EXHAUSTION.test(error)) return undefined;
   if (GO_TEST_TIMEOUT.test(error)) return runningGoTests(following);
   let gap = 0;

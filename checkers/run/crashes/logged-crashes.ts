@@ -1,7 +1,7 @@
 /** Reads from the nodes' output the crashes of threads and child processes, and where a node crashed. */
 import { stripVTControlCharacters } from 'node:util';
 import { CRASH_FORMATS, endsWithException, NODE_EXCEPTION } from './crash-formats.ts';
-import { crashingFunction, innermostFunction, raisingFunction } from './crashing-function.ts';
+import { crashingFunction, formerFunction, raisingFunction } from './crashing-function.ts';
 import { endingOf, isFatalSignal, namingFieldsOf, type ProcessExit } from './ending.ts';
 import { EXCEPTION_LINE, type Exit } from './exits.ts';
 import { CONTEXT_LINES, findCrashReports, type CrashReport } from './crash-reports.ts';
@@ -72,7 +72,7 @@ export function originOfExit(
   const named = namingFieldsOf({ ...exit, reason: error }).cause !== undefined;
   const ofReason = {
     function: crashingFunction(error, stack),
-    formerFunction: innermostFunction(error, stack),
+    formerFunction: formerFunction(error, stack),
     stack: [],
   };
   const ending = endingOf({ ...exit, reason: error });
@@ -94,7 +94,7 @@ export function originOfExit(
         ? {
             function: raisingFunction(cause!, own.preceding) ?? crashingFunction(cause!, own.rest.slice(1)),
             formerFunction:
-              raisingFunction(cause!, last.preceding) ?? innermostFunction(cause!, last.rest.slice(1)),
+              raisingFunction(cause!, last.preceding) ?? formerFunction(cause!, last.rest.slice(1)),
           }
         : ofReason),
       stack: frames.length === 0 && isLastWords ? stackOfLastException(tail) : frames,

@@ -54,7 +54,8 @@ export function outsideLongFaults({ calmShares, nemesis, time }: CalmScene): rea
 export function drawCalmPeriods(base: Plan, space: FaultSpace, scene: CalmScene, seed: number): CalmParts {
   const { time, calmShares } = scene;
   const random = randomStream(seed, 'explore', 'calm');
-  const calm = space.hasRoles ? (base.calm ?? pick(LAST_KINDS, random)) : undefined;
+  const calm =
+    space.hasRoles && space.dense?.hasCalmPeriods ? (base.calm ?? pick(LAST_KINDS, random)) : undefined;
   const last = drawLastFault(space, scene, calm === 'idle', random);
   if (calm === undefined) return { precedingFaults: last };
   if (calm === 'none' || base.calmPeriods !== undefined || calmShares.length === 0)

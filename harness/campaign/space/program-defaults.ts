@@ -75,6 +75,8 @@ export function scenarioSpace(
     hasMembership: membership !== undefined,
     hasDatagrams: runsPrograms(host),
     isVirtualProgram: canHoldThreads(host) || isSimulatedProgram,
+    // Some correct systems fail an idle period, and their simulations have always passed without `calm`.
+    hasCalmPeriods: canHoldThreads(host) || (isSimulatedProgram && plan.calm !== undefined),
     ...(isSimulator(host) &&
       (isSystemPath(plan.system.name) || system.isProgram === true) && {
         isOwnCode: true,

@@ -53,8 +53,9 @@ interface DenseSpace {
   readonly actions: readonly string[];
   /** Whether `explore.nemesis` runs actions. */
   readonly hasOwnActions: boolean;
-  /** Whether the nodes are programs in virtual time. Their seeds have moments on connections, and calm periods. */
+  /** Whether the nodes are programs in virtual time. Their seeds have moments on connections. */
   readonly isVirtualProgram: boolean;
+  readonly hasCalmPeriods: boolean;
   /** Whether the nodes of a JavaScript system have connections of their own. */
   readonly usesSockets?: boolean;
   /** Whether the nodes are the user's JavaScript, in a simulation. */

@@ -5,7 +5,7 @@ import { duration, strictObjectSchema } from '../fields/fields.ts';
 export const calmSchema = z
   .enum(['idle', 'loaded', 'none'])
   .describe(
-    'Ends the run with a period without faults, in which the nodes of a program must catch up and keep their leader. Needs a `status` with `commit`. `explore` chooses one in virtual time.',
+    'Ends the run with a period without faults, in which the nodes of a program must catch up and keep their leader. Needs a `status` with `commit`. `explore` chooses one on `lockstep`.',
   );
 
 export const calmPeriodsSchema = z

@@ -17,6 +17,8 @@ export type PriorityQueueInput<Peek extends 'peek' = never> = { readonly key?: s
 
 /** Creates the model of a queue of numbers that returns the smallest first. */
 export function priorityQueue<Peek extends 'peek' = never>(): Model<List, PriorityQueueInput<Peek>, Answer>;
+// `ReturnType` takes the last overload, and would replace `Peek` by its constraint.
+export function priorityQueue(): Model<List, PriorityQueueInput, Answer>;
 export function priorityQueue(): Model<List, PriorityQueueInput<'peek'>, Answer> {
   return {
     name: 'priority-queue',

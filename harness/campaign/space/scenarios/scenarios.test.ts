@@ -274,7 +274,7 @@ describe('a simulated program', () => {
     { tags: ['deep'] },
     () => {
       const real = drawPlans([...SIMULATED, CLIENT, 'host=lockstep'], 600);
-      const simulated = drawPlans([...SIMULATED, CLIENT], 600);
+      const simulated = drawPlans([...SIMULATED, CLIENT, 'calm=idle'], 600);
       const moments = (some: readonly Plan[]): string[] => formatTriggerOperations(some).split(' ');
 
       expect(formatScenarios(simulated)).toEqual(expect.arrayContaining(formatScenarios(real)));

@@ -144,7 +144,7 @@ export const ADDITIONS: readonly Row[] = [
   row('calm-periods', 40, calmPeriods, [
     isGeneral,
     hasRoles,
-    has('isVirtualProgram'),
+    has('hasCalmPeriods'),
     ({ time, fullTime = time }) => time >= fullTime,
   ]),
 ];

@@ -71,7 +71,11 @@ export async function learnPause(
   return longest;
 }
 
-export async function runScenario(planned: PlannedScenario, context: TrialContext, report: (news: string) => void): Promise<ScenarioResult> {
+export async function runScenario(
+  planned: PlannedScenario,
+  context: TrialContext,
+  report: (news: string) => void,
+): Promise<ScenarioResult> {
   const { runner } = context;
   const { scenario } = planned;
   const judge = (): ScenarioResult => judgeScenario(scenario, runner.trials);
@@ -88,7 +92,8 @@ export async function runScenario(planned: PlannedScenario, context: TrialContex
 
   let result = judge();
   for (let pass = 0; result.needsReferences; pass++) {
-    if (pass % PASSES_PER_REPORT === 0) report(`${runner.trials.length} trials so far; repeating the orders to rule out chance`);
+    if (pass % PASSES_PER_REPORT === 0)
+      report(`${runner.trials.length} trials so far; repeating the orders to rule out chance`);
     if (result.differing.every(({ trial }) => trial.isBrief)) runner.forgetLastingDifferences();
 
     // Races with the timing that has differed show sooner whether the difference comes from concurrency.
