@@ -98,7 +98,10 @@ export function withoutReadCounts(
   );
 }
 
-/** Corrects the description of a compared value. The compared copy of a reply omits some values, and sorts the lines of its texts. */
+/**
+ * Replies are compared after some values have been removed and the lines of texts have been sorted. So that the user sees what the
+ * service sent, this looks up `path` in the reply as it was before those steps.
+ */
 function describeAsSent(description: string, { texts: [, , unsorted] }: StepView, path: string): string {
   const reply = JSON.parse(unsorted || 'null') as Json;
   if (description === ABSENT)
@@ -106,13 +109,16 @@ function describeAsSent(description: string, { texts: [, , unsorted] }: StepView
       path.split('.').reduce<Json | undefined>((value, name) => getOwnProperty(value, name), reply),
     );
 
-  const text = textsIn(reply).find((one) => describeValue(withSortedSegments(one)) === description);
+  const text = textsAt(reply, path.replaceAll('[]', '').split('.')).find(
+    (one) => describeValue(withSortedSegments(one)) === description,
+  );
   return text === undefined ? description : describeValue(text);
 }
 
-function textsIn(value: Json): readonly string[] {
-  if (isList(value) || isObject(value)) return Object.values(value).flatMap(textsIn);
-  return isText(value) ? [value] : [];
+function textsAt(value: Json | undefined, names: readonly string[]): readonly string[] {
+  if (isList(value)) return value.flatMap((item) => textsAt(item, names));
+  if (names.length > 0) return textsAt(getOwnProperty(value, names[0]!), names.slice(1));
+  return typeof value === 'string' ? [value] : [];
 }
 
 /** An unexpected number is masked like an ID. If the texts line up, it stands where the expected word does. */

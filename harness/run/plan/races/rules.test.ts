@@ -436,7 +436,10 @@ test('a value of a racing write that is not compared is not called absent', asyn
 });
 
 test('a text is shown with its lines in the order in which they were sent', async () => {
-  const read: Handler = ({ state }) => [200, { html: state.items.length > 1 ? '<p>b</p>\n' : 'z\na' }];
+  const read: Handler = ({ state }) => [
+    200,
+    { copy: 'a\nz', html: state.items.length > 1 ? '<p>b</p>\n' : 'z\na' },
+  ];
   const { details } = await runList(TWO_ITEMS, serve(appendNumber, read, true));
   expect(details.proofs[0]!.rows.flatMap((row) => row.differences)).toEqual([
     { path: 'json.html', actual: '"z\\na"', expected: '"<p>b</p>\\n"' },
