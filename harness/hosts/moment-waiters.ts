@@ -4,12 +4,15 @@ import type { NodeId } from '../../systems/contract.ts';
 
 export interface Wait<Progress> {
   readonly moment: Moment;
-  /** How near each node has come to the moment during this wait. */
+  /** For each node, the matching events since the wait began. A fault may wait for the third send, for example. */
   readonly progress: Map<NodeId, Progress>;
   readonly settle: (held: HeldNode | undefined) => void;
 }
 
-/** Resolves when the wait is settled, or with undefined when `signal` aborts, which also removes it from `waits`. */
+/**
+ * Adds a wait for `moment` to `waits`, and resolves with the node that reaches it. If `signal` aborts first, removes the wait and
+ * resolves with undefined.
+ */
 export function addWait<Progress>(
   waits: Set<Wait<Progress>>,
   moment: Moment,

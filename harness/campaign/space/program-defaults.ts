@@ -75,7 +75,8 @@ export function scenarioSpace(
     hasMembership: membership !== undefined,
     hasDatagrams: runsPrograms(host),
     isVirtualProgram: canHoldThreads(host) || isSimulatedProgram,
-    // Some correct systems fail an idle period, and their simulations have always passed without `calm`.
+    // A correct system that repairs its replicas only on writes fails an idle period. Released plans for `sim` must keep passing,
+    // so they get calm periods only on request.
     hasCalmPeriods: canHoldThreads(host) || (isSimulatedProgram && plan.calm !== undefined),
     ...(isSimulator(host) &&
       (isSystemPath(plan.system.name) || system.isProgram === true) && {

@@ -27,7 +27,7 @@ export type RunEvent =
   /** All nodes accept connections. `ms` is the time since the run started. */
   | { readonly kind: 'up'; readonly ms: number }
   | { readonly kind: 'first-op'; readonly ms: number }
-  /** The trials of a scenario begin, or have come as far as `news` says. `name` is empty for the first passes through the list. */
+  /** A scenario begins, or reports its progress in `news`. `name` is empty for the first passes through the list of requests. */
   | {
       readonly kind: 'scenario';
       readonly name: string;

@@ -17,7 +17,7 @@ export type PriorityQueueInput<Peek extends 'peek' = never> = { readonly key?: s
 
 /** Creates the model of a queue of numbers that returns the smallest first. */
 export function priorityQueue<Peek extends 'peek' = never>(): Model<List, PriorityQueueInput<Peek>, Answer>;
-// `ReturnType` takes the last overload, and would replace `Peek` by its constraint.
+// TypeScript's `ReturnType` uses the last overload. Without this one, types derived that way would include `peek`.
 export function priorityQueue(): Model<List, PriorityQueueInput, Answer>;
 export function priorityQueue(): Model<List, PriorityQueueInput<'peek'>, Answer> {
   return {

@@ -1,4 +1,4 @@
-/** The scenarios with a high load, for simulated programs. `scene.ts` defines the terms. */
+/** The fault scenarios that need hundreds of client operations in each seed, which only simulated programs can afford. */
 import type { NemesisEntry } from '../../../../nemesis/faults/index.ts';
 import { ANY_REQUEST } from '../../../../nemesis/moments/sends.ts';
 import { pick } from '../../../plan/faults/draw.ts';
