@@ -45,9 +45,9 @@ export interface Shape {
   readonly late?: number;
 }
 
-const REORDER_DELAY_MS = { min: 10, max: 100 } as const;
+export const REORDER_DELAY_MS = { min: 10, max: 100 } as const;
 
-/** Returns how long a reordered message is held back on any host, in ms. `fraction` is drawn from [0, 1). */
+/** Returns how long a reordered message is held back between real processes, in ms. `fraction` is drawn from [0, 1). */
 export const reorderDelay = (fraction: number): number =>
   REORDER_DELAY_MS.min + fraction * (REORDER_DELAY_MS.max - REORDER_DELAY_MS.min);
 

@@ -24,6 +24,7 @@ const FLOW_STYLE_FIELDS = [
   'require',
   'seeds',
   'latency',
+  'reorderDelay',
   'fsync',
   'network',
   'names',

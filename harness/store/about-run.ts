@@ -20,6 +20,8 @@ interface RunMetadata {
   readonly format: number;
   /** The version, with the digest of the build since 0.2.0. */
   readonly faultline: string | undefined;
+  /** Set if the plan names all delays of a simulation. See `plan/recorded-delays.ts`. */
+  readonly delaysInPlan: true | undefined;
   /** Path of the user's system module, if any, relative to the run folder and to the working directory. */
   readonly module: { readonly fromFolder: string; readonly fromProject: string } | undefined;
   /** In real time: the time 0 of the history, in ms since 1970. */
@@ -29,7 +31,7 @@ interface RunMetadata {
 }
 
 export function metadataText(faultline: string, module: RunMetadata['module']): string {
-  return `${JSON.stringify({ format: FORMAT_VERSION, faultline, module }, null, 2)}\n`;
+  return `${JSON.stringify({ format: FORMAT_VERSION, faultline, delaysInPlan: true, module }, null, 2)}\n`;
 }
 
 export const recordTimeOrigin = (folder: string, timeOrigin: number): void =>
@@ -52,6 +54,10 @@ export function recordedTimeOriginOf(folder: string): number | undefined {
 /** Returns the build of Faultline that recorded the run, if the folder says. */
 export function recordedBuildOf(folder: string): string | undefined {
   return readRunMetadata(folder)?.faultline;
+}
+
+export function hasDelaysInPlan(folder: string): boolean {
+  return readRunMetadata(folder)?.delaysInPlan === true;
 }
 
 /** Throws `SetupError` if a newer Faultline wrote the run folder in a format that this one cannot read. */
@@ -105,6 +111,7 @@ function parseRunMetadata(metadata: Json): RunMetadata | undefined {
     format,
     variables: typeof variables === 'object' && variables !== null ? (variables as Variables) : undefined,
     faultline: typeof faultline === 'string' ? faultline : undefined,
+    delaysInPlan: getOwnProperty(metadata, 'delaysInPlan') === true ? true : undefined,
     module: hasModule ? { fromFolder, fromProject } : undefined,
     timeOrigin: typeof timeOrigin === 'number' ? timeOrigin : undefined,
   };

@@ -234,3 +234,15 @@ test(
     expect(withCas.filter((ops) => !('put' in ops || 'append' in ops))).toEqual([]);
   },
 );
+
+test.each([
+  ['', { reorderDelay: { min: 10, max: 100 }, slowFileCalls: true }],
+  [
+    'sim: { reorderDelay: { min: 1ms, max: 2ms }, slowFileCalls: false }',
+    { reorderDelay: { min: 1, max: 2 }, slowFileCalls: false },
+  ],
+])('the plan of a seed names the delays of the search, unless the plan has its own: %j', (sim, delays) => {
+  const space = buildSpace(planFrom(`${SMALL_PLAN}${sim}\n`), catalogue);
+
+  expect(roundTrip(planForVariation(space, drawVariation(space, 1), 1)).sim).toMatchObject(delays);
+});

@@ -7,7 +7,8 @@ import type { NemesisEntry } from '../../../nemesis/faults/index.ts';
 import type { Span } from '../../../nemesis/entry.ts';
 import { randomStream } from '../../../nemesis/random.ts';
 import type { OptionValues } from '../../../systems/contract.ts';
-import type { SimSettings } from '../../hosts/javascript/sim/settings.ts';
+import { SEARCH_DELAYS, type SimSettings } from '../../hosts/javascript/sim/settings.ts';
+import { isSimulator } from '../../hosts/registry.ts';
 import { canHoldThreads } from '../../plan/schema/holds-field.ts';
 import type { Choice, Plan } from '../../plan/index.ts';
 import { drawChoice, clamp, isRange, logUniform, pick, roundToThreeDigits } from '../../plan/faults/draw.ts';
@@ -133,7 +134,7 @@ export function planForVariation(
     ...base,
     ...(scenarios.length > 0 && { scenarios }),
     system: { ...base.system, nodes, options: { ...base.system.options, ...options } },
-    sim: isProgram ? base.sim : sim,
+    sim: { ...(isSimulator(base.host) && SEARCH_DELAYS), ...base.sim, ...(!isProgram && sim) },
     workload: { ...base.workload, ...workload, ops, ...(burst && { burst }) },
     nemesis: [
       ...nemesis.map((entry) => limited(isDense ? endBeforeCalmPeriod(entry, time) : entry)),

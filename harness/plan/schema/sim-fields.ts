@@ -1,4 +1,5 @@
 /** Schema of the `sim` section: simulated network and disk behavior while no fault is active. */
+import { z } from 'zod';
 import type { Span } from '../../../nemesis/entry.ts';
 import { HEALTHY_SETTINGS } from '../../hosts/javascript/sim/settings.ts';
 import { duration, strictObjectSchema, fractionSchema } from '../fields/fields.ts';
@@ -34,9 +35,20 @@ export const simSchema = strictObjectSchema({
   reorder: probabilityWithDefault(HEALTHY_SETTINGS.reorder).describe(
     'Probability that a message is overtaken by later ones.',
   ),
+  reorderDelay: durationRangeSchema()
+    .optional()
+    .describe(
+      'How long a message is held back if `reorder` or a `packet` fault reorders it. Defaults to at most four times `latency.max`, and in a search to between 10ms and 100ms.',
+    ),
   fsync: durationRangeWithDefault(HEALTHY_SETTINGS.fsync).describe(
     'Fsync latency. Most values are near the minimum.',
   ),
+  slowFileCalls: z
+    .boolean({ error: 'true or false' })
+    .optional()
+    .describe(
+      "Whether some asynchronous calls of `node:fs` take up to 100ms, in half of a node's starts. Defaults to false, and in a search to true.",
+    ),
 })
   .prefault({})
   .describe(

@@ -31,6 +31,7 @@ export interface Machine {
   readonly volume: () => Volume;
   /** How long the next sync of a file takes, ms. */
   readonly fsync: () => number;
+  readonly hasSlowFileCalls: boolean;
   readonly escapes: Set<Escape>;
   readonly tcp: Tcp;
   readonly isAsynchronous: boolean;
@@ -239,8 +240,9 @@ export class Incarnation implements RunningNode {
     const delay = isSync
       ? this.#machine.fsync() + (fault?.kind === 'slow' ? fault.delay : 0)
       : drawJobTime(this);
+    if (this.#machine.hasSlowFileCalls) this.#slowCalls ??= new SlowCalls(this);
     this.referenceCount++;
-    this.schedule(delay + (this.#slowCalls ??= new SlowCalls(this)).drawDelay(), () => {
+    this.schedule(delay + (this.#slowCalls?.drawDelay() ?? 0), () => {
       this.referenceCount--;
       step();
     });

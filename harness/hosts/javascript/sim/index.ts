@@ -148,6 +148,7 @@ export class SimHost implements Host {
             const tail = disk('fsync');
             return min + (max - min) * tail * tail * tail;
           },
+          hasSlowFileCalls: settings.slowFileCalls === true,
           send: (_, to, message) => this.#send(routes, to, message),
           reply: (from, request, response) => this.#requests.reply(from, request, response),
           onLog: options.onLog,

@@ -222,3 +222,16 @@ test('after background faults are stopped, the simulated network loses no messag
   expect(arrived).toEqual(numbersUpTo(50));
   expect(Math.max(...times)).toBeLessThanOrEqual(HEALTHY_SETTINGS.latency.max);
 });
+
+test.each([
+  ['at most four latencies', undefined, { min: 0, max: 8 }],
+  ['`reorderDelay`', { min: 10, max: 100 }, { min: 10, max: 100 }],
+])('a reordered message is held back for %s', (_, reorderDelay, { min, max }) => {
+  const { queue, times, send } = setUpNetwork({ latency: { min: 2, max: 2 }, reorder: 1, reorderDelay });
+  for (let i = 0; i < 500; i++) send();
+  queue.run(1000);
+
+  const fractions = times.map((time) => (time - 2 - min) / (max - min));
+  expect(Math.min(...fractions)).toBeCloseTo(0, 1);
+  expect(Math.max(...fractions)).toBeCloseTo(1, 1);
+});

@@ -7,13 +7,7 @@
  * `reset` drop them.
  */
 import type { Branching } from '../../../../nemesis/branching.ts';
-import {
-  reorderDelay,
-  type CutMode,
-  type Link,
-  type LinkCounters,
-  type Shape,
-} from '../../../../nemesis/host.ts';
+import type { CutMode, Link, LinkCounters, Shape } from '../../../../nemesis/host.ts';
 import type { Message } from '../../../../systems/contract.ts';
 import { createRandomDraw, type RandomDraw, type TraceListener } from './draws.ts';
 import type { SimEvent } from './event.ts';
@@ -26,6 +20,8 @@ const MAX_STALLED_BYTES = 64 * 1024 * 1024;
 const MAX_MESSAGES_IN_FLIGHT = 100_000;
 /** Fraction of the latency range that the shortest link uses. The longest link uses the whole range. */
 const MIN_LATENCY_FRACTION = 0.2;
+/** Without `reorderDelay`: the longest further delay of a reordered message, as a multiple of the maximum latency. */
+const REORDER_DELAY_FACTOR = 4;
 /** TCP sends a lost segment again after these times, in ms. The last attempt always succeeds. */
 const RETRANSMISSION_MS = [200, 400, 800, 1600];
 
@@ -210,9 +206,10 @@ export class Network {
   /** Removes background network faults, because recovery is only checked on a healthy network. */
   stopBackgroundFaults(): void {
     this.hasBackgroundFaults = false;
-    const { latency } = this.#settings;
+    const { latency, reorderDelay } = this.#settings;
     this.#settings = {
       ...HEALTHY_SETTINGS,
+      reorderDelay,
       latency: latency.max <= HEALTHY_SETTINGS.latency.max ? latency : HEALTHY_SETTINGS.latency,
     };
   }
@@ -274,13 +271,19 @@ export class Network {
     const { min, max } = this.#settings.latency;
     const tail = link.draw('latency');
     let latency = min + (max - min) * link.latencyFraction * tail * tail * tail;
-    if (outOfOrder) latency += reorderDelay(link.draw('held back'));
+    if (outOfOrder) latency += this.#drawReorderDelay(link);
     const { shape } = link;
     if (shape !== undefined) {
       latency += shape.delay;
       if (shape.jitter > 0) latency += shape.jitter * link.draw('jitter');
     }
     return latency;
+  }
+
+  #drawReorderDelay(link: LinkState): number {
+    const { latency, reorderDelay } = this.#settings;
+    const { min, max } = reorderDelay ?? { min: 0, max: REORDER_DELAY_FACTOR * latency.max };
+    return min + link.draw('held back') * (max - min);
   }
 
   /**

@@ -59,6 +59,7 @@ export interface SimNodeOptions {
   readonly drawForGlobals: RandomDraw;
   /** How long the disk's next sync takes, ms. */
   readonly fsync: () => number;
+  readonly hasSlowFileCalls: boolean;
   readonly send: (from: NodeId, to: NodeId, message: Message) => void;
   readonly reply: (from: NodeId, request: RequestId, response: Message) => void;
   readonly onLog: ((node: NodeId, event: string, data: { readonly [key: string]: Json }) => void) | undefined;
@@ -441,6 +442,7 @@ export class SimNode {
       disk: this.disk,
       volume: () => this.volume,
       fsync: this.#options.fsync,
+      hasSlowFileCalls: this.#options.hasSlowFileCalls,
       escapes: this.#options.escapes,
       tcp: this.#options.tcp,
       isAsynchronous: turns !== undefined,

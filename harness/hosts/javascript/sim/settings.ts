@@ -1,5 +1,6 @@
 /** Behaviour of the simulated network and disks when no fault is active. Times are in ms. */
 import type { Span } from '../../../../nemesis/entry.ts';
+import { REORDER_DELAY_MS } from '../../../../nemesis/host.ts';
 
 export interface NetworkSettings {
   /** One-way latency: mostly near the minimum, with a tail up to the maximum. */
@@ -8,11 +9,14 @@ export interface NetworkSettings {
   readonly loss: number;
   readonly duplicate: number;
   readonly reorder: number;
+  /** How long a reordered message is held back. Defaults to a few latencies. */
+  readonly reorderDelay?: Span | undefined;
 }
 
 export interface SimSettings extends NetworkSettings {
   /** Duration of an fsync: mostly near the minimum, with a tail up to the maximum. */
   readonly fsync: Span;
+  readonly slowFileCalls?: boolean | undefined;
 }
 
 /** A healthy environment, similar to the process host on one machine but slightly slower. */
@@ -23,6 +27,9 @@ export const HEALTHY_SETTINGS: SimSettings = {
   reorder: 0,
   fsync: { min: 0.2, max: 4 },
 };
+
+/** The longer delays that a search adds, unless the plan sets these fields. */
+export const SEARCH_DELAYS = { reorderDelay: REORDER_DELAY_MS, slowFileCalls: true } as const;
 
 /** Seeds of a simulation. Changing one does not affect the random streams of the others. */
 export interface SimSeeds {

@@ -1,5 +1,5 @@
 /**
- * Makes some asynchronous calls on files slow, as a cold cache or a busy disk does. Otherwise no request would ever arrive while a node
+ * Implements `sim.slowFileCalls`. Makes some asynchronous calls on files slow, as a cold cache or a busy disk does. Otherwise no request would ever arrive while a node
  * waits for one.
  */
 import type { RunningNode } from '../guard.ts';
