@@ -238,6 +238,6 @@ async function readRunFolderPlan(
   if ('plan' in loaded) return loaded.plan;
   if (checker !== undefined && (model ?? workload) !== undefined) return undefined;
   throw new AmbiguousHistoryError(
-    `cannot read the plan next to ${history}; fix it, or pass both --checker and --model\n${loaded.problems}`,
+    `cannot read the plan next to ${history} (${loaded.problem}); fix it, or pass both --checker and --model`,
   );
 }

@@ -5,17 +5,23 @@
 import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
 import { loadSystem } from '../hosts/system.ts';
 import { isSystemPath, systemDisplayPath } from '../hosts/system-path.ts';
-import { catalogueWithoutModules, formatProblems, loadPlan, type Plan } from '../plan/index.ts';
+import { catalogueWithoutModules, loadPlan, type Plan } from '../plan/index.ts';
 import { readVerdict } from '../store/read-verdict.ts';
 import { programInvariants } from './program-invariants.ts';
 
 export { isSystemPath };
 
+/** `problem` is one line. */
 export async function readPlan(
   file: string,
-): Promise<{ readonly plan: Plan } | { readonly problems: string }> {
+): Promise<{ readonly plan: Plan } | { readonly problem: string }> {
   const loaded = loadPlan(file, { set: [] }, await catalogueWithoutModules(file));
-  return 'plan' in loaded ? loaded : { problems: formatProblems(loaded.problems) };
+  if ('plan' in loaded) return loaded;
+
+  const { line, path, message } = loaded.problems[0]!;
+  const more = loaded.problems.length - 1;
+  const place = [line === undefined ? '' : `line ${line}`, path].filter((part) => part !== '').join(', ');
+  return { problem: `${place === '' ? '' : `${place}: `}${message}${more > 0 ? `, and ${more} more` : ''}` };
 }
 
 /** Returns the invariants of the system that the plan names. */

@@ -33,7 +33,6 @@ test.each([
     /^system.client.headers.my token: .* not a valid header name$/,
   ],
   [`${HTTP_CLIENT}, cas: { do: 'PUT /', ok: 200, headers: { 'a:': b } }`, /^system.client.cas.headers.a:: /],
-  [`${HTTP_CLIENT}, cas: { do: 'PUT /ключ', ok: 200 }`, /^system.client.cas.do: .* cannot contain "к"$/],
   [
     `${HTTP_CLIENT}, cas: { do: 'PUT /', ok: { 200: text }, mismatch: 200 }`,
     /^system.client.cas.mismatch: .* under `ok`$/,

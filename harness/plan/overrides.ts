@@ -83,7 +83,7 @@ function splitSetting(text: string): { readonly path: Path; readonly value: unkn
   const value = text.slice(equals + 1);
   if (value.trim() === '') return { message: 'expected a value after the =', expected };
   const { doc, mistakes } = parseYaml(value);
-  const data = doc && mistakes.length === 0 ? documentToPlainData(doc) : { mistakes };
+  const data = doc && mistakes.length === 0 ? documentToPlainData(doc, steps) : { mistakes };
   if ('mistakes' in data) return { message: data.mistakes.map(({ message }) => message).join('; ') };
   return { path: steps, value: data.data };
 }

@@ -20,6 +20,7 @@ import {
   type ParsedNode,
   type YAMLError,
 } from 'yaml';
+import { toExactData } from './wide-integers.ts';
 import { findLookAlike, diagnoseLookAlikes } from './look-alikes.ts';
 import { inBackticks, type Path, type SourceRange, type SyntaxDiagnostic } from './fields/diagnostic.ts';
 
@@ -76,9 +77,10 @@ function parseYamlUncached(text: string): YamlParseResult {
   return others.length > 0 ? { mistakes: others } : { doc, mistakes };
 }
 
-/** Converts the document to plain data or returns errors. Aliases can make the data shared or cyclic. */
+/** Converts the document to plain data or returns errors. Aliases can make the data shared or cyclic. `path` is the place of the document in a plan. */
 export function documentToPlainData(
   doc: Document,
+  path: Path = [],
 ): { readonly data: unknown } | { readonly mistakes: readonly SyntaxDiagnostic[] } {
   const aliases: Alias[] = [];
   visit(doc as Document<ParsedNode>, { Alias: (_, alias) => void aliases.push(alias) });
@@ -96,7 +98,7 @@ export function documentToPlainData(
     };
   }
   try {
-    return { data: doc.toJS({ maxAliasCount: MAX_ALIASES }) as unknown };
+    return { data: toExactData(doc, path, MAX_ALIASES) };
   } catch (error) {
     // The YAML library throws a ReferenceError at its own alias limit, which also counts nested aliases.
     if (error instanceof ReferenceError) return { mistakes: [tooMany(aliases[0])] };

@@ -1,5 +1,6 @@
 /** Decides what is a secret: a value that is named like a credential and is no ordinary text, or one that looks random. */
 import { unescape } from 'node:querystring';
+import type { Json } from '../../history/op.ts';
 import {
   findProjectVariable,
   projectVariables,
@@ -7,12 +8,9 @@ import {
   type ProjectFields,
   type Variable,
 } from './env-files.ts';
+import { isCredentialName, secretFieldsOf } from './names.ts';
+import { findSecretsByPosition } from './positions.ts';
 
-const CREDENTIAL_NAME =
-  /pass(?!ive)|pwd|secret|token|credential|auth(?!or(?!iz))|cookie|salt|(?:api|access|private|[_-])key/i;
-/** A setting about a credential, or another kind of key. */
-const OTHER_NAME =
-  /[_-](name|user(name)?|host|domain|table|queue|topic|prefix|type|mode|method|plugin|provider|service|issuer|audience|scopes?|algorithm|file|path|dir|sock)$|(cache|partition|primary|routing|sort|queue|lock|redis)[_-]key$|^(OLD)?PWD$/i;
 /** Variables that describe the machine or the job, with values such as a commit's hash. */
 const PUBLIC_VARIABLE = /^(HOSTNAME|(XDG|CI|GITHUB|RUNNER|VITEST|npm)_.*|.*_(SHA|COMMIT|VERSION))$/;
 const MIN_LENGTH = 6;
@@ -25,6 +23,9 @@ const REFERENCE =
 /** A setting in a command line, an address or a configuration file, such as `--requirepass VALUE` or `TOKEN=VALUE`. */
 const SETTING = /(?<![\w-])([\w-]+)(?=["']?(?:\s*[=:]\s*|[ \t]+)(?:"([^"]*)"|'([^']*)'|([^\s"'-][^\s"']*)))/g;
 const URL_PASSWORD = /:\/\/[^\s:/@]*:([^\s/]+)@/g;
+
+/** The fields of a request or a probe that describe its response. */
+const SELECTOR_FIELDS = ['take', 'ok', 'compare', 'next', 'ignore'];
 
 /** Files that are left out wherever the user's files are copied to the results. */
 export const CREDENTIAL_FILE =
@@ -57,7 +58,7 @@ export function findCredentials(system: SystemSettings, env: NodeJS.ProcessEnv):
   const fields = system.described ?? system.extension;
   const variables = [...Object.entries(env), ...(fields ? projectVariables(fields) : [])];
   const found = [
-    ...inSettings(system).map((secret): Variable => ['plan', secret]),
+    ...[...inSettings(system), ...inRequests(system)].map((secret): Variable => ['plan', secret]),
     ...variables.flatMap(([name, value = '']) =>
       inVariable(name, value).map((secret): Variable => [name, secret]),
     ),
@@ -97,8 +98,30 @@ function inSettings(value: unknown, name = ''): readonly string[] {
   if (Array.isArray(value))
     return value.flatMap((item, at) => inSettings(item, /^-[\w-]+$/.exec(String(value[at - 1]))?.[0]));
   if (typeof value !== 'object' || value === null) return [];
-  return Object.entries(value).flatMap(([field, inner]) =>
-    name === 'env' || name === 'headers' ? inVariable(field, String(inner)) : inSettings(inner, field),
+  const isStep = isRequest(value) || 'command' in value || 'send' in value;
+  return Object.entries(value).flatMap(([field, inner]) => {
+    if (name === 'env' || name === 'headers') return inVariable(field, String(inner));
+    return isStep && SELECTOR_FIELDS.includes(field) ? [] : inSettings(inner, field);
+  });
+}
+
+const requestLineOf = (value: object): unknown => ('do' in value ? value.do : 'http' in value && value.http);
+const isRequest = (value: object): boolean => typeof requestLineOf(value) === 'string';
+
+/** Returns the credentials in the HTTP requests below `value`. Unlike a setting, a request may have a number as its password. */
+export function inRequests(value: unknown): readonly string[] {
+  if (typeof value !== 'object' || value === null) return [];
+  if (!isRequest(value)) return Object.values(value).flatMap(inRequests);
+
+  const { json = null, form = null, headers = null, body = '' } = value as { readonly [field: string]: Json };
+  const texts = [requestLineOf(value), body].filter((text) => typeof text === 'string');
+  return [
+    ...secretFieldsOf([json, form]),
+    ...secretFieldsOf(headers).filter((text) => /^\d+$/.test(text)),
+    ...texts.flatMap((text) => findSecretsByPosition(text).map((range) => text.slice(...range))),
+  ].filter(
+    (text) =>
+      text.length >= MIN_LENGTH && (/^\d+$/.test(text) || !isPlainText(text)) && !REFERENCE.test(text),
   );
 }
 
@@ -119,8 +142,4 @@ function inLogin(fields: ProgramFields, env: NodeJS.ProcessEnv): readonly string
   return [password, valueOf('token'), basic, ...otherReadings].filter(
     (text) => text.length >= 4 && text !== 'password',
   );
-}
-
-export function isCredentialName(name: string): boolean {
-  return CREDENTIAL_NAME.test(name) && !OTHER_NAME.test(name);
 }

@@ -18,7 +18,8 @@ export class IssuedSecrets {
 
   add(value: string): void {
     // A field that is named like a credential may also hold a word or a message.
-    if (value.length < PIECE_LENGTH || isPlainText(value) || /^[\p{L} ,.]+ [\p{L}.!]+$/u.test(value)) return;
+    if (value.length < PIECE_LENGTH || /^[\p{L} ,.]+ [\p{L}.!]+$/u.test(value)) return;
+    if (isPlainText(value) && !/^\d+$/.test(value)) return;
 
     for (const secret of new Set([value, encodeURIComponent(Buffer.from(value).toString())]))
       for (let at = 0; at < secret.length; at += PIECE_LENGTH) {
@@ -58,7 +59,10 @@ export class IssuedSecrets {
         while (to < text.length && text[to] === secret[to - start]) to++;
 
         const isSecret = to - from >= Math.min(secret.length, LONG_PART) || looksRandom(text.slice(from, to));
-        if (isSecret && to > end) yield [from, (end = to)];
+        // Other numbers contain a numeric code by chance.
+        const isInNumber =
+          /^\d{1,11}$/.test(secret) && (/[\d.]/.test(text[from - 1] ?? '') || /\d/.test(text[to] ?? ''));
+        if (isSecret && !isInNumber && to > end) yield [from, (end = to)];
       }
   }
 }

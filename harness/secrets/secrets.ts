@@ -11,6 +11,7 @@ import { IssuedSecrets } from './issued.ts';
 const HIDDEN = '***';
 /** So many characters identify a random secret. Beside the ellipsis of a shortened text, fewer identify any secret. */
 const PART_LENGTH = { anywhere: 12, atEllipsis: 5 } as const;
+const DIGITS = /^\d{6,}$/;
 const ELLIPSIS = /( ?… ?)/;
 /** Credentials that no list has, such as the token of a session. "Basic authentication" is none. */
 const AUTHORIZATION = /(?<=\b(?:Bearer|Basic) )(?![A-Z]?[a-z-]+\b(?![+/=]|[.-]\w))[\w.~+/-]{8,}=*/g;
@@ -69,7 +70,7 @@ export class Secrets {
 
   hide(text: string, { hasLabels = false, skipsIssued = false }: HideOptions = {}): string {
     // A lone word is more likely a role or a type than a weak password.
-    if (!this.mayOccurIn(text) || isPlainText(text)) return text;
+    if (!this.mayOccurIn(text) || (isPlainText(text) && !DIGITS.test(text))) return text;
     const mark = (label: string): string => (hasLabels ? `${HIDDEN}[${label}]` : HIDDEN);
 
     const shown = this.#hideForms(this.#hideAtEllipses(text, mark), mark);
@@ -151,7 +152,7 @@ export function secretsOf({
 }
 
 function formsOf(secret: string): readonly string[] {
-  if (isPlainText(secret)) return [secret];
+  if (isPlainText(secret) || DIGITS.test(secret)) return [secret];
   const bytes = Buffer.from(secret);
   const template = templateOf(secret);
   const name = requestName(bytes);
@@ -168,6 +169,7 @@ function formsOf(secret: string): readonly string[] {
 }
 
 function patternOf(form: string): string {
+  if (DIGITS.test(form)) return `(?<!\\w|\\d\\.)${form}(?!\\w)`;
   if (isPlainText(form)) return `(?<![\\w./-])${escapeRegExp(form)}(?![\\w/-])`;
   if (!looksRandom(form.replaceAll('#', '0'))) return escapeRegExp(form);
 

@@ -1,6 +1,6 @@
 /** Remembers enough of the environment variables that a simulation has read to tell a replay which of them have changed. */
 import { createHash } from 'node:crypto';
-import { isCredentialName } from '../secrets/credentials.ts';
+import { isCredentialName } from '../secrets/names.ts';
 import { recordedVariablesOf, recordVariables } from './about-run.ts';
 
 /** A short setting, such as `production` or `8080`. Any other value may be a secret, which even a digest would help to guess. */

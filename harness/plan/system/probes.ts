@@ -3,13 +3,14 @@ import { connect } from 'node:net';
 import { stripVTControlCharacters } from 'node:util';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address, ProgramEnv, RunOn } from '../../../systems/program.ts';
-import { sendOnce, statusText, type HttpResponse } from '../../../systems/programs/kit/http.ts';
+import { sendOnce, statusText } from '../../../systems/programs/kit/http.ts';
 import { PlainHttpSender } from '../../../systems/programs/kit/plain-http.ts';
 import { errorText } from '../../../systems/programs/kit/outcome.ts';
 import { openSocket } from '../../../systems/programs/wire/socket.ts';
 import { elideMiddle } from '../../../platform/text/text.ts';
 import { expandCommand, templateVarsFor, type TemplateFields } from './node-templates.ts';
 import type { Probe } from './fields/probe-fields.ts';
+import { decodeResponse } from './steps/content-codings.ts';
 import { buildRequest } from './steps/request.ts';
 import type { Answer } from './steps/selector.ts';
 import { expandTemplate } from './template-vars.ts';
@@ -41,6 +42,9 @@ export class ResponseError extends Error {
     this.fullMessage = fullMessage;
   }
 }
+
+/** A form was answered with a redirect that sets a cookie, as a login is, but the plan expects another status. */
+export class LoginRedirectError extends ResponseError {}
 
 /** Returns the node's response. Rejects with the reason if the request fails or the response does not match. */
 export async function probeAndMatch(probe: Probe, probeTarget: ProbeTarget): Promise<Answer> {
@@ -91,12 +95,19 @@ async function exchange(probe: Probe, probeTarget: ProbeTarget, awaited = ''): P
   const sent =
     env.statusConnection?.send(address, message, timeout) ??
     sendOnce(address, message, timeout, new PlainHttpSender());
-  const response: HttpResponse = await sent.catch(rethrow);
-  const { status, body } = response;
-  if (ok === undefined ? status >= 200 && status < 300 : [ok].flat().includes(status)) return response;
-  throw new ResponseError(
-    `${request}: ${statusText(response)}`,
-    `${request}: status ${status}${body.trim() === '' ? '' : `: ${body}`}`,
+  const response = await sent.then(decodeResponse).catch(rethrow);
+  const { status, body, headers = {} } = response;
+  if (ok === undefined ? status >= 200 && status < 300 : [ok].flat().includes(status))
+    return { ...response, request: message };
+
+  const isRedirect = ok === undefined && status >= 300 && status < 400;
+  const isLogin = isRedirect && [302, 303].includes(status) && method === 'POST' && 'set-cookie' in headers;
+  const text = isRedirect
+    ? `status ${status}; redirects are not followed, so add \`ok: ${status}\` if this one means success`
+    : undefined;
+  throw new (isLogin ? LoginRedirectError : ResponseError)(
+    `${request}: ${text ?? statusText(response)}`,
+    `${request}: ${text ?? `status ${status}${body.trim() === '' ? '' : `: ${body}`}`}`,
   );
 }
 

@@ -211,7 +211,7 @@ export function checkRequestLine(path: Path, line: unknown): Diagnostic[] {
     return [
       { path, at: 'value', message: `${port} is not a valid port`, expected: 'a port from 1 to 65535' },
     ];
-  const character = /[^\u0021-\u00ff]/u.exec(target)?.[0];
+  const character = /[^\u0021-\u{10ffff}]/u.exec(target)?.[0];
   if (character === undefined) return [];
   const message = `a request path cannot contain ${JSON.stringify(character)}`;
   return [

@@ -53,7 +53,10 @@ export function checkSemantics(data: unknown, general: Catalogue): Diagnostic[] 
   const workload = ownProperty(data, 'workload');
   const systemName = ownProperty(system, 'name');
   const workloadName = ownProperty(workload, 'name');
-  const knownSystem = createSystemEntry(system, lookUpNearest(general.systems, systemName));
+  const entry = createSystemEntry(system, lookUpNearest(general.systems, systemName));
+  // Whether `sim` can run a command depends on the project's files, which the reader of a recorded run may lack.
+  const knownSystem =
+    general.isForReading && entry?.unsimulatedPart ? { ...entry, unsimulatedPart: null } : entry;
   const catalogue = { ...general, hosts: hostsFor(knownSystem, general.hosts) };
   const described = inlineWorkloadOf(workload);
   const knownWorkload = described

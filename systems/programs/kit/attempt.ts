@@ -1,4 +1,5 @@
 /** One operation in progress: its node, its deadline, and whether a request that can take effect has been sent. */
+import type { IncomingHttpHeaders } from 'node:http';
 import type { ClientEnv, NodeId, Trace } from '../../contract.ts';
 
 export class Attempt {
@@ -6,6 +7,10 @@ export class Attempt {
   node: NodeId | undefined;
   /** The statements sent so far, if the adapter records them. */
   trace: Trace | undefined;
+  /** Called when the head of an HTTP response has arrived. */
+  onHead?: (status: number, headers: IncomingHttpHeaders) => void;
+  /** The error to record at the deadline, if the adapter knows more than "timeout". */
+  timeoutError: string | undefined;
   readonly #env: ClientEnv;
   readonly #deadline: number;
   #stage: 'connecting' | 'connected' | 'sent' = 'connecting';

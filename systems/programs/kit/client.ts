@@ -16,8 +16,11 @@ export interface Adapter {
   close(): void;
 }
 
-const TIMEOUT: Outcome = { kind: 'error', error: 'timeout', failure: { kind: 'timeout' } };
-const NO_CONNECTION: Outcome = { ...TIMEOUT, error: 'timeout while connecting' };
+const timeoutOf = ({ timeoutError, wasConnected }: Attempt): Outcome => ({
+  kind: 'error',
+  error: timeoutError ?? (wasConnected ? 'timeout' : 'timeout while connecting'),
+  failure: { kind: 'timeout' },
+});
 
 export function createAdapterClient(env: ClientEnv, adapter: Adapter): Client {
   const choice = adapter.routing === 'own' ? undefined : new NodeChoice(env, adapter.routing);
@@ -32,7 +35,7 @@ export function createAdapterClient(env: ClientEnv, adapter: Adapter): Client {
         choice?.recordOutcome(invocation, outcome, attempt);
         done(completionOf(invocation, outcome, attempt));
       };
-      const cancelTimer = env.after(timeout, () => finish(attempt.wasConnected ? TIMEOUT : NO_CONNECTION));
+      const cancelTimer = env.after(timeout, () => finish(timeoutOf(attempt)));
       cancelCurrent = () => {
         cancelTimer();
         if (!attempt.isOver) attempt.end(true);

@@ -1,4 +1,5 @@
 /** Reads one HTTP/1.1 response from the bytes of a connection (RFC 9112). */
+import type { IncomingHttpHeaders } from 'node:http';
 
 const LINE_FEED = 10;
 const MAX_HEADER_BYTES = 64 * 1024;
@@ -10,14 +11,19 @@ export class ResponseReader {
   isPersistent = false;
   /** The number of bytes received so far. */
   size = 0;
-  /** By lowercase name. The values of a repeated header are joined. */
-  readonly headers: Record<string, string> = {};
+  /** By lowercase name. The values of a repeated header are joined, except those of `set-cookie`, which may contain commas. */
+  readonly headers: IncomingHttpHeaders = {};
+  readonly #onHead: ((status: number, headers: IncomingHttpHeaders) => void) | undefined;
   readonly #headLines: string[] = [];
   readonly #body: Buffer[] = [];
   #unreadBytes: Buffer = Buffer.alloc(0);
   #expectedPart: 'head' | 'content' | 'chunk size' | 'chunk' | 'chunk end' | 'trailer' | 'nothing' = 'head';
   /** The bytes that are missing from the content or the chunk. Infinity if the content ends with the connection. */
   #missingBytes = 0;
+
+  constructor(onHead?: (status: number, headers: IncomingHttpHeaders) => void) {
+    this.#onHead = onHead;
+  }
 
   get bytes(): Buffer {
     return Buffer.concat(this.#body);
@@ -92,10 +98,11 @@ export class ResponseReader {
       const colon = line.indexOf(':');
       const name = line.slice(0, colon).toLowerCase();
       const value = line.slice(colon + 1).trim();
-      headers[name] = Object.hasOwn(headers, name)
-        ? `${headers[name]}${name === 'set-cookie' ? ',' : ', '}${value}`
-        : value;
+      if (name === 'set-cookie') (headers[name] ??= []).push(value);
+      else headers[name] = Object.hasOwn(headers, name) ? `${String(headers[name])}, ${value}` : value;
     }
+    this.#onHead?.(this.status, headers);
+
     const { 'content-length': length, connection = '' } = headers;
     this.#expectedPart = 'content';
     if (this.status === 204 || this.status === 304) this.#missingBytes = 0;
@@ -105,7 +112,7 @@ export class ResponseReader {
     this.isPersistent =
       (minorVersion === '1' ? !/\bclose\b/i.test(connection) : /\bkeep-alive\b/i.test(connection)) &&
       // The server would close such a connection while the next request is on its way.
-      !/^timeout=[01]\b/.test(headers['keep-alive'] ?? '');
+      !/^timeout=[01]\b/.test(String(headers['keep-alive']));
   }
 }
 

@@ -15,7 +15,7 @@ export type { HttpRequest, HttpResponse };
 /** The maximum response size. A longer response is an error, and its connection is closed. */
 export const MAX_RESPONSE_MB = 16;
 
-export type RequestProgressTracker = Pick<Attempt, 'onAbort' | 'markConnected' | 'markSending'>;
+export type RequestProgressTracker = Pick<Attempt, 'onAbort' | 'markConnected' | 'markSending' | 'onHead'>;
 
 export interface RequestSender {
   /** `canTakeEffect` is false for a request that only reads, even as part of a write operation. */
@@ -50,6 +50,7 @@ export class HttpSender implements RequestSender {
         ? { ...tls, protocol: 'https:', agent: (this.#secureAgent ??= secureAgent()) }
         : { agent: this.#agent };
       const sent = request({ ...endpoint, ...transport, method, path, headers }, (response) => {
+        attempt.onHead?.(response.statusCode ?? 0, response.headers);
         const chunks: Buffer[] = [];
         let size = 0;
         response.on('data', (chunk: Buffer) => {
@@ -80,6 +81,10 @@ export class HttpSender implements RequestSender {
       sent.on('socket', (socket) =>
         socket.connecting ? socket.once(tls ? 'secureConnect' : 'connect', onConnect) : onConnect(),
       );
+      sent.on('upgrade', ({ statusCode = 0, headers }, socket) => {
+        attempt.onHead?.(statusCode, headers);
+        socket.destroy();
+      });
       sent.on('error', reject);
       sent.end(body);
     });

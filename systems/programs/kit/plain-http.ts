@@ -113,7 +113,12 @@ class Connection {
         else attempt.markConnected();
         this.#socket.ref().write(text);
       };
-      const exchange = (this.#pendingExchange = { reader: new ResponseReader(), send, resolve, reject });
+      const exchange = (this.#pendingExchange = {
+        reader: new ResponseReader(attempt.onHead),
+        send,
+        resolve,
+        reject,
+      });
       attempt.onAbort(() => this.#pendingExchange === exchange && this.close());
       if (this.#isOpen) this.#closeOnError(send);
     });

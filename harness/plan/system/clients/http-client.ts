@@ -8,14 +8,16 @@ import type { Invocation, Json, NodeId } from '../../../../systems/contract.ts';
 import type { ProgramEnv } from '../../../../systems/program.ts';
 import type { Attempt } from '../../../../systems/programs/kit/attempt.ts';
 import type { Adapter } from '../../../../systems/programs/kit/client.ts';
-import type { HttpResponse } from '../../../../systems/programs/kit/http.ts';
-import { DECLINED_ERRORS, type Outcome } from '../../../../systems/programs/kit/outcome.ts';
+import type { HttpRequest, HttpResponse } from '../../../../systems/programs/kit/http.ts';
+import { DECLINED_ERRORS, shortLine, type Outcome } from '../../../../systems/programs/kit/outcome.ts';
 import { PlainHttpSender } from '../../../../systems/programs/kit/plain-http.ts';
 import { httpRequestsByOperation, type ClientFields, type HttpStep } from '../fields/fields.ts';
 import { memberAt } from '../json-path.ts';
+import { decodeResponse } from '../steps/content-codings.ts';
 import { textOf } from '../steps/filters.ts';
 import { buildRequest, expandTarget } from '../steps/request.ts';
-import { select, selectRequired, takeValues } from '../steps/selector.ts';
+import { select, selectRequired } from '../steps/selector.ts';
+import { takeValues } from '../steps/take.ts';
 import { findPlaceholders, type TemplateVars } from '../template-vars.ts';
 import { hasNothingToReturn, isStatusMapping, responseToOutcome } from './http-response.ts';
 import { LISTED_CALL, readListedResponse, type ListedCall } from './listed-response.ts';
@@ -27,9 +29,11 @@ const PAIR_PLACEHOLDERS = ['old', 'new'];
 const TRANSFER_PLACEHOLDERS = ['from', 'to', 'amount'];
 const WITH_DEFAULT = /\{\w+[^{}]*\| *or:[^{}]*\}/g;
 
+type Exchange = HttpResponse & { readonly request: HttpRequest };
+
 interface StepResult {
   readonly outcome: Outcome;
-  readonly response: HttpResponse;
+  readonly response: Exchange;
 }
 
 export class HttpAdapter implements Adapter {
@@ -93,6 +97,13 @@ export class HttpAdapter implements Adapter {
   /** Sends a request of `workload.requests`. Any response is a result. */
   async #sendListed({ request, vars: own }: ListedCall, attempt: Attempt): Promise<Outcome> {
     const vars = { ...this.#preparedValues, ...own };
+    attempt.onHead = (status, headers) => {
+      const kind =
+        status === 101 ? `an upgrade to ${headers.upgrade}` : (headers['content-type'] ?? 'no content type');
+      attempt.timeoutError = shortLine(
+        `the reply stayed open (status ${status}, ${kind}); streams are not supported`,
+      );
+    };
     const response = await this.#send({ ...request, readOnly: false }, vars, attempt);
     return {
       kind: 'ok',
@@ -144,7 +155,8 @@ export class HttpAdapter implements Adapter {
   ): Promise<StepResult> {
     let elements: readonly Json[] = [];
     for (let next: Json = ''; ;) {
-      const response = await this.#send(step, { next, ...vars }, attempt);
+      const received: Exchange = await this.#send(step, { next, ...vars }, attempt);
+      const response: Exchange = { ...received, ...decodeResponse(received) };
       const outcome = responseToOutcome(invocation, step, response, {
         alwaysRefused: this.#fields.refused,
         vars,
@@ -158,14 +170,15 @@ export class HttpAdapter implements Adapter {
     }
   }
 
-  #send(step: Omit<HttpStep, 'ok'>, vars: TemplateVars, attempt: Attempt): Promise<HttpResponse> {
+  async #send(step: Omit<HttpStep, 'ok'>, vars: TemplateVars, attempt: Attempt): Promise<Exchange> {
     const { http = 0, headers, aws } = this.#fields;
     const [, method = '', port = http, path = ''] = /^(\w+) (?::(\d+))?(.*)/.exec(step.do)!;
     const address = this.#env.reach(attempt.node!, Number(port));
     const line = { method, path: expandTarget(path, vars) };
     const content = { ...step, aws, headers: { ...headers, ...step.headers } };
     const isReadOnly = step.readOnly ?? step.compare !== undefined;
-    return this.#http.send(address, buildRequest(address, line, content, vars), attempt, !isReadOnly);
+    const request = buildRequest(address, line, content, vars);
+    return { ...(await this.#http.send(address, request, attempt, !isReadOnly)), request };
   }
 }
 

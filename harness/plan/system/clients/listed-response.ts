@@ -1,14 +1,14 @@
 /** Reads the response to a request of `workload.requests` into what the check `races` compares. */
-import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
-import { brotliDecompressSync, unzipSync } from 'node:zlib';
 import { parseXml, XmlElement } from '@rgrove/parse-xml';
 import { parseExactJson } from '../../../../checkers/invariants/status/exact-numbers.ts';
 import type { Content, Reply } from '../../../../checkers/races/trials.ts';
 import type { Json } from '../../../../systems/contract.ts';
-import { MAX_RESPONSE_MB, type HttpResponse } from '../../../../systems/programs/kit/http.ts';
+import type { HttpRequest, HttpResponse } from '../../../../systems/programs/kit/http.ts';
 import type { ListedRequest } from '../../requests/fields.ts';
+import { decodeResponse, isText } from '../steps/content-codings.ts';
 import { select } from '../steps/selector.ts';
+import { takeValue } from '../steps/take.ts';
 import type { TemplateVars } from '../template-vars.ts';
 import { isStatusMapping, statusCodesOf } from './http-response.ts';
 
@@ -26,26 +26,19 @@ export type ListedResponse = {
 
 export function readListedResponse(
   { ok, take = {} }: ListedRequest,
-  received: HttpResponse,
+  received: HttpResponse & { readonly request?: HttpRequest },
   vars: TemplateVars,
 ): ListedResponse {
   const { status, headers = {} } = received;
-  const bytes = decompress(received);
+  const { bytes = Buffer.alloc(0), undecoded } = decodeResponse(received);
   const type = headers['content-type'] ?? '';
-  const text = decode(bytes, type);
-  const selectPart = (selector: string): Json | undefined => {
-    try {
-      return select(selector, { body: text ?? '', headers }, vars);
-    } catch {
-      return undefined;
-    }
-  };
+  const text = undecoded === undefined ? decode(bytes, type) : undefined;
+  const answer = { body: text ?? '', headers, request: received.request };
 
   const hasSucceeded = ok === undefined ? status < 400 : statusCodesOf(ok).includes(status);
   const values = Object.entries(take).map(([name, selector]) => ({
-    name,
     selector,
-    value: hasSucceeded ? selectPart(selector) : undefined,
+    value: hasSucceeded ? unlessThrown(() => takeValue(name, selector, answer, vars)) : undefined,
   }));
   const missing = values.find(({ value }) => value === undefined);
 
@@ -56,34 +49,30 @@ export function readListedResponse(
       status,
       date: Date.now(),
       ...contentOf(bytes, text, type),
-      ...(resultSelector && { result: selectPart(resultSelector) ?? null }),
+      ...(undecoded !== undefined && { undecoded }),
+      ...(resultSelector && { result: unlessThrown(() => select(resultSelector, answer, vars)) ?? null }),
       // A form's outcome is where it redirects to. The host is left out, because the racers may have asked different nodes.
       ...(status >= 300 &&
         status < 400 &&
         location && { location: location.replace(/^(\w+:)?\/\/[^/]*/, '') }),
     },
-    taken: Object.fromEntries(
-      values.flatMap(({ name, value }) => (value === undefined ? [] : [[name, value]])),
-    ),
-    lack: missing === undefined ? null : `it has no ${missing.selector}`,
+    taken: Object.fromEntries(values.flatMap(({ value }) => Object.entries(value ?? {}))),
+    lack: missing === undefined ? null : `it has no ${missing.selector}${undecoded ? ` (${undecoded})` : ''}`,
   };
 }
 
-/** Headers that were copied from a browser ask for compression. */
-function decompress({ bytes = Buffer.alloc(0), headers = {} }: HttpResponse): Buffer {
-  const encoding = bytes.length === 0 ? undefined : headers['content-encoding']?.toLowerCase();
-  const inflate =
-    encoding === 'br'
-      ? brotliDecompressSync
-      : encoding === 'gzip' || encoding === 'deflate'
-        ? unzipSync
-        : undefined;
-  return inflate?.(bytes, { maxOutputLength: MAX_RESPONSE_MB * 2 ** 20 }) ?? bytes;
+/** A selector throws if the body is not JSON, or a filter cannot convert it. */
+function unlessThrown<Value>(read: () => Value): Value | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
 }
 
 /** Returns undefined for a binary body. */
 function decode(bytes: Buffer, type: string): string | undefined {
-  if (isUtf8(bytes) && !bytes.includes(0)) return bytes.toString().replace(/^\ufeff/, '');
+  if (isText(bytes)) return bytes.toString().replace(/^\ufeff/, '');
   if (!/^text\/|charset=/i.test(type)) return undefined;
   try {
     return new TextDecoder(/charset="?([\w-]+)/i.exec(type)?.[1] ?? 'latin1').decode(bytes);

@@ -23,7 +23,9 @@ export const formSchema = z
     error: 'a mapping of fields to values',
   })
   .optional()
-  .describe('Request body as an HTML form sends it. A list repeats its field.');
+  .describe(
+    'Request body as an HTML form sends it. A list repeats its field. With the header `content-type: multipart/form-data`, it is sent in that format.',
+  );
 
 const SELECTOR_ERROR_TEXT =
   'a selector: text, json, json.PATH, header.NAME, cookies, /PATTERN/ or /PATTERN/g';

@@ -8,10 +8,10 @@ import { sleep } from '../../../../systems/programs/wire/within.ts';
 import { lookup } from '../../fields/diagnostic.ts';
 import { fieldsOfKind, type NodeFields } from '../extended-node.ts';
 import type { NodeStep, PrepareStep } from '../fields/probe-fields.ts';
-import { probeAndMatch, ResponseError } from '../probes.ts';
+import { LoginRedirectError, probeAndMatch, ResponseError } from '../probes.ts';
 import { templateVarsFor } from '../node-templates.ts';
 import type { TemplateVars } from '../template-vars.ts';
-import { takeValues } from './selector.ts';
+import { takeValues } from './take.ts';
 
 /** Timeout in ms of a step's request. Shorter than the time for which the nemesis waits for an action. */
 const REQUEST_TIMEOUT_MS = 20_000;
@@ -128,6 +128,9 @@ export class NodeSteps {
         return taken;
       } catch (error) {
         const reason = elideMiddle(fullReason(error), MAX_REASON_LENGTH.prepare);
+        // Other redirects may end, such as one to a page that says that the service is starting.
+        if (error instanceof LoginRedirectError && step.within === undefined && takesCookies(step))
+          throw new Error(`${name} did not succeed ${place}: ${reason}`, { cause: error });
         if (env.now() > deadline)
           throw new Error(`${name} did not succeed ${place} within ${within / 1000} s: ${reason}`, {
             cause: error,
@@ -160,6 +163,9 @@ export class NodeSteps {
     return { body: answer.body, taken: takeValues(step.take, answer, vars) };
   }
 }
+
+const takesCookies = ({ take = {} }: NodeStep): boolean =>
+  Object.values(take).some((selector) => selector.startsWith('cookies'));
 
 /** Returns the nodes that `all`, a kind or a node's name stands for. */
 function nodesNamed(name: string, env: ProgramEnv): readonly NodeId[] {

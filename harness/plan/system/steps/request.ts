@@ -7,6 +7,21 @@ import type { Address } from '../../../../systems/program.ts';
 import type { HttpRequest } from '../../../../systems/programs/kit/http.ts';
 import type { AwsFields, RequestContent } from '../fields/request-fields.ts';
 import { expandJson, expandTemplate, type TemplateVars } from '../template-vars.ts';
+import { cookiePairsOf } from './cookies.ts';
+import { isMultipart, multipartOf } from './multipart.ts';
+
+/** The name of the value that holds the target of a relative location. No plan can use it as a placeholder. */
+export const resolvedNameOf = (name: string): string => `${name} resolved`;
+
+/** Returns the path and the query of a URL, which may be relative to the target `base`. */
+export function resolveTarget(url: string, base = '/'): string {
+  const { pathname, search } = new URL(url, `http://localhost${base}`);
+  return pathname + search;
+}
+
+/** Percent-encodes what is not ASCII as UTF-8 (RFC 3986, section 2.5). */
+export const escapeTarget = (target: string): string =>
+  target.replaceAll(/\P{ASCII}+/gu, (text) => encodeURIComponent(Buffer.from(text).toString()));
 
 /** Expands the target of a request line. Of a URL at its start, only the path and the query are used, so it leads to no other server. */
 export function expandTarget(target: string, vars: TemplateVars): string {
@@ -14,8 +29,8 @@ export function expandTarget(target: string, vars: TemplateVars): string {
   const path = expandTemplate(rest, vars, encodeURIComponent);
   if (url === undefined) return path;
 
-  const { pathname, search } = new URL(expandTemplate(url, vars), 'http://localhost');
-  return pathname + search + path;
+  const resolved = vars[resolvedNameOf(url.slice(1, -1))];
+  return (typeof resolved === 'string' ? resolved : resolveTarget(expandTemplate(url, vars))) + path;
 }
 
 /** `path` is already expanded. */
@@ -25,31 +40,45 @@ export function buildRequest(
   content: RequestContent,
   vars: TemplateVars,
 ): HttpRequest {
-  const { json, form, headers = {}, aws } = content;
-  const type = json !== undefined ? 'application/json' : form && 'application/x-www-form-urlencoded';
-  const given = Object.entries(headers).map(([name, text]) => [name, expandTemplate(text, vars)] as const);
-  const hasType = given.some(([name]) => name.toLowerCase() === 'content-type');
+  const { headers = {}, aws } = content;
+  const given = Object.entries(headers)
+    .map(([name, text]) => [name, expandTemplate(text, vars)] as const)
+    // A response may have deleted every cookie.
+    .filter(
+      ([name, text]) => !/^cookie$/i.test(name) || text === headers[name] || cookiePairsOf(text).length > 0,
+    );
+  const [typeName = 'content-type', givenType] =
+    given.findLast(([name]) => /^content-type$/i.test(name)) ?? [];
+  const { type, body } = bodyOf(content, givenType, vars);
+
+  const typeHeader = type === undefined ? {} : { [typeName]: type };
   const request: HttpRequest = {
-    ...line,
-    body: bodyOf(content, vars),
-    headers: {
-      ...(type !== undefined && !hasType && { 'content-type': type }),
-      ...Object.fromEntries(given),
-    },
+    method: line.method,
+    path: escapeTarget(line.path),
+    body,
+    // The order of the headers must not change, or a stored run would no longer replay.
+    headers: { ...(givenType === undefined && typeHeader), ...Object.fromEntries(given), ...typeHeader },
   };
   return aws === undefined ? request : signRequest(request, address, aws);
 }
 
-function bodyOf({ body, json, form }: RequestContent, vars: TemplateVars): string | undefined {
-  if (json !== undefined) return jsonText(expandJson(json as Json, vars));
-  if (form === undefined) return body && expandTemplate(body, vars);
+/** `type` is the content type that the plan gives. */
+function bodyOf(
+  { body, json, form }: RequestContent,
+  type: string | undefined,
+  vars: TemplateVars,
+): { readonly type: string | undefined; readonly body: string | undefined } {
+  if (json !== undefined)
+    return { type: type ?? 'application/json', body: jsonText(expandJson(json as Json, vars)) };
+  if (form === undefined) return { type, body: body && expandTemplate(body, vars) };
 
   const fields = Object.entries(form).flatMap(([name, values]) =>
     [values]
       .flat()
       .map((value): [string, string] => [expandTemplate(name, vars), expandTemplate(String(value), vars)]),
   );
-  return new URLSearchParams(fields).toString();
+  if (isMultipart(type)) return multipartOf(fields, type);
+  return { type: type ?? 'application/x-www-form-urlencoded', body: new URLSearchParams(fields).toString() };
 }
 
 /** Adds an AWS Signature Version 4. */

@@ -1,13 +1,14 @@
 /** A selector names a part of a response: `text`, `json.a.b`, `header.etag`, `cookies`, `/id=(\d+)/` or `/<Key>(.*?)</g`. */
 import { valueAt } from '../../../../history/json.ts';
 import type { Json } from '../../../../systems/contract.ts';
-import type { HttpResponse } from '../../../../systems/programs/kit/http.ts';
+import type { HttpRequest, HttpResponse } from '../../../../systems/programs/kit/http.ts';
 import { parseExactJson } from '../../../../checkers/invariants/status/exact-numbers.ts';
 import { expandTemplate, type TemplateVars } from '../template-vars.ts';
+import { cookiesAfter } from './cookies.ts';
 import { applyFilters, findInvalidFilter } from './filters.ts';
 
 /** The response to an HTTP request, or the output of a command. */
-export type Answer = Pick<HttpResponse, 'body' | 'headers'>;
+export type Answer = Pick<HttpResponse, 'body' | 'headers'> & { readonly request?: HttpRequest | undefined };
 
 export interface Selector {
   readonly source:
@@ -43,17 +44,6 @@ export function select(text: string, answer: Answer, vars: TemplateVars): Json |
   return applyFilters(selectSource(source, answer, vars), filters);
 }
 
-/** Returns the values of a step's `take`. Throws if the answer lacks one. */
-export function takeValues(
-  take: { readonly [name: string]: string } | undefined,
-  answer: Answer,
-  vars: TemplateVars,
-): TemplateVars {
-  return Object.fromEntries(
-    Object.entries(take ?? {}).map(([name, selector]) => [name, selectRequired(selector, answer, vars)]),
-  );
-}
-
 export function selectRequired(selector: string, answer: Answer, vars: TemplateVars): Json {
   const value = select(selector, answer, vars);
   if (value === undefined) throw new Error(`the response has no ${selector}: ${answer.body}`);
@@ -66,7 +56,7 @@ function selectSource(source: Selector['source'], answer: Answer, vars: Template
     case 'text':
       return body;
     case 'cookies':
-      return cookieHeaderOf(headers?.['set-cookie']?.toString());
+      return cookiesAfter([], headers ?? {});
     case 'header':
       return headers?.[source.name]?.toString();
     case 'json': {
@@ -75,16 +65,21 @@ function selectSource(source: Selector['source'], answer: Answer, vars: Template
       return source.path === '' ? json : valueAt(json, expandTemplate(source.path, vars).replace(/^\./, ''));
     }
     case 'pattern': {
-      const pattern = expandTemplate(source.pattern, vars, (text) => text.replaceAll(/\W/g, '\\$&'));
-      const found = [...body.matchAll(new RegExp(pattern, 'gm'))].map(([all, group]) => group ?? all);
+      const found = matchesOf(source.pattern, body, vars).map(({ text }) => text);
       return source.isGlobal ? found : found[0];
     }
   }
 }
 
-/** Returns the value of a `cookie` header. Repeated headers have been joined by commas, which a date has too, but not before a name. */
-function cookieHeaderOf(setCookie: string | undefined): string | undefined {
-  const pairs = setCookie?.split(/,(?=\s*[^\s,;=]+=)/).map((cookie) => cookie.split(';', 1)[0]!.trim());
-  // A login may clear a cookie and then set it again.
-  return pairs && [...new Map(pairs.map((pair) => [pair.split('=', 1)[0], pair])).values()].join('; ');
+/** Returns the first group of each match, or the whole match. */
+export function matchesOf(
+  template: string,
+  body: string,
+  vars: TemplateVars,
+): readonly { readonly text: string; readonly start: number }[] {
+  const pattern = expandTemplate(template, vars, (text) => text.replaceAll(/\W/g, '\\$&'));
+  return [...body.matchAll(new RegExp(pattern, 'dgm'))].map((match) => ({
+    text: match[1] ?? match[0],
+    start: match.indices![1]?.[0] ?? match.index,
+  }));
 }

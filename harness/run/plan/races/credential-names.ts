@@ -2,7 +2,8 @@
 import type { Plan } from '../../../plan/plan.ts';
 import { requestsOf } from '../../../plan/requests/fields.ts';
 import { placeholdersIn } from '../../../plan/requests/scenarios.ts';
-import { isSecretName } from '../../../secrets/replies.ts';
+import { inRequests } from '../../../secrets/credentials.ts';
+import { isSecretName } from '../../../secrets/names.ts';
 
 export function credentialNamesOf({ system, workload }: Plan): ReadonlySet<string> {
   const { prepare = [], client } = system.described ?? system.extension ?? {};
@@ -12,8 +13,17 @@ export function credentialNamesOf({ system, workload }: Plan): ReadonlySet<strin
     .flatMap(({ take = {} }) => Object.entries(take))
     .filter(([name, selector]) => isSecretName(name) || isSecretName(selector.split('.').at(-1)!))
     .map(([name]) => name);
-  return new Set([...taken, ...namesInSecretFields([client?.headers, requests])]);
+  const steps = [...[prepare].flat(), ...requests];
+  // In a request line or a raw body, a name stands right before its placeholder.
+  const inTexts = [...JSON.stringify(steps).matchAll(/([\w-]+)=\{(\w+)/g)].flatMap(([, field, name]) =>
+    isSecretName(field!) ? name! : [],
+  );
+  return new Set([...taken, ...inTexts, ...namesInSecretFields([client?.headers, steps])]);
 }
+
+/** Returns the numeric credentials in the plan's requests. A reply may return one as a number, where the filter for texts would miss it. */
+export const secretNumbersOf = ({ system, workload }: Plan): readonly string[] =>
+  inRequests([system, workload.requests]).filter((secret) => /^\d+$/.test(secret));
 
 function namesInSecretFields(value: unknown): readonly string[] {
   if (typeof value !== 'object' || value === null) return [];

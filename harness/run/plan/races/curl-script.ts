@@ -4,9 +4,11 @@ import type { Json } from '../../../../history/op.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import { isReadRequest, type ListedRequest } from '../../../plan/requests/fields.ts';
 import { RequestList } from '../../../plan/requests/scenarios.ts';
-import { parseSelector } from '../../../plan/system/steps/selector.ts';
-import { isSecretName } from '../../../secrets/replies.ts';
+import { isMultipart } from '../../../plan/system/steps/multipart.ts';
+import { findPlaceholders } from '../../../plan/system/template-vars.ts';
+import { isSecretName } from '../../../secrets/names.ts';
 import type { Secrets } from '../../../secrets/secrets.ts';
+import { isLocation, needsHeaders, takeCommand } from './shell-selectors.ts';
 import { quote, ShellTemplates, UnsupportedInScript } from './shell-templates.ts';
 
 /** A script makes enough attempts to expect this many hits, within the limits. */
@@ -48,8 +50,10 @@ class CurlScript {
     this.#requests = requests.slice(0, proof.rows.at(-1)!.step + 1);
     this.#firstRacer = scenario.racers[0]!;
     this.#skipped = new Set([...scenario.steps.keys()].filter((step) => scenario.steps[step]!.isBaseline));
+    const taken = requests.flatMap(({ take = {} }) => Object.entries(take));
     this.#templates = new ShellTemplates(
-      requests.flatMap(({ take = {} }) => Object.keys(take)),
+      taken.map(([name]) => name),
+      taken.filter(([, selector]) => isLocation(selector)).map(([name]) => name),
       secrets,
     );
     this.#sleep = proof.pause < MIN_PAUSE_MS ? [] : [`sleep ${seconds(proof.pause)}`];
@@ -71,7 +75,7 @@ class CurlScript {
     return `${[
       '#!/bin/sh',
       `# Sends two requests one after the other, and then ${attempts} times at once. Each line shows one outcome.`,
-      `# It needs curl${steps.some((line) => line.includes('jq ')) ? ' and jq' : ''}, and its data stays on the server.`,
+      `# It needs curl${[...steps, ...this.#templates.functions].some((line) => line.includes('jq ')) ? ' and jq' : ''}, and its data stays on the server.`,
       '# Usage: sh SCRIPT [URL [URL OF A SECOND NODE]]',
       ...[...this.#templates.required].map(([name, about]) => `: "\${${name}:?set it to ${about}}"`),
       `url=\${1:-${quote(url)}}`,
@@ -139,9 +143,13 @@ class CurlScript {
     if ((port ?? to) !== undefined) throw new UnsupportedInScript();
 
     const templates = this.#templates;
-    const given = Object.entries({ ...this.#system.client?.headers, ...headers });
-    const hasType = given.some(([name]) => name.toLowerCase() === 'content-type');
-    const usesHeaders = Object.values(take).some((selector) => /^(header\.|cookies)/.test(selector));
+    const all = Object.entries({ ...this.#system.client?.headers, ...headers });
+    const isType = ([name]: readonly string[]): boolean => name!.toLowerCase() === 'content-type';
+    const hasType = all.some(isType);
+    // curl writes the type of a multipart form itself, with its boundary.
+    const hasParts = form !== undefined && isMultipart(all.findLast(isType)?.[1]);
+    const given = hasParts ? all.filter((header) => !isType(header)) : all;
+    const usesHeaders = Object.values(take).some(needsHeaders);
     return [
       `-sg${given.some(([name]) => /^accept-encoding$/i.test(name)) ? ' --compressed' : ''} -o "$tmp/${step}"`,
       ...(usesHeaders ? [`-D "$tmp/${step}.headers"`] : []),
@@ -158,14 +166,16 @@ class CurlScript {
       ...(json === undefined ? [] : [`--data-raw ${templates.json(json as Json)}`]),
       ...(body === undefined ? [] : [`--data-raw ${templates.text(body)}`]),
       ...Object.entries(form ?? {}).flatMap(([name, values]) =>
-        [values]
-          .flat()
-          .map(
-            (value) =>
-              `--data-urlencode ${templates.field(name, String(value), `${encodeURIComponent(name)}=`)}`,
-          ),
+        [values].flat().map((value) => this.#formArgument(name, String(value), hasParts)),
       ),
     ].join(' ');
+  }
+
+  #formArgument(name: string, value: string, isPart: boolean): string {
+    if (findPlaceholders(name).length > 0 || (isPart && name.includes('='))) throw new UnsupportedInScript();
+    return isPart
+      ? `--form-string ${this.#templates.field(name, value, `${name}=`)}`
+      : `--data-urlencode ${this.#templates.field(name, value, `${encodeURIComponent(name)}=`)}`;
   }
 
   #loginArguments(): readonly string[] {
@@ -181,29 +191,20 @@ class CurlScript {
 
   /** A variable holds the value as JSON. */
   #takeLines(step: number): readonly string[] {
-    return Object.entries(this.#requests[step]!.take ?? {}).map(([name, selector]) => {
-      const { source, filters } = parseSelector(selector)!;
-      const body = `"$tmp/${step}"`;
-      const headers = `"$tmp/${step}.headers"`;
-      const lines = (header: string): string =>
-        `[match("(?im)^${header}: *([^\\r\\n]*)"; "g").captures[0].string]`;
-      if (filters !== '' || /\{\w+\}/.test(source.kind === 'json' ? source.path : ''))
-        throw new UnsupportedInScript();
+    const { do: line, headers, take = {} } = this.#requests[step]!;
+    const templates = this.#templates;
+    const sent = Object.entries({ ...this.#system.client?.headers, ...headers }).flatMap(([name, value]) =>
+      name.toLowerCase() === 'cookie' ? findPlaceholders(value) : [],
+    );
 
-      const command =
-        source.kind === 'json'
-          ? `jq -c ${quote(jqPath(source.path))} ${body}`
-          : source.kind === 'pattern'
-            ? `jq -Rs ${quote(`match(${JSON.stringify(source.pattern)}) | .captures[0].string // .string`)} ${body}`
-            : source.kind === 'header'
-              ? `jq -Rs ${quote(`${lines(source.name)}[0]`)} ${headers}`
-              : source.kind === 'cookies'
-                ? `jq -Rs ${quote(`${lines('set-cookie')} | map(split(";")[0]) | join("; ")`)} ${headers}`
-                : `jq -Rs . ${body}`;
+    return Object.entries(take).map(([name, selector]) => {
+      const earlier = sent.includes(name) ? templates.text(`{${name}}`) : "''";
+      const command = takeCommand(selector, `$tmp/${step}`, earlier, templates.functions);
+      const base = isLocation(selector) ? `base_${name}=${templates.target(line.replace(/^\w+ /, ''))} ` : '';
       // If a racer fails, the other's value stays.
       return step === this.#firstRacer
-        ? `value=$(${command} 2>/dev/null) && [ "\${value:-null}" != null ] && v_${name}=$value`
-        : `v_${name}=$(${command} 2>/dev/null)`;
+        ? `value=$(${command} 2>/dev/null) && [ "\${value:-null}" != null ] && ${base}v_${name}=$value`
+        : `${base}v_${name}=$(${command} 2>/dev/null)`;
     });
   }
 
@@ -229,10 +230,4 @@ class CurlScript {
     const filter = `[${[...values, 'if type == "array" then "\\(length) item(s)" else tostring end'].join(' | ')}] | " " + join(",")`;
     return [`jq -j ${quote(filter)} "$tmp/${step}" 2>/dev/null`];
   }
-}
-
-function jqPath(path: string): string {
-  const steps = path.match(/\[[^\]]+\]|[^.[\]]+/g) ?? [];
-  if (steps.some((step) => /^\[(?!\d+\])|^\*$/.test(step))) throw new UnsupportedInScript();
-  return `.${steps.map((step) => (/^\[?\d+\]?$/.test(step) ? `[${step.replaceAll(/\D/g, '')}]` : `[${JSON.stringify(step)}]`)).join('')}`;
 }

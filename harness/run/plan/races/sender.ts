@@ -16,7 +16,7 @@ import type { TemplateVars } from '../../../plan/system/template-vars.ts';
 import { ReplySecrets } from '../../../secrets/replies.ts';
 import type { RunContext } from '../load/make-load.ts';
 import { deriveStreamSeed } from '../seeds.ts';
-import { credentialNamesOf } from './credential-names.ts';
+import { credentialNamesOf, secretNumbersOf } from './credential-names.ts';
 import { condenseReply } from './long-replies.ts';
 
 /** Servers close an idle connection after two seconds or more. A request that meets the close would get no reply. In ms. */
@@ -56,7 +56,7 @@ export class Sender {
     onCompletion: (completion: Completion, latency: number) => void,
     onSecret: (secret: string) => void,
   ) {
-    this.#secrets = new ReplySecrets(onSecret);
+    this.#secrets = new ReplySecrets(onSecret, secretNumbersOf(plan));
     this.#plan = plan;
     this.#stage = stage;
     this.#onCompletion = onCompletion;

@@ -2,8 +2,10 @@
 import { isList, isObject } from '../../../../history/json.ts';
 import { jsonText } from '../../../../history/numbers.ts';
 import type { Json } from '../../../../history/op.ts';
+import { escapeTarget } from '../../../plan/system/steps/request.ts';
 import { findPlaceholders } from '../../../plan/system/template-vars.ts';
-import { isSecretName } from '../../../secrets/replies.ts';
+import { isSecretField, namesOfMember, scalarTextOf } from '../../../secrets/names.ts';
+import { findSecretsByPosition } from '../../../secrets/positions.ts';
 import type { Secrets } from '../../../secrets/secrets.ts';
 
 export class UnsupportedInScript extends Error {}
@@ -18,6 +20,16 @@ type Place = 'text' | 'string' | 'path';
 
 /** The jq filters that turn a taken value into a piece of a request. */
 const FORMATS = { text: 'tostring', string: 'tostring | tojson | .[1:-1]', path: '@uri', base64: '@base64' };
+
+/** Prints the path and the query of the URL `$1`, which may be relative to `$2`. curl removes `.` and `..`. */
+const TARGET_OF = `target_of() {
+  set -- "\${1%%#*}" "\${2%%[?]*}"
+  case \${1%%[?]*} in
+    *://* | /*) printf %s "$1" | sed -E 's,^([A-Za-z]+:)?//[^/?]*,,; s,^/?,/,' ;;
+    '') printf %s "$2$1" ;;
+    *) printf %s "\${2%/*}/$1" ;;
+  esac
+}`;
 
 export const quote = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
 
@@ -38,11 +50,13 @@ export class ShellTemplates {
   /** The definitions of the shell functions that the words call. */
   readonly functions = new Set<string>();
   readonly #takenNames: readonly string[];
+  readonly #locationNames: readonly string[];
   readonly #secrets: Secrets;
   readonly #variableByLiteral = new Map<string, string>();
 
-  /** The script keeps each of `takenNames` as JSON in a variable `v_NAME`. */
-  constructor(takenNames: readonly string[], secrets: Secrets) {
+  /** The script keeps each of `takenNames` as JSON in a variable `v_NAME`. For `locationNames`, `base_NAME` has the target that was asked. */
+  constructor(takenNames: readonly string[], locationNames: readonly string[], secrets: Secrets) {
+    this.#locationNames = locationNames;
     this.#takenNames = takenNames;
     this.#secrets = secrets;
   }
@@ -53,20 +67,22 @@ export class ShellTemplates {
 
   /** The value of a header or a form, after a literal `prefix`. */
   field(name: string, template: string, prefix: string): string {
-    return wordOf([prefix, ...this.#fieldPieces(name, template, 'text')]);
+    return wordOf([prefix, ...this.#fieldPieces(name.match(/[^[\]]+/g) ?? [], template, 'text')]);
   }
 
   target(template: string): string {
     const [, url, rest = ''] = /^(\{[^{}]+\})?(.*)$/s.exec(template)!;
-    const start =
-      url === undefined
-        ? []
-        : [{ shell: `$(printf %s ${this.text(url)} | sed -E 's,^([a-z]+:)?//[^/]*,,; s,^/?,/,')` }];
-    return wordOf([...start, ...this.#pieces(rest, 'path')]);
+    const path = this.#pieces(rest, 'path');
+    if (url === undefined) return wordOf(path);
+
+    const name = url.slice(1, -1);
+    const base = this.#locationNames.includes(name) ? `"\${base_${name}:-/}"` : '/';
+    this.functions.add(TARGET_OF);
+    return wordOf([{ shell: `$(target_of ${this.text(url)} ${base})` }, ...path]);
   }
 
   json(value: Json): string {
-    return wordOf(this.#jsonPieces(value, ''));
+    return wordOf(this.#jsonPieces(value, []));
   }
 
   require(name: string, about: string): string {
@@ -80,16 +96,20 @@ export class ShellTemplates {
     return { shell: `\${${variable}}` };
   }
 
-  #jsonPieces(value: Json, name: string): readonly Piece[] {
+  #jsonPieces(value: Json, names: readonly string[]): readonly Piece[] {
     const join = (open: string, items: readonly (readonly Piece[])[], close: string): readonly Piece[] => [
       open,
       ...items.flatMap((item, at) => (at > 0 ? [',', ...item] : item)),
       close,
     ];
+    if (typeof value !== 'string' && scalarTextOf(value) !== undefined)
+      return isSecretField(names, value)
+        ? [this.#literalVariable(names, jsonText(value))]
+        : [jsonText(value)];
     if (isList(value))
       return join(
         '[',
-        value.map((item) => this.#jsonPieces(item, name)),
+        value.map((item) => this.#jsonPieces(item, names)),
         ']',
       );
     if (isObject(value))
@@ -99,7 +119,7 @@ export class ShellTemplates {
           '"',
           ...this.#pieces(key, 'string'),
           '":',
-          ...this.#jsonPieces(item, key),
+          ...this.#jsonPieces(item, namesOfMember(names, value, key)),
         ]),
         '}',
       );
@@ -108,21 +128,37 @@ export class ShellTemplates {
     // A string that is only a placeholder becomes the value, with its type.
     const [, word = '', filters] = PLACEHOLDER.exec(value) ?? [];
     if (filters === '' && this.#takenNames.includes(word)) return [{ shell: `$v_${word}` }];
-    return ['"', ...this.#fieldPieces(name, value, 'string'), '"'];
+    return ['"', ...this.#fieldPieces(names, value, 'string'), '"'];
   }
 
-  #fieldPieces(name: string, template: string, place: Place): readonly Piece[] {
-    if (!isSecretName(name) || template === '' || findPlaceholders(template).length > 0)
-      return this.#pieces(template, place);
+  #fieldPieces(names: readonly string[], template: string, place: Place): readonly Piece[] {
+    return isSecretField(names, template) && findPlaceholders(template).length === 0
+      ? [this.#literalVariable(names, template)]
+      : this.#pieces(template, place);
+  }
 
-    if (!this.#variableByLiteral.has(template)) {
+  /** Returns the variable that stands for a credential in the plan. */
+  #literalVariable(names: readonly string[], literal: string): Piece {
+    const name = names.at(-1)!;
+    if (!this.#variableByLiteral.has(literal)) {
       const isTaken = [...this.#variableByLiteral.values()].includes(name);
-      this.#variableByLiteral.set(template, isTaken ? `${name}_${this.#variableByLiteral.size + 1}` : name);
+      this.#variableByLiteral.set(literal, isTaken ? `${name}_${this.#variableByLiteral.size + 1}` : name);
     }
-    return [this.#variable(this.#variableByLiteral.get(template)!, `the value of ${name}`)];
+    return this.#variable(this.#variableByLiteral.get(literal)!, `the value of ${names.join(' ')}`);
   }
 
+  /** A PIN is too short for the filter of secrets, so it is found by its position. */
   #pieces(template: string, place: Place): readonly Piece[] {
+    const pin = findSecretsByPosition(template).find((range) => /^\d{1,5}$/.test(template.slice(...range)));
+    if (pin === undefined) return this.#filteredPieces(template, place);
+    return [
+      ...this.#filteredPieces(template.slice(0, pin[0]), place),
+      this.#literalVariable(['pin'], template.slice(...pin)),
+      ...this.#pieces(template.slice(pin[1]), place),
+    ];
+  }
+
+  #filteredPieces(template: string, place: Place): readonly Piece[] {
     return this.#secrets
       .hide(template, { hasLabels: true })
       .split(PART)
@@ -132,6 +168,7 @@ export class ShellTemplates {
         if (at % 2 === 1 && findPlaceholders(part).length > 0) return this.#placeholder(part, place);
 
         const literal = at % 2 === 1 && part.startsWith('{{') ? part.slice(1, -1) : part;
+        if (place === 'path') return escapeTarget(literal);
         return place === 'string' ? JSON.stringify(literal).slice(1, -1) : literal;
       });
   }

@@ -1,0 +1,106 @@
+/** Decides from its name, and the names around it, whether a value is a credential. */
+import { isObject } from '../../history/json.ts';
+import { parseInteger } from '../../history/numbers.ts';
+import type { Json } from '../../history/op.ts';
+
+const CREDENTIAL_NAME =
+  /pass(?!ive)|pwd|secret|token|credential|auth(?!or(?!iz))|cookie|salt|(?:api|access|private|[_-])key/i;
+/** A setting about a credential, or another kind of key. */
+const OTHER_NAME =
+  /[_-](name|user(name)?|host|domain|table|queue|topic|prefix|type|mode|method|plugin|provider|service|issuer|audience|scopes?|algorithm|file|path|dir|sock)$|(cache|partition|primary|routing|sort|queue|lock|redis)[_-]key$|^(OLD)?PWD$/i;
+/** Names that begin like `password`, but are not credentials. */
+const HARMLESS_NAME = /pass(enger|ed|age|ing)|(by|com)pass/i;
+const SESSION_NAME = /^(session([_-]?id)?|sid|jwt|nonce|otp|bearer|csrf\w*|xsrf\w*)$/i;
+
+// The following patterns apply to names in snake case.
+const ONE_TIME_CODE =
+  /(^|_)([th]?otps?|(recovery|backup|scratch|verification|verify|confirmation|activation|reset|access|device|security|login|sms|mfa|2fa|[th]?otp|pin|one_?time)_?codes?)$/;
+/** What people type. It may have few digits. */
+const TYPED_SECRET = /(^|_)(pin|pass_?(code|word|wd|phrase))(_?confirm(ation)?)?$/;
+/** A name that ends with the credential itself. `tokens` and `token_count` may be amounts. */
+const SINGLE_SECRET =
+  /(pwd|secrets?|token|credentials?|cookie|salt|nonce|csrf|xsrf|session_?id|(^|_)(sid|pass|auth)|auth\w*_code|(api|access|private|secret)_?key)$/;
+/** The member that holds the credential, in an object that is named like one. */
+const HOLDER = /^(value|key|codes?|data|content|text|raw|plain(_?text)?|current|new|old)$/;
+const QUANTITY =
+  /(^|_)(count|total|sum|balance|amount|supply|used?|uses|remaining|limit|max|min|size|length|version|ttl|age|timeout|lifetime|expir\w+|exp|iat|nbf|at|in|time|timestamp|ms|seconds)(_|$)/;
+/** In a pair such as `{ name: 'csrf', value: '…' }`, these members name the others. */
+const NAMING_MEMBER = /^@?(name|key)$/i;
+const NAMED_MEMBER = /^(@?value|@?content|#text)$/i;
+const MIN_LENGTH = 6;
+const MIN_TYPED_DIGITS = 3;
+
+const snakeCaseOf = (name: string): string =>
+  name
+    .replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_')
+    .toLowerCase()
+    .replaceAll(/[^a-z\d]+/g, '_')
+    .replaceAll(/^_|_$/g, '');
+
+/** For a setting or a variable. */
+export const isCredentialName = (name: string): boolean =>
+  CREDENTIAL_NAME.test(name) && !OTHER_NAME.test(name);
+
+/** For a field of a request or a reply. */
+export const isSecretName = (name: string): boolean =>
+  (isCredentialName(name) && !HARMLESS_NAME.test(name)) ||
+  SESSION_NAME.test(name) ||
+  (/code|otp/i.test(name) && ONE_TIME_CODE.test(snakeCaseOf(name)));
+
+/** Returns the names that lead to a member of `object`, given those that lead to the object. */
+export function namesOfMember(names: readonly string[], object: object, member: string): readonly string[] {
+  if (!NAMED_MEMBER.test(member)) return [...names, member];
+  const label = Object.entries(object).find(
+    ([name, value]) => NAMING_MEMBER.test(name) && typeof value === 'string' && /^[\w.[\]-]+$/.test(value),
+  )?.[1] as string | undefined;
+  return label !== undefined && isSecretName(label) ? [...names, label, member] : [...names, member];
+}
+
+/** Returns the text of a string or of an integer of any width. */
+export const scalarTextOf = (value: Json): string | undefined =>
+  typeof value === 'string'
+    ? value
+    : typeof value === 'number' || isObject(value)
+      ? parseInteger(value)?.toString()
+      : undefined;
+
+/** Returns whether a string or an integer in a request or a reply is a credential. `names` lead to it, the outermost first. */
+export function isSecretField(names: readonly string[], value: Json): boolean {
+  const text = scalarTextOf(value);
+  const nearest = names.at(-1) ?? '';
+  if (text === undefined || text === '') return false;
+  if (typeof value === 'string' && isSecretName(nearest)) return true;
+  if (/^-?\d+$/.test(text)) return isSecretNumber(names, text);
+
+  // An object such as `session` also has ordinary members, whose words must stay readable.
+  if (isOneTimeCodeAt(names)) return true;
+  if (!names.some(isSecretName)) return false;
+  return HOLDER.test(snakeCaseOf(nearest)) || (text.length >= MIN_LENGTH && /^\S*\d\S*$/.test(text));
+}
+
+/** A number is more often an amount than a credential, and a hidden amount cannot be compared by its change. */
+export function isSecretNumber(names: readonly string[], digits: string): boolean {
+  if (digits.length < MIN_TYPED_DIGITS) return false;
+  const words = names.map(snakeCaseOf);
+  const nearest = words.at(-1) ?? '';
+  const isHolder = HOLDER.test(nearest);
+  const isTyped = (name: string): boolean => TYPED_SECRET.test(name) || ONE_TIME_CODE.test(name);
+  if (isTyped(nearest) || isOneTimeCodeAt(names) || (isHolder && words.some(isTyped))) return true;
+
+  if (digits.length < MIN_LENGTH) return false;
+  const isSingle = (name: string): boolean => SINGLE_SECRET.test(name) || isTyped(name);
+  return isSingle(nearest) || (words.some(isSingle) && !QUANTITY.test(nearest));
+}
+
+/** Two names may make up one, as in `recovery.codes`. */
+const isOneTimeCodeAt = (names: readonly string[]): boolean =>
+  /^codes?$/i.test(names.at(-1) ?? '') && ONE_TIME_CODE.test(snakeCaseOf(names.slice(-2).join('_')));
+
+/** Returns the credentials in a JSON value, as text. */
+export function secretFieldsOf(value: Json, names: readonly string[] = []): readonly string[] {
+  if (isSecretField(names, value)) return [scalarTextOf(value)!];
+  if (typeof value !== 'object' || value === null) return [];
+  return Object.entries(value).flatMap(([member, inner]) =>
+    secretFieldsOf(inner as Json, Array.isArray(value) ? names : namesOfMember(names, value, member)),
+  );
+}

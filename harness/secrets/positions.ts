@@ -1,0 +1,78 @@
+/** Finds the credentials in a text by where they stand: in a URL, in a form, or after their name. */
+import { isSecretName, isSecretNumber } from './names.ts';
+
+export type Range = readonly [from: number, to: number];
+
+/** A quote may be escaped, as JSON is in an attribute or a string. */
+const QUOTE = String.raw`(?:\\?["']|&quot;|&#0?3[49];)`;
+/** Consumes only the name, because a value may contain further pairs. */
+const NAMED_VALUE = new RegExp(
+  String.raw`(?<![\w-]|//)([\w-]+)(?=(?:\]|%5D)*${QUOTE}?\s*[=:]\s*${QUOTE}?((?:[^\s"'<>&;,\\]|\\(?!["']))+))`,
+  'dgi',
+);
+/** A parameter of a URL that is itself the value of a parameter. */
+const NESTED_PARAMETER = /%(?:3F|26|23)([\w-]+)(?=%3D((?:(?!%26|%23)[^\s"'<>&;,#])+))/dgi;
+const ELEMENT = /<(?:[\w-]+:)?([\w-]+)(?:\s[^<>]*)?>\s*([^\s<>]+)\s*(?=<\/)/dg;
+/** A segment that is too long for an ordinary ID, as in `/password-reset/UUID`. */
+const PATH_SEGMENT = /\/([\w-]+)(?=\/((?=[\w-]*\d)[\w-]{16,}))/dg;
+const URL_PASSWORD = /:(?:\\?\/){2}[^\s:/@"'<>]*:([^\s/?#"'<>]+)@/dg;
+const TAG = /<[\w:-]+\s(?:[^<>"']|"[^"]*"|'[^']*')*>/g;
+const ATTRIBUTE = /(?<=\s)([\w:-]+)\s*=\s*(?:"([^"]*)"|'([^']*)'|([^\s"'>]+))/dg;
+const NAMING_ATTRIBUTE = /^(name|id|key|property|http-equiv|type)$/i;
+/** A shorter value may be an ID, which other texts contain by chance. */
+const MIN_LENGTH = 6;
+
+/** Returns ranges in ascending order that do not overlap. */
+export function findSecretsByPosition(text: string): readonly Range[] {
+  const named = [NAMED_VALUE, NESTED_PARAMETER, ELEMENT, PATH_SEGMENT].flatMap((pattern) =>
+    [...text.matchAll(pattern)].flatMap((match) => {
+      const [, name = '', value = ''] = match;
+      const isParameter = pattern === NESTED_PARAMETER || /[?&#;]/.test(text[match.index - 1] ?? '');
+      return isSecretPair(name, value) || (isParameter && isOAuthCode(name, value))
+        ? [match.indices![2]!]
+        : [];
+    }),
+  );
+  const passwords = [...text.matchAll(URL_PASSWORD)].map(({ indices }) => indices![1]!);
+
+  const ranges: Range[] = [];
+  for (const range of [...named, ...passwords, ...inTags(text)].sort((a, b) => a[0] - b[0] || b[1] - a[1])) {
+    const last = ranges.at(-1);
+    if (last === undefined || range[0] >= last[1]) ranges.push(range);
+    else ranges[ranges.length - 1] = [last[0], Math.max(last[1], range[1])];
+  }
+  return ranges;
+}
+
+const isSecretPair = (name: string, value: string): boolean =>
+  (value.length >= MIN_LENGTH && isSecretName(name)) ||
+  (/^\d+$/.test(value) && isSecretNumber([name], value));
+
+/** A `code` may also name a country or an error. */
+const isOAuthCode = (name: string, value: string): boolean =>
+  name === 'code' && value.length >= MIN_LENGTH && /\d|[a-z][A-Z].*[a-z][A-Z]/.test(value);
+
+/** The attributes of a field such as `<input name="csrf" value="…">` may have any order. */
+function inTags(text: string): readonly Range[] {
+  return [...text.matchAll(TAG)].flatMap(({ 0: tag, index }) => {
+    if (!/\s(value|content)\s*=/i.test(tag)) return [];
+    const attributes = [...tag.matchAll(ATTRIBUTE)].map((match) => {
+      const group = [2, 3, 4].find((one) => match[one] !== undefined)!;
+      return { name: match[1]!, value: match[group]!, range: match.indices![group]! };
+    });
+    // The value of a button is its label.
+    if (attributes.some(({ name, value }) => /^type$/i.test(name) && /^(submit|button|reset)$/i.test(value)))
+      return [];
+
+    // Of a name such as `user[password]`, the last part counts.
+    const labels = attributes
+      .filter(({ name }) => NAMING_ATTRIBUTE.test(name))
+      .flatMap(({ value }) => [value, value.match(/[\w-]+/g)?.at(-1) ?? '']);
+    return attributes
+      .filter(
+        ({ name, value }) =>
+          /^(value|content)$/i.test(name) && labels.some((one) => isSecretPair(one, value)),
+      )
+      .map(({ range: [from, to] }): Range => [index + from, index + to]);
+  });
+}
