@@ -29,7 +29,7 @@ export interface ModuleScope {
   readonly jitiESMResolve: (specifier: string) => string;
 }
 
-export interface CompiledModule extends Pick<Translation, 'usedImports'> {
+export interface CompiledModule extends Pick<Translation, 'usedImports' | 'guessesFields'> {
   readonly file: string;
   readonly url: string;
   readonly isCommonJs: boolean;
@@ -60,21 +60,22 @@ const LAZY_IMPORT = /(?:=> jitiImport|__importLater|\brequire)\(\s*(["'])([^"']+
 const DYNAMIC_IMPORT = /(?<![\w$#])import\b(?=\s*\()/g;
 
 const scriptTexts = new Map<string, string>();
-let jitiOfLibraries: JitiPackage.Jiti | undefined;
+let jitiWithoutPaths: JitiPackage.Jiti | undefined;
 
 /** Returns the text that V8 has compiled for a file, to which the offsets of its coverage refer. */
 export function compiledTextOf(file: string): string | undefined {
   return scriptTexts.get(file);
 }
 
-/** Throws a `SyntaxError` that names the line. */
-export function compileModule(file: string, isLibrary: boolean): CompiledModule {
+/** `hookedCode` is the CommonJS that a hook of `require` has made of the file. Throws a `SyntaxError` that names the line. */
+export function compileModule(file: string, isLibrary: boolean, hookedCode?: string): CompiledModule {
   const url = pathToFileURL(file).href;
-  // A library's `tsconfig.json` was for its build, and may extend a file that is not installed.
-  const jiti = isLibrary ? (jitiOfLibraries ??= createJiti(file, false)) : createJiti(file, true);
-  const source = readFileSync(file, 'utf8').replace(/^\uFEFF/, '');
-  const commonJs = asCommonJs(file, source);
-  const settings = TYPESCRIPT_FILE.test(file) ? typeScriptSettingsOf(file, source, !isLibrary) : undefined;
+  const isTypeScript = TYPESCRIPT_FILE.test(file) && hookedCode === undefined;
+  // A library's `tsconfig.json` was for its build, and may extend a file that is not installed. Node.js reads none for JavaScript.
+  const jiti = isTypeScript && !isLibrary ? createJiti(file, true) : plainJiti(file);
+  const source = (hookedCode ?? readFileSync(file, 'utf8')).replace(/^\uFEFF/, '');
+  const commonJs = asCommonJs(hookedCode === undefined ? file : `${file}.cjs`, source);
+  const settings = isTypeScript ? typeScriptSettingsOf(file, source, !isLibrary) : undefined;
   const resolveFrom = (specifier: string, importer: string): string =>
     resolveImport(specifier, importer, jiti, isLibrary);
   const translation =
@@ -96,7 +97,7 @@ export function compileModule(file: string, isLibrary: boolean): CompiledModule 
   const compile = <Run>(keyword: string, body: string): Run => {
     // The inner function lets the module declare a name such as `require` itself.
     const text = `((${PARAMETERS}) => (${keyword} function () { ${body}\n}).call(exports))`;
-    scriptTexts.set(file, text);
+    if (hookedCode === undefined) scriptTexts.set(file, text);
     return runInThisContext(isLibrary ? text : text + sourceMapComment(url, source), {
       // Packages such as `bindings` compare the names in a stack with `__filename`.
       filename: isLibrary && commonJs !== undefined ? file : url,
@@ -113,6 +114,7 @@ export function compileModule(file: string, isLibrary: boolean): CompiledModule 
     format: settings?.format ?? 'module',
     hasCallableNamespaces: settings?.hasCallableNamespaces === true,
     guessesDecorators: settings?.guessesDecorators === true,
+    guessesFields: translation?.guessesFields === true,
     usedImports: isLibrary ? {} : (translation?.usedImports ?? {}),
     mayReachRealGlobal:
       (commonJs !== undefined && !file.endsWith('.json')) || /\b(Function\(|eval\b)/.test(code),
@@ -147,6 +149,12 @@ export function requireResolver(file: string, resolveOwn?: Resolver): Resolver {
   });
 }
 
+/** Resolves as an `import` in a JavaScript file does. */
+export const importResolver =
+  (file: string): Resolver =>
+  (specifier) =>
+    resolveImport(specifier, file, plainJiti(file), true);
+
 type Resolver = (specifier: string) => string;
 
 /** Remembers failures too, because libraries look for their optional dependencies at every start. */
@@ -164,6 +172,8 @@ function memoized(resolve: Resolver): Resolver {
     return result;
   };
 }
+
+const plainJiti = (file: string): JitiPackage.Jiti => (jitiWithoutPaths ??= createJiti(file, false));
 
 function createJiti(file: string, tsconfigPaths: boolean): JitiPackage.Jiti {
   const jiti = createRequire(import.meta.url)('jiti') as typeof JitiPackage;
@@ -202,12 +212,24 @@ function resolveImport(
 ): string {
   if (isBuiltin(specifier)) return specifier;
 
-  const urlOf = (name: string): string | undefined =>
-    jiti.esmResolve(name, { try: true, parentURL: pathToFileURL(importer) });
-  // jiti knows only the `paths` of the nearest `tsconfig.json`, and not those of a project that it refers to.
-  const url =
-    urlOf(specifier) ??
-    (isLibrary ? undefined : pathsMatcherOf(importer)?.(specifier).map(urlOf).find(Boolean));
+  const urlOf = (name: string, resolver = jiti): string | undefined =>
+    resolver.esmResolve(name, { try: true, parentURL: pathToFileURL(importer) });
+  const urlByPaths = (): string | undefined => {
+    try {
+      // jiti knows only the `paths` of the nearest `tsconfig.json`, and not those of a project that it refers to.
+      const mapped = jiti === jitiWithoutPaths ? urlOf(specifier, createJiti(importer, true)) : undefined;
+      return (
+        mapped ??
+        pathsMatcherOf(importer)?.(specifier)
+          .map((path) => urlOf(path))
+          .find(Boolean)
+      );
+    } catch {
+      // Only JavaScript gets here with a `tsconfig.json` that cannot be read, and does not need it.
+      return undefined;
+    }
+  };
+  const url = urlOf(specifier) ?? (isLibrary ? undefined : urlByPaths());
   if (url?.startsWith('file:') === false) return url;
   if (url !== undefined && statSync(fileURLToPath(url), { throwIfNoEntry: false })?.isFile())
     return fileURLToPath(url);

@@ -2,21 +2,8 @@
  * Resolves the types that decorator metadata names. `tsc` looks through enums, aliases and nullable types, also in other files,
  * whereas SWC sees one annotation at a time. So such an annotation is replaced, in the source, by the type that it stands for.
  */
-import { existsSync, readFileSync } from 'node:fs';
 import type * as Swc from '@swc/wasm';
-import { loadSwc } from './typescript.ts';
-
-export interface ResolvedTypes {
-  readonly source: string;
-  /** The other files that were read. */
-  readonly dependencies: readonly string[];
-}
-
-type Declaration = Swc.TsTypeAliasDeclaration | Swc.TsEnumDeclaration;
-interface Found {
-  readonly declaration: Declaration;
-  readonly file: string;
-}
+import type { Declarations } from './declarations.ts';
 
 const MAX_DEPTH = 20;
 const PRIMITIVES = ['string', 'number', 'boolean', 'bigint', 'symbol'];
@@ -28,49 +15,15 @@ const OF_LITERAL: Readonly<Record<string, string>> = {
   BigIntLiteral: 'bigint',
 };
 
-/** `resolve` returns the file that an import names, or throws. Lines keep their numbers. */
+/** Lines keep their numbers. */
 export function resolveMetadataTypes(
   file: string,
   source: string,
   isStrict: boolean,
-  resolve: (specifier: string, importer: string) => string,
-): ResolvedTypes {
-  const modules = new Map([[file, parse(file, source)]]);
-  const root = modules.get(file);
-  if (root === undefined) return { source, dependencies: [] };
-
-  const imported = (specifier: string, importer: string): string | undefined => {
-    try {
-      const target = resolve(specifier, importer).replace(/\.([cm]?)js$/, '.d.$1ts');
-      if (!modules.has(target) && /tsx?$/.test(target) && existsSync(target))
-        modules.set(target, parse(target, readFileSync(target, 'utf8')));
-      return modules.has(target) ? target : undefined;
-    } catch {
-      return undefined;
-    }
-  };
-
-  function find(name: string, from: string | undefined, seen = new Set<string>()): Found | undefined {
-    if (from === undefined || seen.has(`${name} ${from}`)) return undefined;
-    seen.add(`${name} ${from}`);
-    const body = modules.get(from)?.body ?? [];
-
-    for (const item of body) {
-      const declaration = item.type === 'ExportDeclaration' ? item.declaration : item;
-      if (declaration.type === 'TsTypeAliasDeclaration' || declaration.type === 'TsEnumDeclaration') {
-        if (declaration.id.value === name) return { declaration, file: from };
-      } else if (declaration.type === 'ClassDeclaration' && declaration.identifier.value === name)
-        return undefined;
-    }
-    for (const item of body) {
-      const original = originalName(item, name);
-      if (original === undefined) continue;
-      const specifier = (item as { source?: Swc.StringLiteral | null }).source?.value;
-      const found = find(original, specifier === undefined ? from : imported(specifier, from), seen);
-      if (found !== undefined) return found;
-    }
-    return undefined;
-  }
+  declarations: Declarations,
+): string {
+  const root = declarations.parse(file, source);
+  if (root === undefined) return source;
 
   const membersOf = (union: Swc.TsUnionType): readonly Swc.TsType[] =>
     union.types.filter(
@@ -101,12 +54,17 @@ export function resolveMetadataTypes(
         return depth === 0 ? undefined : type.types.map(inner).find((one) => PRIMITIVES.includes(one ?? ''));
       case 'TsTypeReference': {
         const { typeName } = type;
-        const name = typeName.type === 'Identifier' ? typeName : typeName.left;
-        const found = name.type === 'Identifier' ? find(name.value, from) : undefined;
-        if (found?.declaration.type === 'TsEnumDeclaration') return typeOfEnum(found.declaration);
-        return found && name === typeName
-          ? plainType(found.declaration.typeAnnotation, found.file, depth + 1)
-          : undefined;
+        let name = typeName;
+        while (name.type !== 'Identifier') name = name.left;
+        const found = declarations.find(name.value, from);
+        if (found?.declaration?.type === 'TsEnumDeclaration') return typeOfEnum(found.declaration);
+
+        const aliased =
+          found?.declaration?.type === 'TsTypeAliasDeclaration' && name === typeName
+            ? plainType(found.declaration.typeAnnotation, found.file, depth + 1)
+            : undefined;
+        // SWC would look for a value of that name at run time, and so keep its import.
+        return aliased ?? (found?.isValue === false ? 'object' : undefined);
       }
       default:
         return undefined;
@@ -127,29 +85,7 @@ export function resolveMetadataTypes(
     const breaks = '\n'.repeat(lineCount(bytes.toString('utf8', start, end)) - lineCount(text));
     bytes = Buffer.concat([bytes.subarray(0, start), Buffer.from(breaks + text), bytes.subarray(end)]);
   }
-  return { source: bytes.toString(), dependencies: [...modules.keys()].slice(1) };
-}
-
-/** Returns undefined after a syntax error, which the translation reports. The semicolon marks where SWC's positions begin. */
-function parse(file: string, source: string): Swc.Module | undefined {
-  try {
-    const options = { syntax: 'typescript', decorators: true, tsx: file.endsWith('x') } as const;
-    return loadSwc().parseSync(`;${source.replace(/^#!/, '//')}`, options);
-  } catch {
-    return undefined;
-  }
-}
-
-/** Returns what `name` is called in the module from which `item` imports or exports it, if it does. */
-function originalName(item: Swc.ModuleItem, name: string): string | undefined {
-  if (item.type === 'ExportAllDeclaration') return name;
-  if (item.type !== 'ImportDeclaration' && item.type !== 'ExportNamedDeclaration') return undefined;
-
-  for (const one of item.specifiers) {
-    if (one.type === 'ImportSpecifier' && one.local.value === name) return (one.imported ?? one.local).value;
-    if (one.type === 'ExportSpecifier' && (one.exported ?? one.orig).value === name) return one.orig.value;
-  }
-  return undefined;
+  return bytes.toString();
 }
 
 const onlyOf = (types: readonly (string | undefined)[]): string | undefined =>

@@ -1,9 +1,10 @@
 /** One evaluation of a module graph. A *copy* has fresh variables in every module that is not shared, as a new process would. */
-import Module, { createRequire, isBuiltin } from 'node:module';
+import { createRequire, isBuiltin } from 'node:module';
 import { dirname, isAbsolute, resolve as resolvePath } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { formatPath } from '../../text/paths.ts';
-import { requireResolver, type CompiledModule, type ModuleScope } from './compile.ts';
+import { CommonJs, type CommonJsModule, type Loader } from './common-js.ts';
+import { importResolver, requireResolver, type CompiledModule, type ModuleScope } from './compile.ts';
 import type { ModuleGraph } from './module-graph.ts';
 import {
   callableNamespace,
@@ -40,6 +41,8 @@ export interface CopyContext {
 
 interface Instance {
   readonly module: { exports: unknown; loaded: boolean };
+  /** The code that has run as the module. A hook of `require` may have run none. */
+  compiled?: CompiledModule;
   namespace?: Exports;
   /** Settles when a top level with `await` has ended. */
   evaluation?: Promise<void>;
@@ -60,10 +63,16 @@ export class ModuleCopy {
   /** The built-in modules as ES modules import them, by their namespaces that follow every change. */
   readonly #fixedNamespaces = new Map<Exports, Exports>();
   readonly #standIns = new Map<string, Instance | undefined>();
+  readonly #commonJs: CommonJs;
+  #main: string | undefined;
 
   constructor(graph: ModuleGraph, context: CopyContext = PLAIN_CONTEXT) {
     this.#graph = graph;
     this.#context = context;
+    this.#main = context.main;
+    const syncBuiltinESMExports = (): void =>
+      this.#fixedNamespaces.forEach((fixed) => fixExports(fixed, fixed['default'] as object));
+    this.#commonJs = new CommonJs(this.#createLoader(), { syncBuiltinESMExports });
   }
 
   /** Throws if it reaches a file with a top-level `await` that `load` has not evaluated. */
@@ -76,7 +85,7 @@ export class ModuleCopy {
 
     const instance = this.#evaluate(target);
     const exports = instance.module.exports as Exports | undefined;
-    const mayBeTranslated = kind === 'own' || !this.#graph.compile(target).isCommonJs;
+    const mayBeTranslated = kind === 'own' || instance.compiled?.isCommonJs === false;
     if (mayBeTranslated && exports?.['__esModule'] === true) return exports;
     return instance.module.loaded
       ? (instance.namespace ??= commonJsNamespace(exports))
@@ -93,12 +102,17 @@ export class ModuleCopy {
       this.#context.load(() => this.#graph.awaitingFiles(target)).length > 0
     ) {
       const compiled = this.#graph.compile(target);
-      const scope = this.#instantiate(compiled, [...importers, target]);
-      const instance = this.#instances.get(target)!;
+      const instance = this.#instantiate(target);
+      const scope = this.#scopeOf(instance.module as CommonJsModule, compiled, [...importers, target]);
       instance.evaluation = compiled.evaluateAsync(scope).then(() => void (instance.module.loaded = true));
     }
     if (!importers.includes(target)) await this.#instances.get(target)?.evaluation;
     return this.importNow(target);
+  }
+
+  /** Returns the file that an `import` in `importer` would load. */
+  resolveImport(specifier: string, importer: string): string {
+    return this.#resolve(specifier, importer, importResolver(importer));
   }
 
   #loadShared<T>(target: string, load: () => T): T {
@@ -106,26 +120,43 @@ export class ModuleCopy {
     return this.#context.loadShared(target, load);
   }
 
-  /** A module of a cycle gets the exports that the other has so far. */
-  #evaluate(file: string): Instance {
+  /** `parent` is present for `require`. A module of a cycle gets the exports that the other has so far. */
+  #evaluate(file: string, parent?: object): Instance {
     const known = this.#instances.get(file) ?? this.#changedJson(file);
     if (known !== undefined) return known;
 
+    const instance = this.#instantiate(file, parent);
+    const module = instance.module as CommonJsModule;
     try {
       this.#context.evaluate(file, () => {
-        const compiled = this.#context.load(() => this.#graph.compile(file));
-        if (compiled.evaluate === undefined)
-          throw new Error(`${file} has a top-level await, so it cannot be required`);
-        compiled.evaluate(this.#instantiate(compiled, []));
+        const hook = this.#commonJs.hookOf(file);
+        if (hook !== undefined && (parent !== undefined || !this.#translates(file))) hook(module, file);
+        else this.#run(module);
       });
     } catch (error) {
       this.#instances.delete(file);
       throw error;
     }
 
-    const instance = this.#instances.get(file)!;
-    instance.module.loaded = true;
+    module.loaded = true;
+    (parent as Partial<CommonJsModule> | undefined)?.children?.push(module);
     return instance;
+  }
+
+  /** An `import` of an ES module or of TypeScript bypasses the hooks of `require`. */
+  #translates(file: string): boolean {
+    if (!/\.c?js$/.test(file)) return /\.(mjs|json|[cm]?tsx?)$/.test(file);
+    return !this.#context.load(() => this.#graph.compile(file)).isCommonJs;
+  }
+
+  #run(module: CommonJsModule, code?: string): void {
+    const file = module.filename;
+    const compiled = this.#context.load(() =>
+      code === undefined ? this.#graph.compile(file) : this.#graph.compileHooked(file, code),
+    );
+    if (compiled.evaluate === undefined)
+      throw new Error(`${file} has a top-level await, so it cannot be required`);
+    compiled.evaluate(this.#scopeOf(module, compiled, []));
   }
 
   /** Returns a module as an importer sees it. The default export of CommonJS depends on the importer's format. */
@@ -135,8 +166,7 @@ export class ModuleCopy {
     if (hasFixedExports) given = this.#fixedNamespace(given);
 
     const instance = this.#instances.get(target);
-    const compiled =
-      instance && isAbsolute(target) && !target.endsWith('.json') ? this.#graph.compile(target) : undefined;
+    const compiled = target.endsWith('.json') ? undefined : instance?.compiled;
     const exports = (compiled?.isCommonJs === true ? instance!.module.exports : given['default']) as
       | Exports
       | undefined;
@@ -202,43 +232,42 @@ export class ModuleCopy {
     }
   }
 
-  #instantiate(compiled: CompiledModule, importers: readonly string[]): ModuleScope {
+  #instantiate(file: string, parent: object = {}): Instance {
+    const resolve = (specifier: string): string =>
+      (instance.compiled?.resolveRequired ?? requireResolver(file))(specifier);
+    const instance: Instance = {
+      module: this.#commonJs.createModule(file, resolve, file === this.#main ? null : parent),
+    };
+    this.#instances.set(file, instance);
+    return instance;
+  }
+
+  #scopeOf(module: CommonJsModule, compiled: CompiledModule, importers: readonly string[]): ModuleScope {
     this.#context.onCopied?.(compiled);
     const { file, url } = compiled;
-    const { global, process, main } = this.#context;
+    const { global, process } = this.#context;
+    const instance = this.#instances.get(file);
+    if (instance?.module === module) instance.compiled = compiled;
+
     const resolve = (specifier: string): string => this.#resolve(String(specifier), file, compiled.resolve);
     const resolveUrl = (specifier: string): string => urlOf(resolve(specifier));
 
     const view = (specifier: string, namespace: Exports): Exports =>
       this.#viewFrom(compiled, specifier, resolve(specifier), namespace);
 
-    const require = this.#createRequire(file, compiled.resolveRequired);
     const folder = dirname(file);
-    // A script takes the lack of a parent to mean that it is the main program.
-    const module = {
-      exports: {},
-      id: file === main ? '.' : file,
-      filename: file,
-      path: folder,
-      paths: [],
-      parent: file === main ? null : {},
-      loaded: false,
-      require,
-    };
-    this.#instances.set(file, { module });
-
     // Libraries test for these names to find out which kind of module they are.
     const hasCommonJsNames = compiled.isCommonJs || this.#graph.kindOf(file) === 'own';
     return {
-      exports: module.exports,
+      exports: module.exports as object,
       module: hasCommonJsNames ? module : undefined,
-      require: hasCommonJsNames ? require : undefined,
+      require: hasCommonJsNames ? module.require : undefined,
       globalThis: global,
       global,
       process,
       __filename: file,
       __dirname: folder,
-      __importMeta: { url, filename: file, dirname: folder, main: file === main, resolve: resolveUrl },
+      __importMeta: { url, filename: file, dirname: folder, main: file === this.#main, resolve: resolveUrl },
       __importNow: (specifier) => view(specifier, this.importNow(resolve(specifier))),
       __importLater: async (specifier) =>
         view(specifier, await this.load(resolve(await Promise.resolve(specifier)))),
@@ -247,38 +276,44 @@ export class ModuleCopy {
     };
   }
 
-  #createRequire(file: string, resolve: (specifier: string) => string): (specifier: string) => unknown {
-    const { load, main } = this.#context;
-    const require = (specifier: string): unknown => {
-      const target = this.#resolve(specifier, file, resolve);
-      const instance =
-        this.#standIn(target) ??
-        (this.#graph.kindOf(target) === 'shared' ? undefined : this.#evaluate(target));
-      if (instance === undefined) return this.#loadShared(target, () => requireNatively(target) as unknown);
+  #require(target: string, parent: object = {}): unknown {
+    const isHooked = (): boolean =>
+      this.#commonJs.hookOf(target) !== undefined && !this.#graph.isNative(target);
+    const isCopied = this.#graph.kindOf(target) !== 'shared' || this.#instances.has(target) || isHooked();
+    const instance = this.#standIn(target) ?? (isCopied ? this.#evaluate(target, parent) : undefined);
+    if (instance === undefined) return this.#loadShared(target, () => requireNatively(target) as unknown);
 
-      const { exports } = instance.module;
-      return Object.hasOwn(Object(exports) as object, 'module.exports')
-        ? (exports as Exports)['module.exports']
-        : exports;
-    };
-    require.resolve = (name: string, options?: { paths?: string[] }): string =>
-      load(() => createRequire(file).resolve(name, options));
-    // `delete require.cache[file]` is the usual way to make the next `require` read a file again. The cache supports only that.
-    const deleteProperty = (_: object, key: string | symbol): boolean => {
-      if (this.#instances.get(String(key))?.module.loaded === true && key !== main)
-        this.#instances.delete(String(key));
-      return true;
-    };
-    require.cache = new Proxy({}, { deleteProperty });
-    require.extensions = {};
+    const { exports } = instance.module;
+    return Object.hasOwn(Object(exports) as object, 'module.exports')
+      ? (exports as Exports)['module.exports']
+      : exports;
+  }
 
-    const mainModule = (): unknown => {
-      const compiled = main === undefined ? undefined : this.#graph.compile(main);
-      return compiled && (compiled.isCommonJs || compiled.format !== 'module')
-        ? this.#instances.get(main!)?.module
-        : undefined;
+  #createLoader(): Loader {
+    const instances = this.#instances;
+    // `require.cache` and `require.main` do not show ES modules.
+    const commonJsModule = (file: string | undefined): CommonJsModule | undefined => {
+      const { module, compiled } = instances.get(file!) ?? {};
+      const isModule = compiled?.isCommonJs === false && compiled.format === 'module';
+      return isModule ? undefined : (module as CommonJsModule | undefined);
     };
-    return Object.defineProperty(require, 'main', { get: mainModule, configurable: true });
+    return {
+      load: this.#context.load,
+      process: this.#context.process as NodeJS.Process,
+      resolve: (specifier, importer, resolve) => this.#resolve(specifier, importer, resolve),
+      require: (target, parent) => this.#require(target, parent),
+      run: (module, code) => this.#run(module, code),
+      main: () => commonJsModule(this.#main),
+      runMain: (file) => void this.#require((this.#main = file)),
+      cache: {
+        keys: () => [...instances.keys()].filter(commonJsModule),
+        get: commonJsModule,
+        set: (file, module) => void instances.set(file, { module }),
+        delete: (file) => {
+          if (instances.get(file)?.module.loaded !== false && file !== this.#main) instances.delete(file);
+        },
+      },
+    };
   }
 
   /** Replaces the modules that would lead out of the copy. */
@@ -295,18 +330,7 @@ export class ModuleCopy {
 
   #createBuiltIn(name: string): object | undefined {
     if (name === 'node:process') return this.#context.process;
-    if (name !== 'node:module') return this.#context.builtIn?.(name);
-
-    const createOwnRequire = (place: string | URL): unknown => {
-      const file = String(place).startsWith('file:') ? fileURLToPath(place) : String(place);
-      return this.#createRequire(file, requireResolver(file));
-    };
-    const syncBuiltinESMExports = (): void =>
-      this.#fixedNamespaces.forEach((fixed) => fixExports(fixed, fixed['default'] as object));
-    const own = { createRequire: createOwnRequire, syncBuiltinESMExports };
-    const get = (_: object, key: PropertyKey): unknown =>
-      Reflect.get(Object.hasOwn(own, key) ? own : Module, key);
-    return new Proxy(Module, { get });
+    return name === 'node:module' ? this.#commonJs.exports : this.#context.builtIn?.(name);
   }
 }
 

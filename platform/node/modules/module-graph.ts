@@ -2,7 +2,7 @@
  * A user's module and all that it imports, compiled once so that it can be evaluated many times (`module-copy.ts`). *Libraries* are the
  * files in `node_modules`. A *shared* module is not copied, but loaded once, by Node.js.
  */
-import { realpathSync } from 'node:fs';
+import { readFileSync, realpathSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { isAbsolute } from 'node:path';
 import { packagePath } from '../built.ts';
@@ -26,6 +26,7 @@ export class ModuleGraph {
   readonly #sharedFolders = new Set<string>();
   readonly #kinds = new Map<string, ModuleKind>();
   readonly #modules = new Map<string, CompiledModule>();
+  readonly #hookedModules = new Map<string, { readonly code: string; readonly compiled: CompiledModule }>();
   readonly #sharedModules = new Map<string, Exports>();
   readonly #awaitingFiles = new Map<string, readonly string[]>();
 
@@ -36,7 +37,10 @@ export class ModuleGraph {
 
   /** The files that have been loaded so far. A library's `require` and dynamic imports add to them when they run. */
   get files(): readonly string[] {
-    return [...new Set([...this.#modules.keys(), ...this.#sharedModules.keys()])].filter(isAbsolute);
+    const loaded = [this.#modules, this.#hookedModules, this.#sharedModules].flatMap((all) => [
+      ...all.keys(),
+    ]);
+    return [...new Set(loaded)].filter(isAbsolute);
   }
 
   /** Compiles what a file imports, and imports the shared modules, so that evaluating a copy need not wait for them. */
@@ -117,6 +121,16 @@ export class ModuleGraph {
     return this.#modules.get(file)!;
   }
 
+  /** Compiles the code that a hook of `require` has made of a file. Its lines may differ from the file's, so it counts as a library's. */
+  compileHooked(file: string, code: string): CompiledModule {
+    if (this.#hookedModules.get(file)?.code !== code) {
+      const isUnchanged = /\.[cm]?js$/.test(file) && code === readFileSync(file, 'utf8');
+      const compiled = isUnchanged ? this.compile(file) : compileModule(file, true, code);
+      this.#hookedModules.set(file, { code, compiled });
+    }
+    return this.#hookedModules.get(file)!.compiled;
+  }
+
   sharedModule(target: string): Exports {
     if (!this.#sharedModules.has(target)) {
       const exports = createRequire(this.root)(target) as Exports | undefined;
@@ -146,9 +160,17 @@ export class ModuleGraph {
     return awaiting;
   }
 
+  /** Returns whether Node.js's own loader must load a file, even if the copy has a hook for it. */
+  isNative(target: string): boolean {
+    return target.endsWith('.node') || !isAbsolute(target) || this.#classifyByPlace(target) === 'shared';
+  }
+
   #classify(target: string): ModuleKind {
     if (target === this.root) return 'own';
-    if (!isAbsolute(target) || !SOURCE_FILE.test(target)) return 'shared';
+    return isAbsolute(target) && SOURCE_FILE.test(target) ? this.#classifyByPlace(target) : 'shared';
+  }
+
+  #classifyByPlace(target: string): ModuleKind {
     if (FAULTLINE_FOLDERS.some((folder) => target.startsWith(folder))) return 'shared';
 
     const folder = packageFolderOf(target);

@@ -9,6 +9,8 @@ import { basename, join } from 'node:path';
 import type { Jiti } from 'jiti';
 import { formatPath } from '../../text/paths.ts';
 import { cacheFolder } from '../cache-folder.ts';
+import { Declarations, type Resolve } from './declarations.ts';
+import { keepImports } from './kept-imports.ts';
 import { resolveMetadataTypes } from './metadata-types.ts';
 import { DECORATOR, stripTypes, type TypeScriptSettings } from './typescript.ts';
 
@@ -18,6 +20,10 @@ export interface Translation {
   readonly usedImports: { readonly [specifier: string]: readonly string[] };
   /** The other files whose types have gone into the code. */
   readonly dependencies: readonly string[];
+  /** The imports that were dropped from the code, or not followed, because they named no module. */
+  readonly missingImports: Declarations['missingImports'];
+  /** Whether a class has a field without a value, and the settings leave open whether that is defined. */
+  readonly guessesFields: boolean;
 }
 
 /** The parts of Babel's interface that the plugins below use. */
@@ -48,7 +54,7 @@ interface Babel {
 }
 
 /** Raise this when a change here, or an upgrade of jiti or SWC, changes what is produced. */
-const CACHE_VERSION = 3;
+const CACHE_VERSION = 4;
 const SYNTAX_ERROR = /^exports\.__JITI_ERROR__ = (.*)/;
 /** jiti differs from `tsc` only in files with one of these words. Others are spared the time that SWC takes to load. */
 const NEEDS_SWC = /\b(class|using)\b|\b(namespace|module)\s+[\w$.]+\s*\{/;
@@ -59,18 +65,20 @@ export function translate(
   source: string,
   jiti: Jiti,
   settings: TypeScriptSettings | undefined,
-  resolve: (specifier: string, importer: string) => string,
+  resolve: Resolve,
 ): Translation {
-  return cached(file, JSON.stringify([CACHE_VERSION, settings, source]), () => {
+  return cached(file, JSON.stringify([CACHE_VERSION, settings, source]), resolve, () => {
     const { classes, metadata } = settings ?? {};
     const fail = (message: string, line: number): never => {
       throw new SyntaxError(`${message.trim()} (${formatPath(file)}:${line})`);
     };
 
-    const { source: typed, dependencies } =
-      metadata && DECORATOR.test(source)
-        ? resolveMetadataTypes(file, source, metadata.isStrict, resolve)
-        : { source, dependencies: [] };
+    const declarations = new Declarations(resolve);
+    let typed = settings?.keepsImports ? keepImports(file, source, declarations) : source;
+    if (metadata && DECORATOR.test(source))
+      typed = resolveMetadataTypes(file, typed, metadata.isStrict, declarations);
+    const guessesFields = settings?.guessesFields === true && hasBareField(declarations.parse(file, source));
+
     let stripped;
     try {
       stripped = classes && NEEDS_SWC.test(source) ? stripTypes(file, typed, classes) : undefined;
@@ -82,7 +90,7 @@ export function translate(
     const map = stripped && new SourceMap(JSON.parse(stripped.map) as SourceMapPayload);
     const usedImports: Record<string, string[]> = {};
     const code = jiti.transform({
-      source: stripped?.code ?? source,
+      source: stripped?.code ?? typed,
       filename: file,
       ts: classes !== undefined && stripped === undefined,
       async: true,
@@ -96,10 +104,22 @@ export function translate(
     });
 
     const error = SYNTAX_ERROR.exec(code)?.[1];
-    if (error === undefined) return { code, usedImports, dependencies };
+    if (error === undefined) {
+      const { files, missingImports } = declarations;
+      const dependencies = files.filter((other) => other !== file);
+      return { code, usedImports, dependencies, missingImports, guessesFields };
+    }
     const { message, line, column } = JSON.parse(error) as { message: string } & Position;
     return fail(message, (map && sourceLineOf(map, { line, column })) ?? line);
   });
+}
+
+function hasBareField(node: unknown): boolean {
+  if (typeof node !== 'object' || node === null) return false;
+  const { type, value, declare, isAbstract } = node as Partial<Record<string, unknown>>;
+  return (
+    (type === 'ClassProperty' && !value && !declare && !isAbstract) || Object.values(node).some(hasBareField)
+  );
 }
 
 /** A name that is only exported again, tested with `typeof` or used as a type may be missing, because it may be a type. So may one that TypeScript treats as optional. */
@@ -181,7 +201,7 @@ function longestAscent<Item extends { readonly line: number }>(items: readonly I
 }
 
 /** Translating takes half a second in each process, because it loads Babel. The folder is private, since it holds the user's code. */
-function cached(file: string, input: string, compute: () => Translation): Translation {
+function cached(file: string, input: string, resolve: Resolve, compute: () => Translation): Translation {
   const folder = cacheFolder('modules');
   if (folder === undefined) return compute();
 
@@ -191,7 +211,8 @@ function cached(file: string, input: string, compute: () => Translation): Transl
     digestOf([input, ...dependencies.map((other) => readFileSync(other, 'utf8'))].join('\0'));
   try {
     const stored = JSON.parse(readFileSync(path, 'utf8')) as Translation & { readonly key: string };
-    if (stored.key === keyOf(stored)) return stored;
+    const isInstalledNow = stored.missingImports.some((one) => new Declarations(resolve).moduleOf(...one));
+    if (stored.key === keyOf(stored) && !isInstalledNow) return stored;
   } catch {
     // It has not been translated yet.
   }

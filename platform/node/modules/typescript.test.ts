@@ -200,6 +200,107 @@ test.each([
   expect((await importAgain(file))['default']).toMatch(/^Number Number Number/);
 });
 
+test.each([
+  ["import { Options } from './types';", 'Options | undefined', 'Object'],
+  ["import { Name } from './types.js';", 'Name | null', 'String'],
+  ["import * as Types from './types';", 'Types.Options', 'Object'],
+  ["import Options from 'only-types';", 'Options<1> | undefined', 'Object'],
+  ["import { Shape } from './fails';", 'Shape | undefined', 'Object'],
+  ["import { Db } from './db';", 'Db | undefined', 'Db'],
+])('for decorator metadata, `%s` is loaded only if it has a value', async (head, type, expected) => {
+  const files = {
+    'a.ts': `${head} let seen; (Reflect as any).metadata = (key: string, types: any) => () => { if (key === 'design:paramtypes') seen = types[0].name };
+      const d = () => {}; @d class C { constructor(given: ${type}) {} } delete (Reflect as any).metadata; export default seen;`,
+    'types.d.ts': 'export interface Options {} export type Name = string;',
+    'fails.ts': "export interface Shape {} throw new Error('loaded');",
+    'db.ts': 'export interface Db {} export class Db {}',
+    ...withOptions({ ...LEGACY, emitDecoratorMetadata: true }),
+  };
+
+  expect(await resultOf(files)).toBe(expected);
+});
+
+test('metadata names a class once its missing module exists', async () => {
+  const file = save({
+    'a.ts': `import { Db } from './db'; let seen; (Reflect as any).metadata = (_: string, type: any) => () => { seen = type.name };
+      const d = () => {}; class C { @d db: Db } delete (Reflect as any).metadata; export default seen;`,
+    ...withOptions({ ...LEGACY, emitDecoratorMetadata: true }),
+  });
+  expect((await importAgain(file))['default']).toBe('Object');
+
+  writeFileSync(join(file, '../db.ts'), 'export class Db {}');
+  expect((await importAgain(file))['default']).toBe('Db');
+});
+
+const IS_MODULE = { 'package.json': '{ "type": "module" }' };
+
+test.each([
+  ["import { type Plugin } from './plugin.ts';", true],
+  ["import { type Plugin } from './plugin.ts'; class Host {}", true],
+  ["import { unused } from './plugin.ts'", true],
+  ["import type { Plugin } from './plugin.ts';", false],
+  ["import { Plugin } from './plugin.ts';", false],
+  ["import { type Options } from './types'; class Host {}", false],
+])('beside a project with verbatimModuleSyntax, `%s` loads its module: %s', async (head, expected) => {
+  const files = {
+    'a.ts': `${head}\nimport { loaded } from './state.ts'; export default loaded.length > 0;`,
+    'plugin.ts':
+      "import { loaded } from './state.ts'; loaded.push(1); export type Plugin = 1; export const unused = 1;",
+    'state.ts': 'export const loaded = [];',
+    'types.d.ts': 'export interface Options {}',
+    'tsconfig.json': '{ "compilerOptions": { "verbatimModuleSyntax": true }, "include": ["src"] }',
+    ...IS_MODULE,
+  };
+
+  expect(await resultOf(files)).toBe(expected);
+});
+
+test.each<[object, string, string[], boolean]>([
+  [{}, '', ['x'], false],
+  [{ outDir: 'dist', erasableSyntaxOnly: true }, '', ['x'], false],
+  [{ outDir: 'dist' }, '', [], true],
+  [{}, 'constructor(private n = 1) {}', ['n'], false],
+])(
+  'without a target, an ES module with %j and `%s` has the fields %j',
+  async (options, member, fields, isGuess) => {
+    const files = {
+      'a.ts': `class C { x?: number; ${member} } export default Object.keys(new C());`,
+      ...withOptions({ module: 'esnext', ...options }),
+      ...IS_MODULE,
+    };
+
+    expect(await resultOf(files)).toEqual(fields);
+    expect(compileModule(save(files), false).guessesFields).toBe(isGuess);
+  },
+);
+
+test.each([
+  '{ "extends": "absent" }',
+  '{ "compilerOptions": { "paths": { "*": ["no-base/*"] } } }',
+  '{ "compilerOptions": { "paths": { "./b.mjs": ["./c.mjs"], "#b": ["./c.mjs"] } } }',
+  '[1',
+])('JavaScript ignores the tsconfig.json %s', async (text) => {
+  const files = {
+    'a.mjs': "import b from '#b'; export default [b, await import('absent').catch(({ code }) => code)];",
+    'b.mjs': 'export default 1;',
+    'c.mjs': 'export default 2;',
+    'package.json': '{ "imports": { "#b": "./b.mjs" } }',
+    'tsconfig.json': text,
+  };
+
+  expect(await resultOf(files)).toEqual([1, 'ERR_MODULE_NOT_FOUND']);
+});
+
+test('JavaScript has `paths` for an import that Node.js would not find', async () => {
+  const files = {
+    'a.mjs': "export { default } from '@app/b';",
+    'b.ts': 'export default 1;',
+    ...withOptions({ paths: { '@app/*': ['./*'] } }),
+  };
+
+  expect(await resultOf(files)).toBe(1);
+});
+
 test('a syntax error names its line', async () => {
   await expect(resultOf({ 'a.ts': 'class C {}\n\n\n\nlet a: = 1;\n' })).rejects.toThrow(/a\.ts:5\)/);
 });

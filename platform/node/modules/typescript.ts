@@ -31,10 +31,16 @@ export interface TypeScriptSettings {
   readonly metadata: { readonly isStrict: boolean } | undefined;
   /** Whether the file seems to have decorators, and no `tsconfig.json` says of which kind. */
   readonly guessesDecorators: boolean;
+  /** Whether the file has a class whose fields `tsc` would assign and Node.js would define, and either may run it. */
+  readonly guessesFields: boolean;
+  /** Whether an import loads its module even if the file uses nothing of it. */
+  readonly keepsImports: boolean;
 }
 
 const TARGET_WITHOUT_FIELDS = /^es(3|5|6|201\d|202[01])$/i;
 export const DECORATOR = /(?:^|[({,;]|\bexport)[ \t]*@[A-Za-z_$][\w$.]*[\s(]/m;
+const PARAMETER_PROPERTY =
+  /\bconstructor\s*\((?:[^()]|\([^()]*\))*?\b(private|protected|public|readonly)\s+[\w$]/;
 /** Only code with standard decorators uses these. */
 const OF_STANDARD_DECORATORS = /DecoratorContext\b|\.addInitializer\(|\baccessor +[#\w]+ *[=:;]/;
 
@@ -48,9 +54,10 @@ export function typeScriptSettingsOf(file: string, source: string, hasProject: b
   const hasItsFormat = isIncluded || packageTypeOf(dirname(file)) !== 'module';
   const module = (hasItsFormat && options.module?.toLowerCase()) || '';
   const format = formatOf(file, module);
-  // Unless `module` implies another, the default target of TypeScript 5 is ES5. With `noEmit`, another tool runs the code.
-  const isEmitted = isIncluded && options.noEmit !== true;
-  const target = options.target ?? (isEmitted && !module.startsWith('node') ? 'es5' : 'esnext');
+  // Unless `module` implies another, the default target of TypeScript 5 is ES5. Other tools define fields.
+  const lacksTarget = isIncluded && options.target === undefined && !module.startsWith('node');
+  const runner = lacksTarget ? runnerOf(options, format, source) : 'other';
+  const target = options.target ?? (runner === 'other' ? 'esnext' : 'es5');
   // Without a declaration, decorators are legacy ones, as they are for jiti alone.
   const legacyDecorator = isDeclared
     ? options.experimentalDecorators === true
@@ -69,7 +76,25 @@ export function typeScriptSettingsOf(file: string, source: string, hasProject: b
         ? { isStrict: options.strictNullChecks ?? options.strict === true }
         : undefined,
     guessesDecorators: hasProject && !isDeclared && DECORATOR.test(source),
+    guessesFields: runner === 'either' && !('useDefineForClassFields' in options) && /\bclass\b/.test(source),
+    keepsImports: options.verbatimModuleSyntax === true,
   };
+}
+
+/** Tells from a project and a file whether `tsc` compiles the file, or another tool runs it, such as Node.js. */
+function runnerOf(
+  options: NonNullable<TsConfigResult['config']['compilerOptions']>,
+  format: ImportFormat,
+  source: string,
+): 'tsc' | 'other' | 'either' {
+  if (options.noEmit === true) return 'other';
+  // Node.js runs neither imports in CommonJS, nor syntax that it would have to rewrite.
+  if (format === 'commonjs' || DECORATOR.test(source) || PARAMETER_PROPERTY.test(source)) return 'tsc';
+  if (options.erasableSyntaxOnly || options.rewriteRelativeImportExtensions || options.emitDeclarationOnly)
+    return 'other';
+
+  const isModule = format === 'module' || /^(es|preserve)/i.test(options.module ?? '');
+  return isModule && options.outDir === undefined ? 'other' : 'either';
 }
 
 const includes = (project: TsConfigResult, file: string): boolean =>
