@@ -236,12 +236,6 @@ explore: { faults: [crash, partition] }`;
       ended(1, /behind while idle/),
     );
   });
-
-  test.each(["test('a')", "test.it.skip('a')", "describe('a')"])('%s is still refused', async (call) => {
-    expect(await run(`import test, { describe } from 'node:test'; ${call};`)).toEqual(
-      ended(254, /used node:test/),
-    );
-  });
 });
 
 describe('systems', { tags: ['deep'] }, () => {

@@ -10,6 +10,7 @@ import { withUnreferencedChannels } from '../../../platform/node/unreferenced.ts
 import type { System, SystemConfig } from '../../../systems/contract.ts';
 import { prepareSystem } from '../prepare.ts';
 import type { OutsideUse } from './sim/caveats.ts';
+import type { FileCalls } from './sim/files/calls.ts';
 import { guardSimulation } from './sim/globals/index.ts';
 import { keepPolyfills, usePatches } from './sim/globals/patches.ts';
 import { whileLoading } from './sim/globals/realm.ts';
@@ -44,6 +45,10 @@ export class SystemCopies {
 
   constructor(file: string) {
     this.graph = new ModuleGraph(file, 'copied');
+  }
+
+  get sharesPackages(): boolean {
+    return this.#reasonsToShare.size > 0;
   }
 
   /** Whether the user's own files import `node:fs`. Many libraries do so without keeping any data in files. */
@@ -186,16 +191,27 @@ export class SystemCopies {
   }
 }
 
+const filesByCopy = new WeakMap<object, FileCalls>();
+
+/** Returns the files in which the top level of a system from `copyQuietly` has run. */
+export const filesOfCopy = (system: System): FileCalls | undefined => filesByCopy.get(system);
+
+/** Only the copy that describes a system has `escapes`. Its databases stay open for its invariants. */
 export function copyQuietly(copier: SystemCopier, escapes?: Set<Escape>): Promise<System> {
-  return runQuietly(
-    async (node) => ('load' in copier ? copier.load(node) : () => copier.copy(node)),
-    escapes,
-  );
+  return runQuietly(async (node) => {
+    const copy = 'load' in copier ? await copier.load(node) : () => copier.copy(node);
+    return () => {
+      const system = copy();
+      filesByCopy.set(Object(system) as object, node.files);
+      node.keepsDatabases = escapes !== undefined && Boolean(system?.invariants?.length);
+      return system;
+    };
+  }, escapes);
 }
 
 /** The top level of a module may start timers, listen, print or write, which must have no effect in a copy that runs no node. */
 async function runQuietly<T>(
-  prepare: (node: RunningNode) => Promise<() => T>,
+  prepare: (node: InertNode) => Promise<() => T>,
   escapes?: Set<Escape>,
 ): Promise<T> {
   const node = new InertNode(escapes);

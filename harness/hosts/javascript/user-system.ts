@@ -12,12 +12,13 @@ import { isProgram, type AnySystem } from '../../../systems/program.ts';
 import { prepareSystem } from '../prepare.ts';
 import { systemDisplayPath } from '../system-path.ts';
 import { escapeWarnings } from './sim/caveats.ts';
+import type { FileCalls } from './sim/files/calls.ts';
 import { replaceGlobals } from './sim/globals/index.ts';
 import { NondeterminismError } from './sim/guard.ts';
-import type { SystemCopier } from './sim/options.ts';
+import { clientOnFiles, invariantOnFiles } from './sim/lent-files.ts';
 import { loadOutside } from './sim/loading.ts';
 import { createOutsideFiles } from './sim/outside-files.ts';
-import { copyQuietly, SystemCopies, type UserCopier } from './system-copies.ts';
+import { copyQuietly, filesOfCopy, SystemCopies, type UserCopier } from './system-copies.ts';
 import { mayBeLeadingRole, normalizeRole } from '../../../history/roles.ts';
 import { unusedExport } from '../../../systems/define/unused.ts';
 
@@ -28,8 +29,8 @@ const ASYNCHRONOUS_SOURCE = /\b(defineSystem|asynchronous)\b|^export \{.*\bdefau
 
 const guardedSystems = new Map<string, AnySystem>();
 const realSystems = new Map<string, AnySystem>();
-/** The files that Node.js has imported under a guard, and would not evaluate again. */
-const guardedImports = new Set<string>();
+/** The modules that Node.js has imported under a guard, and would not evaluate again, each with its simulated files. */
+const guardedImports = new Map<string, FileCalls>();
 const copiesByFile = new Map<string, SystemCopies>();
 /** The systems whose client comes from a shared module, as that of `defineSystem` does. */
 const withSharedClient = new WeakSet<System>();
@@ -54,6 +55,8 @@ export async function loadUserSystem(
     ? await importForRealHost(file, importSystem)
     : ((await describeQuietly(file)) ??
       (await importGuarded(file, importSystem, destination === 'simulation')));
+  const files = copiesOf(file).sharesPackages ? filesOfCopy(system) : undefined;
+  const lentFiles = isReal || describesProgram(system) ? undefined : (files ?? guardedImports.get(file));
   if (isExportedBeside(system, 'invariants') && !system.invariants?.length)
     Reflect.set(system, 'unused', [unusedExport('invariants', 'system')]);
   if (system.asynchronous === true && system.operations?.length === 0) {
@@ -66,7 +69,7 @@ export async function loadUserSystem(
   if (!describesProgram(system) && copiesByFile.get(file)?.importsFiles)
     Reflect.set(system, 'usesFiles', true);
 
-  system = withConsensusRules(system);
+  system = withConsensusRules(lentFiles ? withInvariantsOn(lentFiles, system) : system);
   for (const known of describesProgram(system) ? [guardedSystems, realSystems] : [systems])
     known.set(file, system);
   return system;
@@ -107,14 +110,21 @@ async function importGuarded(
   importSystem: () => Promise<unknown>,
   isSimulated: boolean,
 ): Promise<System> {
-  guardedImports.add(file);
   const files = createOutsideFiles();
+  guardedImports.set(file, files);
   const system = await withUnreferencedChannels(() =>
     loadOutside({ files, escapes: copiesOf(file).escapes, isSimulated }, importSystem, describesProgram),
   );
 
   const needsRealFiles = describesProgram(system) && files.volume.tree.hasChanges;
   return (needsRealFiles ? exportOf(await importAgain(file), 'system') : system) as System;
+}
+
+/** Only a module that Node.js has loaded needs this. A copy's own modules are bound to its files, which costs less. */
+function withInvariantsOn(files: FileCalls, system: System): System {
+  if (!Array.isArray(system.invariants) || system.invariants.length === 0) return system;
+  const invariants = system.invariants.map((create) => invariantOnFiles(files, create));
+  return Object.assign(Object.create(Object.getPrototypeOf(system)), system, { invariants });
 }
 
 /** The export has not been validated yet. A system that was not simulated gets the rules in case its status turns out to fit them. */
@@ -195,11 +205,15 @@ export function prepareDescription(file: string, system: System, config: SystemC
 }
 
 /** Returns the system with a client from a fresh copy, so that no run sees the variables of an earlier run's clients. */
-export async function withFreshClients(system: System, copier: SystemCopier): Promise<System> {
+export async function withFreshClients(system: System, copier: UserCopier): Promise<System> {
   if (withSharedClient.has(system)) return system;
 
   const copy = await copyQuietly(copier);
   if (copy.createClient === system.createClient) withSharedClient.add(system);
-  const createClient: System['createClient'] = (env, config) => copy.createClient(env, config);
+  const files = copier.sharedPackages.size > 0 && !withSharedClient.has(system) && filesOfCopy(copy);
+  const createClient: System['createClient'] = (env, config) =>
+    files
+      ? clientOnFiles(files, env, (own) => copy.createClient(own, config))
+      : copy.createClient(env, config);
   return Object.create(system, { createClient: { value: createClient } }) as System;
 }

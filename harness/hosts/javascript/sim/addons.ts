@@ -1,23 +1,16 @@
 /** Decides what simulated code gets in place of a native addon, or of a file that an adapter replaces. A program may load any addon, because many never use theirs. */
-import { createRequire } from 'node:module';
 import { basename } from 'node:path';
 import { packageNameOf } from '../../../../platform/node/modules/packages.ts';
-import { withRealFiles } from '../../../../platform/node/real-files.ts';
 import { adapterFor } from './adapters/index.ts';
-import { LOCKSTEP_ADVICE, refuse, runAsHarness } from './guard.ts';
-
-const adapters = new Map<string, ReturnType<typeof adapterFor>>();
+import type { Modules } from './adapters/modules.ts';
+import { requireOriginal } from './adapters/shared.ts';
+import { LOCKSTEP_ADVICE, refuse } from './guard.ts';
+import { isSharp, sharpSettings } from './sharp.ts';
 
 /** Returns undefined if the file is to be loaded as it is. A system that is no program shares an addon, with a caveat. */
-export function standInFor(
-  file: string,
-  isProgram: boolean,
-  importFile: (file: string) => Promise<unknown>,
-): unknown {
-  if (!adapters.has(file)) adapters.set(file, adapterFor(file));
-  const adapter = adapters.get(file);
-  if (adapter?.adapt !== undefined)
-    return adapter.adapt({ loadAddon: () => loadAddon(file), load: importFile });
+export function standInFor(file: string, isProgram: boolean, modules: Omit<Modules, 'loadAddon'>): unknown {
+  const adapter = adapterFor(file);
+  if (adapter?.adapt !== undefined) return adapter.adapt({ ...modules, loadAddon: () => loadAddon(file) });
 
   if (!isProgram) return undefined;
   return file.endsWith('.node')
@@ -26,12 +19,18 @@ export function standInFor(
 }
 
 export function uncallableAddon(file: string, name = packageNameOf(file) || basename(file)): unknown {
-  return withoutNativeCode(loadAddon(file), name);
+  const addon = loadAddon(file) as object;
+  return isSharp(file)
+    ? {
+        ...(withoutNativeCode(addon, 'sharp to read or convert an image') as object),
+        ...sharpSettings(addon),
+      }
+    : withoutNativeCode(addon, name);
 }
 
 function loadAddon(file: string): unknown {
   try {
-    return runAsHarness(() => withRealFiles(() => createRequire(import.meta.url)(file) as unknown));
+    return requireOriginal(file);
   } catch (error) {
     // Such an addon loads in only one thread of a process, so a search and its replay would differ.
     if (/did not self-register/.test(String(error)))

@@ -2,39 +2,51 @@
  * Binds the built-in modules that write files to a copy of a system. Its code then has simulated files whoever calls it: a node, the
  * harness, as for an invariant or a client, or an emitter that has kept one of its listeners.
  */
-import type { FileCalls } from './files/calls.ts';
+import fs from 'node:fs';
 import { overlay } from './globals/realm.ts';
-import { filesInUse, runOutside } from './loading.ts';
 
 const FILE_MODULE = /^(node:)?fs(\/promises)?$|^node:sqlite$/;
 /** The classes whose constructors open a file. */
-const OPENING_CLASS = /^((File)?WriteStream|Utf8Stream|DatabaseSync)$/;
+const OPENING_CLASS = /^((File)?(Read|Write)Stream|Utf8Stream|Database(Sync)?)$/;
+const OPENS_STREAM = /^(create|File)?(Read|Write)Stream$/;
 
-/**
- * Returns a function that gives the copy's view of a built-in module, or undefined if the module needs none. `filesOf` returns undefined
- * while the system runs on a real host.
- */
-export function bindFileModules(filesOf: () => FileCalls | undefined): (name: string) => object | undefined {
+type Callable = (...args: unknown[]) => unknown;
+
+/** Returns a function that gives the copy's view of a built-in module, or undefined if the module needs none. `run` lends the copy's files. */
+export function bindFileModules(run: (call: () => unknown) => unknown): (name: string) => object | undefined {
   const views = new Map<unknown, object>();
-  const run = (call: () => unknown): unknown => {
-    const files = filesInUse() === undefined ? filesOf() : undefined;
-    return files === undefined ? call() : runOutside(files, call);
-  };
-
   const viewOf = (real: object, create: () => object): object => {
     if (!views.has(real)) views.set(real, create());
     return views.get(real)!;
   };
-  const ofFunction: ProxyHandler<() => unknown> = {
+  const ofFunction: ProxyHandler<Callable> = {
     apply: (target, self, args) => run(() => Reflect.apply(target, self, args)),
     construct: (target, args, newTarget) => run(() => Reflect.construct(target, args, newTarget)) as object,
+  };
+  // Node.js's streams would call the real module, and miss the copy's patches.
+  const openStream = (open: (args: unknown[]) => unknown, [path, given]: unknown[]): object => {
+    const stream = run(() => open([path, withModule(given, moduleOf(fs))])) as object | undefined;
+    for (const name of ['ReadStream', 'WriteStream'] as const)
+      if (stream?.constructor === fs[name])
+        Object.defineProperty(stream, 'constructor', {
+          value: memberOf(fs, name),
+          writable: true,
+          configurable: true,
+        });
+    return stream!;
+  };
+  const ofStream: ProxyHandler<Callable> = {
+    apply: (target, self, args) => openStream((own) => Reflect.apply(target, self, own), args),
+    construct: (target, args, newTarget) =>
+      openStream((own) => Reflect.construct(target, own, newTarget), args),
   };
   const memberOf = (real: object, name: PropertyKey): unknown => {
     const value: unknown = Reflect.get(real, name);
     if (name === 'promises' && value !== undefined) return moduleOf(value as object);
     const mayOpen = typeof name === 'string' && /^[a-z]/.test(name) && !(name in Object.prototype);
     if (typeof value !== 'function' || !(mayOpen || OPENING_CLASS.test(String(name)))) return value;
-    return viewOf(value, () => new Proxy(value, ofFunction));
+    const handler = OPENS_STREAM.test(String(name)) ? ofStream : ofFunction;
+    return viewOf(value, () => new Proxy(value as Callable, handler));
   };
   const ofModule: ProxyHandler<object> = {
     get: memberOf,
@@ -54,4 +66,15 @@ export function bindFileModules(filesOf: () => FileCalls | undefined): (name: st
     const real = FILE_MODULE.test(name) ? process.getBuiltinModule(name) : undefined;
     return real && moduleOf(real);
   };
+}
+
+/** Returns the options of a stream, with `module` as its `node:fs`. The stream of a `FileHandle` uses none. */
+function withModule(given: unknown, module: object): unknown {
+  const options = typeof given === 'string' ? { encoding: given } : (given ?? {});
+  if (typeof options !== 'object') return given;
+
+  const { fs: own, fd } = options as { fs?: unknown; fd?: unknown };
+  return own || Object(fd) === fd
+    ? given
+    : Object.create(options, { fs: { value: module, enumerable: true } });
 }

@@ -23,8 +23,8 @@ export const BUILT_IN_MODULES = table({
   node: `async_hooks console crypto diagnostics_channel dns dns/promises fs fs/promises http module net os path perf_hooks process sqlite sys
     timers timers/promises tty util v8 vm worker_threads zlib _http_agent _http_client _http_common _http_incoming _http_outgoing
     _http_server`,
-  refused: `child_process cluster dgram http2 https repl test test/reporters tls wasi _stream_wrap _tls_common _tls_wrap`,
-  caveat: `domain ffi inspector inspector/promises trace_events`,
+  refused: `child_process cluster dgram http2 https repl test/reporters tls wasi _stream_wrap _tls_common _tls_wrap`,
+  caveat: `domain ffi inspector inspector/promises test trace_events`,
 });
 
 export const BUILT_IN_EXPORTS = {
@@ -32,11 +32,11 @@ export const BUILT_IN_EXPORTS = {
     pure: `allowedNodeEnvironmentFlags arch argv0 assert config constrainedMemory debugPort domain execPath features getegid geteuid getgid
       getgroups getuid moduleLoadList platform ref release sourceMapsEnabled unref version versions _eval _exiting _preload_modules
       _print_eval _startProfilerIdleNotifier _stopProfilerIdleNotifier _tickCallback`,
-    node: `abort argv availableMemory channel chdir connected cpuUsage cwd disconnect dlopen emitWarning env execArgv exit exitCode
+    node: `abort argv availableMemory channel chdir connected cpuUsage cwd disconnect dlopen emitWarning env execArgv exit exitCode finalization
       getActiveResourcesInfo getBuiltinModule hasUncaughtExceptionCaptureCallback hrtime kill loadEnvFile mainModule memoryUsage nextTick
       openStdin pid ppid reallyExit resourceUsage send setSourceMapsEnabled setUncaughtExceptionCaptureCallback stderr stdin stdout
       threadCpuUsage title umask uptime _events _eventsCount _fatalException _getActiveHandles _getActiveRequests _maxListeners _rawDebug`,
-    refused: `addUncaughtExceptionCaptureCallback execve finalization _debugEnd _debugProcess _kill _linkedBinding`,
+    refused: `addUncaughtExceptionCaptureCallback execve _debugEnd _debugProcess _kill _linkedBinding`,
     caveat: `binding initgroups report setegid seteuid setgid setgroups setuid`,
   }),
   os: table({

@@ -4,6 +4,7 @@ import { existingDataCaveats } from '../../existing-data.ts';
 import { collectPatches } from './globals/patches.ts';
 import type { Escape, PlainEscape } from './guard.ts';
 import type { SimHost } from './index.ts';
+import { strayWrites } from './outside-files.ts';
 
 type Limit = Required<Pick<Caveat, 'part' | 'reason' | 'remedy'>>;
 
@@ -59,6 +60,17 @@ const ESCAPES: Readonly<Record<PlainEscape, Limit>> = {
     reason: 'the hooks that a node registered with node:module were not applied to its imports',
     remedy: 'if the program depends on them, use the host `lockstep`',
   },
+  tests: {
+    part: 'node:test',
+    reason: 'a test that the simulated code declared with node:test was not run',
+    remedy: 'move it out of the files that the node loads, or skip it there',
+  },
+  fields: {
+    part: 'class fields',
+    reason:
+      'tsconfig.json has no `target`, so a class field without a value was left out, as by `tsc` 5, whereas Node.js defines it',
+    remedy: 'set `target` or `useDefineForClassFields`',
+  },
   user: {
     part: 'user',
     reason: 'a node changed its user or group, which has no effect in the simulator',
@@ -88,6 +100,12 @@ function limitOf(escape: Escape): Limit {
   if (Object.hasOwn(ESCAPES, escape)) return ESCAPES[escape as PlainEscape];
 
   const part = escape.slice(escape.indexOf(' ') + 1);
+  if (escape.startsWith('flag '))
+    return {
+      part,
+      reason: `the simulator ignored the Node.js flag ${part}`,
+      remedy: 'if the program depends on it, use the host `lockstep`',
+    };
   return escape.startsWith('patch ')
     ? {
         part,
@@ -113,7 +131,8 @@ export function simulationCaveats(host: SimHost, outside: OutsideUse | undefined
     remedy: 'run that server on a node, whose ID is its host name',
   }));
   collectPatches();
-  const escapes = [...new Set([...host.escapes, ...(outside?.escapes ?? [])])].sort();
+  const stray = shared.length > 0 ? strayWrites() : [];
+  const escapes = [...new Set([...host.escapes, ...(outside?.escapes ?? []), ...stray])].sort();
   const volumes = host.nodes.flatMap((node) => host.getNode(node).usedVolume ?? []);
   const sparesDatabase = volumes.some(({ databases }) => databases.hasLostPower);
 

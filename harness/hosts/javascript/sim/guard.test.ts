@@ -131,7 +131,18 @@ describe('an asynchronous node', () => {
     ['HTTP/2', () => process.getBuiltinModule('node:http2').connect('http://n1/')],
     ['HTTP/2', () => process.getBuiltinModule('node:http2').createServer().listen(0, '127.0.0.1')],
     ['a UDP socket', () => process.getBuiltinModule('node:dgram').createSocket('udp4')],
-    ['crypto.subtle.generateKey() with ED25519', () => crypto.subtle.generateKey('Ed25519', true, ['sign'])],
+    [
+      'crypto.subtle.generateKey() with X25519',
+      () => crypto.subtle.generateKey('X25519', true, ['deriveBits']),
+    ],
+    [
+      'crypto.subtle.sign() with ECDSA',
+      async () => {
+        const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
+        const { privateKey } = await crypto.subtle.generateKey(algorithm, false, ['sign']);
+        await crypto.subtle.sign(algorithm, privateKey, Buffer.of(1)).catch(() => {});
+      },
+    ],
     ['a BroadcastChannel', () => new BroadcastChannel('tabs')],
     ['a MessageChannel', () => new MessageChannel().port1.close()],
   ])('is refused %s, also after an await', async (what, code) => {

@@ -22,7 +22,7 @@ export interface NodeRealm {
 }
 
 /** Something that simulated code has done and that the simulator cannot follow exactly. Each has a caveat (`caveats.ts`). */
-export type Escape = PlainEscape | `${'patch' | 'unsimulated'} ${string}`;
+export type Escape = PlainEscape | `${'flag' | 'patch' | 'unsimulated'} ${string}`;
 export type PlainEscape =
   | 'timer'
   | 'socket'
@@ -31,7 +31,9 @@ export type PlainEscape =
   | 'diagnostics'
   | 'promise'
   | 'decorators'
+  | 'fields'
   | 'hooks'
+  | 'tests'
   | 'user'
   | 'time zone';
 

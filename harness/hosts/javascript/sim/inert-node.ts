@@ -21,6 +21,8 @@ export class InertNode implements RunningNode {
   readonly realm: Realm = new Realm(() => 1);
   readonly tcp = undefined;
   isLoading = true;
+  /** If true, its databases outlive `dispose`, until the process ends. */
+  keepsDatabases = false;
   clockReads = 0;
   referenceCount = 0;
   patches: RunningNode['patches'];
@@ -48,7 +50,7 @@ export class InertNode implements RunningNode {
 
   dispose(): void {
     this.realm.dispose();
-    this.files.volume.databases.dispose();
+    if (!this.keepsDatabases) this.files.volume.databases.dispose();
   }
 
   /** Runs `code` and the promise continuations that follow from it, as `turns.ts` does. */

@@ -79,8 +79,8 @@ export async function loadOutside<T>(
 }
 
 /** Like `loadOutside`, for synchronous code. What it starts keeps `files`. */
-export function runOutside<T>(files: FileCalls, run: () => T): T {
-  const load = startLoad({ files, escapes: new Set(), isSimulated: false });
+export function runOutside<T>(files: FileCalls, escapes: Set<Escape>, run: () => T): T {
+  const load = startLoad({ files, escapes, isSimulated: false });
   try {
     return loading.run(load, () => withFiles(files, run));
   } finally {
@@ -209,9 +209,8 @@ export function lendFiles(files: FileCalls | undefined): void {
 }
 
 /** Runs the harness on behalf of loading code, such as to log its output. The harness's files and timers are real. */
-export function leaveLoad(run: () => void): void {
-  if (loading.getStore() === undefined) withFiles(undefined, run);
-  else withFiles(undefined, () => loading.run(undefined, run));
+export function leaveLoad<T>(run: () => T): T {
+  return withFiles(undefined, loading.getStore() === undefined ? run : () => loading.run(undefined, run));
 }
 
 /** Runs a step of an asynchronous call on files in real time. */

@@ -13,7 +13,7 @@ import { beforeBuiltIn, withoutTests } from './globals/built-in-modules.ts';
 import { Patches, usePatches } from './globals/patches.ts';
 import { isLoadingOutside } from './globals/realm.ts';
 import { currentNode, runAsHarness, type RunningNode } from './guard.ts';
-import { loadSharedPackage } from './outside-files.ts';
+import { loadSharedPackage, runOnFiles } from './outside-files.ts';
 
 interface NodeCopyOptions {
   readonly isProgram: boolean;
@@ -33,10 +33,11 @@ export function copyModulesForNode(
   const { realm } = node;
   const isRunning = (): boolean => currentNode() === node || isLoadingOutside();
 
-  const bound = bindFileModules(() => (runsOnRealHost() ? undefined : node.files));
+  const withOwnFiles = <T>(work: () => T): T => (runsOnRealHost() ? work() : runOnFiles(node.files, work));
+  const bound = bindFileModules(withOwnFiles);
   const builtIn = (name: string): object | undefined => {
     if (isRunning() && isBuiltin(name)) beforeBuiltIn(node, name);
-    return name === 'node:test' ? withoutTests() : bound(name);
+    return name === 'node:test' ? withoutTests(node) : bound(name);
   };
   Reflect.set(
     realm.process,
@@ -47,7 +48,7 @@ export function copyModulesForNode(
   const standIn = (file: string): unknown =>
     runsOnRealHost() || (graph.kindOf(file) === 'shared' && !file.endsWith('.node'))
       ? undefined
-      : standInFor(file, isProgram, (other) => copy.load(other));
+      : standInFor(file, isProgram, { load: (other) => copy.load(other), withOwnFiles });
 
   const copy: ModuleCopy = new ModuleCopy(graph, {
     builtIn,
@@ -59,11 +60,12 @@ export function copyModulesForNode(
     loadShared: loadSharedPackage,
     changedText: (file) => changedModule(node, file),
     onShared,
-    onCopied: ({ file, mayReachRealGlobal, guessesDecorators }) => {
+    onCopied: ({ file, mayReachRealGlobal, guessesDecorators, guessesFields }) => {
       // A small system loads its own modules thousands of times a second, too often to compare all built-in objects each time.
       if (isRunning()) beforeTopLevel(node, file, isProgram || graph.kindOf(file) === 'library');
       realm.mayBeBypassed ||= mayReachRealGlobal;
       if (guessesDecorators) node.escapes.add('decorators');
+      if (guessesFields) node.escapes.add('fields');
     },
     evaluate,
   });

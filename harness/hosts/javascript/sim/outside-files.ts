@@ -3,14 +3,15 @@ import { isBuiltin } from 'node:module';
 import { FileCalls } from './files/calls.ts';
 import { Volume } from './files/volume.ts';
 import { withSharedPatches } from './globals/patches.ts';
-import { runAsHarness } from './guard.ts';
-import { refusalOutside, runOutside, stepOutside, withFiles } from './loading.ts';
+import { runAsHarness, type Escape } from './guard.ts';
+import { filesInUse, refusalOutside, runOutside, stepOutside, withFiles } from './loading.ts';
 
 /** Each owner of files outside a node has its own range of descriptors, above those of nodes and of the real process. */
 const DESCRIPTOR_RANGE = 2 ** 20;
 
 const outsideFiles: FileCalls[] = [];
 const loadedPackages = new Set<string>();
+const strayEscapes = new Set<Escape>();
 let filesOfSharedPackages: FileCalls | undefined;
 
 export function createOutsideFiles(): FileCalls {
@@ -37,11 +38,22 @@ export const sharedFiles = (): FileCalls => (filesOfSharedPackages ??= createOut
 
 export const sharedVolume = (): Volume | undefined => filesOfSharedPackages?.volume;
 
+/** Runs simulated code that the harness may have called. It gets `files`, unless it has simulated files already. */
+export function runOnFiles<T>(files: FileCalls, work: () => T): T {
+  return filesInUse() === undefined ? runOutside(files, strayEscapes, work) : work();
+}
+
+/** Returns the ways to the real files that such code, or a package that was loaded late, has taken in this thread. */
+export const strayWrites = (): readonly Escape[] =>
+  (['native', 'process'] as const).filter((kind) => strayEscapes.has(kind));
+
 /** Runs the top level of a package that all nodes share. It belongs to none of them, so it gets real globals and the shared files. */
 export function loadSharedPackage<T>(target: string, load: () => T): T {
   const mayEvaluate = !isBuiltin(target) && !loadedPackages.has(target);
   const exports = runAsHarness(() =>
-    mayEvaluate ? withSharedPatches(() => runOutside(sharedFiles(), load)) : withFiles(sharedFiles(), load),
+    mayEvaluate
+      ? withSharedPatches(() => runOutside(sharedFiles(), strayEscapes, load))
+      : withFiles(sharedFiles(), load),
   );
   loadedPackages.add(target);
   return exports;

@@ -3,7 +3,7 @@
  *
  * @module-tag deep
  */
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
@@ -34,6 +34,55 @@ function withLaterVersion(name: string, top: string, ...dependencies: string[]) 
   );
   return created;
 }
+
+/** Returns a project whose system runs `work` in its node and in an invariant. */
+function systemWith(top: string, work: string, members = '', files = {}) {
+  return project({
+    'system.mjs': `import { defineSystem } from 'faultline'; ${top}
+      const work = () => { ${work} };
+      export default defineSystem({ nodes: 1, ${members} invariants: [() => ({ name: 'works', about: '', observe: work })], node() {
+        const lists = {};
+        work();
+        return { operations: { add: ({ key, value }) => void (lists[key] ??= []).push(value), read: ({ key }) => lists[key] ?? [] } };
+      } });`,
+    'plan.yaml': '{ system: ./system.mjs, workload: { name: set, rate: 20/s }, time: 1s }',
+    'mine.txt': 'mine',
+    ...files,
+  });
+}
+
+test('a shared package that an invariant calls changes no real file', async () => {
+  const { run, folder } = systemWith("import save from 'saver';", 'save()', "shared: ['saver'],", {
+    'node_modules/saver/index.js': `const fs = require('fs');
+      module.exports = () => { fs.writeFileSync('mine.txt', ''); fs.promises.stat('.').then(() => fs.writeFileSync('mine.txt', '')); };`,
+  });
+
+  expect(await run()).toEqual(PASSED);
+  expect(readFileSync(join(folder, 'mine.txt'), 'utf8')).toBe('mine');
+});
+
+test('sharp keeps its settings, and is refused an image', async () => {
+  // Any addon can stand for sharp's, because no native function may be called.
+  const run = (top: string) => {
+    const created = project({
+      'server.mjs': storeWith(ATOMIC, `${REQUIRE} const sharp = require('@img/sharp-test'); ${top}`),
+      'node_modules/@img/sharp-test/index.js': `module.exports = require(${JSON.stringify(installed('node-gyp-build'))})(__dirname);`,
+    });
+    cpSync(installed('bcrypt/prebuilds'), join(created.folder, 'node_modules/@img/sharp-test/prebuilds'), {
+      recursive: true,
+    });
+    return created.run();
+  };
+
+  expect(
+    await run(
+      'sharp.cache(7); sharp.concurrency(3); if (sharp.cache().memory.max + sharp.concurrency() !== 10) throw 1;',
+    ),
+  ).toEqual(QUIET);
+  expect(await run('sharp.encrypt_sync();')).toEqual(
+    ended(254, /sharp to read or convert an image.*lockstep/),
+  );
+});
 
 describe('bcrypt', () => {
   test('hashes, compares and fails as in Node.js', async () => {
@@ -94,11 +143,84 @@ describe('pino', () => {
     expect(log()).toContain('got warn');
   });
 
+  const FILES = `[{ target: 'pino/file', level: 'error', options: { destination: 'logs/errors', mkdir: true } }, { target: 'pino/file' }]`;
+  describe.each([
+    ['at once', ''],
+    ['when its transport is ready', "await new Promise((resolve) => transport.on('ready', resolve));"],
+  ])('in a process that exits %s', (_, wait) => {
+    test.each([
+      ['its output', "{ target: 'pino/file' }", []],
+      ['a transport that iterates', "{ target: './transport.cjs' }", []],
+      ['a file', `{ targets: ${FILES} }`, ['third']],
+    ])('writes the last lines to %s', async (_, options, inFile) => {
+      const { run, log } = project({
+        'transport.cjs': `module.exports = () => require(${JSON.stringify(installed('pino-abstract-transport'))})(async (lines) => {
+          for await (const { msg } of lines) console.log(msg);
+        });`,
+        'server.mjs': `import fs from 'node:fs'; import pino from 'pino';
+          const transport = pino.transport(${options}), log = pino(transport);
+          ${wait} process.on('exit', () => fs.existsSync('logs') && console.log(fs.readFileSync('logs/errors', 'utf8')));
+          log.info('first'); log.info('second'); log.fatal('third'); process.exit(1);`,
+      });
+
+      await run();
+      expect(log().match(/first|second|third/g)).toEqual(['first', 'second', 'third', ...inFile]);
+    });
+  });
+
+  test.each(['', "shared: ['pino'],"])('writes no real file from an invariant, with %j', async (shared) => {
+    const log = "pino({ transport: { target: 'pino/file', options: { destination: 'mine.txt' } } })";
+    const top = `import pino from 'pino'; const atTop = ${log}; let late;`;
+    const { run, folder } = systemWith(top, "atTop.info('a'); (late ??= " + log + ").info('b')", shared);
+
+    expect(await run()).toEqual(PASSED);
+    expect(readFileSync(join(folder, 'mine.txt'), 'utf8')).toBe('mine');
+  });
+
   test('is refused with an unknown version of thread-stream', async () => {
     const { run } = withLaterVersion('thread-stream', "new (require('thread-stream'))({});");
 
     expect(await run()).toEqual(ended(254, /thread-stream 99\.0\.0.*lockstep/));
   });
+});
+
+const sqlScript = (Database: string): string => `const db = new (${Database})(':memory:');
+  const show = (sql) => { try { console.log(sql, JSON.stringify(db.prepare(sql).all())); } catch (error) { console.log(sql, error.message); } };
+  for (const time of ['2030-06-01 03:00', '2030-03-10 02:30', '2030-11-03 01:30', '2030-11-03 05:30Z', '1950-07-01', '2100-07-01 10:00+02:00', 'never'])
+    for (const modifiers of ["'localtime'", "'utc'", "'+1 day', 'LOCALTIME', 'start of day', 'utc'", "'localtime', 'localtime'"])
+      show(\`select datetime('\${time}', \${modifiers})\`);
+  show("select datetime(1900000000, 'unixepoch', 'localtime'), date(null), strftime('%H', 'now', 'localtime') != strftime('%H')");
+  show("select substr(timediff('now', datetime('now', '-3 days')), 1, 14), timediff('2030-01-02', '2030-01-01')");
+
+  db.exec("select ';'; attach /* ; */ database ':memory:' as one; attach '' as two; create table one.items (a)");
+  db.prepare('attach ? as three').run(':memory:');
+  show('select name from pragma_database_list');
+
+  db.function('own', () => 1);
+  db.exec('create table rows (at default current_timestamp); create view uses as select own()');
+  for (const value of ['off', 'on']) {
+    db.exec('PRAGMA trusted_schema = ' + value);
+    for (const sql of ['pragma trusted_schema', 'insert into rows default values returning length(at)', 'select * from uses', 'select own()']) show(sql);
+  }`;
+
+describe.runIf(Number(process.versions.node.split('.')[0]) >= 24)('node:sqlite', () => {
+  test('runs SQL as SQLite does', async () => {
+    const script = sqlScript("require('node:sqlite').DatabaseSync");
+    const { simulated, real } = await outputsOf(script, { TZ: 'America/New_York' });
+
+    expect(simulated).toEqual(real);
+  });
+
+  test.each([`exec("attach 'other.db' as other")`, "createTagStore().run`attach ${'other.db'} as other`"])(
+    'refuses %s in an invariant',
+    async (call) => {
+      const top = "import { DatabaseSync } from 'node:sqlite'; const db = new DatabaseSync(':memory:');";
+      const { run, folder } = systemWith(top, `if (process.pid === 1) db.${call};`);
+
+      expect(await run()).toEqual(ended(254, /ATTACH of node:sqlite/));
+      expect(readdirSync(folder)).not.toContain('other.db');
+    },
+  );
 });
 
 // `.ci/run sqlite-adapter` installs the package and runs these tests.
@@ -135,7 +257,36 @@ describe.runIf(BETTER_SQLITE3)('better-sqlite3', () => {
     expect(await run('nemesis=[{ fault: crash, every: 400ms, for: 50ms }]')).toEqual(PASSED);
   });
 
-  test.each([`exec("attach 'other.db' as other")`, "backup('copy.db')"])('refuses %s', async (call) => {
+  const INSERT = "db.exec('create table if not exists samples (at); insert into samples values (1)')";
+  const WRAPPER = {
+    'node_modules/wrapper/index.js': "module.exports = (path) => require('better-sqlite3')(path);",
+  };
+  test.each([
+    ['an invariant', "import open from 'better-sqlite3';", ''],
+    ['a shared package', "import open from 'better-sqlite3';", "shared: ['better-sqlite3'],"],
+    ['a shared package that loads it late', "import open from 'wrapper';", "shared: ['wrapper'],"],
+  ])('changes no real file from %s', async (_, top, shared) => {
+    const work = `for (const db of [atTop, open('late.db'), open('file::memory:')]) ${INSERT};`;
+    const { run, folder } = systemWith(`${top} const atTop = open('top.db');`, work, shared, WRAPPER);
+    const before = readdirSync(folder);
+
+    expect(await run()).toEqual(ended(0, /^(?![^]*(real files|threw))[^]*^VALID/m));
+    expect(readdirSync(folder).filter((name) => name !== 'results')).toEqual(before);
+  });
+
+  test('runs SQL as SQLite does', async () => {
+    const { simulated, real } = await outputsOf(sqlScript("require('better-sqlite3')"), {
+      TZ: 'America/New_York',
+    });
+
+    expect(simulated).toEqual(real);
+  });
+
+  test.each([
+    `prepare('attach ? as other').run('other.db')`,
+    `exec("attach 'other.db' as other")`,
+    "backup('copy.db')",
+  ])('refuses %s', async (call) => {
     const top = `${REQUIRE} await new (require('better-sqlite3'))().${call};`;
 
     expect(await project({ 'server.mjs': storeWith(ATOMIC, top) }).run()).toEqual(

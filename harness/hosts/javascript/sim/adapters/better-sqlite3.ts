@@ -1,6 +1,7 @@
 /** Puts the addon of better-sqlite3 on a node's files, clock and random numbers, in the same way as `node:sqlite`. */
-import { unlessMissing } from '../files/errors.ts';
-import { otherFileStatementIn, realPathOf, simulateSqlFunctions } from '../files/sqlite.ts';
+import { codedError, unlessMissing } from '../files/errors.ts';
+import { SqlSession } from '../files/sql-session.ts';
+import { realPathOf } from '../files/sqlite.ts';
 import type { FileCalls } from '../files/calls.ts';
 import { filesInUse } from '../loading.ts';
 import type { Modules } from './modules.ts';
@@ -22,6 +23,7 @@ interface Connection {
     isDeterministic: boolean,
     isDirectOnly: boolean,
   ): void;
+  aggregate(...definition: unknown[]): void;
   close(): void;
 }
 
@@ -46,7 +48,8 @@ const errorClasses = new WeakMap<FileCalls, ErrorClass>();
 
 export function adaptBetterSqlite(modules: Modules): object {
   const addon = modules.loadAddon() as Addon;
-  let OwnError!: ErrorClass;
+  // The real process may have initialized the addon before it was adapted.
+  let OwnError: ErrorClass | undefined;
 
   function initialize(errorClass: ErrorClass, ...factories: unknown[]): void {
     OwnError = errorClass;
@@ -56,15 +59,17 @@ export function adaptBetterSqlite(modules: Modules): object {
     (addon.initialize ?? addon.setErrorConstructor)!.call(addon, create, ...factories);
   }
 
-  function Database(...args: ConstructorParameters<Addon['Database']>): Connection {
+  function open(...args: ConstructorParameters<Addon['Database']>): Connection {
     const files = filesInUse();
     if (files === undefined) return new addon.Database(...args);
-    errorClasses.set(files, OwnError);
+    if (OwnError !== undefined) errorClasses.set(files, OwnError);
 
     const [path, given, isAnonymous, readOnly, mustExist, timeout, logger, buffer, ...descriptors] = args;
     if (descriptors.some((one) => one !== null))
       files.user.refuse('a file descriptor as a database of better-sqlite3');
-    const cannotOpen = (): Error => new OwnError('unable to open database file', 'SQLITE_CANTOPEN');
+    const message = 'unable to open database file';
+    const code = 'SQLITE_CANTOPEN';
+    const cannotOpen = (): Error => (OwnError ? new OwnError(message, code) : codedError(code, message));
     if (mustExist && !isAnonymous && unlessMissing(() => files.inodeOf(path, 'stat')) === undefined)
       throw cannotOpen();
 
@@ -86,7 +91,13 @@ export function adaptBetterSqlite(modules: Modules): object {
     return connection;
   }
 
-  return { Database, initialize, setErrorConstructor: initialize };
+  return {
+    Database: function (...args: Parameters<typeof open>): Connection {
+      return modules.withOwnFiles(() => open(...args));
+    },
+    initialize,
+    setErrorConstructor: initialize,
+  };
 }
 
 function adopt(
@@ -97,7 +108,8 @@ function adopt(
 ): void {
   const { prepare, exec, close } = connection;
   let calculator: Connection | undefined;
-  simulateSqlFunctions(files, {
+  const session = new SqlSession(files, {
+    library: 'better-sqlite3',
     exec: (sql) => isQuiet && connection.exec(sql),
     define: (name, { varargs, deterministic = false, useBigIntArguments }, compute) =>
       connection.function(
@@ -112,24 +124,28 @@ function adopt(
       (calculator ??= openCalculator()).prepare(sql, {}, false, false).get(...args).value,
   });
 
-  const refuse = (what: string): never => files.user.refuse(`${what} of better-sqlite3`);
-  const checked = (sql: string): string => {
-    const statement = otherFileStatementIn(sql);
-    return statement === undefined ? sql : refuse(statement);
-  };
+  // The last argument of a definition says whether the schema is kept from calling it.
+  const definer =
+    (define: (...args: never[]) => void) =>
+    (...args: unknown[]): void =>
+      session.defineOwn((isDirectOnly) =>
+        Reflect.apply(define, connection, isDirectOnly ? args.with(-1, true) : args),
+      );
   // A connection with an open iterator cannot be closed, so it would keep its lock beyond a crash.
   const iterators = new Map<Statement, Iterator<unknown>>();
   Object.assign(connection, {
-    exec: (sql: string) => exec.call(connection, checked(sql)),
+    exec: (sql: string) => exec.call(connection, session.rewrite(sql)),
     prepare(sql: string, ...rest: unknown[]): Statement {
-      const statement = prepare.call(connection, checked(sql), ...rest);
+      const statement = prepare.call(connection, session.rewrite(sql), ...rest);
       const { iterate } = statement;
       const value = (...values: unknown[]): unknown =>
         iterators.set(statement, iterate.apply(statement, values)).get(statement);
       return Object.defineProperty(statement, 'iterate', { value, writable: true, configurable: true });
     },
-    backup: () => refuse('backup()'),
-    loadExtension: () => refuse('an extension'),
+    function: definer(connection.function),
+    aggregate: definer(connection.aggregate),
+    backup: () => session.refuse('backup()'),
+    loadExtension: () => session.refuse('an extension'),
   });
   files.volume.databases.connections.add({
     close() {

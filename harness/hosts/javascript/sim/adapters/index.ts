@@ -25,9 +25,19 @@ const ADAPTERS = new Map<string, Adapter>([
 ]);
 
 /** `adapt` is undefined for a major version that the adapter does not know. `name` includes the version. */
-export function adapterFor(
-  file: string,
-): { readonly name: string; readonly adapt: Adapter['adapt'] | undefined } | undefined {
+interface Match {
+  readonly name: string;
+  readonly adapt: Adapter['adapt'] | undefined;
+}
+
+const matches = new Map<string, Match | undefined>();
+
+export function adapterFor(file: string): Match | undefined {
+  if (!matches.has(file)) matches.set(file, findAdapter(file));
+  return matches.get(file);
+}
+
+function findAdapter(file: string): Match | undefined {
   const name = packageNameOf(file);
   const adapter = ADAPTERS.get(name);
   if (adapter === undefined || !adapter.file.test(relative(packageFolderOf(file), file))) return undefined;

@@ -3,4 +3,6 @@ export interface Modules {
   /** Loads the real file, if that is an addon. */
   loadAddon(): unknown;
   load(file: string): Promise<unknown>;
+  /** Gives `work` simulated files even if no node has called it, as when an invariant has. */
+  withOwnFiles<T>(work: () => T): T;
 }

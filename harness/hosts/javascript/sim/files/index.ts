@@ -14,6 +14,7 @@ import type { FileCalls } from './calls.ts';
 import { wrongType } from './errors.ts';
 import { FileHandle, withReadBuffer } from './file-handle.ts';
 import { FUNCTIONS, writeFile, type FileFunction } from './functions.ts';
+import { asPendingWrite } from './pending-writes.ts';
 import { runAsPromise, runLater, runNow } from './steps.ts';
 
 type Form = (files: FileCalls, name: string, run: FileFunction, args: readonly unknown[]) => unknown;
@@ -41,7 +42,8 @@ const withCallback: Form = (files, name, run, given) => {
 
   const [file, ...rest] = hasCallback ? given.slice(0, last) : given;
   const args = name === 'read' ? withReadBuffer(rest) : rest;
-  runLater(files, run(files, file, ...args), (error, result) => {
+  const steps = run(files, file, ...args);
+  runLater(files, name === 'write' ? asPendingWrite(files, steps) : steps, (error, result) => {
     if (name === 'exists') callback(result);
     else if (/^(read|write)v?$/.test(name)) callback(error, result ?? 0, args[0]);
     else if (result === undefined) callback(error);

@@ -1,5 +1,4 @@
 /** Puts `node:sqlite` on a node's files, clock and random numbers. */
-import nodeCrypto from 'node:crypto';
 import { constants } from 'node:fs';
 import { dirname } from 'node:path';
 import { optionalBuiltIn, replaceWith } from '../globals/replace.ts';
@@ -7,6 +6,7 @@ import { filesInUse } from '../loading.ts';
 import { pathOf } from './arguments.ts';
 import type { FileCalls } from './calls.ts';
 import { codedError, unlessMissing } from './errors.ts';
+import { SqlSession } from './sql-session.ts';
 
 interface Database {
   exec(sql: string): void;
@@ -15,29 +15,15 @@ interface Database {
   close(): void;
 }
 
-/** What the simulator needs of a connection, whichever library has opened it. */
-export interface SqlConnection {
-  exec(sql: string): unknown;
-  define(
-    name: string,
-    options: { varargs?: boolean; deterministic?: boolean; useBigIntArguments?: boolean },
-    compute: (...args: never[]) => unknown,
-  ): void;
-  /** Returns the column `value` of a query, from a connection whose functions are not replaced. */
-  select(sql: string, args: readonly unknown[]): unknown;
-}
-
 type DatabaseClass = new (path: string, ...options: unknown[]) => Database;
 
-/** Quoted text and comments, in which a keyword means nothing. */
-const NOT_KEYWORDS = /'[^']*'|"[^"]*"|`[^`]*`|\[[^\]]*\]|--.*|\/\*[^]*?(?:\*\/|$)/g;
-/** The statements that name a further file, which SQLite would open for real. */
-const OTHER_FILES =
-  /(?:^|;)\s*(?:explain\s+(?:query\s+plan\s+)?)?(attach\b|vacuum\b[^;]*\binto\b|pragma\s+\w+_store_directory)/i;
-/** With the position of the argument that is the time, which defaults to now. */
-const TIME_FUNCTIONS = { date: 0, time: 0, datetime: 0, julianday: 0, unixepoch: 0, strftime: 1 };
-const TIME_KEYWORDS = { current_date: 'date', current_time: 'time', current_timestamp: 'datetime' };
+const QUERIES = ['run', 'get', 'all', 'iterate'];
+/** Stands for a value of a template, in the form of a parameter. */
+const HOLE = ':faultline_value';
 
+/** A connection stays simulated whoever uses it later, such as an invariant. */
+const filesByDatabase = new WeakMap<object, FileCalls>();
+const sessions = new WeakMap<object, SqlSession>();
 let calculator: Database | undefined;
 
 export function replaceSqlite(): void {
@@ -57,51 +43,86 @@ export function replaceSqlite(): void {
           newTarget,
         ) as Database;
         files.volume.databases.connections.add(database);
+        filesByDatabase.set(database, files);
         if (rest[0]?.open !== false) adopt(database, files, Real);
         return database;
       },
     });
 
+  replaceMethods(Real);
+  guard(sqlite, 'backup', 'backup() of node:sqlite');
+  const Statement = (Reflect.get(sqlite, 'StatementSync') as { readonly prototype: object }).prototype;
+  for (const name of QUERIES) guard(Statement, name);
+}
+
+function replaceMethods(Real: DatabaseClass): void {
   const prototype = Real.prototype as object;
   replaceWith(prototype, 'open', {
     apply(open, database: Database) {
-      const files = filesInUse();
+      const files = filesByDatabase.get(database);
+      sessions.delete(database);
       Reflect.apply(open, database, []);
       if (files !== undefined) adopt(database, files, Real);
     },
   });
+
   for (const name of ['exec', 'prepare'])
-    guard(prototype, name, ([sql]) => {
-      const statement = otherFileStatementIn(String(sql));
-      return statement && `${statement} of node:sqlite`;
+    replaceWith(prototype, name, {
+      apply(original, database, [sql, ...rest]) {
+        assertRunning();
+        return Reflect.apply(original, database, [sessions.get(database)?.rewrite(sql) ?? sql, ...rest]);
+      },
     });
-  guard(prototype, 'loadExtension', () => 'an extension of node:sqlite');
-  guard(sqlite, 'backup', () => 'backup() of node:sqlite');
+  replaceWith(prototype, 'loadExtension', {
+    apply: (original, database, args) =>
+      sessions.get(database)?.refuse('an extension') ?? Reflect.apply(original, database, args),
+  });
 
-  const Statement = (Reflect.get(sqlite, 'StatementSync') as { readonly prototype: object }).prototype;
-  for (const name of ['run', 'get', 'all', 'iterate']) guard(Statement, name, () => undefined);
-}
+  for (const name of ['function', 'aggregate'])
+    replaceWith(prototype, name, {
+      apply(original, database, args) {
+        const session = sessions.get(database);
+        if (session === undefined) return Reflect.apply(original, database, args);
 
-/** Returns the name of a statement that would open a further file. */
-export function otherFileStatementIn(sql: string): string | undefined {
-  const statement = OTHER_FILES.exec(sql.replace(NOT_KEYWORDS, ' '))?.[1];
-  return statement && (/^vacuum/i.test(statement) ? 'VACUUM INTO' : statement.toUpperCase());
-}
+        const [label, options, ...rest] = typeof args[1] === 'function' ? args.toSpliced(1, 0, {}) : args;
+        const restricted = [label, { ...options, directOnly: true }, ...rest];
+        return session.defineOwn((isDirectOnly) =>
+          Reflect.apply(original, database, isDirectOnly ? restricted : args),
+        );
+      },
+    });
 
-/** `refusalOf` returns the name of what a call would do that cannot be simulated. */
-function guard(
-  owner: object,
-  name: string,
-  refusalOf: (args: readonly unknown[]) => string | undefined,
-): void {
-  replaceWith(owner, name, {
-    apply(original, self, args) {
-      const files = filesInUse();
-      if (files?.isOver === true) throw codedError('ERR_INVALID_STATE', 'database is not open');
-      const refusal = files && refusalOf(args);
-      return refusal === undefined ? Reflect.apply(original, self, args) : files!.user.refuse(refusal);
+  // A tag store prepares its statements natively.
+  replaceWith(prototype, 'createTagStore', {
+    apply(original, database, args) {
+      const store = Reflect.apply(original, database, args) as object;
+      for (const name of filesByDatabase.has(database) ? QUERIES : [])
+        replaceWith(store, name, {
+          apply(query, self, [parts, ...values]) {
+            const session = sessions.get(database);
+            const sql = session && Array.isArray(parts) ? session.rewrite(parts.join(HOLE)) : undefined;
+            return Reflect.apply(query, self, [sql?.split(HOLE) ?? parts, ...values]);
+          },
+        });
+      return store;
     },
   });
+}
+
+/** `refusal` names a function that simulated code may not call. */
+function guard(owner: object, name: string, refusal?: string): void {
+  replaceWith(owner, name, {
+    apply(original, self, args) {
+      assertRunning();
+      if (refusal !== undefined) filesInUse()?.user.refuse(refusal);
+      return Reflect.apply(original, self, args);
+    },
+  });
+}
+
+/** The rest of a node's event still runs after a crash, but must have no effect. */
+function assertRunning(): void {
+  if (filesInUse()?.isOver === true) throw codedError('ERR_INVALID_STATE', 'database is not open');
 }
 
 function openingError(): Error {
@@ -117,7 +138,9 @@ export function realPathOf(
   createError = openingError,
 ): string {
   const path = pathOf(given);
-  if (path === '' || /^(file:)?:memory:$/.test(path)) return path;
+  if (path === '') return path;
+  // A build of SQLite without URIs would take the longer form for the name of a real file.
+  if (/^(file:)?:memory:$/.test(path)) return ':memory:';
   if (path.startsWith('file:')) files.user.refuse('a URI as the path of a SQLite database');
 
   const exists = unlessMissing(() => files.inodeOf(path, 'stat')) !== undefined;
@@ -146,41 +169,11 @@ function syncFolder(files: FileCalls, path: string): void {
 }
 
 function adopt(database: Database, files: FileCalls, Real: DatabaseClass): void {
-  simulateSqlFunctions(files, {
+  const session = new SqlSession(files, {
+    library: 'node:sqlite',
     exec: (sql) => database.exec(sql),
     define: (...definition) => database.function?.(...definition),
     select: (sql, args) => (calculator ??= new Real(':memory:')).prepare(sql).get(...args).value,
   });
-}
-
-/** Replaces the functions of SQL that would read the real clock or real random numbers. */
-export function simulateSqlFunctions(files: FileCalls, database: SqlConnection): void {
-  try {
-    database.exec('pragma synchronous = off');
-  } catch {
-    // That only saves real time. If the file is damaged or locked, the node's own first statement says so.
-  }
-
-  const calculate = (name: string, args: readonly unknown[]): unknown => {
-    const value = database.select(`select ${name}(${args.map(() => '?').join()}) as value`, args);
-    return name === 'unixepoch' && Number.isInteger(value) ? BigInt(value as number) : value;
-  };
-  const now = (): string => new Date(files.user.date()).toISOString();
-
-  for (const [name, at] of Object.entries(TIME_FUNCTIONS))
-    database.define(
-      name,
-      { varargs: true, deterministic: true, useBigIntArguments: true },
-      (...args: unknown[]) => {
-        const time = args.length > at ? args[at] : 'now';
-        const isModifier = /^subsec(ond)?$/i.test(String(time));
-        const isNow = isModifier || String(time).toLowerCase() === 'now';
-        return calculate(name, isNow ? args.toSpliced(at, isModifier ? 0 : 1, now()) : args);
-      },
-    );
-  for (const [keyword, name] of Object.entries(TIME_KEYWORDS))
-    database.define(keyword, {}, () => calculate(name, [now()]));
-
-  database.define('random', {}, () => nodeCrypto.randomBytes(8).readBigInt64LE());
-  database.define('randomblob', {}, (size: number) => nodeCrypto.randomBytes(Math.max(1, size)));
+  sessions.set(database, session);
 }

@@ -2,7 +2,6 @@
 import Module from 'node:module';
 import { BUILT_IN_EXPORTS, BUILT_IN_MODULES } from '../built-ins.ts';
 import { LOCKSTEP_ADVICE, refuse, runAsHarness, type RunningNode } from '../guard.ts';
-import { functionNamesOf } from './outside.ts';
 import { withSharedPatches } from './patches.ts';
 import { perNode } from './realm.ts';
 import { optionalBuiltIn, replace } from './replace.ts';
@@ -22,6 +21,8 @@ const LATE_GUARDS: { readonly [module: string]: (exports: object) => void } = {
   repl: (exports) => refuseCalls(exports, ['start'], 'node:repl'),
 };
 
+const RUNS_NO_TEST = /^(skip|(before|after)(Each)?)$/;
+
 const guardedModules = new Set<string>();
 const modulesOf = perNode(() => new Set<string>());
 
@@ -30,9 +31,7 @@ export function guardBuiltIns(): void {
   for (const [module, treatments] of Object.entries(BUILT_IN_EXPORTS)) {
     const exports = process.getBuiltinModule(module) as Record<string, unknown>;
     for (const [name, treatment] of treatments) {
-      const value = treatment === 'refused' ? exports[name] : undefined;
-      if (typeof value === 'function') refuseCalls(exports, [name], `node:${module}`);
-      else if (value !== undefined) refuseCalls(value!, functionNamesOf(value!), `${module}.${name}`);
+      if (treatment === 'refused') refuseCalls(exports, [name], `node:${module}`);
     }
   }
 
@@ -62,16 +61,25 @@ export function beforeBuiltIn(node: RunningNode, specifier: string): void {
   node.patches?.expectPatches();
 }
 
-/** Returns `node:test` for a file that has tests beside its code. The real module stays as it is, because it may be running Faultline. */
-export function withoutTests(): object {
-  const refusing: ProxyHandler<object> = {
-    apply: () => refuse('node:test', 'move the tests out of the files that the node loads'),
-    get(target, name) {
-      const value: unknown = Reflect.get(target, name);
-      return typeof value === 'function' && Object.hasOwn(target, name) ? new Proxy(value, refusing) : value;
+/**
+ * Returns `node:test` for a file that has tests beside its code, in which a declaration has no effect. The real module stays as it is,
+ * because it may be running Faultline.
+ */
+export function withoutTests({ escapes }: RunningNode): object {
+  const ignoring = (name: string): ProxyHandler<object> => ({
+    apply(_, __, args: unknown[]) {
+      if (name === 'run') refuse('run() of node:test', LOCKSTEP_ADVICE);
+      const isSkipped = args.some((arg) => typeof arg === 'object' && Reflect.get(arg ?? {}, 'skip'));
+      if (!isSkipped && !RUNS_NO_TEST.test(name)) escapes.add('tests');
+      return Promise.resolve();
     },
-  };
-  return new Proxy(process.getBuiltinModule('node:test'), refusing);
+    get(target, key) {
+      const value: unknown = Reflect.get(target, key);
+      const isMember = typeof value === 'function' && Object.hasOwn(target, key);
+      return isMember ? new Proxy(value, ignoring(String(key))) : value;
+    },
+  });
+  return new Proxy(process.getBuiltinModule('node:test'), ignoring('test'));
 }
 
 /** Guards a module that no node has used yet, and watches it for patches. */

@@ -3,6 +3,7 @@
  * behave as before. They must be replaced before a user's module is imported, because libraries keep them in variables.
  */
 import { syncBuiltinESMExports } from 'node:module';
+import { adaptSharedPackages } from '../adapters/shared.ts';
 import { replaceFiles } from '../files/index.ts';
 import { replaceSqlite } from '../files/sqlite.ts';
 import { replaceFetch } from '../sockets/fetch.ts';
@@ -60,6 +61,7 @@ function replaceOnce(): void {
   replaceHttp();
   replaceFiles();
   replaceSqlite();
+  adaptSharedPackages();
   guardNativeWrites();
 
   replaceSubtle();

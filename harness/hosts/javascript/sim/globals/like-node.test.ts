@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 import timers from 'node:timers/promises';
 import { promisify } from 'node:util';
 import zlib from 'node:zlib';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { simulate } from '../testing/simulate.ts';
 
 async function outcomeOf(code: () => unknown): Promise<unknown> {
@@ -83,6 +83,51 @@ test.each<[string, () => unknown]>([
   ],
 ])('%s', async (_, code) => {
   expect(await simulated(code)).toEqual(await outcomeOf(code));
+});
+
+describe.each<[string, object, () => nodeCrypto.KeyPairKeyObjectResult]>([
+  ['RSASSA-PKCS1-v1_5', {}, () => nodeCrypto.generateKeyPairSync('rsa', { modulusLength: 1024 })],
+  ['RSA-PSS', { saltLength: 0 }, () => nodeCrypto.generateKeyPairSync('rsa', { modulusLength: 1024 })],
+  ['Ed25519', {}, () => nodeCrypto.generateKeyPairSync('ed25519')],
+  ['ECDSA', { namedCurve: 'P-256' }, () => nodeCrypto.generateKeyPairSync('ec', { namedCurve: 'P-256' })],
+])('crypto.subtle with %s', (name, parameters, generate) => {
+  const algorithm = { name, hash: 'SHA-256', ...parameters };
+  const pair = generate();
+  const key = (usage: 'sign' | 'verify', isExtractable = true) => {
+    const jwk = pair[usage === 'sign' ? 'privateKey' : 'publicKey'].export({ format: 'jwk' });
+    return subtle.importKey('jwk', jwk, algorithm, isExtractable, [usage]);
+  };
+
+  test('signs, verifies, exports and fails as in Node.js', async () => {
+    const signature = await subtle.sign(algorithm, await key('sign'), data);
+    const calls = [
+      async () => subtle.verify(algorithm, await key('verify'), signature, data),
+      async () => subtle.verify(algorithm, await key('verify'), signature, data.subarray(1)),
+      async () => subtle.verify(algorithm, await key('verify'), data, data),
+      async () => subtle.sign(algorithm, await key('verify'), data),
+      async () => subtle.sign('HMAC', await key('sign'), data),
+      async () => subtle.exportKey('spki', await key('verify')),
+      async () => subtle.exportKey('pkcs8', await key('sign')),
+      async () => subtle.exportKey('pkcs8', await key('sign', false)).catch(() => 'refused'),
+      ...(name.startsWith('RSA') ? [] : [async () => subtle.exportKey('raw', await key('verify'))]),
+      ...(name === 'ECDSA' ? [] : [async () => subtle.sign(algorithm, await key('sign'), data)]),
+    ];
+
+    for (const call of calls) expect(await simulated(call), String(call)).toEqual(await outcomeOf(call));
+  });
+
+  test('generates keys from the seed', async () => {
+    const generated = async (): Promise<unknown> => {
+      const sized = { ...algorithm, modulusLength: 512, publicExponent: Uint8Array.of(1, 0, 1) };
+      const { publicKey } = await subtle.generateKey(sized, false, ['sign', 'verify']);
+      return subtle.exportKey('spki', publicKey);
+    };
+    const first = await simulated(generated);
+
+    expect(first).toMatch(/^30[\da-f]+$/);
+    expect(await simulated(generated)).toBe(first);
+    expect(await simulated(generated, 2)).not.toBe(first);
+  });
 });
 
 test('marks, events and the uptime follow the clock of the node', async () => {

@@ -66,7 +66,35 @@ export function replaceListeners(): void {
     },
   });
 
+  replaceFinalization();
   for (const name of ['emit', 'reallyExit']) protectMethod(name);
+}
+
+const finalizersOf = perNode((): (readonly [target: unknown, event: string, call: () => void])[] => []);
+
+/** No object of a node is collected, so each finalizer of `process.finalization` runs with the listeners for its event. */
+function replaceFinalization(): void {
+  const finalization = Reflect.get(process, 'finalization') as object | undefined;
+  const events = { register: 'exit', registerBeforeExit: 'beforeExit', unregister: undefined };
+  for (const [name, event] of Object.entries(finalization === undefined ? {} : events))
+    replaceWith(finalization!, name, {
+      apply(real, self, args) {
+        const original = (): unknown => Reflect.apply(real, self, args);
+        const node = currentNode();
+        if (node === undefined) return withholds(original) ? undefined : original();
+
+        const [target, finalize] = args;
+        const emitter: EventEmitter = process;
+        if (event === undefined) {
+          for (const [one, ...listener] of finalizersOf(node)) if (one === target) emitter.off(...listener);
+        } else {
+          const call = (): void => finalize(target, event);
+          finalizersOf(node).push([target, event, call]);
+          emitter.once(event, call);
+        }
+        return undefined;
+      },
+    });
 }
 
 /** Packages such as `signal-exit` learn of the end of the process by replacing its methods. */

@@ -4,6 +4,7 @@
  */
 import Module from 'node:module';
 import v8 from 'node:v8';
+import { adapterFor } from '../adapters/index.ts';
 import { filesInUse, noteEscape } from '../loading.ts';
 import { optionalBuiltIn, replaceWith } from './replace.ts';
 
@@ -29,8 +30,11 @@ export function guardNativeWrites(): void {
   intercept(Module, 'enableCompileCache', () => ({ status: CACHE_DISABLED }));
 
   const ffi = optionalBuiltIn('node:ffi');
-  for (const owner of [process, ffi])
-    intercept(owner, 'dlopen', (_, original) => (noteEscape('native'), original()));
+  intercept(ffi, 'dlopen', (_, original) => (noteEscape('native'), original()));
+  intercept(process, 'dlopen', ([, file], original) => {
+    if (adapterFor(String(file))?.adapt === undefined) noteEscape('native');
+    return original();
+  });
   replaceWith(ffi, 'DynamicLibrary', {
     construct: (target, args, newTarget) => (
       noteEscape('native'),

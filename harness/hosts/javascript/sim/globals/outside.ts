@@ -6,10 +6,14 @@ import asyncHooks from 'node:async_hooks';
 import childProcess from 'node:child_process';
 import dgram from 'node:dgram';
 import dns from 'node:dns';
+import fs from 'node:fs';
+import { relative, resolve } from 'node:path';
 import perfHooks from 'node:perf_hooks';
 import workerThreads from 'node:worker_threads';
+import { splitWords } from '../../../../../platform/text/shell-words.ts';
 import { currentNode, LOCKSTEP_ADVICE, noteViolation, refuse, runAsHarness, type Escape } from '../guard.ts';
 import { noteEscape, noteRealSocket } from '../loading.ts';
+import { parseCommand } from '../programs/command.ts';
 import { perNode } from './realm.ts';
 import { optionalBuiltIn, replace, replaceWith, type InNode } from './replace.ts';
 
@@ -89,12 +93,33 @@ function refusal(apiName: string): InNode {
 }
 
 function runChild(name: string): InNode {
-  return (node, _, original) => {
+  return (node, args, original) => {
     if (!name.endsWith('Sync') || (node.isAsynchronous && !node.isLoading))
-      refuse(`${name}() of node:child_process`, LOCKSTEP_ADVICE);
+      refuse(`${name}() of node:child_process`, childAdvice(name, args));
     node.escapes.add('process');
     return runAsHarness(original);
   };
+}
+
+/** A launcher such as `nest start` only runs Node.js on another file, which the plan can do itself. */
+function childAdvice(name: string, [program, args]: readonly unknown[]): string {
+  const words = [
+    ...(name === 'fork'
+      ? ['node', program]
+      : program === process.execPath
+        ? ['node']
+        : (splitWords(String(program)) ?? [])),
+    ...(Array.isArray(args) ? (args as unknown[]) : []),
+  ].map((word) => String(word).replace(/^"(.*)"$/, '$1'));
+  const command =
+    /(^|[\\/])node(\.exe)?$/.test(words[0] ?? '') && runAsHarness(() => parseCommand(words, '.'));
+  if (!command || 'problem' in command) return LOCKSTEP_ADVICE;
+
+  const file = [`${command.entry}.js`, command.entry].find((one) => fs.existsSync(one));
+  if (file === undefined) return LOCKSTEP_ADVICE;
+  const flags = command.flags.filter((flag) => flag !== '--enable-source-maps');
+  const direct = ['node', ...flags, relative(process.cwd(), resolve(file)), ...command.args].join(' ');
+  return `if that child is the server, build it first and make \`${direct}\` the plan's command; otherwise ${LOCKSTEP_ADVICE}`;
 }
 
 /** The simulation's names have one address each, so the settings only need to be remembered. */

@@ -17,6 +17,8 @@ const MEMORY = {
   arrayBuffers: MIB,
 };
 const FREE_BYTES = 1024 * MIB;
+/** Code that divides by the sum of a processor's times must not get `NaN`. */
+const IDLE_MS_AT_START = 1000;
 const IS_WINDOWS = process.platform === 'win32';
 
 const processOf = ({ realm }: RunningNode): NodeJS.Process => realm.process as NodeJS.Process;
@@ -67,8 +69,12 @@ function replaceResourceUse(): void {
   for (const name of ['cpuUsage', 'threadCpuUsage', 'resourceUsage'])
     replace(process, name, (_, __, original) => zeroed(original([]) as object));
   replace(os, 'loadavg', () => [0, 0, 0]);
-  replace(os, 'cpus', (_, __, original) =>
-    (original() as os.CpuInfo[]).map(({ model, times }) => ({ model, speed: 0, times: zeroed(times) })),
+  replace(os, 'cpus', (node, _, original) =>
+    (original() as os.CpuInfo[]).map(({ model, times }) => ({
+      model,
+      speed: 0,
+      times: { ...zeroed(times), idle: IDLE_MS_AT_START + Math.floor(node.uptime()) },
+    })),
   );
   for (const name of ['getActiveResourcesInfo', '_getActiveHandles', '_getActiveRequests'])
     replace(process, name, () => []);

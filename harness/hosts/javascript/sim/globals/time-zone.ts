@@ -3,10 +3,12 @@
  * times are instead computed as UTC, with the offset that `Intl` knows.
  */
 import { currentNode } from '../guard.ts';
+import { perNode } from './realm.ts';
 import { replaceWith } from './replace.ts';
 
 const FIELDS = ['FullYear', 'Month', 'Date', 'Hours', 'Minutes', 'Seconds', 'Milliseconds'];
 const DAY_MS = 86_400_000;
+const MAX_CACHED_DAYS = 100_000;
 const DATE_ONLY = /^([+-]\d\d)?\d{4}(-\d\d){0,2}$/;
 const ISO_TIME = /^[+-]?[\d-]+T[\d:.]+$/i;
 const NAMES_ZONE = /(?<![a-z])(Z|UTC?|GMT|[ECMP][SD]T)(?![a-z])|:\d\d(\.\d+)?\s*([AP]M\s*)?[+-]\d/i;
@@ -16,11 +18,15 @@ const { parse, UTC } = Date;
 const { getTime, setTime } = Date.prototype;
 const RealFormat = Intl.DateTimeFormat;
 const zones = new Map<string, Zone | undefined>();
+/** Reading the real environment is slow. */
+const realZoneOf = perNode(() => process.env['TZ']);
 
 class Zone {
   readonly name: string;
   readonly #offsets: Intl.DateTimeFormat;
   readonly #names: Intl.DateTimeFormat;
+  /** The offsets at the starts of days in UTC. Asking `Intl` takes microseconds. */
+  readonly #offsetsByDay = new Map<number, number>();
 
   /** Throws if there is no such zone. */
   constructor(timeZone: string) {
@@ -31,6 +37,22 @@ class Zone {
 
   /** Returns how far local time is ahead of UTC, in ms. */
   offsetAt(time: number): number {
+    // No zone changes its offset and changes it back within a day.
+    const day = Math.floor(time / DAY_MS);
+    const offset = this.#offsetOfDay(day);
+    return offset === this.#offsetOfDay(day + 1) ? offset : this.#lookUp(time);
+  }
+
+  #offsetOfDay(day: number): number {
+    let offset = this.#offsetsByDay.get(day);
+    if (offset === undefined) {
+      if (this.#offsetsByDay.size >= MAX_CACHED_DAYS) this.#offsetsByDay.clear();
+      this.#offsetsByDay.set(day, (offset = this.#lookUp(day * DAY_MS)));
+    }
+    return offset;
+  }
+
+  #lookUp(time: number): number {
     if (Number.isNaN(new RealDate(time).getTime())) return NaN;
     const [, sign, hours = 0, minutes = 0, seconds = 0] =
       /GMT(?:([+-])(\d+):(\d+)(?::(\d+))?)?/.exec(this.#offsets.format(time)) ?? [];
@@ -65,10 +87,10 @@ class Zone {
 }
 
 /** Returns undefined if the running code has the zone of the real process. */
-function currentZone(): Zone | undefined {
+export function currentZone(): Zone | undefined {
   const node = currentNode();
   const name = (node?.realm.process as NodeJS.Process | undefined)?.env['TZ'];
-  if (name === undefined || name === process.env['TZ']) return undefined;
+  if (name === undefined || name === realZoneOf(node!)) return undefined;
 
   if (!zones.has(name)) {
     try {

@@ -1,7 +1,8 @@
 /** Finds the Node.js process that a command starts: `node FILE`, or what leads to it, such as `npm start`. Nothing is run or downloaded. */
 import { dirname } from 'node:path';
 import { splitWords } from '../../../../../platform/text/shell-words.ts';
-import { findManifest, findScript, findScriptOfPackage, variablesOf, type Script } from './installed.ts';
+import { findManifest, findScript, findScriptOfPackage, type Script } from './installed.ts';
+import { npmVariables } from './npm-variables.ts';
 
 export interface NodeCommand {
   readonly flags: readonly string[];
@@ -60,6 +61,22 @@ export function parseNodeOptions(options = ''): ParsedCommand {
   return parsed.entry === '' ? parsed : { problem: `\`${parsed.entry}\` in NODE_OPTIONS` };
 }
 
+/** Like `parseNodeOptions`, but returns the flags that the simulator lacks instead of refusing them. */
+export function parseStoredOptions(
+  options: string,
+): Pick<NodeCommand, 'preloads'> & { readonly ignored: readonly string[] } {
+  const flags: string[][] = [];
+  for (const word of splitWords(options) ?? [options])
+    if (word.startsWith('-') || flags.length === 0) flags.push([word]);
+    else flags.at(-1)!.push(word);
+
+  const parsed = flags.map((flag) => parseNode([...flag, '']));
+  return {
+    preloads: parsed.flatMap((one) => ('problem' in one ? [] : one.preloads)),
+    ignored: flags.filter((_, at) => 'problem' in parsed[at]!).map(([name]) => name!.replace(/=.*/s, '')),
+  };
+}
+
 function parseNode(words: readonly string[]): ParsedCommand {
   const envFiles: NodeCommand['envFiles'][number][] = [];
   const preloads: NodeCommand['preloads'][number][] = [];
@@ -113,8 +130,12 @@ function parseNpm(words: readonly string[], folder: string, depth: number): Pars
   const packageFolder = dirname(manifest.path);
   const parsed = parseAssignments([...script, ...args], packageFolder, depth);
   if ('problem' in parsed) return { problem: `${parsed.problem}, in the script \`${name}\`` };
-  const own = { npm_lifecycle_event: name, npm_lifecycle_script: text, INIT_CWD: folder };
-  return { packageFolder, ...parsed, variables: { ...variablesOf(manifest), ...own, ...parsed.variables } };
+  const own = npmVariables(folder, {
+    command: command === 'start' ? command : 'run',
+    event: name,
+    script: text,
+  });
+  return { packageFolder, ...parsed, variables: { ...own, ...parsed.variables } };
 }
 
 function parseNpx(words: readonly string[], folder: string, depth: number): ParsedCommand {
@@ -122,12 +143,20 @@ function parseNpx(words: readonly string[], folder: string, depth: number): Pars
   const [name, ...args] = at < 0 ? [] : words.slice(at);
   if (name === undefined) return { problem: '`npx` without a name' };
   if (name.startsWith('-')) return { problem: `the flag \`${name}\` of npx` };
-  if (/^(node|tsx|cross-env)$/.test(name)) return parseCommand([name, ...args], folder, depth);
 
-  const script = findScriptOfPackage(name, folder) ?? findScript(name, folder);
-  return script === undefined
-    ? { problem: `\`npx ${name}\`, because no such Node.js script is installed, and nothing is downloaded` }
-    : parseScript(script, args, folder, depth);
+  const isKnown = /^(node|tsx|cross-env)$/.test(name);
+  const script = isKnown ? undefined : (findScriptOfPackage(name, folder) ?? findScript(name, folder));
+  if (!isKnown && script === undefined)
+    return {
+      problem: `\`npx ${name}\`, because no such Node.js script is installed, and nothing is downloaded`,
+    };
+
+  const parsed = script
+    ? parseScript(script, args, folder, depth)
+    : parseCommand([name, ...args], folder, depth);
+  if ('problem' in parsed) return parsed;
+  const own = npmVariables(folder, { command: 'exec', event: 'npx', script: name });
+  return { ...parsed, variables: { ...own, ...parsed.variables } };
 }
 
 function parseScript(

@@ -144,10 +144,7 @@ test.each([
   ["(await import('node:domain')).create();", ended(0, /! a node used node:domain/)],
   ["(await import('node:module')).register('./hooks.mjs');", ended(0, /! the hooks that/)],
   ["(await import('node:repl')).start();", ended(254, /start\(\) of node:repl/)],
-  [
-    'process.finalization ? process.finalization.unregister({}) : process._debugEnd();',
-    ended(254, /of (node:)?process/),
-  ],
+  ['process._debugEnd();', ended(254, /of node:process/)],
   ["new (await import('node:tls')).TLSSocket(new (await import('node:stream')).PassThrough());", QUIET],
   ["new (await import('node:tls')).TLSSocket((await import('node:net')).connect(8080));", ended(254, /TLS/)],
 ])('what the run says after `%s`', async (top, expected) => {

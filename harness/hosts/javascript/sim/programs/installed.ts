@@ -8,6 +8,8 @@ export interface Manifest {
     readonly name?: string;
     readonly version?: string;
     readonly config?: object;
+    readonly engines?: object;
+    readonly workspaces?: unknown;
     readonly scripts?: { readonly [name: string]: unknown };
     readonly bin?: string | { readonly [name: string]: string };
   };
@@ -29,17 +31,6 @@ export function findManifest(folder: string): Manifest | undefined {
     .map((one) => join(one, 'package.json'))
     .find(existsSync);
   return path === undefined ? undefined : readManifest(path);
-}
-
-/** Returns what npm tells a script about its package. */
-export function variablesOf({ path, fields }: Manifest): { readonly [name: string]: string } {
-  const { name, version, config = {} } = fields;
-  const settings = Object.entries(config).map(([key, value]) => [`config_${key}`, value as unknown] as const);
-  return Object.fromEntries(
-    [...Object.entries({ json: path, name, version }), ...settings]
-      .filter(([, value]) => value !== undefined)
-      .map(([key, value]) => [`npm_package_${key}`, String(value)]),
-  );
 }
 
 /** Looks for a name in each `node_modules/.bin` and then in PATH. Returns undefined unless it finds a script for Node.js. */
@@ -75,7 +66,9 @@ export function findScriptOfPackage(specifier: string, folder: string): Script |
 
 const withoutScope = (name: string): string => name.replace(/^@.*\//, '');
 
-function scriptsOf({ fields: { name = '', bin = {} } }: Manifest): { readonly [name: string]: string } {
+export function scriptsOf({ fields: { name = '', bin = {} } }: Manifest): {
+  readonly [name: string]: string;
+} {
   return typeof bin === 'string' ? { [withoutScope(name)]: bin } : bin;
 }
 
@@ -101,7 +94,7 @@ function readHead(path: string): string {
   }
 }
 
-function readManifest(path: string): Manifest | undefined {
+export function readManifest(path: string): Manifest | undefined {
   try {
     return { path, fields: { ...(JSON.parse(readFileSync(path, 'utf8').trim()) as object) } };
   } catch {
@@ -110,6 +103,6 @@ function readManifest(path: string): Manifest | undefined {
 }
 
 /** Begins with the folder itself. */
-function ancestorsOf(folder: string): readonly string[] {
+export function ancestorsOf(folder: string): readonly string[] {
   return dirname(folder) === folder ? [folder] : [folder, ...ancestorsOf(dirname(folder))];
 }

@@ -3,7 +3,6 @@ import fs, { realpathSync, statSync } from 'node:fs';
 import { createRequire, type default as Module } from 'node:module';
 import { dirname, join, resolve, sep } from 'node:path';
 import { Readable } from 'node:stream';
-import { fileURLToPath } from 'node:url';
 import type { ModuleCopy } from '../../../../../platform/node/modules/module-copy.ts';
 import { withRealFiles } from '../../../../../platform/node/real-files.ts';
 import { SetupError } from '../../../../../platform/node/setup-error.ts';
@@ -13,7 +12,13 @@ import { copiesOf } from '../../user-system.ts';
 import { uncallableAddon } from '../addons.ts';
 import { exitProcess, loadEnvFile } from '../globals/process.ts';
 import { LOCKSTEP_ADVICE, runAsHarness, type RunningNode } from '../guard.ts';
-import { parseCommand, parseNodeOptions, type NodeCommand, type ParsedCommand } from './command.ts';
+import {
+  parseCommand,
+  parseNodeOptions,
+  parseStoredOptions,
+  type NodeCommand,
+  type ParsedCommand,
+} from './command.ts';
 
 /** One start of a node, with all placeholders expanded. */
 export interface Launch extends NodeCommand {
@@ -40,7 +45,7 @@ export function launchOf(program: NodeProgram, node: ProgramNode, folder: string
   );
   const cwd = command.packageFolder ?? given.cwd ?? node.data;
   const env = { ...given.env, ...command.variables };
-  const preloads = [...accepted(parseNodeOptions(env['NODE_OPTIONS'])).preloads, ...command.preloads];
+  if (env['NODE_OPTIONS'] !== env['npm_config_node_options']) accepted(parseNodeOptions(env['NODE_OPTIONS']));
 
   const files = program.files?.(node) ?? {};
   const outside = Object.keys(files).find((name) => !resolve(node.data, name).startsWith(node.data + sep));
@@ -54,7 +59,7 @@ export function launchOf(program: NodeProgram, node: ProgramNode, folder: string
   const main = runAsHarness(() =>
     withRealFiles(() => resolveEntry(entry, cwd === node.data ? command.entry : formatPath(entry))),
   );
-  return { ...command, preloads, main, cwd, data: node.data, env, files };
+  return { ...command, main, cwd, data: node.data, env, files };
 }
 
 function accepted(command: ParsedCommand): NodeCommand {
@@ -86,6 +91,8 @@ export function startProcess(node: RunningNode, launch: Launch): void {
   process.chdir(cwd);
 
   const own = node.realm.process as NodeJS.Process;
+  // Faultline's own flags are not the program's.
+  delete own.env['NODE_OPTIONS'];
   Object.assign(own.env, env);
   for (const { path, isOptional } of envFiles.toReversed())
     if (!isOptional || fs.existsSync(path)) loadEnvFile(node, path);
@@ -101,18 +108,21 @@ export function startProcess(node: RunningNode, launch: Launch): void {
       void (module.exports = uncallableAddon(resolve(file))),
   });
 
+  const { preloads, ignored } = parseStoredOptions({ ...own.env }['NODE_OPTIONS'] ?? '');
+  for (const flag of ignored) node.escapes.add(`flag ${flag} in NODE_OPTIONS`);
+
   const copy = runAsHarness(() => copiesOf(main)).copyForProcess(node, main);
-  loadModules(copy, launch).catch((error: unknown) => node.fail(error));
+  loadModules(copy, [...preloads, ...launch.preloads], cwd).catch((error: unknown) => node.fail(error));
 }
 
 /** As in Node.js, the modules of `--require` precede those of `--import`. */
-async function loadModules(copy: ModuleCopy, { preloads, cwd }: Launch): Promise<void> {
+async function loadModules(copy: ModuleCopy, preloads: Launch['preloads'], cwd: string): Promise<void> {
   const { createRequire: createOwn } = copy.importNow('node:module') as unknown as typeof Module;
-  const require = createOwn(join(cwd, 'preload'));
+  const importer = join(cwd, 'preload');
+  const require = createOwn(importer);
   for (const { specifier, isRequired } of preloads) if (isRequired) require(specifier);
   for (const { specifier, isRequired } of preloads)
-    if (!isRequired)
-      await copy.load(require.resolve(specifier.startsWith('file:') ? fileURLToPath(specifier) : specifier));
+    if (!isRequired) await copy.load(copy.resolveImport(specifier, importer));
   await copy.load();
 }
 

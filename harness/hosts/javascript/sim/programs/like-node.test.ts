@@ -1,0 +1,166 @@
+/**
+ * Starts the same command in Node.js or npm and in the simulator, and compares what it prints.
+ *
+ * @module-tag deep
+ */
+import { chmodSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { expect, test } from 'vitest';
+import { ATOMIC, ended, project, QUIET, storeWith } from '../testing/project.ts';
+
+const SERVE = "setTimeout(() => process.env.IS_REAL || import('./server.mjs'), 0);";
+
+async function expectSameOutput(command: string, files: Record<string, string>): Promise<void> {
+  const { run, folder } = project({
+    'server.mjs': storeWith(ATOMIC),
+    'package.json': '{}',
+    ...files,
+    'main.js': `${files['main.js'] ?? ''}\n${SERVE}`,
+  });
+  chmodSync(join(folder, 'main.js'), 0o755);
+  const [program, ...args] = command.split(' ');
+  const env = { IS_REAL: '1', NODE_OPTIONS: undefined };
+  const { stdout } = await execa(program === 'node' ? process.execPath : program!, args, {
+    cwd: folder,
+    env,
+  });
+
+  expect(await run(`system.command=${command}`, 'time=300ms')).toEqual(QUIET);
+  expect(stdout).not.toBe('');
+  expect(readFileSync(join(folder, 'results/latest/nodes/n1/output.log'), 'utf8').trimEnd()).toBe(stdout);
+}
+
+test('the members of `require` and `module`', () =>
+  expectSameOutput('node main.js', {
+    'main.js': `const Module = require('node:module');
+      console.log(require.resolve.paths('a'), require.resolve.paths('./a'), require.resolve.paths('fs'), module.paths);
+      console.log(['.js', '.json', '.node'].map((one) => typeof require.extensions[one]), Module._extensions === require.extensions);
+      const first = require('./child.js'), file = require.resolve('./child.js');
+      console.log(first, module.children.map(({ id }) => id), require.cache[file].exports === first, module instanceof Module);
+      delete require.cache[file];
+      console.log(file in require.cache, require('./child.js') === first, Object.keys(Module._cache).includes(file));
+      require.cache[file] = { exports: 'a mock', loaded: true };
+      module.paths.push(__dirname + '/vendor');
+      console.log(require('./child.js'), require('extra'));`,
+    'child.js': 'module.exports = [module.parent.filename, require.main === module.parent];',
+    'vendor/extra.js': 'module.exports = 1;',
+  }));
+
+test('a launcher that compiles files in a hook, as ts-node does', () =>
+  expectSameOutput('node main.js', {
+    'main.js': `const { Module } = require('node:module');
+      const plain = require.extensions['.js'];
+      require.extensions['.txt'] = (module, file) => { module.exports = require('fs').readFileSync(file, 'utf8'); };
+      for (const extension of ['.ts', '.js'])
+        require.extensions[extension] = (module, file) => {
+          const { _compile } = module;
+          if (!file.includes('serve')) module._compile = (code) => _compile.call(module, code.replace('@@', '"compiled"'), file);
+          plain(module, file);
+        };
+      Module._preloadModules(['./early']);
+      process.argv[1] = __dirname + '/app';
+      Module.runMain();`,
+    'early.js': 'console.log(@@);',
+    'app.ts': "console.log(@@, require.main === module, require('./note'), require('./data.json'));",
+    'note.txt': 'a note',
+    'data.json': '[1]',
+  }));
+
+test('`--import` loads the format of `import`, once', () =>
+  expectSameOutput('node --import tracing main.js', {
+    'main.js': "import('tracing');",
+    'node_modules/tracing/package.json': '{ "exports": { "require": "./a.cjs", "import": "./a.mjs" } }',
+    'node_modules/tracing/a.cjs': "console.log('required');",
+    'node_modules/tracing/a.mjs': "console.log('imported');",
+  }));
+
+const EARLY = { 'early.cjs': "console.log('early', process.env.NODE_OPTIONS);" };
+
+test('NODE_OPTIONS of `--env-file`', () =>
+  expectSameOutput('node --env-file=a.env main.js', { 'a.env': 'NODE_OPTIONS="-r ./early.cjs"', ...EARLY }));
+
+test.each(['npm start -s', 'npx -q tool'])('the variables of `%s`', (command) =>
+  expectSameOutput(command, {
+    'main.js': `#!/usr/bin/env node
+      const wanted = /^npm_(package_(config|engines|bin|name)|lifecycle_event|config_(my|local_prefix|node_options))/;
+      const names = Object.keys(process.env).filter((name) => wanted.test(name) && !name.includes('faultline'));
+      console.log(JSON.stringify(names.sort().map((name) => [name, process.env[name]])));`,
+    'package.json': JSON.stringify({
+      name: 'tool',
+      bin: './main.js',
+      engines: { node: '>=1' },
+      config: { db: { files: ['a', 2], none: null, off: false } },
+      scripts: { start: 'node main.js' },
+    }),
+    '.npmrc': 'my-key = 3 ; a comment\nnode-options="--require ./early.cjs"\noffline=true\ncache=./cache',
+    ...EARLY,
+  }),
+);
+
+test('a flag that the simulator lacks is a caveat in a file, and refused in the plan', async () => {
+  const { run } = project({ 'server.mjs': storeWith(ATOMIC), 'a.env': 'NODE_OPTIONS=--title x' });
+
+  expect(await run('system.command=node --env-file=a.env server.mjs')).toEqual(
+    ended(0, /! the simulator ignored the Node.js flag --title/),
+  );
+  expect(await run('system.env={ NODE_OPTIONS: --title x }')).toEqual(
+    ended(254, /`--title` in NODE_OPTIONS/),
+  );
+});
+
+test.each([
+  [
+    "spawn('node', ['--enable-source-maps', process.cwd() + '/dist/main'], { shell: true })",
+    /`node dist\/main.js`/,
+  ],
+  ["fork('dist/main.js', ['up'])", /`node dist\/main.js up`/],
+  ["spawn('git', ['dist/main.js'])", /repeat; run the program unchanged/],
+])('the refusal of %s names the next step', async (call, advice) => {
+  const files = {
+    'server.mjs': `import { fork, spawn } from 'node:child_process'; ${call};`,
+    'dist/main.js': '',
+  };
+
+  expect(await project(files).run()).toEqual(ended(254, advice));
+});
+
+test('a stream opens its file through a patched `fs.open`', () =>
+  expectSameOutput('node main.js', {
+    'main.js': `const fs = require('node:fs'), { open } = fs;
+      fs.open = (...args) => (console.log('open', args[1]), open(...args));
+      const written = fs.createWriteStream('log', 'utf8').end('line', () => {
+        const read = new fs.ReadStream('log').on('data', (data) => console.log(String(data), read.constructor === fs.ReadStream));
+      });
+      console.log(written.constructor === fs.WriteStream, written instanceof fs.WriteStream);`,
+  }));
+
+test('processors have been idle', () =>
+  expectSameOutput('node main.js', {
+    'main.js': `const idle = () => require('node:os').cpus().reduce((sum, { times }) => sum + times.idle, 0);
+      console.log(idle() > 0);`,
+  }));
+
+test.runIf('finalization' in process)(
+  'finalizers run at the exit, unless they are unregistered',
+  async () => {
+    const { run, log } = project({
+      'server.mjs': `const [kept, dropped] = [{ name: 'kept' }, { name: 'dropped' }];
+      for (const one of [kept, dropped]) process.finalization.register(one, ({ name }, event) => console.log(name, event));
+      process.finalization.unregister(dropped);`,
+    });
+
+    await run();
+    expect(log()).toMatch(/^(?![^]*dropped)[^]*kept exit/);
+  },
+);
+
+test.each([
+  ["test('a', { skip: true }, fail); test.it.skip('b', fail); before(fail);", QUIET],
+  ["await describe('a', fail);", ended(0, /! a test .* was not run/)],
+  ['test.run();', ended(254, /run\(\) of node:test/)],
+])('a server may declare `%s`', async (code, expected) => {
+  const top = `import test, { before, describe } from 'node:test'; const fail = () => process.exit(1); ${code}`;
+
+  expect(await project({ 'server.mjs': storeWith(ATOMIC, top) }).run()).toEqual(expected);
+});
