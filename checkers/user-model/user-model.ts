@@ -10,6 +10,7 @@ import {
   splitByModel,
   splittersOf,
   validateMembers,
+  withProvenHints,
   type Model,
 } from 'porcupine-ts';
 import type { Input, Output } from '../linearizable/recorded-operations.ts';
@@ -48,8 +49,8 @@ export function wrapUserModel(
   originalModel: Model<unknown, never, never> | Model,
   decode?: <T>(part: T) => T,
 ): Model {
-  const source = originalModel as RecordedModel;
-  validateMembers(source);
+  validateMembers(originalModel);
+  const source = withProvenHints(originalModel as RecordedModel);
   const name = source.name || 'a model';
   const { keyOf, partition } = splittersOf(source);
   const decoding = mapModel({ describeOperation, ...mapModel(source), name }, decode);

@@ -17,6 +17,7 @@ export {
   splitByModel,
   splittersOf,
   validateMembers,
+  withProvenHints,
 } from './custom/members.ts';
 export { MalformedHistory, type Event } from './events.ts';
 export { ILLEGAL } from './model.ts';

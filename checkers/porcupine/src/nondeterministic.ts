@@ -13,6 +13,7 @@ import {
   SHARED_METHODS,
   subjectOf,
   validateMembers,
+  withProvenHints,
   withSingleStateModel,
 } from './custom/members.ts';
 import { describeState } from './describe.ts';
@@ -117,6 +118,6 @@ export function startingIn<S, I, O>(
       const next = model.step(state, input, output);
       return next === ILLEGAL ? [] : [next];
     },
-    ...boundMethods(model, [...SHARED_METHODS, 'equal', 'hash', 'describeState']),
+    ...boundMethods(withProvenHints(model), [...SHARED_METHODS, 'equal', 'hash', 'describeState']),
   };
 }

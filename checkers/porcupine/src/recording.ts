@@ -6,7 +6,7 @@
  */
 import { growInt32Array } from './structures/grow.ts';
 import { OperationValidator } from './events.ts';
-import { labelOfKey } from './custom/members.ts';
+import { labelOfKey, withProvenHints } from './custom/members.ts';
 import type { GivenOperation, Model, Operation, Operations, Partition } from './model.ts';
 import { Replay } from './replay.ts';
 import { createChunkViews, ROW_BYTES, Rows, MAX_EAGER_PARTITIONS, type Chunk } from './structures/rows.ts';
@@ -71,9 +71,10 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
   #lastPartition = 0;
 
   constructor(
-    model: Model<S, I, O>,
+    givenModel: Model<S, I, O>,
     { operations, written = MAX_EAGER_PARTITIONS, replay }: RecordingOptions<I, O> = {},
   ) {
+    const model = withProvenHints(givenModel);
     this.model = model;
     this.#hashState = stateHasher(model);
     this.#ownOperations = operations ? undefined : [];

@@ -12,7 +12,14 @@ import type { Recording } from '../recording.ts';
 import type { CheckedHistory, CheckOptions } from '../result.ts';
 import { operationsToArray } from '../split.ts';
 import { ModelAudit } from './audit.ts';
-import { labelOfKey, mapModel, splitByModel, splittersOf, validateMembers } from './members.ts';
+import {
+  labelOfKey,
+  mapModel,
+  splitByModel,
+  splittersOf,
+  validateMembers,
+  withProvenHints,
+} from './members.ts';
 
 /**
  * Checks whether the history is linearizable: whether a correct object could have returned these outputs, with each
@@ -28,10 +35,11 @@ import { labelOfKey, mapModel, splitByModel, splittersOf, validateMembers } from
  * ]);
  */
 export function checkOperations<S, I, O>(
-  model: Model<S, I, O>,
+  givenModel: Model<S, I, O>,
   given: GivenOperations<I, O>,
   options: CheckOptions = {},
 ): CheckedHistory {
+  const model = withProvenHints(givenModel);
   const operations = withIds(
     Array.isArray(given) ? allowExtraResults(model, given as GivenOperation<I, O>[]) : given,
   );
@@ -56,10 +64,11 @@ export function checkEvents<S, I, O>(
 
 /** Checks a history that is already partitioned, like `checkOperations`. Small partitions are checked first. */
 export function checkPartitions<S, I, O>(
-  model: Model<S, I, O>,
+  givenModel: Model<S, I, O>,
   given: readonly { readonly label: string; readonly operations: readonly GivenOperation<I, O>[] }[],
   options: CheckOptions = {},
 ): CheckedHistory {
+  const model = withProvenHints(givenModel);
   const partitions = given.map(({ label, operations }) => ({
     label,
     operations: operationsToArray(withIds(allowExtraResults(model, operations))),
@@ -149,7 +158,11 @@ function checkCustom<S, I, O>(
  * checker.push({ kind: 'call', id: 0, process: 0, input: { f: 'read' } });
  * const violation = checker.push({ kind: 'return', id: 0, output: { value: 1 } });
  */
-export function online<S, I, O>(model: Model<S, I, O>, options: OnlineOptions = {}): OnlineChecker<I, O> {
+export function online<S, I, O>(
+  givenModel: Model<S, I, O>,
+  options: OnlineOptions = {},
+): OnlineChecker<I, O> {
+  const model = withProvenHints(givenModel);
   if (isBuiltIn(model)) return trustingOnline(model, options);
   validateMembers(model);
   if (options.audit === false) return trustingOnline(model, options);

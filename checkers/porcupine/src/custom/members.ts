@@ -1,6 +1,7 @@
 /** Validates the members of a custom model, and splits a history as its `keyOf` and `partition` say. */
 import type { Model, Operation, Partition } from '../model.ts';
 import { keyOf as defaultKeyOf, partitionByKey } from '../models/observe.ts';
+import { unprovenMembers } from '../models/proven.ts';
 import { describeValue, type Value } from '../models/value.ts';
 
 type Splitters<I, O> = Pick<Model<unknown, I, O>, 'keyOf' | 'partition'>;
@@ -84,8 +85,19 @@ export function boundMethods<M extends object, Name extends keyof M>(
   return Object.fromEntries(present.map((name) => [name, bind(model[name])])) as Pick<M, Name>;
 }
 
+/** Returns the model without the shortcuts that it has copied from a built-in model with another `init` or `step`. */
+export function withProvenHints<S, I, O>(model: Model<S, I, O>): Model<S, I, O> {
+  const unproven = unprovenMembers(model);
+  if (unproven.length === 0) return model;
+
+  const copy = { ...boundMethods(model, ['init', 'step', ...OPTIONAL_METHODS]), ...model, name: model.name };
+  for (const name of unproven) Reflect.deleteProperty(copy, name);
+  return copy;
+}
+
 /** Returns a plain copy of a model. With `convert`, its methods get each input and output through that function. */
-export function mapModel<S, I, O>(model: Model<S, I, O>, convert?: <T>(part: T) => T): Model<S, I, O> {
+export function mapModel<S, I, O>(given: Model<S, I, O>, convert?: <T>(part: T) => T): Model<S, I, O> {
+  const model = withProvenHints(given);
   const { name, collection } = model;
   const copy = {
     ...boundMethods(model, ['init', 'step', ...OPTIONAL_METHODS]),

@@ -5,6 +5,7 @@
 import { ILLEGAL, type Model } from '../model.ts';
 import { integerAmount, type CounterInput } from './counter.ts';
 import { partitionByKey, describeStep, keyOf, type Answer } from './observe.ts';
+import { proven } from './proven.ts';
 
 const UPDATE_FUNCTIONS = ['add', 'inc', 'dec'] as const;
 
@@ -14,7 +15,7 @@ export type AtomicCounterState = { readonly sum: number } & {
 
 /** Creates the model of a counter whose updates return its old or new value. */
 export function atomicCounter(initial = 0): Model<AtomicCounterState, CounterInput, Answer> {
-  return {
+  return proven({
     name: 'atomic-counter',
     init: () => ({ sum: initial }),
     step(state, input, output) {
@@ -39,5 +40,5 @@ export function atomicCounter(initial = 0): Model<AtomicCounterState, CounterInp
       );
       return conventions.length === 0 ? String(state.sum) : `${state.sum} (${conventions.join(', ')})`;
     },
-  };
+  });
 }

@@ -17,6 +17,7 @@ import { partitionByKey, describeStep, keyOf, removedElement, type Answer } from
 import type { QueueInput } from './queue.ts';
 import { entries, get, hashOf, put, sameMap, removeKey, type TextMap } from './text-map.ts';
 import { describeValue, type Value } from './value.ts';
+import { proven } from './proven.ts';
 
 interface BagLevel {
   /** Count of each element, keyed by its serialized value. */
@@ -37,7 +38,7 @@ export function bag<Peek extends 'peek' = never>(): Model<BagState, QueueInput<P
 // TypeScript's `ReturnType` uses the last overload. Without this one, types derived that way would include `peek`.
 export function bag(): Model<BagState, QueueInput, Answer>;
 export function bag(): Model<BagState, QueueInput<'peek'>, Answer> {
-  return {
+  return proven({
     name: 'unordered-queue',
     init: () => EMPTY_BAG,
     step(state, input, output) {
@@ -64,7 +65,7 @@ export function bag(): Model<BagState, QueueInput<'peek'>, Answer> {
     ...containerHints('bag', 'enqueue', EMPTY_BAG),
     describeOperation: (input, output) => describeStep(input, output, 'empty'),
     describeState: (state) => state.map(describeLevel).join(', then '),
-  };
+  });
 }
 
 function removeElement(state: BagState, value: Value): BagState | Illegal {

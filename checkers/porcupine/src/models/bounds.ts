@@ -3,6 +3,7 @@
  * a least and a greatest value, a version never falls, and an element of a set needs an addition. `shared/bounds.ts` uses this.
  */
 import type { Model, Operation } from '../model.ts';
+import { proven } from './proven.ts';
 
 /**
  * Returns false only if `observer` cannot get its result, starting from `state`, in any order that respects real time. Of
@@ -19,7 +20,7 @@ const BOUNDS = new WeakMap<object, unknown>();
 
 export function withBounds<S, I, O>(mayObserve: MayObserve<S, I, O>, model: Model<S, I, O>): Model<S, I, O> {
   BOUNDS.set(model.step, mayObserve);
-  return model;
+  return proven(model);
 }
 
 export function boundsOf<S, I, O>(model: Model<S, I, O>): MayObserve<S, I, O> | undefined {

@@ -11,6 +11,7 @@ import { ILLEGAL, type Illegal, type Model } from '../model.ts';
 import { holderOf, type Holder, type LockInput } from './holder.ts';
 import { describeLocking } from './mutex.ts';
 import { partitionByKey, conditionalStep, keyOf, type Answer } from './observe.ts';
+import { proven } from './proven.ts';
 
 export interface FencedState {
   readonly holder: Holder | null;
@@ -28,7 +29,7 @@ export interface FencedMutexOptions {
 /** Creates the model of a lock whose `acquire` returns a token greater than all earlier ones. */
 export function fencedMutex(options: FencedMutexOptions = {}): Model<FencedState, LockInput, Answer> {
   const { below = -1, noToken } = options;
-  return {
+  return proven({
     name: 'fenced-mutex',
     init: () => ({ holder: null, last: below }),
     step(state, input, output) {
@@ -53,7 +54,7 @@ export function fencedMutex(options: FencedMutexOptions = {}): Model<FencedState
     describeOperation: describeLocking,
     describeState: ({ holder, last }) =>
       `${holder === null ? 'free' : `held by ${holder}`}, last token ${last}`,
-  };
+  });
 }
 
 function lastTokenAfter(

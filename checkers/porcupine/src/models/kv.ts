@@ -9,6 +9,7 @@ import { ILLEGAL, type Model } from '../model.ts';
 import { EMPTY_HASH, extendHash } from './hash.ts';
 import { partitionByKey, describeCall, effectOfCas, effectOfRead, keyOf, type Answer } from './observe.ts';
 import { describeValue, hashOfValue, sameValue, type Value } from './value.ts';
+import { proven } from './proven.ts';
 
 export type KvInput = { readonly key?: string } & (
   | { readonly f: 'get' | 'delete' }
@@ -38,59 +39,62 @@ class AppendedString {
 
 /** Creates the model of a key-value store with `get`, `put`, `append`, `cas` and `delete`. */
 export function kv(): Model<KvState, KvInput, KvOutput> {
-  return {
-    name: 'kv',
-    init: () => null,
-    step(state, input, output) {
-      switch (input.f) {
-        case 'get':
-          return output === undefined || sameValue(getStoredValue(state), output.value ?? null)
-            ? state
-            : ILLEGAL;
-        case 'put':
-          return input.value;
-        case 'delete':
-          return null;
-        case 'append':
-          return appendText(state, input.value);
-        case 'cas': {
-          const matches = sameValue(getStoredValue(state), input.value[0]);
-          if (output?.ok !== undefined && output.ok !== matches) return ILLEGAL;
-          return matches ? input.value[1] : state;
+  return proven(
+    {
+      name: 'kv',
+      init: () => null,
+      step(state, input, output) {
+        switch (input.f) {
+          case 'get':
+            return output === undefined || sameValue(getStoredValue(state), output.value ?? null)
+              ? state
+              : ILLEGAL;
+          case 'put':
+            return input.value;
+          case 'delete':
+            return null;
+          case 'append':
+            return appendText(state, input.value);
+          case 'cas': {
+            const matches = sameValue(getStoredValue(state), input.value[0]);
+            if (output?.ok !== undefined && output.ok !== matches) return ILLEGAL;
+            return matches ? input.value[1] : state;
+          }
+          default:
+            throw new TypeError(`a key-value store has no operation ${JSON.stringify(input)}`);
         }
-        default:
-          throw new TypeError(`a key-value store has no operation ${JSON.stringify(input)}`);
-      }
+      },
+      equal: sameState,
+      hash: hashOf,
+      partition: partitionByKey,
+      keyOf,
+      effect(input, output) {
+        switch (input.f) {
+          case 'get':
+            return effectOfRead((value) => value, output);
+          case 'put':
+            return { kind: 'write', state: input.value };
+          case 'delete':
+            return { kind: 'write', state: null };
+          case 'append':
+            return {
+              kind: 'update',
+              shows: (state) => getStoredString(state)?.includes(input.value) === true,
+              appends: input.value,
+            };
+          case 'cas':
+            return effectOfCas(input.value[0], input.value[1], output);
+          default:
+            return undefined;
+        }
+      },
+      lineage: iterateStatePrefixes,
+      text: (state) => (state === null ? '' : getStoredString(state)),
+      describeOperation: (input, output) => describeCall(input, output, input.f === 'get'),
+      describeState: (state) => describeValue(getStoredValue(state)),
     },
-    equal: sameState,
-    hash: hashOf,
-    partition: partitionByKey,
-    keyOf,
-    effect(input, output) {
-      switch (input.f) {
-        case 'get':
-          return effectOfRead((value) => value, output);
-        case 'put':
-          return { kind: 'write', state: input.value };
-        case 'delete':
-          return { kind: 'write', state: null };
-        case 'append':
-          return {
-            kind: 'update',
-            shows: (state) => getStoredString(state)?.includes(input.value) === true,
-            appends: input.value,
-          };
-        case 'cas':
-          return effectOfCas(input.value[0], input.value[1], output);
-        default:
-          return undefined;
-      }
-    },
-    lineage: iterateStatePrefixes,
-    text: (state) => (state === null ? '' : getStoredString(state)),
-    describeOperation: (input, output) => describeCall(input, output, input.f === 'get'),
-    describeState: (state) => describeValue(getStoredValue(state)),
-  };
+    { comparesAnyValue: true },
+  );
 }
 
 /** Returns the value that a get would return in this state. */

@@ -8,6 +8,7 @@ import { ILLEGAL, type Effect, type Model } from '../model.ts';
 import { iterateElements, EMPTY_LIST, prepend, reversedList, sameList, type List } from './list.ts';
 import { partitionByKey, describeStep, keyOf, type Answer } from './observe.ts';
 import { describeValue, isList, sameValue, type Value } from './value.ts';
+import { proven } from './proven.ts';
 
 export type LogInput = { readonly key?: string } & (
   | { readonly f: 'append'; readonly value: Value }
@@ -20,7 +21,7 @@ export type LogState = List;
 
 /** Creates the model of an append-only log whose entries have offsets. */
 export function log(): Model<LogState, LogInput, Answer> {
-  return {
+  return proven({
     name: 'log',
     init: () => EMPTY_LIST,
     step(state, input, output) {
@@ -46,7 +47,7 @@ export function log(): Model<LogState, LogInput, Answer> {
     lineage: iterateLogPrefixes,
     describeOperation: (input, output) => describeStep(toKvInput(input), output, 'refused'),
     describeState: (state) => describeValue([...iterateElements(state)].reverse()),
-  };
+  });
 }
 
 function getOperationEffect(input: LogInput, output: Answer | undefined): Effect<LogState> | undefined {

@@ -16,6 +16,7 @@ import { ILLEGAL, type Model } from '../model.ts';
 import { describeStep, type Answer } from './observe.ts';
 import { entries, get, hashOf, put, sameMap, removeKey, type TextMap } from './text-map.ts';
 import { describeValue, isList, sameValue, type Value } from './value.ts';
+import { proven } from './proven.ts';
 
 export interface MultiRegisterInput {
   readonly f: 'txn' | 'read' | 'write';
@@ -49,7 +50,7 @@ export function multiRegister(
       access.f === 'read' && access.observedValue === null ? { ...access, observedValue: undefined } : access,
     );
   };
-  return {
+  return proven({
     name: 'multi-register',
     init: () => Object.entries(initial).reduce<MultiRegisterState>(assignRegister, null),
     step(state, input, output) {
@@ -75,7 +76,7 @@ export function multiRegister(
     describeOperation: (input, output) => describeStep(input, output, 'refused'),
     describeState: (state) =>
       `{${[...entries(state)].map(([key, value]) => `${key}:${describeValue(value)}`).join(',')}}`,
-  };
+  });
 }
 
 function assignRegister(

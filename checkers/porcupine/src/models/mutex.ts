@@ -17,6 +17,7 @@ import {
   type Answer,
 } from './observe.ts';
 import { describeValue } from './value.ts';
+import { proven } from './proven.ts';
 
 const UNLOCKED = null;
 
@@ -42,7 +43,7 @@ function createLockModel(
     if (input.f === 'release') return [owner(input), UNLOCKED];
     throw new TypeError(`a mutex has no operation ${JSON.stringify(input)}`);
   };
-  return {
+  return proven({
     name,
     init: () => UNLOCKED,
     step(state, input, output) {
@@ -56,7 +57,7 @@ function createLockModel(
     effect: (input, output) => effectOfChange(...ends(input), output),
     describeOperation: (input, output) => describeLocking(input, output),
     describeState: (state) => (state === UNLOCKED ? 'free' : state === true ? 'held' : `held by ${state}`),
-  };
+  });
 }
 
 /** Formats a lock operation, e.g. `acquire by 3 → ok`. */

@@ -8,6 +8,7 @@ import { iterateElements, EMPTY_LIST, prepend, sameList, type List } from './lis
 import { partitionByKey, describeStep, keyOf, type Answer } from './observe.ts';
 import { removeHead } from './stack.ts';
 import { describeValue } from './value.ts';
+import { proven } from './proven.ts';
 
 /** It includes `peek` only on request, so that code which handles every function of the type stays complete. */
 export type PriorityQueueInput<Peek extends 'peek' = never> = { readonly key?: string } & (
@@ -20,7 +21,7 @@ export function priorityQueue<Peek extends 'peek' = never>(): Model<List, Priori
 // TypeScript's `ReturnType` uses the last overload. Without this one, types derived that way would include `peek`.
 export function priorityQueue(): Model<List, PriorityQueueInput, Answer>;
 export function priorityQueue(): Model<List, PriorityQueueInput<'peek'>, Answer> {
-  return {
+  return proven({
     name: 'priority-queue',
     init: () => EMPTY_LIST,
     step(state, input, output) {
@@ -42,7 +43,7 @@ export function priorityQueue(): Model<List, PriorityQueueInput<'peek'>, Answer>
     ...containerHints('least', 'enqueue', EMPTY_LIST),
     describeOperation: (input, output) => describeStep(input, output, 'empty'),
     describeState: (state) => describeValue([...iterateElements(state)]),
-  };
+  });
 }
 
 function insertSorted(state: List, value: number): List {

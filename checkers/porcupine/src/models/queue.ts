@@ -19,6 +19,7 @@ import {
 } from './list.ts';
 import { partitionByKey, describeStep, keyOf, removedElement, type Answer } from './observe.ts';
 import { describeValue, sameValue, type Value } from './value.ts';
+import { proven } from './proven.ts';
 
 /** It includes `peek` only on request, so that code which handles every function of the type stays complete. */
 export type QueueInput<Peek extends 'peek' = never> = { readonly key?: string } & (
@@ -42,7 +43,7 @@ export function fifoQueue<Peek extends 'peek' = never>(): Model<QueueState, Queu
 // TypeScript's `ReturnType` uses the last overload. Without this one, types derived that way would include `peek`.
 export function fifoQueue(): Model<QueueState, QueueInput, Answer>;
 export function fifoQueue(): Model<QueueState, QueueInput<'peek'>, Answer> {
-  return {
+  return proven({
     name: 'fifo-queue',
     init: () => EMPTY_QUEUE,
     step(state, input, output) {
@@ -64,7 +65,7 @@ export function fifoQueue(): Model<QueueState, QueueInput<'peek'>, Answer> {
     ...containerHints('fifo', 'enqueue', EMPTY_QUEUE),
     describeOperation: (input, output) => describeStep(input, output, 'empty'),
     describeState: (state) => describeValue(listElementsOldestFirst(state)),
-  };
+  });
 }
 
 function enqueue(state: QueueState, value: Value): QueueState {

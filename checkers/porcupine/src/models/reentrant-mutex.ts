@@ -7,6 +7,7 @@ import type { Model } from '../model.ts';
 import { holderOf, type Holder, type LockInput } from './holder.ts';
 import { describeLocking } from './mutex.ts';
 import { partitionByKey, conditionalStep, keyOf, type Answer } from './observe.ts';
+import { proven } from './proven.ts';
 
 export interface ReentrantState {
   readonly holder: Holder | null;
@@ -17,7 +18,7 @@ const UNLOCKED: ReentrantState = { holder: null, holds: 0 };
 
 /** Creates the model of a lock that its holder may acquire up to `maxHolds` times. */
 export function reentrantMutex(maxHolds = Infinity): Model<ReentrantState, LockInput, Answer> {
-  return {
+  return proven({
     name: 'reentrant-mutex',
     init: () => UNLOCKED,
     step(state, input, output) {
@@ -43,5 +44,5 @@ export function reentrantMutex(maxHolds = Infinity): Model<ReentrantState, LockI
     describeOperation: describeLocking,
     describeState: ({ holder, holds }) =>
       holder === null ? 'free' : `held by ${holder} ${holds === 1 ? 'once' : `${holds} times`}`,
-  };
+  });
 }

@@ -5,6 +5,7 @@
  */
 import type { Model } from '../model.ts';
 import { partitionByKey, conditionalStep, describeStep, keyOf, type Answer } from './observe.ts';
+import { proven } from './proven.ts';
 
 export interface SemaphoreInput {
   readonly f: 'acquire' | 'release';
@@ -15,7 +16,7 @@ export interface SemaphoreInput {
 /** Creates the model of a semaphore with `acquire` and `release`. The state is the number of available permits. */
 export function semaphore(permits: number): Model<number, SemaphoreInput, Answer> {
   if (!isCount(permits)) throw new TypeError(`a semaphore requires a number of permits, not ${permits}`);
-  return {
+  return proven({
     name: 'semaphore',
     init: () => permits,
     step(state, input, output) {
@@ -37,7 +38,7 @@ export function semaphore(permits: number): Model<number, SemaphoreInput, Answer
     describeOperation: ({ value, ...input }, output) =>
       describeStep(typeof value === 'number' ? { ...input, value } : input, output, 'refused'),
     describeState: (state) => `${state} left`,
-  };
+  });
 }
 
 function isCount(value: number): boolean {

@@ -7,6 +7,7 @@ import { containerHints, withoutRemoving } from './container.ts';
 import { iterateElements, EMPTY_LIST, prepend, sameList, type List } from './list.ts';
 import { partitionByKey, describeStep, keyOf, removedElement, type Answer } from './observe.ts';
 import { describeValue, sameValue, type Value } from './value.ts';
+import { proven } from './proven.ts';
 
 /** It includes `peek` only on request, so that code which handles every function of the type stays complete. */
 export type StackInput<Peek extends 'peek' = never> = { readonly key?: string } & (
@@ -19,7 +20,7 @@ export function stack<Peek extends 'peek' = never>(): Model<List, StackInput<Pee
 // TypeScript's `ReturnType` uses the last overload. Without this one, types derived that way would include `peek`.
 export function stack(): Model<List, StackInput, Answer>;
 export function stack(): Model<List, StackInput<'peek'>, Answer> {
-  return {
+  return proven({
     name: 'stack',
     init: () => EMPTY_LIST,
     step(state, input, output) {
@@ -41,7 +42,7 @@ export function stack(): Model<List, StackInput<'peek'>, Answer> {
     ...containerHints('lifo', 'push', EMPTY_LIST),
     describeOperation: (input, output) => describeStep(input, output, 'empty'),
     describeState: (state) => describeValue([...iterateElements(state)]),
-  };
+  });
 }
 
 /** Removes the head of the list. Returns `ILLEGAL` if a known result does not match. */

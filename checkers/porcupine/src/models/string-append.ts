@@ -5,6 +5,7 @@
 import type { Model } from '../model.ts';
 import { kv, type KvInput, type KvState } from './kv.ts';
 import { partitionByKey, describeCall, keyOf, type Answer } from './observe.ts';
+import { proven } from './proven.ts';
 
 export type StringAppendInput = { readonly key?: string } & (
   | { readonly f: 'append'; readonly value: string }
@@ -14,20 +15,23 @@ export type StringAppendInput = { readonly key?: string } & (
 /** Creates the model of a string with `append` and `read`. */
 export function stringAppend(): Model<KvState, StringAppendInput, Answer> {
   const store = kv();
-  return {
-    name: 'string-append',
-    init: () => '',
-    step: (state, input, output) => store.step(state, toKvInput(input), observedOutput(input, output)),
-    equal: (a, b) => store.equal!(a, b),
-    hash: (state) => store.hash!(state),
-    partition: partitionByKey,
-    keyOf,
-    effect: (input, output) => store.effect!(toKvInput(input), observedOutput(input, output)),
-    lineage: (state) => store.lineage!(state),
-    describeOperation: (input, output) =>
-      describeCall(input, observedOutput(input, output), input.f === 'read'),
-    describeState: (state) => store.describeState!(state),
-  };
+  return proven(
+    {
+      name: 'string-append',
+      init: () => '',
+      step: (state, input, output) => store.step(state, toKvInput(input), observedOutput(input, output)),
+      equal: (a, b) => store.equal!(a, b),
+      hash: (state) => store.hash!(state),
+      partition: partitionByKey,
+      keyOf,
+      effect: (input, output) => store.effect!(toKvInput(input), observedOutput(input, output)),
+      lineage: (state) => store.lineage!(state),
+      describeOperation: (input, output) =>
+        describeCall(input, observedOutput(input, output), input.f === 'read'),
+      describeState: (state) => store.describeState!(state),
+    },
+    { comparesAnyValue: true },
+  );
 }
 
 function toKvInput(input: StringAppendInput): KvInput {

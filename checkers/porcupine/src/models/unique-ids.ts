@@ -6,6 +6,7 @@ import { ILLEGAL, type Effect, type Model, type Operation, type Partition } from
 import { partitionByKey, describeStep, keyOf, type Answer } from './observe.ts';
 import { entries, get, hashOf, put, sameMap, type TextMap } from './text-map.ts';
 import { describeValue } from './value.ts';
+import { proven } from './proven.ts';
 
 export interface UniqueIdsInput {
   readonly f: 'generate';
@@ -17,7 +18,7 @@ export type UniqueIdsState = TextMap<true>;
 
 /** Creates the model of a generator that never returns an ID twice. */
 export function uniqueIds(): Model<UniqueIdsState, UniqueIdsInput, Answer> {
-  return {
+  return proven({
     name: 'unique-ids',
     init: () => null,
     step(state, input, output) {
@@ -35,7 +36,7 @@ export function uniqueIds(): Model<UniqueIdsState, UniqueIdsInput, Answer> {
       idOf(output) === undefined ? { kind: 'noop' } : undefined,
     describeOperation: (input, output) => describeStep(input, output, 'refused'),
     describeState: (state) => `{${[...entries(state)].map(([id]) => id).join(',')}}`,
-  };
+  });
 }
 
 function idOf(answer: Answer | undefined): string | undefined {

@@ -23,7 +23,8 @@ export function countWork<S, I, O>(model: Model<S, I, O>, task: (model: Model<S,
     } as T[keyof T];
     restorers.push(() => (owner[method] = original));
   };
-  const counted = { ...model };
+  // A spread with another `step` would lose its hints.
+  const counted = Object.fromEntries(Object.entries(model)) as typeof model;
   watch(Budget.prototype, 'spend');
   watch(counted, 'step');
   for (const hint of ['effect', 'pure', 'lineage'] as const) watch(counted, hint);
