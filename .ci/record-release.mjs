@@ -57,6 +57,12 @@ const stale = ['run', 'plans/bugs/raft-kv/stale-read.yaml', ...small, '--set', '
 record('valid', ...stale, '--time', '5s', '--set', 'system.bugs=[]', '--set', 'expect=valid');
 record('violation', ...stale, '--set', 'workload.keys=1', '--set', 'workload.rate=300/s');
 record('shrunk', 'shrink', 'runs/violation');
+// These findings depend on how long a reordered message is held back.
+for (const bug of ['primary-backup/replay-out-of-order', 'gfs/secondaries-unordered']) {
+  record('unshrunk', 'run', `plans/bugs/${bug}.yaml`, '--host', 'sim', '--seed', '1');
+  record(`reordered-${bug.split('/')[0]}`, 'shrink', 'runs/unshrunk');
+  rmSync(join(folder, 'runs/unshrunk'), { recursive: true });
+}
 
 const commands = [...faultline('--help').stdout.matchAll(/^ {2}(?!help|faultline)([a-z][a-z-]*)(?: .*)?$/gm)];
 const options = Object.fromEntries(

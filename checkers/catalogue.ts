@@ -140,6 +140,7 @@ const checkerDefinitions = {
             () =>
               wrapWithSetResults(
                 requireModel(model),
+                options.modelOptions?.reportsChange,
                 (chosen, added, isTrial) =>
                   new LinearizabilityChecker(chosen, {
                     ...options,
@@ -161,6 +162,7 @@ const checkerDefinitions = {
       wrapWithModelAudit('sequential', model, () =>
         wrapWithSetResults(
           requireModel(model),
+          modelOptions?.reportsChange,
           (chosen) =>
             new SequentialConsistencyChecker(chosen, {
               timeout,

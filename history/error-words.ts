@@ -22,15 +22,20 @@ const NOT_NOW = [
 ].join('|');
 const ABSENT = 'not ?found|no ?such|does(n t| not) exist';
 
+/** The request was wrong in itself. A response is validated only after the request has taken effect. */
+const INVALID =
+  'invalid|illegal|malformed|bad|(?<!(response|reply|result|output) .*)validat(e|ion)(?!.* (response|reply|result|output))|' +
+  'den(y|ied)|forbidden|not (allowed|permitted|supported)|unsupported';
 /** The request was turned down, or never left. */
 const REFUSED = [
-  'invalid|illegal|malformed|bad|reject|(e?conn)?refuse?|den(y|ied)|forbidden|not (allowed|permitted|supported|sent)|unsupported|expired?',
+  INVALID,
+  'reject|(e?conn)?refuse?|not sent|expired?',
   'abort|roll ?back|constraint|violate?|duplicate|(already )?exist|mismatch|precondition|condition(al)?|cas|compare|too (large|long|big)|quota|full|insufficient|read ?only',
   'enotfound|eai|enospc|eacces|eperm|enoent|eexist|erofs|einval|eaddr[a-z]+|no ?key',
 ].join('|');
 /** These also count inside a word, as in `ESOCKETTIMEDOUT` and `WSAECONNRESET`. */
 const OPEN_PART =
-  /time.?d?.?out|deadline|unknown|indeterminate|unavailable|reset|closed|cancel|conn(ection)?.?abort|abort.?error|(operation|request) (was )?aborted|^fetch failed(?!.*(refused|enotfound))/i;
+  /time.?d?.?out|deadline|unknown|indeterminate|unavailable|(conn(ection)?|net|tcp|socket|stream|channel|pipe|peer).?(is|was)?(reset|closed)|cancel|conn(ection)?.?abort|abort.?error|(operation|request) (was )?aborted|^fetch failed(?!.*(refused|enotfound))/i;
 const CLIENT_ERROR_STATUS = /(?<![\d.:])4(?!08|99)\d\d(?![\d.])/;
 
 const PREFIX = '(un|re|dis|not?|err?)?';
@@ -54,10 +59,17 @@ export const saysNoAnswer = matcherOf(CUT_OFF, UNDELIVERED);
 export const saysNotNow = matcherOf(NOT_NOW);
 export const saysAbsent = matcherOf(ABSENT);
 const saysCutOff = matcherOf(CUT_OFF, IN_DOUBT);
+const saysInvalid = matcherOf(INVALID);
 const saysRefused = matcherOf(REFUSED, NOT_NOW, ABSENT);
 
 /** Returns whether the error says that its operation may still have taken effect. */
 export const saysOutcomeIsOpen = (text: string): boolean => OPEN_PART.test(text) || saysCutOff(text);
-/** Returns whether the error says that its operation had no effect. An error of an unknown kind says neither. */
-export const saysNoEffect = (text: string): boolean =>
-  !saysOutcomeIsOpen(text) && (saysRefused(text) || CLIENT_ERROR_STATUS.test(text));
+
+/**
+ * Returns the outcome of an update that is recorded as failed with this error, or `unclear` if both are plausible. `isVague` is true
+ * for a status such as `failed`, which programs say of any exception, unlike `rejected` or `aborted`.
+ */
+export function outcomeOfFailure(error: string, isVague: boolean): 'fail' | 'info' | 'unclear' {
+  if (saysOutcomeIsOpen(error)) return isVague && !saysInvalid(error) ? 'info' : 'unclear';
+  return !isVague || saysRefused(error) || CLIENT_ERROR_STATUS.test(error) ? 'fail' : 'unclear';
+}

@@ -52,6 +52,7 @@ export interface ReadOptions {
   /** See `ParserOptions.keepsValues`. */
   readonly keepsValues?: boolean;
   readonly keptResults?: ParserOptions['keptResults'];
+  readonly resolveFailure?: ParserOptions['resolveFailure'];
   /** Validates an op. Returns an error message if the op is invalid. */
   problemOf?(op: Op): string | undefined;
   readonly onTorn?: (tornLine: TornLine) => void;
@@ -73,6 +74,7 @@ export async function readOps(
     aliases,
     keepsValues = false,
     keptResults,
+    resolveFailure,
     problemOf,
     onTorn = () => {},
     onChange = () => {},
@@ -99,6 +101,7 @@ export async function readOps(
         aliases,
         keepsValues,
         keptResults,
+        resolveFailure,
         isWrittenByRun: isWrittenByRun(file),
         emit,
         onTorn,

@@ -1,11 +1,11 @@
 /**
- * Decides what the results of a set's `add` and `remove` mean. A function that ever returns false says whether it changed
- * the set. One that only returns true, or returns 1 and 0, may say that or may report success. If the history is valid
- * only in the second sense, the verdict has a caveat.
+ * Finds the readings (`readings.ts`) of the results of a set's `add` and `remove`. A function that ever returns false usually says
+ * whether it changed the set. One that only returns true, or returns 1 and 0, usually reports success.
  */
 import { set, type Model, type ModelOptions } from 'porcupine-ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
-import { withCaveats, type OwnCaveat } from '../caveats.ts';
+import { withCaveats } from '../caveats.ts';
+import { settleDoubt, type Doubt } from '../readings.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { isUserModel } from '../user-model/user-model.ts';
 
@@ -16,22 +16,36 @@ type CreateChecker = (model: Model, options: ModelOptions, isTrial: boolean) => 
 
 const UPDATES: readonly Update[] = ['add', 'remove'];
 
-/** Returns a plain checker for any model but the built-in set. */
-export function wrapWithSetResults(model: Model, createChecker: CreateChecker): Checker {
+/** What a result can mean. */
+const PREMISES = {
+  changed: (f: Update) => `the result of ${f} says whether the set changed`,
+  present: (f: Update) => `${f} returns whether the element was present`,
+  success: (f: Update) => `${f} returns false when it fails`,
+  done: (f: Update) => `any result of ${f} only means "done"`,
+};
+type Meaning = keyof typeof PREMISES;
+type Meanings = { readonly [f in Update]: Meaning };
+
+/** Returns a plain checker for any model but the built-in set. The functions in `declared` have only one reading. */
+export function wrapWithSetResults(
+  model: Model,
+  declared: readonly Update[] | undefined,
+  createChecker: CreateChecker,
+): Checker {
   const isSet = model.name === 'set' && !isUserModel(model);
-  return isSet ? new SetResultsChecker(model, createChecker) : createChecker(model, {}, false);
+  return isSet ? new SetResultsChecker(declared ?? [], createChecker) : createChecker(model, {}, false);
 }
 
 class SetResultsChecker implements Checker {
-  readonly #model: Model;
+  readonly #declared: readonly Update[];
   readonly #createChecker: CreateChecker;
   readonly #ops: Op[] = [];
   readonly #arguments = new Map<ProcessId, Json | undefined>();
   /** The results that do not repeat the argument. Any but true, false, 1 and 0 is recorded as null. */
   readonly #results = { add: new Set<Json>(), remove: new Set<Json>() };
 
-  constructor(model: Model, createChecker: CreateChecker) {
-    this.#model = model;
+  constructor(declared: readonly Update[], createChecker: CreateChecker) {
+    this.#declared = declared;
     this.#createChecker = createChecker;
   }
 
@@ -47,44 +61,96 @@ class SetResultsChecker implements Checker {
   }
 
   async finish(): Promise<CheckResult> {
-    const certain = UPDATES.filter((f) => this.#results[f].has(false));
-    const result = await this.#check(this.#ops, certain, false);
-    if (result.verdict !== 'valid') return result;
+    const usualOf = (f: Update): Meaning =>
+      this.#declared.includes(f) || this.#results[f].has(false) ? 'changed' : 'done';
+    const usual = { add: usualOf('add'), remove: usualOf('remove') };
+    const found = await this.#check(usual, false);
 
-    const caveats: OwnCaveat[] = [];
-    for (const f of UPDATES) {
-      const results = this.#results[f];
-      const isNumeric = !results.has(null) && (results.has(0) || results.has(1));
-      if (certain.includes(f) || !(isNumeric || results.has(true))) continue;
-
-      const ops = isNumeric ? this.#ops.map((op) => withBooleanResult(op, f)) : this.#ops;
-      if (!isNumeric && f === 'add' && addsDistinctElements(ops)) continue;
-      const { verdict } = await this.#check(ops, [...certain, f], true);
-      if (verdict === 'valid') continue;
-
-      const evidence = isNumeric ? 'returns numbers, which were' : 'never returns false, so true was';
-      caveats.push({
-        cause: 'not-judged',
-        part: f,
-        reason: `${f} ${evidence} read as "done"; if its result says whether the set changed, the history ${verdict === 'invalid' ? 'is' : 'may be'} invalid`,
-        remedy: `record true and false if it does, and no result if it does not`,
-      });
+    const doubts =
+      found.verdict === 'valid'
+        ? UPDATES.flatMap((f) => this.#doubtOfDone(usual, f))
+        : [this.#doubtOfFalse(usual)];
+    let result = found;
+    for (const doubt of doubts) {
+      const settled = await settleDoubt(result, doubt, (meanings) => this.#check(meanings, true));
+      result = withCaveats(settled.result, settled.caveats);
     }
-    return withCaveats(result, caveats);
+    return result;
   }
 
-  async #check(ops: readonly Op[], reportsChange: readonly Update[], isTrial: boolean): Promise<CheckResult> {
-    const model = reportsChange.length === 0 ? this.#model : (set({ reportsChange }) as Model);
-    const checker = this.#createChecker(model, { reportsChange }, isTrial);
-    for (const op of ops) checker.push(op);
+  /** A function that is taken to report success may report a change. */
+  #doubtOfDone(usual: Meanings, f: Update): readonly Doubt<Meanings>[] {
+    const isNumeric = this.#isNumeric(f);
+    if (usual[f] !== 'done' || !(isNumeric || this.#results[f].has(true))) return [];
+    if (!isNumeric && f === 'add' && addsDistinctElements(this.#ops)) return [];
+
+    return [
+      {
+        part: f,
+        subject: `${f} ${isNumeric ? 'returns numbers' : 'never returns false'}`,
+        usualPremise: PREMISES.done(f),
+        others: [
+          { premise: PREMISES.changed(f), relation: 'stricter', settings: { ...usual, [f]: 'changed' } },
+        ],
+        remedy: `pass --reports-change ${f} if it does, and record no result if it does not`,
+      },
+    ];
+  }
+
+  /** A result of false may not mean that there was nothing to change. */
+  #doubtOfFalse(usual: Meanings): Doubt<Meanings> {
+    const guessed = UPDATES.filter((f) => usual[f] === 'changed' && !this.#declared.includes(f));
+    const meaningsOf = (f: Update): readonly Meaning[] => {
+      if (!guessed.includes(f)) return [usual[f]];
+      if (f === 'remove') return ['changed', 'success'];
+      // A result that is always false may be a field that the program never sets.
+      return ['changed', 'present', 'success', ...(this.#results[f].has(true) ? [] : (['done'] as const))];
+    };
+    const [, ...others] = meaningsOf('remove').flatMap((remove) =>
+      meaningsOf('add').map((add) => ({ add, remove })),
+    );
+
+    return {
+      part: 'results',
+      subject: `${guessed.join(' and ')} returned false`,
+      usualPremise: 'the result says whether the set changed',
+      others: others.map((settings) => ({
+        premise: guessed
+          .filter((f) => settings[f] !== 'changed')
+          .map((f) => PREMISES[settings[f]](f))
+          .join(' and '),
+        relation: 'fallback',
+        settings,
+      })),
+      remedy: `pass --reports-change ${guessed.join(',')} if it does; otherwise record a failure as \`fail\`, and true only for a change`,
+    };
+  }
+
+  #isNumeric(f: Update): boolean {
+    const results = this.#results[f];
+    return !results.has(null) && (results.has(0) || results.has(1));
+  }
+
+  async #check(meanings: Meanings, isTrial: boolean): Promise<CheckResult> {
+    const reportsChange = UPDATES.filter((f) => meanings[f] === 'changed' || meanings[f] === 'present');
+    const checker = this.#createChecker(set({ reportsChange }) as Model, { reportsChange }, isTrial);
+    for (const op of this.#ops) {
+      const { type, f } = op;
+      const isResult = type === 'ok' && (f === 'add' || f === 'remove');
+      checker.push(isResult ? this.#asMeant(op, f, meanings[f]) : op);
+    }
     return checker.finish();
   }
-}
 
-function withBooleanResult(op: Op, f: Update): Op {
-  return op.type === 'ok' && op.f === f && typeof op.value === 'number'
-    ? { ...op, value: op.value !== 0 }
-    : op;
+  /** Returns the completion as the model expects it, in which false means that nothing changed. */
+  #asMeant(op: Op, f: Update, meaning: Meaning): Op {
+    const { value } = op;
+    if (meaning === 'changed' && typeof value === 'number' && this.#isNumeric(f))
+      return { ...op, value: value !== 0 };
+    if (meaning === 'present' && typeof value === 'boolean') return { ...op, value: !value };
+    if (meaning === 'success' && value === false) return { ...op, type: 'fail' };
+    return meaning === 'done' && value === false ? { ...op, value: true } : op;
+  }
 }
 
 /** Every such addition changes the set, so both meanings of true agree. */

@@ -11,7 +11,7 @@ export interface GivenOp extends Omit<Entry, 'value'> {
   /** JSON, or a `Set`, `Map`, `Buffer`, `Date` or bigint, at any depth. */
   readonly value?: unknown;
   readonly index?: number | undefined;
-  /** Nanoseconds since an arbitrary start, or a recent Unix time such as `Date.now()`. */
+  /** Nanoseconds since an arbitrary start, or a Unix time such as `Date.now()`. */
   readonly time?: number | undefined;
 }
 
@@ -41,7 +41,7 @@ function problemOf(op: unknown): string | undefined {
 /** Names of non-client processes. */
 const NON_CLIENT_PROCESS = /nemesis|^(?:host|runner)$/i;
 
-/** Converts the given ops to history ops. Throws `HistoryMistake` if they are invalid. */
+/** Converts the given ops to history ops, whose times keep their unit. Throws `HistoryMistake` if they are invalid. */
 export function parseGivenOps(givenOps: readonly GivenOp[], isExact = false): readonly Op[] {
   if (!Array.isArray(givenOps)) throw new HistoryMistake('expected an array of ops, or a path');
   let last = { index: -1, time: -Infinity };

@@ -15,6 +15,7 @@ import { CHECK_MEMORY_BYTES, CHECK_TIMEOUT_MS } from '../judge/limits.ts';
 import { AmbiguousHistoryError } from '../judge/interpret/operations/ambiguous-history-error.ts';
 import { formatCheckResults } from '../views/terminal/verdict.ts';
 import { HistoryMistake, parseGivenOps } from './given-history.ts';
+import { inNanoseconds } from './given-times.ts';
 import { LIMIT_RULES, type GivenHistory, type Judged, type LinearizableOptions } from './linearizable.ts';
 import { ANY_VALUE_RULE, checkOptions } from './options.ts';
 import { withMisnamedFields } from './misnamed-fields.ts';
@@ -82,7 +83,7 @@ async function checkOps(
     },
     level,
   });
-  for (const op of parseGivenOps(history)) judgement.push(op);
+  for (const op of inNanoseconds(parseGivenOps(history)).ops) judgement.push(op);
   return withMisnamedFields((await judgement.finish()).checks as readonly CheckResult[], history, {
     hasKeys: true,
   });

@@ -14,6 +14,7 @@ import { formatCaveats } from '../views/terminal/caveat-lines.ts';
 import { createDecoder, hasTag } from './native-values.ts';
 import { formatValue } from '../../history/notation.ts';
 import { createModelByName } from '../../checkers/linearizable/models.ts';
+import { settleDoubt, type Doubt } from '../../checkers/readings.ts';
 import type { CheckResult, Verdict } from '../../checkers/types.ts';
 import { isUserModel, wrapUserModel } from '../../checkers/user-model/user-model.ts';
 import { isClientOp, type Op } from '../../history/op.ts';
@@ -25,6 +26,7 @@ import { historyJudgeOptions } from '../judge/history-options.ts';
 import { prepareHistory, type CheckRequest } from '../judge/prepare.ts';
 import { RunningCheck } from '../judge/judge.ts';
 import { judgePreparedHistory } from '../judge/judged.ts';
+import { doubtOfVersions, withDoubts } from '../judge/interpret/doubts.ts';
 import { describeInterpretation } from '../judge/interpret/interpretation-text.ts';
 import type { FailedCas, Interpretation, NilReads } from '../judge/interpret/interpretation.ts';
 import { interpretHistory } from '../judge/interpret/interpret.ts';
@@ -43,6 +45,7 @@ import {
   toHistoryValue,
   assignKeysFromField,
 } from './given-history.ts';
+import { inNanoseconds } from './given-times.ts';
 import {
   ANY_VALUE_RULE,
   checkOptions,
@@ -71,6 +74,8 @@ export interface LinearizableOptions {
   /** Whether a read of null observed the initial value or carries no information. */
   readonly nilReads?: NilReads;
   readonly failedCas?: FailedCas;
+  /** For the model `set`: the functions that return true only if they changed the set. */
+  readonly reportsChange?: readonly ('add' | 'remove')[];
   /** Maps the model's function names to the history's: `{ add: 'broadcast' }`. */
   readonly map?: { readonly [f: string]: string };
   /** The time in ms after which the verdict is `unknown`. */
@@ -111,6 +116,10 @@ const OPTION_RULES: OptionRules<LinearizableOptions> = {
   init: ANY_VALUE_RULE,
   nilReads: oneOfRule(['initial', 'unknown'] satisfies NilReads[]),
   failedCas: oneOfRule(['mismatch', 'observed', 'dropped'] satisfies FailedCas[]),
+  reportsChange: {
+    expected: `a list such as ['add', 'remove']`,
+    accepts: (value) => Array.isArray(value) && value.every((f) => f === 'add' || f === 'remove'),
+  },
   map: {
     expected: `an object such as { add: 'publish' }`,
     accepts: (value) => isPlainObject(value) && Object.values(value).every(STRING_RULE.accepts),
@@ -204,18 +213,23 @@ async function judgeGiven(
   const { key, ...others } = options;
   if (key !== undefined && !['none', 'value', 'key'].includes(key))
     return judgeGiven(assignKeysFromField(key, history), model, others);
-  const ops = parseGivenOps(history, isOwn);
+  const { ops, doubt } = inNanoseconds(parseGivenOps(history, isOwn));
   const hasNativeValues = isOwn && ops.some(({ value }) => hasTag(value));
   const checkRequest = toCheckRequest(model, options, hasNativeValues);
   const { ownModel } = checkRequest;
-  const checked = await checkWithExtraFields(history, ownModel, () => checkOps(ops, checkRequest));
+  const usesTimes = options.staleness !== undefined;
+  const checked = await checkWithExtraFields(history, ownModel, async () =>
+    settled(await checkOps(ops, checkRequest), usesTimes ? doubt : undefined, (timed) =>
+      checkOps(timed, checkRequest),
+    ),
+  );
   const usedFields = new Set(isUserModel(ownModel) ? ownModel.absentFields.ofInputs : []);
   const found = {
     ...checked,
     checks: withMisnamedFields(checked.checks, history, {
       usedFields,
       hasKeys: key !== undefined,
-      usesTimes: options.staleness !== undefined,
+      usesTimes,
     }),
   };
 
@@ -230,6 +244,23 @@ async function judgeGiven(
       savedFile && formatCheckCommand(savedFile, model, options),
     ),
   };
+}
+
+/** Judges the other readings, if there are any. One in which the history is malformed is not plausible. */
+async function settled<Settings, Outcome extends CheckOutcome>(
+  usual: Outcome,
+  doubt: Doubt<Settings> | undefined,
+  judge: (settings: Settings) => Promise<Outcome>,
+): Promise<Outcome> {
+  if (doubt === undefined) return usual;
+
+  const { result, caveats } = await settleDoubt(usual, doubt, (settings) =>
+    judge(settings).catch((error: unknown) => {
+      if (error instanceof HistoryMistake) return undefined;
+      throw error;
+    }),
+  );
+  return { ...result, checks: withDoubts(result.checks, caveats) };
 }
 
 async function checkOps(ops: readonly Op[], checkRequest: CheckRequest): Promise<CheckOutcome> {
@@ -276,7 +307,10 @@ async function checkOps(ops: readonly Op[], checkRequest: CheckRequest): Promise
       interpretation,
     };
   };
-  const found = await judgeRequest(checkRequest, true);
+  const usual = await judgeRequest(checkRequest, true);
+  const found = await settled(usual, doubtOfVersions(usual.interpretation, checkRequest), (settings) =>
+    judgeRequest({ ...checkRequest, ...settings }, false),
+  );
   const { verdict, checks } = found;
   const other = await suggestRecheck(
     found.interpretation,
@@ -397,7 +431,7 @@ function formatOutcomeMessage(
 function formatCheckCommand(
   path: string,
   model: GivenModel | undefined,
-  { key, init, nilReads, failedCas, map = {}, staleness, checker }: RequestOptions,
+  { key, init, nilReads, failedCas, reportsChange, map = {}, staleness, checker }: RequestOptions,
 ): string | undefined {
   // Only a model name can appear in the command that repeats the check; a model object cannot.
   if (typeof model === 'object') return undefined;
@@ -408,6 +442,7 @@ function formatCheckCommand(
     ['init', init === undefined ? undefined : formatValue(toHistoryValue(init, 'init'))],
     ['nil-reads', nilReads],
     ['failed-cas', failedCas],
+    ['reports-change', reportsChange?.join(',') || undefined],
     ['staleness', staleness === undefined ? undefined : `${staleness}ms`],
     ['map', names.length === 0 ? undefined : names.join(',')],
   ];

@@ -30,7 +30,7 @@ export function withMisnamedFields(
     ops.map(withUsualNames).flatMap(({ type, f, value }) => (type === 'ok' && value !== undefined ? f : [])),
   );
   const lacksKeys = !hasKeys && ops.every(({ key }) => key === undefined);
-  let reason = usesTimes ? givenTimes(ops).doubt : undefined;
+  let reason = usesTimes ? givenTimes(ops).ignored : undefined;
 
   for (const [at, op] of ops.entries()) {
     const { process, type, f } = withUsualNames(op);

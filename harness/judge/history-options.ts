@@ -40,6 +40,7 @@ export function historyJudgeOptions(
   const modelOptions: ModelOptions = {
     ...(initial.value !== null && { initial: initial.value as Value }),
     ...(nilReads.value === 'unknown' && { nullReads: 'unknown' }),
+    ...(interpretation.reportsChange && { reportsChange: interpretation.reportsChange }),
   };
   const model = customModel ?? (interpretation.model && findModel(interpretation.model.value, modelOptions));
   if (interpretation.model !== undefined && interpretation.model.from !== 'plan' && model === undefined) {

@@ -1,10 +1,15 @@
 /** Computes a history's verdict, its explanation, and any option that would change the verdict. */
 import { timeLeft } from '../../checkers/limits.ts';
-import type { CheckResult } from '../../checkers/types.ts';
+import { settleDoubt } from '../../checkers/readings.ts';
+import type { CheckResult, Verdict } from '../../checkers/types.ts';
+import type { UnclearFailure } from '../../history/formats/parser.ts';
 import { HistoryFormatError } from '../../history/reader.ts';
 import { explainFile, type Explanation } from './explain/index.ts';
 import type { Progress } from './check-progress.ts';
 import { addDurabilityCheck } from './durability.ts';
+import { doubtOfFailure, doubtOfVersions, withDoubts } from './interpret/doubts.ts';
+import type { UserOptions } from './interpret/interpretation.ts';
+import { AmbiguousHistoryError } from './interpret/operations/ambiguous-history-error.ts';
 import { prepareHistory, type PreparedHistory, type CheckRequest } from './prepare.ts';
 import { judge, type JudgeResult, type JudgeOptions, type Supervisor } from './judge.ts';
 import { suggestRecheck, RECHECK_TIMEOUT_MS, type RecheckSuggestion } from './recheck.ts';
@@ -32,7 +37,7 @@ export interface HistorySupervisor extends Omit<Supervisor, 'onPartial'> {
  * `HistoryFormatError` and `AmbiguousHistoryError`.
  */
 export async function judgePreparedHistory(
-  preparedHistory: PreparedHistory,
+  usual: PreparedHistory,
   checkRequest: CheckRequest,
   progress: Progress,
   supervisor?: HistorySupervisor,
@@ -40,19 +45,44 @@ export async function judgePreparedHistory(
   const supervised = (onPartial: Supervisor['onPartial']): Partial<JudgeOptions> =>
     supervisor === undefined ? {} : { limits: undefined, supervisor: { ...supervisor, onPartial } };
   const judgeOptions: JudgeOptions = {
-    ...preparedHistory.judgeOptions(progress),
-    ...supervised((judgeResult, pending) => supervisor?.onPartial(preparedHistory, judgeResult, pending)),
+    ...usual.judgeOptions(progress),
+    ...supervised((judgeResult, pending) => supervisor?.onPartial(usual, judgeResult, pending)),
   };
   const deadline = (supervisor ?? judgeOptions.limits)?.deadline;
+
+  /** Judges the history with further options, for the verdict only. */
+  const judgeWith = async (userOptions: UserOptions, timeout: number): Promise<JudgedReading> => {
+    const request = { ...checkRequest, ...userOptions };
+    const limited = { ...request, timeout: timeLeft(timeout, deadline), isTimeoutDefault: false };
+    const prepared = await prepareHistory(usual.history, limited, false, progress);
+    const { linearizable, ...options } = prepared.judgeOptions(progress);
+    return judgeReading(prepared, request, {
+      ...options,
+      ...supervised(() => {}),
+      linearizable: { ...linearizable, explain: false, longest: false },
+    });
+  };
+
   try {
-    const baseResult = await judge(preparedHistory.history, judgeOptions);
-    // Add the `durability` check only if neither a plan nor `--checker` selects the checks.
-    const isImplied = judgeOptions.require === undefined && checkRequest.checker === undefined;
-    const mayLoseAppends = isImplied && preparedHistory.meaning.transactionsOn === 'lists';
-    if (mayLoseAppends) supervisor?.onPartial(preparedHistory, baseResult, ['durability']);
-    const judgeResult = mayLoseAppends
-      ? await addDurabilityCheck(baseResult, preparedHistory.history, judgeOptions.readOptions)
-      : baseResult;
+    let reading = await judgeReading(usual, checkRequest, judgeOptions, supervisor);
+    const { unclearFailure } = reading;
+    for (const doubt of [
+      doubtOfVersions(usual.meaning, checkRequest),
+      unclearFailure && doubtOfFailure(unclearFailure),
+    ]) {
+      if (doubt === undefined) continue;
+      const { prepared, judged, request } = reading;
+      supervisor?.onPartial(prepared, judged, ['other readings']);
+      const { result, caveats } = await settleDoubt(reading, doubt, (settings) =>
+        judgeWith({ ...request, ...settings }, checkRequest.timeout).catch(ignoreMisfit),
+      );
+      reading = {
+        ...result,
+        judged: { ...result.judged, checks: withDoubts(result.judged.checks, caveats) },
+      };
+    }
+
+    const { prepared: preparedHistory, judged: judgeResult } = reading;
     if (judgeResult.verdict === 'invalid') supervisor?.onPartial(preparedHistory, judgeResult, []);
     const explanation = await explainFile(
       preparedHistory.history,
@@ -61,31 +91,56 @@ export async function judgePreparedHistory(
     );
     const other = await suggestRecheck(preparedHistory.meaning, judgeResult, async (userOptions) => {
       supervisor?.onPartial(preparedHistory, judgeResult, [], explanation);
-      const recheckRequest = {
-        ...checkRequest,
-        ...userOptions,
-        timeout: timeLeft(Math.min(checkRequest.timeout, RECHECK_TIMEOUT_MS), deadline),
-        isTimeoutDefault: false,
-      };
-      const { linearizable, ...recheckOptions } = (
-        await prepareHistory(preparedHistory.history, recheckRequest, false, progress)
-      ).judgeOptions(progress);
-      const hinted = await judge(preparedHistory.history, {
-        ...recheckOptions,
-        ...supervised(() => {}),
-        linearizable: { ...linearizable, explain: false, longest: false },
-      });
-      return hinted.verdict;
+      const timeout = Math.min(checkRequest.timeout, RECHECK_TIMEOUT_MS);
+      return (await judgeWith({ ...reading.request, ...userOptions }, timeout)).verdict;
     });
     return { preparedHistory, judged: judgeResult, explanation, otherChoice: other };
   } catch (error) {
     // The sampled start may not represent the rest, so retry with an interpretation of the whole history.
-    if (!(error instanceof HistoryFormatError) || preparedHistory.isBasedOnAllOps) throw error;
+    if (!(error instanceof HistoryFormatError) || usual.isBasedOnAllOps) throw error;
     return judgePreparedHistory(
-      await prepareHistory(preparedHistory.history, checkRequest, true, progress),
+      await prepareHistory(usual.history, checkRequest, true, progress),
       checkRequest,
       progress,
       supervisor,
     );
   }
+}
+
+interface JudgedReading {
+  readonly verdict: Verdict;
+  readonly request: CheckRequest;
+  readonly prepared: PreparedHistory;
+  readonly judged: JudgeResult;
+  /** The first in the history, if any. */
+  readonly unclearFailure: UnclearFailure | undefined;
+}
+
+async function judgeReading(
+  prepared: PreparedHistory,
+  request: CheckRequest,
+  judgeOptions: JudgeOptions,
+  supervisor?: HistorySupervisor,
+): Promise<JudgedReading> {
+  let unclearFailure: UnclearFailure | undefined;
+  const resolveFailure = (failure: UnclearFailure): 'fail' | 'info' => {
+    unclearFailure ??= failure;
+    return request.unclearFailures ?? 'info';
+  };
+  const readOptions = { ...judgeOptions.readOptions, resolveFailure };
+  let judged = await judge(prepared.history, { ...judgeOptions, readOptions });
+
+  // Add the `durability` check only if neither a plan nor `--checker` selects the checks.
+  const isImplied = judgeOptions.require === undefined && request.checker === undefined;
+  if (isImplied && prepared.meaning.transactionsOn === 'lists') {
+    supervisor?.onPartial(prepared, judged, ['durability']);
+    judged = await addDurabilityCheck(judged, prepared.history, readOptions);
+  }
+  return { verdict: judged.verdict, request, prepared, judged, unclearFailure };
+}
+
+/** A reading in which the history is malformed is not plausible. */
+function ignoreMisfit(error: unknown): undefined {
+  if (error instanceof HistoryFormatError || error instanceof AmbiguousHistoryError) return undefined;
+  throw error;
 }

@@ -20,9 +20,9 @@ const events = (...steps: readonly (readonly [string, unknown, unknown])[]): str
 
 test.each([
   ['add,7,true add,7,false remove,7,true remove,7,false add,7,true', 'valid', false],
-  ['add,7,true add,7,true add,7,false', 'invalid', false],
-  ['add,7,true remove,7,false', 'invalid', false],
-  ['add,7,true remove,7,true remove,7,true remove,8,false', 'invalid', false],
+  ['add,7,true add,7,true add,7,false', 'valid', true],
+  ['add,7,true remove,7,false', 'valid', true],
+  ['add,7,true remove,7,true remove,7,true remove,8,false', 'valid', true],
   ['add,7,true add,8,true remove,7,true add,7,true', 'valid', false],
   ['add,7,true add,7,true contains,7,true', 'valid', true],
   ['add,7,true add,7,true remove,7,true remove,7,false', 'valid', true],
@@ -31,12 +31,17 @@ test.each([
 ])('the set history %s is %s; caveat: %s', async (rows, verdict, hasCaveat) => {
   const text = await checkText(records(rows), { model: 'set', showsCaveats: true });
   expect(text).toMatch(new RegExp(`^${verdict}:`));
-  expect(text.includes('read as "done"')).toBe(hasCaveat);
+  expect(text.includes('--reports-change')).toBe(hasCaveat);
+
+  const strict = await checkText(records(rows), { model: 'set', reportsChange: ['add', 'remove'] });
+  expect(strict).toMatch(hasCaveat ? /^invalid:/ : /^valid:/);
 });
 
 test('the events of a set may have the result false', async () => {
   expect(await checkText(events(['add', 7, true], ['add', 7, false]), { model: 'set' })).toMatch(/^valid/);
-  expect(await checkText(events(['add', 7, false]), { model: 'set' })).toMatch(/^invalid/);
+  expect(await checkText(events(['add', 7, false]), { model: 'set', reportsChange: ['add'] })).toMatch(
+    /^invalid/,
+  );
 });
 
 test.each([

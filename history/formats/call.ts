@@ -68,12 +68,16 @@ export function parseCall(record: FieldLookup, { key, aliases, keepsValues }: Pa
   const input = outer.takeField(['input', 'request'])?.value;
   const request = isObject(input) ? new UnreadFields(new FieldLookup(input)) : outer;
   const f = functionName(request, outer, input);
-  const kind = functionKind(aliases?.get(f) ?? f);
+  const namedKind = functionKind(aliases?.get(f) ?? f);
   const keyName = key.from === 'member' ? key.name : undefined;
-  const pair = kind === 'cas' || kind === 'other' ? casArguments(request) : undefined;
+  const pair = namedKind === 'cas' || namedKind === 'other' ? casArguments(request) : undefined;
   const given =
     pair ?? (request === outer && input !== undefined ? input : request.takeField(ARGUMENT_FIELDS)?.value);
   const result = outer.takeField(RESULT_FIELDS);
+  // The `peek` of a set asks for one element.
+  const hasArgument = input === undefined ? (given ?? '') !== '' : !isZeroValue(given);
+  const isQuery = /^peek$/i.test(aliases?.get(f) ?? f) && hasArgument && typeof result?.value === 'boolean';
+  const kind = isQuery ? 'contains' : namedKind;
   const response = isResponse(result) ? new UnreadFields(new FieldLookup(result.value)) : undefined;
   // A flat record has one `value` for both the argument and the result.
   const flatValue = input === undefined ? given : outer.takeField(VALUE_FIELDS)?.value;

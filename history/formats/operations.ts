@@ -57,7 +57,7 @@ export class OperationSplitter {
   constructor(maker: OpMaker, options: ParserOptions) {
     this.#opMaker = maker;
     this.#options = options;
-    this.#outcomes = new OutcomeClassifier(options.aliases, options.keepsValues, options.keptResults);
+    this.#outcomes = new OutcomeClassifier(options);
   }
 
   /** Throws `FieldError`. */

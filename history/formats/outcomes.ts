@@ -25,7 +25,7 @@ import {
   type Status,
 } from './outcome-names.ts';
 import { shellWord } from '../shell-word.ts';
-import { saysNoEffect, saysOutcomeIsOpen } from '../error-words.ts';
+import { outcomeOfFailure, saysOutcomeIsOpen } from '../error-words.ts';
 
 export interface Outcome {
   readonly type: 'ok' | 'fail' | 'info';
@@ -62,17 +62,15 @@ export class OutcomeClassifier {
   readonly #writtenStatusWords = new Set<Json | undefined>();
   readonly #keepsValues: boolean;
   readonly #keptResults: ParserOptions['keptResults'];
+  readonly #resolveFailure: ParserOptions['resolveFailure'];
   /** With `keepsValues`: the functions that have a field of their own for the result. */
   readonly #functionsWithResults = new Set<string>();
   #calls = 0;
   #hasFoundFlag = false;
 
   /** `aliases` maps field names and status values to the names of `OUTCOME_ALIASES`. */
-  constructor(
-    aliases: ReadonlyMap<string, string> = new Map(),
-    keepsValues = false,
-    keptResults?: ParserOptions['keptResults'],
-  ) {
+  constructor({ aliases = new Map(), keepsValues = false, keptResults, resolveFailure }: ParserOptions) {
+    this.#resolveFailure = resolveFailure;
     this.#keptResults = keptResults;
     this.#keepsValues = keepsValues;
     this.#aliases = new Map([...aliases].filter(([, meaning]) => OUTCOME_ALIASES.has(meaning)));
@@ -173,11 +171,11 @@ export class OutcomeClassifier {
   #hadNoEffect({ kind }: Call, { name, normalizedName, value }: RecordField, error: string): boolean {
     // `type` is the field of Jepsen's format, in which `fail` promises that the operation had no effect.
     if (normalizedName === 'type') return true;
+    if (kind === 'read' || kind === 'contains') return !saysOutcomeIsOpen(error);
 
-    // Unlike `rejected` or `aborted`, programs say `failed` of any exception.
-    const word = typeof value === 'string' && parseBoolean(value) === undefined ? value : name;
-    const isVague = /fail/i.test(word) && !this.#aliases.has(word) && kind !== 'read' && kind !== 'contains';
-    return isVague ? saysNoEffect(error) : !saysOutcomeIsOpen(error);
+    const status = typeof value === 'string' && parseBoolean(value) === undefined ? value : name;
+    const outcome = outcomeOfFailure(error, /fail/i.test(status) && !this.#aliases.has(status));
+    return (outcome === 'unclear' ? this.#resolveFailure?.({ status, error }) : outcome) === 'fail';
   }
 
   #statusOf(value: Json): Status | undefined {

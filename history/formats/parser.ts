@@ -21,6 +21,12 @@ export type KeySource =
   | { readonly from: 'value' }
   | { readonly from: 'nowhere' };
 
+/** A record of an update whose status and error do not agree on whether it may have taken effect. */
+export interface UnclearFailure {
+  readonly status: string;
+  readonly error: string;
+}
+
 export interface ParserOptions {
   /** The file name for error messages. */
   readonly file: string;
@@ -31,6 +37,8 @@ export interface ParserOptions {
   readonly keepsValues?: boolean;
   /** Keeps the result of a record that writes: a `flag` such as whether a set changed, or any other `value`. */
   readonly keptResults?: 'flag' | 'value' | undefined;
+  /** Decides the outcome of such a record, which is `info` by default. */
+  readonly resolveFailure?: ((failure: UnclearFailure) => 'fail' | 'info') | undefined;
   /** Whether a Faultline run wrote the file, so that the strict format applies. */
   readonly isWrittenByRun: boolean;
   /** `line` is the 1-based line on which the op starts. */

@@ -17,6 +17,8 @@ interface Release {
 }
 
 const ARCHIVES = join(import.meta.dirname, 'releases');
+/** The releases before 0.5.0. */
+const WITHOUT_REORDERED_RUNS = /^(0ed1718|2b485cb|38764f3|7b3803c|b13cc49|fd25c0d|fd3857b)/;
 
 /** Returns the paths of all fields, such as `checks[].verdict`. The `details` of a check are not covered, nor are the names of a campaign's traits, which its seeds decide. */
 function listFieldPaths(value: unknown, path = ''): readonly string[] {
@@ -95,6 +97,15 @@ describe.each(readdirSync(ARCHIVES))('release %s', { tags: ['deep'] }, (archive)
       expect(await outputOf(`replay runs/${run} --out results`)).toMatch(
         run === 'valid' ? /\bVALID/ : /INVALID/,
       );
+    },
+  );
+
+  test.skipIf(WITHOUT_REORDERED_RUNS.test(archive)).each(['reordered-gfs', 'reordered-primary-backup'])(
+    'the finding %s replays exactly, and so does the folder of its replay',
+    async (run) => {
+      for (const path of [`runs/${run}`, 'results/latest'])
+        expect(await outputOf(`replay ${path} --out results`)).toMatch(/INVALID[^]*identical, byte for byte/);
+      expect(await outputOf(`run runs/${run}/plan.yaml --out results`)).toMatch(/INVALID/);
     },
   );
 

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import {
   checkOperations,
   fifoQueue,
+  priorityQueue,
   type Answer,
   type Model,
   type QueueInput,
@@ -30,6 +31,8 @@ test.each([
   ['failed', 'HTTP 409', 1],
   ['failed', 'fetch failed: connect ECONNREFUSED 127.0.0.1:80', 1],
   ['rejected', 'terminated', 1],
+  ['rejected', 'invalid preset', 1],
+  ['failed', 'ValidationError', 1],
 ])('reading a write that %s with `%s` exits with %i', async (status, error, exitCode) => {
   const ops = [
     { client: 0, op: 'write', value: 1, start: 1, end: 2, status: 'ok' },
@@ -49,6 +52,64 @@ test("a register's read may be named `peek`", async () => {
   writeFileSync(join(folder, 'peek.jsonl'), ops.map((op) => `${JSON.stringify(op)}\n`).join(''));
 
   expect(await faultlineIn(folder, 'check', 'peek.jsonl', '--model=register')).toMatchObject({ exitCode: 0 });
+});
+
+test.each([
+  [
+    'a cache with `peek`',
+    'kv',
+    ['client,op,key,value,result,start,end', '0,put,a,x,,1,2', '1,peek,a,,x,3,4', '1,delete,a,,,5,6'],
+  ],
+  [
+    'a set with `peek`',
+    'set',
+    ['client,op,value,result,start,end', '0,add,4,,1,2', '1,peek,4,true,3,4', '1,remove,4,,5,6'],
+  ],
+  [
+    'a set whose `add` says whether the element was present',
+    'set',
+    ['client,op,value,result,start,end', '0,add,4,false,1,2', '1,add,4,true,3,4', '0,contains,4,true,5,6'],
+  ],
+  [
+    'a set whose `insert` says whether there was room',
+    'set',
+    [
+      'client,op,value,result,start,end',
+      '0,insert,4,true,1,2',
+      '1,insert,5,false,3,4',
+      '0,contains,5,false,5,6',
+    ],
+  ],
+  [
+    'a register whose `cas` returns a revision',
+    'register',
+    [
+      '{"process":0,"type":"invoke","f":"cas","value":[null,"x"]}',
+      '{"process":0,"type":"ok","f":"cas","value":[42,"x"]}',
+      '{"process":0,"type":"invoke","f":"read"}',
+      '{"process":0,"type":"ok","f":"read","value":"x"}',
+    ],
+  ],
+])('%s is valid', async (_, model, lines) => {
+  writeFileSync(join(folder, 'history.txt'), `${lines.join('\n')}\n`);
+
+  expect(await faultlineIn(folder, 'check', 'history.txt', `--model=${model}`)).toMatchObject({
+    exitCode: 0,
+  });
+});
+
+test('a copy of a built-in model may start with an element', async () => {
+  const queue = priorityQueue();
+  const model = { ...queue, init: () => queue.step(queue.init(), { f: 'enqueue', value: 3 }, {}) };
+  const dequeue = (value: number): GivenOp[] => [
+    { process: 0, type: 'invoke', f: 'dequeue' },
+    { process: 0, type: 'ok', f: 'dequeue', value },
+  ];
+
+  expect(await judgeHistory(dequeue(3), model as Model)).toMatchObject({ verdict: 'valid' });
+  expect(await judgeHistory(dequeue(4), model as Model, { keepIn: false })).toMatchObject({
+    verdict: 'invalid',
+  });
 });
 
 test("a queue's input that is no dequeue has a value, also for the compiler", () => {
@@ -74,7 +135,8 @@ describe('arrays of ops', () => {
 
   test.each([
     [14 * 86_400e9, 1e6, 'valid', 1],
-    [1.5e12, 2000, 'valid', 1],
+    // In nanoseconds, every call would take two microseconds.
+    [1.5e12, 2000, 'invalid', 0],
     [1.5e12, 1e6, 'valid', 0],
   ])('a read is one step stale, from %d in steps of %d ns', async (start, step, verdict, caveats) => {
     const ops = [done('write', 1), done('write', 2), done('read', 1), done('read', 2)].flat();
@@ -158,6 +220,25 @@ describe('simulated programs', { tags: ['deep'] }, () => {
     ],
   ])('%s', async (_, top) => {
     expect(await run(top)).toEqual(ended(0, /^VALID/m));
+  });
+
+  test('a plain run has fast calls on files, and replays so; slow ones are a field of the plan', async () => {
+    const { run, faultline } = project({
+      'server.mjs': `import fs from 'node:fs/promises';
+import { serve } from './serve.cjs';
+const lists = {};
+serve({ read: (key) => lists[key] ?? [], add: (key, value) => ((lists[key] ??= []).push(value), fs.appendFile('log', 'x')) });`,
+    });
+    const goals = ['workload.opTimeout=30ms', 'workload.rate=100/s', 'require.availability=100%'];
+    const exitCodesWith = async (...set: string[]) => {
+      const codes = new Set<number | undefined>();
+      for (const seed of [1, 2, 3, 4]) codes.add((await run(...goals, ...set, `seed=${seed}`)).exitCode);
+      return [...codes];
+    };
+
+    expect(await exitCodesWith()).toEqual([0]);
+    expect(await faultline('replay', 'results/latest')).toEqual(ended(0, /identical, byte for byte/));
+    expect(await exitCodesWith('sim.slowFileCalls=true')).toContain(1);
   });
 
   test('a known crash in an asynchronous call on files', async () => {

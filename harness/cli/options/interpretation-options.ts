@@ -28,6 +28,7 @@ export function formatCheckArguments(userOptions: UserOptions): readonly string[
     '--init': init === undefined ? undefined : formatValue(init),
     '--nil-reads': words.nilReads,
     '--failed-cas': words.failedCas,
+    '--reports-change': words.reportsChange?.join(','),
     '--level': words.level,
     '--staleness': words.staleness === undefined ? undefined : `${words.staleness}ms`,
     '--map': map && [...map].map(([userName, canonicalName]) => `${canonicalName}=${userName}`).join(','),
@@ -87,6 +88,11 @@ export function addInterpretationOptions(
         'whether a failed cas saw a different value (observed) or is ignored (dropped); by default only failures with the error `mismatch` are observed',
       ).choices(['observed', 'dropped']),
     )
+    .option(
+      '--reports-change <functions>',
+      'for the model set: the functions that return true only if they changed the set, such as add,remove; by default, other meanings of their results are tried too',
+      parseSetUpdates,
+    )
     .addOption(
       new Option(
         '--level <name>',
@@ -98,6 +104,12 @@ export function addInterpretationOptions(
       'for regular-register and regular-set: how long a read may miss a write after its acknowledgement, such as 500ms',
       parseDurationOrZero,
     );
+}
+
+function parseSetUpdates(text: string): UserOptions['reportsChange'] {
+  const names = text.split(',').map((name) => name.trim());
+  if (names.every((name) => name === 'add' || name === 'remove')) return names;
+  throw new InvalidArgumentError('expected add, remove or add,remove');
 }
 
 /** Accepts JSON, and EDN for values that JSON lacks, such as `:empty`. */

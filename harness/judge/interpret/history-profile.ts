@@ -5,6 +5,7 @@ import { isClientOp, type Json, type Op, type ProcessId } from '../../../history
 import { nameOrSynonymNeedsArgument, matchingFunction } from './operations/function-names.ts';
 import { stepsOf } from '../../../history/steps.ts';
 import { casTripleToKeyValue, asKeyValuePair, shapeOf, type Shape } from './operations/shapes.ts';
+import { VersionFinder, type VersionPlace } from './versions.ts';
 
 /** The shapes of the arguments and results of a function. */
 export interface FunctionShapes {
@@ -19,8 +20,8 @@ export interface HistoryProfile {
   readonly functions: ReadonlyMap<string, FunctionShapes>;
   /** The functions that returned a number other than their argument. */
   readonly functionsReturningNumbers: ReadonlySet<string>;
-  /** Set if an update was invoked with `[null, value]` and completed with `[version, value]`, alone or after a key. */
-  readonly versions?: 'alone' | 'after keys' | undefined;
+  /** Set if the values are `[version, value]`. */
+  readonly versions?: VersionPlace | undefined;
   /** Whether any op has a key field. */
   readonly hasKeys: boolean;
   /** Whether values are `[key value]`. `perhaps`: all are pairs, but nothing shows that the first element is a key. */
@@ -49,7 +50,7 @@ export class HistoryProfiler {
   readonly #functions = new Map<string, ShapeSets>();
   readonly #openOperations = new Map<ProcessId, Op>();
   readonly #functionsReturningNumbers = new Set<string>();
-  #versions: HistoryProfile['versions'];
+  readonly #versions = new VersionFinder();
   #hasKeys = false;
   #areAllValuesPairs = true;
   /**
@@ -88,6 +89,7 @@ export class HistoryProfiler {
     if (steps !== undefined && this.#transactions !== 'many')
       this.#transactions = steps.length === 1 && ['read', 'write'].includes(steps[0]!.f) ? 'single' : 'many';
     const use = this.#shapesOf(op.f);
+    this.#versions.push(op, type === 'invoke' ? value : this.#openOperations.get(process)?.value);
     if (type === 'invoke') {
       this.#openOperations.set(process, op);
       use.argumentShapes.add(shapeOf(value));
@@ -103,7 +105,6 @@ export class HistoryProfiler {
     if (!this.#hasNilReads && (asKeyValuePair(value) ?? [null, value])[1] === null)
       this.#hasNilReads = matchingFunction(op.f, ['read']) !== undefined;
     if (isSameValue(invokedValue, value)) return;
-    this.#versions ??= findVersion(op, invokedValue);
     if (typeof (asKeyValuePair(value)?.[1] ?? value) === 'number') this.#functionsReturningNumbers.add(op.f);
     use.resultShapes.add(shapeOf(value));
     const pair = asKeyValuePair(value);
@@ -117,7 +118,7 @@ export class HistoryProfiler {
     return {
       functions: this.#functions,
       functionsReturningNumbers: this.#functionsReturningNumbers,
-      versions: this.#versions,
+      versions: this.#versions.place,
       hasKeys: this.#hasKeys,
       keysInValues: this.#keysInValues(),
       transactions: this.#transactions,
@@ -159,21 +160,6 @@ export class HistoryProfiler {
     else if (isCas || pair[1] === null) this.#hasKeyEvidence = true;
     else if (!nameOrSynonymNeedsArgument(f)) this.#hasWeakKeyEvidence = true;
   }
-}
-
-function findVersion({ f, value }: Op, argument: Json | undefined): HistoryProfile['versions'] {
-  const addsVersion = (before: Json | undefined, after: Json | undefined): boolean =>
-    isList(before) &&
-    isList(after) &&
-    before.length === 2 &&
-    before[0] === null &&
-    before[1] !== null &&
-    Number.isInteger(after[0]) &&
-    isSameValue(before[1], after[1]);
-
-  if (!isList(argument) || !nameOrSynonymNeedsArgument(f)) return undefined;
-  if (addsVersion(argument, value)) return 'alone';
-  return addsVersion(asKeyValuePair(argument)?.[1], asKeyValuePair(value)?.[1]) ? 'after keys' : undefined;
 }
 
 function isSameValue(a: Json | undefined, b: Json | undefined): boolean {

@@ -20,10 +20,10 @@ import { shellWord } from '../../../platform/text/shell-words.ts';
 export function preferResultCheckingModel(
   model: SourcedSetting<string>,
   { functionsReturningNumbers: returnNumbers, versions }: HistoryProfile,
-  { map, ownModel }: UserOptions,
+  { map, ownModel, ignoresVersions }: UserOptions,
 ): SourcedSetting<string> {
   if (model.from === 'plan' || ownModel !== undefined) return model;
-  if (versions !== undefined && ['register', 'cas-register'].includes(model.value))
+  if (versions !== undefined && !ignoresVersions && ['register', 'cas-register'].includes(model.value))
     return { value: 'versioned-register', from: 'history' };
   if (model.value !== 'counter') return model;
   const hasResults = [...returnNumbers].some(

@@ -110,6 +110,7 @@ function interpretWithoutAliases(
     nilReads: optionOrDefault(userOptions.nilReads, 'initial'),
     failedCas: optionOrDefault(userOptions.failedCas, 'mismatch'),
     staleness: userOptions.staleness,
+    reportsChange: userOptions.reportsChange,
     transactionsOn: profile.hasAppends ? 'lists' : 'registers',
     level: !isTransactional
       ? undefined

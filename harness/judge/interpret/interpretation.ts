@@ -1,5 +1,5 @@
 /** The options for reading a history, and the interpretation that `interpret.ts` derives from them. */
-import type { Model } from 'porcupine-ts';
+import type { Model, ModelOptions } from 'porcupine-ts';
 import type { CheckerName } from '../../../checkers/catalogue.ts';
 import type { RequestedLevel } from '../../../checkers/transactions/levels.ts';
 import type { Json } from '../../../history/op.ts';
@@ -32,6 +32,11 @@ export interface UserOptions {
   readonly map?: FunctionNames;
   /** A user-supplied model, used instead of `model`. */
   readonly ownModel?: Model;
+  /** The updates of a set whose result says whether they changed it. */
+  readonly reportsChange?: ModelOptions['reportsChange'];
+  /** These select the other readings of `doubts.ts`. No user sets them. */
+  readonly ignoresVersions?: true;
+  readonly unclearFailures?: 'fail';
 }
 
 /** Whether a read of nil observed the initial value or carries no information. */
@@ -72,6 +77,7 @@ export interface Interpretation {
   readonly level: SourcedSetting<RequestedLevel> | undefined;
   /** The user's tolerance for stale reads, which replaces that of the plan. */
   readonly staleness?: number | undefined;
+  readonly reportsChange?: ModelOptions['reportsChange'];
   /** The kind of object that transactions access. */
   readonly transactionsOn: 'lists' | 'registers';
 }

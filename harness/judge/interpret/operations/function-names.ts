@@ -103,8 +103,10 @@ export function resolveFunctionNames(
   const free = knownFunctions.filter(
     (name) => !usedNames.has(name) && name !== 'peek' && needsArgument(name) === hasArgument,
   );
-  // A peek removes nothing, so it can only be a read.
-  if (free.length === 1 && (normalizeName(f) !== 'peek' || free[0] === 'read')) names.set(f, free[0]!);
+  // A peek changes nothing, so it can only be a function that reads.
+  const fitting =
+    normalizeName(f) === 'peek' ? free.filter((name) => matchingFunction(name, ['read', 'contains'])) : free;
+  if (fitting.length === 1) names.set(f, fitting[0]!);
   return names;
 }
 

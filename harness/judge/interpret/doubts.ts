@@ -1,0 +1,49 @@
+/** The guesses about a history that have other readings (`checkers/readings.ts`), each as further options of its check. */
+import { withCaveats, type OwnCaveat } from '../../../checkers/caveats.ts';
+import type { Doubt } from '../../../checkers/readings.ts';
+import type { UnclearFailure } from '../../../history/formats/parser.ts';
+import { excerpt } from '../../../history/notation.ts';
+import type { Interpretation, UserOptions } from './interpretation.ts';
+
+/** Returns undefined unless the values were taken for `[version, value]`. A register may also hold such pairs. */
+export function doubtOfVersions(
+  { model }: Interpretation,
+  userOptions: UserOptions,
+): Doubt<UserOptions> | undefined {
+  if (model?.value !== 'versioned-register' || model.from !== 'history') return undefined;
+
+  const isNamed = (userOptions.model ?? userOptions.workload) !== undefined;
+  return {
+    part: 'model',
+    subject: 'the values are pairs',
+    usualPremise: 'each is [version, value]',
+    others: [
+      {
+        premise: 'a plain register holds them',
+        relation: isNamed ? 'rival' : 'fallback',
+        settings: { ignoresVersions: true },
+      },
+    ],
+    remedy:
+      'pass --model versioned-register if they have versions, and record no result for updates if they do not',
+  };
+}
+
+export function doubtOfFailure({ status, error }: UnclearFailure): Doubt<UserOptions> {
+  return {
+    part: 'outcomes',
+    subject: `an update has the outcome ${excerpt(status)} and the error ${excerpt(error)}`,
+    usualPremise: 'such updates may have taken effect',
+    others: [{ premise: 'they had none', relation: 'stricter', settings: { unclearFailures: 'fail' } }],
+    remedy:
+      'record the outcome as `info` if it is unknown, or as `fail` without an error if there was no effect',
+  };
+}
+
+/** A guess concerns every check, so the first reports it. */
+export function withDoubts<Check extends Parameters<typeof withCaveats>[0]>(
+  checks: readonly Check[],
+  caveats: readonly OwnCaveat[],
+): Check[] {
+  return checks.map((check, at) => (at === 0 ? withCaveats(check, caveats) : check));
+}
