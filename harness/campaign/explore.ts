@@ -2,6 +2,7 @@
  * The campaign of a plan. Each seed has its own variation, which a search chooses from what earlier seeds have reached
  * (*steering*). It ends at the seed or time limit, at the earliest failing seed, or when the user interrupts it.
  */
+import { resolveExecutionMode } from '../hosts/execution.ts';
 import { isSimulator } from '../hosts/registry.ts';
 import { isExpected } from '../judge/findings/expectation.ts';
 import { matchesAnySignature, signatureOf } from '../judge/findings/finding.ts';
@@ -207,7 +208,7 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
       ...(plan.scenarios && { scenarios: plan.scenarios }),
     }),
     savePlan: ({ testCase: { plan }, outcome }) =>
-      options.save(outcome.kind === 'judged' ? planAsExecuted(plan, outcome) : plan),
+      options.save(outcome.kind === 'judged' ? planToSave(plan, outcome, keepGoing) : plan),
     restartOf: (outcome) => outcome.observed?.restart,
     endsAt: (triaged) => !keepGoing && endsSearch(triaged, space.base),
     isOver: ({ tally, failures }) =>
@@ -251,6 +252,18 @@ function endsSearch({ status, failures }: Triage, plan: Plan): boolean {
   return (
     expect === 'valid' || expectedFindings !== undefined || failures.some((one) => isExpected(one, plan))
   );
+}
+
+/**
+ * A simulated seed is judged at its end, and one in real time may run on while it is judged. A plan that stops at the first
+ * violation would not reach their later findings. Other deterministic seeds have stopped just as their plan will.
+ */
+function planToSave(plan: Plan, outcome: JudgedSeed, keepGoing: boolean): Plan {
+  const executed = planAsExecuted(plan, outcome);
+  const stopsAlike = resolveExecutionMode(executed).isDeterministic && !isSimulator(executed.host);
+  return keepGoing && outcome.findings.length > 1 && !stopsAlike
+    ? { ...executed, onViolation: 'continue' }
+    : executed;
 }
 
 function planAsExecuted(plan: Plan, { fallback, omitted }: JudgedSeed): Plan {

@@ -32,6 +32,7 @@ async function eventsOf(stages: Partial<Stages>): Promise<string> {
   await runLifeCycle({
     storage: { folder, journal: {} } as unknown as CampaignStorage,
     signal,
+    listener: { onWait() {} },
     duration: undefined,
     openExecutor: () => executor as unknown as Executor,
     search: async () => resultOf(false),
@@ -86,3 +87,21 @@ test.each([
     expect(events.includes('withdrawn')).toBe(isWithdrawn);
   },
 );
+
+test('work after the search is shown every second, and says when the time is up', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const shown: (string | undefined)[] = [];
+  await eventsOf({
+    duration: 2000,
+    listener: { onWait: (activity) => shown.push(activity) },
+    search: ({ watch }) =>
+      watch(Promise.resolve(resultOf(false)), { showProgress() {}, hasRequiredCases: () => false }),
+    examine(report, { wait }) {
+      const examining = wait('shrinking seed 7', Promise.resolve({ report }));
+      vi.advanceTimersByTime(2000);
+      return examining;
+    },
+  });
+  expect(shown).toEqual(['shrinking seed 7 (1 s)', '--for is over · shrinking seed 7 (2 s)', undefined]);
+});

@@ -10,9 +10,10 @@ import type { CampaignFolder, FinishedCampaign } from './folder/campaign-folder.
 import { saveCorpus, type SavedCorpus } from './folder/corpus-file.ts';
 import type { Journal } from './folder/journal.ts';
 import type { CampaignReport } from './report/report.ts';
+import { TICK_MS, whileWaiting, type WaitListener } from './waiting.ts';
 
-/** Interval in ms for updating progress and checking `--for`, even if no case finishes. */
-const TICK_MS = 1000;
+/** What a progress line says once `--for` has run out, before what is still awaited. */
+export const TIME_IS_UP = '--for is over';
 
 export interface CampaignStorage {
   readonly folder: CampaignFolder;
@@ -27,6 +28,9 @@ export interface SearchContext<Runner extends Executor> {
   elapsedMs(): number;
   /** Shows progress and enforces the time limit on a queue until `cases` settles. Rejects if the executor has failed. */
   watch<Results>(cases: Promise<Results>, watcher: Watcher): Promise<Results>;
+  /** Shows `activity` until `work` settles. For everything slow outside `watch`. */
+  wait<Result>(activity: string, work: Promise<Result>): Promise<Result>;
+  isTimeUp(): boolean;
 }
 
 interface Watcher {
@@ -49,6 +53,7 @@ export interface CampaignStages<Runner extends Executor, Examined extends Examin
   /** Undefined for the run of a single seed, which stores no campaign. */
   readonly storage: CampaignStorage | undefined;
   readonly signal: AbortSignal;
+  readonly listener: WaitListener;
   /** The time limit of the search, in ms. */
   readonly duration: number | undefined;
   /** Unless set, the workers of a queue are released before the examination. */
@@ -56,7 +61,7 @@ export interface CampaignStages<Runner extends Executor, Examined extends Examin
   openExecutor(): Runner | Promise<Runner>;
   search(context: SearchContext<Runner>): Promise<SearchResult>;
   onReport(campaign: FinishedCampaign): void;
-  examine(report: CampaignReport, executor: Runner): Promise<Examined>;
+  examine(report: CampaignReport, context: SearchContext<Runner>): Promise<Examined>;
   publish(campaign: FinishedCampaign & Examined): Published;
 }
 
@@ -64,15 +69,17 @@ export interface CampaignStages<Runner extends Executor, Examined extends Examin
 export async function runLifeCycle<Runner extends Executor, Examined extends Examination, Published>(
   stages: CampaignStages<Runner, Examined, Published>,
 ): Promise<Published> {
-  const { storage, signal } = stages;
+  const { storage, signal, listener } = stages;
   const startedAt = new Date();
   let executor: Runner | undefined;
   let closing: Promise<void> | undefined;
-  const closeExecutor = (isOver: boolean) => (closing ??= executor?.close(isOver));
+  const closeExecutor = (isOver: boolean) =>
+    (closing ??= executor && whileWaiting('stopping the workers', listener, executor.close(isOver)));
   let state: Parameters<CampaignFolder['end']>[1] = 'failed';
   try {
-    executor = await stages.openExecutor();
-    const { report, corpus } = await stages.search(searchContextOf(executor, stages));
+    executor = await whileWaiting('starting the workers', listener, stages.openExecutor());
+    const context = searchContextOf(executor, stages);
+    const { report, corpus } = await stages.search(context);
     if (stages.examinesOnExecutor !== true) await closeExecutor(!report.interrupted);
     const path = storage?.folder.ensureCreated();
     if (path !== undefined && !report.interrupted) saveCorpus(path, corpus);
@@ -84,7 +91,7 @@ export async function runLifeCycle<Runner extends Executor, Examined extends Exa
       folder: path && formatPath(path),
     };
     stages.onReport(campaign);
-    const examined = await stages.examine(report, executor);
+    const examined = await stages.examine(report, context);
     if (examined.report !== report) storage?.folder.saveReport(examined.report);
     const published = stages.publish({ ...campaign, ...examined });
     state = report.interrupted ? 'interrupted' : 'finished';
@@ -101,20 +108,25 @@ export async function runLifeCycle<Runner extends Executor, Examined extends Exa
 
 function searchContextOf<Runner extends Executor>(
   executor: Runner,
-  { storage, signal, duration = Infinity }: CampaignStages<Runner, Examination, unknown>,
+  { storage, signal, listener, duration = Infinity }: CampaignStages<Runner, Examination, unknown>,
 ): SearchContext<Runner> {
   const { queue } = executor;
   const begin = performance.now();
+  let deadline = Infinity;
+  const isTimeUp = (): boolean => performance.now() >= deadline;
   return {
     executor,
     signal: queue === undefined ? signal : AbortSignal.any([signal, queue.failureSignal]),
     elapsedMs: () => (storage?.journal.elapsedMs ?? 0) + performance.now() - begin,
+    isTimeUp,
+    wait: (activity, work) =>
+      whileWaiting(() => (isTimeUp() ? `${TIME_IS_UP} · ${activity}` : activity), listener, work),
     async watch(cases, watcher) {
-      let deadline = performance.now() + duration;
+      deadline = performance.now() + duration;
       const ticks = setInterval(() => {
-        watcher.showProgress();
         if (storage?.journal.isReplaying === true) deadline = performance.now() + duration;
-        if (performance.now() >= deadline && !watcher.hasRequiredCases()) queue?.withdraw();
+        watcher.showProgress();
+        if (isTimeUp() && !watcher.hasRequiredCases()) queue?.withdraw();
       }, TICK_MS);
       const results = await cases.finally(() => clearInterval(ticks));
       queue?.failureSignal.throwIfAborted();

@@ -45,6 +45,10 @@ export function onWriteError(listener: (error: Error) => void): void {
   process.stderr.on('error', () => undefined); // a failure of stderr cannot be reported anywhere
 }
 
+/** The stream that shows a status line, if any. Both streams usually share one terminal. */
+let streamWithStatus: WritableLike | undefined;
+const ERASE_LINE = '\r\u001b[K';
+
 export const stdout = createStreamOutput(process.stdout);
 export const stderr = createStreamOutput(process.stderr);
 
@@ -78,7 +82,10 @@ type WritableLike = Pick<NodeJS.WriteStream, 'write' | 'isTTY' | 'columns'> & {
 
 export function createStreamOutput(stream: WritableLike): Output {
   const write = (lines: readonly string[]): void => {
-    if (lines.length > 0) stream.write(`${lines.join('\n')}\n`);
+    if (lines.length === 0) return;
+    streamWithStatus?.write(ERASE_LINE);
+    streamWithStatus = undefined;
+    stream.write(`${lines.join('\n')}\n`);
   };
   return {
     get isTerminal() {
@@ -95,10 +102,10 @@ export function createStreamOutput(stream: WritableLike): Output {
     json: (value) => write([printableJson(JSON.stringify(value, null, 2))]),
     jsonLines: (values) => write(values.map((value) => printableJson(JSON.stringify(value)))),
     columns: (rows) => write(rows.map((row) => row.map(printableLine).join('\t'))),
-    status: (text) =>
-      void stream.write(
-        `\r\u001b[K${printableLine(text).slice(0, Math.max(10, (stream.columns || 80) - 1))}`,
-      ),
+    status(text) {
+      streamWithStatus = text === '' ? undefined : stream;
+      stream.write(ERASE_LINE + printableLine(text).slice(0, Math.max(10, (stream.columns || 80) - 1)));
+    },
     printWorkflowCommands: write,
   };
 }

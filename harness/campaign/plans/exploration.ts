@@ -10,6 +10,7 @@ import type { CampaignStart } from '../folder/start.ts';
 import type { Failure, FailureGroup } from '../report/failures.ts';
 import type { Shard } from '../shards/shard.ts';
 import type { SearchSpace } from '../space/space.ts';
+import type { WaitListener } from '../waiting.ts';
 
 export interface Exploration {
   readonly file: string;
@@ -46,7 +47,7 @@ export interface ExplorationSettings {
   readonly variant?: { readonly [dimension: string]: string };
 }
 
-export interface ExplorationListener extends Required<Pick<ExploreOptions, 'onRerun'>> {
+export interface ExplorationListener extends Required<Pick<ExploreOptions, 'onRerun'>>, WaitListener {
   onNote(line: string): void;
   /** `results` is undefined until the first seed has finished. */
   onProgress(results: ExplorationResult | undefined, workerStatus: string | undefined): void;

@@ -10,7 +10,8 @@ import { formatProblems, loadPlan, type Catalogue, type Plan } from '../../plan/
 import { saveCodeCoverage } from '../../store/coverage/code-files.ts';
 import { explore, type ExplorationResult, type FinishedExploration } from '../explore.ts';
 import { CampaignFolder, type FinishedCampaign } from '../folder/campaign-folder.ts';
-import { runLifeCycle, type CampaignStorage, type SearchContext } from '../life-cycle.ts';
+import { runLifeCycle, TIME_IS_UP, type CampaignStorage, type SearchContext } from '../life-cycle.ts';
+import type { PlanSubject } from '../outcome.ts';
 import { hasVerdict } from '../report/failures.ts';
 import { createFailureKindListener } from '../report/new-kinds.ts';
 import { relocateReport } from '../report/relocate-report.ts';
@@ -51,6 +52,7 @@ export async function runExploration(
   return runLifeCycle({
     storage,
     signal,
+    listener,
     duration: settings.for,
     examinesOnExecutor: true,
     async openExecutor(): Promise<PlanExecutor> {
@@ -78,13 +80,19 @@ export async function runExploration(
       const report = await reportOf(explored, search.elapsedMs(), context);
       // A simulation has already run twice, and the programs of a queue's workers may not exist here.
       const isRerun = trial.isDeterministic && trial.cost !== 'thread' && queue === undefined;
+      const recorded = isRerun
+        ? await search.wait(
+            'testing whether the failing seeds repeat',
+            withReproduction(report.recorded, signal),
+          )
+        : report.recorded;
       return {
-        report: isRerun ? { ...report, recorded: await withReproduction(report.recorded, signal) } : report,
+        report: { ...report, recorded },
         corpus: { command: 'explore', subject: plan.name, ...explored.corpus },
       };
     },
     onReport,
-    async examine(report, executor) {
+    async examine(report, { executor, wait }) {
       // A variant may expect findings of its own.
       const tolerated =
         plan.explore?.variants === undefined ? (report.known ?? []).map(signatureOf) : undefined;
@@ -92,7 +100,11 @@ export async function runExploration(
         const isShrunk =
           confirmed &&
           !signal.aborted &&
-          (await executor.shrink?.(resolve(folder), signature, signal, tolerated));
+          executor.shrink !== undefined &&
+          (await wait(
+            `shrinking seed ${seed}`,
+            executor.shrink(resolve(folder), signature, signal, tolerated),
+          ));
         if (isShrunk !== true) listener.onUnshrunk(folder, signature);
         // The findings of one run often share their cause, so the user decides whether to shrink for each.
         for (const group of report.failures)
@@ -108,8 +120,18 @@ export async function runExploration(
 async function exploreSeeds(context: Context): Promise<FinishedExploration> {
   const { plan, space, trial, catalogue, start, settings, listener, executor, folder, signal } = context;
   const { steer, shard, keepGoing = false, for: duration = Infinity } = settings;
+  const running = new Set<Plan>();
+  const runner: PlanSubject = {
+    run(seedPlan, seedSignal) {
+      running.add(seedPlan);
+      return executor.run(seedPlan, seedSignal).finally(() => running.delete(seedPlan));
+    },
+  };
   const survey = settings.moments
-    ? await discoverFaultMoments(context, executor, settings, { signal, write: listener.onNote })
+    ? await context.wait(
+        'looking for moments in a first run',
+        discoverFaultMoments(context, runner, settings, { signal, write: listener.onNote }),
+      )
     : undefined;
   const tellFailures = createFailureKindListener((group, failure) => {
     listener.onFinding(group, failure, false);
@@ -118,14 +140,19 @@ async function exploreSeeds(context: Context): Promise<FinishedExploration> {
   });
   const tellKnown = createFailureKindListener((group, failure) => listener.onFinding(group, failure, true));
   let latest: ExplorationResult | undefined;
-  const showProgress = (): void =>
-    listener.onProgress(latest, executor.queue?.workerStatus() ?? executor.status?.());
+  const showProgress = (): void => {
+    const remarks = [
+      ...(context.isTimeUp() && running.size > 0 ? [TIME_IS_UP, awaitedSeedsText([...running])] : []),
+      executor.queue?.workerStatus() ?? executor.status?.() ?? [],
+    ].flat();
+    listener.onProgress(latest, remarks.length > 0 ? remarks.join(' · ') : undefined);
+  };
   const runs = resolve(settings.out, plan.name);
   // The nodes of host `process` do not report their marks.
   const reportsMarks = trial.cost === 'thread' || space.isProgram;
   const exploring = explore(space, {
     ...listener,
-    runner: executor,
+    runner,
     firstSeed: plan.seed,
     seeds: context.seeds,
     ...(shard && { shard }),
@@ -158,6 +185,10 @@ async function exploreSeeds(context: Context): Promise<FinishedExploration> {
   });
 }
 
+function awaitedSeedsText([first, ...others]: readonly Plan[]): string {
+  return `waiting for seed ${first!.seed}${others.length > 0 ? ` and ${others.length} more` : ''}`;
+}
+
 async function reportOf(
   explored: FinishedExploration,
   elapsed: number,
@@ -170,13 +201,17 @@ async function reportOf(
     signal,
     onRecorded: listener.onRecorded,
     planOf: (saved) => loadSavedPlan(saved, catalogue),
-    run: executor.record,
+    run: (failing, ...rest) =>
+      context.wait(`recording seed ${failing.seed}`, executor.record(failing, ...rest)),
   });
   executor.queue?.failureSignal.throwIfAborted();
   const missing = coverage.marks.filter(({ seeds }) => seeds === 0).map(({ mark }) => mark);
   const reach =
     settings.reach && missing.length > 0
-      ? await searchForMarks(missing, plan, { runner: executor, signal, catalogue })
+      ? await context.wait(
+          'searching for the marks that no seed reached',
+          searchForMarks(missing, plan, { runner: executor, signal, catalogue }),
+        )
       : undefined;
   const report = buildReport(explored, {
     plan: plan.name,

@@ -84,6 +84,7 @@ async function campaignOf(
         onNote: (line) => notes.push(line),
         onProgress: ({ total }) => totals.push(total),
         onRerun: () => announcedAt.push(order.length),
+        onWait() {},
         onExamining() {},
         clear() {},
       },

@@ -36,6 +36,7 @@ export async function runTestCampaign<Details, Examined extends Examination, Pub
   return runLifeCycle<TestExecutor<Details>, Examined, Published>({
     storage,
     signal,
+    listener,
     duration: settings.for,
     openExecutor: () =>
       queue === undefined || journal === undefined
@@ -44,7 +45,7 @@ export async function runTestCampaign<Details, Examined extends Examination, Pub
     search: (search) =>
       new TestSearch({ ...search, subject, settings, hooks, start, journal }).run().finally(listener.clear),
     onReport,
-    examine,
+    examine: (report, { wait }) => wait('examining the results', examine(report)),
     publish,
   });
 }

@@ -202,6 +202,7 @@ export class TestSearch<Details> {
   #showProgress(): void {
     const { suite, crashes } = this.#cases;
     this.#context.hooks.listener.onProgress({
+      isTimeUp: this.#context.isTimeUp(),
       total: crashes && this.#duration === Infinity ? crashes.planned : this.#limit,
       replayed: this.#replayed,
       tally: this.#tally,

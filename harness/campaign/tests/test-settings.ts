@@ -6,6 +6,7 @@ import type { CampaignResults, CountedCase } from '../campaign.ts';
 import type { EarlierFinding } from '../report/report.ts';
 import type { Tally } from '../report/tally.ts';
 import type { Shard } from '../shards/shard.ts';
+import type { WaitListener } from '../waiting.ts';
 import type { ExaminationListener } from './examine-failures.ts';
 import type { SuiteProgress } from './suite-strategy.ts';
 
@@ -40,6 +41,7 @@ export type CountedTest<Details> = CountedCase<TestCase, JudgedTest<Details>> & 
 };
 
 export interface TestProgress {
+  readonly isTimeUp: boolean;
   readonly tally: Tally;
   /** The number of runs that were asked for, or of seeds for a suite. */
   readonly total: number;
@@ -51,7 +53,7 @@ export interface TestProgress {
   readonly workerStatus: string | undefined;
 }
 
-export interface TestListener extends ExaminationListener {
+export interface TestListener extends ExaminationListener, WaitListener {
   onNote(line: string): void;
   onProgress(progress: TestProgress): void;
   /** Called when the earlier findings have been rerun. */

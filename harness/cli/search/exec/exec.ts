@@ -6,6 +6,7 @@ import type { CampaignReport } from '../../../campaign/report/report.ts';
 import { runTestCampaign } from '../../../campaign/tests/test-campaign.ts';
 import type { TestCampaignSettings } from '../../../campaign/tests/test-settings.ts';
 import { examineCommand, runName, type SeedResult } from '../../../campaign/tests/examine-command.ts';
+import { whileWaiting } from '../../../campaign/waiting.ts';
 import type { ExplainedSeed } from '../../../diagnose/cause/explain-seed.ts';
 import { withSelection, commandFolder } from '../../../run/command/command-engine.ts';
 import type { Selection } from '../../../run/runners/suite/suite.ts';
@@ -82,13 +83,21 @@ export async function exec(argv: readonly string[], given: ExecOptions): Promise
     } as const;
     if (faults !== undefined)
       return await (await import('./search-crashes.ts')).searchCrashes(spec, settings, options, signal);
-    subject = await openCommand(spec, {
-      ...settings,
-      signal,
-      splits: isSplit(options, settings),
-      onNote: output.line,
-      onOutput: settings.isSingleSeed ? output.printProgramOutput : undefined,
+    const opening = createTestProgress(stderr, output.line, {
+      unit: 'seed',
+      isSingleSeed: settings.isSingleSeed,
     });
+    subject = await whileWaiting(
+      'preparing the command',
+      opening,
+      openCommand(spec, {
+        ...settings,
+        signal,
+        splits: isSplit(options, settings),
+        onNote: opening.onNote,
+        onOutput: settings.isSingleSeed ? output.printProgramOutput : undefined,
+      }),
+    );
     const code = await runAndReport({ subject, argv, settings, signal }, options);
     return signal.aborted && code !== EXIT.violated ? EXIT.interrupted : code;
   } catch (error) {
@@ -124,7 +133,11 @@ async function runAndReport(
   options: ExecOptions,
 ): Promise<ExitCode> {
   const output = humanOutput(options.json);
-  const progress = createTestProgress(stderr, output.line, { unit: 'seed', duration: settings.for });
+  const progress = createTestProgress(stderr, output.line, {
+    unit: 'seed',
+    duration: settings.for,
+    isSingleSeed: settings.isSingleSeed,
+  });
   const results: SeedResult[] = [];
   const seeds = new Set<number>();
   const rerunCommand = ({

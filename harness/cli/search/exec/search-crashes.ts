@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { withCrashCauses } from '../../../campaign/tests/crash-causes.ts';
 import { runTestCampaign } from '../../../campaign/tests/test-campaign.ts';
 import type { TestCampaignSettings } from '../../../campaign/tests/test-settings.ts';
+import { whileWaiting } from '../../../campaign/waiting.ts';
 import type { TestSpec } from '../../../run/command/test-subject.ts';
 import { openCrashSubject } from '../../../run/crash/subject.ts';
 import { updateLatestLink } from '../../../store/run-folder.ts';
@@ -26,7 +27,12 @@ export async function searchCrashes(
   signal: AbortSignal,
 ): Promise<ExitCode> {
   const output = humanOutput(options.json);
-  const subject = await openCrashSubject(spec, { ...settings, signal, onNote: output.line });
+  const opening = createTestProgress(stderr, output.line, { unit: 'state' });
+  const subject = await whileWaiting(
+    'recording the command',
+    opening,
+    openCrashSubject(spec, { ...settings, signal, onNote: opening.onNote }),
+  );
   return runTestCampaign(subject, settings, {
     signal,
     listener: createTestProgress(stderr, output.line, { unit: 'state', duration: settings.for }),

@@ -2,6 +2,7 @@
 import { runTestCampaign } from '../../../campaign/tests/test-campaign.ts';
 import type { TestCampaignSettings } from '../../../campaign/tests/test-settings.ts';
 import { groupKey } from '../../../campaign/report/failures.ts';
+import { whileWaiting } from '../../../campaign/waiting.ts';
 import { formatDuration } from '../../../plan/fields/units.ts';
 import { findingText } from '../../../campaign/tests/test-findings.ts';
 import { splitPattern, type SkippedTest } from '../../../run/go/engine.ts';
@@ -54,9 +55,17 @@ export async function goTest(
     );
   let subject: GoSubject | undefined;
   try {
-    subject = await openGoTests(
-      { command: 'go-test', path, pattern, settings: runSettingsOf(options) },
-      { ...settings, signal, onNote: output.line, keepsOutput: settings.isSingleSeed === true },
+    const opening = createTestProgress(stderr, output.line, {
+      unit: 'run',
+      isSingleSeed: settings.isSingleSeed,
+    });
+    subject = await whileWaiting(
+      'building the tests',
+      opening,
+      openGoTests(
+        { command: 'go-test', path, pattern, settings: runSettingsOf(options) },
+        { ...settings, signal, onNote: opening.onNote, keepsOutput: settings.isSingleSeed === true },
+      ),
     );
     return await runAll({ subject, settings, repeat, signal }, options);
   } catch (error) {
@@ -95,7 +104,11 @@ async function runAll(
       : `for ${formatDuration(settings.for!)}`;
   const place = settings.queue === undefined ? `${settings.jobs} at a time` : 'on the workers of a queue';
   output.line(`running ${plural(tests.length, 'test')} ${extent}, ${place}`);
-  const progress = createTestProgress(stderr, output.line, { unit: 'run', duration: settings.for });
+  const progress = createTestProgress(stderr, output.line, {
+    unit: 'run',
+    duration: settings.for,
+    isSingleSeed: settings.isSingleSeed,
+  });
   return runTestCampaign(subject, settings, {
     signal,
     listener: progress,

@@ -1,10 +1,11 @@
 /** Progress output for an exploration: a line updated in place on a terminal, otherwise a line every few seconds. */
 import type { ExplorationResult } from '../../../campaign/explore.ts';
 import { computeThroughput } from '../../../campaign/report/report.ts';
+import type { WaitListener } from '../../../campaign/waiting.ts';
 import { statusLine, type StatusOptions, type StatusOutput } from '../../../../platform/text/status-line.ts';
 import { formatWithCommas, plural } from '../../../../platform/text/text.ts';
 
-export interface ExploreProgress {
+export interface ExploreProgress extends WaitListener {
   /**
    * Updates the progress line. `explorationResult` is undefined until the first seed finishes; `extraText` is appended to the line.
    */
@@ -33,6 +34,7 @@ export function createExploreProgress(
         const progressSummary = progressText(explored, earlierElapsedMs + elapsed);
         return extraText === undefined ? progressSummary : `${progressSummary} · ${extraText}`;
       }),
+    onWait: (activity) => (activity === undefined ? status.clear() : status.show(() => activity)),
     clear: status.clear,
   };
 }

@@ -55,6 +55,7 @@ export function explorationListener(
   return {
     onNote: write,
     onProgress: progress.update,
+    onWait: progress.onWait,
     onRerun: (findings) => writeAll(rerunLines(findings)),
     onFinding({ checker, summary }, failure, isKnown) {
       const { seed } = failure;

@@ -14,6 +14,7 @@ export function createTestListener(): ExplorationListener & {
   return {
     onNote: ignore,
     onProgress: ignore,
+    onWait: ignore,
     onRerun: ignore,
     onFinding: ignore,
     onFurtherFinding: ignore,
