@@ -146,6 +146,17 @@ test('marks, events and the uptime follow the clock of the node', async () => {
   expect(times).toEqual([400, 100, 0.5, 2]);
 });
 
+test('the event loop is never late', async () => {
+  const delays = await simulated(async () => {
+    const histogram = process.getBuiltinModule('node:perf_hooks').monitorEventLoopDelay({ resolution: 20 });
+    const switches = [histogram.enable(), histogram.enable()];
+    histogram.reset();
+    await timers.setTimeout(100);
+    return [...switches, Math.round(histogram.mean / 1e6), histogram.disable()];
+  });
+  expect(delays).toEqual([true, false, 20, true]);
+});
+
 test.each([
   ['ed25519', {}],
   ['ec', { namedCurve: 'P-256' }],

@@ -1,5 +1,6 @@
 /** Gives a node what Node.js would take from the real process: its arguments, its folders, its terminal and its use of resources. */
 import os from 'node:os';
+import perfHooks from 'node:perf_hooks';
 import tty from 'node:tty';
 import util from 'node:util';
 import workerThreads from 'node:worker_threads';
@@ -78,6 +79,27 @@ function replaceResourceUse(): void {
   );
   for (const name of ['getActiveResourcesInfo', '_getActiveHandles', '_getActiveRequests'])
     replace(process, name, () => []);
+  replace(perfHooks, 'monitorEventLoopDelay', (_, [options]) => punctualHistogram(options?.resolution ?? 10));
+}
+
+/** Every sample of the event loop comes on time, after `resolution` ms. Load shedders take a histogram without samples for an overload. */
+function punctualHistogram(resolution: number): object {
+  const histogram = perfHooks.createHistogram();
+  const clear = histogram.reset.bind(histogram);
+  let isEnabled = false;
+  const sample = (): void => void (isEnabled && histogram.record(resolution * 1e6));
+  const switchTo = (isOn: boolean) => (): boolean => {
+    if (isEnabled === isOn) return false;
+    isEnabled = isOn;
+    sample();
+    return true;
+  };
+  return Object.assign(histogram, {
+    enable: switchTo(true),
+    disable: switchTo(false),
+    reset: () => (clear(), sample()),
+    [Symbol.dispose]: switchTo(false),
+  });
 }
 
 /** A node's output goes to its log, also if Faultline's goes to a terminal. */
