@@ -10,7 +10,7 @@ export type RuleViolation = {
   /** The name of the anomaly, such as `missed event`. */
   readonly kind: string;
   readonly what: string;
-  /** The invocations of the operations that prove the breach. */
+  /** The invocations of the operations that prove the breach. The last is the one whose result is wrong. */
   readonly ops: readonly number[];
   /** For a read that exceeds a limit on staleness: its staleness in ns. */
   readonly age?: number;

@@ -18,6 +18,15 @@ export type ProofForm =
   | 'repeated id'
   | 'wrong echo'
   | 'wrong token'
+  | 'wrong answer'
+  | 'wrong output'
+  | 'wrong region'
+  | 'wrong record'
+  | 'unreadable key'
+  /** The operations that the `check` function of a user's workload returns. */
+  | 'own choice'
+  /** Only `CitedOperations`. */
+  | 'cited'
   | 'trials'
   | 'statuses'
   | 'rows'
@@ -25,6 +34,9 @@ export type ProofForm =
   | 'stall'
   | 'exits'
   | 'log lines';
+
+/** The member `cited` of details that name their operations in no other way. It takes precedence over any form. */
+export type CitedOperations = { readonly failing: readonly number[]; readonly involved: readonly number[] };
 
 export interface CheckTraits {
   // What it judges.

@@ -79,7 +79,7 @@ function detectPrematureGrant(oldLease: Lease, lease: Lease, hasTokens: boolean)
   return {
     kind: 'lock without a lease',
     what: `${describeGrant(lease)}, but ${revocationText}, and ${lasted}`,
-    ops: [...ops, revocation.invocation.index],
+    ops: [revocation.invocation.index, ...ops],
   };
 }
 
@@ -87,7 +87,7 @@ function createStaleRenewalViolation(oldLease: Lease, lease: Lease): RuleViolati
   return {
     kind: 'stale renewal',
     what: `${describeGrant(lease)}, but ${oldLease.holder} then renewed its earlier lease (op ${oldLease.lastRenewal.index})`,
-    ops: [oldLease.acquire.index, oldLease.lastRenewal.index, lease.acquire.index],
+    ops: [oldLease.acquire.index, lease.acquire.index, oldLease.lastRenewal.index],
   };
 }
 

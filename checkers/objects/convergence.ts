@@ -13,11 +13,17 @@ import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op
 import { elementAnomaly, invalidResultFields } from '../anomalies.ts';
 import { identityKey } from '../identity.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
+import type { CitedOperations } from '../traits.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { plural } from '../../history/wording.ts';
 import type { ObjectsDetails } from './objects.ts';
 import type { Quantiles } from './quantiles.ts';
-import { createSetFullChecker, stabilitySummary, type SetFullDetails } from './set-full.ts';
+import {
+  createSetFullChecker,
+  stabilitySummary,
+  type ElementDetails,
+  type SetFullDetails,
+} from './set-full.ts';
 
 export type LostElement = {
   readonly element: Json;
@@ -41,6 +47,8 @@ export type ConvergenceDetails = {
   readonly latency: Quantiles | null;
   /** The number of elements that appear more than once in some read. */
   readonly duplicated: number;
+  /** Set if the result is invalid. Earlier releases did not store it. */
+  readonly cited?: CitedOperations;
 };
 
 export class ConvergenceChecker implements Checker {
@@ -97,16 +105,24 @@ export class ConvergenceChecker implements Checker {
         return { ...elementAnomaly(kind, count, element), summary };
       }),
     ];
-    if (problems.length > 0)
-      return { checker: 'everywhere', ...invalidResultFields(problems, '; '), details: convergenceDetails };
+    if (problems.length > 0) {
+      const cited = lost[0]
+        ? citedForLoss(lost[0], reads)
+        : citedForElement(found[anomalyKinds[0]!].first[0]!, 'known');
+      return {
+        checker: 'everywhere',
+        ...invalidResultFields(problems, '; '),
+        details: { ...convergenceDetails, cited },
+      };
+    }
     if (nodes.length === 0 || !isComplete || missing.length > 0) {
       // Without final reads, only `set-full` can prove a loss.
       const [dropped] = found.lost.first;
       if (dropped !== undefined)
-        return result(
-          INVALID,
-          `${plural(found.lost.count, 'lost element')} (${formatValue(dropped.element)})`,
-        );
+        return {
+          ...result(INVALID, `${plural(found.lost.count, 'lost element')} (${formatValue(dropped.element)})`),
+          details: { ...convergenceDetails, cited: citedForElement(dropped, 'lastAbsent') },
+        };
       const [late] = missing;
       if (late !== undefined)
         return result(
@@ -172,4 +188,21 @@ function convergedText(elementCount: number, nodes: number, latency: Quantiles |
 
 function formatMs(value: number): string {
   return `${Math.round(value)} ms`;
+}
+
+function citedForLoss(
+  { missing, acknowledged }: LostElement,
+  reads: readonly { readonly reader: string; readonly completion: Op }[],
+): CitedOperations {
+  const lacking = missing.flatMap((node) => reads.findLast(({ reader }) => reader === node) ?? []);
+  return {
+    failing: lacking.map(({ completion }) => completion.index),
+    involved: acknowledged === null ? [] : [acknowledged.index],
+  };
+}
+
+/** `wrongRead` says which read has returned the element, or lacked it. */
+function citedForElement(element: ElementDetails, wrongRead: 'known' | 'lastAbsent'): CitedOperations {
+  const read = element[wrongRead];
+  return { failing: read === null ? [] : [read.index], involved: element.adds };
 }

@@ -22,6 +22,7 @@ import { DEFECT, INVALID, TOO_FEW_OPERATIONS, type Conclusion } from '../conclus
 import { identityKey } from '../identity.ts';
 import { LinearizabilityChecker, type LinearizableOptions } from '../linearizable/linearizable.ts';
 import { MalformedHistoryError, Pairing } from '../pairing.ts';
+import type { CitedOperations } from '../traits.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { plural } from '../../history/wording.ts';
 
@@ -47,7 +48,7 @@ export class TokenDrawChecker implements Checker {
   readonly #invocations = new Map<number, number>();
   /** The reason why the history cannot be checked. */
   #malformedReason: string | undefined;
-  #violation: string | undefined;
+  #violation: { readonly summary: string; readonly cited: CitedOperations } | undefined;
 
   constructor(options: LinearizableOptions = {}) {
     this.#options = options;
@@ -75,7 +76,10 @@ export class TokenDrawChecker implements Checker {
     for (const open of this.#pairing.pendingInvocations())
       if (open.f === 'draw') this.#stateOfKey(open).unknownDraws.push(open);
     for (const [name, key] of this.#keys) this.#assignTokensToDraws(name, key);
-    if (this.#violation !== undefined) return createCheckResult(INVALID, this.#violation);
+    if (this.#violation !== undefined) {
+      const { summary, cited } = this.#violation;
+      return { ...createCheckResult(INVALID, summary), details: { keys: [], cited } };
+    }
     const registers = new LinearizabilityChecker(register(), this.#options);
     for (const op of this.#history) {
       const written = this.#toRegisterOp(op);
@@ -103,7 +107,10 @@ export class TokenDrawChecker implements Checker {
       const before = this.#drawByToken.get(identityKey(value));
       if (before === undefined) this.#drawByToken.set(identityKey(value), completion);
       else {
-        this.#violation ??= `${formatValue(value)} was drawn twice (ops ${before.index}, ${completion.index})`;
+        this.#violation ??= {
+          summary: `${formatValue(value)} was drawn twice (ops ${before.index}, ${completion.index})`,
+          cited: { failing: [completion.index], involved: [before.index] },
+        };
       }
     }
   }
@@ -123,7 +130,7 @@ export class TokenDrawChecker implements Checker {
       const draw = this.#drawByToken.get(token);
       if (draw !== undefined) {
         if ((draw.key ?? '') !== name)
-          this.#reportForeignToken(read, `was drawn for another key (op ${draw.index})`);
+          this.#reportForeignToken(read, `was drawn for another key (op ${draw.index})`, [draw.index]);
         continue;
       }
       const invocation = invocations[next++];
@@ -135,8 +142,11 @@ export class TokenDrawChecker implements Checker {
     }
   }
 
-  #reportForeignToken(read: Op, description: string): void {
-    this.#violation ??= `${formatValue(read.value ?? null)}, read in op ${read.index}, ${description}`;
+  #reportForeignToken(read: Op, description: string, involved: readonly number[] = []): void {
+    this.#violation ??= {
+      summary: `${formatValue(read.value ?? null)}, read in op ${read.index}, ${description}`,
+      cited: { failing: [read.index], involved },
+    };
   }
 
   /** Converts a draw to a register write. Returns undefined for a draw without a known token. */

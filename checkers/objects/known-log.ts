@@ -8,7 +8,8 @@ export interface LogMessage {
   offset?: bigint;
   /** The completion of its `send`, or the invocation while the `send` is pending. */
   send?: Op;
-  isPolled: boolean;
+  /** The completion of the first poll that returned it. */
+  polledBy?: number;
   /**
    * The index of the first poll that skipped this message: the poll should have returned its offset but returned a
    * higher one.
@@ -31,7 +32,7 @@ export class KnownLog {
   getOrCreateMessage(value: Json): LogMessage {
     const id = identityKey(value);
     let message = this.#messages.get(id);
-    if (message === undefined) this.#messages.set(id, (message = { value, isPolled: false }));
+    if (message === undefined) this.#messages.set(id, (message = { value }));
     return message;
   }
 

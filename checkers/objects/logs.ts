@@ -19,6 +19,7 @@ import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op
 import { invalidResultFields } from '../anomalies.ts';
 import { DEFECT, TOO_FEW_OPERATIONS, valid, type Conclusion } from '../conclusion.ts';
 import { toTruncatedList, type TruncatedList } from '../listed.ts';
+import type { CitedOperations } from '../traits.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { plural } from '../../history/wording.ts';
 import { KnownLog, type LogMessage } from './known-log.ts';
@@ -39,7 +40,15 @@ const ANOMALY_NAME_BY_KIND: { readonly [kind in LogAnomalyKind]: string } = {
 export type LogsDetails = {
   readonly sent: number;
   readonly polled: number;
+  /** Set if the result is invalid. Earlier releases did not store it. */
+  readonly cited?: CitedOperations;
 } & { readonly [kind in LogAnomalyKind]: TruncatedList<string> };
+
+interface LogAnomaly {
+  readonly text: string;
+  /** The last is the operation whose result is wrong. */
+  readonly ops: readonly number[];
+}
 
 /** A client's position in one log. */
 interface ConsumerPosition {
@@ -63,7 +72,7 @@ export class MessageLogChecker implements Checker {
   readonly #invocations = new Map<ProcessId, Op>();
   /** The latest acknowledged send, by process and key. */
   readonly #lastSends = new Map<string, { readonly offset: bigint; readonly index: number }>();
-  readonly #anomalies: { readonly [kind in LogAnomalyKind]: string[] } = {
+  readonly #anomalies: { readonly [kind in LogAnomalyKind]: LogAnomaly[] } = {
     moved: [],
     lost: [],
     refused: [],
@@ -92,13 +101,13 @@ export class MessageLogChecker implements Checker {
     for (const [key, log] of this.#logs) {
       for (const message of log.messages) {
         if (message.send?.type === 'ok') sent++;
-        if (message.isPolled) polled++;
+        if (message.polledBy !== undefined) polled++;
         else if (message.send?.type === 'ok') unpolled++;
         this.#checkMessage(key, log, message);
       }
     }
     const lists = Object.fromEntries(
-      LOG_ANOMALY_KINDS.map((kind) => [kind, toTruncatedList(this.#anomalies[kind], (text) => text)]),
+      LOG_ANOMALY_KINDS.map((kind) => [kind, toTruncatedList(this.#anomalies[kind], ({ text }) => text)]),
     );
     const details: LogsDetails = {
       sent,
@@ -117,9 +126,13 @@ export class MessageLogChecker implements Checker {
       const found = this.#anomalies[kind];
       return found.length === 0
         ? []
-        : [{ kind: ANOMALY_NAME_BY_KIND[kind], summary: `${found.length} ${kind}: ${found[0]}` }];
+        : [{ kind: ANOMALY_NAME_BY_KIND[kind], summary: `${found.length} ${kind}: ${found[0]!.text}` }];
     });
-    if (problems.length > 0) return { checker: 'logs', ...invalidResultFields(problems, '; '), details };
+    if (problems.length > 0) {
+      const { ops } = LOG_ANOMALY_KINDS.flatMap((kind) => this.#anomalies[kind][0] ?? [])[0]!;
+      const cited = { failing: ops.slice(-1), involved: ops };
+      return { checker: 'logs', ...invalidResultFields(problems, '; '), details: { ...details, cited } };
+    }
     if (polled === 0) return result(TOO_FEW_OPERATIONS, 'no message was polled');
     const rest = unpolled === 0 ? '' : `; no poll reached ${unpolled} more`;
     return result(
@@ -151,9 +164,10 @@ export class MessageLogChecker implements Checker {
     const sender = `${op.process} ${key}`;
     const last = this.#lastSends.get(sender);
     if (last !== undefined && offset < last.offset)
-      this.#anomalies.disorder.push(
-        `a send to ${key} got offset ${offset} (op ${op.index}) after the same client's send had got ${last.offset} (op ${last.index})`,
-      );
+      this.#anomalies.disorder.push({
+        text: `a send to ${key} got offset ${offset} (op ${op.index}) after the same client's send had got ${last.offset} (op ${last.index})`,
+        ops: [last.index, op.index],
+      });
     this.#lastSends.set(sender, { offset, index: op.index });
   }
 
@@ -179,7 +193,7 @@ export class MessageLogChecker implements Checker {
       if (pairs.length === 0) continue;
       for (const [offset, content] of pairs) {
         const message = this.#getOrCreateLog(key).getOrCreateMessage(content);
-        message.isPolled = true;
+        message.polledBy ??= op.index;
         this.#recordOffset(key, message, offset, op);
       }
       const offsets = pairs.map(([offset]) => offset);
@@ -203,13 +217,15 @@ export class MessageLogChecker implements Checker {
     const existing = this.#getOrCreateLog(key).recordMessageAtOffset(message, offset);
     const messageText = (): string => jsonText(message.value);
     if (existing !== message)
-      this.#anomalies.moved.push(
-        `offset ${offset} of ${key} held both ${jsonText(existing.value)} and ${messageText()} (op ${index})`,
-      );
+      this.#anomalies.moved.push({
+        text: `offset ${offset} of ${key} held both ${jsonText(existing.value)} and ${messageText()} (op ${index})`,
+        ops: [index],
+      });
     if (message.offset !== offset)
-      this.#anomalies.moved.push(
-        `${messageText()} of ${key} was at both offset ${message.offset} and offset ${offset} (op ${index})`,
-      );
+      this.#anomalies.moved.push({
+        text: `${messageText()} of ${key} was at both offset ${message.offset} and offset ${offset} (op ${index})`,
+        ops: [index],
+      });
   }
 
   /** Runs at the end, when all offsets that a poll could have skipped are known. */
@@ -221,28 +237,39 @@ export class MessageLogChecker implements Checker {
       const skipped = log.recordSkippedOffsets(last === undefined ? from : last + 1n, offset, op.index);
       if (last !== undefined && (offset <= last || skipped !== undefined)) {
         const skippedSuffix = skipped === undefined ? '' : `, without ${skipped}`;
-        this.#anomalies.disorder.push(
-          `${subject} with offset ${offset} after ${last}${skippedSuffix} (op ${op.index})`,
-        );
+        this.#anomalies.disorder.push({
+          text: `${subject} with offset ${offset} after ${last}${skippedSuffix} (op ${op.index})`,
+          ops: [op.index],
+        });
       }
       last = offset;
     }
   }
 
-  #checkMessage(key: string, log: KnownLog, { value, offset, send, isPolled, skippedBy }: LogMessage): void {
+  #checkMessage(key: string, log: KnownLog, { value, offset, send, polledBy, skippedBy }: LogMessage): void {
+    const isPolled = polledBy !== undefined;
     const messageText = (): string => `${jsonText(value)} of ${key}`;
     if (isPolled && send === undefined)
-      this.#anomalies.phantom.push(`${messageText()}, which was never sent`);
+      this.#anomalies.phantom.push({ text: `${messageText()}, which was never sent`, ops: [polledBy] });
     if (isPolled && send?.type === 'fail')
-      this.#anomalies.refused.push(`${messageText()}, whose send failed (op ${send.index})`);
+      this.#anomalies.refused.push({
+        text: `${messageText()}, whose send failed (op ${send.index})`,
+        ops: [send.index, polledBy],
+      });
     if (isPolled || send?.type !== 'ok' || offset === undefined) return;
     const nodeSuffix = send.node === undefined ? '' : ` by ${send.node}`;
     const sent = `${messageText()}, acknowledged${nodeSuffix} at offset ${offset} (op ${send.index})`;
     const { fullRead } = log;
     if (skippedBy !== undefined)
-      this.#anomalies.lost.push(`${sent}: no poll returned it, and op ${skippedBy} skipped its offset`);
+      this.#anomalies.lost.push({
+        text: `${sent}: no poll returned it, and op ${skippedBy} skipped its offset`,
+        ops: [send.index, skippedBy],
+      });
     else if (fullRead !== undefined && fullRead.began > send.index)
-      this.#anomalies.lost.push(`${sent}: no poll returned it, and op ${fullRead.index} read the whole log`);
+      this.#anomalies.lost.push({
+        text: `${sent}: no poll returned it, and op ${fullRead.index} read the whole log`,
+        ops: [send.index, fullRead.index],
+      });
   }
 }
 

@@ -258,6 +258,7 @@ test('a stall is described by the errors of the final reads, and by the last sta
   );
   expect(anomalies?.[0]?.summary).toMatch(/^stuck: 1 of 1 .*most common error: busy$/);
   expect(details).toStrictEqual({
+    cited: { failing: [], involved: [] },
     finalReads: 1,
     unanswered: ['a'],
     seconds: null,

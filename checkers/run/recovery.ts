@@ -29,6 +29,8 @@ import {
   valid,
   type Conclusion,
 } from '../conclusion.ts';
+import type { CitedOperations } from '../traits.ts';
+import { LastSuccesses } from './last-successes.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { formatNsAsSeconds } from '../wording.ts';
 import { judgeProgress, type CalmReport } from './calm.ts';
@@ -68,6 +70,8 @@ export type RecoveryDetails = {
   readonly unserving?: UnservingReport;
   /** Set if the cluster made no progress in its calm period. */
   readonly calm?: CalmReport;
+  /** Set if the result is invalid: the last success, and the next failure. Earlier releases did not store it. */
+  readonly cited?: CitedOperations;
   /** Set if the system is stuck: the time limit in ms, and the status of each node. */
   readonly stuck: { readonly within: Json; readonly nodes: { readonly [node: string]: Json } } | null;
 };
@@ -105,6 +109,7 @@ export class RecoveryChecker implements Checker {
   readonly #readErrors = new ErrorCounts();
   /** The last success of each function, and the errors of that function on the same node since. */
   readonly #lastSuccesses = new Map<string, { readonly op: Op; errors?: ErrorCounts }>();
+  readonly #turns = new LastSuccesses();
   #finalWrite: Op | undefined;
   #unapplied: UnappliedWrite | undefined;
   readonly #calmReports: CalmReport[] = [];
@@ -125,6 +130,7 @@ export class RecoveryChecker implements Checker {
   }
 
   push(op: Op): void {
+    if (isClientOp(op)) this.#turns.push(op);
     if (op.type !== 'invoke' && isClientOp(op)) this.#addOutcome(op);
     if (op.process === 'host' && op.f === 'node.status') this.#nodes[op.node ?? ''] = op.value ?? null;
     if (op.process === 'runner' && op.f === 'final-write') this.#finalWrite = op;
@@ -168,7 +174,7 @@ export class RecoveryChecker implements Checker {
   /** A node that is not ready is only a caveat, because a plan's `ready` may hold only for a first start. */
   finish(): CheckResult {
     const omissions = new FinalOmissions(this.#finalChecks, this.#faults.faults);
-    const result = this.#judge(omissions);
+    const result = this.#withCitedOperations(this.#judge(omissions));
     const hasServed =
       [...this.#reads.values()].every(({ isAnswered }) => isAnswered) &&
       this.#describeFailedFinalWrite() === undefined;
@@ -181,6 +187,23 @@ export class RecoveryChecker implements Checker {
       ...this.#caveats,
       ...omissions.all,
     ]);
+  }
+
+  #withCitedOperations(result: CheckResult): CheckResult {
+    if (result.verdict !== 'invalid') return result;
+
+    const details = result.details as RecoveryDetails;
+    const node = details.unserving?.nodes.find(({ mustServe }) => mustServe)?.node;
+    const scope =
+      node !== undefined
+        ? { node }
+        : details.stuck === null
+          ? undefined
+          : this.#describeFailedFinalWrite() === undefined
+            ? { key: details.unanswered[0] }
+            : { f: String(getJsonField(details.write, 'f')) };
+    const cited = scope === undefined ? { failing: [], involved: [] } : this.#turns.citedFor(scope);
+    return { ...result, details: { ...details, cited } };
   }
 
   #judge(omissions: FinalOmissions): CheckResult {

@@ -13,6 +13,7 @@ import {
 } from '../../../tracer/index.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
 import { evidenceOf } from '../../judge/explain/evidence.ts';
+import { checksToShow, explanationToShow } from '../../judge/findings/shown.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { formatWithCommas, formatRunTime as timeText } from '../../../platform/text/text.ts';
@@ -146,9 +147,12 @@ function brokenInvariant(
 function failingOperation(folder: string): StopLocation | undefined {
   const read = readVerdict(new RunFolder(folder).verdict);
   if (!('verdict' in read) || read.verdict.verdict === 'valid') return undefined;
-  const { checks, explanation, seen } = read.verdict;
-  const { indexes, values } = evidenceOf(checks, explanation);
-  const index = indexes[0] ?? seen?.index;
+  const { verdict } = read;
+  const { indexes, values } = evidenceOf(
+    checksToShow(verdict) as typeof verdict.checks,
+    explanationToShow(verdict),
+  );
+  const index = indexes[0] ?? verdict.seen?.index;
   return findOperationLocation(folder, (op) =>
     index === undefined ? isClientOp(op) && values.includes(JSON.stringify(op.value)) : op.index === index,
   );

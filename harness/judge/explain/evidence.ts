@@ -1,59 +1,61 @@
 /** Finds the operations that a violation refers to, whichever check found it. */
-import { getOwnProperty, listAt, isObject } from '../../../history/json.ts';
-import type { Json } from '../../../history/op.ts';
-import type { RunVerdict } from '../../store/verdict.ts';
 import { violationDetailsOf } from '../../../checkers/details.ts';
+import { indicesInText } from '../../../checkers/former-proofs.ts';
 import type { CounterexampleDetails, KeyDetails } from '../../../checkers/linearizable/linearizable.ts';
-import { extractTransactionProofs } from './proofs.ts';
+import { operationsOfProof } from '../../../checkers/proofs.ts';
 import { isGuarantee } from '../../../checkers/sessions/guarantees.ts';
 import type { SessionDetails } from '../../../checkers/sessions/sessions.ts';
+import type { CheckResult } from '../../../checkers/types.ts';
+import { isObject } from '../../../history/json.ts';
+import type { Json } from '../../../history/op.ts';
+import type { RunVerdict } from '../../store/verdict.ts';
 
 export interface Evidence {
-  /** Indexes of invocations or completions, most relevant first. */
+  /** Indexes of invocations or completions. The first is the failing operation, if there is one. */
   readonly indexes: readonly number[];
-  /** Lost, duplicated or unexpected elements as JSON text, for checks that report values instead of ops. */
+  /** Lost, duplicated or unexpected elements as JSON text, for a verdict of an earlier release that names no operations. */
   readonly values: readonly string[];
 }
 
 const MAX_INDEXES = 24;
 const MAX_VALUES = 5;
-/** The fields of check details that hold the index of an op. */
-const INDEX_FIELDS = ['index', 'completed'];
 /** The fields of check details that list faulty elements. */
 const VALUE_FIELDS = ['lost', 'unexpected', 'duplicated', 'refused'];
 
+/** Returns the invalid checks. The first is the one that is explained, and that views show first. */
+export function failedChecksOf<
+  Check extends Pick<CheckResult, 'checker' | 'verdict'> & { readonly details: unknown },
+>(checks: readonly Check[]): readonly Check[] {
+  const rank = (check: Check): number => {
+    if (violationDetailsOf([check], 'linearizable')?.keys?.[0]?.counterexample != null) return 0;
+    if (violationDetailsOf([check], 'everywhere')?.lost?.count) return 1;
+    return check.checker === 'durability' ? 2 : 3;
+  };
+  return checks.filter(({ verdict }) => verdict === 'invalid').sort((a, b) => rank(a) - rank(b));
+}
+
+/** `checksToShow` removes the details of the checks that are not shown, so those count only if no check has details. */
+export function provenChecksOf(checks: RunVerdict['checks']): RunVerdict['checks'] {
+  const failed = failedChecksOf(checks);
+  const proven = failed.filter(({ details }) => details !== null);
+  return proven.length > 0 ? proven : [...failed];
+}
+
+/** With an `explanation`, the evidence also has the operations that it may cite beside the proof. */
 export function evidenceOf(
   checks: RunVerdict['checks'],
   explanation: { readonly sentences: readonly string[] } | null | undefined,
 ): Evidence {
-  const failed = checks.filter(({ verdict }) => verdict === 'invalid');
-  const { operations = [], blocked } = provingOperations(checks)[0] ?? {};
-  const proven = [
-    ...(blocked === undefined ? [] : [blocked]),
-    ...operations.map(({ invoke }) => invoke),
-    // List the latest transaction first, because it completes the dependency cycle.
-    ...extractTransactionProofs(failed).flatMap(({ transactions }) =>
-      transactions.map(({ begin }) => begin).sort((a, b) => b - a),
-    ),
-  ];
-  const others = failed.filter(({ checker }) =>
-    checker === 'linearizable'
-      ? invalidKeys(checks).length === 0
-      : checker !== 'transactions' && !isGuarantee(checker),
+  const proofs = provenChecksOf(checks).map((check) => ({ ...operationsOfProof(check), check }));
+  const indexes = proofs.flatMap(({ involved, related, isFromWording }, at) => [
+    ...involved,
+    ...(explanation ? related : []),
+    ...(isFromWording && at === 0 ? (explanation?.sentences ?? []).flatMap(indicesInText) : []),
+  ]);
+  const values = proofs.flatMap(({ check, isFromWording }) =>
+    isFromWording ? collectEvidenceValues((check.details ?? null) as Json) : [],
   );
-  const details = others.map((check) =>
-    check.checker === 'invariants' ? citedSamples(check) : ((check.details ?? null) as Json),
-  );
-  const mentioned = [...(explanation?.sentences ?? []), ...others.map(({ summary }) => summary)].flatMap(
-    parseOpIndexes,
-  );
-  return {
-    indexes: [...new Set([...proven, ...mentioned, ...details.flatMap(collectOpIndexes)])].slice(
-      0,
-      MAX_INDEXES,
-    ),
-    values: details.flatMap(collectEvidenceValues).slice(0, MAX_VALUES),
-  };
+  return { indexes: [...new Set(indexes)].slice(0, MAX_INDEXES), values: values.slice(0, MAX_VALUES) };
 }
 
 /** Returns the keys that are not linearizable, in the order in which they failed. */
@@ -79,32 +81,6 @@ export function provingOperations(
     ...invalidKeys(checks).flatMap(({ counterexample }) => counterexample ?? []),
     ...(sessionViolationOf(checks)?.proofs ?? []),
   ];
-}
-
-/** An invariant's evidence is the system's own data, in which an `index` may be a position in a log. */
-function citedSamples(check: RunVerdict['checks'][number]): Json {
-  return (violationDetailsOf([check], 'invariants')?.invariants ?? []).flatMap(({ broken }) => {
-    const observations = listAt(broken?.evidence, 'observations').filter(
-      (one) => isObject(one) && 'fields' in one,
-    );
-    return broken === null
-      ? []
-      : [broken, ...observations].map((sample) => ({ index: getOwnProperty(sample, 'index') ?? null }));
-  });
-}
-
-function parseOpIndexes(text: string): number[] {
-  return [...text.matchAll(/\bop (\d+)\b/g)].map(([, index]) => Number(index));
-}
-
-function collectOpIndexes(details: Json): number[] {
-  if (typeof details === 'string') return parseOpIndexes(details);
-  if (typeof details !== 'object' || details === null) return [];
-  return Object.entries(details).flatMap(([name, value]) => {
-    if (typeof value === 'number') return INDEX_FIELDS.includes(name) ? [value] : [];
-    // The fields `recovered` and `stale` are informational and do not list violations.
-    return name === 'recovered' || name === 'stale' ? [] : collectOpIndexes(value);
-  });
 }
 
 export function collectEvidenceValues(details: Json): string[] {

@@ -8,6 +8,7 @@ import { readTranslatedOps, type TranslatedReadOptions } from '../interpret/oper
 import { attemptSentences } from './attempts.ts';
 import { CheckExplainer } from './checks/index.ts';
 import { StatusInterval } from './checks/status-interval.ts';
+import { failedChecksOf } from './evidence.ts';
 import { Excerpt } from './excerpt.ts';
 import { explainFailedRestart } from './failed-restart.ts';
 import { Explainer, type LeaderOptions } from './linearizable.ts';
@@ -90,8 +91,7 @@ async function explainViolation(
   translatedReadOptions: TranslatedReadOptions = {},
   options: ExplainOptions = {},
 ): Promise<TimedExplanation | undefined> {
-  const invalid = checks.filter(({ verdict }) => verdict === 'invalid');
-  const check = invalid.find(({ checker }) => checker === 'durability') ?? invalid[0];
+  const [check] = failedChecksOf(checks);
   if (check === undefined) return undefined;
   const explainer = Explainer.forChecks(checks, options) ?? LostElementExplainer.forChecks(checks);
   if (explainer === undefined) return explainCheck(file, check, translatedReadOptions);

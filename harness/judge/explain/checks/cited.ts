@@ -8,14 +8,15 @@ const MAX_CITED_OPS = 6;
 
 export function citedOperationsExplainer(check: CheckResult): ViolationExplainer {
   const { checker, summary } = check;
-  const citedIndices = new Set([...indicesInText(summary), ...operationsOfProof(check)]);
+  const { failing } = operationsOfProof(check);
   const rule = entryOfCheck(checker)?.summary;
   const { proof, generalPattern } = traitsOfCheck(checker);
   return {
-    retain: (operation, completion = -1) =>
-      citedIndices.has(operation.op) || citedIndices.has(completion) ? operation : undefined,
     explain(operations) {
-      const citedOperations = operations.slice(-MAX_CITED_OPS);
+      const citedOperations = operations.filter(
+        ({ op, end }, at) =>
+          at >= operations.length - MAX_CITED_OPS || op === failing[0] || end === failing[0],
+      );
       return {
         pattern:
           (proof === 'stall' || proof === 'counterexample' || proof === 'elements'
@@ -32,11 +33,4 @@ export function citedOperationsExplainer(check: CheckResult): ViolationExplainer
       };
     },
   };
-}
-
-/** Extracts op indices from phrases such as `op 3`, `ops 3, 7` and `ops 3 and 7`. */
-function indicesInText(text: string): readonly number[] {
-  return [...text.matchAll(/\bops? (\d+(?:(?:, | and )\d+(?=[,)]| and))*)/g)].flatMap(([, list]) =>
-    list!.split(/\D+/).map(Number),
-  );
 }

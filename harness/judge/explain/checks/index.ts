@@ -72,7 +72,8 @@ export class CheckExplainer {
   waitedForLoss: Waited | undefined;
 
   constructor(check: CheckResult) {
-    this.#proof = new Set(operationsOfProof(check));
+    const { involved, related } = operationsOfProof(check);
+    this.#proof = new Set([...involved, ...related]);
     const { proof } = traitsOfCheck(check.checker);
     const specific = (proof && EXPLAINER_BY_PROOF[proof]) ?? [];
     this.#explainers = [specific, citedOperationsExplainer].flat().map((create) => ({
@@ -137,7 +138,8 @@ export class CheckExplainer {
 
   #dispatchOperation(invocation: Op, completion: Op | undefined): void {
     const operation = observedOperationOf({ invocation, completion });
-    const ofProof = this.#proof.has(operation.op) || this.#proof.has(operation.end) ? operation : undefined;
+    const ofProof =
+      this.#proof.has(operation.op) || this.#proof.has(completion?.index ?? -1) ? operation : undefined;
     for (const { topic, operations } of this.#explainers) {
       topic.notice?.(operation);
       const retained = topic.retain ? topic.retain(operation, completion?.index) : ofProof;

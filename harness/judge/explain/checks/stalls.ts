@@ -2,30 +2,18 @@
 import { detailsOf } from '../../../../checkers/details.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import { getOwnProperty } from '../../../../history/json.ts';
-import type { ObservedOperation } from '../operation.ts';
 import { displayValue } from '../value.ts';
 import { outcomeSentence, type ViolationExplainer } from './topic.ts';
 import { kindWithoutFunction } from '../../../../checkers/run/crashes/crashing-function.ts';
 
 export function stallExplainer(check: CheckResult): ViolationExplainer {
-  const { stuck, write, unanswered = [] } = detailsOf([check], 'recovery') ?? {};
+  const { stuck, write } = detailsOf([check], 'recovery') ?? {};
   const pattern = kindWithoutFunction(check.anomalies?.[0]?.kind ?? 'stuck');
   const stuckFunction = pattern === 'writes stuck' ? getOwnProperty(write, 'f') : undefined;
-  const isAffected = ({ f, key }: ObservedOperation): boolean =>
-    stuckFunction === undefined ? key === undefined || key === unanswered[0] : f === stuckFunction;
-  let lastSuccess: ObservedOperation | undefined;
-  let nextFailure: ObservedOperation | undefined;
   return {
-    retain(operation) {
-      if (!isAffected(operation) || operation.outcome === 'mismatch') return undefined;
-      if (operation.outcome === 'ok') {
-        lastSuccess = operation;
-        nextFailure = undefined;
-      } else if (lastSuccess !== undefined && isFailureAfter(lastSuccess, operation, nextFailure))
-        nextFailure = operation;
-      return undefined;
-    },
-    explain() {
+    explain(operations) {
+      const lastSuccess = operations.find(({ outcome }) => outcome === 'ok');
+      const nextFailure = operations.find(({ outcome }) => outcome !== 'ok');
       if (stuck == null || lastSuccess === undefined) return undefined;
       const { f, key } = lastSuccess;
       const subject =
@@ -47,35 +35,24 @@ export function stallExplainer(check: CheckResult): ViolationExplainer {
 export function unservingExplainer(check: CheckResult): ViolationExplainer {
   const report = detailsOf([check], 'recovery')?.unserving;
   const broken = report?.nodes.find(({ mustServe }) => mustServe);
-  let lastSuccess: ObservedOperation | undefined;
   return {
-    retain(operation) {
-      if (operation.outcome === 'ok' && operation.node === broken?.node) lastSuccess = operation;
-      return undefined;
-    },
-    explain: () =>
-      broken &&
-      lastSuccess && {
+    explain(operations) {
+      const lastSuccess = operations.find(({ outcome }) => outcome === 'ok');
+      if (broken === undefined || lastSuccess === undefined) return undefined;
+      return {
         pattern: check.anomalies![0]!.kind,
         sentences: [
           `${outcomeSentence(lastSuccess)} No later operation succeeded on ${broken.node}, although other nodes answered the final reads.`,
+          ...operations.filter(({ outcome }) => outcome !== 'ok').map(outcomeSentence),
         ],
-        citedOperations: [lastSuccess],
+        citedOperations: operations,
         span: {
           from: lastSuccess.op,
           completionIndex: Number.MAX_SAFE_INTEGER,
           nodes: [broken.node],
           onset: lastSuccess.op,
         },
-      },
+      };
+    },
   };
-}
-
-/** Other nodes may always have refused, so only the node of the last success counts. */
-function isFailureAfter(
-  success: ObservedOperation,
-  failure: ObservedOperation,
-  earliest: ObservedOperation | undefined,
-): boolean {
-  return failure.node === success.node && failure.op > success.op && failure.op < (earliest?.op ?? Infinity);
 }

@@ -26,7 +26,6 @@ import { createRandom } from '../../../../nemesis/random.ts';
 import { caseCount } from '../../../../testing/same-draws.ts';
 import { narrowToKind } from '../../findings/narrow.ts';
 import { explainFile } from '../index.ts';
-import { extractTransactionProofs } from '../proofs.ts';
 import { randomOps } from '../testing/broken.ts';
 import { historyOf } from '../testing/explained.ts';
 import { withFaults } from '../testing/faults.ts';
@@ -92,17 +91,14 @@ const indicesIn = (text: string): number[] => [...text.matchAll(/\bop (\d+)/gi)]
 const numbersOf = (pattern: RegExp, text: string): number[] =>
   pattern.exec(text)?.slice(1).filter(Boolean).map(Number) ?? [];
 
+function citableIndices(check: CheckResult): readonly number[] {
+  const { involved, related } = operationsOfProof(check);
+  return [...involved, ...related];
+}
+
 /** Returns the indices of both the invocations and the completions. */
 function provingIndices(check: CheckResult, ops: readonly Op[]): readonly number[] {
-  const cited = [
-    ...operationsOfProof(check),
-    ...(check.summary.match(/\bops? \d+(?:(?:, | and )\d+)*/g) ?? []).flatMap((list) =>
-      list.match(/\d+/g)!.map(Number),
-    ),
-    ...extractTransactionProofs([check]).flatMap(({ transactions }) =>
-      transactions.map(({ begin }) => begin),
-    ),
-  ];
+  const cited = [...citableIndices(check)];
   // A conflict of reads is one with all updates.
   const isImplied = (f: string): boolean => check.checker === 'sequential' && f === 'write';
   return recordsOf(ops)
@@ -213,9 +209,7 @@ test.for(Object.keys(models))(
 
       const text = await explain(check, ops);
       const [blocked] = indicesIn(check.summary);
-      expect(operationsOfProof(check), `seed ${seed}\n${text}`).toEqual(
-        expect.arrayContaining(indicesIn(text)),
-      );
+      expect(citableIndices(check), `seed ${seed}\n${text}`).toEqual(expect.arrayContaining(indicesIn(text)));
       expect(indicesIn(text)[0]).toBe(blocked);
 
       if (text.startsWith('no order explains it')) continue;
@@ -231,7 +225,9 @@ test.for(Object.keys(models))(
 test('every check whose proof has client operations is among those', () => {
   // The explanation of `races` is a table of its proof's trials, and reads no operations.
   const WITHOUT_OPERATIONS = ['trials', 'statuses', 'rows', 'differences', 'log lines'];
-  const checks = checksWith(({ proof }) => proof && !WITHOUT_OPERATIONS.includes(proof));
+  // The explanations of these only list the operations of their proofs.
+  const LISTED = ['cited', 'wrong answer', 'wrong output', 'wrong region', 'wrong record', 'own choice'];
+  const checks = checksWith(({ proof }) => proof && ![...WITHOUT_OPERATIONS, ...LISTED].includes(proof));
   expect([...Object.keys(SUBJECTS), 'linearizable']).toEqual(expect.arrayContaining([...checks]));
 });
 

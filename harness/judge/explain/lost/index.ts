@@ -27,12 +27,15 @@ export class LostElementExplainer {
   readonly #faults = new FaultLog();
   readonly #faultDescriptions = new Map<Fault, string>();
   readonly #elements = new Set<number | string>();
-  /** When each client invoked its current operation, ns. */
-  readonly #invocationTimes = new Map<ProcessId, number>();
+  readonly #invocations = new Map<ProcessId, Op>();
   /** When each node's last successful read began and ended, ns. */
   readonly #lastRead = new Map<string, { readonly began: number; readonly ended: number }>();
 
+  /** The read that the proof marks: its completion, and then its invocation once that is known. */
+  #failingRead: number | undefined;
+
   private constructor(details: ConvergenceDetails) {
+    this.#failingRead = details.cited?.failing[0];
     this.#details = details;
   }
 
@@ -46,10 +49,11 @@ export class LostElementExplainer {
     if (op.key !== undefined && op.key !== (this.#details.key ?? op.key)) return;
     if (op.f === 'add' && op.type === 'invoke' && op.value !== undefined)
       this.#elements.add(identityKey(op.value));
-    if (op.type === 'invoke') this.#invocationTimes.set(op.process, op.time);
+    if (op.type === 'invoke') this.#invocations.set(op.process, op);
+    else if (op.index === this.#failingRead) this.#failingRead = this.#invocations.get(op.process)?.index;
     if (op.f === 'read' && op.type === 'ok' && op.node !== undefined)
       this.#lastRead.set(op.node, {
-        began: this.#invocationTimes.get(op.process) ?? op.time,
+        began: this.#invocations.get(op.process)?.time ?? op.time,
         ended: op.time,
       });
     const fault = this.#faults.push(op);
@@ -67,6 +71,8 @@ export class LostElementExplainer {
     const file = this.#details.key === undefined ? findMessageLog(history) : undefined;
     const carrying = file === undefined ? undefined : await this.#messagesContaining(explained, file);
     const omittedCount = lost.count - explained.length;
+    const { element, missing } = lost.first[0]!;
+    const read = this.#failingRead;
     return {
       pattern: 'lost element',
       sentences: [
@@ -74,6 +80,9 @@ export class LostElementExplainer {
           this.#explainElement(element, carrying?.get(identityKey(element.element))),
         ),
         ...(omittedCount > 0 ? [`${omittedCount} more ${omittedCount === 1 ? 'was' : 'were'} lost.`] : []),
+        ...(read === undefined
+          ? []
+          : [`The last read of ${missing[0]} (op ${read}) lacks ${displayValue(element)}.`]),
       ],
     };
   }

@@ -1,4 +1,5 @@
 /** Composes the message of a failed `explore()`, which fits on one screen: what went wrong, what happened, and one command. */
+import { operationsOfProof } from '../../../../checkers/proofs.ts';
 import { faultSentences } from '../../../../checkers/run/fault-sentences.ts';
 import { FaultLog } from '../../../../checkers/run/faults.ts';
 import { isClientOp, type Op } from '../../../../history/op.ts';
@@ -10,7 +11,7 @@ import { campaignResult } from '../../../campaign/report/campaign-result.ts';
 import type { FailureGroup } from '../../../campaign/report/failures.ts';
 import type { CampaignReport } from '../../../campaign/report/report.ts';
 import type { ShrinkReport } from '../../../diagnose/shrink/report.ts';
-import { evidenceOf, provingOperations } from '../../../judge/explain/evidence.ts';
+import { evidenceOf, provenChecksOf } from '../../../judge/explain/evidence.ts';
 import {
   findMessageLog,
   readMessages,
@@ -87,7 +88,9 @@ export async function failureMessage(
     thrown,
     sources: explanation?.sources ?? [],
     cited: evidenceOf(checks as RunVerdict['checks'], explanation).indexes,
-    failing: provingOperations(checks as RunVerdict['checks'])[0]?.blocked,
+    failing: provenChecksOf(checks as RunVerdict['checks']).flatMap(
+      (check) => operationsOfProof(check).failing,
+    )[0],
   };
   const story = storyLines(facts, MAX_MESSAGE_LINES - account.length - ending.length - 2);
   return [...account, ...(story.length > 0 ? ['', heading, ...story] : []), ...ending];

@@ -23,7 +23,7 @@ export interface StoryFacts {
   readonly sources: NonNullable<Explanation['sources']>;
   /** The indexes of the ops that the explanation cites, the most relevant first. */
   readonly cited: readonly number[];
-  /** The invocation whose result is impossible. */
+  /** The operation whose result is impossible, by its invocation or its completion. */
   readonly failing: number | undefined;
 }
 
@@ -94,8 +94,14 @@ function operationLines({ ops, cited, failing, sources, thrown }: StoryFacts): r
       ...named,
       ...(origin && !isNamed ? [`${origin.isOfCall ? 'called' : 'thrown'} in ${origin.place}`] : []),
     ];
-    const rank =
-      index === failing ? RANKS.failing : isCited ? RANKS.cited : isNewFailure ? RANKS.lost : RANKS.operation;
+    const isFailing = failing !== undefined && (index === failing || completion?.index === failing);
+    const rank = isFailing
+      ? RANKS.failing
+      : isCited
+        ? RANKS.cited
+        : isNewFailure
+          ? RANKS.lost
+          : RANKS.operation;
     const text = `op ${index}, process ${process}${index > loadEnd ? ', after the load' : ''}: ${requestText(invocation)} → ${resultText(invocation, completion)}`;
     return [
       { time, index, rank, text },

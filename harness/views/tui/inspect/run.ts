@@ -1,14 +1,17 @@
 /** A run folder or history file opened for inspection. Counterexamples and logs are loaded on demand. */
 import { existsSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
+import { proofsOf } from '../../../../checkers/proofs.ts';
 import { formatPath } from '../../../../platform/text/paths.ts';
 import { logEpochOf } from '../../../store/log-epoch.ts';
 import { shellWord } from '../../../../platform/text/shell-words.ts';
 import { resolveHistoryPath } from '../../../../history/find.ts';
 import { NoHistoryError } from '../../../../history/malformed.ts';
+import { isClientOp } from '../../../../history/op.ts';
 import { canParseLinesSeparately } from '../../../../history/reader.ts';
 import { counterexampleOf, modelOf } from '../../report/counterexample.ts';
-import { provingOperations } from '../../../judge/explain/evidence.ts';
+import { failedChecksOf, provenChecksOf, provingOperations } from '../../../judge/explain/evidence.ts';
+import { checksToShow } from '../../../judge/findings/shown.ts';
 import { readLogsInInterval } from '../../../store/read-node-logs.ts';
 import type { Counterexample, LogLine } from '../../page/data.ts';
 import { readVerdict } from '../../../store/read-verdict.ts';
@@ -35,9 +38,10 @@ export class Run {
   /** The recorded verdict. If it is undefined, `problem` gives the reason. */
   readonly verdict: RunVerdict | undefined;
   #problem: string | undefined;
-  /** The indexes of the failing ops, in the order in which their keys failed. */
-  violations: readonly number[] = [];
-  /** The indexes of all ops in the counterexamples. */
+  /** The failing ops as the proofs name them, by their invocations or completions. */
+  #failing: readonly number[] = [];
+  #violations: readonly number[] | undefined;
+  /** The indexes of all ops in the proofs. */
   involvedOps: ReadonlySet<number> = new Set();
   #findings: CheckFindings | undefined;
   #model: Promise<Model | undefined> | undefined;
@@ -67,6 +71,19 @@ export class Run {
     }
     this.verdict = read.verdict;
     this.#recordFindings(read.verdict, read.verdict.seen?.index);
+  }
+
+  /** The invocations of the failing operations. The first is the one that is explained. */
+  get violations(): readonly number[] {
+    if (!this.history.isComplete) return this.#failing;
+    return (this.#violations ??= [
+      ...new Set(this.#failing.map((index) => invocationOf(this.history, index))),
+    ]);
+  }
+
+  /** Whether a counterexample shows that no order allows this operation. */
+  isBlocked(index: number): boolean {
+    return provingOperations(this.findings?.checks ?? []).some(({ blocked }) => blocked === index);
   }
 
   /** The reason that there is no verdict, or undefined if there is one. */
@@ -130,15 +147,19 @@ export class Run {
     return Number.isNaN(epoch) ? {} : readLogsInInterval(this.folder.nodes, from / 1e6, until / 1e6, epoch);
   }
 
-  #recordFindings({ checks }: CheckFindings, seen: number | undefined): void {
-    const counterexamples = provingOperations(checks);
-    const blocked = counterexamples.map((one) => one.blocked);
-    this.violations = blocked.length > 0 ? blocked : seen !== undefined ? [seen] : citedOps(checks);
-    this.involvedOps = new Set(
-      counterexamples.flatMap(({ operations }) =>
-        operations.flatMap(({ invoke, complete }) => (complete === null ? [invoke] : [invoke, complete])),
-      ),
+  #recordFindings(findings: CheckFindings, seen: number | undefined): void {
+    const { checks } = findings;
+    // The finding that is explained comes first, also if a known one precedes it.
+    const shown = provenChecksOf(checksToShow(findings) as RunVerdict['checks']);
+    const proofs = [...shown.slice(0, 1), ...failedChecksOf(checks)].flatMap(proofsOf);
+    const failing = [...new Set(proofs.flatMap((proof) => proof.failing))];
+    this.#failing = failing.length > 0 || seen === undefined ? failing : [seen];
+    this.#violations = undefined;
+
+    const completions = provingOperations(checks).flatMap(({ operations }) =>
+      operations.flatMap(({ complete }) => complete ?? []),
     );
+    this.involvedOps = new Set([...proofs.flatMap(({ involved }) => involved), ...completions]);
   }
 
   async #buildCounterexamples(): Promise<readonly Counterexample[]> {
@@ -151,13 +172,22 @@ export class Run {
   }
 }
 
-/** Extracts failing ops from check summaries such as `… (op 521); and 27 more`. */
-function citedOps(checks: CheckFindings['checks']): readonly number[] {
-  return checks
-    .filter(({ verdict }) => verdict === 'invalid')
-    .flatMap(({ summary }) =>
-      [...summary.matchAll(/\(op (\d+)\)/g)].slice(-1).map(([, index]) => Number(index)),
-    );
+const ROWS_PER_READ = 256;
+
+/** Returns `index` itself unless it is the completion of a client's operation. */
+function invocationOf(history: HistorySource, index: number): number {
+  const at = history.rowOf(index);
+  const [row] = at === undefined ? [] : history.rows(at, 1);
+  if (row === undefined || !('op' in row) || row.op.type === 'invoke' || !isClientOp(row.op)) return index;
+
+  for (let end = at!; end > 0; end -= ROWS_PER_READ) {
+    const earlier = history
+      .rows(Math.max(0, end - ROWS_PER_READ), Math.min(end, ROWS_PER_READ))
+      .flatMap((one) => ('op' in one ? [one.op] : []))
+      .findLast(({ process }) => process === row.op.process);
+    if (earlier !== undefined) return earlier.type === 'invoke' ? earlier.index : index;
+  }
+  return index;
 }
 
 /** Passing one of these files opens the run folder that contains it. */

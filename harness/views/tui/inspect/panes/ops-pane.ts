@@ -235,7 +235,7 @@ export class OpsPane implements Pane {
     if (this.#terms.length > 0) this.filterBy('');
     this.goTo({ kind: 'op', index });
     this.#host.showMessage(
-      `✗ op ${index}${violations.length > 1 ? `, ${this.#violationIndex + 1} of ${violations.length}` : ''}: ${this.#run.involvedOps.has(index) ? 'no valid order allows it' : 'a check names it, see the summary'}`,
+      `✗ op ${index}${violations.length > 1 ? `, ${this.#violationIndex + 1} of ${violations.length}` : ''}: ${this.#run.isBlocked(index) ? 'no valid order allows it' : 'a check names it, see the summary'}`,
       'bad',
     );
   }
