@@ -57,6 +57,7 @@ test('the explanation of a lost element traces its path between nodes using only
       '1, acknowledged by n0 at 0.011 s, never reached n2: it arrived from n0 at 0.012 s, and n2 lost it when it was killed at 0.060 s.',
       '2, acknowledged by n0 at 0.021 s, never reached n1: n0 sent it at 0.021 s into the partition n1 | n0 n2, and did not send it again.',
       '3, acknowledged by n0 at 0.031 s, never reached n1, n2: it was never sent there.',
+      'The last read of n2 (op 15) lacks 1.',
     ],
   });
 });
