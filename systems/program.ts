@@ -102,6 +102,8 @@ export interface Address {
   readonly host: string;
   readonly port: number;
   readonly localAddress?: string;
+  /** The HTTP header `Host`, if it is not `host` and `port`. A server that listens only on localhost gets `localhost:PORT`. */
+  readonly authority?: string;
   /** The options of `tls.connect`, if the plan has `system.tls`. */
   readonly tls?: { readonly [option in 'ca' | 'cert' | 'key' | 'servername']?: string };
   /** The plan's `system.login`, with the values of its environment variables. */

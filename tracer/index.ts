@@ -109,7 +109,7 @@ export {
   type TracerOptions,
   type TracerSummary,
 } from './client/protocol.ts';
-export { MomentWatches, request } from './client/requests.ts';
+export { MomentWatches, quietRequest, request } from './client/requests.ts';
 export type { CoverageOptions } from './client/settings/coverage.ts';
 export { fileLogPaths, type FileLogOptions, type FileLogRecord } from './client/settings/crashes.ts';
 export { isLateEvent, type HoldOptions } from './client/settings/holds.ts';

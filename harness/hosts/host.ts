@@ -2,6 +2,7 @@
  * A host runs a system's nodes and carries the messages of nodes and clients. The runner uses hosts only through this
  * interface.
  */
+import type { Caveat } from '../../checkers/caveats.ts';
 import type { Ending } from '../../checkers/run/crashes/ending.ts';
 import type { ProcessEnd } from './process-end.ts';
 import type { Branching } from '../../nemesis/branching.ts';
@@ -43,6 +44,8 @@ export interface HostOptions {
   readonly onRestarted?: (node: NodeId) => void;
   /** Called before a start replaces one of the program's `files` that has changed since the previous start. */
   readonly onOverwrite?: (file: string) => void;
+  /** Called with what the verdict should say about the host, at the latest while it stops. */
+  readonly onCaveat?: (caveat: Caveat) => void;
   /** Called with the versions of the external programs that the nodes run, and again if a fault changes them. */
   readonly onPrograms?: (programs: readonly ProgramVersion[]) => void;
   /** Called with something that the user should know about the run. */

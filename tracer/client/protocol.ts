@@ -33,6 +33,8 @@ export const EPOCH = 1_893_456_000;
 export const NODE_VARIABLE = 'FAULTLINE_NODE';
 /** The driver writes a request to this descriptor, which does not exist, and then reads the answer's length and the answer. */
 export const CONTROL_FD = 1_000_000;
+/** A request that is written to this descriptor instead takes no step. */
+export const QUIET_CONTROL_FD = CONTROL_FD + 1;
 /** The signal that tells the driver to call `takeMoments`. */
 export const MOMENT_SIGNAL = 'SIGUSR2';
 
@@ -181,6 +183,13 @@ export interface NetworkLayout {
   readonly harness: string;
 }
 
+/** A connection from another node to a port on which `node` listens only on its loopback device. */
+export interface LoopbackRefusal {
+  readonly from: string;
+  readonly node: string;
+  readonly port: number;
+}
+
 export interface DiskSettings {
   readonly logsNames: boolean;
   /** In ms. */
@@ -199,6 +208,10 @@ export interface TracerControl {
   runSetup(argv: readonly string[], input: string): SetupResult;
   /** Gives each node its address and host name. */
   setNetwork(layout: NetworkLayout): void;
+  /** See `world/network/loopback-servers.ts` for these three. */
+  openLoopbacks(nodes: readonly string[]): void;
+  placeOfServer(node: string, port: number): 'address' | 'loopback' | null;
+  loopbackRefusals(): readonly LoopbackRefusal[];
   /** Sets `Group.isDependency`. */
   markDependency(node: string): void;
   /** Starts the log of the requests between nodes, or returns what it has so far. */

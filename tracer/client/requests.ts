@@ -1,14 +1,25 @@
 /** The driver's end of `TracerControl`. */
 import { readSync, writeSync } from 'node:fs';
 import { isThreadMoment, type FileOperation, type Moment } from '../../nemesis/moments/moment.ts';
-import { CONTROL_FD, MOMENT_SIGNAL, type TracerControl } from './protocol.ts';
+import { CONTROL_FD, MOMENT_SIGNAL, QUIET_CONTROL_FD, type TracerControl } from './protocol.ts';
 
 /** Sends a request to the tracer. Throws in a process that is not the driver. */
 export function request<Name extends keyof TracerControl>(
   name: Name,
   ...args: Parameters<TracerControl[Name]>
 ): ReturnType<TracerControl[Name]> {
-  writeSync(CONTROL_FD, JSON.stringify([name, ...args]));
+  return send(CONTROL_FD, name, args);
+}
+
+/** Like `request`, but takes no time, and lets no other thread run. */
+export const quietRequest: typeof request = (name, ...args) => send(QUIET_CONTROL_FD, name, args);
+
+function send<Name extends keyof TracerControl>(
+  fd: number,
+  name: Name,
+  args: readonly unknown[],
+): ReturnType<TracerControl[Name]> {
+  writeSync(fd, JSON.stringify([name, ...args]));
   const length = Buffer.alloc(4);
   readSync(CONTROL_FD, length);
   const answer = Buffer.alloc(length.readUInt32LE());

@@ -78,6 +78,10 @@ function createControlMethods(
       for (const end of Object.values(layout.endpoints))
         if (end !== CLIENTS) threads.group(end).hostName = end;
     },
+    openLoopbacks: (nodes) => void (network.router.loopbackServers.openNodes = nodes),
+    placeOfServer: (node, port) =>
+      network.router.loopbackServers.placeOf(node, { host: network.router.layout.addressOf(node)!, port }),
+    loopbackRefusals: () => network.router.loopbackServers.refusals,
     markDependency: (node) => void (threads.group(node).isDependency = true),
     logRequests() {
       if (network.requests === undefined) interceptSends();

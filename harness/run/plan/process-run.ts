@@ -1,4 +1,5 @@
 /** Executes and records a run on real processes, for any host that uses them. */
+import { caveatEntry } from '../../../checkers/caveats.ts';
 import { onlineChecks } from '../../../checkers/online-checks.ts';
 import { createBranching } from '../../../nemesis/branching.ts';
 import type { SystemTraits } from '../../../systems/contract.ts';
@@ -255,6 +256,7 @@ function hostOptionsOf(
     },
     onWaiting: (...wait) => history.record(waitingEntry(plan, ...wait)),
     onOverwrite: recordOverwrites(plan, (entry) => history.record(entry)),
+    onCaveat: (caveat) => history.record(caveatEntry(caveat)),
     onRestarted: (node) => history.record({ process: 'host', type: 'info', f: 'node.restarted', node }),
     signal: options.signal,
     marks: plan.require.marks ?? [],

@@ -44,8 +44,13 @@ export class HttpSender implements RequestSender {
       const length = body === undefined ? undefined : { 'content-length': Buffer.byteLength(body) };
       // Throws after the deadline, before a request exists.
       attempt.onAbort(() => undefined);
-      const { tls, login, ...endpoint } = address;
-      const headers = { ...length, ...(login && authorizationOf(login)), ...message.headers };
+      const { tls, login, authority, ...endpoint } = address;
+      const headers = {
+        ...(authority && { host: authority }),
+        ...length,
+        ...(login && authorizationOf(login)),
+        ...message.headers,
+      };
       const transport = tls
         ? { ...tls, protocol: 'https:', agent: (this.#secureAgent ??= secureAgent()) }
         : { agent: this.#agent };

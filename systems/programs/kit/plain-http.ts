@@ -171,10 +171,10 @@ class Connection {
  * they shift the schedule of a server, so a stored run would no longer replay, and a shrunk plan might no longer fail.
  */
 export function briefRequestText(
-  { host, port, login }: Address,
+  { host, port, login, authority }: Address,
   { method, path, body, headers }: HttpRequest,
 ): string {
-  let text = `${method} ${path} HTTP/1.1\r\nhost: ${host.includes(':') ? `[${host}]` : host}:${port}\r\n`;
+  let text = `${method} ${path} HTTP/1.1\r\nhost: ${authority ?? `${inBrackets(host)}:${port}`}\r\n`;
   for (const [name, value] of Object.entries({ ...(login && authorizationOf(login)), ...headers }))
     text += `${name}: ${String(value)}\r\n`;
   return body === undefined
@@ -184,7 +184,7 @@ export function briefRequestText(
 
 /** Returns what `node:http` would send, or undefined unless the request is plain. */
 function nodeRequestText(
-  { host, port, login, tls }: Address,
+  { host, port, login, tls, authority }: Address,
   { method, path, body, headers }: HttpRequest,
 ): string | undefined {
   const given = Object.entries({ ...(login && authorizationOf(login)), ...headers });
@@ -199,7 +199,9 @@ function nodeRequestText(
   let text = `${method} ${path} HTTP/1.1\r\n`;
   if (body !== undefined) text += `content-length: ${Buffer.byteLength(body)}\r\n`;
   for (const [name, value] of given) text += `${name}: ${String(value)}\r\n`;
-  text += `Host: ${host.includes(':') ? `[${host}]` : host}${port === 80 ? '' : `:${port}`}\r\nConnection: keep-alive\r\n`;
+  text += `Host: ${authority ?? `${inBrackets(host)}${port === 80 ? '' : `:${port}`}`}\r\nConnection: keep-alive\r\n`;
   if (body === undefined && method !== 'GET' && method !== 'DELETE') text += 'Content-Length: 0\r\n';
   return `${text}\r\n${body ?? ''}`;
 }
+
+const inBrackets = (host: string): string => (host.includes(':') ? `[${host}]` : host);

@@ -1,6 +1,6 @@
 /** Writing and sending. Every byte enters the run's hash. */
 import { constants, fstatSync } from 'node:fs';
-import { CONTROL_FD } from '../../client/protocol.ts';
+import { CONTROL_FD, QUIET_CONTROL_FD } from '../../client/protocol.ts';
 import { errno, sys } from '../../kernel/libc.ts';
 import { encodeInts, totalLength, type Vectors } from '../../kernel/memory.ts';
 import type { Descriptor } from '../../world/descriptors.ts';
@@ -44,12 +44,16 @@ interface Message extends MessageHeader {
 
 const messageSender = withTranslation(stepHandler(sendMessage), translateSentMessage);
 
+const isControl = (fd: number): boolean => fd === CONTROL_FD || fd === QUIET_CONTROL_FD;
+
 export const writeCalls: HandlerTable = {
-  write: stepHandler((thread, world) =>
-    thread.intArg(0) === CONTROL_FD && world.control !== undefined && thread.isDriver
-      ? world.control.request(readVectoredBytes(thread, singleBuffer(thread)))
-      : write(thread, world, { vectors: singleBuffer(thread) }),
-  ),
+  write: {
+    handle: (thread, world) =>
+      isControl(thread.intArg(0)) && world.control !== undefined && thread.isDriver
+        ? world.control.request(readVectoredBytes(thread, singleBuffer(thread)))
+        : write(thread, world, { vectors: singleBuffer(thread) }),
+    isQuiet: (thread) => thread.isDriver && thread.intArg(0) === QUIET_CONTROL_FD,
+  },
   writev: stepHandler((thread, world) => write(thread, world, { vectors: vectoredBuffers(thread) })),
   pwrite64: stepHandler((thread, world) =>
     write(thread, world, { vectors: singleBuffer(thread), offset: thread.arg(3) }),

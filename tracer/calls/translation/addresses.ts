@@ -194,7 +194,7 @@ function showAddress(
   world: World,
   pointer: number,
   lengthPointer: number,
-  end: keyof Route,
+  end: 'local' | 'peer',
   onRoute?: (route: Route) => void,
 ): Translation | undefined {
   const socket = pointer === 0 ? undefined : thread.descriptor(0);
@@ -219,7 +219,7 @@ function shownAddress(
   world: World,
   socket: Descriptor,
   real: Buffer,
-  end: keyof Route,
+  end: 'local' | 'peer',
   onRoute: ((route: Route) => void) | undefined,
 ): Buffer {
   const {
@@ -240,7 +240,7 @@ function shownAddress(
     end === 'local' ? bindings.routeOf(socket) : bindings.routeBetween(binding, bindings.at(real));
   if (route !== undefined) onRoute?.(route);
   return encodeEndpoint(
-    route?.[end] ?? { host: binding.host!, port: end === 'local' ? binding.port : 0 },
+    (route?.shown ?? route)?.[end] ?? { host: binding.host!, port: end === 'local' ? binding.port : 0 },
     family,
   );
 }

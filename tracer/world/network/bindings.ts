@@ -45,6 +45,8 @@ export interface Binding {
 export interface Route {
   readonly local: Endpoint;
   readonly peer: Endpoint;
+  /** What the program is told instead, if the connection was led to its loopback device. */
+  readonly shown?: Route;
 }
 
 export class Bindings {
@@ -126,6 +128,11 @@ export class Bindings {
     return (best.at(-1)?.reusesPort === true ? best[sourcePort % best.length] : best.at(-1)) ?? matches[0]!;
   }
 
+  /** Returns the TCP sockets at a port that `isWanted` selects, unless they are closed. */
+  listeners(machine: string, port: number, isWanted: (binding: Binding) => boolean): readonly Binding[] {
+    return this.#listOf(machine, true, port).filter((one) => isWanted(one) && isInUse(one.real, true, true));
+  }
+
   /** Returns the open UDP sockets that could receive a datagram to a multicast or broadcast address. */
   findAll(machine: string, { host, port }: Endpoint): readonly Binding[] {
     return this.#listOf(machine, false, port).filter(
@@ -178,7 +185,7 @@ export class Bindings {
 
 type Claim = Pick<Binding, 'host' | 'isIpv6Only' | 'reusesPort'>;
 
-function covers({ host, isIpv6Only }: Claim, destination: string): boolean {
+export function covers({ host, isIpv6Only }: Claim, destination: string): boolean {
   if (host === undefined || !isWildcard(host)) return host === destination;
   return isIpv4(destination) ? host === ANY_IPV4 || !isIpv6Only : host === ANY_IPV6;
 }

@@ -16,6 +16,7 @@ import {
   type Endpoint,
 } from './endpoints.ts';
 import { Layout } from './layout.ts';
+import { LoopbackServers } from './loopback-servers.ts';
 import { hasSocketOption, peerAddressOf, send, SOCKET_OPTION, socketTypeOf } from './sockets.ts';
 import { tuneStream } from './tuning.ts';
 
@@ -27,6 +28,7 @@ export interface Path extends Route {
 export class Router {
   readonly layout = new Layout();
   readonly bindings = new Bindings();
+  readonly loopbackServers = new LoopbackServers(this.bindings);
   /** The multicast groups that each socket has joined, by its inode. */
   readonly #memberships = new Map<string, { readonly machine: string; readonly groups: Set<string> }>();
 
@@ -71,9 +73,23 @@ export class Router {
   /** Returns the real address to connect to. If the path leads to no machine, nothing is there. */
   open(socket: Descriptor, path: Path): Buffer {
     const { family, isStream } = socketTypeOf(socket);
-    const to = this.bindings.find(this.machineAt(path) ?? '', isStream, path.peer, path.local.port);
-    this.bindings.setRoute(path.from, to, path);
-    if (isStream) this.bindings.setRoute(to, path.from, { local: path.peer, peer: path.local });
+    const { from, local, peer } = path;
+    const machine = this.machineAt(path) ?? '';
+    const diverted = isStream ? this.loopbackServers.divert(from.machine, machine, peer) : undefined;
+    const to = this.bindings.find(
+      machine,
+      isStream,
+      { ...peer, host: diverted?.host ?? peer.host },
+      local.port,
+    );
+
+    // Such a server sees its client on localhost, as it expects.
+    const shown = diverted && {
+      local: { host: to.host!, port: peer.port },
+      peer: { host: this.layout.sourceFor(to.host!, machine), port: local.port },
+    };
+    this.bindings.setRoute(from, to, path);
+    if (isStream) this.bindings.setRoute(to, from, { local: peer, peer: local, ...(shown && { shown }) });
     return encodeEndpoint(to.real, family);
   }
 

@@ -19,9 +19,11 @@ import {
   request,
 } from '../../../../tracer/index.ts';
 import type { RequestLogContents } from '../../../../nemesis/moments/requests.ts';
+import { TracedLoopbacks } from './loopback.ts';
 
 export class LockstepBackend extends SandboxedNodes implements Backend {
   readonly startsAtOnce = true;
+  readonly loopbacks = new TracedLoopbacks();
   readonly #momentWatches = new MomentWatches();
   readonly functions: Backend['functions'] = {
     watch: (node, moment, isUrgent) => this.#momentWatches.watch(node, moment, isUrgent),

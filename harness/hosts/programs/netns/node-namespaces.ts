@@ -18,10 +18,15 @@ import {
   mountPrivateSharedMemory,
   SHARED_MEMORY,
 } from './mounts.ts';
+import { NamespaceLoopbacks } from './loopback.ts';
 import { bootNode } from './node-boot.ts';
 import { SandboxedNodes } from './sandboxed-nodes.ts';
 
 export class NodeNamespaces extends SandboxedNodes {
+  readonly loopbacks: NamespaceLoopbacks = new NamespaceLoopbacks(this, (node) =>
+    namespaceFile(this.folder, node),
+  );
+
   async setUp(): Promise<void> {
     if (!isInSandbox()) throw new Error('refusing to create node networks outside a sandbox');
     this.checkNodes('netns');
@@ -45,12 +50,17 @@ export class NodeNamespaces extends SandboxedNodes {
     const network = namespaceFile(this.folder, node);
     // Give the node its own host name. Each wrapper execs the next, so the PID is the program's.
     const hostnameWrapper = ['unshare', '--uts', 'sh', '-c', 'hostname "$0" 2>/dev/null; exec "$@"', node];
+    const list = namespaceProcessLister(network);
     return {
-      processes: new Processes(namespaceProcessLister(network)),
+      processes: new Processes(() => list().filter((pid) => !this.loopbacks.isRelay(node, pid))),
       commandPrefix: ['nsenter', `--net=${network}`, ...hostnameWrapper],
       env: {},
       onSpawned: () => undefined,
     };
+  }
+
+  override tearDown(): Promise<void> {
+    return this.loopbacks.close();
   }
 
   boot(node: NodeId): Promise<Omit<NodeBoot, 'silence'>> {

@@ -6,6 +6,7 @@ import type { NodeId } from '../../../../systems/contract.ts';
 import type { Address, Executable, ProgramNode } from '../../../../systems/program.ts';
 import type { ContainerSupport } from '../containers/containers.ts';
 import type { Disk, DiskOptions } from '../fuse/disk.ts';
+import type { Loopbacks } from './loopback.ts';
 import type { NodeMachine } from './machine.ts';
 import type { NodeProcesses } from './node-processes.ts';
 import type { Release, ReleaseChoice } from './release.ts';
@@ -86,6 +87,8 @@ export interface Backend extends Pick<NemesisHost, 'cut' | 'heal' | 'shape' | 'c
   boot?(node: NodeId): Promise<NodeBoot>;
   sandboxOf(node: NodeId): NodeSandbox;
   readonly functions?: NodeFunctionWatcher | undefined;
+  /** Defined if each node has a loopback device of its own, which clients can reach. */
+  readonly loopbacks?: Loopbacks;
   /** Defined if the host can save the stacks of the nodes' threads. */
   dumpNodes?(): void;
   /** Starts the log of the requests between nodes, or returns what it has so far. Only `lockstep` has one. */

@@ -14,7 +14,7 @@ export function certificateHint(errors: string, now: number): readonly string[] 
 
 export function addressHint(errors: string): readonly string[] {
   return errors.includes('ECONNREFUSED')
-    ? ['each node has its own address: check the port, and listen on {ip} or 0.0.0.0, not only on localhost']
+    ? ['check the port; if the server listens there, but only on localhost, let it listen on {ip} or 0.0.0.0']
     : [];
 }
 

@@ -2,6 +2,7 @@
  * Host for external programs, on any backend (`backend.ts`). Faults are injected from outside, by signalling all
  * processes of a node and by having the backend manipulate the links between nodes.
  */
+import { describeCaveat, type Caveat } from '../../../../checkers/caveats.ts';
 import {
   NothingToDo,
   type CutMode,
@@ -34,6 +35,7 @@ import type { FlippedBit } from '../../../../platform/disk/flip.ts';
 import type { Backend, NodeDisk } from './backend.ts';
 import { createNodes } from './create-nodes.ts';
 import type { ProgramHostOptions } from './host-options.ts';
+import { refusalCaveats } from './loopback.ts';
 import { Marks } from './marks.ts';
 import { beginMemberChange } from './member-change.ts';
 import { holdFirstNodeAtMoment } from './moments.ts';
@@ -97,6 +99,7 @@ class ProgramHost implements Host {
       env: this.#programEnv(0, 'harness'),
       runOn: this.#runOnNode,
       hasStatus: async (node, timeout) => (await this.status(node, timeout)) !== undefined,
+      loopbacks: backend.loopbacks,
       signal: this.#signal,
     });
     const { kinds = {}, jobs = {} } = options.system.program;
@@ -142,6 +145,10 @@ class ProgramHost implements Host {
     });
     const nodes = [...this.#nodes.values()];
     await rethrowAsSetupError(this.#containers.create(this.#backend, nodes));
+    // As in Docker, nothing reaches the localhost of a container. Images rely on that while they initialize a database there.
+    this.#backend.loopbacks?.open(
+      nodes.filter(({ container }) => container === undefined).map(({ id }) => id),
+    );
     const started = startCluster(this.#options, {
       host: this,
       backend: this.#backend,
@@ -156,7 +163,11 @@ class ProgramHost implements Host {
         if (this.#options.disks.hasUnsyncedStartup === true) await this.#makeDurable('before-startup');
       },
     });
-    await untilAborted(started, this.#signal);
+    await untilAborted(started, this.#signal).catch(async (error: unknown) => {
+      if (error instanceof SetupError)
+        for (const caveat of await this.#loopbackCaveats()) error.message += `\n${describeCaveat(caveat)}`;
+      throw error;
+    });
     await this.#makeDurable(this.#options.disks.hasUnsyncedStartup === true ? 'commands' : 'all');
     for (const { function: name, node } of this.#options.moments ?? []) {
       const problem =
@@ -166,6 +177,10 @@ class ProgramHost implements Host {
     this.#isUp = true;
     this.#supervisor.noteUp();
     this.#statuses.start();
+  }
+
+  async #loopbackCaveats(): Promise<readonly Caveat[]> {
+    return refusalCaveats((await this.#backend.loopbacks?.refusals()) ?? []);
   }
 
   #makeDurable(scope: SettleScope): Promise<unknown> {
@@ -410,6 +425,7 @@ class ProgramHost implements Host {
       this.#options.onNotice?.(`no status could be read; check system.status: ${problem}`);
     for (const id of this.nodes) this.#statuses.disconnect(id);
     await Promise.allSettled([...this.#nodes.values()].map((node) => node.stop()));
+    if (this.#isUp) for (const caveat of await this.#loopbackCaveats()) this.#options.onCaveat?.(caveat);
     await this.#backend.tearDown().finally(() => this.#containers.removeUserFiles());
   }
 
@@ -433,8 +449,16 @@ class ProgramHost implements Host {
       versionOf: (node) => this.#node(node).release.version,
       ...(aliasesOf && { resolved: aliasesOf }),
       reach: (node, port) =>
-        withCredentials(this.#backend.addressFor(node, portOf?.(node, port) ?? port, caller), node),
+        withCredentials(this.#addressFor(node, portOf?.(node, port) ?? port, caller), node),
     };
+  }
+
+  #addressFor(node: NodeId, port: number, caller: 'clients' | 'harness'): Address {
+    const address = this.#backend.addressFor(node, port, caller);
+    // Development servers, such as Django's, refuse a request for any other name.
+    return this.#backend.loopbacks?.serves(node, port)
+      ? { ...address, authority: `localhost:${port}` }
+      : address;
   }
 
   /** Splits the ID of a node or of one of its processes. */

@@ -7,6 +7,7 @@ import { SetupError } from '../../../../platform/node/setup-error.ts';
 import { sleep } from '../../../../systems/programs/wire/within.ts';
 import type { WatchedNode } from './watched-node.ts';
 import { addressHint, certificateHint } from './hints.ts';
+import type { Loopbacks } from './loopback.ts';
 
 /** The default timeout at the start, in ms. Setting up RabbitMQ takes a minute on a busy machine. */
 const START_TIMEOUT_MS = 120_000;
@@ -25,6 +26,7 @@ export interface ReadinessOptions {
   readonly runOn: RunOn;
   /** Returns whether the node answers a status request within `timeout` ms. */
   readonly hasStatus: (node: NodeId, timeout: number) => Promise<boolean>;
+  readonly loopbacks?: Loopbacks | undefined;
   /** Ends all waiting. */
   readonly signal: AbortSignal;
 }
@@ -126,6 +128,7 @@ export class Readiness {
     timeout: number,
     probe: ReadinessProbe,
   ): Promise<string | undefined> {
+    const { loopbacks } = this.#options;
     const start = performance.now();
     const deadline = start + timeout;
     const pause = (): Promise<void> =>
@@ -143,6 +146,8 @@ export class Readiness {
     let pending: Promise<unknown> | undefined;
     while (problem !== undefined && !isOver()) {
       pending ??= probe().then(async (result) => {
+        // The next probe, or else the first client, may need a server that has just begun to listen.
+        if (loopbacks?.refresh) await loopbacks.refresh();
         problem = result;
         if (result !== undefined) await pause();
         pending = undefined;
