@@ -29,23 +29,37 @@ const NAMING_MEMBER = /^@?(name|key)$/i;
 const NAMED_MEMBER = /^(@?value|@?content|#text)$/i;
 const MIN_LENGTH = 6;
 const MIN_TYPED_DIGITS = 3;
+const MAX_CACHED_NAMES = 10_000;
 
-const snakeCaseOf = (name: string): string =>
+/** A run asks about the same few names for every value of thousands of replies. */
+function cached<Result>(compute: (name: string) => Result): (name: string) => Result {
+  const results = new Map<string, Result>();
+  return (name) => {
+    if (results.size >= MAX_CACHED_NAMES) results.clear();
+    if (!results.has(name)) results.set(name, compute(name));
+    return results.get(name)!;
+  };
+}
+
+const snakeCaseOf = cached((name): string =>
   name
     .replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_')
     .toLowerCase()
     .replaceAll(/[^a-z\d]+/g, '_')
-    .replaceAll(/^_|_$/g, '');
+    .replaceAll(/^_|_$/g, ''),
+);
 
 /** For a setting or a variable. */
 export const isCredentialName = (name: string): boolean =>
   CREDENTIAL_NAME.test(name) && !OTHER_NAME.test(name);
 
 /** For a field of a request or a reply. */
-export const isSecretName = (name: string): boolean =>
-  (isCredentialName(name) && !HARMLESS_NAME.test(name)) ||
-  SESSION_NAME.test(name) ||
-  (/code|otp/i.test(name) && ONE_TIME_CODE.test(snakeCaseOf(name)));
+export const isSecretName = cached(
+  (name): boolean =>
+    (isCredentialName(name) && !HARMLESS_NAME.test(name)) ||
+    SESSION_NAME.test(name) ||
+    (/code|otp/i.test(name) && ONE_TIME_CODE.test(snakeCaseOf(name))),
+);
 
 /** Returns the names that lead to a member of `object`, given those that lead to the object. */
 export function namesOfMember(names: readonly string[], object: object, member: string): readonly string[] {
@@ -78,17 +92,18 @@ export function isSecretField(names: readonly string[], value: Json): boolean {
   return HOLDER.test(snakeCaseOf(nearest)) || (text.length >= MIN_LENGTH && /^\S*\d\S*$/.test(text));
 }
 
+const isTyped = cached((name) => TYPED_SECRET.test(name) || ONE_TIME_CODE.test(name));
+const isSingle = cached((name) => SINGLE_SECRET.test(name) || isTyped(name));
+
 /** A number is more often an amount than a credential, and a hidden amount cannot be compared by its change. */
 export function isSecretNumber(names: readonly string[], digits: string): boolean {
   if (digits.length < MIN_TYPED_DIGITS) return false;
   const words = names.map(snakeCaseOf);
   const nearest = words.at(-1) ?? '';
   const isHolder = HOLDER.test(nearest);
-  const isTyped = (name: string): boolean => TYPED_SECRET.test(name) || ONE_TIME_CODE.test(name);
   if (isTyped(nearest) || isOneTimeCodeAt(names) || (isHolder && words.some(isTyped))) return true;
 
   if (digits.length < MIN_LENGTH) return false;
-  const isSingle = (name: string): boolean => SINGLE_SECRET.test(name) || isTyped(name);
   return isSingle(nearest) || (words.some(isSingle) && !QUANTITY.test(nearest));
 }
 

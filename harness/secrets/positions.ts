@@ -5,16 +5,20 @@ export type Range = readonly [from: number, to: number];
 
 /** A quote may be escaped, as JSON is in an attribute or a string. */
 const QUOTE = String.raw`(?:\\?["']|&quot;|&#0?3[49];)`;
-/** Consumes only the name, because a value may contain further pairs. */
-const NAMED_VALUE = new RegExp(
-  String.raw`(?<![\w-]|//)([\w-]+)(?=(?:\]|%5D)*${QUOTE}?\s*[=:]\s*${QUOTE}?((?:[^\s"'<>&;,\\]|\\(?!["']))+))`,
-  'dgi',
-);
-/** A parameter of a URL that is itself the value of a parameter. */
-const NESTED_PARAMETER = /%(?:3F|26|23)([\w-]+)(?=%3D((?:(?!%26|%23)[^\s"'<>&;,#])+))/dgi;
-const ELEMENT = /<(?:[\w-]+:)?([\w-]+)(?:\s[^<>]*)?>\s*([^\s<>]+)\s*(?=<\/)/dg;
-/** A segment that is too long for an ordinary ID, as in `/password-reset/UUID`. */
-const PATH_SEGMENT = /\/([\w-]+)(?=\/((?=[\w-]*\d)[\w-]{16,}))/dg;
+/** A name, and the value that begins where it ends. Values may contain further pairs, so they are matched apart. */
+const PAIRS: readonly (readonly [name: RegExp, value: RegExp])[] = [
+  [
+    new RegExp(String.raw`(?<![\w-]|//)([\w-]+)(?:\]|%5D)*${QUOTE}?\s*[=:]\s*${QUOTE}?`, 'gi'),
+    /(?:[^\s"'<>&;,\\]|\\(?!["']))+/y,
+  ],
+  // A parameter of a URL that is itself the value of a parameter.
+  [/(?<=%3F|%26|%23)([\w-]+)%3D/gi, /(?:(?!%26|%23)[^\s"'<>&;,#])+/y],
+  // An element of XML.
+  [/<(?:[\w-]+:)?([\w-]+)(?:\s[^<>]*)?>\s*/g, /[^\s<>]+(?=\s*<\/)/y],
+  // A segment that is too long for an ordinary ID, as in `/password-reset/UUID`.
+  [/(?<=\/)([\w-]+)\//g, /(?=[\w-]*\d)[\w-]{16,}/y],
+];
+const BEFORE_PARAMETER = /([?&#;]|%3F|%26|%23)$/i;
 const URL_PASSWORD = /:(?:\\?\/){2}[^\s:/@"'<>]*:([^\s/?#"'<>]+)@/dg;
 const TAG = /<[\w:-]+\s(?:[^<>"']|"[^"]*"|'[^']*')*>/g;
 const ATTRIBUTE = /(?<=\s)([\w:-]+)\s*=\s*(?:"([^"]*)"|'([^']*)'|([^\s"'>]+))/dg;
@@ -24,15 +28,7 @@ const MIN_LENGTH = 6;
 
 /** Returns ranges in ascending order that do not overlap. */
 export function findSecretsByPosition(text: string): readonly Range[] {
-  const named = [NAMED_VALUE, NESTED_PARAMETER, ELEMENT, PATH_SEGMENT].flatMap((pattern) =>
-    [...text.matchAll(pattern)].flatMap((match) => {
-      const [, name = '', value = ''] = match;
-      const isParameter = pattern === NESTED_PARAMETER || /[?&#;]/.test(text[match.index - 1] ?? '');
-      return isSecretPair(name, value) || (isParameter && isOAuthCode(name, value))
-        ? [match.indices![2]!]
-        : [];
-    }),
-  );
+  const named = PAIRS.flatMap(([name, value]) => inPairs(text, name, value));
   const passwords = [...text.matchAll(URL_PASSWORD)].map(({ indices }) => indices![1]!);
 
   const ranges: Range[] = [];
@@ -44,13 +40,27 @@ export function findSecretsByPosition(text: string): readonly Range[] {
   return ranges;
 }
 
+function inPairs(text: string, namePattern: RegExp, valuePattern: RegExp): readonly Range[] {
+  const ranges: Range[] = [];
+  for (const { 0: start, 1: name = '', index } of text.matchAll(namePattern)) {
+    const isCode = name === 'code' && BEFORE_PARAMETER.test(text.slice(Math.max(0, index - 3), index));
+    const mayBeSecret = isCode || isSecretName(name) || isSecretNumber([name], '0'.repeat(MIN_LENGTH));
+    if (!mayBeSecret || index < (ranges.at(-1)?.[1] ?? 0)) continue;
+
+    const from = (valuePattern.lastIndex = index + start.length);
+    const [value = ''] = valuePattern.exec(text) ?? [];
+    if (isCode ? isOAuthCode(value) : isSecretPair(name, value)) ranges.push([from, from + value.length]);
+  }
+  return ranges;
+}
+
 const isSecretPair = (name: string, value: string): boolean =>
   (value.length >= MIN_LENGTH && isSecretName(name)) ||
   (/^\d+$/.test(value) && isSecretNumber([name], value));
 
 /** A `code` may also name a country or an error. */
-const isOAuthCode = (name: string, value: string): boolean =>
-  name === 'code' && value.length >= MIN_LENGTH && /\d|[a-z][A-Z].*[a-z][A-Z]/.test(value);
+const isOAuthCode = (value: string): boolean =>
+  value.length >= MIN_LENGTH && /\d|[a-z][A-Z].*[a-z][A-Z]/.test(value);
 
 /** The attributes of a field such as `<input name="csrf" value="…">` may have any order. */
 function inTags(text: string): readonly Range[] {
