@@ -211,6 +211,17 @@ describe.runIf(Number(process.versions.node.split('.')[0]) >= 24)('node:sqlite',
     expect(simulated).toEqual(real);
   });
 
+  test("leaves no temporary file of an invariant's database after a search", async () => {
+    const top = "import { DatabaseSync } from 'node:sqlite'; const db = new DatabaseSync('audit.db');";
+    const { faultline, folder, env } = systemWith(top, "db.exec('select 1')", '', { 'tmp/keep': '' });
+    env['TMPDIR'] = join(folder, 'tmp');
+
+    expect(
+      await faultline('explore', 'plan.yaml', '--seeds=40', '--jobs=2', '--set=explore.faults=[delay]'),
+    ).toEqual(PASSED);
+    expect(readdirSync(env['TMPDIR']).filter((name) => name.includes('sqlite'))).toEqual([]);
+  });
+
   test.each([`exec("attach 'other.db' as other")`, "createTagStore().run`attach ${'other.db'} as other`"])(
     'refuses %s in an invariant',
     async (call) => {

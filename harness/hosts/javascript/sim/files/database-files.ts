@@ -1,16 +1,34 @@
 /** The real files behind a node's SQLite databases. SQLite opens its files itself, so they are kept in a temporary folder. */
+import { randomUUID } from 'node:crypto';
 import { copyFileSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { withRealFiles } from '../../../../../platform/node/real-files.ts';
 import type { Inode } from './inode.ts';
 
 const SAVED = '.saved';
 
-/** A simulation that ends with its process cannot remove its folders. */
-const folders = new Set<string>();
+const PREFIX_KEY = 'faultline: the prefix of SQLite folders';
+
 const remove = (path: string): void => withRealFiles(() => rmSync(path, { recursive: true, force: true }));
-process.once('exit', () => folders.forEach(remove));
+
+/** Worker threads inherit it. They may be terminated with open databases, so the first thread removes what is left. */
+const prefix = (getEnvironmentData(PREFIX_KEY) as string | undefined) ?? claimPrefix();
+
+function claimPrefix(): string {
+  const claimed = `faultline-sqlite-${randomUUID()}-`;
+  setEnvironmentData(PREFIX_KEY, claimed);
+  process.once('exit', () => {
+    try {
+      const names = withRealFiles(() => readdirSync(tmpdir()));
+      for (const name of names) if (name.startsWith(claimed)) remove(join(tmpdir(), name));
+    } catch {
+      // The temporary folder may be missing or unreadable.
+    }
+  });
+  return claimed;
+}
 
 export class DatabaseFiles {
   /** Whether a power loss has spared a database. */
@@ -28,7 +46,7 @@ export class DatabaseFiles {
     if (inode.isDatabase) return inode.source!;
 
     return withRealFiles(() => {
-      folders.add((this.#folder ??= mkdtempSync(join(tmpdir(), 'faultline-sqlite-'))));
+      this.#folder ??= mkdtempSync(join(tmpdir(), prefix));
       const file = join(this.#folder, `${++this.#count}.db`);
       writeFileSync(file, inode.bytes);
       if (log?.kind === 'file') writeFileSync(`${file}-wal`, log.bytes);
@@ -68,7 +86,7 @@ export class DatabaseFiles {
 
   dispose(): void {
     this.closeAll();
-    if (this.#folder !== undefined && folders.delete(this.#folder)) remove(this.#folder);
+    if (this.#folder !== undefined) remove(this.#folder);
     this.#folder = undefined;
   }
 
