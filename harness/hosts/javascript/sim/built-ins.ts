@@ -46,9 +46,9 @@ export const BUILT_IN_EXPORTS = {
   util: table({
     pure: `aborted callbackify convertProcessSignalToExitCode debug debuglog deprecate diff format formatWithOptions getCallSite getCallSites
       getSystemErrorMap getSystemErrorMessage getSystemErrorName inherits inspect isArray isBoolean isBuffer isDate isDeepStrictEqual
-      isError isFunction isNull isNullOrUndefined isNumber isObject isPrimitive isRegExp isString isSymbol isUndefined log
-      markPromiseAsHandled MIMEParams MIMEType parseEnv promisify stripVTControlCharacters styleText TextDecoder TextEncoder toUSVString
-      transferableAbortController transferableAbortSignal types _errnoException _exceptionWithHostPort _extend`,
+      isError isFunction isNull isNullOrUndefined isNumber isObject isPartialDeepStrictEqual isPrimitive isRegExp
+      isString isSymbol isUndefined log markPromiseAsHandled MIMEParams MIMEType parseEnv promisify stripVTControlCharacters styleText
+      TextDecoder TextEncoder toUSVString transferableAbortController transferableAbortSignal types _errnoException _exceptionWithHostPort _extend`,
     node: `parseArgs`,
     refused: `debounce setTraceSigInt throttle`,
   }),

@@ -107,6 +107,21 @@ describe("a system's top level changes no real file", () => {
       },
     ],
     [
+      'of a shared library that a client calls',
+      {
+        'system.mjs': `import save from 'library';
+          const lists = {}, ignore = () => {};
+          export default {
+            name: 'handlers', about: '', roles: ['peer'], leaderRole: 'peer', nodes: { default: 1, min: 1, max: 1 }, operations: ['add', 'read'], bugs: {}, options: {}, shared: ['library'],
+            createNode: (env) => ({ onStart: ignore, onMessage: ignore, onTimer: ignore, onDisk: ignore,
+              status: () => ({ role: 'peer', term: 0, leader: null, logEnd: 0, commit: 0, applied: 0 }),
+              onRequest: (id, { f, key, value }) => env.reply(id, f === 'add' ? ((lists[key] ??= []).push(value), value) : (lists[key] ?? [])) }),
+            createClient: (env) => ({ close: save, invoke: (op, timeout, done) => env.request(env.nodes[0], op, timeout, ({ body }) => (save(), done({ type: 'ok', value: body }))) }),
+          };`,
+        'node_modules/library/index.js': `const fs = require('fs'); module.exports = ${WRITE};`,
+      },
+    ],
+    [
       'that the harness calls',
       {
         'system.mjs': `${HEAD} ${DEFINED.replace(

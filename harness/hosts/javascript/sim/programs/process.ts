@@ -108,7 +108,9 @@ export function startProcess(node: RunningNode, launch: Launch): void {
       void (module.exports = uncallableAddon(resolve(file))),
   });
 
-  const { preloads, ignored } = parseStoredOptions({ ...own.env }['NODE_OPTIONS'] ?? '');
+  // A plain read would count as one by the program (`environment.ts`).
+  const options = Object.getOwnPropertyDescriptor(own.env, 'NODE_OPTIONS')?.value as string | undefined;
+  const { preloads, ignored } = parseStoredOptions(options ?? '');
   for (const flag of ignored) node.escapes.add(`flag ${flag} in NODE_OPTIONS`);
 
   const copy = runAsHarness(() => copiesOf(main)).copyForProcess(node, main);
