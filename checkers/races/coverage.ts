@@ -1,18 +1,18 @@
-/** Collects, across the scenarios of a run, what a pass has not compared. */
+/** Collects, across the scenarios of a run, what a pass has not compared or has forgiven. */
 import { joinWithAnd, plural } from '../../history/wording.ts';
 import type { OwnCaveat } from '../caveats.ts';
+import type { JudgedForm, Judgement } from './judgement.ts';
 import type { MaskKind } from './masks.ts';
-import { describeExchange, type Obstacle } from './obstacles.ts';
-import { pathOf } from './own-part.ts';
 import { RULE_NAMES, ruleOf, type RuleName } from './rules.ts';
-import type { ScenarioResult } from './scenario.ts';
 import {
+  allExchangesOf,
   hasSucceeded,
-  isConcurrent,
+  isExtraKind,
+  kindOf,
   labelOf,
   orderOf,
   type Scenario,
-  type Step,
+  type Sent,
   type Trial,
 } from './trials.ts';
 
@@ -20,121 +20,93 @@ const MAX_LISTED_PATHS = 8;
 
 export type MaskedPath = { readonly do: string; readonly path: string; readonly kind: MaskKind };
 
+interface Forgiven {
+  count: number;
+  readonly scenarios: Set<string>;
+  /** Such as `POST /users got 500`. */
+  readonly errors: Set<string>;
+}
+
 export class Coverage {
   readonly #masked = new Map<string, MaskedPath>();
-  readonly #forgiven = new Map<RuleName, { count: number; readonly scenarios: Set<string> }>();
-  /** For each request, the sequential trials in which it has succeeded, and how it first failed. */
-  readonly #succeeded = new Map<string, Set<string>>();
-  readonly #failures = new Map<string, string>();
+  readonly #forgiven = new Map<RuleName, Forgiven>();
   /** For each racing write that has succeeded: whether a read has shown its effect. */
   readonly #isSeen = new Map<string, boolean>();
   readonly #isIgnoreUsed = new Map<string, boolean>();
-  readonly #alwaysRefused: string[] = [];
-  readonly #caveats: OwnCaveat[] = [];
+  /** The requests whose whole body, or whose selected result, is masked. */
+  readonly #hiddenBodies = new Set<string>();
+  readonly #hiddenResults = new Map<string, MaskKind>();
+  readonly #alwaysRefused = new Set<string>();
+  #isVolatile = false;
 
   get masked(): readonly MaskedPath[] {
     return [...this.#masked.values()];
   }
 
-  addRequests({ steps }: Scenario, trials: readonly Trial[]): void {
-    for (const { name, exchanges } of trials.filter((trial) => !isConcurrent(trial)))
-      for (const [at, step] of steps.entries()) {
-        const exchange = exchanges[at];
-        const label = labelOf(step);
-        if (hasSucceeded(step, exchange))
-          this.#succeeded.set(label, (this.#succeeded.get(label) ?? new Set()).add(name));
-        else if (exchange !== undefined && !this.#failures.has(label))
-          this.#failures.set(label, describeExchange(step, exchange));
-      }
-  }
-
-  addResult(scenario: Scenario, result: ScenarioResult): void {
-    const { name, steps, racers } = scenario;
-    const { outcomes, references, judged, differing, isVolatile } = result;
-    if (outcomes === undefined) return;
-
-    for (const [field, kind] of outcomes.masked) {
-      const step = parseInt(field, 10);
-      const masked = { do: steps[step]!.do, path: pathOf(field), kind };
-      if (step >= racers[0]!) this.#masked.set(`${masked.do} ${masked.path}`, masked);
-    }
-    for (const entry of steps.flatMap(({ ignore = [] }) => ignore))
-      this.#isIgnoreUsed.set(
-        entry,
-        this.#isIgnoreUsed.get(entry) === true || outcomes.parts.usedIgnores.has(entry),
-      );
-
-    const unexplained = new Set(differing);
-    for (const rule of judged.flatMap((one) => (unexplained.has(one) ? [] : one.forgiven))) {
-      const entry = this.#forgiven.get(rule) ?? { count: 0, scenarios: new Set() };
-      this.#forgiven.set(rule, { count: entry.count + 1, scenarios: entry.scenarios.add(name) });
+  add(scenario: Scenario, { forms, forgiven, isVolatile }: Judgement): void {
+    this.#isVolatile ||= isVolatile;
+    for (const { rule, trial } of forgiven) {
+      const entry = this.#forgiven.get(rule) ?? { count: 0, scenarios: new Set(), errors: new Set() };
+      this.#forgiven.set(rule, { ...entry, count: entry.count + 1 });
+      entry.scenarios.add(scenario.name);
+      if (rule === 'server error') for (const error of serverErrorsOf(trial)) entry.errors.add(error);
     }
 
-    const succeeds = (step: number): boolean =>
-      references.some(({ exchanges }) => hasSucceeded(steps[step]!, exchanges[step]));
-    if (!racers.every(succeeds)) this.#alwaysRefused.push(name);
-    for (const [racer, step] of racers.entries()) {
-      const label = labelOf(steps[step]!);
-      if (!steps[step]!.isRead && succeeds(step))
-        this.#isSeen.set(label, this.#isSeen.get(label) === true || isSeen(scenario, result, racer));
-    }
-
-    if (isVolatile)
-      this.#caveats.push({
-        cause: 'not-judged',
-        part: 'crashes',
-        reason: 'crashes were not judged, because a restart loses even the writes that had ended long before',
-        remedy: 'ignore this if the service keeps its data in memory',
-      });
+    const whole = forms.at(-1);
+    if (whole?.outcomes === undefined || scenario.copies !== undefined) return;
+    this.#addMasks(whole);
+    if (!isExtraKind(kindOf(scenario))) this.#addRacers(whole);
   }
 
-  /** A write that fails in every trial, for example for lack of a login, makes its scenarios pass without testing anything. */
-  obstacleOf({ steps, racers }: Scenario): Obstacle | undefined {
-    const failedWritesOf = (some: readonly Step[]): readonly string[] =>
-      some.flatMap((step) => (!step.isRead && this.#failures.has(labelOf(step)) ? labelOf(step) : []));
-
-    const failed = failedWritesOf(steps.slice(0, racers.at(-1)! + 1)).find(
-      (label) => !this.#succeeded.has(label),
-    );
-    if (failed !== undefined)
-      return {
-        reason: `a request never succeeded: ${this.#failures.get(failed)}`,
-        remedy: 'correct that request, or list its status in `ok`',
-      };
-
-    const spent = failedWritesOf(racers.map((step) => steps[step]!)).find(
-      (label) => this.#succeeded.get(label)?.size === 1,
-    );
-    if (spent === undefined) return undefined;
-    return {
-      reason: `a request succeeded in only one trial, and then ${this.#failures.get(spent)}`,
-      remedy: 'use `{fresh}` in names that must be new',
-    };
-  }
-
-  caveats(): readonly OwnCaveat[] {
-    const failed = [...this.#failures].filter(([line]) => !this.#succeeded.has(line));
-    const unseen = [...this.#isSeen].filter(([, seen]) => !seen);
+  /** `hasUnreadBodies` says whether some reply could not be decoded. */
+  caveats(hasUnreadBodies: boolean): readonly OwnCaveat[] {
+    const notJudged = (part: string, reason: string, remedy?: string): OwnCaveat => ({
+      cause: 'not-judged',
+      part,
+      reason,
+      ...(remedy && { remedy }),
+    });
+    const keysWithout = (map: ReadonlyMap<string, boolean>): readonly string[] =>
+      [...map].flatMap(([key, value]) => (value ? [] : key));
     const hasTimes = this.masked.some(({ kind }) => kind === 'time');
-    const unusedIgnores = [...this.#isIgnoreUsed].filter(([, isUsed]) => !isUsed);
+    const isBlind = hasUnreadBodies || this.#hiddenBodies.size > 0;
+
     return [
-      ...this.#caveats,
-      ...failed.map(([line, text]): OwnCaveat => ({
-        cause: 'not-judged',
-        part: line,
-        reason: `a request never succeeded: ${text}`,
-      })),
-      ...unseen.map(([line]): OwnCaveat => ({
-        cause: 'not-judged',
-        part: line,
-        reason: `no read shows the effect of ${line}, so only its replies were compared`,
-        remedy: `add a request that reads what it changes${hasTimes ? ', or change a time by an hour or more' : ''}`,
-      })),
-      ...unusedIgnores.map(([entry]): OwnCaveat => ({
-        cause: 'not-judged',
-        part: entry,
-        reason: `no reply has \`${entry}\`, which \`ignore\` lists`,
-      })),
+      ...(this.#isVolatile
+        ? [
+            notJudged(
+              'crashes',
+              'crashes were not judged, because a restart loses even the writes that had ended long before',
+              'ignore this if the service keeps its data in memory',
+            ),
+          ]
+        : []),
+      ...[...this.#hiddenBodies].map((label) =>
+        notJudged(
+          `body of ${label}`,
+          `the body of ${label} was not compared, because too much of it differs between repeats`,
+          'remove what varies with a /PATTERN/ in `ignore`, or name what matters with a selector in `ok`',
+        ),
+      ),
+      ...[...this.#hiddenResults].map(([label, kind]) =>
+        notJudged(
+          `result of ${label}`,
+          `the result that \`ok\` selects for ${label} differs between repeats, so ${kind === 'time' ? 'it was compared as a time, in whole hours' : kind === 'words' ? 'only its steady words were compared' : 'only the number of its distinct values was compared'}`,
+          'select a value that depends only on the data of the trial',
+        ),
+      ),
+      ...keysWithout(this.#isSeen).map((label) =>
+        notJudged(
+          label,
+          `no read shows the effect of ${label}, so only its replies were compared`,
+          isBlind
+            ? 'a body that was not compared may show it'
+            : `add a request that reads what it changes${hasTimes ? ', or change a time by an hour or more' : ''}`,
+        ),
+      ),
+      ...keysWithout(this.#isIgnoreUsed).map((entry) =>
+        notJudged(entry, `no reply has \`${entry}\`, which \`ignore\` lists`),
+      ),
       ...RULE_NAMES.flatMap((rule) => this.#caveatOfRule(rule) ?? []),
       ...this.#caveatOfMasks(
         ['random'],
@@ -146,23 +118,66 @@ export class Coverage {
         'by-plan',
         'masked as generated values or times',
       ),
-      ...(this.#alwaysRefused.length === 0
+      ...(this.#alwaysRefused.size === 0
         ? []
         : [
             {
               cause: 'by-plan',
               part: 'refused',
-              reason: `every order refuses a racer of ${joinWithAnd([...new Set(this.#alwaysRefused)], 3)}`,
+              reason: `every order refuses a racer of ${joinWithAnd([...this.#alwaysRefused], 3)}`,
             } as const,
           ]),
     ];
   }
 
+  #addMasks({ outcomes, references }: JudgedForm): void {
+    const { scenario, masked, orders, parts } = outcomes!;
+    for (const [field, kind] of masked) {
+      if (field.step < scenario.racers[0]!) continue;
+      const step = scenario.steps[field.step]!;
+      this.#masked.set(`${step.do} ${field.path}`, { do: step.do, path: field.path, kind });
+
+      // A write often returns only an ID.
+      const body = references[0]!.exchanges[field.step]?.reply?.text;
+      const isOneWord = !step.isRead && field.isPage && !/[\s<]/.test(String(body as string | undefined));
+      const isBody =
+        (field.isPage && !isOneWord) ||
+        field.path === 'binary.sha256' ||
+        (step.isRead &&
+          field.path === 'json' &&
+          !Array.isArray(references[0]!.exchanges[field.step]?.reply?.json));
+      if (isBody && orders.some(({ masks }) => masks.hidesText(field))) this.#hiddenBodies.add(labelOf(step));
+      if (field.isSelected && field.names.length === 1) this.#hiddenResults.set(labelOf(step), kind);
+    }
+
+    for (const entry of scenario.steps.flatMap(({ ignore = [] }) => ignore))
+      this.#isIgnoreUsed.set(entry, this.#isIgnoreUsed.get(entry) === true || parts.usedIgnores.has(entry));
+  }
+
+  #addRacers(result: JudgedForm): void {
+    const { name, steps, racers, isDuplicate } = result.outcomes!.scenario;
+    const succeeds = (step: number): boolean =>
+      result.references.some(({ exchanges }) => hasSucceeded(steps[step]!, exchanges[step]));
+    if (!racers.every(succeeds)) this.#alwaysRefused.add(name);
+
+    for (const [racer, step] of racers.entries()) {
+      const label = labelOf(steps[step]!);
+      if (steps[step]!.isRead || !succeeds(step)) continue;
+      if (isSeen(result, racer)) this.#isSeen.set(label, true);
+      // The complete orders of two different writes cannot show that one has no effect. Its own duplicate can.
+      else if ((result.hasAllOrders || isDuplicate) && !this.#isSeen.has(label))
+        this.#isSeen.set(label, false);
+    }
+  }
+
   #caveatOfRule(rule: RuleName): OwnCaveat | undefined {
     const { text, remedy, isRoutine } = ruleOf(rule);
-    const { count, scenarios } = this.#forgiven.get(rule) ?? { count: 0, scenarios: [] };
-    if (count === 0) return undefined;
-    const reason = `forgiven in ${plural(count, 'trial')} of ${joinWithAnd([...scenarios], 2)}: ${text}`;
+    const forgiven = this.#forgiven.get(rule);
+    if (forgiven === undefined) return undefined;
+
+    const { count, scenarios, errors } = forgiven;
+    const details = errors.size === 0 ? '' : ` (${joinWithAnd([...errors], 3)})`;
+    const reason = `forgiven in ${plural(count, 'trial')} of ${joinWithAnd([...scenarios], 2)}: ${text}${details}`;
     return { cause: isRoutine ? 'by-plan' : 'tolerated', part: rule, reason, ...(remedy && { remedy }) };
   }
 
@@ -173,33 +188,30 @@ export class Coverage {
     if (paths.length === 0) return [];
 
     const remedy = paths.length > MAX_LISTED_PATHS ? 'verdict.json lists them all' : undefined;
-    return [
-      {
-        cause,
-        part: kinds[0],
-        reason: `${text}: ${joinWithAnd(paths, MAX_LISTED_PATHS)}`,
-        ...(remedy && { remedy }),
-      },
-    ];
+    const reason = `${text}: ${joinWithAnd(paths, MAX_LISTED_PATHS)}`;
+    return [{ cause, part: kinds[0], reason, ...(remedy && { remedy }) }];
   }
 }
 
-/** Returns whether adding the racer to some order changes a later read. */
-function isSeen(
-  { steps, racers }: Scenario,
-  { outcomes, references }: ScenarioResult,
-  racer: number,
-): boolean {
-  const compared = outcomes!.viewOf(references[0]!).length;
-  const reads = [...steps.keys()].filter(
-    (step) => step > racers.at(-1)! && step < compared && steps[step]!.isRead,
+const serverErrorsOf = (trial: Trial): readonly string[] =>
+  allExchangesOf(trial).flatMap(({ invocation, reply }) =>
+    reply !== undefined && reply.status >= 500 ? `${(invocation.value as Sent).do} got ${reply.status}` : [],
   );
-  const readsAfter = (order: readonly number[]): string =>
-    outcomes!.outcomeOf(
-      references.find((trial) => orderOf(trial)!.join() === order.join())!,
-      reads,
-    );
 
-  const others = racers.length === 2 ? [[], [1 - racer]] : [[]];
-  return others.some((order) => readsAfter(order) !== readsAfter([...order, racer]));
+/** Returns whether the reads after some reference differ from those of an order that has the racer in addition, or later. */
+function isSeen({ outcomes, references }: JudgedForm, racer: number): boolean {
+  const { orders, replies, scenario } = outcomes!;
+  const othersIn = (order: readonly number[]): string =>
+    scenario.isDuplicate ? '' : order.filter((one) => one !== racer).join();
+  const firsts = [
+    ...new Map(references.toReversed().map((trial) => [orderOf(trial)!.join(), trial])).values(),
+  ];
+  return firsts.some((trial) =>
+    orders.some(
+      (order) =>
+        !order.repeats.includes(trial) &&
+        othersIn(order.racers) === othersIn(orderOf(trial)!) &&
+        replies.readsDiffer(trial, order),
+    ),
+  );
 }

@@ -1,86 +1,40 @@
-/** Describes how a trial differs from its nearest order, by the paths of its replies. */
+/** Describes how a reply differs from that of an order, by its paths. */
 import { getOwnProperty, isList, isObject } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { plural } from '../../history/wording.ts';
-import type { Comparison, Shortfall, StepView } from './outcomes.ts';
-import { pathOf, subtract } from './own-part.ts';
-import { labelOf, type Scenario, type Trial } from './trials.ts';
-import { isText, withSortedSegments, wordsOf } from './values.ts';
+import { subtract } from './collections.ts';
+import { differingLines, maskedWordsOf, quoteLines } from './lines.ts';
+import type { Shortfall } from './order.ts';
+import { labelOf, type Step } from './trials.ts';
+import { isText, segmentsOf, wordsOf } from './values.ts';
+import type { StepView } from './views.ts';
 
-const MAX_DIFFERENCES = 3;
-const MAX_VALUE_LENGTH = 40;
-const MAX_WORDS = 5;
+const MAX_VALUE_LENGTH = 60;
 const ABSENT = 'absent';
 
-export type Difference = { readonly path: string; readonly actual: string; readonly expected: string };
-
-/** A racer or a later step. `actual` and `expected` are its statuses. */
-export type ProofRow = {
-  readonly label: 'A' | 'B' | '';
-  readonly step: number;
-  readonly do: string;
-  /** The index of its invocation. */
-  readonly index: number | null;
+export type Difference = {
+  readonly path: string;
   readonly actual: string;
   readonly expected: string;
-  readonly differs: boolean;
-  readonly differences: readonly Difference[];
-  /** The number of further paths that differ. */
-  readonly more: number;
+  /** For a page or a long text: the visible text of the lines that differ, in the order in which they were sent. */
+  readonly lines?: { readonly actual: readonly string[]; readonly expected: readonly string[] };
+  /** For a text: is the same in two trials that differ alike, although their lines have other IDs. */
+  readonly key?: string;
 };
 
-/** Returns the racers, and the later steps up to the first that differs. */
-export function proofRowsOf(
-  { steps, racers }: Scenario,
-  { exchanges }: Trial,
-  { actual, expected, differences, shortfalls }: Comparison,
-  first: Comparison,
-): readonly ProofRow[] {
-  const differing =
-    differences.length > 0 ? differences : shortfalls.map(({ step }) => step).sort((a, b) => a - b);
-  const later = differing.filter((step) => !racers.includes(step));
-  const end = Math.max(racers.at(-1)!, later[0] ?? 0) + 1;
-
-  return steps.slice(0, end).flatMap(({ isRead, isBaseline }, step): ProofRow[] => {
-    const differs = differing.includes(step);
-    if (step < racers[0]! || isBaseline || !(differs || racers.includes(step) || !isRead)) return [];
-
-    // For a random choice, that two values are equal says more than which values the nearest order had.
-    const counts = shortfalls.filter((one) => one.step === step).map((one) => describeShortfall(one, steps));
-    const paths = differs ? differencesOf(actual[step]!, expected[step]!) : [];
-    const found =
-      differences.length === 0
-        ? counts
-        : withoutReadCounts(paths, first.actual[step]!, expected[step]!).map(
-            (one) => counts.find(({ path }) => path === one.path.replaceAll('[]', '')) ?? one,
-          );
-    return [
-      {
-        label: step === racers[0] ? 'A' : step === racers[1] ? 'B' : '',
-        step,
-        do: labelOf(steps[step]!),
-        index: exchanges[step]?.invocation.index ?? null,
-        actual: String(actual[step]!.status),
-        expected: String(expected[step]!.status),
-        differs,
-        differences: found.slice(0, MAX_DIFFERENCES),
-        more: Math.max(0, found.length - MAX_DIFFERENCES),
-      },
-    ];
-  });
+/** Two masked values. In `names`, an item of a list has the name of its list. */
+interface Mismatch {
+  readonly path: string;
+  readonly names: readonly string[];
+  readonly actual: Json | undefined;
+  readonly expected: Json | undefined;
 }
 
 /** Returns none if the statuses differ, which explains the rest. */
 export function differencesOf(actual: StepView, expected: StepView): readonly Difference[] {
   if (actual.status !== expected.status) return [];
-  return compareValues(actual.content, expected.content, '').map((one) =>
-    one.path === 'text'
-      ? withShownWords(one, actual.text, expected.text)
-      : {
-          path: one.path,
-          actual: describeAsSent(one.actual, actual, one.path),
-          expected: describeAsSent(one.expected, expected, one.path),
-        },
+  return mismatchesOf({ path: '', names: [], actual: actual.content, expected: expected.content }).map(
+    (one) => describeMismatch(one, actual, expected),
   );
 }
 
@@ -92,123 +46,117 @@ export function withoutReadCounts(
 ): readonly Difference[] {
   if (first.status !== expected.status) return differences;
   const earlier = differencesOf(first, expected).map(({ path }) => path);
+  const numberOf = (text: string): number => Number(text.replaceAll('"', ''));
   return differences.filter(
     (one) =>
-      !(Number(one.actual) > Number(one.expected)) || earlier.some((path) => one.path.startsWith(path)),
+      !(numberOf(one.actual) > numberOf(one.expected)) || earlier.some((path) => one.path.startsWith(path)),
   );
 }
 
-/**
- * Replies are compared after some values have been removed and the lines of texts have been sorted. So that the user sees what the
- * service sent, this looks up `path` in the reply as it was before those steps.
- */
-function describeAsSent(description: string, { texts: [, , unsorted] }: StepView, path: string): string {
-  const reply = JSON.parse(unsorted || 'null') as Json;
-  if (description === ABSENT)
-    return describeValue(
-      path.split('.').reduce<Json | undefined>((value, name) => getOwnProperty(value, name), reply),
-    );
-
-  const text = textsAt(reply, path.replaceAll('[]', '').split('.')).find(
-    (one) => describeValue(withSortedSegments(one)) === description,
-  );
-  return text === undefined ? description : describeValue(text);
-}
-
-function textsAt(value: Json | undefined, names: readonly string[]): readonly string[] {
-  if (isList(value)) return value.flatMap((item) => textsAt(item, names));
-  if (names.length > 0) return textsAt(getOwnProperty(value, names[0]!), names.slice(1));
-  return typeof value === 'string' ? [value] : [];
-}
-
-/** An unexpected number is masked like an ID. If the texts line up, it stands where the expected word does. */
-function withShownWords(
-  difference: Difference,
-  actual: Json | undefined,
-  expected: Json | undefined,
+export function describeShortfall(
+  { fields, count, expected }: Shortfall,
+  steps: readonly Step[],
 ): Difference {
-  if (!difference.actual.includes('…') || typeof actual !== 'string' || typeof expected !== 'string')
-    return difference;
-  const words = wordsOf(actual);
-  const others = wordsOf(expected);
-  const missing = difference.expected.split(' ').slice(1);
-
-  const found = words.filter((word, at) => word !== others[at] && missing.includes(others[at]!));
-  if (words.length !== others.length || found.length === 0) return difference;
-  return { ...difference, actual: `has ${shorten([...new Set(found)].slice(0, MAX_WORDS).join(' '))}` };
-}
-
-function describeShortfall({ fields, count, expected }: Shortfall, steps: Scenario['steps']): Difference {
   if (fields === undefined)
     return { path: 'earlier items', actual: `${count} gone`, expected: `${expected} gone` };
 
-  const [one, other] = fields.toSorted((a, b) => parseInt(b, 10) - parseInt(a, 10)) as [string, string];
+  const [one, other] = fields[0].step < fields[1].step ? [fields[1], fields[0]] : fields;
   const [path, noun] =
     one === other
-      ? [pathOf(one), 'distinct value']
-      : [
-          `${pathOf(one)}, against ${pathOf(other)} of ${labelOf(steps[parseInt(other, 10)]!)}`,
-          'equal value',
-        ];
+      ? [one.path, 'distinct value']
+      : [`${one.path}, against ${other.path} of ${labelOf(steps[other.step]!)}`, 'equal value'];
   return { path, actual: plural(count, noun), expected: plural(expected, noun) };
 }
 
-function compareValues(
-  actual: Json | undefined,
-  expected: Json | undefined,
-  path: string,
-): readonly Difference[] {
+function mismatchesOf(values: Mismatch): readonly Mismatch[] {
+  const { path, names, actual, expected } = values;
   if (JSON.stringify(actual) === JSON.stringify(expected)) return [];
 
   if (isObject(actual) && isObject(expected))
     return [...new Set([...Object.keys(actual), ...Object.keys(expected)])].flatMap((name) =>
-      compareValues(
-        getOwnProperty(actual, name),
-        getOwnProperty(expected, name),
-        path ? `${path}.${name}` : name,
-      ),
+      mismatchesOf({
+        path: path ? `${path}.${name}` : name,
+        // The content of a racing write has whole paths as its names.
+        names: path ? [...names, name] : name.split('.'),
+        actual: getOwnProperty(actual, name),
+        expected: getOwnProperty(expected, name),
+      }),
     );
+  if (!isList(actual) || !isList(expected) || actual.length !== expected.length) return [values];
 
-  if (isList(actual) && isList(expected) && actual.length === expected.length) {
-    const textsOf = (items: readonly Json[]): readonly string[] => items.map((item) => JSON.stringify(item));
-    const { added, gone } = subtract(textsOf(actual), textsOf(expected));
-    if (added.length === 0) return [{ path, actual: 'items in another order', expected: 'always one order' }];
-    return added.flatMap((text, at) =>
-      compareValues(JSON.parse(text) as Json, JSON.parse(gone[at]!) as Json, `${path}[]`),
-    );
-  }
-
-  if (typeof actual === 'string' && typeof expected === 'string' && isLongText(actual, expected)) {
-    const split = (text: string): readonly string[] => [
-      ...wordsOf(text),
-      ...(text.match(/(?<!\S)#(?!\S)/g) ?? []),
-    ];
-    const { added, gone } = subtract(split(actual), split(expected));
-    const list = (words: readonly string[], others: readonly string[]): string => {
-      const shown = [...new Set(words.length > 0 ? words : others)].map((word) =>
-        word === '#' ? '…' : word,
-      );
-      return `${words.length > 0 ? 'has' : 'lacks'} ${shorten(shown.slice(0, MAX_WORDS).join(' '))}`;
-    };
-    if (added.length + gone.length > 0)
-      return [{ path, actual: list(added, gone), expected: list(gone, added) }];
-  }
-
-  return [{ path, actual: describeValue(actual), expected: describeValue(expected) }];
+  const textsOf = (items: readonly Json[]): readonly string[] => items.map((item) => JSON.stringify(item));
+  const { added, gone } = subtract(textsOf(actual), textsOf(expected));
+  if (added.length === 0) return [values];
+  return added.flatMap((text, at) =>
+    mismatchesOf({
+      path: `${path}[]`,
+      names,
+      actual: JSON.parse(text) as Json,
+      expected: JSON.parse(gone[at]!) as Json,
+    }),
+  );
 }
 
-const isLongText = (...texts: readonly string[]): boolean =>
-  texts.some((text) => isText(text) && (text.length > MAX_VALUE_LENGTH / 2 || text.startsWith('# ')));
+/** Replies are compared after values have been removed, and words and lines sorted. The user sees them as the service sent them. */
+function describeMismatch(mismatch: Mismatch, actualView: StepView, expectedView: StepView): Difference {
+  const { path, names, actual, expected } = mismatch;
+  if (isList(actual) && isList(expected) && actual.length === expected.length)
+    return { path, actual: 'items in another order', expected: 'always one order' };
 
-const shorten = (text: string): string =>
-  text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH - 1)}…` : text;
+  const asSent = (masked: Json | undefined, { own }: StepView): Json | undefined => {
+    const sent = valuesAt(own, names);
+    if (masked === undefined) return sent.length === 1 && !isList(sent[0]) ? sent[0] : undefined;
+    return isText(masked) || (path === 'text' && !isMask(masked))
+      ? (nearestText(sent.flat(), masked as string) ?? masked)
+      : masked;
+  };
+  const [one, other] = [asSent(actual, actualView), asSent(expected, expectedView)];
+  const plain = { path, actual: describeValue(one), expected: describeValue(other) };
+  if (!(isText(one ?? null) || isText(other ?? null))) return plain;
+
+  const words = subtract(maskedWordsOf(actual), maskedWordsOf(expected));
+  const key = `${path} +${words.added.join(' ')} -${words.gone.join(' ')}`;
+  if (
+    typeof one !== 'string' ||
+    typeof other !== 'string' ||
+    (isShort(one) && isShort(other) && path !== 'text')
+  )
+    return { ...plain, key };
+
+  const lines = differingLines(one, other, words);
+  return { path, ...quoteLines(lines, one, other), lines, key };
+}
+
+const isShort = (text: string): boolean =>
+  text.length <= MAX_VALUE_LENGTH / 2 || (text.length < MAX_VALUE_LENGTH && segmentsOf(text).length === 1);
+
+function valuesAt(value: Json | undefined, names: readonly string[]): readonly Json[] {
+  if (names.length === 0) return value === undefined ? [] : [value];
+  if (isList(value)) return value.flatMap((item) => valuesAt(item, names));
+  return valuesAt(getOwnProperty(value, names[0]!), names.slice(1));
+}
+
+/** Returns the text from which `masked` was most likely made. */
+function nearestText(candidates: readonly Json[], masked: string): string | undefined {
+  const distanceOf = (text: string): number => {
+    const { added, gone } = subtract(wordsOf(text), wordsOf(masked));
+    return added.length + gone.length;
+  };
+  return candidates
+    .filter((one) => typeof one === 'string')
+    .map((text) => ({ text, distance: distanceOf(text) }))
+    .sort((a, b) => a.distance - b.distance)[0]?.text;
+}
+
+/** Masks and changes are not the service's strings. */
+const isMask = (value: Json): boolean =>
+  typeof value === 'string' && /^(\{(?!fresh\})[\w+-]+\}|[+-][\d.]+)$/.test(value);
 
 function describeValue(value: Json | undefined): string {
   if (value === undefined) return ABSENT;
   if (isList(value)) return plural(value.length, 'item');
   if (isObject(value)) return 'an object';
 
-  // Masks and changes are not the service's strings.
-  const isOurs = typeof value === 'string' && /^(\{(?!fresh\})[\w+-]+\}|[+-][\d.]+)$/.test(value);
-  return shorten(isOurs ? value : JSON.stringify(value));
+  const text = isMask(value) ? (value as string) : JSON.stringify(value);
+  return text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH - 1)}…` : text;
 }

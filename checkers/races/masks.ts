@@ -6,24 +6,32 @@
  * - A text that varies becomes its sorted words. Words of one trial are hidden, and so are words with digits unless every repeat has them in the same place.
  */
 import type { Json } from '../../history/op.ts';
-import { pathOf, subtract, type OwnParts } from './own-part.ts';
+import { isChange } from './amounts.ts';
+import { intersect, subtract } from './collections.ts';
+import type { Field } from './fields.ts';
+import type { Layout } from './layout.ts';
+import type { RuleName } from './rules.ts';
 import { isGenerated, samplesByField, scalarsOf, varies } from './samples.ts';
-import type { Scenario, Trial } from './trials.ts';
-import { instantOf, isText, segmentsOf, withoutDurations, withoutTimes, wordsOf } from './values.ts';
+import type { Trial } from './trials.ts';
+import {
+  hoursFrom,
+  instantOf,
+  isText,
+  segmentsOf,
+  withoutDurations,
+  withoutTimes,
+  wordsOf,
+} from './values.ts';
 
-const GENERATED = '{generated}';
-const HOUR_MS = 3_600_000;
-/** Lifetimes are round numbers, so hours change at an odd minute, where a few ms cannot decide. */
-const ROUNDING_MS = 37 * 60_000;
+export const GENERATED = '{generated}';
+/** Stands for a hidden word of a text. */
+export const HIDDEN_WORD = '#';
 
 export type MaskKind = 'time' | 'generated' | 'words' | 'duration' | 'random';
 
-export interface MaskContext {
-  readonly scenario: Scenario;
-  readonly parts: OwnParts;
+export interface MaskContext extends Layout {
   /** The words without digits that several references have. */
   readonly vocabulary: ReadonlySet<string>;
-  readonly durations: ReadonlySet<string>;
   /** Also hides each value on which the repeats only sometimes disagree. */
   readonly hidesRandom: boolean;
 }
@@ -37,24 +45,28 @@ interface TextMask {
 }
 
 export class Masks {
-  readonly kinds = new Map<string, MaskKind>();
+  readonly kinds = new Map<Field, MaskKind>();
   /** The fields on which the repeats disagree, apart from times. */
-  readonly varying: string[] = [];
+  readonly varying: Field[] = [];
   readonly #context: MaskContext;
-  readonly #constantFields = new Set<string>();
+  /** The values of each field on which the repeats agree. */
+  readonly #constantFields = new Map<Field, readonly Json[]>();
   /** For each generated field, the values that every repeat has. */
-  readonly #constantValues = new Map<string, ReadonlySet<Json>>();
-  readonly #texts = new Map<string, TextMask>();
+  readonly #constantValues = new Map<Field, ReadonlySet<Json>>();
+  readonly #texts = new Map<Field, TextMask>();
 
   constructor(context: MaskContext, repeats: readonly Trial[]) {
     this.#context = context;
-    for (const [field, samples] of samplesByField(repeats, (trial) => scalarsOf(context, trial)))
-      if (!varies(samples)) this.#constantFields.add(field);
+    for (const [field, samples] of samplesByField(repeats, (trial) => context.scalars.get(trial)!))
+      if (!varies(samples))
+        this.#constantFields.set(field, context.scalars.get(samples[0]!.trial)!.get(field)!);
 
     const timeless = new Map(
       repeats.map((trial) => [
         trial,
-        scalarsOf(context, trial, (field, value, step) => this.#withoutTime(field, value, trial, step, true)),
+        scalarsOf(context.parts, trial, (field, value, step) =>
+          this.#withoutTime(field, value, trial, step, true),
+        ),
       ]),
     );
     for (const [field, samples] of samplesByField(repeats, (trial) => timeless.get(trial)!)) {
@@ -75,10 +87,19 @@ export class Masks {
     }
   }
 
-  /** Returns what is compared in place of a scalar. */
-  apply(field: string, raw: Json, trial: Trial, step: number): Json {
+  /** Returns what is compared in place of a scalar. Calls `excuse` if only the name of its field keeps it from being a difference. */
+  apply(field: Field, raw: Json, trial: Trial, step: number, excuse?: (rule: RuleName) => void): Json {
     if (raw === null) return null;
-    if (this.#context.durations.has(field)) return '{duration}';
+
+    const usual = this.#constantFields.get(field);
+    if (this.#context.durations.has(field)) {
+      if (usual?.includes(raw) === false) excuse?.('duration');
+      return '{duration}';
+    }
+    if (this.#context.sequences.has(field) && isChange(raw) && Number(raw) > Number(usual?.[0])) {
+      excuse?.('gap');
+      return usual![0]!;
+    }
 
     const value = this.#withoutTime(field, raw, trial, step, false);
     const constants = this.#constantValues.get(field);
@@ -90,14 +111,19 @@ export class Masks {
       : GENERATED;
   }
 
-  #withoutTime(field: string, value: Json, trial: Trial, step: number, isLearning: boolean): Json {
+  /** Whether nothing is compared of the texts of a field. */
+  hidesText(field: Field): boolean {
+    return this.#constantValues.has(field) && !this.#texts.has(field);
+  }
+
+  #withoutTime(field: Field, value: Json, trial: Trial, step: number, isLearning: boolean): Json {
     const isConstant = this.#constantFields.has(field);
     const instant = instantOf(value);
     let shown = isText(value) && !isConstant ? withoutTimes(value) : value;
     // A measured duration may be the same in every repeat, and longer under concurrency.
-    if (isText(shown) && pathOf(field) === 'text') shown = withoutDurations(shown);
-    if (instant !== undefined) {
-      const hours = Math.floor((instant - trial.exchanges[step]!.reply!.date + ROUNDING_MS) / HOUR_MS);
+    if (isText(shown) && field.isPage) shown = withoutDurations(shown);
+    if (instant !== undefined && !this.#context.states.has(field)) {
+      const hours = hoursFrom(instant, trial.exchanges[step]!.reply!.date);
       shown = hours === 0 ? '{now}' : isConstant ? value : `{now${hours > 0 ? '+' : ''}${hours}h}`;
     }
 
@@ -105,13 +131,13 @@ export class Masks {
     return shown;
   }
 
-  #learnText(field: string, values: readonly (readonly Json[])[], repeatCount: number): void {
+  #learnText(field: Field, values: readonly (readonly Json[])[], repeatCount: number): void {
     const texts = values.map((some) => some.filter(isText));
-    const placedWordsOf = createPlacer(commonWordsOf(texts.map((some) => some.flatMap(wordsOf))));
+    const placedWordsOf = createPlacer(intersect(texts.map((some) => some.flatMap(wordsOf))));
     const words = texts.map((some) => some.flatMap(placedWordsOf));
-    const constant = commonWordsOf(words);
+    const constant = intersect(words);
     const masked = words.map((some) => this.#maskWords(some, { constant, countsHidden: true }));
-    const hiddenCounts = new Set(masked.map((some) => some.filter((word) => word === '#').length));
+    const hiddenCounts = new Set(masked.map((some) => some.filter((word) => word === HIDDEN_WORD).length));
     const mask = { placedWordsOf, constant, countsHidden: hiddenCounts.size === 1 };
 
     // A text that is drawn from a stock of words, such as a generated name, is hidden whole.
@@ -126,14 +152,11 @@ export class Masks {
     { constant, countsHidden }: Omit<TextMask, 'placedWordsOf'>,
   ): readonly string[] {
     const { added } = subtract(words, constant);
-    const others = added.map((word) => (this.#context.vocabulary.has(word) ? word : '#'));
+    const others = added.map((word) => (this.#context.vocabulary.has(word) ? word : HIDDEN_WORD));
     const kept = subtract(words, added).added.map((word) => word.split(' ')[0]!);
-    return [...kept, ...others.filter((word) => countsHidden || word !== '#')].sort();
+    return [...kept, ...others.filter((word) => countsHidden || word !== HIDDEN_WORD)].sort();
   }
 }
-
-const commonWordsOf = (repeats: readonly (readonly string[])[]): readonly string[] =>
-  repeats.reduce((common, next) => subtract(common, subtract(common, next).added).added);
 
 /**
  * Returns a function that splits a text into words, and appends a space and its *place* to each word with digits. A place stands for the

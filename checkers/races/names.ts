@@ -15,3 +15,10 @@ export function freshName(number: number): string {
   const digits = (number % NAME_COUNT).toString(LETTERS.length).padStart(LENGTH, '0');
   return `zq${[...digits].map((digit) => LETTERS[parseInt(digit, LETTERS.length)]).join('')}`;
 }
+
+/** What stands in a compared text for the name of its own trial, and for that of any other. */
+export const OWN = '{fresh}';
+export const OTHER = '{other}';
+
+export const withRoles = (text: string, ownName: string): string =>
+  text.replace(FRESH_NAME, (name) => (name.toLowerCase() === ownName ? OWN : OTHER));

@@ -1,10 +1,9 @@
 /** The reasons why the trials of a scenario cannot decide it, each with the next step. */
-import { differencesOf } from './differences.ts';
-import type { Outcomes } from './outcomes.ts';
 import {
   labelOf,
   hasSucceeded,
   isConcurrent,
+  isListedStatus,
   statusOf,
   type Exchange,
   type Scenario,
@@ -19,6 +18,9 @@ export type Obstacle = {
   readonly remedy: string;
   /** Set if another run may not meet it. */
   readonly isChance?: true;
+  /** Set if the service answers differently than at first, without an error of its own. */
+  readonly isChange?: true;
+  readonly isLimit?: true;
 };
 
 export const UNFINISHED: Obstacle = {
@@ -54,9 +56,6 @@ export function describeExchange(step: Step, { reply, completion }: Exchange): s
   return `${labelOf(step)} got ${reply.status}${quoted === '' || quoted === '""' ? '' : ` (${quoted})`}`;
 }
 
-const isExpected = ({ ok = [], refused = [] }: Step, status: number | string): boolean =>
-  [...ok, ...refused].includes(Number(status));
-
 /** Returns why the steps before the race have not prepared it. */
 export function setupObstacle({ steps, racers }: Scenario, trial: Trial): Obstacle | undefined {
   const sent = trial.timing.kind === 'order' ? trial.timing.order.map((racer) => racers[racer]!) : racers;
@@ -64,7 +63,7 @@ export function setupObstacle({ steps, racers }: Scenario, trial: Trial): Obstac
   const failed = setup.find((step) => {
     const status = statusOf(trial.exchanges[step]);
     const isWrong = steps[step]!.ok !== undefined || status === 'no reply' || Number(status) >= 500;
-    return status !== 'not sent' && isWrong && !isExpected(steps[step]!, status);
+    return status !== 'not sent' && isWrong && !isListedStatus(steps[step]!, status);
   });
   if (failed !== undefined)
     return {
@@ -92,19 +91,29 @@ export function findRateLimit(
 ): { readonly step: number; readonly obstacle: Obstacle } | undefined {
   const step = steps.findIndex(
     (one, at) =>
-      !isExpected(one, 429) &&
+      !isListedStatus(one, 429) &&
       trials.some(
-        (trial) => statusOf(trial.exchanges[at]) === 429 && !(isConcurrent(trial) && racers.includes(at)),
+        (trial) =>
+          [trial.exchanges[at], trial.partner?.exchanges[at]].some(
+            (exchange) => statusOf(exchange) === 429,
+          ) && !(isConcurrent(trial) && racers.includes(at)),
       ),
   );
   if (step < 0) return undefined;
 
   const remedy = "switch off the service's limit, or lower `workload.rate`";
-  return { step, obstacle: { reason: `it met a rate limit: ${labelOf(steps[step]!)} got 429`, remedy } };
+  return {
+    step,
+    obstacle: { reason: `it met a rate limit: ${labelOf(steps[step]!)} got 429`, remedy, isLimit: true },
+  };
 }
 
-export function unansweredObstacle({ steps }: Scenario, { exchanges }: Trial): Obstacle | undefined {
-  const step = exchanges.findIndex((exchange) => statusOf(exchange) === 'no reply');
+const isUnanswered = (exchange: Exchange | undefined): boolean => statusOf(exchange) === 'no reply';
+
+export function unansweredObstacle({ steps }: Scenario, trial: Trial): Obstacle | undefined {
+  const { exchanges } =
+    [trial, trial.partner ?? trial].find((pass) => pass.exchanges.some(isUnanswered)) ?? trial;
+  const step = exchanges.slice(0, steps.length).findIndex(isUnanswered);
   if (step < 0) return undefined;
   return {
     reason: `without concurrency, ${describeExchange(steps[step]!, exchanges[step]!)}`,
@@ -112,23 +121,31 @@ export function unansweredObstacle({ steps }: Scenario, { exchanges }: Trial): O
   };
 }
 
-/** `one` and `other` are repeats of one order with different outcomes. */
-export function unrepeatedObstacle(
-  { steps }: Scenario,
-  outcomes: Outcomes,
-  [one, other]: readonly [Trial, Trial],
-  hasChanged: boolean,
-): Obstacle {
-  const step = steps.findIndex((_, at) => outcomes.outcomeOf(one, [at]) !== outcomes.outcomeOf(other, [at]));
-  const before = outcomes.viewOf(one)[step]!;
-  const after = outcomes.viewOf(other)[step]!;
-  const [difference] = differencesOf(before, after);
-  const change =
-    difference === undefined
-      ? `got ${before.status}, and then ${after.status}`
-      : `had ${difference.actual} in ${difference.path}, and then ${difference.expected}`;
+/** Returns the obstacle of a reply that never ends, such as a stream of events. */
+export function openReplyObstacle({ steps }: Scenario, { exchanges }: Trial): Obstacle | undefined {
+  const step = exchanges.findIndex(staysOpen);
+  if (step < 0) return undefined;
   return {
-    reason: `its orders ${hasChanged ? 'gave other outcomes after the races' : 'do not repeat'}: ${labelOf(steps[step]!)} ${change}`,
-    remedy: `limit the request to data with \`{fresh}\`, ${difference === undefined ? '' : 'list the path in `ignore`, '}or raise \`settle\` if the service works in the background`,
+    reason: `${labelOf(steps[step]!)} cannot be compared: ${exchanges[step]!.completion.error}`,
+    remedy: 'read the same data with a request whose reply ends',
+  };
+}
+
+export const staysOpen = (exchange: Exchange | undefined): boolean =>
+  exchange?.completion.error?.startsWith('the reply stayed open') === true;
+
+/** `trial` is a reference that has failed after the races. */
+export function damageObstacle(scenario: Scenario, trial: Trial): Obstacle {
+  const step = trial.exchanges.findIndex(
+    (exchange) => statusOf(exchange) === 'no reply' || Number(statusOf(exchange)) >= 500,
+  );
+  const symptom =
+    step < 0
+      ? (setupObstacle(scenario, trial) ?? UNFINISHED).reason
+      : `${labelOf(scenario.steps[step]!)} got ${statusOf(trial.exchanges[step])}`;
+  return {
+    reason: `the service stopped working during its races: ${symptom}`,
+    remedy: "see the service's log and data",
+    ...(step < 0 && { isChange: true }),
   };
 }

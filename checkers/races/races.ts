@@ -1,6 +1,6 @@
 /**
- * The check `races`: two requests that were sent together must have an outcome that some order of them gives. The service is its
- * own specification, as in Line-Up (Burckhardt et al., PLDI 2010). `trials.ts` describes the history.
+ * The check `races`: requests that were sent together must have an outcome that some order of them gives. The service is its
+ * own specification, as in Line-Up (Burckhardt et al., PLDI 2010). `README.md` follows one request through this folder.
  *
  * `details`: `RacesDetails`.
  */
@@ -9,48 +9,26 @@ import { joinWithAnd, plural } from '../../history/wording.ts';
 import { withCaveats, type OwnCaveat } from '../caveats.ts';
 import { CHANCE, DEFECT, INVALID, valid } from '../conclusion.ts';
 import type { Checker, CheckResult } from '../types.ts';
+import { groupBy } from './collections.ts';
 import { Coverage, type MaskedPath } from './coverage.ts';
-import { proofRowsOf, type ProofRow } from './differences.ts';
-import { UNFINISHED, type Obstacle } from './obstacles.ts';
-import { haveOverlapped, judgeScenario, type JudgedTrial, type ScenarioResult } from './scenario.ts';
-import { TrialReader, type Scenario, type Timing, type Trial } from './trials.ts';
-
-/** An `offset` is the one that was observed, which timers can make differ from the planned one. */
-export type ProofTiming =
-  | Exclude<Timing, { kind: 'inside' }>
-  | { readonly kind: 'inside'; readonly offset: number };
-
-export type RaceProof = {
-  /** The name of the scenario, and its position among those of the run. */
-  readonly scenario: string;
-  readonly position: number;
-  readonly fault: string | null;
-  /** The fresh name of the trial that is shown. */
-  readonly trial: string;
-  readonly timing: ProofTiming;
-  /** The nearest order. */
-  readonly order: readonly number[];
-  readonly rows: readonly ProofRow[];
-  /** In how many of how many trials no order gave the outcome, and the number of references. */
-  readonly hits: number;
-  readonly trials: number;
-  readonly references: number;
-  /** From the start of the first racer to the end of the last, in ns. */
-  readonly from: number;
-  readonly until: number;
-  /** The wait after the race, in ms. */
-  readonly pause: number;
-  /** For how long the difference was read again, in ms. */
-  readonly lasted: number;
-  readonly hasDamaged: boolean;
-};
+import { chanceOfMissingRare, describeChance, ROUNDS, roundsIn } from './depth.ts';
+import { judge, type Judgement } from './judgement.ts';
+import { openReplyObstacle, UNFINISHED, type Obstacle } from './obstacles.ts';
+import { summaryOf, type RaceProof } from './proof.ts';
+import { RequestTallies } from './requests.ts';
+import { isExtraKind, kindOf, TrialReader, type ScenarioKind } from './trials.ts';
 
 export type ScenarioReport = {
   readonly name: string;
-  readonly verdict: CheckResult['verdict'];
+  /** The verdicts of 0.6.0 have none. */
+  readonly kind?: ScenarioKind;
+  /** A scenario is `skipped` if it has no verdict, and the run's verdict does not depend on it. */
+  readonly verdict: CheckResult['verdict'] | 'skipped';
+  /** The concurrent trials that were compared. */
   readonly trials: number;
-  /** The trials whose requests overlapped, or that a fault struck. */
+  /** Those whose requests overlapped, or that a fault struck. */
   readonly overlapped: number;
+  /** Why it has no verdict, or why its trials ended early. */
   readonly obstacle?: Obstacle;
 };
 
@@ -65,174 +43,172 @@ const AFTER_DAMAGE: Obstacle = {
   remedy: 'fix that race first',
 };
 
+const KIND_NAMES: { readonly [kind in ScenarioKind]?: string } = {
+  pair: 'each pair of writes',
+  reads: 'each pair with a read',
+  users: 'two users',
+};
+
 export class RacesChecker implements Checker {
   readonly #reader = new TrialReader();
-  readonly #coverage = new Coverage();
-  readonly #proofs: RaceProof[] = [];
-  readonly #judged: { readonly scenario: Scenario; readonly report: ScenarioReport }[] = [];
-  #planned: readonly string[] = [];
-  #isDamaged = false;
-  #isVolatile = false;
+  #names: readonly string[] = [];
+  #kinds: readonly ScenarioKind[] = [];
 
   push(op: Op): void {
-    if (op.process === 'runner' && op.f === 'scenarios') this.#planned = op.value as readonly string[];
-    if (op.process === 'runner' && op.f === 'scenario') this.#endScenario();
+    if (op.process === 'runner' && op.f === 'scenarios') this.#names = op.value as readonly string[];
+    if (op.process === 'runner' && op.f === 'scenario.kinds')
+      this.#kinds = op.value as readonly ScenarioKind[];
     this.#reader.push(op);
   }
 
   finish(): CheckResult {
-    this.#endScenario();
-    const scenarios = this.#reports();
-    const details: RacesDetails = { proofs: this.#proofs, scenarios, masked: this.#coverage.masked };
-    const undecided = undecidedCaveats(scenarios);
-    const caveats = this.#coverage.caveats();
+    const { records, firstPasses } = this.#reader;
+    const requests = new RequestTallies();
+    const coverage = new Coverage();
+    const judgements = new Map<number, Omit<Judgement, 'forms'>>();
+    if (firstPasses !== undefined) requests.add(firstPasses);
+    for (const [position, record] of records) {
+      const judgement = judge(record);
+      const { forms: _, ...kept } = judgement;
+      judgements.set(position, kept);
+      coverage.add(record.scenario, judgement);
+      // The copies of a burst and the passes of two users may fail for reasons of their own.
+      if (record.scenario.racers.length > 0 && record.scenario.copies === undefined) requests.add(record);
+    }
 
-    if (this.#proofs.length > 0) {
-      const anomalies = this.#proofs.map((proof) => ({
+    const found = [...judgements].flatMap(([position, { findings }]) =>
+      findings.map((one) => ({ ...one, position })),
+    );
+    const proofs = groupBy(found, ({ scenario }) => scenario).map(([first]) => first!);
+    const scenarios = this.#reports(judgements, requests);
+    const caveats = [...requests.caveats(), ...coverage.caveats(requests.hasUnreadBodies)];
+    return this.#conclude({ proofs, scenarios, masked: coverage.masked }, caveats);
+  }
+
+  #reports(
+    judgements: ReadonlyMap<number, Omit<Judgement, 'forms'>>,
+    requests: RequestTallies,
+  ): readonly ScenarioReport[] {
+    const { records, firstPasses } = this.#reader;
+    const all = [...judgements.values()];
+    const openReply = firstPasses?.trials
+      .map((trial) => openReplyObstacle(firstPasses.scenario, trial))
+      .find(Boolean);
+    const damage = all.find(({ isDamaged }) => isDamaged);
+    const stop =
+      openReply ??
+      (damage && (damage.findings.length > 0 ? AFTER_DAMAGE : (damage.obstacle ?? damage.endedBy)));
+    // The other kinds begin after the usual rounds of the pairs. A run that has ended before them has not had its rounds of every scenario.
+    const hasUsualDepth = [...records].every(
+      ([position, { scenario, trials }]) =>
+        kindOf(scenario) !== 'pair' ||
+        roundsIn(trials) >= ROUNDS.usual ||
+        judgements.get(position)!.endedBy !== undefined,
+    );
+
+    const count = Math.max(this.#names.length, ...[...records.keys()].map((position) => position + 1));
+    return Array.from({ length: count }, (_, position): readonly ScenarioReport[] => {
+      const { scenario } = records.get(position) ?? {};
+      const judgement = judgements.get(position);
+      const kind = scenario ? kindOf(scenario) : (this.#kinds[position] ?? 'pair');
+      const counts = { trials: judgement?.trials ?? 0, overlapped: judgement?.overlapped ?? 0 };
+      const report = { name: scenario?.name ?? this.#names[position]!, kind, ...counts };
+      // The scenarios with a crash follow all other faults, and a caveat says why the rest of them is left out.
+      if (scenario === undefined && kind !== 'burst' && all.some(({ isVolatile }) => isVolatile)) return [];
+      if (judgement !== undefined && judgement.findings.length > 0)
+        return [{ ...report, verdict: 'invalid' }];
+
+      const found = judgement ? (judgement.obstacle ?? requests.obstacleOf(scenario!)) : UNFINISHED;
+      if (found === undefined)
+        return [{ ...report, verdict: 'valid', ...(judgement!.endedBy && { obstacle: judgement!.endedBy }) }];
+      const isSkipped = isExtraKind(kind) && (found !== UNFINISHED || hasUsualDepth);
+      return [
+        {
+          ...report,
+          verdict: isSkipped ? 'skipped' : 'unknown',
+          obstacle: (found === UNFINISHED && stop) || found,
+        },
+      ];
+    }).flat();
+  }
+
+  #conclude(details: RacesDetails, caveats: readonly OwnCaveat[]): CheckResult {
+    const { proofs, scenarios } = details;
+    const base = { checker: 'races', details };
+    const unknown = scenarios.filter(({ verdict }) => verdict === 'unknown');
+    const undecided = obstacleCaveats(
+      [...unknown, ...scenarios.filter(({ verdict }) => verdict === 'skipped')],
+      'no verdict for',
+    );
+    const cut = obstacleCaveats(
+      scenarios.filter(({ verdict }) => verdict === 'valid'),
+      'fewer trials for',
+    );
+
+    if (proofs.length > 0) {
+      const anomalies = proofs.map((proof) => ({
         kind: proof.scenario,
         summary: summaryOf(proof),
-        formerKind: this.#judged[proof.position]!.scenario.longName,
+        formerKind: this.#reader.records.get(proof.position)!.scenario.longName,
         ...(proof.hasDamaged && { stopsService: true as const }),
       }));
-      const result = { checker: 'races', ...INVALID, summary: anomalies[0]!.summary, anomalies, details };
-      return withCaveats(result, [...undecided, ...caveats]);
+      const result = { ...base, ...INVALID, summary: anomalies[0]!.summary, anomalies };
+      return withCaveats(result, [...undecided, ...cut, ...caveats]);
     }
-
     if (scenarios.length === 0)
-      return {
-        checker: 'races',
-        ...DEFECT,
-        summary: 'the history has no trials of the workload `requests`',
-        details,
-      };
-    if (undecided.length > 0) {
-      const [{ reason, remedy }, ...others] = undecided as [OwnCaveat, ...OwnCaveat[]];
-      const isChance = scenarios.every(({ obstacle }) => obstacle === undefined || obstacle.isChance);
-      const result = {
-        checker: 'races',
-        ...(isChance ? CHANCE : DEFECT),
-        summary: `${reason}; ${remedy}`,
-        details,
-      };
-      return withCaveats(result, [
-        ...others,
-        ...caveats.filter((one) => !undecided.some(({ reason }) => reason.endsWith(one.reason))),
-      ]);
-    }
-    return withCaveats({ checker: 'races', ...this.#pass(scenarios), details }, caveats);
-  }
+      return { ...base, ...DEFECT, summary: 'the history has no trials of the workload `requests`' };
+    if (unknown.length === 0)
+      return withCaveats({ ...base, ...passOf(scenarios) }, [...undecided, ...cut, ...caveats]);
 
-  #pass(scenarios: readonly ScenarioReport[]) {
-    const sum = (hasFault: boolean, field: 'trials' | 'overlapped'): number =>
-      scenarios.reduce(
-        (total, one, at) =>
-          total + ((this.#judged[at]!.scenario.fault !== undefined) === hasFault ? one[field] : 0),
-        0,
-      );
-    const struck = sum(true, 'trials');
-    const counts = `the requests overlapped in ${sum(false, 'overlapped')} of ${plural(sum(false, 'trials'), 'trial')}`;
-    return {
-      ...valid(sum(false, 'trials') + struck),
-      summary: `${plural(scenarios.length, 'scenario')} had only outcomes that some order gives; ${counts}${struck > 0 ? `, and a fault struck in ${struck} more` : ''}`,
-    };
-  }
-
-  #reports(): readonly ScenarioReport[] {
-    const judged = this.#judged.map(({ scenario, report }): ScenarioReport => {
-      const obstacle = report.verdict === 'valid' ? this.#coverage.obstacleOf(scenario) : undefined;
-      return obstacle === undefined ? report : { ...report, verdict: 'unknown', obstacle };
-    });
-    const obstacle = this.#isDamaged ? AFTER_DAMAGE : UNFINISHED;
-    // The scenarios with a crash come last, and a caveat says why the rest of them is left out.
-    const skipped = this.#isVolatile ? [] : this.#planned.slice(judged.length);
-    return [
-      ...judged,
-      ...skipped.map((name) => ({ name, verdict: 'unknown' as const, trials: 0, overlapped: 0, obstacle })),
-    ];
-  }
-
-  #endScenario(): void {
-    const { scenario, trials } = this.#reader;
-    if (scenario === undefined) return;
-    this.#coverage.addRequests(scenario, trials);
-    if (scenario.racers.length === 0) return;
-
-    const result = judgeScenario(scenario, trials);
-    const { proof, obstacle, judged } = result;
-    this.#coverage.addResult(scenario, result);
-    this.#isDamaged ||= result.isDamaged;
-    this.#isVolatile ||= result.isVolatile;
-    if (proof !== undefined && !this.#proofs.some((earlier) => earlier.scenario === scenario.name))
-      this.#proofs.push(proofOf(scenario, this.#judged.length, result, proof));
-
-    const report: ScenarioReport = {
-      name: scenario.name,
-      verdict: proof ? 'invalid' : obstacle ? 'unknown' : 'valid',
-      trials: judged.length,
-      overlapped: judged.filter(({ trial }) => trial.wasStruck || haveOverlapped(scenario, trial)).length,
-      ...(!proof && obstacle && { obstacle }),
-    };
-    this.#judged.push({ scenario, report });
+    const [{ reason, remedy }, ...others] = undecided as [OwnCaveat, ...OwnCaveat[]];
+    const isChance = unknown.every(({ obstacle }) => obstacle!.isChance);
+    return withCaveats({ ...base, ...(isChance ? CHANCE : DEFECT), summary: `${reason}; ${remedy}` }, [
+      ...others,
+      ...caveats.filter((one) => !undecided.some((other) => other.reason.endsWith(one.reason))),
+    ]);
   }
 }
 
-function proofOf(
-  scenario: Scenario,
-  position: number,
-  result: ScenarioResult,
-  { trial, comparison, first }: JudgedTrial,
-): RaceProof {
-  const racers = scenario.racers.map((step) => trial.exchanges[step]!);
-  const waits = trial.exchanges.map((one) =>
-    one?.first ? one.completion.time - one.first.completion.time : 0,
+/** A pass states its depth: the fewest trials of each kind, and what they could miss. */
+function passOf(all: readonly ScenarioReport[]): ReturnType<typeof valid> & { readonly summary: string } {
+  const scenarios = all.filter(({ verdict }) => verdict === 'valid');
+  const sum = (some: readonly ScenarioReport[], field: 'trials' | 'overlapped'): number =>
+    some.reduce((total, one) => total + one[field], 0);
+  const struck = sum(
+    scenarios.filter(({ kind }) => kind === 'fault'),
+    'trials',
   );
-  const until = Math.max(...racers.map(({ completion }) => completion.time));
-  const next = trial.exchanges.slice(scenario.racers.at(-1)! + 1).find(Boolean);
-  return {
-    scenario: scenario.name,
-    position,
-    fault: scenario.fault ?? null,
-    trial: trial.name,
-    timing: proofTimingOf(scenario, trial),
-    order: comparison.order,
-    rows: proofRowsOf(scenario, trial, comparison, first),
-    hits: result.differing.length,
-    trials: result.judged.length,
-    references: result.references.length,
-    from: Math.min(...racers.map(({ invocation }) => invocation.time)),
-    until,
-    pause: next === undefined ? 0 : Math.round(((next.first ?? next).invocation.time - until) / 1e6),
-    lasted: Math.round(waits.reduce((longest, wait) => Math.max(longest, wait), 0) / 1e6),
-    hasDamaged: result.isDamaged,
-  };
-}
+  const raced = scenarios.filter(({ kind }) => kind !== 'fault');
 
-function proofTimingOf(scenario: Scenario, trial: Trial): ProofTiming {
-  const { timing, exchanges } = trial;
-  if (timing.kind === 'inside' && !haveOverlapped(scenario, trial))
-    return { kind: 'no pause', order: [timing.first, 1 - timing.first] };
-  if (timing.kind !== 'inside' && timing.kind !== 'ending together' && timing.kind !== 'sweep') return timing;
-
-  const [a, b] = scenario.racers.map((step) => exchanges[step]!.invocation.time);
-  return { kind: timing.kind, offset: Number(((b! - a!) / 1e6).toFixed(2)) };
-}
-
-export function summaryOf({ scenario, fault, hits, trials }: RaceProof): string {
-  const problem = fault === null ? 'no order gives the outcome of' : 'the request was not atomic in';
-  return `${scenario}: ${problem} ${hits} of ${plural(trials, 'trial')}`;
+  const fewest = groupBy(
+    raced.filter(({ kind }) => kind! in KIND_NAMES),
+    ({ kind }) => kind!,
+  ).map((some) => ({
+    name: KIND_NAMES[some[0]!.kind!]!,
+    trials: Math.min(...some.map(({ trials }) => trials)),
+  }));
+  const depths = fewest.map(
+    ({ name, trials }, at) =>
+      `${at === 0 ? `at least ${plural(trials, 'concurrent trial')}` : trials} for ${name} (${describeChance(chanceOfMissingRare(trials))}${at === 0 ? ' chance of missing a race that hits one trial in ten' : ''})`,
+  );
+  const parts = [
+    `${plural(scenarios.length, 'scenario')} had only outcomes that some order gives`,
+    `the requests overlapped in ${sum(raced, 'overlapped')} of ${plural(sum(raced, 'trials'), 'trial')}${struck > 0 ? `, and a fault struck in ${struck} more` : ''}`,
+    ...(depths.length === 0 ? [] : [`depth: ${depths.join(', ')}`]),
+  ];
+  return { ...valid(sum(raced, 'trials') + struck), summary: parts.join('; ') };
 }
 
 /** Returns one caveat for each reason, because one failing request stops every scenario that needs it. */
-function undecidedCaveats(scenarios: readonly ScenarioReport[]): readonly OwnCaveat[] {
-  const obstacles = new Map(
-    scenarios.flatMap(({ obstacle }) => (obstacle ? [[obstacle.reason, obstacle] as const] : [])),
-  );
-  return [...obstacles.values()].map(({ reason, remedy }) => {
-    const names = scenarios.filter(({ obstacle }) => obstacle?.reason === reason).map(({ name }) => name);
+function obstacleCaveats(scenarios: readonly ScenarioReport[], lead: string): readonly OwnCaveat[] {
+  const hindered = scenarios.filter(({ obstacle }) => obstacle !== undefined);
+  return groupBy(hindered, ({ obstacle }) => obstacle!.reason).map((group) => {
+    const { reason, remedy } = group[0]!.obstacle!;
+    const names = group.map(({ name }) => name);
     return {
       cause: 'not-judged',
       part: names[0],
-      reason: `no verdict for ${joinWithAnd(names, 1)}, because ${reason}`,
+      reason: `${lead} ${joinWithAnd(names, 1)}, because ${reason}`,
       remedy,
     };
   });

@@ -12,8 +12,10 @@ export interface RacerReply {
   readonly isInOrder: boolean;
   /** The statuses that this racer gets in any order. */
   readonly usualStatuses: ReadonlySet<number | string>;
-  /** Returns whether some order gives this racer the same status and body. */
-  readonly isUsual: () => boolean;
+  /** For a status below 400 that `refused` lists: returns whether the reply differs from every success of this racer. */
+  readonly isRefusal: () => boolean;
+  /** Returns whether some order refuses this racer, with an error or as `refused` describes. */
+  readonly isRefusedInSomeOrder: () => boolean;
   /** Whether the same request comes first in the order, and gets this status there. */
   readonly repeatsFirst: boolean;
   readonly wasStruck: boolean;
@@ -25,36 +27,37 @@ interface Rule {
   readonly remedy?: string;
   /** Set if nearly every service needs the rule. */
   readonly isRoutine?: true;
-  /** Absent for the rules that `outcomes.ts` applies to contents, and `scenario.ts` to repeated reads. */
+  /** Absent for the rules that concern contents, repeated reads or bursts. */
   forgives?(reply: RacerReply): boolean;
 }
 
-const isRefusal = (status: number | string): boolean => Number(status) >= 400;
+export const isRefusal = (status: number | string): boolean => Number(status) >= 400;
 
 const RULES = {
   'list order': { text: 'the items of a list were in another order', isRoutine: true },
   'racing body': {
-    text: 'a racing write returned other numbers, or other values of fields that a read also returns',
+    text: 'a racing write returned other numbers, or other values or words that a read also returns',
     remedy: 'if such a value must be exact, name it with a selector in `ok`',
     isRoutine: true,
   },
   refusal: {
     text: 'a request was refused without effect, although no order refuses it there',
-    forgives: ({ step, status, isInOrder, usualStatuses, isUsual }) =>
+    forgives: ({ step, status, isInOrder, usualStatuses, ...reply }) =>
       !isInOrder &&
       status !== 'no reply' &&
       // GraphQL and HTML forms refuse with the status of a success, so the body must tell them apart.
-      ((step.refused?.includes(status) === true && (isRefusal(status) || !isUsual())) ||
+      ((step.refused?.includes(status) === true && (isRefusal(status) || reply.isRefusal())) ||
         RETRY_STATUSES.includes(status) ||
         (isRefusal(status) && usualStatuses.has(status))),
   },
   'server error': {
     text: 'a request got a server error, and happened wholly or not at all',
+    remedy: 'equal requests hide what a failed one overwrites, so also try a `race` with different bodies',
     // If some order refuses the request, the error is usually a unique constraint that has done its work.
-    forgives: ({ step, status, usualStatuses }) =>
+    forgives: ({ step, status, isRefusedInSomeOrder }) =>
       Number(status) >= 500 &&
       !step.refused?.includes(Number(status)) &&
-      (status === 503 || [...usualStatuses].some(isRefusal)),
+      (status === 503 || isRefusedInSomeOrder()),
   },
   pending: {
     text: 'a request got 202, which no order gives, and then took effect',
@@ -73,6 +76,21 @@ const RULES = {
       wasStruck &&
       (status === 'no reply' || (isRefusal(status) && !(isInOrder && step.refused?.includes(status)))),
   },
+  'in progress': { text: 'a read that raced with a write showed that write in progress' },
+  overload: { text: 'some copies of a burst got no reply' },
+  duration: {
+    text: 'a number that is named like a duration had a value that no order gives',
+    remedy: 'if it is no measured duration, name it with a selector in `ok`',
+  },
+  gap: {
+    text: 'a number that is named like an ID grew by more than in any order, as a sequence does after a rollback',
+    remedy: 'if it is a total, name it with a selector in `ok`',
+  },
+  'latest user': { text: "the reply to a write named the other user in a field that all users' reads share" },
+  unread: {
+    text: 'a read differed from every order, but was not repeated, and no further trial had that difference',
+    remedy: 'run it again',
+  },
   late: { text: 'a read differed from every order at first, and agreed when it was repeated' },
 } as const satisfies { readonly [name: string]: Rule };
 
@@ -81,3 +99,6 @@ export type RuleName = keyof typeof RULES;
 export const RULE_NAMES = Object.keys(RULES) as readonly RuleName[];
 
 export const ruleOf = (name: RuleName): Rule => RULES[name];
+
+export const ruleForgiving = (reply: RacerReply): RuleName | undefined =>
+  RULE_NAMES.findLast((name) => ruleOf(name).forgives?.(reply));

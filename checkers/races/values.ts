@@ -13,11 +13,16 @@ const TIME_IN_TEXT = new RegExp(
 const UNIX_TIMES = { min: 1.5e9, max: 2.5e9 };
 /** No trial takes longer, even with a restart. */
 const MAX_TICK_MS = 5 * 60_000;
+const HOUR_MS = 3_600_000;
+/** Lifetimes are round numbers, so hours change at an odd minute, where a few ms cannot decide. */
+const ROUNDING_MS = 37 * 60_000;
+const ID_NAME = /(^|[@_-])(id|ID)$|[a-z](Id|ID)$/;
 const DURATION_NAME = /([a-z]Ms|_ms|[mM]illis|[tT]ook|[dD]uration|[eE]lapsed|[lL]atency|[tT]ime)$/;
 /** Whole seconds are more often state, such as a lifetime. */
 const DURATION_IN_TEXT = /\b(?:\d+(?:\.\d+)? ?(?:ms|µs|milliseconds?)|\d+\.\d+ ?(?:s|secs?|seconds?))\b/g;
 const SEGMENT_START =
   /\n|(?=<(?:li|tr|div|p|article|section|option|h\d|[uo]l|table)\b)|(?=<\/(?:[uo]l|table|tbody|select)>)/i;
+const HIDDEN_MARKUP = /<(script|style)\b[^]*?(<\/\1>|$)|<!--[^]*?(-->|$)|<[a-z/!?][^<>]*>?/gi;
 const WORD = /[\p{L}\p{N}_{}*]+(?:[+/:.,-]+[\p{L}\p{N}_{}*]+)*/gu;
 
 /** Returns a time in ms since 1970, or undefined if the value has not the shape of one. A time without a zone is taken as UTC. */
@@ -34,6 +39,15 @@ export function instantOf(value: Json | undefined): number | undefined {
   );
   return Number.isNaN(instant) ? undefined : instant;
 }
+
+/** Returns the distance of a time from `now` in whole hours. */
+export const hoursFrom = (instant: number, now: number): number =>
+  Math.floor((instant - now + ROUNDING_MS) / HOUR_MS);
+
+export const isNear = (instant: number | undefined, now: number): boolean =>
+  instant !== undefined && hoursFrom(instant, now) === 0;
+
+export const isIdName = (name: string): boolean => ID_NAME.test(name);
 
 export const isDurationName = (name: string): boolean => DURATION_NAME.test(name);
 
@@ -62,6 +76,13 @@ export const segmentsOf = (text: string): readonly string[] => text.split(SEGMEN
 /** The lines and blocks of a text may come in any order, like the items of a list. */
 export const withSortedSegments = (text: string): string =>
   /[\n<]/.test(text) ? segmentsOf(text).toSorted().join('\n') : text;
+
+/** Returns what a browser would show of some HTML, on one line. */
+export const visibleTextOf = (html: string): string =>
+  html
+    .replace(HIDDEN_MARKUP, ' ')
+    .replaceAll(/(\s|&nbsp;)+/g, ' ')
+    .trim();
 
 /** Returns the words of a text, without the names of HTML tags. */
 export const wordsOf = (text: string): readonly string[] =>

@@ -112,8 +112,10 @@ interface ResolvedWorkloadFields {
   readonly opTimeout: number;
   /** An explicit list that replaces generated operations. `rate` and `ops` are then ignored. */
   readonly operations?: readonly PlanOperation[];
-  /** The list of the workload `requests`. Of the other fields, only `rate` and `opTimeout` then apply. */
+  /** The list of the workload `requests`. Of the other fields, only `copies`, `rate` and `opTimeout` then apply. */
   readonly requests?: ListItem[] | undefined;
+  /** The size of the burst that each write of the list gets. */
+  readonly copies?: number | undefined;
 }
 
 /** Periods with another rate of operations. Times are in ms. */

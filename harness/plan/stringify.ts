@@ -60,7 +60,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     ...plainFieldsOf(plan),
     system: { ...system, bugs: [...system.bugs], options },
     workload: workload.requests
-      ? { requests: workload.requests, rate, opTimeout: workload.opTimeout }
+      ? { requests: workload.requests, copies: workload.copies, rate, opTimeout: workload.opTimeout }
       : {
           ...(own ? { model: own.model, functions: { ...own.functions } } : { name: relocatePath(name) }),
           ...workload,

@@ -1,4 +1,4 @@
-/** The faults of a search over a list of requests. The runner strikes each write with them, at one occurrence of a moment after another. */
+/** The faults and bursts of a search over a list of requests. The runner strikes each write, at one occurrence of a moment after another. */
 import type { FaultName, NemesisEntry } from '../../../nemesis/faults/index.ts';
 import type { Random } from '../../../nemesis/random.ts';
 import { nemesisEntry } from '../../plan/fill-in.ts';
@@ -9,6 +9,8 @@ import { INTERRUPTING_FAULTS } from '../../plan/requests/fields.ts';
 
 /** A power loss is left out, because few services promise to sync before they reply. */
 const DEFAULT_FAULTS: readonly FaultName[] = ['partition', 'crash'];
+
+const COPIES = 32;
 
 const FILE_MOMENTS = [{ before: 'write' }, { after: 'write' }, { before: 'rename' }, { before: 'remove' }];
 
@@ -24,6 +26,23 @@ export function requestFaultsOf(
   return wanted.filter(
     (fault) => host.available && host.faults.includes(fault) && (at === undefined || fault in commands),
   );
+}
+
+/** Returns the size of the bursts that every seed of a plain list has. */
+export function burstsOf({ workload: { requests, copies = COPIES } }: Plan): { readonly copies?: number } {
+  return requests === undefined || requests.some(({ race }) => race) ? {} : { copies };
+}
+
+/** Bursts follow the faults, and need what `prepare` has made. A service without a store may lose that, so every other seed spares it. */
+export function requestFaultsAt(
+  seed: number,
+  plan: Plan,
+  families: readonly FaultName[],
+): readonly FaultName[] {
+  const { prepare = [] } = plan.system.described ?? plan.system.extension ?? {};
+  const isFragile =
+    [prepare].flat().length > 0 && !seesCallsToOthers(plan) && burstsOf(plan).copies !== undefined;
+  return isFragile && seed % 2 === 0 ? families.filter((fault) => fault === 'partition') : families;
 }
 
 /** Returns the entries for one of `families`. */

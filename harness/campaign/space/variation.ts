@@ -18,7 +18,7 @@ import { withinLimits } from './fault-limits.ts';
 import { drawScenarios } from './scenarios/draw.ts';
 import { fitsRun, type Draft, type Scenario } from './scenarios/scene.ts';
 import type { SearchSpace } from './space.ts';
-import { drawRequestFaults } from './request-faults.ts';
+import { burstsOf, drawRequestFaults, requestFaultsAt } from './request-faults.ts';
 
 export interface Variation extends Pick<Draft, 'burst' | 'startup' | 'calmShares' | 'extraSettle'> {
   readonly nodes: number;
@@ -58,7 +58,11 @@ export function drawVariation(space: SearchSpace, seed: number, aim?: Scenario):
   if (space.requestFaults !== undefined)
     return {
       ...variation,
-      nemesis: drawRequestFaults(base, space.requestFaults, randomStream(seed, 'explore', 'faults')),
+      nemesis: drawRequestFaults(
+        base,
+        requestFaultsAt(seed, base, space.requestFaults),
+        randomStream(seed, 'explore', 'faults'),
+      ),
     };
   if (faults === undefined) return variation;
   const lanes = drawInteger(space.lanes, seed, 'lanes');
@@ -135,7 +139,7 @@ export function planForVariation(
     ...(scenarios.length > 0 && { scenarios }),
     system: { ...base.system, nodes, options: { ...base.system.options, ...options } },
     sim: { ...(isSimulator(base.host) && SEARCH_DELAYS), ...base.sim, ...(!isProgram && sim) },
-    workload: { ...base.workload, ...workload, ops, ...(burst && { burst }) },
+    workload: { ...base.workload, ...workload, ops, ...(burst && { burst }), ...burstsOf(base) },
     nemesis: [
       ...nemesis.map((entry) => limited(isDense ? endBeforeCalmPeriod(entry, time) : entry)),
       ...precedingFaults.map(limited),

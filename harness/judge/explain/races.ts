@@ -1,7 +1,6 @@
 /** Puts the proof of the check `races` into words and tables. It adds what the service sent to its database, if the host has logged that. */
 import { dirname } from 'node:path';
-import type { ProofRow } from '../../../checkers/races/differences.ts';
-import type { RaceProof } from '../../../checkers/races/races.ts';
+import type { ProofRow, RaceOutcome, RaceProof } from '../../../checkers/races/proof.ts';
 import { readHistory } from '../../../history/reader.ts';
 import type { LoggedRequest } from '../../../nemesis/moments/requests.ts';
 import { ANY_REQUEST, PREPARATION } from '../../../nemesis/moments/sends.ts';
@@ -12,21 +11,30 @@ import type { ViolationText } from './phrases.ts';
 const MAX_STATEMENTS = 16;
 const MAX_CONNECTIONS = 4;
 const RACERS = ['A', 'B'];
+const USER_TEXTS = {
+  leak: "A and B are different users, and one of them got the other's data.",
+  lack: 'A and B are different users, and a reply lacked the data of its own user.',
+  status: 'A and B are different users, and one of them got a status that neither gets alone.',
+} as const;
 
 export function explainRace(
   history: string,
   proof: RaceProof,
 ): ViolationText & { readonly figure: readonly string[] } {
-  const { fault, references, lasted, hasDamaged } = proof;
-  const statements = statementLines(readRequests(dirname(history)), proof);
+  const { kind, fault, references, lasted, hasDamaged, suspect } = proof;
+  const statements = kind === 'burst' ? [] : statementLines(readRequests(dirname(history)), proof);
   return {
     pattern: fault === null ? 'race' : 'interrupted request',
     sentences: [
+      ...(proof.harm === undefined ? [] : [USER_TEXTS[proof.harm]]),
       `${fault === null ? timingText(proof) : strikeText(history, proof)} None of ${references} trials ${fault === null ? 'in sequence' : 'without a fault'} had this outcome.`,
       ...(lasted > 0
         ? [`The difference was still there after ${formatMilliseconds(Number(lasted.toPrecision(2)))}.`]
         : []),
       ...(hasDamaged ? ['Afterwards the service failed without concurrency too, so the run ended.'] : []),
+      ...(suspect === undefined
+        ? []
+        : [`The trial before the first failure belonged to ${suspect}, which may have done the damage.`]),
     ],
     figure: [
       ...outcomeLines(proof),
@@ -47,7 +55,8 @@ function strikeText(history: string, { fault, from, until }: RaceProof): string 
   return `A ${fault} struck inside A.`;
 }
 
-function timingText({ timing }: RaceProof): string {
+function timingText({ kind, timing }: RaceProof): string {
+  if (kind === 'burst') return 'All copies of A were sent together.';
   if ('order' in timing) {
     const [first, second] = timing.order.map((racer) => RACERS[racer]);
     return `${second} was sent as soon as ${first} had its reply.`;
@@ -61,13 +70,38 @@ function timingText({ timing }: RaceProof): string {
   return `${second} was sent ${delay} after ${first}${held}.`;
 }
 
-function orderText({ order, fault }: RaceProof): string {
+function orderText({ kind, fault }: RaceProof, { order }: Shown): string {
+  if (kind === 'users' || kind === 'burst') return 'in turn';
   const names = order.map((racer) => RACERS[racer]);
   if (fault !== null) return names.length === 0 ? 'without A' : 'without a fault';
   return names.length === 2 ? names.join(', then ') : names.length === 1 ? `${names[0]} alone` : 'neither';
 }
 
+type Shown = Omit<RaceOutcome, 'count'>;
+
+/** Returns a table for each distinct outcome, worst first. */
 export function outcomeLines(proof: RaceProof): readonly string[] {
+  const { outcomes = [], hits } = proof;
+  if (outcomes.length < 2) return [...alignColumns(cellsOfTable(proof, proof, '')), ...refusalLines(proof)];
+
+  const others = hits - outcomes.reduce((sum, { count }) => sum + count, 0);
+  const tables = outcomes.map((one) => cellsOfTable(proof, one, `In ${plural(one.count, 'trial')}:`));
+  const lines = [...alignColumns(tables.flat())];
+  return [
+    ...tables.flatMap((table, at) => [...lines.splice(0, table.length), ...refusalLines(outcomes[at]!)]),
+    ...(others > 0 ? [`${plural(others, 'further trial')} had other outcomes.`] : []),
+  ];
+}
+
+function refusalLines({ refusal }: Shown): readonly string[] {
+  if (refusal === undefined) return [];
+  const { racer, status } = refusal;
+  return [
+    `    ${RACERS[racer]} had no effect. If its reply is a refusal, add \`refused: ${status}\` to the request.`,
+  ];
+}
+
+function cellsOfTable(proof: RaceProof, outcome: Shown, title: string): readonly (readonly string[])[] {
   const cellsOf = ({
     label,
     differs,
@@ -82,10 +116,10 @@ export function outcomeLines(proof: RaceProof): readonly string[] {
   const heading =
     proof.fault !== null
       ? `with the ${proof.fault}`
-      : 'order' in proof.timing
+      : 'order' in outcome.timing
         ? 'without a pause'
         : 'together';
-  return alignColumns([['', heading, orderText(proof)], ...proof.rows.flatMap(cellsOf)]);
+  return [[title, heading, orderText(proof, outcome)], ...outcome.rows.flatMap(cellsOf)];
 }
 
 /** Which connection served which racer is not known, so the columns have no such names. */

@@ -4,8 +4,9 @@ import { nonEmptyStringSchema, strictObjectSchema } from '../fields/fields.ts';
 import { httpStepSchema } from '../system/fields/fields.ts';
 import { HTTP_METHODS } from '../system/fields/request-fields.ts';
 
-/** A list has up to three scenarios for each request, and each of them sends the whole list about 40 times. */
+/** A list has up to four scenarios for each request, and each of them sends the whole list several times. */
 const MAX_REQUESTS = 100;
+export const MAX_COPIES = 200;
 export const INTERRUPTING_FAULTS = ['partition', 'crash', 'power-loss', 'shutdown'] as const;
 const LINE_ERROR_TEXT = 'a request such as POST /events/{event}/bookings';
 const LINE_PATTERN = new RegExp(
@@ -68,7 +69,7 @@ export const requestListSchema = z
   .max(MAX_REQUESTS, { error: `at most ${MAX_REQUESTS} requests` })
   .optional()
   .describe(
-    'A sequential [list of HTTP requests](requests.md), whose writes are raced against each other. Replaces `name`.',
+    'A sequential [list of HTTP requests](requests.md), whose requests are raced against each other. Replaces `name`.',
   );
 
 export type ListedRequest = z.output<typeof requestSchema>;

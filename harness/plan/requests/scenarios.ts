@@ -1,43 +1,41 @@
-/**
- * Turns a list of requests into scenarios. Each write races with its duplicate, and with the next writes that do not need its values,
- * unless the list names its races.
- */
+/** Turns a list of requests into named scenarios, and those into steps. */
 import { createHash } from 'node:crypto';
-import type { Scenario, Step } from '../../../checkers/races/trials.ts';
+import { isExtraKind, type Scenario, type Step } from '../../../checkers/races/trials.ts';
 import type { Plan } from '../plan.ts';
 import { statusCodesOf } from '../system/clients/http-response.ts';
-import { findPlaceholders } from '../system/template-vars.ts';
+import {
+  Arrangements,
+  contentOf,
+  distinct,
+  namesTakenBy,
+  placeholdersIn,
+  type Arrangement,
+} from './arrangements.ts';
 import { isReadRequest, requestsOf, type ListedRequest, type ListItem } from './fields.ts';
 
-/** A write races with so many of the following writes. */
-const REACH = 2;
 /** The placeholders that a trial fills in itself. `{requestId}` is the same for a request and its duplicate. */
 export const TRIAL_PLACEHOLDERS = ['fresh', 'requestId'];
 
-/** A list in which `race` takes the place of one item. */
-export interface Arrangement {
-  readonly before: readonly ListedRequest[];
-  readonly race: readonly ListedRequest[];
-  readonly after: readonly ListedRequest[];
-}
+/** A scenario before its steps are known. */
+export interface Outline extends Arrangement, Pick<Scenario, 'name' | 'longName' | 'fault' | 'copies'> {}
 
 export interface PlannedScenario {
   readonly scenario: Scenario;
   /** The request of each step. */
   readonly requests: readonly ListedRequest[];
-  readonly arrangement: Arrangement;
 }
 
+/** What the first passes have shown about the reads, each given by its `contentOf`. */
+export interface ReadTraits {
+  /** Those that show the items of other trials. */
+  readonly shared: ReadonlySet<string>;
+  /** Those with a number that a write changes, and that has another start in each trial. */
+  readonly withTotals: ReadonlySet<string>;
+}
+
+const NO_TRAITS: ReadTraits = { shared: new Set(), withTotals: new Set() };
+
 type ListPlan = Pick<Plan, 'system' | 'workload' | 'nemesis'>;
-
-export const placeholdersIn = (...parts: readonly unknown[]): readonly string[] =>
-  findPlaceholders(JSON.stringify(parts));
-
-const namesTakenBy = (requests: readonly ListedRequest[]): readonly string[] =>
-  requests.flatMap(({ take = {} }) => Object.keys(take));
-
-const contentOf = ({ do: line, to, body, json, form, headers }: ListedRequest): string =>
-  JSON.stringify([line, to, body, json, form, headers]);
 
 /** Returns whether a part of a list has a write, and takes every value before it is used. */
 export function isWellFormedList(items: readonly ListItem[], whole: readonly ListItem[]): boolean {
@@ -47,181 +45,175 @@ export function isWellFormedList(items: readonly ListItem[], whole: readonly Lis
     for (const name of namesTakenBy(requests)) missing.delete(name);
     return hasValues;
   });
-  return isBound && items.flatMap(requestsOf).some((request) => !isReadRequest(request));
+  return isBound && items.some((item) => item.race !== undefined || !isReadRequest(item as ListedRequest));
 }
 
 export class RequestList {
   readonly #plan: ListPlan;
-  readonly #items: readonly ListItem[];
-  readonly #requests: readonly ListedRequest[];
-  readonly #takenNames: ReadonlySet<string>;
+  readonly #list: Arrangements;
+  readonly #steps = new Map<ListedRequest, Step>();
 
   constructor(plan: ListPlan) {
     this.#plan = plan;
-    this.#items = plan.workload.requests ?? [];
-    this.#requests = this.#items.flatMap(requestsOf);
-    this.#takenNames = new Set(namesTakenBy(this.#requests));
+    this.#list = new Arrangements(plan.workload.requests ?? []);
+  }
+
+  get length(): number {
+    return this.#list.requests.length;
+  }
+
+  get namesRaces(): boolean {
+    return this.#list.namesRaces;
   }
 
   /** Returns the names that a request needs from earlier replies of its trial. */
-  needsOf({ do: line, body, json, form, headers }: ListedRequest): readonly string[] {
-    return placeholdersIn(line, body, json, form, headers).filter((name) => this.#takenNames.has(name));
+  needsOf(request: ListedRequest): readonly string[] {
+    return this.#list.needsOf(request);
   }
 
-  /** The list without a race, in which the reads also follow every write. It shows how long the service takes to finish its work. */
+  /** Returns the request that a recorded step has sent. */
+  requestOf({ request, isExtra }: Step): ListedRequest {
+    const listed = this.#list.requests[request!]!;
+    return isExtra ? this.#list.extra(listed) : listed;
+  }
+
+  /** The list in its own order. It shows how long the service takes to finish its work, and what each read sees. */
   get firstPass(): PlannedScenario {
-    const requests = this.#requests.flatMap((request, at) =>
-      isReadRequest(request) ? [request] : [request, ...this.#readsAfter(this.#requests.slice(0, at + 1))],
-    );
-    return this.#plannedScenario({ before: [], race: [], after: requests });
+    const { kind: _, ...scenario } = this.plan(outlineOf(this.#list.inOrder)).scenario;
+    return { scenario, requests: scenario.steps.map((step) => this.requestOf(step)) };
   }
 
-  /** The races, and then each write with each kind of fault. A crash comes last, because it may lose what `prepare` has made. */
-  get scenarios(): readonly PlannedScenario[] {
-    const races = this.#items.some(({ race }) => race) ? this.#namedRaces() : this.#derivedRaces();
+  /** The scenarios in the order in which they begin. A crash may lose what `prepare` has made, and a burst may hang the service. */
+  get outlines(): readonly Outline[] {
+    const list = this.#list;
+    const { copies } = this.#plan.workload;
     const faults = [...new Set(this.#plan.nemesis.map(({ fault }) => fault))].sort(
       (a, b) => Number(a === 'crash') - Number(b === 'crash'),
     );
     return withDistinctNames([
-      ...races.map((race) => this.#plannedScenario(this.#withEarlyReads(race))),
-      ...faults.flatMap((fault) => this.#singleWrites().map((write) => this.#plannedScenario(write, fault))),
+      ...[...list.pairs, ...(list.namesRaces ? [] : [...list.users, ...list.reads])].map((one) =>
+        outlineOf(one),
+      ),
+      ...faults.flatMap((fault) => list.struckWrites.map((write) => outlineOf(write, { fault }))),
+      ...(copies === undefined ? [] : list.bursts.map((burst) => outlineOf(burst, { copies }))),
     ]);
   }
 
-  #namedRaces(): readonly Arrangement[] {
-    const flat = (items: readonly ListItem[]): readonly ListedRequest[] => items.flatMap(requestsOf);
-    return this.#items.flatMap(({ race }, at) =>
-      race ? { before: flat(this.#items.slice(0, at)), race, after: flat(this.#items.slice(at + 1)) } : [],
-    );
-  }
-
-  #derivedRaces(): readonly Arrangement[] {
-    return this.#requests.flatMap((request, at) => {
-      if (isReadRequest(request)) return [];
-
-      const before = this.#requests.slice(0, at);
-      const after = this.#requests.slice(at + 1);
-      const rivals = [...after.entries()]
-        .filter(([, other]) => !isReadRequest(other))
-        .slice(0, REACH)
-        .filter(([place, other]) => {
-          // A name may be taken again, so the latest request that takes it decides.
-          const later = namesTakenBy([request, ...after.slice(0, place)]);
-          return !this.needsOf(other).some((name) => later.includes(name));
-        });
-      return [
-        { before, race: [request, request], after },
-        ...rivals.map(([place, other]) => ({
-          before,
-          race: [request, other],
-          after: after.toSpliced(place, 1),
-        })),
-      ];
-    });
-  }
-
-  /** Without its reply, only a read that needs nothing from a write can show whether that has happened. */
-  #singleWrites(): readonly Arrangement[] {
-    return this.#requests.flatMap((request, at) => {
-      const before = this.#requests.slice(0, at);
-      if (isReadRequest(request) || this.#readsAfter(before).length === 0) return [];
-      return { before, race: [request], after: this.#readsAfter([...before, request]) };
-    });
-  }
-
-  /** A later write can hide the damage, so the reads of the list also follow the race at once. */
-  #withEarlyReads({ before, race, after }: Arrangement): Arrangement {
-    const firstWrite = after.findIndex((request) => !isReadRequest(request));
-    if (firstWrite < 0 && after.length > 0) return { before, race, after };
-
-    const listed = after.slice(0, Math.max(0, firstWrite)).map(contentOf);
-    const reads = this.#readsAfter([...before, ...race]).filter((read) => !listed.includes(contentOf(read)));
-    return { before, race, after: [...reads, ...after] };
-  }
-
-  /** Returns the distinct reads of the list that need only the values of these requests. */
-  #readsAfter(requests: readonly ListedRequest[]): readonly ListedRequest[] {
-    const known = namesTakenBy(requests);
-    const reads = this.#requests
-      .filter((one) => isReadRequest(one) && this.needsOf(one).every((name) => known.includes(name)))
-      .map(({ take: _, ...read }) => read);
-    return [...new Map(reads.map((read) => [contentOf(read), read])).values()];
-  }
-
-  #plannedScenario(arrangement: Arrangement, fault?: string): PlannedScenario {
-    const { before, race, after } = arrangement;
+  plan(outline: Outline, traits = NO_TRAITS): PlannedScenario {
+    const { before, race, after, ...names } = outline;
     const known = namesTakenBy(before);
-    const shared = [...race, ...after]
-      .filter(
-        (request) =>
-          this.#mayShowOthers(request) && this.needsOf(request).every((name) => known.includes(name)),
-      )
-      .map(({ take: _, ...read }) => read);
-    const baselines = [...new Map(shared.map((read) => [contentOf(read), read])).values()];
+    const isRacer = (read: ListedRequest): boolean =>
+      race.some((racer) => contentOf(racer) === contentOf(read));
+    const baselines = distinct(outline.kind === 'users' ? [] : [...race, ...after])
+      .filter((read) => this.#needsBaseline(read, isRacer(read), traits))
+      .filter((read) => this.needsOf(read).every((name) => known.includes(name)))
+      .map((read) => ({ request: this.#list.extra(read), isBaseline: true }));
 
-    const requests = [...before, ...baselines, ...race, ...after];
-    const firstRacer = before.length + baselines.length;
-    const steps = requests.map((request, at): Step => {
-      const baseline =
-        at < firstRacer ? -1 : baselines.findIndex((one) => contentOf(one) === contentOf(request));
-      return {
+    // A baseline would fill the cache that a racing read needs empty, so it precedes the writes that clear that.
+    const setup = before.map((request) => ({ request, isBaseline: false }));
+    for (const baseline of baselines) {
+      const needs = this.needsOf(baseline.request);
+      const source = setup.findLastIndex(({ request }) =>
+        namesTakenBy([request]).some((name) => needs.includes(name)),
+      );
+      const isEarly = isRacer(baseline.request) && needs.length === 0;
+      setup.splice(isEarly ? source + 1 : setup.length, 0, baseline);
+    }
+
+    const baselineOf = (read: ListedRequest): number =>
+      setup.findIndex(({ request, isBaseline }) => isBaseline && contentOf(request) === contentOf(read));
+    const steps = [
+      ...setup.map(({ request, isBaseline }): Step => ({
         ...this.#stepOf(request),
-        ...(baseline >= 0 && { baseline: before.length + baseline }),
-        ...(at >= before.length && at < firstRacer && { isBaseline: true }),
-      };
-    });
-
-    const isDuplicate = race.length === 2 && contentOf(race[0]!) === contentOf(race[1]!);
+        ...(isBaseline && { isBaseline }),
+      })),
+      ...[...race, ...after].map((request): Step => {
+        const baseline = baselineOf(request);
+        return { ...this.#stepOf(request), ...(baseline >= 0 && { baseline }) };
+      }),
+    ];
     const scenario: Scenario = {
-      ...namesOf(
-        isDuplicate ? race.slice(1) : race,
-        isDuplicate ? ' twice' : fault ? ` with a ${fault}` : '',
-      ),
+      ...names,
       steps,
-      racers: race.map((_, racer) => firstRacer + racer),
-      isDuplicate,
-      sentNames: [...new Set(this.#requests.flatMap(({ json, form }) => memberNamesOf([json, form])))],
-      ...(fault !== undefined && { fault }),
+      racers: race.map((_, racer) => setup.length + racer),
+      isDuplicate: isDuplicate(race),
+      sentNames: [...new Set(this.#list.requests.flatMap(({ json, form }) => memberNamesOf([json, form])))],
     };
-    return { scenario, requests, arrangement };
+    return { scenario, requests: [...setup.map(({ request }) => request), ...race, ...after] };
   }
 
-  #mayShowOthers(request: ListedRequest): boolean {
-    const names = placeholdersIn(request.do, request.body, request.json, request.form);
-    return isReadRequest(request) && !names.some((name) => name === 'fresh' || this.#takenNames.has(name));
+  /**
+   * A baseline may create the row or fill the cache whose absence a race needs. So a read that names the trial's data, or carries its
+   * credential, gets one only if the first passes have shown that it is needed.
+   */
+  #needsBaseline(request: ListedRequest, isRacer: boolean, { shared, withTotals }: ReadTraits): boolean {
+    const { do: line, body, json, form, headers } = request;
+    if (!isReadRequest(request)) return false;
+    if (withTotals.has(contentOf(request)) && !isRacer) return true;
+    if (this.#list.hasTrialValue(line, body, json, form)) return false;
+    return !this.#list.hasTrialValue(headers) || shared.has(contentOf(request));
   }
 
   #stepOf(request: ListedRequest): Step {
+    if (this.#steps.has(request)) return this.#steps.get(request)!;
+
+    const { requests } = this.#list;
     const { client } = this.#plan.system.described ?? this.#plan.system.extension ?? {};
     const refused = [...statusCodesOf(request.refused), ...statusCodesOf(client?.refused)];
-    const isAmbiguous = this.#requests.some(
+    const isAmbiguous = requests.some(
       (other) => other.do === request.do && contentOf(other) !== contentOf(request),
     );
-    return {
+    const original = this.#list.originalOf(request);
+    const step: Step = {
       do: request.do,
-      ...(isAmbiguous && { number: this.#requests.map(contentOf).indexOf(contentOf(request)) + 1 }),
+      ...(isAmbiguous && { number: requests.map(contentOf).indexOf(contentOf(request)) + 1 }),
+      request: requests.indexOf(original),
+      ...(original !== request && { isExtra: true }),
       isRead: isReadRequest(request),
+      ...(!this.#list.hasTrialValue(contentOf(request)) && { isConstant: true }),
       ...(request.ok !== undefined && { ok: statusCodesOf(request.ok) }),
       ...(refused.length > 0 && { refused }),
       ...(request.ignore !== undefined && { ignore: [request.ignore].flat() }),
     };
+    this.#steps.set(request, step);
+    return step;
   }
 }
 
-function namesOf(racers: readonly ListedRequest[], suffix: string): Pick<Scenario, 'name' | 'longName'> {
+const isDuplicate = (race: readonly ListedRequest[]): boolean =>
+  race.length === 2 && contentOf(race[0]!) === contentOf(race[1]!);
+
+function outlineOf(arrangement: Arrangement, more: Pick<Outline, 'fault' | 'copies'> = {}): Outline {
+  const { kind, race } = arrangement;
+  if (kind === 'users') return { ...arrangement, name: 'two users' };
+
+  const racers = isDuplicate(race) ? race.slice(1) : race;
+  const suffix = isDuplicate(race)
+    ? ' twice'
+    : more.fault
+      ? ` with a ${more.fault}`
+      : more.copies
+        ? ' in a burst'
+        : '';
   const name = (racers.map((request) => request.do).join(' vs. ') || 'the list') + suffix;
   const digest = createHash('sha256').update(racers.map(contentOf).join()).digest('hex');
-  return { name, longName: `${name} #${digest.slice(0, 4)}` };
+  return { ...arrangement, ...more, name, longName: `${name} #${digest.slice(0, 4)}` };
 }
 
-/** A name is a finding's signature. Where the request lines do not tell two scenarios apart, a digest of the requests does. */
-function withDistinctNames(all: readonly PlannedScenario[]): readonly PlannedScenario[] {
-  return all.map((planned) => {
-    const { longName = '', ...scenario } = planned.scenario;
+/**
+ * A name is a finding's signature. Where the request lines do not tell two scenarios apart, a digest of the requests does. A pair of
+ * writes keeps its name beside a pair with a read, so that a known finding stays known.
+ */
+function withDistinctNames(all: readonly Outline[]): readonly Outline[] {
+  return all.map((outline) => {
+    const { longName = '', ...rest } = outline;
     const isAmbiguous = all.some(
-      ({ scenario: other }) => other.name === scenario.name && other.longName !== longName,
+      (other) =>
+        other.name === outline.name &&
+        other.longName !== outline.longName &&
+        (isExtraKind(outline.kind) || !isExtraKind(other.kind)),
     );
-    return isAmbiguous ? { ...planned, scenario: { ...scenario, name: longName } } : planned;
+    return isAmbiguous ? { ...rest, name: longName } : outline;
   });
 }
 

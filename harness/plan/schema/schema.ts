@@ -39,7 +39,7 @@ import { HOST_NAMES } from '../../hosts/registry.ts';
 import { customFunctionsSchema } from './own-fields.ts';
 import { simSchema } from './sim-fields.ts';
 import { DATE_FORMS, parseStartDate } from '../fields/start-date.ts';
-import { requestListSchema } from '../requests/fields.ts';
+import { MAX_COPIES, requestListSchema } from '../requests/fields.ts';
 
 const MAX_OPS = 1_000_000_000;
 const MAX_SEED = 2 ** 32 - 1;
@@ -137,6 +137,11 @@ export const planSchema = strictObjectSchema({
       .optional()
       .describe('The operations of `model` that clients invoke. Defaults to all.'),
     requests: requestListSchema,
+    copies: boundedIntegerSchema(3, MAX_COPIES)
+      .optional()
+      .describe(
+        'For `requests`: each write also gets a [burst](requests.md#bursts) of this many copies. `explore` sets it to 32.',
+      ),
     clients: boundedIntegerSchema(1, MAX_CLIENTS)
       .optional()
       .describe('Number of concurrent clients. Defaults to 10, or to the number used in `operations`.'),

@@ -38,6 +38,15 @@ export function checkRequestList(data: unknown): Diagnostic[] {
   const system = ownProperty(data, 'system');
   const workload = ownProperty(data, 'workload');
   const list = ownProperty(workload, 'requests');
+  if (ownProperty(workload, 'copies') !== undefined && !isPlainList(list))
+    return [
+      {
+        path: ['workload', 'copies'],
+        at: 'name',
+        message: '`copies` applies only to a list of `requests` without a `race`',
+        hint: 'remove this field',
+      },
+    ];
   if (list === undefined)
     return ownProperty(workload, 'name') === 'requests'
       ? [missingField(LIST_PATH, 'a list of requests')]
@@ -60,6 +69,9 @@ export function checkRequestList(data: unknown): Diagnostic[] {
     });
   return mistakes;
 }
+
+const isPlainList = (list: unknown): boolean =>
+  Array.isArray(list) && list.every((item) => ownProperty(item, 'race') === undefined);
 
 function checkUnusedFields(data: unknown): Diagnostic[] {
   return Object.entries(UNUSED_FIELDS).flatMap(([section, fields]) => {

@@ -1,4 +1,5 @@
 /** Progress events of a run, consumed by printers and dashboards. */
+import type { RaceProof } from '../../../checkers/races/proof.ts';
 import type { BrokenLink } from '../../../nemesis/index.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { ProgramVersion } from '../../../systems/program.ts';
@@ -27,15 +28,11 @@ export type RunEvent =
   /** All nodes accept connections. `ms` is the time since the run started. */
   | { readonly kind: 'up'; readonly ms: number }
   | { readonly kind: 'first-op'; readonly ms: number }
-  /** A scenario begins, or reports its progress in `news`. `name` is empty for the first passes through the list of requests. */
-  | {
-      readonly kind: 'scenario';
-      readonly name: string;
-      readonly news?: string | undefined;
-      readonly done: number;
-      readonly total: number;
-      readonly ms: number;
-    }
+  /** The first passes through a list of requests begin. */
+  | { readonly kind: 'scenarios'; readonly names: readonly string[]; readonly ms: number }
+  | ({ readonly kind: 'scenario'; readonly ms: number } & ScenarioProgress)
+  /** A race has been confirmed. The verdict may have more of its outcomes. */
+  | { readonly kind: 'race'; readonly proof: RaceProof; readonly ms: number }
   /** The service has handed out a credential. The filter of secrets takes this event, and does not pass it on. */
   | { readonly kind: 'secret'; readonly secret: string }
   /** Statistics for the last second of load. `ms` is the time since the run started. */
@@ -78,6 +75,21 @@ export type RunEvent =
   | { readonly kind: 'final-reads'; readonly ms: number }
   | { readonly kind: 'judging'; readonly ops: number }
   | { readonly kind: 'judged'; readonly verdict: RunVerdict; readonly folder: string };
+
+/** A scenario of a list begins or ends its turn, or has `news` during it. */
+export interface ScenarioProgress {
+  /** Its index in the event `scenarios`. */
+  readonly position: number;
+  readonly name: string;
+  /** Such as `pairs of writes: round 2 of 8`. */
+  readonly stage: string;
+  readonly isRunning: boolean;
+  /** Its concurrent trials so far. */
+  readonly trials: number;
+  /** Undefined for as long as it may pass. */
+  readonly verdict: 'invalid' | 'unknown' | undefined;
+  readonly news?: string;
+}
 
 /** Operations completed during one second of the run. */
 export interface SecondStats {

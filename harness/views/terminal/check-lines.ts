@@ -9,7 +9,7 @@ import { formatCaveats } from './caveat-lines.ts';
 import { formatCheckResults, tableLines } from './verdict.ts';
 import { totalsLines } from './operation-totals.ts';
 import { detailsOf, violationDetailsOf } from '../../../checkers/details.ts';
-import { summaryOf } from '../../../checkers/races/races.ts';
+import { summaryOf } from '../../../checkers/races/proof.ts';
 import { outcomeLines } from '../../judge/explain/races.ts';
 
 export function reportLines(report: Report): readonly string[] {

@@ -1,5 +1,7 @@
 /** Prints the events of a run as plain text, for CI logs and for terminals without the dashboard. */
 import chalk from 'chalk';
+import { summaryOf } from '../../../checkers/races/proof.ts';
+import { outcomeLines } from '../../judge/explain/races.ts';
 import { describeNodeEnd } from '../../../checkers/run/crashes/ending.ts';
 import { formatPath } from '../../../platform/text/paths.ts';
 import { isObject } from '../../../history/json.ts';
@@ -24,6 +26,7 @@ import { requestsOf } from '../../plan/requests/fields.ts';
 
 type StartedEvent = Extract<RunEvent, { kind: 'started' }>;
 
+const PROGRESS_INTERVAL_MS = 10_000;
 const PROGRESS_EVENTS: readonly RunEvent['kind'][] = ['up', 'second', 'final-reads', 'judging'];
 
 /**
@@ -37,9 +40,17 @@ export function plainPrinter(
 ): (event: RunEvent) => void {
   let isRealTime = true;
   const startedLanes = new Set<Op['process']>();
+  let latest = { stage: '', ms: 0 };
+  const isNews = (event: Extract<RunEvent, { kind: 'scenario' }>): boolean => {
+    const isDue = event.stage !== latest.stage || event.ms - latest.ms >= PROGRESS_INTERVAL_MS;
+    if (!event.isRunning || !(isDue || event.news !== undefined)) return false;
+    latest = event;
+    return true;
+  };
   const isShown = (event: RunEvent): boolean => {
+    if (event.kind === 'scenario') return (isRealTime || verbose) && isNews(event);
     if (verbose) return true;
-    if (event.kind === 'first-op' || event.kind === 'violation' || event.kind === 'scenario')
+    if (event.kind === 'first-op' || event.kind === 'violation' || event.kind === 'scenarios')
       return isRealTime;
     if (event.kind !== 'fault') return !PROGRESS_EVENTS.includes(event.kind);
     const { op } = event;
@@ -65,6 +76,13 @@ export function plainPrinter(
       case 'up':
         write(withTimestamp(event.ms, `all nodes up`));
         return;
+      case 'race':
+        write(withTimestamp(event.ms, chalk.red(printableLine(`✗ ${summaryOf(event.proof)}`))));
+        // In virtual time, the verdict usually follows within seconds.
+        if (isRealTime)
+          for (const line of outcomeLines(event.proof)) write(`${' '.repeat(12)}${printableLine(line)}`);
+        return;
+      case 'scenarios':
       case 'scenario':
         write(withTimestamp(event.ms, printableLine(scenarioText(event))));
         return;

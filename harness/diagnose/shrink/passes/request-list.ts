@@ -1,4 +1,5 @@
 /** Shrinks a list of requests. Each candidate runs all of its trials again, so no reference is ever missing. */
+import { isDeepStrictEqual } from 'node:util';
 import { violationDetailsOf } from '../../../../checkers/details.ts';
 import type { Plan } from '../../../plan/index.ts';
 import type { ListItem } from '../../../plan/requests/fields.ts';
@@ -6,9 +7,13 @@ import { isWellFormedList, RequestList } from '../../../plan/requests/scenarios.
 import type { Pass } from '../failing.ts';
 import { minimizeItems } from './fewer.ts';
 
+/** A saved plan has each request once, even if it stands in several places. */
+const copyOf = ({ race, ...item }: ListItem): ListItem =>
+  race ? { race: race.map((one) => ({ ...one })) } : item;
+
 const withList = (plan: Plan, requests: readonly ListItem[]): Plan => ({
   ...plan,
-  workload: { ...plan.workload, requests: [...requests] },
+  workload: { ...plan.workload, requests: requests.map(copyOf) },
 });
 
 /** Names the race that has failed, so that later runs skip all other scenarios. */
@@ -17,12 +22,20 @@ export const onlyTheScenario = (kind: string | undefined): Pass => ({
   async shrink(from, attempt) {
     const { proofs = [] } = violationDetailsOf(from.run.checks, 'races') ?? {};
     const proof = proofs.find(({ scenario }) => scenario === kind) ?? proofs[0];
-    const { scenarios } = new RequestList(from.plan);
-    if (proof === undefined || proof.fault !== null || scenarios.length === 1) return from;
+    const { outlines } = new RequestList(from.plan);
+    if (proof === undefined || proof.fault !== null || outlines.length === 1) return from;
 
-    const { before, race, after } = scenarios[proof.position]!.arrangement;
-    const plan = { ...withList(from.plan, [...before, { race: [...race] }, ...after]), nemesis: [] };
-    return (await attempt(plan)) ?? from;
+    // Two users and a burst cannot be named, but need no faults either.
+    const { before, race, after, copies } = outlines[proof.position]!;
+    const named =
+      race.length === 2 ? withList(from.plan, [...before, { race: [...race] }, ...after]) : from.plan;
+    const { copies: _, ...workload } = named.workload;
+    const plan = {
+      ...named,
+      workload: { ...workload, ...(copies !== undefined && { copies }) },
+      nemesis: [],
+    };
+    return (isDeepStrictEqual(plan, from.plan) ? undefined : await attempt(plan)) ?? from;
   },
 });
 

@@ -1,7 +1,7 @@
 /** Decides which taken values are credentials, by how the plan takes and uses them. */
 import type { Plan } from '../../../plan/plan.ts';
 import { requestsOf } from '../../../plan/requests/fields.ts';
-import { placeholdersIn } from '../../../plan/requests/scenarios.ts';
+import { placeholdersIn } from '../../../plan/requests/arrangements.ts';
 import { inRequests } from '../../../secrets/credentials.ts';
 import { isSecretName } from '../../../secrets/names.ts';
 

@@ -1,5 +1,5 @@
 /** Writes a shell script that shows a race with curl alone. Credentials come from its environment. */
-import type { RaceProof } from '../../../../checkers/races/races.ts';
+import type { RaceProof } from '../../../../checkers/races/proof.ts';
 import type { Json } from '../../../../history/op.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import { isReadRequest, type ListedRequest } from '../../../plan/requests/fields.ts';
@@ -23,7 +23,7 @@ const MAX_SHOWN_WORDS = 8;
 /** Returns undefined if a request needs what the script cannot do, such as a signature. */
 export function curlScript(plan: Plan, proof: RaceProof, secrets: Secrets): string | undefined {
   const { client } = plan.system.described ?? plan.system.extension ?? {};
-  if (proof.fault !== null || client?.aws !== undefined) return undefined;
+  if ((proof.kind !== 'pair' && proof.kind !== 'reads') || client?.aws !== undefined) return undefined;
   try {
     return new CurlScript(plan, proof, secrets).text();
   } catch (error) {
@@ -44,12 +44,14 @@ class CurlScript {
   readonly #sleep: readonly string[];
 
   constructor(plan: Plan, proof: RaceProof, secrets: Secrets) {
-    const { scenario, requests } = new RequestList(plan).scenarios[proof.position]!;
+    const list = new RequestList(plan);
+    const steps = proof.steps!;
+    const requests = steps.map((step) => list.requestOf(step));
     this.#system = (plan.system.described ?? plan.system.extension)!;
     this.#proof = proof;
     this.#requests = requests.slice(0, proof.rows.at(-1)!.step + 1);
-    this.#firstRacer = scenario.racers[0]!;
-    this.#skipped = new Set([...scenario.steps.keys()].filter((step) => scenario.steps[step]!.isBaseline));
+    this.#firstRacer = proof.rows[0]!.step;
+    this.#skipped = new Set([...steps.keys()].filter((step) => steps[step]!.isBaseline));
     const taken = requests.flatMap(({ take = {} }) => Object.entries(take));
     this.#templates = new ShellTemplates(
       taken.map(([name]) => name),

@@ -1,17 +1,15 @@
 /**
- * The experiment of the workload `requests`. In place of a load and a nemesis, it performs the trials of one scenario after another.
+ * The experiment of the workload `requests`. In place of a load and a nemesis, it performs the trials of the list's scenarios.
  * `checkers/races/trials.ts` describes what it records.
  */
 import { TrialReader } from '../../../../checkers/races/trials.ts';
-import { SETTLE_MS } from '../../../../checkers/run/fault-excuses.ts';
 import type { Recorder } from '../../../../history/recorder.ts';
-import { formatWithCommas, plural } from '../../../../history/wording.ts';
+import type { RecordedFault } from '../../../../nemesis/index.ts';
 import { createRandom } from '../../../../nemesis/random.ts';
 import { resolveExecutionMode } from '../../../hosts/execution.ts';
 import { hosts } from '../../../hosts/registry.ts';
 import type { Plan } from '../../../plan/plan.ts';
-import { seesCallsToOthers } from '../../../plan/requests/moments.ts';
-import { RequestList, type PlannedScenario } from '../../../plan/requests/scenarios.ts';
+import { RequestList } from '../../../plan/requests/scenarios.ts';
 import type { RunEvent } from '../events.ts';
 import { startStatusPolls, type ExperimentOptions } from '../experiment/set-up.ts';
 import { Stops } from '../experiment/stops.ts';
@@ -20,17 +18,13 @@ import { evaluateRules } from '../load/final-phase.ts';
 import type { RunContext } from '../load/make-load.ts';
 import { PerSecondStats } from '../load/per-second-stats.ts';
 import { deriveStreamSeed } from '../seeds.ts';
+import { MIN_PAUSE_MS, surveyList } from './first-passes.ts';
+import { pauseNotice, volumeNotice } from './notices.ts';
 import { Pacer, TrialsEnded } from './pacer.ts';
-import { learnPause, runScenario, USUAL_TRIAL_COUNT } from './scenario-trials.ts';
+import { createNames, note } from './pass.ts';
+import { Rounds } from './rounds.ts';
 import { Sender } from './sender.ts';
 import { Strikes } from './strikes.ts';
-import { TrialRunner } from './trial-runner.ts';
-import type { RecordedFault } from '../../../../nemesis/index.ts';
-
-/** The longest pause after a write is this share of `settle`. */
-const PAUSE_SHARE = 0.1;
-/** The usual number of passes through the list while the pause is learnt. */
-const FIRST_PASSES = 6;
 
 /** Resolves with the faults that were injected. */
 export async function runTrials(
@@ -101,50 +95,34 @@ interface Parts {
   readonly onEvent: (event: RunEvent) => void;
 }
 
-async function runScenarios(plan: Plan, parts: Parts): Promise<void> {
-  const { stage, pacer, onEvent } = parts;
+async function runScenarios(plan: Plan, { faults, onEvent, ...given }: Parts): Promise<void> {
   const list = new RequestList(plan);
-  const { firstPass, scenarios } = list;
-  const runner = new TrialRunner({ ...parts, plan, list });
+  const { outlines } = list;
   const random = createRandom(deriveStreamSeed(plan, 'workload', 'times'));
+  const unpaused = { ...given, plan, list, random, nextName: createNames(plan), pause: 0 };
+
+  const names = outlines.map(({ name }) => name);
+  note(unpaused, 'scenarios', names);
+  note(
+    unpaused,
+    'scenario.kinds',
+    outlines.map(({ kind }) => kind),
+  );
+  if (hosts[plan.host].runs === 'running') onEvent({ kind: 'notice', text: volumeNotice(list, outlines) });
+  onEvent({ kind: 'scenarios', names, ms: given.stage.timeline.now() });
+
+  const survey = await surveyList(unpaused);
+  if (survey === undefined) return;
+  if (survey.pause > MIN_PAUSE_MS) onEvent({ kind: 'notice', text: pauseNotice(list, outlines, survey) });
+
+  const parts = { ...unpaused, pause: survey.pause };
   const strikes = new Strikes({
     ...parts,
-    plan,
-    runner,
+    faults,
+    onEvent,
     random: createRandom(deriveStreamSeed(plan, 'faults', 'nemesis')),
   });
-  const strikeWrite = strikes.strikeWrite.bind(strikes);
-  const context = { runner, pacer, random, strikeWrite, holdsReplies: seesCallsToOthers(plan) };
-  const announce = (done: number, name: string, news?: string): void =>
-    onEvent({ kind: 'scenario', done, total: scenarios.length, name, news, ms: stage.timeline.now() });
-
-  if (hosts[plan.host].runs === 'running')
-    onEvent({ kind: 'notice', text: volumeNotice(firstPass, scenarios) });
-  stage.history.record({
-    process: 'runner',
-    type: 'info',
-    f: 'scenarios',
-    value: scenarios.map(({ scenario }) => scenario.name),
-  });
-
-  announce(0, '');
-  runner.pause = await learnPause(firstPass, PAUSE_SHARE * (plan.settle ?? SETTLE_MS), runner);
-  for (const [done, planned] of scenarios.entries()) {
-    const report = (news?: string): void => announce(done, planned.scenario.name, news);
-    report();
-    const { proof, isDamaged, isVolatile } = await runScenario(planned, context, report);
-    if (proof !== undefined) report('found a violation, which the verdict will show');
-    if (isDamaged || isVolatile) return;
-  }
-}
-
-function volumeNotice(firstPass: PlannedScenario, scenarios: readonly PlannedScenario[]): string {
-  const count = scenarios.reduce(
-    (sum, { requests }) => sum + USUAL_TRIAL_COUNT * requests.length,
-    FIRST_PASSES * firstPass.requests.length,
-  );
-  const rounded = Number(count.toPrecision(2));
-  return `sending about ${formatWithCommas(rounded)} requests for ${plural(scenarios.length, 'scenario')}, and more to confirm a difference; the data that they create stays on the server`;
+  await new Rounds(parts, outlines, survey, onEvent).run(strikes);
 }
 
 /** The dashboard cannot start a fault, which might strike a reference. */

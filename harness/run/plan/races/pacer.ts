@@ -32,8 +32,16 @@ export class Pacer {
     if (this.#signal.aborted) throw new TrialsEnded();
   }
 
+  /** Sends racer 1 `offset` ms after racer 0, or before it if that is negative. */
+  async race(offset: number, send: (racer: number) => Promise<void>): Promise<void> {
+    await this.awaitTurn(2);
+    const [first, second] = offset < 0 ? [1, 0] : [0, 1];
+    const later = this.#delayRacer(Math.abs(offset));
+    await Promise.all([send(first), later?.then(() => send(second)) ?? send(second)]);
+  }
+
   /** Returns undefined if there is nothing to wait for. A simulation can tell two requests apart only by their times. */
-  delayRacer(ms: number): Promise<void> | undefined {
+  #delayRacer(ms: number): Promise<void> | undefined {
     if (this.#timeline.isVirtual) return this.sleep(Math.max(ms, SIMULATED_INSTANT_MS));
 
     // The timers of lockstep have steps of a millisecond, and rounding up would keep short requests from overlapping.

@@ -441,7 +441,7 @@ test('a text is shown with its lines in the order in which they were sent', asyn
     { copy: 'a\nz', html: state.items.length > 1 ? '<p>b</p>\n' : 'z\na' },
   ];
   const { details } = await runList(TWO_ITEMS, serve(appendNumber, read, true));
-  expect(details.proofs[0]!.rows.flatMap((row) => row.differences)).toEqual([
+  expect(details.proofs[0]!.rows.flatMap((row) => row.differences)).toMatchObject([
     { path: 'json.html', actual: '"z\\na"', expected: '"<p>b</p>\\n"' },
   ]);
 });

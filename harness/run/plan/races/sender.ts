@@ -1,5 +1,5 @@
 /** Sends the requests of trials, and records each with its reply. */
-import { REQUEST } from '../../../../checkers/races/trials.ts';
+import { REQUEST, type Sent } from '../../../../checkers/races/trials.ts';
 import { parseFailure, type Json } from '../../../../history/op.ts';
 import { CLIENTS } from '../../../../nemesis/host.ts';
 import { subSeed } from '../../../../nemesis/random.ts';
@@ -22,8 +22,13 @@ import { condenseReply } from './long-replies.ts';
 /** Servers close an idle connection after two seconds or more. A request that meets the close would get no reply. In ms. */
 const MAX_IDLE_MS = 1500;
 
-/** A and B each have a connection of their own. The other steps use a third, to a third node if there is one. */
-export type Lane = 0 | 1 | 2;
+/** A longer word of a path may be a token, and would fill the screen. */
+const LONG_WORD = /([\w-]{6})[\w.~%-]{10,}/g;
+
+/** A and B each have a connection of their own, and so has each copy of a burst. */
+type Lane = number;
+/** The other steps use a third, to a third node if there is one. */
+export const OTHER_STEPS: Lane = 2;
 
 export interface Sending {
   readonly trial: string;
@@ -31,6 +36,11 @@ export interface Sending {
   readonly request: ListedRequest;
   readonly vars: TemplateVars;
   readonly lane: Lane;
+  readonly label?: 'A' | 'B';
+  /** The ms by which it may exceed the plan's timeout. */
+  readonly extraTime?: number;
+  /** Whether the recorded reply says which values the request has taken. */
+  readonly storesTaken?: boolean;
 }
 
 interface Connection {
@@ -46,7 +56,7 @@ export class Sender {
   readonly #secrets: ReplySecrets;
   readonly #credentialNames: ReadonlySet<string>;
   readonly #connections = new Map<Lane, Connection>();
-  readonly #processes = [0, 1, 2];
+  readonly #processes: (number | undefined)[] = [0, 1, 2];
   #nextProcess = 3;
   #isClosed = false;
 
@@ -64,26 +74,44 @@ export class Sender {
   }
 
   /** Resolves with the values that the request takes. */
-  send({ trial, step, request, vars, lane }: Sending): Promise<TemplateVars> {
+  send({
+    trial,
+    step,
+    request,
+    vars,
+    lane,
+    label,
+    extraTime = 0,
+    storesTaken,
+  }: Sending): Promise<TemplateVars> {
     const { history, timeline } = this.#stage;
+    this.#processes[lane] ??= this.#nextProcess++;
     const connection = this.#connectionOf(lane);
     const node = nodeFor(request, lane, connection.env);
-    const entry = { process: this.#processes[lane]!, f: REQUEST, key: trial };
+    const entry = { process: this.#processes[lane], f: REQUEST, key: trial };
     const call = { request, vars } as ListedCall;
 
-    history.record({ ...entry, type: 'invoke', value: { step, do: request.do } });
+    const line = this.#lineOf(request, vars);
+    const sent: Sent = {
+      step,
+      do: request.do,
+      ...(line !== request.do && { line }),
+      ...(label && { label }),
+    };
+    history.record({ ...entry, type: 'invoke', value: sent });
     const start = timeline.now();
     return new Promise((resolve) =>
       connection.client.invoke(
         { f: REQUEST, object: LISTED_CALL, value: call, node },
-        this.#plan.workload.opTimeout,
+        this.#plan.workload.opTimeout + extraTime,
         (completion) => {
           if (this.#isClosed) return;
           const { type, error, failure } = completion;
           const response =
             type === 'ok' ? (completion.value as ListedResponse & { prepared: TemplateVars }) : undefined;
-          const value =
+          const reply =
             response && this.#storedReply(response.reply, { ...response.prepared, ...response.taken });
+          const value = reply && storesTaken ? this.#withTaken(reply, response.taken) : reply;
           history.record({
             ...entry,
             type,
@@ -118,6 +146,33 @@ export class Sender {
     for (const [name, value] of Object.entries(values))
       if (this.#credentialNames.has(name)) this.#secrets.add(value);
     return this.#secrets.hide(condenseReply(reply));
+  }
+
+  /** Adds no secret to the history: of a value that the stored reply does not show, only the numbers of its credentials are kept. */
+  #withTaken(reply: Json, taken: TemplateVars): Json {
+    const stored = JSON.stringify(reply);
+    const entries = Object.entries(taken).flatMap(([name, value]) => {
+      if (typeof value !== 'string') return [];
+      const hidden = this.#secrets.hide(value) as string;
+      return [
+        [name, stored.includes(hidden) ? hidden : (hidden.match(/\*\*\*\d+/g) ?? []).join(' ')] as const,
+      ];
+    });
+    return entries.length === 0 ? reply : { ...(reply as object), taken: Object.fromEntries(entries) };
+  }
+
+  /** Fills in the values that are safe to show. The query of a taken URL may hold a signature. */
+  #lineOf({ do: line }: ListedRequest, vars: TemplateVars): string {
+    return line.replaceAll(/\{(\w+)\}/g, (placeholder, name: string) => {
+      const value = vars[`${name} resolved`] ?? vars[name];
+      if (this.#credentialNames.has(name) || (typeof value !== 'string' && typeof value !== 'number'))
+        return placeholder;
+
+      const path = String(value)
+        .replace(/^(\w+:)?\/\/[^/]*/, '')
+        .replace(/[?#].*/s, '?…');
+      return (this.#secrets.hide(path) as string).replace(LONG_WORD, '$1…');
+    });
   }
 
   #connectionOf(lane: Lane): Connection {

@@ -3,17 +3,13 @@
  * entry at times across the write. Each fault is healed before its trial reads, so none reaches a reference.
  */
 import { fits, type Outcomes } from '../../../../checkers/races/outcomes.ts';
-import type { Scenario, Trial } from '../../../../checkers/races/trials.ts';
+import type { Trial } from '../../../../checkers/races/trials.ts';
 import type { Entry } from '../../../../history/recorder.ts';
 import type { Timing } from '../../../../nemesis/entry.ts';
 import type { NemesisEntry } from '../../../../nemesis/faults/index.ts';
 import { runNemesis, type RecordedFault } from '../../../../nemesis/index.ts';
-import type { Random } from '../../../../nemesis/random.ts';
-import type { Plan } from '../../../plan/plan.ts';
 import type { RunEvent } from '../events.ts';
-import type { RunContext } from '../load/make-load.ts';
-import type { Pacer } from './pacer.ts';
-import type { Sender } from './sender.ts';
+import type { TrialParts } from './pass.ts';
 import { durationsOf, occurrences, timesWithin } from './timings.ts';
 import type { TrialRunner } from './trial-runner.ts';
 import type { Clients } from '../../../../nemesis/clients.ts';
@@ -26,13 +22,7 @@ const NO_CLIENTS: Clients = {
   holdClients: () => ({ release: () => ({ invoked: 0, delayed: 0 }) }),
 };
 
-interface Parts {
-  readonly plan: Plan;
-  readonly stage: RunContext;
-  readonly runner: TrialRunner;
-  readonly sender: Sender;
-  readonly pacer: Pacer;
-  readonly random: Random;
+interface Parts extends TrialParts {
   /** Receives the faults that were injected. */
   readonly faults: RecordedFault[];
   readonly onEvent: (event: RunEvent) => void;
@@ -45,14 +35,16 @@ export class Strikes {
     this.#parts = parts;
   }
 
-  async strikeWrite(scenario: Scenario, outcomes: Outcomes): Promise<void> {
-    const { plan, runner, random } = this.#parts;
+  async strikeWrite(runner: TrialRunner, outcomes: Outcomes): Promise<void> {
+    const { plan, random } = this.#parts;
+    const { scenario, trials } = runner.record;
     const lanes = [...plan.nemesis.entries()].filter(([, { fault }]) => fault === scenario.fault);
-    if (scenario.fault === 'crash' && !(await this.#survivesRestart(lanes[0]![0], outcomes))) return;
+    if (scenario.fault === 'crash' && !(await this.#survivesRestart(runner, lanes[0]![0], outcomes))) return;
 
-    const [duration = 0] = durationsOf(scenario, runner.trials);
+    const [duration = 0] = durationsOf(scenario, trials);
     for (const [lane, entry] of lanes) {
-      const strikeAt = (timing: Timing): Promise<Trial> => this.#strike(lane, { ...entry, timing }, outcomes);
+      const strikeAt = (timing: Timing): Promise<Trial> =>
+        this.#strike(runner, lane, { ...entry, timing }, outcomes);
       const { timing } = entry;
       if (timing.kind !== 'moment') {
         const length = timing.kind === 'always' ? this.#once : timing.for;
@@ -76,22 +68,22 @@ export class Strikes {
     return { min: this.#parts.plan.time, max: this.#parts.plan.time };
   }
 
-  async #strike(lane: number, entry: NemesisEntry, outcomes: Outcomes): Promise<Trial> {
+  async #strike(runner: TrialRunner, lane: number, entry: NemesisEntry, outcomes: Outcomes): Promise<Trial> {
     const strike = (send: () => Promise<void>): Promise<void> => this.#inject(lane, entry, send);
-    const trial = await this.#parts.runner.run({ kind: 'fault' }, { outcomes, strike });
+    const trial = await runner.run({ kind: 'fault' }, { outcomes, strike });
     // The service may notice a broken connection only when it next uses it.
-    if (trial.wasStruck) await this.#parts.runner.run({ kind: 'warm-up' });
+    if (trial.wasStruck) await runner.run({ kind: 'warm-up' });
     return trial;
   }
 
   /** A service that keeps its data in memory fails at any crash, which says nothing about a request. */
-  async #survivesRestart(lane: number, outcomes: Outcomes): Promise<boolean> {
-    const { runner, pacer, stage } = this.#parts;
+  async #survivesRestart(runner: TrialRunner, lane: number, outcomes: Outcomes): Promise<boolean> {
+    const { pacer, stage, pause } = this.#parts;
     const instant = { min: 0, max: 0 };
     const timing = { kind: 'clock', after: 0, for: instant, every: this.#once } as const;
     const strike = async (send: () => Promise<void>): Promise<void> => {
       await send();
-      await pacer.sleep(runner.pause);
+      await pacer.sleep(pause);
       const crash = {
         fault: 'crash',
         target: { node: stage.host.clientEnv(0, 0, 0).nodes[0]! },

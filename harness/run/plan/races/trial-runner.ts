@@ -1,72 +1,72 @@
-/** Performs one trial: the setup, the racers in some order or together, and the later steps. */
-import { createHash, randomInt } from 'node:crypto';
-import { freshName, NAME_COUNT } from '../../../../checkers/races/names.ts';
-import { fits, type Outcomes } from '../../../../checkers/races/outcomes.ts';
-import { differenceKeyOf, isCausedByReading } from '../../../../checkers/races/scenario.ts';
-import { setupObstacle } from '../../../../checkers/races/obstacles.ts';
-import type { Timing, Trial, TrialReader } from '../../../../checkers/races/trials.ts';
+/** Performs the trials of one scenario: the setup, the racers in some order or together, and the later steps. */
+import { Form } from '../../../../checkers/races/forms.ts';
+import { differingStepsOf, isCausedByReading } from '../../../../checkers/races/judged-trial.ts';
+import { setupObstacle, staysOpen } from '../../../../checkers/races/obstacles.ts';
+import { fits, type Comparison, type Outcomes } from '../../../../checkers/races/outcomes.ts';
+import { outcomeKeyOf, rowsOf } from '../../../../checkers/races/proof.ts';
+import {
+  isConcurrent,
+  type Scenario,
+  type ScenarioRecord,
+  type Timing,
+  type Trial,
+  type TrialNote,
+} from '../../../../checkers/races/trials.ts';
 import { SETTLE_MS } from '../../../../checkers/run/fault-excuses.ts';
-import type { Json } from '../../../../history/op.ts';
 import { ANY_REQUEST } from '../../../../nemesis/moments/sends.ts';
-import { resolveExecutionMode } from '../../../hosts/execution.ts';
-import type { Plan } from '../../../plan/plan.ts';
-import type { PlannedScenario, RequestList } from '../../../plan/requests/scenarios.ts';
+import type { PlannedScenario } from '../../../plan/requests/scenarios.ts';
 import type { TemplateVars } from '../../../plan/system/template-vars.ts';
-import { deriveStreamSeed } from '../seeds.ts';
-import type { Pacer } from './pacer.ts';
-import type { Lane, Sender } from './sender.ts';
-import type { RunContext } from '../load/make-load.ts';
+import { note, Pass, REREAD_WAIT_MS, type TrialParts } from './pass.ts';
+import { OTHER_STEPS } from './sender.ts';
 
-/** The wait before a read is repeated doubles up to this many ms. */
-const MAX_REREAD_WAIT_MS = 2000;
-const FIRST_REREAD_WAIT_MS = 100;
+/** So many distinct outcomes in the same steps are each read again for the whole of `settle`. */
+const MAX_AWAITED_OUTCOMES = 3;
 
 export interface TrialOptions {
-  /** The wait after each write, in ms. Defaults to `TrialRunner.pause`. */
+  readonly isShort?: boolean;
+  /** The wait after each write, in ms. Defaults to the learnt one. */
   readonly pause?: number;
   /** A longer wait between the racers of an order. */
   readonly gap?: number;
-  /** If given, reads that fit none of them are repeated. */
+  /** Those of the trial's form. If given, reads that fit none of them are repeated. */
   readonly outcomes?: Outcomes | undefined;
   /** Sends A by calling `send`, and injects a fault around it. */
   readonly strike?: (send: () => Promise<void>) => Promise<void>;
 }
 
-interface Parts {
-  readonly plan: Plan;
-  readonly list: RequestList;
-  readonly stage: RunContext;
-  readonly reader: TrialReader;
-  readonly sender: Sender;
-  readonly pacer: Pacer;
+/** The trial in progress. Its steps are numbered as in its form. */
+interface Course extends TrialOptions {
+  readonly form: Form;
+  readonly pass: Pass;
+  readonly pause: number;
 }
 
 export class TrialRunner {
-  pause = 0;
-  readonly #parts: Parts;
-  #nameNumber: number;
+  /** Undefined if the scenario does not run in rounds. */
+  round: number | undefined;
+  readonly #parts: TrialParts;
   #planned!: PlannedScenario;
-  /** The differences of this scenario that have outlasted `settle`. Further trials need not wait for them. */
-  readonly #lasting = new Set<string>();
-  #vars: TemplateVars = {};
+  /** By the steps that differ: the outcomes that have outlasted `settle`. Further trials need not wait for them. */
+  readonly #lasting = new Map<string, Set<string>>();
 
-  constructor(parts: Parts) {
+  constructor(parts: TrialParts, planned: PlannedScenario) {
     this.#parts = parts;
-    // Only a deterministic host is certain to start without the data of an earlier run.
-    this.#nameNumber = resolveExecutionMode(parts.plan).isDeterministic
-      ? deriveStreamSeed(parts.plan, 'workload', 'names')
-      : randomInt(NAME_COUNT);
+    this.define(planned);
   }
 
-  /** The trials of the current scenario. */
-  get trials(): readonly Trial[] {
-    return this.#parts.reader.trials;
+  get scenario(): Scenario {
+    return this.#planned.scenario;
   }
 
-  begin(planned: PlannedScenario): void {
+  get record(): ScenarioRecord {
+    const { reader } = this.#parts;
+    const { position } = this.scenario;
+    return position === undefined ? reader.firstPasses! : reader.records.get(position)!;
+  }
+
+  define(planned: PlannedScenario): void {
     this.#planned = planned;
-    this.#lasting.clear();
-    this.#note('scenario', planned.scenario);
+    note(this.#parts, 'scenario', planned.scenario);
   }
 
   /** Makes the next difference wait for the whole of `settle` again. */
@@ -75,49 +75,57 @@ export class TrialRunner {
   }
 
   async run(timing: Timing, options: TrialOptions = {}): Promise<Trial> {
-    const { reader, pacer } = this.#parts;
-    const { scenario } = this.#planned;
-    const { pause = this.pause } = options;
-    await pacer.awaitResumption();
+    const { isShort = false, pause = this.#parts.pause } = options;
+    await this.#parts.pacer.awaitResumption();
 
-    const fresh = freshName(this.#nameNumber++);
-    this.#vars = { fresh };
-    this.#note('trial', timing, fresh);
+    const form = new Form(this.scenario, isShort);
+    const pass = new Pass(this.#parts, this.#planned);
+    const course = { ...options, form, pass, pause };
+    const { position } = this.scenario;
+    const value: TrialNote = {
+      ...timing,
+      ...(position !== undefined && { position }),
+      ...(this.round !== undefined && { round: this.round }),
+      ...(isShort && { isShort }),
+    };
+    note(this.#parts, 'trial', value, pass.name);
 
-    const firstRacer = scenario.racers[0] ?? 0;
-    for (let step = 0; step < firstRacer; step++) await this.#sendInTurn(step, pause);
+    const { racers } = form.scenario;
+    const firstRacer = racers[0] ?? 0;
+    for (let step = 0; step < firstRacer; step++) await this.#sendInTurn(course, step);
 
     let isBrief = false;
-    if (firstRacer === 0 || this.#isPrepared()) {
-      await this.#race(timing, { ...options, pause });
-      isBrief = await this.#finish(firstRacer + scenario.racers.length, { ...options, pause });
+    if (
+      setupObstacle(form.scenario, { ...this.#open(form), timing: { kind: 'order', order: [] } }) ===
+      undefined
+    ) {
+      await (this.scenario.copies === undefined
+        ? this.#race(timing, course)
+        : this.#sendCopies(timing, course));
+      isBrief = await this.#finish(course, firstRacer + racers.length);
     }
 
-    this.#note('trial.ended', isBrief ? { isBrief } : undefined, fresh);
-    return reader.trials.at(-1)!;
+    note(this.#parts, 'trial.ended', isBrief ? { isBrief } : undefined, pass.name);
+    return this.record.trials.at(-1)!;
   }
 
-  #isPrepared(): boolean {
-    const setupOnly = { ...this.#parts.reader.open!, timing: { kind: 'order', order: [] } } as const;
-    return setupObstacle(this.#planned.scenario, setupOnly) === undefined;
+  /** Returns a copy, because outcomes remember what they have made of a trial. */
+  #open(form: Form): Trial {
+    return form.cut(this.#parts.reader.open!);
   }
 
-  async #race(timing: Timing, { pause = 0, gap = 0, strike }: TrialOptions): Promise<void> {
+  async #race(timing: Timing, { pass, pause, gap = 0, strike }: Course): Promise<void> {
     const { pacer } = this.#parts;
-    const { racers } = this.#planned.scenario;
+    const { racers } = this.scenario;
     const taken: TemplateVars[] = [];
     const send = async (racer: number): Promise<void> =>
-      void (taken[racer] = await this.#send(racers[racer]!, racer as Lane));
+      void (taken[racer] = await pass.send(racers[racer]!, { lane: racer, label: racer === 0 ? 'A' : 'B' }));
 
     if (strike !== undefined) await strike(() => send(0));
     else if (timing.kind === 'inside') await this.#raceInside(timing, send);
-    else if ('offset' in timing) {
-      await pacer.awaitTurn(2);
-      const [first, second] = timing.offset < 0 ? [1, 0] : [0, 1];
-      const later = pacer.delayRacer(Math.abs(timing.offset));
-      await Promise.all([send(first), later?.then(() => send(second)) ?? send(second)]);
-    } else {
-      const order = 'order' in timing ? timing.order : [...racers.keys()];
+    else if ('offset' in timing) await pacer.race(timing.offset, send);
+    else {
+      const order = ('order' in timing ? timing.order : undefined) ?? [...racers.keys()];
       if (timing.kind === 'no pause') await pacer.awaitTurn(order.length);
       for (const [place, racer] of order.entries()) {
         if (timing.kind !== 'no pause')
@@ -127,7 +135,7 @@ export class TrialRunner {
     }
 
     // If both take a name, later steps use the value of A, whatever the order was.
-    this.#vars = { ...this.#vars, ...taken[1], ...taken[0] };
+    pass.keep({ ...taken[1], ...taken[0] });
     await pacer.sleep(pause);
   }
 
@@ -154,69 +162,79 @@ export class TrialRunner {
     await Promise.all([send(first).finally(() => ended.abort()), sendOther()]);
   }
 
+  /** The copies take nothing, because it is chance which of them is the last. */
+  async #sendCopies(timing: Timing, { pass, pause }: Course): Promise<void> {
+    const { pacer, reader } = this.#parts;
+    const { copies = 0, racers } = this.scenario;
+    const step = racers[0]!;
+    if (timing.kind === 'together') {
+      // A correct service may answer one copy after the other.
+      const { start, end } = this.record.trials.findLast((trial) => !isConcurrent(trial))!;
+      const how = { label: 'A', extraTime: Math.ceil((end - start) / 1e6) } as const;
+      await pacer.awaitTurn(copies);
+      await Promise.all(Array.from({ length: copies }, (_, lane) => pass.send(step, { ...how, lane })));
+      return pacer.sleep(pause);
+    }
+
+    for (let lane = 0; lane < copies; lane++) {
+      await pacer.awaitTurn(1);
+      await pass.send(step, { label: 'A', lane });
+      await pacer.sleep(pause);
+      if (reader.open!.exchanges[step]?.reply === undefined) return;
+    }
+  }
+
   /** Sends the steps from `first` on. Returns whether a difference was read again only briefly. */
-  async #finish(first: number, { pause = 0, outcomes }: TrialOptions): Promise<boolean> {
-    const { steps } = this.#planned.scenario;
+  async #finish(course: Course, first: number): Promise<boolean> {
+    const { steps, racers } = course.form.scenario;
     let isBrief = false;
     for (let step = first, firstRead = first; step < steps.length; step++) {
-      await this.#sendInTurn(step, pause);
+      await this.#sendInTurn(course, step);
+      if (racers.length === 0 && staysOpen(this.#parts.reader.open!.exchanges[step])) break;
+
       if (!steps[step]!.isRead) firstRead = step + 1;
-      else if (outcomes !== undefined && !steps[step + 1]?.isRead)
-        isBrief ||= await this.#readAgain(firstRead, step + 1, outcomes);
+      else if (course.outcomes !== undefined && !steps[step + 1]?.isRead)
+        isBrief ||= await this.#readAgain(course, firstRead, step + 1);
     }
     return isBrief;
   }
 
   /** Repeats consecutive reads for as long as only they differ from every order, but at most for `settle`. */
-  async #readAgain(first: number, end: number, outcomes: Outcomes): Promise<boolean> {
-    const { plan, reader, pacer, stage } = this.#parts;
-    // The outcomes remember what they have made of a trial, so each comparison needs a copy.
-    const compareUpTo = (step: number) => outcomes.compare({ ...reader.open! }, step);
+  async #readAgain(course: Course, first: number, end: number): Promise<boolean> {
+    const { plan, pacer, stage } = this.#parts;
+    const { form, outcomes } = course;
+    const compareUpTo = (step: number): Comparison => outcomes!.compare(this.#open(form), step);
     const deadline = stage.timeline.now() + (plan.settle ?? SETTLE_MS);
 
     const atFirst = compareUpTo(end);
-    let comparison = atFirst;
-    if (fits(comparison) || !fits(compareUpTo(first))) return false;
-    for (let wait = FIRST_REREAD_WAIT_MS; ; wait = Math.min(2 * wait, MAX_REREAD_WAIT_MS)) {
+    if (fits(atFirst) || !fits(compareUpTo(first))) return false;
+    for (let wait: number = REREAD_WAIT_MS.first; ; wait = Math.min(2 * wait, REREAD_WAIT_MS.most)) {
       const left = deadline - stage.timeline.now();
       await pacer.sleep(Math.min(wait, left));
-      for (let step = first; step < end; step++) await this.#sendInTurn(step, 0);
+      for (let step = first; step < end; step++) await this.#sendInTurn(course, step);
 
-      comparison = compareUpTo(end);
-      if (comparison.shortfalls.length === 0 && isCausedByReading(reader.open!, atFirst, comparison))
-        return false;
-      if (this.#lasting.has(differenceKeyOf(comparison))) return true;
-      if (wait >= left) break;
+      const trial = this.#open(form);
+      const comparison = compareUpTo(end);
+      if (comparison.shortfalls.length === 0 && isCausedByReading(trial, atFirst, comparison)) return false;
+
+      const steps = differingStepsOf(comparison)
+        .map((step) => form.positions[step])
+        .join();
+      const rows = rowsOf(outcomes!.scenario, { trial, comparison, first: atFirst });
+      const outcome = outcomeKeyOf(rows, this.scenario.isDuplicate === true);
+      const lasting = this.#lasting.get(steps) ?? new Set();
+      if (lasting.has(outcome) || lasting.size >= MAX_AWAITED_OUTCOMES) return true;
+      if (wait < left) continue;
+
+      this.#lasting.set(steps, lasting.add(outcome));
+      return false;
     }
-
-    this.#lasting.add(differenceKeyOf(comparison));
-    return false;
   }
 
-  async #sendInTurn(step: number, pause: number): Promise<void> {
+  async #sendInTurn({ form, pass, pause }: Course, step: number): Promise<void> {
     const { pacer } = this.#parts;
     await pacer.awaitTurn(1);
-    this.#vars = { ...this.#vars, ...(await this.#send(step, 2)) };
-    if (!this.#planned.scenario.steps[step]!.isRead) await pacer.sleep(pause);
+    pass.keep(await pass.send(form.positions[step]!, { lane: OTHER_STEPS }));
+    if (!form.scenario.steps[step]!.isRead) await pacer.sleep(pause);
   }
-
-  /** Sends nothing if no reply has given a value that the request needs. */
-  #send(step: number, lane: Lane): Promise<TemplateVars> {
-    const { list, sender, pacer } = this.#parts;
-    const request = this.#planned.requests[step]!;
-    if (!list.needsOf(request).every((name) => Object.hasOwn(this.#vars, name))) return Promise.resolve({});
-
-    const trial = this.#vars['fresh'] as string;
-    const requestId = uuidOf(`${trial} ${this.#planned.requests.indexOf(request)}`);
-    return pacer.unlessEnded(sender.send({ trial, step, request, vars: { requestId, ...this.#vars }, lane }));
-  }
-
-  #note(f: string, value: Json | undefined, key?: string): void {
-    this.#parts.stage.history.record({ process: 'runner', type: 'info', f, key, value });
-  }
-}
-
-function uuidOf(text: string): string {
-  const hex = createHash('sha256').update(text).digest('hex');
-  return hex.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, '$1-$2-4$3-8$4-$5');
 }

@@ -33,7 +33,13 @@ const bookings =
 test('a plain list finds the double booking, beside the nearest order', async () => {
   const { anomalies, details } = await runList(BOOKINGS, bookings(true));
   expect(anomalies!.map(({ kind }) => kind)).toEqual(['POST /events/{event} twice']);
-  expect(details.scenarios.map(({ verdict }) => verdict)).toEqual(['valid', 'invalid']);
+  expect(details.scenarios.map(({ name, verdict }) => `${name}: ${verdict}`)).toEqual([
+    'POST /events twice: valid',
+    'POST /events/{event} twice: invalid',
+    'two users: valid',
+    'GET /events/{event} twice: valid',
+    'POST /events/{event} vs. GET /events/{event}: valid',
+  ]);
   expect(details.proofs[0]!.rows).toMatchObject([
     { label: 'A', actual: '201', expected: '201', differs: false },
     { label: 'B', actual: '201', expected: '409', differs: true },
@@ -44,7 +50,9 @@ test('a plain list finds the double booking, beside the nearest order', async ()
 test('a pass counts the trials that overlapped', async () => {
   const { verdict, summary } = await runList(BOOKINGS, bookings(false));
   expect(verdict).toBe('valid');
-  expect(summary).toMatch(/^2 scenarios .* overlapped in 4\d of 52 trials$/);
+  expect(summary).toMatch(
+    /^5 scenarios .* overlapped in 23\d of 244 trials; depth: at least 50 concurrent trials .*\(0.5% chance/,
+  );
 });
 
 test('the racers go to different nodes', async () => {
@@ -166,7 +174,7 @@ function without(ops: readonly Op[], isRemoved: (timing: { order?: unknown }) =>
 test('a history that lacks an order, its end or any overlap is unknown', async () => {
   const { ops } = await runList(BOOKINGS, bookings(false));
   expect(check(without(ops, ({ order }) => String(order) === '1,0')).verdict).toBe('unknown');
-  expect(check(ops.slice(0, ops.length / 2)).summary).toMatch(/the run ended before its trials did/);
+  expect(check(ops.slice(0, ops.length / 10)).summary).toMatch(/the run ended before its trials did/);
   expect(check(without(ops, (timing) => 'offset' in timing)).summary).toMatch(/never overlapped/);
 });
 

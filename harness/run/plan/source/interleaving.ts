@@ -1,6 +1,6 @@
 /** Shows how the user's lines of two racing requests took turns. */
 import { basename } from 'node:path';
-import type { RaceProof } from '../../../../checkers/races/races.ts';
+import type { RaceProof } from '../../../../checkers/races/proof.ts';
 import { alignColumns } from '../../../judge/explain/races.ts';
 import { followTargets } from './follow.ts';
 import type { RecordedSimulation } from './replay.ts';

@@ -37,7 +37,9 @@ export async function withSourceLines(
     [];
   if (race !== undefined && explanation.figure !== undefined) {
     const lines =
-      race.fault === null && debuggerUrl() === undefined ? await interleavingLines(run, race) : [];
+      race.fault === null && race.kind !== 'burst' && debuggerUrl() === undefined
+        ? await interleavingLines(run, race)
+        : [];
     const figure = lines.length === 0 ? explanation.figure : [...explanation.figure, '', ...lines];
     return { ...explanation, sentences: [...explanation.sentences], figure };
   }

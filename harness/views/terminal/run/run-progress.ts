@@ -11,8 +11,9 @@ export interface RunProgress {
   clear(): void;
 }
 
-export function scenarioText({ name, news, done, total }: Extract<RunEvent, { kind: 'scenario' }>): string {
-  return name === '' ? 'sending the list in order' : `scenario ${done + 1} of ${total}: ${news ?? name}`;
+export function scenarioText(event: Extract<RunEvent, { kind: 'scenario' | 'scenarios' }>): string {
+  if (event.kind === 'scenarios') return 'sending the list in order';
+  return `${event.stage} · ${event.name}${event.news === undefined ? '' : `: ${event.news}`}`;
 }
 
 export function runProgress(status: StatusLine): RunProgress {
@@ -29,7 +30,7 @@ export function runProgress(status: StatusLine): RunProgress {
       total = `${planned} s${resolveExecutionMode(event.plan).isVirtual ? ' of virtual time' : ''}`;
       phase = 'starting the nodes';
     } else if (event.kind === 'up') phase = `0 of ${total}`;
-    else if (event.kind === 'scenario') {
+    else if (event.kind === 'scenario' || event.kind === 'scenarios') {
       isLoading = false;
       phase = printableLine(scenarioText(event));
     } else if (event.kind === 'second' && isLoading) {

@@ -16,6 +16,7 @@ import { applyNemesisOp, type FaultView } from './fault-views.ts';
 import type { BandSection, Fields } from '../../page/cluster/data.ts';
 import { nextSection } from '../../page/cluster/bands.ts';
 import { flattenStatus } from '../../../diagnose/trace/states.ts';
+import { summaryOf } from '../../../../checkers/races/proof.ts';
 import { scenarioText } from '../../terminal/run/run-progress.ts';
 
 /** Limits on the per-second samples, timeline lines and sections of a band that are kept. */
@@ -155,8 +156,16 @@ function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
         'all nodes up',
       );
     }
+    case 'scenarios':
+      return addTimelineNote(
+        { ...before, scenarios: { done: 0, total: event.names.length } },
+        event.ms,
+        scenarioText(event),
+      );
     case 'scenario':
-      return addTimelineNote({ ...before, scenarios: event }, event.ms, scenarioText(event));
+      return { ...before, scenarios: { done: event.position, total: before.scenarios!.total } };
+    case 'race':
+      return addTimelineNote(before, event.ms, summaryOf(event.proof));
     case 'first-op':
       return addTimelineNote(before, event.ms, 'first operation answered');
     case 'second':

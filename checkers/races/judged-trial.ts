@@ -1,0 +1,48 @@
+/** Compares one concurrent trial with the orders, before and after its reads were repeated. */
+import { differencesOf, withoutReadCounts } from './differences.ts';
+import { fits, type Comparison, type Outcomes } from './outcomes.ts';
+import type { RuleName } from './rules.ts';
+import type { Trial } from './trials.ts';
+
+export interface JudgedTrial {
+  readonly trial: Trial;
+  readonly comparison: Comparison;
+  /** The comparison before any read was repeated. */
+  readonly first: Comparison;
+  readonly forgiven: readonly RuleName[];
+  /** Whether only later reads differ, and none was repeated, because the references of that time did not show the need. */
+  readonly isUnread: boolean;
+}
+
+export function judgeTrial(trial: Trial, outcomes: Outcomes): JudgedTrial {
+  const comparison = outcomes.compare(trial);
+  if (trial.exchanges.every((exchange) => exchange?.first === undefined)) {
+    const { steps, racers } = outcomes.scenario;
+    const [step = -1] = differingStepsOf(comparison);
+    const isUnread = trial.round !== undefined && step > racers.at(-1)! && steps[step]!.isRead;
+    return { trial, comparison, first: comparison, forgiven: comparison.forgiven, isUnread };
+  }
+
+  const first = outcomes.compare({ ...trial, exchanges: trial.exchanges.map((one) => one?.first ?? one) });
+  const settled = isCausedByReading(trial, first, comparison)
+    ? { ...comparison, differences: [] }
+    : comparison;
+  const wasLate = fits(settled) && !fits(first);
+  const forgiven = wasLate ? [...settled.forgiven, 'late' as const] : settled.forgiven;
+  return { trial, comparison: settled, first, forgiven, isUnread: false };
+}
+
+/** Returns whether all that differs after the repetitions of a read is caused by them. */
+export function isCausedByReading({ exchanges }: Trial, first: Comparison, last: Comparison): boolean {
+  return last.differences.every((step) => {
+    const lasting = differencesOf(last.actual[step]!, last.expected[step]!);
+    return (
+      exchanges[step]?.first !== undefined &&
+      lasting.length > 0 &&
+      withoutReadCounts(lasting, first.actual[step]!, last.expected[step]!).length === 0
+    );
+  });
+}
+
+export const differingStepsOf = ({ differences, shortfalls }: Comparison): readonly number[] =>
+  differences.length > 0 ? differences : shortfalls.map(({ step }) => step).sort((a, b) => a - b);

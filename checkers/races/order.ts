@@ -1,0 +1,91 @@
+/** What the repeats of one order show: its outcomes, and the counts that no single reply has. */
+import type { Field } from './fields.ts';
+import type { MaskContext, Masks } from './masks.ts';
+import { countShared, learnRelations, type Relation } from './relations.ts';
+import { scalarsOf } from './samples.ts';
+import type { Trial } from './trials.ts';
+import type { View, Viewer } from './views.ts';
+
+/** A difference that no single reply shows. */
+export interface Shortfall {
+  readonly step: number;
+  /** Without these, the counts are those of the baseline's items that are gone. */
+  readonly fields?: Relation['fields'];
+  readonly count: number;
+  readonly expected: number;
+}
+
+interface Parts {
+  readonly order: readonly number[];
+  readonly repeats: readonly Trial[];
+  readonly masks: Masks;
+  readonly context: MaskContext;
+  readonly viewer: Viewer;
+  /** The fields whose generated values are counted. */
+  readonly counted: readonly Field[];
+}
+
+export class Order {
+  /** The racers, in sequence. */
+  readonly racers: readonly number[];
+  readonly repeats: readonly Trial[];
+  readonly masks: Masks;
+  /** One view of each distinct outcome. */
+  readonly outcomes: readonly View[];
+  readonly #context: MaskContext;
+  readonly #viewer: Viewer;
+  readonly #views = new WeakMap<Trial, View>();
+  readonly #relations: readonly Relation[];
+  /** By step: how many of the baseline's items are gone, if all repeats agree. */
+  readonly #lost: ReadonlyMap<number, number>;
+
+  constructor({ order, repeats, masks, context, viewer, counted }: Parts) {
+    this.racers = order;
+    this.repeats = repeats;
+    this.masks = masks;
+    this.#context = context;
+    this.#viewer = viewer;
+
+    const textOf = (view: View): string =>
+      view.map(({ status, unsorted }) => `${status} ${unsorted}`).join('\n');
+    const views = repeats.map((trial) => this.view(trial));
+    this.outcomes = [...new Map(views.map((view) => [textOf(view), view])).values()];
+
+    this.#relations = learnRelations(
+      repeats.map((trial) => context.scalars.get(trial)!),
+      counted,
+    );
+    const [first, ...others] = repeats.map((trial) => context.parts.of(trial).lost);
+    this.#lost = new Map(
+      [...first!.entries()].filter(
+        ([step, count]) => count >= 0 && others.every((one) => one[step] === count),
+      ),
+    );
+  }
+
+  /** Returns any trial under the masks of this order. */
+  view(trial: Trial): View {
+    if (!this.#views.has(trial)) this.#views.set(trial, this.#viewer.view(trial, this.masks));
+    return this.#views.get(trial)!;
+  }
+
+  /** Small IDs can be equal by chance, so only a count below that of the order is a difference. */
+  shortfallsOf(trial: Trial, isCompared: (step: number) => boolean): readonly Shortfall[] {
+    const { parts } = this.#context;
+    const losses = [...this.#lost]
+      .map(([step, expected]) => ({ step, expected, count: parts.of(trial).lost[step] ?? 0 }))
+      .filter(({ step, count, expected }) => isCompared(step) && count !== expected);
+
+    const relations = this.#relations.filter(({ fields }) => fields.every(({ step }) => isCompared(step)));
+    const values = relations.length > 0 ? scalarsOf(parts, trial) : new Map();
+    const lacks = relations
+      .map(({ fields, count: expected }) => ({
+        step: Math.max(...fields.map(({ step }) => step)),
+        fields,
+        expected,
+        count: countShared(values, fields),
+      }))
+      .filter(({ count, expected }) => count < expected);
+    return [...losses, ...lacks];
+  }
+}

@@ -1,0 +1,107 @@
+/** Collects how each request of the list has fared in the sequential trials of a run. */
+import { formatWithCommas, plural } from '../../history/wording.ts';
+import type { OwnCaveat } from '../caveats.ts';
+import { describeExchange, type Obstacle } from './obstacles.ts';
+import {
+  hasSucceeded,
+  isConcurrent,
+  isListedStatus,
+  labelOf,
+  type Exchange,
+  type Scenario,
+  type ScenarioRecord,
+  type Step,
+} from './trials.ts';
+
+interface Tally {
+  count: number;
+  /** The trials in which it has succeeded. */
+  readonly successes: Set<string>;
+  firstFailure?: string;
+  serverErrors: number;
+  firstServerError?: string;
+  /** Why its body could not be decoded. */
+  undecoded?: string | undefined;
+}
+
+export class RequestTallies {
+  readonly #tallies = new Map<string, Tally>();
+
+  get hasUnreadBodies(): boolean {
+    return [...this.#tallies.values()].some(({ undecoded }) => undecoded !== undefined);
+  }
+
+  add({ scenario, trials }: ScenarioRecord): void {
+    for (const trial of trials.filter((one) => !isConcurrent(one))) {
+      // The pass after a fault may still meet a broken connection.
+      const countsErrors = scenario.fault === undefined || trial.timing.kind === 'order';
+      for (const [at, exchange] of trial.exchanges.entries())
+        if (exchange !== undefined)
+          this.#addExchange(scenario.steps[at]!, exchange, trial.name, countsErrors);
+    }
+  }
+
+  /** A write that fails in every trial, for example for lack of a login, makes its scenarios pass without testing anything. */
+  obstacleOf({ steps, racers }: Scenario): Obstacle | undefined {
+    const failedWritesOf = (some: readonly Step[]): readonly Tally[] =>
+      some
+        .flatMap((step) => (step.isRead ? [] : (this.#tallies.get(labelOf(step)) ?? [])))
+        .filter(({ firstFailure }) => firstFailure !== undefined);
+
+    const failed = failedWritesOf(steps.slice(0, (racers.at(-1) ?? -1) + 1)).find(
+      ({ successes }) => successes.size === 0,
+    );
+    if (failed !== undefined)
+      return {
+        reason: `a request never succeeded: ${failed.firstFailure}`,
+        remedy: 'correct that request, or list its status in `ok`',
+      };
+
+    const spent = failedWritesOf(racers.map((step) => steps[step]!)).find(
+      ({ successes }) => successes.size === 1,
+    );
+    if (spent === undefined) return undefined;
+    return {
+      reason: `a request succeeded in only one trial, and then ${spent.firstFailure}`,
+      remedy: 'use `{fresh}` in names that must be new',
+    };
+  }
+
+  caveats(): readonly OwnCaveat[] {
+    return [...this.#tallies].flatMap(([label, tally]): readonly OwnCaveat[] => {
+      const { count, successes, firstFailure, serverErrors, firstServerError, undecoded } = tally;
+      if (successes.size === 0)
+        return [{ cause: 'not-judged', part: label, reason: `a request never succeeded: ${firstFailure}` }];
+
+      const errors: OwnCaveat = {
+        cause: 'tolerated',
+        part: `errors of ${label}`,
+        reason: `${formatWithCommas(serverErrors)} of ${plural(count, 'request')} had a server error without concurrency: ${firstServerError}`,
+        remedy: "see the service's log, or list the status in `ok`",
+      };
+      const unread: OwnCaveat = {
+        cause: 'not-judged',
+        part: `body of ${label}`,
+        reason: `the body of ${label} was not compared, because it could not be decoded (${undecoded})`,
+        remedy: 'send the header `accept-encoding: identity`',
+      };
+      return [...(serverErrors > 0 ? [errors] : []), ...(undecoded === undefined ? [] : [unread])];
+    });
+  }
+
+  #addExchange(step: Step, exchange: Exchange, trial: string, countsErrors: boolean): void {
+    const label = labelOf(step);
+    const tally = this.#tallies.get(label) ?? { count: 0, successes: new Set(), serverErrors: 0 };
+    this.#tallies.set(label, tally);
+
+    tally.count++;
+    tally.undecoded ??= exchange.reply?.undecoded;
+    if (hasSucceeded(step, exchange)) tally.successes.add(trial);
+    else tally.firstFailure ??= describeExchange(step, exchange);
+
+    const status = exchange.reply?.status ?? 0;
+    if (status < 500 || isListedStatus(step, status) || !countsErrors) return;
+    tally.serverErrors++;
+    tally.firstServerError ??= describeExchange(step, exchange);
+  }
+}

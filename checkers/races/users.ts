@@ -1,0 +1,167 @@
+/** Judges two users who send each step of the list together. Each step with odd replies is a finding of its own. */
+import { groupBy } from './collections.ts';
+import { isSignificant } from './depth.ts';
+import type { Judgement } from './judgement.ts';
+import { damageObstacle, findRateLimit, NO_OVERLAP, unansweredObstacle, UNFINISHED } from './obstacles.ts';
+import {
+  limitDifferences,
+  outcomeKeyOf,
+  spanOf,
+  type Finding,
+  type ProofRow,
+  type RaceOutcome,
+} from './proof.ts';
+import { LATE_REPEATS } from './repetition.ts';
+import type { RuleName } from './rules.ts';
+import {
+  hasNewError,
+  haveOverlapped,
+  isConcurrent,
+  labelOf,
+  statusOf,
+  type Exchange,
+  type Scenario,
+  type ScenarioRecord,
+  type Trial,
+} from './trials.ts';
+import { HARMS, passesOf, UserReferences, type StepComparison } from './user-references.ts';
+
+const LABELS = ['A', 'B'] as const;
+
+/** A concurrent trial, up to the first step that is unusual. */
+interface JudgedUsers extends StepComparison {
+  readonly trial: Trial;
+  readonly step: number;
+}
+
+function judgeTrial({ steps }: Scenario, references: UserReferences, trial: Trial): JudgedUsers {
+  const forgiven: RuleName[] = [];
+  for (let step = 0; ; step++) {
+    const comparison = references.compare(trial, step);
+    forgiven.push(...comparison.forgiven, ...(trial.exchanges[step]?.first ? (['late'] as const) : []));
+    const isRefused = comparison.forgiven.includes('refusal');
+    if (comparison.isLast || isRefused || step === steps.length - 1)
+      return { ...comparison, forgiven, trial, step };
+  }
+}
+
+export function judgeUsers({ scenario, trials }: ScenarioRecord): Judgement {
+  const nothing = {
+    findings: [],
+    trials: 0,
+    overlapped: 0,
+    forgiven: [],
+    isDamaged: false,
+    isVolatile: false,
+    forms: [],
+  };
+  const limit = findRateLimit(scenario, trials);
+  if (limit !== undefined) return { ...nothing, obstacle: limit.obstacle };
+
+  const sequential = trials.filter((trial) => !isConcurrent(trial));
+  const failure = sequential.map((trial) => unansweredObstacle(scenario, trial)).find(Boolean);
+  const isBroken = (trial: Trial): boolean =>
+    unansweredObstacle(scenario, trial) !== undefined || hasNewError(trial, sequential.slice(0, 2));
+  const lastFew = sequential.slice(2).slice(-LATE_REPEATS.least);
+  const isDamaged = lastFew.length === LATE_REPEATS.least && lastFew.every(isBroken);
+  const usable = sequential.filter(
+    (trial) => unansweredObstacle(scenario, trial) === undefined && !(isDamaged && isBroken(trial)),
+  );
+  if (usable.length < 2) return { ...nothing, obstacle: failure ?? UNFINISHED };
+
+  const references = new UserReferences(scenario, usable);
+  const races = trials.filter(isConcurrent);
+  const judged = races.map((trial) => judgeTrial(scenario, references, trial));
+  const isOdd = ({ oddities }: JudgedUsers): boolean => oddities.flat().length > 0;
+  const groups = groupBy(judged.filter(isOdd), ({ step }) => String(step)).slice(
+    0,
+    isDamaged ? 1 : undefined,
+  );
+
+  const isExhausted = sequential.length >= LATE_REPEATS.most;
+  const trialsOf = (group: readonly JudgedUsers[]): readonly Trial[] => group.map(({ trial }) => trial);
+  const isConfirmed = (group: readonly JudgedUsers[]): boolean =>
+    isDamaged ||
+    isExhausted ||
+    (lastFew.length === LATE_REPEATS.least && isSignificant(trialsOf(group), races, usable.length));
+  const open = groups.find((group) => !isConfirmed(group));
+  const overlapped = races.filter(({ exchanges, partner }) =>
+    exchanges.some((exchange, step) => haveOverlapped(exchange, partner!.exchanges[step])),
+  ).length;
+  const counts = { trials: races.length, references: usable.length, hasDamaged: isDamaged };
+  return {
+    ...nothing,
+    findings: groups
+      .filter(isConfirmed)
+      .map((group) => ({ ...findingOf(scenario, references, group), ...counts })),
+    obstacle: isDamaged
+      ? damageObstacle(scenario, lastFew.at(-1)!)
+      : open !== undefined || races.length === 0
+        ? UNFINISHED
+        : overlapped === 0
+          ? NO_OVERLAP
+          : undefined,
+    need: open && { kind: 'references', isShort: false, hits: trialsOf(open) },
+    trials: races.length,
+    overlapped,
+    forgiven: judged
+      .filter((one) => !isOdd(one))
+      .flatMap(({ trial, forgiven }) => [...new Set(forgiven)].map((rule) => ({ rule, trial }))),
+    isDamaged,
+  };
+}
+
+/** `hits` are odd at the same step. */
+function findingOf(
+  { name, steps }: Scenario,
+  references: UserReferences,
+  hits: readonly JudgedUsers[],
+): Omit<Finding, 'trials' | 'references' | 'hasDamaged'> {
+  const { step } = hits[0]!;
+  const label = labelOf(steps[step]!);
+  const exchangesOf = (trial: Trial): readonly (Exchange | undefined)[] =>
+    passesOf(trial).map(({ exchanges }) => exchanges[step]);
+  const rowsOf = ({ trial, oddities }: JudgedUsers): readonly ProofRow[] =>
+    exchangesOf(trial).map((exchange, user) => ({
+      label: LABELS[user]!,
+      step,
+      do: label,
+      index: exchange?.invocation.index ?? null,
+      actual: String(statusOf(exchange)),
+      expected: String(
+        oddities[user]![0]?.harm === 'status' ? references.usualStatus(step) : statusOf(exchange),
+      ),
+      differs: oddities[user]!.length > 0,
+      ...limitDifferences(oddities[user]!.flatMap(({ difference }) => difference ?? [])),
+    }));
+  const rankOf = ({ oddities }: JudgedUsers): number =>
+    Math.min(...oddities.flat().map(({ harm }) => HARMS.indexOf(harm)));
+
+  const groups = groupBy(hits, (hit) => outcomeKeyOf(rowsOf(hit), true)).toSorted(
+    (a, b) => rankOf(a[0]!) - rankOf(b[0]!) || b.length - a.length,
+  );
+  const outcomes = groups.map((group): RaceOutcome => {
+    const { trial } = group[0]!;
+    const [a = 0, b = a] = exchangesOf(trial).map((exchange) => exchange?.invocation.time);
+    const offset = trial.timing.kind === 'together' ? 0 : Number(((b - a) / 1e6).toFixed(2));
+    const timing = { kind: offset === 0 ? 'together' : 'sweep', offset } as const;
+    return { count: group.length, trial: trial.name, timing, order: [0, 1], rows: rowsOf(group[0]!) };
+  });
+
+  const worst = groups[0]![0]!;
+  const { count: _, ...shown } = outcomes[0]!;
+  const exchanges = exchangesOf(worst.trial).filter((exchange) => exchange !== undefined);
+  return {
+    scenario: `${label} for ${name}`,
+    kind: 'users',
+    fault: null,
+    harm: HARMS[rankOf(worst)]!,
+    ...shown,
+    steps,
+    outcomes,
+    hits: hits.length,
+    ...spanOf(exchanges),
+    pause: 0,
+    lasted: 0,
+  };
+}

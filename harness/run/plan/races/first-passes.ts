@@ -1,0 +1,183 @@
+/** Sends the list in its own order, to learn how long to pause after a write and what each read shows. */
+import { amountsIn, changeOf, isAmount, NO_CHANGE, shapeOf } from '../../../../checkers/races/amounts.ts';
+import { subtract } from '../../../../checkers/races/collections.ts';
+import { OTHER, withRoles } from '../../../../checkers/races/names.ts';
+import { openReplyObstacle } from '../../../../checkers/races/obstacles.ts';
+import { fits, Outcomes } from '../../../../checkers/races/outcomes.ts';
+import {
+  contentOf as replyContentOf,
+  statusOf,
+  type Step,
+  type Trial,
+} from '../../../../checkers/races/trials.ts';
+import { segmentsOf, withoutTimes } from '../../../../checkers/races/values.ts';
+import { SETTLE_MS } from '../../../../checkers/run/fault-excuses.ts';
+import { isList, isObject } from '../../../../history/json.ts';
+import type { Json } from '../../../../history/op.ts';
+import { contentOf, namesTakenBy } from '../../../plan/requests/arrangements.ts';
+import type { PlannedScenario, ReadTraits } from '../../../plan/requests/scenarios.ts';
+import type { TrialParts } from './pass.ts';
+import { TrialRunner } from './trial-runner.ts';
+
+/** The longest pause after a write is this share of `settle`. */
+const PAUSE_SHARE = 0.1;
+/** The pauses that are tried, in ms. The first that suffices is doubled. */
+const TRIED_PAUSES = [0, 25, 100, 400];
+export const MIN_PAUSE_MS = 20;
+const REPEATS_PER_PAUSE = 3;
+/** Two references may agree on a random choice. With so many, a difference comes from the pause. */
+const MAX_SLOW_PASSES = 5;
+/** The usual number of passes. */
+export const FIRST_PASSES = 3 + REPEATS_PER_PAUSE;
+
+export interface Survey extends ReadTraits {
+  readonly pause: number;
+  /** The mean duration of a request, in ms. */
+  readonly latency: number;
+  /** For each write, the reads that show its effect. All are given by their `contentOf`. */
+  readonly effects: ReadonlyMap<string, ReadonlySet<string>>;
+}
+
+/** Resolves with undefined if a reply never ends, which would cost every trial a timeout. */
+export async function surveyList(parts: TrialParts): Promise<Survey | undefined> {
+  const planned = parts.list.firstPass;
+  const runner = new TrialRunner(parts, planned);
+  if (openReplyObstacle(planned.scenario, await runner.run({ kind: 'warm-up' })) !== undefined)
+    return undefined;
+
+  const { pause, references, quick } = await learnPause(
+    runner,
+    PAUSE_SHARE * (parts.plan.settle ?? SETTLE_MS),
+  );
+  const passes = [...references, ...quick].sort((a, b) => a.start - b.start);
+  const durations = passes.flatMap(({ exchanges }) =>
+    exchanges.flatMap((one) => (one === undefined ? [] : (one.completion.time - one.invocation.time) / 1e6)),
+  );
+  const latency = durations.reduce((sum, duration) => sum + duration, 0) / Math.max(1, durations.length);
+  return { pause, latency, ...surveyReads(parts, planned, references, passes) };
+}
+
+/** Finds the shortest pause after a write with which the list gives the same outcome as with the `longest`. `quick` have that outcome. */
+async function learnPause(
+  runner: TrialRunner,
+  longest: number,
+): Promise<{
+  readonly pause: number;
+  readonly references: readonly Trial[];
+  readonly quick: readonly Trial[];
+}> {
+  const { scenario } = runner;
+  const references: Trial[] = [];
+  const addReference = async (): Promise<void> =>
+    void references.push(await runner.run({ kind: 'order', order: [] }, { pause: longest }));
+  await addReference();
+  await addReference();
+
+  for (const pause of TRIED_PAUSES.filter((one) => 2 * one < longest)) {
+    const quick: Trial[] = [];
+    while (quick.length < REPEATS_PER_PAUSE) quick.push(await runner.run({ kind: 'warm-up' }, { pause }));
+
+    // A longer pause does not help against a rate limit, and those scenarios get no verdict anyway.
+    const end = scenario.steps.findIndex((_, step) =>
+      quick.some(({ exchanges }) => statusOf(exchanges[step]) === 429),
+    );
+    const suffices = (): boolean => {
+      const outcomes = new Outcomes(scenario, references, true);
+      return quick.every((trial) => fits(outcomes.compare(trial, end < 0 ? undefined : end)));
+    };
+    while (!suffices() && references.length < MAX_SLOW_PASSES) await addReference();
+    if (suffices()) return { pause: Math.max(MIN_PAUSE_MS, 2 * pause), references, quick };
+  }
+  return { pause: longest, references, quick: [] };
+}
+
+/** In these passes every read follows every write, so each can be compared with its previous reply. */
+function surveyReads(
+  { list }: TrialParts,
+  { scenario, requests }: PlannedScenario,
+  references: readonly Trial[],
+  passes: readonly Trial[],
+): Pick<Survey, 'shared' | 'withTotals' | 'effects'> {
+  const view = new Outcomes(scenario, references, true).viewOf(references[0]!);
+  const shared = new Set<string>();
+  const withTotals = new Set<string>();
+  const effects = new Map<string, Set<string>>();
+  const latest = new Map<string, number>();
+  let write = -1;
+
+  for (const [at, step] of scenario.steps.entries()) {
+    const key = contentOf(requests[at]!);
+    if (!step.isRead) {
+      write = at;
+      effects.set(key, effects.get(key) ?? new Set());
+      continue;
+    }
+
+    const previous = latest.get(key);
+    latest.set(key, at);
+    if (showsOtherTrials(step, at, passes)) shared.add(key);
+    if (write < 0 || (previous ?? -1) > write) continue;
+
+    const totals = previous === undefined ? [] : changedAmounts(step, [previous, at], passes);
+    if (totals.some(({ isRunning }) => isRunning)) withTotals.add(key);
+    const hasEffect =
+      previous === undefined
+        ? Number(view[at]!.status) < 400 ||
+          namesTakenBy([requests[write]!]).some((name) => list.needsOf(requests[at]!).includes(name))
+        : totals.length > 0 ||
+          view[previous]!.status !== view[at]!.status ||
+          view[previous]!.whole !== view[at]!.whole;
+    if (hasEffect) effects.get(contentOf(requests[write]!))!.add(key);
+  }
+  return { shared, withTotals, effects };
+}
+
+/** Returns whether a read names another trial, grows from pass to pass, or keeps an item that an earlier pass has added. */
+function showsOtherTrials(step: Step, at: number, passes: readonly Trial[]): boolean {
+  const items = passes.map(({ exchanges }) => itemsOf(replyContentOf(step, exchanges[at]) ?? null));
+  const [first = [], ...later] = items;
+  const added = later.map((some) => subtract(some, first).added);
+  return (
+    passes.some(({ name }, pass) => items[pass]!.some((item) => withRoles(item, name).includes(OTHER))) ||
+    later.every((some, pass) => some.length > items[pass]!.length) ||
+    added.slice(1).some((some, pass) => some.some((item) => added[pass]!.includes(item)))
+  );
+}
+
+/** Returns the items of every list, the keys of every object, and the lines of a page. */
+function itemsOf(value: Json, name = ''): readonly string[] {
+  if (isList(value)) return value.map((item) => JSON.stringify(item));
+  if (isObject(value)) return Object.entries(value).flatMap(([key, item]) => [key, ...itemsOf(item, key)]);
+  return name === 'text' ? segmentsOf(withoutTimes(value as string)) : [];
+}
+
+/** Returns the numbers that change by one amount between two steps of every pass. A running one has another start in some pass. */
+function changedAmounts(
+  step: Step,
+  steps: readonly [number, number],
+  passes: readonly Trial[],
+): readonly { readonly isRunning: boolean }[] {
+  const [before = [], after = []] = steps.map((at) =>
+    passes.map(
+      ({ name, exchanges }) => new Map(amountsOf(replyContentOf(step, exchanges[at]) ?? null, '', name)),
+    ),
+  );
+  return [...before[0]!.keys()].flatMap((place) => {
+    const [change, ...others] = new Set(
+      before.map((amounts, pass) => changeOf(after[pass]!.get(place), amounts.get(place))),
+    );
+    if (change === undefined || change === NO_CHANGE || others.length > 0) return [];
+    return { isRunning: new Set(before.map((amounts) => amounts.get(place))).size > 1 };
+  });
+}
+
+/** Returns the numbers outside lists, each with its path or its place in a page. */
+function amountsOf(value: Json, path: string, trial: string): readonly (readonly [string, Json])[] {
+  if (isAmount(value as Json | undefined)) return [[path, value]];
+  if (isObject(value))
+    return Object.entries(value).flatMap(([key, item]) => amountsOf(item, `${path}.${key}`, trial));
+  if (path !== '.text' || typeof value !== 'string') return [];
+  return segmentsOf(withRoles(value, trial)).flatMap((line) =>
+    amountsIn(line).map((amount, nth) => [`${shapeOf(line)} ${nth}`, amount] as const),
+  );
+}

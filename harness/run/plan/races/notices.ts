@@ -1,0 +1,55 @@
+/** Tells the user how many requests a list will send, and how long that will take. */
+import type { ScenarioKind } from '../../../../checkers/races/trials.ts';
+import { formatWithCommas, plural } from '../../../../history/wording.ts';
+import { formatMilliseconds } from '../../../../platform/text/text.ts';
+import { isReadRequest, type ListedRequest } from '../../../plan/requests/fields.ts';
+import type { Outline, RequestList } from '../../../plan/requests/scenarios.ts';
+import { FIRST_PASSES, type Survey } from './first-passes.ts';
+import { LONG_LIST } from './pair-trials.ts';
+
+/** The passes of a scenario without a difference. A short trial counts as part of one. */
+const USUAL_PASSES: { readonly [kind in ScenarioKind]: number } = {
+  pair: 28,
+  reads: 15,
+  users: 28,
+  burst: 5,
+  fault: 20,
+};
+/** In a long list, most trials have about so many requests. */
+const SHORT_TRIAL = { requests: 6, wholePasses: 8 };
+
+/** Adds up what each request of the usual trials costs. */
+function estimate(
+  list: RequestList,
+  outlines: readonly Outline[],
+  costOf: (request: ListedRequest) => number,
+): number {
+  const sum = (requests: readonly ListedRequest[]): number =>
+    requests.reduce((total, one) => total + costOf(one), 0);
+  const costs = outlines.map((outline) => {
+    const { kind, race, copies = 1 } = outline;
+    const { requests } = list.plan(outline);
+    const pass = sum(requests) + (copies - 1) * sum(race);
+    const isShortened = race.length === 2 && !list.namesRaces && list.length > LONG_LIST;
+    if (!isShortened) return USUAL_PASSES[kind] * pass;
+    return pass * (SHORT_TRIAL.wholePasses + (USUAL_PASSES[kind] * SHORT_TRIAL.requests) / requests.length);
+  });
+  return Number(
+    costs.reduce((total, cost) => total + cost, FIRST_PASSES * sum(list.firstPass.requests)).toPrecision(2),
+  );
+}
+
+export function volumeNotice(list: RequestList, outlines: readonly Outline[]): string {
+  const count = formatWithCommas(estimate(list, outlines, () => 1));
+  return `sending about ${count} requests for ${plural(outlines.length, 'scenario')}, and more to confirm a difference or if the service is fast; the data that they create stays on the server`;
+}
+
+export function pauseNotice(
+  list: RequestList,
+  outlines: readonly Outline[],
+  { pause, latency }: Survey,
+): string {
+  const ms = estimate(list, outlines, (request) => latency + (isReadRequest(request) ? 0 : pause));
+  const duration = ms < 120_000 ? `${Math.ceil(ms / 1000)} s` : plural(Math.round(ms / 60_000), 'minute');
+  return `the service goes on working after its replies, so each write is followed by a pause of ${formatMilliseconds(pause)}; the trials will take about ${duration}`;
+}

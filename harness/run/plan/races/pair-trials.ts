@@ -1,0 +1,239 @@
+/**
+ * The trials of a pair, a burst or a struck write. A pair of a plain list starts with two references of each complete order. The orders
+ * with fewer racers follow only if a trial differs, or if a mask is in doubt.
+ */
+import { RACES_PER_ROUND } from '../../../../checkers/races/depth.ts';
+import { Form } from '../../../../checkers/races/forms.ts';
+import type { JudgedForm, Judgement } from '../../../../checkers/races/judgement.ts';
+import { setupObstacle } from '../../../../checkers/races/obstacles.ts';
+import { fits, Outcomes } from '../../../../checkers/races/outcomes.ts';
+import { ruleOf } from '../../../../checkers/races/rules.ts';
+import { CLOCK_TICK_MS } from '../../../../checkers/races/samples.ts';
+import { hasOverlap } from '../../../../checkers/races/scenario.ts';
+import {
+  completeOrdersOf,
+  orderOf,
+  ordersOf,
+  repeatsOf,
+  statusOf,
+  type Scenario,
+  type ScenarioRecord,
+  type Timing,
+  type Trial,
+} from '../../../../checkers/races/trials.ts';
+import { seesCallsToOthers } from '../../../plan/requests/moments.ts';
+import type { PlannedScenario } from '../../../plan/requests/scenarios.ts';
+import type { Survey } from './first-passes.ts';
+import type { TrialParts } from './pass.ts';
+import { ScenarioTrials } from './scenario-trials.ts';
+import { cutAtNextWrite, onlyRelatedSteps } from './short-forms.ts';
+import type { Strikes } from './strikes.ts';
+import { durationsOf, occurrences, raceTimings } from './timings.ts';
+import { TrialRunner, type TrialOptions } from './trial-runner.ts';
+
+/** In a list with more requests, a short trial also leaves out unrelated steps, and only the first rounds have a whole trial. */
+export const LONG_LIST = 12;
+const BURSTS = 2;
+/** Each of a request's first statements, up to this number, gets a trial in which the other request starts there. Later ones are sampled. */
+const DENSE_STATEMENTS = 24;
+/** A reply is held back for at most so many times the usual duration of the other racer. */
+const HOLD_FACTOR = 4;
+/** Those trials are many, so they wait until every pair has had its first round. */
+const ROUND_OF_HOLDS = 2;
+
+type Orders = readonly (readonly number[])[];
+
+export class PairTrials extends ScenarioTrials {
+  readonly #parts: TrialParts;
+  readonly #planned: PlannedScenario;
+  readonly #runner: TrialRunner;
+  readonly #isLong: boolean;
+  /** Whether every order is learnt before the first race. */
+  readonly #isThorough: boolean;
+
+  constructor(parts: TrialParts, planned: PlannedScenario, survey: Survey, report: (news: string) => void) {
+    super(report);
+    const { list } = parts;
+    this.#parts = parts;
+    this.#planned = planned;
+    this.#isThorough = list.namesRaces || planned.scenario.racers.length < 2;
+    this.#isLong = !this.#isThorough && list.length > LONG_LIST;
+
+    const shortened = this.#isLong ? onlyRelatedSteps(planned, list, survey) : cutAtNextWrite(planned);
+    this.#runner = new TrialRunner(parts, this.#isThorough ? planned : shortened);
+    if (planned.scenario.fault === undefined) this.#runner.round = 1;
+  }
+
+  get record(): ScenarioRecord {
+    return this.#runner.record;
+  }
+
+  get #scenario(): Scenario {
+    return this.#runner.scenario;
+  }
+
+  /** The first use of a request differs, because caches are cold and tables empty. */
+  async begin(): Promise<void> {
+    if (this.#isThorough && this.#scenario.copies === undefined) await this.#runner.run({ kind: 'warm-up' });
+    await this.#repeat(this.#isThorough ? ordersOf(this.#scenario) : completeOrdersOf(this.#scenario));
+  }
+
+  async runRound(round: number): Promise<void> {
+    this.#runner.round = round;
+    if (round === 1 && !(await this.#learnOrders())) return;
+
+    const durations = durationsOf(this.#scenario, this.record.trials);
+    const hasWholeTrial = !this.#isLong || round <= RACES_PER_ROUND;
+    const timings = raceTimings(round, durations, this.#parts.random);
+    let isUnusual = false;
+    const race = async (timing: Timing, isShort: boolean): Promise<Trial> => {
+      const trial = await this.#race(timing, isShort);
+      isUnusual ||= this.#isUnusual(trial);
+      return trial;
+    };
+
+    if (round === ROUND_OF_HOLDS && seesCallsToOthers(this.#parts.plan))
+      await this.#raceInside(durations, (timing) =>
+        race(timing, this.#isLong || this.#scenario.kind === 'reads'),
+      );
+    // A background job also races with the next request, even if that waits for the first reply.
+    const unpaused = this.#scenario.kind === 'pair' ? completeOrdersOf(this.#scenario)[round - 1] : undefined;
+    if (unpaused !== undefined) await race({ kind: 'no pause', order: unpaused }, this.#isLong);
+    // The whole trial comes last, so that it shows any damage before the next scenario meets that.
+    for (const timing of timings) await race(timing, !hasWholeTrial || timing !== timings.at(-1));
+
+    if (isUnusual && !this.hasFinding) await this.examine();
+  }
+
+  async end(): Promise<void> {
+    if (this.hasFinding) return;
+    await this.#repeat(completeOrdersOf(this.#scenario));
+    await this.examine();
+  }
+
+  async runStrikes(strikes: Strikes): Promise<void> {
+    await this.begin();
+    if (!(await this.#learnOrders())) return;
+    await strikes.strikeWrite(this.#runner, this.#formOf(false).outcomes!);
+    await this.end();
+  }
+
+  async runBursts(): Promise<void> {
+    await this.begin();
+    if (!(await this.#learnOrders())) return;
+    for (let burst = 0; burst < BURSTS; burst++)
+      if (this.#isUnusual(await this.#race({ kind: 'together', offset: 0 }, false))) break;
+    await this.end();
+  }
+
+  protected async meet(
+    { kind, isShort, hits }: NonNullable<Judgement['need']>,
+    repetition: number,
+  ): Promise<void> {
+    const { round } = this.#runner;
+    const complete = completeOrdersOf(this.#scenario);
+    const partial = ordersOf(this.#scenario).filter((order) => order.length < this.#scenario.racers.length);
+    const repeats = (order: readonly number[]): readonly Trial[] =>
+      repeatsOf(order, this.#formOf(isShort).form.trialsOf(this.record.trials));
+    if (kind === 'all orders') {
+      await this.#repeat(
+        partial.filter((order) => repeats(order).length === 0),
+        { isShort },
+      );
+      await this.#repeat(complete, { isShort, gap: CLOCK_TICK_MS });
+      return this.#repeat(partial, { isShort });
+    }
+
+    // What the service shows may have moved on since an earlier round, as a clock of minutes does.
+    await this.#repeat(
+      partial.filter((order) => hits.length > 0 && repeats(order).at(-1)?.round !== round),
+      { isShort },
+    );
+    if (hits.every(({ isBrief }) => isBrief)) this.#runner.forgetLastingDifferences();
+
+    // Races with the timing that has differed show sooner whether the difference comes from concurrency.
+    const timings =
+      this.#scenario.fault === undefined ? hits.slice(-RACES_PER_ROUND).map(({ timing }) => timing) : [];
+    for (let nth = 0; nth < (repetition < 2 ? 2 : RACES_PER_ROUND); nth++) {
+      if (timings.length > 0) await this.#race(timings[nth % timings.length]!, isShort);
+      await this.#repeat(complete, { isShort });
+    }
+  }
+
+  /** Repeats the orders after a clock of whole seconds has ticked. Returns whether they have outcomes to compare with. */
+  async #learnOrders(): Promise<boolean> {
+    const { pacer, stage } = this.#parts;
+    const scenario = this.#scenario;
+    const references = this.record.trials.filter((trial) => orderOf(trial) !== undefined);
+    if (!references.every((trial) => setupObstacle(scenario, trial))) {
+      await pacer.sleep(references.at(-1)!.end / 1e6 + CLOCK_TICK_MS - stage.timeline.now());
+      await this.#repeat(completeOrdersOf(scenario), { gap: this.#isThorough ? CLOCK_TICK_MS : 0 });
+      if (this.#isThorough && scenario.copies === undefined) await this.#repeat(ordersOf(scenario));
+      // This shows whether any read sees the write.
+      else if (scenario.kind === 'pair' && scenario.isDuplicate) await this.#repeat([[]]);
+    }
+
+    if (this.#isLong && !(await this.#isShortFormAlike())) this.#runner.define(cutAtNextWrite(this.#planned));
+    await this.examine();
+    return this.judgement!.forms.every(({ outcomes }) => outcomes !== undefined) && this.takesRound(1);
+  }
+
+  /** Returns whether the orders give the same outcomes without the optional steps. */
+  async #isShortFormAlike(): Promise<boolean> {
+    const form = new Form(this.#scenario, true);
+    const orders = completeOrdersOf(form.scenario);
+    const references = orders.flatMap((order) => repeatsOf(order, form.trialsOf(this.record.trials)));
+    if (references.length < 2 * orders.length) return false;
+
+    const outcomes = new Outcomes(form.scenario, references);
+    const setupOf = ({ exchanges }: Trial): string =>
+      exchanges.slice(0, form.scenario.racers[0]).map(statusOf).join();
+    for (const order of orders) {
+      const trial = form.cut(await this.#runner.run({ kind: 'warm-up', order }, { isShort: true }));
+      const { differences, forgiven } = outcomes.compare(trial);
+      const isAlike = differences.length === 0 && forgiven.every((rule) => ruleOf(rule).isRoutine);
+      if (!isAlike || setupOf(trial) !== setupOf(references[0]!)) return false;
+    }
+    return true;
+  }
+
+  /** One racer runs between each two statements of the other. */
+  async #raceInside(durations: readonly number[], race: (timing: Timing) => Promise<Trial>): Promise<void> {
+    for (const first of this.#scenario.isDuplicate ? [0] : [0, 1]) {
+      const hold = Math.ceil(HOLD_FACTOR * durations[1 - first]!);
+      for (const nth of occurrences(DENSE_STATEMENTS, this.#parts.random))
+        if (!hasOverlap(this.#scenario, await race({ kind: 'inside', first, nth, hold }))) break;
+    }
+  }
+
+  /** After a finding, every trial has the form that has shown it. */
+  #race(timing: Timing, isShort: boolean): Promise<Trial> {
+    const { form, outcomes } =
+      this.judgement!.forms.find(({ isViolation }) => isViolation) ?? this.#formOf(isShort);
+    return this.#runner.run(timing, { isShort: form.isShort, outcomes });
+  }
+
+  #formOf(isShort: boolean): JudgedForm {
+    return this.judgement!.forms.at(isShort ? 0 : -1)!;
+  }
+
+  #isUnusual(whole: Trial): boolean {
+    const { form, outcomes, hasAllOrders } = this.#formOf(whole.isShort);
+    const trial = form.cut(whole);
+    if (outcomes === undefined || setupObstacle(form.scenario, trial) !== undefined) return true;
+
+    const comparison = outcomes.compare(trial);
+    const { forgiven } = comparison;
+    const isLimited = trial.exchanges.some((exchange) => statusOf(exchange) === 429);
+    return (
+      !fits(comparison) ||
+      isLimited ||
+      forgiven.includes('overload') ||
+      (!hasAllOrders && forgiven.includes('list order'))
+    );
+  }
+
+  async #repeat(orders: Orders, options?: TrialOptions): Promise<void> {
+    for (const order of orders) await this.#runner.run({ kind: 'order', order }, options);
+  }
+}

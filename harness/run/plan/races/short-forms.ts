@@ -1,0 +1,60 @@
+/** Chooses the steps that most trials of a pair leave out. */
+import { contentOf, namesTakenBy } from '../../../plan/requests/arrangements.ts';
+import type { PlannedScenario, RequestList } from '../../../plan/requests/scenarios.ts';
+import type { Survey } from './first-passes.ts';
+
+/** Ends before the next write, if every later read has been sent by then. */
+export function cutAtNextWrite(planned: PlannedScenario): PlannedScenario {
+  const { scenario, requests } = planned;
+  const reads = earlyReadsOf(planned);
+  const end = scenario.racers.at(-1)! + 1 + reads.length;
+  const sent = new Set(reads.map((at) => contentOf(requests[at]!)));
+  const losesRead = requests.some(
+    (request, at) => at >= end && scenario.steps[at]!.isRead && !sent.has(contentOf(request)),
+  );
+  return reads.length === 0 || losesRead ? planned : keeping(planned, (at) => at < end);
+}
+
+/** Keeps the racers, the reads that show their effects, the writes that those reads show, and the requests whose values all these need. */
+export function onlyRelatedSteps(
+  planned: PlannedScenario,
+  list: RequestList,
+  { effects }: Survey,
+): PlannedScenario {
+  const { scenario, requests } = planned;
+  const keyOf = (at: number): string => contentOf(requests[at]!);
+  const shows = (read: number, racer: number): boolean => {
+    const seenBy = effects.get(keyOf(racer));
+    return seenBy === undefined ? keyOf(read) === keyOf(racer) : seenBy.size === 0 || seenBy.has(keyOf(read));
+  };
+  const reads = earlyReadsOf(planned).filter((read) => scenario.racers.some((racer) => shows(read, racer)));
+
+  const kept = new Set([...scenario.racers, ...reads]);
+  const needs = new Set([...kept].flatMap((at) => list.needsOf(requests[at]!)));
+  for (let at = scenario.racers[0]! - 1; at >= 0; at--) {
+    const gives = namesTakenBy([requests[at]!]).filter((name) => needs.delete(name));
+    if (gives.length === 0 && !reads.some((read) => effects.get(keyOf(at))?.has(keyOf(read)))) continue;
+    kept.add(at);
+    for (const name of list.needsOf(requests[at]!)) needs.add(name);
+  }
+
+  const baselines = [...kept].map((at) => scenario.steps[at]!.baseline);
+  return keeping(planned, (at) => kept.has(at) || baselines.includes(at));
+}
+
+/** Returns the reads between the race and the next write. */
+function earlyReadsOf({ scenario: { steps, racers } }: PlannedScenario): readonly number[] {
+  const later = [...steps.keys()].slice(racers.at(-1)! + 1);
+  const write = later.findIndex((at) => !steps[at]!.isRead);
+  return write < 0 ? later : later.slice(0, write);
+}
+
+function keeping(
+  { scenario, requests }: PlannedScenario,
+  isKept: (step: number) => boolean,
+): PlannedScenario {
+  const steps = scenario.steps.map((step, at) =>
+    isKept(at) ? step : { ...step, isOptional: true as const },
+  );
+  return { scenario: { ...scenario, steps }, requests };
+}
