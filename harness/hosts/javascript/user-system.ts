@@ -164,8 +164,7 @@ export async function loadedFilesOf(file: string): Promise<readonly string[]> {
 
 /** Returns the JavaScript and TypeScript files that a system has loaded so far, without its libraries. */
 export function ownFilesOf(file: string): readonly string[] {
-  const { graph } = copiesOf(file);
-  return graph.files.filter((one) => graph.kindOf(one) === 'own' && !one.endsWith('.json'));
+  return copiesOf(file).graph.ownFiles.filter((one) => !one.endsWith('.json'));
 }
 
 /** Says how the top level of a system has reached the real machine. That of a program's description, or for a real host, may do so. */

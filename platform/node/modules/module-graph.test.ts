@@ -160,3 +160,15 @@ test('errors name the line of the source', async () => {
     /'\.\/gone\.js', which .*a\.ts imports/,
   );
 });
+
+test('the files of an installed compiler that starts the project are not taken for those of the user', () => {
+  const root = project({
+    'node_modules/compiler/bin.cjs': `require.extensions['.ts'] = (module, file) => module._compile('exports.ran = 1', file);
+      module.exports = require('../../app.ts');`,
+    'app.ts': '',
+  });
+  const graph = new ModuleGraph(root, 'copied');
+
+  expect(new ModuleCopy(graph).importNow()['ran']).toBe(1);
+  expect(graph.ownFiles).toEqual([]);
+});

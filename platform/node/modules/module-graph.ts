@@ -43,6 +43,14 @@ export class ModuleGraph {
     return [...new Set(loaded)].filter(isAbsolute);
   }
 
+  /** The user's files that have been loaded with their own lines. An installed compiler such as ts-node, which only starts others, has none. */
+  get ownFiles(): readonly string[] {
+    const folder = packageFolderOf(this.root);
+    const hooked = [...this.#hookedModules.keys()];
+    if (folder !== '' && hooked.some((file) => packageFolderOf(file) === '')) return [];
+    return [...this.#modules.keys()].filter((file) => this.kindOf(file) === 'own');
+  }
+
   /** Compiles what a file imports, and imports the shared modules, so that evaluating a copy need not wait for them. */
   async load(target: string = this.root, seen = new Set<string>()): Promise<void> {
     if (seen.has(target) || isBuiltin(target)) return;
