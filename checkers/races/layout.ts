@@ -114,7 +114,7 @@ function learnTotals(
   const changed = new OwnParts(scenario, { maps, totals: suspects });
   const samples = groups.map((repeats) => samplesByField(repeats, (trial) => scalarsOf(changed, trial)));
   const changesOf = (field: Field, orders = samples): readonly string[] =>
-    orders.flatMap((some) => (some.get(field) ?? []).map(({ text }) => text));
+    orders.flatMap((some) => (some.get(field) ?? []).flatMap(({ text }) => text.split('\n')));
   const repeatable = [...suspects].filter(
     (field) => !samples.some((some) => varies(some.get(field) ?? [])) && changesOf(field).every(isChange),
   );
@@ -126,7 +126,7 @@ function learnTotals(
     if (!moving.includes(field)) return repeatable.includes(field) && !clocks.has(field);
     if (withoutRacers.length === 0) return false;
     return (
-      hasWriteAfterBaseline(scenario, field) ||
+      (hasWriteAfterBaseline(scenario, field) && !clocks.has(field)) ||
       changesOf(field, withoutRacers).every((one) => one === NO_CHANGE)
     );
   };

@@ -173,11 +173,13 @@ function isDoubtful({ outcomes, references, judged }: ScenarioResult): boolean {
   );
 }
 
+/** The trials beyond the usual rounds of the pairs are many. They can use up a stock or a quota, after which a correct service refuses them. */
+const mayHaveUsedUp = (scenario: Scenario, { round = 0 }: Trial): boolean =>
+  isExtraKind(kindOf(scenario)) || round > ROUNDS.usual;
+
 function judgeDamage(scenario: Scenario, result: ScenarioResult, last: Trial): ScenarioResult {
   const obstacle = damageObstacle(scenario, last);
-  // Many trials can use up a stock or a quota, after which a correct service refuses them.
-  const isBeyondUsual = isExtraKind(kindOf(scenario)) || (last.round ?? 0) > ROUNDS.usual;
-  if (isBeyondUsual && obstacle.isChange) return { ...result, differing: [], obstacle };
+  if (mayHaveUsedUp(scenario, last) && obstacle.isChange) return { ...result, differing: [], obstacle };
 
   const differing = result.judged.filter(
     ({ comparison, forgiven }) => !fits(comparison) || forgiven.includes('overload'),
@@ -212,6 +214,9 @@ function decide(
     const excused = judged.map((one) => (one.isUnread ? { ...one, forgiven: ['unread' as const] } : one));
     return { ...result, judged: excused, differing: [], obstacle: repetition.unsettled };
   }
+  // The trial in which it ran out is like no order.
+  if (repetition.change?.isFinal && differing.length === 1 && mayHaveUsedUp(scenario, differing[0]!.trial))
+    return { ...result, differing: [], obstacle: repetition.change.obstacle };
   if (differing.length > 0) {
     if (differing.every(({ trial, isUnread }) => trial.isBrief || isUnread)) return undecided(UNCONFIRMED);
     if (repetition.unsettled !== undefined) return undecided(isExhausted ? repetition.unsettled : UNFINISHED);

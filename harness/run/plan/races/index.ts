@@ -2,6 +2,7 @@
  * The experiment of the workload `requests`. In place of a load and a nemesis, it performs the trials of the list's scenarios.
  * `checkers/races/trials.ts` describes what it records.
  */
+import { setMaxListeners } from 'node:events';
 import { TrialReader } from '../../../../checkers/races/trials.ts';
 import type { Recorder } from '../../../../history/recorder.ts';
 import type { RecordedFault } from '../../../../nemesis/index.ts';
@@ -57,13 +58,20 @@ export async function runTrials(
     },
     (secret) => onEvent({ kind: 'secret', secret }),
   );
-  const pacer = new Pacer(timeline, stops.loadSignal, {
+  const limit = new AbortController();
+  const signal = AbortSignal.any([stops.loadSignal, limit.signal]);
+  // Each copy of a burst listens.
+  setMaxListeners(0, signal);
+  const pacer = new Pacer(timeline, signal, {
     rate: plan.workload.rate,
     ...resolveExecutionMode(plan),
   });
 
   const statuses = startStatusPolls(plan, stage, stops.signal, liveControl && onEvent);
-  const cancelLimit = timeline.setTimer(plan.time, stops.endEarly);
+  const cancelLimit = timeline.setTimer(plan.time, () => {
+    stops.endEarly();
+    limit.abort();
+  });
   stops.watchSteps();
   seconds?.start(timeline, (second) => onEvent({ kind: 'second', second, ms: timeline.now() }));
   liveControl?.onHandle(createRunHandle(stage, pacer, stops, onEvent));

@@ -129,6 +129,107 @@ const CASES: Record<string, Case> = {
     write: exclusive(({ state }, { bug }) => ((state.count += Number(!bug)), [202])),
     caveat: /got 202/,
   },
+  'pending: 202 is no excuse if an order gives it': {
+    list: twice(),
+    async write({ state }, { sleep, bug }) {
+      const wasFirst = state.count === 0;
+      await sleep();
+      const isFirst = bug ? wasFirst : state.count === 0;
+      state.count = 1;
+      return [isFirst ? 202 : 200];
+    },
+  },
+  'server error: a form refuses with status 200': {
+    list: twice({ refused: 200 }),
+    async write({ state }, { sleep, bug }) {
+      if (state.count > 0 && !bug) return [200, '<p>That name is taken.</p>'];
+      const early = state.count;
+      await sleep();
+      return state.count > early ? [500] : (state.count++, [200, '<p>Welcome.</p>']);
+    },
+    caveat: /server error.*POST \/\{fresh\} got 500.*different bodies/,
+  },
+  'refusal: both racers get the page with which an order refuses': {
+    list: twice({ refused: 200 }),
+    async write({ state }, { sleep, bug }) {
+      state.items.push({ n: 0 });
+      await sleep();
+      if (state.items.length > 1)
+        return [200, bug && state.count === 0 ? '<p>Welcome.</p>' : '<p>That name is taken.</p>'];
+      return (state.count++, [200, '<p>Welcome.</p>']);
+    },
+    read: ({ state }) => [200, `<p>${state.count} members</p>`],
+    caveat: /refused without effect/,
+  },
+  'racing body: a page counts by its words, except those that a read shows': {
+    list: TWO_ITEMS,
+    async write({ state, body }, { sleep, bug }) {
+      const wasEmpty = state.items.length === 0;
+      await sleep();
+      const isFirst = bug ? wasEmpty : state.items.length === 0;
+      state.items.push({ n: 0, seat: body['n'] === 1 ? 'aisle' : 'window' });
+      await sleep();
+      const count = `${state.items.length} ${state.items.length === 1 ? 'seat' : 'seats'}`;
+      return [
+        200,
+        `<p>${isFirst ? 'You won' : 'Sorry'}</p><p>${count}</p>${state.items.map(({ seat }) => `<li>${seat}</li>`).join('')}`,
+      ];
+    },
+    read: ({ state }) => [
+      200,
+      `<ul>${state.items
+        .map(({ seat }) => `<li>${seat}</li>`)
+        .sort()
+        .join('')}</ul>`,
+    ],
+    path: 'text',
+  },
+  'a sidebar whose links name this trial and others': {
+    list: twice(),
+    async write({ state, path }, { sleep, bug, shared }) {
+      const early = state.count;
+      await sleep();
+      if ((bug ? early : state.count) === 0) state.count++;
+      shared.items.push({ n: 0, seat: path[0]! });
+      return [201];
+    },
+    read: ({ state, path }, tools) => [
+      200,
+      `<p>${token(tools)}1</p>${'<p>invited</p>'.repeat(state.count)}<ul>${[
+        ...new Set(tools.shared.items.map(({ seat }) => seat)),
+      ]
+        .filter((seat) => seat !== path[0])
+        .map((seat, id) => `<li><a href="?id=${id}&q=${path[0]}">${seat}</a></li>`)
+        .join('')}</ul>`,
+    ],
+    path: 'text',
+  },
+  'gap: a sequence may skip, but not repeat': {
+    list: SHARED_LIST,
+    async write(_, { sleep, bug, shared }) {
+      const early = shared.count;
+      const isRetried = shared.isBusy;
+      shared.isBusy = true;
+      await sleep();
+      shared.isBusy = false;
+      shared.count = bug ? early + 1 : shared.count + (isRetried ? 2 : 1);
+      return [201];
+    },
+    read: (_, { shared }) => [200, { lastId: shared.count }],
+    caveat: /named like an ID/,
+    path: 'json.lastId',
+  },
+  "a running total in the trial's own read": {
+    list: [{ do: 'POST /{fresh}/first', json: { n: 5 } }, ...TWO_ITEMS],
+    async write({ body }, { sleep, bug, shared }) {
+      const early = shared.count;
+      await sleep();
+      shared.count = (bug ? early : shared.count) + body['n'];
+      return [201];
+    },
+    read: (_, { shared }) => [200, { raised: shared.count }],
+    path: 'json.raised',
+  },
   'racing body: only one caller acquires': {
     list: twice(),
     async write({ state }, { sleep, bug }) {
@@ -444,4 +545,84 @@ test('a text is shown with its lines in the order in which they were sent', asyn
   expect(details.proofs[0]!.rows.flatMap((row) => row.differences)).toMatchObject([
     { path: 'json.html', actual: '"z\\na"', expected: '"<p>b</p>\\n"' },
   ]);
+});
+
+test('an extra row of a page is shown by its visible text', async () => {
+  const row = '<tr class="even"><td align="center"><img alt="" class="badge"> paid in full</td></tr>';
+  const read: Handler = ({ state }, tools) => [
+    200,
+    `<p>${token(tools)}1</p><table>${row.repeat(state.items.length)}</table>`,
+  ];
+  const { details } = await runList(TWO_ITEMS, serve(appendNumber, read, true));
+  expect(details.proofs[0]!.rows.flatMap(({ differences }) => differences)).toMatchObject([
+    { path: 'text', actual: '1 × "paid in full"', expected: '2 × "paid in full"' },
+  ]);
+});
+
+test('every outcome is listed, and a rare loss comes before a frequent conflict', async () => {
+  let races = 0;
+  const write = exclusive(() => (++races % 8 === 0 ? [200] : [200, { error: 'conflict' }]));
+  const { details } = await runList(twice(), serve(write, readState, true));
+  const [loss, conflict] = details.proofs[0]!.outcomes!;
+  expect(loss!.rows.filter(({ differs }) => differs)).toMatchObject([{ do: 'GET /{fresh}' }]);
+  expect(loss!.refusal).toBeUndefined();
+  expect(conflict).toMatchObject({ refusal: { status: 200 } });
+  expect(conflict!.count).toBeGreaterThan(loss!.count);
+  expect(details.proofs[0]!.trial).toBe(loss!.trial);
+});
+
+test('a rare outcome that has nothing to do with concurrency is no violation', async () => {
+  // It occurs in an early race, and then only after the least number of further references.
+  let reads = 0;
+  let hasRaced = false;
+  const write: Handler = async ({ state }, { sleep }) => {
+    hasRaced ||= state.isBusy === true;
+    state.isBusy = true;
+    await sleep();
+    state.isBusy = false;
+    return (state.count++, [200]);
+  };
+  const read: Handler = ({ state }) => {
+    state.expires ??= hasRaced && state.count === 2 && reads++ % 50 === 0 ? 1 : 0;
+    return [200, { count: state.count, hasWon: state.expires === 1 }];
+  };
+  const { verdict, summary } = await runList(twice(), serve(write, read, false));
+  expect(verdict, summary).toBe('valid');
+  expect(reads).toBeGreaterThan(50);
+});
+
+test.each<[string, readonly object[], Handler, RegExp]>([
+  [
+    'a page that is masked whole',
+    twice(),
+    (_, { random }) => [
+      200,
+      Array.from({ length: 8 }, () => `<p>${['ant', 'bee', 'cat', 'dog', 'elk'][random(5)]}</p>`).join(''),
+    ],
+    /^the body of GET \/\{fresh\} was not compared, because too much of it differs.*`ignore`/m,
+  ],
+  [
+    'a body that cannot be decoded',
+    twice(),
+    () => [200, Buffer.from([0x1f, 0x9d, 0x90]), { 'content-encoding': 'compress' }],
+    /^the body of GET \/\{fresh\} was not compared, because it could not be decoded .*compress/m,
+  ],
+  [
+    'a server error without concurrency',
+    twice(),
+    ({ state }) => [state.count === 1 ? 500 : 200, { count: state.count }],
+    /server error without concurrency: GET \/\{fresh\} got 500/,
+  ],
+  [
+    'a selected result that is masked',
+    [twice()[0]!, { ...READ, ok: { 200: 'json.stamp' } }],
+    ({ state }, { random }) => [200, { count: state.count, stamp: random(1e6) }],
+    /the result that `ok` selects for GET \/\{fresh\} differs between repeats/,
+  ],
+])('a pass warns of %s', async (_, list, read, warning) => {
+  const write: Handler = ({ state }) => (state.count++, [200]);
+  const { verdict, summary, warningText } = await runList(list, serve(write, read, false));
+  expect(verdict, summary).toBe('valid');
+  expect(warningText).toMatch(warning);
+  expect(warningText).not.toContain('add a request that reads');
 });

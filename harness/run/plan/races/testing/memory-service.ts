@@ -12,6 +12,7 @@ import { EventQueue } from '../../../../hosts/javascript/sim/event-queue.ts';
 import { VirtualTimeline } from '../../../../hosts/javascript/sim/timeline.ts';
 import { readListedResponse, type ListedCall } from '../../../../plan/system/clients/listed-response.ts';
 import { buildRequest, expandTarget } from '../../../../plan/system/steps/request.ts';
+import type { RunEvent } from '../../events.ts';
 import type { RunContext } from '../../load/make-load.ts';
 import { runTrials } from '../index.ts';
 
@@ -29,6 +30,7 @@ export interface Request {
   /** The segments of the path. */
   readonly path: readonly string[];
   readonly body: never;
+  readonly headers: { readonly [name: string]: string };
   readonly node: string;
 }
 
@@ -41,13 +43,23 @@ export function check(ops: readonly Op[]) {
   for (const op of ops) checker.push(op);
   const result = checker.finish();
   const caveats = caveatsOf([result]).map(describeCaveat).join('\n');
-  return { ...result, details: result.details as RacesDetails, caveats };
+  const warnings = caveatsOf([result]).filter(({ cause }) => cause !== 'by-plan');
+  return {
+    ...result,
+    details: result.details as RacesDetails,
+    caveats,
+    warningText: warnings.map(describeCaveat).join('\n'),
+  };
 }
 
-export async function runList(requests: readonly object[], service: Service, { seed = 1, nodes = 1 } = {}) {
+export async function runList(
+  requests: readonly object[],
+  service: Service,
+  { seed = 1, nodes = 1, time = '1h', workload = {} } = {},
+) {
   const system = { command: 'node server.mjs', nodes, client: { http: 80 } };
   const plan = planFrom(
-    stringify({ system, workload: { requests }, seed }, { aliasDuplicateObjects: false }),
+    stringify({ system, workload: { requests, ...workload }, seed, time }, { aliasDuplicateObjects: false }),
   );
   const queue = new EventQueue();
   const timeline = new VirtualTimeline(queue);
@@ -63,17 +75,17 @@ export async function runList(requests: readonly object[], service: Service, { s
   const handle = service(tools);
   const answer = async ({ request, vars }: ListedCall, node: string): Promise<Json | undefined> => {
     const [method = '', target = ''] = request.do.split(' ');
-    const { path, body } = buildRequest(
-      { host: node, port: 80 },
-      { method, path: expandTarget(target, vars) },
-      request,
-      vars,
-    );
+    const {
+      path,
+      body,
+      headers: sent = {},
+    } = buildRequest({ host: node, port: 80 }, { method, path: expandTarget(target, vars) }, request, vars);
     await tools.sleep(0.3);
     const response = await handle({
       method,
       path: path.split('/').slice(1),
       body: JSON.parse(body ?? '{}') as never,
+      headers: sent as Request['headers'],
       node,
     });
     await tools.sleep(0.3);
@@ -87,10 +99,13 @@ export async function runList(requests: readonly object[], service: Service, { s
     return { ...read, reply: { ...read.reply, date: tools.now() } };
   };
   const client: Client = {
-    invoke: ({ value, node }, _, done) =>
-      void answer(value as ListedCall, node!).then((result) =>
-        done(result === undefined ? { type: 'info', error: 'ECONNRESET' } : { type: 'ok', value: result }),
-      ),
+    invoke({ value, node }, timeout, done) {
+      const cancel = timeline.setTimer(timeout, () => done({ type: 'info', error: 'timeout' }));
+      void answer(value as ListedCall, node!).then((result) => {
+        cancel();
+        done(result === undefined ? { type: 'info', error: 'ECONNRESET' } : { type: 'ok', value: result });
+      });
+    },
     close() {},
   };
 
@@ -105,7 +120,12 @@ export async function runList(requests: readonly object[], service: Service, { s
     timeline,
     history: { record },
   } as unknown as RunContext;
-  const running = runTrials({ ...plan, host: 'sim' }, context, { signal, onEvent: undefined });
+  /** Each with the number of operations before it. */
+  const events: { readonly event: RunEvent; readonly ops: number }[] = [];
+  const running = runTrials({ ...plan, host: 'sim' }, context, {
+    signal,
+    onEvent: (event) => events.push({ event, ops: ops.length }),
+  });
   await driveSimulation(queue, timeline, Infinity, running, new Set(['promise']));
-  return { ...check(ops), ops };
+  return { ...check(ops), ops, events };
 }

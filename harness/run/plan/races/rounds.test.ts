@@ -1,0 +1,310 @@
+/** Which scenarios a plain list gets, in what order, and what a run says if it cannot finish them. */
+import { expect, test } from 'vitest';
+import { runList, type Request, type Service, type Tools } from './testing/memory-service.ts';
+
+type Reply = ReturnType<ReturnType<Service>>;
+
+/** Counts the writes to each path. Those to `/racy` lose updates. `override` answers first, unless it returns null. */
+const counters =
+  (override: (request: Request, tools: Tools) => Reply | null = () => null, ms = 2): Service =>
+  (tools) => {
+    const counts = new Map<string, number>();
+    return async (request) => {
+      const key = request.path.join('/');
+      const early = counts.get(key) ?? 0;
+      const reply = override(request, tools);
+      if (reply !== null) return reply;
+      if (request.method === 'GET') return [200, { count: early }];
+
+      await tools.sleep(ms);
+      counts.set(key, (key.startsWith('racy') ? early : (counts.get(key) ?? 0)) + 1);
+      return [204];
+    };
+  };
+
+const listOf = (...kinds: string[]) =>
+  kinds.flatMap((kind) => [{ do: `POST /${kind}/{fresh}` }, { do: `GET /${kind}/{fresh}` }]);
+const requestsIn = ({ ops }: { ops: readonly { type: string }[] }) =>
+  ops.filter(({ type }) => type === 'invoke').length;
+const verdictsOf = ({ details }: Awaited<ReturnType<typeof runList>>) => [
+  ...new Set(details.scenarios.map(({ kind, verdict }) => `${kind} ${verdict}`)),
+];
+
+test('a race at the end of the list is announced in the first round, and is still raced', async () => {
+  const { events, ops, details } = await runList(listOf('a', 'b', 'racy'), counters(undefined, 200));
+  const announced = events.filter(({ event }) => event.kind === 'race');
+  expect(announced).toMatchObject([{ event: { proof: { scenario: 'POST /racy/{fresh} twice' } } }]);
+  expect(announced[0]!.ops).toBeLessThan(0.3 * ops.length);
+  expect(details.proofs[0]!.trials).toBeGreaterThan(24);
+});
+
+test('a slow service gets eight rounds of its writes, and a fast one sixteen of everything', async () => {
+  const depthsAt = async (ms: number) => {
+    const { details } = await runList(listOf('a'), counters(undefined, ms));
+    return details.scenarios.map(({ trials }) => trials);
+  };
+  expect(await depthsAt(2000)).toEqual([26, 12, 12, 12]);
+  expect(await depthsAt(2)).toEqual([50, 48, 48, 48]);
+});
+
+test('a named race is the only scenario', async () => {
+  const [write, read] = listOf('a');
+  expect(verdictsOf(await runList([{ race: [write, write] }, read!], counters()))).toEqual(['pair valid']);
+});
+
+test('`time` leaves a verdict only after four rounds', async () => {
+  const [write, read] = listOf('a');
+  const endAfter = (time: string) =>
+    runList([{ race: [write, write] }, read!], counters(undefined, 1000), { time });
+  expect(await endAfter('40s')).toMatchObject({
+    verdict: 'unknown',
+    summary: expect.stringContaining('raise `time`'),
+  });
+  expect(await endAfter('75s')).toMatchObject({
+    verdict: 'valid',
+    summary: expect.stringMatching(/at least (1\d|2[0-3]) concurrent trials .*% chance/),
+  });
+});
+
+test('`time` that ends after the writes leaves a caveat for the other kinds', async () => {
+  const service = counters(undefined, 1000);
+  expect((await runList(listOf('a'), service, { time: '45s' })).verdict).toBe('unknown');
+  const result = await runList(listOf('a'), service, { time: '70s' });
+  expect(verdictsOf(result)).toEqual(['pair valid', 'users skipped', 'reads skipped']);
+  expect(result).toMatchObject({
+    verdict: 'valid',
+    warningText: expect.stringContaining('no verdict for two users'),
+  });
+});
+
+test.each([429, 402])(
+  'status %i after the usual rounds of the writes leaves their verdict',
+  async (status) => {
+    for (const quota of [130, 250, 600]) {
+      let count = 0;
+      const result = await runList(
+        listOf('a'),
+        counters(() => (++count > quota ? [status] : null)),
+      );
+      expect(result.verdict, `${quota}: ${result.summary}`).toBe('valid');
+      expect(result.details.scenarios[0]!.trials).toBeGreaterThanOrEqual(24);
+      expect(result.warningText).toContain(String(status));
+    }
+  },
+);
+
+test('a pause is announced with the expected duration', async () => {
+  const background: Service = ({ sleep }) => {
+    const done = new Set<string>();
+    return ({ method, path }) =>
+      method === 'GET' ? [200, done.has(path[1]!)] : (void sleep(200).then(() => done.add(path[1]!)), [202]);
+  };
+  const { events, verdict } = await runList(listOf('a'), background);
+  expect(verdict).toBe('valid');
+  expect(events.map(({ event }) => event)).toContainEqual({
+    kind: 'notice',
+    text: expect.stringMatching(/pause of 800 ms; the trials will take about/),
+  });
+});
+
+test(
+  'a long list leaves out unrelated steps, and still finds its last race',
+  { tags: ['deep'] },
+  async () => {
+    const service = counters(undefined, 2000);
+    const long = await runList(listOf(...'abcdefghi', 'racy'), service);
+    expect(long.anomalies!.map(({ kind }) => kind)).toEqual(['POST /racy/{fresh} twice']);
+    expect(requestsIn(long)).toBeLessThan(60 * requestsIn(await runList(listOf('a'), service)));
+  },
+);
+
+test('a long list keeps a step that only the outcomes show to be needed', { tags: ['deep'] }, async () => {
+  const unlocked = new Set<string>();
+  const guard = ({ method, path: [kind, name] }: Request): Reply | null =>
+    kind === 'unlock'
+      ? (unlocked.add(name!), [204])
+      : kind === 'racy' && method === 'POST' && !unlocked.has(name!)
+        ? [403]
+        : null;
+  const { details } = await runList(
+    [{ do: 'POST /unlock/{fresh}' }, ...listOf(...'abcde', 'racy')].toSpliced(0, 0, ...listOf('z')),
+    counters(guard),
+  );
+  expect(details.proofs).toMatchObject([{ scenario: 'POST /racy/{fresh} twice' }]);
+  expect(details.proofs[0]!.hits).toBeGreaterThan(12);
+});
+
+test('a race that shows only after a later write is found', async () => {
+  const hidden: Service = (tools) => {
+    const inner = counters()(tools);
+    const opened = new Set<string>();
+    return (request) => {
+      if (request.path[0] === 'open') return (opened.add(request.path[1]!), [204]);
+      return request.method === 'GET' && !opened.has(request.path[1]!) ? [200, {}] : inner(request);
+    };
+  };
+  const { anomalies } = await runList(listOf('racy').toSpliced(1, 0, { do: 'POST /open/{fresh}' }), hidden);
+  expect(anomalies!.map(({ kind }) => kind)).toEqual(['POST /racy/{fresh} twice']);
+});
+
+test('a pair of writes keeps its signature beside a read with the same path', async () => {
+  const call = (name: string) => ({ do: 'POST /racy/{fresh}', json: { name } });
+  const reading = counters(({ body }) => (body['name'] === 'read' ? [200] : null));
+  const { details } = await runList([call('write'), { ...call('read'), readOnly: true }], reading);
+  expect(details.scenarios.map(({ name }) => name).filter((name) => name.includes('twice'))).toEqual([
+    'POST /racy/{fresh} twice',
+    expect.stringMatching(/^POST \/racy\/\{fresh\} twice #\w{4}$/),
+  ]);
+});
+
+const SESSION_LIST = [
+  { do: 'POST /login', take: { session: 'cookies' } },
+  { do: 'POST /items', headers: { cookie: '{session}' } },
+  { do: 'GET /items', headers: { cookie: '{session}' } },
+];
+const login = ({ random }: Tools): Reply => [
+  204,
+  '',
+  { 'set-cookie': `sid=s${1e8 + random(1e8)}x${random(1e9)}` },
+];
+
+test('no baseline creates the row whose absence a race needs', async () => {
+  const lazy: Service = (tools) => {
+    const carts: string[] = [];
+    return async ({ method, path, headers: { cookie = '' } }) => {
+      if (path[0] === 'login') return login(tools);
+      const isNew = !carts.includes(cookie);
+      if (method === 'POST') await tools.sleep();
+      if (isNew) carts.push(cookie);
+      return method === 'POST' ? [201] : [200, { carts: carts.filter((one) => one === cookie).length }];
+    };
+  };
+  expect((await runList(SESSION_LIST, lazy)).anomalies!.map(({ kind }) => kind)).toContain(
+    'POST /items twice',
+  );
+});
+
+test.each([false, true])('a read with a credential may still show all items (bug: %s)', async (bug) => {
+  const shared: Service = (tools) => {
+    let items: object[] = [];
+    return async ({ method, path }) => {
+      if (path[0] === 'login') return login(tools);
+      if (method === 'GET') return [200, items];
+      const early = items;
+      await tools.sleep();
+      items = [...(bug ? early : items), { text: 'hello' }];
+      return [201];
+    };
+  };
+  const { verdict, summary } = await runList(
+    SESSION_LIST.with(1, { race: [SESSION_LIST[1], SESSION_LIST[1]] } as never),
+    shared,
+  );
+  expect(verdict, summary).toBe(bug ? 'invalid' : 'valid');
+});
+
+test.each([
+  ['processing', 'valid'],
+  ['paid', 'invalid'],
+])('a read that sees the state `%s` without its receipt is %s', async (state, expected) => {
+  const payments: Service = ({ sleep }) => {
+    const orders = new Map<string, object>();
+    return async ({ method, path: [, name = ''] }) => {
+      if (method === 'GET') return [200, orders.get(name) ?? { state: 'open', receipt: 0 }];
+      if (orders.has(name)) return [409];
+      orders.set(name, { state, receipt: 0 });
+      await sleep(5);
+      orders.set(name, { state: 'paid', receipt: 1 });
+      return [200];
+    };
+  };
+  const { verdict, warningText } = await runList(listOf('a'), payments);
+  expect(verdict).toBe(expected);
+  expect(warningText.includes('in progress')).toBe(expected === 'valid');
+});
+
+test.each([false, true])('two users who sign up together get tokens of their own (bug: %s)', async (bug) => {
+  const tokens: string[] = [];
+  const signUp: Service =
+    ({ sleep, random }) =>
+    async ({ method }) => {
+      if (method === 'GET') return [200];
+      const own = tokens[tokens.push(`t${1e8 + random(1e8)}x${1e8 + random(1e8)}`) - 1];
+      await sleep();
+      return [201, '', { 'set-cookie': `sid=${bug ? tokens.at(-1) : own}` }];
+    };
+  const list = [{ do: 'POST /users/{fresh}', take: { session: 'cookies' } }, SESSION_LIST[2]!];
+  const { anomalies = [], ops } = await runList(list, signUp);
+  expect(anomalies.map(({ summary }) => summary)).toEqual(
+    bug ? [expect.stringMatching(/^POST .* for two users: one user got another's data/)] : [],
+  );
+  expect(tokens.filter((token) => JSON.stringify(ops.slice(-500)).includes(token))).toEqual([]);
+});
+
+test('a write may name the latest user if a read shares that field', async () => {
+  const board =
+    (hasRead: boolean): Service =>
+    ({ sleep }) => {
+      let latest = '';
+      return async ({ method, path }) => {
+        if (method === 'POST') latest = path[1]!;
+        await sleep();
+        return [200, method === 'POST' || hasRead ? { latest } : {}];
+      };
+    };
+  expect(await runList(listOf('a'), board(true))).toMatchObject({
+    verdict: 'valid',
+    warningText: expect.stringContaining('named the other user'),
+  });
+  expect(verdictsOf(await runList(listOf('a'), board(false)))).toContain('users invalid');
+});
+
+/** Answers the copies of a burst. `open` is the number of them in progress. */
+type Copy = (counts: { open: number; done: number }, tools: Tools) => Promise<Awaited<Reply>>;
+
+const BURSTS: Record<string, readonly [Copy, string, RegExp?]> = {
+  'a limit holds': [async (counts, { sleep }) => (await sleep(), [counts.done++ < 5 ? 201 : 403]), 'valid'],
+  'a limit is exceeded': [
+    async (counts, { sleep }) => (counts.done >= 5 ? [403] : (await sleep(), counts.done++, [201])),
+    'invalid',
+  ],
+  'a limit of attempts is exceeded': [
+    async (counts, { sleep }) => (counts.done >= 5 ? [429] : (await sleep(), counts.done++, [201])),
+    'invalid',
+  ],
+  'a pool runs dry': [
+    async ({ open }, { sleep }) => (await (open > 10 ? new Promise(() => {}) : sleep()), [201]),
+    'invalid',
+  ],
+  'a pool fails': [async ({ open }, { sleep }) => (await sleep(), [open > 10 ? 500 : 201]), 'invalid'],
+  'load is shed': [
+    async ({ open }, { sleep }) => (await sleep(), [open > 10 ? 503 : 201]),
+    'valid',
+    /server error/,
+  ],
+  'work is queued': [
+    async ({ open }, { sleep }) => (await sleep(), [open > 10 ? 202 : 201]),
+    'valid',
+    /got 202/,
+  ],
+  'a backlog overflows': [
+    async ({ open }, { sleep }) => (open > 10 ? undefined : (await sleep(), [201])),
+    'valid',
+    /got no reply/,
+  ],
+  'a slow service takes turns': [async ({ open }, { sleep }) => (await sleep(open * 1000), [201]), 'valid'],
+};
+
+test.each(Object.entries(BURSTS))('a burst in which %s', async (_, [copy, expected, warning = /^/]) => {
+  const service: Service = (tools) => {
+    const all = new Map<string, { open: number; done: number }>();
+    return async ({ path: [, name = ''] }) => {
+      const counts = all.get(name) ?? all.set(name, { open: 0, done: 0 }).get(name)!;
+      counts.open++;
+      return copy(counts, tools).finally(() => counts.open--);
+    };
+  };
+  const result = await runList(listOf('a').slice(0, 1), service, { workload: { copies: 32 } });
+  expect(verdictsOf(result)).toEqual(['pair valid', 'users valid', `burst ${expected}`]);
+  expect(result.warningText).toMatch(warning);
+});
