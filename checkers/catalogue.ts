@@ -24,7 +24,7 @@ import { LeaseChecker, type LeaseOptions } from './leases/lease.ts';
 import { LEASE_FUNCTIONS } from './leases/leases.ts';
 import { LinearizabilityChecker, type LinearizableOptions } from './linearizable/linearizable.ts';
 import { LongHistoryChecker, type LongHistoryOptions } from './linearizable/long/long-linearizable.ts';
-import { wrapWithSetResults } from './linearizable/set-results.ts';
+import { wrapWithSetResults, type SetResultOptions } from './linearizable/set-results.ts';
 import { AnswersChecker } from './run/answers.ts';
 import { LogPatternChecker, PANIC_PATTERN, type LogPatternOptions } from './run/crashes/log-pattern.ts';
 import { MessageLogChecker, LOGS_FUNCTIONS } from './objects/logs.ts';
@@ -63,6 +63,7 @@ export interface CheckerOptions
     TotalQueueOptions,
     Omit<CounterOptions, 'initial'>,
     LogPatternOptions,
+    SetResultOptions,
     Omit<LinearizableOptions, 'timeout'> {
   /** The model of one key. Checkers whose `functions` is undefined throw a RangeError without a model. */
   readonly model: Model | undefined;
@@ -140,7 +141,7 @@ const checkerDefinitions = {
             () =>
               wrapWithSetResults(
                 requireModel(model),
-                options.modelOptions?.reportsChange,
+                options,
                 (chosen, added, isTrial) =>
                   new LinearizabilityChecker(chosen, {
                     ...options,
@@ -158,11 +159,11 @@ const checkerDefinitions = {
     summary: 'all operations have one order that respects each process and the model',
     functions: undefined,
     traits: { judgesLateWrites: true, proof: 'conflict', generalPattern: 'no order explains it' },
-    make: ({ model, timeout, deadline, memory, modelOptions }) =>
+    make: ({ model, timeout, deadline, memory, modelOptions, mayReportFailure }) =>
       wrapWithModelAudit('sequential', model, () =>
         wrapWithSetResults(
           requireModel(model),
-          modelOptions?.reportsChange,
+          { modelOptions, mayReportFailure },
           (chosen) =>
             new SequentialConsistencyChecker(chosen, {
               timeout,

@@ -9,7 +9,7 @@ import { settleDoubt, type Doubt } from '../readings.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { isUserModel } from '../user-model/user-model.ts';
 
-type Update = NonNullable<ModelOptions['reportsChange']>[number];
+export type Update = NonNullable<ModelOptions['reportsChange']>[number];
 
 /** `isTrial` is true if only the verdict is needed. */
 type CreateChecker = (model: Model, options: ModelOptions, isTrial: boolean) => Checker;
@@ -19,33 +19,41 @@ const UPDATES: readonly Update[] = ['add', 'remove'];
 /** What a result can mean. */
 const PREMISES = {
   changed: (f: Update) => `the result of ${f} says whether the set changed`,
-  present: (f: Update) => `${f} returns whether the element was present`,
   success: (f: Update) => `${f} returns false when it fails`,
   done: (f: Update) => `any result of ${f} only means "done"`,
 };
 type Meaning = keyof typeof PREMISES;
 type Meanings = { readonly [f in Update]: Meaning };
 
-/** Returns a plain checker for any model but the built-in set. The functions in `declared` have only one reading. */
+export interface SetResultOptions {
+  /** The functions in `reportsChange` have only one reading. */
+  readonly modelOptions?: ModelOptions;
+  /** The functions whose false may mean that the call failed. Any other has taken effect, whatever it returns. */
+  readonly mayReportFailure?: readonly Update[];
+}
+
+/** Returns a plain checker for any model but the built-in set. */
 export function wrapWithSetResults(
   model: Model,
-  declared: readonly Update[] | undefined,
+  options: SetResultOptions,
   createChecker: CreateChecker,
 ): Checker {
   const isSet = model.name === 'set' && !isUserModel(model);
-  return isSet ? new SetResultsChecker(declared ?? [], createChecker) : createChecker(model, {}, false);
+  return isSet ? new SetResultsChecker(options, createChecker) : createChecker(model, {}, false);
 }
 
 class SetResultsChecker implements Checker {
   readonly #declared: readonly Update[];
+  readonly #mayReportFailure: readonly Update[];
   readonly #createChecker: CreateChecker;
   readonly #ops: Op[] = [];
   readonly #arguments = new Map<ProcessId, Json | undefined>();
   /** The results that do not repeat the argument. Any but true, false, 1 and 0 is recorded as null. */
   readonly #results = { add: new Set<Json>(), remove: new Set<Json>() };
 
-  constructor(declared: readonly Update[], createChecker: CreateChecker) {
-    this.#declared = declared;
+  constructor({ modelOptions, mayReportFailure = [] }: SetResultOptions, createChecker: CreateChecker) {
+    this.#declared = modelOptions?.reportsChange ?? [];
+    this.#mayReportFailure = mayReportFailure;
     this.#createChecker = createChecker;
   }
 
@@ -97,31 +105,21 @@ class SetResultsChecker implements Checker {
     ];
   }
 
-  /** A result of false may not mean that there was nothing to change. */
+  /** False may not mean that there was nothing to change. It has one other reading, because "done" and "failed" together would excuse almost anything. */
   #doubtOfFalse(usual: Meanings): Doubt<Meanings> {
     const guessed = UPDATES.filter((f) => usual[f] === 'changed' && !this.#declared.includes(f));
-    const meaningsOf = (f: Update): readonly Meaning[] => {
-      if (!guessed.includes(f)) return [usual[f]];
-      if (f === 'remove') return ['changed', 'success'];
-      // A result that is always false may be a field that the program never sets.
-      return ['changed', 'present', 'success', ...(this.#results[f].has(true) ? [] : (['done'] as const))];
+    const otherOf = (f: Update): Meaning => {
+      if (!guessed.includes(f)) return usual[f];
+      return this.#mayReportFailure.includes(f) ? 'success' : 'done';
     };
-    const [, ...others] = meaningsOf('remove').flatMap((remove) =>
-      meaningsOf('add').map((add) => ({ add, remove })),
-    );
+    const settings = { add: otherOf('add'), remove: otherOf('remove') };
+    const premise = guessed.map((f) => PREMISES[settings[f]](f)).join(' and ');
 
     return {
       part: 'results',
       subject: `${guessed.join(' and ')} returned false`,
       usualPremise: 'the result says whether the set changed',
-      others: others.map((settings) => ({
-        premise: guessed
-          .filter((f) => settings[f] !== 'changed')
-          .map((f) => PREMISES[settings[f]](f))
-          .join(' and '),
-        relation: 'fallback',
-        settings,
-      })),
+      others: guessed.length === 0 ? [] : [{ premise, relation: 'fallback', settings }],
       remedy: `pass --reports-change ${guessed.join(',')} if it does; otherwise record a failure as \`fail\`, and true only for a change`,
     };
   }
@@ -132,7 +130,7 @@ class SetResultsChecker implements Checker {
   }
 
   async #check(meanings: Meanings, isTrial: boolean): Promise<CheckResult> {
-    const reportsChange = UPDATES.filter((f) => meanings[f] === 'changed' || meanings[f] === 'present');
+    const reportsChange = UPDATES.filter((f) => meanings[f] === 'changed');
     const checker = this.#createChecker(set({ reportsChange }) as Model, { reportsChange }, isTrial);
     for (const op of this.#ops) {
       const { type, f } = op;
@@ -147,7 +145,6 @@ class SetResultsChecker implements Checker {
     const { value } = op;
     if (meaning === 'changed' && typeof value === 'number' && this.#isNumeric(f))
       return { ...op, value: value !== 0 };
-    if (meaning === 'present' && typeof value === 'boolean') return { ...op, value: !value };
     if (meaning === 'success' && value === false) return { ...op, type: 'fail' };
     return meaning === 'done' && value === false ? { ...op, value: true } : op;
   }

@@ -2,6 +2,8 @@
 import { extendObject } from '../../history/extend-object.ts';
 import type { Model, ModelOptions, Value } from 'porcupine-ts';
 import { createModelByName } from '../../checkers/linearizable/models.ts';
+import type { Update } from '../../checkers/linearizable/set-results.ts';
+import { functionKind } from '../../history/formats/function-kind.ts';
 import { CAS_MISMATCH_ERROR, type Op } from '../../history/op.ts';
 import { DEFAULT_KEY_SOURCE } from '../../history/reader.ts';
 import { workloads } from '../../workloads/index.ts';
@@ -57,7 +59,7 @@ export function historyJudgeOptions(
     ...(interpretation.staleness !== undefined && { staleness: interpretation.staleness }),
     timeout,
     ...(interpretation.level && { level: interpretation.level.value }),
-    linearizable: { modelOptions },
+    linearizable: { modelOptions, mayReportFailure: setUpdatesThatMayFail(interpretation) },
     readOptions: {
       aliases: interpretation.aliases,
       keepsValues: customModel !== undefined,
@@ -70,6 +72,14 @@ export function historyJudgeOptions(
           : translationSettingsOf(interpretation, customModel !== undefined),
     },
   };
+}
+
+/** As for any model, false is a failure from a function that is named like a write, such as `insert` or `remove`, but not from `add`. */
+function setUpdatesThatMayFail({ functions }: Interpretation): readonly Update[] {
+  return (['add', 'remove'] as const).filter((f) => {
+    const [name = f] = [...functions.value].find(([, meaning]) => meaning === f) ?? [];
+    return functionKind(name) !== 'update';
+  });
 }
 
 function translationSettingsOf(

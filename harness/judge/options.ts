@@ -5,6 +5,7 @@ import type { RequestedLevel } from '../../checkers/transactions/levels.ts';
 import { type CheckerName } from '../../checkers/catalogue.ts';
 import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
 import type { LinearizableOptions } from '../../checkers/linearizable/linearizable.ts';
+import type { SetResultOptions } from '../../checkers/linearizable/set-results.ts';
 import type { LogLines } from '../../checkers/run/crashes/log-lines.ts';
 import { type Goals } from '../../checkers/run/goals.ts';
 import { type NodesOptions } from '../../checkers/run/crashes/nodes.ts';
@@ -72,7 +73,7 @@ export interface JudgeOptions {
   /** Whether to also measure latency and availability under faults. Defaults to true. */
   readonly includesMeasurements?: boolean;
   /** Additional options for the `linearizable` check. */
-  readonly linearizable?: Omit<LinearizableOptions, 'timeout' | 'startThreads'>;
+  readonly linearizable?: Omit<LinearizableOptions, 'timeout' | 'startThreads'> & SetResultOptions;
   /** Options for reading and interpreting the history. */
   readonly readOptions?: Omit<TranslatedReadOptions, 'onTorn' | 'onChange'>;
 }

@@ -57,17 +57,18 @@ describe('the results of a set', () => {
     },
   );
   type Report = (isChange: boolean, isRefused: boolean) => unknown;
-  const SETS: readonly (readonly [name: string, capacity: number, add: Report, remove: Report])[] = [
-    ['whether it changed', Infinity, (isChange) => isChange, (isChange) => isChange],
-    ['whether the element was present', Infinity, (isChange) => !isChange, (isChange) => isChange],
-    ['false if it is full', 2, (_, isRefused) => !isRefused, () => true],
-    ['true only for an insertion that fits', 2, (isChange) => isChange, (isChange) => isChange],
-    ['always true', Infinity, () => true, () => true],
-    ['always false', Infinity, () => false, () => undefined],
-    ['the number of changes', Infinity, Number, Number],
-  ];
+  const SETS: readonly (readonly [name: string, f: string, capacity: number, add: Report, remove: Report])[] =
+    [
+      ['whether it changed', 'add', Infinity, (isChange) => isChange, (isChange) => isChange],
+      ['whether the element was present', 'add', Infinity, (isChange) => !isChange, (isChange) => isChange],
+      ['false if it is full', 'insert', 2, (_, isRefused) => !isRefused, () => true],
+      ['true only for an insertion that fits', 'insert', 2, (isChange) => isChange, (isChange) => isChange],
+      ['always true', 'add', Infinity, () => true, () => true],
+      ['always false', 'add', Infinity, () => false, () => undefined],
+      ['the number of changes', 'add', Infinity, Number, Number],
+    ];
 
-  test.each(SETS)('it returns %s', (_, capacity, add, remove) =>
+  test.each(SETS)('it returns %s from %s', (_, f, capacity, add, remove) =>
     holds(steps, async (drawn) => {
       const elements = new Set<number>();
       const calls = drawn.map(([op, value]): Call => {
@@ -77,7 +78,7 @@ describe('the results of a set', () => {
         const isRefused = elements.size >= capacity && !elements.has(value);
         const isChange = !isRefused && !elements.has(value);
         if (isChange) elements.add(value);
-        return { op, value, result: add(isChange, isRefused) };
+        return { op: f, value, result: add(isChange, isRefused) };
       });
       const [, value] = drawn[0]!;
       const ending = (result: boolean) =>
@@ -89,6 +90,7 @@ describe('the results of a set', () => {
   );
 
   const add = (result: boolean): Call => ({ op: 'add', value: 7, result });
+  const insert = (result: boolean): Call => ({ op: 'insert', value: 7, result });
   const contains = (result: boolean): Call => ({ op: 'contains', value: 7, result });
 
   test.each<[Outcome, readonly Call[], TextOptions]>([
@@ -98,7 +100,12 @@ describe('the results of a set', () => {
     ['invalid', [add(true), add(true), contains(true)], { reportsChange: ['add'] }],
     ['invalid', [add(true), add(false), contains(false)], {}],
     ['invalid', [add(true), { op: 'remove', value: 7, result: false }, contains(false)], {}],
-    ['invalid', [add(false), contains(true), add(true), add(false)], {}],
+    ['warning', [add(false), contains(true), add(true), add(false)], {}],
+    ['warning', [add(false), contains(true)], {}],
+    ['invalid', [add(false), contains(false)], {}],
+    ['warning', [insert(false), contains(false)], {}],
+    ['invalid', [insert(false), contains(true)], {}],
+    ['warning', [add(true), { op: 'remove', value: 7, result: false }, contains(true)], {}],
   ])('the outcome is %s for %j with %j', async (outcome, calls, options) => {
     expect(await checkRecords(calls, { model: 'set', ...options })).toBe(outcome);
   });
