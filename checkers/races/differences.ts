@@ -2,7 +2,7 @@
 import { getOwnProperty, isList, isObject } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { plural } from '../../history/wording.ts';
-import { subtract } from './collections.ts';
+import { groupBy, subtract } from './collections.ts';
 import { differingLines, maskedWordsOf, quoteLines } from './lines.ts';
 import type { Shortfall } from './order.ts';
 import { labelOf, type Step } from './trials.ts';
@@ -10,7 +10,7 @@ import { isText, segmentsOf, wordsOf } from './values.ts';
 import type { StepView } from './views.ts';
 
 const MAX_VALUE_LENGTH = 60;
-const ABSENT = 'absent';
+export const ABSENT = 'absent';
 
 export type Difference = {
   readonly path: string;
@@ -33,9 +33,11 @@ interface Mismatch {
 /** Returns none if the statuses differ, which explains the rest. */
 export function differencesOf(actual: StepView, expected: StepView): readonly Difference[] {
   if (actual.status !== expected.status) return [];
-  return mismatchesOf({ path: '', names: [], actual: actual.content, expected: expected.content }).map(
-    (one) => describeMismatch(one, actual, expected),
-  );
+
+  const whole = { path: '', names: [], actual: actual.content, expected: expected.content };
+  const all = mismatchesOf(whole).map((one) => describeMismatch(one, actual, expected));
+  // Several items of a list may differ alike.
+  return groupBy(all, (one) => JSON.stringify(one)).map(([first]) => first!);
 }
 
 /** A read may count itself, as in `views`. Leaves out the numbers that were right in its `first` reply, and have grown since. */
@@ -115,7 +117,7 @@ function describeMismatch(mismatch: Mismatch, actualView: StepView, expectedView
   if (!(isText(one ?? null) || isText(other ?? null))) return plain;
 
   const words = subtract(maskedWordsOf(actual), maskedWordsOf(expected));
-  const key = `${path} +${words.added.join(' ')} -${words.gone.join(' ')}`;
+  const key = `${path} +${words.added.join(' ')} -${words.gone.join(' ')}`.replaceAll(/\S*\d\S*/g, '#');
   if (
     typeof one !== 'string' ||
     typeof other !== 'string' ||

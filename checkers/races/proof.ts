@@ -1,7 +1,13 @@
 /** The proof of a race: each outcome that no order gives, worst first, beside its nearest order. */
 import { plural } from '../../history/wording.ts';
 import { groupBy } from './collections.ts';
-import { describeShortfall, differencesOf, withoutReadCounts, type Difference } from './differences.ts';
+import {
+  ABSENT,
+  describeShortfall,
+  differencesOf,
+  withoutReadCounts,
+  type Difference,
+} from './differences.ts';
 import { differingStepsOf, type JudgedTrial } from './judged-trial.ts';
 import { fits, type Outcomes } from './outcomes.ts';
 import { hasOverlap, type ScenarioResult } from './scenario.ts';
@@ -226,7 +232,9 @@ export function rowsOf(
       differences.length === 0
         ? counts
         : withoutReadCounts(paths, first.actual[step]!, expected[step]!).map(
-            (one) => counts.find(({ path }) => path === one.path.replaceAll('[]', '')) ?? one,
+            (one) =>
+              (one.actual !== ABSENT && counts.find(({ path }) => path === one.path.replaceAll('[]', ''))) ||
+              one,
           );
     return [
       {

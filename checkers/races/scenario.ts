@@ -114,6 +114,8 @@ export function judgeForm(whole: Scenario, trials: readonly Trial[]): ScenarioRe
     };
   }
 
+  if (references.raceStart === Infinity) return { ...result, obstacle: limit?.obstacle ?? UNFINISHED };
+
   const decided = decide(scenario, trials, { result, references, repetition });
   return decided ?? { ...result, obstacle: limit?.obstacle ?? lackOfRaces(scenario, trials, judged) };
 }
@@ -256,7 +258,10 @@ function lackOfRaces(
   if (scenario.fault !== undefined || judged.some(({ trial }) => hasOverlap(scenario, trial)))
     return undefined;
 
-  const races = trials.filter(isConcurrent);
-  if (races.length === 0 && trials[0]?.round !== undefined) return UNFINISHED;
-  return races.map((trial) => setupObstacle(scenario, trial)).find(Boolean) ?? NO_OVERLAP;
+  return (
+    trials
+      .filter(isConcurrent)
+      .map((trial) => setupObstacle(scenario, trial))
+      .find(Boolean) ?? NO_OVERLAP
+  );
 }
