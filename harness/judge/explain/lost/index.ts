@@ -8,6 +8,7 @@ import { stopKindOf } from '../../../../checkers/run/fault-sentences.ts';
 import { FaultLog, displayedStartTime, type Fault } from '../../../../checkers/run/faults.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import { identityKey } from '../../../../checkers/identity.ts';
+import { getOwnProperty } from '../../../../history/json.ts';
 import type { Op, ProcessId } from '../../../../history/op.ts';
 import type { ViolationText } from '../phrases.ts';
 import { formatNsAsSeconds } from '../phrases.ts';
@@ -31,6 +32,8 @@ export class LostElementExplainer {
   /** When each node's last successful read began and ended, ns. */
   readonly #lastRead = new Map<string, { readonly began: number; readonly ended: number }>();
 
+  /** The runner's own additions, whose values the history lacks. */
+  #finalWrites = 0;
   /** The read that the proof marks: its completion, and then its invocation once that is known. */
   #failingRead: number | undefined;
 
@@ -46,6 +49,7 @@ export class LostElementExplainer {
   }
 
   push(op: Op): void {
+    if (op.f === 'final-write') this.#finalWrites += Number(getOwnProperty(op.value, 'attempts') ?? 1);
     if (op.key !== undefined && op.key !== (this.#details.key ?? op.key)) return;
     if (op.f === 'add' && op.type === 'invoke' && op.value !== undefined)
       this.#elements.add(identityKey(op.value));
@@ -92,7 +96,7 @@ export class LostElementExplainer {
     lost: readonly LostElement[],
     file: string,
   ): Promise<ReadonlyMap<number | string, SendAttempts>> {
-    const payloadMatcher = new PayloadMatcher(this.#elements);
+    const payloadMatcher = new PayloadMatcher(this.#elements, this.#finalWrites);
     for await (const { message } of readMessages(file)) payloadMatcher.learnFields(message.body);
     const found = new Map<number | string, RecordedMessage[]>(
       lost.map(({ element }) => [identityKey(element), []]),

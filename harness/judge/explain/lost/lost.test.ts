@@ -85,3 +85,21 @@ test('the explanation names the power loss in which a node lost an element', asy
   const explanation = await explainFile(file, [runCheckerOnHistory(new ConvergenceChecker(), history)]);
   expect(explanation?.sentences[0]).toContain('n2 lost it when it lost power at 0.060 s');
 });
+
+test("the runner's final write does not hide the field that carries the elements", async () => {
+  const file = join(folder, 'history.jsonl');
+  const value = { f: 'add', outcome: 'ok', attempts: 1 };
+  const history = [
+    ...HISTORY,
+    { index: HISTORY.length, time: 2e8, process: 'runner', type: 'info', f: 'final-write', value },
+  ];
+  writeFileSync(file, history.map((op) => `${JSON.stringify(op)}\n`).join(''));
+  writeFileSync(
+    join(folder, 'messages.jsonl'),
+    [message(21, 'cut', 'n1', 2, 3), message(190, 'ok', 'n1', 4, 9)].join('\n'),
+  );
+  const explanation = await explainFile(file, [runCheckerOnHistory(new ConvergenceChecker(), HISTORY)]);
+  expect(explanation!.sentences.join()).toContain(
+    '2, acknowledged by n0 at 0.021 s, never reached n1: n0 sent it',
+  );
+});

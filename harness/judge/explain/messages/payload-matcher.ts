@@ -15,15 +15,24 @@ export class PayloadMatcher {
   readonly #elements: ReadonlySet<MessageId>;
   /** The fields that sometimes hold a value that is not an element of the set. */
   readonly #nonElementFields = new Set<string>(MESSAGE_ID_FIELDS);
+  readonly #unlistedCount: number;
+  readonly #unlisted = new Map<string, Set<number>>();
 
-  constructor(elements: ReadonlySet<MessageId>) {
+  /** `unlistedCount` further elements were added whose values are not known, such as that of the final write. */
+  constructor(elements: ReadonlySet<MessageId>, unlistedCount = 0) {
     this.#elements = elements;
+    this.#unlistedCount = unlistedCount;
   }
 
   /** Learns which fields hold non-elements. Call this for every message before calling `findCarriedElements`. */
   learnFields(body: Json): void {
     for (const [member, value] of leafValues(body, '')) {
-      if (typeof value === 'number' && !this.#elements.has(value)) this.#nonElementFields.add(member);
+      if (typeof value !== 'number' || this.#elements.has(value) || this.#nonElementFields.has(member))
+        continue;
+
+      const others = (this.#unlisted.get(member) ?? new Set()).add(value);
+      this.#unlisted.set(member, others);
+      if (others.size > this.#unlistedCount) this.#nonElementFields.add(member);
     }
   }
 
