@@ -1,6 +1,7 @@
 /** Collects, across the scenarios of a run, what a pass has not compared or has forgiven. */
 import { joinWithAnd, plural } from '../../history/wording.ts';
 import type { OwnCaveat } from '../caveats.ts';
+import { BlindSpots } from './blind-spots.ts';
 import type { JudgedForm, Judgement } from './judgement.ts';
 import type { MaskKind } from './masks.ts';
 import { RULE_NAMES, ruleOf, type RuleName } from './rules.ts';
@@ -33,9 +34,7 @@ export class Coverage {
   /** For each racing write that has succeeded: whether a read has shown its effect. */
   readonly #isSeen = new Map<string, boolean>();
   readonly #isIgnoreUsed = new Map<string, boolean>();
-  /** The requests whose whole body, or whose selected result, is masked. */
-  readonly #hiddenBodies = new Set<string>();
-  readonly #hiddenResults = new Map<string, MaskKind>();
+  readonly #blindSpots = new BlindSpots();
   readonly #alwaysRefused = new Set<string>();
   #isVolatile = false;
 
@@ -55,6 +54,7 @@ export class Coverage {
     const whole = forms.at(-1);
     if (whole?.outcomes === undefined || scenario.copies !== undefined) return;
     this.#addMasks(whole);
+    this.#blindSpots.add(whole);
     if (!isExtraKind(kindOf(scenario))) this.#addRacers(whole);
   }
 
@@ -69,7 +69,7 @@ export class Coverage {
     const keysWithout = (map: ReadonlyMap<string, boolean>): readonly string[] =>
       [...map].flatMap(([key, value]) => (value ? [] : key));
     const hasTimes = this.masked.some(({ kind }) => kind === 'time');
-    const isBlind = hasUnreadBodies || this.#hiddenBodies.size > 0;
+    const isBlind = hasUnreadBodies || this.#blindSpots.hasBodies;
 
     return [
       ...(this.#isVolatile
@@ -81,20 +81,7 @@ export class Coverage {
             ),
           ]
         : []),
-      ...[...this.#hiddenBodies].map((label) =>
-        notJudged(
-          `body of ${label}`,
-          `the body of ${label} was not compared, because too much of it differs between repeats`,
-          'remove what varies with a /PATTERN/ in `ignore`, or name what matters with a selector in `ok`',
-        ),
-      ),
-      ...[...this.#hiddenResults].map(([label, kind]) =>
-        notJudged(
-          `result of ${label}`,
-          `the result that \`ok\` selects for ${label} differs between repeats, so ${kind === 'time' ? 'it was compared as a time, in whole hours' : kind === 'words' ? 'only its steady words were compared' : 'only the number of its distinct values was compared'}`,
-          'select a value that depends only on the data of the trial',
-        ),
-      ),
+      ...this.#blindSpots.caveats(),
       ...keysWithout(this.#isSeen).map((label) =>
         notJudged(
           label,
@@ -130,24 +117,12 @@ export class Coverage {
     ];
   }
 
-  #addMasks({ outcomes, references }: JudgedForm): void {
-    const { scenario, masked, orders, parts } = outcomes!;
+  #addMasks({ outcomes }: JudgedForm): void {
+    const { scenario, masked, parts } = outcomes!;
     for (const [field, kind] of masked) {
       if (field.step < scenario.racers[0]!) continue;
       const step = scenario.steps[field.step]!;
       this.#masked.set(`${step.do} ${field.path}`, { do: step.do, path: field.path, kind });
-
-      // A write often returns only an ID.
-      const body = references[0]!.exchanges[field.step]?.reply?.text;
-      const isOneWord = !step.isRead && field.isPage && !/[\s<]/.test(String(body as string | undefined));
-      const isBody =
-        (field.isPage && !isOneWord) ||
-        field.path === 'binary.sha256' ||
-        (step.isRead &&
-          field.path === 'json' &&
-          !Array.isArray(references[0]!.exchanges[field.step]?.reply?.json));
-      if (isBody && orders.some(({ masks }) => masks.hidesText(field))) this.#hiddenBodies.add(labelOf(step));
-      if (field.isSelected && field.names.length === 1) this.#hiddenResults.set(labelOf(step), kind);
     }
 
     for (const entry of scenario.steps.flatMap(({ ignore = [] }) => ignore))

@@ -5,15 +5,16 @@
  * `details`: `RacesDetails`.
  */
 import type { Op } from '../../history/op.ts';
-import { joinWithAnd, plural } from '../../history/wording.ts';
+import { joinWithAnd } from '../../history/wording.ts';
 import { withCaveats, type OwnCaveat } from '../caveats.ts';
-import { CHANCE, DEFECT, INVALID, valid } from '../conclusion.ts';
+import { CHANCE, DEFECT, INVALID } from '../conclusion.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { groupBy } from './collections.ts';
 import { Coverage, type MaskedPath } from './coverage.ts';
-import { chanceOfMissingRare, describeChance, ROUNDS, roundsIn } from './depth.ts';
+import { ROUNDS, roundsIn } from './depth.ts';
 import { judge, type Judgement } from './judgement.ts';
 import { openReplyObstacle, UNFINISHED, type Obstacle } from './obstacles.ts';
+import { passOf } from './pass.ts';
 import { summaryOf, type RaceProof } from './proof.ts';
 import { RequestTallies } from './requests.ts';
 import { isExtraKind, kindOf, TrialReader, type ScenarioKind } from './trials.ts';
@@ -41,12 +42,6 @@ export type RacesDetails = {
 const AFTER_DAMAGE: Obstacle = {
   reason: 'an earlier race had damaged the service',
   remedy: 'fix that race first',
-};
-
-const KIND_NAMES: { readonly [kind in ScenarioKind]?: string } = {
-  pair: 'each pair of writes',
-  reads: 'each pair with a read',
-  users: 'two users',
 };
 
 export class RacesChecker implements Checker {
@@ -167,36 +162,6 @@ export class RacesChecker implements Checker {
       ...caveats.filter((one) => !undecided.some((other) => other.reason.endsWith(one.reason))),
     ]);
   }
-}
-
-/** A pass states its depth: the fewest trials of each kind, and what they could miss. */
-function passOf(all: readonly ScenarioReport[]): ReturnType<typeof valid> & { readonly summary: string } {
-  const scenarios = all.filter(({ verdict }) => verdict === 'valid');
-  const sum = (some: readonly ScenarioReport[], field: 'trials' | 'overlapped'): number =>
-    some.reduce((total, one) => total + one[field], 0);
-  const struck = sum(
-    scenarios.filter(({ kind }) => kind === 'fault'),
-    'trials',
-  );
-  const raced = scenarios.filter(({ kind }) => kind !== 'fault');
-
-  const fewest = groupBy(
-    raced.filter(({ kind }) => kind! in KIND_NAMES),
-    ({ kind }) => kind!,
-  ).map((some) => ({
-    name: KIND_NAMES[some[0]!.kind!]!,
-    trials: Math.min(...some.map(({ trials }) => trials)),
-  }));
-  const depths = fewest.map(
-    ({ name, trials }, at) =>
-      `${at === 0 ? `at least ${plural(trials, 'concurrent trial')}` : trials} for ${name} (${describeChance(chanceOfMissingRare(trials))}${at === 0 ? ' chance of missing a race that hits one trial in ten' : ''})`,
-  );
-  const parts = [
-    `${plural(scenarios.length, 'scenario')} had only outcomes that some order gives`,
-    `the requests overlapped in ${sum(raced, 'overlapped')} of ${plural(sum(raced, 'trials'), 'trial')}${struck > 0 ? `, and a fault struck in ${struck} more` : ''}`,
-    ...(depths.length === 0 ? [] : [`depth: ${depths.join(', ')}`]),
-  ];
-  return { ...valid(sum(raced, 'trials') + struck), summary: parts.join('; ') };
 }
 
 /** Returns one caveat for each reason, because one failing request stops every scenario that needs it. */

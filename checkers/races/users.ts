@@ -45,6 +45,15 @@ function judgeTrial({ steps }: Scenario, references: UserReferences, trial: Tria
   }
 }
 
+/**
+ * In a race, either user may be first at each step, and so take the other's job from a shared queue. Returns orders such that for
+ * any two steps, one of them has different users first.
+ */
+export const mixedOrdersOf = ({ steps }: Scenario): readonly (readonly number[])[] =>
+  Array.from({ length: Math.ceil(Math.log2(steps.length)) }, (_, bit) =>
+    steps.map((__, step) => (step >> bit) & 1),
+  );
+
 export function judgeUsers({ scenario, trials }: ScenarioRecord): Judgement {
   const nothing = {
     findings: [],
@@ -78,12 +87,13 @@ export function judgeUsers({ scenario, trials }: ScenarioRecord): Judgement {
     isDamaged ? 1 : undefined,
   );
 
+  const leastReferences = 2 + Math.max(LATE_REPEATS.least, mixedOrdersOf(scenario).length);
   const isExhausted = sequential.length >= LATE_REPEATS.most;
   const trialsOf = (group: readonly JudgedUsers[]): readonly Trial[] => group.map(({ trial }) => trial);
   const isConfirmed = (group: readonly JudgedUsers[]): boolean =>
     isDamaged ||
     isExhausted ||
-    (lastFew.length === LATE_REPEATS.least && isSignificant(trialsOf(group), races, usable.length));
+    (usable.length >= leastReferences && isSignificant(trialsOf(group), races, usable.length));
   const open = groups.find((group) => !isConfirmed(group));
   const overlapped = races.filter(({ exchanges, partner }) =>
     exchanges.some((exchange, step) => haveOverlapped(exchange, partner!.exchanges[step])),

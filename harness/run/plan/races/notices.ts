@@ -1,4 +1,5 @@
 /** Tells the user how many requests a list will send, and how long that will take. */
+import { describeKinds } from '../../../../checkers/races/pass.ts';
 import type { ScenarioKind } from '../../../../checkers/races/trials.ts';
 import { formatWithCommas, plural } from '../../../../history/wording.ts';
 import { formatMilliseconds } from '../../../../platform/text/text.ts';
@@ -41,7 +42,7 @@ function estimate(
 
 export function volumeNotice(list: RequestList, outlines: readonly Outline[]): string {
   const count = formatWithCommas(estimate(list, outlines, () => 1));
-  return `sending about ${count} requests for ${plural(outlines.length, 'scenario')}, and more to confirm a difference or if the service is fast; the data that they create stays on the server`;
+  return `sending about ${count} requests for ${describeKinds(outlines.map(({ kind }) => kind))}, and more to confirm a difference or if the service is fast; the data that they create stays on the server`;
 }
 
 export function pauseNotice(

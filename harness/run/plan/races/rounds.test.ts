@@ -259,6 +259,22 @@ test('a write may name the latest user if a read shares that field', async () =>
   expect(verdictsOf(await runList(listOf('a'), board(false)))).toContain('users invalid');
 });
 
+test("a user may take the other's job from a shared queue", async () => {
+  const queue: Service = ({ sleep }) => {
+    const jobs: string[] = [];
+    let open = 0;
+    return async ({ path: [action, name] }) => {
+      if (action === 'push') return (jobs.splice(0, jobs.length - 1), jobs.push(name!), [204]);
+      // Of two overlapping requests, the later one is served first.
+      await sleep(open++ === 0 ? 10 : 1);
+      open--;
+      return [200, { job: jobs.shift() ?? null }];
+    };
+  };
+  const result = await runList([{ do: 'POST /push/{fresh}' }, { do: 'POST /pop/{fresh}' }], queue);
+  expect(verdictsOf(result)).toContain('users valid');
+});
+
 /** Answers the copies of a burst. `open` is the number of them in progress. */
 type Copy = (counts: { open: number; done: number }, tools: Tools) => Promise<Awaited<Reply>>;
 

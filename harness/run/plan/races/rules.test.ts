@@ -614,6 +614,12 @@ test.each<[string, readonly object[], Handler, RegExp]>([
     /server error without concurrency: GET \/\{fresh\} got 500/,
   ],
   [
+    'a selector that matches nothing',
+    [twice()[0]!, { ...READ, ok: { 200: 'json.cuont' } }],
+    readState,
+    /the selector in `ok` found nothing but null in the replies to GET/,
+  ],
+  [
     'a selected result that is masked',
     [twice()[0]!, { ...READ, ok: { 200: 'json.stamp' } }],
     ({ state }, { random }) => [200, { count: state.count, stamp: random(1e6) }],

@@ -51,7 +51,7 @@ test('a pass counts the trials that overlapped', async () => {
   const { verdict, summary } = await runList(BOOKINGS, bookings(false));
   expect(verdict).toBe('valid');
   expect(summary).toMatch(
-    /^5 scenarios .* overlapped in 23\d of 244 trials; depth: at least 50 concurrent trials .*\(0.5% chance/,
+    /^4 pairs and two users .* overlapped in 23\d of 244 trials; depth: at least 50 concurrent trials .*\(0.5% chance/,
   );
 });
 

@@ -8,6 +8,7 @@ import {
   type TrialNote,
 } from '../../../../checkers/races/trials.ts';
 import { UserReferences } from '../../../../checkers/races/user-references.ts';
+import { mixedOrdersOf } from '../../../../checkers/races/users.ts';
 import { SETTLE_MS } from '../../../../checkers/run/fault-excuses.ts';
 import type { PlannedScenario } from '../../../plan/requests/scenarios.ts';
 import { note, Pass, REREAD_WAIT_MS, type TrialParts } from './pass.ts';
@@ -19,6 +20,8 @@ type Send = (user: number) => Promise<void>;
 export class UserTrials extends ScenarioTrials {
   readonly #parts: TrialParts;
   readonly #planned: PlannedScenario;
+  /** Those that no reference has had yet. */
+  readonly #mixedOrders: (readonly number[])[];
   #round = 1;
   #references: UserReferences | undefined;
   /** Whether a trial since the latest judgement has had an unusual reply. */
@@ -30,6 +33,7 @@ export class UserTrials extends ScenarioTrials {
     super(report);
     this.#parts = parts;
     this.#planned = planned;
+    this.#mixedOrders = [...mixedOrdersOf(planned.scenario)];
     note(parts, 'scenario', planned.scenario);
   }
 
@@ -60,13 +64,14 @@ export class UserTrials extends ScenarioTrials {
     const timings = hits.slice(-RACES_PER_ROUND).map(({ timing }) => timing);
     for (let nth = 0; nth < RACES_PER_ROUND; nth++) {
       await this.#run(timings[nth % timings.length]!);
-      await this.#takeTurns(() => this.#parts.random.int(2));
+      const mixed = this.#mixedOrders.shift();
+      await this.#takeTurns((step) => mixed?.[step] ?? this.#parts.random.int(2));
     }
   }
 
   /** The order has the user who is first at each step. */
-  async #takeTurns(chooseFirst: () => number): Promise<void> {
-    await this.#run({ kind: 'order', order: this.#planned.requests.map(chooseFirst) });
+  async #takeTurns(chooseFirst: (step: number) => number): Promise<void> {
+    await this.#run({ kind: 'order', order: this.#planned.requests.map((_, step) => chooseFirst(step)) });
     this.#references = undefined;
   }
 

@@ -1,0 +1,66 @@
+/** The summary of a pass: what was tried, and what so many trials could miss. */
+import { joinWithAnd, plural } from '../../history/wording.ts';
+import { valid } from '../conclusion.ts';
+import type { ScenarioReport } from './races.ts';
+import type { ScenarioKind } from './trials.ts';
+
+const RARE_HIT_RATE = 0.1;
+
+/** Such as `6 pairs, two users and 2 bursts`. */
+export function describeKinds(kinds: readonly ScenarioKind[]): string {
+  const counted = (noun: string, ...some: readonly ScenarioKind[]): readonly string[] => {
+    const count = kinds.filter((kind) => some.includes(kind)).length;
+    return count === 0 ? [] : [plural(count, noun)];
+  };
+  return joinWithAnd([
+    ...counted('pair', 'pair', 'reads'),
+    ...(kinds.includes('users') ? ['two users'] : []),
+    ...counted('interrupted write', 'fault'),
+    ...counted('burst', 'burst'),
+  ]);
+}
+
+export function passOf(
+  all: readonly ScenarioReport[],
+): ReturnType<typeof valid> & { readonly summary: string } {
+  const scenarios = all.filter(({ verdict }) => verdict === 'valid');
+  const sum = (some: readonly ScenarioReport[], field: 'trials' | 'overlapped'): number =>
+    some.reduce((total, one) => total + one[field], 0);
+  const raced = scenarios.filter(({ kind }) => kind !== 'fault');
+  const struck = sum(scenarios, 'trials') - sum(raced, 'trials');
+
+  const parts = [
+    `${describeKinds(scenarios.map(({ kind = 'pair' }) => kind))} had only outcomes that some order gives`,
+    `the requests overlapped in ${sum(raced, 'overlapped')} of ${plural(sum(raced, 'trials'), 'trial')}${struck > 0 ? `, and a fault struck in ${struck} more` : ''}`,
+    `depth: ${describeDepth(scenarios)}`,
+  ];
+  return { ...valid(sum(scenarios, 'trials')), summary: parts.join('; ') };
+}
+
+/** States the fewest trials of each kind, with the chance that they miss a rare race. */
+function describeDepth(scenarios: readonly ScenarioReport[]): string {
+  const hasReads = scenarios.some(({ kind }) => kind === 'reads');
+  const names = {
+    pair: hasReads ? 'each pair of writes' : 'each pair',
+    reads: 'each pair with a read',
+    users: 'two users',
+  };
+  const depths = Object.entries(names).flatMap(([kind, name]) => {
+    const counts = scenarios.filter((one) => one.kind === kind).map(({ trials }) => trials);
+    return counts.length === 0 ? [] : { name, trials: Math.min(...counts) };
+  });
+
+  return depths
+    .map(({ name, trials }, at) => {
+      const chance = describeChance((1 - RARE_HIT_RATE) ** trials);
+      return at === 0
+        ? `at least ${plural(trials, 'concurrent trial')} for ${name} (${chance} chance of missing a race that hits one trial in ten)`
+        : `${trials} for ${name} (${chance})`;
+    })
+    .join(', ');
+}
+
+function describeChance(chance: number): string {
+  const percent = 100 * chance;
+  return percent < 0.1 ? 'under 0.1%' : `${percent.toFixed(percent < 1 ? 1 : 0)}%`;
+}
