@@ -15,7 +15,7 @@ import { RealTime } from '../harness/run/plan/real-time.ts';
 import { PerSecondStats } from '../harness/run/plan/load/per-second-stats.ts';
 import { createRandom } from '../nemesis/random.ts';
 import type { ClientEnv, System } from '../systems/contract.ts';
-import { workloads } from '../workloads/index.ts';
+import { loads } from '../workloads/index.ts';
 
 const ops = Number(process.argv[2]);
 const folder = process.argv[3]!;
@@ -58,7 +58,7 @@ const history = new HistoryWriter(
     throw error;
   },
 );
-const workload = workloads['kv']!;
+const workload = loads['kv']!;
 const perSecondStats = new PerSecondStats();
 let completedCount = 0;
 let signalDone = (): void => {};

@@ -7,7 +7,7 @@ import { RealTime } from '../harness/run/plan/real-time.ts';
 import { PerSecondStats } from '../harness/run/plan/load/per-second-stats.ts';
 import { createRandom } from '../nemesis/random.ts';
 import type { ClientEnv, SystemConfig, SystemTraits } from '../systems/contract.ts';
-import { workloads } from '../workloads/index.ts';
+import { loads } from '../workloads/index.ts';
 
 export const CLIENTS = 50;
 const WARM_UP_MS = 2000;
@@ -28,7 +28,7 @@ export async function putsPerSecond(
       throw error;
     },
   );
-  const workload = workloads['kv']!;
+  const workload = loads['kv']!;
   const seconds = new PerSecondStats();
   let ok = 0;
   const load = new Load({

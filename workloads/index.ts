@@ -25,11 +25,11 @@ import { listAppend, longFork, rwRegister } from './transactions.ts';
 import { uniqueIds } from './unique-ids.ts';
 import { watch } from './watch.ts';
 import { ownWorkload, type OwnWorkload } from './own.ts';
-import type { Workload } from './types.ts';
+import { generatesLoad, type Workload, type WorkloadTraits } from './types.ts';
 import { predicate } from './predicate.ts';
 import { requests } from './requests.ts';
 
-export const workloads: Record<string, Workload> = {
+export const workloads: Record<string, WorkloadTraits> = {
   'gfs-file': gfsFile,
   'gfs-append': gfsAppend,
   'gfs-namespace': gfsNamespace,
@@ -64,6 +64,13 @@ export const workloads: Record<string, Workload> = {
   watch,
 };
 
+/** The built-in workloads that have a generator. */
+export const loads: Record<string, Workload> = Object.fromEntries(
+  Object.values(workloads).flatMap((workload) =>
+    generatesLoad(workload) ? [[workload.name, workload]] : [],
+  ),
+);
+
 /** Returns the workload that a plan names or defines inline. */
 export function workloadOf({
   name,
@@ -71,6 +78,6 @@ export function workloadOf({
 }: {
   readonly name: string;
   readonly own?: OwnWorkload | undefined;
-}): Workload {
+}): WorkloadTraits {
   return own === undefined ? workloads[name]! : ownWorkload(own);
 }

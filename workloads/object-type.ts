@@ -2,7 +2,7 @@
 import type { Model } from 'porcupine-ts';
 import { traitsOfCheck } from '../checkers/catalogue.ts';
 import type { Invocation, Json } from '../systems/contract.ts';
-import type { Workload } from './types.ts';
+import type { WorkloadTraits } from './types.ts';
 
 const TYPE_BY_MODEL: { readonly [model: string]: string } = {
   kv: 'kv',
@@ -23,7 +23,7 @@ const TYPE_BY_MODEL: { readonly [model: string]: string } = {
 };
 
 /** Returns the declared type, or the type that the model or the checks imply; undefined if nothing implies one. */
-export function objectTypeOf({ object, model, checks, functions }: Workload): string | undefined {
+export function objectTypeOf({ object, model, checks, functions }: WorkloadTraits): string | undefined {
   if (object !== undefined) return object;
   if (model !== undefined && Object.hasOwn(TYPE_BY_MODEL, model.name)) return TYPE_BY_MODEL[model.name];
   const checked = checks.flatMap((check) => traitsOfCheck(check).object ?? [])[0];
@@ -40,7 +40,7 @@ function typeByInitialState(model: Model): string | undefined {
 }
 
 /** Returns a function that gives the object type of each invocation of one run, in the order of invocation. */
-export function objectTypeResolver(workload: Workload): (invocation: Invocation) => string | undefined {
+export function objectTypeResolver(workload: WorkloadTraits): (invocation: Invocation) => string | undefined {
   const declared = objectTypeOf(workload);
   // A read step does not show whether its key is a list or a register, so assume registers until the first append. Both
   // types read as empty before that.

@@ -1,11 +1,11 @@
 /**
- * Races the requests that a plan lists against each other. Its trials depend on the replies and on pauses, so the runner performs them
- * itself (`harness/run/plan/races/`) and draws nothing from the generator.
+ * Races the requests that a plan lists against each other. Its trials depend on the replies and on pauses, so it generates no load: the
+ * runner performs them (`harness/run/plan/races/`).
  */
 import { REQUEST } from '../checkers/races/trials.ts';
-import type { Workload } from './types.ts';
+import type { WorkloadTraits } from './types.ts';
 
-export const requests: Workload = {
+export const requests: WorkloadTraits = {
   name: 'requests',
   about: 'race the HTTP requests in `workload.requests`; the outcome must be that of some order',
   functions: { [REQUEST]: 1 },
@@ -13,7 +13,4 @@ export const requests: Workload = {
   defaultLoad: { rate: Infinity, opTimeout: 20_000 },
   needs: [],
   checks: ['races'],
-  generator: () => ({ next: () => ({ f: REQUEST }), final: () => [] }),
-  toClient: (invocation) => invocation,
-  fromClient: (_, completion) => completion,
 };

@@ -3,7 +3,7 @@ import { uniformInt } from 'pure-rand/distribution/uniformInt';
 import { expect, test } from 'vitest';
 import { TransactionsChecker } from '../checkers/transactions/transactions.ts';
 import type { Json } from '../systems/contract.ts';
-import { workloads } from './index.ts';
+import { loads } from './index.ts';
 
 type Step = readonly [f: string, key: string, value: Json];
 
@@ -12,7 +12,7 @@ test.each(['list-append', 'rw-register', 'long-fork'])(
   (name) => {
     const generator = xoroshiro128plus(7);
     const random = { int: (bound: number) => uniformInt(generator, 0, bound - 1) };
-    const workload = workloads[name]!;
+    const workload = loads[name]!;
     const source = workload.generator({ keys: 3, ops: workload.functions }, random);
     const store = new Map<string, readonly Json[]>();
     const checker = new TransactionsChecker();

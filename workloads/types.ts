@@ -97,3 +97,8 @@ export interface Workload {
   readonly check?: HistoryCheck;
   readonly unused?: readonly Unused[];
 }
+
+/** What validation and the judge know of a workload. A list of requests has only this, because it generates no load. */
+export type WorkloadTraits = Omit<Workload, 'generator' | keyof ClientTranslation>;
+
+export const generatesLoad = (workload: WorkloadTraits): workload is Workload => 'generator' in workload;

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { CAS_MISMATCH_ERROR } from '../history/op.ts';
 import type { Completion, Invocation, Json } from '../systems/contract.ts';
-import { workloads } from './index.ts';
+import { loads } from './index.ts';
 import { kv } from './kv.ts';
 import { register } from './register.ts';
 import type { Generator, Random, Workload } from './types.ts';
@@ -238,7 +238,7 @@ describe('the register on a key-value client', () => {
   });
 });
 
-test.each(Object.values(workloads))(
+test.each(Object.values(loads))(
   '$name: mismatches, failures and unknown outcomes from the client are passed on unchanged',
   (workload) => {
     for (const completion of [

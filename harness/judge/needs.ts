@@ -10,6 +10,7 @@ import { workloadOf } from '../../workloads/index.ts';
 import { isSystemPath } from '../hosts/system-path.ts';
 import type { Plan } from '../plan/index.ts';
 import { formatWithCommas } from '../../platform/text/text.ts';
+import { experimentOf } from '../plan/experiment-kind.ts';
 
 /** The machine's resources, in bytes. */
 export interface AvailableResources {
@@ -49,7 +50,7 @@ const ASSUMED_OPS_PER_SECOND = 10_000;
  */
 export function estimateNeeds(plan: Plan, available: () => AvailableResources): ResourceNeeds | undefined {
   const { workload, time, checks } = plan;
-  if (workload.requests !== undefined) return undefined;
+  if (!experimentOf(plan).isTimed) return undefined;
 
   const rate = workload.rate === Infinity ? ASSUMED_OPS_PER_SECOND : workload.rate;
   const operations = workload.operations?.length ?? Math.round((rate * time) / 1000);

@@ -8,7 +8,7 @@ import type { Json } from '../../history/op.ts';
 import { joinWithAnd } from '../../history/wording.ts';
 import type { System, SystemTraits, Unused } from '../../systems/contract.ts';
 import { workloads } from '../../workloads/index.ts';
-import type { Workload } from '../../workloads/types.ts';
+import type { WorkloadTraits } from '../../workloads/types.ts';
 import { hosts } from '../hosts/registry.ts';
 import { isSystemPath } from '../hosts/system-path.ts';
 import type { Plan } from '../plan/plan.ts';
@@ -20,7 +20,7 @@ import { UNUSED_EVENT } from '../../systems/define/unused.ts';
 import { isReadName } from '../../checkers/run/reads.ts';
 import { normalizeRole } from '../../history/roles.ts';
 
-export function caveatsOfPlan(plan: Plan, system: SystemTraits, workload: Workload): readonly Caveat[] {
+export function caveatsOfPlan(plan: Plan, system: SystemTraits, workload: WorkloadTraits): readonly Caveat[] {
   return [
     ...[...(plan.warnings ?? []), ...loginWarnings(plan.system.described ?? plan.system.extension)].map(
       (reason): Caveat => ({ check: 'plan', cause: 'tolerated', reason }),
@@ -61,7 +61,10 @@ function unusedRules(
 const caveatOfUnused = (unused: Unused): Caveat => ({ check: 'plan', cause: 'not-judged', ...unused });
 
 /** Rules on the stored data judge what writes have done, but not what reads return. */
-function unjudgedFunctions({ checks, workload: { name, ops } }: Plan, workload: Workload): readonly Caveat[] {
+function unjudgedFunctions(
+  { checks, workload: { name, ops } }: Plan,
+  workload: WorkloadTraits,
+): readonly Caveat[] {
   const hasOwnModel = isSystemPath(name) && workload.model !== undefined;
   const isJudging = (check: CheckerName): boolean =>
     (check === 'workload' && !hasOwnModel) || checkersByName[check].functions !== 'any';
@@ -121,11 +124,11 @@ function unusedInvariants(
 function unusedOperations(
   plan: Plan,
   { operations }: Pick<SystemTraits, 'operations'>,
-  workload: Workload,
+  workload: WorkloadTraits,
 ): readonly Caveat[] {
   if (!isSystemPath(plan.system.name)) return [];
 
-  const namesOf = ({ functions, needs, words = {} }: Workload): readonly string[] => [
+  const namesOf = ({ functions, needs, words = {} }: WorkloadTraits): readonly string[] => [
     ...Object.keys(functions),
     ...needs,
     ...Object.values(words),

@@ -2,7 +2,7 @@
 import type { Goals } from '../../checkers/run/goals.ts';
 import type { Requirements } from '../../checkers/run/non-vacuity.ts';
 import type { SystemTraits } from '../../systems/contract.ts';
-import type { Workload } from '../../workloads/types.ts';
+import type { WorkloadTraits } from '../../workloads/types.ts';
 import { resolveExecutionMode } from '../hosts/execution.ts';
 import type { Plan } from '../plan/index.ts';
 import { hosts, isSimulator, runsPrograms } from '../hosts/registry.ts';
@@ -12,6 +12,7 @@ import { hasReplicasWithStatus } from '../plan/system/replica-groups.ts';
 import type { JudgeOptions } from './judge.ts';
 import { CHECK_TIMEOUT_MS } from './limits.ts';
 import type { FinalChecks } from '../../checkers/run/final-omissions.ts';
+import { experimentOf } from '../plan/experiment-kind.ts';
 
 /** A search draws shorter timeouts than this in order to provoke them. */
 const PATIENT_TIMEOUT_MS = 1000;
@@ -20,7 +21,7 @@ const PATIENT_TIMEOUT_MS = 1000;
 export function planJudgeOptions(
   plan: Plan,
   system: Pick<SystemTraits, 'name' | 'invariants'>,
-  workload: Workload,
+  workload: WorkloadTraits,
 ): JudgeOptions {
   return {
     workload,
@@ -83,7 +84,7 @@ function finalChecksOf(plan: Plan): FinalChecks {
       (plan.require.faults !== 'some' || plan.workload.opTimeout >= PATIENT_TIMEOUT_MS),
     hasProtocol: runs === 'maelstrom',
     findsStalls: isVirtual,
-    endsWithTrials: plan.workload.requests !== undefined,
+    endsWithTrials: !experimentOf(plan).isTimed,
   };
 }
 

@@ -3,6 +3,7 @@ import { clamp, roundToThreeDigits } from '../../plan/faults/draw.ts';
 import { canHoldThreads } from '../../plan/schema/holds-field.ts';
 import type { JudgedSeed } from '../outcome.ts';
 import type { Candidate } from '../strategy.ts';
+import { experimentOf } from '../../plan/experiment-kind.ts';
 
 /** A seed may take this many times the usual number of steps. Bursts and frequent restarts need up to three times. */
 const STEP_LIMIT_MULTIPLIER = 4;
@@ -40,7 +41,7 @@ export class StepLimits {
   apply(candidate: Candidate): Candidate {
     const { space, plan } = candidate;
     // The trials of a list of requests have no verdict if they are cut short.
-    if ((space.base.maxSteps ?? plan.workload.requests) !== undefined || !canHoldThreads(plan.host))
+    if (space.base.maxSteps !== undefined || !experimentOf(plan).isTimed || !canHoldThreads(plan.host))
       return candidate;
     const rates = this.#stepRatesByConfiguration.get(configurationKey(candidate));
     if (rates === undefined) return { ...candidate, plan: { ...plan, maxSteps: initialLimit(plan.time) } };

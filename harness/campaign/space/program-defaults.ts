@@ -9,6 +9,7 @@ import { isSystemPath } from '../../hosts/system-path.ts';
 import { canHoldThreads } from '../../plan/schema/holds-field.ts';
 import { ignoresKeys } from '../../plan/system/keyless.ts';
 import type { Exploration, Plan } from '../../plan/index.ts';
+import { experimentOf } from '../../plan/experiment-kind.ts';
 
 /** Operations per second, outside bursts. A higher rate makes a run slower without reaching more states. */
 const DEFAULT_RATE = { min: 10, max: 50 };
@@ -23,7 +24,7 @@ const MAELSTROM_FAULTS: readonly FaultName[] = ['partition'];
 
 /** Returns the plan's `explore` section with the defaults for programs. Without `faults`, the plan's own are kept. */
 export function programDefaults(plan: Plan, system: SystemEntry, host: HostEntry): Exploration {
-  if (plan.workload.requests !== undefined)
+  if (experimentOf(plan).name === 'list')
     return {
       nodes: [plan.system.nodes],
       rate: [plan.workload.rate],

@@ -30,6 +30,7 @@ import { fitsRun } from './scenarios/scene.ts';
 import { dependsOnTime, programDefaults, scenarioSpace } from './program-defaults.ts';
 import { revalidate } from '../../plan/revalidate.ts';
 import { requestFaultsOf } from './request-faults.ts';
+import { experimentOf } from '../../plan/experiment-kind.ts';
 
 export interface SearchSpace {
   readonly base: Plan;
@@ -121,8 +122,8 @@ export function buildSpace(givenPlan: Plan, catalogue: Catalogue, host: Plan['ho
   };
   const { workload } = plan;
   const time = explore.time ?? [plan.time];
-  const isList = workload.requests !== undefined;
-  const families = isList ? undefined : faultSpaceOf(plan, system, hostEntry);
+  const { takesAnyFault, isTimed } = experimentOf(plan);
+  const families = takesAnyFault ? faultSpaceOf(plan, system, hostEntry) : undefined;
   const faults = families && { ...families, ...scenarioSpace({ ...givenPlan, host }, system) };
   const { min, max } = system.nodes;
   const sizes = [...new Set([...CLUSTER_SIZES.map((n) => clamp(n, min, max)), plan.system.nodes])].sort(
@@ -141,7 +142,7 @@ export function buildSpace(givenPlan: Plan, catalogue: Catalogue, host: Plan['ho
     keys: explore.keys ?? { min: 1, max: 2 * workload.keys },
     opTimeout: explore.opTimeout ?? { min: workload.opTimeout / 4, max: workload.opTimeout * 2 },
     time,
-    isTimeFree: isProgram && !isList && explore.time === undefined,
+    isTimeFree: isProgram && isTimed && explore.time === undefined,
     mayStretch: hasOwnRoles && explore.time === undefined,
     options: explore.options ?? {},
     counts: Object.entries(system.options).flatMap(([name, { kind }]) => (kind === 'count' ? [name] : [])),
@@ -157,7 +158,7 @@ export function buildSpace(givenPlan: Plan, catalogue: Catalogue, host: Plan['ho
     lanes: explore.lanes ?? LANE_COUNTS,
     marks: Object.keys(system.marks ?? {}),
     faults,
-    ...(isList && { requestFaults: requestFaultsOf(givenPlan, hostEntry) }),
+    ...(!takesAnyFault && { requestFaults: requestFaultsOf(givenPlan, hostEntry) }),
     limits: faultLimitsOf({ ...givenPlan, nemesis: base.nemesis }),
     ...(isProgram && { whyInvalid: (candidate) => revalidate(candidate, catalogue).problem }),
   };

@@ -19,6 +19,7 @@ import { drawScenarios } from './scenarios/draw.ts';
 import { fitsRun, type Draft, type Scenario } from './scenarios/scene.ts';
 import type { SearchSpace } from './space.ts';
 import { burstsOf, drawRequestFaults, requestFaultsAt } from './request-faults.ts';
+import { experimentOf } from '../../plan/experiment-kind.ts';
 
 export interface Variation extends Pick<Draft, 'burst' | 'startup' | 'calmShares' | 'extraSettle'> {
   readonly nodes: number;
@@ -147,7 +148,7 @@ export function planForVariation(
     ],
     ...(startup && { startup: mapStartupFaults(startup, limited) }),
     // A hold would also delay the trials that serve as references.
-    ...(canHoldThreads(base.host) && !base.workload.requests && { holds: base.holds ?? true }),
+    ...(canHoldThreads(base.host) && experimentOf(base).takesAnyFault && { holds: base.holds ?? true }),
     ...calm,
     ...(extraSettle !== undefined && { settle: (base.settle ?? SETTLE_MS) + extraSettle }),
     time,

@@ -2,7 +2,7 @@
 import type { Plan } from '../../plan/index.ts';
 import type { TrialRun } from '../../run/plan/trial/trial.ts';
 import { loadStartOf } from './load-start.ts';
-import { requestsOf } from '../../plan/requests/fields.ts';
+import { experimentOf } from '../../plan/experiment-kind.ts';
 
 export interface FailingRun {
   readonly plan: Plan;
@@ -43,13 +43,14 @@ export interface PlanSize {
 }
 
 export function measurePlanSize({ plan, run }: FailingRun): PlanSize {
-  const { clients, keys, operations, requests } = plan.workload;
+  const { clients, keys } = plan.workload;
+  const experiment = experimentOf(plan);
   return {
     nodes: plan.system.nodes,
     clients,
     keys,
-    faults: requests ? plan.nemesis.length : (plan.schedule?.length ?? run.schedule.length),
-    ops: (requests?.flatMap(requestsOf) ?? operations)?.length ?? run.ops,
+    faults: experiment.isTimed ? (plan.schedule?.length ?? run.schedule.length) : plan.nemesis.length,
+    ops: experiment.countListed(plan) ?? run.ops,
     time: plan.time,
   };
 }

@@ -6,6 +6,7 @@ import { measurePlanSize, type PlanSize } from './failing.ts';
 import type { ShrinkStep } from './search.ts';
 import type { ShrinkResult } from './shrink.ts';
 import { violationText } from '../recording/same-failure.ts';
+import { experimentOf } from '../../plan/experiment-kind.ts';
 
 export interface ShrinkReport {
   readonly format: 1;
@@ -17,6 +18,8 @@ export interface ShrinkReport {
   readonly changedFrom?: string;
   /** Present if the two findings count as the same failure. */
   readonly sameFailure?: true;
+  /** Present if the sizes count the requests of a list. */
+  readonly noun?: 'request';
   readonly from: PlanSize;
   readonly to: PlanSize;
   /** True if no pass could remove more, false if the search was stopped early. */
@@ -55,6 +58,7 @@ export function buildShrinkReport({
       changedFrom: targetSignature,
       ...(isSameFailure && { sameFailure: true }),
     }),
+    ...(experimentOf(start.plan).noun === 'request' && { noun: 'request' }),
     from: measurePlanSize(start),
     to: measurePlanSize(smallestRun),
     minimal: isMinimal,

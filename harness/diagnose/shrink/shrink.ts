@@ -29,6 +29,8 @@ import { isServicePlan } from '../../plan/system/service.ts';
 import type { Waited } from '../../../checkers/run/waited.ts';
 import { detailsOf } from '../../../checkers/details.ts';
 import { MISSING_WORK_KINDS } from '../../../checkers/anomalies.ts';
+import { experimentOf } from '../../plan/experiment-kind.ts';
+import { showsAsMuch } from './passes/request-list.ts';
 
 export interface ShrinkOptions {
   readonly catalogue: Catalogue;
@@ -120,7 +122,7 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
     let cutOff: TrialOptions['cutOff'];
     const onFailing = (smaller: FailingRun): void => {
       keptRuns.removeAllBut(smaller);
-      if (isTraced && plan.workload.requests === undefined) cutOff = cutOffAfter(smaller.run, finding);
+      if (isTraced && experimentOf(plan).isTimed) cutOff = cutOffAfter(smaller.run, finding);
     };
     onFailing(start);
     const settle = isServicePlan(plan) ? SERVICE_SETTLE_MS + lastProgressOf(start.run) : SETTLE_MS;
@@ -145,9 +147,11 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
         cutOff,
         isQuick: brief !== undefined,
       });
-    const isList = plan.workload.requests !== undefined;
+    const isList = experimentOf(plan).name === 'list';
     const passes = isList ? requestListPasses(finding, system) : selectShrinkPasses(system, finding, trial);
-    const found = await search(start, (trialRun) => findingIn(trialRun) !== undefined, {
+    const shows = (trialRun: TrialRun): boolean =>
+      findingIn(trialRun) !== undefined && (!isList || showsAsMuch(trialRun, start.run, finding.kind));
+    const found = await search(start, shows, {
       async run(candidate, runSignal) {
         if (trial.cost === 'thread') return tryCandidate(candidate, runSignal);
         if (!isRunnable(candidate, catalogue)) return undefined;

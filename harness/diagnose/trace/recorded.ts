@@ -15,6 +15,7 @@ import type { DetailSpans } from './detail-spans.ts';
 import type { TraceEvent } from './event.ts';
 import { isSafeFile } from '../../store/run-files.ts';
 import { describeAttempts } from '../../judge/explain/attempts.ts';
+import { ownTextOf } from '../../plan/experiment-kind.ts';
 
 /** A fault that takes effect this long after its request, as when it first looks for the leader, shows both times. */
 const MIN_SHOWN_LAG_NS = 20e6;
@@ -55,6 +56,7 @@ export function* historyEvents(
   const faultStarts = new Map(started.map(({ fault, op }) => [fault.index, op]));
   const shownIndices = new Set(started.map(({ op }) => op.index));
   const targets = new Map<Op['process'], readonly string[]>();
+  const invocations = new Map<Op['process'], Op>();
   for (const recorded of ops) {
     if (shownIndices.has(recorded.index)) continue;
     // A fault is reported after its first effects, so it is listed at its invocation.
@@ -62,7 +64,9 @@ export function* historyEvents(
     const { time, node = answeredBy.get(op.index) } = recorded;
     const nodes = node === undefined ? [] : [node];
     const order = orders[recorded.index];
-    if (isClientOp(op)) yield { time, kind: 'op', nodes, text: operationText(op), op, order };
+    if (op.type === 'invoke') invocations.set(op.process, op);
+    const ownText = ownTextOf(op, invocations.get(op.process));
+    if (isClientOp(op)) yield { time, kind: 'op', nodes, text: operationText(op, ownText), op, order };
     else if (isFault(op)) {
       // Only the start of a fault names its targets.
       const listed = getOwnProperty(op.value, 'targets');
@@ -77,7 +81,7 @@ export function* historyEvents(
         time,
         kind: op.f === 'node.status' ? 'status' : 'event',
         nodes,
-        text: joinParts(op.f, valueText(op), op.error),
+        text: ownText ?? joinParts(op.f, valueText(op), op.error),
         op,
         order,
       };
@@ -120,8 +124,9 @@ function* notingNodes(ops: Iterable<Op>, answeredBy: Map<number, string>): Gener
 
 const isFault = ({ process }: Op): boolean => String(process).startsWith('nemesis');
 
-function operationText(op: Op): string {
+function operationText(op: Op, ownText: string | undefined): string {
   const { index, process, type, f, key, error, attempts } = op;
+  if (ownText !== undefined) return `op ${index}: ${ownText}`;
   return joinParts(
     `op ${index}, process ${process}:`,
     type,

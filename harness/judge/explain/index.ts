@@ -21,7 +21,7 @@ import {
   WHOLE_RUN,
   type ProofPeriod,
 } from './power-losses.ts';
-import { explainRace } from './races.ts';
+import { explainRace } from './races/index.ts';
 import { serviceAccount } from './service/index.ts';
 import { alwaysThrowingSentences } from './thrown.ts';
 

@@ -3,19 +3,19 @@ import { models } from 'porcupine-ts';
 import { z } from 'zod';
 import { objectTypeOf } from '../../../workloads/object-type.ts';
 import { ownWorkload, defaultFunctions, type OwnWorkload } from '../../../workloads/own.ts';
-import type { Workload } from '../../../workloads/types.ts';
+import { generatesLoad, type Workload, type WorkloadTraits } from '../../../workloads/types.ts';
 import type { Catalogue, WorkloadEntry } from '../fields/catalogue.ts';
 import { lookup, ownProperty } from '../fields/diagnostic.ts';
 import type { PlanWorkload } from '../plan.ts';
 import { customFunctionsSchema } from '../schema/own-fields.ts';
 
-export function workloadEntryOf(workload: Workload): WorkloadEntry {
+export function workloadEntryOf(workload: WorkloadTraits): WorkloadEntry {
   return {
     ...workload,
     object: objectTypeOf(workload),
     hasModel: workload.model !== undefined,
-    finalReads: finalReadsOf(workload),
-    operationsWithArgument: operationsTakingArgument(workload),
+    finalReads: generatesLoad(workload) ? finalReadsOf(workload) : [],
+    operationsWithArgument: generatesLoad(workload) ? operationsTakingArgument(workload) : [],
   };
 }
 

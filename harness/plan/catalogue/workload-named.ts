@@ -3,7 +3,7 @@
  * code that only reads plans must not call it.
  */
 import { workloadOf } from '../../../workloads/index.ts';
-import type { Workload } from '../../../workloads/types.ts';
+import type { WorkloadTraits } from '../../../workloads/types.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
 import { importUserExport } from '../../hosts/system.ts';
 import { resolveSystemPath, isSystemPath, systemDisplayPath } from '../../hosts/system-path.ts';
@@ -12,7 +12,10 @@ import { isExportedBeside } from '../../../platform/node/modules/import-file.ts'
 import { unusedExport } from '../../../systems/define/unused.ts';
 
 /** Returns the plan's workload. Rejects with `SetupError` if a custom module is invalid. */
-export async function loadPlanWorkload({ name, own }: Pick<PlanWorkload, 'name' | 'own'>): Promise<Workload> {
+export async function loadPlanWorkload({
+  name,
+  own,
+}: Pick<PlanWorkload, 'name' | 'own'>): Promise<WorkloadTraits> {
   if (own !== undefined || !isSystemPath(name)) return workloadOf({ name, own });
   const exported = await importUserExport(resolveSystemPath(name, process.cwd()), 'workload');
   // Imported lazily, so that threads without a custom module start faster.

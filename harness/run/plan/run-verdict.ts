@@ -24,6 +24,7 @@ import type { RecordedRun, RunOptions } from './executor.ts';
 import { addStatementsToProofs } from './recorders/statement-log.ts';
 import { simulatesOwnCode } from './source/own-code.ts';
 import { withTracerCaveats } from './tracer-caveats.ts';
+import { experimentOf } from '../../plan/experiment-kind.ts';
 
 export async function judgeRun(
   plan: Plan,
@@ -45,7 +46,10 @@ export async function judgeRun(
   const checked = await checkHistory(run, { ...judgeOptions, ...(invariants && { invariants }) });
 
   // Explain. With a list of requests, the last kill belongs to another trial than the one that is shown.
-  const explainOptions = { leaderRole, interruptions: plan.workload.requests ? [] : interruptions };
+  const explainOptions = {
+    leaderRole,
+    interruptions: experimentOf(plan).name === 'list' ? [] : interruptions,
+  };
   const explanation = await explainFile(
     folder.history,
     checked.checks as readonly CheckResult[],

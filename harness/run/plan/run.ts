@@ -29,6 +29,7 @@ import { dependencyOf } from '../../plan/system/service.ts';
 import { hasImages } from '../../plan/system/fields/container-fields.ts';
 import { removeRequests } from '../../store/requests.ts';
 import { hideInVerdict, hidingSecrets } from './filtered-run.ts';
+import { experimentOf } from '../../plan/experiment-kind.ts';
 
 export interface RunOutcome {
   readonly folder: string;
@@ -75,7 +76,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     const { judgeRun } = await import('./run-verdict.ts');
     const judged = await judgeRun(plan, run, invariants, filtered);
 
-    if (plan.workload.requests !== undefined)
+    if (experimentOf(plan).name === 'list')
       (await import('./races/scripts.ts')).saveRaceScripts(plan, run.folder, judged);
     await tidyFolder(plan, run.folder, judged, options);
     return { folder: run.folder, verdict: hideInVerdict(judged, filtered.secrets) };

@@ -39,6 +39,9 @@ export function runStatusOf({ verdict, wasRun, round }: ReportedRun): RunStatus 
   return verdict.verdict === 'unknown' || hasOnlyKnownFindings(verdict) ? 'unknown' : 'violated';
 }
 
+const knownFindingsOf = (verdict: RunVerdict | undefined): NonNullable<RunVerdict['findings']> =>
+  verdict?.findings?.filter(({ known }) => known) ?? [];
+
 /** Returns a one-line result, such as `invalid, expected valid: stale read`. */
 export function headlineOf(run: ReportedRun): string {
   const { verdict, failure } = run;
@@ -48,7 +51,12 @@ export function headlineOf(run: ReportedRun): string {
     : ', which the plan allows';
   const allowed = runStatusOf(run) === 'allowed' ? reasonSuffix : '';
   const headline = `${verdict.verdict}, expected ${verdict.expect}${allowed}`;
-  const pattern = explanationToShow(verdict)?.pattern;
+  // All races have one pattern, so only their scenarios tell them apart.
+  const races = knownFindingsOf(verdict).filter(({ signature }) => signature.startsWith('races:'));
+  const pattern =
+    races.length > 0 && hasOnlyKnownFindings(verdict)
+      ? races.map(({ signature }) => signature).join('; ')
+      : explanationToShow(verdict)?.pattern;
   return pattern === undefined ? headline : `${headline}: ${pattern}`;
 }
 
@@ -85,7 +93,10 @@ export function testCaseForRun(run: ReportedRun): TestCase {
     name: `${plan}, seed ${seed}`,
     status: standing,
     headline: headlineOf(run),
-    caveats: caveatsOf(verdict?.checks ?? []).map(describeCaveat),
+    caveats: [
+      ...caveatsOf(verdict?.checks ?? []).map(describeCaveat),
+      ...knownFindingsOf(verdict).map(({ signature }) => `known: ${signature}`),
+    ],
     failure: isFailingStatus(standing) ? failureSummaryOf(run) : NO_FAILURE,
     seconds,
     seed,

@@ -20,6 +20,8 @@ import { counterexampleSection, historySection, logsSection, proofSection } from
 import { whyChart, whySection } from './why-section.ts';
 import { clusterSection } from './cluster-section.ts';
 import type { ClusterData } from '../page/cluster/data.ts';
+import { raceSection, scenariosSection, type ShownRace } from './race-sections.ts';
+import type { ScenarioReport } from '../../../checkers/races/races.ts';
 
 export interface RunPage extends Pick<Page, 'kind' | 'title' | 'facts' | 'home'>, RunData {
   /** Whether `series` ends where the run began to wait for late work. */
@@ -35,8 +37,9 @@ export interface RunPage extends Pick<Page, 'kind' | 'title' | 'facts' | 'home'>
   readonly commands: readonly { readonly purpose: string; readonly line: string }[];
   /** The stacks of crashed or stuck threads. */
   readonly stacks?: readonly string[];
-  /** The tables of the findings that have one. */
-  readonly figures?: readonly { readonly title: string; readonly lines: readonly string[] }[];
+  /** For a list of requests. */
+  readonly races?: readonly ShownRace[];
+  readonly scenarios?: readonly ScenarioReport[] | undefined;
   readonly whyReport?: WhyReport | undefined;
   /** With `later`, the page has the view's frame, and `lateClusterHtml` supplies the data. */
   readonly cluster?: ClusterData | 'later' | undefined;
@@ -68,13 +71,8 @@ export function runPageHtml(run: RunPage): string {
     sections: [
       counterexample === null ? undefined : counterexampleSection(counterexample),
       ...run.proofs.map(proofSection),
-      run.figures?.length
-        ? {
-            id: 'outcomes',
-            title: 'Outcomes',
-            body: run.figures.map(({ title, lines }) => [note(title), codeBlock(lines)]),
-          }
-        : undefined,
+      ...(run.races ?? []).map(raceSection),
+      run.scenarios && scenariosSection(run.scenarios),
       run.stacks?.length ? { id: 'stacks', title: 'Stacks', body: codeBlock(run.stacks) } : undefined,
       whyReport && whySection(whyReport),
       isExcerptTheProof ? excerpt : undefined,

@@ -5,6 +5,7 @@ import { findMessageLog } from '../../judge/explain/messages/recorded.ts';
 import { traceOperation, type TracedOperation } from '../../judge/explain/messages/trace.ts';
 import { formatRunTime } from '../../../platform/text/text.ts';
 import type { Diagram } from '../page/data.ts';
+import { ownTextOf } from '../../plan/experiment-kind.ts';
 
 const WIDTH = 130;
 
@@ -28,7 +29,7 @@ export async function diagramsOf(
 export function titleOf({ invocation, completion }: TracedOperation): string {
   const { index, process, f, key, value, time } = invocation;
   const parts = [f, key, value === undefined || value === null ? undefined : formatValue(value)];
-  const description = parts.filter((part) => part !== undefined).join(' ');
+  const description = ownTextOf(invocation) ?? parts.filter((part) => part !== undefined).join(' ');
   const node = completion?.node === undefined ? '' : ` by ${completion.node}`;
   return `op ${index}, process ${process}, ${description}, ${formatRunTime(time / 1e6)}: ${completion?.type ?? 'never ended'}${node}`;
 }

@@ -3,6 +3,7 @@ import { formatValue } from '../../../history/notation.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../../history/op.ts';
 import type { Evidence } from '../../judge/explain/evidence.ts';
 import type { HistoryExcerpt, HistoryOperation } from '../page/data.ts';
+import { ownTextOf } from '../../plan/experiment-kind.ts';
 
 /** The number of operations to keep on each side of the violation. */
 const CONTEXT_OPERATIONS = 250;
@@ -122,7 +123,11 @@ export class Excerpt {
 }
 
 /** Formats an operation as `put k1 "9" → ok` or `get k1 → "9"`. */
-export function operationText({ f, key, value }: Op, completion: Op | undefined): string {
+export function operationText(invocation: Op, completion: Op | undefined): string {
+  const ownText = ownTextOf(completion ?? invocation, invocation);
+  if (ownText !== undefined) return completion === undefined ? `${ownText} → no response` : ownText;
+
+  const { f, key, value } = invocation;
   const argument = value === undefined || value === null ? undefined : truncateValue(value);
   const request = [f, key, argument].filter((part) => part !== undefined).join(' ');
   if (completion === undefined) return `${request} → no response`;

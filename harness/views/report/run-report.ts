@@ -39,6 +39,8 @@ import { lateClusterHtml } from '../html/document.ts';
 import type { ClusterData } from '../page/cluster/data.ts';
 import { readPlanToShow } from '../../secrets/plan-text.ts';
 import { FinalWait } from '../../diagnose/trace/final-wait.ts';
+import { experimentOfChecks } from '../../plan/experiment-kind.ts';
+import { listParts } from './list-parts.ts';
 
 /** The number of message diagrams for a violation without a counterexample. Each one reads the whole message log. */
 const MAX_DIAGRAMS = 3;
@@ -80,6 +82,7 @@ export async function stageRunReport(
     ...fromHistory,
     counterexample: counterexampleOf(checks, await modelOf(folder)) ?? null,
   };
+  const experiment = experimentOfChecks(verdict.checks);
   const logLinks = logFilesIn(folder.nodes).map(({ node, file }) => [node, links.file(file)] as const);
   const page: RunPage = {
     ...run,
@@ -90,7 +93,7 @@ export async function stageRunReport(
     facts: [
       ['Seed', verdict.seed],
       ['Host', verdict.host],
-      ['Operations', formatWithCommas(verdict.ops)],
+      [experiment.noun === 'request' ? 'Requests' : 'Operations', formatWithCommas(verdict.ops)],
       ['Expected', verdict.expect],
       ['Started (UTC)', [formatUtc(new Date(verdict.started)), verdict.interrupted && ', interrupted']],
     ],
@@ -104,10 +107,7 @@ export async function stageRunReport(
       ...diagnosticCommands(folder, verdict),
     ],
     stacks: readStackLines(folder.path, checks as readonly CheckResult[]),
-    figures: (verdict.findings ?? []).flatMap(({ summary, explanation: own }, at) => {
-      const lines = (at === 0 ? verdict.explanation : own)?.figure;
-      return lines ? { title: summary, lines } : [];
-    }),
+    ...(experiment.name === 'list' && listParts(folder.history, verdict, run)),
     whyReport: whyOfShownFinding(folder, verdict),
     story: storyOf(folder, verdict),
     proofs: proofsForHtmlReport(checks),
@@ -117,6 +117,10 @@ export async function stageRunReport(
     planText: readPlanToShow(folder.plan),
     environment: verdict.environment,
   };
+  if (experiment.name === 'list') {
+    const html = runPageHtml(page);
+    return { start: () => html, rest: async () => '', whole: async () => html };
+  }
   return {
     start: () => runPageHtml({ ...page, cluster: 'later' }),
     rest: async () => lateClusterHtml(await clusterForPage(folder, verdict, replay)),

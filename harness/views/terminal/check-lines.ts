@@ -10,7 +10,7 @@ import { formatCheckResults, tableLines } from './verdict.ts';
 import { totalsLines } from './operation-totals.ts';
 import { detailsOf, violationDetailsOf } from '../../../checkers/details.ts';
 import { summaryOf } from '../../../checkers/races/proof.ts';
-import { outcomeLines } from '../../judge/explain/races.ts';
+import { outcomeLines } from '../../judge/explain/races/outcomes.ts';
 
 export function reportLines(report: Report): readonly string[] {
   const { history, prepared, judged, explanation, otherChoice, omitted } = report;

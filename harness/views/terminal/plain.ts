@@ -1,7 +1,7 @@
 /** Prints the events of a run as plain text, for CI logs and for terminals without the dashboard. */
 import chalk from 'chalk';
 import { summaryOf } from '../../../checkers/races/proof.ts';
-import { outcomeLines } from '../../judge/explain/races.ts';
+import { outcomeLines } from '../../judge/explain/races/outcomes.ts';
 import { describeNodeEnd } from '../../../checkers/run/crashes/ending.ts';
 import { formatPath } from '../../../platform/text/paths.ts';
 import { isObject } from '../../../history/json.ts';
@@ -22,7 +22,8 @@ import {
 import { verdictLines } from './verdict.ts';
 import type { VerboseOptions } from './verbose.ts';
 import { scenarioText } from './run/run-progress.ts';
-import { requestsOf } from '../../plan/requests/fields.ts';
+import { experimentOf } from '../../plan/experiment-kind.ts';
+import { foldRow, terminalSizeOf } from './terminal-size.ts';
 
 type StartedEvent = Extract<RunEvent, { kind: 'started' }>;
 
@@ -80,7 +81,8 @@ export function plainPrinter(
         write(withTimestamp(event.ms, chalk.red(printableLine(`✗ ${summaryOf(event.proof)}`))));
         // In virtual time, the verdict usually follows within seconds.
         if (isRealTime)
-          for (const line of outcomeLines(event.proof)) write(`${' '.repeat(12)}${printableLine(line)}`);
+          for (const row of outcomeLines(event.proof))
+            for (const line of foldRow(`  ${printableLine(row)}`, terminalSizeOf().columns)) write(line);
         return;
       case 'scenarios':
       case 'scenario':
@@ -155,21 +157,16 @@ function shortHeader({ plan, nodes }: StartedEvent): readonly string[] {
       ? chalk.yellow(` · seeded bug${system.bugs.length > 1 ? 's' : ''}: ${system.bugs.join(', ')}`)
       : '';
   return [
-    `${chalk.bold(`faultline ${packageVersion()}`)} · ${chalk.bold(printableLine(plan.name))} · seed ${chalk.bold(String(plan.seed))} · ${plan.workload.requests ? plural(plan.workload.requests.flatMap(requestsOf).length, 'request') : formatMilliseconds(plan.time)}`,
+    `${chalk.bold(`faultline ${packageVersion()}`)} · ${chalk.bold(printableLine(plan.name))} · seed ${chalk.bold(String(plan.seed))} · ${experimentOf(plan).describeLength(plan)}`,
     `${printableLine(systemDisplayPath(system.name))}, ${plural(nodes.length, 'node')} on host ${plan.host}${bugs}`,
   ];
 }
 
 function runHeader(event: StartedEvent): readonly string[] {
   const { plan, folder } = event;
-  const { workload } = plan;
-  const rate =
-    workload.rate === Infinity ? 'as fast as possible' : `${formatWithCommas(workload.rate)} ops/s`;
   return [
     ...shortHeader(event),
-    workload.requests
-      ? `a list of requests, ${rate}`
-      : `${printableLine(systemDisplayPath(workload.name))}: ${plural(workload.clients, 'client')}, ${rate}, ${plural(workload.keys, 'key')}, for ${formatMilliseconds(plan.time)}`,
+    printableLine(experimentOf(plan).describeWork(plan)),
     ...plan.nemesis.map((entry, lane) => `fault ${lane}: ${describeNemesis(entry)}`),
     chalk.dim(`recording to ${printableLine(formatPath(folder))}`),
     chalk.dim(

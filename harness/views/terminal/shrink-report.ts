@@ -17,6 +17,7 @@ import { verdictLines } from './verdict.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import type { VerboseOptions } from './verbose.ts';
 import { nonCourseFaultLines } from './beyond-course.ts';
+import { experimentOf } from '../../plan/experiment-kind.ts';
 
 const COLUMNS = [
   'nodes',
@@ -26,6 +27,7 @@ const COLUMNS = [
   'ops',
   'time',
 ] as const satisfies readonly (keyof PlanSize)[];
+const LIST_COLUMNS = ['nodes', 'faults', 'ops'] as const;
 
 /** The maximum number of operations and faults to list. A longer list would push the verdict off the screen. */
 const MAX_LISTED_EVENTS = 30;
@@ -76,9 +78,9 @@ export function shrinkLines(
   ];
 }
 
-export function shrunkSizeLine({ from, to }: ShrinkReport): string {
+export function shrunkSizeLine({ from, to, noun }: ShrinkReport): string {
   const size = ({ nodes, ops, faults }: PlanSize): string =>
-    `${plural(nodes, 'node')}, ${plural(ops, 'operation')}, ${plural(faults, 'fault')}`;
+    `${plural(nodes, 'node')}, ${plural(ops, noun ?? 'operation')}, ${plural(faults, 'fault')}`;
   return `${chalk.bold(`shrunk to ${size(to)}`)} ${chalk.dim(`(from ${size(from)})`)}`;
 }
 
@@ -91,9 +93,12 @@ function confirmationLines({ confirmation }: ShrinkReport): readonly string[] {
   ];
 }
 
-function stepTable({ from, to, steps }: ShrinkReport): readonly string[] {
+function stepTable({ from, to, steps, noun }: ShrinkReport): readonly string[] {
+  const columns = noun === undefined ? COLUMNS : LIST_COLUMNS;
+  const changedCells = (size: PlanSize, before?: PlanSize): readonly string[] =>
+    columns.map((column) => changedCell(column, size, before));
   return alignRows([
-    ['', 'tried', ...COLUMNS],
+    ['', 'tried', ...columns.map((column) => (column === 'ops' && noun ? `${noun}s` : column))],
     ['original', '', ...changedCells(from)],
     ...steps.map((step) => [step.pass, formatWithCommas(step.tried), ...changedCells(step.to, step.from)]),
     ['result', '', ...changedCells(to)],
@@ -103,17 +108,10 @@ function stepTable({ from, to, steps }: ShrinkReport): readonly string[] {
 const formatRounded = (ms: number): string => formatDuration(Math.round(ms * 10) / 10);
 
 /** Lists the operations and faults in chronological order. */
-function planLines(
-  { workload, schedule = [] }: Plan,
-  isMinimal: boolean,
-  history: readonly Op[],
-): readonly string[] {
-  if (workload.requests !== undefined)
-    return workload.requests.flatMap(({ do: line, race }) =>
-      (race?.map((racer, at) => `${'AB'[at]} ${racer.do}`) ?? [`  ${line}`]).map(
-        (text) => `  ${printableLine(text)}`,
-      ),
-    );
+function planLines(plan: Plan, isMinimal: boolean, history: readonly Op[]): readonly string[] {
+  const { workload, schedule = [] } = plan;
+  const listing = experimentOf(plan).listingOf?.(plan);
+  if (listing !== undefined) return listing.map((text) => `  ${printableLine(text)}`);
   if (workload.operations === undefined) {
     if (!isMinimal) return ['operations and faults are still generated from the seed'];
     return [
@@ -162,12 +160,10 @@ function processesOfClients(history: readonly Op[], clients: number): (client: n
   return (client) => processes[client]?.shift() ?? client;
 }
 
-/** Formats one table row. Values that are unchanged from `before` are left blank. */
-function changedCells(size: PlanSize, before?: PlanSize): readonly string[] {
-  return COLUMNS.map((column) => {
-    if (before !== undefined && before[column] === size[column]) return '';
-    return column === 'time' ? formatMilliseconds(size.time) : formatWithCommas(size[column]);
-  });
+/** A value that is unchanged from `before` is left blank. */
+function changedCell(column: keyof PlanSize, size: PlanSize, before: PlanSize | undefined): string {
+  if (before?.[column] === size[column]) return '';
+  return column === 'time' ? formatMilliseconds(size.time) : formatWithCommas(size[column]);
 }
 
 function alignRows(rows: readonly (readonly string[])[]): readonly string[] {

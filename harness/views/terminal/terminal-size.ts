@@ -33,3 +33,14 @@ export function wrapText(text: string, columns: number, hanging = ''): readonly 
   }
   return [...lines, line];
 }
+
+/** Folds a line of a table that is wider than the screen. The rest continues under its last cell, and a long word is split. */
+export function foldRow(row: string, columns: number): readonly string[] {
+  if (row.length <= columns) return [row];
+
+  const lastCell = /^.*(?: {2}|: )(?=\S)/.exec(row.slice(0, Math.floor(columns * 0.55)))?.[0].length ?? 0;
+  const room = Math.max(1, columns - lastCell);
+  const parts =
+    row.slice(lastCell).match(new RegExp(`\\S.{0,${room - 1}}(?= |$)|\\S{1,${room}}`, 'gsu')) ?? [];
+  return parts.map((part, at) => (at === 0 ? row.slice(0, lastCell) : ' '.repeat(lastCell)) + part);
+}

@@ -20,7 +20,7 @@ import { counterexampleLines } from './counterexample.ts';
 import { debugLines } from './debug-lines.ts';
 import { formatMeasurements } from './measures.ts';
 import { nodeLogLines } from './node-log.ts';
-import { UNLIMITED_SIZE, terminalSizeOf, wrapText, type TerminalSize } from './terminal-size.ts';
+import { foldRow, UNLIMITED_SIZE, terminalSizeOf, wrapText, type TerminalSize } from './terminal-size.ts';
 import { printable } from '../../../platform/text/printable.ts';
 import { repeatsProof } from '../../judge/explain/proofs.ts';
 import { isMeasurement } from '../report/measurement.ts';
@@ -32,6 +32,7 @@ import { formatWithCommas, elidedSummary, plural } from '../../../platform/text/
 import { knownWarnings } from './known-lines.ts';
 import { unpassedChecks } from '../../judge/findings/undecided.ts';
 import { totalsLines } from './operation-totals.ts';
+import { experimentOfChecks } from '../../plan/experiment-kind.ts';
 
 const VERDICT_SYMBOLS: Record<Verdict, string> = {
   valid: chalk.green('✓'),
@@ -149,7 +150,7 @@ const shownPath = (folder: string): string => printable(formatPathArgument(folde
 /** Only a run under the tracer can be debugged. */
 function debugLinesOf(run: RunVerdict, folder: string, signature: string | undefined): readonly string[] {
   const { verdict, reproduce, reproduced } = run;
-  if (reproduced === false || detailsOf(run.checks, 'races') !== undefined) return [];
+  if (reproduced === false || experimentOfChecks(run.checks).name === 'list') return [];
   const hasFailed = verdict === 'invalid' || existsSync(join(folder, STACKS_FILE));
   return hasFailed && reproduce.length > 0 && existsSync(join(folder, SUMMARY_FILE))
     ? debugLines(folder, laterFindingToShow(run, signature)?.signature)
@@ -178,7 +179,7 @@ function findingLines(
   signature: string | undefined,
   listedOps = run.ops,
 ): readonly string[] {
-  const count = `${plural(run.ops, 'operation')}${run.ops > listedOps ? `, ${run.ops - listedOps} of them after the load` : ''}`;
+  const count = `${plural(run.ops, experimentOfChecks(run.checks).noun)}${run.ops > listedOps ? `, ${run.ops - listedOps} of them after the load` : ''}`;
   const verdictText = VERDICT_COLOURS[run.verdict](chalk.bold(run.verdict.toUpperCase()));
   const failedChecks = unpassedChecks(checksToShow(run, signature)).filter(
     // A run that stops at its violation never gets to show recovery.
@@ -203,7 +204,7 @@ function findingLines(
       ? totalsLines(detailsOf(run.checks, 'non-vacuity')?.operations, room.columns)
       : []),
     ...formatCheckResults(run.verdict, failedChecks, explanationToShow(run, signature), room),
-    ...furtherFigureLines(run, signature),
+    ...furtherFigureLines(run, signature, room),
     ...nodeLogLines(run, folder, failedChecks),
     ...stackDumpLines(folder, failedChecks),
     ...signatureLines(run, room),
@@ -327,27 +328,44 @@ function explanationLines(
     ...sentences.flatMap((sentence) =>
       wrapText(`  ${printable(sentence)}`, Math.min(columns, WIDTH), '    '),
     ),
-    ...figureLines(figure),
+    ...figureLines(figure, columns),
   ];
 }
 
-const figureLines = (figure: Explanation['figure']): readonly string[] =>
-  figure === undefined
-    ? []
-    : ['', ...figure.map((line) => line && `  ${printable(line).replace(/^✗/, VERDICT_SYMBOLS.invalid)}`)];
+function figureLines(figure: Explanation['figure'], columns: number): readonly string[] {
+  if (figure === undefined) return [];
+  const lines = figure.flatMap((line) => foldRow(line && `  ${printable(line)}`, columns));
+  return ['', ...lines.map((line) => line.replace(/(?<=^ {2})✗/, VERDICT_SYMBOLS.invalid))];
+}
 
 /** Each race has a cause of its own, so the table of its outcome is shown too. */
-function furtherFigureLines(run: RunVerdict, signature: string | undefined): readonly string[] {
+function furtherFigureLines(
+  run: RunVerdict,
+  signature: string | undefined,
+  room: TerminalSize,
+): readonly string[] {
   const shown = laterFindingToShow(run, signature) ?? run.findings?.[0];
   return (signature === undefined ? (run.findings ?? []) : []).flatMap((finding) => {
     const figure = finding.explanation?.figure;
     if (finding === shown || finding.known || figure === undefined) return [];
-    return tableLines(finding.summary, figure.includes('') ? figure.slice(0, figure.indexOf('')) : figure);
+    return tableLines(
+      finding.summary,
+      figure.includes('') ? figure.slice(0, figure.indexOf('')) : figure,
+      room,
+    );
   });
 }
 
-export function tableLines(summary: string, table: readonly string[]): readonly string[] {
-  return ['', `  ${VERDICT_SYMBOLS.invalid} ${printable(summary)}`, ...figureLines(table)];
+export function tableLines(
+  summary: string,
+  table: readonly string[],
+  { columns } = terminalSizeOf(),
+): readonly string[] {
+  return [
+    '',
+    ...wrapText(`  ${VERDICT_SYMBOLS.invalid} ${printable(summary)}`, columns, '    '),
+    ...figureLines(table, columns),
+  ];
 }
 
 function raceScriptLines(run: RunVerdict, folder: string, signature: string | undefined): readonly string[] {

@@ -8,10 +8,11 @@ import type { Mutator } from './mutator.ts';
 import { VariationMutator } from './vary.ts';
 import { isLeftOut } from '../../ablation.ts';
 import { SendMutator } from './at-send.ts';
+import { experimentOf } from '../../../plan/experiment-kind.ts';
 
 /** Returns the mutators of one search. Those whose feedback a system lacks never make a proposal. */
 export function mutatorsFor(space: SearchSpace): readonly Mutator[] {
-  if (space.base.workload.requests !== undefined) return [new FreshMutator(space)];
+  if (!experimentOf(space.base).takesAnyFault) return [new FreshMutator(space)];
 
   const optional = [
     new VariationMutator(),

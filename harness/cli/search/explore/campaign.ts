@@ -25,6 +25,7 @@ import { MAX_CHURN_STRETCH } from '../../../campaign/space/scenarios/table.ts';
 import { LONG_OUTAGES_MS } from '../../../campaign/space/scenarios/timed.ts';
 import { createBusyLoopPredictor, type BusyLoopPredictor } from '../../../campaign/space/spinning.ts';
 import { lackedFaults, neededFaults } from '../../../plan/needed-faults.ts';
+import { experimentOf } from '../../../plan/experiment-kind.ts';
 
 /** Returns undefined after printing an error. */
 export async function loadCampaign(
@@ -101,7 +102,7 @@ export async function loadCampaign(
       options.limit ??
       (trial.cost === 'processes'
         ? defaults.limit + maxRunTime(space)
-        : (plan.workload.requests ? DEFAULTS.requests : defaults).limit),
+        : (experimentOf(plan).isTimed ? defaults : DEFAULTS.requests).limit),
   };
 }
 

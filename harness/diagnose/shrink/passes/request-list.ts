@@ -6,6 +6,9 @@ import type { ListItem } from '../../../plan/requests/fields.ts';
 import { isWellFormedList, RequestList } from '../../../plan/requests/scenarios.ts';
 import type { Pass } from '../failing.ts';
 import { minimizeItems } from './fewer.ts';
+import { caveatsOf } from '../../../../checkers/caveats.ts';
+import type { RaceProof } from '../../../../checkers/races/proof.ts';
+import type { TrialRun } from '../../../run/plan/trial/trial.ts';
 
 /** A saved plan has each request once, even if it stands in several places. */
 const copyOf = ({ race, ...item }: ListItem): ListItem =>
@@ -16,12 +19,35 @@ const withList = (plan: Plan, requests: readonly ListItem[]): Plan => ({
   workload: { ...plan.workload, requests: requests.map(copyOf) },
 });
 
+function proofOf({ checks }: TrialRun, kind: string | undefined): RaceProof | undefined {
+  const { proofs = [] } = violationDetailsOf(checks, 'races') ?? {};
+  return proofs.find(({ scenario }) => scenario === kind) ?? proofs[0];
+}
+
+/**
+ * The replies of a pair may prove a race alone, but only a read shows its harm. Returns false if the `original` had a read that differs
+ * or that shows the effect of the pair, and the `smaller` run has none.
+ */
+export function showsAsMuch(smaller: TrialRun, original: TrialRun, kind: string | undefined): boolean {
+  const hasDifferingRead = (run: TrialRun): boolean => {
+    const { rows = [], steps = [] } = proofOf(run, kind) ?? {};
+    return rows.some(({ step, differs }) => differs && steps[step]?.isRead);
+  };
+  const isJudgedInPart = (run: TrialRun): boolean =>
+    caveatsOf(run.checks).some(
+      ({ cause, part }) =>
+        cause === 'not-judged' && proofOf(run, kind)?.rows.some((row) => row.label !== '' && row.do === part),
+    );
+  return hasDifferingRead(original)
+    ? hasDifferingRead(smaller)
+    : isJudgedInPart(original) || !isJudgedInPart(smaller);
+}
+
 /** Names the race that has failed, so that later runs skip all other scenarios. */
 export const onlyTheScenario = (kind: string | undefined): Pass => ({
   name: 'one scenario',
   async shrink(from, attempt) {
-    const { proofs = [] } = violationDetailsOf(from.run.checks, 'races') ?? {};
-    const proof = proofs.find(({ scenario }) => scenario === kind) ?? proofs[0];
+    const proof = proofOf(from.run, kind);
     const { outlines } = new RequestList(from.plan);
     if (proof === undefined || proof.fault !== null || outlines.length === 1) return from;
 

@@ -3,7 +3,7 @@ import type { ChangeEvent } from '../../../../checkers/streams/items.ts';
 import type { Json, Op } from '../../../../history/op.ts';
 import { createRandom } from '../../../../nemesis/random.ts';
 import type { Completion, Invocation } from '../../../../systems/contract.ts';
-import { workloads } from '../../../../workloads/index.ts';
+import { loads } from '../../../../workloads/index.ts';
 import { withFaults } from './faults.ts';
 
 type RandomInt = (bound: number) => number;
@@ -56,9 +56,9 @@ function brokenLocks(int: RandomInt): Server {
 export function randomWorkloadHistory(name: 'watch' | 'lease', seed: number): readonly Op[] {
   const random = createRandom(seed);
   const server = (name === 'watch' ? brokenStore : brokenLocks)(random.int);
-  const ops = name === 'watch' ? workloads[name]!.functions : { acquire: 1, renew: 3, release: 3, revoke: 2 };
+  const ops = name === 'watch' ? loads[name]!.functions : { acquire: 1, renew: 3, release: 3, revoke: 2 };
   const options = { keys: name === 'watch' ? 2 : 1, ops, ...(seed % 4 === 0 && { openAhead: 100 }) };
-  const generator = workloads[name]!.generator(options, random);
+  const generator = loads[name]!.generator(options, random);
   const history: Omit<Op, 'index' | 'time'>[] = [];
   const clients = [0, 1, 2].map((process) => ({ process, pending: undefined as Invocation | undefined }));
   while (history.length < 120) {

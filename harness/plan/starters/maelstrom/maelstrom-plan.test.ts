@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { loadCatalogue, resolvePlan } from '../../index.ts';
 import { CHALLENGES } from './challenges.ts';
-import { workloads } from '../../../../workloads/index.ts';
+import { loads } from '../../../../workloads/index.ts';
 import { buildMaelstromPlan, type MaelstromOptions } from './maelstrom-plan.ts';
 
 const defaultOptions: MaelstromOptions = {
@@ -73,7 +73,7 @@ test('--max-txn-length and --max-writes-per-key limit the generated transactions
   const resolved = resolvePlan(JSON.stringify(plan), 'plan.yaml', {}, await loadCatalogue());
   if (!('plan' in resolved)) throw new Error(JSON.stringify(resolved.problems));
   const { name, ...options } = resolved.plan.workload;
-  const generator = workloads[name]!.generator(options, { int: (bound) => bound - 1 });
+  const generator = loads[name]!.generator(options, { int: (bound) => bound - 1 });
   const steps = Array.from({ length: 4 }, () => generator.next(0).value);
   const first = 2;
   const second = 3;

@@ -18,6 +18,7 @@ import { setUp, type Experiment, type ExperimentOptions } from './set-up.ts';
 import { askClosingQuestions } from '../load/closing-questions.ts';
 import { serversOf, watchServers } from './idle-servers.ts';
 import { runTrials } from '../races/index.ts';
+import { generatesLoad } from '../../../../workloads/types.ts';
 
 /**
  * Resolves with the faults that were injected. The phases are:
@@ -34,9 +35,10 @@ export async function runExperiment(
   context: RunContext,
   options: ExperimentOptions,
 ): Promise<readonly RecordedFault[]> {
-  if (plan.workload.requests !== undefined) return runTrials(plan, context, options);
+  const { workload } = context;
+  if (!generatesLoad(workload)) return runTrials(plan, context, options);
 
-  const experiment = setUp(plan, context, options);
+  const experiment = setUp(plan, { ...context, workload }, options);
   try {
     const servers = serversOf(plan, context);
     const recordIdleServers = servers.length > 0 ? await watchServers(servers, experiment.stage) : undefined;

@@ -10,7 +10,7 @@ import type { RunEvent } from '../events.ts';
 import type { CutOff } from '../executor.ts';
 import type { LiveControl } from '../live.ts';
 import type { FinalPhase } from '../load/final-context.ts';
-import { makeLoad, type RunContext } from '../load/make-load.ts';
+import { makeLoad, type LoadContext, type RunContext } from '../load/make-load.ts';
 import { nodesNeededByClients } from '../load/needed-nodes.ts';
 import { PerSecondStats } from '../load/per-second-stats.ts';
 import {
@@ -63,7 +63,7 @@ interface StatusPolls {
   stop(): Promise<void>;
 }
 
-export function setUp(plan: Plan, context: RunContext, options: ExperimentOptions): Experiment {
+export function setUp(plan: Plan, context: LoadContext, options: ExperimentOptions): Experiment {
   const { schedule, liveControl, onFailure, onEvent = () => {} } = options;
   const stops = new Stops(plan, context, options, () => clients.load.isRunning);
   const servingNodes = new ServingNodes();

@@ -7,7 +7,7 @@ import { MemoryHistory } from '../../../../history/recorder.ts';
 import { createRandom } from '../../../../nemesis/random.ts';
 import type { Client, ClientEnv, Completion, Invocation, System } from '../../../../systems/contract.ts';
 import { caseCount } from '../../../../testing/same-draws.ts';
-import { workloads } from '../../../../workloads/index.ts';
+import { loads } from '../../../../workloads/index.ts';
 import { RealTime } from '../real-time.ts';
 import { ScriptedSource } from './listed-source.ts';
 import { Load } from './load.ts';
@@ -57,7 +57,7 @@ async function runLoad(
   const load = new Load({
     system: { createClient } as unknown as System,
     config: { bugs: [], options: {}, ...(route && { route }) },
-    workload: workloads['set']!,
+    workload: loads['set']!,
     source: new ScriptedSource(operations, { final: () => [{ f: 'read', key: 'k1' }] }),
     clients: adds,
     opTimeout: 1000,

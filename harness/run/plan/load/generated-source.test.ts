@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { createRandom } from '../../../../nemesis/random.ts';
-import { workloads } from '../../../../workloads/index.ts';
+import { loads } from '../../../../workloads/index.ts';
 import { GeneratedSource } from './generated-source.ts';
 
 /** Returns the due times in ms of `count` operations at 100 per second. */
 function dueTimes(count: number, seed?: number): number[] {
-  const generator = workloads['kv']!.generator({ keys: 3, ops: { get: 1 } }, createRandom(1));
+  const generator = loads['kv']!.generator({ keys: 3, ops: { get: 1 } }, createRandom(1));
   const source = new GeneratedSource(generator, 100, seed === undefined ? undefined : createRandom(seed));
   const times: number[] = [];
   for (let now = 0; times.length < count;) {
@@ -32,7 +32,7 @@ test('operations with jittered start times keep the rate, include bursts, and ha
 });
 
 test('with jittered start times, the load generator gives an operation to the client that has been idle longest', () => {
-  const generator = workloads['kv']!.generator({ keys: 3, ops: { get: 1 } }, createRandom(1));
+  const generator = loads['kv']!.generator({ keys: 3, ops: { get: 1 } }, createRandom(1));
   const idle = [0, 1, 2].map((client) => ({ client, process: client }));
   expect(new GeneratedSource(generator, Infinity, createRandom(1)).nextOperation(0, idle)).toMatchObject({
     by: 0,

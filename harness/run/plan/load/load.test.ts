@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { Client, ClientEnv, Completion, Invocation, System } from '../../../../systems/contract.ts';
-import { workloads } from '../../../../workloads/index.ts';
+import { loads } from '../../../../workloads/index.ts';
 import type { Op } from '../../../../history/op.ts';
 import { readHistory } from '../../../../history/reader.ts';
 import { HistoryWriter } from '../../../../history/writer.ts';
@@ -46,7 +46,7 @@ function loadOf(
     close: () => {},
   };
   const system = { createClient: () => client } as unknown as System;
-  const workload = workloads['kv']!;
+  const workload = loads['kv']!;
   const generator = workload.generator({ keys: 3, ops: { get: 1, put: 1 } }, createRandom(1));
   return new Load({
     system,
@@ -400,7 +400,7 @@ test('draining a paused load generator ends it, and its final reads still run', 
 
 /** A load of `counter` operations on a program with five nodes. */
 function programLoad(createClient: System['createClient'], onFailure?: (error: unknown) => void): Load {
-  const workload = workloads['counter']!;
+  const workload = loads['counter']!;
   return new Load({
     system: { program: {}, createClient } as unknown as System,
     config: { bugs: [], options: {} },

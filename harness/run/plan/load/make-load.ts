@@ -8,7 +8,7 @@ import { createRandom, subSeed, type Random } from '../../../../nemesis/random.t
 import type { Invocation, System, SystemTraits } from '../../../../systems/contract.ts';
 import { isProgram } from '../../../../systems/program.ts';
 import { isRead } from '../../../../systems/programs/kit/outcome.ts';
-import type { Workload } from '../../../../workloads/types.ts';
+import type { Workload, WorkloadTraits } from '../../../../workloads/types.ts';
 import type { Host } from '../../../hosts/host.ts';
 import { isSimulator } from '../../../hosts/registry.ts';
 import { isSystemPath } from '../../../hosts/system-path.ts';
@@ -38,12 +38,14 @@ const STRAY_CHECK: Caveat = {
 
 export interface RunContext {
   readonly system: SystemTraits;
-  readonly workload: Workload;
+  readonly workload: WorkloadTraits;
   readonly host: Host;
   readonly timeline: Timeline;
   readonly history: Recorder;
   readonly statements?: StatementLog;
 }
+
+export type LoadContext = RunContext & { readonly workload: Workload };
 
 /**
  * Returns the random source that scatters the start times of operations, which also makes clients take turns. Many bugs need
@@ -65,7 +67,7 @@ export function createJitterRandom(
 
 export function makeLoad(
   plan: Plan,
-  { system, workload: asked, host, timeline, history, statements }: RunContext,
+  { system, workload: asked, host, timeline, history, statements }: LoadContext,
   seconds: PerSecondStats | undefined,
   replies: Occurrences,
   onFirst: () => void,

@@ -1,14 +1,16 @@
 /** Writes a shell script that shows a race with curl alone. Credentials come from its environment. */
-import type { RaceProof } from '../../../../checkers/races/proof.ts';
+import type { Difference } from '../../../../checkers/races/differences.ts';
+import type { ProofRow, RaceProof } from '../../../../checkers/races/proof.ts';
 import type { Json } from '../../../../history/op.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import { isReadRequest, type ListedRequest } from '../../../plan/requests/fields.ts';
 import { RequestList } from '../../../plan/requests/scenarios.ts';
 import { isMultipart } from '../../../plan/system/steps/multipart.ts';
 import { findPlaceholders } from '../../../plan/system/template-vars.ts';
-import { isSecretName } from '../../../secrets/names.ts';
 import type { Secrets } from '../../../secrets/secrets.ts';
-import { isLocation, needsHeaders, takeCommand } from './shell-selectors.ts';
+import { isStatusMapping } from '../../../plan/system/clients/http-response.ts';
+import { ShellDifferences } from './shell-differences.ts';
+import { isLocation, takeCommand } from './shell-selectors.ts';
 import { quote, ShellTemplates, UnsupportedInScript } from './shell-templates.ts';
 
 /** A script makes enough attempts to expect this many hits, within the limits. */
@@ -18,12 +20,25 @@ const MAX_ATTEMPTS = 200;
 /** Starting a process takes about this many ms, so one curl sends both racers unless they are further apart. */
 const MIN_OFFSET_MS = 5;
 const MIN_PAUSE_MS = 100;
-const MAX_SHOWN_WORDS = 8;
+const FRESH_NAME =
+  "zq$(od -An -N8 -tx1 /dev/urandom | tr -d ' \\n' | cut -c1-8 | tr 0-9a-f bcdfghjklmnpqrst)";
+
+/** Prints the last status in the headers of the reply `$1`. */
+const STATUS_OF = `status_of() { awk '/^HTTP\\// { status = $2 + 0 } END { printf "%s", status ? status : "no reply" }' "$1.headers"; }`;
+
+/** A request in the script. Each of two users has a `prefix` for their files and variables. */
+interface Call {
+  readonly step: number;
+  readonly label?: 'A' | 'B';
+  readonly prefix: string;
+}
+
+const fileOf = ({ prefix, step }: Call): string => `$tmp/${prefix}${step}`;
 
 /** Returns undefined if a request needs what the script cannot do, such as a signature. */
 export function curlScript(plan: Plan, proof: RaceProof, secrets: Secrets): string | undefined {
   const { client } = plan.system.described ?? plan.system.extension ?? {};
-  if ((proof.kind !== 'pair' && proof.kind !== 'reads') || client?.aws !== undefined) return undefined;
+  if (proof.kind === 'fault' || proof.kind === 'burst' || client?.aws !== undefined) return undefined;
   try {
     return new CurlScript(plan, proof, secrets).text();
   } catch (error) {
@@ -41,6 +56,7 @@ class CurlScript {
   readonly #firstRacer: number;
   readonly #skipped: ReadonlySet<number>;
   readonly #templates: ShellTemplates;
+  readonly #differences: ShellDifferences;
   readonly #sleep: readonly string[];
 
   constructor(plan: Plan, proof: RaceProof, secrets: Secrets) {
@@ -58,37 +74,39 @@ class CurlScript {
       taken.filter(([, selector]) => isLocation(selector)).map(([name]) => name),
       secrets,
     );
+    this.#differences = new ShellDifferences(this.#templates.functions, secrets);
     this.#sleep = proof.pause < MIN_PAUSE_MS ? [] : [`sleep ${seconds(proof.pause)}`];
   }
 
   text(): string {
     const { at, tls, client } = this.#system;
-    const steps = this.#requests.flatMap((_, step) => {
-      if (step === this.#firstRacer) return this.#raceLines();
-      return step === this.#firstRacer + 1 || this.#skipped.has(step) ? [] : this.#stepLines(step);
-    });
+    const isUsers = this.#proof.kind === 'users';
+    const steps = this.#requests.flatMap((_, step) =>
+      isUsers ? this.#userLines(step) : this.#pairLines(step),
+    );
     const [address = 'localhost'] = Object.values(at ?? {});
     const url = `${tls ? 'https' : 'http'}://${address}${/:\d+$/.test(address) ? '' : `:${client!.http}`}`;
-    const isParallel =
-      Math.abs('offset' in this.#proof.timing ? this.#proof.timing.offset : Infinity) < MIN_OFFSET_MS;
+    const isParallel = steps.some((line) => line.includes(' $how '));
     const needed = EXPECTED_HITS * Math.ceil(this.#proof.trials / this.#proof.hits);
     const attempts = Math.min(MAX_ATTEMPTS, Math.max(MIN_ATTEMPTS, needed));
 
     return `${[
       '#!/bin/sh',
-      `# Sends two requests one after the other, and then ${attempts} times at once. Each line shows one outcome.`,
+      `# Sends ${isUsers ? 'the requests of two users' : 'two requests'} one after the other, and then ${attempts} times at once. Each line shows one outcome.`,
       `# It needs curl${[...steps, ...this.#templates.functions].some((line) => line.includes('jq ')) ? ' and jq' : ''}, and its data stays on the server.`,
       '# Usage: sh SCRIPT [URL [URL OF A SECOND NODE]]',
       ...[...this.#templates.required].map(([name, about]) => `: "\${${name}:?set it to ${about}}"`),
       `url=\${1:-${quote(url)}}`,
       'url2=${2:-$url}',
       'tmp=$(mktemp -d) && trap \'rm -rf "$tmp"\' EXIT',
+      STATUS_OF,
       ...this.#templates.functions,
       '',
       'trial() {',
-      "  fresh=zq$(od -An -N8 -tx1 /dev/urandom | tr -d ' \\n' | cut -c1-8 | tr 0-9a-f bcdfghjklmnpqrst)",
+      ...(isUsers ? ['A_', 'B_'] : ['']).map((prefix) => `  ${prefix}fresh=${FRESH_NAME}`),
       ...(isParallel ? ['  [ "$1" = together ] && how=\'--parallel --parallel-immediate\' || how='] : []),
       '  printf \'%-9s\' "$1"',
+      '  rm -f "${tmp:?}"/*',
       ...steps.map((line) => `  ${line}`),
       '  echo',
       '}',
@@ -98,49 +116,69 @@ class CurlScript {
     ].join('\n')}\n`;
   }
 
-  #raceLines(): readonly string[] {
-    const { timing, rows } = this.#proof;
-    const [a, b] = ['A', 'B'].map((label, racer) =>
-      this.#argumentsOf(this.#firstRacer + racer, racer ? '$url2' : '$url', ` ${label} %{http_code}`),
-    ) as [string, string];
-    const offset = 'offset' in timing ? timing.offset : undefined;
-    const [first, second] = ('order' in timing ? timing.order[0] === 1 : offset! < 0) ? [b, a] : [a, b];
+  #pairLines(step: number): readonly string[] {
+    if (step === this.#firstRacer + 1 || this.#skipped.has(step)) return [];
+    if (step !== this.#firstRacer) return this.#stepLines({ step, prefix: '' });
 
-    const sending =
-      offset === undefined
-        ? [
-            `curl ${first}`,
-            `[ "$1" = together ] || sleep ${seconds(Math.max(this.#proof.pause, MIN_PAUSE_MS))}`,
-            `curl ${second}`,
-          ]
-        : Math.abs(offset) < MIN_OFFSET_MS
-          ? [`curl --no-progress-meter $how ${first} \\`, `  --next ${second}`]
-          : [
-              `curl ${first} &`,
-              `if [ "$1" = together ]; then sleep ${seconds(Math.abs(offset))}; else wait; fi`,
-              `curl ${second}`,
-              'wait',
-            ];
-    const racers = [this.#firstRacer + 1, this.#firstRacer];
-    const differing = rows
-      .filter(({ label }) => label !== '')
-      .flatMap(({ step }) => this.#differenceLines(step));
-    return [...sending, ...racers.flatMap((step) => this.#takeLines(step)), ...differing, ...this.#sleep];
-  }
-
-  #stepLines(step: number): readonly string[] {
-    const request = this.#requests[step]!;
-    const isShown = this.#proof.rows.some((row) => row.step === step && row.differs);
+    const a: Call = { step, label: 'A', prefix: '' };
+    const b: Call = { step: step + 1, label: 'B', prefix: '' };
     return [
-      `curl ${this.#argumentsOf(step, '$url', isShown ? ` ${request.do.split(' ', 1)[0]} %{http_code}` : undefined)}`,
-      ...this.#takeLines(step),
-      ...this.#differenceLines(step),
-      ...(isReadRequest(request) ? [] : this.#sleep),
+      ...this.#raceLines(a, b, this.#proof.timing),
+      ...[b, a].flatMap((call) => this.#takeLines(call)),
+      ...[a, b].flatMap((call) => this.#resultLines(call)),
+      ...this.#sleep,
     ];
   }
 
-  #argumentsOf(step: number, url: string, status: string | undefined): string {
-    const { do: line, to, body, json, form, headers, take = {} } = this.#requests[step]!;
+  /** Two users send every step together, because an earlier one may have mixed them up. */
+  #userLines(step: number): readonly string[] {
+    const a: Call = { step, label: 'A', prefix: 'A_' };
+    const b: Call = { step, label: 'B', prefix: 'B_' };
+    const isShown = step === this.#firstRacer;
+    return [
+      ...this.#raceLines(a, b, isShown ? this.#proof.timing : { kind: 'together', offset: 0 }),
+      ...[a, b].flatMap((call) => this.#takeLines(call)),
+      ...(isShown ? [a, b].flatMap((call) => this.#resultLines(call)) : []),
+    ];
+  }
+
+  #raceLines(a: Call, b: Call, timing: RaceProof['timing']): readonly string[] {
+    const offset = 'offset' in timing ? timing.offset : undefined;
+    const isReversed = 'order' in timing ? timing.order[0] === 1 : offset! < 0;
+    const [first, second] = (isReversed ? [b, a] : [a, b]).map((call) => this.#argumentsOf(call));
+
+    if (offset === undefined)
+      return [
+        `curl ${first}`,
+        `[ "$1" = together ] || sleep ${seconds(Math.max(this.#proof.pause, MIN_PAUSE_MS))}`,
+        `curl ${second}`,
+      ];
+    if (Math.abs(offset) < MIN_OFFSET_MS)
+      return [`curl --no-progress-meter $how ${first} \\`, `  --next ${second}`];
+    return [
+      `curl ${first} &`,
+      `if [ "$1" = together ]; then sleep ${seconds(Math.abs(offset))}; else wait; fi`,
+      `curl ${second}`,
+      'wait',
+    ];
+  }
+
+  #stepLines(call: Call): readonly string[] {
+    const isShown = this.#proof.rows.some((row) => row.step === call.step && row.differs);
+    return [
+      `curl ${this.#argumentsOf(call)}`,
+      ...this.#takeLines(call),
+      ...(isShown ? this.#resultLines(call) : []),
+      ...(isReadRequest(this.#requests[call.step]!) ? [] : this.#sleep),
+    ];
+  }
+
+  #argumentsOf(call: Call): string {
+    const { step, label, prefix } = call;
+    const url = label === 'B' ? '$url2' : '$url';
+    this.#templates.prefix = prefix;
+
+    const { do: line, to, body, json, form, headers } = this.#requests[step]!;
     const [, method = '', port, target = ''] = /^(\w+) (:\d+)?(.*)$/.exec(line)!;
     if ((port ?? to) !== undefined) throw new UnsupportedInScript();
 
@@ -151,11 +189,9 @@ class CurlScript {
     // curl writes the type of a multipart form itself, with its boundary.
     const hasParts = form !== undefined && isMultipart(all.findLast(isType)?.[1]);
     const given = hasParts ? all.filter((header) => !isType(header)) : all;
-    const usesHeaders = Object.values(take).some(needsHeaders);
     return [
-      `-sg${given.some(([name]) => /^accept-encoding$/i.test(name)) ? ' --compressed' : ''} -o "$tmp/${step}"`,
-      ...(usesHeaders ? [`-D "$tmp/${step}.headers"`] : []),
-      ...(status === undefined ? [] : [`-w ${quote(status)}`]),
+      `-sg${given.some(([name]) => /^accept-encoding$/i.test(name)) ? ' --compressed' : ''} -o "${fileOf(call)}"`,
+      `-D "${fileOf(call)}.headers"`,
       ...(method === 'GET' && (body ?? json ?? form) === undefined
         ? []
         : [method === 'HEAD' ? '-I' : `-X ${method}`]),
@@ -192,7 +228,9 @@ class CurlScript {
   }
 
   /** A variable holds the value as JSON. */
-  #takeLines(step: number): readonly string[] {
+  #takeLines(call: Call): readonly string[] {
+    const { step, label, prefix } = call;
+    this.#templates.prefix = prefix;
     const { do: line, headers, take = {} } = this.#requests[step]!;
     const templates = this.#templates;
     const sent = Object.entries({ ...this.#system.client?.headers, ...headers }).flatMap(([name, value]) =>
@@ -201,35 +239,57 @@ class CurlScript {
 
     return Object.entries(take).map(([name, selector]) => {
       const earlier = sent.includes(name) ? templates.text(`{${name}}`) : "''";
-      const command = takeCommand(selector, `$tmp/${step}`, earlier, templates.functions);
-      const base = isLocation(selector) ? `base_${name}=${templates.target(line.replace(/^\w+ /, ''))} ` : '';
+      const command = takeCommand(selector, fileOf(call), earlier, templates.functions);
+      const base = isLocation(selector)
+        ? `${prefix}base_${name}=${templates.target(line.replace(/^\w+ /, ''))} `
+        : '';
       // If a racer fails, the other's value stays.
-      return step === this.#firstRacer
+      return label === 'A' && prefix === ''
         ? `value=$(${command} 2>/dev/null) && [ "\${value:-null}" != null ] && ${base}v_${name}=$value`
-        : `${base}v_${name}=$(${command} 2>/dev/null)`;
+        : `${base}${prefix}v_${name}=$(${command} 2>/dev/null)`;
     });
   }
 
-  /** Prints the part of a reply that has differed. */
-  #differenceLines(step: number): readonly string[] {
-    const [difference] = this.#proof.rows.find((row) => row.step === step)?.differences ?? [];
-    if (difference === undefined) return [];
-
-    const words = [difference.actual, difference.expected]
-      .flatMap((text) => (/^(has|lacks) /.test(text) ? text.split(' ').slice(1) : []))
-      .filter((word) => /^[\p{L}\p{N}.,]+$/u.test(word));
-    if (difference.path === 'text' && words.length > 0) {
-      const patterns = [...new Set(words)].map((word) => `-e ${quote(word)}`).join(' ');
-      return [`printf ' %s' $(grep -oFw ${patterns} "$tmp/${step}" | head -${MAX_SHOWN_WORDS})`];
-    }
-
-    const path = /^json((?:\.[^.[\]*(),]+|\[\])*)$/.exec(difference.path)?.[1];
-    if (path === undefined || isSecretName(path)) return [`printf ' %s bytes' $(wc -c <"$tmp/${step}")`];
-    const steps = path.match(/[^.[\]]+/g) ?? [];
-    const values = steps.map(
-      (name) => `(if type == "array" then .[] else . end) | .[${JSON.stringify(name)}]?`,
+  /** Prints the status of a reply, and the parts of it that have differed. Either racer may get the reply that differs. */
+  #resultLines(call: Call): readonly string[] {
+    const { step, label } = call;
+    const rows = this.#proof.rows.filter((row) =>
+      label === undefined ? row.step === step : row.label !== '',
     );
-    const filter = `[${[...values, 'if type == "array" then "\\(length) item(s)" else tostring end'].join(' | ')}] | " " + join(",")`;
-    return [`jq -j ${quote(filter)} "$tmp/${step}" 2>/dev/null`];
+    const isSameRequest = ({ step: other }: ProofRow): boolean =>
+      this.#requests[other]!.do === this.#requests[step]!.do;
+    const commands = rows
+      .filter(isSameRequest)
+      .flatMap(({ differences }) =>
+        differences.map((difference) => this.#differenceCommand(call, difference)),
+      );
+    const name = label ?? this.#requests[step]!.do.split(' ', 1)[0];
+    return [`printf ' ${name} '; status_of "${fileOf(call)}"`, ...new Set(commands)];
+  }
+
+  #differenceCommand(call: Call, difference: Difference): string {
+    const { ok, take = {} } = this.#requests[call.step]!;
+    const { path } = difference;
+    if (this.#proof.kind !== 'users') {
+      const [selector] =
+        path === 'result' && ok !== undefined && isStatusMapping(ok) ? Object.values(ok) : [];
+      const result = selector
+        ? takeCommand(selector, fileOf(call), "''", this.#templates.functions)
+        : undefined;
+      return this.#differences.valueOf(difference, fileOf(call), result);
+    }
+    if (
+      Object.hasOwn(take, path) &&
+      this.#proof.harm === 'leak' &&
+      !['json', 'text', 'location'].includes(path)
+    )
+      return `[ "$A_v_${path}" = "$B_v_${path}" ] && printf ' ${path} shared' || printf ' ${path} its own'`;
+
+    const taken = [...new Set(this.#requests.flatMap((request) => Object.keys(request.take ?? {})))];
+    const marks = ['A', 'B'].flatMap((user) => [
+      `"${user}'s name" "$${user}_fresh"`,
+      ...taken.map((name) => `"${user}'s {${name}}" "$${user}_v_${name}"`),
+    ]);
+    return this.#differences.ownersOf(difference, fileOf(call), marks.join(' '));
   }
 }

@@ -34,9 +34,6 @@ export function isLocation(selector: string): boolean {
   return source.kind === 'header' && LOCATION_HEADERS.includes(source.name);
 }
 
-export const needsHeaders = (selector: string): boolean =>
-  ['header', 'cookies', 'pattern'].includes(parseSelector(selector)!.source.kind);
-
 /**
  * `file` has the body, and `FILE.headers` the headers. `earlierCookies` is a word with the cookies to keep. The shell functions that
  * the command calls are added to `functions`.

@@ -49,6 +49,8 @@ export class ShellTemplates {
   readonly required = new Map<string, string>();
   /** The definitions of the shell functions that the words call. */
   readonly functions = new Set<string>();
+  /** Starts the names of the variables of a trial. Each of two users has their own. */
+  prefix = '';
   readonly #takenNames: readonly string[];
   readonly #locationNames: readonly string[];
   readonly #secrets: Secrets;
@@ -76,7 +78,7 @@ export class ShellTemplates {
     if (url === undefined) return wordOf(path);
 
     const name = url.slice(1, -1);
-    const base = this.#locationNames.includes(name) ? `"\${base_${name}:-/}"` : '/';
+    const base = this.#locationNames.includes(name) ? `"\${${this.prefix}base_${name}:-/}"` : '/';
     this.functions.add(TARGET_OF);
     return wordOf([{ shell: `$(target_of ${this.text(url)} ${base})` }, ...path]);
   }
@@ -127,7 +129,7 @@ export class ShellTemplates {
 
     // A string that is only a placeholder becomes the value, with its type.
     const [, word = '', filters] = PLACEHOLDER.exec(value) ?? [];
-    if (filters === '' && this.#takenNames.includes(word)) return [{ shell: `$v_${word}` }];
+    if (filters === '' && this.#takenNames.includes(word)) return [{ shell: `$${this.prefix}v_${word}` }];
     return ['"', ...this.#fieldPieces(names, value, 'string'), '"'];
   }
 
@@ -181,9 +183,10 @@ export class ShellTemplates {
     if (this.#takenNames.includes(word)) {
       const format = filter !== '' ? 'base64' : place;
       this.functions.add(`${format}_of() { printf %s "$1" | jq -r '${FORMATS[format]}'; }`);
-      return { shell: `$(${format}_of "$v_${word}")` };
+      return { shell: `$(${format}_of "$${this.prefix}v_${word}")` };
     }
-    const own = word === 'fresh' ? '${fresh}' : word === 'requestId' ? 'id-${fresh}' : undefined;
+    const fresh = `\${${this.prefix}fresh}`;
+    const own = word === 'fresh' ? fresh : word === 'requestId' ? `id-${fresh}` : undefined;
     const shell = own ?? this.#variable(word, `the value that the preparation takes as ${word}`).shell;
     return { shell: filter === '' ? shell : `$(printf %s "${shell}" | base64 | tr -d '\\n')` };
   }

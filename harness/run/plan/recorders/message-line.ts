@@ -2,6 +2,7 @@
 import { bytesOf, type Message } from '../../../../systems/contract.ts';
 import type { RecordedMessage } from '../../../judge/explain/messages/recorded.ts';
 import type { Plan } from '../../../plan/plan.ts';
+import { experimentOf } from '../../../plan/experiment-kind.ts';
 
 /**
  * `sent` and `at` are in ns since the start of the run. `message` is JSON text. `process` is the
@@ -25,8 +26,8 @@ function formatNanoseconds(ns: number): string {
 }
 
 /** A list of requests keeps no contents of messages. They may hold credentials that no recorded reply has, such as those of `prepare`. */
-export function storedBody({ workload }: Plan, body: Message): Message {
-  if (workload.requests === undefined) return body;
+export function storedBody(plan: Plan, body: Message): Message {
+  if (experimentOf(plan).name !== 'list') return body;
   const { type, ports } = Object(body) as { readonly type?: string; readonly ports?: string };
   return { type: type ?? 'data', ...(ports !== undefined && { ports }) };
 }

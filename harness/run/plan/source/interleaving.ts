@@ -1,56 +1,90 @@
-/** Shows how the user's lines of two racing requests took turns. */
+/** Shows the user's lines at which two racing requests took turns. */
+import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { RaceProof } from '../../../../checkers/races/proof.ts';
-import { alignColumns } from '../../../judge/explain/races.ts';
+import { TABLE_WIDTH } from '../../../judge/explain/races/outcomes.ts';
+import { secretsOf, type Secrets } from '../../../secrets/secrets.ts';
 import { followTargets } from './follow.ts';
 import type { RecordedSimulation } from './replay.ts';
-import type { SourceFrame } from './stepper.ts';
+import type { SourceFrame, SourceStack } from './stepper.ts';
 import { citedOperations } from './targets.ts';
 
-const MAX_TURNS = 10;
-const MAX_FILES_PER_TURN = 2;
+const MAX_ROWS = 10;
+/** A line of code is cut after two lines of the screen. */
+const MAX_CODE_LENGTH = 1.5 * TABLE_WIDTH;
+
+/** The steps that one racer takes before the other runs. */
+interface Turn {
+  readonly label: string;
+  readonly stacks: SourceStack[];
+  waitsAt?: SourceFrame;
+  goesOnAt?: SourceFrame;
+}
 
 /** Returns no lines unless both requests could be followed, and their code has alternated. */
 export async function interleavingLines(
   run: RecordedSimulation,
   { rows }: RaceProof,
 ): Promise<readonly string[]> {
-  const indexes = rows.flatMap(({ label, index }) => (label === '' ? [] : (index ?? [])));
+  const racers = rows.filter(({ label, index }) => label !== '' && index !== null);
+  const indexes = racers.map(({ index }) => index!);
   const visits = (await followTargets(run, citedOperations(run.history, { indexes, values: [] }))) ?? [];
   const steps = visits
-    .flatMap((some, racer) => (some.at(-1)?.work?.steps ?? []).map((step) => ({ ...step, racer })))
+    .flatMap((some, at) => (some.at(-1)?.work?.steps ?? []).map((step) => ({ ...step, ...racers[at]! })))
     .sort((a, b) => a.number - b.number);
 
-  const turns: { readonly racer: number; readonly frames: SourceFrame[] }[] = [];
-  for (const { racer, stack } of steps) {
-    if (turns.at(-1)?.racer !== racer) turns.push({ racer, frames: [] });
-    turns.at(-1)!.frames.push(stack[0]!);
+  const turns: Turn[] = [];
+  for (const { label, stack } of steps) {
+    if (turns.at(-1)?.label !== label) turns.push({ label, stacks: [] });
+    turns.at(-1)!.stacks.push(stack);
   }
   if (turns.length < 3) return [];
+  for (const [at, turn] of turns.slice(2).entries())
+    [turns[at]!.waitsAt, turn.goesOnAt] = pauseBetween(turns[at]!, turn);
 
-  // The writes of a request come last.
-  const omitted = Math.max(0, turns.length - MAX_TURNS);
-  const cells = turns
-    .slice(omitted)
-    .map(({ racer, frames }) => [0, 1].map((column) => (column === racer ? `    ${linesOf(frames)}` : '')));
-  return alignColumns([
-    ['    A ran', '    B ran'],
-    ...(omitted > 0 ? [[`    (${omitted} earlier)`]] : []),
-    ...cells,
+  const events = turns.flatMap(({ label, stacks, waitsAt, goesOnAt }) => [
+    ...(goesOnAt ? [{ what: `${label} goes on`, frame: goesOnAt }] : []),
+    ...(waitsAt ? [{ what: `${label} waits`, frame: waitsAt }] : []),
+    ...((goesOnAt ?? waitsAt) ? [] : [{ what: `${label} runs to its end`, frame: stacks.at(-1)![0]! }]),
   ]);
+  // The writes of a request come last.
+  const omitted = Math.max(0, events.length - MAX_ROWS);
+  const secrets = secretsOf(run.plan);
+  const cells = events.slice(omitted).map(({ what, frame }) => ({
+    what,
+    place: `${basename(frame.file)}:${frame.line}`,
+    code: codeAt(frame, secrets),
+  }));
+  const pad = (cell: (typeof cells)[number], name: 'what' | 'place'): string =>
+    cell[name].padEnd(Math.max(...cells.map((other) => other[name].length)));
+  return [
+    '  In the code, A and B took turns at these lines:',
+    ...(omitted > 0 ? [`    (${omitted} earlier)`] : []),
+    ...cells.map((cell) => `    ${pad(cell, 'what')}  ${pad(cell, 'place')}  ${cell.code}`.trimEnd()),
+  ];
 }
 
-/** Such as `bookings.ts:9-12,15`. */
-function linesOf(frames: readonly SourceFrame[]): string {
-  const files = [...new Set(frames.map(({ file }) => file))];
-  const texts = files.slice(-MAX_FILES_PER_TURN).map((file) => {
-    const lines = [...new Set(frames.filter((frame) => frame.file === file).map(({ line }) => line))].sort(
-      (a, b) => a - b,
-    );
-    const ranges = lines.map((line, at) =>
-      lines[at - 1] !== line - 1 ? `,${line}` : lines[at + 1] === line + 1 ? '' : `-${line}`,
-    );
-    return `${basename(file)}:${ranges.join('').slice(1)}`;
-  });
-  return (files.length > texts.length ? ['…', ...texts] : texts).join(' ');
+/**
+ * Returns where a racer has waited and where it has gone on, in the first function that continues at another line. That passes over
+ * the helpers that only make or await a promise.
+ */
+function pauseBetween(before: Turn, after: Turn): readonly [SourceFrame, SourceFrame] {
+  const latest = new Map(before.stacks.flatMap((stack) => stack.toReversed().map((one) => [one.owner, one])));
+  for (const [frame] of after.stacks) {
+    const waiting = latest.get(frame!.owner);
+    if (waiting !== undefined && !waiting.isReturning && waiting.line !== frame!.line)
+      return [waiting, frame!];
+  }
+  return [before.stacks.at(-1)![0]!, after.stacks[0]![0]!];
+}
+
+function codeAt({ file, line }: SourceFrame, secrets: Secrets): string {
+  try {
+    // The debugger counts these line ends.
+    const text = readFileSync(file, 'utf8').split(/\r\n|[\n\r\u2028\u2029]/)[line - 1] ?? '';
+    const code = secrets.hide(text.trim());
+    return code.length > MAX_CODE_LENGTH ? `${code.slice(0, MAX_CODE_LENGTH)}…` : code;
+  } catch {
+    return '';
+  }
 }

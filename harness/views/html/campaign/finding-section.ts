@@ -30,6 +30,7 @@ import { necessaryFactors, type CampaignFinding } from './findings.ts';
 import { eventLines, readShrunkSqlScript, type ShrunkCase } from './shrunk-case.ts';
 import { currentPathOf, type StoredCampaign } from './stored-campaign.ts';
 import type { StoredRun } from './stored-run.ts';
+import { experimentOfChecks } from '../../../plan/experiment-kind.ts';
 
 const MAX_SEEDS = 100;
 
@@ -141,7 +142,7 @@ function shrunkContent(finding: CampaignFinding, links: Links): Content {
   if (shrunkCase === undefined) return false;
   const { run, from, to, minimal, short, signature, changedFrom, sameFailure } = shrunkCase;
   const size = ({ nodes, ops, faults }: ShrunkCase['to']): string =>
-    `${plural(nodes, 'node')}, ${plural(ops, 'operation')}, ${plural(faults, 'fault')}`;
+    `${plural(nodes, 'node')}, ${plural(ops, experimentOfChecks(run.verdict.checks).noun)}, ${plural(faults, 'fault')}`;
   const events = eventLines(run);
   const page = links.run(run.folder.path);
   return [

@@ -97,7 +97,8 @@ export class Dashboard implements View {
     if ('ms' in event) this.#startTime = this.#clock() - event.ms;
     // Do not stop a run that is already finishing, because its final reads may reveal more about the violation.
     if (event.kind === 'ending' || event.kind === 'final-reads') this.#answerPrompt(false);
-    if (event.kind === 'violation' || this.#state.phase !== before.phase) this.#redraw();
+    if (event.kind === 'violation' || event.kind === 'race' || this.#state.phase !== before.phase)
+      this.#redraw();
   };
 
   /** Adds a CLI message to the timeline, since nothing can be printed while the dashboard is open. */

@@ -1,7 +1,7 @@
 /** The dashboard header: plan name, progress and operation counts. */
-import { formatWithCommas } from '../../../../platform/text/text.ts';
-import { fitToWidth, span, widthOf, type Line, type Span } from '../spans.ts';
-import type { Phase, DashboardState } from './state.ts';
+import { formatWithCommas, plural } from '../../../../platform/text/text.ts';
+import { fitToWidth, line, span, widthOf, type Line, type Span } from '../spans.ts';
+import { hasFinding, isList, type Phase, type DashboardState } from './state.ts';
 
 export interface RunPosition {
   /** The 1-based number of this run out of `runCount`. */
@@ -21,6 +21,8 @@ const PHASE_LABELS: Readonly<Record<Phase, string>> = {
 };
 
 const BAR_WIDTH = 8;
+
+const seconds = (ms: number): string => (ms / 1000).toFixed(1);
 
 export function headerLines(
   picture: DashboardState,
@@ -42,6 +44,18 @@ export function headerLines(
     isPaused && phase === 'running'
       ? span('‖ workload paused', 'fault')
       : span(PHASE_LABELS[phase], phase === 'running' ? 'plain' : 'bold');
+  if (isList(picture)) {
+    const progress = [
+      span(` ${seconds(now)} s  `),
+      ...(hasFinding(picture) ? [span('✗ VIOLATION  ', 'bad')] : []),
+      phase === 'running' && !isPaused ? span(picture.stage) : doing,
+    ];
+    return [
+      alignEnds(name, runPosition, width),
+      alignEnds(progress, line(` ${plural(ok + fail + info, 'request')}`, 'dim'), width),
+    ];
+  }
+
   return [
     alignEnds(name, runPosition, width),
     alignEnds(
@@ -66,29 +80,18 @@ export function headerLines(
   ];
 }
 
-function progressBar(
-  { plan, nodesUpAt, phase, isPaused, violation, scenarios }: DashboardState,
-  now: number,
-): Line {
+function progressBar({ plan, nodesUpAt, phase, isPaused, violation }: DashboardState, now: number): Line {
   const time = plan?.time ?? 0;
   const elapsed = nodesUpAt === undefined ? 0 : Math.max(0, now - nodesUpAt);
-  const share = scenarios ? scenarios.done / scenarios.total : time > 0 ? elapsed / time : 0;
+  const share = time > 0 ? elapsed / time : 0;
   const full = Math.min(BAR_WIDTH, Math.round(share * BAR_WIDTH));
-  const seconds = (ms: number): string => (ms / 1000).toFixed(1);
   return [
     span('█'.repeat(full), 'chart'),
     span('░'.repeat(BAR_WIDTH - full), 'dim'),
     // Both times are on the clock of the timeline below, which includes the start of the nodes.
     span(` ${seconds(now)} s`),
     ...(phase === 'running' && !isPaused && !violation
-      ? [
-          span(
-            scenarios
-              ? `, ${scenarios.done} of ${scenarios.total} done`
-              : `, until ${seconds((nodesUpAt ?? now) + time)} s`,
-            'dim',
-          ),
-        ]
+      ? [span(`, until ${seconds((nodesUpAt ?? now) + time)} s`, 'dim')]
       : []),
   ];
 }

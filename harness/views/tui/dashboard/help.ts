@@ -1,5 +1,6 @@
 /** The dashboard's help screen: keys and symbols. */
 import { line, span, type Line } from '../spans.ts';
+import { isList, type DashboardState } from './state.ts';
 
 const KEY_BINDINGS: readonly (readonly [key: string, description: string])[] = [
   ['1 2 3 4, tab', 'panels: timeline, node log, checks, violation'],
@@ -24,10 +25,27 @@ const LEGEND: readonly (readonly [sign: string, means: string])[] = [
   ['unknown', 'operations without an answer; they may have taken effect'],
 ];
 
-export function helpLines(): readonly Line[] {
+const LIST_KEY_BINDINGS: typeof KEY_BINDINGS = [
+  ['1 2 3 4, tab', 'panels: timeline, node log, all scenarios, violation'],
+  ...KEY_BINDINGS.filter(([key]) => key.startsWith('↑') || key.startsWith('←')),
+  ['p', 'pause before the next trial, or resume'],
+  ['e', 'end the run early, and check the trials so far'],
+  ...KEY_BINDINGS.filter(([key]) => key === 'ctrl-c'),
+];
+
+const LIST_LEGEND: typeof LEGEND = [
+  ['scenario', 'a pair of requests, two users, a burst, or a fault in a request'],
+  ['trials', 'how often it has been run with concurrency or with its fault'],
+  ['▶', 'the scenario whose turn it is'],
+  ['A B', 'the two requests of a pair, or the two users'],
+  ['✗', 'in a table: a reply that differs from that of the nearest order'],
+];
+
+export function helpLines(state: DashboardState): readonly Line[] {
+  const [keys, legend] = isList(state) ? [LIST_KEY_BINDINGS, LIST_LEGEND] : [KEY_BINDINGS, LEGEND];
   const row = ([left, right]: readonly [string, string]): Line => [
     span(` ${left.padEnd(14)} `, 'bold'),
     span(right),
   ];
-  return [line(' Keys', 'title'), ...KEY_BINDINGS.map(row), line(' Signs', 'title'), ...LEGEND.map(row)];
+  return [line(' Keys', 'title'), ...keys.map(row), line(' Signs', 'title'), ...legend.map(row)];
 }

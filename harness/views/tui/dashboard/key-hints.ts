@@ -1,6 +1,6 @@
 /** The keys that the dashboard offers in its current state. */
 import type { KeyHint } from '../key-bar.ts';
-import { activeManualFault, type DashboardState } from './state.ts';
+import { activeManualFault, isList, offersFaults, type DashboardState } from './state.ts';
 import { availableTabs, isRunActive, type UiState } from './ui.ts';
 
 export function currentKeyHints(state: DashboardState, ui: UiState): readonly KeyHint[] {
@@ -19,7 +19,10 @@ export function currentKeyHints(state: DashboardState, ui: UiState): readonly Ke
       ];
     case 'confirm-end':
       return [
-        { key: 'y', description: 'end the run now: heal, read, check' },
+        {
+          key: 'y',
+          description: `end the run now${isList(state) ? ', and check its trials' : ': heal, read, check'}`,
+        },
         { key: 'any other key', description: 'continue' },
       ];
     case 'none':
@@ -38,7 +41,7 @@ export function currentKeyHints(state: DashboardState, ui: UiState): readonly Ke
     ...(state.phase === 'running'
       ? [
           { key: 'p', description: state.isPaused ? 'resume' : 'pause' },
-          { key: 'f', description: 'fault' },
+          ...(offersFaults(state) ? [{ key: 'f', description: 'fault' }] : []),
           ...(activeManualFault(state) ? [{ key: 'h', description: 'heal' }] : []),
           { key: 'e', description: 'end' },
         ]

@@ -16,8 +16,11 @@ import { applyNemesisOp, type FaultView } from './fault-views.ts';
 import type { BandSection, Fields } from '../../page/cluster/data.ts';
 import { nextSection } from '../../page/cluster/bands.ts';
 import { flattenStatus } from '../../../diagnose/trace/states.ts';
-import { summaryOf } from '../../../../checkers/races/proof.ts';
+import { summaryOf, type RaceProof } from '../../../../checkers/races/proof.ts';
 import { scenarioText } from '../../terminal/run/run-progress.ts';
+import { experimentOf } from '../../../plan/experiment-kind.ts';
+import { detailsOf } from '../../../../checkers/details.ts';
+import type { ScenarioRow } from '../race-lines.ts';
 
 /** Limits on the per-second samples, timeline lines and sections of a band that are kept. */
 const MAX_RETAINED_SECONDS = 7200;
@@ -70,8 +73,10 @@ export interface DashboardState {
   readonly faults: readonly FaultView[];
   readonly timeline: readonly TimelineLine[];
   readonly isPaused: boolean;
-  /** For a list of requests, whose run has no fixed length. */
-  readonly scenarios?: { readonly done: number; readonly total: number };
+  /** The progress of a list of requests, and the races that it has confirmed. */
+  readonly scenarios: readonly ScenarioRow[];
+  readonly stage: string;
+  readonly races: readonly RaceProof[];
   readonly onlineProgress: (OnlineThreadProgress & { readonly recorded: number }) | undefined;
   readonly onlineCheckError: string | undefined;
   readonly violation: ShownViolation | undefined;
@@ -91,6 +96,9 @@ export const INITIAL_STATE: DashboardState = {
   faults: [],
   timeline: [],
   isPaused: false,
+  scenarios: [],
+  stage: '',
+  races: [],
   onlineProgress: undefined,
   onlineCheckError: undefined,
   violation: undefined,
@@ -156,16 +164,21 @@ function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
         'all nodes up',
       );
     }
-    case 'scenarios':
-      return addTimelineNote(
-        { ...before, scenarios: { done: 0, total: event.names.length } },
-        event.ms,
-        scenarioText(event),
-      );
-    case 'scenario':
-      return { ...before, scenarios: { done: event.position, total: before.scenarios!.total } };
-    case 'race':
-      return addTimelineNote(before, event.ms, summaryOf(event.proof));
+    case 'scenarios': {
+      const scenarios = event.names.map((name): ScenarioRow => ({ name, trials: 0, verdict: 'waiting' }));
+      const stage = scenarioText(event);
+      return addTimelineNote({ ...before, scenarios, stage }, event.ms, stage);
+    }
+    case 'scenario': {
+      const { position, name, trials, verdict = 'open', isRunning, stage, news } = event;
+      const scenarios = before.scenarios.with(position, { name, trials, verdict, isRunning });
+      const after = { ...before, scenarios, stage };
+      return news === undefined ? after : addTimelineNote(after, event.ms, `${name}: ${news}`);
+    }
+    case 'race': {
+      const races = [...before.races, event.proof];
+      return addTimelineNote({ ...before, races }, event.ms, `✗ ${summaryOf(event.proof)}`, 'bad');
+    }
     case 'first-op':
       return addTimelineNote(before, event.ms, 'first operation answered');
     case 'second':
@@ -252,7 +265,11 @@ function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
     case 'judging':
       return { ...before, phase: 'judging' };
     case 'judged':
-      return { ...before, phase: 'judged' };
+      return {
+        ...before,
+        phase: 'judged',
+        scenarios: detailsOf(event.verdict.checks, 'races')?.scenarios ?? [],
+      };
   }
 }
 
@@ -277,6 +294,16 @@ function addTimelineNote(
   const line = { ms, text: elideMiddle(text), tone };
   return { ...before, timeline: [...before.timeline.slice(-MAX_LINES + 1), line] };
 }
+
+/** Until the run has started, the dashboard has the parts of a load. */
+export const isList = ({ plan }: DashboardState): boolean =>
+  plan !== undefined && experimentOf(plan).name === 'list';
+
+export const offersFaults = ({ plan }: DashboardState): boolean =>
+  plan === undefined || experimentOf(plan).takesAnyFault;
+
+export const hasFinding = ({ violation, races }: DashboardState): boolean =>
+  violation !== undefined || races.length > 0;
 
 /** Returns the latest manual fault that is starting or active, if any. */
 export function activeManualFault({ faults }: DashboardState): FaultView | undefined {

@@ -6,10 +6,9 @@ import type { NemesisEntry } from '../../../../nemesis/faults/index.ts';
 import type { KeyName } from '../keys.ts';
 import { FOLLOW_END, applyScrollKey, AT_TOP, type Scroll } from '../scroll.ts';
 import type { ManualFaultKind } from '../../../plan/faults/manual.ts';
-import { activeManualFault, type DashboardState } from './state.ts';
+import { activeManualFault, hasFinding, isList, offersFaults, type DashboardState } from './state.ts';
 
-const TABS = ['timeline', 'log', 'checks', 'violation'] as const;
-export type Tab = (typeof TABS)[number];
+export type Tab = 'timeline' | 'log' | 'checks' | 'scenarios' | 'violation';
 
 export type Overlay =
   | { readonly kind: 'none' }
@@ -34,7 +33,7 @@ export interface UiState {
 
 export const INITIAL_UI: UiState = {
   tab: 'timeline',
-  scrolls: { timeline: FOLLOW_END, log: FOLLOW_END, checks: AT_TOP, violation: AT_TOP },
+  scrolls: { timeline: FOLLOW_END, log: FOLLOW_END, checks: AT_TOP, scenarios: AT_TOP, violation: AT_TOP },
   node: 0,
   overlay: { kind: 'none' },
   decision: 'asked',
@@ -106,6 +105,8 @@ function pressWithoutOverlay(ui: UiState, key: KeyName, screenContext: ScreenCon
       if (state.phase !== 'running') return { ui: { ...ui, hint: 'there is no workload to pause now' } };
       return { ui, action: { kind: state.isPaused ? 'resume' : 'pause' } };
     case 'f':
+      if (!offersFaults(state))
+        return { ui: { ...ui, hint: 'a list of requests takes its faults from `nemesis` in the plan' } };
       if (state.phase !== 'running') return { ui: { ...ui, hint: 'no fault can be started now' } };
       return { ui: { ...ui, overlay: { kind: 'menu', of: undefined, cursor: 0 } } };
     case 'h':
@@ -188,12 +189,13 @@ export function isRunActive({ phase }: DashboardState): boolean {
 }
 
 /** Returns the available tabs. The violation tab appears only after a violation. */
-export function availableTabs({ violation }: DashboardState): readonly Tab[] {
-  return violation === undefined ? TABS.filter((tab) => tab !== 'violation') : TABS;
+export function availableTabs(state: DashboardState): readonly Tab[] {
+  const tabs: readonly Tab[] = ['timeline', 'log', isList(state) ? 'scenarios' : 'checks'];
+  return hasFinding(state) ? [...tabs, 'violation'] : tabs;
 }
 
 /** Switches to the violation tab when the first violation arrives. */
 export function focusFirstViolation(ui: UiState, before: DashboardState, after: DashboardState): UiState {
-  if (before.violation !== undefined || after.violation === undefined) return ui;
+  if (hasFinding(before) || !hasFinding(after)) return ui;
   return { ...closeOverlay(ui), tab: 'violation' };
 }

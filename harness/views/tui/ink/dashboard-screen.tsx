@@ -17,6 +17,8 @@ import type { Size } from '../screen.ts';
 import { line, widthOf } from '../spans.ts';
 import { Lines, Panel } from './components.tsx';
 import { Scrolled, Tabs } from './dashboard-tabs.tsx';
+import { isList } from '../dashboard/state.ts';
+import { scenarioPanel } from '../dashboard/scenarios-panel.ts';
 
 interface PanelProps {
   readonly input: FrameInput;
@@ -44,12 +46,14 @@ export function DashboardScreen({
       <Lines lines={headerLines(state, input, width)} width={width} />
       {ui.overlay.kind === 'help' ? (
         <Scrolled
-          items={helpLines()}
+          items={helpLines(state)}
           scroll={ui.overlay.scroll}
           width={width}
           height={Math.max(0, size.rows - 3)}
           onScrollable={onScrollable}
         />
+      ) : isList(state) ? (
+        <Trials input={input} size={size} />
       ) : (
         <>
           {layout.table > 0 && <Nodes {...props} />}
@@ -60,6 +64,31 @@ export function DashboardScreen({
         </>
       )}
       <Lines lines={[keyBar(currentKeyHints(state, ui), width)]} width={width} />
+    </>
+  );
+}
+
+/** The header, the titles of both panels, and the keys. */
+const FIXED_LIST_LINES = 5;
+
+/** A list has its scenarios in place of roles and charts. The table of a race gets most of the room. */
+function Trials({ input, size }: { readonly input: FrameInput; readonly size: Size }): ReactNode {
+  const { state, ui } = input;
+  const width = size.columns;
+  const free = Math.max(0, size.rows - FIXED_LIST_LINES);
+  if (ui.tab === 'scenarios') return <Tabs input={input} width={width} height={free + 1} />;
+
+  const lines = scenarioPanel(
+    state.scenarios,
+    width,
+    Math.ceil(free * (ui.tab === 'violation' ? 0.3 : 0.65)),
+  );
+  return (
+    <>
+      <Panel title={line('scenarios', 'bold')} width={width}>
+        <Lines lines={lines} width={width} />
+      </Panel>
+      <Tabs input={input} width={width} height={Math.max(0, free - lines.length)} />
     </>
   );
 }

@@ -11,9 +11,13 @@ import { violationLines } from '../dashboard/violation-panel.ts';
 import { firstVisibleIndex, type Scroll } from '../scroll.ts';
 import { line, span, type Line } from '../spans.ts';
 import { Lines, Panel } from './components.tsx';
+import { hasFinding, isList } from '../dashboard/state.ts';
+import { raceLines, scenarioLines } from '../race-lines.ts';
 
 /** From this width on, the timeline stays beside the other tabs. */
 const WIDE_COLUMNS = 119;
+/** The table of a race needs 80 columns. */
+const WIDE_LIST_COLUMNS = 161;
 
 interface Area {
   readonly width: number;
@@ -40,10 +44,10 @@ export function Tabs({ input, width, height }: Area & { readonly input: FrameInp
     );
   }
   const tabs = availableTabs(state);
-  if (width < WIDE_COLUMNS)
+  if (width < (isList(state) ? WIDE_LIST_COLUMNS : WIDE_COLUMNS))
     return <TabPanel input={input} tabs={tabs} shown={ui.tab} width={width} height={height} />;
   const left = width >> 1;
-  const other = ui.tab !== 'timeline' ? ui.tab : state.violation ? 'violation' : 'log';
+  const other = ui.tab !== 'timeline' ? ui.tab : hasFinding(state) ? 'violation' : 'log';
   return (
     <Box gap={1} flexShrink={0}>
       <TabPanel input={input} tabs={['timeline']} shown="timeline" width={left} height={height} />
@@ -106,8 +110,13 @@ function contentOf(
     }
     case 'checks':
       return checkLines(state);
+    case 'scenarios':
+      return scenarioLines(state.scenarios, width);
     case 'violation':
-      return violationLines(state, ui.decision, autoStopMs, width);
+      return [
+        ...violationLines(state, ui.decision, autoStopMs, width),
+        ...state.races.flatMap((proof) => [...raceLines(proof, width), []]),
+      ];
   }
 }
 

@@ -1,6 +1,6 @@
 /** Renders ops as table rows. */
 import { formatValue } from '../../../../history/notation.ts';
-import type { Json, Op, OpType } from '../../../../history/op.ts';
+import { isClientOp, type Json, type Op, type OpType } from '../../../../history/op.ts';
 import { cell, numberCell, span, type Line, type Span, type Style } from '../spans.ts';
 import type { Row } from './history/rows.ts';
 import { groupWindowsByLane, type FaultWindow } from './windows.ts';
@@ -21,6 +21,8 @@ export interface OpMarks {
   /** The indexes of the failing ops, and of all ops in their counterexamples. */
   readonly violations: ReadonlySet<number>;
   readonly involvedOps: ReadonlySet<number>;
+  /** Set for a list of requests, whose ops have words of their own. They need the room of the process and the type. */
+  readonly ownTextOf?: ((op: Op, at: number) => string | undefined) | undefined;
 }
 
 export class OpTable {
@@ -33,9 +35,10 @@ export class OpTable {
   }
 
   header(indexWidth: number): Line {
+    const columns = this.#marks.ownTextOf ? '' : `${'process'.padStart(9)}  ${'type'.padEnd(6)}  `;
     return [
       span(
-        `${' '.repeat(this.#lanes.length + 2)}${'op'.padStart(indexWidth)}  ${'time'.padStart(12)}  ${'process'.padStart(9)}  ${'type'.padEnd(6)}  what`,
+        `${' '.repeat(this.#lanes.length + 2)}${'op'.padStart(indexWidth)}  ${'time'.padStart(12)}  ${columns}what`,
         'dim',
       ),
     ];
@@ -64,6 +67,17 @@ export class OpTable {
       span('  '),
       numberCell(momentText(op.time), 12, 'dim'),
       span('  '),
+      ...this.#description(op, at, isChosen),
+    ];
+  }
+
+  #description(op: Op, at: number, isChosen: boolean): readonly Span[] {
+    const { ownTextOf } = this.#marks;
+    const ownText = ownTextOf?.(op, at);
+    if (ownText !== undefined)
+      return [span(ownText, isChosen ? 'bold' : isClientOp(op) ? TYPE_STYLE[op.type] : 'title')];
+
+    return [
       numberCell(String(op.process), 9),
       span('  '),
       cell(op.type, 6, TYPE_STYLE[op.type]),

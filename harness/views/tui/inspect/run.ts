@@ -24,6 +24,7 @@ import { judgeHistory, type CheckFindings } from './judging.ts';
 import { LineHistory } from './history/line-history.ts';
 import { LoadedHistory } from './history/loaded-history.ts';
 import type { FaultWindow } from './windows.ts';
+import { experimentOfChecks, ownTextOf } from '../../../plan/experiment-kind.ts';
 
 /** Thrown if a path is neither a run nor a history. */
 export class NoRunOrHistoryError extends Error {
@@ -79,6 +80,12 @@ export class Run {
     return (this.#violations ??= [
       ...new Set(this.#failing.map((index) => invocationOf(this.history, index))),
     ]);
+  }
+
+  /** Whether it has the trials of a list of requests. Without a verdict, the first ops tell. */
+  get isList(): boolean {
+    if (this.findings !== undefined) return experimentOfChecks(this.findings.checks).name === 'list';
+    return this.history.rows(0, ROWS_PER_READ).some((row) => 'op' in row && ownTextOf(row.op) !== undefined);
   }
 
   /** Whether a counterexample shows that no order allows this operation. */

@@ -3,12 +3,15 @@ import { detailsOf } from '../../../../checkers/details.ts';
 import { isMeasurement } from '../../report/measurement.ts';
 import { truncatedHistoryWarning } from '../../report/shorter.ts';
 import { makeCommandsRunnable } from '../../../../platform/text/own-name.ts';
-import { formatWithCommas, formatMilliseconds } from '../../../../platform/text/text.ts';
+import { formatWithCommas, formatMilliseconds, plural } from '../../../../platform/text/text.ts';
 import type { RunVerdict } from '../../../store/verdict.ts';
 import { cell, line, numberCell, span, wrapText, type Line } from '../spans.ts';
 import type { CheckFindings } from './judging.ts';
 import type { Run } from './run.ts';
 import { expectationSpan, verdictSpan } from './words.ts';
+import { experimentOfChecks } from '../../../plan/experiment-kind.ts';
+import { figureLines, scenarioLines } from '../race-lines.ts';
+import { worstFirst } from '../../report/scenarios.ts';
 
 /** Renders the summary. `hint` is shown for a history that has no verdict. */
 export function summaryLines(run: Run, width: number, hint?: string): readonly Line[] {
@@ -24,13 +27,15 @@ export function summaryLines(run: Run, width: number, hint?: string): readonly L
       verdictSpan(verdict.verdict, verdict.verdict.toUpperCase()),
       span(', '),
       expectationSpan(verdict),
-      span(` · ${formatWithCommas(verdict.ops)} operations${verdict.interrupted ? ' · interrupted' : ''}`),
+      span(
+        ` · ${plural(verdict.ops, experimentOfChecks(verdict.checks).noun)}${verdict.interrupted ? ' · interrupted' : ''}`,
+      ),
     ],
     [span(`plan ${verdict.plan} · seed ${verdict.seed} · host ${verdict.host} · ${verdict.started}`, 'dim')],
     ...truncatedHistoryLines(run, verdict, width),
     [],
     ...resultLines(verdict, width),
-    ...statsLines(verdict),
+    ...statsLines(verdict, width),
     ...commandLines(run, width),
     [],
     ...wrapText(
@@ -69,7 +74,7 @@ function findingLines({ findings }: Run, width: number, hint: string | undefined
     [verdictSpan(findings.verdict, findings.verdict.toUpperCase()), span(' · judged here', 'dim')],
     [],
     ...resultLines(findings, width),
-    ...statsLines(findings),
+    ...statsLines(findings, width),
   ];
 }
 
@@ -107,12 +112,15 @@ function explanationLines({ explanation }: CheckFindings, width: number): readon
         ...part,
       ]),
     ),
-    ...(explanation.figure ? ['', ...explanation.figure] : []).map((text) => line(`  ${text}`)),
+    ...figureLines(explanation.figure ? ['', ...explanation.figure] : [], width),
     [],
   ];
 }
 
-function statsLines({ checks }: CheckFindings): readonly Line[] {
+function statsLines({ checks }: CheckFindings, width: number): readonly Line[] {
+  const { scenarios } = detailsOf(checks, 'races') ?? {};
+  if (scenarios !== undefined) return [...scenarioLines(worstFirst(scenarios), width), []];
+
   const stats = detailsOf(checks, 'stats');
   if (stats === undefined) return [];
   const rows = [...Object.entries(stats.functions), ['all', stats.total] as const];

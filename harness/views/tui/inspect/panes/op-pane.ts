@@ -8,18 +8,16 @@ import { drawTrace } from '../../../../judge/explain/messages/diagram.ts';
 import { findMessageLog } from '../../../../judge/explain/messages/recorded.ts';
 import { traceOperation, type MessageTrace } from '../../../../judge/explain/messages/trace.ts';
 import { line, span, wrapText, type Line } from '../../spans.ts';
-import type { HistorySource } from '../history/history-source.ts';
+import { findCounterpart, MAX_SEARCHED_ROWS } from '../history/counterpart.ts';
 import { momentText } from '../op-lines.ts';
 import type { Run } from '../run.ts';
 import { TextPane } from './text-pane.ts';
 import { TRACE_LINE_STYLES } from '../way-styles.ts';
 import { faultsStartingAt, windowsAt } from '../windows.ts';
+import { ownTextOf } from '../../../../plan/experiment-kind.ts';
 
 /** The margin around the op for log lines, in ns. */
 const LOG_MARGIN_NS = 50e6;
-/** The maximum number of rows to search for the matching invocation or completion. */
-const MAX_SEARCHED_ROWS = 20_000;
-const ROWS_PER_READ = 500;
 /** The maximum number of characters to show of a value. */
 const MAX_TEXT_LENGTH = 20_000;
 
@@ -37,10 +35,12 @@ export function opPane(run: Run, at: number, changed: () => void): TextPane {
   const { op } = row;
   const other =
     isClientOp(op) || /^nemesis/.test(String(op.process)) ? findCounterpart(run.history, op, at) : undefined;
+  const ownText = op.type === 'invoke' ? ownTextOf(other ?? op, op) : ownTextOf(op, other);
   const logs = logLines(run, op, other);
   const renderMessages = isClientOp(op) ? messageRenderer(run, op, other, changed) : () => [];
   return new TextPane((width) => [
     line(`op ${op.index}`, 'title'),
+    ...(ownText === undefined ? [] : wrapText(`  ${ownText}`, width, 'bold')),
     ...fieldLines(op, width),
     [],
     ...counterpartLines(op, other, width),
@@ -153,22 +153,4 @@ function logLines(run: Run, op: Op, other: Op | undefined): (width: number) => r
       [],
     ]);
   };
-}
-
-/** Finds the completion of an invocation, or the invocation of a completion. */
-function findCounterpart(history: HistorySource, op: Op, at: number): Op | undefined {
-  const step = op.type === 'invoke' ? 1 : -1;
-  for (let distance = 0; distance < MAX_SEARCHED_ROWS; distance += ROWS_PER_READ) {
-    const from = step > 0 ? at + 1 + distance : Math.max(0, at - distance - ROWS_PER_READ);
-    const size = step > 0 ? ROWS_PER_READ : at - distance - from;
-    if (size <= 0) return undefined;
-    const rows = history.rows(from, size);
-    const found = (step > 0 ? rows : [...rows].reverse()).find(
-      (row) => row.kind === 'op' && row.op.process === op.process,
-    );
-    if (found?.kind === 'op')
-      return found.op.type === 'invoke' ? (step < 0 ? found.op : undefined) : step > 0 ? found.op : undefined;
-    if (rows.length < size) return undefined;
-  }
-  return undefined;
 }

@@ -13,6 +13,9 @@ import type { PromptProblem } from '../prompt.ts';
 import type { Run } from '../run.ts';
 import { timeOf, type Row } from '../history/rows.ts';
 import { Search } from '../history/search.ts';
+import { ownTextOf } from '../../../../plan/experiment-kind.ts';
+import { findCounterpart } from '../history/counterpart.ts';
+import { isClientOp } from '../../../../../history/op.ts';
 
 type JumpTarget =
   | { readonly kind: 'time'; readonly ns: number }
@@ -70,6 +73,10 @@ export class OpsPane implements Pane {
     const table = new OpTable(this.#run.windows, {
       violations: new Set(this.#run.violations),
       involvedOps: this.#run.involvedOps,
+      ownTextOf: this.#run.isList
+        ? (op, at) =>
+            ownTextOf(op, isClientOp(op) && op.type !== 'invoke' ? findCounterpart(history, op, at) : op)
+        : undefined,
     });
     const indexWidth = Math.max(4, String(history.length).length);
     const lines = this.#visibleRows(top, height).map(([row, at], place) =>

@@ -14,6 +14,8 @@ import { summaryLines } from '../summary.ts';
 import { TextPane } from './text-pane.ts';
 import { verdictSpan } from '../words.ts';
 import { ClusterPane, type ClusterOptions } from './cluster-pane.ts';
+import { violationDetailsOf } from '../../../../../checkers/details.ts';
+import { racesPane } from './races-pane.ts';
 
 const TABS = ['summary', 'ops', 'faults', 'counterexample', 'cluster'] as const;
 type Tab = (typeof TABS)[number];
@@ -158,6 +160,9 @@ export class RunPane implements Pane {
       this.#opsPane.goTo({ kind: 'op', index });
     };
     const { findings } = this.#run;
+    const races = violationDetailsOf(findings?.checks ?? [], 'races')?.proofs;
+    if (races !== undefined) return (this.#counterexamplePane = racesPane(races, this.#run.history));
+
     const proofs = findings?.verdict === 'invalid' ? extractTransactionProofs(findings.checks) : [];
     this.#counterexamplePane =
       proofs.length > 0 ? new ProofPane(proofs, jump) : new CounterexamplePane(this.#run, this.#host, jump);
