@@ -58,11 +58,11 @@ describe('a simulated server that sells a seat twice', () => {
 
   test('is shown with its interleaved lines, also in JUnit', () => {
     expect(shown).toMatch(/B POST \/events\/\{event\} +201 +409/);
-    expect(shown.match(/server\.mjs:\S+/g)!.map((lines) => /\b10\b/.test(lines))).toEqual([
-      false,
-      false,
-      true,
-      true,
+    expect(shown.match(/(?<=[AB] )(waits|goes on) .*/g)).toEqual([
+      'waits    server.mjs:9   await sleep(20);',
+      'waits    server.mjs:9   await sleep(20);',
+      "goes on  server.mjs:10  guests.push('guest');",
+      "goes on  server.mjs:10  guests.push('guest');",
     ]);
     expect(readFileSync(join(folder, 'junit.xml'), 'utf8')).toMatch(/<failure[^]*201 +409/);
   });
@@ -74,10 +74,28 @@ describe('a simulated server that sells a seat twice', () => {
     expect((await faultlineIn(folder, 'replay', 'results/latest')).stdout).toContain('identical');
   });
 
-  test('is shrunk to the requests that it needs', async () => {
+  test('is shown as requests by trace, inspect and report', async () => {
+    const trace = await faultlineIn(folder, 'trace', 'results/latest');
+    const ops = await faultlineIn(folder, 'inspect', 'results/latest', '--ops');
+    await faultlineIn(folder, 'report', 'results/latest');
+    const page = readFileSync(join(folder, 'results/latest/report.html'), 'utf8');
+
+    for (const output of [trace.stdout, ops.stdout, page]) {
+      expect(output).toMatch(/B POST \/events\/\d+ → 201/);
+      expect(output).not.toMatch(/(step|isRead)\W{1,7}:\W*(\d|true)\W+(do|isRead)/);
+    }
+    expect(page).toMatch(
+      /<section id="outcomes">.*<table>[^]*>409<\/td>[^]*<svg class="racer[^]*guests\.push/,
+    );
+    expect(page).toMatch(/<section id="scenarios">[^]*invalid[^]*twice[^]*two users/);
+    expect(page).not.toMatch(/<section id="(performance|cluster)"/);
+  });
+
+  test('is shrunk to the requests that it needs, with the read that shows the harm', async () => {
     const { stdout } = await faultlineIn(folder, 'shrink', 'results/latest');
     expect(stdout).toContain('201       409');
-    expect(stdout).not.toContain('GET /events');
+    expect(stdout).toContain('shrunk to 1 node, 3 requests');
+    expect(stdout).toMatch(/✗ +GET \/events/);
   });
 
   test('fails `explore()` with the racers and the table of outcomes', async () => {
@@ -95,6 +113,11 @@ describe('a simulated server that sells a seat twice', () => {
     const { exitCode, stdout } = await faultlineIn(folder, 'explore', 'plan.yaml', ...options);
     expect(stdout).toContain('1 known');
     expect(exitCode).toBe(0);
+
+    await faultlineIn(folder, 'run', 'plan.yaml', '--known', 'known.yaml', '--reporter', 'junit=known.xml');
+    expect(readFileSync(join(folder, 'known.xml'), 'utf8')).toMatch(
+      /<skipped message="[^"]*POST \/events\/\{event\} twice/,
+    );
   });
 });
 
@@ -106,7 +129,7 @@ test('`check` shows every race of a history', async () => {
   await faultlineIn(folder, 'run', 'plan.yaml', '--set', 'settle=1s');
 
   const { stdout } = await faultlineIn(folder, 'check', 'results/latest');
-  expect(stdout.match(/✗ .*: no order gives/g)).toHaveLength(2);
+  expect(stdout.match(/✗ .* is impossible in sequence/g)).toHaveLength(2);
   expect(stdout.match(/201 +409/g)).toHaveLength(2);
 });
 
@@ -235,7 +258,7 @@ test.runIf(canRun('jq'))(
     const folder = project('', JSON.stringify(plan));
     const run = await faultlineIn(folder, 'run', 'plan.yaml');
     expect(run.exitCode, run.stdout + run.stderr).toBe(1);
-    expect(run.stdout).toMatch(/1 of 1: \d+ trials so far[^]*1 of 1: found a violation/);
+    expect(run.stdout).toMatch(/named races: round 1 of[^]*✗ POST \/names\/\{fresh\} twice/);
 
     const latest = join(folder, 'results/latest');
     const stored = readdirSync(latest, { withFileTypes: true }).filter((entry) => entry.isFile());

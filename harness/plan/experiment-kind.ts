@@ -2,6 +2,7 @@
  * A plan is one of two kinds of experiment: a load under faults, or the trials of a list of requests. Views, searches and the shrinker
  * ask the kind, instead of reading the fields that only one of them has.
  */
+import { isDeepStrictEqual } from 'node:util';
 import type { Op } from '../../history/op.ts';
 import { formatMilliseconds, formatWithCommas, plural } from '../../platform/text/text.ts';
 import { systemDisplayPath } from '../hosts/system-path.ts';
@@ -45,7 +46,8 @@ const LOAD: ExperimentKind = {
   describeOp: () => undefined,
 };
 
-const countRequests = ({ workload }: Plan): number => workload.requests!.reduce((count, { race }) => count + (race?.length ?? 1), 0);
+const countRequests = ({ workload }: Plan): number =>
+  workload.requests!.reduce((count, { race }) => count + (race?.length ?? 1), 0);
 
 const LIST: ExperimentKind = {
   name: 'list',
@@ -54,7 +56,12 @@ const LIST: ExperimentKind = {
   takesAnyFault: false,
   describeLength: (plan) => plural(countRequests(plan), 'request'),
   describeWork: (plan) => `a list of requests, ${rateOf(plan)}`,
-  countListed: countRequests,
+  // Shrinking names a request and its duplicate as a pair, which does not make the list longer.
+  countListed: ({ workload }) =>
+    workload.requests!.reduce(
+      (count, { race }) => count + (race && !isDeepStrictEqual(race[0], race[1]) ? 2 : 1),
+      0,
+    ),
   listingOf: ({ workload }) =>
     workload.requests!.flatMap(
       ({ do: line, race }) => race?.map((racer, at) => `${'AB'[at]} ${racer.do}`) ?? [`  ${line}`],

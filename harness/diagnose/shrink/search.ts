@@ -18,6 +18,7 @@ import { isExplicit } from './explicit.ts';
 import { measurePlanSize, type FailingRun, type Pass, type PlanSize } from './failing.ts';
 import { EarlyRuns, upcomingPlans, type PassPosition } from './look-ahead.ts';
 import { crashesOf } from '../recording/same-failure.ts';
+import { experimentOf, type ExperimentKind } from '../../plan/experiment-kind.ts';
 
 /** Number of extra network seeds per candidate in each stage. */
 const EXTRA_SEEDS = [0, 2, 8, 24];
@@ -38,6 +39,8 @@ export interface ShrinkStep {
 
 export interface Progress {
   readonly passName: string;
+  /** What `size.ops` counts. */
+  readonly noun: ExperimentKind['noun'];
   readonly size: PlanSize;
   readonly attemptCount: number;
 }
@@ -144,7 +147,12 @@ export async function search(
         missed.set(key, isStuck(run) ? Infinity : draw + 1);
         if (run !== undefined) options.onMissed?.(run);
       }
-      onProgress({ passName: pass.name, size: measurePlanSize(smallestRun), attemptCount });
+      onProgress({
+        passName: pass.name,
+        noun: experimentOf(candidate).noun,
+        size: measurePlanSize(smallestRun),
+        attemptCount,
+      });
       if (isFailing) return smallestRun;
       if (isStuck(run)) break;
     }

@@ -61,7 +61,8 @@ const VERDICT_ORDER: readonly Verdict[] = ['invalid', 'unknown', 'valid'];
 export function runPageHtml(run: RunPage): string {
   const { status, explanation, counterexample, history, series, faults, logs, cluster, whyReport } = run;
   const timeline = whyChart(whyReport);
-  const excerpt = history === null ? undefined : historySection(history, counterexample === null);
+  const excerpt =
+    history === null ? undefined : historySection(history, counterexample === null && !run.races?.length);
   const isExcerptTheProof =
     counterexample === null && run.proofs.length === 0 && history !== null && history.involved.length > 0;
   const clusterView = cluster && clusterSection(run.story);

@@ -13,8 +13,10 @@ import { evidenceOf } from '../../judge/explain/evidence.ts';
 import { Excerpt } from './excerpt.ts';
 import { FaultDescriptions, faultsOf } from './faults-of.ts';
 import { proofsForHtmlReport } from './page-proofs.ts';
-import { runPageHtml } from '../html/run-page.ts';
+import { runPageHtml, type RunPage } from '../html/run-page.ts';
 import { Series } from './series.ts';
+import { experimentOfChecks } from '../../plan/experiment-kind.ts';
+import { listParts } from './list-parts.ts';
 
 export interface HistoryReport {
   /** Path of the history file that was checked. */
@@ -46,7 +48,7 @@ export async function reportOfHistory(
     excerpt?.push(op);
   };
   await readTranslatedOps(history, push, judgeOptions.readOptions);
-  const html = runPageHtml({
+  const page: RunPage = {
     kind: 'History',
     title: path,
     status: { text: judged.verdict, tone: judged.verdict },
@@ -66,6 +68,12 @@ export async function reportOfHistory(
       { purpose: 'Check again', line: ['faultline check', ...[path, ...typed].map(shellWord)].join(' ') },
     ],
     logs: null,
+  };
+  const isList = experimentOfChecks(checks).name === 'list';
+  const html = runPageHtml({
+    ...page,
+    ...(isList &&
+      listParts(history, { checks, explanation: (explanation ?? null) as RunVerdict['explanation'] }, page)),
   });
   return { history, html };
 }

@@ -107,7 +107,6 @@ export async function stageRunReport(
       ...diagnosticCommands(folder, verdict),
     ],
     stacks: readStackLines(folder.path, checks as readonly CheckResult[]),
-    ...(experiment.name === 'list' && listParts(folder.history, verdict, run)),
     whyReport: whyOfShownFinding(folder, verdict),
     story: storyOf(folder, verdict),
     proofs: proofsForHtmlReport(checks),
@@ -118,7 +117,7 @@ export async function stageRunReport(
     environment: verdict.environment,
   };
   if (experiment.name === 'list') {
-    const html = runPageHtml(page);
+    const html = runPageHtml({ ...page, ...listParts(folder.history, verdict, page) });
     return { start: () => html, rest: async () => '', whole: async () => html };
   }
   return {

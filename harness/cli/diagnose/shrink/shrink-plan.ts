@@ -170,7 +170,7 @@ async function plansToTry(
   return exact && (exact !== hostedPlan && isRun ? [exact.plan, plan] : [exact.plan]);
 }
 
-function progressText({ passName, size, attemptCount }: Progress, elapsed: number): string {
-  const left = `${plural(size.nodes, 'node')}, ${plural(size.faults, 'fault')}, ${plural(size.ops, 'op')}`;
+function progressText({ passName, noun, size, attemptCount }: Progress, elapsed: number): string {
+  const left = `${plural(size.nodes, 'node')}, ${plural(size.faults, 'fault')}, ${plural(size.ops, noun === 'operation' ? 'op' : noun)}`;
   return `${formatMilliseconds(elapsed)}  ${left} · ${formatWithCommas(attemptCount)} tried · ${passName}`;
 }

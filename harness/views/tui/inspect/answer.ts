@@ -5,7 +5,7 @@ import type { Filter } from './history/filter.ts';
 import type { Counts } from './history/history-source.ts';
 import type { CheckFindings } from './judging.ts';
 import { Matcher } from './history/matcher.ts';
-import { OpTable } from './op-lines.ts';
+import { OpTable, ownTextsOf } from './op-lines.ts';
 import type { Row } from './history/rows.ts';
 import type { Run } from './run.ts';
 import { findRuns, readRunState, type RunSummary } from './runs.ts';
@@ -90,6 +90,7 @@ export function rowPrinter(run: Run): (row: Row, at: number) => Line {
   const table = new OpTable(run.windows, {
     violations: new Set(run.violations),
     involvedOps: run.involvedOps,
+    ownTextOf: ownTextsOf(run),
   });
   const width = Math.max(4, String(run.history.length).length);
   return (row, at) => table.line(row, at, width, false);

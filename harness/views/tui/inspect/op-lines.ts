@@ -4,6 +4,9 @@ import { isClientOp, type Json, type Op, type OpType } from '../../../../history
 import { cell, numberCell, span, type Line, type Span, type Style } from '../spans.ts';
 import type { Row } from './history/rows.ts';
 import { groupWindowsByLane, type FaultWindow } from './windows.ts';
+import { ownTextOf } from '../../../plan/experiment-kind.ts';
+import { findCounterpart } from './history/counterpart.ts';
+import type { Run } from './run.ts';
 
 /** Values are truncated to this length, which is more than any screen can show. */
 const MAX_VALUE_LENGTH = 400;
@@ -23,6 +26,12 @@ export interface OpMarks {
   readonly involvedOps: ReadonlySet<number>;
   /** Set for a list of requests, whose ops have words of their own. They need the room of the process and the type. */
   readonly ownTextOf?: ((op: Op, at: number) => string | undefined) | undefined;
+}
+
+export function ownTextsOf({ isList, history }: Run): OpMarks['ownTextOf'] {
+  if (!isList) return undefined;
+  return (op, at) =>
+    ownTextOf(op, isClientOp(op) && op.type !== 'invoke' ? findCounterpart(history, op, at) : op);
 }
 
 export class OpTable {
@@ -72,8 +81,7 @@ export class OpTable {
   }
 
   #description(op: Op, at: number, isChosen: boolean): readonly Span[] {
-    const { ownTextOf } = this.#marks;
-    const ownText = ownTextOf?.(op, at);
+    const ownText = this.#marks.ownTextOf?.(op, at);
     if (ownText !== undefined)
       return [span(ownText, isChosen ? 'bold' : isClientOp(op) ? TYPE_STYLE[op.type] : 'title')];
 

@@ -6,16 +6,13 @@ import { span, type Line } from '../../spans.ts';
 import { Cursor } from '../cursor.ts';
 import { FILTER_FIELDS, parseTime, parseFilter, type Filter } from '../history/filter.ts';
 import { Matcher, unknownFaultProblem } from '../history/matcher.ts';
-import { OpTable } from '../op-lines.ts';
+import { OpTable, ownTextsOf } from '../op-lines.ts';
 import { opPane } from './op-pane.ts';
 import type { Pane, Size, PaneHost } from './pane.ts';
 import type { PromptProblem } from '../prompt.ts';
 import type { Run } from '../run.ts';
 import { timeOf, type Row } from '../history/rows.ts';
 import { Search } from '../history/search.ts';
-import { ownTextOf } from '../../../../plan/experiment-kind.ts';
-import { findCounterpart } from '../history/counterpart.ts';
-import { isClientOp } from '../../../../../history/op.ts';
 
 type JumpTarget =
   | { readonly kind: 'time'; readonly ns: number }
@@ -73,10 +70,7 @@ export class OpsPane implements Pane {
     const table = new OpTable(this.#run.windows, {
       violations: new Set(this.#run.violations),
       involvedOps: this.#run.involvedOps,
-      ownTextOf: this.#run.isList
-        ? (op, at) =>
-            ownTextOf(op, isClientOp(op) && op.type !== 'invoke' ? findCounterpart(history, op, at) : op)
-        : undefined,
+      ownTextOf: ownTextsOf(this.#run),
     });
     const indexWidth = Math.max(4, String(history.length).length);
     const lines = this.#visibleRows(top, height).map(([row, at], place) =>
