@@ -91,6 +91,10 @@ const RULES = {
     text: 'a read differed from every order, but was not repeated, and no further trial had that difference',
     remedy: 'run it again',
   },
+  'rare step': {
+    text: 'data that all trials share changed unlike in any order, but too rarely to blame concurrency',
+    remedy: 'limit the read to data with `{fresh}`, or list what changes by itself in `ignore`',
+  },
   late: { text: 'a read differed from every order at first, and agreed when it was repeated' },
 } as const satisfies { readonly [name: string]: Rule };
 

@@ -6,7 +6,8 @@
  */
 import { describeCopies } from './copies.ts';
 import { isSignificant, ROUNDS } from './depth.ts';
-import { judgeTrial, type JudgedTrial } from './judged-trial.ts';
+import type { RuleName } from './rules.ts';
+import { differingStepsOf, judgeTrial, type JudgedTrial } from './judged-trial.ts';
 import {
   damageObstacle,
   findRateLimit,
@@ -176,12 +177,12 @@ function isDoubtful({ outcomes, references, judged }: ScenarioResult): boolean {
 }
 
 /** The trials beyond the usual rounds of the pairs are many. They can use up a stock or a quota, after which a correct service refuses them. */
-const mayHaveUsedUp = (scenario: Scenario, { round = 0 }: Trial): boolean =>
+const isBeyondUsual = (scenario: Scenario, { round = 0 }: Trial): boolean =>
   isExtraKind(kindOf(scenario)) || round > ROUNDS.usual;
 
 function judgeDamage(scenario: Scenario, result: ScenarioResult, last: Trial): ScenarioResult {
   const obstacle = damageObstacle(scenario, last);
-  if (mayHaveUsedUp(scenario, last) && obstacle.isChange) return { ...result, differing: [], obstacle };
+  if (isBeyondUsual(scenario, last) && obstacle.isChange) return { ...result, differing: [], obstacle };
 
   const differing = result.judged.filter(
     ({ comparison, forgiven }) => !fits(comparison) || forgiven.includes('overload'),
@@ -212,20 +213,21 @@ function decide(
     need: isExhausted ? undefined : 'references',
   });
 
-  if (isExhausted && differing.length > 0 && differing.every(({ isUnread }) => isUnread)) {
-    const excused = judged.map((one) => (one.isUnread ? { ...one, forgiven: ['unread' as const] } : one));
+  const [hits = [], races = []] = [differing, judged].map((some) => some.map(({ trial }) => trial));
+  const isNoChance = isSignificant(hits, races, repetition.completeCount);
+  const excuses = new Map(differing.map((one) => [one, lastExcuseOf(scenario, one, isNoChance)]));
+  if (isExhausted && differing.length > 0 && [...excuses.values()].every(Boolean)) {
+    const excused = judged.map((one) => (excuses.has(one) ? { ...one, forgiven: [excuses.get(one)!] } : one));
     return { ...result, judged: excused, differing: [], obstacle: repetition.unsettled };
   }
   // The trial in which it ran out is like no order.
-  if (repetition.change?.isFinal && differing.length === 1 && mayHaveUsedUp(scenario, differing[0]!.trial))
+  if (repetition.change?.isFinal && differing.length === 1 && isBeyondUsual(scenario, differing[0]!.trial))
     return { ...result, differing: [], obstacle: repetition.change.obstacle };
   if (differing.length > 0) {
     if (differing.every(({ trial, isUnread }) => trial.isBrief || isUnread)) return undecided(UNCONFIRMED);
     if (repetition.unsettled !== undefined) return undecided(isExhausted ? repetition.unsettled : UNFINISHED);
 
-    const [hits = [], races = []] = [differing, judged].map((some) => some.map(({ trial }) => trial));
-    const isUnlikely = isExhausted || isSignificant(hits, races, repetition.completeCount);
-    const isConfirmed = repetition.lateCount >= LATE_REPEATS.least && isUnlikely;
+    const isConfirmed = repetition.lateCount >= LATE_REPEATS.least && (isExhausted || isNoChance);
     return isConfirmed ? { ...result, isViolation: true } : undecided(references.failure ?? UNFINISHED);
   }
 
@@ -241,6 +243,19 @@ function decide(
   if (!isIntact) return undecided(references.failure ?? UNFINISHED);
   if (repetition.change?.isFinal) return { ...result, obstacle: repetition.change.obstacle };
   return repetition.change && undecided(repetition.change.obstacle);
+}
+
+/** Returns the rule for a difference that the greatest number of repeats has neither confirmed nor explained. */
+function lastExcuseOf(
+  scenario: Scenario,
+  { trial, comparison, isUnread }: JudgedTrial,
+  isNoChance: boolean,
+): RuleName | undefined {
+  if (isUnread) return 'unread';
+
+  // Data that all trials share may take a rare step, as a count of pages does, and hundreds of trials are likely to meet one.
+  const isShared = differingStepsOf(comparison).every((step) => scenario.steps[step]!.baseline !== undefined);
+  return isShared && !isNoChance && isBeyondUsual(scenario, trial) ? 'rare step' : undefined;
 }
 
 function hasUsualSetup(scenario: Scenario, references: readonly Trial[]): (trial: Trial) => boolean {

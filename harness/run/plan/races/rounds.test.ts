@@ -157,6 +157,24 @@ test('a pair of writes keeps its signature beside a read with the same path', as
   ]);
 });
 
+test('a count of pages may step during a race', { tags: ['deep'] }, async () => {
+  const warnings: string[] = [];
+  for (const size of [90, 100, 110]) {
+    let posts = 0;
+    const paged: Service =
+      () =>
+      ({ method }) =>
+        method === 'POST' ? (posts++, [201]) : [200, { posts, pages: Math.ceil(posts / size) }];
+    const { verdict, summary, warningText } = await runList(
+      [{ do: 'POST /posts' }, { do: 'GET /posts' }],
+      paged,
+    );
+    expect(verdict, summary).toBe('valid');
+    warnings.push(warningText);
+  }
+  expect(warnings.join()).toContain('too rarely to blame concurrency');
+});
+
 const SESSION_LIST = [
   { do: 'POST /login', take: { session: 'cookies' } },
   { do: 'POST /items', headers: { cookie: '{session}' } },
