@@ -1,5 +1,5 @@
 /** Decides from its name, and the names around it, whether a value is a credential. */
-import { isObject } from '../../history/json.ts';
+import { isList, isObject } from '../../history/json.ts';
 import { parseInteger } from '../../history/numbers.ts';
 import type { Json } from '../../history/op.ts';
 
@@ -35,9 +35,12 @@ const MAX_CACHED_NAMES = 10_000;
 function cached<Result>(compute: (name: string) => Result): (name: string) => Result {
   const results = new Map<string, Result>();
   return (name) => {
-    if (results.size >= MAX_CACHED_NAMES) results.clear();
-    if (!results.has(name)) results.set(name, compute(name));
-    return results.get(name)!;
+    let result = results.get(name);
+    if (result === undefined) {
+      if (results.size >= MAX_CACHED_NAMES) results.clear();
+      results.set(name, (result = compute(name)));
+    }
+    return result;
   };
 }
 
@@ -80,6 +83,7 @@ export const scalarTextOf = (value: Json): string | undefined =>
 
 /** Returns whether a string or an integer in a request or a reply is a credential. `names` lead to it, the outermost first. */
 export function isSecretField(names: readonly string[], value: Json): boolean {
+  if (!names.some(mayMarkSecret)) return false;
   const text = scalarTextOf(value);
   const nearest = names.at(-1) ?? '';
   if (text === undefined || text === '') return false;
@@ -94,6 +98,11 @@ export function isSecretField(names: readonly string[], value: Json): boolean {
 
 const isTyped = cached((name) => TYPED_SECRET.test(name) || ONE_TIME_CODE.test(name));
 const isSingle = cached((name) => SINGLE_SECRET.test(name) || isTyped(name));
+
+/** Every rule needs such a name, and most values have none. */
+export const mayMarkSecret = cached(
+  (name): boolean => isSecretName(name) || isSingle(snakeCaseOf(name)) || /^codes?$/i.test(name),
+);
 
 /** A number is more often an amount than a credential, and a hidden amount cannot be compared by its change. */
 export function isSecretNumber(names: readonly string[], digits: string): boolean {
@@ -112,10 +121,15 @@ const isOneTimeCodeAt = (names: readonly string[]): boolean =>
   /^codes?$/i.test(names.at(-1) ?? '') && ONE_TIME_CODE.test(snakeCaseOf(names.slice(-2).join('_')));
 
 /** Returns the credentials in a JSON value, as text. */
-export function secretFieldsOf(value: Json, names: readonly string[] = []): readonly string[] {
-  if (isSecretField(names, value)) return [scalarTextOf(value)!];
-  if (typeof value !== 'object' || value === null) return [];
-  return Object.entries(value).flatMap(([member, inner]) =>
-    secretFieldsOf(inner as Json, Array.isArray(value) ? names : namesOfMember(names, value, member)),
-  );
+export function secretFieldsOf(whole: Json): readonly string[] {
+  const found: string[] = [];
+  const collect = (value: Json, names: readonly string[]): void => {
+    if (isSecretField(names, value)) found.push(scalarTextOf(value)!);
+    else if (isList(value)) for (const item of value) collect(item, names);
+    else if (isObject(value))
+      for (const member of Object.keys(value)) collect(value[member]!, namesOfMember(names, value, member));
+  };
+
+  collect(whole, []);
+  return found;
 }

@@ -1,5 +1,5 @@
 /** Finds the credentials in a text by where they stand: in a URL, in a form, or after their name. */
-import { isSecretName, isSecretNumber } from './names.ts';
+import { isSecretName, isSecretNumber, mayMarkSecret } from './names.ts';
 
 export type Range = readonly [from: number, to: number];
 
@@ -18,6 +18,8 @@ const PAIRS: readonly (readonly [name: RegExp, value: RegExp])[] = [
   // A segment that is too long for an ordinary ID, as in `/password-reset/UUID`.
   [/(?<=\/)([\w-]+)\//g, /(?=[\w-]*\d)[\w-]{16,}/y],
 ];
+/** Every position has one of these characters. */
+const MARK = /[=:%</]/;
 const BEFORE_PARAMETER = /([?&#;]|%3F|%26|%23)$/i;
 const URL_PASSWORD = /:(?:\\?\/){2}[^\s:/@"'<>]*:([^\s/?#"'<>]+)@/dg;
 const TAG = /<[\w:-]+\s(?:[^<>"']|"[^"]*"|'[^']*')*>/g;
@@ -28,11 +30,14 @@ const MIN_LENGTH = 6;
 
 /** Returns ranges in ascending order that do not overlap. */
 export function findSecretsByPosition(text: string): readonly Range[] {
-  const named = PAIRS.flatMap(([name, value]) => inPairs(text, name, value));
-  const passwords = [...text.matchAll(URL_PASSWORD)].map(({ indices }) => indices![1]!);
+  // A long reply has thousands of short texts.
+  if (!MARK.test(text)) return [];
+  const found = text.includes('<') ? [...inTags(text)] : [];
+  for (const [name, value] of PAIRS) for (const range of inPairs(text, name, value)) found.push(range);
+  if (text.includes('@')) for (const { indices } of text.matchAll(URL_PASSWORD)) found.push(indices![1]!);
 
   const ranges: Range[] = [];
-  for (const range of [...named, ...passwords, ...inTags(text)].sort((a, b) => a[0] - b[0] || b[1] - a[1])) {
+  for (const range of found.sort((a, b) => a[0] - b[0] || b[1] - a[1])) {
     const last = ranges.at(-1);
     if (last === undefined || range[0] >= last[1]) ranges.push(range);
     else ranges[ranges.length - 1] = [last[0], Math.max(last[1], range[1])];
@@ -42,7 +47,11 @@ export function findSecretsByPosition(text: string): readonly Range[] {
 
 function inPairs(text: string, namePattern: RegExp, valuePattern: RegExp): readonly Range[] {
   const ranges: Range[] = [];
-  for (const { 0: start, 1: name = '', index } of text.matchAll(namePattern)) {
+  // Unlike `exec`, `matchAll` would copy the pattern for each text.
+  for (let match; (match = namePattern.exec(text));) {
+    const { 0: start, 1: name = '', index } = match;
+    if (!mayMarkSecret(name)) continue;
+
     const isCode = name === 'code' && BEFORE_PARAMETER.test(text.slice(Math.max(0, index - 3), index));
     const mayBeSecret = isCode || isSecretName(name) || isSecretNumber([name], '0'.repeat(MIN_LENGTH));
     if (!mayBeSecret || index < (ranges.at(-1)?.[1] ?? 0)) continue;
