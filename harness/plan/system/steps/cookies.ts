@@ -2,6 +2,9 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { parseString, type Cookie } from 'set-cookie-parser';
 
+/** Some servers and proxies join their cookies into one header. A comma in a cookie's value precedes the attributes, and one in a date no name. */
+const NEXT_COOKIE = /(?<=;[^;]*),(?=\s*[^\s,;=]+=)|,(?= [^\s,;=]+=)/;
+
 /** Splits the value of a `cookie` header into its `name=value` pairs. */
 export const cookiePairsOf = (header: string): readonly string[] =>
   header
@@ -16,6 +19,7 @@ export const cookiePairsOf = (header: string): readonly string[] =>
 export function cookiesAfter(earlier: readonly string[], headers: IncomingHttpHeaders): string | undefined {
   const received = [headers['set-cookie'] ?? []]
     .flat()
+    .flatMap((line) => line.split(NEXT_COOKIE))
     .flatMap((line) => parseString(line, { decodeValues: false, silent: true }) ?? [])
     .map((cookie) => ({ ...cookie, name: cookie.name.trim(), value: cookie.value.trim() }));
   if (earlier.length + received.length === 0) return undefined;

@@ -1,4 +1,5 @@
 /** A selector names a part of a response: `text`, `json.a.b`, `header.etag`, `cookies`, `/id=(\d+)/` or `/<Key>(.*?)</g`. */
+import { decodeHTMLAttribute } from 'entities/decode';
 import { valueAt } from '../../../../history/json.ts';
 import type { Json } from '../../../../systems/contract.ts';
 import type { HttpRequest, HttpResponse } from '../../../../systems/programs/kit/http.ts';
@@ -77,9 +78,18 @@ export function matchesOf(
   body: string,
   vars: TemplateVars,
 ): readonly { readonly text: string; readonly start: number }[] {
-  const pattern = expandTemplate(template, vars, (text) => text.replaceAll(/\W/g, '\\$&'));
+  const pattern = expandTemplate(template, vars, (text) => literalIn(body, text));
   return [...body.matchAll(new RegExp(pattern, 'dgm'))].map((match) => ({
     text: match[1] ?? match[0],
     start: match.indices![1]?.[0] ?? match.index,
   }));
+}
+
+/** Returns a pattern for `text`. A value that was taken from a page has lost its entities, but must still be found in the next page. */
+function literalIn(body: string, text: string): string {
+  const entities = /\W/.test(text) ? [...new Set(body.match(/&#?\w+;/g))] : [];
+  return text.replaceAll(/\W/gu, (character) => {
+    const spellings = entities.filter((entity) => decodeHTMLAttribute(entity) === character);
+    return spellings.length === 0 ? `\\${character}` : `(?:${spellings.join('|')}|\\${character})`;
+  });
 }

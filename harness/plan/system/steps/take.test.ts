@@ -13,6 +13,8 @@ test.for<[string, string[], string]>([
   ['rotated', ['a=9'], 'a=9; b=2'],
   ['untouched', [], 'a=1; b=2'],
   ['with a comma', ['c=x,y=z; Path=/'], 'a=1; b=2; c=x,y=z'],
+  ['joined to another', ['c=3; Path=/,d=4, e=5'], 'a=1; b=2; c=3; d=4; e=5'],
+  ['joined after a date', ['c=3; Expires=Wed, 02 Jan 2002 12:00:00 GMT, d=4'], 'a=1; b=2; c=3; d=4'],
   ['deleted by its age', ['a=; Max-Age=0', 'c=3; max-age=-1'], 'b=2'],
   ['deleted by its date', ['a=gone; Expires=Thu, 01-Jan-70 00:00:01 GMT'], 'b=2'],
   ['live by the clock of the server', ['a=9; Expires=Tue, 01 Jan 2002 13:00:00 GMT'], 'a=9; b=2'],
@@ -65,6 +67,15 @@ test.for([
 ])('a value in %s %s is taken as %s', ([type, body, expected]) => {
   const answer = { body: body!, headers: { 'content-type': type } };
   expect(takeValues({ v: '/v=(.*);;/' }, answer, {})).toEqual({ v: expected });
+});
+
+test('a value that was taken from a page is found in the next one, with or without entities', () => {
+  const pageOf = (body: string) => ({ body, headers: { 'content-type': 'text/html' } });
+  const vars = takeValues({ band: '/<b>(.*)</' }, pageOf('<b>Tom &amp; Ren&eacute;&#39;s</b>'), {});
+  const idIn = (name: string) =>
+    takeValues({ id: '/id=(\\d)>{band}</' }, pageOf(`<a id=1>Tom &lt; René's</a><a id=2>${name}</a>`), vars);
+
+  expect([idIn('Tom &amp; Ren&eacute;&#39;s'), idIn("Tom & René's")]).toEqual([{ id: '2' }, { id: '2' }]);
 });
 
 test.for(['multipart/form-data', 'Multipart/Form-Data; boundary="of mine"'])(
