@@ -67,12 +67,23 @@ export function compiledTextOf(file: string): string | undefined {
   return scriptTexts.get(file);
 }
 
-/** `hookedCode` is the CommonJS that a hook of `require` has made of the file. Throws a `SyntaxError` that names the line. */
-export function compileModule(file: string, isLibrary: boolean, hookedCode?: string): CompiledModule {
+interface CompileOptions {
+  /** The CommonJS that a hook of `require` has made of the file. */
+  readonly hookedCode?: string;
+  /** Unlike Node.js, tsx applies the `paths` of `tsconfig.json` to JavaScript too. */
+  readonly usesTsx?: boolean;
+}
+
+/** Throws a `SyntaxError` that names the line. */
+export function compileModule(
+  file: string,
+  isLibrary: boolean,
+  { hookedCode, usesTsx = false }: CompileOptions = {},
+): CompiledModule {
   const url = pathToFileURL(file).href;
   const isTypeScript = TYPESCRIPT_FILE.test(file) && hookedCode === undefined;
   // A library's `tsconfig.json` was for its build, and may extend a file that is not installed. Node.js reads none for JavaScript.
-  const jiti = isTypeScript && !isLibrary ? createJiti(file, true) : plainJiti(file);
+  const jiti = (isTypeScript || usesTsx) && !isLibrary ? createJiti(file, true) : plainJiti(file);
   const source = (hookedCode ?? readFileSync(file, 'utf8')).replace(/^\uFEFF/, '');
   const commonJs = asCommonJs(hookedCode === undefined ? file : `${file}.cjs`, source);
   const settings = isTypeScript ? typeScriptSettingsOf(file, source, !isLibrary) : undefined;

@@ -14,6 +14,7 @@ import {
   withCheckedNames,
   type Exports,
 } from './namespaces.ts';
+import { packageNameOf } from './packages.ts';
 
 /** Lets a simulation give a copy its own globals, and tell the copy's code from the work of loading it. */
 export interface CopyContext {
@@ -65,6 +66,7 @@ export class ModuleCopy {
   readonly #standIns = new Map<string, Instance | undefined>();
   readonly #commonJs: CommonJs;
   #main: string | undefined;
+  #hasEsbuild = false;
 
   constructor(graph: ModuleGraph, context: CopyContext = PLAIN_CONTEXT) {
     this.#graph = graph;
@@ -125,11 +127,12 @@ export class ModuleCopy {
     const known = this.#instances.get(file) ?? this.#changedJson(file);
     if (known !== undefined) return known;
 
+    this.#hasEsbuild ||= packageNameOf(file) === 'esbuild';
     const instance = this.#instantiate(file, parent);
     const module = instance.module as CommonJsModule;
     try {
       this.#context.evaluate(file, () => {
-        const hook = this.#commonJs.hookOf(file);
+        const hook = this.#hookOf(file);
         if (hook !== undefined && (parent !== undefined || !this.#translates(file))) hook(module, file);
         else this.#run(module);
       });
@@ -141,6 +144,11 @@ export class ModuleCopy {
     module.loaded = true;
     (parent as Partial<CommonJsModule> | undefined)?.children?.push(module);
     return instance;
+  }
+
+  /** A hook such as esbuild-register needs another thread. The copy translates what that would. */
+  #hookOf(file: string): ReturnType<CommonJs['hookOf']> {
+    return this.#hasEsbuild && /\.[cm]?[jt]sx?$/.test(file) ? undefined : this.#commonJs.hookOf(file);
   }
 
   /** An `import` of an ES module or of TypeScript bypasses the hooks of `require`. */

@@ -172,3 +172,17 @@ test('the files of an installed compiler that starts the project are not taken f
   expect(new ModuleCopy(graph).importNow()['ran']).toBe(1);
   expect(graph.ownFiles).toEqual([]);
 });
+
+test('a hook that compiles with esbuild is replaced by the translation, and other hooks stay', () => {
+  const root = project({
+    'main.cjs': `require('esbuild-register');
+      require.extensions['.sql'] = (module) => void (module.exports = 'query');
+      exports.loaded = [require('./app.ts').port, require('./all.sql')];`,
+    'node_modules/esbuild-register/index.js': "require.extensions['.ts'] = require('esbuild').transformSync;",
+    'node_modules/esbuild/index.js': "exports.transformSync = () => { throw new Error('needs a thread'); };",
+    'app.ts': 'export const port: number = 80;',
+    'all.sql': '',
+  });
+
+  expect(new ModuleCopy(new ModuleGraph(root, 'copied')).importNow()['loaded']).toEqual([80, 'query']);
+});

@@ -22,6 +22,8 @@ export const isFaultlineFile = (file: string): boolean =>
 
 export class ModuleGraph {
   readonly root: string;
+  /** Whether tsx would load the modules. Set it before the first is compiled. */
+  usesTsx = false;
   readonly #copiesLibraries: boolean;
   readonly #sharedFolders = new Set<string>();
   readonly #kinds = new Map<string, ModuleKind>();
@@ -124,7 +126,7 @@ export class ModuleGraph {
     if (!this.#modules.has(file))
       this.#modules.set(
         file,
-        withRealFiles(() => compileModule(file, this.kindOf(file) === 'library')),
+        withRealFiles(() => compileModule(file, this.kindOf(file) === 'library', { usesTsx: this.usesTsx })),
       );
     return this.#modules.get(file)!;
   }
@@ -133,7 +135,7 @@ export class ModuleGraph {
   compileHooked(file: string, code: string): CompiledModule {
     if (this.#hookedModules.get(file)?.code !== code) {
       const isUnchanged = /\.[cm]?js$/.test(file) && code === readFileSync(file, 'utf8');
-      const compiled = isUnchanged ? this.compile(file) : compileModule(file, true, code);
+      const compiled = isUnchanged ? this.compile(file) : compileModule(file, true, { hookedCode: code });
       this.#hookedModules.set(file, { code, compiled });
     }
     return this.#hookedModules.get(file)!.compiled;

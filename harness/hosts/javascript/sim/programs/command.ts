@@ -11,6 +11,8 @@ export interface NodeCommand {
   readonly envFiles: readonly { readonly path: string; readonly isOptional: boolean }[];
   /** The modules of `--require` and `--import`. */
   readonly preloads: readonly { readonly specifier: string; readonly isRequired: boolean }[];
+  /** Whether tsx would load the modules. */
+  readonly usesTsx: boolean;
   /** What npm and the script's own assignments add to the environment. */
   readonly variables: { readonly [name: string]: string };
   /** Set if npm changes the working directory. */
@@ -43,7 +45,7 @@ export function parseCommand(argv: readonly string[], folder: string, depth = 0)
   const name = program.replace(/^.*[\\/]|\.cmd$/g, '');
   if (depth > MAX_DEPTH) return { problem: 'scripts that start each other without end' };
   if (NODE.test(program)) return parseNode(words);
-  if (name === 'tsx') return words[0] === 'watch' ? { problem: '`tsx watch`' } : parseNode(words);
+  if (name === 'tsx') return words[0] === 'watch' ? { problem: '`tsx watch`' } : parseNode(words, true);
   if (name === 'npm') return parseNpm(words, folder, depth + 1);
   if (name === 'npx') return parseNpx(words, folder, depth + 1);
   if (name === 'env' || name === 'cross-env') return parseAssignments(words, folder, depth + 1);
@@ -64,7 +66,7 @@ export function parseNodeOptions(options = ''): ParsedCommand {
 /** Like `parseNodeOptions`, but returns the flags that the simulator lacks instead of refusing them. */
 export function parseStoredOptions(
   options: string,
-): Pick<NodeCommand, 'preloads'> & { readonly ignored: readonly string[] } {
+): Pick<NodeCommand, 'preloads' | 'usesTsx'> & { readonly ignored: readonly string[] } {
   const flags: string[][] = [];
   for (const word of splitWords(options) ?? [options])
     if (word.startsWith('-') || flags.length === 0) flags.push([word]);
@@ -73,13 +75,15 @@ export function parseStoredOptions(
   const parsed = flags.map((flag) => parseNode([...flag, '']));
   return {
     preloads: parsed.flatMap((one) => ('problem' in one ? [] : one.preloads)),
+    usesTsx: parsed.some((one) => !('problem' in one) && one.usesTsx),
     ignored: flags.filter((_, at) => 'problem' in parsed[at]!).map(([name]) => name!.replace(/=.*/s, '')),
   };
 }
 
-function parseNode(words: readonly string[]): ParsedCommand {
+function parseNode(words: readonly string[], isTsx = false): ParsedCommand {
   const envFiles: NodeCommand['envFiles'][number][] = [];
   const preloads: NodeCommand['preloads'][number][] = [];
+  let usesTsx = isTsx;
   let at = 0;
   for (; words[at]?.startsWith('-'); at++) {
     if (isHarmless(words[at]!)) continue;
@@ -88,14 +92,22 @@ function parseNode(words: readonly string[]): ParsedCommand {
 
     const value = attached ?? words[++at] ?? '';
     if (flag.startsWith('--env-file')) envFiles.push({ path: value, isOptional: flag !== '--env-file' });
-    else if (TYPESCRIPT_LOADER.test(value)) continue;
+    else if (TYPESCRIPT_LOADER.test(value)) usesTsx = true;
     else if (flag === '--loader') return { problem: `the Node.js flag \`--loader ${value}\`` };
     else preloads.push({ specifier: value, isRequired: flag !== '--import' });
   }
 
   const entry = words[at];
   if (entry === undefined) return { problem: '`node` without a file' };
-  return { flags: words.slice(0, at), entry, args: words.slice(at + 1), envFiles, preloads, variables: {} };
+  return {
+    flags: words.slice(0, at),
+    entry,
+    args: words.slice(at + 1),
+    envFiles,
+    preloads,
+    usesTsx,
+    variables: {},
+  };
 }
 
 function parseNpm(words: readonly string[], folder: string, depth: number): ParsedCommand {

@@ -110,10 +110,12 @@ export function startProcess(node: RunningNode, launch: Launch): void {
 
   // A plain read would count as one by the program (`environment.ts`).
   const options = Object.getOwnPropertyDescriptor(own.env, 'NODE_OPTIONS')?.value as string | undefined;
-  const { preloads, ignored } = parseStoredOptions(options ?? '');
+  const { preloads, usesTsx, ignored } = parseStoredOptions(options ?? '');
   for (const flag of ignored) node.escapes.add(`flag ${flag} in NODE_OPTIONS`);
 
-  const copy = runAsHarness(() => copiesOf(main)).copyForProcess(node, main);
+  const copies = runAsHarness(() => copiesOf(main));
+  copies.graph.usesTsx = launch.usesTsx || usesTsx;
+  const copy = copies.copyForProcess(node, main);
   loadModules(copy, [...preloads, ...launch.preloads], cwd).catch((error: unknown) => node.fail(error));
 }
 

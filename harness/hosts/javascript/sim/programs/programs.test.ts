@@ -372,6 +372,22 @@ test('`npm start` runs its script, after the modules that it preloads', async ()
 });
 
 test.each([
+  ['node server.mjs', 'installed'],
+  ['npx tsx server.mjs', 'mapped'],
+  ['node --import tsx server.mjs', 'mapped'],
+])('with `%s`, JavaScript imports the %s module of a name that `paths` has too', async (command, origin) => {
+  const { run, log } = project({
+    'tsconfig.json': JSON.stringify({ compilerOptions: { allowJs: true, paths: { config: ['./own.mjs'] } } }),
+    'own.mjs': "export default 'mapped';",
+    'node_modules/config/index.js': "module.exports = 'installed';",
+    'server.mjs': storeWith(ATOMIC, "import origin from 'config'; console.log('origin:', origin);"),
+  });
+
+  expect(await run(`system.command=${command}`)).toEqual(PASSED);
+  expect(log()).toContain(`origin: ${origin}`);
+});
+
+test.each([
   ["process.on('SIGTERM', () => server.close()); process.on('exit', flush);", 0],
   ["process.on('SIGTERM', () => { flush(); process.exit(); });", 0],
   ["process.on('exit', flush);", 1],
