@@ -62,10 +62,12 @@ const LIST: ExperimentKind = {
       (count, { race }) => count + (race && !isDeepStrictEqual(race[0], race[1]) ? 2 : 1),
       0,
     ),
-  listingOf: ({ workload }) =>
-    workload.requests!.flatMap(
+  listingOf: ({ workload: { requests, copies } }) => [
+    ...requests!.flatMap(
       ({ do: line, race }) => race?.map((racer, at) => `${'AB'[at]} ${racer.do}`) ?? [`  ${line}`],
     ),
+    ...(copies === undefined ? [] : [`with bursts of ${copies} copies`]),
+  ],
   describeOp: describeTrialOp,
 };
 

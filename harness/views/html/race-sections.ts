@@ -42,13 +42,14 @@ const MARK = markup`<span class="differs">✗</span>`;
 /** The introduction of the page has the sentences of the first race. */
 export function raceSection({ proof, isKnown, requests, turns }: ShownRace, index: number): Section {
   const omitted = omittedOutcomesText(proof);
+  const summary = summaryOf(proof).replace(`${proof.scenario}: `, '');
   const [caption = '', ...lines] = turns;
   return {
     id: index === 0 ? 'outcomes' : `outcomes-${index + 1}`,
     title: `${isKnown ? 'Known: ' : ''}${proof.scenario}`,
     label: index === 0 && 'Outcomes',
     body: [
-      markup`<p>${summaryOf(proof).slice(proof.scenario.length + 2)}. ${index > 0 && raceSentences(proof).join(' ')}</p>`,
+      markup`<p>${summary.charAt(0).toUpperCase()}${summary.slice(1)}. ${index > 0 && raceSentences(proof).join(' ')}</p>`,
       outcomeTablesOf(proof).map(outcomeTable),
       omitted !== undefined && note(omitted),
       requests.length > 0 && markup`<h3>The requests of one such trial</h3>${trialTable(proof, requests)}`,

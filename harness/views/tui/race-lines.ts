@@ -10,7 +10,7 @@ import { cell, line, numberCell, span, wrapText, type Line, type Style } from '.
 export interface ScenarioRow {
   readonly name: string;
   readonly trials: number;
-  /** Until the run has been judged, a scenario is `waiting` for its first turn, and then `open`. */
+  /** Until the run has been judged, a scenario is `waiting` for its first concurrent trial, and then `open`. */
   readonly verdict: ScenarioVerdict | 'waiting' | 'open';
   readonly isRunning?: boolean;
 }

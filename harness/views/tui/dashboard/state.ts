@@ -170,7 +170,8 @@ function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
       return addTimelineNote({ ...before, scenarios, stage }, event.ms, stage);
     }
     case 'scenario': {
-      const { position, name, trials, verdict = 'open', isRunning, stage, news } = event;
+      const { position, name, trials, isRunning, stage, news } = event;
+      const verdict = event.verdict ?? (trials > 0 ? 'open' : 'waiting');
       const scenarios = before.scenarios.with(position, { name, trials, verdict, isRunning });
       const after = { ...before, scenarios, stage };
       return news === undefined ? after : addTimelineNote(after, event.ms, `${name}: ${news}`);
