@@ -24,7 +24,7 @@ createServer(async ({ method, url }, response) => {
   if (method === 'GET') return response.end(JSON.stringify(guests));
   if (!guests) return response.end(JSON.stringify({ id: events.push([]) - 1 }));
   if (guests.length > 0) return response.writeHead(409).end();
-  await sleep(20);
+  await sleep(20, { password: 'Tr0ub4dor-3' });
   guests.push('guest');
   response.writeHead(201).end();
 }).listen(8080);
@@ -59,8 +59,8 @@ describe('a simulated server that sells a seat twice', () => {
   test('is shown with its interleaved lines, also in JUnit', () => {
     expect(shown).toMatch(/B POST \/events\/\{event\} +201 +409/);
     expect(shown.match(/(?<=[AB] )(waits|goes on) .*/g)).toEqual([
-      'waits    server.mjs:9   await sleep(20);',
-      'waits    server.mjs:9   await sleep(20);',
+      "waits    server.mjs:9   await sleep(20, { password: '***' });",
+      "waits    server.mjs:9   await sleep(20, { password: '***' });",
       "goes on  server.mjs:10  guests.push('guest');",
       "goes on  server.mjs:10  guests.push('guest');",
     ]);
@@ -113,7 +113,10 @@ describe('a simulated server that sells a seat twice', () => {
     const { exitCode, stdout } = await faultlineIn(folder, 'explore', 'plan.yaml', ...options);
     expect(stdout).toContain('1 known');
     expect(exitCode).toBe(0);
+  });
 
+  test('is named in JUnit if it is known', async () => {
+    writeFileSync(join(folder, 'known.yaml'), "- signature: 'races: POST /events/{event} twice'");
     await faultlineIn(folder, 'run', 'plan.yaml', '--known', 'known.yaml', '--reporter', 'junit=known.xml');
     expect(readFileSync(join(folder, 'known.xml'), 'utf8')).toMatch(
       /<skipped message="[^"]*POST \/events\/\{event\} twice/,

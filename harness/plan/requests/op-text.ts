@@ -28,7 +28,7 @@ export function describeTrialOp(op: Op, invocation?: Op): string | undefined {
 }
 
 /** Such as `200 {"sold":2}`. A page is shown as its visible text. */
-export function replyText({ type, value, error }: Op): string {
+function replyText({ type, value, error }: Op): string {
   if (type !== 'ok') return `no reply${error === undefined ? '' : ` (${error})`}`;
 
   const { status, json, xml, text, binary, location } = Object(value) as Reply;
@@ -63,7 +63,7 @@ function trialText(note: TrialNote): string {
     case 'warm-up':
       return 'to warm up';
     case 'order':
-      return note.order.length === 0 ? 'without A and B' : orderText(note.order);
+      return note.order.length === 0 ? 'with no racer' : orderText(note.order);
     case 'no pause':
       return `${orderText(note.order)}, without a pause`;
     case 'inside':

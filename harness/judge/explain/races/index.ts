@@ -34,7 +34,7 @@ export function explainRace(
 export function raceSentences(proof: RaceProof, moment?: string): readonly string[] {
   const { fault, harm, references, lasted, hasDamaged, suspect } = proof;
   const cause =
-    fault === null ? timingText(proof) : `A ${fault} struck inside request A${moment ? `, ${moment}` : ''}.`;
+    fault === null ? timingText(proof) : `A ${fault} struck inside A${moment ? `, ${moment}` : ''}.`;
   return [
     ...(harm === undefined ? [] : [USER_TEXTS[harm]]),
     `${cause} None of ${plural(references, 'trial')} ${fault === null ? 'in sequence' : 'without a fault'} had this outcome.`,

@@ -49,6 +49,9 @@ export function curlScript(plan: Plan, proof: RaceProof, secrets: Secrets): stri
 
 const seconds = (ms: number): string => String(Number((ms / 1000).toFixed(3)));
 
+const startsWithB = (timing: RaceProof['timing']): boolean =>
+  'order' in timing ? timing.order[0] === 1 : 'offset' in timing && timing.offset < 0;
+
 class CurlScript {
   readonly #system: NonNullable<Plan['system']['described'] | Plan['system']['extension']>;
   readonly #proof: RaceProof;
@@ -123,7 +126,7 @@ class CurlScript {
     const a: Call = { step, label: 'A', prefix: '' };
     const b: Call = { step: step + 1, label: 'B', prefix: '' };
     return [
-      ...this.#raceLines(a, b, this.#proof.timing),
+      ...this.#raceOrTurnLines(a, b),
       ...[b, a].flatMap((call) => this.#takeLines(call)),
       ...[a, b].flatMap((call) => this.#resultLines(call)),
       ...this.#sleep,
@@ -142,10 +145,20 @@ class CurlScript {
     ];
   }
 
+  /** In turn, a pair goes in the order that the table shows, even if the other request starts the race. */
+  #raceOrTurnLines(a: Call, b: Call): readonly string[] {
+    const { timing, order } = this.#proof;
+    const race = this.#raceLines(a, b, timing);
+    if (order.length < 2 || startsWithB(timing) === (order[0] === 1)) return race;
+
+    const inTurn = this.#raceLines(a, b, { kind: 'order', order });
+    const indent = (line: string): string => `  ${line}`;
+    return ['if [ "$1" = together ]; then', ...race.map(indent), 'else', ...inTurn.map(indent), 'fi'];
+  }
+
   #raceLines(a: Call, b: Call, timing: RaceProof['timing']): readonly string[] {
     const offset = 'offset' in timing ? timing.offset : undefined;
-    const isReversed = 'order' in timing ? timing.order[0] === 1 : offset! < 0;
-    const [first, second] = (isReversed ? [b, a] : [a, b]).map((call) => this.#argumentsOf(call));
+    const [first, second] = (startsWithB(timing) ? [b, a] : [a, b]).map((call) => this.#argumentsOf(call));
 
     if (offset === undefined)
       return [

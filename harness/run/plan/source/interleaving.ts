@@ -8,9 +8,10 @@ import { followTargets } from './follow.ts';
 import type { RecordedSimulation } from './replay.ts';
 import type { SourceFrame, SourceStack } from './stepper.ts';
 import { citedOperations } from './targets.ts';
+import { findSecretsByPosition } from '../../../secrets/positions.ts';
 
 const MAX_ROWS = 10;
-/** A line of code is cut after two lines of the screen. */
+/** A line of code is cut after about two lines of the screen. */
 const MAX_CODE_LENGTH = 1.5 * TABLE_WIDTH;
 
 /** The steps that one racer takes before the other runs. */
@@ -78,11 +79,17 @@ function pauseBetween(before: Turn, after: Turn): readonly [SourceFrame, SourceF
   return [before.stacks.at(-1)![0]!, after.stacks[0]![0]!];
 }
 
+/** The filter of secrets does not know those that are written in the code. A value outside a string is only an expression. */
+const withoutLiteralSecrets = (code: string): string =>
+  findSecretsByPosition(code)
+    .filter(([from]) => /['"`]/.test(code.slice(0, from)))
+    .reduceRight((text, [from, to]) => `${text.slice(0, from)}***${text.slice(to)}`, code);
+
 function codeAt({ file, line }: SourceFrame, secrets: Secrets): string {
   try {
     // The debugger counts these line ends.
     const text = readFileSync(file, 'utf8').split(/\r\n|[\n\r\u2028\u2029]/)[line - 1] ?? '';
-    const code = secrets.hide(text.trim());
+    const code = secrets.hide(withoutLiteralSecrets(text.trim()));
     return code.length > MAX_CODE_LENGTH ? `${code.slice(0, MAX_CODE_LENGTH)}…` : code;
   } catch {
     return '';
