@@ -46,6 +46,8 @@ test('cookies pass neither to another name nor to a login that did not send them
 
 test.for([
   ['items/7', '/api/v1/items/7'],
+  ['api/v1/items/7', '/api/v1/items/7'],
+  ['api', '/api/v1/api'],
   ['../7?full', '/api/7?full'],
   ['?page=2#top', '/api/v1/items?page=2'],
   ['/7', '/7'],

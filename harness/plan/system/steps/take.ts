@@ -88,6 +88,8 @@ function targetOfLocation({ source }: Selector, value: Json, { request }: Answer
   // A header has one character for each byte.
   const url = value.replaceAll(/[\x80-\xff]/g, (byte) => `%${byte.charCodeAt(0).toString(16).toUpperCase()}`);
   if (!URL.canParse(url, 'http://localhost')) return null;
-  const target = resolveTarget(url, request.path);
+  // Many services leave out the first slash of a path, and none means `/api/api/items/7`.
+  const lacksSlash = /^[^/?#]+\//.test(url) && request.path.startsWith(`/${url.split('/', 1)[0]}/`);
+  const target = resolveTarget(url, lacksSlash ? '/' : request.path);
   return target === resolveTarget(value) ? null : target;
 }
