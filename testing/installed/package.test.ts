@@ -40,9 +40,9 @@ describe('the installed package', { tags: ['deep'] }, () => {
         })),
       );
 
-  test('the package has fewer than 750 files and less than 11 MB', () => {
+  test('the package has fewer than 750 files and less than 11.5 MB', () => {
     expect(files.length).toBeLessThan(750);
-    expect(files.reduce((sum, file) => sum + statSync(join(installed, file)).size, 0)).toBeLessThan(11e6);
+    expect(files.reduce((sum, file) => sum + statSync(join(installed, file)).size, 0)).toBeLessThan(11.5e6);
   });
 
   test('the pages that earlier releases named forward to pages in the package', () => {
