@@ -1,12 +1,10 @@
-/** Judges one scenario of any kind. The check calls this at the end of a history, and the runner whenever a trial is unusual. */
-import { ROUNDS, roundsIn } from './depth.ts';
-import { formsOf, type Form } from './forms.ts';
-import { findRateLimit, UNFINISHED, type Obstacle } from './obstacles.ts';
-import { findingOf, type Finding } from './proof.ts';
+/** What the trials of one scenario of any kind have shown. */
+import type { Form } from './forms.ts';
+import type { Obstacle } from './obstacles.ts';
+import type { Finding } from './proof.ts';
 import type { RuleName } from './rules.ts';
-import { hasOverlap, judgeForm, type Need, type ScenarioResult } from './scenario.ts';
-import { allExchangesOf, statusOf, type ScenarioRecord, type Trial } from './trials.ts';
-import { judgeUsers } from './users.ts';
+import type { Need, ScenarioResult } from './scenario.ts';
+import type { Trial } from './trials.ts';
 
 export interface JudgedForm extends ScenarioResult {
   readonly form: Form;
@@ -30,73 +28,4 @@ export interface Judgement {
   readonly isVolatile: boolean;
   /** Empty for two users. */
   readonly forms: readonly JudgedForm[];
-}
-
-/** A scenario keeps the verdict of its earlier rounds if later ones meet a rate limit, or use up the service's stock. */
-export function judge(record: ScenarioRecord): Judgement {
-  const judgement = judgeTrials(record);
-  const { findings, obstacle, need } = judgement;
-  if (findings.length > 0 || obstacle === undefined || need !== undefined) return judgement;
-
-  const trials = obstacle.isChange ? withinUsualRounds(record) : beforeRateLimit(record);
-  const earlier = trials && judgeTrials({ ...record, trials });
-  if (earlier === undefined || (earlier.obstacle !== undefined && earlier.findings.length === 0))
-    return judgement;
-  return { ...earlier, endedBy: obstacle, isDamaged: judgement.isDamaged };
-}
-
-function withinUsualRounds({ trials }: ScenarioRecord): readonly Trial[] | undefined {
-  const usual = trials.filter(({ round = 0 }) => round <= ROUNDS.usual);
-  return usual.length < trials.length ? usual : undefined;
-}
-
-function beforeRateLimit({ scenario, trials }: ScenarioRecord): readonly Trial[] | undefined {
-  let end = trials.findIndex((trial) => findRateLimit(scenario, [trial]) !== undefined);
-  if (end < 0 || trials[end]!.round === undefined) return undefined;
-
-  // The limit may have hit a racer first.
-  while (end > 0 && allExchangesOf(trials[end - 1]!).some((exchange) => statusOf(exchange) === 429)) end--;
-  return trials.slice(0, end);
-}
-
-function judgeTrials(record: ScenarioRecord): Judgement {
-  const { scenario, trials } = record;
-  const judgement = scenario.kind === 'users' ? judgeUsers(record) : judgeForms(record);
-  const hasRounds = trials.some(({ round }) => round !== undefined) && scenario.copies === undefined;
-  const isShallow = hasRounds && judgement.findings.length === 0 && roundsIn(trials) < ROUNDS.least;
-  return isShallow ? { ...judgement, obstacle: judgement.obstacle ?? UNFINISHED } : judgement;
-}
-
-function judgeForms({ scenario, trials }: ScenarioRecord): Judgement {
-  const forms = formsOf(scenario).map((form) => ({
-    form,
-    ...judgeForm(form.scenario, form.trialsOf(trials)),
-  }));
-  const [widest] = forms as [JudgedForm];
-  const violated = forms.find(({ isViolation }) => isViolation);
-  // Whole references also serve the short form.
-  const needy =
-    forms.findLast(({ need }) => need === 'all orders') ?? forms.find(({ need }) => need !== undefined);
-  const obstacles = forms.flatMap(({ obstacle }) => obstacle ?? []);
-
-  return {
-    findings: violated === undefined ? [] : [findingOf(violated)],
-    obstacle: violated ? undefined : (obstacles.find(({ isChance }) => !isChance) ?? obstacles[0]),
-    need:
-      violated || needy === undefined || forms.some(({ isDamaged }) => isDamaged)
-        ? undefined
-        : { kind: needy.need!, isShort: needy.form.isShort, hits: needy.differing.map(({ trial }) => trial) },
-    trials: widest.judged.length,
-    overlapped: widest.judged.filter(
-      ({ trial }) => trial.wasStruck || hasOverlap(widest.form.scenario, trial),
-    ).length,
-    forgiven: forms.flatMap(({ form, judged, differing }) =>
-      judged
-        .filter((one) => one.trial.isShort === form.isShort && !differing.includes(one))
-        .flatMap(({ trial, forgiven }) => forgiven.map((rule) => ({ rule, trial }))),
-    ),
-    isDamaged: forms.some(({ isDamaged }) => isDamaged),
-    isVolatile: widest.isVolatile,
-    forms,
-  };
 }

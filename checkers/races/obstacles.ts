@@ -12,6 +12,7 @@ import {
 } from './trials.ts';
 
 const MAX_QUOTED_LENGTH = 120;
+const OUT_OF_STORAGE = 507;
 
 export type Obstacle = {
   readonly reason: string;
@@ -146,6 +147,6 @@ export function damageObstacle(scenario: Scenario, trial: Trial): Obstacle {
   return {
     reason: `the service stopped working during its races: ${symptom}`,
     remedy: "see the service's log and data",
-    ...(step < 0 && { isChange: true }),
+    ...((step < 0 || statusOf(trial.exchanges[step]) === OUT_OF_STORAGE) && { isChange: true }),
   };
 }

@@ -1,10 +1,25 @@
 /** The summary of a pass: what was tried, and what so many trials could miss. */
 import { joinWithAnd, plural } from '../../history/wording.ts';
 import { valid } from '../conclusion.ts';
-import type { ScenarioReport } from './races.ts';
+import type { CheckResult } from '../types.ts';
+import type { Obstacle } from './obstacles.ts';
 import type { ScenarioKind } from './trials.ts';
 
 const RARE_HIT_RATE = 0.1;
+
+export type ScenarioReport = {
+  readonly name: string;
+  /** The verdicts of 0.6.0 have none. */
+  readonly kind?: ScenarioKind;
+  /** A scenario is `skipped` if it has no verdict, and the run's verdict does not depend on it. */
+  readonly verdict: CheckResult['verdict'] | 'skipped';
+  /** The concurrent trials that were compared. */
+  readonly trials: number;
+  /** Those whose requests overlapped, or that a fault struck. */
+  readonly overlapped: number;
+  /** Why it has no verdict, or why its trials ended early. */
+  readonly obstacle?: Obstacle;
+};
 
 /** Such as `6 pairs, two users and 2 bursts`. */
 export function describeKinds(kinds: readonly ScenarioKind[]): string {

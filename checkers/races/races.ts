@@ -12,26 +12,15 @@ import type { Checker, CheckResult } from '../types.ts';
 import { groupBy } from './collections.ts';
 import { Coverage, type MaskedPath } from './coverage.ts';
 import { ROUNDS, roundsIn } from './depth.ts';
-import { judge, type Judgement } from './judgement.ts';
+import { judge } from './judge.ts';
+import type { Judgement } from './judgement.ts';
 import { openReplyObstacle, UNFINISHED, type Obstacle } from './obstacles.ts';
-import { passOf } from './pass.ts';
+import { passOf, type ScenarioReport } from './pass.ts';
 import { summaryOf, type RaceProof } from './proof.ts';
 import { RequestTallies } from './requests.ts';
-import { isExtraKind, kindOf, TrialReader, type ScenarioKind } from './trials.ts';
+import { isExtraKind, kindOf, TrialReader, type Scenario, type ScenarioKind } from './trials.ts';
 
-export type ScenarioReport = {
-  readonly name: string;
-  /** The verdicts of 0.6.0 have none. */
-  readonly kind?: ScenarioKind;
-  /** A scenario is `skipped` if it has no verdict, and the run's verdict does not depend on it. */
-  readonly verdict: CheckResult['verdict'] | 'skipped';
-  /** The concurrent trials that were compared. */
-  readonly trials: number;
-  /** Those whose requests overlapped, or that a fault struck. */
-  readonly overlapped: number;
-  /** Why it has no verdict, or why its trials ended early. */
-  readonly obstacle?: Obstacle;
-};
+export type { ScenarioReport };
 
 export type RacesDetails = {
   readonly proofs: readonly RaceProof[];
@@ -86,9 +75,8 @@ export class RacesChecker implements Checker {
   ): readonly ScenarioReport[] {
     const { records, firstPasses } = this.#reader;
     const all = [...judgements.values()];
-    const openReply = firstPasses?.trials
-      .map((trial) => openReplyObstacle(firstPasses.scenario, trial))
-      .find(Boolean);
+    const lastPass = firstPasses?.trials.at(-1);
+    const openReply = lastPass && openReplyObstacle(firstPasses!.scenario, lastPass);
     const damage = all.find(({ isDamaged }) => isDamaged);
     const stop =
       openReply ??
@@ -127,6 +115,17 @@ export class RacesChecker implements Checker {
     }).flat();
   }
 
+  /** Returns another name under which a finding may be known. A burst repeats the race of a write with its duplicate, unless it hangs the service. */
+  #formerNameOf({ position, kind, hasDamaged }: RaceProof): string | undefined {
+    const { records } = this.#reader;
+    const { scenario } = records.get(position)!;
+    if (kind !== 'burst' || hasDamaged) return scenario.longName;
+
+    const writeOf = ({ steps, racers }: Scenario): number | undefined => steps[racers[0]!]!.request;
+    const scenarios = [...records.values()].map((record) => record.scenario);
+    return scenarios.find((one) => one.isDuplicate && writeOf(one) === writeOf(scenario))?.name;
+  }
+
   #conclude(details: RacesDetails, caveats: readonly OwnCaveat[]): CheckResult {
     const { proofs, scenarios } = details;
     const base = { checker: 'races', details };
@@ -144,7 +143,7 @@ export class RacesChecker implements Checker {
       const anomalies = proofs.map((proof) => ({
         kind: proof.scenario,
         summary: summaryOf(proof),
-        formerKind: this.#reader.records.get(proof.position)!.scenario.longName,
+        formerKind: this.#formerNameOf(proof),
         ...(proof.hasDamaged && { stopsService: true as const }),
       }));
       const result = { ...base, ...INVALID, summary: anomalies[0]!.summary, anomalies };

@@ -255,7 +255,8 @@ function lastExcuseOf(
 
   // Data that all trials share may take a rare step, as a count of pages does, and hundreds of trials are likely to meet one.
   const isShared = differingStepsOf(comparison).every((step) => scenario.steps[step]!.baseline !== undefined);
-  return isShared && !isNoChance && isBeyondUsual(scenario, trial) ? 'rare step' : undefined;
+  const mayBeChance = isBeyondUsual(scenario, trial) || trial.follows !== undefined;
+  return isShared && mayBeChance && !isNoChance ? 'rare step' : undefined;
 }
 
 function hasUsualSetup(scenario: Scenario, references: readonly Trial[]): (trial: Trial) => boolean {

@@ -250,6 +250,11 @@ export class TrialReader {
     return this.#open;
   }
 
+  /** Returns whether the latest trial belongs to this scenario. */
+  isLatest(record: ScenarioRecord): boolean {
+    return record === this.#previous;
+  }
+
   push(op: Op): void {
     const event = this.#pairing.push(op);
     if (event?.kind === 'completed') return this.#addExchange(event.invocation, op);

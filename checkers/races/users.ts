@@ -82,10 +82,10 @@ export function judgeUsers({ scenario, trials }: ScenarioRecord): Judgement {
   const races = trials.filter(isConcurrent);
   const judged = races.map((trial) => judgeTrial(scenario, references, trial));
   const isOdd = ({ oddities }: JudgedUsers): boolean => oddities.flat().length > 0;
-  const groups = groupBy(judged.filter(isOdd), ({ step }) => String(step)).slice(
-    0,
-    isDamaged ? 1 : undefined,
-  );
+  const damage = isDamaged ? damageObstacle(scenario, lastFew.at(-1)!) : undefined;
+  // The trial in which a quota ran out is like no reference.
+  const odd = damage?.isChange ? [] : judged.filter(isOdd);
+  const groups = groupBy(odd, ({ step }) => String(step)).slice(0, isDamaged ? 1 : undefined);
 
   const leastReferences = 2 + Math.max(LATE_REPEATS.least, mixedOrdersOf(scenario).length);
   const isExhausted = sequential.length >= LATE_REPEATS.most;
@@ -105,7 +105,7 @@ export function judgeUsers({ scenario, trials }: ScenarioRecord): Judgement {
       .filter(isConfirmed)
       .map((group) => ({ ...findingOf(scenario, references, group), ...counts })),
     obstacle: isDamaged
-      ? damageObstacle(scenario, lastFew.at(-1)!)
+      ? damage
       : open !== undefined || races.length === 0
         ? UNFINISHED
         : overlapped === 0

@@ -2,11 +2,12 @@
 import { amountsIn, changeOf, isAmount, NO_CHANGE, shapeOf } from '../../../../checkers/races/amounts.ts';
 import { subtract } from '../../../../checkers/races/collections.ts';
 import { OTHER, withRoles } from '../../../../checkers/races/names.ts';
-import { openReplyObstacle } from '../../../../checkers/races/obstacles.ts';
+import { staysOpen } from '../../../../checkers/races/obstacles.ts';
 import { fits, Outcomes } from '../../../../checkers/races/outcomes.ts';
 import {
   contentOf as replyContentOf,
   statusOf,
+  type Exchange,
   type Step,
   type Trial,
 } from '../../../../checkers/races/trials.ts';
@@ -36,14 +37,19 @@ export interface Survey extends ReadTraits {
   readonly latency: number;
   /** For each write, the reads that show its effect. All are given by their `contentOf`. */
   readonly effects: ReadonlyMap<string, ReadonlySet<string>>;
+  /** The writes that create something. Any other may release what an earlier step holds, such as a lock. */
+  readonly additions: ReadonlySet<string>;
 }
 
 /** Resolves with undefined if a reply never ends, which would cost every trial a timeout. */
 export async function surveyList(parts: TrialParts): Promise<Survey | undefined> {
   const planned = parts.list.firstPass;
   const runner = new TrialRunner(parts, planned);
-  if (openReplyObstacle(planned.scenario, await runner.run({ kind: 'warm-up' })) !== undefined)
-    return undefined;
+  const findOpenReply = async (): Promise<Exchange | undefined> =>
+    (await runner.run({ kind: 'warm-up' })).exchanges.find(staysOpen);
+  // A page may stream slowly once, while it is first compiled.
+  const open = await findOpenReply();
+  if (open?.completion.error!.includes('event-stream') || (open && (await findOpenReply()))) return undefined;
 
   const { pause, references, quick } = await learnPause(
     runner,
@@ -97,11 +103,12 @@ function surveyReads(
   { scenario, requests }: PlannedScenario,
   references: readonly Trial[],
   passes: readonly Trial[],
-): Pick<Survey, 'shared' | 'withTotals' | 'effects'> {
+): Pick<Survey, 'shared' | 'withTotals' | 'effects' | 'additions'> {
   const view = new Outcomes(scenario, references, true).viewOf(references[0]!);
   const shared = new Set<string>();
   const withTotals = new Set<string>();
   const effects = new Map<string, Set<string>>();
+  const additions = new Set<string>();
   const latest = new Map<string, number>();
   let write = -1;
 
@@ -110,6 +117,7 @@ function surveyReads(
     if (!step.isRead) {
       write = at;
       effects.set(key, effects.get(key) ?? new Set());
+      if (view[at]!.status === 201) additions.add(key);
       continue;
     }
 
@@ -128,8 +136,13 @@ function surveyReads(
           view[previous]!.status !== view[at]!.status ||
           view[previous]!.whole !== view[at]!.whole;
     if (hasEffect) effects.get(contentOf(requests[write]!))!.add(key);
+
+    // A list of free items grows with a release, but only trials that share it can need that.
+    const sizeAt = (one: number): number => itemsOf(view[one]!.own ?? null).length;
+    const hasGrown = previous !== undefined && !step.isConstant && sizeAt(at) > sizeAt(previous);
+    if (hasGrown && !requests[write]!.do.startsWith('DELETE ')) additions.add(contentOf(requests[write]!));
   }
-  return { shared, withTotals, effects };
+  return { shared, withTotals, effects, additions };
 }
 
 /** Returns whether a read names another trial, grows from pass to pass, or keeps an item that an earlier pass has added. */

@@ -21,6 +21,7 @@ import {
   type Timing,
   type Trial,
 } from '../../../../checkers/races/trials.ts';
+import { contentOf } from '../../../plan/requests/arrangements.ts';
 import { seesCallsToOthers } from '../../../plan/requests/moments.ts';
 import type { PlannedScenario } from '../../../plan/requests/scenarios.ts';
 import type { Survey } from './first-passes.ts';
@@ -46,20 +47,30 @@ type Orders = readonly (readonly number[])[];
 export class PairTrials extends ScenarioTrials {
   readonly #parts: TrialParts;
   readonly #planned: PlannedScenario;
+  readonly #survey: Survey;
   readonly #runner: TrialRunner;
   readonly #isLong: boolean;
   /** Whether every order is learnt before the first race. */
   readonly #isThorough: boolean;
+  /** Whether every trial sends the same write to existing data, such as `DELETE /queue`. */
+  readonly #changesSharedData: boolean;
 
   constructor(parts: TrialParts, planned: PlannedScenario, survey: Survey, report: (news: string) => void) {
     super(report);
     const { list } = parts;
     this.#parts = parts;
     this.#planned = planned;
+    this.#survey = survey;
+    this.#changesSharedData = planned.scenario.steps.some(({ isRead, isConstant }, at) => {
+      const request = planned.requests[at]!;
+      return !isRead && isConstant && request.take === undefined && !survey.additions.has(contentOf(request));
+    });
     this.#isThorough = list.namesRaces || planned.scenario.racers.length < 2;
     this.#isLong = !this.#isThorough && list.length > LONG_LIST;
 
-    const shortened = this.#isLong ? onlyRelatedSteps(planned, list, survey) : cutAtNextWrite(planned);
+    const shortened = this.#isLong
+      ? onlyRelatedSteps(planned, list, survey)
+      : cutAtNextWrite(planned, survey);
     this.#runner = new TrialRunner(parts, this.#isThorough ? planned : shortened);
     if (planned.scenario.fault === undefined) this.#runner.round = 1;
   }
@@ -75,11 +86,13 @@ export class PairTrials extends ScenarioTrials {
   /** The first use of a request differs, because caches are cold and tables empty. */
   async begin(): Promise<void> {
     if (this.#isThorough && this.#scenario.copies === undefined) await this.#runner.run({ kind: 'warm-up' });
+    else await this.#takeOver();
     await this.#repeat(this.#isThorough ? ordersOf(this.#scenario) : completeOrdersOf(this.#scenario));
   }
 
   async runRound(round: number): Promise<void> {
     this.#runner.round = round;
+    await this.#takeOver();
     if (round === 1 && !(await this.#learnOrders())) return;
 
     const durations = durationsOf(this.#scenario, this.record.trials);
@@ -154,10 +167,18 @@ export class PairTrials extends ScenarioTrials {
     // Races with the timing that has differed show sooner whether the difference comes from concurrency.
     const timings =
       this.#scenario.fault === undefined ? hits.slice(-RACES_PER_ROUND).map(({ timing }) => timing) : [];
+    // An order may start from what the trial before it has left, so each also follows itself.
+    const sequence = this.#changesSharedData ? complete.flatMap((order) => [order, order]) : complete;
     for (let nth = 0; nth < (repetition < 2 ? 2 : RACES_PER_ROUND); nth++) {
       if (timings.length > 0) await this.#race(timings[nth % timings.length]!, isShort);
-      await this.#repeat(complete, { isShort });
+      await this.#repeat(sequence, { isShort });
     }
+  }
+
+  /** The trials of another scenario may have left shared data as no trial of this one does. */
+  async #takeOver(): Promise<void> {
+    if (this.#changesSharedData && !this.#parts.reader.isLatest(this.record))
+      await this.#runner.run({ kind: 'warm-up' });
   }
 
   /** Repeats the orders after a clock of whole seconds has ticked. Returns whether they have outcomes to compare with. */
@@ -173,7 +194,8 @@ export class PairTrials extends ScenarioTrials {
       else if (scenario.kind === 'pair' && scenario.isDuplicate) await this.#repeat([[]]);
     }
 
-    if (this.#isLong && !(await this.#isShortFormAlike())) this.#runner.define(cutAtNextWrite(this.#planned));
+    if (this.#isLong && !(await this.#isShortFormAlike()))
+      this.#runner.define(cutAtNextWrite(this.#planned, this.#survey));
     await this.examine();
     return this.judgement!.forms.every(({ outcomes }) => outcomes !== undefined) && this.takesRound(1);
   }

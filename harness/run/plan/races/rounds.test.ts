@@ -77,7 +77,7 @@ test('`time` that ends after the writes leaves a caveat for the other kinds', as
   });
 });
 
-test.each([429, 402])(
+test.each([429, 402, 507])(
   'status %i after the usual rounds of the writes leaves their verdict',
   async (status) => {
     for (const quota of [130, 250, 600]) {
@@ -111,7 +111,7 @@ test(
   'a long list leaves out unrelated steps, and still finds its last race',
   { tags: ['deep'] },
   async () => {
-    const service = counters(undefined, 2000);
+    const service = counters(undefined, 500);
     const long = await runList(listOf(...'abcdefghi', 'racy'), service);
     expect(long.anomalies!.map(({ kind }) => kind)).toEqual(['POST /racy/{fresh} twice']);
     expect(requestsIn(long)).toBeLessThan(60 * requestsIn(await runList(listOf('a'), service)));
@@ -173,6 +173,58 @@ test('a count of pages may step during a race', { tags: ['deep'] }, async () => 
     warnings.push(warningText);
   }
   expect(warnings.join()).toContain('too rarely to blame concurrency');
+});
+
+test('no trial leaves out the write that frees a slot', async () => {
+  const slots: Service = () => {
+    const holders = new Map<string, string>();
+    return ({ method, path: [action, name = ''] }) => {
+      if (method === 'GET') return [200, { state: holders.get(name) ?? 'none' }];
+      const held = [...holders].filter(([other, state]) => state === 'held' && other !== name);
+      if (action === 'hold' && held.length > 3) return [503];
+      return (holders.set(name, action === 'hold' ? 'held' : 'released'), [200]);
+    };
+  };
+  const [hold, read] = listOf('hold');
+  const list = [hold!, read!, { do: 'POST /release/{fresh}' }];
+  const { ops } = await runList(list, slots, { time: '20s' });
+  expect(ops.filter(({ f, value }) => f === 'trial' && 'isShort' in (value as object))).toEqual([]);
+});
+
+test('what another pair has left in a shared queue is no race', async () => {
+  const queue: Service = () => {
+    let jobs: string[] = [];
+    return ({ method, path: [action], body }) => {
+      if (method === 'DELETE') jobs = [];
+      else if (action === 'pop') return [200, { job: jobs.shift() ?? null }];
+      else if (method === 'POST') jobs.push(body['job']);
+      return [200, method === 'GET' ? jobs : ''];
+    };
+  };
+  const list = [
+    { do: 'DELETE /queue' },
+    { do: 'POST /queue', json: { job: '{fresh}' } },
+    { do: 'POST /pop' },
+    { do: 'GET /queue' },
+  ];
+  const { verdict, summary } = await runList(list, queue);
+  expect(verdict, summary).toBe('valid');
+});
+
+test('an order may find a shared lock held or free', async () => {
+  const lock: Service = () => {
+    let holder: string | null = null;
+    return ({ method, body }) => {
+      if (method === 'POST' && holder !== null && holder !== body['who']) return [423];
+      if (method !== 'GET') holder = body['who'] ?? null;
+      return [200, method === 'GET' ? { holder } : ''];
+    };
+  };
+  const { verdict, summary } = await runList(
+    [{ do: 'DELETE /lock' }, { do: 'POST /lock', json: { who: '{fresh}' } }, { do: 'GET /lock' }],
+    lock,
+  );
+  expect(verdict, summary).toBe('valid');
 });
 
 const SESSION_LIST = [

@@ -1,6 +1,7 @@
 /** What the trials of every kind of scenario have in common: they are judged when one is unusual, and repeated until that decides. */
 import { ROUNDS } from '../../../../checkers/races/depth.ts';
-import { judge, type Judgement } from '../../../../checkers/races/judgement.ts';
+import { judge } from '../../../../checkers/races/judge.ts';
+import type { Judgement } from '../../../../checkers/races/judgement.ts';
 import { isExtraKind, kindOf, type ScenarioRecord } from '../../../../checkers/races/trials.ts';
 
 const REPETITIONS_PER_REPORT = 4;

@@ -1,25 +1,30 @@
 /** Chooses the steps that most trials of a pair leave out. */
 import { contentOf, namesTakenBy } from '../../../plan/requests/arrangements.ts';
+import { isReadRequest, type ListedRequest } from '../../../plan/requests/fields.ts';
 import type { PlannedScenario, RequestList } from '../../../plan/requests/scenarios.ts';
 import type { Survey } from './first-passes.ts';
 
-/** Ends before the next write, if every later read has been sent by then. */
-export function cutAtNextWrite(planned: PlannedScenario): PlannedScenario {
+/** Ends before the next write, if every later read has been sent by then, and the later writes only add data. */
+export function cutAtNextWrite(planned: PlannedScenario, { additions }: Survey): PlannedScenario {
   const { scenario, requests } = planned;
   const reads = earlyReadsOf(planned);
   const end = scenario.racers.at(-1)! + 1 + reads.length;
   const sent = new Set(reads.map((at) => contentOf(requests[at]!)));
-  const losesRead = requests.some(
-    (request, at) => at >= end && scenario.steps[at]!.isRead && !sent.has(contentOf(request)),
-  );
-  return reads.length === 0 || losesRead ? planned : keeping(planned, (at) => at < end);
+  const isSpare = (request: ListedRequest): boolean =>
+    (isReadRequest(request) ? sent : additions).has(contentOf(request));
+  return reads.length > 0 && requests.slice(end).every(isSpare)
+    ? keeping(planned, (at) => at < end)
+    : planned;
 }
 
-/** Keeps the racers, the reads that show their effects, the writes that those reads show, and the requests whose values all these need. */
+/**
+ * Keeps the racers, the reads that show their effects, the writes that those reads show, and the requests whose values all these need.
+ * It also keeps each later write that may clean up after them.
+ */
 export function onlyRelatedSteps(
   planned: PlannedScenario,
   list: RequestList,
-  { effects }: Survey,
+  { effects, additions }: Survey,
 ): PlannedScenario {
   const { scenario, requests } = planned;
   const keyOf = (at: number): string => contentOf(requests[at]!);
@@ -30,13 +35,26 @@ export function onlyRelatedSteps(
   const reads = earlyReadsOf(planned).filter((read) => scenario.racers.some((racer) => shows(read, racer)));
 
   const kept = new Set([...scenario.racers, ...reads]);
-  const needs = new Set([...kept].flatMap((at) => list.needsOf(requests[at]!)));
-  for (let at = scenario.racers[0]! - 1; at >= 0; at--) {
-    const gives = namesTakenBy([requests[at]!]).filter((name) => needs.delete(name));
-    if (gives.length === 0 && !reads.some((read) => effects.get(keyOf(at))?.has(keyOf(read)))) continue;
-    kept.add(at);
-    for (const name of list.needsOf(requests[at]!)) needs.add(name);
+  const isShown = (write: number): boolean =>
+    reads.some((read) => effects.get(keyOf(write))?.has(keyOf(read)));
+  const keepSources = (): void => {
+    const needs = new Set<string>();
+    for (let at = requests.length - 1; at >= 0; at--) {
+      const gives = namesTakenBy([requests[at]!]).filter((name) => needs.delete(name));
+      if (gives.length > 0 || (at < scenario.racers[0]! && isShown(at))) kept.add(at);
+      if (kept.has(at)) for (const name of list.needsOf(requests[at]!)) needs.add(name);
+    }
+  };
+  keepSources();
+
+  // A header holds a credential, which unrelated requests have too.
+  const taken = namesTakenBy([...kept].map((at) => requests[at]!));
+  for (const [at, { headers: _, ...request }] of requests.entries()) {
+    if (at < scenario.racers[0]! || scenario.steps[at]!.isRead || additions.has(keyOf(at))) continue;
+    const isRelated = isShown(at) || list.needsOf(request).some((name) => taken.includes(name));
+    if (isRelated || effects.get(keyOf(at))!.size === 0) kept.add(at);
   }
+  keepSources();
 
   const baselines = [...kept].map((at) => scenario.steps[at]!.baseline);
   return keeping(planned, (at) => kept.has(at) || baselines.includes(at));
