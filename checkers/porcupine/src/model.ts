@@ -54,6 +54,8 @@ export interface Model<S = unknown, I = unknown, O = unknown> {
   lineage?(state: S): Iterable<S>;
   /** Declares that the object is a queue, stack or set. See `Collection`. */
   readonly collection?: Collection<I, O>;
+  /** Like `collection`, but may be wrong. It only proposes a linearization, which `step` then has to accept. */
+  readonly likelyCollection?: Collection<I, O>;
   /**
    * Returns the string content of a state, for updates that append (see `Effect`), or undefined if appending leaves the
    * state unchanged. States with the same non-empty string must be equal.

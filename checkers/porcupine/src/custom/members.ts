@@ -1,5 +1,5 @@
 /** Validates the members of a custom model, and splits a history as its `keyOf` and `partition` say. */
-import type { Model, Operation, Partition } from '../model.ts';
+import type { Collection, Model, Operation, Partition } from '../model.ts';
 import { keyOf as defaultKeyOf, partitionByKey } from '../models/observe.ts';
 import { unprovenMembers } from '../models/proven.ts';
 import { describeValue, type Value } from '../models/value.ts';
@@ -92,16 +92,17 @@ export function withProvenHints<S, I, O>(model: Model<S, I, O>): Model<S, I, O> 
 
   const copy = { ...boundMethods(model, ['init', 'step', ...OPTIONAL_METHODS]), ...model, name: model.name };
   for (const name of unproven) Reflect.deleteProperty(copy, name);
-  return copy;
+  return unproven.includes('collection') ? { ...copy, likelyCollection: model.collection! } : copy;
 }
 
 /** Returns a plain copy of a model. With `convert`, its methods get each input and output through that function. */
 export function mapModel<S, I, O>(given: Model<S, I, O>, convert?: <T>(part: T) => T): Model<S, I, O> {
   const model = withProvenHints(given);
-  const { name, collection } = model;
+  const { name, collection, likelyCollection } = model;
   const copy = {
     ...boundMethods(model, ['init', 'step', ...OPTIONAL_METHODS]),
     ...(collection && { collection }),
+    ...(likelyCollection && { likelyCollection }),
     name,
   };
   const single = singleStateModelOf(model);
@@ -112,6 +113,10 @@ export function mapModel<S, I, O>(given: Model<S, I, O>, convert?: <T>(part: T) 
     <R>(method: (input: I, output: O | undefined) => R) =>
     (input: I, output: O | undefined): R =>
       method(convert(input), convert(output));
+  const convertingEvents = (hint: Collection<I, O>): Collection<I, O> => ({
+    kind: hint.kind,
+    event: converting(hint.event.bind(hint)),
+  });
   const converted: Model<S, I, O> = {
     ...copy,
     step: (state, input, output) => step(state, convert(input), convert(output)),
@@ -123,9 +128,8 @@ export function mapModel<S, I, O>(given: Model<S, I, O>, convert?: <T>(part: T) 
     ...(pure && { pure: converting(pure) }),
     ...(effect && { effect: converting(effect) }),
     ...(describeOperation && { describeOperation: converting(describeOperation) }),
-    ...(collection && {
-      collection: { kind: collection.kind, event: converting(collection.event.bind(collection)) },
-    }),
+    ...(collection && { collection: convertingEvents(collection) }),
+    ...(likelyCollection && { likelyCollection: convertingEvents(likelyCollection) }),
   };
   return withSingleStateModel(converted, single && mapModel(single, convert));
 }

@@ -3,8 +3,9 @@
  * removal matches a known insertion and only timing constraints remain. Other histories are undecided.
  */
 import type { Algorithm, AlgorithmResult } from '../algorithm.ts';
-import type { Budget } from '../budget.ts';
+import { OutOfBudget, type Budget } from '../budget.ts';
 import type { PartitionOperations, Model } from '../model.ts';
+import { verifyWitness } from '../verify.ts';
 import { checkGrowOnlySet } from './grow-only.ts';
 import { decideBag, checkQueueHistory, checkQueueWithPeeks } from './queue.ts';
 import { parseHistory, type ParsedHistory } from './parse-history.ts';
@@ -17,14 +18,36 @@ export function createDistinctElementsAlgorithm<S, I, O>(
   budget: Budget,
 ): Algorithm {
   return {
-    run: () => decideCollection(model, givenOperations, budget),
+    run: () =>
+      (model.collection || !model.likelyCollection ? decideCollection : tryLikelyCollection)(
+        model,
+        givenOperations,
+        budget,
+      ),
     // This algorithm does not process the history in time order, so it has no progress to report.
     progress: () => ({ explainedCount: 0, longestLinearization: [] }),
   };
 }
 
-function decideCollection<S, I, O>(
-  { name, collection }: Model<S, I, O>,
+/** A copy of a built-in model with its own `step` usually allows what the original does, and a search would be much slower. */
+function tryLikelyCollection<S, I, O>(
+  model: Model<S, I, O>,
+  given: PartitionOperations<I, O>,
+  budget: Budget,
+): AlgorithmResult {
+  try {
+    const answer = decideCollection({ name: model.name, collection: model.likelyCollection! }, given, budget);
+    if (answer.kind === 'valid' && verifyWitness(model, given.operations, answer.witness) === undefined)
+      return answer;
+  } catch (error) {
+    // The hint may not fit the copy's inputs. If `step` has thrown, it does so again in the search.
+    if (error instanceof OutOfBudget) throw error;
+  }
+  return { kind: 'undecided', why: `${model.name} differs from the collection that it was copied from` };
+}
+
+function decideCollection<I, O>(
+  { name, collection }: Pick<Model<unknown, I, O>, 'name' | 'collection'>,
   givenOperations: PartitionOperations<I, O>,
   budget: Budget,
 ): AlgorithmResult {

@@ -107,3 +107,13 @@ test.each(Object.keys(models))('a copy of %s keeps its hints only with its `init
   expect(Object.keys(rewritten).filter((key) => !lost.includes(key) && !independent.test(key))).toEqual([]);
   expect(unprovenMembers({ ...model, name: 'copy' })).toEqual([]);
 });
+
+test('a copy whose `step` accepts the order of the original needs no search', () => {
+  const base = builtIn('stack');
+  const copy: AnyModel = { ...base, step: (state, input, output) => base.step(state, input, output) };
+  const history = inSequence([...both('push'), ['pop', undefined, 1], ['pop', undefined, 5]]);
+
+  expect(checkOperations(copy, history).partitions).toMatchObject([
+    { verdict: 'valid', algorithm: { name: 'distinct' } },
+  ]);
+});
