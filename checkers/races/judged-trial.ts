@@ -17,9 +17,7 @@ export interface JudgedTrial {
 export function judgeTrial(trial: Trial, outcomes: Outcomes): JudgedTrial {
   const comparison = outcomes.compare(trial);
   if (trial.exchanges.every((exchange) => exchange?.first === undefined)) {
-    const { steps, racers } = outcomes.scenario;
-    const [step = -1] = differingStepsOf(comparison);
-    const isUnread = trial.round !== undefined && step > racers.at(-1)! && steps[step]!.isRead;
+    const isUnread = trial.round !== undefined && differsFirstInReads(trial, comparison, outcomes);
     return { trial, comparison, first: comparison, forgiven: comparison.forgiven, isUnread };
   }
 
@@ -30,6 +28,16 @@ export function judgeTrial(trial: Trial, outcomes: Outcomes): JudgedTrial {
   const wasLate = fits(settled) && !fits(first);
   const forgiven = wasLate ? [...settled.forgiven, 'late' as const] : settled.forgiven;
   return { trial, comparison: settled, first, forgiven, isUnread: false };
+}
+
+/** This is when the runner repeats reads: they differ, and all that precedes them fits some order. */
+function differsFirstInReads(trial: Trial, comparison: Comparison, outcomes: Outcomes): boolean {
+  const { steps, racers } = outcomes.scenario;
+  let [first = -1] = differingStepsOf(comparison);
+  if (first <= racers.at(-1)! || !steps[first]!.isRead) return false;
+
+  while (first - 1 > racers.at(-1)! && steps[first - 1]!.isRead) first--;
+  return fits(outcomes.compare(trial, first));
 }
 
 /** Returns whether all that differs after the repetitions of a read is caused by them. */

@@ -251,12 +251,13 @@ function lastExcuseOf(
   { trial, comparison, isUnread }: JudgedTrial,
   isNoChance: boolean,
 ): RuleName | undefined {
+  if (isNoChance) return undefined;
   if (isUnread) return 'unread';
 
   // Data that all trials share may take a rare step, as a count of pages does, and hundreds of trials are likely to meet one.
   const isShared = differingStepsOf(comparison).every((step) => scenario.steps[step]!.baseline !== undefined);
   const mayBeChance = isBeyondUsual(scenario, trial) || trial.follows !== undefined;
-  return isShared && mayBeChance && !isNoChance ? 'rare step' : undefined;
+  return isShared && mayBeChance ? 'rare step' : undefined;
 }
 
 function hasUsualSetup(scenario: Scenario, references: readonly Trial[]): (trial: Trial) => boolean {

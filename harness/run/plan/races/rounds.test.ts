@@ -227,6 +227,22 @@ test('an order may find a shared lock held or free', async () => {
   expect(verdict, summary).toBe('valid');
 });
 
+test('a lost edit is found although the revisions in its replies already rule out every order', async () => {
+  const wiki: Service = ({ sleep }) => {
+    const pages = new Map<string, { text: string; revision: string }>();
+    let revisions = 0;
+    return async ({ method, path: [, name = ''] }) => {
+      const page = pages.get(name) ?? { text: '', revision: `r${revisions++}` };
+      if (method === 'GET') return [200, { text: page.text }];
+      await sleep();
+      pages.set(name, { text: `${page.text}x`, revision: `r${revisions++}` });
+      return [200, { base: page.revision, saved: pages.get(name)!.revision }];
+    };
+  };
+  const { anomalies } = await runList(listOf('a'), wiki);
+  expect(anomalies!.map(({ kind }) => kind)).toEqual(['POST /a/{fresh} twice']);
+});
+
 const SESSION_LIST = [
   { do: 'POST /login', take: { session: 'cookies' } },
   { do: 'POST /items', headers: { cookie: '{session}' } },
