@@ -21,12 +21,13 @@ type Place = 'text' | 'string' | 'path';
 /** The jq filters that turn a taken value into a piece of a request. */
 const FORMATS = { text: 'tostring', string: 'tostring | tojson | .[1:-1]', path: '@uri', base64: '@base64' };
 
-/** Prints the path and the query of the URL `$1`, which may be relative to `$2`. curl removes `.` and `..`. */
+/** Prints the path and the query of the URL `$1`, which may be relative to `$2`. curl removes `.` and `..`. As for the client, a URL that repeats the first segment of `$2` starts at the root. */
 const TARGET_OF = `target_of() {
   set -- "\${1%%#*}" "\${2%%[?]*}"
   case \${1%%[?]*} in
     *://* | /*) printf %s "$1" | sed -E 's,^([A-Za-z]+:)?//[^/?]*,,; s,^/?,/,' ;;
     '') printf %s "$2$1" ;;
+    */*) case $2 in "/\${1%%/*}/"*) printf %s "/$1" ;; *) printf %s "\${2%/*}/$1" ;; esac ;;
     *) printf %s "\${2%/*}/$1" ;;
   esac
 }`;
