@@ -124,6 +124,25 @@ describe('a simulated server that sells a seat twice', () => {
   });
 });
 
+describe('a request line with a value that is hidden like a credential', () => {
+  const folder = project(
+    SERVER,
+    PLAN.replace("POST /events/{event}'", "POST /events/{event}/?code=SAVE2024'"),
+  );
+
+  test('can be shrunk', async () => {
+    await faultlineIn(folder, 'run', 'plan.yaml');
+    expect((await faultlineIn(folder, 'shrink', 'results/latest')).stdout).toContain('shrunk to 1 node');
+  });
+
+  test('stays known, also in a burst, if the file has the value', async () => {
+    writeFileSync(join(folder, 'known.yaml'), "- 'races: POST /events/{event}/?code=SAVE2024 twice'");
+    const options = ['--set', 'workload.copies=3', '--known', 'known.yaml'];
+    const { exitCode, stdout } = await faultlineIn(folder, 'run', 'plan.yaml', ...options);
+    expect([exitCode, stdout]).toEqual([0, expect.stringContaining('in a burst')]);
+  });
+});
+
 test('`check` shows every race of a history', async () => {
   const folder = project(
     SERVER,

@@ -9,6 +9,7 @@ import { formatProblems, loadCatalogue, loadPlan, type Catalogue } from '../../p
 import type { Op } from '../../../history/op.ts';
 import { readHistory } from '../../../history/reader.ts';
 import { runPlan, type RunOutcome } from '../../run/plan/run.ts';
+import { isSameButForSecrets } from '../../secrets/comparison.ts';
 import { updateLatestLink, RunFolder } from '../../store/run-folder.ts';
 import { selectTrialRunner } from '../../run/plan/trial/index.ts';
 import { confirmInRealTime } from './confirm.ts';
@@ -92,7 +93,9 @@ async function repeatFromFile(folder: RunFolder, history: readonly Op[], signal:
   if (signal.aborted) return;
   const isSame =
     rerun.history.length === history.length &&
-    rerun.history.every((op, index) => JSON.stringify(op) === JSON.stringify(history[index]));
+    rerun.history.every((op, index) =>
+      isSameButForSecrets(JSON.stringify(op), JSON.stringify(history[index])),
+    );
   if (!isSame)
     throw new Error(`the shrunk plan gives a different history when it is loaded from ${folder.plan}`);
 }

@@ -50,8 +50,13 @@ export function wideEntriesOf(finding: Finding, signatures: ReadonlySet<string>)
 }
 
 function matchingAliases({ aliases = [] }: Finding, signatures: ReadonlySet<string>): readonly string[] {
+  // An earlier release may have listed a text that is now hidden.
+  const asListed = (part: string): string =>
+    part.includes('***') && !signatures.has(part)
+      ? ([...signatures].find((listed) => matchesButForSecrets(listed, part)) ?? part)
+      : part;
   const matching = aliases
-    .map((alias) => alias.split('\0'))
+    .map((alias) => alias.split('\0').map(asListed))
     .filter((parts) => parts.every((part) => signatures.has(part) && !signatures.has(exactMark(part))));
   return [...new Set(matching.flat())];
 }
