@@ -50,7 +50,7 @@ export class RacesChecker implements Checker {
     const requests = new RequestTallies();
     const coverage = new Coverage();
     const judgements = new Map<number, Omit<Judgement, 'forms'>>();
-    if (firstPasses !== undefined) requests.add(firstPasses);
+    if (firstPasses !== undefined) requests.addFirstPasses(firstPasses);
     for (const [position, record] of records) {
       const judgement = judge(record);
       const { forms: _, ...kept } = judgement;

@@ -20,6 +20,8 @@ interface Tally {
   firstFailure?: string;
   serverErrors: number;
   firstServerError?: string;
+  /** Whether it has had one in the list's own order. */
+  failsInOrder?: boolean;
   /** Why its body could not be decoded. */
   undecoded?: string | undefined;
 }
@@ -39,6 +41,12 @@ export class RequestTallies {
         if (exchange !== undefined)
           this.#addExchange(scenario.steps[at]!, exchange, trial.name, countsErrors);
     }
+  }
+
+  /** Adds the passes in the list's own order. Call this first. */
+  addFirstPasses(record: ScenarioRecord): void {
+    this.add(record);
+    for (const tally of this.#tallies.values()) tally.failsInOrder = tally.serverErrors > 0;
   }
 
   /** A write that fails in every trial, for example for lack of a login, makes its scenarios pass without testing anything. */
@@ -76,7 +84,7 @@ export class RequestTallies {
       const errors: OwnCaveat = {
         cause: 'tolerated',
         part: `errors of ${label}`,
-        reason: `${formatWithCommas(serverErrors)} of ${plural(count, 'request')} had a server error without concurrency: ${firstServerError}`,
+        reason: `${formatWithCommas(serverErrors)} of ${plural(count, 'request')} had a server error without concurrency${tally.failsInOrder ? '' : ', after a request of the list was moved, repeated or left out'}: ${firstServerError}`,
         remedy: "see the service's log, or list the status in `ok`",
       };
       const unread: OwnCaveat = {

@@ -185,6 +185,13 @@ test('the server passes if it takes the seat before it waits', async () => {
   expect(await faultlineIn(project(fixed, PLAN), 'run', 'plan.yaml')).toMatchObject({ exitCode: 0 });
 });
 
+test('a simulated server that waits only for an immediate can race', async () => {
+  const server = SERVER.replace(/await sleep.*/, 'await new Promise(setImmediate);');
+  const { exitCode, stdout } = await faultlineIn(project(server, PLAN), 'run', 'plan.yaml');
+  expect(exitCode, stdout).toBe(1);
+  expect(stdout).toContain('POST /events/{event} twice');
+});
+
 test('a whole request runs between two calls of the other to their store', async () => {
   const store = `import { createServer } from 'node:http';
     const flags = {};

@@ -92,11 +92,11 @@ export class TimestampConverter {
     const size = Math.abs(Number(first));
     const clock = UNIX_TIME_UNITS.find(([from]) => size >= from && size < from * EPOCH_RANGE_FACTOR);
     // Relative nanoseconds can resemble Unix time: 17 minutes looks like Unix milliseconds, so the gap is checked too,
-    // and one second looks like Unix seconds, so integers of that size are treated as nanoseconds.
+    // and one second looks like Unix seconds, so integers of that size are treated as nanoseconds, unless the gap is less than one.
     const isClock =
       clock !== undefined &&
       (clock[1] * gap) / 1e9 < MAX_AVERAGE_GAP_SECONDS &&
-      (clock[1] < 1e9 || !Number.isInteger(Number(first)));
+      (clock[1] < 1e9 || !Number.isInteger(Number(first)) || (gap > 0 && gap < 1));
     const isSerialDate =
       size >= SPREADSHEET_DATE_RANGE.from &&
       size < SPREADSHEET_DATE_RANGE.until &&

@@ -353,6 +353,10 @@ export class SimHost implements Host {
     return runAction(this.#options.system, name, this.clientEnv(0), node, () => this.timeline.markSettled());
   }
 
+  alignRequests(): void {
+    this.network.alignClients();
+  }
+
   stopBackgroundFaults(): void {
     this.network.stopBackgroundFaults();
   }

@@ -7,7 +7,7 @@
  * `reset` drop them.
  */
 import type { Branching } from '../../../../nemesis/branching.ts';
-import type { CutMode, Link, LinkCounters, Shape } from '../../../../nemesis/host.ts';
+import { CLIENTS, type CutMode, type Link, type LinkCounters, type Shape } from '../../../../nemesis/host.ts';
 import type { Message } from '../../../../systems/contract.ts';
 import { createRandomDraw, type RandomDraw, type TraceListener } from './draws.ts';
 import type { SimEvent } from './event.ts';
@@ -20,6 +20,7 @@ const MAX_STALLED_BYTES = 64 * 1024 * 1024;
 const MAX_MESSAGES_IN_FLIGHT = 100_000;
 /** Fraction of the latency range that the shortest link uses. The longest link uses the whole range. */
 const MIN_LATENCY_FRACTION = 0.2;
+const INSTANT_MS = 0.01;
 /** Without `reorderDelay`: the longest further delay of a reordered message, as a multiple of the maximum latency. */
 const REORDER_DELAY_FACTOR = 4;
 /** TCP sends a lost segment again after these times, in ms. The last attempt always succeeds. */
@@ -76,6 +77,7 @@ export class Network {
   sentBytes = 0;
   readonly #queue: EventQueue;
   #settings: NetworkSettings;
+  #alignment = { sentUntil: -1, due: 0 };
   readonly links: readonly Link[];
   readonly #links = new Map<string, Map<string, LinkState>>();
   /**
@@ -147,6 +149,9 @@ export class Network {
 
   /** Returns how long a segment of a connection takes. TCP turns loss and reordering into delay, and drops duplicates. */
   drawSegmentDelay(link: LinkState): number {
+    const { now } = this.#queue;
+    if (link.from === CLIENTS && now <= this.#alignment.sentUntil) return this.#alignment.due - now;
+
     const { loss, reorder } = this.#settings;
     const { shape } = link;
     this.#drawChance(link, 'duplicate', 0, shape?.duplicate);
@@ -201,6 +206,12 @@ export class Network {
 
   shape(links: readonly Link[], shape: Shape | null): void {
     for (const link of this.#getLinkStates(links)) link.shape = shape ?? undefined;
+  }
+
+  /** Makes what the clients send within the next instant arrive at one time. */
+  alignClients(): void {
+    const { now } = this.#queue;
+    this.#alignment = { sentUntil: now + INSTANT_MS, due: now + INSTANT_MS + this.#settings.latency.min };
   }
 
   /** Removes background network faults, because recovery is only checked on a healthy network. */

@@ -64,6 +64,7 @@ export async function runTrials(
   setMaxListeners(0, signal);
   const pacer = new Pacer(timeline, signal, {
     rate: plan.workload.rate,
+    align: () => stage.host.alignRequests?.(),
     ...resolveExecutionMode(plan),
   });
 

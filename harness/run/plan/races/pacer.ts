@@ -10,20 +10,26 @@ export class Pacer {
   readonly #timeline: Timeline;
   readonly #signal: AbortSignal;
   readonly #isVirtual: boolean;
+  readonly #align: () => void;
   /** The ms between two requests. */
   readonly #interval: number;
   #nextTurn = 0;
   #pause: { readonly over: Promise<void>; readonly end: () => void } | undefined;
 
-  /** `rate` is in requests per second. */
+  /** `rate` is in requests per second. `align` is called before racers that start together. */
   constructor(
     timeline: Timeline,
     signal: AbortSignal,
-    { rate, isVirtual }: { readonly rate: number; readonly isVirtual: boolean },
+    {
+      rate,
+      isVirtual,
+      align,
+    }: { readonly rate: number; readonly isVirtual: boolean; readonly align: () => void },
   ) {
     this.#timeline = timeline;
     this.#signal = signal;
     this.#isVirtual = isVirtual;
+    this.#align = align;
     this.#interval = 1000 / rate;
   }
 
@@ -35,6 +41,8 @@ export class Pacer {
   /** Sends racer 1 `offset` ms after racer 0, or before it if that is negative. */
   async race(offset: number, send: (racer: number) => Promise<void>): Promise<void> {
     await this.awaitTurn(2);
+    if (offset === 0) this.#align();
+
     const [first, second] = offset < 0 ? [1, 0] : [0, 1];
     const later = this.#delayRacer(Math.abs(offset));
     await Promise.all([send(first), later?.then(() => send(second)) ?? send(second)]);

@@ -172,6 +172,7 @@ export class TrialRunner {
       const { start, end } = this.record.trials.findLast((trial) => !isConcurrent(trial))!;
       const how = { label: 'A', extraTime: Math.ceil((end - start) / 1e6) } as const;
       await pacer.awaitTurn(copies);
+      this.#parts.stage.host.alignRequests?.();
       await Promise.all(Array.from({ length: copies }, (_, lane) => pass.send(step, { ...how, lane })));
       return pacer.sleep(pause);
     }
