@@ -112,7 +112,8 @@ function describeMismatch(mismatch: Mismatch, actualView: StepView, expectedView
       ? (nearestText(sent.flat(), masked as string) ?? masked)
       : masked;
   };
-  const [one, other] = [asSent(actual, actualView), asSent(expected, expectedView)];
+  const one = asSent(actual, actualView);
+  const other = asSent(expected, expectedView);
   const plain = { path, actual: describeValue(one), expected: describeValue(other) };
   if (!(isText(one ?? null) || isText(other ?? null))) return plain;
 

@@ -81,8 +81,12 @@ export class Outcomes {
 
   /** Returns the nearest outcome, going by the steps before `end`. `replies` decides what the racers are forgiven. */
   compare(trial: Trial, end = this.scenario.steps.length, replies = this.replies): Comparison {
+    // Of two orders that are equally near, that in which the racers were sent is the less surprising.
+    const [a = 0, b = Infinity] = this.scenario.racers.map((step) => trial.exchanges[step]?.invocation.index);
+    const rankOf = ({ racers }: Order): number => 2 * racers.length + Number(racers[0] === Number(b < a));
+
     let nearest: Comparison | undefined;
-    for (const order of this.orders) {
+    for (const order of this.orders.toSorted((one, other) => rankOf(other) - rankOf(one))) {
       for (const expected of order.outcomes) {
         const excuses = this.#excuseRacers(trial, order, expected, replies);
         const comparison = excuses && this.#compareSteps(trial, order, expected, excuses, end);

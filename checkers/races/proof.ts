@@ -130,8 +130,14 @@ export function findingOf({ outcomes, differing, judged, references, isDamaged }
   const { scenario } = outcomes!;
   const shown = differing.map((one) => ({ ...one, rows: rowsOf(scenario, one) }));
   const isCertain = ({ trial, isUnread }: JudgedTrial): boolean => !trial.isBrief && !isUnread;
+  // A table is easier to read if A comes first.
   const groups = groupBy(shown, ({ rows }) => outcomeKeyOf(rows, scenario.isDuplicate === true))
-    .map((group) => ({ ...(group.find(isCertain) ?? group[0]!), count: group.length }))
+    .map((group) => ({
+      ...(group.find((one) => isCertain(one) && one.comparison.order[0] !== 1) ??
+        group.find(isCertain) ??
+        group[0]!),
+      count: group.length,
+    }))
     .map((one) => ({ ...one, harm: isCertain(one) ? harmOf(one, outcomes!) : -1 }))
     .sort((a, b) => b.harm - a.harm || b.count - a.count);
   const listed = groups.slice(0, MAX_OUTCOMES).map((one): RaceOutcome => {

@@ -33,6 +33,13 @@ export class RequestTallies {
     return [...this.#tallies.values()].some(({ undecoded }) => undecoded !== undefined);
   }
 
+  /** Describes each request that has never succeeded. */
+  get failures(): readonly string[] {
+    return [...this.#tallies.values()].flatMap(({ successes, firstFailure }) =>
+      successes.size === 0 ? firstFailure! : [],
+    );
+  }
+
   add({ scenario, trials }: ScenarioRecord): void {
     for (const trial of trials.filter((one) => !isConcurrent(one))) {
       // The pass after a fault may still meet a broken connection.

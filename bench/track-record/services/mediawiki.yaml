@@ -1,4 +1,4 @@
-# On PostgreSQL, an edit is lost, and a doubled move can destroy the page. The user is anonymous.
+# On PostgreSQL, an edit is lost, and an edit during a move overwrites the redirect. The user is anonymous.
 # Set `$wgRateLimits = [];`, and let `*` move pages.
 # The API refuses with status 200, so `refused` leaves only the outcomes in which a request has had an effect.
 system:

@@ -21,6 +21,7 @@ import { whyChart, whySection } from './why-section.ts';
 import { clusterSection } from './cluster-section.ts';
 import type { ClusterData } from '../page/cluster/data.ts';
 import { raceSection, scenariosSection, type ShownRace } from './race-sections.ts';
+import { summaryOf } from '../../../checkers/races/proof.ts';
 import type { ScenarioReport } from '../../../checkers/races/races.ts';
 
 export interface RunPage extends Pick<Page, 'kind' | 'title' | 'facts' | 'home'>, RunData {
@@ -66,9 +67,13 @@ export function runPageHtml(run: RunPage): string {
   const isExcerptTheProof =
     counterexample === null && run.proofs.length === 0 && history !== null && history.involved.length > 0;
   const clusterView = cluster && clusterSection(run.story);
+  // The sentences of a race give only its timing.
+  const race = explanation?.pattern === 'race' ? run.races?.find(({ isKnown }) => !isKnown) : undefined;
+  const lead = race === undefined ? [] : [`${summaryOf(race.proof)}.`];
   return pageHtml({
     ...run,
-    introduction: explanation && callout(status.tone, explanation.pattern, explanation.sentences),
+    introduction:
+      explanation && callout(status.tone, explanation.pattern, [...lead, ...explanation.sentences]),
     sections: [
       counterexample === null ? undefined : counterexampleSection(counterexample),
       ...run.proofs.map(proofSection),

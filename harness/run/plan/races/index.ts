@@ -19,8 +19,8 @@ import { evaluateRules } from '../load/final-phase.ts';
 import type { RunContext } from '../load/make-load.ts';
 import { PerSecondStats } from '../load/per-second-stats.ts';
 import { deriveStreamSeed } from '../seeds.ts';
-import { MIN_PAUSE_MS, surveyList } from './first-passes.ts';
-import { pauseNotice, volumeNotice } from './notices.ts';
+import { surveyList } from './first-passes.ts';
+import { durationNotice, failureNotices, volumeNotice } from './notices.ts';
 import { Pacer, TrialsEnded } from './pacer.ts';
 import { createNames, note } from './pass.ts';
 import { Rounds } from './rounds.ts';
@@ -122,7 +122,8 @@ async function runScenarios(plan: Plan, { faults, onEvent, ...given }: Parts): P
 
   const survey = await surveyList(unpaused);
   if (survey === undefined) return;
-  if (survey.pause > MIN_PAUSE_MS) onEvent({ kind: 'notice', text: pauseNotice(list, outlines, survey) });
+  for (const text of [...failureNotices(given.reader.firstPasses!), durationNotice(list, outlines, survey)])
+    if (text !== undefined) onEvent({ kind: 'notice', text });
 
   const parts = { ...unpaused, pause: survey.pause };
   const strikes = new Strikes({

@@ -181,7 +181,8 @@ test('a read is reported if, and only if, it can see what no order shows', { tag
     // Each step writes or reads one cell, or both at once.
     const drawSteps = () =>
       Array.from({ length: 1 + random.int(2) }, () => [[0], [1], [0, 1]][random.int(3)]!);
-    const [written, read] = [drawSteps(), drawSteps()];
+    const written = drawSteps();
+    const read = drawSteps();
     const write = (cells: number[]): Steps =>
       written.map((some) => () => some.forEach((cell) => cells[cell]!++));
     const get = (cells: number[], seen: object = {}): Steps =>

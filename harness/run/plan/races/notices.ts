@@ -1,11 +1,12 @@
-/** Tells the user how many requests a list will send, and how long that will take. */
+/** Tells the user how many requests a list will send, how long that will take, and which of them fail. */
 import { describeKinds } from '../../../../checkers/races/pass.ts';
-import type { ScenarioKind } from '../../../../checkers/races/trials.ts';
+import { RequestTallies } from '../../../../checkers/races/requests.ts';
+import type { ScenarioKind, ScenarioRecord } from '../../../../checkers/races/trials.ts';
 import { formatWithCommas, plural } from '../../../../history/wording.ts';
 import { formatMilliseconds } from '../../../../platform/text/text.ts';
 import { isReadRequest, type ListedRequest } from '../../../plan/requests/fields.ts';
 import type { Outline, RequestList } from '../../../plan/requests/scenarios.ts';
-import { FIRST_PASSES, type Survey } from './first-passes.ts';
+import { FIRST_PASSES, MIN_PAUSE_MS, type Survey } from './first-passes.ts';
 import { LONG_LIST } from './pair-trials.ts';
 
 /** The passes of a scenario without a difference. A short trial counts as part of one. */
@@ -45,12 +46,25 @@ export function volumeNotice(list: RequestList, outlines: readonly Outline[]): s
   return `sending about ${count} requests for ${describeKinds(outlines.map(({ kind }) => kind))}, and more to confirm a difference or if the service is fast; the data that they create stays on the server`;
 }
 
-export function pauseNotice(
+/** Returns undefined if the trials need no pause and take less than a minute. */
+export function durationNotice(
   list: RequestList,
   outlines: readonly Outline[],
   { pause, latency }: Survey,
-): string {
+): string | undefined {
   const ms = estimate(list, outlines, (request) => latency + (isReadRequest(request) ? 0 : pause));
   const duration = ms < 120_000 ? `${Math.ceil(ms / 1000)} s` : plural(Math.round(ms / 60_000), 'minute');
-  return `the service goes on working after its replies, so each write is followed by a pause of ${formatMilliseconds(pause)}; the trials will take about ${duration}`;
+  const text = `the trials will take about ${duration}, and longer to confirm a difference`;
+  if (pause <= MIN_PAUSE_MS) return ms < 60_000 ? undefined : text;
+  return `the service goes on working after its replies, so each write is followed by a pause of ${formatMilliseconds(pause)}; ${text}`;
+}
+
+/** The verdict says so too, but only after all trials. */
+export function failureNotices(firstPasses: ScenarioRecord): readonly string[] {
+  const tallies = new RequestTallies();
+  tallies.addFirstPasses(firstPasses);
+  return tallies.failures.map(
+    (failure) =>
+      `in the list's own order, a request always fails: ${failure}; if that is not intended, stop the run and correct it`,
+  );
 }

@@ -243,6 +243,16 @@ test('a lost edit is found although the revisions in its replies already rule ou
   expect(anomalies!.map(({ kind }) => kind)).toEqual(['POST /a/{fresh} twice']);
 });
 
+test('a request that always fails is announced before the first race', async () => {
+  const { events } = await runList(
+    listOf('a', 'b'),
+    counters(({ method, path }) => (method === 'POST' && path[0] === 'b' ? [401] : null)),
+    { time: '20s' },
+  );
+  const kinds = events.map(({ event }) => (event.kind === 'notice' ? event.text : event.kind));
+  expect(kinds.slice(0, kinds.indexOf('scenario')).join()).toContain('always fails: POST /b/{fresh} got 401');
+});
+
 const SESSION_LIST = [
   { do: 'POST /login', take: { session: 'cookies' } },
   { do: 'POST /items', headers: { cookie: '{session}' } },
