@@ -69,12 +69,22 @@ export class Order {
     return this.#views.get(trial)!;
   }
 
+  /** If every repeat has found the same number of earlier items, they say nothing about a trial that has found another. */
+  #startsAlike(trial: Trial, step: number): boolean {
+    const countOf = (one: Trial): number | undefined => this.#context.parts.of(one).earlier[step];
+    const usual = new Set(this.repeats.map(countOf));
+    return usual.size > 1 || usual.has(countOf(trial));
+  }
+
   /** Small IDs can be equal by chance, so only a count below that of the order is a difference. */
   shortfallsOf(trial: Trial, isCompared: (step: number) => boolean): readonly Shortfall[] {
     const { parts } = this.#context;
     const losses = [...this.#lost]
       .map(([step, expected]) => ({ step, expected, count: parts.of(trial).lost[step] ?? 0 }))
-      .filter(({ step, count, expected }) => isCompared(step) && count !== expected);
+      .filter(
+        ({ step, count, expected }) =>
+          isCompared(step) && count !== expected && this.#startsAlike(trial, step),
+      );
 
     const relations = this.#relations.filter(({ fields }) => fields.every(({ step }) => isCompared(step)));
     const values = relations.length > 0 ? scalarsOf(parts, trial) : new Map();

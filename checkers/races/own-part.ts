@@ -20,6 +20,8 @@ export interface OwnPart {
   readonly contents: readonly (Json | undefined)[];
   /** By step: how many of the baseline's items are gone. */
   readonly lost: readonly number[];
+  /** By step: how many items the baseline had. */
+  readonly earlier: readonly number[];
 }
 
 /** The fields that are not compared as they are. */
@@ -47,6 +49,7 @@ export class OwnParts {
 
   #reduceTrial({ name, exchanges }: Pass): OwnPart {
     const lost: number[] = [];
+    const earlier: number[] = [];
     const contents = this.scenario.steps.map((step, at) => {
       const content = step.isBaseline ? undefined : contentOf(step, exchanges[at]);
       if (content === undefined) return undefined;
@@ -55,9 +58,10 @@ export class OwnParts {
       const before = contentOf(step, exchanges[step.baseline ?? -1]);
       const reduced = reducer.reduce(content, before, rootOf(this.scenario, at));
       lost[at] = reducer.lost;
+      earlier[at] = reducer.earlier;
       return reduced;
     });
-    return { contents, lost };
+    return { contents, lost, earlier };
   }
 }
 
@@ -86,6 +90,7 @@ function changeOfList(items: readonly Json[], before: readonly Json[], name: str
 
 class Reducer {
   lost = 0;
+  earlier = 0;
   readonly #name: string;
   readonly #ignored: Ignored;
   readonly #conversions: Conversions;
@@ -128,6 +133,7 @@ class Reducer {
     const { added, gone } = subtract(reduced(raw.added), reduced(raw.gone));
 
     this.lost += gone.length;
+    this.earlier += before.length;
     return added.filter((text) => !isOthers(text)).map((text) => JSON.parse(text) as Json);
   }
 
