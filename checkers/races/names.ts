@@ -11,8 +11,11 @@ export const FRESH_NAME = new RegExp(
   'g',
 );
 
+/** `number` may be negative, as a seed is. */
 export function freshName(number: number): string {
-  const digits = (number % NAME_COUNT).toString(LETTERS.length).padStart(LENGTH, '0');
+  const digits = (((number % NAME_COUNT) + NAME_COUNT) % NAME_COUNT)
+    .toString(LETTERS.length)
+    .padStart(LENGTH, '0');
   return `zq${[...digits].map((digit) => LETTERS[parseInt(digit, LETTERS.length)]).join('')}`;
 }
 
