@@ -78,9 +78,11 @@ export class RacesChecker implements Checker {
     const lastPass = firstPasses?.trials.at(-1);
     const openReply = lastPass && openReplyObstacle(firstPasses!.scenario, lastPass);
     const damage = all.find(({ isDamaged }) => isDamaged);
+    const ends = all.map(({ obstacle, endedBy }) => obstacle ?? endedBy);
     const stop =
       openReply ??
-      (damage && (damage.findings.length > 0 ? AFTER_DAMAGE : (damage.obstacle ?? damage.endedBy)));
+      (damage && (damage.findings.length > 0 ? AFTER_DAMAGE : (damage.obstacle ?? damage.endedBy))) ??
+      (ends.every((end) => end !== undefined && !end.isChance) ? ends[0] : undefined);
     // The other kinds begin after the usual rounds of the pairs. A run that has ended before them has not had its rounds of every scenario.
     const hasUsualDepth = [...records].every(
       ([position, { scenario, trials }]) =>

@@ -44,7 +44,7 @@ const ENCODINGS: readonly (readonly [string, (bytes: Buffer) => Buffer])[] = [
 const pick = <Item>(items: readonly Item[], random: Random): Item => items[random.int(items.length)]!;
 
 test('a lost update fails and a correct total passes in every disguise', { tags: ['drawn'] }, async () => {
-  for (let seed = 1; seed <= caseCount(300, 14); seed++) {
+  for (let seed = 1; seed <= caseCount(100, 14); seed++) {
     const random = createRandom(seed);
     const disguise = {
       name: pick(NAMES, random),

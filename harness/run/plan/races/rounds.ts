@@ -45,8 +45,11 @@ export class Rounds {
   async run(strikes: Strikes): Promise<void> {
     const { plan, stage, list } = this.#parts;
     const pairs = this.#positionsOf('pair');
-    const others = this.#positionsOf('users', 'reads');
     await this.#runRounds(pairs, ROUNDS.usual, list.namesRaces ? 'named races' : 'pairs of writes');
+
+    // What has stopped every pair would stop the others too, and each might take long to show that.
+    const hasOpenPair = pairs.some((position) => this.#trials.get(position)!.takesRound(ROUNDS.usual));
+    const others = hasOpenPair ? this.#positionsOf('users', 'reads') : [];
     await this.#runRounds(others, ROUNDS.least, 'two users and reads');
 
     // A search has further seeds instead.

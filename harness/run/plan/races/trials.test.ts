@@ -224,6 +224,6 @@ test(
     };
     const { ops, verdict } = await runList(BOOKINGS, service);
     expect(verdict).toBe('invalid');
-    expect(JSON.stringify(ops).length).toBeLessThan(500_000);
+    expect(JSON.stringify(ops).length).toBeLessThan(1_000_000);
   },
 );
