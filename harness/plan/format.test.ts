@@ -25,7 +25,7 @@ nemesis:
   = hint: did you mean \`majorities-ring\`?
 
 error: --set workload.raet=100/s: unknown field \`raet\`
-  = expected: one of name, model, functions, requests, clients, rate, burst, keys, ops, opTimeout, route, resend, txnLength, writesPerKey, openAhead, operations
+  = expected: one of name, model, functions, requests, copies, clients, rate, burst, keys, ops, opTimeout, route, resend, txnLength, writesPerKey, openAhead, operations
   = hint: did you mean \`rate\`?
 
 2 errors in plans/p.yaml; nothing was started

@@ -17,6 +17,7 @@ const EXAMPLES = {
   recording: [CHECKER_README, 'new Recording'],
   model: ['checkers/porcupine/MODELS.md', 'thermostat'],
   portedModel: ['checkers/porcupine/MODELS.md', 'checkOperations(tickets'],
+  copiedModel: ['checkers/porcupine/MODELS.md', 'withOneJob'],
   assertedModel: ['docs/reference/history.md', 'thermostat'],
   vitest: ['docs/reference/history.md', 'toBeLinearizable'],
   nodeTest: ['docs/reference/history.md', 'node:test'],
@@ -108,6 +109,15 @@ describe('in the installed package', { tags: ['deep'] }, () => {
     expect(await script(read, exampleCodeOf('nondeterministic'), 'console.log(verdict)')).toBe('valid');
     expect(await script(exampleCodeOf('recording'), 'console.log(checkRecording(recording).verdict)')).toBe(
       'valid',
+    );
+  });
+
+  test('the copy of a queue starts with its job', async () => {
+    const imports = "import { checkOperations, fifoQueue } from 'faultline/porcupine';";
+    const dequeue = (value: string) =>
+      `console.log(checkOperations(withOneJob, [{ id: 0, process: 0, input: { f: 'dequeue' }, output: { value: '${value}' }, call: 0, return: 1 }]).verdict);`;
+    expect(await script(imports, exampleCodeOf('copiedModel'), dequeue('job'), dequeue('other'))).toBe(
+      'valid\ninvalid',
     );
   });
 
