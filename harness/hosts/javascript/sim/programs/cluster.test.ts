@@ -130,7 +130,7 @@ test('a search finds a follower that only the next write brings up to date', asy
     .replace('http: 8080,', 'http: 8080, to: n1,');
   const { explore } = project({ 'server.cjs': server, 'plan.yaml': plan });
 
-  expect(await explore('--seeds=20', '--no-shrink', '--set=explore.faults=[partition]')).toEqual(
-    ended(1, /behind while idle/),
-  );
+  expect(
+    await explore('--seeds=20', '--no-shrink', '--set=explore.faults=[partition]', '--set=calm=idle'),
+  ).toEqual(ended(1, /behind while idle/));
 });
