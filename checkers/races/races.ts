@@ -18,7 +18,15 @@ import { openReplyObstacle, UNFINISHED, type Obstacle } from './obstacles.ts';
 import { passOf, type ScenarioReport } from './pass.ts';
 import { summaryOf, type RaceProof } from './proof.ts';
 import { RequestTallies } from './requests.ts';
-import { isExtraKind, kindOf, TrialReader, type Scenario, type ScenarioKind } from './trials.ts';
+import {
+  allExchangesOf,
+  isExtraKind,
+  kindOf,
+  statusOf,
+  TrialReader,
+  type Scenario,
+  type ScenarioKind,
+} from './trials.ts';
 
 export type { ScenarioReport };
 
@@ -117,15 +125,24 @@ export class RacesChecker implements Checker {
     }).flat();
   }
 
-  /** Returns another name under which a finding may be known. A burst repeats the race of a write with its duplicate, unless it hangs the service. */
+  /**
+   * Returns another name under which a finding may be known. A burst usually repeats the race of its write with a duplicate. It is
+   * a finding of its own if it damages the service, or gets an error that the duplicate never got.
+   */
   #formerNameOf({ position, kind, hasDamaged }: RaceProof): string | undefined {
     const { records } = this.#reader;
-    const { scenario } = records.get(position)!;
-    if (kind !== 'burst' || hasDamaged) return scenario.longName;
+    const own = records.get(position)!;
+    if (kind !== 'burst' || hasDamaged) return own.scenario.longName;
 
     const writeOf = ({ steps, racers }: Scenario): number | undefined => steps[racers[0]!]!.request;
-    const scenarios = [...records.values()].map((record) => record.scenario);
-    return scenarios.find((one) => one.isDuplicate && writeOf(one) === writeOf(scenario))?.name;
+    const duplicate = [...records.values()].find(
+      ({ scenario }) => scenario.isDuplicate && writeOf(scenario) === writeOf(own.scenario),
+    );
+    const usual = new Set(duplicate?.trials.flatMap(allExchangesOf).map(statusOf));
+    const hasNewError = own.trials
+      .flatMap(({ copies }) => copies.map(statusOf))
+      .some((status) => (status === 'no reply' || Number(status) >= 500) && !usual.has(status));
+    return hasNewError ? own.scenario.longName : duplicate?.scenario.name;
   }
 
   #conclude(details: RacesDetails, caveats: readonly OwnCaveat[]): CheckResult {
