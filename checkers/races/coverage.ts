@@ -173,7 +173,7 @@ const serverErrorsOf = (trial: Trial): readonly string[] =>
     reply !== undefined && reply.status >= 500 ? `${(invocation.value as Sent).do} got ${reply.status}` : [],
   );
 
-/** Returns whether the reads after some reference differ from those of an order that has the racer in addition, or later. */
+/** Returns whether a read shows the effect of a racer: the reads change if that racer is added to an order, or moved within it. */
 function isSeen({ outcomes, references }: JudgedForm, racer: number): boolean {
   const { orders, replies, scenario } = outcomes!;
   const othersIn = (order: readonly number[]): string =>

@@ -23,7 +23,7 @@ export interface StepView {
   readonly whole: string;
   /** The same before the rules `racing body` and `list order`. */
   readonly unsorted: string;
-  /** The rules with which masks have hidden an unusual value. */
+  /** The rules that forgive a masked value which no reference has, such as a longer duration. */
   readonly excuses: readonly RuleName[];
 }
 

@@ -3,7 +3,7 @@ import type { ScenarioKind } from '../../../checkers/races/trials.ts';
 import { findPlaceholders } from '../system/template-vars.ts';
 import { isReadRequest, requestsOf, type ListedRequest, type ListItem } from './fields.ts';
 
-/** A write races with so many of the following writes. */
+/** The number of later writes in the list with which each write is paired. */
 const REACH = 2;
 
 /** A list in which `race` takes the place of one item. Two users have only `after`. */

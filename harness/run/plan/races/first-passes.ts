@@ -63,7 +63,10 @@ export async function surveyList(parts: TrialParts): Promise<Survey | undefined>
   return { pause, latency, ...surveyReads(parts, planned, references, passes) };
 }
 
-/** Finds the shortest pause after a write with which the list gives the same outcome as with the `longest`. `quick` have that outcome. */
+/**
+ * Finds the shortest pause after a write with which the list gives the same outcome as with the `longest` one. Also returns the passes:
+ * `references` had the longest pause, and `quick` had the pause that sufficed.
+ */
 async function learnPause(
   runner: TrialRunner,
   longest: number,
