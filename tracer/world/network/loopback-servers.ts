@@ -8,6 +8,8 @@ export class LoopbackServers {
   /** The nodes whose loopback device clients may reach. */
   openNodes: readonly string[] = [];
   readonly #bindings: Bindings;
+  /** By node and port: those at which a client has once found a server on the node's address. */
+  readonly #publicPorts = new Set<string>();
   /** By node and port. */
   readonly #refusals = new Map<string, Map<string, LoopbackRefusal>>();
 
@@ -24,6 +26,7 @@ export class LoopbackServers {
     if (from === node || !this.openNodes.includes(node)) return undefined;
     const { port } = destination;
     const key = `${node} ${port}`;
+    if (this.#publicPorts.has(key)) return undefined;
 
     const server = this.#serverFor(node, destination);
     if (server === undefined) {
@@ -40,7 +43,12 @@ export class LoopbackServers {
 
   /** Returns where a client finds a server, or null if it finds none. */
   placeOf(node: string, destination: Endpoint): 'address' | 'loopback' | null {
-    if (this.#isPublic(node, destination)) return 'address';
+    const key = `${node} ${destination.port}`;
+    if (this.#isPublic(node, destination)) {
+      this.#publicPorts.add(key);
+      this.#refusals.delete(key);
+      return 'address';
+    }
     return this.divert(CLIENTS, node, destination) === undefined ? null : 'loopback';
   }
 

@@ -86,6 +86,7 @@ class NodeLoopback {
   targets: ReadonlyMap<number, Listener> = new Map();
   /** By the port of their server. */
   readonly relays = new Map<number, Relay>();
+  readonly #publicPorts = new Set<number>();
   readonly #enter: readonly string[];
   readonly #processes: () => readonly number[];
   readonly #address: string;
@@ -140,9 +141,10 @@ class NodeLoopback {
     const targets = new Map(this.targets);
     const relayPorts = [...this.relays.values()].map(({ port }) => port);
     for (const port of new Set(listeners.map((one) => one.port))) {
-      const isPublic = [this.#address, '0.0.0.0', '0'.repeat(32)].some((host) => has(host, port));
+      if ([this.#address, '0.0.0.0', '0'.repeat(32)].some((host) => has(host, port)))
+        this.#publicPorts.add(port);
       const ipv4 = listeners.find((one) => one.port === port && one.host.startsWith('127.'));
-      if (isPublic || relayPorts.includes(port)) targets.delete(port);
+      if (this.#publicPorts.has(port) || relayPorts.includes(port)) targets.delete(port);
       else if (ipv4 !== undefined) targets.set(port, ipv4);
       else if (has(LOOPBACK_IPV6, port))
         targets.set(port, { host: LOOPBACK_IPV4, port: await this.#relayTo(port) });

@@ -45,6 +45,7 @@ import type { ProgramNode } from './program-node.ts';
 import { Readiness } from './readiness.ts';
 import type { Release } from './release.ts';
 import { Restarts } from './restarts.ts';
+import { SetupServers } from './setup-servers.ts';
 import { startCluster } from './start-cluster.ts';
 import type { SendKind } from '../../../../nemesis/moments/sends.ts';
 import { Supervisor } from './supervisor.ts';
@@ -68,6 +69,7 @@ class ProgramHost implements Host {
   readonly #statuses: NodeStatuses;
   readonly #stopController = new AbortController();
   readonly #signal: AbortSignal;
+  readonly #setupServers: SetupServers | undefined;
   readonly #readiness: Readiness;
   readonly #supervisor: Supervisor;
   readonly #restarts: Restarts;
@@ -94,12 +96,20 @@ class ProgramHost implements Host {
       createEnv: () => this.#programEnv(0, 'harness'),
       runOn: this.#runOnNode,
     });
+    this.#setupServers =
+      backend.loopbacks &&
+      new SetupServers({
+        loopbacks: backend.loopbacks,
+        hasBackgroundJob: (node) => this.#node(node).hasBackgroundJob,
+        notify: (text) => options.onNotice?.(text),
+      });
     this.#readiness = new Readiness({
       system: options.system,
       env: this.#programEnv(0, 'harness'),
       runOn: this.#runOnNode,
       hasStatus: async (node, timeout) => (await this.status(node, timeout)) !== undefined,
       loopbacks: backend.loopbacks,
+      setupServers: this.#setupServers,
       signal: this.#signal,
     });
     const { kinds = {}, jobs = {} } = options.system.program;
@@ -455,10 +465,10 @@ class ProgramHost implements Host {
 
   #addressFor(node: NodeId, port: number, caller: 'clients' | 'harness'): Address {
     const address = this.#backend.addressFor(node, port, caller);
+    const isLocal = this.#backend.loopbacks?.serves(node, port) === true;
+    if (!this.#isUp && port !== 0) this.#setupServers?.noteProbe(node, port, isLocal);
     // Development servers, such as Django's, refuse a request for any other name.
-    return this.#backend.loopbacks?.serves(node, port)
-      ? { ...address, authority: `localhost:${port}` }
-      : address;
+    return isLocal ? { ...address, authority: `localhost:${port}` } : address;
   }
 
   /** Splits the ID of a node or of one of its processes. */

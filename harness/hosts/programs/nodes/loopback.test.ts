@@ -55,6 +55,32 @@ describe.each(['lockstep', 'netns'] as const)('on %s', (host) => {
     expect(served()).toEqual([line]);
   });
 
+  // The first server has data of its own, so a client that reached it would lose writes.
+  const local = `python3 -Su ${SERVER} $(mktemp -d -p {data}) 127.0.0.1 none`;
+  const final = (address: string): string => `python3 -Su ${SERVER} {data} ${address} none`;
+  const shell = (script: string): object => ({ command: ['sh', '-c', script] });
+
+  onHost.each([
+    ['a background job', shell(`${local} & sleep 7; kill $!; wait; exec ${final('0.0.0.0')}`)],
+    ['a daemon', shell(`(${local} & echo $! >pid); sleep 7; kill $(cat pid); sleep 1; ${final('0.0.0.0')}`)],
+    ['a short foreground command', shell(`timeout 2 ${local}; ${final('0.0.0.0')}`)],
+  ])('clients never reach a server that is set up on localhost as %s', async (_, system) => {
+    const nemesis = [{ fault: 'crash', after: '300ms', every: '30s', for: '200ms' }];
+    const { all, exitCode, served } = await run('', system, { nemesis });
+
+    expect(exitCode, all).toBe(0);
+    expect(served()).toEqual(['served on 10.9.0.1 from elsewhere as 10.9.0.1:8080']);
+  });
+
+  onHost.each([
+    ['at `ready.within` beside a background job', `sleep 600 & ${final('127.0.0.1')}`, true],
+    ['before that in a pipeline', `${final('127.0.0.1')} | cat`, false],
+  ])('a server that stays on localhost is ready %s', async (_, script, isAwaited) => {
+    const { all, exitCode } = await run('', { ...shell(script), ready: { port: 8080, within: '12s' } });
+
+    expect([exitCode, all.includes('may still be setting up')], all).toEqual([0, isAwaited]);
+  });
+
   onHost.each(['127.0.0.1', '::1'])(
     'a partition cuts the clients off from a server on %s',
     async (address) => {

@@ -1,6 +1,7 @@
 /**
  * Development servers listen only on their machine's loopback device. The plan's clients and probes reach such a server as if they ran
- * on its node. Other nodes do not, as on real machines.
+ * on its node. Other nodes do not, as on real machines. A port that has once been public stays so, which keeps clients away from a
+ * server that a start script runs for its setup after a restart.
  */
 import type { Caveat } from '../../../../checkers/caveats.ts';
 import { joinWithAnd } from '../../../../history/wording.ts';

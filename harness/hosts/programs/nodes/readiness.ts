@@ -8,6 +8,7 @@ import { sleep } from '../../../../systems/programs/wire/within.ts';
 import type { WatchedNode } from './watched-node.ts';
 import { addressHint, certificateHint } from './hints.ts';
 import type { Loopbacks } from './loopback.ts';
+import type { SetupServers } from './setup-servers.ts';
 
 /** The default timeout at the start, in ms. Setting up RabbitMQ takes a minute on a busy machine. */
 const START_TIMEOUT_MS = 120_000;
@@ -19,6 +20,7 @@ const RESTART_TIMEOUT_MS = 10_000;
 const MAX_RESTART_TIMEOUT_MS = 25_000;
 /** The pause between two probes is a share of the wait so far, within limits in ms. Each probe costs CPU time. */
 const PROBE_BACKOFF = { share: 0.1, least: 50, most: 500 } as const;
+const MAY_BE_SETUP = 'the server may only be running for its setup';
 
 export interface ReadinessOptions {
   readonly system: ProgramSystem;
@@ -27,6 +29,7 @@ export interface ReadinessOptions {
   /** Returns whether the node answers a status request within `timeout` ms. */
   readonly hasStatus: (node: NodeId, timeout: number) => Promise<boolean>;
   readonly loopbacks?: Loopbacks | undefined;
+  readonly setupServers?: SetupServers | undefined;
   /** Ends all waiting. */
   readonly signal: AbortSignal;
 }
@@ -43,7 +46,7 @@ export class Readiness {
 
   /** Waits for `nodes`. Rejects with `SetupError` if any of the `watched` nodes ends or the timeout expires. */
   async awaitAtStart(nodes: readonly WatchedNode[], watched = nodes): Promise<void> {
-    const { system, env, runOn } = this.#options;
+    const { system, env, runOn, setupServers } = this.#options;
     const programs = [...new Set(nodes.map(({ program }) => program))];
     const timeout = Math.max(...programs.map(({ within = START_TIMEOUT_MS }) => within));
     let unreadyNodes = nodes;
@@ -57,10 +60,15 @@ export class Readiness {
         if (problem !== undefined) return problem;
         for (const node of unreadyNodes) node.isReady = true;
       }
-      return undefined;
+      // The waits of all nodes begin together.
+      const doubtful = nodes.filter(({ id }) => setupServers?.mayHaveAnswered(id));
+      return doubtful.length > 0 ? MAY_BE_SETUP : undefined;
     });
     this.checkRunning(watched);
-    if (problem === undefined) return;
+    // A server that is still on localhost at the timeout is the final one.
+    if (problem === undefined || problem === MAY_BE_SETUP)
+      return setupServers?.settle(nodes.map(({ id }) => id));
+
     const output = unreadyNodes.map((node) => `${node.id}: ${outputTail(node.recentOutput) || 'no output'}`);
     const hints = [
       ...addressHint(problem),

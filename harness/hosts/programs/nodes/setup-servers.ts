@@ -1,0 +1,61 @@
+/**
+ * A start script may run its server on localhost to set it up, and only then start it on the node's address. So a node that passes its
+ * readiness check on localhost is ready only when its start seems to be over.
+ */
+import type { NodeId } from '../../../../systems/contract.ts';
+import type { Loopbacks } from './loopback.ts';
+
+/** A setup that no shell runs cannot be seen, so it gets this many ms. */
+const GRACE_MS = 5000;
+
+interface Options {
+  readonly loopbacks: Loopbacks;
+  readonly hasBackgroundJob: (node: NodeId) => boolean;
+  readonly notify: (text: string) => void;
+}
+
+export class SetupServers {
+  readonly #options: Options;
+  /** By node and port: whether the latest probe was led to localhost. */
+  readonly #probes = new Map<NodeId, Map<number, boolean>>();
+  /** When each node first passed on localhost, and since when it has done so without a background job. */
+  readonly #waits = new Map<NodeId, { readonly start: number; calmSince: number }>();
+  readonly #settled = new Set<NodeId>();
+  #hasNotified = false;
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  noteProbe(node: NodeId, port: number, isLocal: boolean): void {
+    this.#probes.set(node, (this.#probes.get(node) ?? new Map<number, boolean>()).set(port, isLocal));
+  }
+
+  /** Call when the node has passed its readiness check. Returns whether a server for setup may have answered. */
+  mayHaveAnswered(node: NodeId): boolean {
+    const { loopbacks, hasBackgroundJob, notify } = this.#options;
+    // The server may have begun or ceased to listen during the probe.
+    const probes = [...(this.#probes.get(node) ?? [])];
+    const isLocal = probes.some(([port, wasLocal]) => wasLocal || loopbacks.serves(node, port));
+    if (!isLocal || this.#settled.has(node)) return false;
+
+    const now = performance.now();
+    const wait = this.#waits.get(node) ?? { start: now, calmSince: now };
+    this.#waits.set(node, wait);
+    if (!hasBackgroundJob(node)) return now - wait.calmSince < GRACE_MS;
+
+    wait.calmSince = now;
+    if (now - wait.start > GRACE_MS && !this.#hasNotified) {
+      this.#hasNotified = true;
+      notify(
+        `${node} listens only on localhost, and its script has a background job, so it may still be setting up; if it is ready, listen on {ip} or lower \`ready.within\` to end this wait`,
+      );
+    }
+    return true;
+  }
+
+  /** These nodes are not waited for again. */
+  settle(nodes: readonly NodeId[]): void {
+    for (const node of nodes) this.#settled.add(node);
+  }
+}
