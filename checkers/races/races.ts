@@ -9,6 +9,7 @@ import { joinWithAnd } from '../../history/wording.ts';
 import { withCaveats, type OwnCaveat } from '../caveats.ts';
 import { CHANCE, DEFECT, INVALID } from '../conclusion.ts';
 import type { Checker, CheckResult } from '../types.ts';
+import { hasOwnDefect } from './bursts.ts';
 import { groupBy } from './collections.ts';
 import { Coverage, type MaskedPath } from './coverage.ts';
 import { ROUNDS, roundsIn } from './depth.ts';
@@ -18,15 +19,8 @@ import { openReplyObstacle, UNFINISHED, type Obstacle } from './obstacles.ts';
 import { passOf, type ScenarioReport } from './pass.ts';
 import { summaryOf, type RaceProof } from './proof.ts';
 import { RequestTallies } from './requests.ts';
-import {
-  allExchangesOf,
-  isExtraKind,
-  kindOf,
-  statusOf,
-  TrialReader,
-  type Scenario,
-  type ScenarioKind,
-} from './trials.ts';
+import type { ScenarioResult } from './scenario.ts';
+import { isExtraKind, kindOf, TrialReader, type Scenario, type ScenarioKind } from './trials.ts';
 
 export type { ScenarioReport };
 
@@ -43,6 +37,7 @@ const AFTER_DAMAGE: Obstacle = {
 
 export class RacesChecker implements Checker {
   readonly #reader = new TrialReader();
+  readonly #violations = new Map<number, ScenarioResult>();
   #names: readonly string[] = [];
   #kinds: readonly ScenarioKind[] = [];
 
@@ -61,7 +56,9 @@ export class RacesChecker implements Checker {
     if (firstPasses !== undefined) requests.addFirstPasses(firstPasses);
     for (const [position, record] of records) {
       const judgement = judge(record);
-      const { forms: _, ...kept } = judgement;
+      const { forms, ...kept } = judgement;
+      const violation = forms.find(({ isViolation }) => isViolation);
+      if (violation !== undefined) this.#violations.set(position, violation);
       judgements.set(position, kept);
       coverage.add(record.scenario, judgement);
       // The copies of a burst and the passes of two users may fail for reasons of their own.
@@ -125,24 +122,23 @@ export class RacesChecker implements Checker {
     }).flat();
   }
 
-  /**
-   * Returns another name under which a finding may be known. A burst usually repeats the race of its write with a duplicate. It is
-   * a finding of its own if it damages the service, or gets an error that the duplicate never got.
-   */
-  #formerNameOf({ position, kind, hasDamaged }: RaceProof): string | undefined {
+  /** Returns another name under which a finding may be known. A burst usually repeats the race of its write with a duplicate. */
+  #formerNameOf({ position, kind }: RaceProof): string | undefined {
     const { records } = this.#reader;
-    const own = records.get(position)!;
-    if (kind !== 'burst' || hasDamaged) return own.scenario.longName;
+    const own = records.get(position)!.scenario;
+    if (kind !== 'burst') return own.longName;
 
     const writeOf = ({ steps, racers }: Scenario): number | undefined => steps[racers[0]!]!.request;
     const duplicate = [...records.values()].find(
-      ({ scenario }) => scenario.isDuplicate && writeOf(scenario) === writeOf(own.scenario),
+      ({ scenario }) => scenario.isDuplicate && writeOf(scenario) === writeOf(own),
     );
-    const usual = new Set(duplicate?.trials.flatMap(allExchangesOf).map(statusOf));
-    const hasNewError = own.trials
-      .flatMap(({ copies }) => copies.map(statusOf))
-      .some((status) => (status === 'no reply' || Number(status) >= 500) && !usual.has(status));
-    return hasNewError ? own.scenario.longName : duplicate?.scenario.name;
+    if (duplicate === undefined) return own.longName;
+
+    const { scenario, trials } = duplicate;
+    const violation = this.#violations.get(scenario.position!);
+    return hasOwnDefect(this.#violations.get(position)!, { trials, violation })
+      ? own.longName
+      : scenario.name;
   }
 
   #conclude(details: RacesDetails, caveats: readonly OwnCaveat[]): CheckResult {

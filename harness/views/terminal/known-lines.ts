@@ -10,17 +10,19 @@ interface MatchedFinding {
 /** Signatures that say neither what has failed nor where. */
 const VAGUE_SIGNATURE =
   /^stall: (?!.*\(in (?!script:)\S+\)$)|^recovery: (?:writes )?stuck$|unnamed failures? \(output@\w+\)$/;
+const BURST_SIGNATURE = /^races: .* in a burst/;
 
 export function knownWarnings(known: readonly MatchedFinding[]): readonly string[] {
-  const wide = new Set(known.flatMap(({ wideEntries = [] }) => wideEntries));
+  const wide = new Set(
+    known.flatMap(({ signature, wideEntries = [] }) =>
+      wideEntries.map((entry) => wideText(entry, signature)),
+    ),
+  );
   const vague = new Set(
     known.map(({ signature }) => signature).filter((signature) => VAGUE_SIGNATURE.test(signature)),
   );
   return [
-    ...[...wide].map(
-      (entry) =>
-        `the known finding '${entry}' is too wide, and may hide other defects; a search with --update-known narrows it`,
-    ),
+    ...wide,
     ...[...vague].map(
       (entry) => `the known finding '${entry}' names no test or function, so it may hide other defects`,
     ),
@@ -30,6 +32,12 @@ export function knownWarnings(known: readonly MatchedFinding[]): readonly string
         ]
       : []),
   ].map((text) => chalk.yellow(`warning: ${printableLine(text)}`));
+}
+
+function wideText(entry: string, signature: string): string {
+  return BURST_SIGNATURE.test(signature) && !BURST_SIGNATURE.test(entry)
+    ? `'${signature}' counts as known, because the trials cannot tell it from '${entry}'; it may be a defect of its own, so look at it, and then list it with --update-known`
+    : `the known finding '${entry}' is too wide, and may hide other defects; a search with --update-known narrows it`;
 }
 
 export const narrowedLine = (entry: string): string =>

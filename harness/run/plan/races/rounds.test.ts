@@ -407,7 +407,7 @@ const BURSTS: Record<string, readonly [Copy, string, RegExp?]> = {
   'a slow service takes turns': [async ({ open }, { sleep }) => (await sleep(open * 1000), [201]), 'valid'],
 };
 
-test.each(Object.entries(BURSTS))('a burst in which %s', async (name, [copy, expected, warning = /^/]) => {
+test.each(Object.entries(BURSTS))('a burst in which %s', async (_, [copy, expected, warning = /^/]) => {
   const service: Service = (tools) => {
     const all = new Map<string, { open: number; done: number }>();
     return async ({ path: [, name = ''] }) => {
@@ -419,7 +419,6 @@ test.each(Object.entries(BURSTS))('a burst in which %s', async (name, [copy, exp
   const result = await runList(listOf('a').slice(0, 1), service, { workload: { copies: 32 } });
   expect(verdictsOf(result)).toEqual(['pair valid', 'users valid', `burst ${expected}`]);
   expect(result.warningText).toMatch(warning);
-  // A known race of the duplicate must not hide a pool that fails.
-  if (expected === 'invalid')
-    expect(result.anomalies![0]!.formerKind === 'POST /a/{fresh} twice').toBe(name.includes('limit'));
+  // A known race of the duplicate must not hide what two copies cannot show.
+  if (expected === 'invalid') expect(result.anomalies![0]!.formerKind).not.toBe('POST /a/{fresh} twice');
 });
