@@ -4,6 +4,7 @@ import type { OwnCaveat } from '../caveats.ts';
 import { BlindSpots } from './blind-spots.ts';
 import type { JudgedForm, Judgement } from './judgement.ts';
 import type { MaskKind } from './masks.ts';
+import type { ProofRow } from './proof.ts';
 import { RULE_NAMES, ruleOf, type RuleName } from './rules.ts';
 import {
   allExchangesOf,
@@ -24,8 +25,8 @@ export type MaskedPath = { readonly do: string; readonly path: string; readonly 
 interface Forgiven {
   count: number;
   readonly scenarios: Set<string>;
-  /** Such as `POST /users got 500`. */
-  readonly errors: Set<string>;
+  /** Such as `POST /users got 500`, by what makes them distinct. */
+  readonly examples: Map<string, string>;
 }
 
 export class Coverage {
@@ -44,11 +45,14 @@ export class Coverage {
 
   add(scenario: Scenario, { forms, forgiven, isVolatile }: Judgement): void {
     this.#isVolatile ||= isVolatile;
-    for (const { rule, trial } of forgiven) {
-      const entry = this.#forgiven.get(rule) ?? { count: 0, scenarios: new Set(), errors: new Set() };
+    for (const { rule, trial, rows = [] } of forgiven) {
+      const entry = this.#forgiven.get(rule) ?? { count: 0, scenarios: new Set(), examples: new Map() };
       this.#forgiven.set(rule, { ...entry, count: entry.count + 1 });
       entry.scenarios.add(scenario.name);
-      if (rule === 'server error') for (const error of serverErrorsOf(trial)) entry.errors.add(error);
+      if (rule === 'server error')
+        for (const error of serverErrorsOf(trial)) entry.examples.set(error, error);
+      for (const row of rows)
+        if (row.differs && !entry.examples.has(row.do)) entry.examples.set(row.do, describeRow(row));
     }
 
     const whole = forms.at(-1);
@@ -150,8 +154,8 @@ export class Coverage {
     const forgiven = this.#forgiven.get(rule);
     if (forgiven === undefined) return undefined;
 
-    const { count, scenarios, errors } = forgiven;
-    const details = errors.size === 0 ? '' : ` (${joinWithAnd([...errors], 3)})`;
+    const { count, scenarios, examples } = forgiven;
+    const details = examples.size === 0 ? '' : ` (${joinWithAnd([...examples.values()], 3)})`;
     const reason = `forgiven in ${plural(count, 'trial')} of ${joinWithAnd([...scenarios], 2)}: ${text}${details}`;
     return { cause: isRoutine ? 'by-plan' : 'tolerated', part: rule, reason, ...(remedy && { remedy }) };
   }
@@ -166,6 +170,15 @@ export class Coverage {
     const reason = `${text}: ${joinWithAnd(paths, MAX_LISTED_PATHS)}`;
     return [{ cause, part: kinds[0], reason, ...(remedy && { remedy }) }];
   }
+}
+
+/** Such as `GET /cart at json.total: 0 instead of 2`. */
+function describeRow({ do: read, actual, expected, differences: [first] }: ProofRow): string {
+  if (first === undefined) return actual === expected ? read : `${read}: ${actual} instead of ${expected}`;
+
+  // For two users, the difference already says what was expected.
+  const instead = first.actual === `lacks ${first.expected}` ? '' : ` instead of ${first.expected}`;
+  return `${read} at ${first.path}: ${first.actual}${instead}`;
 }
 
 const serverErrorsOf = (trial: Trial): readonly string[] =>

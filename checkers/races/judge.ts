@@ -3,7 +3,7 @@ import { ROUNDS, roundsIn } from './depth.ts';
 import { formsOf } from './forms.ts';
 import type { JudgedForm, Judgement } from './judgement.ts';
 import { findRateLimit, UNFINISHED } from './obstacles.ts';
-import { findingOf } from './proof.ts';
+import { findingOf, rowsOf } from './proof.ts';
 import { hasOverlap, judgeForm } from './scenario.ts';
 import { allExchangesOf, statusOf, type ScenarioRecord, type Trial } from './trials.ts';
 import { judgeUsers } from './users.ts';
@@ -66,10 +66,16 @@ function judgeForms({ scenario, trials }: ScenarioRecord): Judgement {
     overlapped: widest.judged.filter(
       ({ trial }) => trial.wasStruck || hasOverlap(widest.form.scenario, trial),
     ).length,
-    forgiven: forms.flatMap(({ form, judged, differing }) =>
+    forgiven: forms.flatMap(({ form, outcomes, judged, differing }) =>
       judged
         .filter((one) => one.trial.isShort === form.isShort && !differing.includes(one))
-        .flatMap(({ trial, forgiven }) => forgiven.map((rule) => ({ rule, trial }))),
+        .flatMap(({ trial, forgiven, first }) =>
+          forgiven.map((rule) => ({
+            rule,
+            trial,
+            ...(rule === 'late' && { rows: rowsOf(outcomes!.scenario, { trial, comparison: first, first }) }),
+          })),
+        ),
     ),
     isDamaged: forms.some(({ isDamaged }) => isDamaged),
     isVolatile: widest.isVolatile,

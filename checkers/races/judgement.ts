@@ -1,7 +1,7 @@
 /** What the trials of one scenario of any kind have shown. */
 import type { Form } from './forms.ts';
 import type { Obstacle } from './obstacles.ts';
-import type { Finding } from './proof.ts';
+import type { Finding, ProofRow } from './proof.ts';
 import type { RuleName } from './rules.ts';
 import type { Need, ScenarioResult } from './scenario.ts';
 import type { Trial } from './trials.ts';
@@ -23,7 +23,12 @@ export interface Judgement {
   /** The concurrent trials that were compared, and how many of them overlapped or were struck by a fault. */
   readonly trials: number;
   readonly overlapped: number;
-  readonly forgiven: readonly { readonly rule: RuleName; readonly trial: Trial }[];
+  /** For the rule `late`, `rows` describe the trial before its reads were repeated. */
+  readonly forgiven: readonly {
+    readonly rule: RuleName;
+    readonly trial: Trial;
+    readonly rows?: readonly ProofRow[];
+  }[];
   readonly isDamaged: boolean;
   readonly isVolatile: boolean;
   /** Empty for two users. */

@@ -20,6 +20,7 @@ import {
   labelOf,
   statusOf,
   type Exchange,
+  type Pass,
   type Scenario,
   type ScenarioRecord,
   type Trial,
@@ -116,7 +117,13 @@ export function judgeUsers({ scenario, trials }: ScenarioRecord): Judgement {
     overlapped,
     forgiven: judged
       .filter((one) => !isOdd(one))
-      .flatMap(({ trial, forgiven }) => [...new Set(forgiven)].map((rule) => ({ rule, trial }))),
+      .flatMap(({ trial, forgiven }) =>
+        [...new Set(forgiven)].map((rule) => ({
+          rule,
+          trial,
+          ...(rule === 'late' && { rows: lateRowsOf(scenario, references, trial) }),
+        })),
+      ),
     isDamaged,
   };
 }
@@ -131,19 +138,7 @@ function findingOf(
   const label = labelOf(steps[step]!);
   const exchangesOf = (trial: Trial): readonly (Exchange | undefined)[] =>
     passesOf(trial).map(({ exchanges }) => exchanges[step]);
-  const rowsOf = ({ trial, oddities }: JudgedUsers): readonly ProofRow[] =>
-    exchangesOf(trial).map((exchange, user) => ({
-      label: LABELS[user]!,
-      step,
-      do: label,
-      index: exchange?.invocation.index ?? null,
-      actual: String(statusOf(exchange)),
-      expected: String(
-        oddities[user]![0]?.harm === 'status' ? references.usualStatus(step) : statusOf(exchange),
-      ),
-      differs: oddities[user]!.length > 0,
-      ...limitDifferences(oddities[user]!.flatMap(({ difference }) => difference ?? [])),
-    }));
+  const rowsOf = (hit: JudgedUsers): readonly ProofRow[] => rowsAt(steps, references, hit);
   const rankOf = ({ oddities }: JudgedUsers): number =>
     Math.min(...oddities.flat().map(({ harm }) => HARMS.indexOf(harm)));
 
@@ -174,4 +169,35 @@ function findingOf(
     pause: 0,
     lasted: 0,
   };
+}
+
+function rowsAt(
+  steps: Scenario['steps'],
+  references: UserReferences,
+  { trial, step, oddities }: JudgedUsers,
+): readonly ProofRow[] {
+  return passesOf(trial).map(({ exchanges: { [step]: exchange } }, user) => ({
+    label: LABELS[user]!,
+    step,
+    do: labelOf(steps[step]!),
+    index: exchange?.invocation.index ?? null,
+    actual: String(statusOf(exchange)),
+    expected: String(
+      oddities[user]![0]?.harm === 'status' ? references.usualStatus(step) : statusOf(exchange),
+    ),
+    differs: oddities[user]!.length > 0,
+    ...limitDifferences(oddities[user]!.flatMap(({ difference }) => difference ?? [])),
+  }));
+}
+
+/** Describes the reads that were repeated, as they were at first. */
+function lateRowsOf({ steps }: Scenario, references: UserReferences, repeated: Trial): readonly ProofRow[] {
+  const atFirst = (pass: Pass): Pass => ({
+    ...pass,
+    exchanges: pass.exchanges.map((one) => one?.first ?? one),
+  });
+  const trial = { ...repeated, ...atFirst(repeated), partner: atFirst(repeated.partner!) };
+  return repeated.exchanges.flatMap((exchange, step) =>
+    exchange?.first ? rowsAt(steps, references, { ...references.compare(trial, step), trial, step }) : [],
+  );
 }

@@ -422,3 +422,21 @@ test.each(Object.entries(BURSTS))('a burst in which %s', async (_, [copy, expect
   // A known race of the duplicate must not hide what two copies cannot show.
   if (expected === 'invalid') expect(result.anomalies![0]!.formerKind).not.toBe('POST /a/{fresh} twice');
 });
+
+test('the warning about a late read of two users names the read and what it lacked', async () => {
+  const service: Service = ({ sleep, now }) => {
+    const shownAt = new Map<string, number>();
+    const open = new Set<string>();
+    return async ({ method, path: [, name = ''] }) => {
+      if (method === 'GET') return [200, { name: now() >= (shownAt.get(name) ?? Infinity) ? name : null }];
+      open.add(name);
+      await sleep();
+      shownAt.set(name, open.size > 1 ? now() + 3000 : 0);
+      open.delete(name);
+      return [204];
+    };
+  };
+  expect((await runList(listOf('a'), service)).warningText).toContain(
+    'repeated (GET /a/{fresh} at json.name: lacks its own name)',
+  );
+});

@@ -274,7 +274,7 @@ const CASES: Record<string, Case> = {
       200,
       cached && (bug || now() - cached.since < 5000) ? cached.count : count,
     ],
-    caveat: /agreed when it was repeated/,
+    caveat: /agreed when it was repeated \(GET \S+ at json: 1 instead of 2\)/,
   },
   'pauses: background jobs may be late, but not race': {
     list: twice(),
@@ -452,7 +452,7 @@ const CASES: Record<string, Case> = {
       200,
       { total: now() < (state.expires ?? 0) ? 0 : state.items.length, views: ++state.count },
     ],
-    caveat: /agreed when it was repeated/,
+    caveat: /agreed when it was repeated \(GET \S+ at json\.total: 0 instead of 2\)/,
     path: 'json.total',
   },
   'a page with a token, a time and a number that counts': {
