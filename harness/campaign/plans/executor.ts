@@ -62,5 +62,5 @@ export function processExecutor(
   });
   const record: PlanExecutor['record'] = (plan, planFile, signal) =>
     recordSeed(plan, planFile, { resultsFolder: out, signal });
-  return { ...localExecutor(pool, jobs), record, shrink, close: () => pool.close() };
+  return { ...localExecutor(pool, jobs), record, shrink, status: pool.status, close: () => pool.close() };
 }

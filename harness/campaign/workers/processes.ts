@@ -6,9 +6,11 @@ import { rmSync } from 'node:fs';
 import pLimit from 'p-limit';
 import { enableTracerReuse } from '../../../tracer/index.ts';
 import type { Plan } from '../../plan/index.ts';
+import type { RunEvent } from '../../run/plan/events.ts';
 import { createCoverageTrialRunner } from '../../run/plan/trial/covering.ts';
 import { MissingFunctionError, ProgramSetupError } from '../../../platform/node/setup-error.ts';
 import { userErrorText } from '../../../platform/node/user-error.ts';
+import { printableLine } from '../../../platform/text/printable.ts';
 import { createNewInputFilter, inputDigestsOf } from '../../store/inputs.ts';
 import { withFallback } from './fallback.ts';
 import { withReducedPlanRetry } from './omissions.ts';
@@ -34,7 +36,12 @@ export interface ProcessesOptions {
   readonly reproduce: (folder: string) => readonly string[];
 }
 
-export function createSeedProcessPool(options: ProcessesOptions): SeedRunnerPool {
+export interface SeedProcessPool extends SeedRunnerPool {
+  /** Says how far a running seed of a list has come, because one may take minutes. */
+  status(): string | undefined;
+}
+
+export function createSeedProcessPool(options: ProcessesOptions): SeedProcessPool {
   const { jobs, limit, fallback, interruption, resultsFolder, reproduce } = options;
   const whenFree = pLimit(jobs);
   const running = new Map<AbortController, Promise<SeedOutcome>>();
@@ -42,12 +49,16 @@ export function createSeedProcessPool(options: ProcessesOptions): SeedRunnerPool
   const covering = createCoverageTrialRunner();
   const newInputs = createNewInputFilter();
   const failingFunctions = new Set<string>();
+  /** What each running seed of a list is doing, oldest first. */
+  const stages = new Map<number, string>();
+  let firstSeed: number | undefined;
   let isClosed = false;
   const discard = (outcome: SeedOutcome): void => removeFolder(folderOf(outcome));
   const runOnHost = withReducedPlanRetry(withBreakpointFallback(runLimited, discard), discard);
   const runSeed = fallback === undefined ? runOnHost : withFallback(runOnHost, fallback, discard);
   return {
     run: (plan, signal) => whenFree(runSeed, plan, signal),
+    status: () => [...stages.values()][0],
     async close() {
       isClosed = true;
       for (const stop of running.keys()) stop.abort();
@@ -77,21 +88,34 @@ export function createSeedProcessPool(options: ProcessesOptions): SeedRunnerPool
     return isCancelled ? { kind: 'aborted' } : { kind: 'hung', limit };
   }
 
+  function follow({ seed }: Plan, event: RunEvent): void {
+    if (event.kind === 'scenario') stages.set(seed, `seed ${seed}: ${event.stage}`);
+    if (event.kind === 'scenarios') {
+      firstSeed ??= seed;
+      stages.set(seed, `seed ${seed}: sending the list in order`);
+    }
+    if (event.kind !== 'notice') return;
+
+    // Every seed of a list has the same notices, such as its expected duration.
+    const { failing, text } = event;
+    if (failing === undefined ? seed === firstSeed : !failingFunctions.has(failing))
+      options.onNote?.(`seed ${seed}: ${printableLine(text)}`);
+    if (failing !== undefined) failingFunctions.add(failing);
+  }
+
   /** Runs one seed. Never rejects: an error becomes part of the outcome. */
   async function runOnce(plan: Plan, signal: AbortSignal): Promise<SeedOutcome> {
     let folder: string | undefined;
     const keepFolder = { resultsFolder, reproduce, onFolder: (path: string) => void (folder = path) };
-    const onFailingFunction = (name: string, text: string): void => {
-      if (!failingFunctions.has(name)) options.onNote?.(`seed ${plan.seed}: ${text}`);
-      failingFunctions.add(name);
-    };
-    const outcome = await covering(plan, { signal, keepFolder, onFailingFunction })
+    const onEvent = (event: RunEvent): void => follow(plan, event);
+    const outcome = await covering(plan, { signal, keepFolder, onEvent })
       .then((run): SeedOutcome => {
         const result = outcomeOf(run, plan.time);
         if (result.kind !== 'judged' || folder === undefined) return result;
         return { ...result, inputs: newInputs(inputDigestsOf(folder)) };
       })
       .catch(crashOutcome);
+    stages.delete(plan.seed);
     if (outcome.kind !== 'judged' || outcome.verdict !== 'valid')
       return { ...outcome, ...(folder && { folder }) };
     removeFolder(folder);

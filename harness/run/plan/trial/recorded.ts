@@ -20,23 +20,16 @@ export function recordedTrial(isDeterministic: boolean): Trial {
     cost: 'processes',
     run: (
       plan,
-      {
-        signal = new AbortController().signal,
-        keepFolder,
-        coverage,
-        cutOff,
-        onFailingFunction,
-        replaySettings,
-      } = {},
+      { signal = new AbortController().signal, keepFolder, coverage, cutOff, onEvent, replaySettings } = {},
     ) =>
       keepFolder === undefined
-        ? runInTempFolder(plan, { signal, coverage, cutOff, onFailingFunction, ...replaySettings })
-        : runAndRecord(plan, { signal, coverage, cutOff, onFailingFunction, ...replaySettings }, keepFolder),
+        ? runInTempFolder(plan, { signal, coverage, cutOff, onEvent, ...replaySettings })
+        : runAndRecord(plan, { signal, coverage, cutOff, onEvent, ...replaySettings }, keepFolder),
   };
 }
 
 type RecordedTrialOptions = Pick<RunOptions, 'signal' | 'coverage' | 'cutOff' | keyof ReplaySettings> &
-  Pick<TrialOptions, 'onFailingFunction'>;
+  Pick<TrialOptions, 'onEvent'>;
 
 async function runInTempFolder(plan: Plan, options: RecordedTrialOptions): Promise<TrialRun> {
   const resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-trial-'));
@@ -66,8 +59,7 @@ async function runAndRecord(
     unwindsStacks: false,
     onEvent: (event) => {
       if (event.kind === 'started') onFolder?.(event.folder);
-      if (event.kind === 'notice' && event.failing !== undefined)
-        options.onFailingFunction?.(event.failing, event.text);
+      options.onEvent?.(event);
     },
   });
   await unwindStacksForNewFindings(recording);

@@ -27,8 +27,8 @@ export interface TrialOptions {
   /** Records the code that programs execute, if the host can. */
   readonly coverage?: CoverageOptions | undefined;
   readonly cutOff?: RunOptions['cutOff'];
-  /** Called as soon as a function of the workload has done nothing but fail for a while. */
-  readonly onFailingFunction?: ((name: string, text: string) => void) | undefined;
+  /** Gets the events of a run whose nodes are processes. */
+  readonly onEvent?: RunOptions['onEvent'] | undefined;
   readonly replaySettings?: ReplaySettings;
   /** Keeps the run folder, if the trial writes one. The caller removes the folder. */
   readonly keepFolder?: Pick<RunOptions, 'resultsFolder' | 'reproduce'> & {
