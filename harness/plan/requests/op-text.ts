@@ -46,13 +46,13 @@ function replyText({ type, value, error }: Op): string {
 }
 
 function noteText({ f, key, value }: Op): string | undefined {
-  if (f === 'scenarios' && isList(value)) return `${plural(value.length, 'scenario')}: ${value.join('; ')}`;
+  if (f === 'scenarios' && isList(value)) return `planned: ${value.join('; ')}`;
   if (f === 'scenario.kinds' && isList(value)) return `their kinds: ${value.join(', ')}`;
   if (f === 'trial.ended') return `trial ${key} ended`;
   if (f === 'trial') return `trial ${key}: ${trialText(Object(value) as TrialNote)}`;
 
   const { name, steps } = Object(value) as Partial<Scenario>;
-  return f === 'scenario' && Array.isArray(steps) ? `scenario: ${name}` : undefined;
+  return f === 'scenario' && Array.isArray(steps) ? `trials of ${name}` : undefined;
 }
 
 function trialText(note: TrialNote): string {
@@ -63,6 +63,8 @@ function trialText(note: TrialNote): string {
     case 'warm-up':
       return 'to warm up';
     case 'order':
+      // The only racer of a burst has many copies, so it is not alone.
+      if (note.order.length === 1) return `only ${RACERS[note.order[0]!]}, without concurrency`;
       return note.order.length === 0 ? 'with no racer' : orderText(note.order);
     case 'no pause':
       return `${orderText(note.order)}, without a pause`;

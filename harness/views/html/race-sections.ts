@@ -9,8 +9,7 @@ import {
   sidesOf,
   type OutcomeTable,
 } from '../../judge/explain/races/outcomes.ts';
-import { racersAmong, type ShownRequest } from '../../judge/explain/races/shown-trial.ts';
-import { ownTextOf } from '../../plan/experiment-kind.ts';
+import { racersAmong, requestText, type ShownRequest } from '../../judge/explain/races/shown-trial.ts';
 import { SCENARIO_KINDS, SCENARIO_VERDICTS, worstFirst } from '../report/scenarios.ts';
 import {
   code,
@@ -98,7 +97,7 @@ function trialTable(proof: RaceProof, requests: readonly ShownRequest[]): Conten
     return [
       differs && MARK,
       `op ${invocation.index}`,
-      code(ownTextOf(completion, invocation) ?? ''),
+      code(requestText(request)),
       racers.includes(request)
         ? [bar, markup`<span class="soft">${ms(invocation.time)} to ${ms(completion.time)}</span>`]
         : markup`<span class="soft">${invocation.time < from ? 'before' : 'afterwards'}</span>`,
@@ -120,10 +119,10 @@ export function scenariosSection(scenarios: readonly ScenarioReport[]): Section 
   ]);
   const columns = [
     narrowColumn('Verdict'),
-    'Scenario',
+    'What races',
     narrowColumn('Kind'),
     numberColumn('Trials'),
     numberColumn(scenarios.some(({ kind }) => kind === 'fault') ? 'Overlapped or struck' : 'Overlapped'),
   ];
-  return { id: 'scenarios', title: 'Scenarios', body: longTable(columns, rows, MAX_SCENARIOS) };
+  return { id: 'scenarios', title: 'Trials', body: longTable(columns, rows, MAX_SCENARIOS) };
 }

@@ -4,7 +4,7 @@ import type { Op } from '../../../../history/op.ts';
 import type { LoggedRequest } from '../../../../nemesis/moments/requests.ts';
 import { foldRow } from '../../../views/terminal/terminal-size.ts';
 import { outcomeLines } from './outcomes.ts';
-import type { ShownRequest } from './shown-trial.ts';
+import { requestsOfTrial, requestText, type ShownRequest } from './shown-trial.ts';
 import { statementLines } from './statements.ts';
 
 const rowOf = (step: number, more: Partial<ProofRow> = {}): ProofRow => ({
@@ -56,6 +56,7 @@ const racer = (step: number, from: number, until: number, node = 'app'): ShownRe
   label: 'AB'[step]!,
   step,
   differs: false,
+  more: 0,
   invocation: { index: from, time: from } as Op,
   completion: { index: until, time: until, node } as Op,
 });
@@ -88,4 +89,26 @@ test('a connection belongs to the racer that asked its node', () => {
 test('a connection that both racers may have used names neither', () => {
   const logged = [sent(0, 'get', 10, 20), sent(0, 'set', 30, 40)];
   expect(tableOf(logged, racer(0, 0, 60), racer(1, 1, 70))[0]).toEqual(['app → db']);
+});
+
+test('the copies of a burst are shown once for each status, and marked if their number is unusual', () => {
+  const copy = { f: 'request', key: 'name', time: 0 };
+  const statuses = [201, 409, 201, 500, 409];
+  const history = [
+    ...statuses.map((_, process) => ({
+      ...copy,
+      process,
+      type: 'invoke',
+      value: { step: 0, do: 'POST /seats', label: 'A' },
+    })),
+    ...statuses.map((status, process) => ({ ...copy, process, type: 'ok', value: { status } })),
+  ].map((op, index) => ({ ...op, index }) as Op);
+  const row = rowOf(0, { differs: true, actual: '2 × 201, 2 × 409, 1 × 500', expected: '2 × 201, 3 × 409' });
+
+  const shown = requestsOfTrial(history, { ...proofOf([row]), kind: 'burst', trial: 'name' });
+  expect(shown.map((one) => [one.differs, requestText(one)])).toEqual([
+    [false, 'A POST /seats → 201, and 1 more with this status'],
+    [true, 'A POST /seats → 409, and 1 more with this status'],
+    [true, 'A POST /seats → 500'],
+  ]);
 });

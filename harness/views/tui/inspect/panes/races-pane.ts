@@ -1,8 +1,11 @@
 /** The inspector pane for the races of a list: the outcomes of each, and the requests of one trial. */
 import type { RaceProof } from '../../../../../checkers/races/proof.ts';
 import type { Op } from '../../../../../history/op.ts';
-import { requestsOfTrial, type ShownRequest } from '../../../../judge/explain/races/shown-trial.ts';
-import { ownTextOf } from '../../../../plan/experiment-kind.ts';
+import {
+  requestsOfTrial,
+  requestText,
+  type ShownRequest,
+} from '../../../../judge/explain/races/shown-trial.ts';
 import { figureLines, raceLines } from '../../race-lines.ts';
 import { line, type Line } from '../../spans.ts';
 import type { HistorySource } from '../history/history-source.ts';
@@ -33,8 +36,8 @@ function opsAround({ rows }: RaceProof, history: HistorySource): readonly Op[] {
 
 function trialLines(requests: readonly ShownRequest[], width: number): readonly Line[] {
   const rows = requests.map(
-    ({ differs, label, invocation, completion }) =>
-      `${differs ? '✗' : ' '} op ${invocation.index}  ${label === '' ? '  ' : ''}${ownTextOf(completion, invocation)}`,
+    (one) =>
+      `${one.differs ? '✗' : ' '} op ${one.invocation.index}  ${one.label === '' ? '  ' : ''}${requestText(one)}`,
   );
   return rows.length === 0 ? [] : [[], line(' The requests of one such trial:'), ...figureLines(rows, width)];
 }
