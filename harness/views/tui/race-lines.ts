@@ -37,10 +37,10 @@ function withBothEnds(name: string, width: number): string {
 /** Returns a heading, and a line for each row. */
 export function scenarioLines(rows: readonly ScenarioRow[], width: number): readonly Line[] {
   const room = Math.max(10, width - TRIALS_WIDTH - VERDICT_WIDTH - 5);
-  const nameWidth = Math.min(room, Math.max('scenario'.length, ...rows.map(({ name }) => name.length)));
+  const nameWidth = Math.min(room, Math.max('what races'.length, ...rows.map(({ name }) => name.length)));
   return [
     [
-      cell('   scenario', nameWidth + 3, 'dim'),
+      cell('   what races', nameWidth + 3, 'dim'),
       numberCell('trials', TRIALS_WIDTH, 'dim'),
       span('  verdict', 'dim'),
     ],

@@ -45,7 +45,7 @@ export function showsAsMuch(smaller: TrialRun, original: TrialRun, kind: string 
 
 /** Names the race that has failed, so that later runs skip all other scenarios. */
 export const onlyTheScenario = (kind: string | undefined): Pass => ({
-  name: 'one scenario',
+  name: 'one race',
   async shrink(from, attempt) {
     const proof = proofOf(from.run, kind);
     const { outlines } = new RequestList(from.plan);

@@ -26,7 +26,7 @@ const LEGEND: readonly (readonly [sign: string, means: string])[] = [
 ];
 
 const LIST_KEY_BINDINGS: typeof KEY_BINDINGS = [
-  ['1 2 3 4, tab', 'panels: timeline, node log, all scenarios, violation'],
+  ['1 2 3 4, tab', 'panels: timeline, node log, all trials, violation'],
   ...KEY_BINDINGS.filter(([key]) => key.startsWith('↑') || key.startsWith('←')),
   ['p', 'pause before the next trial, or resume'],
   ['e', 'end the run early, and check the trials so far'],
@@ -34,9 +34,9 @@ const LIST_KEY_BINDINGS: typeof KEY_BINDINGS = [
 ];
 
 const LIST_LEGEND: typeof LEGEND = [
-  ['scenario', 'a pair of requests, two users, a burst, or a fault in a request'],
+  ['what races', 'a pair of requests, two users, a burst, or a fault in a request'],
   ['trials', 'how often it has been run with concurrency or with its fault'],
-  ['▶', 'the scenario whose turn it is'],
+  ['▶', 'the row whose turn it is'],
   ['A B', 'the two requests of a pair, or the two users'],
   ['✗', 'in a table: a reply that differs from that of the nearest order'],
 ];

@@ -39,7 +39,7 @@ test('a short panel keeps the scenario with a finding and the running one, with 
     expect.stringMatching(/^ ✗ POST .*number 1 +8 {2}invalid$/),
     expect.stringMatching(/^▶ {2}POST .*number 6 +3 {2}ok so far$/),
     expect.stringMatching(/number 7 +0 {2}waiting$/),
-    expect.stringContaining('6 more scenarios'),
+    expect.stringContaining('6 more in panel 3'),
   ]);
   expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(80);
 });

@@ -1,5 +1,4 @@
 /** The dashboard's table of a list's scenarios. */
-import { plural } from '../../../../platform/text/text.ts';
 import { scenarioLines, type ScenarioRow } from '../race-lines.ts';
 import { line, type Line } from '../spans.ts';
 
@@ -19,6 +18,6 @@ export function scenarioPanel(rows: readonly ScenarioRow[], width: number, heigh
       rows.filter((_, at) => kept.includes(at)),
       width,
     ),
-    line(`   … ${plural(rows.length - kept.length, 'more scenario')} in panel 3`, 'dim'),
+    line(`   … ${rows.length - kept.length} more in panel 3`, 'dim'),
   ];
 }

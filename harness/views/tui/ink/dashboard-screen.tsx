@@ -85,7 +85,7 @@ function Trials({ input, size }: { readonly input: FrameInput; readonly size: Si
   );
   return (
     <>
-      <Panel title={line('scenarios', 'bold')} width={width}>
+      <Panel title={line('trials', 'bold')} width={width}>
         <Lines lines={lines} width={width} />
       </Panel>
       <Tabs input={input} width={width} height={Math.max(0, free - lines.length)} />

@@ -65,7 +65,7 @@ function TabPanel({
   const { state, ui, onScrollable } = input;
   // Brackets mark the selected tab even without colours.
   const title = tabs.map((tab) => {
-    const name = `${availableTabs(state).indexOf(tab) + 1}: ${tab === 'log' ? `log ${state.nodes[ui.node]?.node ?? ''}` : tab}`;
+    const name = `${availableTabs(state).indexOf(tab) + 1}: ${tab === 'log' ? `log ${state.nodes[ui.node]?.node ?? ''}` : tab === 'scenarios' ? 'trials' : tab}`;
     return tab === ui.tab ? span(`[${name}] `, 'title') : span(` ${name}  `, tab === shown ? 'bold' : 'dim');
   });
   return (
