@@ -1,35 +1,64 @@
-/** Tells from `/proc` whether a shell script has started something in the background and has gone on. */
-import { readlinkSync } from 'node:fs';
+/** Tells from `/proc` whether a shell script has started something in the background, and has gone on to a command that is no server. */
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { basename } from 'node:path';
 import { statFields } from './process-table.ts';
 
 const SHELL = /^(?:(?:a|ba|da|k|mk|z)?sh|busybox)$/;
+/** The inode in a row of a TCP table whose state is LISTEN. */
+const LISTENING_ROW = /^ *\d+: \S+ \S+ 0A(?: +\S+){5} +(\d+)/gm;
+
+interface Process {
+  readonly pid: number;
+  readonly parent: number;
+  readonly start: number;
+}
 
 /** `pids` are all descendants of `commands` commands. A further process without a parent among them is a daemon. */
-export function hasBackgroundJob(pids: readonly number[], commands: number): boolean {
-  const processes = pids.map((pid) => ({
-    pid,
-    parent: Number(statFields(`/proc/${pid}/stat`)[1]),
-    isShell: SHELL.test(basename(linkOf(pid, 'exe'))),
-  }));
+export function isScriptBusy(pids: readonly number[], commands: number): boolean {
+  const processes = pids.map(processOf).sort((a, b) => a.start - b.start || a.pid - b.pid);
+  const childrenOf = (pid: number): readonly number[] =>
+    processes.filter(({ parent }) => parent === pid).map((child) => child.pid);
+  const serves = (pid: number): boolean => listens(pid) || childrenOf(pid).some(serves);
   const hasDaemon = processes.filter(({ parent }) => !pids.includes(parent)).length > commands;
 
-  return processes.some(({ pid, isShell }) => {
-    const children = processes.filter(({ parent }) => parent === pid).map((child) => child.pid);
-    return isShell && (hasDaemon || countJobs(children) > 1);
-  });
+  return pids
+    .filter((pid) => SHELL.test(basename(linkOf(pid, 'exe'))))
+    .some((shell) => {
+      const children = childrenOf(shell);
+      const foreground = lastPipelineOf(children);
+      return (hasDaemon || foreground.length < children.length) && !foreground.some(serves);
+    });
 }
 
-/** The members of a pipeline are one job. */
-function countJobs(siblings: readonly number[]): number {
-  const pipes = siblings.map((pid) => linkOf(pid, 'fd/0')).filter((input) => input.startsWith('pipe:'));
-  return siblings.filter((pid) => !pipes.includes(linkOf(pid, 'fd/1'))).length;
+function processOf(pid: number): Process {
+  const fields = statFields(`/proc/${pid}/stat`);
+  return { pid, parent: Number(fields[1]), start: Number(fields[19]) };
 }
 
-function linkOf(pid: number, name: string): string {
+/** `siblings` are in the order of their starts. */
+function lastPipelineOf(siblings: readonly number[]): readonly number[] {
+  const feedsNext = (pid: number, at: number): boolean =>
+    linkOf(pid, 'fd/1').startsWith('pipe:') && linkOf(pid, 'fd/1') === linkOf(siblings[at + 1]!, 'fd/0');
+  return siblings.slice(siblings.slice(0, -1).findLastIndex((pid, at) => !feedsNext(pid, at)) + 1);
+}
+
+function listens(pid: number): boolean {
+  const tables = ['tcp', 'tcp6'].map((name) =>
+    orElse('', () => readFileSync(`/proc/${pid}/net/${name}`, 'latin1')),
+  );
+  const sockets = [...tables.join('').matchAll(LISTENING_ROW)].map(([, inode]) => `socket:[${inode}]`);
+  return orElse([], () => readdirSync(`/proc/${pid}/fd`)).some((fd) =>
+    sockets.includes(linkOf(pid, `fd/${fd}`)),
+  );
+}
+
+const linkOf = (pid: number, name: string): string => orElse('', () => readlinkSync(`/proc/${pid}/${name}`));
+
+/** A process may exit or close a descriptor at any time. */
+function orElse<T>(fallback: T, read: () => T): T {
   try {
-    return readlinkSync(`/proc/${pid}/${name}`);
+    return read();
   } catch {
-    return ''; // the process has exited, or has closed the descriptor
+    return fallback;
   }
 }

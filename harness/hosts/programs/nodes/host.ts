@@ -100,7 +100,7 @@ class ProgramHost implements Host {
       backend.loopbacks &&
       new SetupServers({
         loopbacks: backend.loopbacks,
-        hasBackgroundJob: (node) => this.#node(node).hasBackgroundJob,
+        isScriptBusy: (node) => this.#node(node).isScriptBusy,
         notify: (text) => options.onNotice?.(text),
       });
     this.#readiness = new Readiness({

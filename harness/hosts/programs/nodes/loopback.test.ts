@@ -73,12 +73,13 @@ describe.each(['lockstep', 'netns'] as const)('on %s', (host) => {
   });
 
   onHost.each([
-    ['at `ready.within` beside a background job', `sleep 600 & ${final('127.0.0.1')}`, true],
-    ['before that in a pipeline', `${final('127.0.0.1')} | cat`, false],
+    ['at `ready.within` if it is in the background', `${final('127.0.0.1')} & sleep 600`, true],
+    ['before that in a pipeline beside a helper', `sleep 600 & ${final('::1')} | cat`, false],
+    ['before that beside a daemon', `(sleep 600 &); ${final('127.0.0.1')}; echo ended`, false],
   ])('a server that stays on localhost is ready %s', async (_, script, isAwaited) => {
     const { all, exitCode } = await run('', { ...shell(script), ready: { port: 8080, within: '12s' } });
 
-    expect([exitCode, all.includes('may still be setting up')], all).toEqual([0, isAwaited]);
+    expect([exitCode, all.includes('may be a setup')], all).toEqual([0, isAwaited]);
   });
 
   onHost.each(['127.0.0.1', '::1'])(

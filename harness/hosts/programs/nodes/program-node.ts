@@ -9,7 +9,7 @@ import type { HostEvent } from '../../host.ts';
 import { NodeLifecycle, type NodeEnd } from '../../node-lifecycle.ts';
 import type { ProcessEnd } from '../../process-end.ts';
 import { ProgramSetupError, type SetupError } from '../../../../platform/node/setup-error.ts';
-import { hasBackgroundJob } from '../../../../platform/os/shell-jobs.ts';
+import { isScriptBusy } from '../../../../platform/os/shell-jobs.ts';
 import { logExcerpt } from '../../../../platform/text/log-excerpt.ts';
 import { ClockAndDisk } from './clock-and-disk.ts';
 import { localMachine, type NodeProcess } from './machine.ts';
@@ -169,9 +169,9 @@ export class ProgramNode {
     return this.#processFaultStates.size > 0;
   }
 
-  get hasBackgroundJob(): boolean {
+  get isScriptBusy(): boolean {
     const commands = Math.max(1, Object.keys(this.program.processes ?? {}).length);
-    return hasBackgroundJob(this.#options.sandbox.processes.list(), commands);
+    return isScriptBusy(this.#options.sandbox.processes.list(), commands);
   }
 
   async setUp(): Promise<void> {

@@ -10,7 +10,7 @@ const GRACE_MS = 5000;
 
 interface Options {
   readonly loopbacks: Loopbacks;
-  readonly hasBackgroundJob: (node: NodeId) => boolean;
+  readonly isScriptBusy: (node: NodeId) => boolean;
   readonly notify: (text: string) => void;
 }
 
@@ -18,7 +18,7 @@ export class SetupServers {
   readonly #options: Options;
   /** By node and port: whether the latest probe was led to localhost. */
   readonly #probes = new Map<NodeId, Map<number, boolean>>();
-  /** When each node first passed on localhost, and since when it has done so without a background job. */
+  /** When each node first passed on localhost, and since when it has done so without a busy script. */
   readonly #waits = new Map<NodeId, { readonly start: number; calmSince: number }>();
   readonly #settled = new Set<NodeId>();
   #hasNotified = false;
@@ -33,7 +33,7 @@ export class SetupServers {
 
   /** Call when the node has passed its readiness check. Returns whether a server for setup may have answered. */
   mayHaveAnswered(node: NodeId): boolean {
-    const { loopbacks, hasBackgroundJob, notify } = this.#options;
+    const { loopbacks, isScriptBusy, notify } = this.#options;
     // The server may have begun or ceased to listen during the probe.
     const probes = [...(this.#probes.get(node) ?? [])];
     const isLocal = probes.some(([port, wasLocal]) => wasLocal || loopbacks.serves(node, port));
@@ -42,13 +42,13 @@ export class SetupServers {
     const now = performance.now();
     const wait = this.#waits.get(node) ?? { start: now, calmSince: now };
     this.#waits.set(node, wait);
-    if (!hasBackgroundJob(node)) return now - wait.calmSince < GRACE_MS;
+    if (!isScriptBusy(node)) return now - wait.calmSince < GRACE_MS;
 
     wait.calmSince = now;
     if (now - wait.start > GRACE_MS && !this.#hasNotified) {
       this.#hasNotified = true;
       notify(
-        `${node} listens only on localhost, and its script has a background job, so it may still be setting up; if it is ready, listen on {ip} or lower \`ready.within\` to end this wait`,
+        `${node} listens only on localhost, and its script is still running other commands, which may be a setup; waiting until they end, or for \`ready.within\` (120 s by default); if the node is ready, set \`ready: { within: 10s }\` or listen on {ip}`,
       );
     }
     return true;
