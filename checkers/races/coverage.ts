@@ -37,13 +37,15 @@ export class Coverage {
   readonly #isIgnoreUsed = new Map<string, boolean>();
   readonly #blindSpots = new BlindSpots();
   readonly #alwaysRefused = new Set<string>();
+  readonly #anonymousReads = new Set<string>();
   #isVolatile = false;
 
   get masked(): readonly MaskedPath[] {
     return [...this.#masked.values()];
   }
 
-  add(scenario: Scenario, { forms, forgiven, isVolatile }: Judgement): void {
+  add(scenario: Scenario, { forms, forgiven, isVolatile, anonymousReads = [] }: Judgement): void {
+    for (const read of anonymousReads) this.#anonymousReads.add(read);
     this.#isVolatile ||= isVolatile;
     for (const { rule, trial, rows = [] } of forgiven) {
       const entry = this.#forgiven.get(rule) ?? { count: 0, scenarios: new Set(), examples: new Map() };
@@ -118,6 +120,7 @@ export class Coverage {
               reason: `every order refuses a racer of ${joinWithAnd([...this.#alwaysRefused], 3)}`,
             } as const,
           ]),
+      ...this.#caveatOfAnonymousReads(),
     ];
   }
 
@@ -158,6 +161,14 @@ export class Coverage {
     const details = examples.size === 0 ? '' : ` (${joinWithAnd([...examples.values()], 3)})`;
     const reason = `forgiven in ${plural(count, 'trial')} of ${joinWithAnd([...scenarios], 2)}: ${text}${details}`;
     return { cause: isRoutine ? 'by-plan' : 'tolerated', part: rule, reason, ...(remedy && { remedy }) };
+  }
+
+  #caveatOfAnonymousReads(): readonly OwnCaveat[] {
+    if (this.#anonymousReads.size === 0) return [];
+
+    const reason = `a leak between two users would not show in ${joinWithAnd([...this.#anonymousReads], 3)}, because no reply has a user's name or token`;
+    const remedy = 'put {fresh} into the data that is read, or `take` a long ID of it';
+    return [{ cause: 'by-plan', part: 'two users', reason, remedy }];
   }
 
   #caveatOfMasks(kinds: readonly MaskKind[], cause: OwnCaveat['cause'], text: string): readonly OwnCaveat[] {

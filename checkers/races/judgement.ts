@@ -29,6 +29,8 @@ export interface Judgement {
     readonly trial: Trial;
     readonly rows?: readonly ProofRow[];
   }[];
+  /** For two users: the reads whose replies would not show a leak. */
+  readonly anonymousReads?: readonly string[];
   readonly isDamaged: boolean;
   readonly isVolatile: boolean;
   /** Empty for two users. */

@@ -8,7 +8,7 @@ import { groupBy } from './collections.ts';
 import type { Difference } from './differences.ts';
 import { sightingsOf, tokensOf, type Sighting } from './marks.ts';
 import { isRefusal, ruleForgiving, type RuleName } from './rules.ts';
-import { statusOf, type Pass, type Scenario, type Status, type Trial } from './trials.ts';
+import { statusOf, type Pass, type Scenario, type Status, type Step, type Trial } from './trials.ts';
 
 /** Worst first. */
 export const HARMS = ['leak', 'lack', 'status'] as const;
@@ -54,6 +54,19 @@ export class UserReferences {
       ),
     );
     this.#sharedNames = new Set(replaced.map(lastNameOf));
+  }
+
+  /** Returns the reads that ask for a user's data, but whose replies have no mark by which to tell whose data they are. */
+  get anonymousReads(): readonly Step[] {
+    return this.#scenario.steps.filter(({ isRead, isConstant }, step) => {
+      const replies = this.#replies[step]!.flat().filter(({ status }) => Number(status) < 300);
+      return (
+        isRead &&
+        !isConstant &&
+        replies.length > 0 &&
+        replies.every(({ sightings }) => sightings.length === 0)
+      );
+    });
   }
 
   usualStatus(step: number): Status {

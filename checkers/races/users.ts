@@ -124,6 +124,7 @@ export function judgeUsers({ scenario, trials }: ScenarioRecord): Judgement {
           ...(rule === 'late' && { rows: lateRowsOf(scenario, references, trial) }),
         })),
       ),
+    anonymousReads: references.anonymousReads.map(labelOf),
     isDamaged,
   };
 }

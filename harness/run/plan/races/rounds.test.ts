@@ -38,6 +38,11 @@ test('a race at the end of the list is announced in the first round, and is stil
   expect(details.proofs[0]!.trials).toBeGreaterThan(24);
 });
 
+test('a slow start costs no rounds', async () => {
+  const { details } = await runList(listOf('a'), counters(), { startsAt: 200_000 });
+  expect(Math.min(...details.scenarios.map(({ trials }) => trials))).toBe(48);
+});
+
 test('a slow service gets eight rounds of its writes, and a fast one sixteen of everything', async () => {
   const depthsAt = async (ms: number) => {
     const { details } = await runList(listOf('a'), counters(undefined, ms));
@@ -440,3 +445,27 @@ test('the warning about a late read of two users names the read and what it lack
     'repeated (GET /a/{fresh} at json.name: lacks its own name)',
   );
 });
+
+test.each([
+  ['laptop', 'valid', true],
+  ['{fresh}', 'invalid', false],
+])(
+  'a leak of the label %s is %s, and only a read without a mark gets a note',
+  async (label, expected, isBlind) => {
+    const leaking: Service = ({ sleep }) => {
+      const labels = new Map<string, string>();
+      let current = '';
+      return async ({ method, path: [, user = '', sent = ''] }) => {
+        if (method === 'PUT') return (labels.set(user, sent), [204]);
+        current = user;
+        await sleep();
+        return [200, { label: labels.get(current) ?? null }];
+      };
+    };
+    const list = [{ do: `PUT /keys/{fresh}/${label}` }, { do: 'GET /keys/{fresh}' }];
+    const { verdict, caveats } = await runList(list, leaking);
+
+    expect(verdict).toBe(expected);
+    expect(caveats.includes('would not show in GET /keys/{fresh}')).toBe(isBlind);
+  },
+);

@@ -18,7 +18,7 @@ import type { ScenarioTrials } from './scenario-trials.ts';
 import type { Strikes } from './strikes.ts';
 import { UserTrials } from './user-trials.ts';
 
-/** A further round begins only within so many ms, and within the first half of `time`. */
+/** A further round begins only within so many ms of the first request, and within the first half of `time`. */
 const YOUNG_RUN_MS = 120_000;
 
 export class Rounds {
@@ -43,7 +43,7 @@ export class Rounds {
   }
 
   async run(strikes: Strikes): Promise<void> {
-    const { plan, stage, list } = this.#parts;
+    const { plan, stage, list, reader } = this.#parts;
     const pairs = this.#positionsOf('pair');
     await this.#runRounds(pairs, ROUNDS.usual, list.namesRaces ? 'named races' : 'pairs of writes');
 
@@ -54,7 +54,8 @@ export class Rounds {
 
     // A search has further seeds instead.
     const isLast = this.#positionsOf('fault', 'burst').length === 0;
-    const isYoung = (): boolean => stage.timeline.now() < Math.min(YOUNG_RUN_MS, plan.time / 2);
+    const start = reader.firstPasses!.trials[0]!.start / 1e6;
+    const isYoung = (): boolean => stage.timeline.now() - start < Math.min(YOUNG_RUN_MS, plan.time / 2);
     for (let round = ROUNDS.least + 1; isLast && round <= ROUNDS.most && isYoung(); round++) {
       this.#stage = `round ${round} of up to ${ROUNDS.most}`;
       await this.#runRound(round > ROUNDS.usual ? [...pairs, ...others] : others, round);

@@ -55,7 +55,7 @@ export function check(ops: readonly Op[]) {
 export async function runList(
   requests: readonly object[],
   service: Service,
-  { seed = 1, nodes = 1, time = '1h', workload = {} } = {},
+  { seed = 1, nodes = 1, time = '1h', workload = {}, startsAt = 0 } = {},
 ) {
   const system = { command: 'node server.mjs', nodes, client: { http: 80 } };
   const plan = planFrom(
@@ -122,10 +122,12 @@ export async function runList(
   } as unknown as RunContext;
   /** Each with the number of operations before it. */
   const events: { readonly event: RunEvent; readonly ops: number }[] = [];
-  const running = runTrials({ ...plan, host: 'sim' }, context, {
-    signal,
-    onEvent: (event) => events.push({ event, ops: ops.length }),
-  });
+  const start = () =>
+    runTrials({ ...plan, host: 'sim' }, context, {
+      signal,
+      onEvent: (event) => events.push({ event, ops: ops.length }),
+    });
+  const running = startsAt === 0 ? start() : timeline.sleepUntil(startsAt, signal).then(start);
   await driveSimulation(queue, timeline, Infinity, running, new Set(['promise']));
   return { ...check(ops), ops, events };
 }
