@@ -189,10 +189,17 @@ function noteRequests(
     }
     return result;
   });
-  // In Node.js 26, one job opens, reads or writes, and closes a whole file.
-  for (const name of Object.keys(files).filter((key) => key.endsWith('FileJob')))
-    wrap((files[name] as { prototype: Methods }).prototype, /^run$/, (call, [path], job) => {
-      const end = begin(String(path));
+  // In Node.js 26, one job opens, reads or writes, and closes a whole file. Not every release gives the path to `run`.
+  const jobs = Object.keys(files).filter((key) => key.endsWith('FileJob'));
+  let latestPath: unknown;
+  for (const api of jobs.length > 0 ? [load('fs'), load('fs').promises] : [])
+    wrap(api as unknown as Methods, /^(?:read|write|append)File$/, (call, [path]) => {
+      latestPath = path;
+      return call();
+    });
+  for (const name of jobs)
+    wrap((files[name] as { prototype: Methods }).prototype, /^run$/, (call, [path = latestPath], job) => {
+      const end = begin(path instanceof URL ? decodeURIComponent(path.pathname) : String(path));
       const ondone = job['ondone'] as Method;
       job['ondone'] = (...results: unknown[]): unknown => {
         end();
