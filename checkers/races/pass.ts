@@ -1,5 +1,6 @@
 /** The summary of a pass: what was tried, and what so many trials could miss. */
 import { joinWithAnd, plural } from '../../history/wording.ts';
+import type { OwnCaveat } from '../caveats.ts';
 import { valid } from '../conclusion.ts';
 import type { CheckResult } from '../types.ts';
 import type { Obstacle } from './obstacles.ts';
@@ -50,6 +51,14 @@ export function passOf(
     `depth: ${describeDepth(scenarios)}`,
   ];
   return { ...valid(sum(scenarios, 'trials')), summary: parts.join('; ') };
+}
+
+/** A search prints the caveats of its seeds, but not their summaries. Its seeds are the runs that have faults or bursts. */
+export function depthCaveats(all: readonly ScenarioReport[]): readonly OwnCaveat[] {
+  if (!all.some(({ kind }) => kind === 'fault' || kind === 'burst')) return [];
+
+  const depth = describeDepth(all.filter(({ verdict }) => verdict === 'valid'));
+  return depth === '' ? [] : [{ cause: 'by-plan', part: 'depth', reason: `depth of one seed: ${depth}` }];
 }
 
 /** States the fewest trials of each kind, with the chance that they miss a rare race. */

@@ -16,7 +16,7 @@ import { ROUNDS, roundsIn } from './depth.ts';
 import { judge } from './judge.ts';
 import type { Judgement } from './judgement.ts';
 import { openReplyObstacle, UNFINISHED, type Obstacle } from './obstacles.ts';
-import { passOf, type ScenarioReport } from './pass.ts';
+import { depthCaveats, passOf, type ScenarioReport } from './pass.ts';
 import { summaryOf, type RaceProof } from './proof.ts';
 import { RequestTallies } from './requests.ts';
 import type { ScenarioResult } from './scenario.ts';
@@ -167,7 +167,12 @@ export class RacesChecker implements Checker {
     if (scenarios.length === 0)
       return { ...base, ...DEFECT, summary: 'the history has no trials of the workload `requests`' };
     if (unknown.length === 0)
-      return withCaveats({ ...base, ...passOf(scenarios) }, [...undecided, ...cut, ...caveats]);
+      return withCaveats({ ...base, ...passOf(scenarios) }, [
+        ...undecided,
+        ...cut,
+        ...caveats,
+        ...depthCaveats(scenarios),
+      ]);
 
     const [{ reason, remedy }, ...others] = undecided as [OwnCaveat, ...OwnCaveat[]];
     const isChance = unknown.every(({ obstacle }) => obstacle!.isChance);

@@ -38,6 +38,11 @@ test('a race at the end of the list is announced in the first round, and is stil
   expect(details.proofs[0]!.trials).toBeGreaterThan(24);
 });
 
+test('a seed of a search states its depth in a caveat, which the search prints', async () => {
+  const { caveats } = await runList(listOf('a'), counters(), { workload: { copies: 4 } });
+  expect(caveats).toMatch(/depth of one seed: at least 26 concurrent trials for each pair of writes \(6%/);
+});
+
 test('a slow start costs no rounds', async () => {
   const { details } = await runList(listOf('a'), counters(), { startsAt: 200_000 });
   expect(Math.min(...details.scenarios.map(({ trials }) => trials))).toBe(48);
