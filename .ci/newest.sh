@@ -38,5 +38,6 @@ printf '::1 localhost\n' | cat - /etc/hosts >"$folder/hosts"
 status=0
 # shellcheck disable=SC2016
 TMPDIR=$folder/link unshare --mount sh -c 'mount --bind "$0" /etc/hosts && npx vitest run platform/ tracer/ harness/hosts/ harness/assert/ systems/define/' "$folder/hosts" || status=1
-FAULTLINE_TESTS=deep npx vitest run exec/runtimes.test exec/stalls.test go-table.test sockets/differential.test node-sockets.test || status=1
+FAULTLINE_TESTS=deep npx vitest run exec/runtimes.test exec/stalls.test go-table.test sockets/differential.test node-sockets.test \
+  sim/adapters/adapters.test sim/programs/like-node.test || status=1
 exit "$status"

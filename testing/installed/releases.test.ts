@@ -100,7 +100,7 @@ describe.each(readdirSync(ARCHIVES))('release %s', { tags: ['deep'] }, (archive)
     },
   );
 
-  test.skipIf(WITHOUT_REORDERED_RUNS.test(archive)).each(['reordered-gfs', 'reordered-primary-backup'])(
+  test.each(WITHOUT_REORDERED_RUNS.test(archive) ? [] : ['reordered-gfs', 'reordered-primary-backup'])(
     'the finding %s replays exactly, and so does the folder of its replay',
     async (run) => {
       for (const path of [`runs/${run}`, 'results/latest'])
