@@ -122,7 +122,8 @@ async function runScenarios(plan: Plan, { faults, onEvent, ...given }: Parts): P
 
   const survey = await surveyList(unpaused);
   if (survey === undefined) return;
-  for (const text of [...failureNotices(given.reader.firstPasses!), durationNotice(list, outlines, survey)])
+  const duration = durationNotice(list, outlines, survey, resolveExecutionMode(plan).isVirtual);
+  for (const text of [...failureNotices(given.reader.firstPasses!), duration])
     if (text !== undefined) onEvent({ kind: 'notice', text });
 
   const parts = { ...unpaused, pause: survey.pause };

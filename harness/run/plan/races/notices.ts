@@ -51,10 +51,11 @@ export function durationNotice(
   list: RequestList,
   outlines: readonly Outline[],
   { pause, latency }: Survey,
+  isVirtual: boolean,
 ): string | undefined {
   const ms = estimate(list, outlines, (request) => latency + (isReadRequest(request) ? 0 : pause));
   const duration = ms < 120_000 ? `${Math.ceil(ms / 1000)} s` : plural(Math.round(ms / 60_000), 'minute');
-  const text = `the trials will take about ${duration}, and longer to confirm a difference`;
+  const text = `the trials will take about ${duration}${isVirtual ? ' of virtual time' : ''}, and longer to confirm a difference`;
   if (pause <= MIN_PAUSE_MS) return ms < 60_000 ? undefined : text;
   return `the service goes on working after its replies, so each write is followed by a pause of ${formatMilliseconds(pause)}; ${text}`;
 }

@@ -113,7 +113,7 @@ test('a pause is announced with the expected duration', async () => {
   expect(verdict).toBe('valid');
   expect(events.map(({ event }) => event)).toContainEqual({
     kind: 'notice',
-    text: expect.stringMatching(/pause of 800 ms; the trials will take about/),
+    text: expect.stringMatching(/pause of 800 ms; the trials will take about \d+ \w+ of virtual time/),
   });
 });
 
