@@ -1,6 +1,6 @@
 /**
  * Prints only the failures of a run of many files, and ends with what was left out and the line `N passed, N failed`.
- * With `REQUIRE_TOOLS`, a test that skips itself fails the run, unless `optional-tests.json` lists its file.
+ * With `REQUIRE_TOOLS`, a test that skips itself fails the run, unless `optional-tests.json` lists its file or the start of `FILE > NAME`.
  */
 import type { SerializedError } from 'vitest';
 import { DefaultReporter, type TestCase, type TestModule, type TestRunEndReason } from 'vitest/node';
@@ -69,15 +69,16 @@ export default class QuietReporter extends DefaultReporter {
       return 0;
     }
 
-    const reasons: Readonly<Record<string, string>> = OPTIONAL_TESTS;
-    for (const test of skipped) {
-      const reason = reasons[fileOf(test)];
-      const name = `${fileOf(test)} > ${test.fullName}`;
+    const names = skipped.map((test) => `${fileOf(test)} > ${test.fullName}`);
+    const reasonFor = (name: string): string | undefined =>
+      Object.entries(OPTIONAL_TESTS).find(([start]) => name.startsWith(start))?.[1];
+    for (const name of names) {
+      const reason = reasonFor(name);
       this.log(
         reason ? `Skipped: ${name}: ${reason}` : `FAIL ${name}: skipped, although no tool may be missing`,
       );
     }
-    return skipped.filter((test) => reasons[fileOf(test)] === undefined).length;
+    return names.filter((name) => reasonFor(name) === undefined).length;
   }
 
   #reportDeepTests(areSomeLeftOut: boolean): void {
