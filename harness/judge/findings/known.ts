@@ -37,7 +37,8 @@ export function readKnownSignatures(
     doc = readDocument(file);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    if (code === 'ENOENT') return { problem: `${file} does not exist; --update-known creates it` };
+    if (code === 'ENOENT')
+      return { problem: `${file} does not exist; a search with --update-known creates it` };
     return { problem: error instanceof TextEncodingError ? message : `${file}: ${message}` };
   }
   const [error] = doc.errors;
