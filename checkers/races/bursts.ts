@@ -4,6 +4,7 @@
  * That the duplicate has passed proves little, because a burst hits a rare race more often than a pair does. So a burst has a defect
  * of its own only if it shows something that a race of two copies cannot explain.
  */
+import { labelsOf } from './copies.ts';
 import { differencesOf } from './differences.ts';
 import type { ScenarioResult } from './scenario.ts';
 import { allExchangesOf, labelOf, statusOf, type Scenario, type Trial } from './trials.ts';
@@ -36,9 +37,10 @@ function hasNewError({ judged }: ScenarioResult, duplicates: readonly Trial[]): 
 }
 
 /** Returns whether more copies were accepted than in turn, beyond a limit that two copies cannot exceed. */
-function exceedsLimit({ references, differing }: ScenarioResult): boolean {
-  const accepted = statusOf(references[0]!.copies[0]);
-  const acceptedIn = ({ copies }: Trial): number => copies.filter((one) => statusOf(one) === accepted).length;
+function exceedsLimit({ references, differing, outcomes }: ScenarioResult): boolean {
+  const [accepted] = labelsOf(references[0]!, outcomes!.answers);
+  const acceptedIn = (trial: Trial): number =>
+    labelsOf(trial, outcomes!.answers).filter((one) => one === accepted).length;
   const limit = Math.max(...references.map(acceptedIn));
   return limit >= 2 && differing.some(({ trial }) => acceptedIn(trial) > limit);
 }

@@ -1,30 +1,71 @@
-/** Compares the statuses of a burst with those that its copies get in turn. */
+/**
+ * Compares the replies to a burst with those that its copies get in turn. A copy's *label* is its status. If the service enforces a limit
+ * with the status of a success, the label also has the copy's *answer*: the result that `ok` selects, or else the target of its redirect.
+ */
 import { groupBy, subtract } from './collections.ts';
 import { isRefusal, ruleForgiving, type RuleName } from './rules.ts';
-import { statusOf, type Status, type Step, type Trial } from './trials.ts';
+import { statusOf, type Exchange, type Step, type Trial } from './trials.ts';
 
-const statusesOf = ({ copies }: Trial): readonly Status[] => copies.map(statusOf).sort();
+/** The labels with an answer, such as `200 false`. */
+export type Answers = readonly string[];
+
+function withAnswer(copy: Exchange): string {
+  const { result, location } = copy.reply ?? {};
+  const answer = result === undefined ? location : result;
+  return `${statusOf(copy)} ${typeof answer === 'string' ? answer : JSON.stringify(answer)}`;
+}
+
+/** Returns the answers of the first and the last copy if only those tell them apart. An answer that differs between references is generated. */
+export function learnAnswers(references: readonly Trial[]): Answers {
+  const constantAt = (at: number): Answers => {
+    const all = new Set(references.flatMap(({ copies }) => copies.slice(at).slice(0, 1).map(withAnswer)));
+    return all.size === 1 ? [...all] : [];
+  };
+  const hasLimit = references.every(({ copies }) => {
+    const [first, last, previous] = [copies[0], copies.at(-1), copies.at(-2)];
+    if (first === undefined || last === undefined || previous === undefined) return false;
+    return (
+      statusOf(first) === statusOf(last) &&
+      withAnswer(first) !== withAnswer(last) &&
+      withAnswer(previous) === withAnswer(last)
+    );
+  });
+  return hasLimit && constantAt(-1).length > 0 ? [...constantAt(0), ...constantAt(-1)] : [];
+}
+
+export const labelsOf = ({ copies }: Trial, answers: Answers): readonly string[] =>
+  copies.map((copy) => (answers.includes(withAnswer(copy)) ? withAnswer(copy) : String(statusOf(copy))));
 
 /** Such as `5 × 201, 27 × 409`. */
-export const describeCopies = (trial: Trial): string =>
-  groupBy(statusesOf(trial), String)
+export const describeCopies = (trial: Trial, answers: Answers): string =>
+  groupBy(labelsOf(trial, answers).toSorted(), String)
     .map((equal) => `${equal.length} × ${equal[0]}`)
     .join(', ');
 
-/** Returns the rules that forgive each status that a burst has more often than a reference, or undefined if some status has none. */
-export function forgiveCopies(step: Step, burst: Trial, reference: Trial): readonly RuleName[] | undefined {
-  const usual = statusesOf(reference);
-  const { added } = subtract(statusesOf(burst).map(String), usual.map(String));
+/** Returns the rules that forgive each label that a burst has more often than a reference, or undefined if some label has none. */
+export function forgiveCopies(
+  step: Step,
+  burst: Trial,
+  reference: Trial,
+  answers: Answers,
+): readonly RuleName[] | undefined {
+  const usual = reference.copies.map(statusOf);
+  const labels = labelsOf(reference, answers);
+  const { added } = subtract(labelsOf(burst, answers), labels);
+  // A wrong password gets 401 and counts towards a lockout, so that status is no refusal.
+  const isAttempt = (status: number | string): boolean =>
+    status === usual[0] && isRefusal(status) && step.ok?.includes(Number(status)) === true;
 
   const rules = [...new Set(added)].map((text): RuleName | undefined => {
     if (text === 'no reply') return hasHung(burst, reference) ? undefined : 'overload';
+    if (text === answers.at(-1)) return 'refusal';
 
-    const status = Number(text);
+    const status = Number.parseInt(text);
     const reply = {
       step,
       status,
-      usualStatuses: new Set(usual),
-      isRefusal: () => true,
+      usualStatuses: new Set(usual.filter((one) => !isAttempt(one))),
+      isRefusal: () => !answers.includes(text),
       isRefusedInSomeOrder: () => usual.some((one) => isRefusal(one) || step.refused?.includes(Number(one))),
       repeatsFirst: usual.includes(status),
       wasStruck: false,

@@ -1,6 +1,6 @@
 /** The outcomes that the orders of a scenario allow, learnt from its references, and the comparison of a trial with them. */
 import { groupBy } from './collections.ts';
-import { forgiveCopies } from './copies.ts';
+import { forgiveCopies, learnAnswers, type Answers } from './copies.ts';
 import type { Field } from './fields.ts';
 import { learnLayout } from './layout.ts';
 import { Masks, type MaskKind } from './masks.ts';
@@ -38,6 +38,7 @@ export class Outcomes {
   /** Longest first. */
   readonly orders: readonly Order[];
   readonly replies: RacerReplies;
+  readonly answers: Answers;
   /** Whether a mask may rest only on a name, a size or the small number of references. */
   readonly hasDoubtfulMask: boolean;
 
@@ -54,7 +55,13 @@ export class Outcomes {
     }));
 
     const racingWrites = new RacingWrites(context);
-    const viewer = new Viewer(layout.parts, racingWrites, findOrderedLists(layout.parts, masked));
+    this.answers = learnAnswers(references);
+    const viewer = new Viewer(
+      layout.parts,
+      racingWrites,
+      findOrderedLists(layout.parts, masked),
+      this.answers,
+    );
     const isCounted = (field: Field): boolean =>
       !racingWrites.showsState(field) && !(scenario.copies !== undefined && racingWrites.has(field.step));
     this.scenario = scenario;
@@ -118,6 +125,7 @@ export class Outcomes {
               steps[step]!,
               trial,
               order.repeats.find((one) => order.view(one) === expected)!,
+              this.answers,
             );
       if (rules !== undefined) excuses.set(step, rules);
       else if (!order.racers.includes(racer)) return undefined;

@@ -157,7 +157,7 @@ function isOwnLimit({ copies }: Scenario, trials: readonly Trial[]): boolean {
   const isLimited = (exchange: Trial['exchanges'][number]): boolean => statusOf(exchange) === 429;
   return (
     copies !== undefined &&
-    new Set(references.map(describeCopies)).size === 1 &&
+    new Set(references.map((trial) => describeCopies(trial, []))).size === 1 &&
     references[0]!.copies.some(isLimited) &&
     !references[0]!.copies.every(isLimited)
   );

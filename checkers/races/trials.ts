@@ -37,6 +37,8 @@ export type Step = {
   readonly isRead: boolean;
   /** Set if the request has no value of its trial, so that every trial sends the same. */
   readonly isConstant?: true;
+  /** For two users: set if the request takes values from its reply. */
+  readonly takes?: true;
   readonly ok?: readonly number[];
   readonly refused?: readonly number[];
   readonly ignore?: readonly string[];

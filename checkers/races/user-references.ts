@@ -84,7 +84,11 @@ export class UserReferences {
     const oddities = replies.map((reply) => this.#odditiesOf(reply, step, (rule) => forgiven.push(rule)));
 
     const isUsual = this.#replies[step]!.some((usual) => statusesOf(usual) === statusesOf(replies));
-    return { oddities, forgiven, isLast: !isUsual || oddities.flat().length > 0 };
+    if (oddities.flat().length === 0) return { oddities, forgiven, isLast: !isUsual };
+
+    // The later steps are still compared if they can be, so that a known finding at this one hides no other.
+    const { isRead, takes = false } = this.#scenario.steps[step]!;
+    return { oddities, forgiven, isLast: takes || (!isUsual && !isRead) };
   }
 
   #repliesOf(trial: Trial, step: number): readonly UserReply[] {

@@ -29,20 +29,26 @@ import { HARMS, passesOf, UserReferences, type StepComparison } from './user-ref
 
 const LABELS = ['A', 'B'] as const;
 
-/** A concurrent trial, up to the first step that is unusual. */
+/** A step of a concurrent trial. `forgiven` includes the earlier steps. */
 interface JudgedUsers extends StepComparison {
   readonly trial: Trial;
   readonly step: number;
 }
 
-function judgeTrial({ steps }: Scenario, references: UserReferences, trial: Trial): JudgedUsers {
+const isOdd = ({ oddities }: StepComparison): boolean => oddities.flat().length > 0;
+
+/** Returns the odd steps, or if there is none, the last that was compared. */
+function judgeTrial({ steps }: Scenario, references: UserReferences, trial: Trial): readonly JudgedUsers[] {
   const forgiven: RuleName[] = [];
+  const odd: JudgedUsers[] = [];
   for (let step = 0; ; step++) {
     const comparison = references.compare(trial, step);
     forgiven.push(...comparison.forgiven, ...(trial.exchanges[step]?.first ? (['late'] as const) : []));
+    const judged = { ...comparison, forgiven, trial, step };
+    if (isOdd(judged)) odd.push(judged);
+
     const isRefused = comparison.forgiven.includes('refusal');
-    if (comparison.isLast || isRefused || step === steps.length - 1)
-      return { ...comparison, forgiven, trial, step };
+    if (comparison.isLast || isRefused || step === steps.length - 1) return odd.length > 0 ? odd : [judged];
   }
 }
 
@@ -81,8 +87,7 @@ export function judgeUsers({ scenario, trials }: ScenarioRecord): Judgement {
 
   const references = new UserReferences(scenario, usable);
   const races = trials.filter(isConcurrent);
-  const judged = races.map((trial) => judgeTrial(scenario, references, trial));
-  const isOdd = ({ oddities }: JudgedUsers): boolean => oddities.flat().length > 0;
+  const judged = races.flatMap((trial) => judgeTrial(scenario, references, trial));
   const damage = isDamaged ? damageObstacle(scenario, lastFew.at(-1)!) : undefined;
   // The trial in which a quota ran out is like no reference.
   const odd = damage?.isChange ? [] : judged.filter(isOdd);

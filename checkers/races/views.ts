@@ -1,7 +1,7 @@
 /** Turns the replies of a trial into what is compared: its own part, masked as one order demands, with its lists sorted. */
 import { isList, isObject } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
-import { describeCopies } from './copies.ts';
+import { describeCopies, type Answers } from './copies.ts';
 import { mapScalars, rootOf, type Field } from './fields.ts';
 import type { Masks } from './masks.ts';
 import type { OwnParts } from './own-part.ts';
@@ -11,7 +11,7 @@ import { statusOf, type Trial } from './trials.ts';
 import { isText, withSortedSegments } from './values.ts';
 
 export interface StepView {
-  /** A `Status`, or for a burst, how many copies got each. */
+  /** A `Status`, or for a burst, how many copies have each label. */
   readonly status: number | string;
   /** The trial's own part of the reply, before any mask. */
   readonly own: Json | undefined;
@@ -50,19 +50,26 @@ export class Viewer {
   readonly #parts: OwnParts;
   readonly #racingWrites: RacingWrites;
   readonly #orderedLists: ReadonlySet<Field>;
+  readonly #answers: Answers;
 
   /** `orderedLists` are not sorted. */
-  constructor(parts: OwnParts, racingWrites: RacingWrites, orderedLists: ReadonlySet<Field>) {
+  constructor(
+    parts: OwnParts,
+    racingWrites: RacingWrites,
+    orderedLists: ReadonlySet<Field>,
+    answers: Answers,
+  ) {
     this.#parts = parts;
     this.#racingWrites = racingWrites;
     this.#orderedLists = orderedLists;
+    this.#answers = answers;
   }
 
   view(trial: Trial, masks: Masks): View {
     const { scenario } = this.#parts;
     return this.#parts.of(trial).contents.map((own, step): StepView => {
       if (scenario.copies !== undefined && step === scenario.racers[0])
-        return withoutContent(describeCopies(trial));
+        return withoutContent(describeCopies(trial, this.#answers));
       const status = statusOf(trial.exchanges[step]);
       if (own === undefined) return withoutContent(status);
 

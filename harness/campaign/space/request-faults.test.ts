@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { createRandom } from '../../../nemesis/random.ts';
 import { loadCatalogue, stringifyPlan, type Plan } from '../../plan/index.ts';
 import { resolvePlan } from '../../plan/resolve.ts';
-import { drawRequestFaults } from './request-faults.ts';
+import { drawRequestFaults, requestFaultsOf } from './request-faults.ts';
 
 const catalogue = await loadCatalogue();
 
@@ -28,4 +28,18 @@ workload: { requests: [{ do: POST /a }] }`);
   const nemesis = drawRequestFaults(plan, [fault], createRandom(1));
   expect(nemesis).toHaveLength(count);
   expect(planOf(stringifyPlan({ ...plan, nemesis })).nemesis).toEqual(nemesis);
+});
+
+test.each([
+  ['{fresh}', '', ['partition', 'crash']],
+  ['{id}', '', []],
+  ['{id}', 'explore: { faults: [crash] }', ['crash']],
+])('a search whose only read needs %s and that has "%s" draws from %j', (value, explore, expected) => {
+  const plan = planOf(`system: { ${ALONE}, client: { http: 8080 } }
+host: sim
+workload: { requests: [{ do: 'POST /a/{fresh}', take: { id: json.id } }, { do: 'GET /a/${value}' }] }
+${explore}`);
+  expect(requestFaultsOf(plan, { available: true, faults: ['partition', 'crash'] } as never)).toEqual(
+    expected,
+  );
 });

@@ -4,6 +4,7 @@ import type { Random } from '../../../nemesis/random.ts';
 import { nemesisEntry } from '../../plan/fill-in.ts';
 import type { Plan } from '../../plan/index.ts';
 import { seesCallsToOthers, seesOwnFiles } from '../../plan/requests/moments.ts';
+import { RequestList } from '../../plan/requests/scenarios.ts';
 import type { HostEntry } from '../../plan/fields/catalogue.ts';
 import { INTERRUPTING_FAULTS } from '../../plan/requests/fields.ts';
 
@@ -15,11 +16,11 @@ const COPIES = 32;
 const FILE_MOMENTS = [{ before: 'write' }, { after: 'write' }, { before: 'rename' }, { before: 'remove' }];
 
 /** Returns undefined if the plan keeps its own faults. A running system has only those for which the plan has commands. */
-export function requestFaultsOf(
-  { explore = {}, nemesis, system }: Plan,
-  host: HostEntry,
-): readonly FaultName[] | undefined {
+export function requestFaultsOf(plan: Plan, host: HostEntry): readonly FaultName[] | undefined {
+  const { explore = {}, nemesis, system } = plan;
   if (explore.faults === undefined && nemesis.length > 0) return undefined;
+  // A default fault that has no write to strike would leave every seed unknown.
+  if (explore.faults === undefined && !new RequestList(plan).hasStruckWrites) return [];
 
   const { at, faults: commands = {} } = system.described ?? system.extension ?? {};
   const wanted = explore.faults === 'all' ? INTERRUPTING_FAULTS : (explore.faults ?? DEFAULT_FAULTS);

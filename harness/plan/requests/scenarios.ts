@@ -66,6 +66,10 @@ export class RequestList {
     return this.#list.namesRaces;
   }
 
+  get hasStruckWrites(): boolean {
+    return this.#list.struckWrites.length > 0;
+  }
+
   /** Returns the names that a request needs from earlier replies of its trial. */
   needsOf(request: ListedRequest): readonly string[] {
     return this.#list.needsOf(request);
@@ -129,7 +133,8 @@ export class RequestList {
       })),
       ...[...race, ...after].map((request): Step => {
         const baseline = baselineOf(request);
-        return { ...this.#stepOf(request), ...(baseline >= 0 && { baseline }) };
+        const takes = outline.kind === 'users' && namesTakenBy([request]).length > 0;
+        return { ...this.#stepOf(request), ...(baseline >= 0 && { baseline }), ...(takes && { takes }) };
       }),
     ];
     const scenario: Scenario = {

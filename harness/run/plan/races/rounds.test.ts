@@ -433,6 +433,73 @@ test.each(Object.entries(BURSTS))('a burst in which %s', async (_, [copy, expect
   if (expected === 'invalid') expect(result.anomalies![0]!.formerKind).not.toBe('POST /a/{fresh} twice');
 });
 
+type Limit = readonly [fields: object, accepted: (id: number) => Awaited<Reply>, refused: Awaited<Reply>];
+
+const LIMITS: Record<string, Limit> = {
+  'a lockout': [{ ok: 401 }, () => [401], [429]],
+  'a listed lockout': [{ ok: [401, 423] }, () => [401], [423]],
+  'a result': [{ ok: { 200: 'json.ok' } }, () => [200, { ok: true }], [200, { ok: false }]],
+  'a listed refusal': [
+    { refused: 302 },
+    () => [302, '', { location: '/sent' }],
+    [302, '', { location: '/upgrade' }],
+  ],
+  'a redirect': [{}, () => [302, '', { location: '/sent' }], [302, '', { location: '/upgrade' }]],
+  'a redirect to an ID': [
+    {},
+    (id) => [302, '', { location: `/orders/${id}` }],
+    [302, '', { location: '/upgrade' }],
+  ],
+};
+
+test.each(
+  Object.keys(LIMITS).flatMap((name) => ['exact', 'strict', 'racy'].map((how) => [name, how] as const)),
+)('a burst meets a limit that shows in %s, and is %s', async (name, how) => {
+  const [fields, accepted, refused] = LIMITS[name]!;
+  const service: Service = ({ sleep }) => {
+    const all = new Map<string, { open: number; done: number }>();
+    let id = 0;
+    return async ({ path: [, key = ''] }) => {
+      const counts = all.get(key) ?? all.set(key, { open: 0, done: 0 }).get(key)!;
+      // A strict service also refuses while three others are in progress.
+      if (counts.done >= 5 || (how === 'strict' && counts.open >= 3)) return (await sleep(), refused);
+      counts.open++;
+      if (how !== 'racy') counts.done++;
+      await sleep();
+      if (how === 'racy') counts.done++;
+      counts.open--;
+      return accepted(++id);
+    };
+  };
+  const result = await runList([{ do: 'POST /a/{fresh}', ...fields }], service, { workload: { copies: 32 } });
+  expect(verdictsOf(result)).toEqual([
+    'pair valid',
+    'users valid',
+    `burst ${how === 'racy' ? 'invalid' : 'valid'}`,
+  ]);
+  if (how === 'racy') expect(result.anomalies![0]!.formerKind).not.toBe('POST /a/{fresh} twice');
+});
+
+test.each([
+  ['a later leak is a finding of its own', {}, 'GET /b/{fresh}', ['a', 'b']],
+  ['a correct read of a leaked value is not blamed', { take: { who: 'json.name' } }, 'GET /c/{who}', ['a']],
+])('after a leak between two users, %s', async (_, fields, later, expected) => {
+  const service: Service = ({ sleep }) => {
+    const current = new Map<string, string>();
+    return async ({ method, path: [page = '', name = ''] }) => {
+      if (method === 'POST') return [204];
+      current.set(page, name);
+      await sleep(20);
+      return [200, { name: page === 'c' ? name : current.get(page)! }];
+    };
+  };
+  const list = [{ do: 'POST /a/{fresh}' }, { do: 'GET /a/{fresh}', ...fields }, { do: later }];
+  const { anomalies = [] } = await runList(list, service);
+  expect(anomalies.map(({ kind }) => kind).sort()).toEqual(
+    expected.map((page) => `GET /${page}/{fresh} for two users`),
+  );
+});
+
 test('the warning about a late read of two users names the read and what it lacked', async () => {
   const service: Service = ({ sleep, now }) => {
     const shownAt = new Map<string, number>();

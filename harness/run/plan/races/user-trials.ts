@@ -97,8 +97,11 @@ export class UserTrials extends ScenarioTrials {
         const race = (): Promise<void> => pacer.race(timing.offset * this.#durationOf(step), send).then(rest);
         await race();
         if (isCompared && isRead && (await this.#awaitLateData(step, send))) await race();
-        if (isCompared) isCompared = !this.#compare(step).isLast;
-        this.#isUnusual ||= !isCompared;
+        if (!isCompared) continue;
+
+        const { isLast, oddities } = this.#compare(step);
+        isCompared = !isLast;
+        this.#isUnusual ||= isLast || oddities.flat().length > 0;
       } else if (timing.kind === 'order') {
         const first = timing.order[step]!;
         for (const user of [first, 1 - first])
