@@ -22,7 +22,8 @@ export function learnAnswers(references: readonly Trial[]): Answers {
     return all.size === 1 ? [...all] : [];
   };
   const hasLimit = references.every(({ copies }) => {
-    const [first, last, previous] = [copies[0], copies.at(-1), copies.at(-2)];
+    const [first] = copies;
+    const [previous, last] = copies.slice(-2);
     if (first === undefined || last === undefined || previous === undefined) return false;
     return (
       statusOf(first) === statusOf(last) &&

@@ -83,3 +83,43 @@ test('a lost update fails and a correct total passes in every disguise', { tags:
     expect((await runList(list, serve(true), { seed })).anomalies?.[0]?.kind, name).toBe(`${write.do} twice`);
   }
 });
+
+/** A recorded reply and every object have members with these names. */
+const OWN_NAMES = [
+  'text',
+  'json',
+  'xml',
+  'binary',
+  'result',
+  'location',
+  'status',
+  'taken',
+  'constructor',
+  '__proto__',
+  'toString',
+  'length',
+  '',
+];
+
+test.each([null, 1, true, 'two\nlines', [null], { text: null }].map((value) => [value]))(
+  'fields that hold %j may have any name',
+  async (value) => {
+    const fields = Object.fromEntries(OWN_NAMES.map((name) => [name, value]));
+    const serve =
+      (bug: boolean): Service =>
+      ({ sleep }) => {
+        const totals = new Map<string, number>();
+        return async ({ method, path: [owner = ''] }) => {
+          const early = totals.get(owner) ?? 0;
+          if (method === 'GET') return [200, { ...fields, data: fields, total: early }];
+          await sleep();
+          totals.set(owner, (bug ? early : (totals.get(owner) ?? 0)) + 1);
+          return [200, fields];
+        };
+      };
+    const list = [{ do: 'POST /{fresh}' }, { do: 'GET /{fresh}' }];
+
+    expect(await runList(list, serve(false))).toMatchObject({ verdict: 'valid', warningText: '' });
+    expect((await runList(list, serve(true))).anomalies?.[0]?.kind).toBe('POST /{fresh} twice');
+  },
+);

@@ -161,10 +161,11 @@ function showsOtherTrials(step: Step, at: number, passes: readonly Trial[]): boo
 }
 
 /** Returns the items of every list, the keys of every object, and the lines of a page. */
-function itemsOf(value: Json, name = ''): readonly string[] {
+function itemsOf(value: Json, path = ''): readonly string[] {
   if (isList(value)) return value.map((item) => JSON.stringify(item));
-  if (isObject(value)) return Object.entries(value).flatMap(([key, item]) => [key, ...itemsOf(item, key)]);
-  return name === 'text' ? segmentsOf(withoutTimes(value as string)) : [];
+  if (isObject(value))
+    return Object.entries(value).flatMap(([key, item]) => [key, ...itemsOf(item, `${path}.${key}`)]);
+  return path === '.text' ? segmentsOf(withoutTimes(value as string)) : [];
 }
 
 /** Returns the numbers that change by one amount between two steps of every pass. A running one has another start in some pass. */
