@@ -38,6 +38,8 @@ export class Coverage {
   readonly #blindSpots = new BlindSpots();
   readonly #alwaysRefused = new Set<string>();
   readonly #anonymousReads = new Set<string>();
+  /** The writes whose sequential copies have each waited for the service's background work. */
+  readonly #pausedBursts = new Set<string>();
   #isVolatile = false;
 
   get masked(): readonly MaskedPath[] {
@@ -58,7 +60,12 @@ export class Coverage {
     }
 
     const whole = forms.at(-1);
-    if (whole?.outcomes === undefined || scenario.copies !== undefined) return;
+    if (whole?.outcomes === undefined) return;
+    if (scenario.copies !== undefined) {
+      if (scenario.hasBackgroundWork) this.#pausedBursts.add(labelOf(scenario.steps[scenario.racers[0]!]!));
+      return;
+    }
+
     this.#addMasks(whole);
     this.#blindSpots.add(whole);
     if (!isExtraKind(kindOf(scenario))) this.#addRacers(whole);
@@ -121,6 +128,7 @@ export class Coverage {
             } as const,
           ]),
       ...this.#caveatOfAnonymousReads(),
+      ...this.#caveatOfPausedBursts(),
     ];
   }
 
@@ -169,6 +177,14 @@ export class Coverage {
     const reason = `a leak between two users would not show in ${joinWithAnd([...this.#anonymousReads], 3)}, because no reply has a user's name or token`;
     const remedy = 'put {fresh} into the data that is read, or `take` a long ID of it';
     return [{ cause: 'by-plan', part: 'two users', reason, remedy }];
+  }
+
+  #caveatOfPausedBursts(): readonly OwnCaveat[] {
+    if (this.#pausedBursts.size === 0) return [];
+
+    const reason = `an exceeded limit of running jobs would not show in a burst of ${joinWithAnd([...this.#pausedBursts], 3)}, because copies that are sent in turn wait for the background work`;
+    const remedy = 'if the service has such a limit, also run the list with its workers stopped';
+    return [{ cause: 'by-plan', part: 'bursts', reason, remedy }];
   }
 
   #caveatOfMasks(kinds: readonly MaskKind[], cause: OwnCaveat['cause'], text: string): readonly OwnCaveat[] {

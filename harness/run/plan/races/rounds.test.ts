@@ -481,6 +481,30 @@ test.each(
 });
 
 test.each([
+  ['outlast the burst', Infinity, 'invalid', false],
+  ['end within the pause', 200, 'valid', true],
+] as const)('a burst exceeds a limit of running jobs that %s', async (_, duration, verdict, isBlind) => {
+  const service: Service = ({ sleep, now }) => {
+    const all = new Map<string, number[]>();
+    return async ({ method, path: [, key = ''] }) => {
+      const starts = all.get(key) ?? all.set(key, []).get(key)!;
+      const running = starts.filter((start) => now() - start < duration).length;
+      if (method === 'GET') return [200, { running, done: starts.length - running }];
+
+      await sleep();
+      if (running >= 3) return [409];
+      starts.push(now());
+      return [201];
+    };
+  };
+  const list = [{ do: 'POST /jobs/{fresh}' }, { do: 'GET /jobs/{fresh}' }];
+  const result = await runList(list, service, { workload: { copies: 32 } });
+
+  expect(verdictsOf(result)).toContain(`burst ${verdict}`);
+  expect(result.caveats.includes('would not show in a burst of POST /jobs/{fresh}')).toBe(isBlind);
+});
+
+test.each([
   ['a later leak is a finding of its own', {}, 'GET /b/{fresh}', ['a', 'b']],
   ['a correct read of a leaked value is not blamed', { take: { who: 'json.name' } }, 'GET /c/{who}', ['a']],
 ])('after a leak between two users, %s', async (_, fields, later, expected) => {
