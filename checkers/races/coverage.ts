@@ -38,7 +38,10 @@ export class Coverage {
   readonly #blindSpots = new BlindSpots();
   readonly #alwaysRefused = new Set<string>();
   readonly #anonymousReads = new Set<string>();
-  /** The writes whose sequential copies have each waited for the service's background work. */
+  /**
+   * The writes whose burst cannot show an exceeded limit of running jobs. If a service works in the background, the
+   * sequential trials pause after each copy. Their jobs then never overlap, so these trials never reach the limit.
+   */
   readonly #pausedBursts = new Set<string>();
   #isVolatile = false;
 
