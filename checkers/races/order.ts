@@ -2,7 +2,7 @@
 import type { Field } from './fields.ts';
 import type { MaskContext, Masks } from './masks.ts';
 import { countShared, learnRelations, type Relation } from './relations.ts';
-import { scalarsOf } from './samples.ts';
+import { scalarsOf, type Values } from './samples.ts';
 import type { Trial } from './trials.ts';
 import type { View, Viewer } from './views.ts';
 
@@ -14,6 +14,10 @@ export interface Shortfall {
   readonly count: number;
   readonly expected: number;
 }
+
+/** Returns whether a field has more distinct values than in the order. */
+export const isSurplus = ({ fields, count, expected }: Shortfall): boolean =>
+  fields !== undefined && count > expected;
 
 interface Parts {
   readonly order: readonly number[];
@@ -36,6 +40,8 @@ export class Order {
   readonly #viewer: Viewer;
   readonly #views = new WeakMap<Trial, View>();
   readonly #relations: readonly Relation[];
+  /** For a duplicate: how many distinct values both racers return in each generated field, such as one ID for an idempotent request. */
+  readonly #racerCounts: readonly Relation[];
   /** By step: how many of the baseline's items are gone, if all repeats agree. */
   readonly #lost: ReadonlyMap<number, number>;
 
@@ -51,10 +57,12 @@ export class Order {
     const views = repeats.map((trial) => this.view(trial));
     this.outcomes = [...new Map(views.map((view) => [textOf(view), view])).values()];
 
-    this.#relations = learnRelations(
-      repeats.map((trial) => context.scalars.get(trial)!),
-      counted,
-    );
+    const values = repeats.map((trial) => context.scalars.get(trial)!);
+    const { isDuplicate, racers } = context.parts.scenario;
+    const ofRacers = masks.varying.filter(({ step, isPage }) => isDuplicate && step === racers[0] && !isPage);
+    this.#relations = learnRelations(values, counted);
+    this.#racerCounts = ofRacers.flatMap((field) => learnRelations(values, [field]));
+
     const [first, ...others] = repeats.map((trial) => context.parts.of(trial).lost);
     this.#lost = new Map(
       [...first!.entries()].filter(
@@ -76,7 +84,10 @@ export class Order {
     return usual.size > 1 || usual.has(countOf(trial));
   }
 
-  /** Small IDs can be equal by chance, so only a count below that of the order is a difference. */
+  /**
+   * Small IDs can be equal by chance, so in general only a count below that of the order is a difference. But if the racers of a
+   * duplicate return more distinct values than in turn, each has created what only the first should.
+   */
   shortfallsOf(trial: Trial, isCompared: (step: number) => boolean): readonly Shortfall[] {
     const { parts } = this.#context;
     const losses = [...this.#lost]
@@ -86,16 +97,17 @@ export class Order {
           isCompared(step) && count !== expected && this.#startsAlike(trial, step),
       );
 
-    const relations = this.#relations.filter(({ fields }) => fields.every(({ step }) => isCompared(step)));
-    const values = relations.length > 0 ? scalarsOf(parts, trial) : new Map();
-    const lacks = relations
-      .map(({ fields, count: expected }) => ({
-        step: Math.max(...fields.map(({ step }) => step)),
-        fields,
-        expected,
-        count: countShared(values, fields),
-      }))
-      .filter(({ count, expected }) => count < expected);
-    return [...losses, ...lacks];
+    let values: Values | undefined;
+    const countsOf = (relations: readonly Relation[]): readonly Shortfall[] =>
+      relations
+        .filter(({ fields }) => fields.every(({ step }) => isCompared(step)))
+        .map(({ fields, count: expected }) => ({
+          step: Math.max(...fields.map(({ step }) => step)),
+          fields,
+          expected,
+          count: countShared((values ??= scalarsOf(parts, trial)), fields),
+        }));
+    const lacks = countsOf(this.#relations).filter(({ count, expected }) => count < expected);
+    return [...losses, ...lacks, ...countsOf(this.#racerCounts).filter(isSurplus)];
   }
 }

@@ -95,6 +95,10 @@ const RULES = {
     text: 'data that all trials share changed unlike in any order, but too rarely to blame concurrency',
     remedy: 'limit the read to data with `{fresh}`, or list what changes by itself in `ignore`',
   },
+  'clock tick': {
+    text: 'two equal requests got different values, unlike in any order, but as rarely as a token that depends on the clock may',
+    remedy: 'if they are IDs, add a request that lists what they create',
+  },
   late: { text: 'a read differed from every order at first, and agreed when it was repeated' },
 } as const satisfies { readonly [name: string]: Rule };
 

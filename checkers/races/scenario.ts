@@ -18,6 +18,7 @@ import {
   UNFINISHED,
   type Obstacle,
 } from './obstacles.ts';
+import { isSurplus } from './order.ts';
 import { fits, type Outcomes } from './outcomes.ts';
 import { LATE_REPEATS, learnOutcomes, type Repetition } from './repetition.ts';
 import {
@@ -253,6 +254,7 @@ function lastExcuseOf(
 ): RuleName | undefined {
   if (isNoChance) return undefined;
   if (isUnread) return 'unread';
+  if (comparison.differences.length === 0 && comparison.shortfalls.every(isSurplus)) return 'clock tick';
 
   // Data that all trials share may take a rare step, as a count of pages does, and hundreds of trials are likely to meet one.
   const isShared = differingStepsOf(comparison).every((step) => scenario.steps[step]!.baseline !== undefined);

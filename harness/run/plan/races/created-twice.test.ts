@@ -1,0 +1,63 @@
+/** A request that returns one ID when it is repeated must also return one when it races with its duplicate. */
+import { expect, test } from 'vitest';
+import { runList, type Service } from './testing/memory-service.ts';
+
+const LISTS = {
+  'GET /carts/{fresh} twice': [{ do: 'POST /users/{fresh}' }, { do: 'GET /carts/{fresh}' }],
+  'POST /carts/{fresh} twice': [
+    { do: 'POST /carts/{fresh}', take: { id: 'json.id' } },
+    { do: 'GET /ids/{id}' },
+  ],
+};
+
+const getOrCreate =
+  (isAtomic: boolean, isNumbered: boolean): Service =>
+  ({ sleep, random }) => {
+    const carts = new Map<string, string | number>();
+    let last = 1000;
+    return async ({ path: [kind, key = ''] }) => {
+      if (kind === 'users') return [201];
+      if (kind === 'ids') return [200, { id: key }];
+
+      const early = carts.get(key);
+      await sleep();
+      const id =
+        (isAtomic ? carts.get(key) : early) ?? (isNumbered ? ++last : `c${random(1e9)}x${random(1e9)}`);
+      carts.set(key, id);
+      return [200, { id }];
+    };
+  };
+
+test.each(
+  Object.entries(LISTS).flatMap(([name, list]) =>
+    [false, true].map((isNumbered) => ({ name, list, isNumbered })),
+  ),
+)('$name must create one cart (numbered IDs: $isNumbered)', async ({ name, list, isNumbered }) => {
+  const correct = await runList(list, getOrCreate(true, isNumbered));
+  expect(correct.verdict, correct.summary).toBe('valid');
+
+  const { anomalies = [], details } = await runList(list, getOrCreate(false, isNumbered));
+  expect(anomalies.map(({ kind }) => kind)).toEqual([name]);
+  expect(details.proofs[0]!.rows[0]!.differences).toEqual([
+    { path: 'json.id', actual: '2 distinct values', expected: '1 distinct value' },
+  ]);
+});
+
+test('a token that a tick of the clock has changed between two racers is forgiven, with a warning', async () => {
+  const service: Service = ({ sleep }) => {
+    let [open, overlaps, tick] = [0, 0, 0];
+    return async ({ method, path: [, user] }) => {
+      if (method === 'GET') return [200, {}];
+      if (++open === 2 && ++overlaps === 5) tick++;
+      const token = `${user}.${(tick + 1) * 7919}${user!.toUpperCase()}`;
+      await sleep();
+      open--;
+      return [200, { token: Buffer.from(token).toString('base64url') }];
+    };
+  };
+  const login = { do: 'POST /login/{fresh}' };
+  const { verdict, summary, warningText } = await runList([{ race: [login, login] }], service);
+
+  expect(verdict, summary).toBe('valid');
+  expect(warningText).toContain('as a token that depends on the clock may');
+});
