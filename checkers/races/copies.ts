@@ -4,7 +4,7 @@
  */
 import { groupBy, subtract } from './collections.ts';
 import { isRefusal, ruleForgiving, type RuleName } from './rules.ts';
-import { statusOf, type Exchange, type Step, type Trial } from './trials.ts';
+import { statusOf, type Exchange, type Scenario, type Trial } from './trials.ts';
 
 /** The labels with an answer, such as `200 false`. */
 export type Answers = readonly string[];
@@ -45,11 +45,12 @@ export const describeCopies = (trial: Trial, answers: Answers): string =>
 
 /** Returns the rules that forgive each label that a burst has more often than a reference, or undefined if some label has none. */
 export function forgiveCopies(
-  step: Step,
+  { steps, racers, hasBackgroundWork }: Scenario,
   burst: Trial,
   reference: Trial,
   answers: Answers,
 ): readonly RuleName[] | undefined {
+  const step = steps[racers[0]!]!;
   const usual = reference.copies.map(statusOf);
   const labels = labelsOf(reference, answers);
   const { added } = subtract(labelsOf(burst, answers), labels);
@@ -62,6 +63,9 @@ export function forgiveCopies(
     if (text === answers.at(-1)) return 'refusal';
 
     const status = Number.parseInt(text);
+    // Copies that are sent in turn wait for the background work, so no reference shows how a limit of running jobs refuses.
+    if (hasBackgroundWork && isRefusal(status) && status < 500 && !usual.includes(status)) return 'refusal';
+
     const reply = {
       step,
       status,

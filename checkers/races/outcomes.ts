@@ -112,7 +112,7 @@ export class Outcomes {
     expected: View,
     replies: RacerReplies,
   ): ReadonlyMap<number, readonly RuleName[]> | undefined {
-    const { racers, steps, copies } = this.scenario;
+    const { racers, copies } = this.scenario;
     const actual = order.view(trial);
     const excuses = new Map<number, readonly RuleName[]>();
     for (const [racer, step] of racers.entries()) {
@@ -122,7 +122,7 @@ export class Outcomes {
         copies === undefined
           ? replies.forgive(trial, racer, order, expected)
           : forgiveCopies(
-              steps[step]!,
+              this.scenario,
               trial,
               order.repeats.find((one) => order.view(one) === expected)!,
               this.answers,

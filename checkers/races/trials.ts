@@ -37,7 +37,7 @@ export type Step = {
   readonly isRead: boolean;
   /** Set if the request has no value of its trial, so that every trial sends the same. */
   readonly isConstant?: true;
-  /** For two users: set if the request takes values from its reply. */
+  /** For two users: set if a later step needs a value that the request takes from its reply. */
   readonly takes?: true;
   readonly ok?: readonly number[];
   readonly refused?: readonly number[];

@@ -131,9 +131,13 @@ export class RequestList {
         ...this.#stepOf(request),
         ...(isBaseline && { isBaseline }),
       })),
-      ...[...race, ...after].map((request): Step => {
+      ...[...race, ...after].map((request, at, all): Step => {
         const baseline = baselineOf(request);
-        const takes = outline.kind === 'users' && namesTakenBy([request]).length > 0;
+        const takes =
+          outline.kind === 'users' &&
+          namesTakenBy([request]).some((name) =>
+            all.slice(at + 1).some((later) => this.needsOf(later).includes(name)),
+          );
         return { ...this.#stepOf(request), ...(baseline >= 0 && { baseline }), ...(takes && { takes }) };
       }),
     ];

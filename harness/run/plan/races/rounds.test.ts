@@ -505,7 +505,63 @@ test.each([
 });
 
 test.each([
+  ['has short jobs', 403, 200, 'valid'],
+  ['has short jobs', 500, 200, 'invalid'],
+  ['has no background work', 403, 0, 'invalid'],
+] as const)(
+  'if a service %s, status %i for a fourth running job is judged',
+  async (_, status, duration, verdict) => {
+    const service: Service = ({ sleep, now }) => {
+      const all = new Map<string, number[]>();
+      return async ({ method, path: [, key = ''] }) => {
+        const ends = all.get(key) ?? all.set(key, []).get(key)!;
+        const running = ends.filter((end) => now() < end).length;
+        if (method === 'GET') return [200, { running, done: ends.length - running }];
+        if (running >= 3) return [status];
+
+        const job = ends.push(Infinity) - 1;
+        await sleep(5);
+        ends[job] = now() + duration;
+        return [201];
+      };
+    };
+    const result = await runList(listOf('jobs'), service, { workload: { copies: 32 } });
+
+    expect(verdictsOf(result)).toContain(`burst ${verdict}`);
+    if (verdict === 'valid') expect(result.warningText).toContain('refused without effect');
+  },
+);
+
+test.each([
+  ['does every job', Infinity, 'valid'],
+  ['drops a job', 30, 'invalid'],
+] as const)(
+  'a burst waits for one worker that needs longer than `settle`, and %s',
+  async (_, room, verdict) => {
+    const service: Service = ({ now }) => {
+      const all = new Map<string, number[]>();
+      return ({ method, path: [, key = ''] }) => {
+        const ends = all.get(key) ?? all.set(key, []).get(key)!;
+        const done = ends.filter((end) => end <= now()).length;
+        if (method === 'GET') return [200, { done }];
+
+        if (ends.length - done < room) ends.push(Math.max(now(), ends.at(-1) ?? 0) + 600);
+        return [202];
+      };
+    };
+    const result = await runList(listOf('jobs'), service, { workload: { copies: 32 } });
+    expect(verdictsOf(result)).toContain(`burst ${verdict}`);
+  },
+);
+
+test.each([
   ['a later leak is a finding of its own', {}, 'GET /b/{fresh}', ['a', 'b']],
+  [
+    'a value that is taken but not used hides no leak',
+    { take: { who: 'json.name' } },
+    'GET /b/{fresh}',
+    ['a', 'b'],
+  ],
   ['a correct read of a leaked value is not blamed', { take: { who: 'json.name' } }, 'GET /c/{who}', ['a']],
 ])('after a leak between two users, %s', async (_, fields, later, expected) => {
   const service: Service = ({ sleep }) => {
@@ -518,10 +574,12 @@ test.each([
     };
   };
   const list = [{ do: 'POST /a/{fresh}' }, { do: 'GET /a/{fresh}', ...fields }, { do: later }];
-  const { anomalies = [] } = await runList(list, service);
+  const { anomalies = [], details } = await runList(list, service);
   expect(anomalies.map(({ kind }) => kind).sort()).toEqual(
     expected.map((page) => `GET /${page}/{fresh} for two users`),
   );
+  // Both leaks occur in nearly every trial, so a rare hit would mean that the first has hidden the second.
+  for (const { hits, trials } of details.proofs) expect(hits).toBeGreaterThan(trials / 2);
 });
 
 test('the warning about a late read of two users names the read and what it lacked', async () => {

@@ -200,12 +200,14 @@ export class TrialRunner {
     return isBrief;
   }
 
-  /** Repeats consecutive reads for as long as only they differ from every order, but at most for `settle`. */
+  /** Repeats consecutive reads for as long as only they differ from every order, but at most for `settle` and the backlog of a burst. */
   async #readAgain(course: Course, first: number, end: number): Promise<boolean> {
     const { plan, pacer, stage } = this.#parts;
     const { form, outcomes } = course;
     const compareUpTo = (step: number): Comparison => outcomes!.compare(this.#open(form), step);
-    const deadline = stage.timeline.now() + (plan.settle ?? SETTLE_MS);
+    // One worker may need as long for the jobs of a burst as the copies have waited when they were sent in turn.
+    const backlog = (this.scenario.copies ?? 0) * course.pause;
+    const deadline = stage.timeline.now() + (plan.settle ?? SETTLE_MS) + backlog;
 
     const atFirst = compareUpTo(end);
     if (fits(atFirst) || !fits(compareUpTo(first))) return false;
