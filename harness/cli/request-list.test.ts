@@ -192,6 +192,20 @@ test('a simulated server that waits only for an immediate can race', async () =>
   expect(stdout).toContain('POST /events/{event} twice');
 });
 
+test.each(['process.hrtime.bigint()', 'performance.now()'])(
+  'simulated racers that arrive at one instant get different IDs from %s',
+  async (clock) => {
+    const server = SERVER.replace(
+      'if (guests.length > 0)',
+      `const id = String(${clock});
+      if (!guests.includes(id)) guests.push(id);
+      return response.writeHead(201).end(); //`,
+    ).replace('JSON.stringify(guests)', 'String(guests.length)');
+    const { exitCode, stdout } = await faultlineIn(project(server, PLAN), 'run', 'plan.yaml');
+    expect(exitCode, stdout).toBe(0);
+  },
+);
+
 test('a whole request runs between two calls of the other to their store', async () => {
   const store = `import { createServer } from 'node:http';
     const flags = {};

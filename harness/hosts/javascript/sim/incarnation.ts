@@ -51,12 +51,15 @@ export interface Machine {
   print(text: string): void;
   readonly discardsLog: boolean;
   readonly hasBackgroundFaults: () => boolean;
+  /** Whether the requests of two clients have been made to arrive at one instant. */
+  readonly hasAlignedClients: () => boolean;
   reached(mark: string): void;
   halt(reason: string): void;
   fail(error: unknown): void;
 }
 
 const MAX_PID = 4_000_000;
+const MICROSECOND_MS = 0.001;
 
 interface Timer {
   readonly dueTime: number;
@@ -80,6 +83,7 @@ export class Incarnation implements RunningNode {
   #files: FileCalls | undefined;
   #slowCalls: SlowCalls | undefined;
   #hasEnded = false;
+  #lastReading = 0;
   /** What the node has done since a moment at which a fault may still end it. */
   #heldEffects: (() => void)[] | undefined;
 
@@ -149,6 +153,12 @@ export class Incarnation implements RunningNode {
 
   uptime(): number {
     return this.#machine.queue.now - this.#startTime;
+  }
+
+  /** Two real requests never read the same time, and a server may use it as an ID. So readings differ once requests share an instant. */
+  readUptime(): number {
+    const step = this.#machine.hasAlignedClients() ? MICROSECOND_MS : 0;
+    return (this.#lastReading = Math.max(this.uptime(), this.#lastReading + step));
   }
 
   random(): number {

@@ -208,6 +208,10 @@ export class Network {
     for (const link of this.#getLinkStates(links)) link.shape = shape ?? undefined;
   }
 
+  get hasAlignedClients(): boolean {
+    return this.#alignment.sentUntil >= 0;
+  }
+
   /** Makes what the clients send within the next instant arrive at one time. */
   alignClients(): void {
     const { now } = this.#queue;

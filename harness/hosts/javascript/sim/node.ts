@@ -457,6 +457,7 @@ export class SimNode {
       print: (text) => (onOutput ? onOutput(id, text) : onLog?.(id, 'output', { text: text.trimEnd() })),
       discardsLog: this.#options.discardsLog === true,
       hasBackgroundFaults: () => this.#options.tcp.network.hasBackgroundFaults,
+      hasAlignedClients: () => this.#options.tcp.network.hasAlignedClients,
       reached: (mark) => notify(() => onMark(id, mark)),
       halt: (reason) => {
         onLog?.(id, 'halted', { reason });
