@@ -61,6 +61,8 @@ export function forgiveCopies(
   const rules = [...new Set(added)].map((text): RuleName | undefined => {
     if (text === 'no reply') return hasHung(burst, reference) ? undefined : 'overload';
     if (text === answers.at(-1)) return 'refusal';
+    // If success has an answer of its own, a third one, such as `busy`, is another way to refuse.
+    if (answers.length === 2 && text === String(usual[0]) && !labels.includes(text)) return 'refusal';
 
     const status = Number.parseInt(text);
     // Copies that are sent in turn wait for the background work, so no reference shows how a limit of running jobs refuses.

@@ -30,8 +30,12 @@ function beforeRateLimit({ scenario, trials }: ScenarioRecord): readonly Trial[]
   let end = trials.findIndex((trial) => findRateLimit(scenario, [trial]) !== undefined);
   if (end < 0 || trials[end]!.round === undefined) return undefined;
 
-  // The limit may have hit a racer first.
-  while (end > 0 && allExchangesOf(trials[end - 1]!).some((exchange) => statusOf(exchange) === 429)) end--;
+  // The limit may have hit a racer first. An order that leaves out the limited request cannot show that there was no limit yet.
+  const { step } = findRateLimit(scenario, [trials[end]!])!;
+  const mayBeLimited = (trial: Trial): boolean =>
+    trial.exchanges[step] === undefined ||
+    allExchangesOf(trial).some((exchange) => statusOf(exchange) === 429);
+  while (end > 0 && mayBeLimited(trials[end - 1]!)) end--;
   return trials.slice(0, end);
 }
 

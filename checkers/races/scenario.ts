@@ -262,7 +262,7 @@ function lastExcuseOf(
   return isShared && mayBeChance ? 'rare step' : undefined;
 }
 
-function hasUsualSetup(scenario: Scenario, references: readonly Trial[]): (trial: Trial) => boolean {
+export function hasUsualSetup(scenario: Scenario, references: readonly Trial[]): (trial: Trial) => boolean {
   const statusesOf = ({ exchanges }: Trial): string =>
     exchanges.slice(0, scenario.racers[0]).map(statusOf).join();
   const usual = new Set(references.map(statusesOf));

@@ -9,7 +9,7 @@ import { setupObstacle } from '../../../../checkers/races/obstacles.ts';
 import { fits, Outcomes } from '../../../../checkers/races/outcomes.ts';
 import { ruleOf } from '../../../../checkers/races/rules.ts';
 import { CLOCK_TICK_MS } from '../../../../checkers/races/samples.ts';
-import { hasOverlap } from '../../../../checkers/races/scenario.ts';
+import { hasOverlap, hasUsualSetup } from '../../../../checkers/races/scenario.ts';
 import {
   completeOrdersOf,
   orderOf,
@@ -240,9 +240,9 @@ export class PairTrials extends ScenarioTrials {
   }
 
   #isUnusual(whole: Trial): boolean {
-    const { form, outcomes, hasAllOrders } = this.#formOf(whole.isShort);
+    const { form, outcomes, references, hasAllOrders } = this.#formOf(whole.isShort);
     const trial = form.cut(whole);
-    if (outcomes === undefined || setupObstacle(form.scenario, trial) !== undefined) return true;
+    if (outcomes === undefined || !hasUsualSetup(form.scenario, references)(trial)) return true;
 
     const comparison = outcomes.compare(trial);
     const { forgiven } = comparison;

@@ -87,6 +87,21 @@ test('`time` that ends after the writes leaves a caveat for the other kinds', as
   });
 });
 
+test.each([
+  ['a rate limit', 'POST /buy/{fresh}', 429],
+  ['a stock that all trials share', 'POST /buy', 409],
+])('%s that only one write meets after the usual rounds leaves their verdict', async (_, buy, status) => {
+  for (const quota of [200, 260, 320, 400]) {
+    let count = 0;
+    const list = [{ do: buy }, ...listOf('a')];
+    const result = await runList(
+      list,
+      counters(({ path }) => (path[0] === 'buy' ? [++count > quota ? status : 200] : null)),
+    );
+    expect(result.verdict, `${quota}: ${result.summary}`).toBe('valid');
+  }
+});
+
 test.each([429, 402, 507])(
   'status %i after the usual rounds of the writes leaves their verdict',
   async (status) => {
@@ -479,6 +494,34 @@ test.each(
   ]);
   if (how === 'racy') expect(result.anomalies![0]!.formerKind).not.toBe('POST /a/{fresh} twice');
 });
+
+test.each([
+  [false, 'valid'],
+  [true, 'invalid'],
+])(
+  'a third answer in a burst is a refusal, and hides no exceeded limit (exceeded: %s)',
+  async (isRacy, verdict) => {
+    const service: Service = ({ sleep }) => {
+      const all = new Map<string, { open: number; sold: number }>();
+      return async ({ path: [, key = ''] }) => {
+        const counts = all.get(key) ?? all.set(key, { open: 0, sold: 0 }).get(key)!;
+        if (counts.open >= 8) return [200, { result: 'busy' }];
+
+        const early = counts.sold;
+        counts.open++;
+        await sleep();
+        counts.open--;
+        if ((isRacy ? early : counts.sold) >= 3) return [200, { result: 'full' }];
+        counts.sold++;
+        return [200, { result: 'booked' }];
+      };
+    };
+    const list = [{ do: 'POST /a/{fresh}', ok: { 200: 'json.result' } }];
+    expect(verdictsOf(await runList(list, service, { workload: { copies: 32 } }))).toContain(
+      `burst ${verdict}`,
+    );
+  },
+);
 
 test.each([
   ['outlast the burst', Infinity, 'invalid', false],
