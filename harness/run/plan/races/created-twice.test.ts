@@ -45,7 +45,9 @@ test.each(
 
 test('a token that a tick of the clock has changed between two racers is forgiven, with a warning', async () => {
   const service: Service = ({ sleep }) => {
-    let [open, overlaps, tick] = [0, 0, 0];
+    let open = 0;
+    let overlaps = 0;
+    let tick = 0;
     return async ({ method, path: [, user] }) => {
       if (method === 'GET') return [200, {}];
       if (++open === 2 && ++overlaps === 5) tick++;
