@@ -96,7 +96,7 @@ const RULES = {
     remedy: 'limit the read to data with `{fresh}`, or list what changes by itself in `ignore`',
   },
   'clock tick': {
-    text: 'two equal requests got different values, unlike in any order, but as rarely as a token that depends on the clock may',
+    text: 'two replies had different values where every order has equal ones, but as rarely as a token that depends on the clock may',
     remedy: 'if they are IDs, add a request that lists what they create',
   },
   late: { text: 'a read differed from every order at first, and agreed when it was repeated' },

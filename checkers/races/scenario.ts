@@ -18,7 +18,7 @@ import {
   UNFINISHED,
   type Obstacle,
 } from './obstacles.ts';
-import { isSurplus } from './order.ts';
+import { isSurplus, type Shortfall } from './order.ts';
 import { fits, type Outcomes } from './outcomes.ts';
 import { LATE_REPEATS, learnOutcomes, type Repetition } from './repetition.ts';
 import {
@@ -254,7 +254,11 @@ function lastExcuseOf(
 ): RuleName | undefined {
   if (isNoChance) return undefined;
   if (isUnread) return 'unread';
-  if (comparison.differences.length === 0 && comparison.shortfalls.every(isSurplus)) return 'clock tick';
+
+  // A token that is signed with the current second is usually the same throughout a trial, and now and then is not.
+  const mayBeTick = (one: Shortfall): boolean =>
+    isSurplus(one) || (kindOf(scenario) === 'reads' && one.fields?.[0] !== one.fields?.[1]);
+  if (comparison.differences.length === 0 && comparison.shortfalls.every(mayBeTick)) return 'clock tick';
 
   // Data that all trials share may take a rare step, as a count of pages does, and hundreds of trials are likely to meet one.
   const isShared = differingStepsOf(comparison).every((step) => scenario.steps[step]!.baseline !== undefined);

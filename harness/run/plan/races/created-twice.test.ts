@@ -63,3 +63,28 @@ test('a token that a tick of the clock has changed between two racers is forgive
   expect(verdict, summary).toBe('valid');
   expect(warningText).toContain('as a token that depends on the clock may');
 });
+
+test.each([
+  ['one race', false, 'valid'],
+  ['every race', true, 'invalid'],
+])('a later read that has another token after %s is judged', async (_, isAlways, expected) => {
+  const service: Service = ({ sleep }) => {
+    const versions = new Map<string, number>();
+    const open = new Set<string>();
+    let overlaps = 0;
+    return async ({ method, path: [, user = ''] }) => {
+      if (method === 'POST') return [201];
+
+      const token = Buffer.from(`${versions.get(user) ?? 0}${user}`).toString('base64url');
+      if (open.has(user) && (isAlways || ++overlaps === 5)) versions.set(user, 1);
+      open.add(user);
+      await sleep();
+      open.delete(user);
+      return [200, { token }];
+    };
+  };
+  const { verdict, summary, warningText } = await runList(LISTS['GET /carts/{fresh} twice'], service);
+
+  expect(verdict, summary).toBe(expected);
+  expect(warningText.includes('depends on the clock')).toBe(expected === 'valid');
+});
