@@ -15,8 +15,8 @@ export function credentialNamesOf({ system, workload }: Plan): ReadonlySet<strin
     .map(([name]) => name);
   const steps = [...[prepare].flat(), ...requests];
   // In a request line or a raw body, a name stands right before its placeholder.
-  const inTexts = [...JSON.stringify(steps).matchAll(/([\w-]+)=\{(\w+)/g)].flatMap(([, field, name]) =>
-    isSecretName(field!) ? name! : [],
+  const inTexts = [...JSON.stringify(steps).matchAll(/(?<![\w-])([\w-]+)=\{(\w+)/g)].flatMap(
+    ([, field, name]) => (isSecretName(field!) ? name! : []),
   );
   return new Set([...taken, ...inTexts, ...namesInSecretFields([client?.headers, steps])]);
 }
