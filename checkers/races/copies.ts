@@ -82,6 +82,21 @@ export function forgiveCopies(
   return rules.every((rule) => rule !== undefined) ? rules : undefined;
 }
 
+/** Returns the status of an attempt, if the burst differs only in having too many. A busy service may also refuse with that status. */
+export function surplusAttemptOf(
+  scenario: Scenario,
+  burst: Trial,
+  reference: Trial,
+  answers: Answers,
+): number | undefined {
+  const status = Number(statusOf(reference.copies[0]));
+  if (!isRefusal(status) || forgiveCopies(scenario, burst, reference, answers) !== undefined)
+    return undefined;
+
+  const steps = scenario.steps.map((step) => ({ ...step, refused: [...(step.refused ?? []), status] }));
+  return forgiveCopies({ ...scenario, steps }, burst, reference, answers) && status;
+}
+
 /** A server may drop the connections that exceed its backlog. It hangs if most copies wait for longer than all of them take in turn. */
 function hasHung({ copies }: Trial, reference: Trial): boolean {
   const inTurn = reference.copies.reduce((sum, one) => sum + one.completion.time - one.invocation.time, 0);

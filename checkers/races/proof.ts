@@ -1,6 +1,7 @@
 /** The proof of a race: each outcome that no order gives, worst first, beside its nearest order. */
 import { plural } from '../../history/wording.ts';
 import { groupBy } from './collections.ts';
+import { surplusAttemptOf } from './copies.ts';
 import {
   ABSENT,
   describeShortfall,
@@ -56,7 +57,7 @@ export type RaceOutcome = {
   /** The nearest order. */
   readonly order: readonly number[];
   readonly rows: readonly ProofRow[];
-  /** Set if `refused` with this status would forgive it, because that racer had an unusual reply and no effect. */
+  /** Set if `refused` with this status would forgive it: that racer had an unusual reply and no effect, or a burst had too many attempts. */
   readonly refusal?: { readonly racer: number; readonly status: number };
 };
 
@@ -194,8 +195,14 @@ function harmOf({ trial, comparison }: JudgedTrial, { scenario, replies }: Outco
 }
 
 function refusalOf({ trial }: JudgedTrial, outcomes: Outcomes): RaceOutcome['refusal'] {
-  const { racers, steps, copies, fault } = outcomes.scenario;
-  if ((copies ?? fault) !== undefined) return undefined;
+  const { scenario, orders, answers } = outcomes;
+  const { racers, steps, copies, fault } = scenario;
+  if (fault !== undefined) return undefined;
+  if (copies !== undefined) {
+    const status = surplusAttemptOf(scenario, trial, orders[0]!.repeats[0]!, answers);
+    return status === undefined ? undefined : { racer: 0, status };
+  }
+
   return racers
     .map((step, racer) => ({ racer, status: Number(statusOf(trial.exchanges[step])) }))
     .find(

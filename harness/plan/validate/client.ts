@@ -176,7 +176,13 @@ export function checkContent(path: Path, request: unknown): Diagnostic[] {
   return [...mistakes, { path: [...path, other], at: 'name', message }];
 }
 
-export function checkRequest(path: Path, request: unknown, words: readonly string[]): Diagnostic[] {
+/** In a list, an error status in `ok`, such as that of a wrong password, may also be a refusal. */
+export function checkRequest(
+  path: Path,
+  request: unknown,
+  words: readonly string[],
+  isListed = false,
+): Diagnostic[] {
   const mistakes = [
     ...['do', 'body', 'json', 'form', 'headers'].flatMap((field) =>
       checkPlaceholders([...path, field], ownProperty(request, field), words),
@@ -195,7 +201,7 @@ export function checkRequest(path: Path, request: unknown, words: readonly strin
     for (const status of new Set(statusCodesOf(ownProperty(request, field)))) {
       const earlier = meanings.get(status);
       meanings.set(status, field);
-      if (earlier === undefined || Number.isNaN(status)) continue;
+      if (earlier === undefined || Number.isNaN(status) || (isListed && status >= 400)) continue;
       const message = `status ${status} is already listed under ${inBackticks(earlier)}`;
       const hint = `if the body tells them apart, select the flag: \`ok: { ${status}: json.succeeded }\``;
       mistakes.push({ path: [...path, field], at: 'value', message, hint });

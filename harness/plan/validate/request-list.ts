@@ -155,7 +155,7 @@ function checkListedRequest(
     String(entry).startsWith('/'),
   );
   return [
-    ...checkRequest(path, request, words),
+    ...checkRequest(path, request, words, true),
     ...['json', 'form', 'body', 'headers'].flatMap((field) =>
       checkQuotes([...path, field], ownProperty(request, field), words),
     ),

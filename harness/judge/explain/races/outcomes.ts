@@ -28,10 +28,14 @@ export function outcomeTablesOf(proof: RaceProof): readonly OutcomeTable[] {
       referenceText(proof, order),
     ],
     rows,
-    advice:
-      refusal &&
-      `${RACERS[refusal.racer]} had no effect. If its reply is a refusal, add \`refused: ${refusal.status}\` to the request.`,
+    advice: refusal && adviceText(proof, refusal),
   }));
+}
+
+function adviceText({ kind }: RaceProof, { racer, status }: NonNullable<RaceOutcome['refusal']>): string {
+  return kind === 'burst'
+    ? `Each ${status} counts as an attempt. If the service also gives it when it is too busy to check, add \`refused: ${status}\` to the request.`
+    : `${RACERS[racer]} had no effect. If its reply is a refusal, add \`refused: ${status}\` to the request.`;
 }
 
 function referenceText({ kind, fault }: RaceProof, order: RaceOutcome['order']): string {

@@ -2,7 +2,7 @@
  * The trials of a pair, a burst or a struck write. A pair of a plain list starts with two references of each complete order. The orders
  * with fewer racers follow only if a trial differs, or if a mask is in doubt.
  */
-import { RACES_PER_ROUND } from '../../../../checkers/races/depth.ts';
+import { RACES_PER_ROUND, ROUNDS } from '../../../../checkers/races/depth.ts';
 import { Form } from '../../../../checkers/races/forms.ts';
 import type { JudgedForm, Judgement } from '../../../../checkers/races/judgement.ts';
 import { setupObstacle } from '../../../../checkers/races/obstacles.ts';
@@ -41,6 +41,11 @@ const DENSE_STATEMENTS = 24;
 const HOLD_FACTOR = 4;
 /** Those trials are many, so they wait until every pair has had its first round. */
 const ROUND_OF_HOLDS = 2;
+/** The usual rounds in two turns. The second begins with the last round that a verdict needs. */
+const LONG_TURNS = [
+  [1, 2, 3],
+  [4, 5, 6, 7, 8],
+];
 
 type Orders = readonly (readonly number[])[];
 
@@ -83,15 +88,23 @@ export class PairTrials extends ScenarioTrials {
     return this.#runner.scenario;
   }
 
-  /** The first use of a request differs, because caches are cold and tables empty. */
+  /** Each turn with shared data needs a warm-up, and so uses more of a stock or a quota. */
+  get #takesLongTurns(): boolean {
+    return this.#changesSharedData && this.#scenario.kind === 'pair';
+  }
+
+  override roundsDueAt(round: number): readonly number[] {
+    if (!this.#takesLongTurns || round > ROUNDS.usual) return [round];
+    return LONG_TURNS.find(([first]) => first === round) ?? [];
+  }
+
   async begin(): Promise<void> {
-    if (this.#isThorough && this.#scenario.copies === undefined) await this.#runner.run({ kind: 'warm-up' });
-    else await this.#takeOver();
-    await this.#repeat(this.#isThorough ? ordersOf(this.#scenario) : completeOrdersOf(this.#scenario));
+    if (!this.#takesLongTurns) await this.#takeFirstReferences();
   }
 
   async runRound(round: number): Promise<void> {
     this.#runner.round = round;
+    if (round === 1 && this.#takesLongTurns) await this.#takeFirstReferences();
     await this.#takeOver();
     if (round === 1 && !(await this.#learnOrders())) return;
 
@@ -173,6 +186,13 @@ export class PairTrials extends ScenarioTrials {
       if (timings.length > 0) await this.#race(timings[nth % timings.length]!, isShort);
       await this.#repeat(sequence, { isShort });
     }
+  }
+
+  /** The first use of a request differs, because caches are cold and tables empty. */
+  async #takeFirstReferences(): Promise<void> {
+    if (this.#isThorough && this.#scenario.copies === undefined) await this.#runner.run({ kind: 'warm-up' });
+    else await this.#takeOver();
+    await this.#repeat(this.#isThorough ? ordersOf(this.#scenario) : completeOrdersOf(this.#scenario));
   }
 
   /** The trials of another scenario may have left shared data as no trial of this one does. */

@@ -102,6 +102,19 @@ test.each([
   }
 });
 
+// Each stock is what version 0.6.0 uses for its list.
+test.each([
+  [158, ['POST /buy/{fresh}', 'GET /buy/{fresh}', 'DELETE /tmp']],
+  [158, ['POST /buy', 'POST /a/{fresh}', 'GET /a/{fresh}']],
+])('a stock of %i lasts for the usual rounds of %j', async (stock, lines) => {
+  let sold = 0;
+  const { verdict, summary } = await runList(
+    lines.map((line) => ({ do: line })),
+    counters(({ method, path }) => (method === 'POST' && path[0] === 'buy' && ++sold > stock ? [409] : null)),
+  );
+  expect(verdict, summary).toBe('valid');
+});
+
 test.each([429, 402, 507])(
   'status %i after the usual rounds of the writes leaves their verdict',
   async (status) => {
@@ -493,6 +506,29 @@ test.each(
     `burst ${how === 'racy' ? 'invalid' : 'valid'}`,
   ]);
   if (how === 'racy') expect(result.anomalies![0]!.formerKind).not.toBe('POST /a/{fresh} twice');
+});
+
+test('a lockout that also answers 401 when it is busy passes with the edit that its finding suggests', async () => {
+  const service: Service = ({ sleep }) => {
+    const all = new Map<string, { isBusy: boolean; failures: number }>();
+    return async ({ method, path: [, key = ''] }) => {
+      if (method === 'GET') return [200];
+      const card = all.get(key) ?? all.set(key, { isBusy: false, failures: 0 }).get(key)!;
+      if (card.isBusy) return [401];
+      card.isBusy = true;
+      await sleep();
+      card.isBusy = false;
+      return [++card.failures > 3 ? 423 : 401];
+    };
+  };
+  const runWith = (fields: object) =>
+    runList([{ do: 'POST /a/{fresh}', ...fields }, { do: 'GET /a' }], service, { workload: { copies: 32 } });
+
+  expect((await runWith({ ok: 401 })).details.proofs).toMatchObject([
+    { kind: 'burst', refusal: { status: 401 } },
+  ]);
+  const { verdict, warningText } = await runWith({ ok: 401, refused: 401 });
+  expect([verdict, warningText]).toEqual(['valid', expect.stringContaining('refused without effect')]);
 });
 
 test.each([

@@ -93,7 +93,8 @@ export class Rounds {
   async #runRound(positions: readonly number[], round: number): Promise<void> {
     for (const position of positions) {
       const trials = this.#trials.get(position)!;
-      if (trials.takesRound(round)) await this.#turn(position, () => trials.runRound(round));
+      for (const due of trials.roundsDueAt(round))
+        if (trials.takesRound(due)) await this.#turn(position, () => trials.runRound(due));
     }
   }
 

@@ -29,6 +29,11 @@ export abstract class ScenarioTrials {
   /** Performs the trials that a judgement needs. `repetition` counts the calls of one examination. */
   protected abstract meet(need: NonNullable<Judgement['need']>, repetition: number): Promise<void>;
 
+  /** Returns the rounds that this scenario performs when the list has reached `round`. */
+  roundsDueAt(round: number): readonly number[] {
+    return [round];
+  }
+
   /** A confirmed race goes on too, because its worst outcome may be rare. */
   takesRound(round: number): boolean {
     if (this.judgement === undefined) return true;
