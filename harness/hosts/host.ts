@@ -145,6 +145,8 @@ export interface Host extends NemesisHost {
   openRequests?(node: NodeId): Iterable<OpenRequest> | undefined;
   /** Starts the log of the requests between nodes, or returns what it has so far. Only `lockstep` has one. */
   logRequests?(): RequestLogContents | undefined;
+  /** Call at the end of a run. Resolves with a node whose clients have reached a server that ran on localhost only for its setup. */
+  findMovedServer?(): Promise<NodeId | undefined>;
   /** Ends every node and everything else the host started; resolves when all of it is gone. Never rejects. */
   stop(): Promise<void>;
 }

@@ -286,6 +286,12 @@ export const planSchema = strictObjectSchema({
     .describe(
       "Sets up a program's cluster once, shuts it down, and starts each run from a copy of its data folders.",
     ),
+  privateLocalhost: z
+    .boolean({ error: 'true or false' })
+    .optional()
+    .describe(
+      "On `lockstep` and `netns`, keeps clients and probes away from a node's localhost, where a start script may set its server up.",
+    ),
   cpus: boundedIntegerSchema(1, MAX_CPUS)
     .optional()
     .describe(

@@ -104,6 +104,7 @@ export async function runInRealTime(
   const statements = new StatementLog(folder, timeline, fail);
   let strangers = 0;
   let result: unknown;
+  let movedServer: string | undefined;
   try {
     const hostOptions = hostOptionsOf(run, history, () => strangers++);
     host = await startHost(system, hostOptions, plan);
@@ -143,6 +144,7 @@ export async function runInRealTime(
     const wasStartInterrupted = host === undefined && options.signal.aborted;
     if (!wasStartInterrupted) fail(error);
   } finally {
+    if (!options.signal.aborted) await host?.findMovedServer?.().then((node) => (movedServer = node), fail);
     await saveMessageLog(host, run).catch(fail);
     reportPrintedStatuses();
     await host?.stop();
@@ -150,6 +152,7 @@ export async function runInRealTime(
     statements.close();
     await history.close();
   }
+  if (movedServer !== undefined) return { interrupted: options.signal.aborted, seen: undefined, movedServer };
   if (failure !== undefined) throw failure;
   return { interrupted: options.signal.aborted, seen: history.seenViolation(), result };
 }

@@ -4,7 +4,7 @@
  *
  * The execution phase only records, and the judge only reads what was recorded.
  */
-import { existsSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatPath } from '../../../platform/text/paths.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
@@ -131,7 +131,19 @@ export function runPlanWithoutChecking(plan: Plan, options: RunOptions): Promise
   return hidingSecrets(plan, options, (filtered) => record(plan, filtered));
 }
 
+/** Runs the plan again if its clients have met a server that was only being set up. The new folder's plan says how. */
 async function record(plan: Plan, options: RunOptions): Promise<RecordedRun> {
+  const run = await recordOnce(plan, options);
+  const { movedServer } = run.result;
+  if (movedServer === undefined || options.signal.aborted) return run;
+
+  rmSync(run.folder.path, { recursive: true, force: true, maxRetries: 3 });
+  const text = `${movedServer} ran its server on localhost only to set it up, so the run begins again without reaching localhost; \`privateLocalhost: true\` in the plan saves the first attempt`;
+  options.onEvent({ kind: 'notice', text });
+  return recordOnce({ ...plan, privateLocalhost: true }, options);
+}
+
+async function recordOnce(plan: Plan, options: RunOptions): Promise<RecordedRun> {
   const startedAt = new Date();
   const folder = createRunFolder(options.resultsFolder, plan.name, plan.seed, startedAt, options.isLatest);
   const { name } = plan.system;

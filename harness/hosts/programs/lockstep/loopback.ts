@@ -14,9 +14,13 @@ export class TracedLoopbacks implements Loopbacks {
   serves(node: NodeId, port: number): boolean {
     if (port === 0 || this.#publicPorts.has(`${node} ${port}`)) return false;
 
-    const place = quietRequest('placeOfServer', node, port);
+    const place = this.placeOf(node, port);
     if (place === 'address') this.#publicPorts.add(`${node} ${port}`);
     return place === 'loopback';
+  }
+
+  placeOf(node: NodeId, port: number): ReturnType<Loopbacks['placeOf']> {
+    return quietRequest('placeOfServer', node, port);
   }
 
   async refusals(): ReturnType<Loopbacks['refusals']> {

@@ -51,6 +51,11 @@ export class NamespaceLoopbacks implements Loopbacks {
     return this.#nodes.get(node)?.targets.has(port) === true;
   }
 
+  placeOf(node: NodeId, port: number): ReturnType<Loopbacks['placeOf']> {
+    if (this.#nodes.get(node)?.ports.has(port) !== true) return null;
+    return this.serves(node, port) ? 'loopback' : 'address';
+  }
+
   /** A relay is in its node's namespace, but is no process of the program. */
   isRelay(node: NodeId, pid: number): boolean {
     return [...(this.#nodes.get(node)?.relays.values() ?? [])].some((relay) => relay.pid === pid);
@@ -84,6 +89,8 @@ interface Relay {
 class NodeLoopback {
   /** Where the connections to each port are led. */
   targets: ReadonlyMap<number, Listener> = new Map();
+  /** Those at which some server listens. */
+  ports: ReadonlySet<number> = new Set();
   /** By the port of their server. */
   readonly relays = new Map<number, Relay>();
   readonly #publicPorts = new Set<number>();
@@ -140,7 +147,8 @@ class NodeLoopback {
     // A server that is down keeps its rule, so that clients reach it as soon as it is back.
     const targets = new Map(this.targets);
     const relayPorts = [...this.relays.values()].map(({ port }) => port);
-    for (const port of new Set(listeners.map((one) => one.port))) {
+    this.ports = new Set(listeners.map((one) => one.port));
+    for (const port of this.ports) {
       if ([this.#address, '0.0.0.0', '0'.repeat(32)].some((host) => has(host, port)))
         this.#publicPorts.add(port);
       const ipv4 = listeners.find((one) => one.port === port && one.host.startsWith('127.'));

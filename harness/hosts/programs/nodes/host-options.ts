@@ -31,4 +31,6 @@ export interface ProgramHostOptions extends Omit<HostOptions, 'system' | 'bugs'>
   /** Returns the other host names of a node. */
   readonly aliasesOf?: (node: NodeId) => readonly string[];
   readonly copy?: ClusterCopy | undefined;
+  /** Whether clients and probes are kept away from the localhost of every node. */
+  readonly hasPrivateLocalhost?: boolean;
 }

@@ -101,6 +101,7 @@ class ProgramHost implements Host {
       new SetupServers({
         loopbacks: backend.loopbacks,
         isScriptBusy: (node) => this.#node(node).isScriptBusy,
+        isRunning: (node) => this.#node(node).state === 'up',
         notify: (text) => options.onNotice?.(text),
       });
     this.#readiness = new Readiness({
@@ -156,9 +157,10 @@ class ProgramHost implements Host {
     const nodes = [...this.#nodes.values()];
     await rethrowAsSetupError(this.#containers.create(this.#backend, nodes));
     // As in Docker, nothing reaches the localhost of a container. Images rely on that while they initialize a database there.
-    this.#backend.loopbacks?.open(
-      nodes.filter(({ container }) => container === undefined).map(({ id }) => id),
-    );
+    const reachable = this.#options.hasPrivateLocalhost
+      ? []
+      : nodes.filter(({ container }) => container === undefined);
+    this.#backend.loopbacks?.open(reachable.map(({ id }) => id));
     const started = startCluster(this.#options, {
       host: this,
       backend: this.#backend,
@@ -426,6 +428,11 @@ class ProgramHost implements Host {
       .filter(([node]) => this.#node(node).program.dependency === undefined && !this.standIns.includes(node))
       .map(async ([node, disk]) => [node, await disk.trace()] as const);
     return Object.fromEntries(await Promise.all(traces));
+  }
+
+  async findMovedServer(): Promise<NodeId | undefined> {
+    // Another release may listen elsewhere.
+    return this.#upgradedNodes.size > 0 ? undefined : this.#setupServers?.findMoved(this.#signal);
   }
 
   async stop(): Promise<void> {

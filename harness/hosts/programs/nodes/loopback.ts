@@ -21,6 +21,8 @@ export interface Loopbacks {
   refresh?(): Promise<void>;
   /** Returns whether a client's connection to this port leads to the node's loopback device. */
   serves(node: NodeId, port: number): boolean;
+  /** Returns where a server listens at this port now, or null if none does. The node's own address takes precedence. */
+  placeOf(node: NodeId, port: number): 'address' | 'loopback' | null;
   refusals(): Promise<readonly LoopbackRefusal[]>;
 }
 

@@ -1,16 +1,20 @@
 /**
  * A start script may run its server on localhost to set it up, and only then start it on the node's address. So a node that passes its
- * readiness check on localhost is ready only when its start seems to be over.
+ * readiness check on localhost is ready only when its start seems to be over. If that was wrong, the server moves during the run.
  */
 import type { NodeId } from '../../../../systems/contract.ts';
+import { sleep } from '../../../../systems/programs/wire/within.ts';
 import type { Loopbacks } from './loopback.ts';
 
 /** A setup that no shell runs cannot be seen, so it gets this many ms. */
 const GRACE_MS = 5000;
+/** A run may end between the two starts of a server. The second gets this many ms, and is looked for at this interval. */
+const SECOND_START = { within: 25_000, interval: 200 } as const;
 
 interface Options {
   readonly loopbacks: Loopbacks;
   readonly isScriptBusy: (node: NodeId) => boolean;
+  readonly isRunning: (node: NodeId) => boolean;
   readonly notify: (text: string) => void;
 }
 
@@ -57,5 +61,26 @@ export class SetupServers {
   /** These nodes are not waited for again. */
   settle(nodes: readonly NodeId[]): void {
     for (const node of nodes) this.#settled.add(node);
+  }
+
+  /** Call at the end of a run. Returns a node that was ready on localhost, and whose server has since moved to the node's address. */
+  async findMoved(signal: AbortSignal): Promise<NodeId | undefined> {
+    const { loopbacks, isRunning } = this.#options;
+    const local = [...this.#probes].flatMap(([node, ports]) =>
+      [...ports].flatMap(([port, wasLocal]) => (wasLocal ? { node, port } : [])),
+    );
+    if (local.length === 0) return undefined;
+
+    const deadline = performance.now() + SECOND_START.within;
+    for (;;) {
+      await loopbacks.refresh?.();
+      const moved = local.find(({ node, port }) => loopbacks.placeOf(node, port) === 'address');
+      const isBetween = local.some(
+        ({ node, port }) => isRunning(node) && loopbacks.placeOf(node, port) === null,
+      );
+      if (moved !== undefined || !isBetween || signal.aborted || performance.now() > deadline)
+        return moved?.node;
+      await sleep(SECOND_START.interval);
+    }
   }
 }

@@ -53,7 +53,7 @@ export function createClusterCopyExecutor(runExecutor: RunExecutor): RunExecutor
     let isUsable = false;
     try {
       const ending = await preparation.result;
-      isUsable = !ending.interrupted && ending.abandoned === undefined;
+      isUsable = !ending.interrupted && (ending.abandoned ?? ending.movedServer) === undefined;
       // The run that began the preparation may have been aborted while this one goes on.
       if (ending.interrupted && !options.signal.aborted) {
         forgetPreparation(preparation);
@@ -111,6 +111,7 @@ function getOrStartPreparation(runExecutor: RunExecutor, plan: Plan, options: Ru
     plan.system,
     plan.date,
     plan.fromCopy,
+    plan.privateLocalhost,
     options.recording === undefined || options.usesOwnVariables === true,
   ]);
   const earlier = keptPreparations.get(key);

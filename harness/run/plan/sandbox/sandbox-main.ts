@@ -70,6 +70,7 @@ async function startHost(
     bin: plan.system.bin,
     user,
     copy,
+    hasPrivateLocalhost: plan.privateLocalhost === true,
     planFolder: (described ?? extension)?.folder,
     withCredentials: createCredentialInjector({ folder: '/', ...(described ?? extension) }),
     moments: plannedMoments([...plan.nemesis, ...(plan.schedule ?? [])]),

@@ -90,6 +90,13 @@ export class Dashboard implements View {
   }
 
   readonly onEvent = (event: RunEvent): void => {
+    // A run may discard its first attempt. The last note says why.
+    if (event.kind === 'started' && this.#state.folder !== INITIAL_STATE.folder) {
+      const timeline = this.#state.timeline.slice(-1).map((note) => ({ ...note, ms: 0 }));
+      this.#state = { ...INITIAL_STATE, timeline };
+      this.#ui = INITIAL_UI;
+    }
+
     const before = this.#state;
     this.#state = nextDashboardState(before, event);
     this.#ui = focusFirstViolation(this.#ui, before, this.#state);
