@@ -123,8 +123,8 @@ export interface Host extends NemesisHost {
   /** Returns the most recent messages of nodes and clients, on hosts that can only report them at the end. */
   messages?(): Promise<Iterable<ObservedMessage>>;
   /**
-   * Makes the requests that clients send now arrive at one instant, on a host where code takes no time. Otherwise a handler that only
-   * waits for `setImmediate` would always end before the next request arrives.
+   * Makes the requests that clients send now arrive together, on a host where code takes no time. From the first call on, `setImmediate`
+   * takes a few microseconds. Otherwise a handler that only waits for it would always end before the next request arrives.
    */
   alignRequests?(): void;
   /** Stops background loss, duplication, reordering and slowness, on hosts whose network has them. */

@@ -58,8 +58,8 @@ export interface RunningNode {
   now(): number;
   /** The monotonic clock in ms since the start of the incarnation. */
   uptime(): number;
-  /** The same as the node's code reads it, through `performance.now` or `process.hrtime`. */
-  readUptime(): number;
+  /** The ms for which `setImmediate` waits. */
+  immediateDelay(): number;
   /** Returns a multiple of 2⁻³² in [0, 1). */
   random(): number;
   /** Runs `callback` as an event of the node. Returns a function that cancels it. */

@@ -51,7 +51,7 @@ export interface Machine {
   print(text: string): void;
   readonly discardsLog: boolean;
   readonly hasBackgroundFaults: () => boolean;
-  /** Whether the requests of two clients have been made to arrive at one instant. */
+  /** Whether the run makes the requests of clients arrive together. */
   readonly hasAlignedClients: () => boolean;
   reached(mark: string): void;
   halt(reason: string): void;
@@ -59,7 +59,8 @@ export interface Machine {
 }
 
 const MAX_PID = 4_000_000;
-const MICROSECOND_MS = 0.001;
+/** Outlasts the arrival of several aligned requests. As a power of two, it gives a handler the same measured duration at any time. */
+const ALIGNED_IMMEDIATE_MS = 2 ** -6;
 
 interface Timer {
   readonly dueTime: number;
@@ -83,7 +84,6 @@ export class Incarnation implements RunningNode {
   #files: FileCalls | undefined;
   #slowCalls: SlowCalls | undefined;
   #hasEnded = false;
-  #lastReading = 0;
   /** What the node has done since a moment at which a fault may still end it. */
   #heldEffects: (() => void)[] | undefined;
 
@@ -155,10 +155,8 @@ export class Incarnation implements RunningNode {
     return this.#machine.queue.now - this.#startTime;
   }
 
-  /** Two real requests never read the same time, and a server may use it as an ID. So readings differ once requests share an instant. */
-  readUptime(): number {
-    const step = this.#machine.hasAlignedClients() ? MICROSECOND_MS : 0;
-    return (this.#lastReading = Math.max(this.uptime(), this.#lastReading + step));
+  immediateDelay(): number {
+    return this.#machine.hasAlignedClients() ? ALIGNED_IMMEDIATE_MS : 0;
   }
 
   random(): number {

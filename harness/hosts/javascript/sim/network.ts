@@ -21,6 +21,8 @@ const MAX_MESSAGES_IN_FLIGHT = 100_000;
 /** Fraction of the latency range that the shortest link uses. The longest link uses the whole range. */
 const MIN_LATENCY_FRACTION = 0.2;
 const INSTANT_MS = 0.01;
+/** Two real requests never read the same time, and a server may use it as an ID. */
+const ALIGNED_GAP_MS = 2 ** -9;
 /** Without `reorderDelay`: the longest further delay of a reordered message, as a multiple of the maximum latency. */
 const REORDER_DELAY_FACTOR = 4;
 /** TCP sends a lost segment again after these times, in ms. The last attempt always succeeds. */
@@ -150,7 +152,8 @@ export class Network {
   /** Returns how long a segment of a connection takes. TCP turns loss and reordering into delay, and drops duplicates. */
   drawSegmentDelay(link: LinkState): number {
     const { now } = this.#queue;
-    if (link.from === CLIENTS && now <= this.#alignment.sentUntil) return this.#alignment.due - now;
+    if (link.from === CLIENTS && now <= this.#alignment.sentUntil)
+      return (this.#alignment.due += ALIGNED_GAP_MS) - now;
 
     const { loss, reorder } = this.#settings;
     const { shape } = link;
@@ -212,7 +215,7 @@ export class Network {
     return this.#alignment.sentUntil >= 0;
   }
 
-  /** Makes what the clients send within the next instant arrive at one time. */
+  /** Makes what the clients send within the next instant arrive within microseconds. */
   alignClients(): void {
     const { now } = this.#queue;
     this.#alignment = { sentUntil: now + INSTANT_MS, due: now + INSTANT_MS + this.#settings.latency.min };

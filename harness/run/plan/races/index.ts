@@ -120,6 +120,8 @@ async function runScenarios(plan: Plan, { faults, onEvent, ...given }: Parts): P
   if (hosts[plan.host].runs === 'running') onEvent({ kind: 'notice', text: volumeNotice(list, outlines) });
   onEvent({ kind: 'scenarios', names, ms: given.stage.timeline.now() });
 
+  // The references must take as long as the races, because a reply may report its duration.
+  given.stage.host.alignRequests?.();
   const survey = await surveyList(unpaused);
   if (survey === undefined) return;
   const duration = durationNotice(list, outlines, survey, resolveExecutionMode(plan).isVirtual);

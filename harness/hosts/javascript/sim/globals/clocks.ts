@@ -110,7 +110,7 @@ export function replaceDate(global = globalThis): void {
   if (original.prototype.constructor === original) original.prototype.constructor = global.Date;
 }
 
-const uptimeOf = (node: RunningNode): number => counted(node).readUptime();
+const uptimeOf = (node: RunningNode): number => counted(node).uptime();
 const nanosecondsOf = (node: RunningNode): bigint => BigInt(Math.round(uptimeOf(node) * 1e6));
 
 function counted(node: RunningNode): RunningNode {

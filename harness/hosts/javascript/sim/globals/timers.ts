@@ -11,7 +11,7 @@ import { replace, replaceWith, type InNode } from './replace.ts';
 /** Node.js takes any delay outside this range for 1 ms. */
 const MAX_DELAY_MS = 2 ** 31 - 1;
 /**
- * An immediate takes no time. A loop that polls with `setImmediate` would then stop the clock, so each further immediate
+ * An immediate takes no time, or nearly none. A loop that polls with `setImmediate` would then stop the clock, so each further immediate
  * of a chain of this length takes `CHAINED_IMMEDIATE_MS`.
  */
 const FREE_IMMEDIATES = 64;
@@ -168,7 +168,7 @@ function startImmediate(node: RunningNode, callback: () => void): Timer {
   const length = now <= state.chain.dueTime + ROUNDING_MS ? state.chain.length + 1 : 1;
 
   // The delay never falls within a chain, so immediates run in the order of their creation.
-  const delay = length > FREE_IMMEDIATES ? CHAINED_IMMEDIATE_MS : 0;
+  const delay = length > FREE_IMMEDIATES ? CHAINED_IMMEDIATE_MS : node.immediateDelay();
   state.chain = { length, dueTime: now + delay };
   return new Timer(node, delay, callback, false);
 }
