@@ -79,7 +79,10 @@ export function forgiveCopies(
     };
     return ruleForgiving({ ...reply, isInOrder: false }) ?? ruleForgiving({ ...reply, isInOrder: true });
   });
-  return rules.every((rule) => rule !== undefined) ? rules : undefined;
+  if (!rules.every((rule) => rule !== undefined)) return undefined;
+
+  // Nothing shows that such copies have had no effect.
+  return rules.map((rule) => (rule === 'refusal' ? 'refused copies' : rule));
 }
 
 /** Returns the status of an attempt, if the burst differs only in having too many. A busy service may also refuse with that status. */

@@ -3,7 +3,8 @@ import type { Field } from './fields.ts';
 import type { MaskContext, Masks } from './masks.ts';
 import { countShared, learnRelations, type Relation } from './relations.ts';
 import { scalarsOf, type Values } from './samples.ts';
-import type { Trial } from './trials.ts';
+import type { Scenario, Trial } from './trials.ts';
+import { isIdName } from './values.ts';
 import type { View, Viewer } from './views.ts';
 
 /** A difference that no single reply shows. */
@@ -18,6 +19,18 @@ export interface Shortfall {
 /** Returns whether a field has more distinct values than in the order. */
 export const isSurplus = ({ fields, count, expected }: Shortfall): boolean =>
   fields !== undefined && count > expected;
+
+/**
+ * Returns whether a surplus may be harmless: two writes may each get an ETag, and two reads that miss a cache may each get a signed URL or
+ * the request ID of another service.
+ */
+export function isDoubtfulSurplus(shortfall: Shortfall, { steps }: Scenario): boolean {
+  if (!isSurplus(shortfall)) return false;
+
+  const [{ step, name, isSelected, isInBody }] = shortfall.fields!;
+  const namesCreation = steps[step]!.isRead ? /^_?id$/i.test(name) : !isInBody || isIdName(name);
+  return !isSelected && !namesCreation;
+}
 
 interface Parts {
   readonly order: readonly number[];
@@ -86,7 +99,7 @@ export class Order {
 
   /**
    * Small IDs can be equal by chance, so in general only a count below that of the order is a difference. But if the racers of a
-   * duplicate return more distinct values than in turn, each has created what only the first should.
+   * duplicate return more distinct values than in turn, each may have created what only the first should.
    */
   shortfallsOf(trial: Trial, isCompared: (step: number) => boolean): readonly Shortfall[] {
     const { parts } = this.#context;

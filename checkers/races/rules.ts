@@ -77,6 +77,9 @@ const RULES = {
       (status === 'no reply' || (isRefusal(status) && !(isInOrder && step.refused?.includes(status)))),
   },
   'in progress': { text: 'a read that raced with a write showed that write in progress' },
+  'refused copies': {
+    text: 'some copies of a burst seem to have been refused, unlike in turn, so its reads were not compared',
+  },
   overload: { text: 'some copies of a burst got no reply' },
   duration: {
     text: 'a number that is named like a duration had a value that no order gives',
@@ -94,6 +97,10 @@ const RULES = {
   'rare step': {
     text: 'data that all trials share changed unlike in any order, but too rarely to blame concurrency',
     remedy: 'limit the read to data with `{fresh}`, or list what changes by itself in `ignore`',
+  },
+  'two values': {
+    text: 'a request and its duplicate returned two generated values where every order has one',
+    remedy: 'if that means that something was created twice, name the value with a selector in `ok`',
   },
   'clock tick': {
     text: 'two replies had different values where every order has equal ones, but as rarely as a token that depends on the clock may',

@@ -11,7 +11,7 @@ const LISTS = {
 };
 
 const getOrCreate =
-  (isAtomic: boolean, isNumbered: boolean): Service =>
+  (isAtomic: boolean, isNumbered: boolean, field = 'id'): Service =>
   ({ sleep, random }) => {
     const carts = new Map<string, string | number>();
     let last = 1000;
@@ -24,7 +24,7 @@ const getOrCreate =
       const id =
         (isAtomic ? carts.get(key) : early) ?? (isNumbered ? ++last : `c${random(1e9)}x${random(1e9)}`);
       carts.set(key, id);
-      return [200, { id }];
+      return [200, { [field]: id }];
     };
   };
 
@@ -43,6 +43,27 @@ test.each(
   ]);
 });
 
+test.each([
+  ['GET', 'request_id'],
+  ['GET', 'signedUrl'],
+  ['PUT', 'etag'],
+  ['PUT', 'revision'],
+])(
+  'two values that %s returns in %s are a warning, and a race if `ok` selects them',
+  async (method, field) => {
+    const runWith = (fields: object) =>
+      runList(
+        [{ do: 'POST /users/{fresh}' }, { do: `${method} /carts/{fresh}`, ...fields }],
+        getOrCreate(false, field === 'revision', field),
+      );
+
+    const { verdict, summary, warningText } = await runWith({});
+    expect(verdict, summary).toBe('valid');
+    expect(warningText).toContain('two generated values');
+    expect((await runWith({ ok: { 200: `json.${field}` } })).verdict).toBe('invalid');
+  },
+);
+
 test('a token that a tick of the clock has changed between two racers is forgiven, with a warning', async () => {
   const service: Service = ({ sleep }) => {
     let open = 0;
@@ -57,7 +78,7 @@ test('a token that a tick of the clock has changed between two racers is forgive
       return [200, { token: Buffer.from(token).toString('base64url') }];
     };
   };
-  const login = { do: 'POST /login/{fresh}' };
+  const login = { do: 'POST /login/{fresh}', ok: { 200: 'json.token' } };
   const { verdict, summary, warningText } = await runList([{ race: [login, login] }], service);
 
   expect(verdict, summary).toBe('valid');

@@ -528,7 +528,7 @@ test('a lockout that also answers 401 when it is busy passes with the edit that 
     { kind: 'burst', refusal: { status: 401 } },
   ]);
   const { verdict, warningText } = await runWith({ ok: 401, refused: 401 });
-  expect([verdict, warningText]).toEqual(['valid', expect.stringContaining('refused without effect')]);
+  expect([verdict, warningText]).toEqual(['valid', expect.stringContaining('its reads were not compared')]);
 });
 
 test.each([
@@ -607,7 +607,7 @@ test.each([
     const result = await runList(listOf('jobs'), service, { workload: { copies: 32 } });
 
     expect(verdictsOf(result)).toContain(`burst ${verdict}`);
-    if (verdict === 'valid') expect(result.warningText).toContain('refused without effect');
+    if (verdict === 'valid') expect(result.warningText).toContain('its reads were not compared');
   },
 );
 
