@@ -1,9 +1,15 @@
-/** Tells from `/proc` whether a shell script has started something in the background, and has gone on to a command that is no server. */
+/**
+ * Tells from `/proc` whether a start script may still be setting its server up. A shell has then started something in the background, and
+ * has gone on to a command that is no server. What a script in another language does cannot be seen, so it counts while it runs the server.
+ */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { basename } from 'node:path';
 import { statFields } from './process-table.ts';
 
 const SHELL = /^(?:(?:a|ba|da|k|mk|z)?sh|busybox)$/;
+const SCRIPT = /\.(?:[cm]?[jt]s|py|rb|pl|php)$/;
+/** Package managers and reloaders keep running beside a development server. */
+const INSTALLED = /(?:^|\/)(?:node_modules|(?:site|dist)-packages|\.yarn|corepack|bin)\//;
 /** The inode in a row of a TCP table whose state is LISTEN. */
 const LISTENING_ROW = /^ *\d+: \S+ \S+ 0A(?: +\S+){5} +(\d+)/gm;
 
@@ -21,14 +27,26 @@ export function isScriptBusy(pids: readonly number[], commands: number): boolean
   const serves = (pid: number): boolean => listens(pid) || childrenOf(pid).some(serves);
   const hasDaemon = processes.filter(({ parent }) => !pids.includes(parent)).length > commands;
 
-  return pids
-    .filter((pid) => SHELL.test(basename(linkOf(pid, 'exe'))))
-    .some((shell) => {
-      const children = childrenOf(shell);
-      const foreground = lastPipelineOf(children);
-      return (hasDaemon || foreground.length < children.length) && !foreground.some(serves);
-    });
+  const isBusyShell = (pid: number): boolean => {
+    if (!SHELL.test(basename(linkOf(pid, 'exe')))) return false;
+    const children = childrenOf(pid);
+    const foreground = lastPipelineOf(children);
+    return (hasDaemon || foreground.length < children.length) && !foreground.some(serves);
+  };
+  const isLauncher = (pid: number): boolean => {
+    const script = argumentsOf(pid).find((one) => !one.startsWith('-')) ?? '';
+    if (!SCRIPT.test(script) || INSTALLED.test(script) || listens(pid)) return false;
+
+    // The reloaders of Django and Flask run their own script again.
+    const servers = childrenOf(pid).filter(serves);
+    const isReloader = servers.flatMap(argumentsOf).some((one) => basename(one) === basename(script));
+    return servers.length > 0 && !isReloader;
+  };
+  return pids.some((pid) => isBusyShell(pid) || isLauncher(pid));
 }
+
+const argumentsOf = (pid: number): readonly string[] =>
+  orElse([], () => readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0').slice(1));
 
 function processOf(pid: number): Process {
   const fields = statFields(`/proc/${pid}/stat`);

@@ -7,6 +7,7 @@ import { availableHosts } from '../../probe/testing/probe-run.ts';
 
 const available = await availableHosts();
 const SERVER = join(import.meta.dirname, 'fixtures/localhost.py');
+const LAUNCHER = join(import.meta.dirname, 'fixtures/launcher.py');
 const REFUSAL = /n2 could not connect to port 8080 of n1, where the server listens only on\s+localhost/;
 
 describe.each(['lockstep', 'netns'] as const)('on %s', (host) => {
@@ -63,6 +64,7 @@ describe.each(['lockstep', 'netns'] as const)('on %s', (host) => {
   onHost.each([
     ['a background job', shell(`${local} & sleep 7; kill $!; wait; exec ${final('0.0.0.0')}`)],
     ['a daemon', shell(`(${local} & echo $! >pid); sleep 7; kill $(cat pid); sleep 1; ${final('0.0.0.0')}`)],
+    ['the child of a script in Python', { command: ['python3', '-S', LAUNCHER, local, final('0.0.0.0')] }],
     ['a short foreground command', shell(`timeout 2 ${local}; ${final('0.0.0.0')}`)],
   ])('clients never reach a server that is set up on localhost as %s', async (_, system) => {
     const nemesis = [{ fault: 'crash', after: '300ms', every: '30s', for: '200ms' }];
@@ -86,17 +88,21 @@ os.execlp('sh', 'sh', '-c', 'exec ${final('0.0.0.0')}')`,
   onHost.each([
     ['during the run', 0],
     ['after the run', 9],
-  ])('the run begins again if a long setup in Python gives way to the real server %s', async (_, pause) => {
-    const { all, exitCode, read, served } = await run('', launcher(pause), { time: '4s' });
+  ])(
+    'the run begins again if a long setup that cannot be seen gives way to the real server %s',
+    async (_, pause) => {
+      const { all, exitCode, read, served } = await run('', launcher(pause), { time: '4s' });
 
-    expect([exitCode, all]).toEqual([0, expect.stringContaining('the run begins again')]);
-    expect(served()).toEqual(['served on 10.9.0.1 from elsewhere as 10.9.0.1:8080']);
-    expect(read('plan.yaml')).toContain('privateLocalhost: true');
-  });
+      expect([exitCode, all]).toEqual([0, expect.stringContaining('the run begins again')]);
+      expect(served()).toEqual(['served on 10.9.0.1 from elsewhere as 10.9.0.1:8080']);
+      expect(read('plan.yaml')).toContain('privateLocalhost: true');
+    },
+  );
 
   onHost.each([
     ['at `ready.within` if it is in the background', `${final('127.0.0.1')} & sleep 600`, true],
     ['before that in a pipeline beside a helper', `sleep 600 & ${final('::1')} | cat`, false],
+    ['before that under a reloader', `python3 -S ${LAUNCHER} reload '${final('127.0.0.1')}'`, false],
     ['before that beside a daemon', `(sleep 600 &); ${final('127.0.0.1')}; echo ended`, false],
   ])('a server that stays on localhost is ready %s', async (_, script, isAwaited) => {
     const { all, exitCode } = await run('', { ...shell(script), ready: { port: 8080, within: '12s' } });

@@ -6,7 +6,7 @@ import type { NodeId } from '../../../../systems/contract.ts';
 import { sleep } from '../../../../systems/programs/wire/within.ts';
 import type { Loopbacks } from './loopback.ts';
 
-/** A setup that no shell runs cannot be seen, so it gets this many ms. */
+/** A setup that no script runs cannot be seen, so it gets this many ms. */
 const GRACE_MS = 5000;
 /** A run may end between the two starts of a server. The second gets this many ms, and is looked for at this interval. */
 const SECOND_START = { within: 25_000, interval: 200 } as const;
@@ -52,7 +52,7 @@ export class SetupServers {
     if (now - wait.start > GRACE_MS && !this.#hasNotified) {
       this.#hasNotified = true;
       notify(
-        `${node} listens only on localhost, and its script is still running other commands, which may be a setup; waiting until they end, or for \`ready.within\` (120 s by default); if the node is ready, set \`ready: { within: 10s }\` or listen on {ip}`,
+        `${node} listens only on localhost, and its start script is still running, which may be a setup; waiting until that ends, or for \`ready.within\` (120 s by default); if the node is ready, set \`ready: { within: 10s }\` or listen on {ip}`,
       );
     }
     return true;
