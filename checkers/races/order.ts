@@ -3,9 +3,10 @@ import type { Field } from './fields.ts';
 import type { MaskContext, Masks } from './masks.ts';
 import { countShared, learnRelations, type Relation } from './relations.ts';
 import { scalarsOf, type Values } from './samples.ts';
-import type { Scenario, Trial } from './trials.ts';
-import { isIdName } from './values.ts';
+import type { Trial } from './trials.ts';
 import type { View, Viewer } from './views.ts';
+
+const OWN_ID = /^json\._?id$/i;
 
 /** A difference that no single reply shows. */
 export interface Shortfall {
@@ -19,18 +20,6 @@ export interface Shortfall {
 /** Returns whether a field has more distinct values than in the order. */
 export const isSurplus = ({ fields, count, expected }: Shortfall): boolean =>
   fields !== undefined && count > expected;
-
-/**
- * Returns whether a surplus may be harmless: two writes may each get an ETag, and two reads that miss a cache may each get a signed URL or
- * the request ID of another service.
- */
-export function isDoubtfulSurplus(shortfall: Shortfall, { steps }: Scenario): boolean {
-  if (!isSurplus(shortfall)) return false;
-
-  const [{ step, name, isSelected, isInBody }] = shortfall.fields!;
-  const namesCreation = steps[step]!.isRead ? /^_?id$/i.test(name) : !isInBody || isIdName(name);
-  return !isSelected && !namesCreation;
-}
 
 interface Parts {
   readonly order: readonly number[];
@@ -88,6 +77,18 @@ export class Order {
   view(trial: Trial): View {
     if (!this.#views.has(trial)) this.#views.set(trial, this.#viewer.view(trial, this.masks));
     return this.#views.get(trial)!;
+  }
+
+  /**
+   * Returns whether a surplus may be harmless: two equal writes may each get an ETag, and two requests that miss a cache may each get a
+   * signed URL or the ID of another service. It is not if the reply or the plan says that the value identifies a thing.
+   */
+  isDoubtful(shortfall: Shortfall): boolean {
+    if (!isSurplus(shortfall)) return false;
+
+    const [field] = shortfall.fields!;
+    const isTakenId = this.#context.parts.scenario.steps[field.step]!.takenIds?.includes(field.path) === true;
+    return !(field.isSelected || OWN_ID.test(field.path) || isTakenId);
   }
 
   /** If every repeat has found the same number of earlier items, they say nothing about a trial that has found another. */

@@ -4,7 +4,7 @@ import { forgiveCopies, learnAnswers, type Answers } from './copies.ts';
 import type { Field } from './fields.ts';
 import { learnLayout } from './layout.ts';
 import { Masks, type MaskKind } from './masks.ts';
-import { isDoubtfulSurplus, Order, type Shortfall } from './order.ts';
+import { Order, type Shortfall } from './order.ts';
 import { findOrderedLists } from './ordered-lists.ts';
 import type { OwnParts } from './own-part.ts';
 import { RacerReplies } from './racer-replies.ts';
@@ -170,7 +170,7 @@ export class Outcomes {
     const isCompared = (step: number): boolean =>
       step < firstRacer || (compared.has(step) && !(excuses.size > 0 && racers.includes(step)));
     const all = order.shortfallsOf(trial, isCompared);
-    const shortfalls = all.filter((one) => !isDoubtfulSurplus(one, this.scenario));
+    const shortfalls = all.filter((one) => !order.isDoubtful(one));
     if (shortfalls.length < all.length) forgiven.add('two values');
     return { order: order.racers, actual, expected, differences, shortfalls, forgiven: [...forgiven] };
   }

@@ -39,6 +39,8 @@ export type Step = {
   readonly isConstant?: true;
   /** For two users: set if a later step needs a value that the request takes from its reply. */
   readonly takes?: true;
+  /** The selectors of its `take` that are named like IDs. */
+  readonly takenIds?: readonly string[];
   readonly ok?: readonly number[];
   readonly refused?: readonly number[];
   readonly ignore?: readonly string[];

@@ -51,6 +51,10 @@ export const isIdName = (name: string): boolean => ID_NAME.test(name);
 
 export const isDurationName = (name: string): boolean => DURATION_NAME.test(name);
 
+/** Returns whether a value is only a number with a unit of time, such as `5ms`. */
+export const isDurationText = (value: Json): boolean =>
+  typeof value === 'string' && value !== '' && value.replace(DURATION_IN_TEXT, '') === '';
+
 /** A text is compared by its words if it varies. Any other string is compared whole. */
 export const isText = (value: Json): value is string => typeof value === 'string' && /[\s<]/.test(value);
 

@@ -1,6 +1,7 @@
 /** Turns a list of requests into named scenarios, and those into steps. */
 import { createHash } from 'node:crypto';
 import { isExtraKind, type Scenario, type Step } from '../../../checkers/races/trials.ts';
+import { isIdName } from '../../../checkers/races/values.ts';
 import type { Plan } from '../plan.ts';
 import { statusCodesOf } from '../system/clients/http-response.ts';
 import {
@@ -169,6 +170,7 @@ export class RequestList {
     const { requests } = this.#list;
     const { client } = this.#plan.system.described ?? this.#plan.system.extension ?? {};
     const refused = [...statusCodesOf(request.refused), ...statusCodesOf(client?.refused)];
+    const takenIds = Object.values(request.take ?? {}).filter((one) => isIdName(one.split('.').at(-1)!));
     const isAmbiguous = requests.some(
       (other) => other.do === request.do && contentOf(other) !== contentOf(request),
     );
@@ -182,6 +184,7 @@ export class RequestList {
       ...(!this.#list.hasTrialValue(contentOf(request)) && { isConstant: true }),
       ...(request.ok !== undefined && { ok: statusCodesOf(request.ok) }),
       ...(refused.length > 0 && { refused }),
+      ...(takenIds.length > 0 && { takenIds }),
       ...(request.ignore !== undefined && { ignore: [request.ignore].flat() }),
     };
     this.#steps.set(request, step);

@@ -46,6 +46,7 @@ test.each(
 test.each([
   ['GET', 'request_id'],
   ['GET', 'signedUrl'],
+  ['POST', 'requestId'],
   ['PUT', 'etag'],
   ['PUT', 'revision'],
 ])(
@@ -63,6 +64,11 @@ test.each([
     expect((await runWith({ ok: { 200: `json.${field}` } })).verdict).toBe('invalid');
   },
 );
+
+test('two values of an ID that the list takes are a race', async () => {
+  const list = [{ do: 'POST /carts/{fresh}', take: { cart: 'json.cartId' } }, { do: 'GET /ids/{cart}' }];
+  expect((await runList(list, getOrCreate(false, false, 'cartId'))).verdict).toBe('invalid');
+});
 
 test('a token that a tick of the clock has changed between two racers is forgiven, with a warning', async () => {
   const service: Service = ({ sleep }) => {

@@ -195,6 +195,24 @@ test('a pair of writes keeps its signature beside a read with the same path', as
   ]);
 });
 
+test.each([
+  ['ms', 'valid'],
+  ['kg', 'invalid'],
+])('racing reads that return twice the usual %s are %s', async (unit, expected) => {
+  const service: Service = ({ sleep }) => {
+    let open = 0;
+    return async ({ method }) => {
+      if (method === 'POST') return [204];
+      const waited = 5 * ++open;
+      await sleep();
+      open--;
+      return [200, { served: `${waited}${unit}` }];
+    };
+  };
+  const { verdict, summary } = await runList(listOf('a'), service);
+  expect(verdict, summary).toBe(expected);
+});
+
 test('a count of pages may step during a race', { tags: ['deep'] }, async () => {
   const warnings: string[] = [];
   for (const size of [90, 100, 110]) {
