@@ -5,6 +5,7 @@ import { fault, statusEvent, sceneEvents, perSecondStatsEvent, stagedPlan } from
 import { faultsDuring } from './fault-views.ts';
 import { activeManualFault, INITIAL_STATE, nextDashboardState, type DashboardState } from './state.ts';
 import { connectivityOf } from './connectivity.ts';
+import { Dashboard } from './dashboard.ts';
 
 let plan: Plan;
 beforeAll(async () => {
@@ -145,4 +146,20 @@ test('the timeline notes each change of leader once, and a pause is none', () =>
     '◆ n2 is leader, term 4',
     '◇ n1 no longer leads: follower, term 4',
   ]);
+});
+
+test('a second attempt of a run keeps only the notice that says why it began', () => {
+  const dashboard = new Dashboard({ runNumber: 1, runCount: 1, onInterrupt: () => {} });
+  const [started] = sceneEvents('calm', plan, '/second');
+  const notice = { kind: 'notice', text: 'the run begins again' } as const;
+  for (const event of [...sceneEvents('partition', plan, '/first'), notice, started!])
+    dashboard.onEvent(event);
+  dashboard.close();
+
+  expect(dashboard.frameInput().state).toMatchObject({
+    folder: '/second',
+    phase: INITIAL_STATE.phase,
+    totals: INITIAL_STATE.totals,
+    timeline: [{ ms: 0, text: notice.text }],
+  });
 });
