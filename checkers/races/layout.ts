@@ -50,7 +50,10 @@ export function learnLayout(scenario: Scenario, groups: Groups): Layout {
   // A measured duration may be 0 in every reference, and 1 under concurrency.
   const isSmall = (field: Field): boolean => all.get(field)!.every((value) => Number(value) < 1e9);
   const isSteadyDuration = (field: Field, values: readonly Json[]): boolean =>
-    scenario.racers.includes(field.step) && new Set(values).size === 1 && isDurationText(values[0]!);
+    field.isInBody &&
+    scenario.racers.includes(field.step) &&
+    new Set(values).size === 1 &&
+    isDurationText(values[0]!);
   const durations = new Set([
     ...numbers.filter((field) => isDurationName(field.name) && isSmall(field) && !states.has(field)),
     ...[...all].flatMap(([field, values]) => (isSteadyDuration(field, values) ? field : [])),

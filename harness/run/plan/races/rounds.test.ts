@@ -196,9 +196,10 @@ test('a pair of writes keeps its signature beside a read with the same path', as
 });
 
 test.each([
-  ['ms', 'valid'],
-  ['kg', 'invalid'],
-])('racing reads that return twice the usual %s are %s', async (unit, expected) => {
+  ['ms', 'valid', {}],
+  ['ms', 'invalid', { ok: { 200: 'json.served' } }],
+  ['kg', 'invalid', {}],
+])('racing reads that return twice the usual %s are %s with %j', async (unit, expected, fields) => {
   const service: Service = ({ sleep }) => {
     let open = 0;
     return async ({ method }) => {
@@ -209,7 +210,10 @@ test.each([
       return [200, { served: `${waited}${unit}` }];
     };
   };
-  const { verdict, summary } = await runList(listOf('a'), service);
+  const { verdict, summary } = await runList(
+    [{ do: 'POST /a/{fresh}' }, { do: 'GET /a/{fresh}', ...fields }],
+    service,
+  );
   expect(verdict, summary).toBe(expected);
 });
 
