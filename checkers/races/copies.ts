@@ -81,7 +81,7 @@ export function forgiveCopies(
   });
   if (!rules.every((rule) => rule !== undefined)) return undefined;
 
-  // Nothing shows that such copies have had no effect.
+  // The rule `refusal` claims that a request had no effect. That is unknown here, because the reads of such a burst are skipped.
   return rules.map((rule) => (rule === 'refusal' ? 'refused copies' : rule));
 }
 

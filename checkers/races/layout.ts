@@ -25,7 +25,7 @@ export interface Layout {
   readonly scalars: ReadonlyMap<Trial, Values>;
   /** The numbers that have one value in each order, but not the same in all. */
   readonly states: ReadonlySet<Field>;
-  /** The numbers that are hidden for their names, and a racer's strings such as `5ms`. */
+  /** The fields that are not compared because they seem to be measured durations: numbers such as `tookMs`, and a racer's strings such as `5ms`. */
   readonly durations: ReadonlySet<Field>;
   /** The running totals that are named like IDs. A rollback leaves a gap in a sequence, so they may grow by more than in any order. */
   readonly sequences: ReadonlySet<Field>;

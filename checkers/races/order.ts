@@ -17,7 +17,7 @@ export interface Shortfall {
   readonly expected: number;
 }
 
-/** Returns whether a field has more distinct values than in the order. */
+/** Returns whether a trial has more distinct values in a field than the references do, such as two IDs in place of one. */
 export const isSurplus = ({ fields, count, expected }: Shortfall): boolean =>
   fields !== undefined && count > expected;
 

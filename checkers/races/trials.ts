@@ -39,7 +39,7 @@ export type Step = {
   readonly isConstant?: true;
   /** For two users: set if a later step needs a value that the request takes from its reply. */
   readonly takes?: true;
-  /** The selectors of its `take` that are named like IDs. */
+  /** The paths in the reply from which the request's `take` gets an ID, such as `json.orderId`. */
   readonly takenIds?: readonly string[];
   readonly ok?: readonly number[];
   readonly refused?: readonly number[];

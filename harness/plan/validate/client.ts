@@ -176,7 +176,10 @@ export function checkContent(path: Path, request: unknown): Diagnostic[] {
   return [...mistakes, { path: [...path, other], at: 'name', message }];
 }
 
-/** In a list, an error status in `ok`, such as that of a wrong password, may also be a refusal. */
+/**
+ * `isListed` is set for a request of `workload.requests`. It may have a status of 400 or more in both `ok` and `refused`, because a
+ * service may answer 401 both for a wrong password and when it is too busy to check one.
+ */
 export function checkRequest(
   path: Path,
   request: unknown,

@@ -93,7 +93,7 @@ export interface ExecutionResult {
   readonly interruptions?: readonly KillSentence[];
   /** The reason, if the host could not continue the run. */
   readonly abandoned?: string;
-  /** A node whose server was only being set up when the run began. The run is void. */
+  /** A node whose server moved from localhost to its own address during the run. The clients tested the wrong server, so the run is void. */
   readonly movedServer?: string;
   /** The result of `RunOptions.task`. */
   readonly result?: unknown;

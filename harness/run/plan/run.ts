@@ -131,7 +131,10 @@ export function runPlanWithoutChecking(plan: Plan, options: RunOptions): Promise
   return hidingSecrets(plan, options, (filtered) => record(plan, filtered));
 }
 
-/** Runs the plan again if its clients have met a server that was only being set up. The new folder's plan says how. */
+/**
+ * Records a run. If its clients have reached a temporary server that a node ran on localhost for its setup, discards the run and repeats
+ * it with `privateLocalhost`. The stored plan then has that field, so a replay needs only one attempt.
+ */
 async function record(plan: Plan, options: RunOptions): Promise<RecordedRun> {
   const run = await recordOnce(plan, options);
   const { movedServer } = run.result;

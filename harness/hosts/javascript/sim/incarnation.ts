@@ -51,7 +51,7 @@ export interface Machine {
   print(text: string): void;
   readonly discardsLog: boolean;
   readonly hasBackgroundFaults: () => boolean;
-  /** Whether the run makes the requests of clients arrive together. */
+  /** Whether `Network.alignClients` has been called, which a list of requests does before its first request. */
   readonly hasAlignedClients: () => boolean;
   reached(mark: string): void;
   halt(reason: string): void;
@@ -59,7 +59,10 @@ export interface Machine {
 }
 
 const MAX_PID = 4_000_000;
-/** Outlasts the arrival of several aligned requests. As a power of two, it gives a handler the same measured duration at any time. */
+/**
+ * How long `setImmediate` takes during a list of requests: long enough for a racing request to arrive meanwhile. A power of two adds to
+ * the clock without rounding, so a handler that times itself gets the same result in every trial.
+ */
 const ALIGNED_IMMEDIATE_MS = 2 ** -6;
 
 interface Timer {

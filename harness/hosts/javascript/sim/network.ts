@@ -21,7 +21,7 @@ const MAX_MESSAGES_IN_FLIGHT = 100_000;
 /** Fraction of the latency range that the shortest link uses. The longest link uses the whole range. */
 const MIN_LATENCY_FRACTION = 0.2;
 const INSTANT_MS = 0.01;
-/** Two real requests never read the same time, and a server may use it as an ID. */
+/** The gap between requests that arrive together. Without it, a server that makes IDs from its clock would give them the same ID. */
 const ALIGNED_GAP_MS = 2 ** -9;
 /** Without `reorderDelay`: the longest further delay of a reordered message, as a multiple of the maximum latency. */
 const REORDER_DELAY_FACTOR = 4;

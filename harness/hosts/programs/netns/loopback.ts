@@ -89,7 +89,7 @@ interface Relay {
 class NodeLoopback {
   /** Where the connections to each port are led. */
   targets: ReadonlyMap<number, Listener> = new Map();
-  /** Those at which some server listens. */
+  /** The ports at which the node listens, on any address. */
   ports: ReadonlySet<number> = new Set();
   /** By the port of their server. */
   readonly relays = new Map<number, Relay>();

@@ -431,7 +431,7 @@ class ProgramHost implements Host {
   }
 
   async findMovedServer(): Promise<NodeId | undefined> {
-    // Another release may listen elsewhere.
+    // After an upgrade, a move is no sign of a setup, because the new release may simply listen on another address.
     return this.#upgradedNodes.size > 0 ? undefined : this.#setupServers?.findMoved(this.#signal);
   }
 

@@ -9,7 +9,7 @@ import type { HostEvent } from '../../host.ts';
 import { NodeLifecycle, type NodeEnd } from '../../node-lifecycle.ts';
 import type { ProcessEnd } from '../../process-end.ts';
 import { ProgramSetupError, type SetupError } from '../../../../platform/node/setup-error.ts';
-import { isScriptBusy } from '../../../../platform/os/shell-jobs.ts';
+import { isScriptBusy } from '../../../../platform/os/start-scripts.ts';
 import { logExcerpt } from '../../../../platform/text/log-excerpt.ts';
 import { ClockAndDisk } from './clock-and-disk.ts';
 import { localMachine, type NodeProcess } from './machine.ts';

@@ -1,14 +1,15 @@
 /**
  * A start script may run its server on localhost to set it up, and only then start it on the node's address. So a node that passes its
- * readiness check on localhost is ready only when its start seems to be over. If that was wrong, the server moves during the run.
+ * readiness check on localhost is ready only when its start seems to be over.
+ * If the setup was still in progress, `findMoved` notices that at the end of the run.
  */
 import type { NodeId } from '../../../../systems/contract.ts';
 import { sleep } from '../../../../systems/programs/wire/within.ts';
 import type { Loopbacks } from './loopback.ts';
 
-/** A setup that no script runs cannot be seen, so it gets this many ms. */
+/** How long a node on localhost is still waited for when no start script is busy, in ms. The server itself may be doing a setup. */
 const GRACE_MS = 5000;
-/** A run may end between the two starts of a server. The second gets this many ms, and is looked for at this interval. */
+/** If the server on localhost has stopped when a run ends, the real one may be starting. How long to wait for it, and how often to look, in ms. */
 const SECOND_START = { within: 25_000, interval: 200 } as const;
 
 interface Options {

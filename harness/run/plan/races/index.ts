@@ -120,7 +120,8 @@ async function runScenarios(plan: Plan, { faults, onEvent, ...given }: Parts): P
   if (hosts[plan.host].runs === 'running') onEvent({ kind: 'notice', text: volumeNotice(list, outlines) });
   onEvent({ kind: 'scenarios', names, ms: given.stage.timeline.now() });
 
-  // The references must take as long as the races, because a reply may report its duration.
+  // The first call makes `setImmediate` slower. If it came only with the first race, a reply that reports its own duration would
+  // then differ from every reference.
   given.stage.host.alignRequests?.();
   const survey = await surveyList(unpaused);
   if (survey === undefined) return;

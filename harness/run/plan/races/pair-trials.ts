@@ -41,7 +41,10 @@ const DENSE_STATEMENTS = 24;
 const HOLD_FACTOR = 4;
 /** Those trials are many, so they wait until every pair has had its first round. */
 const ROUND_OF_HOLDS = 2;
-/** The usual rounds in two turns. The second begins with the last round that a verdict needs. */
+/**
+ * A pair that changes shared data runs each of these groups of rounds without another pair in between. The second group begins at
+ * `ROUNDS.least`, so the pair has enough rounds for a verdict as soon as the other pairs do.
+ */
 const LONG_TURNS = [
   [1, 2, 3],
   [4, 5, 6, 7, 8],
@@ -88,7 +91,10 @@ export class PairTrials extends ScenarioTrials {
     return this.#runner.scenario;
   }
 
-  /** Each turn with shared data needs a warm-up, and so uses more of a stock or a quota. */
+  /**
+   * Whether the pair runs several rounds in a row. After another pair has changed their shared data, it needs a warm-up trial, and one
+   * in every round could use up the service's stock or quota.
+   */
   get #takesLongTurns(): boolean {
     return this.#changesSharedData && this.#scenario.kind === 'pair';
   }
