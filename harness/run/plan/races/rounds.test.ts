@@ -217,6 +217,20 @@ test.each([
   expect(verdict, summary).toBe(expected);
 });
 
+test('a duration in the reply to a write shows that a penalty was applied twice', async () => {
+  const service: Service = ({ sleep }) => {
+    const penalties = new Map<string, number>();
+    return async ({ path: [, key = ''] }) => {
+      if (!penalties.has(key)) {
+        await sleep();
+        penalties.set(key, (penalties.get(key) ?? 0) + 2.5);
+      }
+      return [200, { penalty: `${penalties.get(key)!.toFixed(1)}s` }];
+    };
+  };
+  expect((await runList([{ do: 'POST /a/{fresh}' }], service)).verdict).toBe('invalid');
+});
+
 test('a count of pages may step during a race', { tags: ['deep'] }, async () => {
   const warnings: string[] = [];
   for (const size of [90, 100, 110]) {
