@@ -8,8 +8,13 @@ import { statFields } from './process-table.ts';
 
 const SHELL = /^(?:(?:a|ba|da|k|mk|z)?sh|busybox)$/;
 const SCRIPT = /\.(?:[cm]?[jt]s|py|rb|pl|php)$/;
-/** Package managers and reloaders keep running beside a development server. */
-const INSTALLED = /(?:^|\/)(?:node_modules|(?:site|dist)-packages|\.yarn|corepack|bin)\//;
+/** Their first operand is a script, a module or code. That of `php artisan serve` or `bun run dev` is a command. */
+const INTERPRETER = /^(?:node(?:js)?|python|ruby|perl)[\d.]*$/;
+const OPTION_WITH_VALUE =
+  /^(?:-[rCXWd]|--(?:require|import|(?:experimental-)?loader|env-file|conditions|run))$/;
+/** Package managers and reloaders keep running beside a development server. They are in a package, are a command in `bin`, or have a known name. */
+const INSTALLED =
+  /(?:^|\/)(?:(?:node_modules|(?:site|dist)-packages|\.yarn|corepack)\/|(?:yarn|pnpm|npm-cli)\.c?js$)|[^.]\/s?bin\/[^./]+$/;
 /** The inode in a row of a TCP table whose state is LISTEN. */
 const LISTENING_ROW = /^ *\d+: \S+ \S+ 0A(?: +\S+){5} +(\d+)/gm;
 
@@ -34,8 +39,8 @@ export function isScriptBusy(pids: readonly number[], commands: number): boolean
     return (hasDaemon || foreground.length < children.length) && !foreground.some(serves);
   };
   const isLauncher = (pid: number): boolean => {
-    const script = argumentsOf(pid).find((one) => !one.startsWith('-')) ?? '';
-    if (!SCRIPT.test(script) || INSTALLED.test(script) || listens(pid)) return false;
+    const script = ownScriptOf(pid);
+    if (script === undefined || listens(pid)) return false;
 
     // The reloaders of Django and Flask run their own script again.
     const servers = childrenOf(pid).filter(serves);
@@ -43,6 +48,15 @@ export function isScriptBusy(pids: readonly number[], commands: number): boolean
     return servers.length > 0 && !isReloader;
   };
   return pids.some((pid) => isBusyShell(pid) || isLauncher(pid));
+}
+
+/** Returns the script that a process interprets, unless that is an installed tool. */
+function ownScriptOf(pid: number): string | undefined {
+  const script = argumentsOf(pid).find(
+    (one, at, all) => !one.startsWith('-') && !OPTION_WITH_VALUE.test(all[at - 1] ?? ''),
+  );
+  if (!script || INSTALLED.test(script)) return undefined;
+  return SCRIPT.test(script) || INTERPRETER.test(basename(linkOf(pid, 'exe'))) ? script : undefined;
 }
 
 const argumentsOf = (pid: number): readonly string[] =>

@@ -74,24 +74,14 @@ describe.each(['lockstep', 'netns'] as const)('on %s', (host) => {
     expect(served()).toEqual(['served on 10.9.0.1 from elsewhere as 10.9.0.1:8080']);
   });
 
-  const launcher = (pause: number): object => ({
-    command: [
-      'python3',
-      '-Sc',
-      `import os, subprocess, time
-setup = subprocess.Popen('''exec ${local}''', shell=True)
-time.sleep(6.5); setup.kill(); time.sleep(${pause})
-os.execlp('sh', 'sh', '-c', 'exec ${final('0.0.0.0')}')`,
-    ],
-  });
-
   onHost.each([
     ['during the run', 0],
     ['after the run', 9],
   ])(
     'the run begins again if a long setup that cannot be seen gives way to the real server %s',
     async (_, pause) => {
-      const { all, exitCode, read, served } = await run('', launcher(pause), { time: '4s' });
+      const script = `timeout 6.5 ${local}; sleep ${pause}; exec ${final('0.0.0.0')}`;
+      const { all, exitCode, read, served } = await run('', shell(script), { time: '4s' });
 
       expect([exitCode, all]).toEqual([0, expect.stringContaining('the run begins again')]);
       expect(served()).toEqual(['served on 10.9.0.1 from elsewhere as 10.9.0.1:8080']);
