@@ -65,6 +65,13 @@ test('a host without disk faults accepts a fault trigger after a reply, but none
   });
 });
 
+test('`privateLocalhost` is rejected on the host that cannot provide it', () => {
+  expect(resolveFaults('privateLocalhost: true')).toHaveProperty('plan');
+  expect(resolveFaults('privateLocalhost: true', 'raft-kv', 'sim')).toMatchObject({
+    problems: [{ path: 'privateLocalhost' }],
+  });
+});
+
 test('a plan that starts nodes from copied data is rejected on a host without disks', () => {
   expect(resolveFaults('fromCopy: true', 'raft-kv', 'sim')).toMatchObject({
     problems: [{ message: 'host `sim` cannot copy data folders' }],

@@ -123,6 +123,17 @@ export function checkSemantics(data: unknown, general: Catalogue): Diagnostic[] 
           },
         ]
       : []),
+    ...(ownProperty(data, 'privateLocalhost') === true &&
+    planHostOrDefault(data, knownSystem, catalogue.hosts) === 'sim'
+      ? [
+          {
+            path: ['privateLocalhost'],
+            at: 'name' as const,
+            message: "host `sim` cannot keep clients away from a node's localhost",
+            hint: 'remove this field, or use `lockstep` or `netns`',
+          },
+        ]
+      : []),
     ...checkTracerFields(data, planHostOrDefault(data, knownSystem, catalogue.hosts)),
     ...checkOperations(data, knownWorkload),
     ...checkRequestList(data),
