@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { isExtraKind, type Scenario, type Step } from '../../../checkers/races/trials.ts';
 import { isIdName } from '../../../checkers/races/values.ts';
+import { isSecretName } from '../../secrets/names.ts';
 import type { Plan } from '../plan.ts';
 import { statusCodesOf } from '../system/clients/http-response.ts';
 import {
@@ -170,7 +171,11 @@ export class RequestList {
     const { requests } = this.#list;
     const { client } = this.#plan.system.described ?? this.#plan.system.extension ?? {};
     const refused = [...statusCodesOf(request.refused), ...statusCodesOf(client?.refused)];
-    const takenIds = Object.values(request.take ?? {}).filter((one) => isIdName(one.split('.').at(-1)!));
+    // Two logins may each get a session of their own.
+    const takenIds = Object.entries(request.take ?? {}).flatMap(([name, selector]) => {
+      const field = selector.split('.').at(-1)!;
+      return isIdName(field) && !isSecretName(name) && !isSecretName(field) ? selector : [];
+    });
     const isAmbiguous = requests.some(
       (other) => other.do === request.do && contentOf(other) !== contentOf(request),
     );

@@ -70,6 +70,21 @@ test('two values of an ID that the list takes are a race', async () => {
   expect((await runList(list, getOrCreate(false, false, 'cartId'))).verdict).toBe('invalid');
 });
 
+test.each([{ s: 'json.sessionId' }, { token: 'json.loginId' }])(
+  'two values of a credential that the list takes as %j are a warning',
+  async (take) => {
+    const [name, selector] = Object.entries(take)[0]!;
+    const list = [{ do: 'POST /logins/{fresh}', take }, { do: `POST /users/{${name}}` }];
+    const { verdict, summary, warningText } = await runList(
+      list,
+      getOrCreate(false, false, selector.slice(5)),
+    );
+
+    expect(verdict, summary).toBe('valid');
+    expect(warningText).toContain('two generated values');
+  },
+);
+
 test('a token that a tick of the clock has changed between two racers is forgiven, with a warning', async () => {
   const service: Service = ({ sleep }) => {
     let open = 0;
