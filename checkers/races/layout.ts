@@ -11,8 +11,8 @@ import { addTo } from './collections.ts';
 import { visitReplies, type Field } from './fields.ts';
 import { OwnParts } from './own-part.ts';
 import { isGenerated, samplesByField, scalarsOf, varies, type Values } from './samples.ts';
-import { kindOf, orderOf, type Scenario, type Trial } from './trials.ts';
-import { instantOf, isDurationName, isDurationText, isIdName, isNear } from './values.ts';
+import { orderOf, type Scenario, type Trial } from './trials.ts';
+import { instantOf, isDurationName, isIdName, isNear } from './values.ts';
 
 const MAX_MAP_DEPTH = 3;
 
@@ -25,7 +25,7 @@ export interface Layout {
   readonly scalars: ReadonlyMap<Trial, Values>;
   /** The numbers that have one value in each order, but not the same in all. */
   readonly states: ReadonlySet<Field>;
-  /** The fields that are not compared because they seem to be measured durations: numbers such as `tookMs`, and a racing read's strings such as `5ms`. */
+  /** The numbers that are not compared because they are named like measured durations, such as `tookMs`. */
   readonly durations: ReadonlySet<Field>;
   /** The running totals that are named like IDs. A rollback leaves a gap in a sequence, so they may grow by more than in any order. */
   readonly sequences: ReadonlySet<Field>;
@@ -49,18 +49,9 @@ export function learnLayout(scenario: Scenario, groups: Groups): Layout {
 
   // A measured duration may be 0 in every reference, and 1 under concurrency.
   const isSmall = (field: Field): boolean => all.get(field)!.every((value) => Number(value) < 1e9);
-  // Reads that race may wait for each other. In the reply to a write, such a string may be the only sign of its effect.
-  const racingReads =
-    kindOf(scenario) === 'reads' ? scenario.racers.filter((step) => scenario.steps[step]!.isRead) : [];
-  const isSteadyDuration = (field: Field, values: readonly Json[]): boolean =>
-    field.isInBody &&
-    racingReads.includes(field.step) &&
-    new Set(values).size === 1 &&
-    isDurationText(values[0]!);
-  const durations = new Set([
-    ...numbers.filter((field) => isDurationName(field.name) && isSmall(field) && !states.has(field)),
-    ...[...all].flatMap(([field, values]) => (isSteadyDuration(field, values) ? field : [])),
-  ]);
+  const durations = new Set(
+    numbers.filter((field) => isDurationName(field.name) && isSmall(field) && !states.has(field)),
+  );
   const isHidden = (field: Field): boolean =>
     durations.has(field) || all.get(field)!.some((value) => isNear(instantOf(value), dateOf(groups[0]![0]!)));
   return {

@@ -14,11 +14,13 @@ import type { RuleName } from './rules.ts';
 import { isGenerated, samplesByField, scalarsOf, varies } from './samples.ts';
 import type { Trial } from './trials.ts';
 import {
+  DURATION,
   hoursFrom,
   instantOf,
   isText,
   segmentsOf,
   withoutDurations,
+  withoutNumbers,
   withoutTimes,
   wordsOf,
 } from './values.ts';
@@ -70,8 +72,9 @@ export class Masks {
       ]),
     );
     for (const [field, samples] of samplesByField(repeats, (trial) => timeless.get(trial)!)) {
-      if (context.durations.has(field)) this.kinds.set(field, 'duration');
-      if (!varies(samples) || context.durations.has(field)) continue;
+      const isDuration = context.durations.has(field) || this.#measuredPlacesOf(field) !== undefined;
+      if (isDuration) this.kinds.set(field, 'duration');
+      if (!varies(samples) || isDuration) continue;
       this.varying.push(field);
 
       const values = samples.map(({ trial }) => timeless.get(trial)!.get(field)!);
@@ -92,9 +95,10 @@ export class Masks {
     if (raw === null) return null;
 
     const usual = this.#constantFields.get(field);
-    if (this.#context.durations.has(field)) {
+    const places = this.#measuredPlacesOf(field);
+    if (this.#context.durations.has(field) || places !== undefined) {
       if (usual?.includes(raw) === false) excuse?.('duration');
-      return '{duration}';
+      return places === undefined ? DURATION : withoutNumbers(raw, places);
     }
     if (this.#context.sequences.has(field) && isChange(raw) && Number(raw) > Number(usual?.[0])) {
       excuse?.('gap');
@@ -114,6 +118,10 @@ export class Masks {
   /** Whether nothing is compared of the texts of a field. */
   hidesText(field: Field): boolean {
     return this.#constantValues.has(field) && !this.#texts.has(field);
+  }
+
+  #measuredPlacesOf({ step, path }: Field): readonly number[] | undefined {
+    return this.#context.parts.scenario.steps[step]!.durations?.[path];
   }
 
   #withoutTime(field: Field, value: Json, trial: Trial, step: number, isLearning: boolean): Json {

@@ -82,7 +82,7 @@ const RULES = {
   },
   overload: { text: 'some copies of a burst got no reply' },
   duration: {
-    text: 'a number that is named like a duration, or has its unit, had a value that no order gives',
+    text: 'a number that is named like a duration, or follows the clock, had a value that no order gives',
     remedy: 'if it is no measured duration, name it with a selector in `ok`',
   },
   gap: {

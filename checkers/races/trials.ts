@@ -4,7 +4,7 @@
  *
  *     scenarios        the names of all scenarios, first
  *     scenario.kinds   their kinds
- *     scenario         a `Scenario`, before its first trial, and again if its short form changes
+ *     scenario         a `Scenario`, before its first trial, and again if its short form or its `durations` change
  *     trial            a `TrialNote`; the key is the fresh name, which is also the key of the trial's requests
  *     trial.ended      `{ isBrief: true }` if a difference was not read again for the whole of `settle`
  *
@@ -39,8 +39,10 @@ export type Step = {
   readonly isConstant?: true;
   /** For two users: set if a later step needs a value that the request takes from its reply. */
   readonly takes?: true;
-  /** The paths in the reply from which the request's `take` gets an ID, such as `json.orderId`. */
+  /** The paths in the reply from which the request's `take` gets an ID that is no credential, such as `json.orderId`. */
   readonly takenIds?: readonly string[];
+  /** For a racer: the paths in its reply that have measured durations, with their places among the numbers of the value (`durations.ts`). */
+  readonly durations?: { readonly [path: string]: readonly number[] };
   readonly ok?: readonly number[];
   readonly refused?: readonly number[];
   readonly ignore?: readonly string[];

@@ -20,6 +20,9 @@ const ID_NAME = /(^|[@_-])(id|ID)$|[a-z](Id|ID)$/;
 const DURATION_NAME = /([a-z]Ms|_ms|[mM]illis|[tT]ook|[dD]uration|[eE]lapsed|[lL]atency|[tT]ime)$/;
 /** Whole seconds are more often state, such as a lifetime. */
 const DURATION_IN_TEXT = /\b(?:\d+(?:\.\d+)? ?(?:ms|µs|milliseconds?)|\d+\.\d+ ?(?:s|secs?|seconds?))\b/g;
+/** A unit of time belongs to its number, because it may change with that: `900µs`, `1.2ms`. */
+const NUMBER = /\d+(?:\.\d+)?(?:e-\d+)?(?: ?[nµμum]?s\b)?/g;
+export const DURATION = '{duration}';
 const SEGMENT_START =
   /\n|(?=<(?:li|tr|div|p|article|section|option|h\d|[uo]l|table)\b)|(?=<\/(?:[uo]l|table|tbody|select)>)/i;
 const HIDDEN_MARKUP = /<(script|style)\b[^]*?(<\/\1>|$)|<!--[^]*?(-->|$)|<[a-z/!?][^<>]*>?/gi;
@@ -51,10 +54,6 @@ export const isIdName = (name: string): boolean => ID_NAME.test(name);
 
 export const isDurationName = (name: string): boolean => DURATION_NAME.test(name);
 
-/** Returns whether a value is only a number with a unit of time, such as `5ms`. */
-export const isDurationText = (value: Json): boolean =>
-  typeof value === 'string' && value !== '' && value.replace(DURATION_IN_TEXT, '') === '';
-
 /** A text is compared by its words if it varies. Any other string is compared whole. */
 export const isText = (value: Json): value is string => typeof value === 'string' && /[\s<]/.test(value);
 
@@ -72,7 +71,16 @@ export function differByClock(text: string, earlier: string): boolean {
   return timesOf(text).every((time, at) => !(Math.abs(time - before[at]!) >= MAX_TICK_MS));
 }
 
-export const withoutDurations = (text: string): string => text.replace(DURATION_IN_TEXT, '{duration}');
+export const withoutDurations = (text: string): string => text.replace(DURATION_IN_TEXT, DURATION);
+
+export const numbersOf = (value: Json): readonly string[] => String(value).match(NUMBER) ?? [];
+
+/** Hides the numbers of a value as durations. If given, `places` says which of them, counted from 0. */
+export function withoutNumbers(value: Json, places?: readonly number[]): Json {
+  if (typeof value !== 'string') return typeof value === 'number' ? DURATION : value;
+  let place = 0;
+  return value.replace(NUMBER, (number) => (places?.includes(place++) === false ? number : DURATION));
+}
 
 /** Splits a text into lines, and HTML also into its blocks. */
 export const segmentsOf = (text: string): readonly string[] => text.split(SEGMENT_START);

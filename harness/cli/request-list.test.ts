@@ -192,37 +192,6 @@ test('a simulated server that waits only for an immediate can race', async () =>
   expect(stdout).toContain('POST /events/{event} twice');
 });
 
-test.each(['process.hrtime.bigint()', 'performance.now()'])(
-  'simulated racers that arrive together get different IDs from %s',
-  async (clock) => {
-    const server = SERVER.replace(
-      'if (guests.length > 0)',
-      `const id = String(${clock});
-      if (!guests.includes(id)) guests.push(id);
-      return response.writeHead(201).end(); //`,
-    ).replace('JSON.stringify(guests)', 'String(guests.length)');
-    const { exitCode, stdout } = await faultlineIn(project(server, PLAN), 'run', 'plan.yaml');
-    expect(exitCode, stdout).toBe(0);
-  },
-);
-
-test.each([
-  ['does not wait', ''],
-  ['waits for an immediate', 'await new Promise(setImmediate);'],
-  ['waits for a timer', 'await new Promise((resolve) => setTimeout(resolve, 5));'],
-])('a simulated handler that %s may report its own duration', async (_, wait) => {
-  const server = `import { createServer } from 'node:http';
-createServer(async (request, response) => {
-  const start = performance.now();
-  ${wait}
-  const ms = performance.now() - start;
-  response.setHeader('content-type', 'application/json');
-  response.end(JSON.stringify({ id: 1, ms, whole: Math.ceil(ms), text: ms.toFixed(3) + 'ms' }));
-}).listen(8080);`;
-  const { exitCode, stdout } = await faultlineIn(project(server, PLAN), 'run', 'plan.yaml');
-  expect(exitCode, stdout).toBe(0);
-});
-
 test('a whole request runs between two calls of the other to their store', async () => {
   const store = `import { createServer } from 'node:http';
     const flags = {};

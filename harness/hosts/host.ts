@@ -127,6 +127,11 @@ export interface Host extends NemesisHost {
    * takes a few microseconds. Otherwise a handler that only waits for it would always end before the next request arrives.
    */
   alignRequests?(): void;
+  /**
+   * Makes each reading of a node's clock advance all clocks by `step` ms, on a host where code takes no time. A step of 0 ends that.
+   * Returns how far the clocks are ahead, in ms. They then stand still until the timeline has caught up.
+   */
+  stepClocks?(step: number): number;
   /** Stops background loss, duplication, reordering and slowness, on hosts whose network has them. */
   stopBackgroundFaults?(): void;
   /** Returns how many steps the nodes have run, on a host that runs them in lockstep. */

@@ -58,8 +58,10 @@ export interface RunningNode {
   now(): number;
   /** The monotonic clock in ms since the start of the incarnation. */
   uptime(): number;
-  /** The ms for which `setImmediate` waits. */
-  immediateDelay(): number;
+  /** Call once for each reading of a clock by the node's code. Returns the ms to add to it (`clock-steps.ts`). */
+  readLead(): number;
+  /** Whether a list of requests is running, whose racers arrive within microseconds. */
+  hasAlignedClients(): boolean;
   /** Returns a multiple of 2⁻³² in [0, 1). */
   random(): number;
   /** Runs `callback` as an event of the node. Returns a function that cancels it. */

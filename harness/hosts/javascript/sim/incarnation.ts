@@ -1,5 +1,6 @@
 /** One life of a simulated node, from a start to its end, as the node's code sees it: its `Env` and its globals. */
 import type { Disk, Env, Json, Message, NodeId, RequestId, TimerId } from '../../../../systems/contract.ts';
+import type { ClockSteps } from './clock-steps.ts';
 import type { RandomDraw } from './draws.ts';
 import type { SimEvent } from './event.ts';
 import type { EventQueue } from './event-queue.ts';
@@ -27,6 +28,7 @@ export interface Machine {
   readonly id: NodeId;
   readonly peers: readonly NodeId[];
   readonly queue: EventQueue;
+  readonly clockSteps: ClockSteps;
   readonly disk: Disk;
   readonly volume: () => Volume;
   /** How long the next sync of a file takes, ms. */
@@ -59,11 +61,6 @@ export interface Machine {
 }
 
 const MAX_PID = 4_000_000;
-/**
- * How long `setImmediate` takes during a list of requests: long enough for a racing request to arrive meanwhile. A power of two adds to
- * the clock without rounding, so a handler that times itself gets the same result in every trial.
- */
-const ALIGNED_IMMEDIATE_MS = 2 ** -6;
 
 interface Timer {
   readonly dueTime: number;
@@ -158,8 +155,12 @@ export class Incarnation implements RunningNode {
     return this.#machine.queue.now - this.#startTime;
   }
 
-  immediateDelay(): number {
-    return this.#machine.hasAlignedClients() ? ALIGNED_IMMEDIATE_MS : 0;
+  readLead(): number {
+    return this.#machine.clockSteps.read();
+  }
+
+  hasAlignedClients(): boolean {
+    return this.#machine.hasAlignedClients();
   }
 
   random(): number {

@@ -33,6 +33,7 @@ import type {
 } from '../../../../systems/contract.ts';
 import { runAction } from '../../act.ts';
 import type { Host } from '../../host.ts';
+import { ClockSteps } from './clock-steps.ts';
 import { LOSE_ALL_UNSYNCED, type CrashSurvival } from './disk.ts';
 import { createRandomDraw, type RandomDraw } from './draws.ts';
 import { driveSimulation } from './drive.ts';
@@ -74,6 +75,7 @@ export class SimHost implements Host {
   readonly #nodes = new Map<NodeId, SimNode>();
   readonly #requests: Requests;
   readonly #marks = new Marks();
+  readonly #clockSteps: ClockSteps;
   readonly #crashRandomDraw: RandomDraw;
   readonly #branching: Branching | undefined;
   readonly #turns: Turns | undefined;
@@ -98,6 +100,7 @@ export class SimHost implements Host {
     this.queue = new EventQueue(trace);
     this.#turns = system.asynchronous === true ? new Turns() : undefined;
     this.timeline = new VirtualTimeline(this.queue);
+    this.#clockSteps = new ClockSteps(this.queue);
     const branching = (this.#branching = createBranching(options.branches, () => this.queue.now));
     this.network = new Network(
       this.queue,
@@ -138,6 +141,7 @@ export class SimHost implements Host {
           peers,
           config,
           queue: this.queue,
+          clockSteps: this.#clockSteps,
           tcp: this.tcp,
           fileMoments: this.fileMoments,
           escapes: this.escapes,
@@ -355,6 +359,11 @@ export class SimHost implements Host {
 
   alignRequests(): void {
     this.network.alignClients();
+  }
+
+  stepClocks(step: number): number {
+    this.#clockSteps.setStep(step);
+    return this.#clockSteps.lead;
   }
 
   stopBackgroundFaults(): void {

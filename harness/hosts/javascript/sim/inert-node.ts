@@ -35,7 +35,8 @@ export class InertNode implements RunningNode {
 
   readonly now = (): number => 0;
   readonly uptime = (): number => 0;
-  readonly immediateDelay = (): number => 0;
+  readonly readLead = (): number => 0;
+  readonly hasAlignedClients = (): boolean => false;
   readonly random = (): number => (Math.imul(++this.#draws, 0x9e3779b1) >>> 0) / 2 ** 32;
   readonly schedule = () => (): void => {};
   readonly print = (): void => {};

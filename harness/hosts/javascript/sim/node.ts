@@ -16,6 +16,7 @@ import type {
   System,
   SystemConfig,
 } from '../../../../systems/contract.ts';
+import type { ClockSteps } from './clock-steps.ts';
 import { LOSE_ALL_UNSYNCED, SimDisk, type CrashSurvival } from './disk.ts';
 import type { RandomDraw } from './draws.ts';
 import type { EventQueue } from './event-queue.ts';
@@ -50,6 +51,7 @@ export interface SimNodeOptions {
   readonly peers: readonly NodeId[];
   readonly config: SystemConfig;
   readonly queue: EventQueue;
+  readonly clockSteps: ClockSteps;
   readonly tcp: Tcp;
   readonly fileMoments: FileMoments;
   readonly escapes: Set<Escape>;
@@ -439,6 +441,7 @@ export class SimNode {
       queue,
       draw,
       drawForGlobals,
+      clockSteps: this.#options.clockSteps,
       disk: this.disk,
       volume: () => this.volume,
       fsync: this.#options.fsync,

@@ -3,6 +3,7 @@
  * with fewer racers follow only if a trial differs, or if a mask is in doubt.
  */
 import { RACES_PER_ROUND, ROUNDS } from '../../../../checkers/races/depth.ts';
+import { findDurations, hasOtherBody } from '../../../../checkers/races/durations.ts';
 import { Form } from '../../../../checkers/races/forms.ts';
 import type { JudgedForm, Judgement } from '../../../../checkers/races/judgement.ts';
 import { setupObstacle } from '../../../../checkers/races/obstacles.ts';
@@ -62,6 +63,8 @@ export class PairTrials extends ScenarioTrials {
   readonly #isThorough: boolean;
   /** Whether every trial sends the same write to existing data, such as `DELETE /queue`. */
   readonly #changesSharedData: boolean;
+  /** Whether a measured duration may be the same in every reference, and has not been looked for. */
+  #mayHideDurations: boolean;
 
   constructor(parts: TrialParts, planned: PlannedScenario, survey: Survey, report: (news: string) => void) {
     super(report);
@@ -73,6 +76,8 @@ export class PairTrials extends ScenarioTrials {
       const request = planned.requests[at]!;
       return !isRead && isConstant && request.take === undefined && !survey.additions.has(contentOf(request));
     });
+    this.#mayHideDurations =
+      parts.stage.host.stepClocks !== undefined && planned.scenario.racers.length === 2;
     this.#isThorough = list.namesRaces || planned.scenario.racers.length < 2;
     this.#isLong = !this.#isThorough && list.length > LONG_LIST;
 
@@ -121,6 +126,7 @@ export class PairTrials extends ScenarioTrials {
     const race = async (timing: Timing, isShort: boolean): Promise<Trial> => {
       const trial = await this.#race(timing, isShort);
       isUnusual ||= this.#isUnusual(trial);
+      if (isUnusual && this.#mayHideDurations) await this.#learnDurations(trial);
       return trial;
     };
 
@@ -259,6 +265,25 @@ export class PairTrials extends ScenarioTrials {
     const { form, outcomes } =
       this.judgement!.forms.find(({ isViolation }) => isViolation) ?? this.#formOf(isShort);
     return this.#runner.run(timing, { isShort: form.isShort, outcomes });
+  }
+
+  /** If a racer has an unusual body, sends the orders with a fast clock, and records which numbers of the racers' replies follow that. */
+  async #learnDurations(unusual: Trial): Promise<void> {
+    const { form, outcomes } = this.#formOf(unusual.isShort);
+    if (outcomes === undefined || !hasOtherBody(form.scenario, outcomes.compare(form.cut(unusual)))) return;
+    this.#mayHideDurations = false;
+
+    // No racer waits for longer than both take in turn.
+    const [a, b] = durationsOf(this.#scenario, this.record.trials);
+    const options = { isShort: form.isShort, clockStep: Math.ceil(a! + b!) };
+
+    for (const order of completeOrdersOf(this.#scenario).slice(0, this.#scenario.isDuplicate ? 1 : 2)) {
+      const trial = await this.#runner.run({ kind: 'warm-up', order }, options);
+      for (const [{ step, path }, places] of findDurations(outcomes, form.cut(trial))) {
+        const at = form.positions[step]!;
+        this.#runner.amendStep(at, { durations: { ...this.#scenario.steps[at]!.durations, [path]: places } });
+      }
+    }
   }
 
   #formOf(isShort: boolean): JudgedForm {

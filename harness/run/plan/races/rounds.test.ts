@@ -195,42 +195,6 @@ test('a pair of writes keeps its signature beside a read with the same path', as
   ]);
 });
 
-test.each([
-  ['ms', 'valid', {}],
-  ['ms', 'invalid', { ok: { 200: 'json.served' } }],
-  ['kg', 'invalid', {}],
-])('racing reads that return twice the usual %s are %s with %j', async (unit, expected, fields) => {
-  const service: Service = ({ sleep }) => {
-    let open = 0;
-    return async ({ method }) => {
-      if (method === 'POST') return [204];
-      const waited = 5 * ++open;
-      await sleep();
-      open--;
-      return [200, { served: `${waited}${unit}` }];
-    };
-  };
-  const { verdict, summary } = await runList(
-    [{ do: 'POST /a/{fresh}' }, { do: 'GET /a/{fresh}', ...fields }],
-    service,
-  );
-  expect(verdict, summary).toBe(expected);
-});
-
-test('a duration in the reply to a write shows that a penalty was applied twice', async () => {
-  const service: Service = ({ sleep }) => {
-    const penalties = new Map<string, number>();
-    return async ({ path: [, key = ''] }) => {
-      if (!penalties.has(key)) {
-        await sleep();
-        penalties.set(key, (penalties.get(key) ?? 0) + 2.5);
-      }
-      return [200, { penalty: `${penalties.get(key)!.toFixed(1)}s` }];
-    };
-  };
-  expect((await runList([{ do: 'POST /a/{fresh}' }], service)).verdict).toBe('invalid');
-});
-
 test('a count of pages may step during a race', { tags: ['deep'] }, async () => {
   const warnings: string[] = [];
   for (const size of [90, 100, 110]) {

@@ -8,6 +8,7 @@ import {
   isConcurrent,
   type Scenario,
   type ScenarioRecord,
+  type Step,
   type Timing,
   type Trial,
   type TrialNote,
@@ -28,6 +29,8 @@ export interface TrialOptions {
   readonly pause?: number;
   /** A longer wait between the racers of an order. */
   readonly gap?: number;
+  /** While a racer is in progress, each reading of the service's clock advances it by so many ms. */
+  readonly clockStep?: number;
   /** Those of the trial's form. If given, reads that fit none of them are repeated. */
   readonly outcomes?: Outcomes | undefined;
   /** Sends A by calling `send`, and injects a fault around it. */
@@ -67,6 +70,14 @@ export class TrialRunner {
   define(planned: PlannedScenario): void {
     this.#planned = planned;
     note(this.#parts, 'scenario', planned.scenario);
+  }
+
+  amendStep(at: number, fields: Partial<Step>): void {
+    const { steps } = this.scenario;
+    this.define({
+      ...this.#planned,
+      scenario: { ...this.scenario, steps: steps.with(at, { ...steps[at]!, ...fields }) },
+    });
   }
 
   /** Makes the next difference wait for the whole of `settle` again. */
@@ -114,8 +125,8 @@ export class TrialRunner {
     return form.cut(this.#parts.reader.open!);
   }
 
-  async #race(timing: Timing, { pass, pause, gap = 0, strike }: Course): Promise<void> {
-    const { pacer } = this.#parts;
+  async #race(timing: Timing, { pass, pause, gap = 0, clockStep, strike }: Course): Promise<void> {
+    const { pacer, stage } = this.#parts;
     const { racers } = this.scenario;
     const taken: TemplateVars[] = [];
     const send = async (racer: number): Promise<void> =>
@@ -130,7 +141,9 @@ export class TrialRunner {
       for (const [place, racer] of order.entries()) {
         if (timing.kind !== 'no pause')
           await pacer.sleep(place > 0 ? Math.max(gap, pause) : 0).then(() => pacer.awaitTurn(1));
+        if (clockStep !== undefined) stage.host.stepClocks!(clockStep);
         await send(racer);
+        if (clockStep !== undefined) await pacer.sleep(stage.host.stepClocks!(0));
       }
     }
 

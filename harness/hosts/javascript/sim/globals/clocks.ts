@@ -8,6 +8,8 @@ import { inRealZone } from './time-zone.ts';
 export const START_DATE = Date.UTC(2030, 0, 1);
 /** Virtual time stands still during an event, so a loop that waits for the clock would never end. */
 const MAX_READS_PER_EVENT = 5_000_000;
+/** About a nanosecond. A power of two adds to the clock without rounding. */
+const LEAST_STEP_MS = 2 ** -20;
 
 /** Outside a simulation: returns how far a clock fault has moved this process's clock, in ms. */
 let processClockError: (() => number) | undefined;
@@ -20,7 +22,7 @@ export function skewDate(clockError: () => number): void {
 
 export function replaceClocks(): void {
   replaceDate();
-  replace(performance, 'now', uptimeOf);
+  replace(performance, 'now', millisecondsOf);
   replace(process, 'uptime', (node) => uptimeOf(node) / 1000);
   replace(os, 'uptime', (node) => uptimeOf(node) / 1000);
   replace(process.hrtime, 'bigint', nanosecondsOf);
@@ -88,7 +90,7 @@ export function replaceDate(global = globalThis): void {
   replaceWith(global.Date, 'now', {
     apply(realNow, self) {
       const node = currentNode();
-      if (node !== undefined) return Math.floor(START_DATE + counted(node).now());
+      if (node !== undefined) return Math.floor(START_DATE + counted(node).now() + node.readLead());
       return (Reflect.apply(realNow, self, []) as number) + Math.round(processClockError?.() ?? 0);
     },
   });
@@ -110,8 +112,22 @@ export function replaceDate(global = globalThis): void {
   if (original.prototype.constructor === original) original.prototype.constructor = global.Date;
 }
 
-const uptimeOf = (node: RunningNode): number => counted(node).uptime();
-const nanosecondsOf = (node: RunningNode): bigint => BigInt(Math.round(uptimeOf(node) * 1e6));
+export const uptimeOf = (node: RunningNode): number => counted(node).uptime() + node.readLead();
+const millisecondsOf = increasing(uptimeOf, LEAST_STEP_MS);
+const roundedNanosecondsOf = increasing((node) => Math.round(uptimeOf(node) * 1e6), 1);
+const nanosecondsOf = (node: RunningNode): bigint => BigInt(roundedNanosecondsOf(node));
+
+/** One event may resume two racing requests. Real ones never read the same time from a precise clock, and a server may use it as an ID. */
+function increasing(read: (node: RunningNode) => number, step: number): (node: RunningNode) => number {
+  const latest = new WeakMap<RunningNode, number>();
+  return (node) => {
+    if (!node.hasAlignedClients()) return read(node);
+
+    const reading = Math.max(read(node), (latest.get(node) ?? 0) + step);
+    latest.set(node, reading);
+    return reading;
+  };
+}
 
 function counted(node: RunningNode): RunningNode {
   if (++node.clockReads > MAX_READS_PER_EVENT)

@@ -17,6 +17,11 @@ const MAX_DELAY_MS = 2 ** 31 - 1;
 const FREE_IMMEDIATES = 64;
 const CHAINED_IMMEDIATE_MS = 0.25;
 const ROUNDING_MS = 1e-6;
+/**
+ * How long `setImmediate` takes during a list of requests: long enough for a racing request to arrive meanwhile. A power of two adds to
+ * the clock without rounding, so a handler that times itself gets the same result in every trial.
+ */
+const ALIGNED_IMMEDIATE_MS = 2 ** -6;
 
 /** The state of one incarnation's timers. */
 class NodeTimers {
@@ -168,7 +173,8 @@ function startImmediate(node: RunningNode, callback: () => void): Timer {
   const length = now <= state.chain.dueTime + ROUNDING_MS ? state.chain.length + 1 : 1;
 
   // The delay never falls within a chain, so immediates run in the order of their creation.
-  const delay = length > FREE_IMMEDIATES ? CHAINED_IMMEDIATE_MS : node.immediateDelay();
+  const usual = node.hasAlignedClients() ? ALIGNED_IMMEDIATE_MS : 0;
+  const delay = length > FREE_IMMEDIATES ? CHAINED_IMMEDIATE_MS : usual;
   state.chain = { length, dueTime: now + delay };
   return new Timer(node, delay, callback, false);
 }

@@ -1,5 +1,6 @@
 /** Gives each node its own marks and measures of `performance`, on its own clock. */
 import type { RunningNode } from '../guard.ts';
+import { uptimeOf } from './clocks.ts';
 import { perNode } from './realm.ts';
 import { replace } from './replace.ts';
 
@@ -15,7 +16,7 @@ export function replaceUserTiming(): void {
   ) => Entry;
 
   replace(performance, 'mark', (node, [name, options]) =>
-    record(node, new Mark(name, { ...options, startTime: options?.startTime ?? node.uptime() })),
+    record(node, new Mark(name, { ...options, startTime: options?.startTime ?? uptimeOf(node) })),
   );
   replace(performance, 'measure', (node, [name, from, to], original) => {
     const {
@@ -26,7 +27,7 @@ export function replaceUserTiming(): void {
     } = typeof from === 'object' && from !== null ? from : ({ start: from } as typeof from);
     const times = { start: timeOf(node, start), end: timeOf(node, end) };
     if (duration === undefined)
-      Object.assign(times, { start: times.start ?? 0, end: times.end ?? node.uptime() });
+      Object.assign(times, { start: times.start ?? 0, end: times.end ?? uptimeOf(node) });
 
     const entry = original([name, { ...times, duration, detail }]) as Entry;
     clearRealMeasures(name);
