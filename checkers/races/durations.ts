@@ -13,7 +13,7 @@ import { numbersOf, withoutNumbers } from './values.ts';
 export const hasOtherBody = ({ racers }: Scenario, { differences, actual, expected }: Comparison): boolean =>
   differences.some((step) => racers.includes(step) && actual[step]!.status === expected[step]!.status);
 
-/** Returns, by the fields of the racers' replies, the places of the numbers that the fast clock has changed in `trial`. */
+/** Returns, by the fields of the racers' replies, the places of the numbers that the fast clock has raised in `trial`. */
 export function findDurations(outcomes: Outcomes, trial: Trial): ReadonlyMap<Field, readonly number[]> {
   const { scenario, orders, parts, masked } = outcomes;
   const { order, actual, expected, differences } = outcomes.compare(trial);
@@ -31,20 +31,26 @@ export function findDurations(outcomes: Outcomes, trial: Trial): ReadonlyMap<Fie
     if (!scenario.racers.includes(field.step) || !field.isInBody || field.isPage || masked.has(field))
       continue;
 
-    const places = changedPlacesOf(values, usual.get(field) ?? []);
+    const places = grownPlacesOf(values, usual.get(field) ?? []);
     if (places.length > 0) found.set(field, places);
   }
   return found;
 }
 
 /** Returns none if the values differ in more than their numbers. */
-function changedPlacesOf(values: readonly Json[], usual: readonly Json[]): readonly number[] {
+function grownPlacesOf(values: readonly Json[], usual: readonly Json[]): readonly number[] {
   const wordsOf = (some: readonly Json[]): string => JSON.stringify(some.map((one) => withoutNumbers(one)));
   if (wordsOf(values) !== wordsOf(usual)) return [];
 
   const places = values.flatMap((value, at) => {
     const before = numbersOf(usual[at]!);
-    return numbersOf(value).flatMap((number, place) => (number === before[place] ? [] : place));
+    return numbersOf(value).flatMap((number, place) => (hasGrown(number, before[place]!) ? place : []));
   });
   return [...new Set(places)];
+}
+
+/** A number that falls is no duration: `30 days left` may become 29 only by rounding. */
+function hasGrown(number: string, before: string): boolean {
+  const unitOf = (one: string): string => one.replace(/^[\d.e -]+/, '');
+  return parseFloat(number) > parseFloat(before) || unitOf(number) !== unitOf(before);
 }

@@ -84,6 +84,24 @@ test.each([
   expect((await faultlineIn(folder, 'replay', 'results/latest')).stdout).toContain('identical');
 });
 
+test('racers that queue for seconds may report their wait', async () => {
+  const body = queuedReply('Date.now()', '{ note: `took ${(ms / 1000).toFixed(1)} s` }', 'await sleep(400)');
+  const { exitCode, stdout } = await run(body);
+  expect(exitCode, stdout).toBe(0);
+});
+
+test('a service that reads its clock in a loop keeps its lease', async () => {
+  const { exitCode, stdout } = await run(`const renew = () => (rows.renewed = Date.now());
+    if (!rows.renewed) setInterval(renew, 500), renew();
+    ${queuedReply(
+      'Date.now()',
+      '{ note: `took ${ms}ms` }',
+      `for (let n = 0; n < 300; n++) if (Date.now() > rows.renewed + 2000) process.exit(1);
+    await sleep(5);`,
+    )}`);
+  expect(exitCode, stdout).toBe(0);
+});
+
 test('a duration that `ok` selects is compared', async () => {
   const read = { ok: { 200: 'json.note' } };
   expect((await run(queuedReply('Date.now()', '{ note: `${ms}ms` }'), { read })).exitCode).toBe(1);
@@ -106,6 +124,15 @@ test.each([
     `if (!isWrite) return { left: 100 - row.count + 'ms' };
     row.count += 10; await sleep(5); row.count -= 10;
     return {};`,
+  ],
+  [
+    'a time that is left, which is rounded down',
+    `if (!isWrite) return {};
+    const days = row.count + 30;
+    await sleep(5);
+    row.count = days;
+    const end = Date.now() + days * 864e5;
+    return { note: Math.floor((end - Date.now()) / 864e5) + ' days left' };`,
   ],
 ])('a race that shows only in %s is found', async (_, body) => {
   const { exitCode, stdout } = await run(body);

@@ -128,7 +128,7 @@ export interface Host extends NemesisHost {
    */
   alignRequests?(): void;
   /**
-   * Makes each reading of a node's clock advance all clocks by `step` ms, on a host where code takes no time. A step of 0 ends that.
+   * Makes each reading of a node's clock advance all clocks by up to `step` ms, on a host where code takes no time. A step of 0 ends that.
    * Returns how far the clocks are ahead, in ms. They then stand still until the timeline has caught up.
    */
   stepClocks?(step: number): number;

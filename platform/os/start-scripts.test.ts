@@ -11,23 +11,35 @@ const SERVER = `require('net').createServer().listen(0, '127.0.0.1', () => conso
 process.stdin.on('end', process.exit).resume();`;
 const LAUNCHER = `require('child_process').spawn(process.execPath, ['server.cjs'], { stdio: 'inherit' });`;
 
-test.runIf(process.platform === 'linux').each([
-  [['start.cjs'], true],
-  [['bin/start.cjs'], true],
-  [['./bin/start'], true],
-  [['-r', './env.cjs', 'start.cjs'], true],
-  [['-e', LAUNCHER], true],
-  [['node_modules/tool/cli.js', 'start.cjs'], false],
-  [['yarn/bin/yarn.js', 'dev'], false],
-  [['.venv/bin/tool', 'start.cjs'], false],
-])('`node %j` with a server as its child may be a setup: %s', async (args, isBusy) => {
-  const cwd = temporaryFolder('start-scripts');
-  const script = args[0] === '-r' ? args[2]! : args[0]!;
-  mkdirSync(join(cwd, dirname(script)), { recursive: true });
-  for (const [file, text] of Object.entries({ [script]: LAUNCHER, 'server.cjs': SERVER, 'env.cjs': '' }))
-    writeFileSync(join(cwd, file), text);
+const SCRIPTS = [
+  'start.cjs',
+  'bin/start.cjs',
+  'bin/start',
+  'node_modules/tool/cli.js',
+  'yarn/bin/yarn.js',
+  '.venv/bin/tool',
+];
 
-  const launcher = spawn(process.execPath, args, { cwd });
+test.runIf(process.platform === 'linux').each([
+  [['node', 'start.cjs'], true],
+  [['node', 'bin/start.cjs'], true],
+  [['node', './bin/start'], true],
+  [['node', '-r', './bin/env.cjs', 'start.cjs'], true],
+  [['node', '-e', LAUNCHER], true],
+  [['node', 'node_modules/tool/cli.js', 'start.cjs'], false],
+  [['node', 'yarn/bin/yarn.js', 'dev'], false],
+  [['node', '.venv/bin/tool', 'start.cjs'], false],
+  // This is how npm runs a script.
+  [['sh', '-c', 'trap : EXIT; node server.cjs'], false],
+])('%j with a server as its child may be a setup: %s', async ([program, ...args], isBusy) => {
+  const cwd = temporaryFolder('start-scripts');
+  const files = [['server.cjs', SERVER], ['bin/env.cjs', ''], ...SCRIPTS.map((file) => [file, LAUNCHER])];
+  for (const [file, text] of files as [string, string][]) {
+    mkdirSync(join(cwd, dirname(file)), { recursive: true });
+    writeFileSync(join(cwd, file), text);
+  }
+
+  const launcher = spawn(program!, args, { cwd });
   const closed = once(launcher, 'close');
   onTestFinished(async () => {
     launcher.stdin.end();

@@ -3,15 +3,16 @@
  * has gone on to a command that is no server. What a script in another language does cannot be seen, so it counts while it runs the server.
  */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { basename } from 'node:path';
+import { basename, extname } from 'node:path';
 import { statFields } from './process-table.ts';
 
 const SHELL = /^(?:(?:a|ba|da|k|mk|z)?sh|busybox)$/;
-const SCRIPT = /\.(?:[cm]?[jt]s|py|rb|pl|php)$/;
-/** Their first operand is a script, a module or code. That of `php artisan serve` or `bun run dev` is a command. */
+/** Their first operand is a script, a module or code. */
 const INTERPRETER = /^(?:node(?:js)?|python|ruby|perl)[\d.]*$/;
+/** These also have commands, as in `php artisan serve`, so only a file name counts as a script. */
+const RUNNER = /^(?:php|bun|deno)[\d.]*$/;
 const OPTION_WITH_VALUE =
-  /^(?:-[rCXWd]|--(?:require|import|(?:experimental-)?loader|env-file|conditions|run))$/;
+  /^(?:-[rCXWd]|--(?:require|import|(?:experimental-)?loader|env-file(?:-if-exists)?|watch-path|conditions|run))$/;
 /** Package managers and reloaders keep running beside a development server. They are in a package, are a command in `bin`, or have a known name. */
 const INSTALLED =
   /(?:^|\/)(?:(?:node_modules|(?:site|dist)-packages|\.yarn|corepack)\/|(?:yarn|pnpm|npm-cli)\.c?js$)|[^.]\/s?bin\/[^./]+$/;
@@ -52,11 +53,12 @@ export function isScriptBusy(pids: readonly number[], commands: number): boolean
 
 /** Returns the script that a process interprets, unless that is an installed tool. */
 function ownScriptOf(pid: number): string | undefined {
-  const script = argumentsOf(pid).find(
-    (one, at, all) => !one.startsWith('-') && !OPTION_WITH_VALUE.test(all[at - 1] ?? ''),
-  );
+  const all = argumentsOf(pid);
+  const script = all.find((one, at) => !one.startsWith('-') && !OPTION_WITH_VALUE.test(all[at - 1] ?? ''));
   if (!script || INSTALLED.test(script)) return undefined;
-  return SCRIPT.test(script) || INTERPRETER.test(basename(linkOf(pid, 'exe'))) ? script : undefined;
+
+  const program = basename(linkOf(pid, 'exe'));
+  return INTERPRETER.test(program) || (RUNNER.test(program) && extname(script) !== '') ? script : undefined;
 }
 
 const argumentsOf = (pid: number): readonly string[] =>
