@@ -98,6 +98,10 @@ const RULES = {
     text: 'data that all trials share changed unlike in any order, but too rarely to blame concurrency',
     remedy: 'limit the read to data with `{fresh}`, or list what changes by itself in `ignore`',
   },
+  'rare choices': {
+    text: 'the replies had a combination of random choices that no order gave, but too rarely to blame concurrency',
+    remedy: 'list such values in `ignore`',
+  },
   'two values': {
     text: 'a request and its duplicate returned two generated values where every order has one',
     remedy: 'if that means that something was created twice, name the value with a selector in `ok`',

@@ -4,6 +4,7 @@
  * An outcome that no reference has may only be rare. So it counts as a violation once chance is an unlikely reason: the references
  * have stopped giving new outcomes, and it has occurred too often, or they have been repeated too often, for them to have missed it.
  */
+import { differsByChoices } from './choices.ts';
 import { describeCopies } from './copies.ts';
 import { isSignificant, ROUNDS } from './depth.ts';
 import type { RuleName } from './rules.ts';
@@ -216,8 +217,9 @@ function decide(
 
   const [hits = [], races = []] = [differing, judged].map((some) => some.map(({ trial }) => trial));
   const isNoChance = isSignificant(hits, races, repetition.completeCount);
-  const excuses = new Map(differing.map((one) => [one, lastExcuseOf(scenario, one, isNoChance)]));
-  if (isExhausted && differing.length > 0 && [...excuses.values()].every(Boolean)) {
+  const excusable = isExhausted && !isNoChance ? differing : [];
+  const excuses = new Map(excusable.map((one) => [one, lastExcuseOf(repetition.outcomes, one)]));
+  if (excuses.size > 0 && [...excuses.values()].every(Boolean)) {
     const excused = judged.map((one) => (excuses.has(one) ? { ...one, forgiven: [excuses.get(one)!] } : one));
     return { ...result, judged: excused, differing: [], obstacle: repetition.unsettled };
   }
@@ -248,12 +250,12 @@ function decide(
 
 /** Returns the rule for a difference that the greatest number of repeats has neither confirmed nor explained. */
 function lastExcuseOf(
-  scenario: Scenario,
+  outcomes: Outcomes,
   { trial, comparison, isUnread }: JudgedTrial,
-  isNoChance: boolean,
 ): RuleName | undefined {
-  if (isNoChance) return undefined;
+  const { scenario } = outcomes;
   if (isUnread) return 'unread';
+  if (differsByChoices(outcomes, comparison)) return 'rare choices';
 
   // A token that is signed with the current second is usually the same throughout a trial, and now and then is not.
   const mayBeTick = (one: Shortfall): boolean =>

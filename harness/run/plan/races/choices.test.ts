@@ -1,0 +1,42 @@
+/** Random choices in replies must not look like a race, nor hide one. */
+import { expect, test } from 'vitest';
+import { runList, type Service } from './testing/memory-service.ts';
+
+const LIST = [{ do: 'POST /{fresh}' }, { do: 'GET /{fresh}' }];
+const SEEDS = Array.from({ length: 30 }, (_, at) => at + 1);
+
+test('a rare combination of random choices is no race', { tags: ['deep'] }, async () => {
+  const service: Service = ({ sleep, random }) => {
+    const tip = () => (random(10) === 0 ? 'upgrade' : 'none');
+    return async ({ method }) => {
+      await sleep();
+      return [200, method === 'GET' ? { tip: tip() } : { advice: tip() }];
+    };
+  };
+
+  const warnings: string[] = [];
+  for (const seed of SEEDS) {
+    const { verdict, summary, warningText } = await runList(LIST, service, { seed });
+    expect(verdict, `seed ${seed}: ${summary}`).toBe('valid');
+    warnings.push(warningText);
+  }
+  expect(warnings.join()).toContain('combination of random choices');
+});
+
+test('one lost update fails, although a randomly declined payment gives the same total', async () => {
+  const service: Service = ({ sleep, random }) => {
+    const totals = new Map<string, number>();
+    let open = 0;
+    let overlaps = 0;
+    return async ({ method, path: [key = ''] }) => {
+      if (method === 'GET') return [200, { total: totals.get(key) ?? 0 }];
+      const isLost = ++open === 2 && ++overlaps === 3;
+      await sleep();
+      open--;
+      if (!isLost && random(8) === 0) return [200, { status: 'declined' }];
+      if (!isLost) totals.set(key, (totals.get(key) ?? 0) + 1);
+      return [200, { status: 'paid' }];
+    };
+  };
+  expect((await runList([{ race: [LIST[0], LIST[0]] }, LIST[1]!], service)).verdict).toBe('invalid');
+});
