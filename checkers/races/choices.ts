@@ -1,33 +1,42 @@
 /**
  * A service may choose values at random, such as a tip of the day in each reply. The references then show each choice, but not every
- * combination of rare ones. A value is a *free choice* if two repeats of an order differ in nothing else.
+ * combination of rare ones. A value is a *free choice* of a request if two repeats of an order differ in nothing else.
  */
+import { addTo } from './collections.ts';
 import { differencesOf } from './differences.ts';
+import { GENERATED } from './masks.ts';
 import type { Comparison, Outcomes } from './outcomes.ts';
+import { labelOf } from './trials.ts';
 import { isAlike, type View } from './views.ts';
 
 /** Returns whether a trial differs from its nearest outcome only in free choices. */
-export function differsByChoices({ orders }: Outcomes, comparison: Comparison): boolean {
+export function differsByChoices({ scenario, orders }: Outcomes, comparison: Comparison): boolean {
+  const placeOf = (step: number, path: string): string => `${labelOf(scenario.steps[step]!)} ${path}`;
+  const choices = new Map<string, string[]>();
+  const note = (one: View, other: View): void => {
+    const [step, ...otherSteps] = [...one.keys()].filter((at) => !isAlike(one[at]!, other[at]!));
+    if (step === undefined || otherSteps.length > 0) return;
+
+    const [only, ...others] = differencesOf(one[step]!, other[step]!);
+    if (only && others.length === 0) addTo(choices, placeOf(step, only.path), only.key ?? only.actual);
+  };
+  for (const { outcomes } of orders)
+    for (const one of outcomes) for (const other of outcomes) note(one, other);
+
   const { actual, expected, differences, shortfalls } = comparison;
-  if (shortfalls.length > 0) return false;
-
-  const choices = new Set(
-    orders.flatMap(({ outcomes }) =>
-      outcomes.flatMap((one) => outcomes.flatMap((other) => choiceOf(one, other))),
-    ),
-  );
-  return differences.every((step) => {
-    const values = differingValuesOf(actual, expected, step);
-    return values.length > 0 && values.every((value) => choices.has(value));
-  });
+  const hasOnlyChoices = (step: number): boolean => {
+    const some = differencesOf(actual[step]!, expected[step]!);
+    return (
+      some.length > 0 &&
+      some.every(({ path, key, actual: value }) =>
+        choices.get(placeOf(step, path))?.some((choice) => [key ?? value, GENERATED].includes(choice)),
+      )
+    );
+  };
+  // Two fields may have agreed in every reference by chance. But one field that repeats a value may have sold a seat twice.
+  const isChance = ({ fields }: Comparison['shortfalls'][number]): boolean =>
+    fields !== undefined &&
+    fields[0] !== fields[1] &&
+    fields.every(({ step, path }) => choices.has(placeOf(step, path)));
+  return differences.every(hasOnlyChoices) && shortfalls.every(isChance);
 }
-
-/** Returns the value of `one` if it is the only difference. */
-function choiceOf(one: View, other: View): readonly string[] {
-  const steps = [...one.keys()].filter((step) => !isAlike(one[step]!, other[step]!));
-  const values = steps.length === 1 ? differingValuesOf(one, other, steps[0]!) : [];
-  return values.length === 1 ? values : [];
-}
-
-const differingValuesOf = (one: View, other: View, step: number): readonly string[] =>
-  differencesOf(one[step]!, other[step]!).map(({ path, key, actual }) => `${step} ${path} ${key ?? actual}`);

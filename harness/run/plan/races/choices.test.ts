@@ -10,7 +10,7 @@ test('a rare combination of random choices is no race', { tags: ['deep'] }, asyn
     const tip = () => (random(10) === 0 ? 'upgrade' : 'none');
     return async ({ method }) => {
       await sleep();
-      return [200, method === 'GET' ? { tip: tip() } : { advice: tip() }];
+      return [200, method === 'GET' ? { tip: tip(), banner: tip() } : { advice: tip() }];
     };
   };
 
