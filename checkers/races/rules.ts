@@ -100,7 +100,8 @@ const RULES = {
   },
   'rare choices': {
     text: 'the replies had a combination of random choices that no order gave, but too rarely to blame concurrency',
-    remedy: 'list such values in `ignore`',
+    remedy:
+      'if that combination must not occur, as with two winners of one prize, add a request that reads the result',
   },
   'two values': {
     text: 'a request and its duplicate returned two generated values where every order has one',

@@ -255,7 +255,8 @@ function lastExcuseOf(
 ): RuleName | undefined {
   const { scenario } = outcomes;
   if (isUnread) return 'unread';
-  if (differsByChoices(outcomes, comparison)) return 'rare choices';
+  // Two winners of one prize look the same. So the usual rounds of a pair of writes get no such excuse.
+  if (isBeyondUsual(scenario, trial) && differsByChoices(outcomes, comparison)) return 'rare choices';
 
   // A token that is signed with the current second is usually the same throughout a trial, and now and then is not.
   const mayBeTick = (one: Shortfall): boolean =>
