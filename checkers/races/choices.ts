@@ -33,7 +33,8 @@ export function differsByChoices({ scenario, orders }: Outcomes, comparison: Com
       )
     );
   };
-  // Two fields may have agreed in every reference by chance. But one field that repeats a value may have sold a seat twice.
+  // Two random fields may have had equal values in every reference by chance, so they may differ now. A value that occurs twice
+  // in one field is not excused, because it may be a seat that was sold twice.
   const isChance = ({ fields }: Comparison['shortfalls'][number]): boolean =>
     fields !== undefined &&
     fields[0] !== fields[1] &&

@@ -49,7 +49,7 @@ function grownPlacesOf(values: readonly Json[], usual: readonly Json[]): readonl
   return [...new Set(places)];
 }
 
-/** A number that falls is no duration: `30 days left` may become 29 only by rounding. */
+/** A fast clock makes a measured duration longer. A number that it lowers, as from `30 days left` to 29, is state and stays compared. */
 function hasGrown(number: string, before: string): boolean {
   const unitOf = (one: string): string => one.replace(/^[\d.e -]+/, '');
   return parseFloat(number) > parseFloat(before) || unitOf(number) !== unitOf(before);

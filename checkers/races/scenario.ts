@@ -255,7 +255,7 @@ function lastExcuseOf(
 ): RuleName | undefined {
   const { scenario } = outcomes;
   if (isUnread) return 'unread';
-  // Two winners of one prize look the same. So the usual rounds of a pair of writes get no such excuse.
+  // A real race, such as two winners of one prize, can look like a rare combination. So stage 1 of a pair of writes gets no such excuse.
   if (isBeyondUsual(scenario, trial) && differsByChoices(outcomes, comparison)) return 'rare choices';
 
   // A token that is signed with the current second is usually the same throughout a trial, and now and then is not.

@@ -75,7 +75,7 @@ export const withoutDurations = (text: string): string => text.replace(DURATION_
 
 export const numbersOf = (value: Json): readonly string[] => String(value).match(NUMBER) ?? [];
 
-/** Hides the numbers of a value as durations. If given, `places` says which of them, counted from 0. */
+/** Replaces the numbers in a value with `{duration}`. `places` limits that to some of them: `[1]` gives `seat 3 in {duration}` for `seat 3 in 5ms`. */
 export function withoutNumbers(value: Json, places?: readonly number[]): Json {
   if (typeof value !== 'string') return typeof value === 'number' ? DURATION : value;
   let place = 0;

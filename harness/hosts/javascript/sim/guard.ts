@@ -58,7 +58,7 @@ export interface RunningNode {
   now(): number;
   /** The monotonic clock in ms since the start of the incarnation. */
   uptime(): number;
-  /** Call once for each reading of a clock by the node's code. Returns the ms to add to it (`clock-steps.ts`). */
+  /** Returns how far the node's clocks are ahead of virtual time, in ms. Each call counts as a reading, which may raise that (`clock-steps.ts`). */
   readLead(): number;
   /** Whether a list of requests is running, whose racers arrive within microseconds. */
   hasAlignedClients(): boolean;

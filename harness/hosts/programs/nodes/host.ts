@@ -431,7 +431,7 @@ class ProgramHost implements Host {
   }
 
   async findMovedServer(): Promise<NodeId | undefined> {
-    // After an upgrade, a move is no sign of a setup, because the new release may simply listen on another address.
+    // A server that moves from localhost to the node's address usually ends a setup. After an upgrade, the new release may just listen there.
     return this.#upgradedNodes.size > 0 ? undefined : this.#setupServers?.findMoved(this.#signal);
   }
 

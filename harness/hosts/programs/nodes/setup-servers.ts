@@ -9,7 +9,7 @@ import type { Loopbacks } from './loopback.ts';
 
 /** How long a node on localhost is still waited for when no start script is busy, in ms. The server itself may be doing a setup. */
 const GRACE_MS = 5000;
-/** If the server on localhost has stopped when a run ends, the real one may be starting. How long to wait for it, and how often to look, in ms. */
+/** The time limit and the polling interval, in ms, of the wait for a node's real server when its server on localhost has stopped at the end of a run. */
 const SECOND_START = { within: 25_000, interval: 200 } as const;
 
 interface Options {

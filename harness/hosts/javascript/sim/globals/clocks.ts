@@ -117,7 +117,10 @@ const millisecondsOf = increasing(uptimeOf, LEAST_STEP_MS);
 const roundedNanosecondsOf = increasing((node) => Math.round(uptimeOf(node) * 1e6), 1);
 const nanosecondsOf = (node: RunningNode): bigint => BigInt(roundedNanosecondsOf(node));
 
-/** One event may resume two racing requests. Real ones never read the same time from a precise clock, and a server may use it as an ID. */
+/**
+ * Wraps a clock so that, during a list of requests, each reading exceeds the last by at least `step`. Two handlers that one event
+ * resumes would otherwise read the same time, and get equal IDs if the server makes its IDs from that clock.
+ */
 function increasing(read: (node: RunningNode) => number, step: number): (node: RunningNode) => number {
   const latest = new WeakMap<RunningNode, number>();
   return (node) => {
