@@ -11,7 +11,8 @@ import { toUtf8Chunks } from './utf16.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
 const GZIP_MAGIC = '1f8b';
-const ZSTD_MAGIC = '28b52ffd';
+/** A frame of data, or a skippable frame, with which pzstd begins its files. */
+const ZSTD_MAGIC = /^(?:28b52ffd|5.2a4d18)/;
 /** Binary formats that are recognized but not supported. */
 const UNSUPPORTED_FORMATS: readonly (readonly [magic: string, name: string, command: string])[] = [
   ['504b0304', 'a ZIP archive', 'unzip'],
@@ -42,7 +43,7 @@ function decompress(fd: number, file: string, onCut: () => void): AsyncIterable<
   readSync(fd, head, 0, head.length, 0);
   const magic = head.toString('hex');
   if (magic.startsWith(GZIP_MAGIC)) return unpackedChunks('gzip', fd, file, onCut);
-  if (magic.startsWith(ZSTD_MAGIC)) return unpackedChunks('zstd', fd, file, onCut);
+  if (ZSTD_MAGIC.test(magic)) return unpackedChunks('zstd', fd, file, onCut);
   const packed = UNSUPPORTED_FORMATS.find(([start]) => magic.startsWith(start));
   if (packed === undefined) return readPiecesAt(fd);
   const [, name, command] = packed;
@@ -53,7 +54,7 @@ function decompress(fd: number, file: string, onCut: () => void): AsyncIterable<
 /** Whether `head` starts with a gzip or zstd signature. */
 export function hasCompressionMagic(head: Buffer): boolean {
   const magic = head.toString('hex', 0, 8);
-  return magic.startsWith(GZIP_MAGIC) || magic.startsWith(ZSTD_MAGIC);
+  return magic.startsWith(GZIP_MAGIC) || ZSTD_MAGIC.test(magic);
 }
 
 /** Reads a file synchronously. Decompresses only the blocks that a run writes (`blocks.ts`). */

@@ -1,4 +1,12 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, statSync } from 'node:fs';
+import {
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  truncateSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
@@ -61,15 +69,19 @@ test('closing a history file completes a compression that is in progress', () =>
   expect([...readHistory(`${path}.gz`)]).toHaveLength(10 * LINE_COUNT);
 });
 
-test('the complete blocks of a compressed history are readable if the last block is truncated', async () => {
+test('a truncated last block is skipped in the history of a killed run, and refused in that of a finished one', async () => {
   const file = new HistoryFile(path, 0);
   for (let batch = 0; batch < 3; batch++) file.append(batchOf(batch));
   file.close();
   truncateSync(`${path}.gz`, statSync(`${path}.gz`).size - 200);
   expect([...readHistory(`${path}.gz`)]).toHaveLength(2 * LINE_COUNT);
+  for (const name of ['plan.yaml', 'schedule.json']) writeFileSync(join(folder, name), '');
   let ops = 0;
   let torn = 0;
   await readOps(`${path}.gz`, () => ops++, { onTorn: () => torn++ });
   expect(ops).toBeGreaterThanOrEqual(2 * LINE_COUNT);
   expect(torn).toBe(1);
+
+  writeFileSync(join(folder, 'verdict.json'), '{}');
+  await expect(readOps(`${path}.gz`, () => {})).rejects.toThrow('operations are missing');
 });

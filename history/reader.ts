@@ -155,9 +155,14 @@ export async function readOps(
       bytes += chunk.length;
       if (onProgress?.(bytes) === 'stop') return format;
     }
-    if (cut && (parser === undefined || format !== 'jsonl')) {
-      throw new HistoryFormatError(file, 1, 1, 'the compressed file is truncated');
-    }
+    // Only a killed run ends inside its last block. Any other file may have lost most of its operations.
+    if (cut && (!isStrict || existsSync(join(dirname(file), 'verdict.json'))))
+      throw new HistoryFormatError(
+        file,
+        1,
+        1,
+        'the compressed file is truncated, so operations are missing: copy or compress the whole history again',
+      );
     parser?.end(cut);
     return format;
   } finally {

@@ -7,7 +7,7 @@ import * as fc from 'fast-check';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { gzipSync } from 'node:zlib';
+import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Json, Op } from '../op.ts';
 import { HistoryFormatError, readOps, type FormatName, type ReadOptions, type TornLine } from '../reader.ts';
@@ -160,27 +160,24 @@ describe('each format is detected', () => {
     expect(tornLines.map(({ line }) => line)).toEqual([2]);
   });
 
-  test(
-    'truncated gzip data is treated like a truncated line, at any position',
-    { tags: ['deep'] },
-    async () => {
-      const lines = Array.from({ length: 400 }, (_, index) =>
-        JSON.stringify({ index, time: index, process: index, type: 'invoke', f: 'put', value: index * 7919 }),
-      );
-      const compressed = gzipSync(lines.map((line) => `${line}\n`).join(''));
-      const found: number[] = [];
-      for (let bytes = compressed.length - 1; bytes > 120; bytes -= 97) {
-        const tornLines: TornLine[] = [];
-        const { ops } = await read(compressed.subarray(0, bytes), { onTorn: (line) => tornLines.push(line) });
-        expect(ops.map(({ index }) => index)).toEqual(Array.from(ops.keys()));
-        expect(tornLines.map(({ line }) => line)).toEqual([ops.length + 1]);
-        found.push(ops.length);
-      }
-      expect(found).toEqual([...found].sort((a, b) => b - a));
-      expect(found[0]).toBe(400);
-      expect(found.at(-1)).toBeLessThan(40);
-    },
-  );
+  test.each([
+    ['gzip', gzipSync],
+    ['zstd', zstdCompressSync],
+  ])('truncated %s data is refused, at any position', async (_, compress) => {
+    const lines = Array.from({ length: 400 }, (_, index) =>
+      JSON.stringify({ index, time: index, process: index, type: 'invoke', f: 'put', value: index * 7919 }),
+    );
+    const compressed = compress(lines.map((line) => `${line}\n`).join(''));
+    expect((await read(compressed)).ops).toHaveLength(400);
+    for (let bytes = compressed.length - 1; bytes > 4; bytes -= 197)
+      await expect(read(compressed.subarray(0, bytes))).rejects.toThrow('the compressed file is truncated');
+  });
+
+  test('zstd may begin with a skippable frame, as pzstd writes it', async () => {
+    const skippable = Buffer.from('502a4d1804000000ffffffff', 'hex');
+    const { ops } = await read(Buffer.concat([skippable, zstdCompressSync(JSONL_SAMPLE)]));
+    expect(ops).toEqual((await read(JSONL_SAMPLE)).ops);
+  });
 });
 
 test('a CSV table is read despite leading comments, mixed line endings and spreadsheet number formats', async () => {

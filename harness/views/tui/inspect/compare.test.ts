@@ -57,15 +57,15 @@ test('comparing two runs reads a compressed history op by op', async () => {
   });
 });
 
-test('a truncated compressed history ends with the remainder of its last line', async () => {
+test('a truncated compressed history is shown as far as it goes, and is not compared', async () => {
   const cut = join(folder, 'cut.gz');
   writeFileSync(cut, gzipSync(readFileSync(join(baseRun, 'history.jsonl'))).subarray(0, 200));
   const run = openRun(cut);
   const { histories } = await compareRuns(openRun(baseRun), run);
   const { length } = run.history;
-  expect(histories).toMatchObject({ kind: 'parts', index: length - 1 });
-  expect(run.history.rows(length - 2, 9).map(({ kind }) => kind)).toEqual(['op', 'broken']);
-  expect(run.history.problem).toBeUndefined();
+  expect(histories).toMatchObject({ kind: 'unknown' });
+  expect(run.history.rows(length - 1, 9).map(({ kind }) => kind)).toEqual(['op']);
+  expect(run.history.problem).toContain('truncated');
 });
 
 test('comparing two runs does not compare their histories if one is malformed', async () => {
