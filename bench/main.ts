@@ -13,6 +13,7 @@ const built = (path: string): string => fileURLToPath(new URL(path, import.meta.
 const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   check: { measures: 'checking linearizability' },
   hard: { measures: 'checking hard histories, beside Porcupine' },
+  twins: { measures: 'what a violation adds to each check', node: [built('twins/main.js')] },
   logs: { measures: 'checking the histories in a checkout of Porcupine' },
   guarantees: { measures: 'checking causal consistency' },
   transactions: {

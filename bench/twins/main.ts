@@ -1,0 +1,97 @@
+/**
+ * `npm run bench -- twins`: what one violation adds to the CPU time and the memory of a check. Each figure is the lowest of its runs.
+ *
+ *     npm run bench -- twins --only 'queue' --operations 20000 --through report
+ */
+import { Command, Option } from 'commander';
+import { execa } from 'execa';
+import { createWriteStream, mkdtempDisposableSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { fileURLToPath } from 'node:url';
+import { twinHistory, type Violation } from './history.ts';
+import { TWINS, type Twin } from './stores.ts';
+
+const MAIN = fileURLToPath(new URL('../../harness/cli/main.js', import.meta.url));
+const PRINT_USAGE =
+  'data:text/javascript,process.on("exit",()=>console.error(JSON.stringify(process.resourceUsage())))';
+/** Reads the history into an array, as a test has it. Exits as `check` does. */
+const ASSERT = `
+  import { readFileSync } from 'node:fs';
+  import { assertLinearizable } from '${new URL('../../bundled/index.js', import.meta.url).href}';
+  const [file, model] = process.argv.slice(1);
+  const history = readFileSync(file, 'utf8').trim().split('\\n').map((line) => JSON.parse(line));
+  await assertLinearizable(history, model, { keepIn: file + '.kept' }).catch(({ message }) => {
+    process.exitCode = message.startsWith('not linearizable') ? 1 : 2;
+  });`;
+
+const { only, operations, through, times, seed, keep } = new Command('npm run bench -- twins')
+  .option('--only <pattern>', 'histories whose name has this regular expression', '')
+  .option('--operations <n>', 'the length of each history', Number, 200_000)
+  .addOption(new Option('--through <interface>').choices(['check', 'report', 'assert']).default('check'))
+  .option('--times <n>', 'how often each history is checked', Number, 3)
+  .option('--seed <n>', 'the seed of the histories', Number, 1)
+  .option('--keep <folder>', 'an existing folder in which to leave the histories')
+  .parse()
+  .opts<{ only: string; operations: number; through: string; times: number; seed: number; keep?: string }>();
+
+interface Cost {
+  readonly seconds: number;
+  readonly megabytes: number;
+}
+
+using scratch = mkdtempDisposableSync(join(tmpdir(), 'faultline-bench-'));
+console.log(`${'history'.padEnd(30)}${'valid'.padEnd(18)}early (CPU, memory)  late (CPU, memory)`);
+for (const [name, twin] of TWINS) {
+  if (!new RegExp(only).test(name) || (through === 'assert' && twin.model === undefined)) continue;
+  const valid = await measure(name, twin, 'none');
+  const cells = [
+    name.padEnd(30),
+    `${valid.seconds.toFixed(2)} s, ${Math.round(valid.megabytes)} MB`.padEnd(18),
+  ];
+  for (const violation of ['early', 'late'] as const) {
+    const { seconds, megabytes } = await measure(name, twin, violation);
+    const ratios = [seconds / valid.seconds, megabytes / valid.megabytes];
+    cells.push(
+      ratios
+        .map((ratio) => ratio.toFixed(2).padEnd(6))
+        .join('')
+        .padEnd(21),
+    );
+  }
+  console.log(cells.join('').trimEnd());
+}
+
+async function measure(name: string, twin: Twin, violation: Violation): Promise<Cost> {
+  const file = join(keep ?? scratch.path, `${name.replaceAll(/\W+/g, '-')}-${violation}.jsonl`);
+  const lines = twinHistory(twin.create, operations, violation, seed).map((op) => `${JSON.stringify(op)}\n`);
+  await pipeline(lines, createWriteStream(file));
+
+  let cost: Cost = { seconds: Infinity, megabytes: Infinity };
+  for (let run = 0; run < times; run++) {
+    const { exitCode, stdout, stderr } = await execa(
+      process.execPath,
+      ['--import', PRINT_USAGE, ...argumentsOf(twin, file)],
+      { lines: true, reject: false },
+    );
+    if (exitCode !== (violation === 'none' || through === 'report' ? 0 : 1)) {
+      console.error(
+        `${name}, ${violation}: exit code ${exitCode}\n${[...stdout, ...stderr].slice(0, 4).join('\n')}`,
+      );
+      process.exitCode = 1;
+    }
+    const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(stderr.at(-1)!) as NodeJS.ResourceUsage;
+    cost = {
+      seconds: Math.min(cost.seconds, (userCPUTime + systemCPUTime) / 1e6),
+      megabytes: Math.min(cost.megabytes, maxRSS / 1024),
+    };
+  }
+  return cost;
+}
+
+function argumentsOf({ model, checker }: Twin, file: string): readonly string[] {
+  if (through === 'assert') return ['--input-type=module', '--eval', ASSERT, file, model!];
+  const choice = model === undefined ? ['--checker', checker!] : ['--model', model];
+  return [MAIN, through, file, ...choice, ...(through === 'report' ? ['--out', `${file}.html`] : [])];
+}
