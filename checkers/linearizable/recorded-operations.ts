@@ -233,24 +233,35 @@ export class RecordedOperations {
       const row = FLOATS_PER_ROW * (i % CHUNK_CAPACITY);
       if (i >= count && floats[row + CALL_COLUMN]! > end) continue;
 
-      const { process, input, output, call, return: index } = this.at(i);
-      const { f, key = '', value = null } = input;
-      ops.push({ index: call, time: floats[row + INVOKED_COLUMN]!, process, type: 'invoke', f, key, value });
-      if (output === undefined || i >= count) continue;
-
-      const type = output.ok === false ? 'fail' : 'ok';
-      ops.push({
-        index,
-        time: floats[row + COMPLETED_COLUMN]!,
-        process,
-        type,
-        f,
-        key,
-        value: output.value ?? null,
-      });
-      end = index;
+      const [invocation, completion] = this.opsAt(i);
+      ops.push(invocation);
+      if (completion === undefined || i >= count) continue;
+      ops.push(completion);
+      end = completion.index;
     }
     return ops.sort((a, b) => a.index - b.index);
+  }
+
+  /** Returns the ops of one operation, as `toOps` has them. */
+  opsAt(position: number): readonly [invocation: Op] | readonly [invocation: Op, completion: Op] {
+    const { floats } = this.#chunks[Math.floor(position / CHUNK_CAPACITY)]!;
+    const row = FLOATS_PER_ROW * (position % CHUNK_CAPACITY);
+    const { process, input, output, call, return: index } = this.at(position);
+    const { f, key = '', value = null } = input;
+    const invocation: Op = {
+      index: call,
+      time: floats[row + INVOKED_COLUMN]!,
+      process,
+      type: 'invoke',
+      f,
+      key,
+      value,
+    };
+    if (output === undefined) return [invocation];
+
+    const type = output.ok === false ? 'fail' : 'ok';
+    const time = floats[row + COMPLETED_COLUMN]!;
+    return [invocation, { index, time, process, type, f, key, value: output.value ?? null }];
   }
 
   /**

@@ -5,6 +5,7 @@
  * A transaction cannot express a `cas` that found another value, or one that may not have happened. The first is left
  * out and the second becomes a plain write, so with either only a violation is conclusive.
  */
+import type { Model } from 'porcupine-ts';
 import type { Json, Op } from '../../history/op.ts';
 import { identityKey } from '../identity.ts';
 import type { RecordedOperations } from '../linearizable/recorded-operations.ts';
@@ -13,25 +14,42 @@ import { SessionHistory, type Access } from '../sessions/history.ts';
 import type { TransactionOptions } from '../transactions/limits.ts';
 import { TransactionsChecker, type TransactionsDetails } from '../transactions/transactions.ts';
 import type { CheckResult } from '../types.ts';
+import { partsAround } from './parts.ts';
 
 export type EngineVerdict =
   | { readonly verdict: 'valid' }
   /** `conflict` has the invocations of operations that fit no order of the updates, if a few of them show that. */
   | { readonly verdict: 'invalid'; readonly conflict: readonly number[] | undefined };
 
-type Limits = Pick<TransactionOptions, 'timeout' | 'memory'>;
+type Limits = Pick<TransactionOptions, 'memory'> & { readonly timeout: number };
 
-/** Returns undefined if the engine does not apply or cannot decide. */
+/** The share of the time that each part of a long history gets. */
+const SHARE_OF_PART = 1 / 20;
+
+export const isRegisterModel = ({ name }: Pick<Model, 'name'>): boolean =>
+  name === 'register' || name === 'kv';
+
+/** Returns undefined if the engine does not apply or cannot decide. `suspect` is the index of an invocation that is not linearizable. */
 export function decideAsTransactions(
   operations: RecordedOperations,
   limits: Limits,
+  suspect?: number,
 ): EngineVerdict | undefined {
   const { model } = operations.recording;
-  if (model.name !== 'register' && model.name !== 'kv') return undefined;
+  if (!isRegisterModel(model)) return undefined;
 
-  const history = new SessionHistory(model.init() as Json);
+  const initial = model.init() as Json;
+  for (const part of suspect === undefined ? [] : partsAround(operations, suspect)) {
+    const found = decide(part, initial, { ...limits, timeout: limits.timeout * SHARE_OF_PART });
+    if (found?.verdict === 'invalid') return found;
+  }
+  return decide(operations.toOps(), initial, limits);
+}
+
+function decide(ops: readonly Op[], initial: Json, limits: Limits): EngineVerdict | undefined {
+  const history = new SessionHistory(initial);
   try {
-    for (const op of operations.toOps()) history.push(op);
+    for (const op of ops) history.push(op);
   } catch (error) {
     if (error instanceof MalformedOpError) return undefined;
     throw error;

@@ -10,13 +10,13 @@
  *
  * All keys are therefore searched together, which requires a small history. Two shortcuts decide most histories: if all
  * keys are linearizable the history is valid, and if one key alone has no order it is invalid. Larger histories
- * of registers go to the engine for transactions first (`as-transactions.ts`).
+ * of registers go to the engine for transactions first (`as-transactions.ts`), in parts and then whole.
  *
  * A client that continues under a new process number after an unknown outcome counts as a separate process.
  *
  * `details`: `SequentialDetails`.
  */
-import { checkRecording, splitByModel, type Model } from 'porcupine-ts';
+import { checkRecording, splitByModel, type Model, type Operation } from 'porcupine-ts';
 import { withoutTags } from '../../history/notation.ts';
 import type { Json, Op, ProcessId } from '../../history/op.ts';
 import { CHANCE, DEFECT, INVALID, TOO_FEW_OPERATIONS, valid, type Conclusion } from '../conclusion.ts';
@@ -36,7 +36,7 @@ import {
 import type { Checker, CheckResult } from '../types.ts';
 import { isUserModel } from '../user-model/user-model.ts';
 import { plural } from '../../history/wording.ts';
-import { decideAsTransactions } from './as-transactions.ts';
+import { decideAsTransactions, isRegisterModel } from './as-transactions.ts';
 
 export interface SequentialOptions {
   /** The total time limit in ms. Defaults to one minute. */
@@ -164,16 +164,17 @@ class SequentialCheck {
     // Give the linearizability shortcut a third of the time, since most violations are found quickly.
     const timeout = this.#limits.timeout / 3;
     const { memory = Infinity } = this.#limits;
+    const isSmall = this.#operations.length <= SMALL_HISTORY;
     const linear = checkRecording(this.#operations.recording, {
       timeout,
-      longest: false,
+      longest: !isSmall && isRegisterModel(this.#model),
       audit: false,
       ...(memory < Infinity && { memory }),
     });
     if (linear.verdict === 'valid') return this.#validResult('linearizability', null);
 
-    const isSmall = this.#operations.length <= SMALL_HISTORY;
-    const decided = isSmall ? undefined : this.#resultOfEngine();
+    const suspect = linear.partitions.find(({ blocked }) => blocked !== undefined)?.blocked;
+    const decided = isSmall ? undefined : this.#resultOfEngine(suspect);
     if (decided !== undefined) return decided;
 
     const doubtful = new Set(
@@ -190,21 +191,18 @@ class SequentialCheck {
     return (isSmall ? this.#resultOfEngine() : undefined) ?? this.#unknownResult(found);
   }
 
-  #resultOfEngine(): CheckResult | undefined {
+  #resultOfEngine(suspect?: number): CheckResult | undefined {
     const timeout = (this.#deadline(1) - performance.now()) / 3;
     const found =
       timeout > 0
-        ? decideAsTransactions(this.#operations, { timeout, memory: this.#limits.memory })
+        ? decideAsTransactions(this.#operations, { timeout, memory: this.#limits.memory }, suspect)
         : undefined;
     if (found === undefined) return undefined;
     if (found.verdict === 'valid') return this.#validResult('transactions', null);
 
-    const cited = new Set(found.conflict);
-    const conflict = groupOperationsByProcess(this.#keys)
-      .flat()
-      .filter(({ id }) => cited.has(id))
+    const conflict = [...this.#operations.findAll(new Set(found.conflict)).values()]
       .sort((a, b) => a.id - b.id)
-      .map((operation) => this.#toExplainedOperation(operation, this.#keys));
+      .map((operation) => this.#toExplainedOperation(operation, operation.input.key ?? ''));
     const results = conflict.length === 0 ? 'all results' : describeOperations(conflict);
     return createCheckResult(
       INVALID,
@@ -262,7 +260,9 @@ class SequentialCheck {
       ...this.#commonDetails(key === undefined ? 'search' : { key }),
       order: operationIds(found.longestOrder),
       blocked: found.blockedOperations.map((operation) => this.#toBlockedOperation(operation, found, keys)),
-      conflict: conflict?.map((operation) => this.#toExplainedOperation(operation, keys)) ?? null,
+      conflict:
+        conflict?.map((operation) => this.#toExplainedOperation(operation, keys[operation.object]!.label)) ??
+        null,
     };
     const on = key === undefined || key === '' ? '' : ` on key ${JSON.stringify(key)}`;
     const reason = found.impossibleOperation
@@ -285,14 +285,11 @@ class SequentialCheck {
     });
   }
 
-  #toExplainedOperation(
-    { id, process, input, output, object }: ObjectOperation,
-    keys: readonly KeyHistory[],
-  ): ExplainedOperation {
+  #toExplainedOperation({ id, process, input, output }: Operation, key: string): ExplainedOperation {
     const description = withoutTags(
       this.#model.describeOperation?.(input, output) ?? JSON.stringify([input, output]),
     );
-    return { invoke: id, process, key: keys[object]!.label, description };
+    return { invoke: id, process, key, description };
   }
 
   #toBlockedOperation(
@@ -302,16 +299,18 @@ class SequentialCheck {
   ): BlockedOperation {
     const state = states[operation.object];
     return {
-      ...this.#toExplainedOperation(operation, keys),
+      ...this.#toExplainedOperation(operation, keys[operation.object]!.label),
       state: withoutTags(this.#model.describeState?.(state) ?? String(state)),
     };
   }
 
   #commonDetails(method: SequentialDetails['by']): Omit<SequentialDetails, 'order' | 'blocked' | 'conflict'> {
+    const processes = new Set<ProcessId>();
+    for (let at = 0; at < this.#operations.length; at++) processes.add(this.#operations.at(at).process);
     return {
       model: this.#model.name,
-      operations: this.#keys.reduce((sum, { operations }) => sum + operations.length, 0),
-      processes: groupOperationsByProcess(this.#keys).length,
+      operations: this.#operations.length,
+      processes: processes.size,
       keys: this.#keys.length,
       by: method,
       configurations: this.#configurations,

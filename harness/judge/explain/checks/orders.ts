@@ -42,11 +42,11 @@ export function sequentialExplainer(check: CheckResult): ViolationExplainer {
           operation.key === undefined
             ? sentence
             : `Key ${displayValue(operation.key)}: ${sentence.replace(/^P/, 'p')}`,
-          ...(writes === undefined ? [] : describeWriteOfRead(operation, writes)),
           ...(earlier === undefined ? [] : [`It comes after op ${earlier.op} of the same process.`]),
           ...(ownWrite === undefined || ownWrite.op < (earlier?.op ?? -1)
             ? []
             : [`It comes after ${describeOperation(ownWrite)}${keySuffix(ownWrite)}.`]),
+          ...(writes === undefined ? [] : describeWriteOfRead(operation, writes)),
         ];
       });
       const resultsText = results.length === 1 ? 'this result' : 'all of these results';
