@@ -8,7 +8,7 @@ import type { PartialReport } from './protocol.ts';
 import type { Report } from './report.ts';
 
 export interface InterruptedCheck {
-  readonly limit: 'timeout' | 'memory';
+  readonly limit: 'timeout' | 'memory' | 'heap';
   /** The results so far. Undefined if the history had not yet been interpreted. */
   readonly partialReport: PartialReport | undefined;
   /** How much of the history the current pass had read. */
@@ -26,11 +26,12 @@ export function buildInterruptedReport(
     judged,
     pending = [checkRequest.checker ?? 'reading'],
   } = partialReport ?? {};
-  const name =
-    limit === 'timeout'
-      ? `the time limit of ${formatDuration(checkRequest.timeout)}`
-      : `the memory limit of ${formatMegabytes(checkRequest.memory)}`;
-  const advice = `allow more with faultline check --${limit}`;
+  const name = {
+    timeout: `the time limit of ${formatDuration(checkRequest.timeout)}`,
+    memory: `the memory limit of ${formatMegabytes(checkRequest.memory)}`,
+    heap: 'Node’s heap limit',
+  }[limit];
+  const advice = `allow more with ${limit === 'heap' ? 'NODE_OPTIONS=--max-old-space-size=MEGABYTES' : `faultline check --${limit}`}`;
   const read = judged === undefined && bytes >= 2 ** 20 ? `, after reading ${formatMegabytes(bytes)}` : '';
   const summary = `no verdict within ${name}${read}; ${advice}`;
   const checks = [

@@ -1,4 +1,4 @@
-/** Chooses a larger V8 heap if a history is too large for Node's default limit. */
+/** Chooses the heap of a worker thread for a history that may not fit in that of the main thread. */
 import { statSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
@@ -7,6 +7,8 @@ import { findHistoryInFolder } from '../../../history/find.ts';
 
 /** Worst-case heap bytes per byte of history, reached when there are few operations per key. */
 const HEAP_PER_HISTORY_BYTE = 5;
+/** The same for a violation whose proof has every operation. */
+const HEAP_PER_EXPLAINED_BYTE = 30;
 /** The typical compression ratio of a history. */
 const COMPRESSION_RATIO = 8;
 /** The fraction of the machine's memory to use at most. */
@@ -22,16 +24,22 @@ export function requiredHeapMb(bytes: number, limit: number, memory: number): nu
     : undefined;
 }
 
-/** Returns the heap size in MB that `files` need, or undefined if the current limit suffices or the user has set it. */
-export function chooseLargerHeapMb(files: readonly string[]): number | undefined {
+/**
+ * Returns the heap size in MB for the check of `files`, or undefined if they fit in any case. Keeps a limit that the user has set.
+ * A full heap aborts the main thread, whereas a worker leaves the verdict that it has reached.
+ */
+export function chooseWorkerHeapMb(files: readonly string[]): number | undefined {
   const isSet = [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''].some((text) =>
     /max[-_]old[-_]space[-_]size/.test(text),
   );
-  if (isSet) return undefined;
   const bytes = files.reduce((max, file) => Math.max(max, estimateHistoryBytes(file)), 0);
+  const limit = getHeapStatistics().heap_size_limit;
+  if (HEAP_PER_EXPLAINED_BYTE * bytes <= limit) return undefined;
+
   // The container's memory limit. Without a limit, Node returns 0 or a value above the physical memory.
   const allowed = process.constrainedMemory() || Infinity;
-  return requiredHeapMb(bytes, getHeapStatistics().heap_size_limit, Math.min(totalmem(), allowed));
+  const larger = isSet ? undefined : requiredHeapMb(bytes, limit, Math.min(totalmem(), allowed));
+  return larger ?? limit / 2 ** 20;
 }
 
 function estimateHistoryBytes(path: string): number {

@@ -93,3 +93,25 @@ test.each([
     expect(reportLines(report).join('\n').includes('The explanation did not finish')).toBe(isOmitted);
   },
 );
+
+test(
+  'a proof of 150,000 operations is shown, and a heap that cannot hold it keeps the verdict',
+  { tags: ['deep'] },
+  async () => {
+    const increments = Array.from({ length: 150_000 }, (_, at) => at + 1).concat(7);
+    const lines = increments.map(
+      (value) =>
+        `{"process":0,"type":"invoke","f":"inc"}\n{"process":0,"type":"ok","f":"inc","value":${value}}\n`,
+    );
+    writeFileSync(join(folder, 'counter.jsonl'), lines.join(''));
+    const args = [CLI_PATH, 'check', 'counter.jsonl', '--model', 'atomic-counter'];
+
+    const whole = await execa(process.execPath, args, { cwd: folder, reject: false });
+    expect([whole.exitCode, whole.stdout]).toEqual([1, expect.stringContaining('wrong result')]);
+    const cut = await execa(process.execPath, ['--max-old-space-size=100', ...args], {
+      cwd: folder,
+      reject: false,
+    });
+    expect([cut.exitCode, cut.stdout]).toEqual([1, expect.stringContaining('within Node’s heap limit')]);
+  },
+);

@@ -78,12 +78,9 @@ export class SupervisedChecks implements HistoryChecks {
       await this.close();
       return buildInterruptedReport(history, { limit: outcome, ...checkProgress }, checkRequest);
     } catch (error) {
-      // The worker's heap may be full before the process has reached its limit.
-      const isFull = (error as NodeJS.ErrnoException).code === 'ERR_WORKER_OUT_OF_MEMORY';
-      const checks = checkProgress.partialReport?.judged?.checks ?? [];
-      if (!isFull || !checks.some(({ verdict }) => verdict === 'invalid')) throw error;
+      if ((error as NodeJS.ErrnoException).code !== 'ERR_WORKER_OUT_OF_MEMORY') throw error;
       await this.close();
-      return buildInterruptedReport(history, { limit: 'memory', ...checkProgress }, checkRequest);
+      return buildInterruptedReport(history, { limit: 'heap', ...checkProgress }, checkRequest);
     } finally {
       abort.abort();
       worker.removeAllListeners('message').removeAllListeners('error');

@@ -50,7 +50,7 @@ export function counterexampleLines(
   model = '',
   { columns, rows } = UNLIMITED_SIZE,
 ): readonly string[] {
-  if (counterexample == null) return ['there was not enough time to build a counterexample'];
+  if (counterexample == null) return ['a limit was reached before a counterexample was built'];
   const keptOperations = counterexample.operations;
   const needed = keptOperations.filter((op) => op.needed).length;
   const sorted = [...keptOperations].sort((a, b) => a.invoke - b.invoke);

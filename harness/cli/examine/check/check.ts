@@ -8,7 +8,7 @@ import { printableLine } from '../../../../platform/text/printable.ts';
 import { EXIT, worstExit, type ExitCode } from '../../exit-codes.ts';
 import { printError, stderr, stdout } from '../../output.ts';
 import { exitCodeForVerdict } from '../../verdict-exit.ts';
-import { chooseLargerHeapMb } from '../../../judge/check/heap.ts';
+import { chooseWorkerHeapMb } from '../../../judge/check/heap.ts';
 import { isUsageError, LocalChecks, type HistoryChecks } from '../../../judge/check/local.ts';
 import type { PartialReport } from '../../../judge/check/protocol.ts';
 import { whyVerdictDiffers } from '../../../judge/check/recorded-verdict.ts';
@@ -90,7 +90,7 @@ export async function check(paths: readonly string[], options: CheckCliOptions):
 }
 
 /**
- * Returns the checker to use. Uses a worker thread only if there is a limit or a larger heap is needed, because a
+ * Returns the checker to use. Uses a worker thread only if there is a limit or the heap may not suffice, because a
  * thread doubles the time of a small check.
  */
 function createHistoryChecks(
@@ -99,7 +99,7 @@ function createHistoryChecks(
   progress: Progress,
   onPartial: (history: string, partial: PartialReport) => void,
 ): HistoryChecks {
-  const heap = chooseLargerHeapMb(paths);
+  const heap = chooseWorkerHeapMb(paths);
   if (options.isTimeoutDefault && options.isMemoryDefault && heap === undefined)
     return new LocalChecks(options, progress);
   const needsAllKeys = options.json === true || options.witness !== undefined;
