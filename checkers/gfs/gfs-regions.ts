@@ -132,7 +132,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
     write.completionIndex = completion.index;
     if (completion.type === 'fail') {
       write.hasFailed = true;
-      this.#badReads.push(...write.earlyReads);
+      for (const read of write.earlyReads) this.#badReads.push(read);
       return;
     }
     const before = this.#acknowledgements.at(-1)?.latestWrite;
@@ -141,7 +141,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
   }
 
   finish(): Judgement<RegionDetails> {
-    this.#badReads.push(...this.#inconsistentReads());
+    for (const read of this.#inconsistentReads()) this.#badReads.push(read);
     const badReads = this.#badReads.sort((a, b) => a.read - b.read);
     const details: RegionDetails = {
       writes: this.#writes.size,

@@ -145,7 +145,7 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
     append.isPending = false;
     if (completion.type === 'fail') {
       append.hasFailed = true;
-      this.#badRecords.push(...append.earlyReads);
+      for (const read of append.earlyReads) this.#badRecords.push(read);
       return;
     }
     const { value: offset, time } = completion;

@@ -17,7 +17,7 @@ export async function checkByElement<S, I, O>(
 ): Promise<CheckedHistory> {
   const { model } = recording;
   if (!PER_ELEMENT_MODEL_NAMES.includes(model.name) || model.partition === undefined) return check(recording);
-  const elements = new Recording(model);
+  const elements = new Recording(model, { replay: true });
   let labels = 0;
   const keys = recording.partitions.map((key) => {
     const first = labels;

@@ -77,7 +77,7 @@ function faultSentencesFor(
   if (rows.length === 0) return [];
   const last = rows.reduce((a, b) => ((b.end ?? b.begin) > (a.end ?? a.begin) ? b : a));
   return faultSentences(faults, {
-    from: Math.min(...rows.map(({ begin }) => begin)),
+    from: rows.reduce((first, { begin }) => Math.min(first, begin), Infinity),
     completionIndex: last.end ?? last.begin,
     nodes: rows.flatMap(({ node }) => node ?? []),
     isLoss,

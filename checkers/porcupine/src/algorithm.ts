@@ -77,6 +77,11 @@ export interface Progress {
    * examined.
    */
   readonly isMaximal?: boolean;
+  /**
+   * True if the next completion is known to have no explanation, given the results that the operations in flight return later.
+   * With other results, it may have one.
+   */
+  readonly isStuck?: boolean;
   /** True if the history is known to be invalid up to the last return among the result's suspects. */
   readonly isInvalidUpToSuspects?: boolean;
   /** Ids of a few operations that prove that the next completion cannot be linearized, if such a proof is known. */

@@ -165,8 +165,11 @@ function whyInvalid<S, I, O>(
   try {
     progress = decision.progress();
     const choices = algorithmsForSubhistory(decision.chosenAlgorithm);
-    const decide = (prefix: readonly Operation<I, O>[], allowed: Budget): AlgorithmResult =>
-      new FirstToDecide(choices, model, { operations: prefix }, allowed).run();
+    const decide = (
+      from: Model<S, I, O>,
+      prefix: readonly Operation<I, O>[],
+      allowed: Budget,
+    ): AlgorithmResult => new FirstToDecide(choices, from, { operations: prefix }, allowed).run();
     const violation = firstViolation(model, operations, progress, suspects, decide, budget);
     const lacksSupplier = decision.chosenAlgorithm.name === 'jit' && violation.suspects.length > 0;
     const explain = (allowed: Budget): Counterexample =>

@@ -26,7 +26,7 @@ export function faultContextOf(
   const until = last.completed ?? last.invoked;
   const nodes = [...new Set(operations.flatMap(({ node }) => node ?? []))];
   const faults = faultSentences(violationContext.faults, {
-    from: Math.min(...operations.map(({ invoke }) => invoke)),
+    from: operations.reduce((first, { invoke }) => Math.min(first, invoke), Infinity),
     completionIndex: last.complete ?? last.invoke,
     answeredBy: last.node ?? undefined,
     nodes,

@@ -12,7 +12,7 @@ import { boundsOf } from '../models/bounds.ts';
 import { BoundsSearch } from '../shared/bounds.ts';
 import { CounterexampleShrinker } from './weaken.ts';
 import { NO_STATE } from '../jit/classes.ts';
-import { historyPrefix, type FirstViolation, type InvalidPrefix } from './prefix.ts';
+import { historyPrefix, LONG_HISTORY, type FirstViolation, type InvalidPrefix } from './prefix.ts';
 import { relevantPrefix } from './relevant.ts';
 import type { Counterexample, FinalConfiguration, InFlightOperation, KeptOperation } from '../result.ts';
 import { Search } from '../jit/search.ts';
@@ -24,8 +24,6 @@ const TICKS_PER_OPERATION = 50;
 const VERDICT_WORK_FACTOR = 2;
 /** Up to this many operations, `minimal.ts` can afford to try them all, and finds a smaller proof than the bounds. */
 const SHORT_HISTORY = 32;
-/** Beyond this many operations, a pass over the whole history for each trial costs more than the verdict did. */
-const LONG_HISTORY = 1000;
 /** Each configuration lists a whole linearization, so a long counterexample gets only a few. */
 const LONG_COUNTEREXAMPLE = 5000;
 const FEW_CONFIGURATIONS = 8;
@@ -55,7 +53,8 @@ export function buildCounterexample<S, I, O>(
   const quick = relevant && describeMinimal(model, relevant, budget, workFor(relevant));
   if (quick?.minimal) return quick;
 
-  const violation = { ...found, operations: historyPrefix(model, history, found.blockedOperation) };
+  const prefix = historyPrefix(model, history, found.blockedOperation, found.usesLateResults);
+  const violation = { ...found, operations: prefix };
   const extraWork = workFor(violation);
   const reductionBudget = (): Budget => budget.subBudgetByWork(BASE_TICKS + extraWork);
   const blocked = violation.blockedOperation.id;
@@ -78,7 +77,9 @@ export function buildCounterexample<S, I, O>(
   if (smallest !== undefined) return smallest;
 
   const counterexampleShrinker = new CounterexampleShrinker(model, violation, reductionBudget());
-  const minimal = counterexampleShrinker.run();
+  // Without lookahead, each trial searches the whole prefix, and few updates can be dropped.
+  const minimal =
+    !(found.usesLateResults && prefix.length > LONG_COUNTEREXAMPLE) && counterexampleShrinker.run();
   const { operations } = counterexampleShrinker;
   const knownOperations = operations.filter((operation) => !isUnknown(operation));
   return describeCounterexample(

@@ -15,9 +15,9 @@ import { fewestExplainingOperations } from './search.ts';
 import { compile, isUnknown, type CompiledProblem } from '../jit/compile.ts';
 import { findUnsuppliedState } from '../jit/supply.ts';
 import { stateComparer } from '../structures/states.ts';
-import type { Collection, ElementKey, Model, Operation } from '../model.ts';
+import type { Collection, CollectionEvent, ElementKey, Model, Operation } from '../model.ts';
 import { reducedHistory } from './observed.ts';
-import type { InvalidPrefix } from './prefix.ts';
+import { LONG_HISTORY, type InvalidPrefix } from './prefix.ts';
 
 /** Work budget of one trial search: an amount per operation plus a fixed amount. */
 const TICKS_PER_OPERATION = 20;
@@ -28,6 +28,8 @@ const MAX_EXAMINED_OPERATIONS = 2_000_000;
 const MAX_CONTEXT_OPERATIONS = 8;
 /** The number of recent state changes with which a failed cas is first tried. */
 const RECENT_CHANGE_COUNT = 8;
+/** In a long history of a model without hints, the number of latest operations with which the candidates are first tried. */
+const RECENT_OPERATION_COUNT = 64;
 
 export interface MinimalCounterexample<I, O> {
   readonly neededOperations: readonly Operation<I, O>[];
@@ -123,6 +125,13 @@ class MinimalSearch<S, I, O> {
     const { operations } = this.#violation;
     const budget = this.#budget.subBudgetByWork(BASE_TICKS + TICKS_PER_OPERATION * operations.length);
     try {
+      if (operations.length > LONG_HISTORY && !this.#model.effect && !this.#model.collection) {
+        const others = this.#knownOperations
+          .slice(0, RECENT_OPERATION_COUNT)
+          .filter(({ id }) => !keptIds.has(id));
+        const recent = fewestExplainingOperations(this.#model, [...others, ...candidates], keptIds, budget);
+        if (recent) return recent;
+      }
       this.#remainingWork -= operations.length;
       if (this.#remainingWork < 0) throw new OutOfBudget('timeout', 'too many checks');
       // With few values, nearly every operation is relevant to every other, and the searches below would not finish.
@@ -211,6 +220,12 @@ class MinimalSearch<S, I, O> {
    */
   #contextOperations(neededOperations: readonly Operation<I, O>[]): readonly Operation<I, O>[] {
     if (neededOperations.length < 2 || neededOperations.length > MAX_CONTEXT_OPERATIONS) return [];
+    // Each element of a read would need its insertion.
+    const events = neededOperations.map(({ input, output }) => this.#model.collection?.event(input, output));
+    const isLong = (event: CollectionEvent | undefined): boolean =>
+      event?.kind === 'whole' && event.elements.length > 2 * MAX_CONTEXT_OPERATIONS;
+    if (events.some(isLong)) return [];
+
     const { blockedOperation } = this.#violation;
     const others = new Set<Operation<I, O>>();
     const explain = (candidates: readonly Operation<I, O>[]): void => {

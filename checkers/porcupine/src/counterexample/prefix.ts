@@ -8,11 +8,15 @@
  * A prefix of a linearizable history is linearizable, so bisection finds the first invalid prefix.
  *
  * A violation that was proved without a search is reported even if the prefix before it is too hard to decide.
+ *
+ * If a search of a long history has already failed at some completion, only the end of each prefix is checked (`tail.ts`). The
+ * prefix that is found is then certain to be invalid only with the results that its operations in flight return later.
  */
 import type { AlgorithmResult, Progress } from '../algorithm.ts';
 import { OutOfBudget, type Budget } from '../budget.ts';
 import { isUnknown } from '../jit/compile.ts';
 import type { Model, Operation, Operations } from '../model.ts';
+import { tailAfter } from './tail.ts';
 
 export interface FirstViolation<I, O> {
   /** The operation whose completion cannot be explained. */
@@ -23,6 +27,8 @@ export interface FirstViolation<I, O> {
   readonly suspects: readonly number[];
   /** True if `jit/supply.ts` proved the violation. */
   readonly lacksSupplier?: boolean;
+  /** True if the violation may depend on the results that the operations in flight return later. */
+  readonly usesLateResults?: boolean;
 }
 
 export interface InvalidPrefix<I, O> extends FirstViolation<I, O> {
@@ -32,6 +38,8 @@ export interface InvalidPrefix<I, O> extends FirstViolation<I, O> {
   readonly candidates?: ReadonlySet<number>;
 }
 
+/** Beyond this many operations, a pass over the whole history for each trial costs more than the verdict did. */
+export const LONG_HISTORY = 1000;
 /** Number of single steps backward before the step size starts to double. */
 const LINEAR_SEARCH_STEPS = 8;
 /** The work allowed for checking a prefix once there are suspects. A harder prefix counts as valid. */
@@ -59,19 +67,22 @@ export function firstViolation<S, I, O>(
   operations: Operations<I, O>,
   progress: Progress,
   suspects: readonly number[],
-  decide: (operations: readonly Operation<I, O>[], budget: Budget) => AlgorithmResult,
+  decide: (model: Model<S, I, O>, operations: readonly Operation<I, O>[], budget: Budget) => AlgorithmResult,
   budget: Budget,
 ): FirstViolation<I, O> {
   const { positions: completed, returns } = completionsOf(operations);
   const completion = (at: number): Operation<I, O> => operations.at(completed[at]!)!;
   let { longestLinearization } = progress;
   let shownBy = suspects;
+  const isStuckLate = progress.isStuck === true && progress.explainedCount > LONG_HISTORY;
+  const cut = isStuckLate ? tailAfter(model, operations, longestLinearization) : undefined;
+  const tail = cut ?? { head: [], model, operations };
   const isExplained = (last: number, allowed: Budget): boolean => {
     budget.checkLimits();
-    const answer = decide(historyPrefix(model, operations, completion(last)), allowed);
+    const answer = decide(tail.model, historyPrefix(model, tail.operations, completion(last)), allowed);
     if (answer.kind === 'undecided') throw new Error(`a prefix was not decided: ${answer.why}`);
     if (answer.kind === 'invalid') shownBy = answer.suspects ?? [];
-    else longestLinearization = answer.witness;
+    else longestLinearization = [...tail.head, ...answer.witness];
     return answer.kind === 'valid';
   };
   // Invariant: the prefix up to completed[low - 1] is valid, and the prefix up to completed[high] is invalid.
@@ -127,7 +138,12 @@ export function firstViolation<S, I, O>(
     }
   }
   while (low < high) narrow((low + high) >> 1);
-  return { blockedOperation: completion(high), longestLinearization, suspects: shownBy };
+  return {
+    blockedOperation: completion(high),
+    longestLinearization,
+    suspects: shownBy,
+    usesLateResults: cut !== undefined,
+  };
 }
 
 /** Returns the positions of the operations that completed, in that order, and the return time at each position. */
@@ -147,11 +163,15 @@ function completionsOf(operations: Operations): { positions: Int32Array; returns
   return { positions: isSorted ? known : known.sort((a, b) => returns[a]! - returns[b]! || a - b), returns };
 }
 
-/** Returns the history up to and including the return of `last`. Intervals are closed, so calls at that time count. */
+/**
+ * Returns the history up to and including the return of `last`. Intervals are closed, so calls at that time count. With
+ * `keepsLateResults`, an update in flight either takes effect with its later result, or not at all.
+ */
 export function historyPrefix<S, I, O>(
   model: Model<S, I, O>,
   operations: Operations<I, O>,
   last: Operation<I, O>,
+  keepsLateResults = false,
 ): Operation<I, O>[] {
   const end = last.return;
   const before: Operation<I, O>[] = [];
@@ -160,7 +180,9 @@ export function historyPrefix<S, I, O>(
     const operation = operations.at(at)!;
     if (operation.call > end) continue;
     if (operation.return <= end || isUnknown(operation)) before.push(operation);
-    else before.push(...makeOutcomeUnknown(model, operation));
+    else
+      for (const unknown of makeOutcomeUnknown(model, operation))
+        before.push(keepsLateResults ? { ...operation, return: Infinity } : unknown);
   }
   return before;
 }

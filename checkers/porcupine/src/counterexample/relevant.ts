@@ -63,7 +63,7 @@ function onSameElements<I, O>(
     else if (found.kind === 'whole') for (const element of found.elements) elements.add(element);
   }
 
-  const last = Math.max(...candidates.map((candidate) => candidate.return));
+  const last = candidates.reduce((end, candidate) => Math.max(end, candidate.return), -Infinity);
   const helpers: number[] = [];
   for (const at of prefix) {
     const { input, output, return: end } = history.at(at)!;

@@ -30,6 +30,9 @@ interface Configuration<I, O> {
   readonly usedOperations: UsedOperation<I, O> | undefined;
 }
 
+/** By `configurationKey`. */
+type Configurations<I, O> = Map<string | number, Configuration<I, O>>;
+
 /**
  * Returns the fewest additional operations that make the candidate counterexample linearizable, or undefined if no
  * additional operations can. Throws `OutOfBudget`.
@@ -83,7 +86,7 @@ class Search<S, I, O> {
   readonly #states: StateTable<S>;
   /** Positions of operations that were called and have not returned. */
   readonly #pendingPositions = new Set<number>();
-  #configurations: ReadonlyMap<string, Configuration<I, O>>;
+  #configurations: Configurations<I, O>;
 
   constructor(
     model: Model<S, I, O>,
@@ -113,7 +116,7 @@ class Search<S, I, O> {
   }
 
   applyReturn(position: number): void {
-    const next = new Map<string, Configuration<I, O>>();
+    const next: Configurations<I, O> = new Map();
     const isNeeded = this.#isNeeded(position);
     for (const configuration of this.#configurations.values()) {
       this.#budget.tick();
@@ -135,9 +138,10 @@ class Search<S, I, O> {
    * An optional operation that never returns can take effect at any later time, so it is never better to have used it. Drops
    * each configuration that differs from another only in having used more of them.
    */
-  #dropWasteful(configurations: Map<string, Configuration<I, O>>): void {
+  #dropWasteful(configurations: Configurations<I, O>): void {
     const isSpare = (position: number): boolean =>
       this.#operations[position]!.return === Infinity && !this.#isNeeded(position);
+    if (!this.#pendingPositions.values().some(isSpare)) return;
     const groups = new Map<string, Configuration<I, O>[]>();
     const byUse = [...configurations].sort(
       ([, a], [, b]) => a.linearizedPending.length - b.linearizedPending.length,
@@ -158,7 +162,7 @@ class Search<S, I, O> {
   }
 
   /** Drops each configuration for which another one allows the same future and needs no more other operations. */
-  #dropSubsumed(configurations: Map<string, Configuration<I, O>>): void {
+  #dropSubsumed(configurations: Configurations<I, O>): void {
     if (this.#model.subsumes === undefined) return;
     const groups = new Map<string, Configuration<I, O>[]>();
     for (const one of configurations.values()) {
@@ -192,8 +196,14 @@ class Search<S, I, O> {
   /**
    * Applies operation `last` after any sequence of pending operations, and adds the resulting configurations to `next`.
    */
-  #applyAfterPending(from: Configuration<I, O>, last: number, next: Map<string, Configuration<I, O>>): void {
-    const seen = new Map<string, Configuration<I, O>>([[configurationKey(from), from]]);
+  #applyAfterPending(from: Configuration<I, O>, last: number, next: Configurations<I, O>): void {
+    if (this.#pendingPositions.size === 1) {
+      this.#budget.tick();
+      const after = this.#applyOperation(from, last, true);
+      return after && addConfiguration(next, after);
+    }
+
+    const seen: Configurations<I, O> = new Map([[configurationKey(from), from]]);
     // The configurations whose last step was an optional operation, outside the candidate counterexample. Overwriting
     // that operation's result immediately is equivalent to omitting the operation, so the search skips that case.
     const afterOptional = new Set<Configuration<I, O>>();
@@ -203,9 +213,9 @@ class Search<S, I, O> {
         if (configuration.linearizedPending.includes(position)) continue;
         if (afterOptional.has(configuration) && this.#isBlindWrite(position)) continue;
         this.#budget.tick();
-        const after = this.#applyOperation(configuration, position);
+        const after = this.#applyOperation(configuration, position, position === last);
         if (after === undefined) continue;
-        if (position === last) addConfiguration(next, withoutPendingOperation(after, last));
+        if (position === last) addConfiguration(next, after);
         else if (this.#isNeeded(position)) addIfNew(seen, after);
         // An optional operation that leaves the state as it is can make no other legal.
         else if (after.state !== configuration.state && addIfNew(seen, after)) afterOptional.add(after);
@@ -223,7 +233,11 @@ class Search<S, I, O> {
     return this.#model.effect?.(input, output)?.kind === 'write';
   }
 
-  #applyOperation(configuration: Configuration<I, O>, position: number): Configuration<I, O> | undefined {
+  #applyOperation(
+    configuration: Configuration<I, O>,
+    position: number,
+    isReturning: boolean,
+  ): Configuration<I, O> | undefined {
     const operation = this.#operations[position]!;
     const state = this.#states.get(configuration.state);
     this.#budget.checkDeadline();
@@ -235,15 +249,17 @@ class Search<S, I, O> {
     const { linearizedPending, others, usedOperations } = configuration;
     return {
       state: this.#states.intern(result),
-      linearizedPending: [...linearizedPending, position].sort((a, b) => a - b),
+      linearizedPending: isReturning
+        ? linearizedPending
+        : [...linearizedPending, position].sort((a, b) => a - b),
       others: others + Number(isOther),
       usedOperations: isOther ? { operation, previous: usedOperations } : usedOperations,
     };
   }
 }
 
-function configurationKey({ state, linearizedPending }: Configuration<unknown, unknown>): string {
-  return `${state} ${linearizedPending.join()}`;
+function configurationKey({ state, linearizedPending }: Configuration<unknown, unknown>): string | number {
+  return linearizedPending.length === 0 ? state : `${state} ${linearizedPending.join()}`;
 }
 
 function withoutPendingOperation<I, O>(
@@ -256,16 +272,13 @@ function withoutPendingOperation<I, O>(
   };
 }
 
-function addIfNew<I, O>(to: Map<string, Configuration<I, O>>, configuration: Configuration<I, O>): boolean {
+function addIfNew<I, O>(to: Configurations<I, O>, configuration: Configuration<I, O>): boolean {
   const key = configurationKey(configuration);
   return !to.has(key) && Boolean(to.set(key, configuration));
 }
 
 /** Adds a configuration. Of two equal configurations, keeps the one that used fewer optional operations. */
-function addConfiguration<I, O>(
-  to: Map<string, Configuration<I, O>>,
-  configuration: Configuration<I, O>,
-): void {
+function addConfiguration<I, O>(to: Configurations<I, O>, configuration: Configuration<I, O>): void {
   const key = configurationKey(configuration);
   const existing = to.get(key);
   if (existing === undefined || configuration.others < existing.others) to.set(key, configuration);

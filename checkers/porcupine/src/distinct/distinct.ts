@@ -2,7 +2,7 @@
  * Decides histories of collections with distinct elements in polynomial time. Each element is inserted once, so each
  * removal matches a known insertion and only timing constraints remain. Other histories are undecided.
  */
-import type { Algorithm, AlgorithmResult } from '../algorithm.ts';
+import { NO_PROGRESS, type Algorithm, type AlgorithmResult } from '../algorithm.ts';
 import { OutOfBudget, type Budget } from '../budget.ts';
 import type { PartitionOperations, Model } from '../model.ts';
 import { verifyWitness } from '../verify.ts';
@@ -25,7 +25,7 @@ export function createDistinctElementsAlgorithm<S, I, O>(
         budget,
       ),
     // This algorithm does not process the history in time order, so it has no progress to report.
-    progress: () => ({ explainedCount: 0, longestLinearization: [] }),
+    progress: () => ({ ...NO_PROGRESS, isInvalidUpToSuspects: model.collection?.kind === 'set' }),
   };
 }
 

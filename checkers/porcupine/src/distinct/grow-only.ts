@@ -91,9 +91,14 @@ function decideGrowOnly(
     if (next.step.earliestTime >= latest.step.earliestTime) latest = next;
     const at = latest.step.earliestTime;
     if (next.step.latestTime < at) {
-      const interveningRead = layered.readBetween(latest.layer, next.layer);
+      // Of the steps that begin too late, the one that ends first shows the violation earliest.
+      const first = layered.steps
+        .slice(0, layered.steps.indexOf(next))
+        .filter(({ step }) => step.earliestTime > next.step.latestTime)
+        .reduce((a, b) => (b.step.latestTime < a.step.latestTime ? b : a), latest);
+      const interveningRead = layered.readBetween(first.layer, next.layer);
       const suspects = [
-        ...latest.step.evidenceIds,
+        ...first.step.evidenceIds,
         ...next.step.evidenceIds,
         ...(interveningRead ? [interveningRead.id] : []),
       ];

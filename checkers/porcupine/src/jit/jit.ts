@@ -34,6 +34,7 @@ export class JitAlgorithm<S, I, O> implements Algorithm, ResumableAlgorithm {
   #history: History<S, I, O> | undefined;
   #problem: CompiledProblem<S, I, O> | undefined;
   #search: Search | undefined;
+  #hasFailed = false;
 
   constructor(
     model: Model<S, I, O>,
@@ -81,6 +82,7 @@ export class JitAlgorithm<S, I, O> implements Algorithm, ResumableAlgorithm {
     this.#search ??= new Search(problem, this.#budget);
     const isValid = this.#search.run(work);
     if (isValid === undefined) return undefined;
+    this.#hasFailed = !isValid;
     return isValid ? this.linearizationOf(this.#search.choices) : { kind: 'invalid' };
   }
 
@@ -98,7 +100,13 @@ export class JitAlgorithm<S, I, O> implements Algorithm, ResumableAlgorithm {
   progress(): Progress {
     if (!this.#search) return NO_PROGRESS;
     const attemptCounts = countAttemptsByOperationId(this.problem, this.#search.attemptCounts);
-    return { ...this.progressOf(this.#search.longestPath, this.#search.furthestEvent), attemptCounts };
+    // With lookahead, the search stops before the completion that it cannot explain.
+    const isStuck = this.#hasFailed && this.problem.hasOpaqueOperations;
+    return {
+      ...this.progressOf(this.#search.longestPath, this.#search.furthestEvent),
+      attemptCounts,
+      isStuck,
+    };
   }
 
   progressOf(path: SearchPath, event: number): Progress {

@@ -8,6 +8,7 @@ import {
   ILLEGAL,
   type CollectionEvent,
   type Effect,
+  type ElementKey,
   type Model,
   type Operation,
   type Partition,
@@ -135,8 +136,19 @@ function getOperationEffect(input: SetInput, output: Answer | undefined): Effect
   if (input.f === 'add' || input.f === 'remove') return { kind: 'update' };
   if (output === undefined) return { kind: 'noop' };
   if (input.f === 'contains') return undefined;
-  const seen = parseSetState(output.value ?? []);
-  return seen === undefined ? undefined : { kind: 'read', state: seen };
+  const seen = output.value ?? [];
+  if (!isList(seen) || distinctKeysOf(seen) === undefined) return undefined;
+  // Most callers need only the kind, and building the state takes longer than the check of a set that only grows.
+  let state: SetState | undefined;
+  return {
+    kind: 'read',
+    get state() {
+      return (state ??= seen.reduce<SetState>(
+        (all, element) => put(all, describeValue(element), true),
+        null,
+      ));
+    },
+  };
 }
 
 /**
@@ -151,9 +163,14 @@ function getCollectionEvent(input: SetInput, output: Answer | undefined): Collec
     return { kind: membershipResult(output) ? 'present' : 'absent', element: elementOf(input.value) };
   }
   const seen = output.value ?? [];
-  if (!isList(seen)) return undefined;
-  const elements = seen.map(elementOf);
-  return new Set(elements).size === elements.length ? { kind: 'whole', elements } : undefined;
+  const elements = isList(seen) ? distinctKeysOf(seen) : undefined;
+  return elements && { kind: 'whole', elements };
+}
+
+/** Returns undefined if the list has duplicates. */
+function distinctKeysOf(seen: readonly Value[]): readonly ElementKey[] | undefined {
+  const keys = seen.map(elementOf);
+  return new Set(keys).size === keys.length ? keys : undefined;
 }
 
 function membershipResult({ value, ok }: Answer): boolean {
@@ -165,14 +182,9 @@ function membershipResult({ value, ok }: Answer): boolean {
 
 /** Returns whether the set equals `seen`, without building a state from that possibly long list. */
 function equalsElements(state: SetState, seen: Value): boolean {
+  if (!isList(seen) || seen.length !== sizeOf(state)) return false;
   const texts = serializeDistinctElements(seen);
-  return texts?.size === sizeOf(state) && hasOnlyKeys(state, texts);
-}
-
-/** Converts a list to a state. Returns undefined if `seen` is not a list or has duplicates. */
-function parseSetState(seen: Value): SetState | undefined {
-  const texts = serializeDistinctElements(seen);
-  return texts && [...texts].reduce<SetState>((all, text) => put(all, text, true), null);
+  return texts !== undefined && hasOnlyKeys(state, texts);
 }
 
 /** Returns the serialized elements, or undefined if `seen` is not a list or has duplicates. */

@@ -59,7 +59,7 @@ export class Lookahead<S, I> {
     this.#openOperations = openOperations;
     this.#observers = observers;
     this.#lastRejectedAt = lastRejectedAt;
-    this.#lastRejectionEvent = Math.max(-1, ...lastRejectedAt.values());
+    this.#lastRejectionEvent = lastRejectedAt.values().reduce((a, b) => Math.max(a, b), -1);
     this.#observedAppends = memoized(contributingUnknowns);
   }
 

@@ -152,5 +152,5 @@ function lastReturn({ kindOf, return: end }: ReturnTimes, { suspects }: Violatio
     (i) => kindOf[i] === READ || kindOf[i] === FAILED_CAS || kindOf[i] === NOOP,
   );
   const times = (looked.length > 0 ? looked : completedSuspects).map((i) => end[i]!);
-  return times.length > 0 ? Math.max(...times) : undefined;
+  return times.length > 0 ? times.reduce((a, b) => Math.max(a, b)) : undefined;
 }

@@ -117,8 +117,8 @@ export class Slots {
       return returned[observer]! > now ? NOT_YET_PLACED : NONE;
     });
     if (places.includes(NONE) || !this.#respectsRealTime(lookers, places)) return false;
-    this.versions.push(...this.versions.splice(begin, shift));
-    this.#blockBySlot.push(...this.#blockBySlot.splice(begin, shift));
+    for (const list of [this.versions, this.#blockBySlot])
+      for (const moved of list.splice(begin, shift)) list.push(moved);
     this.#lastObserverBySlot.fill(NONE, begin);
     lookers.forEach((observer, i) => {
       if (places[i] !== NOT_YET_PLACED) return this.#placeObserver(observer, places[i]!);

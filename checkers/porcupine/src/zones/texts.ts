@@ -28,6 +28,8 @@ export class StringProducerIndex {
   /** Maps each appended string to its operation, or to `SEVERAL_PRODUCERS` if several operations append that string. */
   readonly #appends = new Map<string, number>();
   readonly #lengths: readonly number[];
+  /** The last character of each appended string. Most end with a delimiter. */
+  readonly #endings: ReadonlySet<string | undefined>;
   readonly #producers = new Map<string, Producer>();
   readonly #newVersion: (append: number, parent: number) => number;
   readonly #budget: Budget;
@@ -43,29 +45,29 @@ export class StringProducerIndex {
     for (const [operation, text] of appends)
       this.#appends.set(text, this.#appends.has(text) ? SEVERAL_PRODUCERS : operation);
     this.#lengths = [...new Set([...appends.values()].map(({ length }) => length))];
+    this.#endings = new Set(appends.values().map((text) => text.at(-1)));
     this.#newVersion = newVersion;
     this.#budget = budget;
   }
 
   /** Returns the version that produces `text`. Iterative, because chains of appends can be long. */
   producerOf(text: string): Producer {
-    const waiting = [text];
-    for (;;) {
+    const waiting: { readonly text: string; splits?: readonly AppendSplit[] }[] = [{ text }];
+    for (let top; (top = waiting.at(-1));) {
       this.#budget.tick();
-      const top = waiting.at(-1)!;
-      const splits = this.#possibleSplits(top);
-      const open = splits.filter(({ prefix }) => !this.#producers.has(prefix));
-      if (open.length > 0) waiting.push(...open.map(({ prefix }) => prefix));
-      else {
-        if (!this.#producers.has(top)) this.#producers.set(top, this.#combineProducers(top, splits));
+      if (top.splits !== undefined) {
+        this.#producers.set(top.text, this.#combineProducers(top.text, top.splits));
         waiting.pop();
-        if (waiting.length === 0) return this.#producers.get(top)!;
+      } else if (this.#producers.has(top.text)) waiting.pop();
+      else {
+        top.splits = this.#possibleSplits(top.text);
+        for (const { prefix } of top.splits) waiting.push({ text: prefix });
       }
     }
+    return this.#producers.get(text)!;
   }
 
   #possibleSplits(text: string): AppendSplit[] {
-    if (this.#producers.has(text)) return [];
     const splits: AppendSplit[] = [];
     for (const length of this.#lengths) {
       if (length > text.length) continue;
@@ -80,6 +82,7 @@ export class StringProducerIndex {
   /** A cheap filter that rejects most strings that cannot be produced. */
   #mayBeProduced(text: string): boolean {
     if (this.#isBase(text)) return true;
+    if (!this.#endings.has(text.at(-1))) return false;
     return this.#lengths.some(
       (length) => length <= text.length && this.#appends.has(text.slice(text.length - length)),
     );

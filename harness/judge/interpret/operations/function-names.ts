@@ -35,6 +35,9 @@ const FUNCTIONS_WITH_ARGUMENT = new Set([
   'enqueue',
   'push',
 ]);
+const SYNONYMS_WITH_ARGUMENT = FUNCTIONS_WITH_ARGUMENT.union(
+  new Set(SYNONYMS.filter((words) => words.some(needsArgument)).flat()),
+);
 
 /** Whether the function requires an argument. */
 export function needsArgument(f: string): boolean {
@@ -43,7 +46,7 @@ export function needsArgument(f: string): boolean {
 
 /** Like `needsArgument`, but also recognizes synonyms. */
 export function nameOrSynonymNeedsArgument(f: string): boolean {
-  return matchingFunction(f, [...FUNCTIONS_WITH_ARGUMENT]) !== undefined;
+  return needsArgument(f) || SYNONYMS_WITH_ARGUMENT.has(normalizeName(f));
 }
 
 /** Returns the name in `knownFunctions` that matches `f` or a synonym of `f`, or undefined. */

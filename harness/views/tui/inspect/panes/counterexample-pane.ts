@@ -292,7 +292,7 @@ function counterexampleTimeRange({ operations, blocked }: Counterexample): {
 } {
   const last = operations.find(({ id }) => id === blocked);
   return {
-    from: Math.min(...operations.map(({ from }) => from)),
-    until: Math.max(last?.until ?? 0, ...operations.map(({ from, until }) => until ?? from)),
+    from: operations.reduce((first, { from }) => Math.min(first, from), Infinity),
+    until: operations.reduce((end, { from, until }) => Math.max(end, until ?? from), last?.until ?? 0),
   };
 }

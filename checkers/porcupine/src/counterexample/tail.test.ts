@@ -1,0 +1,47 @@
+/** @module-tag drawn */
+import { expect, test } from 'vitest';
+import { checkOperations } from '../check.ts';
+import { ILLEGAL, type Model } from '../model.ts';
+import { kv } from '../models/kv.ts';
+import { caseCount } from '../testing/draws.ts';
+import { mutate } from '../testing/mutate.ts';
+import { Random } from '../testing/random.ts';
+import { simulate } from '../testing/simulate.ts';
+
+test('a long history has the same first violation whether or not its model has hints', () => {
+  const hinted = kv() as Model;
+  const { init, step, equal, hash } = hinted;
+  const pure: Model['pure'] = (input, output) =>
+    /^(?:read|reject|noop)$/.test(hinted.effect!(input, output)!.kind);
+  const opaque = { name: 'opaque', init, step, equal, hash, pure } as Model;
+  const weights = { get: 3, put: 1, append: 0, cas: 3, delete: 0 };
+  let violations = 0;
+
+  for (let seed = 0; seed < caseCount(60, 4); seed++) {
+    const valid = simulate({
+      seed,
+      operations: 1300,
+      clients: 4,
+      keys: 1,
+      values: 6,
+      weights,
+      unknownOutcomeShare: 0,
+    });
+    const history = [...valid.slice(0, 1100), ...mutate(valid.slice(1100), 'answer', new Random(seed))];
+    const [expected] = checkOperations(hinted, history).partitions;
+    const [found] = checkOperations(opaque, history, { counterexample: true }).partitions;
+    expect([found!.verdict, found!.blocked], `seed ${seed}`).toEqual([expected!.verdict, expected!.blocked]);
+    if (found!.verdict === 'valid') continue;
+
+    violations++;
+    const end = history.find(({ id }) => id === found!.blocked)!.return;
+    const linearized = found!.longest!.map((id) => history.find((one) => one.id === id)!);
+    expect(linearized).toEqual(expect.arrayContaining(history.filter((one) => one.return < end).slice(-300)));
+    let state = init();
+    for (const { input, output, return: returned } of linearized) {
+      state = step(state, input, returned < end ? output : undefined);
+      expect(state, `seed ${seed}`).not.toBe(ILLEGAL);
+    }
+  }
+  expect(violations).toBeGreaterThan(0);
+});
