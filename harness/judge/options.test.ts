@@ -1,5 +1,7 @@
 /** The options that a check gets from a plan or a request, and those that it suggests afterwards. */
 import { describe, expect, test } from 'vitest';
+import { register, type Model } from 'porcupine-ts';
+import { LinearizabilityChecker } from '../../checkers/linearizable/linearizable.ts';
 import type { Verdict } from '../../checkers/types.ts';
 import { workloads } from '../../workloads/index.ts';
 import { planFrom, SMALL_PLAN } from '../campaign/workers/fixtures/plans.ts';
@@ -115,3 +117,24 @@ describe('the option that would change a verdict', () => {
     expect(await suggestion([READ], change, verdict, rechecked)).toBe(option);
   });
 });
+
+test.each([
+  [0, '--init -1'],
+  [5000, undefined],
+])(
+  'after %i writes of a long history, an unwritten value leads to a recheck with %s',
+  async (position, option) => {
+    const checker = new LinearizabilityChecker(register() as Model);
+    checker.push({ index: 0, time: 0, process: 'nemesis', type: 'ok', f: 'heal' });
+    for (let at = 0, index = 1; at < 6000; at++) {
+      const call = at === position ? { f: 'read', value: -1 } : { f: 'write', value: at };
+      for (const type of ['invoke', 'ok'] as const)
+        checker.push({ index, time: index++, process: 0, type, ...call });
+    }
+    const interpretation = { model: { value: 'register' }, initial: { from: 'default' }, failedCas: {} };
+    const judged = { verdict: 'invalid', checks: [await checker.finish()] };
+
+    const found = await suggestRecheck(interpretation as never, judged as never, async () => 'valid');
+    expect(found?.option).toBe(option);
+  },
+);

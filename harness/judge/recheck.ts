@@ -4,9 +4,10 @@
  */
 import { detailsOf } from '../../checkers/details.ts';
 import { formatValue } from '../../history/notation.ts';
+import { heldHistoryOf } from '../../checkers/linearizable/held-histories.ts';
 import type { CounterexampleDetails } from '../../checkers/linearizable/linearizable.ts';
 import type { Verdict } from '../../checkers/types.ts';
-import type { Json } from '../../history/op.ts';
+import { isClientOp, type Json } from '../../history/op.ts';
 import { shellWord } from '../../platform/text/shell-words.ts';
 import type { JudgeResult } from './judge.ts';
 import type { Interpretation, UserOptions } from './interpret/interpretation.ts';
@@ -65,10 +66,11 @@ function recheckForValid({ nilReads }: Interpretation): readonly RecheckChoice[]
 
 function recheckForInvalid(
   { model, initial, nilReads, failedCas, isFaultlineRun, mayNilBeUnknown }: Interpretation,
-  { operations, blocked }: CounterexampleDetails,
+  counterexample: CounterexampleDetails,
 ): readonly RecheckChoice[] {
   // In a run of Faultline, an option that makes the history valid only hides the violation.
   if (isFaultlineRun) return [];
+  const { operations, blocked } = counterexample;
   const knownOperations = operations.filter(({ outcome }) => outcome === 'known');
   const choices: RecheckChoice[] = [];
   const last = operations.find(({ invoke }) => invoke === blocked);
@@ -77,7 +79,8 @@ function recheckForInvalid(
     ({ f, value }) => f !== 'read' && f !== 'get' && isSameValue(valueWrittenBy(f, value), readValue),
   );
   const canStart = model !== undefined && ['register', 'cas-register', 'kv'].includes(model.value);
-  if (canStart && initial.from === 'default' && readValue !== undefined && readValue !== null && !isWritten) {
+  const isUnexplained = readValue !== undefined && readValue !== null && !isWritten;
+  if (canStart && initial.from === 'default' && isUnexplained && !followsUpdate(counterexample)) {
     choices.push({
       checkRequest: { init: readValue },
       option: `--init ${shellWord(formatValue(readValue))}`,
@@ -107,6 +110,19 @@ function recheckForInvalid(
     });
   }
   return choices;
+}
+
+/**
+ * After an acknowledged update, no read sees the initial value. Returns false for a short history, which the checker does not hold,
+ * and whose recheck costs little.
+ */
+function followsUpdate(counterexample: CounterexampleDetails): boolean {
+  let isFound = false;
+  heldHistoryOf(counterexample)?.((op) => {
+    const isUpdate = isClientOp(op) && op.f !== 'read' && op.f !== 'get';
+    isFound ||= isUpdate && op.type === 'ok' && op.index < counterexample.blocked;
+  });
+  return isFound;
 }
 
 /** Returns the value that the operation observed, according to its result. */
