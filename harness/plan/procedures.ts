@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { Effect, NemesisEntry } from '../../nemesis/faults/index.ts';
 import { sourceFiles } from '../../platform/node/modules/source-files.ts';
+import { hosts, type HostName } from '../hosts/registry.ts';
 
 /** A host provides for these before its nodes start: with disks of its own, a shaper of packets, or other executables. */
 export const PREPARED_FAULTS: readonly string[] = [
@@ -32,9 +33,15 @@ function modulesOf(faults: readonly (NemesisEntry | Effect)[]): readonly string[
   return [...new Set(faults.flatMap((one) => (one.fault === 'procedure' ? one.module : [])))];
 }
 
-/** Returns what the procedures among `faults` may inject. Only the strings in their source can tell that before they run. */
-export function faultsOfProcedures(faults: readonly (NemesisEntry | Effect)[]): readonly PossibleFault[] {
-  return modulesOf(faults).flatMap(possibleFaultsOf);
+/** Returns what the procedures among `faults` may inject on `host`. Only the strings in their source can tell that before they run. */
+export function faultsOfProcedures(
+  faults: readonly (NemesisEntry | Effect)[],
+  host: HostName,
+): readonly PossibleFault[] {
+  const supported: readonly string[] = hosts[host].faults;
+  return modulesOf(faults)
+    .flatMap(possibleFaultsOf)
+    .filter(({ fault }) => supported.includes(fault));
 }
 
 export function possibleFaultsOf(module: string): readonly PossibleFault[] {
@@ -44,12 +51,10 @@ export function possibleFaultsOf(module: string): readonly PossibleFault[] {
   const releases = [...source.matchAll(/\bto['"]?:\s*['"`]([^'"`\n]+)/g)].map(([, to]) =>
     releaseFolder(module, to!),
   );
-  return [
-    { fault: 'partition' },
-    ...PREPARED_FAULTS.filter((fault) => new RegExp(`['"\`]${fault}['"\`]`).test(source)).flatMap((fault) =>
-      fault === 'upgrade' ? releases.map((to) => ({ fault, to })) : { fault },
-    ),
-  ];
+  // Machines need root for a partition. They check that at the start if they know of one, and otherwise at the first cut.
+  return ['partition', ...PREPARED_FAULTS]
+    .filter((fault) => new RegExp(`['"\`]${fault}['"\`]`).test(source))
+    .flatMap((fault) => (fault === 'upgrade' ? releases.map((to) => ({ fault, to })) : { fault }));
 }
 
 export const releaseFolder = (module: string, to: string): string => resolve(dirname(module), to);

@@ -31,7 +31,7 @@ export function buildSandboxRun(
     ...startupEntries(plan.startup),
     ...[...(plan.schedule ?? []), ...schedule].map(({ effect }) => effect),
   ];
-  const faults = [...planned, ...faultsOfProcedures(planned)];
+  const faults = [...planned, ...faultsOfProcedures(planned, plan.host)];
   const planPaths = [
     ...procedureModulesOf(plan).map((module) => dirname(module)),
     system.name,
