@@ -80,7 +80,10 @@ meets neighbour &
 meets partition
 wait $! || exit 1
 for plan in pause crash stale; do recover && meets $plan; done
+recover && hands_over
+vanishes 'the procedure' leftovers
 
+recover
 hold held 2
 [ -n "$(ip netns exec m1 nft list tables)" ] || fail 'the partition is not in effect' held.log
 kill -9 "$harness"

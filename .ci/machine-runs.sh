@@ -17,6 +17,23 @@ meets() {
   echo "$1: $(grep -E 'VALID' "$1.log")"
 }
 
+# hands_over [OPTION...]   Runs the procedure handover.mjs on the system of base.yaml. It outlasts `time`.
+hands_over() {
+  cp "$root/.ci/handover.mjs" .
+  cat >handover.yaml <<END
+extends: base.yaml
+system:
+  actions: { greet: { command: 'echo {node} greets {name}' }, version: { http: 'GET :2379/version' } }
+nemesis: [{ fault: ./handover.mjs, after: 500ms, every: 1m }]
+time: 2s
+END
+  meets handover "$@"
+  local ends
+  ends=$(jq -r 'select(.type == "ok" and (.f | endswith(".stop")) and .value.observed) | .f' handover/latest/history.jsonl | xargs)
+  [[ $ends =~ crash.stop.*(partition.stop\ pause|pause.stop\ partition).stop\ procedure.stop$ ]] ||
+    fail "the procedure's faults did not end with it: $ends" handover.log
+}
+
 # hold NAME FAULTS   Starts NAME.yaml as the process $harness, and waits until that many faults are active.
 hold() {
   # The background job may truncate the log only after the faults of an earlier run have been counted in it.

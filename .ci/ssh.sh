@@ -84,6 +84,8 @@ verdicts() {
   grep -q 'became' etcd/latest/nodes/n1/output.log || fail 'the log of n1 did not come back'
   meets maintenance
   meets stale
+  hands_over --set "system.started={ command: [sh, -c, 'echo {node} >>$MACHINES/started'] }"
+  [ "$(wc -l <"$MACHINES/started")" = 4 ] || fail '`started` must follow three starts and one restart' "$MACHINES/started"
   vanishes 'the last run' leftovers
 }
 

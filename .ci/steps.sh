@@ -178,8 +178,8 @@ step all waits compose 'compose files, directly and with the sandbox in a contai
 step all waits servers 'the other built-in servers' servers
 step all waits old-release 'the oldest supported PostgreSQL' old_release
 step all waits track-record 'published bugs are found, and not in the releases that fix them' track_record
-step all waits attached 'a running etcd cluster: verdicts, faults and SIGKILL' .ci/machines.sh bash .ci/attached.sh
-step all waits ssh 'etcd on machines over SSH' .ci/machines.sh bash .ci/ssh.sh verdicts
+step all waits attached 'a running etcd cluster: verdicts, faults, a procedure and SIGKILL' .ci/machines.sh bash .ci/attached.sh
+step all waits ssh 'etcd on machines over SSH: verdicts, faults and a procedure' .ci/machines.sh bash .ci/ssh.sh verdicts
 step all waits ssh-orphans 'machines clean up after a lost harness, and runs share them' .ci/machines.sh bash .ci/ssh.sh orphans
 step all waits javascript 'the JavaScript guide and reference print what they show' walk_through docs/{guides,reference}/javascript.md
 step all waits pages 'every command in the documentation runs' pages
