@@ -4,6 +4,7 @@ import { roundToThreeDigits } from '../../plan/faults/draw.ts';
 import type { FaultSpace } from '../../plan/faults/drawing.ts';
 import type { HostEntry, SystemEntry } from '../../plan/fields/catalogue.ts';
 import { findHost, isSimulator, runsPrograms } from '../../hosts/registry.ts';
+import { COMMAND_FAULTS } from '../../hosts/settings/attach.ts';
 import { isSystemPath } from '../../hosts/system-path.ts';
 import { canHoldThreads } from '../../plan/schema/holds-field.ts';
 import { ignoresKeys } from '../../plan/system/keyless.ts';
@@ -32,7 +33,7 @@ export function programDefaults(plan: Plan, system: SystemEntry, host: HostEntry
       ...plan.explore,
     };
 
-  const faults = defaultFaults(plan, system).filter((name) => host.available && host.faults.includes(name));
+  const faults = defaultFaults(plan, system).filter((name) => possibleFaults(plan, host).includes(name));
   const { opTimeout } = plan.workload;
   const variesTimeout =
     usesDenseFaults(plan) && !dependsOnTime(plan) && (plan.explore?.faults ?? faults).length > 0;
@@ -48,6 +49,15 @@ export function programDefaults(plan: Plan, system: SystemEntry, host: HostEntry
     ...(faults.length > 0 && { faults }),
     ...plan.explore,
   };
+}
+
+/** A running system has a crash, a pause or a partition only if the plan gives its commands. */
+export function possibleFaults({ system }: Plan, host: HostEntry): readonly FaultName[] {
+  if (!host.available) return [];
+  const { at, faults: commands = {} } = system.described ?? system.extension ?? {};
+  const lacking: readonly string[] =
+    at === undefined ? [] : COMMAND_FAULTS.filter((name) => !(name in commands));
+  return host.faults.filter((name) => !lacking.includes(name));
 }
 
 /** Returns the options that the system lets a search vary. A plan with variants or subsets makes its own choices. */

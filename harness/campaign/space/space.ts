@@ -28,7 +28,7 @@ import { hostsFor } from '../../plan/host-of.ts';
 import { faultLimitsOf, type FaultLimits } from './fault-limits.ts';
 import { isProcedureEntry, keptFaultsOf, ownFaultTypesOf } from './kept-faults.ts';
 import { fitsRun } from './scenarios/scene.ts';
-import { dependsOnTime, programDefaults, scenarioSpace } from './program-defaults.ts';
+import { dependsOnTime, possibleFaults, programDefaults, scenarioSpace } from './program-defaults.ts';
 import { revalidate } from '../../plan/revalidate.ts';
 import { requestFaultsOf } from './request-faults.ts';
 import { experimentOf } from '../../plan/experiment-kind.ts';
@@ -199,7 +199,9 @@ function faultSpaceOf(
   )
     return undefined;
   if (!host.available) return undefined;
-  const all = host.faults.filter((name) => faultDefinitions[name].exploration.isNeverDrawn !== true);
+  const all = possibleFaults(plan, host).filter(
+    (name) => faultDefinitions[name].exploration.isNeverDrawn !== true,
+  );
   const families: readonly FaultName[] =
     requestedFaults === undefined
       ? all.filter((name) => faultDefinitions[name].exploration.isOptIn !== true)
