@@ -8,6 +8,7 @@ import {
   ScriptMistake,
   type ScriptStep,
 } from '../../../run/sql/script.ts';
+import { secretsOf } from '../../../secrets/secrets.ts';
 import { readTextFile, TextEncodingError } from '../../../../platform/node/text-file.ts';
 import { printableLine } from '../../../../platform/text/printable.ts';
 import { plural } from '../../../../platform/text/text.ts';
@@ -48,9 +49,10 @@ export async function script(database: string, file: string, options: SqlCliOpti
     };
   });
   const differences = compared.filter(({ differs }) => differs).length;
-  if (options.json) stdout.json({ release, steps: compared });
+  const shown = secretsOf(plan).hideIn(compared);
+  if (options.json) stdout.json({ release, steps: shown });
   else {
-    for (const { text, session, expected = 'success', actual, differs } of compared) {
+    for (const { text, session, expected = 'success', actual, differs } of shown) {
       const line = printableLine(scriptLines([{ text, session, expected: actual }])[0]!);
       const note = session === undefined ? ` -- ${actual}` : `  (expected: ${expected})`;
       stdout.line(differs ? chalk.red(`${line}${printableLine(note)}`) : line);
