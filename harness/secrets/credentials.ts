@@ -25,6 +25,10 @@ const REFERENCE =
 const SETTING = /(?<![\w-])([\w-]+)(?=["']?(?:\s*[=:]\s*|[ \t]+)(?:"([^"]*)"|'([^']*)'|([^\s"'-][^\s"']*)))/g;
 const URL_PASSWORD = /:\/\/[^\s:/@]*:([^\s/]+)@/g;
 
+/** The source of a pattern for what precedes a password, as in `password: '`, `DB_PASS=` or `--secret `. */
+export const BEFORE_PASSWORD = String.raw`(?i:pass(?:word|wd|phrase)?|pwd|secret|token)[ \t\\"'=:>]{1,8}`;
+const PLAIN_PASSWORD = new RegExp(String.raw`${BEFORE_PASSWORD}(\w+)(?![^\s"'&;])|:(\w+)@`, 'g');
+
 /** The fields of a request or a probe that describe its response. */
 const SELECTOR_FIELDS = ['take', 'ok', 'compare', 'next', 'ignore'];
 
@@ -57,7 +61,7 @@ export function looksRandom(text: string): boolean {
 /** Returns the secrets of a plan, of its `.env` files and of `env`, each with the name of its source. */
 export function findCredentials(system: SystemSettings, env: NodeJS.ProcessEnv): readonly Variable[] {
   const fields = system.described ?? system.extension;
-  const variables = [...Object.entries(env), ...(fields ? projectVariables(fields) : [])];
+  const variables = variablesOf(system, env);
   const found = [
     ...keptCredentialsIn(system),
     ...[...inSettings(system), ...inRequests(system)].map((secret): Variable => ['plan', secret]),
@@ -75,6 +79,24 @@ export function findCredentials(system: SystemSettings, env: NodeJS.ProcessEnv):
     ...fields.folder.split('/'),
   ];
   return found.filter(([, secret]) => !names?.includes(secret));
+}
+
+function variablesOf(
+  { described, extension }: SystemSettings,
+  env: NodeJS.ProcessEnv,
+): readonly (readonly [string, string | undefined])[] {
+  const fields = described ?? extension;
+  return [...Object.entries(env), ...(fields ? projectVariables(fields) : [])];
+}
+
+/** Returns the passwords in `env` and the `.env` files that are a word or a number. Other text has those too, as with `postgres`. */
+export function findPlainPasswords(system: SystemSettings, env: NodeJS.ProcessEnv): readonly Variable[] {
+  return variablesOf(system, env).flatMap(([name, value = '']) =>
+    [...`${name}=${value}`.matchAll(PLAIN_PASSWORD)].flatMap(([, named, inUrl]): Variable[] => {
+      const password = named ?? inUrl!;
+      return password.length >= MIN_LENGTH && isPlainText(password) ? [[name, password]] : [];
+    }),
+  );
 }
 
 /** A kept secret may be escaped for a URL, or include what follows it in a script or a connection string. A plain word is hidden only in its URL. */

@@ -48,6 +48,23 @@ test.each([
   expect(new Secrets({}, { [name]: value }).hide(`got ${printed} here`)).toBe(`got ${printed} here`);
 });
 
+test.each<[string, string?]>([
+  ["{ user: 'shop', password: 'sunshine' }", "{ user: 'shop', password: '***' }"],
+  ['{"db":{"Password":"sunshine"}}', '{"db":{"Password":"***"}}'],
+  ['host=db password=sunshine dbname=shop', 'host=db password=*** dbname=shop'],
+  ['+ redis-server --requirepass sunshine', '+ redis-server --requirepass ***'],
+  ['shop:sunshine@tcp(db:3306)/shop', 'shop:***@tcp(db:3306)/shop'],
+  ['user=sunshine starts sunshine 15.4 in /srv/sunshine'],
+  ['password: sunshines, token: expired'],
+])('a password that is a word is hidden only where a password stands: %s', (text, shown = text) => {
+  for (const env of [
+    { DB_PASSWORD: 'sunshine', AUTH_STATE: 'expired' },
+    { DATABASE_URL: 'postgres://shop:sunshine@db/shop' },
+    { DSN: 'host=db password=sunshine dbname=shop' },
+  ])
+    expect(new Secrets({}, env).hide(text)).toBe(shown);
+});
+
 test("a plan's credentials are hidden, but not its placeholders", () => {
   const described = {
     folder,

@@ -6,7 +6,9 @@ import { templateOf } from '../../checkers/run/crashes/log-template.ts';
 import { requestName } from '../../nemesis/moments/sends.ts';
 import { escapeRegExp } from '../../platform/text/escape.ts';
 import {
+  BEFORE_PASSWORD,
   findCredentials,
+  findPlainPasswords,
   isPlainText,
   keptCredentialsIn,
   looksRandom,
@@ -42,6 +44,8 @@ export class Secrets {
   /** Each form in which a secret may appear. */
   readonly #labelByForm = new Map<string, string>();
   readonly #labelBySecret = new Map<string, string>();
+  /** The forms that are hidden only where a password stands. */
+  readonly #plainPasswords = new Set<string>();
   readonly #env: NodeJS.ProcessEnv;
   /** Matches each form, or the start of a random one. */
   #pattern = /(?!)/g;
@@ -53,6 +57,11 @@ export class Secrets {
 
   /** Adds the secrets of a system. Those of containers are known only once the run has read their files. */
   add(system: SystemSettings): void {
+    for (const [name, password] of findPlainPasswords(system, this.#env)) {
+      if (this.#labelByForm.has(password)) continue;
+      this.#plainPasswords.add(password);
+      this.#labelByForm.set(password, labelOf(name));
+    }
     this.#addAll(findCredentials(system, this.#env));
   }
 
@@ -64,15 +73,18 @@ export class Secrets {
   #addAll(credentials: readonly Variable[]): void {
     for (const [source, secret] of credentials) {
       if (this.#labelBySecret.has(secret)) continue;
-      const name = source.replaceAll(/[^\w.-]/g, '_');
+      const name = labelOf(source);
       const label = [...this.#labelBySecret.values()].includes(name)
         ? `${name}:${this.#labelBySecret.size}`
         : name;
       this.#labelBySecret.set(secret, label);
+      this.#plainPasswords.delete(secret);
       for (const form of formsOf(secret)) this.#labelByForm.set(form, label);
     }
 
-    const patterns = [...this.#labelByForm.keys()].sort((a, b) => b.length - a.length).map(patternOf);
+    const patterns = [...this.#labelByForm.keys()]
+      .sort((a, b) => b.length - a.length)
+      .map((form) => (this.#plainPasswords.has(form) ? patternOfPlainPassword(form) : patternOf(form)));
     this.#pattern = new RegExp(patterns.join('|') || '(?!)', 'g');
   }
 
@@ -197,6 +209,8 @@ export function hideInError(text: string): string {
   return new Secrets(settings).hide(text);
 }
 
+const labelOf = (source: string): string => source.replaceAll(/[^\w.-]/g, '_');
+
 function formsOf(secret: string): readonly string[] {
   if (isPlainText(secret) || DIGITS.test(secret)) return [secret];
   const bytes = Buffer.from(secret);
@@ -223,6 +237,10 @@ function patternOf(form: string): string {
   const words = /^([A-Za-z][a-z]*[-_])*/.exec(form)![0];
   return escapeRegExp(form.slice(0, Math.max(PART_LENGTH.anywhere, words.length + 4)));
 }
+
+/** It starts with the word, because a search that looks behind at every position is slow. */
+const patternOfPlainPassword = (word: string): string =>
+  `${word}(?:(?<=${BEFORE_PASSWORD}${word})(?![\\w-]|://)|(?<=:${word})(?=@))`;
 
 /** Returns how much of the start of `form` is in `text` at `index`. */
 function sharedLength(form: string, text: string, index: number): number {
