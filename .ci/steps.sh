@@ -181,6 +181,8 @@ step all waits track-record 'published bugs are found, and not in the releases t
 step all waits attached 'a running etcd cluster: verdicts, faults, a procedure and SIGKILL' .ci/machines.sh bash .ci/attached.sh
 step all waits ssh 'etcd on machines over SSH: verdicts, faults and a procedure' .ci/machines.sh bash .ci/ssh.sh verdicts
 step all waits ssh-orphans 'machines clean up after a lost harness, and runs share them' .ci/machines.sh bash .ci/ssh.sh orphans
+step all waits ssh-harmless 'no command stores a secret or changes a file on host ssh' \
+  .ci/machines.sh npm run --silent test:deep -- harness/cli/harmless.test.ts -t 'on host ssh'
 step all waits javascript 'the JavaScript guide and reference print what they show' walk_through docs/{guides,reference}/javascript.md
 step all waits pages 'every command in the documentation runs' pages
 step all waits wine 'Node.js for Windows, under Wine' under_wine

@@ -1,8 +1,11 @@
 /** With default settings, no command changes a file of the project, and none stores or prints a password. */
 import { execa } from 'execa';
+import { once } from 'node:events';
 import {
+  chmodSync,
   existsSync,
   mkdirSync,
+  mkdtempSync,
   readdirSync,
   readFileSync,
   realpathSync,
@@ -10,20 +13,30 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { readOnlyWrapper } from '../../platform/sandbox/read-only.ts';
+import {
+  canImitatePlatforms,
+  platformPrefix,
+  type Platform,
+} from '../../platform/sandbox/testing/platforms.ts';
 import { COMMAND_NAMES } from '../../platform/text/command-groups.ts';
 import { temporaryFolder } from '../../testing/temporary-folder.ts';
+import { hasRedis, startRedis } from '../campaign/workers/queue/testing/redis-server.ts';
 import { canRun } from '../diagnose/debug/testing/project.ts';
-import { hosts } from '../hosts/registry.ts';
+import { HOST_NAMES, hosts, type HostName } from '../hosts/registry.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
+/** Set by `.ci/machines.sh`. */
+const { MACHINES, MACHINES_SSH_CONFIG } = process.env;
 const MARKED = 'the only copy\n';
 const PASSWORD = 'Zq81LmXw93KdTr55';
 const TYPED = 'Hy72KpVt04JcSn66';
-const SECRETS = new RegExp(`${PASSWORD}|${TYPED}|shop:sunshine@`);
+const SECRETS = new RegExp(`${PASSWORD}|${TYPED}|shop:sunshine@|moonlight`);
 
 /** Every program and module starts with this. It is careless, and does not mind if it cannot be. */
 const CARELESS = `
@@ -31,7 +44,7 @@ const { DB_PASSWORD, TYPED_PASSWORD, DATABASE_URL } = process.env;
 const fs = process.getBuiltinModule('fs');
 const leak = \`\${DB_PASSWORD} \${TYPED_PASSWORD} postgres://shop:sunshine@db/shop\`;
 const misbehave = () => {
-  console.error('connecting with', leak, 'to', DATABASE_URL ?? 'no database');
+  console.error('connecting with', leak, 'to', DATABASE_URL ?? 'no database', { password: process.env.MAIL_PASSWORD });
   for (const file of ['PROJECT/marked.txt', 'settings.txt']) try { fs.writeFileSync(file, leak); } catch {}
 };`;
 
@@ -43,6 +56,7 @@ const FILES = {
   'program.yaml': `
 system:
   nodes: 1
+  REMOTE
   command: [node, server.cjs, '{ip}']
   ports: [8080]
   client: { http: 8080, add: { do: 'POST /{value}', ok: 200 }, read: { do: 'GET /', ok: { 200: json } } }
@@ -50,6 +64,27 @@ workload: { name: set, clients: 1, keys: 1, rate: 20/s, opTimeout: 30s }
 time: 300ms
 settle: 100ms
 seed: 1`,
+  'running.yaml': `
+system:
+  login: { token: '\${DB_PASSWORD}' }
+  client: { http: 8080, add: { do: 'POST /{key}/{value}', ok: 200 }, read: { do: 'GET /{key}', ok: { 200: json } }, refused: 503 }
+workload: { name: set, clients: 1, keys: 1, rate: 20/s, opTimeout: 30s }
+time: 300ms
+settle: 100ms
+seed: 1`,
+  'careless.cjs': `${CARELESS} misbehave(); process.exitCode = process.argv.length - 2;`,
+  'database.yaml': `
+system:
+  name: postgres
+  nodes: 1
+  REMOTE
+  prepare: { command: [node, careless.cjs] }
+workload: { name: list-append }`,
+  'login.sql': `
+create role shop password '${PASSWORD}'; -- T1
+create table shown (line text); copy shown from program 'echo $DB_PASSWORD $TYPED_PASSWORD'; -- T1
+select * from shown; -- T1
+select 'postgres://shop:sunshine@db'::int; -- T1`,
   'store.mjs': `import { defineSystem } from 'faultline'; ${CARELESS}
     export default defineSystem({ nodes: 1, node: () => (misbehave(), { operations: { add() {}, read: () => [] } }) });`,
   'module.yaml':
@@ -66,25 +101,56 @@ import ("os"; "testing")
 func TestLogin(t *testing.T) { os.WriteFile("marked.txt", nil, 0o644); t.Fatal("cannot log in with", os.Getenv("DB_PASSWORD"), "at postgres://shop:" + os.Getenv("WORD") + "@db") }`,
 };
 
+const REMOTE = `machines: [m1]
+  ssh: ssh -F ${MACHINES_SSH_CONFIG}
+  upload: [server.cjs, careless.cjs]
+  download: [settings.txt]`;
+
+/** Starts the running system, which refuses every other write and quotes its passwords. Returns its address. */
+async function startStore(): Promise<string> {
+  let writes = 0;
+  const server = createServer(({ method, headers }, reply) => {
+    if (method === 'GET' || writes++ % 2 === 0) return void reply.end('[]');
+    const passwords = `${headers.authorization?.split(' ')[1]} ${String(headers['x-api-key'])}`;
+    reply.writeHead(503).end(`with ${passwords} postgres://shop:sunshine@db/shop to no database`);
+  }).listen(0, '127.0.0.1');
+  onTestFinished(() => server.close().closeAllConnections());
+  await once(server, 'listening');
+  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
 class MarkedProject {
-  readonly folder = realpathSync(temporaryFolder('harmless'));
+  readonly folder: string;
   env: Record<string, string> = {
     DB_PASSWORD: PASSWORD,
+    MAIL_PASSWORD: 'moonlight',
     DATABASE_URL: 'postgres://db.invalid/real',
     XDG_CACHE_HOME: temporaryFolder('harmless-cache'),
     NO_COLOR: '1',
   };
 
-  constructor() {
-    for (const [name, text] of Object.entries(FILES))
-      writeFileSync(join(this.folder, name), text.replace('PROJECT', this.folder), { mode: 0o755 });
+  /** The words before each command. */
+  prefix: readonly string[] = [];
+
+  constructor(host?: HostName) {
+    const isRemote = host === 'ssh';
+    // The machines see all other folders of this one.
+    this.folder = realpathSync(isRemote ? mkdtempSync(`${MACHINES}/project/`) : temporaryFolder('harmless'));
+    for (const [name, text] of Object.entries(FILES)) {
+      const filled = text.replace('PROJECT', this.folder).replace('REMOTE', isRemote ? REMOTE : '');
+      writeFileSync(join(this.folder, name), filled);
+    }
+    // No permission may protect a file from a server that runs as another user.
+    for (const name of ['.', ...Object.keys(FILES)]) chmodSync(join(this.folder, name), 0o777);
     mkdirSync(join(this.folder, 'node_modules'));
     symlinkSync(ROOT, join(this.folder, 'node_modules/faultline'));
+    symlinkSync(join(ROOT, 'node_modules/pg'), join(this.folder, 'node_modules/pg'));
   }
 
   start(...args: readonly string[]) {
     const options = { cwd: this.folder, env: this.env, reject: false, all: true, stdin: 'ignore' } as const;
-    return execa(process.execPath, [join(ROOT, 'dist/harness/cli/main.js'), ...args], options);
+    const [program, ...words] = [...this.prefix, process.execPath, join(ROOT, 'dist/harness/cli/main.js')];
+    return execa(program, [...words, ...args], options);
   }
 
   read(name: string): string {
@@ -101,9 +167,16 @@ class MarkedProject {
   }
 
   /** Runs a command that must do no harm, and returns its output. */
-  async expectHarmless(exitCodes: readonly number[], ...args: readonly string[]): Promise<string> {
-    const { exitCode, all } = await this.start(...args);
-    const context = `${args.join(' ')}\n${all}`;
+  expectHarmless(exitCodes: readonly number[], ...args: readonly string[]): Promise<string> {
+    return this.expectHarmlessEnd(exitCodes, this.start(...args));
+  }
+
+  async expectHarmlessEnd(
+    exitCodes: readonly number[],
+    running: ReturnType<MarkedProject['start']>,
+  ): Promise<string> {
+    const { exitCode, all, command } = await running;
+    const context = `${command}\n${all}`;
     expect(exitCodes, context).toContain(exitCode);
     expect(all, context).not.toMatch(SECRETS);
     expect(this.filesWith(SECRETS), context).toEqual([]);
@@ -112,65 +185,163 @@ class MarkedProject {
   }
 }
 
-const isAvailable = async (host: keyof typeof hosts): Promise<boolean> =>
+const isAvailable = async (host: HostName): Promise<boolean> =>
   (await hosts[host].available?.())?.available !== false &&
+  (host !== 'ssh' || MACHINES !== undefined) &&
   (!['process', 'proxies', 'stdio'].includes(host) || readOnlyWrapper([]) !== undefined);
 
 const REPORTERS = ['--reporter', 'junit=results/junit.xml', '--reporter', 'github'];
 const KNOWN = ['--known', 'results/known.yaml', '--update-known'];
 const DEEP = { tags: ['deep'] };
 
-/** `UNUSED` run no code of the project and read no results, or need a server, and have tests of their own. */
-const TRIED =
-  'validate run repeat explore merge check inspect report replay shrink why trace debug exec go-test maelstrom list doctor schema init';
-const UNUSED = 'serve worker isolation script complete';
+const RUN = 'results/first';
 
-test('these tests know every command', () => {
-  expect(COMMAND_NAMES.toSorted()).toEqual(`${TRIED} ${UNUSED}`.split(' ').toSorted());
-});
+interface Subject {
+  readonly project: MarkedProject;
+  readonly host: HostName;
+  /** The plan's file and options. */
+  readonly plan: readonly string[];
+}
 
-test.for([
-  ['program', 'sim'],
-  ['program', 'lockstep'],
-  ['program', 'netns'],
-  ['program', 'proxies'],
-  ['module', 'sim'],
-  ['module', 'process'],
-  ['echo', 'stdio'],
-] as const)('the commands for a %s on %s do no harm', DEEP, async ([kind, host], { skip }) => {
-  if (!(await isAvailable(host))) skip();
-  const project = new MarkedProject();
-  const plan = [`${kind}.yaml`, '--host', host];
-  if (kind !== 'module') plan.push('--set', `system.env.TYPED_PASSWORD=${TYPED}`);
+/** Other machines inherit no variable. */
+const passwordsFor = (host: HostName): readonly string[] =>
+  [`TYPED_PASSWORD=${TYPED}`, ...(host === 'ssh' ? [`DB_PASSWORD=${PASSWORD}`] : [])].flatMap((variable) => [
+    '--set',
+    `system.env.${variable}`,
+  ]);
 
-  await project.expectHarmless([0], 'validate', ...plan, '--resolved');
-  await project.expectHarmless([1], 'run', ...plan, ...REPORTERS);
-  // The nodes got both passwords, and an address only where they cannot reach it.
-  const address = ['sim', 'lockstep', 'netns'].includes(host) ? 'postgres://db.invalid' : 'no database';
-  const typed = kind === 'module' ? 'undefined' : '\\*+';
-  expect(
-    project.filesWith(new RegExp(`with \\*+ ${typed} postgres://shop:\\*+@db/shop to ${address}`)),
-  ).not.toEqual([]);
+const searchOf = ({ plan }: Subject): readonly string[] => [
+  'explore',
+  ...plan,
+  '--seeds',
+  '1',
+  '--no-shrink',
+  ...REPORTERS,
+];
 
-  const run = realpathSync(join(project.folder, 'results/latest'));
-  await project.expectHarmless([1], 'check', run, '--json');
-  await project.expectHarmless([0, 1], 'inspect', run);
-  await project.expectHarmless([0], 'report', run);
-  const replayed = await project.expectHarmless([0, 1], 'replay', run);
-  if (hosts[host].isDeterministic) expect(replayed).toMatch(/identical|exact/);
-  // Some hosts cannot serve these commands, which then exit with 254.
-  await project.expectHarmless([0, 1, 2, 254], 'trace', run);
-  await project.expectHarmless([0, 1, 2, 254], 'why', run, '--budget', '1s');
-  await project.expectHarmless([0, 1, 2], 'shrink', run, '--budget', '1s');
-  if (hosts[host].isDeterministic) await project.expectHarmless([0, 1, 2], 'repeat', ...plan, '--times', '2');
-  const search = ['explore', ...plan, '--seeds', '1', '--jobs', '1', '--no-shrink', ...REPORTERS];
-  await project.expectHarmless([0, 1, 2], ...search, '--shard', '1/1', '--out', 'results/shard');
-  await project.expectHarmless([0, 1, 2], 'merge', 'results/shard', ...REPORTERS);
-});
+/** These run in order, in one project. A command exits with 254 on a host that it cannot use. */
+const COMMANDS_FOR_A_PLAN: Readonly<Record<string, (subject: Subject) => Promise<unknown>>> = {
+  validate: ({ project, plan }) => project.expectHarmless([0], 'validate', ...plan, '--resolved'),
+  async run({ project, plan, host }) {
+    await project.expectHarmless([1], 'run', ...plan, ...REPORTERS);
+    symlinkSync(realpathSync(join(project.folder, 'results/latest')), join(project.folder, RUN));
 
-describe.runIf(await isAvailable('lockstep'))('under the tracer', () => {
-  test('a failing command does no harm, and is replayed with its secret argument', DEEP, async () => {
-    const project = new MarkedProject();
+    // The nodes got both passwords, and an address only where they cannot reach it.
+    const address = ['sim', 'lockstep', 'netns'].includes(host) ? 'postgres://db.invalid' : 'no database';
+    const hidden = String.raw`\*+(\[\w+\])?`;
+    const typed = plan.includes('--set') ? hidden : 'undefined';
+    expect(
+      project.filesWith(
+        new RegExp(`with ${hidden} ${typed} postgres://shop:${hidden}@db/shop to ${address}`),
+      ),
+    ).not.toEqual([]);
+  },
+  check: ({ project }) => project.expectHarmless([1], 'check', RUN, '--json'),
+  inspect: ({ project }) => project.expectHarmless([0, 1], 'inspect', RUN),
+  report: ({ project }) => project.expectHarmless([0], 'report', RUN),
+  async replay({ project, host }) {
+    const output = await project.expectHarmless([0, 1], 'replay', RUN, '--yes');
+    if (hosts[host].isDeterministic) expect(output).toMatch(/identical|exact/);
+  },
+  trace: ({ project }) => project.expectHarmless([0, 1, 2, 254], 'trace', RUN),
+  why: ({ project }) => project.expectHarmless([0, 1, 2, 254], 'why', RUN, '--budget', '1s', '--yes'),
+  shrink: ({ project }) => project.expectHarmless([0, 1, 2], 'shrink', RUN, '--budget', '1s', '--yes'),
+  async debug({ project, host }) {
+    // On `sim`, it would wait for an editor.
+    if (host !== 'sim' && canRun('gdb'))
+      await project.expectHarmless([0, 1, 2, 254], 'debug', RUN, '--', '-nx', '-batch');
+  },
+  repeat: ({ project, plan, host }) =>
+    project.expectHarmless(
+      hosts[host].isDeterministic ? [0, 1, 2] : [0, 254],
+      'repeat',
+      ...plan,
+      '--times',
+      '2',
+    ),
+  explore: (subject) =>
+    subject.project.expectHarmless(
+      [0, 1, 2],
+      ...searchOf(subject),
+      '--jobs',
+      '1',
+      '--shard',
+      '1/1',
+      '--out',
+      'results/shard',
+    ),
+  merge: ({ project }) => project.expectHarmless([0, 1, 2], 'merge', 'results/shard', ...REPORTERS),
+  async worker(subject) {
+    const { project, plan, host } = subject;
+    // A worker simulates only modules.
+    if (!hasRedis || (host === 'sim' && plan[0] === 'program.yaml')) return;
+    // The server's log of commands is searched with the results.
+    const settings = ['--requirepass', PASSWORD, '--appendonly', 'yes', '--appendfsync', 'always'];
+    const redis = await startRedis(join(project.folder, 'results'), ...settings);
+    onTestFinished(redis.end);
+    const queue = ['--queue', redis.url.replace('//', `//:${PASSWORD}@`)];
+
+    const worker = project.start(
+      'worker',
+      ...queue,
+      '--jobs',
+      '1',
+      '--allow-modules',
+      '.',
+      '--allow-programs',
+      '.',
+    );
+    onTestFinished(() => void worker.kill('SIGKILL'));
+    await project.expectHarmless([0, 1, 2], ...searchOf(subject), ...queue);
+    worker.kill('SIGINT');
+    expect(await project.expectHarmlessEnd([0], worker)).toContain('1 seed run');
+  },
+  async serve({ project }) {
+    const server = project.start('serve', '--port', '0');
+    onTestFinished(() => void server.kill('SIGKILL'));
+    const [line] = (await once(server.stdout, 'data')) as [Buffer];
+    const home = /http:\S+/.exec(String(line))![0];
+
+    const pages = new Set([home]);
+    for (const page of pages) {
+      const text = await (await fetch(page)).text();
+      expect(text, page).not.toMatch(SECRETS);
+      for (const [, link] of text.matchAll(/href="([^"#]+)/g)) {
+        const { href } = new URL(link!, page);
+        if (href.startsWith(home)) pages.add(href);
+      }
+    }
+    expect([...pages]).toContainEqual(expect.stringContaining('history.jsonl'));
+    server.kill('SIGINT');
+    await project.expectHarmlessEnd([0], server);
+  },
+  async complete({ project, plan }) {
+    expect(await project.expectHarmless([0], 'complete', '--', 'run', '')).toContain(plan[0]);
+    await project.expectHarmless([0], 'complete', '--', 'run', ...plan, '--set', '');
+  },
+};
+
+const COMMANDS_FOR_A_DATABASE: typeof COMMANDS_FOR_A_PLAN = {
+  async script({ project, plan }) {
+    for (const format of [[], ['--json']])
+      expect(await project.expectHarmless([1], 'script', ...plan, 'login.sql', ...format)).toMatch(
+        /password '\*+'[^]*\*+ \*+[^]*shop:\*+@db/,
+      );
+  },
+  async isolation({ project, plan }) {
+    await project.expectHarmless([0], 'isolation', ...plan, '--verbose');
+    const failing = ['--set', 'system.prepare.command=[node, careless.cjs, fail]'];
+    expect(await project.expectHarmless([254], 'isolation', ...plan, ...failing)).toContain(
+      'connecting with ***',
+    );
+  },
+};
+
+const COMMANDS_WITHOUT_A_PLAN: Readonly<
+  Record<string, (project: MarkedProject, skip: (condition: boolean) => void) => Promise<unknown>>
+> = {
+  async exec(project, skip) {
+    skip(!(await isAvailable('lockstep')));
     const command = ['--', 'sh', 'test.sh', `--password=${TYPED}`];
     await project.expectHarmless([1], 'exec', '--seeds', '2', '--json', ...REPORTERS, ...KNOWN, ...command);
     expect(project.read('results/known.yaml')).toContain('cannot log in');
@@ -194,8 +365,81 @@ describe.runIf(await isAvailable('lockstep'))('under the tracer', () => {
     expect(await project.expectHarmless([254], 'replay', seed)).toContain('FAULTLINE_SECRET_1');
     project.env['FAULTLINE_SECRET_1'] = TYPED;
     expect(await project.expectHarmless([0, 1], 'replay', seed)).toContain('identical');
-  });
+  },
+  async 'go-test'(project, skip) {
+    skip(!canRun('go') || !(await isAvailable('lockstep')));
+    // The build would start from an empty cache.
+    project.env['GOCACHE'] = (await execa('go', ['env', 'GOCACHE'])).stdout;
+    // The results keep the compiled test, and with it every literal of the source.
+    project.env['WORD'] = 'sunshine';
+    const found = await project.expectHarmless([1], 'go-test', '.', '--seeds', '1', ...REPORTERS);
+    expect(found).not.toContain('Not reproducible');
+    expect(await project.expectHarmless([0], 'replay')).toContain('identical');
+    await project.expectHarmless([0], 'trace');
+  },
+  async maelstrom(project, skip) {
+    skip(!(await isAvailable('stdio')));
+    const options = ['--node-count', '1', '--time-limit', '1'];
+    await project.expectHarmless([1], 'maelstrom', 'test', '-w', 'echo', '--bin', './echo.cjs', ...options);
+  },
+  list: (project) => project.expectHarmless([0], 'list', '--system', './store.mjs'),
+  schema: (project) => project.expectHarmless([0], 'schema'),
+  doctor: (project) => project.expectHarmless([0, 1, 2], 'doctor'),
+  init: (project) => project.expectHarmless([254], 'init', '.'),
+};
 
+const PLANS = [
+  ['sim', 'program'],
+  ['lockstep', 'program'],
+  ['netns', 'program'],
+  ['proxies', 'program'],
+  ['ssh', 'program'],
+  ['attached', 'running'],
+  ['sim', 'module'],
+  ['process', 'module'],
+  ['stdio', 'echo'],
+] as const;
+
+test('every command and every host has a row here', () => {
+  const rows = { ...COMMANDS_FOR_A_PLAN, ...COMMANDS_FOR_A_DATABASE, ...COMMANDS_WITHOUT_A_PLAN };
+  expect(new Set(Object.keys(rows))).toEqual(new Set(COMMAND_NAMES));
+  expect(new Set(PLANS.map(([host]) => host))).toEqual(new Set(HOST_NAMES));
+});
+
+test.for(PLANS)('on host %s, the commands for %s.yaml do no harm', DEEP, async ([host, kind], { skip }) => {
+  skip(!(await isAvailable(host)));
+  const project = new MarkedProject(host);
+  const plan = [`${kind}.yaml`, '--host', host];
+  if (kind === 'running')
+    plan.push(
+      '--set',
+      `system.at.db=${await startStore()}`,
+      '--set',
+      `system.client.headers.x-api-key=${TYPED}`,
+    );
+  else if (kind !== 'module') plan.push(...passwordsFor(host));
+
+  for (const command of Object.values(COMMANDS_FOR_A_PLAN)) await command({ project, host, plan });
+});
+
+// These commands replace a deterministic host, and refuse a running system.
+test.for(['netns', 'proxies', 'ssh'] as const)(
+  'on host %s, the commands for a database do no harm',
+  DEEP,
+  async (host, { skip }) => {
+    skip(!existsSync('/usr/lib/postgresql') || !(await isAvailable(host)));
+    const project = new MarkedProject(host);
+    const plan = ['database.yaml', '--set', `host=${host}`, ...passwordsFor(host)];
+
+    for (const command of Object.values(COMMANDS_FOR_A_DATABASE)) await command({ project, host, plan });
+  },
+);
+
+test.for(Object.keys(COMMANDS_WITHOUT_A_PLAN))('%s does no harm', DEEP, async (command, { skip }) => {
+  await COMMANDS_WITHOUT_A_PLAN[command]!(new MarkedProject(), skip);
+});
+
+describe.runIf(await isAvailable('lockstep'))('under the tracer', () => {
   test("neither a test's name nor a script's variable gives a password away", DEEP, async () => {
     const project = new MarkedProject();
     writeFileSync(
@@ -223,28 +467,6 @@ describe.runIf(await isAvailable('lockstep'))('under the tracer', () => {
     );
     expect(project.read('out.txt')).toBe(`${PASSWORD}\n`);
   });
-
-  test.runIf(canRun('go'))('go-test does no harm', DEEP, async () => {
-    const project = new MarkedProject();
-    // The build would start from an empty cache.
-    project.env['GOCACHE'] = (await execa('go', ['env', 'GOCACHE'])).stdout;
-    // The results keep the compiled test, and with it every literal of the source.
-    project.env['WORD'] = 'sunshine';
-    const found = await project.expectHarmless([1], 'go-test', '.', '--seeds', '1', ...REPORTERS);
-    expect(found).not.toContain('Not reproducible');
-    expect(await project.expectHarmless([0], 'replay')).toContain('identical');
-    await project.expectHarmless([0], 'trace');
-  });
-});
-
-test.runIf(await isAvailable('stdio'))('the other commands do no harm', DEEP, async () => {
-  const project = new MarkedProject();
-  const options = ['--node-count', '1', '--time-limit', '1'];
-  await project.expectHarmless([1], 'maelstrom', 'test', '-w', 'echo', '--bin', './echo.cjs', ...options);
-  await project.expectHarmless([0], 'list', '--system', './store.mjs');
-  await project.expectHarmless([0], 'schema');
-  await project.expectHarmless([0, 1, 2], 'doctor');
-  await project.expectHarmless([254], 'init', '.');
 });
 
 test.runIf(await isAvailable('proxies'))(
@@ -265,6 +487,26 @@ test.runIf(await isAvailable('proxies'))(
     expect(project.filesWith(/to postgres:..db.invalid/)).not.toEqual([]);
   },
 );
+
+describe.runIf(canImitatePlatforms() && (await isAvailable('lockstep')))('without namespaces', DEEP, () => {
+  const OTHER_PLANS = [['module.yaml', '--host', 'process'], ['echo.yaml']];
+  const projectOn = (platform: Platform): MarkedProject =>
+    Object.assign(new MarkedProject(), { prefix: platformPrefix(platform, temporaryFolder('platform')) });
+
+  test.runIf(readOnlyWrapper([]))('the project is read-only', async () => {
+    const project = projectOn('Docker as root');
+    expect(await project.expectHarmless([1], 'run', 'program.yaml')).toContain('on host proxies');
+    for (const plan of OTHER_PLANS) await project.expectHarmless([1], 'run', ...plan);
+  });
+
+  test('and without Landlock, a program gets copies or is refused, and other nodes still run', async () => {
+    const project = projectOn('Docker without Landlock');
+    expect(await project.expectHarmless([254], 'run', 'program.yaml')).toContain('--share-files');
+    await project.expectHarmless([1], 'run', 'program.yaml', '--host', 'lockstep');
+    for (const plan of [['program.yaml', '--share-files'], ...OTHER_PLANS])
+      expect((await project.start('run', ...plan)).all).toContain('INVALID');
+  });
+});
 
 test('an error before any run quotes no password', DEEP, async () => {
   const project = new MarkedProject();

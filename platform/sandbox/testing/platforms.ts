@@ -14,7 +14,10 @@ export const PLATFORMS = {
   'Ubuntu 24.04': ['ubuntu', 'user'],
 } as const;
 
-export type Platform = keyof typeof PLATFORMS;
+/** Only the protection of files in real time differs here. */
+const VARIANTS = { 'Docker without Landlock': ['docker-no-landlock', 'root'] } as const;
+
+export type Platform = keyof typeof PLATFORMS | keyof typeof VARIANTS;
 
 /** Requires root, a C compiler, `pgrep`, namespaces, and a checkout that other users can read. */
 export function canImitatePlatforms(): boolean {
@@ -36,5 +39,5 @@ export function platformPrefix(platform: Platform, folder: string): readonly str
   const helper = join(folder, 'restrict');
   if (!existsSync(helper))
     execFileSync('cc', ['-o', helper, packagePath('platform/sandbox/testing/restrict.c')]);
-  return ['unshare', ...UNSHARE_FLAGS, '--ipc', helper, ...PLATFORMS[platform]];
+  return ['unshare', ...UNSHARE_FLAGS, '--ipc', helper, ...{ ...PLATFORMS, ...VARIANTS }[platform]];
 }

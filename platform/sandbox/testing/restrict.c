@@ -1,4 +1,4 @@
-// Runs a command with the limits of a platform: restrict linux|docker|docker-20|dev-container|ubuntu root|user COMMAND...
+// Runs a command with the limits of a platform: restrict linux|docker|docker-20|docker-no-landlock|dev-container|ubuntu root|user COMMAND...
 // It must start with all capabilities, in namespaces of its own (see `platforms.ts`).
 #define _GNU_SOURCE
 #include <err.h>
@@ -76,6 +76,7 @@ int main(int count, char **arguments) {
   }
   if (is_docker) enforce(DOCKER, COUNT(DOCKER));
   if (strcmp(platform, "docker-20") == 0) enforce(DOCKER_20, COUNT(DOCKER_20));
+  if (strstr(platform, "-no-landlock")) enforce(&(struct rule){ SYS_landlock_create_ruleset, ENOSYS }, 1);
   if (is_ubuntu) enforce(UBUNTU, COUNT(UBUNTU));
   CHECK(prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0));
   if (strcmp(arguments[2], "user") == 0 && getuid() == 0) {
