@@ -5,20 +5,10 @@ import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { isBelow } from '../../../../platform/sandbox/container/paths.ts';
 import { SANDBOX_STDIO, sandboxCommand, sandboxEnvironment } from '../../../../platform/sandbox/enter.ts';
+import { shellWord } from '../../../../platform/text/shell-words.ts';
 import type { Covers } from '../../definition.ts';
 
-/** Takes the folder to cover, the one that stays writable, and a command. The layers are assembled on a temporary mount. */
-const OVERLAY_SCRIPT = `(set -e
-mount -t tmpfs faultline /dev/pts; cd /dev/pts; mkdir lower upper work kept
-mount --bind "$1" lower; mount --bind "$2" kept
-chmod "$(stat -c %a lower)" upper; chown "$(stat -c %u:%g lower)" upper 2>/dev/null || true
-layers=lowerdir=lower,upperdir=upper,workdir=work
-[ "$(id -u)" = 0 ] || layers=$layers,userxattr
-mount -t overlay -o $layers faultline "$1"
-mount --bind kept "$2"; cd /; umount -l /dev/pts)
-[ $? = 0 ] && cd "$PWD" && shift 2 && exec "$@"`;
-
-/** Takes the same arguments. It serves a folder with mounts below it, which an overlay would hide. */
+/** Takes a folder with mounts below it, which an overlay would hide, the folder that stays writable, and a command. */
 const READ_ONLY_SCRIPT = String.raw`(set -e
 mount --bind "$2" "$2"; mount --rbind "$1" "$1"
 cut -d ' ' -f 5 /proc/self/mountinfo | sort -u | while read -r escaped; do
@@ -26,8 +16,6 @@ cut -d ' ' -f 5 /proc/self/mountinfo | sort -u | while read -r escaped; do
   case $path/ in "$2"/*) ;; "$1"/*) mount -o remount,bind,ro "$path" ;; esac
 done)
 [ $? = 0 ] && cd "$PWD" && shift 2 && exec "$@"`;
-
-const SCRIPTS = { copy: OVERLAY_SCRIPT, 'read-only': READ_ONLY_SCRIPT } as const;
 
 /** Folders of the operating system, and those with sockets, which cannot be reached through an overlay. */
 const SYSTEM_FOLDER = /^\/(s?bin|boot|dev|etc|lib\w*|lost\+found|proc|run|snap|sys|tmp|usr)$/;
@@ -40,10 +28,44 @@ export function coveredSandboxCommand(
   covers: Covers,
   kept: string,
 ): readonly string[] {
+  const foldersOf = (wanted: Covers[number]['kind']): readonly string[] =>
+    covers.flatMap(({ folder, kind }) => (kind === wanted ? folder : []));
+  const copied = foldersOf('copy');
   return sandboxCommand([
-    ...covers.flatMap(({ folder, kind }) => ['sh', '-c', SCRIPTS[kind], 'faultline', folder, resolve(kept)]),
+    ...(copied.length === 0 ? [] : ['sh', '-c', overlayScript(copied), 'faultline', resolve(kept)]),
+    ...foldersOf('read-only').flatMap((folder) => [
+      'sh',
+      '-c',
+      READ_ONLY_SCRIPT,
+      'faultline',
+      folder,
+      resolve(kept),
+    ]),
     ...argv,
   ]);
+}
+
+/**
+ * The script takes the folder that stays writable, and a command. The layers are assembled on a temporary mount. Every run covers
+ * a dozen folders, so each gets as few processes as possible.
+ */
+function overlayScript(folders: readonly string[]): string {
+  const isRoot = process.getuid!() === 0;
+  const overlays = folders.map((folder, at) => {
+    const { mode, uid, gid } = statSync(folder);
+    const [upper, work] = [`/dev/pts/upper${at}`, `/dev/pts/work${at}`];
+    const isOurs = uid === process.getuid!() && gid === process.getgid!();
+    // The lower layer is `.`, because a path in an option would need escapes.
+    return `mkdir -m ${(mode & 0o7777).toString(8)} ${upper} ${work}
+${isOurs ? '' : `chown ${uid}:${gid} ${upper} 2>/dev/null || true`}
+cd ${shellWord(folder)}
+mount -t overlay -o lowerdir=.,upperdir=${upper},workdir=${work}${isRoot ? '' : ',userxattr'} faultline ${shellWord(folder)}`;
+  });
+  return `(set -e
+mount -t tmpfs faultline /dev/pts; mkdir /dev/pts/kept; mount --bind "$1" /dev/pts/kept
+${overlays.join('\n')}
+mount --bind /dev/pts/kept "$1"; umount -l /dev/pts)
+[ $? = 0 ] && cd "$PWD" && shift && exec "$@"`;
 }
 
 /** Copies the outermost of the projects, the home folder and the writable folders near the root. Returns undefined if a project stays exposed. */
@@ -87,7 +109,7 @@ export async function canOverlay(folder: string): Promise<boolean> {
   )
     return false;
 
-  // A trial starts a dozen processes, and its result depends only on the file system and the permissions.
+  // A trial starts ten processes, and its result depends only on the file system and the permissions.
   const status = statSync(folder, { throwIfNoEntry: false });
   if (status === undefined) return false;
   const kind = [status.dev, status.uid, status.gid, status.mode].join();
