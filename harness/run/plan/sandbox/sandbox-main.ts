@@ -79,7 +79,10 @@ async function startHost(
       ...diskPlanOf(
         [...plan.nemesis, ...(plan.schedule ?? []), ...schedule],
         plan.traceFiles,
-        faultsOfProcedures([...plan.nemesis, ...(plan.schedule ?? []).map(({ effect }) => effect)], plan.host),
+        faultsOfProcedures(
+          [...plan.nemesis, ...(plan.schedule ?? []).map(({ effect }) => effect)],
+          plan.host,
+        ),
       ),
       hasUnsyncedStartup: plan.unsyncedStartup === true,
     },
