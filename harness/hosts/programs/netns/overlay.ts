@@ -53,7 +53,8 @@ function overlayScript(folders: readonly string[]): string {
   const isRoot = process.getuid!() === 0;
   const overlays = folders.map((folder, at) => {
     const { mode, uid, gid } = statSync(folder);
-    const [upper, work] = [`/dev/pts/upper${at}`, `/dev/pts/work${at}`];
+    const upper = `/dev/pts/upper${at}`;
+    const work = `/dev/pts/work${at}`;
     const isOurs = uid === process.getuid!() && gid === process.getgid!();
     // The lower layer is `.`, because a path in an option would need escapes.
     return `mkdir -m ${(mode & 0o7777).toString(8)} ${upper} ${work}
