@@ -64,11 +64,13 @@ export class LoopPreemption implements Probe {
       (each) => each.sites.includes(address) && (each.head ??= address) === address,
     );
     if (loop === undefined) return false;
-    if (++this.#totalIterations > MAX_ITERATIONS) throw new StalledThreadError(true);
     if (this.#currentTimeSlice?.thread !== thread || this.#currentTimeSlice.turn !== thread.turnCount)
       this.#currentTimeSlice = { thread, turn: thread.turnCount, iterations: 0 };
     const limit = loop.isPreempted === true ? SLICE_ITERATIONS : FIRST_SLICE_ITERATIONS;
     if (++this.#currentTimeSlice.iterations < limit || thread.wait !== undefined) return true;
+    // Passes that do not fill a slice are ordinary work, of which a server may do any amount.
+    this.#totalIterations += this.#currentTimeSlice.iterations;
+    if (this.#totalIterations > MAX_ITERATIONS) throw new StalledThreadError(true);
     loop.isPreempted = true;
     const deadline = this.#sleepEnd(thread);
     thread.park({ deadline, ignoresSignals: true }, deadline);

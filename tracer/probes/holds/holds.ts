@@ -231,7 +231,9 @@ export class Holds implements Probe, Observer {
   }
 
   onStall(thread: Thread, isSpinning: boolean): void {
-    if (isSpinning) this.loops.onEndlessLoop(thread);
+    // The loop may only wait for a held thread. A command then drops its holds, because all its seeds would share the loop.
+    const mayWaitForHold = this.#groupOf(thread.process.group).threads.nextEnd < Infinity;
+    if (isSpinning && (this.#tracesNodes || !mayWaitForHold)) this.loops.onEndlessLoop(thread);
   }
 
   /** Call once, after all programs have ended. Writes `HOLDS_FILE` to `folder`. */

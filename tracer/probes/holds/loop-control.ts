@@ -59,8 +59,7 @@ export class LoopControl {
 
   /** Call when a loop has stalled the run. Records it, so that the next run can preempt it. */
   onEndlessLoop(thread: Thread): void {
-    if (this.#options === undefined || this.#context.nextHoldEnd(thread) < Infinity) return;
-    if (this.#context.isConcurrent(thread))
+    if (this.#options !== undefined && this.#context.isConcurrent(thread))
       this.#stalledLoop = findEndlessLoop(thread, this.#world.breakpoints);
   }
 
