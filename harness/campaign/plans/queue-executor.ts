@@ -4,8 +4,7 @@ import { join } from 'node:path';
 import { formatPath, formatPathArgument } from '../../../platform/text/paths.ts';
 import type { ShrinkReport } from '../../diagnose/shrink/report.ts';
 import { FINDING_SHRINK_LIMITS } from '../../diagnose/shrink/limits.ts';
-import { isSystemPath, systemDisplayPath } from '../../hosts/system-path.ts';
-import { procedureModulesOf } from '../../plan/procedures.ts';
+import { systemDisplayPath } from '../../hosts/system-path.ts';
 import { formatProblems, loadPlan, type Plan } from '../../plan/index.ts';
 import { replayCommandFor as replay } from '../../store/follow-up-commands.ts';
 import { RunFolder } from '../../store/run-folder.ts';
@@ -21,10 +20,10 @@ import {
   type FetchedRun,
   type FetchedRunOptions,
 } from '../workers/queue/fetched-run.ts';
-import { digestOfModule } from '../workers/queue/identity.ts';
+import { digestOfModule, userModulesOf } from '../workers/queue/identity.ts';
 import { omittedFilesMessage } from '../workers/queue/packed-folder.ts';
 import { QueueUnusable } from '../workers/queue/redis.ts';
-import type { PackedRun } from '../workers/queue/wire.ts';
+import type { PackedRun, QueuedModule } from '../workers/queue/wire.ts';
 import type { PlanExecutor, ShrinkRun } from './executor.ts';
 import type { Exploration, ExplorationListener } from './exploration.ts';
 import { seedCommands } from './record.ts';
@@ -47,22 +46,9 @@ export async function queueExecutor(
   const { queue, journal, out, listener } = options;
   const write = listener.onNote;
   const { plan, space, trial, limit, fallback } = campaign;
-  if (!space.isProgram && isSystemPath(plan.workload.name))
-    throw new QueueUnusable(
-      `workers cannot run a custom workload module such as ${systemDisplayPath(plan.workload.name)}; explore it without --queue`,
-    );
-  if (!space.isProgram && procedureModulesOf(plan).length > 0)
-    throw new QueueUnusable(
-      'workers cannot run a procedure in a simulation; explore the plan without --queue',
-    );
-  const { name } = plan.system;
-  const isOwn = isSystemPath(name);
-  if (isOwn && systemDisplayPath(name).startsWith('/'))
-    throw new QueueUnusable(
-      `${name} is outside the working directory; run from the project root, so that workers can find it in their copy`,
-    );
+  const modules = await queuedModulesOf(plan, space.isProgram);
   const save = (run: PackedRun, reproduce: FetchedRunOptions['reproduce'], isLatest = true): FetchedRun => {
-    const saved = saveFetchedRun(run, { resultsFolder: out, system: name, reproduce, isLatest });
+    const saved = saveFetchedRun(run, { resultsFolder: out, reproduce, isLatest });
     const lacking = omittedFilesMessage(run.folder);
     if (lacking !== undefined) write(`${formatPath(saved.folder)}: ${lacking}`);
     return saved;
@@ -79,7 +65,7 @@ export async function queueExecutor(
       fallback,
       project: space.isProgram ? process.cwd() : undefined,
       limit,
-      module: isOwn ? { path: systemDisplayPath(name), digest: await digestOfModule(name) } : undefined,
+      modules,
     },
     onRun: (_, run) => save(run, (path) => [replay(path)], false).folder,
   });
@@ -141,4 +127,18 @@ export async function queueExecutor(
     },
     close: connection.close,
   };
+}
+
+/** A program's modules are not compared, but a worker must find its system. */
+async function queuedModulesOf(plan: Plan, isProgram: boolean): Promise<readonly QueuedModule[]> {
+  const queued: QueuedModule[] = [];
+  for (const { kind, name } of userModulesOf(plan)) {
+    const path = systemDisplayPath(name);
+    if (path.startsWith('/') && (!isProgram || kind === 'system'))
+      throw new QueueUnusable(
+        `${name} is outside the working directory; run from the project root, so that workers can find it in their copy`,
+      );
+    if (!isProgram) queued.push({ kind, name, path, digest: await digestOfModule(name, kind) });
+  }
+  return queued;
 }

@@ -27,7 +27,7 @@ export async function queuedTestExecutor<Details>(
     plan: name,
     tests,
     host: 'lockstep',
-    module: undefined,
+    modules: [],
     limit: 0,
   } as const;
   const { client, workerStatus, close } = await connectToQueue(queue, { campaign, signal, onNote });

@@ -1,4 +1,4 @@
-/** Checks that a worker can serve a campaign: both need the same Faultline build and the same user system files. */
+/** Checks that a worker can serve a campaign: both need the same Faultline build and the same modules of the user. */
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve, sep } from 'node:path';
 import { thrownText } from '../../../../platform/node/user-error.ts';
@@ -6,9 +6,8 @@ import { systems } from '../../../../systems/index.ts';
 import { findHost } from '../../../hosts/registry.ts';
 import { isSystemPath } from '../../../hosts/system-path.ts';
 import { isPlanName, type Plan } from '../../../plan/index.ts';
-import { procedureModulesOf } from '../../../plan/procedures.ts';
-import { digestOfModule } from './identity.ts';
-import { relocatePlan, type CampaignNotice } from './wire.ts';
+import { digestOfModule, userModulesOf } from './identity.ts';
+import { mapStrings, relocatePlan, serializePlan, type CampaignNotice, type QueuedModule } from './wire.ts';
 
 export interface WorkerAbilities {
   readonly faultline: string;
@@ -22,7 +21,7 @@ const MODULE_EXTENSIONS = ['', '.js', '.mjs', '.ts'];
 
 /** Returns why the worker cannot serve the campaign, or undefined if it can. */
 export async function whyIneligible(
-  { faultline, module, host, tests }: CampaignNotice,
+  { faultline, modules, host, tests }: CampaignNotice,
   workerAbilities: WorkerAbilities,
 ): Promise<string | undefined> {
   if (faultline !== workerAbilities.faultline)
@@ -31,16 +30,22 @@ export async function whyIneligible(
     return workerAbilities.programs === undefined
       ? `${tests === undefined ? 'its plan runs an external program' : 'it runs tests'}; start the worker with --allow-programs DIR, where DIR is a copy of the project`
       : undefined;
-  if (module === undefined) return undefined;
-  if (workerAbilities.modules === undefined)
+  for (const module of modules) {
+    const reason = await whyUnloadable(module, workerAbilities.modules);
+    if (reason !== undefined) return reason;
+  }
+  return undefined;
+}
+
+async function whyUnloadable(module: QueuedModule, folder: string | undefined): Promise<string | undefined> {
+  if (folder === undefined)
     return `its plan loads the module ${module.path}; start the worker with --allow-modules DIR, where DIR is a copy of the project`;
-  const path = resolveAllowedPath(module.path, workerAbilities.modules);
-  if (path === undefined)
-    return `there is no ${module.path} in ${workerAbilities.modules}, which --allow-modules names`;
+  const path = resolveAllowedPath(module.path, folder);
+  if (path === undefined) return `there is no ${module.path} in ${folder}, which --allow-modules names`;
 
   let digest: string;
   try {
-    digest = await digestOfModule(path);
+    digest = await digestOfModule(path, module.kind);
   } catch (error) {
     return `${thrownText(error)}; copy the project again and restart the worker`;
   }
@@ -61,14 +66,12 @@ function resolveAllowedPath(path: string, modules: string): string | undefined {
 }
 
 /**
- * Validates a plan from the queue and resolves its module locally. Anyone with write access to the server controls the
+ * Validates a plan from the queue and resolves its modules locally. Anyone with write access to the server controls the
  * plan, so this throws if the plan names a disallowed program or module, or a folder.
  */
-export function resolveQueuedPlan(
-  plan: Plan,
-  { module, host, fallback, project }: CampaignNotice,
-  { modules, programs }: WorkerAbilities,
-): Plan {
+export function resolveQueuedPlan(plan: Plan, campaign: CampaignNotice, abilities: WorkerAbilities): Plan {
+  const { host, fallback, project } = campaign;
+  const { programs } = abilities;
   if (
     programs !== undefined &&
     startsPrograms(host) &&
@@ -77,19 +80,46 @@ export function resolveQueuedPlan(
   )
     return project === undefined ? plan : relocatePlan(plan, project, programs);
   const { name, described, program, bin, args } = plan.system;
-  const isOurs = !isSystemPath(name) && Object.hasOwn(systems, name);
   const isOdd =
     startsPrograms(host) ||
     described !== undefined ||
     program !== undefined ||
     bin !== undefined ||
     args !== undefined ||
-    isSystemPath(plan.workload.name) ||
-    procedureModulesOf(plan).length > 0;
-  if (!isPlanName(plan.name) || isOdd || plan.host !== host || (!isOurs && module === undefined))
+    !(isSystemPath(name) || Object.hasOwn(systems, name));
+  if (!isPlanName(plan.name) || isOdd || plan.host !== host) throw new Error('received an invalid plan');
+
+  const places = placesOfModules(campaign, abilities);
+  const local = renameModules(plan, places);
+  if (userModulesOf(local).some((module) => !places.values().some((place) => place === module.name)))
     throw new Error('received an invalid plan');
-  if (module === undefined) return plan;
-  const place = resolveAllowedPath(module.path, modules!);
-  if (place === undefined) throw new Error(`${module.path} no longer exists in ${modules}`);
-  return { ...plan, system: { ...plan.system, name: place } };
+  return local;
+}
+
+/** Serializes a plan with its paths mapped back to the machine that started the campaign. */
+export function returnedPlan(plan: Plan, campaign: CampaignNotice, abilities: WorkerAbilities): string {
+  const { project } = campaign;
+  if (project && abilities.programs) return serializePlan(relocatePlan(plan, abilities.programs, project));
+  const names = placesOfModules(campaign, abilities)
+    .entries()
+    .map(([name, place]) => [place, name] as const);
+  return serializePlan(renameModules(plan, new Map(names)));
+}
+
+/** Returns the worker's path of each module, by its name in the campaign. */
+function placesOfModules(
+  { modules }: CampaignNotice,
+  { modules: folder }: WorkerAbilities,
+): ReadonlyMap<string, string> {
+  return new Map(
+    modules.map(({ name, path }) => {
+      const place = resolveAllowedPath(path, folder!);
+      if (place === undefined) throw new Error(`${path} no longer exists in ${folder}`);
+      return [name, place];
+    }),
+  );
+}
+
+function renameModules(plan: Plan, names: ReadonlyMap<string, string>): Plan {
+  return names.size === 0 ? plan : mapStrings(plan, (text) => names.get(text) ?? text);
 }

@@ -15,8 +15,6 @@ import { deserializePlan, type PackedRun } from './wire.ts';
 export interface FetchedRunOptions {
   /** Where run folders go. */
   readonly resultsFolder: string;
-  /** The local `system.name` of the plan. The worker's copy of a module has a different path. */
-  readonly system: string;
   /** Whether `<out>/latest` points to the run. Defaults to true. */
   readonly isLatest?: boolean;
   /** Returns the commands that reproduce the run in `folder`. */
@@ -32,10 +30,10 @@ export interface FetchedRun extends RunOutcome {
  */
 export function saveFetchedRun(
   run: PackedRun,
-  { resultsFolder, system: name, reproduce, isLatest }: FetchedRunOptions,
+  { resultsFolder, reproduce, isLatest }: FetchedRunOptions,
 ): FetchedRun {
-  const workerPlan = deserializePlan(run.plan);
-  const plan: Plan = { ...workerPlan, system: { ...workerPlan.system, name } };
+  const plan = deserializePlan(run.plan);
+  const { name } = plan.system;
   const folder = createRunFolder(resultsFolder, plan.name, plan.seed, new Date(), isLatest);
   unpackFolder(run.folder, folder.path);
   const module = isSystemPath(name)

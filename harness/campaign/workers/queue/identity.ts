@@ -1,14 +1,28 @@
-/** Digests of what must match on client and worker for a seed to produce the same run: the plan and the user's system. */
+/** Digests of what must match on client and worker for a seed to produce the same run: the plan and the user's modules. */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { isFaultlineFile } from '../../../../platform/node/modules/module-graph.ts';
 import { packageFolderOf } from '../../../../platform/node/modules/packages.ts';
 import { loadSystem, systemFileOf } from '../../../hosts/system.ts';
+import { isSystemPath } from '../../../hosts/system-path.ts';
 import { stringifyPlan, type Plan } from '../../../plan/index.ts';
+import { procedureModulesOf } from '../../../plan/procedures.ts';
+import type { UserModule } from './wire.ts';
+
+export function userModulesOf(plan: Plan): readonly UserModule[] {
+  const named: readonly UserModule[] = [
+    { kind: 'system', name: plan.system.name },
+    { kind: 'workload', name: plan.workload.name },
+  ];
+  return [
+    ...named.filter(({ name }) => isSystemPath(name)),
+    ...procedureModulesOf(plan).map((name): UserModule => ({ kind: 'procedure', name })),
+  ];
+}
 
 /** Hashes the files that a user's module loads, and the versions of its libraries. The result is the same in any copy of the project. */
-export async function digestOfModule(path: string, kind: 'system' | 'workload' = 'system'): Promise<string> {
+export async function digestOfModule(path: string, kind: UserModule['kind'] = 'system'): Promise<string> {
   const { loadedFilesOf } = await import('../../../hosts/javascript/user-system.ts');
   if (kind === 'system') await loadSystem(path);
   const root = systemFileOf(path);

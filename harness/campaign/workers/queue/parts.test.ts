@@ -78,14 +78,15 @@ describe('worker eligibility', () => {
     faultline: '1 (a)',
     host: 'sim',
     limit: 1000,
-    module: undefined,
+    modules: [],
   };
   const createModuleCampaign = async (): Promise<CampaignNotice> => {
     mkdirSync(join(folder, 'project/system'), { recursive: true });
     writeFileSync(join(folder, 'project/system/index.js'), 'export const system = 1;');
+    const digest = await digestOfModule(join(folder, 'project/system'));
     return {
       ...campaign,
-      module: { path: 'system', digest: await digestOfModule(join(folder, 'project/system')) },
+      modules: [{ kind: 'system', name: '/srv/app/system', path: 'system', digest }],
     };
   };
 
@@ -157,7 +158,7 @@ describe('worker eligibility', () => {
     for (const path of ['../project/system', 'system'])
       expect(
         await whyIneligible(
-          { ...moduleCampaign, module: { ...moduleCampaign.module!, path } },
+          { ...moduleCampaign, modules: [{ ...moduleCampaign.modules[0]!, path }] },
           { ...abilities, modules: join(folder, 'allowed') },
         ),
       ).toMatch(/there is no/);
@@ -169,6 +170,7 @@ describe('worker eligibility', () => {
       { ...plan, host: 'process' },
       { ...plan, system: { ...plan.system, name: '/tmp/x.js' } },
       { ...plan, system: { ...plan.system, program: '/bin/true' } },
+      { ...plan, workload: { ...plan.workload, name: '/tmp/x.js' } },
     ];
     expect(resolveQueuedPlan(plan, campaign, abilities)).toBe(plan);
     for (const one of odd) expect(() => resolveQueuedPlan(one, campaign, abilities)).toThrow(/invalid plan/);

@@ -21,7 +21,7 @@ const campaign: CampaignNotice = {
   faultline: '1',
   host: 'sim',
   limit: 1000,
-  module: undefined,
+  modules: [],
 };
 const plan = (seed: number): Plan => ({ ...planFrom(SMALL_PLAN), host: 'sim', seed });
 const { signal } = new AbortController();

@@ -32,6 +32,27 @@ seed: 5
 explore: { nodes: 5, clients: [8, 10], rate: 400/s, ops: { get: 3, put: 3 }, keys: 3, opTimeout: 1s }
 `;
 
+const OWN_FILES = {
+  'own.yaml': `extends: ./small.yaml
+name: own
+workload: { name: ./register.mjs }
+nemesis: [{ fault: ./split.mjs, every: 1500ms, after: 500ms }]
+explore: { faults: [] }`,
+  'split.mjs': `export default async function ({ inject, sleep }) {
+  await inject({ fault: 'partition', shape: 'majority-minority' });
+  await sleep('1s');
+}`,
+  'register.mjs': `export const workload = {
+  functions: { get: 1, put: 1 },
+  model: 'kv',
+  generator({ drawFunction }) {
+    let count = 0;
+    const put = () => ({ f: 'put', key: 'k1', value: String(++count) });
+    return { next: () => (drawFunction() === 'get' ? { f: 'get', key: 'k1' } : put()), final: () => [] };
+  },
+};`,
+};
+
 describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
   let folder: string;
   let server: TestServer;
@@ -78,6 +99,24 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     expect(history('again/latest') === history(recorded)).toBe(true);
     expect(exploreProcess.stderr).toMatch(/to run again: +.*results\/small-shrunk/);
     expect(existsSync(join(folder, 'results/small-shrunk'))).toBe(true);
+  });
+
+  test('a worker runs a procedure and a workload from its copy of the project, and returns runs that replay without it', async () => {
+    const copy = join(folder, 'modules');
+    mkdirSync(copy);
+    for (const project of [folder, copy])
+      for (const [name, text] of Object.entries(OWN_FILES)) writeFileSync(join(project, name), text);
+    const worker = start('worker', '--jobs', '1', '--allow-modules', copy);
+    const search = await start('explore', 'own.yaml', '--seeds', '20', '--json', '--out', 'own');
+    worker.kill('SIGTERM');
+    await worker;
+    rmSync(copy, { recursive: true });
+
+    const [{ folder: recorded }] = reportIn(search).recorded as [CampaignReport['recorded'][number]];
+    for (const run of [recorded, 'own/latest'])
+      expect((await start('replay', run)).stdout).toMatch(/identical/);
+    expect(readFileSync(join(folder, 'own/latest/plan.yaml'), 'utf8')).toContain('../../../split.mjs');
+    expect(search.stderr).toMatch(/to run again: +.*own\/own-shrunk/);
   });
 
   test.runIf(available)(

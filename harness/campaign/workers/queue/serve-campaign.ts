@@ -12,15 +12,13 @@ import { unlessAborted } from '../../../../platform/node/grace.ts';
 import { nodeNames, type Plan } from '../../../plan/index.ts';
 import { threadPool } from '../../../../platform/node/thread-pool.ts';
 import { selectTrialRunner } from '../../../run/plan/trial/index.ts';
-import { resolveQueuedPlan, type WorkerAbilities } from './eligibility.ts';
+import { resolveQueuedPlan, returnedPlan, type WorkerAbilities } from './eligibility.ts';
 import makeRunFolder, { type FolderTask } from './folder-worker.ts';
 import { packFolder } from './packed-folder.ts';
 import { serveTests } from './test-runs.ts';
 import type { Server } from './redis.ts';
 import {
   SEEDS_PER_BATCH,
-  relocatePlan,
-  serializePlan,
   queueNameOf,
   deserializePlan,
   type CampaignNotice,
@@ -218,11 +216,6 @@ async function runSeed(
   };
   rmSync(path, { recursive: true, force: true });
   return { outcome, ...(packed && { run: packed }) };
-}
-
-/** Serializes a plan with its paths mapped back to the machine that started the campaign. */
-function returnedPlan(plan: Plan, { project }: CampaignNotice, { programs }: WorkerAbilities): string {
-  return serializePlan(project && programs ? relocatePlan(plan, programs, project) : plan);
 }
 
 const FOLDER_WORKER = builtModule(import.meta.url, 'folder-worker');

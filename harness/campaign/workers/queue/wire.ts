@@ -18,6 +18,19 @@ export interface QueuedTests {
   readonly sources: string | undefined;
 }
 
+/** A user's system, workload or procedure. */
+export interface UserModule {
+  readonly kind: 'system' | 'workload' | 'procedure';
+  /** The absolute path, as the plan has it. */
+  readonly name: string;
+}
+
+export interface QueuedModule extends UserModule {
+  /** Relative to the project folder. */
+  readonly path: string;
+  readonly digest: string;
+}
+
 /** Campaign description that workers read before taking its jobs. */
 export interface CampaignNotice {
   readonly id: string;
@@ -30,8 +43,8 @@ export interface CampaignNotice {
   readonly fallback?: Plan['host'] | undefined;
   /** For a program, the working directory of the campaign. Workers map paths below it to their own copy. */
   readonly project?: string | undefined;
-  /** The user's system module: its path relative to the project folder, and a digest of its files. */
-  readonly module: { readonly path: string; readonly digest: string } | undefined;
+  /** The user's code that the plan loads, unless it runs a program. */
+  readonly modules: readonly QueuedModule[];
   /** Timeout per seed, in ms of wall time. */
   readonly limit: number;
   /** Present for `exec` and `go-test`. */
@@ -97,11 +110,14 @@ export function deserializePlan(text: string): Plan {
 
 /** Returns the plan with every path below the folder `from` moved below the folder `to`. */
 export function relocatePlan(plan: Plan, from: string, to: string): Plan {
-  const moved = (_: string, value: unknown): unknown =>
-    typeof value === 'string' && `${value}${sep}`.startsWith(`${from}${sep}`)
-      ? to + value.slice(from.length)
-      : value;
-  return deserializePlan(JSON.stringify(JSON.parse(serializePlan(plan), moved)));
+  return mapStrings(plan, (text) =>
+    `${text}${sep}`.startsWith(`${from}${sep}`) ? to + text.slice(from.length) : text,
+  );
+}
+
+export function mapStrings(plan: Plan, map: (text: string) => string): Plan {
+  const mapped = (_: string, value: unknown): unknown => (typeof value === 'string' ? map(value) : value);
+  return deserializePlan(JSON.stringify(JSON.parse(serializePlan(plan), mapped)));
 }
 
 export function queueNameOf(campaign: string): string {

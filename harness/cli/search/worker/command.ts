@@ -12,7 +12,10 @@ export function workerCommand(): Command {
     .description('run seeds from a queue filled by explore, exec or go-test with --queue')
     .addOption(queueOption().makeOptionMandatory())
     .option('--jobs <count>', 'number of seeds to run at a time', parseJobCount, availableParallelism())
-    .option('--allow-modules <dir>', 'allow plans to load custom systems from this copy of your project')
+    .option(
+      '--allow-modules <dir>',
+      'allow plans to load systems, workloads and procedures from this copy of your project',
+    )
     .option(
       '--allow-programs <dir>',
       'allow plans, exec and go-test to run any command on this machine; <dir> is the local copy of their project; use only with a Redis server that you trust',
