@@ -449,9 +449,9 @@ export interface SystemTraits {
   readonly namesLeaderRole?: boolean;
   /**
    * The fields of `workload` that the client supports. For `route`, it must send an invocation to its `node`. For `resend`,
-   * it must also pass on the `requestId`.
+   * it must also pass on the `requestId`. `to` is for a client that finds its nodes itself, unless an invocation has a `node`.
    */
-  readonly delivery?: readonly ('route' | 'resend')[];
+  readonly delivery?: readonly ('route' | 'resend' | 'to')[];
 }
 
 /**

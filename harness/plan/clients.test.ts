@@ -123,6 +123,23 @@ test.each([
 });
 
 test.each([
+  ['name: etcd, client: { get: { to: followers } }', /^$/],
+  ['name: redis-sentinel, client: { get: { to: replica }, read: { to: replica } }', /^$/],
+  ['name: mysql, nodes: 2, client: { get: { to: standby }, append: { to: leader } }', /^$/],
+  ['command: x, client: { sql: postgres, readsOn: any, get: { to: n2 } }', /^$/],
+  ['command: x, client: { sql: postgres, get: { to: followers } }', /unknown node or kind `followers`/],
+  ['name: etcd, client: { get: { to: standby } }', /unknown node, kind or role `standby`/],
+  ['name: redis-cluster, client: { get: { to: followers } }', /no effect: .* chooses its nodes itself$/],
+  ['name: postgres, client: { read: { to: followers } }', /no effect: this workload sends no `read`$/],
+  [
+    `command: x, client: { ${MODULE_CLIENT}, get: { to: n1 }, cas: { to: n1 } }`,
+    /no effect: .* has no `cas`/,
+  ],
+])('the `to` of an operation in {%s}', async (system, expected) => {
+  expect(await problemsOf(`{ ${system} }`)).toMatch(expected);
+});
+
+test.each([
   ['POSTGRES_USER: shop, POSTGRES_PASSWORD: x', '', /^$/],
   ['', "delete: { do: 'GET /', ok: 200, to: ap }", /^system.client.delete.to: unknown node or kind/],
   ['', "delete: { do: 'GET /', ok: 200, to: db }", /does not answer HTTP/],

@@ -118,7 +118,7 @@ function supportsOperation(
   return operations.includes(word) || (inTransactions !== undefined && operations.includes('txn'));
 }
 
-function clientFunctionName(f: string, { words = {} }: WorkloadEntry): string {
+export function clientFunctionName(f: string, { words = {} }: WorkloadEntry): string {
   return lookup(words, f) ?? f;
 }
 

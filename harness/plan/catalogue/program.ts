@@ -101,7 +101,7 @@ function extendSystemEntry(system: unknown, namedEntry: SystemEntry): SystemEntr
 function deliveryOf(client: unknown, base: SystemEntry): NonNullable<SystemEntry['delivery']> {
   if (definesClient(client)) return ['route', 'resend'];
   // With `readsOn`, the SQL client looks for the primary or a standby itself.
-  if (ownProperty(client, 'readsOn') !== undefined) return [];
+  if (ownProperty(client, 'readsOn') !== undefined) return ['to'];
   const hasPlainSqlClient = ownProperty(client, 'sql') !== undefined && base.dialect === undefined;
   return hasPlainSqlClient ? ['route'] : (base.delivery ?? []);
 }

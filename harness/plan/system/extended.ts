@@ -1,11 +1,10 @@
 /** Extends a system with the program fields of a plan. The system supplies the defaults. */
 import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { Action, Executable, Program, ProgramEnv, ProgramSystem } from '../../../systems/program.ts';
+import type { Action, Executable, Program, ProgramSystem } from '../../../systems/program.ts';
 import { requiredExecutables } from '../../../platform/os/executables.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
 import { supportedClientOperations, prepareClients } from './clients/index.ts';
-import { withDestinations } from './clients/destinations.ts';
 import type { CreateClient } from './clients/module-client.ts';
 import { hasImages } from './fields/container-fields.ts';
 import { extendedNode, fieldsOfKind, type NodeFields, checksReadiness } from './extended-node.ts';
@@ -52,7 +51,7 @@ export function extendedSystem(base: ProgramSystem, fields: NodeFields): Program
       await system.prepare?.(config, load);
       createClient = await prepareClients(client, folder, () => nodeSteps.preparedValues, load);
     },
-    createClient: (env, config) => withDestinations(createClient(env, config), client, env as ProgramEnv),
+    createClient: (env, config) => createClient(env, config),
   };
 }
 

@@ -8,6 +8,7 @@ import { postgres } from '../../../systems/programs/sql/postgres/index.ts';
 import { STEP_NAMES } from '../../../systems/programs/sql/catalogue.ts';
 import type { PlanStatements, Settings } from '../../../systems/programs/sql/settings.ts';
 import { isSqlSystem, withSqlClient, type SqlClient } from '../../../systems/programs/sql/system.ts';
+import { isDestinationOnly } from './clients/destinations.ts';
 import type { ClientFields, ProgramFields } from './fields/fields.ts';
 import { getOwnProperty } from '../../../history/json.ts';
 
@@ -106,7 +107,7 @@ function applyClientFields(settings: Settings, client: ClientFields): Settings {
 /** Turns each single statement into a list. */
 function statementsOf(fields: { readonly [part: string]: unknown }): PlanStatements {
   const parts = ['schema', 'session', 'begin', 'commit', ...STEP_NAMES].filter(
-    (part) => fields[part] !== undefined,
+    (part) => fields[part] !== undefined && !isDestinationOnly(fields[part]),
   );
   return Object.fromEntries(parts.map((part) => [part, [fields[part]].flat()]));
 }

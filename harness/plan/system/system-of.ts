@@ -6,6 +6,7 @@ import type { Layout } from '../../hosts/topology.ts';
 import type { Destination } from '../../hosts/javascript/user-system.ts';
 import { loadSystem } from '../../hosts/system.ts';
 import { withoutServerHooks, withKeyPrefix } from './attached.ts';
+import { withDestinations } from './clients/destinations.ts';
 import { containerizeSystem } from './contained.ts';
 import { createSystemFromSpec, type ProgramSpec } from './described.ts';
 import { extendedSystem, type PlanProgramFields } from './extended.ts';
@@ -26,8 +27,9 @@ export async function loadPlanSystem(
   namedSystem: NamedSystem,
   destination: Destination = 'unknown',
 ): Promise<SystemTraits> {
-  const system = await systemWithPlanFields(namedSystem, destination);
+  const base = await systemWithPlanFields(namedSystem, destination);
   const fields = namedSystem.described ?? namedSystem.extension;
+  const system = isProgram(base) ? withDestinations(base, fields?.client) : base;
   if (fields?.at !== undefined && isProgram(system)) return withKeyPrefix(system, fields);
   const count = namedSystem.layout?.kinds?.flatMap(({ nodes }) => nodes).length;
   // The kinds determine the number of nodes, so exploration and shrinking must not vary it.

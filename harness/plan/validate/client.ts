@@ -51,7 +51,7 @@ export function checkClient(client: unknown, preparedNames: readonly string[] = 
   }
   const foreign = Object.entries(CLIENT_KINDS_BY_FIELD)
     .filter(([field, kinds]) => ownProperty(client, field) !== undefined && !kinds.includes(kind))
-    .filter(([field]) => kind === 'sql' || !isDestinationOnly(ownProperty(client, field)))
+    .filter(([field]) => !isDestinationOnly(ownProperty(client, field)))
     .map(([field, kinds]): Diagnostic => {
       const message = `${inBackticks(field)} applies only to a client with ${kinds.map(inBackticks).join(' or ')}`;
       return { path: [...CLIENT_FIELD_PATH, field], at: 'name', message, hint: 'remove this field' };

@@ -2,8 +2,9 @@
 import type { OptionValues } from '../../../systems/contract.ts';
 import type { SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import { formatAlternatives, ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
-import { invokedOperations } from '../catalogue/offered.ts';
+import { clientFunctionName, invokedOperations } from '../catalogue/offered.ts';
 import { parseDuration } from '../fields/units.ts';
+import { routedOperationsOf } from '../system/clients/destinations.ts';
 import { DEFAULTS } from '../schema/schema.ts';
 
 export function checkSettingsTakeEffect(
@@ -17,6 +18,7 @@ export function checkSettingsTakeEffect(
     ...checkOptions(data, system, operations),
     ...checkOpenAhead(ownProperty(data, 'workload'), workload),
     ...checkDelivery(ownProperty(data, 'workload'), system, workload),
+    ...checkDestinations(ownProperty(ownProperty(data, 'system'), 'client'), system, workload),
   ];
 }
 
@@ -40,6 +42,27 @@ function checkDelivery(given: unknown, system: SystemEntry, { object }: Workload
         hint: `remove this field${canHaveClient ? ', or give `system.client` an `http`, `module` or `program`' : ''}`,
       },
     ];
+  });
+}
+
+/** One client may serve several workloads, so it is enough that this one sends some operation with a `to`. */
+function checkDestinations(client: unknown, system: SystemEntry, workload: WorkloadEntry): Diagnostic[] {
+  const { delivery = [], operations: offered } = system;
+  const routed = routedOperationsOf(client);
+  const sent = workload.needs.every((f) => offered.includes(f))
+    ? [...Object.keys(workload.functions), ...workload.finalReads].map((f) => clientFunctionName(f, workload))
+    : ['txn'];
+  const whyIneffective = (name: string): string | false => {
+    if (!delivery.includes('to') && !delivery.includes('route'))
+      return "this system's client chooses its nodes itself";
+    if (!offered.includes(name)) return `this system's client has no ${inBackticks(name)}`;
+    return !routed.some((f) => sent.includes(f)) && `this workload sends no ${inBackticks(name)}`;
+  };
+  return routed.flatMap((name): Diagnostic[] => {
+    const reason = whyIneffective(name);
+    if (reason === false) return [];
+    const message = `\`to\` would have no effect: ${reason}`;
+    return [{ path: ['system', 'client', name], at: 'name', message, hint: 'remove this field' }];
   });
 }
 

@@ -2,6 +2,7 @@
 import { NODE_PLACEHOLDERS } from '../system/template-vars.ts';
 import { definesClient, describesProgram, programFields } from '../system/fields/fields.ts';
 import type { SystemEntry } from '../fields/catalogue.ts';
+import { routedOperationsOf } from '../system/clients/destinations.ts';
 import { checkClient } from './client.ts';
 import { checkEndpoints } from './endpoints.ts';
 import { checkInvariantChoices, checkInvariants } from './invariants.ts';
@@ -111,7 +112,7 @@ function checkClientOverrides(client: unknown, { dialect }: SystemEntry): Diagno
   if (typeof client !== 'object' || client === null) return [];
   if (dialect !== undefined) return checkClient({ ...client, sql: dialect });
   return Object.keys(client)
-    .filter((field) => !['to', 'port', 'sentinels'].includes(field))
+    .filter((field) => !['to', 'port', 'sentinels', ...routedOperationsOf(client)].includes(field))
     .map((field) => ({
       path: ['system', 'client', field],
       at: 'name',

@@ -9,7 +9,7 @@ import { completionType, errorText, failureOfError, isRead, type Outcome } from 
 import type { Failure } from '../../../history/op.ts';
 
 export interface Adapter {
-  /** `own`: the adapter finds the node itself and sets `attempt.node`. */
+  /** `own`: unless `attempt.node` is set, the adapter finds the node itself and sets it. */
   readonly routing: Routing | 'own';
   /** Performs one operation. A rejection is an outcome of kind `error`. */
   invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome>;
@@ -27,7 +27,9 @@ export function createAdapterClient(env: ClientEnv, adapter: Adapter): Client {
   let cancelCurrent: (() => void) | undefined;
   return {
     invoke(invocation, timeout, done) {
-      const attempt = new Attempt(env, invocation.node ?? choice?.nodeFor(invocation), timeout);
+      // A replica that lags would make writes seem lost, so an adapter that can find the primary decides for a final read.
+      const given = choice === undefined && invocation.final ? undefined : invocation.node;
+      const attempt = new Attempt(env, given ?? choice?.nodeFor(invocation), timeout);
       const finish = (outcome: Outcome): void => {
         if (attempt.isOver) return;
         cancelTimer();

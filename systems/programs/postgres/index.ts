@@ -33,6 +33,7 @@ const postgresServer: Server = {
   roles: ['primary', 'standby'],
   leaderRole: 'primary',
   nodes: { default: 2, min: 1, max: 5 },
+  delivery: ['to'],
   bugs: {},
   attach: { ports: [POSTGRES_PORT], options: [...CLIENT_OPTIONS, 'reads', 'cancelAfter'] },
   options: {

@@ -34,6 +34,7 @@ export const system: ProgramSystem = {
   nodes: { default: 3, min: 3, max: 9 },
   operations: OPERATIONS,
   objects: STORE_OBJECTS,
+  delivery: ['to'],
   bugs: {},
   attach: {
     ports: [REDIS_PORT],

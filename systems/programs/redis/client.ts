@@ -71,16 +71,17 @@ export class RedisAdapter implements Adapter {
   async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
     const { key, batch, outcome } = this.#requestFor(invocation);
     if (invocation.final) this.#route.beforeFinalRead?.();
+    const given = attempt.node;
     let importer: NodeId | undefined;
     for (let redirects = 0; ; redirects++) {
-      attempt.node = importer ?? (await this.#nodeFor(key));
+      attempt.node = importer ?? given ?? (await this.#nodeFor(key));
       const connection = await this.#connections.acquire(attempt.node, attempt);
       attempt.markSending();
       const reply = await send(batch, connection, importer !== undefined);
       if (!(reply instanceof ErrorReply))
         return this.#confirmWrite(invocation, outcome(reply), connection, attempt);
       const failure = outcomeOfError(reply.message);
-      if (failure.kind !== 'refused') return failure;
+      if (failure.kind !== 'refused' || given !== undefined) return failure;
       importer = this.#route.importingNode?.(reply.message);
       if (importer === undefined) this.#route.forget(key, reply.message);
       if ((importer === undefined && failure.error !== 'MOVED') || redirects === MAX_REDIRECTS)

@@ -29,6 +29,7 @@ export const system: ProgramSystem = {
   nodes: { default: 1, min: 1, max: 1 },
   operations: OPERATIONS,
   objects: STORE_OBJECTS,
+  delivery: ['to'],
   bugs: {},
   attach: {
     ports: [REDIS_PORT],

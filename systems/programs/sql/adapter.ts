@@ -24,6 +24,7 @@ type ServerChoice = `node ${NodeId}` | 'primary' | 'standby';
 interface Session extends Server {
   /** The statements that configured the connection. */
   readonly setup: readonly string[];
+  readonly isStandby: boolean;
 }
 
 export class SqlAdapter implements Adapter {
@@ -67,7 +68,7 @@ export class SqlAdapter implements Adapter {
     const timer = cancelAfter > 0 ? setTimeout(() => void this.#cancel(session), cancelAfter) : undefined;
     try {
       const outcome = await (invocation.f === 'txn'
-        ? this.#runTransaction(invocation, attempt, target, query)
+        ? this.#runTransaction(invocation, attempt, target, session, query)
         : this.#runOperation(invocation, attempt, query));
       const isDoubtful = outcome.kind === 'ok' && isUnreplicated && cancelAfter === 0;
       return isDoubtful ? { kind: 'error', error: 'not replicated' } : outcome;
@@ -96,6 +97,7 @@ export class SqlAdapter implements Adapter {
     invocation: Invocation,
     attempt: Attempt,
     target: ServerChoice,
+    { isStandby }: Session,
     query: RunQuery,
   ): Promise<Outcome> {
     const database = this.#database;
@@ -108,7 +110,7 @@ export class SqlAdapter implements Adapter {
         fallback: database.fallback,
         values: { isolation: settings.isolation, txn },
         pause: settings.pause,
-        isOnStandby: target === 'standby',
+        isOnStandby: isStandby,
         locate: (key) => database.placeholdersForKey(key),
         random: () => this.#env.random('statement'),
         query,
@@ -138,7 +140,7 @@ export class SqlAdapter implements Adapter {
 
   #targetOf(invocation: Invocation, attempt: Attempt): ServerChoice {
     const { reads } = this.#database.settings;
-    if (reads === undefined) return `node ${attempt.node!}`;
+    if (attempt.node !== undefined) return `node ${attempt.node}`;
     if (reads === 'primary' || !isRead(invocation) || needsPrimaryRead(invocation)) return 'primary';
     return reads === 'any' && this.#env.random('reads') < 0.5 ? 'primary' : 'standby';
   }
@@ -150,8 +152,12 @@ export class SqlAdapter implements Adapter {
     );
     const { connection } = server;
     const setup = this.#database.sessionStatements(() => this.#env.random('setting'));
+    let isStandby = target === 'standby';
     const configure = async (): Promise<void> => {
-      if (target !== 'standby') await this.#database.preparedTransactions.rollBackAbandoned(connection);
+      // Only a client that looks for the primary knows that its servers can say which they are.
+      if (this.routing === 'own' && target.startsWith('node '))
+        isStandby = await this.#database.dialect.isStandby(connection);
+      if (!isStandby) await this.#database.preparedTransactions.rollBackAbandoned(connection);
       await this.#database.dialect.forbidRetries?.(connection);
       for (const text of setup) await connection.query(text);
     };
@@ -162,7 +168,7 @@ export class SqlAdapter implements Adapter {
       throw error;
     }
     connection.onClose(onClose);
-    return { ...server, setup };
+    return { ...server, setup, isStandby };
   }
 
   async #findServer(target: ServerChoice): Promise<Server> {

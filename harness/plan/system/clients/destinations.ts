@@ -1,7 +1,7 @@
 /** Resolves the `to` of an operation, which names nodes, kinds or roles. */
 import type { Client, NodeId } from '../../../../systems/contract.ts';
 import { homeNodeOf } from '../../../../systems/programs/kit/node-choice.ts';
-import type { ProgramEnv } from '../../../../systems/program.ts';
+import type { ProgramEnv, ProgramSystem } from '../../../../systems/program.ts';
 import { ownProperty } from '../../fields/diagnostic.ts';
 import { HTTP_OPERATION_FIELDS, type ClientFields } from '../fields/fields.ts';
 
@@ -15,13 +15,24 @@ export function nodeAmong(to: string | readonly string[], current: NodeId, env: 
   return nodes[Math.floor(env.random('to') * nodes.length)]!;
 }
 
-/** Returns whether a raw or parsed operation has only a `to`, as those of a module or a program may. */
+/** Returns whether a raw or parsed operation has only a `to`, as those of any client but an HTTP mapping may. */
 export const isDestinationOnly = (operation: unknown): boolean =>
   ownProperty(operation, 'to') !== undefined && Object.keys(operation as object).length === 1;
 
+/** Returns the operations of a raw or parsed client that have only a `to`. */
+export const routedOperationsOf = (client: unknown): readonly string[] =>
+  HTTP_OPERATION_FIELDS.filter((name) => isDestinationOnly(ownProperty(client, name)));
+
 /** Gives each operation with only a `to` its node. An HTTP mapping does that for each step. */
-export function withDestinations(client: Client, fields: ClientFields, env: ProgramEnv): Client {
-  if (fields.http !== undefined || destinationsOf(fields).length === 0) return client;
+export function withDestinations(system: ProgramSystem, fields: ClientFields = {}): ProgramSystem {
+  if (fields.http !== undefined || destinationsOf(fields).length === 0) return system;
+  return {
+    ...system,
+    createClient: (env, config) => routedClient(system.createClient(env, config), fields, env as ProgramEnv),
+  };
+}
+
+function routedClient(client: Client, fields: ClientFields, env: ProgramEnv): Client {
   let latest = homeNodeOf(env);
   return {
     invoke(invocation, timeout, done) {

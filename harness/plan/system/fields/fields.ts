@@ -124,9 +124,7 @@ export type HttpStep = z.output<typeof httpStepSchema>;
 const operationSchema = stepsSchema(httpStepSchema);
 
 const destinationSchema = strictObjectSchema({
-  to: oneOrMore('a node, kind or role').describe(
-    'For a module or a program: the nodes, kinds or roles that get the operation.',
-  ),
+  to: oneOrMore('a node, kind or role').describe('The nodes, kinds or roles that get the operation.'),
 });
 
 const portsSchema = z.union(
@@ -162,7 +160,7 @@ const clientSchema = strictObjectSchema({
       z
         .union([...operationSchema.options, destinationSchema])
         .optional()
-        .describe(`The HTTP request or steps for \`${name}\`.`),
+        .describe(`The HTTP request or steps for \`${name}\`; for another client, only its \`to\`.`),
     ]),
   ) as Record<
     (typeof HTTP_OPERATION_FIELDS)[number],

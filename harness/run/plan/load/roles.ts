@@ -1,5 +1,7 @@
 /** Follows the roles that the nodes report, for the operations whose `to` names one. */
+import { caveatEntry } from '../../../../checkers/caveats.ts';
 import { reportsLeading } from '../../../../checkers/run/outages/health.ts';
+import type { Recorder } from '../../../../history/recorder.ts';
 import type { NodeId, ProgramStatus, SystemTraits } from '../../../../systems/contract.ts';
 import { planTopology, type Plan } from '../../../plan/index.ts';
 import { destinationsOf } from '../../../plan/system/clients/destinations.ts';
@@ -13,17 +15,22 @@ interface RoleSources {
   readonly host: Host;
   readonly timeline: Timeline;
   readonly system: SystemTraits;
+  readonly history: Recorder;
 }
 
 export interface RoleWatch {
   readonly nodesInRole: (role: string) => readonly NodeId[] | undefined;
   /** Resolves when every node has been asked once. */
   readonly whenKnown: Promise<unknown>;
+  /** Records a caveat for each role that got none of its operations. */
   stop(): void;
 }
 
 /** Returns undefined if no operation goes to a role. */
-export function watchRoles(plan: Plan, { host, timeline, system }: RoleSources): RoleWatch | undefined {
+export function watchRoles(
+  plan: Plan,
+  { host, timeline, system, history }: RoleSources,
+): RoleWatch | undefined {
   const names = destinationsOf((plan.system.described ?? plan.system.extension)?.client);
   if (names.length === 0) return undefined;
   const { nodes, kinds, clientNodes } = planTopology(plan);
@@ -53,10 +60,30 @@ export function watchRoles(plan: Plan, { host, timeline, system }: RoleSources):
       (role === 'leader')
     );
   };
+  const asked = new Set<string>();
+  const found = new Set<string>();
   return {
-    nodesInRole: (role) =>
-      roles.includes(role) ? clientNodes.filter((node) => hasRole(node, role)) : undefined,
+    nodesInRole(role) {
+      if (!roles.includes(role)) return undefined;
+      const holders = clientNodes.filter((node) => hasRole(node, role));
+      asked.add(role);
+      if (holders.length > 0) found.add(role);
+      return holders;
+    },
     whenKnown: Promise.all(firstAnswers),
-    stop: () => end.abort('over'),
+    stop() {
+      end.abort('over');
+      for (const role of asked.difference(found))
+        history.record(
+          caveatEntry({
+            check: 'plan',
+            part: `operations for ${role}`,
+            stance: 'unchecked',
+            cause: 'not-exercised',
+            reason: `no operation went to \`${role}\`, because no node that clients talk to reported that role`,
+            remedy: 'correct `to` or `status`, or add a node with the role',
+          }),
+        );
+    },
   };
 }
