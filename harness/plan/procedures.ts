@@ -29,6 +29,31 @@ export function procedureModulesOf({ nemesis = [], schedule = [] }: PlannedFault
   return modulesOf([...nemesis, ...schedule.map(({ effect }) => effect)]);
 }
 
+/**
+ * A recorded schedule has the absolute paths of the machine that ran it, such as a worker or a CI runner. Returns it with
+ * the modules of its plan: for each, the one whose path ends most alike.
+ */
+export function withLocalProcedures<Fault extends { readonly effect: Effect }>(
+  schedule: readonly Fault[],
+  plan: PlannedFaults,
+): readonly Fault[] {
+  const modules = procedureModulesOf(plan);
+  return schedule.map((fault) => {
+    const { effect } = fault;
+    if (effect.fault !== 'procedure') return fault;
+    const likeness = (module: string): number => commonEndLength(module, effect.module);
+    const [module = effect.module] = modules.toSorted((one, other) => likeness(other) - likeness(one));
+    return { ...fault, effect: { ...effect, module } };
+  });
+}
+
+/** Counts the last names that two paths share. */
+function commonEndLength(one: string, other: string): number {
+  const [names, others] = [one, other].map((path) => path.split(/[\\/]/).reverse());
+  const difference = names!.findIndex((name, index) => name !== others![index]);
+  return difference < 0 ? names!.length : difference;
+}
+
 function modulesOf(faults: readonly (NemesisEntry | Effect)[]): readonly string[] {
   return [...new Set(faults.flatMap((one) => (one.fault === 'procedure' ? one.module : [])))];
 }

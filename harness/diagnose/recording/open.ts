@@ -5,6 +5,7 @@ import { SetupError } from '../../../platform/node/setup-error.ts';
 import { shellWord } from '../../../platform/text/shell-words.ts';
 import { matchesAnySignature, signatureOf, type Finding } from '../../judge/findings/finding.ts';
 import { InvalidPlanError, loadCatalogue, loadPlan } from '../../plan/index.ts';
+import { withLocalProcedures } from '../../plan/procedures.ts';
 import { locateMovedModule } from '../../store/about-run.ts';
 import { architectureOf } from '../../migrations/seeds.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
@@ -77,7 +78,7 @@ async function openPlanRun(
     run,
     plan: loaded.plan,
     catalogue,
-    schedule: recorded.schedule,
+    schedule: withLocalProcedures(recorded.schedule, loaded.plan),
     verdict: 'verdict' in read ? read.verdict : undefined,
   });
 }

@@ -107,16 +107,23 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     for (const project of [folder, copy])
       for (const [name, text] of Object.entries(OWN_FILES)) writeFileSync(join(project, name), text);
     const worker = start('worker', '--jobs', '1', '--allow-modules', copy);
-    const search = await start('explore', 'own.yaml', '--seeds', '20', '--json', '--out', 'own');
+    const search = await start(
+      'explore',
+      'own.yaml',
+      '--seeds',
+      '20',
+      '--json',
+      '--no-shrink',
+      '--out',
+      'own',
+    );
     worker.kill('SIGTERM');
     await worker;
     rmSync(copy, { recursive: true });
 
     const [{ folder: recorded }] = reportIn(search).recorded as [CampaignReport['recorded'][number]];
-    for (const run of [recorded, 'own/latest'])
-      expect((await start('replay', run)).stdout).toMatch(/identical/);
-    expect(readFileSync(join(folder, 'own/latest/plan.yaml'), 'utf8')).toContain('../../../split.mjs');
-    expect(search.stderr).toMatch(/to run again: +.*own\/own-shrunk/);
+    expect((await start('replay', recorded)).stdout).toMatch(/identical/);
+    expect(readFileSync(join(folder, recorded, 'plan.yaml'), 'utf8')).toContain('../../../split.mjs');
   });
 
   test.runIf(available)(

@@ -3,10 +3,12 @@
  *
  * @module-tag deep
  */
-import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
+import type { Op } from '../../../../history/op.ts';
 import { temporaryFolder } from '../../../../testing/temporary-folder.ts';
+import { applyNemesisOp, bandFaults } from '../../../views/tui/dashboard/fault-views.ts';
 import { faultlineIn, type CommandResult } from '../../testing/in-process.ts';
 
 const folder = temporaryFolder('faultline-procedures-');
@@ -16,6 +18,7 @@ const outcome = ({ exitCode, stdout, stderr }: CommandResult) => [
   (stdout + stderr).replaceAll(/\s+/g, ' '),
 ];
 const save = (file: string, text: string): void => writeFileSync(join(folder, file), text);
+const read = (file: string): string => readFileSync(join(folder, file), 'utf8');
 
 const PLAN = `system:
   nodes: 2
@@ -67,7 +70,53 @@ test('a search breaks a procedure that ignores a failed step, names that step, a
     1,
     expect.stringMatching(/hit the procedure move in its step `take on n\d`, which failed/),
   ]);
-  expect(readFileSync(join(folder, 'results/latest/plan.yaml'), 'utf8')).toContain('move.ts');
+  expect(read('results/latest/plan.yaml')).toContain('move.ts');
+}, 180_000);
+
+test('the terminal, the report and the dashboard show the steps under the name of the procedure', async () => {
+  save('move.ts', move('await take();'));
+  expect((await faultline('run', 'plan.yaml', '--verbose')).stdout).toMatch(/move: .*take on n2/);
+  await faultline('report', 'results/latest');
+  expect(read('results/latest/report.html')).toContain('(step of move)');
+
+  const ops = read('results/latest/history.jsonl').trim().split('\n');
+  const faults = ops.map((line) => JSON.parse(line) as Op).reduce(applyNemesisOp, []);
+  expect(bandFaults(faults, 0).map(({ text }) => text)).toContain('move: do take on n2');
+});
+
+test('a search adds faults of its own to an action that has a trigger', async () => {
+  const action = 'nemesis: [{ fault: do, run: serve, target: n1, on: { after: reply }, every: 1s }]';
+  save('kept.yaml', PLAN.replace(/^nemesis.*\n.*/m, action));
+  // The action changes nothing, and only a crash loses data.
+  expect((await faultline('run', 'kept.yaml')).exitCode).toBe(0);
+  const search = await faultline('explore', 'kept.yaml', '--seeds', '20', '--jobs', '1', '--no-shrink');
+  expect(search.exitCode).toBe(1);
+}, 180_000);
+
+test('`shrink` drops the runs of a procedure that are not needed', async () => {
+  save('move.ts', move('await take();'));
+  const runs = ['1s', '2s', '2500ms'].map((at) => `{ at: ${at}, fault: ./move.ts }`);
+  const schedule = `schedule: [{ at: 0s, for: 1500ms, fault: partition, links: [n1>n2] }, ${runs.join(', ')}]`;
+  save('many.yaml', `${PLAN.replace(/^nemesis.*/m, schedule)}\nonViolation: continue`);
+  expect((await faultline('run', 'many.yaml')).exitCode).toBe(1);
+  const { stdout, stderr } = await faultline('shrink', 'results/latest');
+  expect(stdout.match(/▼ procedure move/g), stdout + stderr).toHaveLength(1);
+}, 180_000);
+
+test('a replay in real time finds the procedure after the project has moved', async () => {
+  const before = join(folder, 'before');
+  const after = join(folder, 'after');
+  mkdirSync(before);
+  save('before/brief.mjs', "export default ({ inject }) => inject({ fault: 'pause', target: 'n1' });");
+  const plan = `system: raft-kv
+workload: { name: kv, rate: 20/s }
+nemesis: [{ fault: ./brief.mjs, after: 100ms, every: 1h }]
+time: 1s
+host: process`;
+  save('before/plan.yaml', plan);
+  await faultlineIn(before, 'run', 'plan.yaml');
+  renameSync(before, after);
+  expect((await faultlineIn(after, 'replay', 'results/latest')).stdout).toContain('brief: pause n1');
 }, 180_000);
 
 test('a fault that was already active is said to have begun before the first step', async () => {

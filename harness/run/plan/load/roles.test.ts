@@ -53,7 +53,8 @@ test.for([
   async ([name, canRun], { skip }) => {
     skip(!canRun);
     await run(`name: ${name}, client: { put: { to: leader }, get: { to: followers } }`);
-    const [writers, readers] = [nodesOf('put'), nodesOf('get')];
+    const writers = nodesOf('put');
+    const readers = nodesOf('get');
     expect(writers.size).toBe(1);
     expect(readers.size).toBeGreaterThan(0);
     expect(readers.intersection(writers)).toEqual(new Set());
