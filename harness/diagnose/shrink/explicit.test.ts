@@ -104,3 +104,10 @@ test.each([
     expect(explicitPlan({ plan, run })).toMatchObject({ calm, calmPeriods: undefined });
   },
 );
+
+test('operations that ran after `time`, as while a procedure finishes, are within the plan that lists them', async () => {
+  const plan = randomPlan(1, '{ fault: pause, every: 1s, for: 200ms }');
+  const explicit = explicitPlan({ plan: { ...plan, time: 4000 }, run: await simulate(plan) });
+  expect(planOf(stringifyPlan(explicit)).workload.operations!.at(-1)!.at).toBeGreaterThan(4500);
+  expect(explicit.schedule!.at(-1)!.until).toBeLessThanOrEqual(4000);
+});

@@ -35,6 +35,8 @@ export function explicitPlan(failing: FailingRun): Plan {
     // Raise `keys` if necessary, because some workloads add keys during the run.
     ...(canBeListed && {
       workload: { ...plan.workload, keys: Math.max(keys, requiredKeyCount(operations)), operations },
+      // The load goes on after `time` while a procedure finishes, and a plan cannot list an operation there.
+      time: operations.reduce((time, { at }) => (at < time ? time : Math.floor(at) + 1), plan.time),
     }),
     ...(canBeListed &&
       plan.calmPeriods && { calmPeriods: undefined, calm: decisiveCalmKind(run.history) ?? plan.calm }),
