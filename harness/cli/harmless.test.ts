@@ -272,9 +272,8 @@ const COMMANDS_FOR_A_PLAN: Readonly<Record<string, (subject: Subject) => Promise
     ),
   merge: ({ project }) => project.expectHarmless([0, 1, 2], 'merge', 'results/shard', ...REPORTERS),
   async worker(subject) {
-    const { project, plan, host } = subject;
-    // A worker simulates only modules.
-    if (!hasRedis || (host === 'sim' && plan[0] === 'program.yaml')) return;
+    const { project } = subject;
+    if (!hasRedis) return;
     // The server's log of commands is searched with the results.
     const settings = ['--requirepass', PASSWORD, '--appendonly', 'yes', '--appendfsync', 'always'];
     const redis = await startRedis(join(project.folder, 'results'), ...settings);

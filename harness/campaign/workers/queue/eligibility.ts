@@ -21,12 +21,12 @@ const MODULE_EXTENSIONS = ['', '.js', '.mjs', '.ts'];
 
 /** Returns why the worker cannot serve the campaign, or undefined if it can. */
 export async function whyIneligible(
-  { faultline, modules, host, tests }: CampaignNotice,
+  { faultline, modules, host, project, tests }: CampaignNotice,
   workerAbilities: WorkerAbilities,
 ): Promise<string | undefined> {
   if (faultline !== workerAbilities.faultline)
     return `the campaign uses Faultline ${faultline}, but the worker runs ${workerAbilities.faultline}; install the same version on both`;
-  if (tests !== undefined || startsPrograms(host))
+  if (tests !== undefined || startsPrograms(host, project))
     return workerAbilities.programs === undefined
       ? `${tests === undefined ? 'its plan runs an external program' : 'it runs tests'}; start the worker with --allow-programs DIR, where DIR is a copy of the project`
       : undefined;
@@ -54,8 +54,9 @@ async function whyUnloadable(module: QueuedModule, folder: string | undefined): 
     : `${module.path} is ${module.digest} where the campaign was started and ${digest} on the worker, counting the files and libraries that it loads; copy the project again and restart the worker`;
 }
 
-function startsPrograms(host: string): boolean {
-  return findHost(host)?.runs !== 'modules';
+/** A simulation runs a program too, if its campaign has a `project`. */
+function startsPrograms(host: string, project: string | undefined): boolean {
+  return project !== undefined || findHost(host)?.runs !== 'modules';
 }
 
 /** Resolves a module path in the allowed folder. Returns undefined if it is missing or leads outside that folder. */
@@ -74,14 +75,14 @@ export function resolveQueuedPlan(plan: Plan, campaign: CampaignNotice, abilitie
   const { programs } = abilities;
   if (
     programs !== undefined &&
-    startsPrograms(host) &&
+    startsPrograms(host, project) &&
     isPlanName(plan.name) &&
     [host, fallback].includes(plan.host)
   )
     return project === undefined ? plan : relocatePlan(plan, project, programs);
   const { name, described, program, bin, args } = plan.system;
   const isOdd =
-    startsPrograms(host) ||
+    startsPrograms(host, project) ||
     described !== undefined ||
     program !== undefined ||
     bin !== undefined ||
