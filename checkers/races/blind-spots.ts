@@ -1,8 +1,10 @@
 /** Collects the bodies of which a mask leaves nothing, and the selected results that could not be compared exactly. */
 import { isList } from '../../history/json.ts';
 import type { OwnCaveat } from '../caveats.ts';
+import { keysWithout } from './collections.ts';
 import type { Field } from './fields.ts';
 import type { MaskKind } from './masks.ts';
+import { notJudged } from './obstacles.ts';
 import type { ScenarioResult } from './scenario.ts';
 import { labelOf, type Reply, type Step } from './trials.ts';
 import { isText } from './values.ts';
@@ -50,29 +52,29 @@ export class BlindSpots {
   }
 
   caveats(): readonly OwnCaveat[] {
-    const bodies = [...this.#bodies.keys()].map((label) => ({
-      part: `body of ${label}`,
-      reason: `the body of ${label} was not compared, because too much of it differs between repeats`,
-      remedy: 'remove what varies with a /PATTERN/ in `ignore`, or name what matters with a selector in `ok`',
-    }));
-    const masked = [...this.#maskedResults].map(([label, kind]) => ({
-      stance: kind === 'duration' || kind === 'random' ? ('unchecked' as const) : ('scope' as const),
-      part: `result of ${label}`,
-      reason: `the result that \`ok\` selects for ${label} differs between repeats, so ${REMAINS[kind]}`,
-      remedy: 'select a value that depends only on the data of the trial',
-    }));
-    const missing = [...this.#hasResult]
-      .filter(([, hasResult]) => !hasResult)
-      .map(([label]) => ({
-        part: `result of ${label}`,
-        reason: `the selector in \`ok\` found nothing but null in the replies to ${label}`,
-        remedy: 'correct the selector',
-      }));
-    return [...bodies, ...masked, ...missing].map((caveat) => ({
-      stance: 'scope',
-      cause: 'not-judged',
-      ...caveat,
-    }));
+    const bodies = [...this.#bodies.keys()].map((label) =>
+      notJudged(
+        `body of ${label}`,
+        `the body of ${label} was not compared, because too much of it differs between repeats`,
+        'remove what varies with a /PATTERN/ in `ignore`, or name what matters with a selector in `ok`',
+      ),
+    );
+    const masked = [...this.#maskedResults].map(([label, kind]) =>
+      notJudged(
+        `result of ${label}`,
+        `the result that \`ok\` selects for ${label} differs between repeats, so ${REMAINS[kind]}`,
+        'select a value that depends only on the data of the trial',
+        kind === 'duration' || kind === 'random' ? 'unchecked' : 'scope',
+      ),
+    );
+    const missing = keysWithout(this.#hasResult).map((label) =>
+      notJudged(
+        `result of ${label}`,
+        `the selector in \`ok\` found nothing but null in the replies to ${label}`,
+        'correct the selector',
+      ),
+    );
+    return [...bodies, ...masked, ...missing];
   }
 }
 

@@ -5,11 +5,16 @@ export function addTo<Key, Item>(map: Map<Key, Item[]>, key: Key, item: Item): v
 }
 
 /** Returns the items with equal keys together, in the order of their first items. */
-export function groupBy<Item>(items: readonly Item[], keyOf: (item: Item) => string): readonly Item[][] {
-  const groups = new Map<string, Item[]>();
-  for (const item of items) addTo(groups, keyOf(item), item);
-  return [...groups.values()];
-}
+export const groupBy = <Item>(items: readonly Item[], keyOf: (item: Item) => string): readonly Item[][] => [
+  ...Map.groupBy(items, (item) => keyOf(item)).values(),
+];
+
+export const keysWithout = (map: ReadonlyMap<string, boolean>): readonly string[] =>
+  [...map].flatMap(([key, value]) => (value ? [] : key));
+
+/** Lets `subtract` compare values. */
+export const textsOf = (items: readonly unknown[]): readonly string[] =>
+  items.map((item) => JSON.stringify(item));
 
 export interface Change {
   readonly added: readonly string[];

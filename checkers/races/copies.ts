@@ -3,7 +3,7 @@
  * with the status of a success, the label also has the copy's *answer*: the result that `ok` selects, or else the target of its redirect.
  */
 import { groupBy, subtract } from './collections.ts';
-import { isRefusal, ruleForgiving, type RuleName } from './rules.ts';
+import { isRefusal, ruleForgivingEither, type RuleName } from './rules.ts';
 import { statusOf, type Exchange, type Scenario, type Trial } from './trials.ts';
 
 /** The labels with an answer, such as `200 false`. */
@@ -68,16 +68,14 @@ export function forgiveCopies(
     // Copies that are sent in turn wait for the background work, so no reference shows how a limit of running jobs refuses.
     if (hasBackgroundWork && isRefusal(status) && status < 500 && !usual.includes(status)) return 'refusal';
 
-    const reply = {
+    return ruleForgivingEither({
       step,
       status,
       usualStatuses: new Set(usual.filter((one) => !isAttempt(one))),
       isRefusal: () => !answers.includes(text),
       repeatsFirst: usual.includes(status),
-      wasStruck: false,
       forgivesErrors,
-    };
-    return ruleForgiving({ ...reply, isInOrder: false }) ?? ruleForgiving({ ...reply, isInOrder: true });
+    });
   });
   if (!rules.every((rule) => rule !== undefined)) return undefined;
 

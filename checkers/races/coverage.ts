@@ -2,16 +2,18 @@
 import { joinWithAnd, plural } from '../../history/wording.ts';
 import type { OwnCaveat } from '../caveats.ts';
 import { BlindSpots } from './blind-spots.ts';
+import { addTo, keysWithout } from './collections.ts';
 import type { JudgedForm, Judgement } from './judgement.ts';
 import type { MaskKind } from './masks.ts';
+import { notJudged } from './obstacles.ts';
 import type { ProofRow } from './proof.ts';
 import { RULE_NAMES, ruleOf, type RuleName } from './rules.ts';
 import {
-  allExchangesOf,
   hasSucceeded,
   isExtraKind,
   kindOf,
   labelOf,
+  lagOf,
   orderOf,
   type Scenario,
   type Trial,
@@ -20,6 +22,23 @@ import {
 const MAX_LISTED_PATHS = 8;
 
 export type MaskedPath = { readonly do: string; readonly path: string; readonly kind: MaskKind | 'pace' };
+
+/** What a pass says of the requests or scenarios for which it has shown less, by the caveat's part. */
+const LIMITS = {
+  refused: (names: string) => ({ reason: `every order refuses a racer of ${names}` }),
+  'two actors': (names: string) => ({
+    reason: `the two actors of ${names} had no target in common`,
+    remedy: 'if they should compete for one thing, `take` its ID or name, and send that in place of {fresh}',
+  }),
+  'two users': (names: string) => ({
+    reason: `a leak between two users would not show in ${names}, because no reply has a user's name or token`,
+    remedy: 'put {fresh} into the data that is read, or `take` a long ID of it',
+  }),
+  bursts: (names: string) => ({
+    reason: `an exceeded limit of running jobs would not show in a burst of ${names}, because copies that are sent in turn wait for the background work`,
+    remedy: 'if the service has such a limit, also run the list with its workers stopped',
+  }),
+};
 
 interface Forgiven {
   count: number;
@@ -35,15 +54,7 @@ export class Coverage {
   readonly #isSeen = new Map<string, boolean>();
   readonly #isIgnoreUsed = new Map<string, boolean>();
   readonly #blindSpots = new BlindSpots();
-  readonly #alwaysRefused = new Set<string>();
-  /** The writes whose second actor has prepared data of its own, and has no value of the first. */
-  readonly #separateActors = new Set<string>();
-  readonly #anonymousReads = new Set<string>();
-  /**
-   * The writes whose burst cannot show an exceeded limit of running jobs. If a service works in the background, the
-   * sequential trials pause after each copy. Their jobs then never overlap, so these trials never reach the limit.
-   */
-  readonly #pausedBursts = new Set<string>();
+  readonly #limited = new Map<string, string[]>();
   readonly #doubts = new Map<string, OwnCaveat>();
   #isVolatile = false;
 
@@ -55,7 +66,7 @@ export class Coverage {
     scenario: Scenario,
     { forms, forgiven, isVolatile, anonymousReads = [], doubts = [] }: Judgement,
   ): void {
-    for (const read of anonymousReads) this.#anonymousReads.add(read);
+    for (const read of anonymousReads) this.#limit('two users', read);
     this.#isVolatile ||= isVolatile;
     for (const field of doubts)
       this.#doubt(
@@ -69,7 +80,7 @@ export class Coverage {
       if (isStale)
         this.#doubt(
           `late ${examples[0]!.do}`,
-          `after a race of ${scenario.name}, a read was stale for ${lagOf(trial)}, unlike in sequence (${describeRow(examples[0]!)})`,
+          `after a race of ${scenario.name}, a read was stale for up to ${Number((lagOf(trial) / 1e9).toPrecision(2))} s, unlike in sequence (${describeRow(examples[0]!)})`,
           'set `settle` to the time for which a read may be stale',
         );
       else if (
@@ -90,13 +101,13 @@ export class Coverage {
       for (const step of scenario.steps)
         for (const path of step.paced ?? [])
           this.#masked.set(`${step.do} ${path} paced`, { do: step.do, path, kind: 'pace' });
-      if (scenario.hasBackgroundWork) this.#pausedBursts.add(labelOf(scenario.steps[scenario.racers[0]!]!));
+      if (scenario.hasBackgroundWork) this.#limit('bursts', labelOf(scenario.steps[scenario.racers[0]!]!));
       return;
     }
 
     const { target, steps, racers } = scenario;
     const hasOwnSetup = steps.slice(0, racers[0]).some(({ isSecond, isRead }) => isSecond && !isRead);
-    if (target?.length === 0 && hasOwnSetup) this.#separateActors.add(labelOf(steps[racers[0]!]!));
+    if (target?.length === 0 && hasOwnSetup) this.#limit('two actors', labelOf(steps[racers[0]!]!));
 
     this.#addMasks(whole);
     this.#blindSpots.add(whole);
@@ -104,15 +115,6 @@ export class Coverage {
   }
 
   caveats(undecodedReads: readonly string[]): readonly OwnCaveat[] {
-    const notJudged = (part: string, reason: string, remedy?: string): OwnCaveat => ({
-      stance: 'scope',
-      cause: 'not-judged',
-      part,
-      reason,
-      ...(remedy && { remedy }),
-    });
-    const keysWithout = (map: ReadonlyMap<string, boolean>): readonly string[] =>
-      [...map].flatMap(([key, value]) => (value ? [] : key));
     const hasTimes = this.masked.some(({ kind }) => kind === 'time');
     const [blindRead] = [...undecodedReads, ...this.#blindSpots.reads];
 
@@ -139,11 +141,12 @@ export class Coverage {
         const reason = `only the body of ${blindRead} may show the effect of ${label}, and that could not be compared`;
         const remedy =
           'add a read that shows that effect as JSON or text, or remove what varies with `ignore`';
-        return { stance: 'unchecked', cause: 'not-judged', part: label, reason, remedy };
+        return notJudged(label, reason, remedy, 'unchecked');
       }),
-      ...keysWithout(this.#isIgnoreUsed).map((entry) =>
-        notJudged(entry, `no reply has \`${entry}\`, which \`ignore\` lists`),
-      ),
+      ...keysWithout(this.#isIgnoreUsed).map((part): OwnCaveat => {
+        const reason = `no reply has \`${part}\`, which \`ignore\` lists`;
+        return { stance: 'scope', cause: 'not-judged', part, reason };
+      }),
       ...RULE_NAMES.flatMap((rule) => this.#caveatOfRule(rule) ?? []),
       ...this.#caveatOfMasks(
         ['random'],
@@ -160,20 +163,17 @@ export class Coverage {
         'by-plan',
         'not compared after a burst, because they depend on the pace of its copies',
       ),
-      ...(this.#alwaysRefused.size === 0
-        ? []
-        : [
-            {
-              stance: 'scope',
-              cause: 'by-plan',
-              part: 'refused',
-              reason: `every order refuses a racer of ${joinWithAnd([...this.#alwaysRefused], 3)}`,
-            } as const,
-          ]),
-      ...this.#caveatOfSeparateActors(),
-      ...this.#caveatOfAnonymousReads(),
-      ...this.#caveatOfPausedBursts(),
+      ...Object.entries(LIMITS).flatMap(([part, describe]): readonly OwnCaveat[] => {
+        const names = joinWithAnd([...new Set(this.#limited.get(part))], 3);
+        return this.#limited.has(part)
+          ? [{ stance: 'scope', cause: 'by-plan', part, ...describe(names) }]
+          : [];
+      }),
     ];
+  }
+
+  #limit(part: keyof typeof LIMITS, name: string): void {
+    addTo(this.#limited, part, name);
   }
 
   #doubt(part: string, reason: string, remedy: string): void {
@@ -204,7 +204,7 @@ export class Coverage {
     const { name, steps, racers, isDuplicate } = result.outcomes!.scenario;
     const succeeds = (step: number): boolean =>
       result.references.some(({ exchanges }) => hasSucceeded(steps[step]!, exchanges[step]));
-    if (!racers.every(succeeds)) this.#alwaysRefused.add(name);
+    if (!racers.every(succeeds)) this.#limit('refused', name);
 
     for (const [racer, step] of racers.entries()) {
       const label = labelOf(steps[step]!);
@@ -233,31 +233,6 @@ export class Coverage {
     };
   }
 
-  #caveatOfSeparateActors(): readonly OwnCaveat[] {
-    if (this.#separateActors.size === 0) return [];
-
-    const reason = `the two actors of ${joinWithAnd([...this.#separateActors], 3)} had no target in common`;
-    const remedy =
-      'if they should compete for one thing, `take` its ID or name, and send that in place of {fresh}';
-    return [{ stance: 'scope', cause: 'by-plan', part: 'two actors', reason, remedy }];
-  }
-
-  #caveatOfAnonymousReads(): readonly OwnCaveat[] {
-    if (this.#anonymousReads.size === 0) return [];
-
-    const reason = `a leak between two users would not show in ${joinWithAnd([...this.#anonymousReads], 3)}, because no reply has a user's name or token`;
-    const remedy = 'put {fresh} into the data that is read, or `take` a long ID of it';
-    return [{ stance: 'scope', cause: 'by-plan', part: 'two users', reason, remedy }];
-  }
-
-  #caveatOfPausedBursts(): readonly OwnCaveat[] {
-    if (this.#pausedBursts.size === 0) return [];
-
-    const reason = `an exceeded limit of running jobs would not show in a burst of ${joinWithAnd([...this.#pausedBursts], 3)}, because copies that are sent in turn wait for the background work`;
-    const remedy = 'if the service has such a limit, also run the list with its workers stopped';
-    return [{ stance: 'scope', cause: 'by-plan', part: 'bursts', reason, remedy }];
-  }
-
   #caveatOfMasks(
     kinds: readonly MaskedPath['kind'][],
     cause: OwnCaveat['cause'],
@@ -279,13 +254,6 @@ function describeRow({ do: read, actual, expected, differences: [first] }: Proof
   if (first === undefined) return actual === expected ? read : `${read}: ${actual} instead of ${expected}`;
 
   return `${read} at ${first.path}: ${first.actual} instead of ${first.expected}`;
-}
-
-function lagOf(trial: Trial): string {
-  const lags = allExchangesOf(trial).map(
-    ({ completion, first }) => completion.time - (first?.completion ?? completion).time,
-  );
-  return `up to ${Number((Math.max(...lags) / 1e9).toPrecision(2))} s`;
 }
 
 /** Returns whether a read shows the effect of a racer: the reads change if that racer is added to an order, or moved within it. */

@@ -2,7 +2,7 @@
 import { getOwnProperty, isList, isObject } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { plural } from '../../history/wording.ts';
-import { groupBy, subtract } from './collections.ts';
+import { groupBy, subtract, textsOf } from './collections.ts';
 import { differingLines, maskedWordsOf, quoteLines } from './lines.ts';
 import type { Shortfall } from './order.ts';
 import { labelOf, type Step } from './trials.ts';
@@ -90,7 +90,6 @@ function mismatchesOf(values: Mismatch): readonly Mismatch[] {
     );
   if (!isList(actual) || !isList(expected) || actual.length !== expected.length) return [values];
 
-  const textsOf = (items: readonly Json[]): readonly string[] => items.map((item) => JSON.stringify(item));
   const { added, gone } = subtract(textsOf(actual), textsOf(expected));
   if (added.length === 0) return [values];
   return added.flatMap((text, at) =>

@@ -39,6 +39,13 @@ export interface MaskContext extends Layout {
   readonly hidesRandom: boolean;
 }
 
+/** The repeats of one order, and the masks that they give. */
+export interface MaskedOrder {
+  readonly order: readonly number[];
+  readonly repeats: readonly Trial[];
+  readonly masks: Masks;
+}
+
 interface TextMask {
   readonly placedWordsOf: (text: string) => readonly string[];
   /** The placed words that every repeat has. */

@@ -1,4 +1,5 @@
 /** The reasons why the trials of a scenario cannot decide it, each with the next step. */
+import type { OwnCaveat } from '../caveats.ts';
 import {
   exchangesAt,
   labelOf,
@@ -51,6 +52,13 @@ export const restartObstacle = (problem: string): Obstacle => ({
   reason: `the service does not work after a restart (${problem})`,
   remedy: 'make it start and serve the list on the data that it has left',
 });
+
+export const notJudged = (
+  part: string,
+  reason: string,
+  remedy: string,
+  stance: 'scope' | 'unchecked' = 'scope',
+): OwnCaveat => ({ stance, cause: 'not-judged', part, reason, remedy });
 
 /** Such as `POST /users got 401: {"error":"no token"}`. */
 export function describeExchange(step: Step, { reply, completion }: Exchange): string {

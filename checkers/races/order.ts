@@ -1,7 +1,7 @@
 /** What the repeats of one order show: its outcomes, and the counts that no single reply has. */
 import type { Json } from '../../history/op.ts';
 import type { Field } from './fields.ts';
-import type { MaskContext, Masks } from './masks.ts';
+import type { MaskContext, MaskedOrder, Masks } from './masks.ts';
 import { countShared, learnRelations, type Relation } from './relations.ts';
 import { scalarsOf, type Values } from './samples.ts';
 import type { Trial } from './trials.ts';
@@ -28,10 +28,7 @@ export interface Shortfall {
 export const isSurplus = ({ fields, count, expected }: Shortfall): boolean =>
   fields !== undefined && count > expected;
 
-interface Parts {
-  readonly order: readonly number[];
-  readonly repeats: readonly Trial[];
-  readonly masks: Masks;
+interface Parts extends MaskedOrder {
   readonly context: MaskContext;
   readonly viewer: Viewer;
   /** The fields whose generated values are counted. */

@@ -3,16 +3,10 @@ import { isList } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { addTo } from './collections.ts';
 import { mapScalars, rootOf, visitReplies, type Field } from './fields.ts';
-import type { Masks } from './masks.ts';
+import type { MaskedOrder, Masks } from './masks.ts';
 import type { OwnParts } from './own-part.ts';
 import type { Values } from './samples.ts';
 import type { Trial } from './trials.ts';
-
-interface MaskedOrder {
-  readonly order: readonly number[];
-  readonly repeats: readonly Trial[];
-  readonly masks: Masks;
-}
 
 export function findOrderedLists(parts: OwnParts, orders: readonly MaskedOrder[]): ReadonlySet<Field> {
   const [neither, onlyA, onlyB, aThenB, bThenA] = ['', '0', '1', '0,1', '1,0'].map((name) =>

@@ -5,7 +5,7 @@
 import { getOwnProperty, isList, isObject } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { changeOf, shapeOf, withChanges } from './amounts.ts';
-import { subtract, type Change } from './collections.ts';
+import { subtract, textsOf, type Change } from './collections.ts';
 import { rootOf, type Field } from './fields.ts';
 import { MAP_VALUE, Ignored } from './ignored.ts';
 import { EARLIER, OTHER, OWN, withRoles, type Names } from './names.ts';
@@ -88,7 +88,6 @@ function changeOfList(
   const known = knownChanges.get(items);
   if (known?.before === before && known.name === name) return known.change;
 
-  const textsOf = (list: readonly Json[]): readonly string[] => list.map((item) => JSON.stringify(item));
   const change = subtract(
     textsOf(items),
     textsOf(before).filter((text) => ![name, otherName].some((one) => text.toLowerCase().includes(one))),

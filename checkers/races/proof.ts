@@ -17,6 +17,7 @@ import {
   hasTwoUsers,
   kindOf,
   labelOf,
+  lagOf,
   raceErrorOf,
   statusOf,
   type Exchange,
@@ -196,9 +197,6 @@ export function findingOf({ outcomes, differing, judged, references, isDamaged }
     trial.copies.length > 0 ? trial.copies : scenario.racers.map((step) => trial.exchanges[step]!),
   );
   const next = trial.exchanges.slice(scenario.racers.at(-1)! + 1).find(Boolean);
-  const waits = trial.exchanges.map((one) =>
-    one?.first ? one.completion.time - one.first.completion.time : 0,
-  );
   const suspect = isDamaged ? differing[0]!.trial.follows : undefined;
   return {
     scenario: scenario.name,
@@ -212,7 +210,7 @@ export function findingOf({ outcomes, differing, judged, references, isDamaged }
     references: references.length,
     ...span,
     pause: next === undefined ? 0 : Math.round(((next.first ?? next).invocation.time - span.until) / 1e6),
-    lasted: Math.round(waits.reduce((longest, wait) => Math.max(longest, wait), 0) / 1e6),
+    lasted: Math.round(lagOf(trial) / 1e6),
     hasDamaged: isDamaged,
     ...(suspect !== undefined && { suspect }),
   };

@@ -14,7 +14,7 @@ import { groupBy } from './collections.ts';
 import { Coverage, type MaskedPath } from './coverage.ts';
 import { judge } from './judge.ts';
 import type { Judgement } from './judgement.ts';
-import { openReplyObstacle, restartObstacle, UNFINISHED, type Obstacle } from './obstacles.ts';
+import { notJudged, openReplyObstacle, restartObstacle, UNFINISHED, type Obstacle } from './obstacles.ts';
 import { depthCaveats, passOf, type ScenarioReport } from './pass.ts';
 import { errorSuffixOf, repeatsRace, summaryOf, type RaceProof } from './proof.ts';
 import { RequestTallies } from './requests.ts';
@@ -47,11 +47,11 @@ export class RacesChecker implements Checker {
   readonly #failures = new Map<string, Obstacle>();
 
   push(op: Op): void {
-    if (op.process === 'runner' && op.f === 'scenarios') this.#names = op.value as readonly string[];
-    if (op.process === 'runner' && op.f === 'scenario.kinds')
-      this.#kinds = op.value as readonly ScenarioKind[];
-    if (op.process === 'runner' && op.f === 'pairs.omitted') this.#omitted = op.value as OmittedPairs;
-    if (op.process === 'runner' && op.f.endsWith('.failed')) this.#failures.set(op.f, op.value as Obstacle);
+    const note = op.process === 'runner' ? op.f : '';
+    if (note === 'scenarios') this.#names = op.value as readonly string[];
+    if (note === 'scenario.kinds') this.#kinds = op.value as readonly ScenarioKind[];
+    if (note === 'pairs.omitted') this.#omitted = op.value as OmittedPairs;
+    if (note.endsWith('.failed')) this.#failures.set(note, op.value as Obstacle);
     if (this.#ownRestarts.excuses(op))
       this.#failures.set('restart.failed', restartObstacle(`${op.node} ended: ${op.error}`));
     this.#reader.push(op);
@@ -157,9 +157,9 @@ export class RacesChecker implements Checker {
   #conclude(details: RacesDetails, caveats: readonly OwnCaveat[]): CheckResult {
     const { proofs, scenarios } = details;
     const base = { checker: 'races', details };
-    const unknown = scenarios.filter(({ verdict }) => verdict === 'unknown');
     const withVerdict = (wanted: ScenarioReport['verdict']): readonly ScenarioReport[] =>
       scenarios.filter(({ verdict }) => verdict === wanted);
+    const unknown = withVerdict('unknown');
     const undecided = obstacleCaveats(unknown, 'no verdict for', 'unchecked');
     const cut = [
       ...obstacleCaveats(withVerdict('invalid'), 'a further race may be hidden in', 'unchecked'),
@@ -207,13 +207,7 @@ function obstacleCaveats(
   return groupBy(hindered, ({ obstacle }) => obstacle!.reason).map((group) => {
     const { reason, remedy } = group[0]!.obstacle!;
     const names = group.map(({ name }) => name);
-    return {
-      stance,
-      cause: 'not-judged',
-      part: names[0],
-      reason: `${lead} ${joinWithAnd(names, 1)}, because ${reason}`,
-      remedy,
-    };
+    return notJudged(names[0]!, `${lead} ${joinWithAnd(names, 1)}, because ${reason}`, remedy, stance);
   });
 }
 

@@ -13,6 +13,10 @@ const RANDOM_REPEATS = 24;
 /** The share of references whose outcome occurred once estimates the chance of a new outcome (Good and Turing). */
 const MAX_SINGLETON_SHARE = 0.03;
 
+/** Returns whether the service has stopped working, going by the references after its races. */
+export const endsBroken = (late: readonly Trial[], isBroken: (trial: Trial) => boolean): boolean =>
+  late.length >= LATE_REPEATS.least && late.slice(-LATE_REPEATS.least).every(isBroken);
+
 export interface Repetition {
   readonly outcomes: Outcomes;
   /** The number of references with all racers, and the fewest that one such order has after the first race. */

@@ -1,7 +1,7 @@
 /** Collects how each request of the list has fared in the sequential trials of a run. */
 import { formatWithCommas, plural } from '../../history/wording.ts';
 import type { OwnCaveat } from '../caveats.ts';
-import { describeExchange, type Obstacle } from './obstacles.ts';
+import { describeExchange, notJudged, type Obstacle } from './obstacles.ts';
 import {
   hasSucceeded,
   isConcurrent,
@@ -26,6 +26,11 @@ interface Tally {
   /** Why its body could not be decoded. */
   undecoded?: string | undefined;
 }
+
+const neverSucceeded = ({ firstFailure }: Tally): Obstacle => ({
+  reason: `a request never succeeded: ${firstFailure}`,
+  remedy: 'correct that request, or list its status in `ok`',
+});
 
 export class RequestTallies {
   readonly #tallies = new Map<string, Tally>();
@@ -63,11 +68,7 @@ export class RequestTallies {
     const failed = failedWritesOf(steps.slice(0, (racers.at(-1) ?? -1) + 1)).find(
       ({ successes }) => successes.size === 0,
     );
-    if (failed !== undefined)
-      return {
-        reason: `a request never succeeded: ${failed.firstFailure}`,
-        remedy: 'correct that request, or list its status in `ok`',
-      };
+    if (failed !== undefined) return neverSucceeded(failed);
 
     const spent = failedWritesOf(racers.map((step) => steps[step]!)).find(
       ({ successes }) => successes.size === 1,
@@ -81,17 +82,9 @@ export class RequestTallies {
 
   caveats(): readonly OwnCaveat[] {
     return [...this.#tallies].flatMap(([label, tally]): readonly OwnCaveat[] => {
-      const { count, successes, firstFailure, serverErrors, firstServerError, undecoded } = tally;
+      const { count, successes, serverErrors, firstServerError, undecoded } = tally;
       if (successes.size === 0)
-        return [
-          {
-            stance: 'unchecked',
-            cause: 'not-judged',
-            part: label,
-            reason: `a request never succeeded: ${firstFailure}`,
-            remedy: 'correct that request, or list its status in `ok`',
-          },
-        ];
+        return [{ stance: 'unchecked', cause: 'not-judged', part: label, ...neverSucceeded(tally) }];
 
       const errors: OwnCaveat = {
         stance: 'scope',
@@ -100,13 +93,11 @@ export class RequestTallies {
         reason: `${formatWithCommas(serverErrors)} of ${plural(count, 'request')} had a server error without concurrency${tally.failsInOrder ? '' : ', after a request of the list was moved, repeated or left out'}: ${firstServerError}`,
         remedy: "see the service's log, or list the status in `ok`",
       };
-      const unread: OwnCaveat = {
-        stance: 'scope',
-        cause: 'not-judged',
-        part: `body of ${label}`,
-        reason: `the body of ${label} was not compared, because it could not be decoded (${undecoded})`,
-        remedy: 'send the header `accept-encoding: identity`',
-      };
+      const unread = notJudged(
+        `body of ${label}`,
+        `the body of ${label} was not compared, because it could not be decoded (${undecoded})`,
+        'send the header `accept-encoding: identity`',
+      );
       return [...(serverErrors > 0 ? [errors] : []), ...(undecoded === undefined ? [] : [unread])];
     });
   }

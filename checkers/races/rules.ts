@@ -89,10 +89,6 @@ const RULES = {
     text: 'a request and its duplicate returned two generated values where every order has one, as two logins may',
     remedy: 'if that means that something was created twice, name the value with a selector in `ok`',
   },
-  'clock tick': {
-    text: 'two replies had different values where every order has equal ones, but as rarely as a token that depends on the clock may',
-    remedy: 'if they are IDs, add a request that lists what they create',
-  },
   late: { text: 'a read differed from every order at first, and agreed when it was repeated' },
 } as const satisfies { readonly [name: string]: Rule };
 
@@ -104,3 +100,10 @@ export const ruleOf = (name: RuleName): Rule => RULES[name];
 
 export const ruleForgiving = (reply: RacerReply): RuleName | undefined =>
   RULE_NAMES.findLast((name) => ruleOf(name).forgives?.(reply));
+
+/** For a copy of a burst or a user: no order says whether it has had an effect, so either may be the case. */
+export const ruleForgivingEither = (
+  reply: Omit<RacerReply, 'isInOrder' | 'wasStruck'>,
+): RuleName | undefined =>
+  ruleForgiving({ ...reply, wasStruck: false, isInOrder: false }) ??
+  ruleForgiving({ ...reply, wasStruck: false, isInOrder: true });

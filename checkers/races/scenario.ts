@@ -21,7 +21,7 @@ import {
 } from './obstacles.ts';
 import { isSurplus, type Shortfall } from './order.ts';
 import { fits, type Outcomes } from './outcomes.ts';
-import { LATE_REPEATS, learnOutcomes, type Repetition } from './repetition.ts';
+import { endsBroken, LATE_REPEATS, learnOutcomes, type Repetition } from './repetition.ts';
 import {
   completeOrdersOf,
   hasNewError,
@@ -148,10 +148,8 @@ function sortReferences(scenario: Scenario, trials: readonly Trial[]): Reference
 
   // Damage that lasts must not be learnt as allowed.
   const isBroken = (trial: Trial): boolean => obstacleOf(trial) !== undefined || hasNewError(trial, early);
-  const lastFew = late
-    .filter((trial) => orderOf(trial)!.length === scenario.racers.length)
-    .slice(-LATE_REPEATS.least);
-  const isDamaged = lastFew.length === LATE_REPEATS.least && lastFew.every(isBroken);
+  const complete = late.filter((trial) => orderOf(trial)!.length === scenario.racers.length);
+  const isDamaged = endsBroken(complete, isBroken);
   const usable = [...early, ...(isDamaged ? [] : late.filter((trial) => obstacleOf(trial) === undefined))];
   return { raceStart, early, late, usable, failure: sequential.map(obstacleOf).find(Boolean), isDamaged };
 }

@@ -248,6 +248,13 @@ export function contentOf({ ok }: Step, exchange: Exchange | undefined): Content
 export const allExchangesOf = ({ exchanges, partner, copies }: Trial): readonly Exchange[] =>
   [...new Set([...exchanges, ...(partner?.exchanges ?? []), ...copies])].filter((one) => one !== undefined);
 
+/** Returns for how long a read of the trial was repeated at most, in ns. */
+export const lagOf = (trial: Trial): number =>
+  Math.max(
+    0,
+    ...allExchangesOf(trial).map((one) => one.completion.time - (one.first ?? one).completion.time),
+  );
+
 export const exchangesAt = (trial: Trial, step: number): readonly Exchange[] =>
   allExchangesOf(trial).filter(({ invocation }) => (invocation.value as Sent).step === step);
 

@@ -8,7 +8,7 @@ import type { Field } from './fields.ts';
 import { OTHER, OWN } from './names.ts';
 import type { Order } from './order.ts';
 import { Outcomes } from './outcomes.ts';
-import { ruleForgiving, type RuleName } from './rules.ts';
+import { ruleForgivingEither, type RuleName } from './rules.ts';
 import type { Scenario, Status, Step, Trial } from './trials.ts';
 import { passesOf, SHARED } from './user-passes.ts';
 import type { StepView } from './views.ts';
@@ -158,17 +158,8 @@ export class UserReferences {
     const { paths, nearest } = oddPathsOf(reply, usual);
     if (nearest === undefined) {
       const usualStatuses = new Set(usual.map((one) => one.status));
-      const facts = {
-        step,
-        status,
-        usualStatuses,
-        isRefusal: () => true,
-        repeatsFirst: false,
-        wasStruck: false,
-        forgivesErrors,
-      };
-      const rule =
-        ruleForgiving({ ...facts, isInOrder: false }) ?? ruleForgiving({ ...facts, isInOrder: true });
+      const facts = { step, status, usualStatuses, forgivesErrors };
+      const rule = ruleForgivingEither({ ...facts, isRefusal: () => true, repeatsFirst: false });
       if (rule !== undefined) forgive(rule);
       return rule === undefined ? [{ harm: 'status' }] : [];
     }

@@ -19,7 +19,7 @@ import {
   type ProofRow,
   type RaceOutcome,
 } from './proof.ts';
-import { LATE_REPEATS } from './repetition.ts';
+import { endsBroken, LATE_REPEATS } from './repetition.ts';
 import type { RuleName } from './rules.ts';
 import {
   hasNewError,
@@ -114,8 +114,7 @@ export function judgeUsers({ scenario, trials }: ScenarioRecord): Judgement {
   const failure = sequential.map((trial) => unansweredObstacle(scenario, trial)).find(Boolean);
   const isBroken = (trial: Trial): boolean =>
     unansweredObstacle(scenario, trial) !== undefined || hasNewError(trial, sequential.slice(0, 2));
-  const lastFew = sequential.slice(2).slice(-LATE_REPEATS.least);
-  const isDamaged = lastFew.length === LATE_REPEATS.least && lastFew.every(isBroken);
+  const isDamaged = endsBroken(sequential.slice(2), isBroken);
   const usable = sequential.filter(
     (trial) => unansweredObstacle(scenario, trial) === undefined && !(isDamaged && isBroken(trial)),
   );
@@ -124,7 +123,7 @@ export function judgeUsers({ scenario, trials }: ScenarioRecord): Judgement {
   const references = new UserReferences(scenario, usable);
   const races = trials.filter(isConcurrent);
   const judged = races.flatMap((trial) => judgeTrial(scenario, references, trial));
-  const damage = isDamaged ? damageObstacle(scenario, lastFew.at(-1)!) : undefined;
+  const damage = isDamaged ? damageObstacle(scenario, sequential.at(-1)!) : undefined;
   // The trial in which a quota ran out is like no reference.
   const odd = damage?.isChange ? [] : judged.filter(isOdd);
   const all = groupBy(odd, ({ step }) => String(step)).slice(0, isDamaged ? 1 : undefined);
