@@ -179,7 +179,8 @@ export class Outcomes {
       step < firstRacer || (racers.includes(step) && excuses.size > 0 ? hasTwoReads : compared.has(step));
     const shortfalls: Shortfall[] = [];
     const doubts: Field[] = [];
-    for (const one of order.shortfallsOf(trial, isCompared)) {
+    // The race cannot have changed what lies wholly before it.
+    for (const one of order.shortfallsOf(trial, isCompared).filter(({ step }) => step >= firstRacer)) {
       const meaning = isSurplus(one) ? order.meaningOf(one, trial) : undefined;
       if (meaning === 'harmless') forgiven.add('two values');
       else if (meaning === 'doubtful') doubts.push(one.fields![0]);

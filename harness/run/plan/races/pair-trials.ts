@@ -128,11 +128,13 @@ export class PairTrials extends ScenarioTrials {
     const hasWholeTrial = !this.#isLong || round <= RACES_PER_ROUND;
     const timings = raceTimings(round, durations, this.#parts.random);
     let isUnusual = false;
+    let needsReferences = false;
     const race = async (timing: Timing, isShort: boolean): Promise<Trial> => {
       const trial = await this.#race(timing, isShort);
       if (!this.#isUnusual(trial)) return trial;
       if (this.#mayHideDurations) await this.#learnDurations(trial);
       isUnusual ||= this.mayShowNewFinding(trial);
+      needsReferences ||= this.#mayBeOutOfStep(trial);
       return trial;
     };
 
@@ -146,7 +148,8 @@ export class PairTrials extends ScenarioTrials {
     // The whole trial comes last, so that it shows any damage before the next scenario meets that.
     for (const timing of timings) await race(timing, !hasWholeTrial || timing !== timings.at(-1));
 
-    if (isUnusual) await this.examine();
+    if (needsReferences) await this.#repeat(completeOrdersOf(this.#scenario));
+    if (isUnusual || needsReferences) await this.examine();
   }
 
   async end(): Promise<void> {
@@ -325,6 +328,19 @@ export class PairTrials extends ScenarioTrials {
       isLimited ||
       forgiven.includes('overload') ||
       (!hasAllOrders && forgiven.includes('list order'))
+    );
+  }
+
+  /**
+   * Returns whether a trial differs only in two fields whose values were equal in the references. Those may be the serial IDs of two
+   * tables, which stay apart once one has skipped a number. New references show that, also if the pair has a finding already.
+   */
+  #mayBeOutOfStep(trial: Trial): boolean {
+    const { form, outcomes } = this.#formOf(trial.isShort);
+    const comparison = outcomes?.compare(form.cut(trial));
+    return (
+      comparison?.differences.length === 0 &&
+      comparison.shortfalls.some(({ fields }) => fields?.[0] !== fields?.[1])
     );
   }
 

@@ -691,3 +691,28 @@ test.each([
     expect(caveats.includes('would not show in GET /keys/{fresh}')).toBe(isBlind);
   },
 );
+
+test.each(['before', 'after'])(
+  'serial IDs %s a race that were equal by chance are no outcome',
+  async (place) => {
+    const ids = { a: 0, b: 0 };
+    const service = counters(({ path: [table] }) => {
+      if (table !== 'a' && table !== 'b') return null;
+      // A rollback leaves a gap in one sequence, after the race has been confirmed.
+      if (table === 'a' && ids.a === 50) ids.a++;
+      return [201, { id: ++ids[table] }];
+    });
+    const [write, read] = listOf('racy') as [object, object];
+    const parts = [[{ do: 'POST /a/{fresh}' }, { do: 'POST /b/{fresh}' }], [{ race: [write, write] }]];
+    const { details } = await runList(
+      [...(place === 'before' ? parts : parts.toReversed()).flat(), read],
+      service,
+    );
+
+    const paths = details.proofs[0]!.outcomes.map(({ rows }) =>
+      rows.flatMap(({ differences }) => differences.map(({ path }) => path)),
+    );
+    expect(paths).toEqual([['json.count']]);
+    expect(ids.a - ids.b).toBe(1);
+  },
+);
