@@ -167,7 +167,7 @@ function surveyReads(
         : totals.length > 0 ||
           view[previous]!.status !== view[at]!.status ||
           view[previous]!.whole !== view[at]!.whole ||
-          renewsValue(scenario, [previous, at], references);
+          renewsValue(scenario, [previous, at], passes);
     if (hasEffect) effects.get(contentOf(requests[write]!))!.add(key);
 
     // A list of free items grows with a release, but only trials that share it can need that.
@@ -178,7 +178,10 @@ function surveyReads(
   return { shared, withTotals, effects, additions };
 }
 
-/** Returns whether a generated value, such as a link, changes between two places of a read, although it does not change at all of them. */
+/**
+ * Returns whether a generated value, such as a link, changes between two places of a read, although it does not change at all of them.
+ * It must do so in the quick passes too, because a token that follows the clock changes during any long pause.
+ */
 function renewsValue(
   { steps }: Scenario,
   [previous, at]: readonly [number, number],

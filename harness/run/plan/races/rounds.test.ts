@@ -716,3 +716,17 @@ test.each(['before', 'after'])(
     expect(ids.a - ids.b).toBe(1);
   },
 );
+
+test.each([
+  ['the write', true],
+  ['the clock', false],
+])('a token that %s renews decides whether a distant read races', async (cause, isRaced) => {
+  let writes = 0;
+  const service = counters(({ method, path: [name] }, { now }) => {
+    if (method === 'POST') writes++;
+    const serial = cause === 'the write' ? writes : Math.floor(now() / 1000);
+    return name === 'form' ? [200, { stamp: `s${serial}x` }] : null;
+  });
+  const { details } = await runList([{ do: 'GET /form' }, ...listOf('a')], service, { time: '100s' });
+  expect(details.scenarios.some(({ name }) => name === 'POST /a/{fresh} vs. GET /form')).toBe(isRaced);
+});
