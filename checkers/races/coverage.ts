@@ -8,16 +8,7 @@ import type { MaskKind } from './masks.ts';
 import { notJudged } from './obstacles.ts';
 import type { ProofRow } from './proof.ts';
 import { RULE_NAMES, ruleOf, type RuleName } from './rules.ts';
-import {
-  hasSucceeded,
-  isExtraKind,
-  kindOf,
-  labelOf,
-  lagOf,
-  orderOf,
-  type Scenario,
-  type Trial,
-} from './trials.ts';
+import { hasSucceeded, isExtraKind, kindOf, labelOf, lagOf, orderOf, type Scenario } from './trials.ts';
 
 const MAX_LISTED_PATHS = 8;
 
