@@ -15,6 +15,7 @@ import type { TransactionOptions } from '../transactions/limits.ts';
 import { TransactionsChecker, type TransactionsDetails } from '../transactions/transactions.ts';
 import type { CheckResult } from '../types.ts';
 import { partsAround } from './parts.ts';
+import { smallestConflict } from './sequential-conflict.ts';
 
 export type EngineVerdict =
   | { readonly verdict: 'valid' }
@@ -25,6 +26,8 @@ type Limits = Pick<TransactionOptions, 'memory'> & { readonly timeout: number };
 
 /** The share of the time that each part of a long history gets. */
 const SHARE_OF_PART = 1 / 20;
+/** Minimizing a conflict checks the history several times. */
+const MAX_OPERATIONS_TO_MINIMIZE = 3000;
 
 export const isRegisterModel = ({ name }: Pick<Model, 'name'>): boolean =>
   name === 'register' || name === 'kv';
@@ -39,11 +42,19 @@ export function decideAsTransactions(
   if (!isRegisterModel(model)) return undefined;
 
   const initial = model.init() as Json;
-  for (const part of suspect === undefined ? [] : partsAround(operations, suspect)) {
-    const found = decide(part, initial, { ...limits, timeout: limits.timeout * SHARE_OF_PART });
-    if (found?.verdict === 'invalid') return found;
-  }
-  return decide(operations.toOps(), initial, limits);
+  const violationAround = (center: number | undefined): EngineVerdict | undefined => {
+    for (const part of center === undefined ? [] : partsAround(operations, center)) {
+      const found = decide(part, initial, { ...limits, timeout: limits.timeout * SHARE_OF_PART });
+      if (found?.verdict === 'invalid' && found.conflict !== undefined) return found;
+    }
+    return undefined;
+  };
+  const found = violationAround(suspect) ?? decide(operations.toOps(), initial, limits);
+  if (found?.verdict !== 'invalid' || found.conflict === undefined || found.conflict.length === 1)
+    return found;
+
+  // The suspect may be a stale read that is allowed. A part around the violation itself gives a shorter proof.
+  return violationAround(found.conflict.reduce((a, b) => Math.max(a, b))) ?? found;
 }
 
 function decide(ops: readonly Op[], initial: Json, limits: Limits): EngineVerdict | undefined {
@@ -68,13 +79,18 @@ function decide(ops: readonly Op[], initial: Json, limits: Limits): EngineVerdic
   const cited = new Set(
     (result.details as TransactionsDetails).broken[0]!.transactions.map(({ begin }) => begin),
   );
-  const kept = history.successes.filter(({ written, start }) => written !== undefined || cited.has(start));
   const unanswered = [...certain, ...possible].filter(({ outcome }) => outcome === 'info');
-  const conflict = kept
-    .filter(({ read, start }) => read !== undefined && cited.has(start))
-    .map(({ start }) => start);
-  const isEnough = conflict.length > 0 && check(history, kept, unanswered, limits).verdict === 'invalid';
-  return { verdict: 'invalid', conflict: isEnough ? conflict : undefined };
+  const contradict = (reads: ReadonlySet<Access>): boolean => {
+    const kept = history.successes.filter((access) => access.written !== undefined || reads.has(access));
+    return check(history, kept, unanswered, limits).verdict === 'invalid';
+  };
+  const reads = history.successes.filter(({ read, start }) => read !== undefined && cited.has(start));
+  if (reads.length === 0 || !contradict(new Set(reads))) return { verdict: 'invalid', conflict: undefined };
+
+  // The cycle may pass through correct reads, although the last one is enough.
+  const fewest =
+    history.length > MAX_OPERATIONS_TO_MINIMIZE ? [] : smallestConflict(reads.toReversed(), contradict)!;
+  return { verdict: 'invalid', conflict: (fewest.length > 0 ? fewest : reads).map(({ start }) => start) };
 }
 
 /** A write of unknown outcome is certain if only it explains a certain read, and irrelevant if it explains no read. */

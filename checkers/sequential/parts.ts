@@ -1,5 +1,5 @@
 /**
- * Cuts short parts out of a long history of registers, around an operation that is not linearizable. A part has some consecutive
+ * Cuts short parts out of a long history of registers, around a suspected operation. A part has some consecutive
  * operations, and every write of a value that they read. Any order of the history gives an order of the part, so a part that has no
  * order proves a violation.
  */

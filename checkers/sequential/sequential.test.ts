@@ -151,7 +151,7 @@ describe('sequential', () => {
     expect({ verdict, summary }).toEqual({
       verdict: 'unknown',
       summary:
-        'no verdict: the search stopped after 0 configurations; the longest order found has 0 operations',
+        'no verdict: the search stopped after 0 configurations; the longest order found has 0 operations; record fewer operations or clients',
     });
   });
 

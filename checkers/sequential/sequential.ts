@@ -241,14 +241,18 @@ class SequentialCheck {
 
   #unknownResult(found: SearchResult & { kind: 'undecided' }): CheckResult {
     const longestOrderText = `the longest order found has ${plural(found.longestOrder.length, 'operation')}`;
-    return createCheckResult(CHANCE, `no verdict: ${found.reason}; ${longestOrderText}`, {
-      ...this.#commonDetails('search'),
-      order: operationIds(found.longestOrder),
-      blocked: found.blockedOperations.map((operation) =>
-        this.#toBlockedOperation(operation, found, this.#keys),
-      ),
-      conflict: null,
-    });
+    return createCheckResult(
+      CHANCE,
+      `no verdict: ${found.reason}; ${longestOrderText}; record fewer operations or clients`,
+      {
+        ...this.#commonDetails('search'),
+        order: operationIds(found.longestOrder),
+        blocked: found.blockedOperations.map((operation) =>
+          this.#toBlockedOperation(operation, found, this.#keys),
+        ),
+        conflict: null,
+      },
+    );
   }
 
   #invalidResult(found: SearchResult & { kind: 'inexplicable' }, keys: readonly KeyHistory[]): CheckResult {

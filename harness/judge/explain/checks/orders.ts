@@ -11,6 +11,7 @@ import { outcomeSentence, type ViolationExplainer } from './topic.ts';
 const MAX_CITED_OPS = 6;
 const READ_FUNCTIONS = ['read', 'get'];
 const WRITE_FUNCTIONS = ['write', 'put', 'cas'];
+const UPDATE_FUNCTIONS = [...WRITE_FUNCTIONS, 'append', 'delete'];
 
 const valueWrittenBy = ({ f, value }: ObservedOperation): Json =>
   f === 'cas' && isList(value) ? value[1]! : value;
@@ -32,11 +33,18 @@ export function sequentialExplainer(check: CheckResult): ViolationExplainer {
       const writes = hasPlainWrites
         ? operations.filter((operation) => WRITE_FUNCTIONS.includes(operation.f) && mayTakeEffect(operation))
         : undefined;
+      const isOneKey = results.every(({ key }) => key === results[0]!.key);
       const sentences = results.flatMap((operation, index) => {
         const earlier = results.slice(0, index).findLast(({ process }) => process === operation.process);
-        const ownWrite = writes?.findLast(
-          ({ process, op }) => process === operation.process && op < operation.op,
+        const ownWrites = operations.filter(
+          ({ f, outcome, process, op }) =>
+            UPDATE_FUNCTIONS.includes(f) &&
+            outcome === 'ok' &&
+            process === operation.process &&
+            op < operation.op,
         );
+        const ownWrite =
+          (isOneKey ? ownWrites.findLast(({ key }) => key === operation.key) : undefined) ?? ownWrites.at(-1);
         const sentence = outcomeSentence(operation);
         return [
           operation.key === undefined
