@@ -25,9 +25,13 @@ const REFERENCE =
 const SETTING = /(?<![\w-])([\w-]+)(?=["']?(?:\s*[=:]\s*|[ \t]+)(?:"([^"]*)"|'([^']*)'|([^\s"'-][^\s"']*)))/g;
 const URL_PASSWORD = /:\/\/[^\s:/@]*:([^\s/]+)@/g;
 
-/** The source of a pattern for what precedes a password, as in `password: '`, `DB_PASS=` or `--secret `. */
-export const BEFORE_PASSWORD = String.raw`(?i:pass(?:word|wd|phrase)?|pwd|secret|token)[ \t\\"'=:>]{1,8}`;
-const PLAIN_PASSWORD = new RegExp(String.raw`${BEFORE_PASSWORD}(\w+)(?![^\s"'&;])|:(\w+)@`, 'g');
+const PASSWORD_NAME = '(?i:pass(?:word|wd|phrase)?|pwd|secret|token)';
+/** The source of a pattern for what precedes a password in any output, as in `password: '`, `--secret ` or the row of a table. */
+export const BEFORE_PASSWORD = String.raw`${PASSWORD_NAME}(?: is)?[^\w\n]{1,40}`;
+const PLAIN_PASSWORD = new RegExp(
+  String.raw`${PASSWORD_NAME}[ \t\\"'=:>]{1,8}(\w+)(?![^\s"'&;])|:(\w+)@`,
+  'g',
+);
 
 /** The fields of a request or a probe that describe its response. */
 const SELECTOR_FIELDS = ['take', 'ok', 'compare', 'next', 'ignore'];

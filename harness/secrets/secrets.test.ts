@@ -51,6 +51,11 @@ test.each([
 test.each<[string, string?]>([
   ["{ user: 'shop', password: 'sunshine' }", "{ user: 'shop', password: '***' }"],
   ['{"db":{"Password":"sunshine"}}', '{"db":{"Password":"***"}}'],
+  ["│ DB_PASSWORD │ 'sunshine' │", "│ DB_PASSWORD │ '***' │"],
+  ["[ 'DB_PASSWORD', 'sunshine' ]", "[ 'DB_PASSWORD', '***' ]"],
+  ['db password is sunshine', 'db password is ***'],
+  ['DB_PASSWORD          sunshine', 'DB_PASSWORD          ***'],
+  ['password authentication failed for user "sunshine"'],
   ['host=db password=sunshine dbname=shop', 'host=db password=*** dbname=shop'],
   ['+ redis-server --requirepass sunshine', '+ redis-server --requirepass ***'],
   ['shop:sunshine@tcp(db:3306)/shop', 'shop:***@tcp(db:3306)/shop'],
@@ -179,4 +184,13 @@ test.each<[string, string?]>([
   ['<input type="hidden" name="order" value="12345678">'],
 ])('the position decides in %s', (text, shown = text) => {
   expect(new Secrets({}, {}).hide(text)).toBe(shown);
+});
+
+test('a plain word is hidden in JSON where its field is named like a password', () => {
+  const secrets = new Secrets({}, { DB_PASSWORD: 'sunshine' });
+  expect(secrets.hideIn({ password: 'sunshine', user: 'sunshine', token: 'expired' })).toEqual({
+    password: '***',
+    user: 'sunshine',
+    token: 'expired',
+  });
 });

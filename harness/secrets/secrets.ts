@@ -28,6 +28,7 @@ const AUTHORIZATION = /(?<=\b(?:Bearer|Basic) )(?![A-Z]?[a-z-]+\b(?![+/=]|[.-]\w
 const CREDENTIAL_HEADER = /(?<=\r\n(?:(?:proxy-)?authorization|(?:set-)?cookie): ?)\S[^\r\n]*/gi;
 /** Besides the secrets themselves, only text with one of these needs a closer look. An escape may disguise a secret. */
 const SIGNS = ['…', 'Bearer ', 'Basic ', '\r\n', '\\'];
+const ENDS_WITH_PASSWORD_NAME = new RegExp(`${BEFORE_PASSWORD}$`);
 /** A killed process may have written half a line. */
 const JSON_STRING = /"[^"\\\n]*(?:\\.[^"\\\n]*)*(?:"|\\?$)/g;
 
@@ -108,7 +109,7 @@ export class Secrets {
   hide(text: string, { hasLabels = false, skipsIssued = false }: HideOptions = {}): string {
     // A lone word is more likely a role or a type than a weak password.
     if (!this.mayOccurIn(text) || (isPlainText(text) && !DIGITS.test(text))) return text;
-    const mark = (label: string): string => (hasLabels ? `${HIDDEN}[${label}]` : HIDDEN);
+    const mark = (label: string): string => markOf(label, hasLabels);
 
     const known = this.#hideForms(this.#hideAtEllipses(text, mark), mark);
     const shown = replaceRanges(known, findCertainSecrets(known), () => mark('position'));
@@ -120,10 +121,16 @@ export class Secrets {
   /** Applies `hide` to the strings of a JSON text, which stays JSON. */
   hideInJson(json: string, options?: HideOptions): string {
     if (!this.mayOccurIn(json)) return json;
-    return json.replace(JSON_STRING, (literal) => {
+    return json.replace(JSON_STRING, (literal, at: number) => {
       try {
         const text = JSON.parse(literal) as string;
-        const shown = this.hide(text, options);
+        // The name that marks a plain word as a password is in the string before it.
+        const isNamed =
+          this.#plainPasswords.has(text) &&
+          ENDS_WITH_PASSWORD_NAME.test(json.slice(Math.max(0, at - 64), at));
+        const shown = isNamed
+          ? markOf(this.#labelByForm.get(text)!, options?.hasLabels)
+          : this.hide(text, options);
         return shown === text ? literal : JSON.stringify(shown);
       } catch {
         return this.hide(literal, options);
@@ -209,6 +216,7 @@ export function hideInError(text: string): string {
   return new Secrets(settings).hide(text);
 }
 
+const markOf = (label: string, hasLabel = false): string => (hasLabel ? `${HIDDEN}[${label}]` : HIDDEN);
 const labelOf = (source: string): string => source.replaceAll(/[^\w.-]/g, '_');
 
 function formsOf(secret: string): readonly string[] {
