@@ -15,6 +15,11 @@ export function isReadOnce(path: string): boolean {
   return STDIN_PATHS.has(path) || !statSync(path).isFile();
 }
 
+/** Whether `path` is standard input or a pipe, which another process or thread cannot read again. */
+export function isStream(path: string): boolean {
+  return STDIN_PATHS.has(path) || (isReadOnce(path) && !statSync(path).isDirectory());
+}
+
 /** Returns a file descriptor for the whole content of `path`. The descriptor stays open. */
 export function openInputCopy(path: string, signal?: AbortSignal): Promise<number> {
   let copy = inputCopies.get(path);

@@ -55,7 +55,8 @@ export function keepFolder(draft: Draft, first: string): KeptFolder {
 
 /** Returns the folder of the seed that `path` names: the folder itself, a file in it, or the `.log` of `go-test`. */
 export function findSeedFolder(path: string): string | undefined {
-  if (!existsSync(path)) return undefined;
+  // A pipe, as from `<(…)`, has no real path.
+  if (!existsSync(path) || statSync(path).isFIFO()) return undefined;
   const real = realpathSync(path);
   const ofLog = real.endsWith('.log') ? folderSeries(real.slice(0, -'.log'.length)).slice(-1) : [];
   return [statSync(real).isDirectory() ? real : dirname(real), ...ofLog].find(isSeedFolder);

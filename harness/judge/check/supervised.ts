@@ -3,11 +3,10 @@
  * stops by itself just before a limit, but reading, sorting, explaining and other checkers may not. The worker reports
  * partial results, so a verdict that was reached before the limit is kept.
  */
-import { statSync } from 'node:fs';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import type { Worker } from 'node:worker_threads';
 import { resolveHistoryPath } from '../../../history/find.ts';
-import { isReadOnce, openInputCopy } from '../../../history/read-once.ts';
+import { isStream, openInputCopy } from '../../../history/read-once.ts';
 import { builtModule } from '../../../platform/node/built.ts';
 import { AmbiguousHistoryError } from '../interpret/operations/ambiguous-history-error.ts';
 import type { Progress } from '../check-progress.ts';
@@ -63,8 +62,9 @@ export class SupervisedChecks implements HistoryChecks {
     const abort = new AbortController();
     const checkProgress: CheckProgress = { partialReport: undefined, bytes: 0, lastRead: 0 };
     const work = async (): Promise<Report> => {
-      const isStream = isReadOnce(history) && !statSync(history).isDirectory();
-      const copy = isStream ? { path: history, fd: await openInputCopy(history, abort.signal) } : undefined;
+      const copy = isStream(history)
+        ? { path: history, fd: await openInputCopy(history, abort.signal) }
+        : undefined;
       const timeLeft = deadline && deadline - performance.now();
       worker.postMessage({ path, copy, timeLeft, memory: this.#memoryLimit } satisfies CheckTask);
       return this.#awaitResult(worker, history, checkProgress);

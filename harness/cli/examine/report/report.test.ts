@@ -1,8 +1,9 @@
-/** Tests `faultline report --open` with a fake browser that records its arguments. */
+/** Tests the inputs of `faultline report`, and `--open` with a fake browser that records its arguments. */
 import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { faultlineIn } from '../../testing/in-process.ts';
 
@@ -47,5 +48,17 @@ test.each(['h.edn', 'history.jsonl', '.'])(
     writeFileSync(join(folder, 'history.jsonl'), `${ops.join('\n')}\n`);
     const { exitCode, stdout, stderr } = await faultlineIn(folder, 'report', path);
     expect([exitCode, stdout], stderr).toEqual([0, 'report.html']);
+  },
+);
+
+test.runIf(process.platform === 'linux')(
+  '`report` and `inspect` judge a history from a pipe',
+  { tags: ['deep'] },
+  async () => {
+    const cli = fileURLToPath(new URL('../../../../dist/harness/cli/main.js', import.meta.url));
+    const script =
+      'f() { "$0" "$1" "${@:2}"; }; f "$1" report <(cat h.edn); f "$1" inspect <(cat h.edn); cat h.edn | f "$1" inspect -';
+    const { stdout } = await execa('bash', ['-ec', script, process.execPath, cli], { cwd: folder });
+    expect(stdout.match(/report\.html|✓ VALID/g)).toEqual(['report.html', '✓ VALID', '✓ VALID']);
   },
 );

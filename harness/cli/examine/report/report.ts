@@ -2,6 +2,7 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { formatPath } from '../../../../platform/text/paths.ts';
+import { isStream } from '../../../../history/read-once.ts';
 import { HistoryFormatError } from '../../../../history/reader.ts';
 import { campaignFolderAt } from '../../../campaign/folder/find-campaigns.ts';
 import { campaignPageHtml, listLinkedRunFolders } from '../../../views/html/campaign/campaign-page.ts';
@@ -144,7 +145,7 @@ async function writeHistoryReport(
   };
   try {
     const { history, html } = await reportOfHistory(path, checkRequest, typed, progress);
-    const file = outputFile ?? join(path === '-' ? '.' : dirname(history), REPORT_FILE);
+    const file = outputFile ?? join(isStream(history) ? '.' : dirname(history), REPORT_FILE);
     savePage(file, html);
     return file;
   } finally {

@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import type { Model, ModelOptions, Value } from 'porcupine-ts';
 import { z } from 'zod';
 import { createModelByName } from '../../../../checkers/linearizable/models.ts';
+import { isStream, openInputCopy } from '../../../../history/read-once.ts';
 import { workloads } from '../../../../workloads/index.ts';
 import { builtModule } from '../../../../platform/node/built.ts';
 import type { RunVerdict } from '../../../store/verdict.ts';
@@ -43,10 +44,12 @@ export async function judgeHistory(
   checkArguments: readonly string[],
   signal: AbortSignal,
 ): Promise<FindingsOrProblem> {
+  // The cast is safe: execa accepts any descriptor, but its types list only the first few.
+  const copy = isStream(path) ? ((await openInputCopy(path)) as 3) : undefined;
   const { stdout, stderr, isCanceled } = await execa(
     process.execPath,
-    [CLI_PATH, 'check', path, '--json', ...checkArguments],
-    { reject: false, stdin: 'ignore', cancelSignal: signal, maxBuffer: 2 ** 29 },
+    [CLI_PATH, 'check', copy === undefined ? path : '-', '--json', ...checkArguments],
+    { reject: false, stdin: copy ?? 'ignore', cancelSignal: signal, maxBuffer: 2 ** 29 },
   );
   if (isCanceled) return { problem: 'cancelled' };
   let json: unknown;
