@@ -14,11 +14,12 @@ while IFS=$'\t' read -r file verdict model; do
   total=$((total + 1))
   named=()
   grep -qx -- "$model" <<<"$models" && named=(--model "$model")
-  node dist/harness/cli/main.js check "$folder/$file" "${named[@]}" "$@" >/dev/null 2>&1
+  said=$(node dist/harness/cli/main.js check "$folder/$file" "${named[@]}" "$@" 2>&1)
   case $? in
     0) found=valid ;;
     1) found=invalid ;;
-    2) found=unknown ;;
+    # The listed verdict is that of linearizability alone, whereas a pass also needs a successful cas.
+    2) [[ $said = *'✓ linearizable'*'no cas succeeded'* ]] && found=valid || found=unknown ;;
     *) found=refused ;;
   esac
   if [ "$found" = "$verdict" ]; then

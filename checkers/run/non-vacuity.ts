@@ -326,8 +326,9 @@ export class NonVacuityChecker implements Checker {
   }
 }
 
-function remedyOf({ name, error }: FailedFunction): string {
-  return name === 'cas' && error?.error !== CAS_MISMATCH_ERROR
+function remedyOf({ name, invoked, error }: FailedFunction): string {
+  // With more attempts, mismatches alone leave the result unknown too.
+  return name === 'cas' && error?.error !== CAS_MISMATCH_ERROR && invoked < MIN_CAS_ATTEMPTS
     ? 'pass --failed-cas observed if a failed cas found another value'
     : `if ${name} is meant to fail, remove it from the history`;
 }
