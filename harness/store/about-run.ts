@@ -37,6 +37,9 @@ export const recordTimeOrigin = (folder: string, timeOrigin: number): void =>
 export const recordVariables = (folder: string, variables: Variables): void =>
   addMetadata(folder, { variables });
 
+export const recordModule = (folder: string, module: RunMetadata['module']): void =>
+  addMetadata(folder, { module });
+
 export const recordedVariablesOf = (folder: string): Variables => readRunMetadata(folder)?.variables ?? {};
 
 function addMetadata(folder: string, fields: Partial<RunMetadata>): void {

@@ -63,6 +63,26 @@ export function locateProject(project: RecordedProject, runFolderNow: string): s
 }
 
 /**
+ * Returns the record of a project that another machine has made, for the copy that has the plan's files in `planFolder`.
+ * `shownAs` stays the other machine's path, which an exact replay must show to the programs.
+ */
+export function adoptProject(
+  remote: RecordedProject,
+  planFolder: string,
+  runFolder: string,
+): RecordedProject | undefined {
+  const inside = posix.dirname(remote.files[0] ?? '.');
+  const root = ancestorsOf(planFolder).find((folder) => join(folder, inside) === planFolder);
+  if (root !== undefined)
+    return { ...remote, path: toRecordedPath(root), runFolder: toRecordedPath(runFolder) };
+  // The other copy lies in a Git work tree that has no counterpart here.
+  const local = describeProject(planFolder, runFolder, nearestRootOf(planFolder));
+  if (local === undefined) return undefined;
+  const upwards = posix.relative(toRecordedPath(planFolder), local.path);
+  return { ...local, shownAs: posix.join(remote.shownAs, inside, upwards) };
+}
+
+/**
  * Returns the entries of the plan's folder that were added or removed since a recording, as far as that lists them. They
  * can change a run without being read: Python, for example, lists the folder of its script.
  */
@@ -87,7 +107,11 @@ export function replaceFolderInPaths(text: string, from: string, to: string): st
 
 function findProjectRoot(planFolder: string): string {
   const workTree = ancestorsOf(planFolder).find((folder) => existsSync(join(folder, '.git')));
-  return workTree ?? (isWithin(planFolder, process.cwd()) ? process.cwd() : planFolder);
+  return workTree ?? nearestRootOf(planFolder);
+}
+
+function nearestRootOf(planFolder: string): string {
+  return isWithin(planFolder, process.cwd()) ? process.cwd() : planFolder;
 }
 
 /** Returns a folder and those above it, without the root. */

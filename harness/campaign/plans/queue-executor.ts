@@ -97,11 +97,13 @@ export async function queueExecutor(
     const loaded = loadPlan(new RunFolder(path).plan, {}, campaign.catalogue);
     if ('problems' in loaded) throw new Error(formatProblems(loaded.problems));
     const { plan: failing } = loaded;
-    const run = await queueClient.requestRunFolder(
-      'shrink',
-      signature === undefined ? failing : { ...failing, expect: 'invalid', expectedFindings: [signature] },
-      signal,
-    );
+    const run = await queueClient
+      .requestRunFolder(
+        'shrink',
+        signature === undefined ? failing : { ...failing, expect: 'invalid', expectedFindings: [signature] },
+        signal,
+      )
+      .catch((error: QueueUnusable) => void write(`not shrunk, because ${error.message}`)); // the finding stands
     if (run === undefined) return false;
     const {
       folder: at,

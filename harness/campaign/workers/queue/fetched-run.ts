@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { isSystemPath, systemDisplayPath, systemPathFor } from '../../../hosts/system-path.ts';
 import { stringifyPlan, type Plan } from '../../../plan/index.ts';
-import { faultlineBuild } from '../../../run/plan/environment.ts';
 import type { RunOutcome } from '../../../run/plan/run.ts';
-import { metadataText } from '../../../store/about-run.ts';
+import { recordAdoptedProject } from '../../../run/plan/sandbox/surroundings.ts';
+import { recordModule } from '../../../store/about-run.ts';
 import { createRunFolder, type RunFolder } from '../../../store/run-folder.ts';
 import { followUpCommands } from '../../../store/follow-up-commands.ts';
 import { runVerdictSchema } from '../../../store/verdict.ts';
@@ -39,7 +39,8 @@ export function saveFetchedRun(
   const module = isSystemPath(name)
     ? { fromFolder: systemPathFor(name, folder.path), fromProject: systemDisplayPath(name) }
     : undefined;
-  folder.write(folder.metadata, metadataText(faultlineBuild(), module));
+  recordModule(folder.path, module);
+  recordAdoptedProject(plan, folder.path);
   folder.write(folder.plan, stringifyPlan(plan, folder.path));
   const verdict = {
     ...readFolderVerdict(folder),

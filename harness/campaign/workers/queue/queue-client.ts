@@ -143,7 +143,7 @@ export class QueueClient implements PlanSubject {
     return result?.kind === 'test' ? result : undefined;
   }
 
-  /** Has a worker record or shrink a plan. Returns the run folder, or undefined if none was produced. */
+  /** Has a worker record or shrink a plan. Returns the run folder, if any. Rejects with `QueueUnusable` if it fails. */
   async requestRunFolder(
     kind: 'record' | 'shrink',
     plan: Plan,
@@ -155,7 +155,7 @@ export class QueueClient implements PlanSubject {
       true,
     );
     const result = await unlessAborted(request, AbortSignal.any([signal, this.failureSignal]));
-    if (result instanceof Error) throw result;
+    if (result instanceof Error) throw new QueueUnusable(result.message);
     return result?.kind === 'run' ? result.run : undefined;
   }
 

@@ -3,6 +3,7 @@ import { execa, type Result } from 'execa';
 import { once } from 'node:events';
 import {
   existsSync,
+  globSync,
   mkdirSync,
   mkdtempSync,
   readFileSync,
@@ -13,7 +14,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { lockstepAvailability } from '../../../hosts/programs/lockstep/support.ts';
@@ -51,6 +52,25 @@ explore: { faults: [] }`,
     return { next: () => (drawFunction() === 'get' ? { f: 'get', key: 'k1' } : put()), final: () => [] };
   },
 };`,
+};
+
+/** A server that forgets every write, and that needs a file from above the plan's folder. */
+const PROGRAM_FILES = {
+  'forget.mjs': 'export const status = (method) => (method === "PUT" ? 204 : 404);',
+  'app/server.mjs': `import { createServer } from 'node:http';
+import { status } from '../forget.mjs';
+createServer((request, response) => response.writeHead(status(request.method)).end()).listen(8080);`,
+  'app/plan.yaml': `system:
+  nodes: 1
+  command: node server.mjs
+  client:
+    http: 8080
+    get: { do: 'GET /kv/{key}', ok: { 200: text, 404: null } }
+    put: { do: 'PUT /kv/{key}', body: '{value}', ok: 204 }
+workload: { name: kv, clients: 1, keys: 1, rate: 20/s }
+explore: { faults: [], clients: 1, keys: 1, rate: 20/s, ops: { get: 1, put: 1 } }
+time: 1s
+seed: 1`,
 };
 
 describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
@@ -125,6 +145,39 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     expect((await start('replay', recorded)).stdout).toMatch(/identical/);
     expect(readFileSync(join(folder, recorded, 'plan.yaml'), 'utf8')).toContain('../../../split.mjs');
   });
+
+  test.for(available ? ['sim', 'lockstep'] : ['sim'])(
+    'on %s, a worker shrinks the failure of a program in its own copy of the project, and both runs replay without that copy',
+    async (host) => {
+      const own = join(folder, host, 'own');
+      const copy = join(folder, host, 'worker/copy');
+      for (const project of [own, copy]) {
+        mkdirSync(join(project, 'app'), { recursive: true });
+        for (const [name, text] of Object.entries(PROGRAM_FILES)) writeFileSync(join(project, name), text);
+      }
+      const inProject = (...args: string[]) =>
+        execa(process.execPath, [cliPath, ...args], { cwd: own, reject: false, all: true });
+      const worker = start('worker', '--jobs', '1', '--allow-programs', copy);
+      const search = await inProject(
+        'explore',
+        'app/plan.yaml',
+        '--host',
+        host,
+        '--seeds',
+        '1',
+        '--queue',
+        server.url,
+      );
+      worker.kill('SIGTERM');
+      await worker;
+      rmSync(copy, { recursive: true });
+
+      expect(search.exitCode, search.all).toBe(1);
+      const runs = globSync('results/*/*/verdict.json', { cwd: own }).map(dirname);
+      expect(runs.toSorted().map(dirname), search.all).toEqual(['results/plan-shrunk', 'results/plan']);
+      for (const run of runs) expect((await inProject('replay', run)).all).toMatch(/identical/);
+    },
+  );
 
   test.runIf(available)(
     'a worker runs the seeds of exec in its copy of the project, unless that copy differs, and returns recordings that replay',

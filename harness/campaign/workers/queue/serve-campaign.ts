@@ -68,14 +68,15 @@ export interface WorkerContext extends WorkerSettings {
   onDone(seeds: number): void;
 }
 
-/** Returns a reason instead if the worker cannot run the campaign's tests. */
+/** Returns a reason instead if the worker cannot run the campaign's programs or tests. */
 export async function serveCampaign(
   context: WorkerContext,
   campaign: CampaignNotice,
 ): Promise<ServedCampaign | string> {
-  if (campaign.tests === undefined) return servePlan(context, campaign);
   const { server, name, abilities, threads, signal, activity } = context;
   try {
+    if (campaign.tests === undefined)
+      return servePlan(campaign.project === undefined ? context : enterProject(context), campaign);
     const tests = await serveTests(campaign.tests, {
       name,
       programs: abilities.programs!,
@@ -100,6 +101,12 @@ export async function serveCampaign(
   } finally {
     activity.lastAt = performance.now();
   }
+}
+
+/** A run takes its project from the working directory, so that must be the copy, by its real path as on the client. */
+function enterProject(context: WorkerContext): WorkerContext {
+  process.chdir(context.abilities.programs!);
+  return { ...context, abilities: { ...context.abilities, programs: process.cwd() } };
 }
 
 function servePlan(context: WorkerContext, campaign: CampaignNotice): ServedCampaign {

@@ -82,7 +82,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   await unlessAborted(posted, server.lostSignal);
   if (server.lostSignal.aborted) throw server.lostSignal.reason as QueueUnusable;
 
-  /** Returns why the worker cannot run the campaign's tests, if it cannot. */
+  /** Returns why the worker cannot run the campaign's programs or tests, if it cannot. */
   async function startServing(campaign: CampaignNotice): Promise<string | undefined> {
     const served = await serveCampaign(context, campaign);
     return typeof served === 'string' ? served : void servedCampaigns.set(campaign.id, served);

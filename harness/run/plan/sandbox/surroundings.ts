@@ -6,7 +6,13 @@ import { isSystemPath } from '../../../hosts/system-path.ts';
 import type { Plan } from '../../../plan/index.ts';
 import { procedureModulesOf } from '../../../plan/procedures.ts';
 import { inheritedVariablePatterns } from '../../../plan/inherited-variables.ts';
-import { isWithin, locateProject, describeProject, replaceFolderInPaths } from '../../../store/project.ts';
+import {
+  adoptProject,
+  isWithin,
+  locateProject,
+  describeProject,
+  replaceFolderInPaths,
+} from '../../../store/project.ts';
 import { readSurroundings, writeSurroundings, type Surroundings } from '../../../store/surroundings.ts';
 import { commandEnvironment } from '../../runners/variables.ts';
 import type { ReplaySettings } from '../executor.ts';
@@ -74,6 +80,16 @@ export function recordSurroundings(
 export function recordProject(plan: Plan, folder: string, storedFolder = folder): void {
   const { project } = locateProjectFor(planFolderOf(plan), { folder, storedFolder, isTraced: false });
   if (project !== undefined) writeSurroundings(folder, { project });
+}
+
+/** For a run from another machine, records where the project is here, because the paths in its plan are read by that record. */
+export function recordAdoptedProject(plan: Plan, folder: string): void {
+  const { project: remote, ...rest } = readSurroundings(folder) ?? {};
+  if (remote === undefined) return;
+  const planFolder = planFolderOf(plan);
+  const project =
+    planFolder === undefined ? undefined : adoptProject(remote, planFolder, realpathSync(folder));
+  writeSurroundings(folder, { project, ...rest });
 }
 
 /** Like `recordSurroundings`, for the seeds of a command that runs in `cwd`, and whose results are in `folder`. */
