@@ -8,7 +8,16 @@ import type { MaskKind } from './masks.ts';
 import { notJudged } from './obstacles.ts';
 import type { ProofRow } from './proof.ts';
 import { RULE_NAMES, ruleOf, type RuleName } from './rules.ts';
-import { hasSucceeded, isExtraKind, kindOf, labelOf, lagOf, orderOf, type Scenario } from './trials.ts';
+import {
+  hasSucceeded,
+  isExtraKind,
+  kindOf,
+  labelOf,
+  lagOf,
+  orderOf,
+  SHARING,
+  type Scenario,
+} from './trials.ts';
 
 const MAX_LISTED_PATHS = 8;
 
@@ -20,6 +29,10 @@ const LIMITS = {
   'two actors': (names: string) => ({
     reason: `the two actors of ${names} had no target in common`,
     remedy: 'if they should compete for one thing, `take` its ID or name, and send that in place of {fresh}',
+  }),
+  targets: (names: string) => ({
+    reason: `two actors were not tried for ${names}`,
+    remedy: 'if they could compete for that, list a request of each in a `race`',
   }),
   'two users': (names: string) => ({
     reason: `a leak between two users would not show in ${names}, because no reply has a user's name or token`,
@@ -58,6 +71,8 @@ export class Coverage {
     { forms, forgiven, isVolatile, anonymousReads = [], doubts = [] }: Judgement,
   ): void {
     for (const read of anonymousReads) this.#limit('two users', read);
+    if (scenario.untried !== undefined)
+      this.#limit('targets', labelOf(scenario.steps[scenario.racers[0]!]!) + SHARING + scenario.untried);
     this.#isVolatile ||= isVolatile;
     for (const field of doubts)
       this.#doubt(

@@ -20,7 +20,14 @@ import { errorSuffixOf, repeatsRace, summaryOf, type RaceProof } from './proof.t
 import { RequestTallies } from './requests.ts';
 import { OwnRestarts } from './restarts.ts';
 import type { ScenarioResult } from './scenario.ts';
-import { kindOf, TrialReader, type OmittedPairs, type Scenario, type ScenarioKind } from './trials.ts';
+import {
+  kindOf,
+  SHARING,
+  TrialReader,
+  type OmittedPairs,
+  type Scenario,
+  type ScenarioKind,
+} from './trials.ts';
 
 export type { ScenarioReport };
 
@@ -139,6 +146,9 @@ export class RacesChecker implements Checker {
   #otherNameOf(position: number, kind: ScenarioKind | undefined): string | undefined {
     const { records } = this.#reader;
     const own = records.get(position)!.scenario;
+    // One race may show with several targets, so the name without a target covers them all. A digest stays.
+    if (kind === 'actors' && own.name.includes(SHARING))
+      return own.name.replace(new RegExp(`${SHARING}.*\\}`), '');
     if (kind !== 'burst') return own.longName;
 
     const writeOf = ({ steps, racers }: Scenario): number | undefined => steps[racers[0]!]!.request;

@@ -77,6 +77,9 @@ export type Step = {
   readonly isOptional?: true;
 };
 
+/** In the name of a scenario, precedes the IDs that two actors share, if they differ in the others. */
+export const SHARING = ' with the same ';
+
 export type Scenario = {
   readonly name: string;
   /** The name that it has beside another scenario with the same methods and paths. */
@@ -96,6 +99,8 @@ export type Scenario = {
   readonly copies?: number;
   /** For two actors: the placeholders for which B has the values of A. */
   readonly target?: readonly string[];
+  /** For two actors: the IDs in the body that are the target of no scenario, such as `{room} or {desk}`. */
+  readonly untried?: string;
   /** Set if the service goes on working after its reply to a racing write. */
   readonly hasBackgroundWork?: true;
   /** Set if the plan says for how long a read may be late. */

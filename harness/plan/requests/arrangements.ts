@@ -1,5 +1,5 @@
 /** Decides which requests of a list race, and what is sent before and after them. */
-import type { ScenarioKind } from '../../../checkers/races/trials.ts';
+import type { Scenario, ScenarioKind } from '../../../checkers/races/trials.ts';
 import { findPlaceholders } from '../system/template-vars.ts';
 import { isReadRequest, requestsOf, type ListedRequest, type ListItem } from './fields.ts';
 
@@ -15,8 +15,16 @@ export interface Arrangement {
   readonly before: readonly ListedRequest[];
   readonly race: readonly ListedRequest[];
   readonly after: readonly ListedRequest[];
-  /** For two actors: the requests with which the second prepares, and the placeholders for which it has the values of the first. */
-  readonly second?: { readonly before: readonly ListedRequest[]; readonly target: readonly string[] };
+  readonly second?: SecondActor;
+}
+
+interface SecondActor extends Pick<Scenario, 'untried'> {
+  /** The requests with which it prepares. */
+  readonly before: readonly ListedRequest[];
+  /** The placeholders for which it has the values of the first actor. */
+  readonly target: readonly string[];
+  /** Whether the target is only a part of the IDs in the body. */
+  readonly isPartial: boolean;
 }
 
 export const placeholdersIn = (...parts: readonly unknown[]): readonly string[] =>
@@ -24,6 +32,10 @@ export const placeholdersIn = (...parts: readonly unknown[]): readonly string[] 
 
 export const namesTakenBy = (requests: readonly ListedRequest[]): readonly string[] =>
   requests.flatMap(({ take = {} }) => Object.keys(take));
+
+/** Such as `{room} and {guest}`. */
+export const listNames = (names: readonly string[], word: 'and' | 'or'): string =>
+  names.map((name) => `{${name}}`).join(` ${word} `);
 
 const contents = new WeakMap<ListedRequest, string>();
 
@@ -158,14 +170,15 @@ export class Arrangements {
 
   /** Each write with that of a second pass, which has the same target but its own body and credentials. */
   get actors(): readonly Arrangement[] {
-    return this.#places(false).flatMap(({ before, request, after }) => {
-      const target = this.#targetOf(request, before);
-      const own = this.#ownNamesOf(request, target);
-      if (own.length === 0) return [];
+    return this.#places(false).flatMap(({ before, request, after }) =>
+      this.#targetsOf(request, before).flatMap((choice) => {
+        const own = this.#ownNamesOf(request, choice.target);
+        if (own.length === 0) return [];
 
-      const second = { before: this.#preparationOf(own, target, before), target };
-      return this.#withEarlyReads({ kind: 'actors', before, race: [request, request], after, second });
-    });
+        const second = { ...choice, before: this.#preparationOf(own, choice.target, before) };
+        return this.#withEarlyReads({ kind: 'actors', before, race: [request, request], after, second });
+      }),
+    );
   }
 
   /** Two passes through the list. Without a value of their own, they are one user. */
@@ -242,17 +255,22 @@ export class Arrangements {
     return isRepeated ? arrangement : { ...arrangement, after: [...arrangement.after, this.extra(read)] };
   }
 
-  /** Returns the placeholders that say what a write acts on: those in its path, or if that has none, the taken IDs in its body. */
-  #targetOf(write: ListedRequest, before: readonly ListedRequest[]): readonly string[] {
+  /** Returns what a write may act on: the placeholders in its path, or if that has none, all or some of the taken IDs in its body. */
+  #targetsOf(write: ListedRequest, before: readonly ListedRequest[]): readonly Omit<SecondActor, 'before'>[] {
     const isId = (name: string): boolean => this.#takenNames.has(name) && !this.#credentialNames.has(name);
     const inPath = placeholdersIn(write.do).filter((name) => name === 'fresh' || isId(name));
-    if (inPath.length > 0) return inPath;
-
-    const inBody = namesTakenBy(before).filter(
-      (name) => isId(name) && placeholdersIn(write.body, write.json, write.form).includes(name),
+    const ids = [...new Set(placeholdersIn(write.body, write.json, write.form))].filter(
+      (name) => isId(name) && namesTakenBy(before).includes(name) && !inPath.includes(name),
     );
-    // If the body has nothing else, one of its IDs names the actor.
-    return this.#ownNamesOf(write, inBody).length > 0 ? inBody : inBody.slice(-1);
+    if (inPath.length > 0)
+      return [{ target: inPath, isPartial: false, ...(ids.length > 0 && { untried: listNames(ids, 'or') }) }];
+
+    // Nothing tells the thing from the actor, so each ID is the only shared one, and the only own one. All subsets would be too many.
+    const alone = ids.length > 1 ? ids.map((id) => [id]) : [];
+    const allButOne = ids.length > 2 ? ids.map((_, at) => ids.toSpliced(at, 1)) : [];
+    const counts = ids.length > 4 ? `2 to ${ids.length - 2}` : '2';
+    const rest = ids.length > 3 && { untried: `${counts} of ${listNames(ids, 'and')}` };
+    return [ids, ...alone, ...allButOne].map((target) => ({ target, isPartial: target !== ids, ...rest }));
   }
 
   /** Returns the placeholders in which the write of a second actor differs. */

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import {
   hasTwoUsers,
   isExtraKind,
+  SHARING,
   type OmittedPairs,
   type Scenario,
   type Step,
@@ -16,6 +17,7 @@ import {
   Arrangements,
   contentOf,
   distinct,
+  listNames,
   namesTakenBy,
   placeholdersIn,
   type Arrangement,
@@ -205,6 +207,7 @@ export class RequestList {
       racers: [...race.keys()].map((racer) => firstRacer + racer),
       isDuplicate: isDuplicate(race) && second === undefined,
       ...(second && { target: second.target }),
+      ...(second?.untried !== undefined && { untried: second.untried }),
       sentNames: [...new Set(this.#list.requests.flatMap(({ json, form }) => memberNamesOf([json, form])))],
     };
     return { scenario, requests: all.map(({ request }) => request) };
@@ -310,14 +313,14 @@ const isDuplicate = (race: readonly ListedRequest[]): boolean =>
   race.length === 2 && contentOf(race[0]!) === contentOf(race[1]!);
 
 function outlineOf(arrangement: Arrangement, more: Pick<Outline, 'fault' | 'copies'> = {}): Outline {
-  const { kind, race } = arrangement;
+  const { kind, race, second } = arrangement;
   if (kind === 'users') return { ...arrangement, name: 'two users' };
   if (kind === 'start') return { ...arrangement, name: 'a new process' };
 
   const racers = isDuplicate(race) ? race.slice(1) : race;
   const suffix = isDuplicate(race)
     ? kind === 'actors'
-      ? ' by two actors'
+      ? ` by two actors${second?.isPartial ? SHARING + listNames(second.target, 'and') : ''}`
       : ' twice'
     : more.fault
       ? ` with a ${more.fault}`

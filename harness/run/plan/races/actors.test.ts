@@ -261,6 +261,71 @@ test('a second actor without a right to the target is left out', async () => {
   );
 });
 
+describe('a write with several IDs in its body', () => {
+  /** A unique key over all IDs stops a duplicate. The bug lets two bookings agree in the IDs of `key`. */
+  const bookings =
+    (key: readonly string[], bug: boolean): Service =>
+    ({ sleep }) => {
+      const serials = new Map<string, number>();
+      const booked: Record<string, string>[] = [];
+      return async ({ method, path: [kind = '', id], body }) => {
+        if (method === 'GET') return [200, booked.filter(({ room }) => String(room) === id)];
+        if (kind !== 'bookings')
+          return [201, { id: serials.set(kind, (serials.get(kind) ?? 0) + 1).get(kind) }];
+
+        const isTaken = (names: readonly string[]): boolean =>
+          booked.some((one) => names.every((name) => one[name] === body[name]));
+        if (isTaken(key)) return [409];
+        await sleep();
+        if (isTaken(bug ? Object.keys(body).filter((name) => name !== 'note') : key)) return [409];
+        return [201, { id: booked.push(body) }];
+      };
+    };
+  const listOf = (created: readonly string[], more: object = {}, path = '/bookings'): readonly object[] => [
+    ...created.map((name) => ({
+      do: `POST /${name}s`,
+      json: { name: '{fresh}' },
+      take: { [name]: 'json.id' },
+    })),
+    {
+      do: `POST ${path}`,
+      json: { ...Object.fromEntries(created.toSorted().map((name) => [name, `{${name}}`])), ...more },
+    },
+    { do: 'GET /rooms/{room}' },
+  ];
+
+  describe.each([
+    [['room', 'guest'], ['room'], {}],
+    [['guest', 'room'], ['room'], {}],
+    [['room', 'guest'], ['room'], { note: '{fresh}' }],
+    [['room', 'guest', 'night'], ['night', 'room'], {}],
+  ])('created as %j, with a limit on %j and the further fields %j', (created, key, more) => {
+    test.each([false, true])('bug: %s', async (bug) => {
+      const {
+        verdict,
+        summary,
+        caveats,
+        anomalies = [],
+      } = await runList(listOf(created, more), bookings(key, bug));
+      const alias = 'POST /bookings by two actors';
+      const kind = `${alias} with the same {${key.join('} and {')}}`;
+      expect(anomalies).toMatchObject(bug ? [{ kind, alias }] : []);
+      expect(verdict, summary).toBe(bug ? 'invalid' : 'valid');
+      expect(caveats).not.toContain('not tried');
+    });
+  });
+
+  test.each([
+    [listOf(['room', 'guest'], {}, '/bookings/{guest}'), 1, 'POST /bookings/{guest} with the same {room}'],
+    [listOf(['room', 'a', 'b', 'c']), 8, 'POST /bookings with the same 2 of {a} and {b} and {c} and {room}'],
+  ])('a pass names the targets that were not tried (%#)', async (list, count, untried) => {
+    const { verdict, summary, caveats, details } = await runList(list, bookings(['room'], false));
+    expect(verdict, summary).toBe('valid');
+    expect(details.scenarios.filter(({ name }) => /bookings.* by two actors/.test(name))).toHaveLength(count);
+    expect(caveats).toContain(`two actors were not tried for ${untried}`);
+  });
+});
+
 test('a pass names the pairs that do not interact', async () => {
   const counters: Service = () => {
     const counts = new Map<string, number>();
