@@ -7,6 +7,30 @@ import { caseCount } from '../testing/draws.ts';
 import { mutate } from '../testing/mutate.ts';
 import { Random } from '../testing/random.ts';
 import { simulate } from '../testing/simulate.ts';
+import { tailAfter } from './tail.ts';
+
+test('the tail starts in the state that the head leaves, and a head that the model rejects has none', () => {
+  const counter = {
+    name: 'counter',
+    init: () => 0,
+    step: (state, _input, output) => (output === state ? state + 1 : ILLEGAL),
+  } as Model<number, null, number>;
+  const history = Array.from({ length: 500 }, (_, id) => ({
+    id,
+    process: 0,
+    input: null,
+    output: id,
+    call: 2 * id,
+    return: 2 * id + 1,
+  }));
+  const order = history.slice(0, 450).map(({ id }) => id);
+
+  const tail = tailAfter(counter, history, order)!;
+  expect(tail.head).toEqual(order.slice(0, 250));
+  expect(tail.model.init()).toBe(250);
+  expect(tail.operations).toEqual(history.slice(250));
+  expect(tailAfter(counter, history, order.with(7, 8).with(8, 7))).toBeUndefined();
+});
 
 test('a long history has the same first violation whether or not its model has hints', () => {
   const hinted = kv() as Model;
