@@ -16,7 +16,7 @@ import { TWINS, type Twin } from './stores.ts';
 const MAIN = fileURLToPath(new URL('../../harness/cli/main.js', import.meta.url));
 const PRINT_USAGE =
   'data:text/javascript,process.on("exit",()=>console.error(JSON.stringify(process.resourceUsage())))';
-/** Reads the history into an array, as a test has it. Exits as `check` does. */
+/** A script that passes a history to `assertLinearizable` as an array, as a test would, and exits with the codes of `check`. */
 const ASSERT = `
   import { readFileSync } from 'node:fs';
   import { assertLinearizable } from '${new URL('../../bundled/index.js', import.meta.url).href}';

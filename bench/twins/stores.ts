@@ -34,7 +34,7 @@ const registers =
     };
   };
 
-/** A register with five values. A wrong read returns a sixth, which was written only at the start. */
+/** A register to which clients write 0 to 4. The injected violation is a stale read of 5, which only the first write stores. */
 function fewValues(below: Below): Store {
   let state: Json = null;
   return {
@@ -56,7 +56,10 @@ function versioned(below: Below): Store {
   };
 }
 
-/** One key, which is replaced now and then, so that reads stay short. A wrong read lacks an early piece. */
+/**
+ * A store with one key, to which clients append strings. An occasional `put` replaces the value to keep it short.
+ * The injected violation is a read that omits one of the first strings.
+ */
 function appends(below: Below): Store {
   let pieces: string[] = [];
   return {

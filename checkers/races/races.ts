@@ -146,7 +146,8 @@ export class RacesChecker implements Checker {
   #otherNameOf(position: number, kind: ScenarioKind | undefined): string | undefined {
     const { records } = this.#reader;
     const own = records.get(position)!.scenario;
-    // One race may show with several targets, so the name without a target covers them all. A digest stays.
+    // The same race may appear whichever ID the actors share, so a known finding may omit that ID from the name.
+    // The hash at the end of a long name is kept.
     if (kind === 'actors' && own.name.includes(SHARING))
       return own.name.replace(new RegExp(`${SHARING}.*\\}`), '');
     if (kind !== 'burst') return own.longName;

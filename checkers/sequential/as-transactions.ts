@@ -26,7 +26,7 @@ type Limits = Pick<TransactionOptions, 'memory'> & { readonly timeout: number };
 
 /** The share of the time that each part of a long history gets. */
 const SHARE_OF_PART = 1 / 20;
-/** Minimizing a conflict checks the history several times. */
+/** A longer history keeps its conflict as found, because minimizing it checks the history several times. */
 const MAX_OPERATIONS_TO_MINIMIZE = 3000;
 
 export const isRegisterModel = ({ name }: Pick<Model, 'name'>): boolean =>
@@ -53,7 +53,8 @@ export function decideAsTransactions(
   if (found?.verdict !== 'invalid' || found.conflict === undefined || found.conflict.length === 1)
     return found;
 
-  // The suspect may be a stale read that is allowed. A part around the violation itself gives a shorter proof.
+  // The first read that is not linearizable may be merely stale, which sequential consistency allows.
+  // Checking the operations around the end of the conflict that was found gives a shorter proof.
   return violationAround(found.conflict.reduce((a, b) => Math.max(a, b))) ?? found;
 }
 
@@ -87,7 +88,7 @@ function decide(ops: readonly Op[], initial: Json, limits: Limits): EngineVerdic
   const reads = history.successes.filter(({ read, start }) => read !== undefined && cited.has(start));
   if (reads.length === 0 || !contradict(new Set(reads))) return { verdict: 'invalid', conflict: undefined };
 
-  // The cycle may pass through correct reads, although the last one is enough.
+  // A dependency cycle may include correct reads. Keep only the reads that the contradiction needs, preferring later ones.
   const fewest =
     history.length > MAX_OPERATIONS_TO_MINIMIZE ? [] : smallestConflict(reads.toReversed(), contradict)!;
   return { verdict: 'invalid', conflict: (fewest.length > 0 ? fewest : reads).map(({ start }) => start) };

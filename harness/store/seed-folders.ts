@@ -55,7 +55,7 @@ export function keepFolder(draft: Draft, first: string): KeptFolder {
 
 /** Returns the folder of the seed that `path` names: the folder itself, a file in it, or the `.log` of `go-test`. */
 export function findSeedFolder(path: string): string | undefined {
-  // A pipe, as from `<(…)`, has no real path.
+  // `realpathSync` fails on a pipe, such as the one that a shell passes for `<(command)`.
   if (!existsSync(path) || statSync(path).isFIFO()) return undefined;
   const real = realpathSync(path);
   const ofLog = real.endsWith('.log') ? folderSeries(real.slice(0, -'.log'.length)).slice(-1) : [];

@@ -7,7 +7,7 @@ import { findHistoryInFolder } from '../../../history/find.ts';
 
 /** Worst-case heap bytes per byte of history, reached when there are few operations per key. */
 const HEAP_PER_HISTORY_BYTE = 5;
-/** The same for a violation whose proof has every operation. */
+/** Heap bytes per byte of history that are needed to explain a violation whose proof includes every operation. */
 const HEAP_PER_EXPLAINED_BYTE = 30;
 /** The typical compression ratio of a history. */
 const COMPRESSION_RATIO = 8;

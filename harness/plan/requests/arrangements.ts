@@ -19,11 +19,11 @@ export interface Arrangement {
 }
 
 interface SecondActor extends Pick<Scenario, 'untried'> {
-  /** The requests with which it prepares. */
+  /** The requests that the second actor sends before the race, such as its login. */
   readonly before: readonly ListedRequest[];
-  /** The placeholders for which it has the values of the first actor. */
+  /** The placeholders that the second actor fills with the first actor's values, so that both address the same object. */
   readonly target: readonly string[];
-  /** Whether the target is only a part of the IDs in the body. */
+  /** Whether the actors share only some of the IDs in the request body, such as the room but not the guest. */
   readonly isPartial: boolean;
 }
 

@@ -220,7 +220,7 @@ class MinimalSearch<S, I, O> {
    */
   #contextOperations(neededOperations: readonly Operation<I, O>[]): readonly Operation<I, O>[] {
     if (neededOperations.length < 2 || neededOperations.length > MAX_CONTEXT_OPERATIONS) return [];
-    // Each element of a read would need its insertion.
+    // A read of a large collection gets no context, because the context would have to include the insertion of every element.
     const events = neededOperations.map(({ input, output }) => this.#model.collection?.event(input, output));
     const isLong = (event: CollectionEvent | undefined): boolean =>
       event?.kind === 'whole' && event.elements.length > 2 * MAX_CONTEXT_OPERATIONS;

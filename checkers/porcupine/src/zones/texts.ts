@@ -28,7 +28,7 @@ export class StringProducerIndex {
   /** Maps each appended string to its operation, or to `SEVERAL_PRODUCERS` if several operations append that string. */
   readonly #appends = new Map<string, number>();
   readonly #lengths: readonly number[];
-  /** The last character of each appended string. Most end with a delimiter. */
+  /** The last characters of the appended strings. A text that ends in another character is rejected without a lookup. */
   readonly #endings: ReadonlySet<string | undefined>;
   readonly #producers = new Map<string, Producer>();
   readonly #newVersion: (append: number, parent: number) => number;

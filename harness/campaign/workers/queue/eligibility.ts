@@ -107,7 +107,7 @@ export function returnedPlan(plan: Plan, campaign: CampaignNotice, abilities: Wo
   return serializePlan(renameModules(plan, new Map(names)));
 }
 
-/** Returns the worker's path of each module, by its name in the campaign. */
+/** Maps the name that the campaign uses for each module to the path of that module on this worker. */
 function placesOfModules(
   { modules }: CampaignNotice,
   { modules: folder }: WorkerAbilities,

@@ -143,7 +143,10 @@ export class QueueClient implements PlanSubject {
     return result?.kind === 'test' ? result : undefined;
   }
 
-  /** Has a worker record or shrink a plan. Returns the run folder, if any. Rejects with `QueueUnusable` if it fails. */
+  /**
+   * Asks a worker to record or shrink `plan`, and returns the run folder if the worker produced one.
+   * Rejects with `QueueUnusable` if the job fails.
+   */
   async requestRunFolder(
     kind: 'record' | 'shrink',
     plan: Plan,

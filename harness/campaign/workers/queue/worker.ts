@@ -82,7 +82,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   await unlessAborted(posted, server.lostSignal);
   if (server.lostSignal.aborted) throw server.lostSignal.reason as QueueUnusable;
 
-  /** Returns why the worker cannot run the campaign's programs or tests, if it cannot. */
+  /** Prepares this worker to take jobs of `campaign`. Returns undefined on success, and otherwise the reason for declining. */
   async function startServing(campaign: CampaignNotice): Promise<string | undefined> {
     const served = await serveCampaign(context, campaign);
     return typeof served === 'string' ? served : void servedCampaigns.set(campaign.id, served);
