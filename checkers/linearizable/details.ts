@@ -2,6 +2,7 @@
 import type {
   CheckedPartition,
   Counterexample,
+  EarlierOperations,
   FinalConfiguration,
   InFlightOperation,
   Model,
@@ -50,8 +51,9 @@ export type KeyDetails = {
   readonly unexplained?: { readonly invoke: number; readonly description: string };
 };
 
-/** A subset of a key's operations that is invalid on its own. */
+/** A subset of a key's operations that is invalid on its own, or after the `earlier` ones. */
 export type CounterexampleDetails = {
+  readonly earlier?: EarlierOperations;
   readonly operations: readonly OperationDetails[];
   /** Invocation index of the operation that cannot be linearized. */
   readonly blocked: number;
@@ -157,7 +159,7 @@ export function keyDetails(
 }
 
 function counterexampleDetails(
-  { operations, configurations, ...rest }: Counterexample,
+  { operations, configurations, earlier, ...rest }: Counterexample,
   blocked: number,
   all: RecordedOperations,
   model: Model,
@@ -198,7 +200,13 @@ function counterexampleDetails(
     };
   });
   const shownConfigurations = configurations.map((one) => ({ ...one, state: withoutTags(one.state) }));
-  return { operations: details, blocked, configurations: shownConfigurations, ...rest };
+  return {
+    ...(earlier && { earlier: { ...earlier, state: withoutTags(earlier.state) } }),
+    operations: details,
+    blocked,
+    configurations: shownConfigurations,
+    ...rest,
+  };
 }
 
 export function resultSummary({ keys, operations, segmented }: LinearizableDetails): string {

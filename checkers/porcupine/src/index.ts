@@ -77,6 +77,7 @@ export type {
   ChosenAlgorithm,
   CostlyOperation,
   Counterexample,
+  EarlierOperations,
   FinalConfiguration,
   InFlightOperation,
   KeptOperation,

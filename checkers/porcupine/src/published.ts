@@ -46,6 +46,7 @@ export type {
   CostlyOperation,
   CounterInput,
   Counterexample,
+  EarlierOperations,
   Effect,
   Event,
   FencedMutexOptions,

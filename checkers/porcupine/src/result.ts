@@ -123,9 +123,11 @@ export interface CostlyOperation {
 
 /**
  * A sub-history that is invalid on its own and proves the whole history invalid: no omitted operation could have made
- * it valid.
+ * it valid. With `earlier`, it is invalid from that state.
  */
 export interface Counterexample {
+  /** Set if the counterexample starts in the middle of a long history, and not in the initial state. */
+  readonly earlier?: EarlierOperations;
   /** The operations in call order, including the operation whose completion rules out every configuration. */
   readonly operations: readonly KeptOperation[];
   /** The possible states just before the failing completion, each with its pending operations. */
@@ -139,6 +141,13 @@ export interface Counterexample {
   /** True if a search without the model's hints also finds the counterexample invalid. */
   readonly confirmed: boolean;
 }
+
+/** The start of the longest linearization that the search found. No other order of these operations makes the history valid. */
+export type EarlierOperations = {
+  readonly operations: number;
+  /** The state after them, as the model describes it. */
+  readonly state: string;
+};
 
 export interface KeptOperation {
   readonly id: number;

@@ -90,7 +90,7 @@ export class Explainer {
   }
 
   finish(): ViolationText {
-    const { blocked, operations, related } = this.#key.counterexample!;
+    const { blocked, operations, related, earlier } = this.#key.counterexample!;
     const scene = this.#violationContext;
     for (const op of this.#excerpt?.ops() ?? []) scene.push(op);
     const proof = new Set(operations.map(({ invoke }) => invoke));
@@ -127,7 +127,7 @@ export class Explainer {
       pattern: faultContext.isSplitBrain ? `split brain: ${pattern}` : pattern,
       sentences: [
         `${keyPrefix}${resultText} (op ${failingOperation.op}).`,
-        ...(related ? withinProof(sentences, new Set([...proof, ...related])) : sentences),
+        ...(related && !earlier ? withinProof(sentences, new Set([...proof, ...related])) : sentences),
         ...faultContext.sentences,
       ],
     };

@@ -130,6 +130,8 @@ export interface Counterexample {
   readonly of: number;
   readonly minimal: boolean;
   readonly blocked: number;
+  /** Says what precedes `operations`, if they do not show the violation from the initial state. */
+  readonly start?: string;
   /** The counterexample's operations, in invocation order. */
   readonly operations: readonly Operation[];
   /** Possible linearizations of the operations before the blocked one. */

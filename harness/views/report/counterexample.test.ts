@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { LinearizabilityChecker } from '../../../checkers/linearizable/linearizable.ts';
+import { createModelByName } from '../../../checkers/linearizable/models.ts';
 import { SessionChecker } from '../../../checkers/sessions/sessions.ts';
 import { runCheckerOnHistory } from '../../../checkers/testing/judge.ts';
 import { parseOps } from '../../../checkers/testing/ops.ts';
@@ -17,4 +19,39 @@ test('the proof of a broken guarantee of sessions is drawn as a counterexample',
     ],
     proof: { kind: 'own write not seen' },
   });
+});
+
+async function pageOfCounter(name: string, calls: readonly { f: string; result?: number }[]) {
+  const model = createModelByName(name, {})!;
+  const checker = new LinearizabilityChecker(model);
+  calls.forEach(({ f, result }, at) => {
+    checker.push({ index: 2 * at, time: at, process: 0, type: 'invoke', f });
+    checker.push({ index: 2 * at + 1, time: at, process: 0, type: 'ok', f, value: result });
+  });
+  return counterexampleOf([await checker.finish()] as RunVerdict['checks'], model)!;
+}
+
+test('the steps of a proof that begins with a read start at the value that was read', async () => {
+  const increments = Array.from({ length: 100 }, () => ({ f: 'inc' }));
+  const { orders, start } = await pageOfCounter('counter', [
+    ...increments,
+    { f: 'read', result: 100 },
+    { f: 'read', result: 99 },
+  ]);
+  expect(start).toBeUndefined();
+  expect(
+    orders[0]!.steps.map(({ state, remaining }) => [state, remaining.map(({ possible }) => possible)]),
+  ).toEqual([
+    ['100', [true, false]],
+    ['100', [false]],
+  ]);
+});
+
+test.each([
+  [500, /^The proof begins with 441 further operations/],
+  [8000, /^A valid order of 7,952 earlier operations leaves this state: 7952 /],
+])('a page says what precedes the operations that it draws, of %i', async (count, start) => {
+  const increments = Array.from({ length: count }, (_, at) => ({ f: 'inc', result: at + 1 }));
+  const page = await pageOfCounter('atomic-counter', [...increments, { f: 'inc', result: count - 5 }]);
+  expect(page).toMatchObject({ start: expect.stringMatching(start), orders: [], blocked: 2 * count });
 });

@@ -11,6 +11,8 @@ import type { Counterexample, Operation } from '../page/data.ts';
 import { buildLinearizationOrders } from './steps.ts';
 import { invalidKeys, sessionViolationOf } from '../../judge/explain/evidence.ts';
 import type { OperationDetails } from '../../../checkers/linearizable/linearizable.ts';
+import { describeEarlier } from '../earlier-operations.ts';
+import { plural } from '../../../platform/text/text.ts';
 
 /** Display limits: the last operations of a large counterexample, and the start of long strings. */
 const MAX_OPERATIONS = 60;
@@ -25,20 +27,24 @@ export function counterexampleOf(
   const keys = invalidKeys(checks).filter(({ counterexample }) => counterexample != null);
   const key = keys[nth];
   if (key?.counterexample == null) return sessionCounterexampleOf(checks, nth - keys.length);
-  const { operations, blocked, minimal } = key.counterexample;
+  const { operations, blocked, minimal, earlier } = key.counterexample;
   const sorted = [...operations].sort((a, b) => a.invoke - b.invoke);
   const keptOperations = sorted.slice(-MAX_OPERATIONS);
+  const omitted = sorted.length - keptOperations.length;
+  const start = [
+    ...(earlier ? describeEarlier(earlier) : []),
+    ...(omitted > 0
+      ? [`The proof begins with ${plural(omitted, 'further operation')}, which the verdict's JSON lists.`]
+      : []),
+  ].join(' ');
   return {
     key: key.key,
     of: key.operations,
     minimal,
     blocked,
     operations: keptOperations.map(toPageOperation),
-    // Omit the linearization orders if the list of operations was truncated.
-    orders:
-      model === undefined || keptOperations.length < sorted.length
-        ? []
-        : buildLinearizationOrders(key.counterexample, model),
+    ...(start !== '' && { start }),
+    orders: model === undefined || start !== '' ? [] : buildLinearizationOrders(key.counterexample, model),
   };
 }
 

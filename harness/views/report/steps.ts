@@ -17,8 +17,10 @@ const MAX_STATES = 8;
 
 export function buildLinearizationOrders(
   { operations, configurations, blocked }: CounterexampleDetails,
-  model: Model,
+  checkedModel: Model,
 ): readonly LinearizationOrder[] {
+  const first = operations.find(({ invoke }) => invoke === configurations[0]?.linearized[0]);
+  const model = startingAt(first, checkedModel);
   const { reachable, longest } = searchOrders(operations, blocked, model);
   // The check may have set aside when some operations completed, and a reader would not.
   const possible = configurations
@@ -46,6 +48,13 @@ export function buildLinearizationOrders(
     }
     return { steps };
   });
+}
+
+/** A proof may begin with an operation whose result tells the state, such as a read of a counter, and omit what led there. */
+function startingAt(first: OperationDetails | undefined, model: Model): Model {
+  const effect = first && model.effect?.(...inputAndOutputOf(first));
+  if (effect?.kind !== 'read' && effect?.kind !== 'cas') return model;
+  return { ...model, init: () => ('from' in effect ? effect.from : effect.state) };
 }
 
 function respectsRealTime(order: readonly number[], operations: readonly OperationDetails[]): boolean {
@@ -155,16 +164,20 @@ function describeState(model: Model, state: unknown): string {
   return withoutTags(model.describeState?.(state) ?? String(state));
 }
 
-/** Applies an operation to the model in the same way as `checkers/linearizable/operations.ts`. */
 function applyOperation(model: Model, state: unknown, op: OperationDetails): unknown {
+  return model.step(state, ...inputAndOutputOf(op));
+}
+
+/** Converts an operation in the same way as `checkers/linearizable/operations.ts`. */
+function inputAndOutputOf(op: OperationDetails): [input: unknown, output: unknown] {
   const { f, value, result, outcome, process } = op;
   const input = { f, process, ...(value !== null && { value }) };
-  if (outcome === 'unknown') return model.step(state, input, undefined);
+  if (outcome === 'unknown') return [input, undefined];
   const output =
     f === 'cas' && typeof result === 'boolean'
       ? { ok: result }
       : READ_FUNCTIONS.includes(op.f) || result !== null
         ? { value: result }
         : {};
-  return model.step(state, input, output);
+  return [input, output];
 }

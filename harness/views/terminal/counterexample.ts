@@ -3,10 +3,15 @@
  */
 import chalk from 'chalk';
 import type { FinalConfiguration, InFlightOperation } from 'porcupine-ts';
-import type { KeyDetails, OperationDetails } from '../../../checkers/linearizable/linearizable.ts';
+import type {
+  CounterexampleDetails,
+  KeyDetails,
+  OperationDetails,
+} from '../../../checkers/linearizable/linearizable.ts';
 import { printableLine } from '../../../platform/text/printable.ts';
 import { formatWithCommas, elideMiddle } from '../../../platform/text/text.ts';
 import { tableLines } from '../../../platform/text/table.ts';
+import { describeEarlier } from '../earlier-operations.ts';
 import { UNLIMITED_SIZE, wrapText } from './terminal-size.ts';
 
 /** Limits on what is printed. The verdict's JSON has the full counterexample. */
@@ -46,11 +51,27 @@ const OBJECT_NOUNS: { readonly [model: string]: string } = {
 const PARTITION_NOUNS: { readonly [model: string]: string } = { set: 'element', 'unique-ids': 'id' };
 
 export function counterexampleLines(
-  { key, operations, counterexample }: KeyDetails,
+  details: KeyDetails,
   model = '',
-  { columns, rows } = UNLIMITED_SIZE,
+  size = UNLIMITED_SIZE,
 ): readonly string[] {
+  const { counterexample } = details;
   if (counterexample == null) return ['a limit was reached before a counterexample was built'];
+  const { earlier } = counterexample;
+  return [
+    ...(earlier ? describeEarlier(earlier) : []).flatMap((text) =>
+      wrapText(printableLine(text), size.columns),
+    ),
+    ...proofLines(details, counterexample, model, size),
+  ];
+}
+
+function proofLines(
+  { key, operations }: KeyDetails,
+  counterexample: CounterexampleDetails,
+  model: string,
+  { columns, rows }: typeof UNLIMITED_SIZE,
+): readonly string[] {
   const keptOperations = counterexample.operations;
   const needed = keptOperations.filter((op) => op.needed).length;
   const sorted = [...keptOperations].sort((a, b) => a.invoke - b.invoke);
@@ -127,7 +148,7 @@ const IN_FLIGHT_REMARKS: { readonly [step in InFlightOperation['step']]: string 
 /** Lists the failing operation, the latest ones in flight with the reason why they do not help, and the last completed. */
 function placeLines(
   sorted: readonly OperationDetails[],
-  { blocked, inFlight = [] }: NonNullable<KeyDetails['counterexample']>,
+  { blocked, inFlight = [] }: CounterexampleDetails,
 ): readonly string[] {
   const steps = new Map(inFlight.map(({ id, step }) => [id, step]));
   const others = sorted.filter(({ invoke }) => invoke !== blocked);
@@ -190,13 +211,13 @@ function keyPhrase(key: string, keptOperations: readonly OperationDetails[], mod
 
 /** Lists the states that the object could have had after only these operations. */
 function stateLines(
-  { configurations, more }: NonNullable<KeyDetails['counterexample']>,
+  { configurations, more, earlier }: CounterexampleDetails,
   subject: string,
 ): readonly string[] {
   // Remove duplicates, because different linearizations can give the same state.
   const lines = configurations
     .filter(({ state }, at) => configurations.findIndex((one) => one.state === state) === at)
-    .map(configurationLine);
+    .map((one) => configurationLine(one, earlier ? 'at the start' : 'initial state'));
   if (lines.length === 0) return [];
   return [
     '',
@@ -206,9 +227,9 @@ function stateLines(
   ];
 }
 
-function configurationLine({ state, linearized }: FinalConfiguration): string {
+function configurationLine({ state, linearized }: FinalConfiguration, start: string): string {
   const last = linearized.at(-1);
-  const after = last === undefined ? ' (initial state)' : ` (after op ${last})`;
+  const after = last === undefined ? ` (${start})` : ` (after op ${last})`;
   return `  ${printableLine(elideMiddle(state))}${chalk.dim(after)}`;
 }
 

@@ -1,7 +1,7 @@
 /**
  * Reduces an invalid history to a part that shows the violation (`shared/bounds.ts`, `minimal.ts`, or else
  * `weaken.ts`), and describes the place at which every order of that part fails. The work is limited in proportion to
- * that of the verdict.
+ * that of the verdict. Where a long history has no small part that is invalid by itself, its tail is reduced instead (`tail.ts`).
  */
 import { OutOfBudget, type Budget } from '../budget.ts';
 import { minimalCounterexample } from './minimal.ts';
@@ -14,6 +14,7 @@ import { CounterexampleShrinker } from './weaken.ts';
 import { NO_STATE } from '../jit/classes.ts';
 import { historyPrefix, LONG_HISTORY, type FirstViolation, type InvalidPrefix } from './prefix.ts';
 import { relevantPrefix } from './relevant.ts';
+import { tailAfter, type Tail } from './tail.ts';
 import type { Counterexample, FinalConfiguration, InFlightOperation, KeptOperation } from '../result.ts';
 import { Search } from '../jit/search.ts';
 import { linearize } from '../jit/witness.ts';
@@ -24,6 +25,8 @@ const TICKS_PER_OPERATION = 50;
 const VERDICT_WORK_FACTOR = 2;
 /** Up to this many operations, `minimal.ts` can afford to try them all, and finds a smaller proof than the bounds. */
 const SHORT_HISTORY = 32;
+/** The work of `minimal.ts` grows with at least the square of the operations if their states all differ. */
+const REDUCED_TAIL_LENGTH = 48;
 /** Each configuration lists a whole linearization, so a long counterexample gets only a few. */
 const LONG_COUNTEREXAMPLE = 5000;
 const FEW_CONFIGURATIONS = 8;
@@ -49,11 +52,16 @@ export function buildCounterexample<S, I, O>(
 ): Counterexample {
   const workFor = ({ operations }: InvalidPrefix<I, O>): number =>
     TICKS_PER_OPERATION * operations.length + VERDICT_WORK_FACTOR * verdictWork;
+  const { tail } = found;
+  // Without these hints, each trial would search the whole prefix.
+  if (tail && tail.head.length > LONG_COUNTEREXAMPLE && !model.collection && !boundsOf(model))
+    return counterexampleInTail(tail, found, budget);
+
   const relevant = history.length > LONG_HISTORY ? relevantPrefix(model, history, found) : undefined;
   const quick = relevant && describeMinimal(model, relevant, budget, workFor(relevant));
   if (quick?.minimal) return quick;
 
-  const prefix = historyPrefix(model, history, found.blockedOperation, found.usesLateResults);
+  const prefix = historyPrefix(model, history, found.blockedOperation, tail !== undefined);
   const violation = { ...found, operations: prefix };
   const extraWork = workFor(violation);
   const reductionBudget = (): Budget => budget.subBudgetByWork(BASE_TICKS + extraWork);
@@ -75,11 +83,10 @@ export function buildCounterexample<S, I, O>(
 
   const smallest = quick ?? describeMinimal(model, violation, budget, extraWork);
   if (smallest !== undefined) return smallest;
+  if (tail) return counterexampleInTail(tail, found, budget);
 
   const counterexampleShrinker = new CounterexampleShrinker(model, violation, reductionBudget());
-  // Without lookahead, each trial searches the whole prefix, and few updates can be dropped.
-  const minimal =
-    !(found.usesLateResults && prefix.length > LONG_COUNTEREXAMPLE) && counterexampleShrinker.run();
+  const minimal = counterexampleShrinker.run();
   const { operations } = counterexampleShrinker;
   const knownOperations = operations.filter((operation) => !isUnknown(operation));
   return describeCounterexample(
@@ -91,6 +98,24 @@ export function buildCounterexample<S, I, O>(
     budget,
     extraWork,
   );
+}
+
+function counterexampleInTail<I, O>(
+  tail: Tail<unknown, I, O>,
+  found: FirstViolation<I, O>,
+  budget: Budget,
+): Counterexample {
+  const prefix = historyPrefix(tail.model, tail.operations, found.blockedOperation);
+  const order = found.longestLinearization.slice(tail.head.length);
+  const { head, model, operations } = tailAfter(tail.model, prefix, order, REDUCED_TAIL_LENGTH) ?? {
+    ...tail,
+    head: [],
+    operations: prefix,
+  };
+  return {
+    ...buildCounterexample(model, operations, { ...found, tail: undefined }, budget),
+    earlier: { operations: tail.head.length + head.length, state: describeState(model, model.init()) },
+  };
 }
 
 function describeMinimal<S, I, O>(

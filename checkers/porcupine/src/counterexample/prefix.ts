@@ -10,13 +10,14 @@
  * A violation that was proved without a search is reported even if the prefix before it is too hard to decide.
  *
  * If a search of a long history has already failed at some completion, only the end of each prefix is checked (`tail.ts`). The
- * prefix that is found is then certain to be invalid only with the results that its operations in flight return later.
+ * prefix that is found is then invalid from the start of that tail. From the initial state, it is certain to be invalid only with
+ * the results that its operations in flight return later.
  */
 import type { AlgorithmResult, Progress } from '../algorithm.ts';
 import { OutOfBudget, type Budget } from '../budget.ts';
 import { isUnknown } from '../jit/compile.ts';
 import type { Model, Operation, Operations } from '../model.ts';
-import { tailAfter } from './tail.ts';
+import { tailAfter, type Tail } from './tail.ts';
 
 export interface FirstViolation<I, O> {
   /** The operation whose completion cannot be explained. */
@@ -27,8 +28,8 @@ export interface FirstViolation<I, O> {
   readonly suspects: readonly number[];
   /** True if `jit/supply.ts` proved the violation. */
   readonly lacksSupplier?: boolean;
-  /** True if the violation may depend on the results that the operations in flight return later. */
-  readonly usesLateResults?: boolean;
+  /** Set if the violation was located in the tail of a long history. */
+  readonly tail?: Tail<unknown, I, O> | undefined;
 }
 
 export interface InvalidPrefix<I, O> extends FirstViolation<I, O> {
@@ -40,6 +41,8 @@ export interface InvalidPrefix<I, O> extends FirstViolation<I, O> {
 
 /** Beyond this many operations, a pass over the whole history for each trial costs more than the verdict did. */
 export const LONG_HISTORY = 1000;
+/** The operations at the end of a long linearization that may be reordered to explain further completions. */
+const TAIL_LENGTH = 200;
 /** Number of single steps backward before the step size starts to double. */
 const LINEAR_SEARCH_STEPS = 8;
 /** The work allowed for checking a prefix once there are suspects. A harder prefix counts as valid. */
@@ -75,7 +78,7 @@ export function firstViolation<S, I, O>(
   let { longestLinearization } = progress;
   let shownBy = suspects;
   const isStuckLate = progress.isStuck === true && progress.explainedCount > LONG_HISTORY;
-  const cut = isStuckLate ? tailAfter(model, operations, longestLinearization) : undefined;
+  const cut = isStuckLate ? tailAfter(model, operations, longestLinearization, TAIL_LENGTH) : undefined;
   const tail = cut ?? { head: [], model, operations };
   const isExplained = (last: number, allowed: Budget): boolean => {
     budget.checkLimits();
@@ -142,7 +145,7 @@ export function firstViolation<S, I, O>(
     blockedOperation: completion(high),
     longestLinearization,
     suspects: shownBy,
-    usesLateResults: cut !== undefined,
+    tail: cut,
   };
 }
 

@@ -135,12 +135,11 @@ class Search<S, I, O> {
   }
 
   /**
-   * An optional operation that never returns can take effect at any later time, so it is never better to have used it. Drops
-   * each configuration that differs from another only in having used more of them.
+   * A pending optional operation can still take effect or be omitted, so it is never better to have used it. Drops each
+   * configuration that differs from another only in having used more of them.
    */
   #dropWasteful(configurations: Configurations<I, O>): void {
-    const isSpare = (position: number): boolean =>
-      this.#operations[position]!.return === Infinity && !this.#isNeeded(position);
+    const isSpare = (position: number): boolean => !this.#isNeeded(position);
     if (!this.#pendingPositions.values().some(isSpare)) return;
     const groups = new Map<string, Configuration<I, O>[]>();
     const byUse = [...configurations].sort(

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { checkOperations } from '../check.ts';
 import { ILLEGAL, type Model } from '../model.ts';
 import { kv } from '../models/kv.ts';
+import { fifoQueue } from '../models/queue.ts';
 import { caseCount } from '../testing/draws.ts';
 import { mutate } from '../testing/mutate.ts';
 import { Random } from '../testing/random.ts';
@@ -25,11 +26,11 @@ test('the tail starts in the state that the head leaves, and a head that the mod
   }));
   const order = history.slice(0, 450).map(({ id }) => id);
 
-  const tail = tailAfter(counter, history, order)!;
+  const tail = tailAfter(counter, history, order, 200)!;
   expect(tail.head).toEqual(order.slice(0, 250));
   expect(tail.model.init()).toBe(250);
   expect(tail.operations).toEqual(history.slice(250));
-  expect(tailAfter(counter, history, order.with(7, 8).with(8, 7))).toBeUndefined();
+  expect(tailAfter(counter, history, order.with(7, 8).with(8, 7), 200)).toBeUndefined();
 });
 
 test('a long history has the same first violation whether or not its model has hints', () => {
@@ -68,4 +69,53 @@ test('a long history has the same first violation whether or not its model has h
     }
   }
   expect(violations).toBeGreaterThan(0);
+});
+
+test.each([
+  { before: 400, hasEarlier: false },
+  { before: 8000, hasEarlier: true },
+])(
+  'a stale read after $before operations has a short proof that holds from its start',
+  ({ before, hasEarlier }) => {
+    const register = {
+      name: 'register without hints',
+      init: () => -1,
+      step: (state, input, output) => input ?? (output === undefined || output === state ? state : ILLEGAL),
+    } as Model<number, number | null, number>;
+    const history = Array.from({ length: before + 1 }, (_, id) => ({
+      id,
+      process: 0,
+      input: id < before ? id : null,
+      output: id < before ? id : before - 3,
+      call: 2 * id,
+      return: 2 * id + 1,
+    }));
+
+    const [partition] = checkOperations(register, history, { counterexample: true }).partitions;
+    const { earlier, operations, minimal, confirmed } = partition!.counterexample!;
+    expect([partition!.blocked, earlier !== undefined, confirmed]).toEqual([before, hasEarlier, true]);
+    if (earlier === undefined) return;
+
+    expect([operations.map(({ id }) => id), minimal]).toEqual([[before - 3, before - 1, before], true]);
+    expect(earlier.state).toBe(String(earlier.operations - 1));
+    const rest = history.slice(earlier.operations);
+    const fromThere = { ...register, init: () => Number(earlier.state) };
+    expect(checkOperations(fromThere, rest.slice(0, -1)).verdict).toBe('valid');
+    expect(checkOperations(fromThere, rest).verdict).toBe('invalid');
+  },
+);
+
+test('the tail of a queue is not taken to start empty', () => {
+  const inputs = [{ f: 'enqueue', value: 1 }, { f: 'enqueue', value: 2 }, { f: 'dequeue' }] as const;
+  const history = inputs.map((input, id) => ({
+    id,
+    process: 0,
+    input,
+    output: id < 2 ? {} : { value: 1 },
+    call: 2 * id,
+    return: 2 * id + 1,
+  }));
+  const tail = tailAfter(fifoQueue(), history, [0, 1, 2], 1)!;
+  expect(checkOperations(tail.model, tail.operations).verdict).toBe('valid');
+  expect(tail.model.collection).toBeUndefined();
 });

@@ -2,9 +2,6 @@
 import { mapModel } from '../custom/members.ts';
 import { ILLEGAL, type Model, type Operation, type Operations } from '../model.ts';
 
-/** The operations at the end of the linearization that may be reordered. */
-const TAIL_LENGTH = 200;
-
 /** If `operations` are linearizable from the initial state of `model`, then `head` followed by that order is a linearization. */
 export interface Tail<S, I, O> {
   readonly head: readonly number[];
@@ -12,13 +9,17 @@ export interface Tail<S, I, O> {
   readonly operations: readonly Operation<I, O>[];
 }
 
-/** `linearization` has the ids of a linearization of some prefix of `history`. Returns undefined if the model's `step` rejects it. */
+/**
+ * `linearization` has the ids of a linearization of some prefix of `history`, and its last `length` operations may be reordered.
+ * Returns undefined if the model's `step` rejects the others.
+ */
 export function tailAfter<S, I, O>(
   model: Model<S, I, O>,
   history: Operations<I, O>,
   linearization: readonly number[],
+  length: number,
 ): Tail<S, I, O> | undefined {
-  const head = linearization.slice(0, -TAIL_LENGTH);
+  const head = linearization.slice(0, -length);
   const rest = new Map<number, Operation<I, O>>();
   let state = model.init();
   let next = 0;
@@ -33,5 +34,7 @@ export function tailAfter<S, I, O>(
       rest.delete(first.id);
     }
   }
-  return { head, model: { ...mapModel(model), init: () => state }, operations: [...rest.values()] };
+  // A `Collection` is empty at first.
+  const { collection: _collection, likelyCollection: _likely, ...general } = mapModel(model);
+  return { head, model: { ...general, init: () => state }, operations: [...rest.values()] };
 }

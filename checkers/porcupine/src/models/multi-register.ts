@@ -162,15 +162,14 @@ const MICRO_OP_ALIASES: ReadonlyMap<Value, MicroOp['f']> = new Map([
 /** Parses a list of steps. Returns undefined if the value is not such a list. */
 function parseMicroOps(value: Value): readonly MicroOp[] | undefined {
   if (!isList(value)) return undefined;
-  const found = value.flatMap((step): MicroOp[] => {
-    if (!isList(step)) return [];
-    const [f = null, key, argument = null] = step;
-    const name = MICRO_OP_ALIASES.get(f);
-    return name === undefined || key === undefined
-      ? []
-      : [{ f: name, key: stringifyKey(key), value: argument }];
-  });
-  return found.length === value.length ? found : undefined;
+  const found: MicroOp[] = [];
+  for (const step of value) {
+    if (!isList(step)) return undefined;
+    const f = MICRO_OP_ALIASES.get(step[0] ?? null);
+    if (f === undefined || step[1] === undefined) return undefined;
+    found.push({ f, key: stringifyKey(step[1]), value: step[2] ?? null });
+  }
+  return found;
 }
 
 function isRecord(value: Value): value is { readonly [name: string]: Value } {
@@ -178,7 +177,7 @@ function isRecord(value: Value): value is { readonly [name: string]: Value } {
 }
 
 function stringifyKey(key: Value): string {
-  return typeof key === 'string' ? key : describeValue(key);
+  return typeof key === 'object' ? describeValue(key) : String(key);
 }
 
 function unsupportedOperationError(input: MultiRegisterInput, answer?: Value): TypeError {

@@ -274,14 +274,14 @@ function stepLines(
   ];
 }
 
-/** Gives the proof in words, or says why there is nothing to step through: the counterexample was truncated, or the model is unknown. */
+/** Gives the proof in words, or says why there is nothing to step through: the counterexample starts late, or the model is unknown. */
 function explainMissingLinearization(shownCounterexample: Counterexample, width: number): readonly Line[] {
-  const { proof } = shownCounterexample;
+  const { proof, start } = shownCounterexample;
   if (proof !== undefined) return proof.sentences.flatMap((sentence) => wrapText(sentence, width));
 
   const operation = shownCounterexample.operations.find(({ id }) => id === shownCounterexample.blocked);
   return wrapText(
-    `No valid order allows op ${shownCounterexample.blocked}, process ${operation?.process}: ${operation?.text}. Stepping is not available, because there are too many operations or the plan's model is unknown.`,
+    `No valid order allows op ${shownCounterexample.blocked}, process ${operation?.process}: ${operation?.text}. ${start ?? "Stepping is not available, because there are too many orders or the plan's model is unknown."}`,
     width,
   );
 }
