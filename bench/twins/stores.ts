@@ -265,6 +265,66 @@ const echo = (): Store => ({
   apply: ({ value }, errs) => (errs() ? 'another text' : value),
 });
 
+/** Files to which records are appended, each soon left. A wrong read has a record that nobody appended. */
+function recordFiles(): Store {
+  const files = new Map<string | undefined, Json[]>();
+  return {
+    draw: (n) => ({ key: `f${n >> 6}`, ...(n % 4 ? { f: 'append', value: `r${n}` } : { f: 'records' }) }),
+    apply({ f, key, value = null }, errs) {
+      const file = files.getOrInsert(key, []);
+      if (f === 'append') return file.push([file.length, value]) - 1;
+      return errs() ? [...file, [file.length, 'torn']] : [...file];
+    },
+  };
+}
+
+/** Regions of a file. A wrong read returns a value that nobody wrote. */
+function regions(below: Below): Store {
+  const store = registers(100)(below);
+  return {
+    ...store,
+    apply: (call, errs, process) =>
+      call.f === 'read' && errs() ? 'torn' : store.apply(call, () => false, process),
+  };
+}
+
+/** Each client runs a job, runs it sequentially, and reads its output. A wrong output has another checksum. */
+function jobs(): Store {
+  const counts = new Map<number, number>();
+  return {
+    draw(_, process, left) {
+      const next = counts.getOrInsert(process, 0);
+      // Near the end, a client only reads its last output again, so that no job stays unread.
+      const count = left < 200 && next % 3 === 0 ? next - 1 : next;
+      counts.set(process, count + 1);
+      const job = { key: `j${process}-${Math.floor(count / 3)}`, value: { reducers: 1 } };
+      return [
+        { f: 'sequential', ...job },
+        { f: 'run', ...job },
+        { f: 'output', key: job.key },
+      ][count % 3]!;
+    },
+    apply: ({ f }, errs) => ({
+      parts: [{ partition: 0, length: 9, crc: f === 'output' && errs() ? 2 : 1 }],
+      counters: { lines: 1, pairs: 1, keys: 1, out: 1 },
+    }),
+  };
+}
+
+/** Appends to a few lists that are read at the end. A wrong append is lost. */
+function durableLists(below: Below): Store {
+  const lists: Json[][] = [[], [], [], []];
+  return {
+    draw: (n) => ({ f: 'txn', value: [['append', below(lists.length), n]] }),
+    apply: ({ value }, errs) =>
+      (value as unknown as Step[]).map(([f, key, element]) => {
+        if (f === 'append' && !errs()) lists[key]!.push(element);
+        return [f, key, f === 'append' ? element : lists[key]!];
+      }),
+    last: { f: 'txn', value: lists.map((_, key) => ['r', key, null]) },
+  };
+}
+
 const plainLock = lock(
   () => ({}),
   () => undefined,
@@ -319,6 +379,7 @@ const CHECKS: Readonly<Record<string, Twin['create']>> = {
   echo,
   'total-queue': lossyQueue(false),
   'acked-queue': lossyQueue(true),
+  'acked-queue-strict': lossyQueue(true),
   counter,
   'final-sum': counter,
   logs: consumed(
@@ -329,6 +390,10 @@ const CHECKS: Readonly<Record<string, Twin['create']>> = {
   bank,
   'transactions, lists': transactions('r', 'append'),
   'transactions, registers': transactions('r', 'w'),
+  durability: durableLists,
+  'gfs-regions': regions,
+  'record-append': recordFiles,
+  'mapreduce-output': jobs,
   draws,
   ticks: counting('tick'),
   watch: consumed(

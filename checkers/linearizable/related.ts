@@ -1,7 +1,7 @@
 /**
  * Completes a proof with the operations that a minimal counterexample omits, but that tell what went wrong with the blocked
- * operation: the latest updates of each kind, those that had its value but failed or came too late, and appends that it saw in
- * the wrong order.
+ * operation: the latest updates of each kind, those that had its value but failed or came too late, the latest append that it
+ * lacks, and appends that it saw in the wrong order.
  */
 import type { Model, Operation, Operations } from 'porcupine-ts';
 import { ETCD_MODEL, type EtcdRequest } from '../../history/etcd.ts';
@@ -38,6 +38,7 @@ export function relatedOperations(
   const isSet = model.collection?.kind === 'set';
   const lastLinearized = new Map(longest.slice(-LAST_LINEARIZED).map((id, at) => [id, at]));
   let lastUpdate: number | undefined;
+  let lastMissedAppend: number | undefined;
   const lastAcknowledged = new Map<string, KeyOperation>();
   const acknowledgedOfSet: KeyOperation[] = [];
   const appends: KeyOperation[] = [];
@@ -50,7 +51,8 @@ export function relatedOperations(
     if (id === observer.id) continue;
     const isUpdate = model.pure?.(input, output) !== true && model.effect?.(input, output)?.kind !== 'read';
     const hasFailed = output?.ok === false;
-    if ((isUpdate || hasFailed) && mayBeSeen(input)) {
+    const isSeen = (isUpdate || hasFailed) && mayBeSeen(input);
+    if (isSeen) {
       attempts.push({ index: id, f: input.f, value: input.value, hasFailed });
       if (input.f === 'append') appends.push(operation);
     }
@@ -60,11 +62,13 @@ export function relatedOperations(
     if (operation.return >= observer.call) continue;
     if (operation.return > (lastAcknowledged.get(input.f)?.return ?? -1))
       lastAcknowledged.set(input.f, operation);
+    if (input.f === 'append' && !isSeen) lastMissedAppend = Math.max(id, lastMissedAppend ?? id);
     if (isSet) acknowledgedOfSet.push(operation);
   }
 
   const related = [
     lastUpdate ?? [],
+    lastMissedAppend ?? [],
     Array.from(lastAcknowledged.values(), ({ id }) => id),
     contradictedUpdates(
       observer,

@@ -113,3 +113,23 @@ test('a long list in a proof shows only its end and the elements that the proof 
   );
   expect((details as TransactionsDetails).broken[0]!.transactions).toMatchSnapshot();
 });
+
+test('a proof on registers omits the transactions that only pass on the order of a session', () => {
+  const steps = [
+    ['w', 'x', 1],
+    ['w', 'y', 1],
+    ['w', 'y', 2],
+    ['w', 'x', 2],
+    ['w', 'y', 3],
+    ['w', 'y', 4],
+    ['r', 'x', 1],
+  ];
+  const checker = new TransactionsChecker('session-serializable');
+  for (const [at, step] of steps.entries()) {
+    const request = step[0] === 'r' ? ['r', 'x', null] : step;
+    checker.push({ index: 2 * at, time: 0, process: 0, type: 'invoke', f: 'txn', value: [request] });
+    checker.push({ index: 2 * at + 1, time: 0, process: 0, type: 'ok', f: 'txn', value: [step] });
+  }
+  const [proof] = (checker.finish().details as TransactionsDetails).broken;
+  expect(proof!.transactions.map(({ begin }) => begin)).toEqual([0, 6, 12]);
+});

@@ -4,7 +4,7 @@ import { settleDoubt } from '../../checkers/readings.ts';
 import type { CheckResult, Verdict } from '../../checkers/types.ts';
 import type { UnclearFailure } from '../../history/formats/parser.ts';
 import { BEGINS_MID_OPERATION } from '../../history/excerpt.ts';
-import type { TieReport, TieRule } from '../../history/formats/ties.ts';
+import type { TieReport } from '../../history/formats/ties.ts';
 import { HistoryFormatError, type ParsedFile } from '../../history/reader.ts';
 import { explainFile, type Explanation } from './explain/index.ts';
 import type { Progress } from './check-progress.ts';
@@ -73,7 +73,7 @@ export async function judgePreparedHistory(
     const stricter = await optionsOfStricterMeaning(usual, reading.judged, {
       ...judgeOptions,
       ...supervised(() => {}),
-      readOptions: { ...judgeOptions.readOptions, tieRule: reading.tieRule },
+      readOptions: { ...judgeOptions.readOptions, tieRule: reading.prepared.tieRule },
     });
     const strict = stricter && (await judgeWith(stricter, checkRequest.timeout).catch(ignoreMisfit));
     if (strict?.verdict === 'valid') reading = { ...strict, prepared: usual };
@@ -103,7 +103,7 @@ export async function judgePreparedHistory(
     const explanation = await explainFile(
       preparedHistory.history,
       judgeResult.checks as readonly CheckResult[],
-      { ...judgeOptions.readOptions, tieRule: reading.tieRule },
+      { ...judgeOptions.readOptions, tieRule: reading.prepared.tieRule },
     );
     const other = await suggestRecheck(preparedHistory.meaning, judgeResult, async (userOptions) => {
       if (!mayLackStart) supervisor?.onPartial(preparedHistory, judgeResult, [], explanation);
@@ -132,7 +132,6 @@ interface JudgedReading {
   readonly request: CheckRequest;
   readonly prepared: PreparedHistory;
   readonly judged: JudgeResult;
-  readonly tieRule: TieRule | undefined;
   /** The first in the history, if any. */
   readonly unclearFailure: UnclearFailure | undefined;
 }
@@ -154,7 +153,7 @@ async function judgeReading(
     { ...judgeOptions, readOptions: { ...readOptions, onTies, parsed } },
     supervisor,
   );
-  if (ties === undefined || first.tieRule === 'clients') return first;
+  if (ties === undefined || first.prepared.tieRule === 'clients') return first;
 
   const settled = await settleTies(first, ties, (tieRule) => {
     supervisor?.onPartial(prepared, { ...first.judged, checks: [] }, prepared.meaning.checks);
@@ -170,6 +169,7 @@ async function judgeReading(
     };
     const reordered = {
       ...prepared,
+      tieRule,
       judgeOptions: (progress: Progress) => withRule(prepared.judgeOptions(progress)),
     };
     return tieRule === 'lines'
@@ -200,7 +200,7 @@ async function judgePass(
     supervisor?.onPartial(prepared, judged, ['durability']);
     judged = await addDurabilityCheck(judged, prepared.history, readOptions, judgeOptions.hasIndependentKeys);
   }
-  return { verdict: judged.verdict, request, prepared, judged, tieRule: readOptions.tieRule, unclearFailure };
+  return { verdict: judged.verdict, request, prepared, judged, unclearFailure };
 }
 
 /** A reading in which the history is malformed is not plausible. */

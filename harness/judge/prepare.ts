@@ -52,6 +52,8 @@ export interface PreparedHistory {
   readonly about: string;
   /** Whether the interpretation is based on all ops, not a sample. */
   readonly isBasedOnAllOps: boolean;
+  /** The indices of the ops depend on it. */
+  readonly tieRule: TieRule;
   judgeOptions(progress: Progress): JudgeOptions;
 }
 
@@ -90,6 +92,7 @@ export async function prepareHistory(
   if (readsWholeHistory) await readTranslatedOps(history, () => {}, judgeOptions.readOptions);
   const { memory, witness, algorithm } = checkRequest;
   const room = new HeapMonitor();
+  const tieRule = firstTieRule(interpretation);
   return {
     history,
     meaning: interpretation,
@@ -97,6 +100,7 @@ export async function prepareHistory(
     initial: interpretation.initial.value,
     about: `${FORMATS[format]}, ${describeInterpretation(interpretation)}`,
     isBasedOnAllOps: found.isBasedOnAllOps,
+    tieRule,
     judgeOptions: (progress) => ({
       ...judgeOptions,
       isTimeoutDefault: checkRequest.isTimeoutDefault === true,
@@ -112,7 +116,7 @@ export async function prepareHistory(
       },
       readOptions: {
         ...judgeOptions.readOptions,
-        tieRule: firstTieRule(interpretation),
+        tieRule,
         onProgress: (bytes) => {
           progress.read(history, bytes);
           room.check(history, bytes);
@@ -233,7 +237,7 @@ async function invariantsOf(history: string, plan: Plan | undefined): Promise<Sy
  * Returns the plan in the history's run folder, if any. Throws `AmbiguousHistoryError` if the plan is unreadable,
  * because it may require more checks than the history suggests.
  */
-async function readRunFolderPlan(
+export async function readRunFolderPlan(
   history: string,
   { checker, model, workload }: CheckRequest,
 ): Promise<Plan | undefined> {

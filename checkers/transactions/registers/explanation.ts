@@ -122,6 +122,19 @@ function buildProofSentences(
   ];
 }
 
+/** A path from one transaction to another. `place` is its last edge, and `read` the version that an anti-dependency read, or -1. */
+interface Step {
+  readonly from: number;
+  readonly to: number;
+  readonly kind: number;
+  readonly place: number;
+  readonly read: number;
+}
+
+function isTransitive(one: Step, next: Step): boolean {
+  return one.kind === next.kind && (one.kind === SESSION_EDGE || one.kind === TIME_EDGE);
+}
+
 class CycleExplainer {
   readonly #recording: Recording;
   readonly #constraints: Constraints;
@@ -143,35 +156,48 @@ class CycleExplainer {
       0,
       edges.findIndex((place) => this.#constraints.transactionOf(findEdgeSource(rows, place)) >= 0),
     );
-    this.#explainPath([...edges.slice(start), ...edges.slice(0, start)]);
+    const steps = this.#stepsOf([...edges.slice(start), ...edges.slice(0, start)]);
+    const wraps = steps.length > 2 && isTransitive(steps.at(-1)!, steps[0]!);
+    this.#explainSteps(wraps ? [{ ...steps[0]!, from: steps.at(-1)!.from }, ...steps.slice(1, -1)] : steps);
     return [...this.#printedDeductions, CYCLE_SENTENCE];
   }
 
-  /** Describes the steps between transactions, each after its premises. */
   #explainPath(edges: readonly number[]): void {
+    this.#explainSteps(this.#stepsOf(edges));
+  }
+
+  /** Omits the transactions that only pass on the order of a session or of real time. */
+  #stepsOf(edges: readonly number[]): readonly Step[] {
     const { graph } = this.#constraints;
     const rows = graph.edgeOffsets();
-    let from = -1;
-    let kind = 0;
-    let read = -1;
+    const steps: Step[] = [];
+    let first: number | undefined;
     for (const place of edges) {
-      if (from < 0) {
-        from = this.#constraints.transactionOf(findEdgeSource(rows, place));
-        kind = graph.edgeKindAt(place);
-        read = kind === READ_WRITE ? graph.edgeElementAt(place) : -1;
-      }
+      first ??= place;
       const to = this.#constraints.transactionOf(graph.edgeTargetAt(place));
       if (to < 0) continue;
-      const step = `${from} ${place}`;
-      if (from !== to && !this.#explainedSteps.has(step)) {
-        this.#explainedSteps.add(step);
-        this.#explainStep(from, to, kind, place, read);
-      }
-      from = -1;
+      const from = this.#constraints.transactionOf(findEdgeSource(rows, first));
+      const kind = graph.edgeKindAt(first);
+      const step = { from, to, kind, place, read: kind === READ_WRITE ? graph.edgeElementAt(first) : -1 };
+      first = undefined;
+      if (from === to) continue;
+      const isMerged = steps.length > 0 && isTransitive(steps.at(-1)!, step);
+      steps.push(isMerged ? { ...step, from: steps.pop()!.from } : step);
+    }
+    return steps;
+  }
+
+  /** Describes each step after its premises. */
+  #explainSteps(steps: readonly Step[]): void {
+    for (const step of steps) {
+      const name = `${step.from} ${step.place}`;
+      if (this.#explainedSteps.has(name)) continue;
+      this.#explainedSteps.add(name);
+      this.#explainStep(step);
     }
   }
 
-  #explainStep(from: number, to: number, kind: number, place: number, read: number): void {
+  #explainStep({ from, to, kind, place, read }: Step): void {
     const { begins, ends } = this.#recording;
     const { graph, versions } = this.#constraints;
     const version = graph.edgeElementAt(place);

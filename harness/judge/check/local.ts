@@ -43,8 +43,14 @@ export class LocalChecks implements HistoryChecks {
   }
 }
 
-export function pickHistoryMetadata({ about, meaning, model, initial }: PreparedHistory): Report['prepared'] {
-  return { about, meaning, model, initial };
+export function pickHistoryMetadata({
+  about,
+  meaning,
+  model,
+  initial,
+  tieRule,
+}: PreparedHistory): Report['prepared'] {
+  return { about, meaning, model, initial, tieRule };
 }
 
 /** File system errors, such as a missing file, count as usage errors. */

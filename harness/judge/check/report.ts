@@ -12,7 +12,7 @@ import type { RecheckSuggestion } from '../recheck.ts';
 export interface Report {
   readonly history: string;
   /** How the history was interpreted. Undefined if a limit was reached before that. */
-  readonly prepared: Pick<PreparedHistory, 'about' | 'meaning' | 'model' | 'initial'> | undefined;
+  readonly prepared: Pick<PreparedHistory, 'about' | 'meaning' | 'model' | 'initial' | 'tieRule'> | undefined;
   /** The check results. Their `format` is null if a limit was reached before the end of the file. */
   readonly judged: Omit<JudgeResult, 'format'> & { readonly format: JudgeResult['format'] | null };
   readonly explanation: Explanation | undefined;

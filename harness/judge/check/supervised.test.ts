@@ -1,5 +1,5 @@
 import { execa } from 'execa';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { fileURLToPath } from 'node:url';
@@ -113,5 +113,10 @@ test(
       reject: false,
     });
     expect([cut.exitCode, cut.stdout]).toEqual([1, expect.stringContaining('within Node’s heap limit')]);
+
+    await execa(process.execPath, ['--max-old-space-size=100', ...args.with(1, 'report')], { cwd: folder });
+    expect(readFileSync(join(folder, 'report.html'), 'utf8')).toMatch(
+      /counter.jsonl: invalid.*within Node’s heap limit/s,
+    );
   },
 );

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { observedOperationOf } from './operation.ts';
 import { explainOverlappingValues } from './lifetimes.ts';
 import { ViolationContext } from './violation-context.ts';
 import { historyOf } from './testing/explained.ts';
@@ -15,9 +14,10 @@ test.each([1, 2])(
     const violationContext = new ViolationContext('');
     for (const op of historyOf(HISTORY.split('; '))) violationContext.push(op);
     const proof = [0, read, 3, 6, 9];
-    const operations = violationContext.operations
-      .map(observedOperationOf)
-      .map((operation) => ({ ...operation, isInProof: proof.includes(operation.op) }));
+    const operations = violationContext.operations.map((operation) => ({
+      ...operation,
+      isInProof: proof.includes(operation.op),
+    }));
     const { sentences } = explainOverlappingValues(
       { operation: operations.at(-1)!, observedValue: 60 },
       collectValueVersions(operations, null),

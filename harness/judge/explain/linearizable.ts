@@ -11,7 +11,7 @@ import { tryParseJson } from '../../../history/json.ts';
 import type { Json, Op } from '../../../history/op.ts';
 import { Excerpt } from './excerpt.ts';
 import { familyOf, formatNodeAndTime } from './families.ts';
-import { observedOperationOf, type ObservedOperation } from './operation.ts';
+import type { ObservedOperation } from './operation.ts';
 import type { ViolationText } from './phrases.ts';
 import { periodOf, type ProofPeriod } from './power-losses.ts';
 import { faultContextOf } from './surroundings.ts';
@@ -94,8 +94,7 @@ export class Explainer {
     const scene = this.#violationContext;
     for (const op of this.#excerpt?.ops() ?? []) scene.push(op);
     const proof = new Set(operations.map(({ invoke }) => invoke));
-    const acts = scene.operations.map((paired) => {
-      const operation = observedOperationOf(paired);
+    const acts = scene.operations.map((operation) => {
       const isInProof = proof.has(operation.op);
       const isRelated = related?.includes(operation.op) === true;
       return isInProof || isRelated ? { ...operation, isInProof, isRelated } : operation;

@@ -1,6 +1,5 @@
 /** An operation on the violated object, with its invocation and completion combined. */
-import { CAS_MISMATCH_ERROR, clientOf, type Json, type ProcessId } from '../../../history/op.ts';
-import type { KeyOperation } from './violation-context.ts';
+import { CAS_MISMATCH_ERROR, clientOf, type Json, type Op, type ProcessId } from '../../../history/op.ts';
 
 export interface ObservedOperation {
   /** Index of the invocation, which identifies the operation in explanations. */
@@ -27,7 +26,7 @@ export interface ObservedOperation {
   readonly isRelated?: boolean;
 }
 
-export function observedOperationOf({ invocation, completion }: KeyOperation): ObservedOperation {
+export function observedOperationOf(invocation: Op, completion: Op | undefined): ObservedOperation {
   const outcome =
     completion === undefined || completion.type === 'info'
       ? 'unknown'

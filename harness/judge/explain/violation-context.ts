@@ -5,13 +5,8 @@
 import { getOwnProperty } from '../../../history/json.ts';
 import { FaultLog, isFaultlineFault, type Fault } from '../../../checkers/run/faults.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../../history/op.ts';
+import { observedOperationOf, type ObservedOperation } from './operation.ts';
 import { isSameValue } from './value.ts';
-
-/** An operation on the key: its invocation and its completion, if any. */
-export interface KeyOperation {
-  readonly invocation: Op;
-  completion: Op | undefined;
-}
 
 /** The role and term that a node reported at `time` (ns). */
 export interface ReportedRole {
@@ -21,14 +16,15 @@ export interface ReportedRole {
 }
 
 export class ViolationContext {
-  readonly operations: KeyOperation[] = [];
+  /** In the order of their invocations. */
+  readonly operations: ObservedOperation[] = [];
   /** Index of the `final-reads` entry, after which the runner reads the final state. */
   finalReads: number | undefined;
   /** Whether Faultline recorded the history. */
   isFaultlineRun = false;
   readonly #key: string | undefined;
   readonly #lastIndex: number;
-  readonly #openOperations = new Map<ProcessId, KeyOperation>();
+  readonly #openOperations = new Map<ProcessId, { readonly invocation: Op; readonly position: number }>();
   readonly #faults = new FaultLog();
   readonly #reportedRoles = new Map<string, ReportedRole[]>();
   /** The values written to other keys, and those keys. They are rarely searched, so an index would not pay. */
@@ -75,15 +71,14 @@ export class ViolationContext {
     if (op.type === 'invoke') {
       if (op.index > this.#lastIndex) return;
       if (!isOfKey) return this.#recordWrite(op);
-      const happening = { invocation: op, completion: undefined };
-      this.operations.push(happening);
-      this.#openOperations.set(op.process, happening);
+      this.#openOperations.set(op.process, { invocation: op, position: this.operations.length });
+      this.operations.push(observedOperationOf(op, undefined));
       return;
     }
     if (this.#openOperations.size === 0) return;
-    const happening = this.#openOperations.get(op.process);
+    const open = this.#openOperations.get(op.process);
     this.#openOperations.delete(op.process);
-    if (happening !== undefined) happening.completion = op;
+    if (open !== undefined) this.operations[open.position] = observedOperationOf(open.invocation, op);
   }
 
   #recordWrite({ key = '', value }: Op): void {

@@ -2,8 +2,10 @@
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { Op } from '../../../history/op.ts';
 import type { Progress } from '../../judge/check-progress.ts';
-import { prepareHistory, type CheckRequest } from '../../judge/prepare.ts';
-import { judgePreparedHistory } from '../../judge/judged.ts';
+import { createHistoryChecks } from '../../judge/check/create.ts';
+import { historyJudgeOptions } from '../../judge/history-options.ts';
+import { AmbiguousHistoryError } from '../../judge/interpret/operations/ambiguous-history-error.ts';
+import { readRunFolderPlan, type CheckRequest } from '../../judge/prepare.ts';
 import { readTranslatedOps } from '../../judge/interpret/operations/read-translated.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { shellWord } from '../../../platform/text/shell-words.ts';
@@ -32,13 +34,21 @@ export async function reportOfHistory(
   typed: readonly string[],
   progress: Progress,
 ): Promise<HistoryReport> {
-  const { preparedHistory, judged, explanation } = await judgePreparedHistory(
-    await prepareHistory(path, checkRequest, false, progress),
+  const checker = createHistoryChecks([path], {
     checkRequest,
+    needsAllKeys: false,
     progress,
-  );
-  const { history, about } = preparedHistory;
-  const judgeOptions = preparedHistory.judgeOptions(progress);
+    onPartial: () => {},
+  });
+  const { history, prepared, judged, explanation, omitted } = await checker
+    .check(path)
+    .finally(() => checker.close());
+  if (prepared === undefined || judged.format === null)
+    throw new AmbiguousHistoryError(`${history}: ${judged.checks[0]!.summary}`);
+
+  const { meaning, about, tieRule } = prepared;
+  const plan = await readRunFolderPlan(history, checkRequest);
+  const { readOptions, workload } = historyJudgeOptions(meaning, plan, checkRequest.timeout);
   const series = new Series();
   const descriptions = new FaultDescriptions();
   const checks = judged.checks as readonly CheckResult[] as RunVerdict['checks'];
@@ -48,7 +58,8 @@ export async function reportOfHistory(
     descriptions.push(op);
     excerpt?.push(op);
   };
-  await readTranslatedOps(history, push, judgeOptions.readOptions);
+  const onProgress = (bytes: number): undefined => void progress.read(history, bytes);
+  await readTranslatedOps(history, push, { ...readOptions, tieRule, onProgress });
   const page: RunPage = {
     kind: 'History',
     title: path,
@@ -56,10 +67,11 @@ export async function reportOfHistory(
     facts: [
       ['Operations', formatWithCommas(judged.ops)],
       ['Checked as', about],
+      ...(omitted === undefined ? [] : [['Omitted', omitted] as const]),
     ],
     explanation: explanation ?? null,
     checks: checks.map((check) => ({ ...check, summary: truncateText(check.summary) })),
-    counterexample: counterexampleOf(checks, judgeOptions.workload.model) ?? null,
+    counterexample: counterexampleOf(checks, workload.model) ?? null,
     history: excerpt?.finish() ?? null,
     proofs: proofsForHtmlReport(checks),
     diagrams: [],

@@ -1,8 +1,10 @@
 /** @module-tag deep */
 import { stripVTControlCharacters } from 'node:util';
+import type { Model } from 'porcupine-ts';
 import { expect, test } from 'vitest';
 import {
   LinearizabilityChecker,
+  type KeyDetails,
   type LinearizableDetails,
 } from '../../../checkers/linearizable/linearizable.ts';
 import { createModelByName } from '../../../checkers/linearizable/models.ts';
@@ -20,8 +22,8 @@ test('the counterexample shows only a few of many similar operations', async () 
   expect(shownLines.join('\n')).toContain('17 more like these');
 });
 
-test('a long proof shows the operations that it needs, and calls no completed one in flight', async () => {
-  const checker = new LinearizabilityChecker(createModelByName('kv', {})!);
+async function lostAppend(model: Model) {
+  const checker = new LinearizabilityChecker(model);
   const letters = [...'abcdefghijklmnopqrst'];
   const calls = [
     ...letters.map((value) => ({ f: 'append', value })),
@@ -30,7 +32,23 @@ test('a long proof shows the operations that it needs, and calls no completed on
   const ops = calls.flatMap((call) => (['invoke', 'ok'] as const).map((type) => ({ ...call, type })));
   for (const [index, op] of ops.entries()) checker.push({ ...op, index, time: index, process: 0, key: 'k' });
   const details = (await checker.finish()).details as unknown as LinearizableDetails;
-  const text = stripVTControlCharacters(counterexampleLines(details.keys[0]!, 'kv').join('\n'));
+  return details.keys[0]!;
+}
+
+const textOf = (key: KeyDetails) => stripVTControlCharacters(counterexampleLines(key, 'kv').join('\n'));
+
+test('the proof of a lost append has no other append', async () => {
+  expect(textOf(await lostAppend(createModelByName('kv', {})!))).toMatch(
+    /^2 of the 21 .*none of which can be left out:\n.*append k "c".*\n.*✗/,
+  );
+});
+
+test('a long proof shows the operations that it needs, and calls no completed one in flight', async () => {
+  const key = await lostAppend({ ...createModelByName('kv', {})!, lineage: undefined });
+  const operations = key.counterexample!.operations.map((one) =>
+    one.f === 'get' || one.value === 'c' ? one : { ...one, needed: false, outcome: 'unknown' as const },
+  );
+  const text = textOf({ ...key, counterexample: { ...key.counterexample!, operations } });
   expect(text).toMatch(/append k "c".*✗.*more for context/s);
   expect(text).not.toContain('in flight');
 });

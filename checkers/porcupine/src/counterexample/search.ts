@@ -12,6 +12,7 @@
 import { OutOfBudget, type Budget } from '../budget.ts';
 import { ILLEGAL, type Model, type Operation } from '../model.ts';
 import { StateTable } from '../structures/states.ts';
+import { unobservedStateMerger } from './unobserved.ts';
 
 /** With more configurations, nearly every subset of the other operations has its own state, and the search is hopeless. */
 const MAX_CONFIGURATIONS = 1000;
@@ -84,6 +85,7 @@ class Search<S, I, O> {
   readonly #givenIds: ReadonlySet<number>;
   readonly #budget: Budget;
   readonly #states: StateTable<S>;
+  readonly #merge: (state: S) => S;
   /** Positions of operations that were called and have not returned. */
   readonly #pendingPositions = new Set<number>();
   #configurations: Configurations<I, O>;
@@ -101,6 +103,7 @@ class Search<S, I, O> {
     this.#givenIds = givenIds;
     this.#budget = budget;
     this.#states = new StateTable(model);
+    this.#merge = unobservedStateMerger(model, operations, budget);
     const state = this.#states.intern(model.init());
     this.#configurations = new Map([
       ['', { state, linearizedPending: [], others: 0, usedOperations: undefined }],
@@ -247,7 +250,7 @@ class Search<S, I, O> {
     const isOther = !this.#keptIds.has(operation.id);
     const { linearizedPending, others, usedOperations } = configuration;
     return {
-      state: this.#states.intern(result),
+      state: this.#states.intern(this.#merge(result)),
       linearizedPending: isReturning
         ? linearizedPending
         : [...linearizedPending, position].sort((a, b) => a - b),

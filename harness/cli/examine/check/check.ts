@@ -2,19 +2,18 @@
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { CheckResult, Verdict } from '../../../../checkers/types.ts';
-import { createProgress, type Progress } from '../../../judge/check-progress.ts';
+import { createProgress } from '../../../judge/check-progress.ts';
 import type { CheckRequest } from '../../../judge/prepare.ts';
 import { printableLine } from '../../../../platform/text/printable.ts';
 import { EXIT, worstExit, type ExitCode } from '../../exit-codes.ts';
 import { printError, stderr, stdout } from '../../output.ts';
 import { exitCodeForVerdict } from '../../verdict-exit.ts';
-import { chooseWorkerHeapMb } from '../../../judge/check/heap.ts';
-import { isUsageError, LocalChecks, type HistoryChecks } from '../../../judge/check/local.ts';
+import { createHistoryChecks } from '../../../judge/check/create.ts';
+import { isUsageError } from '../../../judge/check/local.ts';
 import type { PartialReport } from '../../../judge/check/protocol.ts';
 import { whyVerdictDiffers } from '../../../judge/check/recorded-verdict.ts';
 import { getPerKeyResults, reportAsJson, type Report } from '../../../judge/check/report.ts';
 import { reportLines } from '../../../views/terminal/check-lines.ts';
-import { SupervisedChecks } from '../../../judge/check/supervised.ts';
 import { isSeedFolder } from '../../../store/seed-folders.ts';
 import { whyNotReplaceable } from '../../../store/output-files.ts';
 
@@ -42,7 +41,7 @@ export async function check(paths: readonly string[], options: CheckCliOptions):
   const reports: Report[] = [];
   const progress = createProgress(stderr);
   let notice: NodeJS.Timeout | undefined;
-  const checks = createHistoryChecks(paths, options, progress, (history, partial) => {
+  const onPartial = (history: string, partial: PartialReport): void => {
     const text = earlyVerdict(partial, options);
     clearTimeout(notice);
     if (text === undefined) return;
@@ -50,7 +49,9 @@ export async function check(paths: readonly string[], options: CheckCliOptions):
       progress.clear();
       stderr.line(`${printableLine(history)}: ${text}`);
     }, NOTICE_DELAY_MS);
-  });
+  };
+  const needsAllKeys = options.json === true || options.witness !== undefined;
+  const checks = createHistoryChecks(paths, { checkRequest: options, needsAllKeys, progress, onPartial });
   let unreadableCount = 0;
   const reportUnreadable = (error: unknown): undefined => {
     progress.clear();
@@ -87,23 +88,6 @@ export async function check(paths: readonly string[], options: CheckCliOptions):
       exitCodeForVerdict({ ...judged, checks: judged.checks as readonly CheckResult[] }),
     ),
   );
-}
-
-/**
- * Returns the checker to use. Uses a worker thread only if there is a limit or the heap may not suffice, because a
- * thread doubles the time of a small check.
- */
-function createHistoryChecks(
-  paths: readonly string[],
-  options: CheckCliOptions,
-  progress: Progress,
-  onPartial: (history: string, partial: PartialReport) => void,
-): HistoryChecks {
-  const heap = chooseWorkerHeapMb(paths);
-  if (options.isTimeoutDefault && options.isMemoryDefault && heap === undefined)
-    return new LocalChecks(options, progress);
-  const needsAllKeys = options.json === true || options.witness !== undefined;
-  return new SupervisedChecks({ checkRequest: options, needsAllKeys, heap, progress, onPartial });
 }
 
 /** Returns the verdict on the requested isolation level, if other levels are still being checked. */

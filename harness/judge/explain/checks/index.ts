@@ -139,7 +139,7 @@ export class CheckExplainer {
   }
 
   #dispatchOperation(invocation: Op, completion: Op | undefined): void {
-    const operation = observedOperationOf({ invocation, completion });
+    const operation = observedOperationOf(invocation, completion);
     const ofProof =
       this.#proof.has(operation.op) || this.#proof.has(completion?.index ?? -1) ? operation : undefined;
     for (const { topic, operations } of this.#explainers) {
