@@ -70,18 +70,12 @@ function decideGrowOnly(
   loose: readonly LinearizationPoint[],
   budget: Budget,
 ): AlgorithmResult {
-  const inserts = new Map(
-    [...operationsByElement].map(([element, elementOperations]) => [
-      element,
-      insertionStep(elementOperations),
-    ]),
-  );
-  const seen = new Map(
-    [...operationsByElement.values()].map((elementOperations) => [
-      elementOperations.insert.id,
-      elementOperations,
-    ]),
-  );
+  const inserts = new Map<ElementKey, SetStep>();
+  const foundByInsertion = new Map<number, readonly Span[]>();
+  for (const [element, operations] of operationsByElement) {
+    inserts.set(element, insertionStep(operations));
+    if (operations.found.length > 0) foundByInsertion.set(operations.insert.id, operations.found);
+  }
   const layered = assignLayers(inserts, reads, budget);
   if (layered.kind !== 'layers') return layered;
   const placedPoints: LinearizationPoint[] = [];
@@ -105,7 +99,7 @@ function decideGrowOnly(
       return { kind: 'invalid', suspects: [...new Set(suspects)] };
     }
     placedPoints.push({ id: next.step.id, at });
-    for (const { id, call } of seen.get(next.step.id)?.found ?? [])
+    for (const { id, call } of foundByInsertion.get(next.step.id) ?? [])
       linearizationPoints.push({ id, at: Math.max(call, at) });
   }
   // At equal times, tests that missed an element come first and tests that found it come last.
@@ -119,18 +113,18 @@ function spanToSetStep({ id, call, return: returned }: Span): SetStep {
 
 function insertionStep({ insert, found, missed }: ElementOperations): SetStep {
   let { call: from, return: by } = insert;
-  const evidenceIds = new Set([insert.id]);
+  const evidenceIds = [insert.id];
   const last = missed.reduce<Span | undefined>((a, b) => (a && a.call >= b.call ? a : b), undefined);
   const first = found.reduce<Span | undefined>((a, b) => (a && a.return <= b.return ? a : b), undefined);
   if (last && last.call > from) {
     from = last.call;
-    evidenceIds.add(last.id);
+    evidenceIds.push(last.id);
   }
   if (first && first.return < by) {
     by = first.return;
-    evidenceIds.add(first.id);
+    evidenceIds.push(first.id);
   }
-  return { id: insert.id, earliestTime: from, latestTime: by, evidenceIds: [...evidenceIds] };
+  return { id: insert.id, earliestTime: from, latestTime: by, evidenceIds };
 }
 
 function createUndecidedResult(reason: string): AlgorithmResult {

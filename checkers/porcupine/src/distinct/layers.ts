@@ -29,7 +29,7 @@ export interface Layers {
   readonly kind: 'layers';
   /** Sorted by layer, then by earliest start. */
   readonly steps: readonly LayeredStep[];
-  /** Returns a read that saw the insertions of layer `earlier` but not those of layer `later`. */
+  /** Returns the smallest read that saw the insertions of layer `earlier` but not those of layer `later`. */
   readBetween(earlier: number, later: number): SetStep | undefined;
 }
 
@@ -74,7 +74,7 @@ export function assignLayers(
   steps.sort((a, b) => a.layer - b.layer || a.step.earliestTime - b.step.earliestTime);
   const readBetween = (earlier: number, later: number): SetStep | undefined => {
     if (earlier % 2 !== 0 || later % 2 !== 0) return undefined;
-    return steps.find((other) => other.layer === later - 1 && other.layer > earlier)?.step;
+    return steps.find((other) => other.layer === earlier + 1 && other.layer < later)?.step;
   };
   return { kind: 'layers', steps, readBetween };
 }

@@ -167,10 +167,18 @@ function getCollectionEvent(input: SetInput, output: Answer | undefined): Collec
   return elements && { kind: 'whole', elements };
 }
 
+/** Every pass over a history asks for the keys of each read. For a shorter list, the cache would cost more than it saves. */
+const LONG_READ = 1000;
+const keysOfLongReads = new WeakMap<readonly Value[], readonly ElementKey[] | undefined>();
+
 /** Returns undefined if the list has duplicates. */
 function distinctKeysOf(seen: readonly Value[]): readonly ElementKey[] | undefined {
-  const keys = seen.map(elementOf);
-  return new Set(keys).size === keys.length ? keys : undefined;
+  const compute = (): readonly ElementKey[] | undefined => {
+    const keys = seen.map(elementOf);
+    if (new Set(keys).size < keys.length) return undefined;
+    return keys.every((key, at) => key === seen[at]) ? (seen as readonly ElementKey[]) : keys;
+  };
+  return seen.length < LONG_READ ? compute() : keysOfLongReads.getOrInsertComputed(seen, compute);
 }
 
 function membershipResult({ value, ok }: Answer): boolean {
