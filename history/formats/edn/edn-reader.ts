@@ -37,6 +37,8 @@ const ESCAPES: { readonly [letter: string]: string } = {
   '"': '"',
 };
 
+/** Stands for the character after the text. It is no delimiter, because a token there may continue in the next chunk. */
+const END = 2 ** 16;
 const SPACE = 32;
 const QUOTE = 34;
 const HASH_SIGN = 35;
@@ -49,7 +51,7 @@ const BACKSLASH = 92;
 /** More digits could exceed 2^53. */
 const MAX_DIGITS = 15;
 /** Characters that end a keyword, a symbol or a number. */
-const TOKEN_DELIMITERS = new Uint8Array(2 ** 16);
+const TOKEN_DELIMITERS = new Uint8Array(END + 1);
 for (const char of ' \n,\r\t\f()[]{}";\\') TOKEN_DELIMITERS[char.charCodeAt(0)] = 1;
 
 const wordCache = new WordCache();
@@ -71,11 +73,11 @@ export class EdnReader implements FormReader<Edn> {
     return this.#text[this.at];
   }
 
-  /** Skips whitespace, comments and discarded forms. Returns the next character code, or NaN at the end. */
+  /** Skips whitespace, comments and discarded forms. Returns the next character code, or `END`. */
   #skipBlanks(depth: number): number {
     const text = this.#text;
     for (;;) {
-      const code = text.charCodeAt(this.at);
+      const code = codeAt(text, this.at);
       if (isBlank(code)) this.at++;
       else if (code === SEMICOLON) {
         const end = text.indexOf('\n', this.at);
@@ -130,8 +132,8 @@ export class EdnReader implements FormReader<Edn> {
     for (let start = this.at; ; start = this.at + 1) {
       let value = 0;
       let at = start;
-      let code = text.charCodeAt(at);
-      for (; code >= ZERO && code <= NINE; code = text.charCodeAt(++at)) value = value * 10 + (code - ZERO);
+      let code = codeAt(text, at);
+      for (; code >= ZERO && code <= NINE; code = codeAt(text, ++at)) value = value * 10 + (code - ZERO);
       const digits = at - start;
       const isPlain = digits > 0 && digits <= MAX_DIGITS && (digits === 1 || text.charCodeAt(start) !== ZERO);
       if (!isPlain || TOKEN_DELIMITERS[code] !== 1) return;
@@ -147,14 +149,14 @@ export class EdnReader implements FormReader<Edn> {
     const start = this.at;
     let at = start + 1;
     let hash = first;
-    let code = text.charCodeAt(at);
+    let code = codeAt(text, at);
     while (first === QUOTE ? code !== QUOTE && code !== BACKSLASH : TOKEN_DELIMITERS[code] === 0) {
       if (at - start > MAX_WORD_LENGTH) return undefined;
       hash = addToHash(hash, code);
-      code = text.charCodeAt(++at);
+      code = codeAt(text, ++at);
     }
     // A token at the very end of the text may continue in the next chunk.
-    if (Number.isNaN(code) || (first === QUOTE && code !== QUOTE)) return undefined;
+    if (code === END || (first === QUOTE && code !== QUOTE)) return undefined;
     if (first === QUOTE) at++;
     const cached = wordCache.find(text, start, at, hash);
     if (cached !== undefined) {
@@ -177,7 +179,7 @@ export class EdnReader implements FormReader<Edn> {
         this.at++;
         return items;
       }
-      if (Number.isNaN(code)) return this.#throwAtEnd(start, `${closer} for this ${opener}`);
+      if (code === END) return this.#throwAtEnd(start, `${closer} for this ${opener}`);
       const before = items.length;
       if (code >= ZERO && code <= NINE) this.#readIntegers(items);
       if (items.length === before) items.push(this.form(depth + 1));
@@ -316,6 +318,11 @@ export class EdnReader implements FormReader<Edn> {
     if (!this.#isLastChunk) throw new IncompleteForm();
     throw new FormError(start, `expected ${expected}, but the history ends`);
   }
+}
+
+/** One read past the end, which gives NaN, would make V8 compile slower code for all reads. */
+function codeAt(text: string, at: number): number {
+  return at < text.length ? text.charCodeAt(at) : END;
 }
 
 function isBlank(code: number): boolean {
