@@ -155,8 +155,7 @@ export class EdnReader implements FormReader<Edn> {
       hash = addToHash(hash, code);
       code = codeAt(text, ++at);
     }
-    // A token at the very end of the text may continue in the next chunk.
-    if (code === END || (first === QUOTE && code !== QUOTE)) return undefined;
+    if (first === QUOTE && code !== QUOTE) return undefined;
     if (first === QUOTE) at++;
     const cached = wordCache.find(text, start, at, hash);
     if (cached !== undefined) {
