@@ -34,7 +34,9 @@ export function counterexampleOf(
   const start = [
     ...(earlier ? describeEarlier(earlier) : []),
     ...(omitted > 0
-      ? [`The proof begins with ${plural(omitted, 'further operation')}, which the verdict's JSON lists.`]
+      ? [
+          `The proof begins with ${plural(omitted, 'further operation')}, which are not drawn. The verdict's JSON lists them.`,
+        ]
       : []),
   ].join(' ');
   return {
