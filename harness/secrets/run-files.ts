@@ -18,15 +18,15 @@ import { join } from 'node:path';
 import { compressBlock } from '../../history/blocks.ts';
 import { readRunChunksSync } from '../../history/chunks.ts';
 import { parseLogEntry } from '../../platform/os/node-log.ts';
-import type { Secrets } from './secrets.ts';
+import type { HideOptions, Secrets } from './secrets.ts';
 
 type LineFilter = (line: string, secrets: Secrets) => string;
 
 export const hideInLogLine: LineFilter = (line, secrets) =>
   parseLogEntry(line) === undefined ? secrets.hide(line) : secrets.hideInJson(line);
 
-const hideInHistoryLine: LineFilter = (line, secrets) =>
-  secrets.hideInJson(line, { hasLabels: true, skipsIssued: true });
+const HISTORY_OPTIONS: HideOptions = { hasLabels: true, skipsIssued: true };
+const hideInHistoryLine: LineFilter = (line, secrets) => secrets.hideInJson(line, HISTORY_OPTIONS);
 
 /** The files that can quote a program. The first match applies. A replay compares those that get labels. */
 const FILTERS: readonly (readonly [name: RegExp, filter: LineFilter])[] = [
@@ -98,10 +98,12 @@ const subfoldersOf = (folder: string): readonly string[] =>
 
 /** Output need not be text, so lines without a secret keep their bytes. */
 function filterLines(lines: Buffer, filter: LineFilter, secrets: Secrets): Buffer {
-  if (!secrets.mayOccurIn(lines.toString())) return lines;
+  // The search for what a service has handed out is slow, and a history does not need it.
+  const options = filter === hideInHistoryLine ? HISTORY_OPTIONS : undefined;
+  if (!secrets.mayOccurIn(lines.toString(), options)) return lines;
   const shown = lines.toString('latin1').replaceAll(/[^\n]+/g, (raw) => {
     const line = Buffer.from(raw, 'latin1').toString();
-    const hidden = secrets.mayOccurIn(line) ? filter(line, secrets) : line;
+    const hidden = secrets.mayOccurIn(line, options) ? filter(line, secrets) : line;
     return hidden === line ? raw : Buffer.from(hidden).toString('latin1');
   });
   return Buffer.from(shown, 'latin1');

@@ -157,6 +157,23 @@ test('a compressed history and a binary log lose only their secrets', () => {
   expect(readFileSync(join(folder, 'clients.log'), 'latin1')).toBe('\xff\xfe\n***');
 });
 
+test('only the logs are searched for what a service has handed out, because a history has numbers in its place', () => {
+  const secrets = new Secrets({}, {});
+  secrets.issued.add('Hq72nVx9LmP3');
+  const search = vi.spyOn(secrets.issued, 'occursIn');
+  const filtered = (name: string): string => {
+    const run = join(folder, `with-${name}`);
+    mkdirSync(run);
+    writeFileSync(join(run, name), '{"text":"<p>\\"a\\" b</p>"}\n{"text":"got Hq72nVx9LmP3"}\n');
+    hideInRunFiles(run, secrets);
+    return readFileSync(join(run, name), 'utf8');
+  };
+
+  filtered('history.jsonl');
+  expect(search).not.toHaveBeenCalled();
+  expect(filtered('server.log')).toContain('got ***');
+});
+
 test.each([
   ['no handler for ***#', 'no handler for order_events_v#', true],
   ['bad key ***#', 'bad key ***', true],

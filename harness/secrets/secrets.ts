@@ -89,9 +89,9 @@ export class Secrets {
     this.#pattern = new RegExp(patterns.join('|') || '(?!)', 'g');
   }
 
-  /** A quick test. If it is false, no method changes the text or a part of it. */
-  mayOccurIn(text: string): boolean {
-    return SIGNS.some((sign) => text.includes(sign)) || this.occursIn(text);
+  /** A quick test. If it is false, no method with these options changes the text or a part of it. */
+  mayOccurIn(text: string, options?: HideOptions): boolean {
+    return SIGNS.some((sign) => text.includes(sign)) || this.occursIn(text, options);
   }
 
   /** If true, data can be searched without decoding it, which is much faster. */
@@ -100,15 +100,17 @@ export class Secrets {
   }
 
   /** For data, which cannot be changed. */
-  occursIn(text: string): boolean {
+  occursIn(text: string, { skipsIssued = false }: HideOptions = {}): boolean {
     return (
-      text.search(this.#pattern) >= 0 || this.issued.occursIn(text) || findCertainSecrets(text).length > 0
+      text.search(this.#pattern) >= 0 ||
+      (!skipsIssued && this.issued.occursIn(text)) ||
+      findCertainSecrets(text).length > 0
     );
   }
 
   hide(text: string, { hasLabels = false, skipsIssued = false }: HideOptions = {}): string {
     // A lone word is more likely a role or a type than a weak password.
-    if (!this.mayOccurIn(text) || (isPlainText(text) && !DIGITS.test(text))) return text;
+    if (!this.mayOccurIn(text, { skipsIssued }) || (isPlainText(text) && !DIGITS.test(text))) return text;
     const mark = (label: string): string => markOf(label, hasLabels);
 
     const known = this.#hideForms(this.#hideAtEllipses(text, mark), mark);
@@ -120,7 +122,7 @@ export class Secrets {
 
   /** Applies `hide` to the strings of a JSON text, which stays JSON. */
   hideInJson(json: string, options?: HideOptions): string {
-    if (!this.mayOccurIn(json)) return json;
+    if (!this.mayOccurIn(json, options)) return json;
     return json.replace(JSON_STRING, (literal, at: number) => {
       try {
         const text = JSON.parse(literal) as string;
