@@ -184,12 +184,13 @@ export class Masks {
 function createPlacer(common: readonly string[]): TextMask['placedWordsOf'] {
   const labels = new Set(common.filter((word) => !/\d/.test(word)));
   const places = new Map<string, number>();
-  return (text) =>
-    segmentsOf(text).flatMap((segment) => {
-      const words = wordsOf(segment);
-      const label = [...new Set(words.filter((word) => labels.has(word)))].sort().join(' ');
-      if (!places.has(label)) places.set(label, places.size);
-      const place = places.get(label)!;
-      return words.map((word) => (/\d/.test(word) ? `${word} ${place}` : word));
-    });
+  const place = (segment: string): readonly string[] => {
+    const words = wordsOf(segment);
+    const label = [...new Set(words.filter((word) => labels.has(word)))].sort().join(' ');
+    const number = places.getOrInsert(label, places.size);
+    return words.map((word) => (/\d/.test(word) ? `${word} ${number}` : word));
+  };
+  // Most lines of a page are the same in every trial.
+  const known = new Map<string, readonly string[]>();
+  return (text) => segmentsOf(text).flatMap((segment) => known.getOrInsertComputed(segment, place));
 }
