@@ -27,7 +27,10 @@ export class Form {
   }
 
   trialsOf(all: readonly Trial[]): readonly Trial[] {
-    return this.isShort ? all.map((trial) => this.cut(trial)) : all.filter(({ isShort }) => !isShort);
+    if (this.isShort) return all.map((trial) => this.cut(trial));
+
+    // A difference that both forms had to explain would have two chances of a false alarm.
+    return all.filter(({ isShort, name }) => !isShort && !this.scenario.narrowedFor?.includes(name));
   }
 }
 

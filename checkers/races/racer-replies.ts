@@ -27,6 +27,10 @@ export class RacerReplies {
     return new RacerReplies({ ...this.#scenario, steps: steps.with(racers[racer]!, refusing) }, this.#orders);
   }
 
+  forgivingErrors(): RacerReplies {
+    return new RacerReplies({ ...this.#scenario, forgivesErrors: true }, this.#orders);
+  }
+
   /** Returns the rule that forgives a racer's reply, which is not the expected one. */
   forgive(trial: Trial, racer: number, order: Order, expected: View): readonly [RuleName] | undefined {
     const { racers, steps, isDuplicate = false, forgivesErrors } = this.#scenario;

@@ -105,6 +105,8 @@ export type Scenario = {
   readonly hasBackgroundWork?: true;
   /** Set if the plan says for how long a read may be late. */
   readonly hasSettle?: true;
+  /** The differing trials for whose confirmation the short form has been narrowed. They count only for that form. */
+  readonly narrowedFor?: readonly string[];
   /** Set while the check looks for what differs apart from server errors. It is not recorded. */
   readonly forgivesErrors?: true;
 };

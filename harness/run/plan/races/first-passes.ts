@@ -5,6 +5,7 @@ import { differingPathsOf } from '../../../../checkers/races/differences.ts';
 import { EARLIER, withRoles } from '../../../../checkers/races/names.ts';
 import { staysOpen } from '../../../../checkers/races/obstacles.ts';
 import { fits, Outcomes } from '../../../../checkers/races/outcomes.ts';
+import { isRefusal } from '../../../../checkers/races/rules.ts';
 import {
   contentOf as replyContentOf,
   statusOf,
@@ -41,6 +42,8 @@ export interface Survey extends ReadTraits {
   readonly latency: number;
   /** The writes after whose reply the service goes on working. Requests are given by their `contentOf`. */
   readonly backgroundWrites: ReadonlySet<string>;
+  /** The requests that every pass refuses. */
+  readonly refusals: ReadonlySet<string>;
 }
 
 /** Resolves with undefined if the list does not work, or if a reply never ends, which would cost every trial a timeout. */
@@ -69,10 +72,14 @@ export async function surveyList(parts: TrialParts): Promise<Survey | undefined>
   const latency = durations.reduce((sum, duration) => sum + duration, 0) / Math.max(1, durations.length);
   const backgroundWrites =
     pause > MIN_PAUSE_MS ? await findBackgroundWrites(runner, planned, references, pause) : [];
+  const accepted = planned.requests.filter((_, at) =>
+    passes.some(({ exchanges }) => !isRefusal(statusOf(exchanges[at]))),
+  );
   return {
     pause,
     latency,
     backgroundWrites: new Set(backgroundWrites),
+    refusals: new Set(planned.requests.map(contentOf)).difference(new Set(accepted.map(contentOf))),
     rivals: new Map([...order.rivals].map(([later, earlier]) => [contentAt(later), contentAt(earlier)])),
     ...surveyReads(parts, planned, references, passes),
   };

@@ -1,12 +1,12 @@
 /**
  * The trials of a pair, a burst or a struck write. A pair of a plain list starts with two references of each complete order. The orders
- * with fewer racers follow only if a trial differs, or if a mask is in doubt.
+ * with fewer racers follow only if a trial differs, or if a mask is in doubt. A difference is confirmed without the unrelated steps.
  */
 import { RACES_PER_ROUND, ROUNDS } from '../../../../checkers/races/depth.ts';
 import { differingPathsOf } from '../../../../checkers/races/differences.ts';
 import { findDurations, hasOtherBody } from '../../../../checkers/races/durations.ts';
 import { Form } from '../../../../checkers/races/forms.ts';
-import { isStale, judgeTrial } from '../../../../checkers/races/judged-trial.ts';
+import { differingStepsOf, isStale, judgeTrial } from '../../../../checkers/races/judged-trial.ts';
 import type { JudgedForm, Judgement } from '../../../../checkers/races/judgement.ts';
 import { secondActorObstacle, setupObstacle } from '../../../../checkers/races/obstacles.ts';
 import { fits, Outcomes } from '../../../../checkers/races/outcomes.ts';
@@ -70,6 +70,8 @@ export class PairTrials extends ScenarioTrials {
   readonly #changesSharedData: boolean;
   /** Whether a measured duration may be the same in every reference, and has not been looked for. */
   #mayHideDurations: boolean;
+  /** Whether a confirmation may still try to do without the unrelated steps. */
+  #mayNarrow: boolean;
 
   constructor(parts: TrialParts, planned: PlannedScenario, survey: Survey, report: (news: string) => void) {
     super(report);
@@ -85,9 +87,11 @@ export class PairTrials extends ScenarioTrials {
       parts.stage.host.stepClocks !== undefined && planned.scenario.racers.length === 2;
     this.#isThorough = list.namesRaces || planned.scenario.racers.length < 2;
     this.#isLong = !this.#isThorough && list.length > LONG_LIST;
+    // A write to shared data may reset what each trial uses up, although no read shows that.
+    this.#mayNarrow = !this.#isThorough && !this.#isLong && !this.#changesSharedData;
 
     const shortened = this.#isLong
-      ? onlyRelatedSteps(planned, list, survey)
+      ? onlyRelatedSteps(planned, list, survey, survey.additions)
       : cutAtNextWrite(planned, survey);
     this.#runner = new TrialRunner(parts, this.#isThorough ? planned : shortened);
     if (planned.scenario.fault === undefined) this.#runner.round = 1;
@@ -130,10 +134,11 @@ export class PairTrials extends ScenarioTrials {
     let isUnusual = false;
     let needsReferences = false;
     const race = async (timing: Timing, isShort: boolean): Promise<Trial> => {
-      const trial = await this.#race(timing, isShort);
+      // A narrowed form serves only to confirm. The search for another race needs the other steps.
+      const trial = await this.#race(timing, isShort && this.#scenario.narrowedFor === undefined);
       if (!this.#isUnusual(trial)) return trial;
       if (this.#mayHideDurations) await this.#learnDurations(trial);
-      isUnusual ||= this.mayShowNewFinding(trial);
+      isUnusual ||= this.#mayShowNewFinding(trial);
       needsReferences ||= this.#mayBeOutOfStep(trial);
       return trial;
     };
@@ -153,7 +158,7 @@ export class PairTrials extends ScenarioTrials {
   }
 
   async end(): Promise<void> {
-    if (this.hasFinding) return;
+    if (this.#hasFinding) return;
     await this.#repeat(completeOrdersOf(this.#scenario));
     await this.examine();
   }
@@ -193,6 +198,8 @@ export class PairTrials extends ScenarioTrials {
       await this.#repeat(complete, { isShort, gap: CLOCK_TICK_MS });
       return this.#repeat(partial, { isShort });
     }
+
+    if (hits.length > 0 && (await this.#narrow(this.#formOf(isShort)))) return;
 
     // What the service shows may have moved on since an earlier round, as a clock of minutes does.
     await this.#repeat(
@@ -245,14 +252,41 @@ export class PairTrials extends ScenarioTrials {
     return this.judgement!.forms.every(({ outcomes }) => outcomes !== undefined) && this.takesRound(1);
   }
 
-  /** Returns whether the orders give the same outcomes without the optional steps. */
-  async #isShortFormAlike(): Promise<boolean> {
+  /**
+   * A confirmation may take a hundred trials, so it gets a short form with only the related steps, if that shows each difference.
+   * Returns whether the short form has changed.
+   */
+  async #narrow({ form, judged, differing }: JudgedForm): Promise<boolean> {
+    if (!this.#mayNarrow || this.#hasFinding) return false;
+    this.#mayNarrow = false;
+
+    const { additions, refusals } = this.#survey;
+    const wide = { ...this.#planned, scenario: this.#scenario };
+    const { scenario } = onlyRelatedSteps(wide, this.#parts.list, this.#survey, additions.union(refusals));
+    const { positions } = new Form(scenario, true);
+    const showsAll = judged
+      .flatMap(({ first, comparison }) => [first, comparison].flatMap(differingStepsOf))
+      .every((step) => positions.includes(form.positions[step]!));
+    if (!showsAll || positions.length === form.positions.length) return false;
+
+    const hits = differing.map(({ trial }) => trial.name);
+    this.#runner.define({ ...wide, scenario: { ...scenario, narrowedFor: hits } });
+    if (await this.#isShortFormAlike(hits)) return true;
+    this.#runner.define(wide);
+    return false;
+  }
+
+  /** Returns whether the orders give the same outcomes without the optional steps, and the trials named `hits` still differ. */
+  async #isShortFormAlike(hits: readonly string[] = []): Promise<boolean> {
     const form = new Form(this.#scenario, true);
     const orders = completeOrdersOf(form.scenario);
-    const references = orders.flatMap((order) => repeatsOf(order, form.trialsOf(this.record.trials)));
+    const trials = form.trialsOf(this.record.trials);
+    const references = orders.flatMap((order) => repeatsOf(order, trials));
     if (references.length < 2 * orders.length) return false;
 
     const outcomes = new Outcomes(form.scenario, references);
+    if (trials.some((trial) => hits.includes(trial.name) && fits(outcomes.compare(trial)))) return false;
+
     const setupOf = ({ exchanges }: Trial): string =>
       exchanges.slice(0, form.scenario.racers[0]).map(statusOf).join();
     for (const order of orders) {
@@ -273,10 +307,10 @@ export class PairTrials extends ScenarioTrials {
     }
   }
 
-  /** After a finding, every trial has the form that has shown it. */
+  /** After a wrong result, every trial has the form that has shown it. A server error leaves that result to be searched for. */
   #race(timing: Timing, isShort: boolean): Promise<Trial> {
-    const { form, outcomes } =
-      this.judgement!.forms.find(({ isViolation }) => isViolation) ?? this.#formOf(isShort);
+    const violated = this.judgement!.forms.find(({ isViolation }) => isViolation && this.#hasFound('result'));
+    const { form, outcomes } = violated ?? this.#formOf(isShort);
     return this.#runner.run(timing, { isShort: form.isShort, outcomes });
   }
 
@@ -329,6 +363,27 @@ export class PairTrials extends ScenarioTrials {
       forgiven.includes('overload') ||
       (!hasAllOrders && forgiven.includes('list order'))
     );
+  }
+
+  get #hasFinding(): boolean {
+    return this.#hasFound('result') || this.#hasFound('error');
+  }
+
+  /** A server error and a wrong result are two findings. */
+  #hasFound(kind: 'result' | 'error'): boolean {
+    return (
+      this.judgement?.findings.some(({ error }) => (error === undefined) === (kind === 'result')) === true
+    );
+  }
+
+  #mayShowNewFinding(unusual: Trial): boolean {
+    if (raceErrorOf(this.record, unusual) === undefined) return !this.#hasFound('result');
+    if (!this.#hasFound('error')) return true;
+
+    // The failed request may have left half of its effect.
+    const { form, outcomes } = this.#formOf(unusual.isShort);
+    const comparison = outcomes?.compare(form.cut(unusual), undefined, outcomes.replies.forgivingErrors());
+    return !this.#hasFound('result') && !(comparison !== undefined && fits(comparison));
   }
 
   /**

@@ -2,13 +2,7 @@
 import { ROUNDS } from '../../../../checkers/races/depth.ts';
 import { judge } from '../../../../checkers/races/judge.ts';
 import type { Judgement } from '../../../../checkers/races/judgement.ts';
-import {
-  isExtraKind,
-  kindOf,
-  raceErrorOf,
-  type ScenarioRecord,
-  type Trial,
-} from '../../../../checkers/races/trials.ts';
+import { isExtraKind, kindOf, type ScenarioRecord } from '../../../../checkers/races/trials.ts';
 
 const REPETITIONS_PER_REPORT = 4;
 
@@ -50,16 +44,6 @@ export abstract class ScenarioTrials {
     // The steps before a limited one can still show a violation.
     const isPair = !isExtraKind(kindOf(this.record.scenario));
     return isPair && obstacle.isLimit === true && round <= ROUNDS.usual && forms[0]!.outcomes !== undefined;
-  }
-
-  protected get hasFinding(): boolean {
-    return (this.judgement?.findings.length ?? 0) > 0;
-  }
-
-  /** A server error and a wrong result are two findings. */
-  protected mayShowNewFinding(unusual: Trial): boolean {
-    const hasError = raceErrorOf(this.record, unusual) !== undefined;
-    return !this.judgement?.findings.some(({ error }) => (error !== undefined) === hasError);
   }
 
   protected async examine(): Promise<Judgement> {

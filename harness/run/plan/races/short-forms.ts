@@ -19,12 +19,13 @@ export function cutAtNextWrite(planned: PlannedScenario, { additions }: Survey):
 
 /**
  * Keeps the racers, the reads that show their effects, the writes that those reads show, and the requests whose values all these need.
- * It also keeps each later write that may clean up after them.
+ * It also keeps each later write that may clean up after them, which the `spare` ones do not.
  */
 export function onlyRelatedSteps(
   planned: PlannedScenario,
   list: RequestList,
-  { effects, additions }: Survey,
+  { effects }: Survey,
+  spare: ReadonlySet<string>,
 ): PlannedScenario {
   const { scenario, requests } = planned;
   const keyOf = (at: number): string => contentOf(requests[at]!);
@@ -50,7 +51,7 @@ export function onlyRelatedSteps(
   // A header holds a credential, which unrelated requests have too.
   const taken = namesTakenBy([...kept].map((at) => requests[at]!));
   for (const [at, { headers: _, ...request }] of requests.entries()) {
-    if (at < scenario.racers[0]! || scenario.steps[at]!.isRead || additions.has(keyOf(at))) continue;
+    if (at < scenario.racers[0]! || scenario.steps[at]!.isRead || spare.has(keyOf(at))) continue;
     const isRelated = isShown(at) || list.needsOf(request).some((name) => taken.includes(name));
     if (isRelated || effects.get(keyOf(at))!.size === 0) kept.add(at);
   }
