@@ -103,10 +103,11 @@ export class Coverage {
 
     const whole = forms.at(-1);
     if (whole?.outcomes === undefined) return;
+    for (const { do: line, clocks = [], paced = [] } of scenario.steps) {
+      for (const path of clocks) this.#masked.set(`${line} ${path}`, { do: line, path, kind: 'time' });
+      for (const path of paced) this.#masked.set(`${line} ${path} paced`, { do: line, path, kind: 'pace' });
+    }
     if (scenario.copies !== undefined) {
-      for (const step of scenario.steps)
-        for (const path of step.paced ?? [])
-          this.#masked.set(`${step.do} ${path} paced`, { do: step.do, path, kind: 'pace' });
       if (scenario.hasBackgroundWork) this.#limit('bursts', labelOf(scenario.steps[scenario.racers[0]!]!));
       return;
     }

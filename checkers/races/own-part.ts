@@ -10,7 +10,7 @@ import { rootOf, type Field } from './fields.ts';
 import { MAP_VALUE, Ignored } from './ignored.ts';
 import { EARLIER, OTHER, OWN, withRoles, type Names } from './names.ts';
 import { contentOf, type Pass, type Scenario } from './trials.ts';
-import { differByClock, isText, segmentsOf, withoutTimes } from './values.ts';
+import { differByClock, DURATION, isText, segmentsOf, withoutTimes } from './values.ts';
 
 /** A *map* is an object whose keys are generated. It is compared as a list of entries with this member and `MAP_VALUE`. */
 const MAP_KEY = '(key)';
@@ -58,7 +58,7 @@ export class OwnParts {
       const reducer = new Reducer(
         pass,
         new Ignored([...(step.ignore ?? []), ...(step.paced ?? [])], this.usedIgnores),
-        this.#conversions,
+        { ...this.#conversions, clocks: step.clocks ?? [] },
       );
       const before = contentOf(step, exchanges[step.baseline ?? -1]);
       const reduced = reducer.reduce(content, before, rootOf(this.scenario, at));
@@ -96,14 +96,17 @@ function changeOfList(
   return change;
 }
 
+/** `clocks` are those of one step. */
+type StepConversions = Conversions & { readonly clocks: readonly string[] };
+
 class Reducer {
   lost = 0;
   earlier = 0;
   readonly #names: Names;
   readonly #ignored: Ignored;
-  readonly #conversions: Conversions;
+  readonly #conversions: StepConversions;
 
-  constructor(names: Names, ignored: Ignored, conversions: Conversions) {
+  constructor(names: Names, ignored: Ignored, conversions: StepConversions) {
     this.#names = names;
     this.#ignored = ignored;
     this.#conversions = conversions;
@@ -111,6 +114,7 @@ class Reducer {
 
   reduce(value: Json, before: Json | undefined, field: Field): Json {
     if (isList(value)) return this.#reduceList(value, isList(before) ? before : [], field);
+    if (typeof value === 'number' && this.#conversions.clocks.includes(field.path)) return DURATION;
     if (!isObject(value)) {
       const change = this.#conversions.totals.has(field) ? changeOf(value, before) : undefined;
       return change ?? this.#reduceScalar(value, before, field);

@@ -8,7 +8,7 @@
  *     list.failed      an `Obstacle`, if the list does not work in its own order
  *     restart          before each trial of a new process
  *     restart.failed   an `Obstacle`, if the service did not come back for a trial of a new process
- *     scenario         a `Scenario`, before its first trial, and again if its short form or its `durations` change
+ *     scenario         a `Scenario`, before its first trial, and again if its short form or one of its steps changes
  *     trial            a `TrialNote`; the key is the fresh name, which is also the key of the trial's requests
  *     trial.ended      `{ isBrief: true }` if a difference was not read again for the whole of `settle`
  *
@@ -64,6 +64,8 @@ export type Step = {
   readonly takenSecrets?: readonly string[];
   /** For a racer: the paths in its reply that have measured durations, with their places among the numbers of the value (`durations.ts`). */
   readonly durations?: { readonly [path: string]: readonly number[] };
+  /** The paths in its reply whose numbers count time up or down, such as `json.expires_in`. */
+  readonly clocks?: readonly string[];
   /** For a read after a burst: the paths that depend on how fast the copies follow each other. */
   readonly paced?: readonly string[];
   readonly ok?: readonly number[];
@@ -359,7 +361,7 @@ export class TrialReader {
   #begin(scenario: Scenario): void {
     this.#open = undefined;
     if (scenario.position === undefined && scenario.racers.length === 0) {
-      this.#current = this.#firstPasses = { scenario, trials: [] };
+      this.#current = this.#firstPasses = Object.assign(this.#firstPasses ?? { trials: [] }, { scenario });
       return;
     }
 

@@ -48,6 +48,8 @@ export interface ReadTraits {
   readonly additions: ReadonlySet<string>;
   /** For each write that is refused at its place, the earlier one that excludes it. */
   readonly rivals: ReadonlyMap<string, string>;
+  /** For each request, the paths in its reply whose numbers count time. */
+  readonly clocks: ReadonlyMap<string, readonly string[]>;
 }
 
 /** For each write, the reads that show its effect. All are given by their `contentOf`. */
@@ -59,6 +61,7 @@ const NO_TRAITS: ReadTraits = {
   effects: new Map(),
   additions: new Set(),
   rivals: new Map(),
+  clocks: new Map(),
 };
 
 type Placed = { readonly request: ListedRequest } & Pick<Step, 'isBaseline' | 'isSecond'>;
@@ -192,12 +195,14 @@ export class RequestList {
         namesTakenBy([request]).some((name) =>
           all.slice(at + 1).some((later) => this.needsOf(later.request).includes(name)),
         );
+      const clocks = traits.clocks.get(contentOf(request));
       return {
         ...this.#stepOf(request),
         ...flags,
         ...(second && at === firstRacer + 1 && { isSecond: true }),
         ...(baseline >= 0 && baseline < at && at >= firstRacer && { baseline }),
         ...(takes && { takes }),
+        ...(clocks && { clocks }),
         ...(traits.rivals.has(contentOf(request)) && { hasRival: true }),
       };
     });

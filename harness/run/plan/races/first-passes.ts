@@ -21,6 +21,7 @@ import type { Json } from '../../../../history/op.ts';
 import { contentOf, namesTakenBy } from '../../../plan/requests/arrangements.ts';
 import { isReadRequest } from '../../../plan/requests/fields.ts';
 import type { PlannedScenario, ReadTraits } from '../../../plan/requests/scenarios.ts';
+import { learnClocks } from './clocks.ts';
 import { examineOrder } from './list-failure.ts';
 import { note, type TrialParts } from './pass.ts';
 import { TrialRunner } from './trial-runner.ts';
@@ -65,13 +66,19 @@ export async function surveyList(parts: TrialParts): Promise<Survey | undefined>
   const contentAt = (step: number): string => contentOf(planned.requests[step]!);
 
   const { pause, quick } = await learnPause(runner, references, longest);
+  const learnt = { ...planned, scenario: runner.scenario };
+  const clocks = new Map<string, readonly string[]>();
+  for (const [at, step] of learnt.scenario.steps.entries())
+    for (const path of step.clocks ?? [])
+      clocks.set(contentAt(at), [...new Set(clocks.get(contentAt(at))).add(path)]);
+
   const passes = [...references, ...quick].sort((a, b) => a.start - b.start);
   const durations = passes.flatMap(({ exchanges }) =>
     exchanges.flatMap((one) => (one === undefined ? [] : (one.completion.time - one.invocation.time) / 1e6)),
   );
   const latency = durations.reduce((sum, duration) => sum + duration, 0) / Math.max(1, durations.length);
   const backgroundWrites =
-    pause > MIN_PAUSE_MS ? await findBackgroundWrites(runner, planned, references, pause) : [];
+    pause > MIN_PAUSE_MS ? await findBackgroundWrites(runner, learnt, references, pause) : [];
   const accepted = planned.requests.filter((_, at) =>
     passes.some(({ exchanges }) => !isRefusal(statusOf(exchanges[at]))),
   );
@@ -81,7 +88,8 @@ export async function surveyList(parts: TrialParts): Promise<Survey | undefined>
     backgroundWrites: new Set(backgroundWrites),
     refusals: new Set(planned.requests.map(contentOf)).difference(new Set(accepted.map(contentOf))),
     rivals: new Map([...order.rivals].map(([later, earlier]) => [contentAt(later), contentAt(earlier)])),
-    ...surveyReads(parts, planned, references, passes),
+    clocks,
+    ...surveyReads(parts, learnt, references, passes),
   };
 }
 
@@ -114,13 +122,14 @@ async function learnPause(
   references: Trial[],
   longest: number,
 ): Promise<{ readonly pause: number; readonly quick: readonly Trial[] }> {
-  const { scenario } = runner;
   const addReference = async (): Promise<void> =>
     void references.push(await runner.run({ kind: 'order', order: [] }, { pause: longest }));
 
   for (const pause of TRIED_PAUSES.filter((one) => 2 * one < longest)) {
     const quick: Trial[] = [];
     while (quick.length < REPEATS_PER_PAUSE) quick.push(await runner.run({ kind: 'warm-up' }, { pause }));
+    if (pause === 0) await learnClocks(runner, [...references, ...quick]);
+    const { scenario } = runner;
 
     // A longer pause does not help against a rate limit, and those scenarios get no verdict anyway.
     const end = scenario.steps.findIndex((_, step) =>
@@ -142,7 +151,7 @@ function surveyReads(
   { scenario, requests }: PlannedScenario,
   references: readonly Trial[],
   passes: readonly Trial[],
-): Omit<ReadTraits, 'rivals'> {
+): Omit<ReadTraits, 'rivals' | 'clocks'> {
   const view = new Outcomes(scenario, references, true).viewOf(references[0]!);
   const shared = new Set<string>();
   const withTotals = new Set<string>();

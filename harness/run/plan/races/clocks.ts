@@ -1,0 +1,56 @@
+/** Finds the numbers that count time up or down in seconds or ms, such as `expires_in`. Their shape does not show that they are times. */
+import { rootOf, visit } from '../../../../checkers/races/fields.ts';
+import { contentOf, type Scenario, type Trial } from '../../../../checkers/races/trials.ts';
+import { instantOf, isDurationName } from '../../../../checkers/races/values.ts';
+import type { TrialRunner } from './trial-runner.ts';
+
+/** The ms by which a number may advance with each unit. */
+const RATES = [1000, -1000, 1, -1];
+/** The service reads its clock at some time during a request. */
+const JITTER_MS = 250;
+/** A background job may also change a number by one or two after a pause, but does not keep pace with one this long. */
+const PROBE_PAUSE_MS = 4500;
+
+/** Records those numbers in the steps of the runner's scenario. The `passes` through it have had different pauses. */
+export async function learnClocks(runner: TrialRunner, passes: readonly Trial[]): Promise<void> {
+  const { scenario } = runner;
+  const places = [...scenario.steps.keys()];
+  if (places.every((at) => clocksAt(scenario, at, passes, JITTER_MS).length === 0)) return;
+
+  const probed = [...passes, await runner.run({ kind: 'warm-up' }, { pause: PROBE_PAUSE_MS })];
+  for (const at of places) {
+    const clocks = clocksAt(scenario, at, probed, PROBE_PAUSE_MS / 2);
+    if (clocks.length > 0) runner.amendStep(at, { clocks });
+  }
+}
+
+/** Returns the paths whose numbers follow the time since some earlier write, or since a fixed moment, over more than `span` ms. */
+function clocksAt(scenario: Scenario, at: number, passes: readonly Trial[], span: number): readonly string[] {
+  const datesAt = (step: number): readonly number[] =>
+    passes.map(({ exchanges }) => exchanges[step]?.reply?.date ?? NaN);
+  const writes = scenario.steps.slice(0, at).flatMap(({ isRead }, step) => (isRead ? [] : [datesAt(step)]));
+  const ages = [[], ...writes].map((since) => datesAt(at).map((date, pass) => date - (since[pass] ?? 0)));
+
+  const numbers = passes.map((pass) => numbersAt(scenario, at, pass));
+  return [...numbers[0]!.keys()].filter((path) =>
+    RATES.some((rate) => {
+      const times = numbers.map((some) => rate * (some.get(path) ?? NaN));
+      const tolerance = Math.abs(rate) + JITTER_MS;
+      const follows = (age: readonly number[]): boolean =>
+        spreadOf(times.map((time, pass) => time - age[pass]!)) < tolerance;
+      return spreadOf(times) > span && ages.some(follows);
+    }),
+  );
+}
+
+/** Returns the last number at each path of a body. The masks already know a Unix time, and a duration by its name. */
+function numbersAt(scenario: Scenario, at: number, { exchanges }: Trial): ReadonlyMap<string, number> {
+  const numbers = new Map<string, number>();
+  visit(contentOf(scenario.steps[at]!, exchanges[at]) ?? null, rootOf(scenario, at), (field, value) => {
+    if (typeof value === 'number' && field.isInBody && !instantOf(value) && !isDurationName(field.name))
+      numbers.set(field.path, value);
+  });
+  return numbers;
+}
+
+const spreadOf = (values: readonly number[]): number => Math.max(...values) - Math.min(...values);
