@@ -184,15 +184,14 @@ export class Coverage {
   }
 
   #doubt(part: string, reason: string, remedy: string): void {
-    if (!this.#doubts.has(part))
-      this.#doubts.set(part, { stance: 'doubt', cause: 'tolerated', part, reason, remedy });
+    this.#doubts.getOrInsert(part, { stance: 'doubt', cause: 'tolerated', part, reason, remedy });
   }
 
   #forgive(rule: RuleName, { name }: Scenario, rows: readonly ProofRow[]): void {
-    const entry = this.#forgiven.get(rule) ?? { count: 0, scenarios: new Set(), examples: new Map() };
-    this.#forgiven.set(rule, { ...entry, count: entry.count + 1 });
+    const entry = this.#forgiven.getOrInsert(rule, { count: 0, scenarios: new Set(), examples: new Map() });
+    entry.count++;
     entry.scenarios.add(name);
-    for (const row of rows) if (!entry.examples.has(row.do)) entry.examples.set(row.do, describeRow(row));
+    for (const row of rows) entry.examples.getOrInsert(row.do, describeRow(row));
   }
 
   #addMasks({ outcomes }: JudgedForm): void {

@@ -38,9 +38,7 @@ export class Field {
   }
 
   member(name: string): Field {
-    let member = this.#members.get(name);
-    if (member === undefined) this.#members.set(name, (member = new Field(this.step, [...this.names, name])));
-    return member;
+    return this.#members.getOrInsertComputed(name, () => new Field(this.step, [...this.names, name]));
   }
 }
 
@@ -52,8 +50,7 @@ export function rootOf(scenario: Scenario, step: number): Field {
   const isShared = step === scenario.racers[1] && a?.do === b?.do && a?.isRead === b?.isRead;
   const owner = isShared ? scenario.racers[0]! : step;
 
-  if (!roots.has(scenario)) roots.set(scenario, []);
-  return (roots.get(scenario)![owner] ??= new Field(owner, []));
+  return (roots.getOrInsert(scenario, [])[owner] ??= new Field(owner, []));
 }
 
 /** Visits a value and all that it contains, including the lists and objects. */

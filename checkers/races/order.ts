@@ -79,8 +79,7 @@ export class Order {
 
   /** Returns any trial under the masks of this order. */
   view(trial: Trial): View {
-    if (!this.#views.has(trial)) this.#views.set(trial, this.#viewer.view(trial, this.masks));
-    return this.#views.get(trial)!;
+    return this.#views.getOrInsertComputed(trial, () => this.#viewer.view(trial, this.masks));
   }
 
   /**

@@ -43,8 +43,7 @@ export class OwnParts {
   }
 
   of(trial: Pass): OwnPart {
-    if (!this.#parts.has(trial)) this.#parts.set(trial, this.#reduceTrial(trial));
-    return this.#parts.get(trial)!;
+    return this.#parts.getOrInsertComputed(trial, () => this.#reduceTrial(trial));
   }
 
   #reduceTrial(pass: Pass): OwnPart {

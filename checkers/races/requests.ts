@@ -104,13 +104,12 @@ export class RequestTallies {
 
   #addExchange(step: Step, exchange: Exchange, trial: string, countsErrors: boolean): void {
     const label = labelOf(step);
-    const tally = this.#tallies.get(label) ?? {
+    const tally = this.#tallies.getOrInsert(label, {
       isRead: step.isRead,
       count: 0,
       successes: new Set(),
       serverErrors: 0,
-    };
-    this.#tallies.set(label, tally);
+    });
 
     tally.count++;
     tally.undecoded ??= exchange.reply?.undecoded;

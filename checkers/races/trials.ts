@@ -366,8 +366,9 @@ export class TrialReader {
     }
 
     const position = scenario.position ?? this.#records.size;
-    this.#current = Object.assign(this.#records.get(position) ?? { trials: [] }, { scenario });
-    this.#records.set(position, this.#current);
+    this.#current = Object.assign(this.#records.getOrInsert(position, { scenario, trials: [] }), {
+      scenario,
+    });
   }
 
   #openTrial({ key = '', value, time }: Op): void {

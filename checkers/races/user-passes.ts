@@ -18,8 +18,7 @@ export function passesOf({ steps }: Scenario, trial: Trial): readonly [Trial, Tr
     const other = users[1 - user]!;
     const names = new Map<string, string>();
     const exchanges = steps.map((step, at) => {
-      for (const [token, name] of tokensOf(other, at))
-        if (!names.has(token)) names.set(token, `${other.name}:${name}`);
+      for (const [token, name] of tokensOf(other, at)) names.getOrInsert(token, `${other.name}:${name}`);
       const taken = tokensOf(own, at).map(([token, name]) => {
         // Equal requests may get equal tokens, for example if those depend on the time.
         const isShared = !step.isConstant && names.get(token)?.startsWith(other.name) === true;

@@ -186,16 +186,11 @@ export class UserReferences {
 
   /** Each new process may count from the same number, so only the other references show what is generated. */
   #outcomesOf(hidesRandom: boolean): Outcomes {
-    if (!this.#outcomes.has(hidesRandom))
-      this.#outcomes.set(
-        hidesRandom,
-        new Outcomes(
-          this.#scenario,
-          this.#passes.flat().filter(({ isCold }) => !isCold),
-          hidesRandom,
-        ),
-      );
-    return this.#outcomes.get(hidesRandom)!;
+    const warm = this.#passes.flat().filter(({ isCold }) => !isCold);
+    return this.#outcomes.getOrInsertComputed(
+      hidesRandom,
+      () => new Outcomes(this.#scenario, warm, hidesRandom),
+    );
   }
 
   #usualAt(step: number): Usual {

@@ -42,8 +42,7 @@ const contents = new WeakMap<ListedRequest, string>();
 /** Is the same for two requests that send the same. */
 export function contentOf(request: ListedRequest): string {
   const { do: line, to, body, json, form, headers } = request;
-  if (!contents.has(request)) contents.set(request, JSON.stringify([line, to, body, json, form, headers]));
-  return contents.get(request)!;
+  return contents.getOrInsertComputed(request, () => JSON.stringify([line, to, body, json, form, headers]));
 }
 
 export const distinct = (requests: readonly ListedRequest[]): readonly ListedRequest[] => [
@@ -74,13 +73,9 @@ export class Arrangements {
   /** Returns the names that a request needs from earlier replies of its trial. */
   needsOf(request: ListedRequest): readonly string[] {
     const { do: line, body, json, form, headers } = request;
-    const key = contentOf(request);
-    if (!this.#needs.has(key))
-      this.#needs.set(
-        key,
-        placeholdersIn(line, body, json, form, headers).filter((name) => this.#takenNames.has(name)),
-      );
-    return this.#needs.get(key)!;
+    return this.#needs.getOrInsertComputed(contentOf(request), () =>
+      placeholdersIn(line, body, json, form, headers).filter((name) => this.#takenNames.has(name)),
+    );
   }
 
   /** Returns whether a placeholder in these parts of a request has another value in each trial. */

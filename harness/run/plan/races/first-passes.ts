@@ -164,7 +164,7 @@ function surveyReads(
     const key = contentOf(requests[at]!);
     if (!step.isRead) {
       write = at;
-      effects.set(key, effects.get(key) ?? new Set());
+      effects.getOrInsert(key, new Set());
       if (view[at]!.status === 201) additions.add(key);
       continue;
     }

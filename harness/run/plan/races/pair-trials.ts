@@ -6,7 +6,7 @@ import { RACES_PER_ROUND, ROUNDS } from '../../../../checkers/races/depth.ts';
 import { differingPathsOf } from '../../../../checkers/races/differences.ts';
 import { findDurations, hasOtherBody } from '../../../../checkers/races/durations.ts';
 import { Form } from '../../../../checkers/races/forms.ts';
-import { differingStepsOf, isStale, judgeTrial } from '../../../../checkers/races/judged-trial.ts';
+import { isStale, judgeTrial } from '../../../../checkers/races/judged-trial.ts';
 import type { JudgedForm, Judgement } from '../../../../checkers/races/judgement.ts';
 import { secondActorObstacle, setupObstacle } from '../../../../checkers/races/obstacles.ts';
 import { fits, Outcomes } from '../../../../checkers/races/outcomes.ts';
@@ -31,7 +31,7 @@ import type { PlannedScenario } from '../../../plan/requests/scenarios.ts';
 import type { Survey } from './first-passes.ts';
 import type { TrialParts } from './pass.ts';
 import { ScenarioTrials } from './scenario-trials.ts';
-import { cutAtNextWrite, onlyRelatedSteps } from './short-forms.ts';
+import { cutAtNextWrite, narrowedFor, onlyRelatedSteps } from './short-forms.ts';
 import type { Strikes } from './strikes.ts';
 import { durationsOf, occurrences, raceTimings } from './timings.ts';
 import { TrialRunner, type TrialOptions } from './trial-runner.ts';
@@ -91,7 +91,7 @@ export class PairTrials extends ScenarioTrials {
     this.#mayNarrow = !this.#isThorough && !this.#isLong && !this.#changesSharedData;
 
     const shortened = this.#isLong
-      ? onlyRelatedSteps(planned, list, survey, survey.additions)
+      ? onlyRelatedSteps(planned, list, survey)
       : cutAtNextWrite(planned, survey);
     this.#runner = new TrialRunner(parts, this.#isThorough ? planned : shortened);
     if (planned.scenario.fault === undefined) this.#runner.round = 1;
@@ -252,32 +252,23 @@ export class PairTrials extends ScenarioTrials {
     return this.judgement!.forms.every(({ outcomes }) => outcomes !== undefined) && this.takesRound(1);
   }
 
-  /**
-   * A confirmation may take a hundred trials, so it gets a short form with only the related steps, if that shows each difference.
-   * Returns whether the short form has changed.
-   */
-  async #narrow({ form, judged, differing }: JudgedForm): Promise<boolean> {
+  /** A confirmation may take a hundred trials, so it gets a narrower short form. Returns whether that has worked. */
+  async #narrow(judged: JudgedForm): Promise<boolean> {
     if (!this.#mayNarrow || this.#hasFinding) return false;
     this.#mayNarrow = false;
 
-    const { additions, refusals } = this.#survey;
     const wide = { ...this.#planned, scenario: this.#scenario };
-    const { scenario } = onlyRelatedSteps(wide, this.#parts.list, this.#survey, additions.union(refusals));
-    const { positions } = new Form(scenario, true);
-    const showsAll = judged
-      .flatMap(({ first, comparison }) => [first, comparison].flatMap(differingStepsOf))
-      .every((step) => positions.includes(form.positions[step]!));
-    if (!showsAll || positions.length === form.positions.length) return false;
+    const narrowed = narrowedFor(judged, wide, this.#parts.list, this.#survey);
+    if (narrowed === undefined) return false;
 
-    const hits = differing.map(({ trial }) => trial.name);
-    this.#runner.define({ ...wide, scenario: { ...scenario, narrowedFor: hits } });
-    if (await this.#isShortFormAlike(hits)) return true;
+    this.#runner.define(narrowed);
+    if (await this.#isShortFormAlike()) return true;
     this.#runner.define(wide);
     return false;
   }
 
-  /** Returns whether the orders give the same outcomes without the optional steps, and the trials named `hits` still differ. */
-  async #isShortFormAlike(hits: readonly string[] = []): Promise<boolean> {
+  /** Returns whether the orders give the same outcomes without the optional steps, and the trials to confirm still differ. */
+  async #isShortFormAlike(): Promise<boolean> {
     const form = new Form(this.#scenario, true);
     const orders = completeOrdersOf(form.scenario);
     const trials = form.trialsOf(this.record.trials);
@@ -285,7 +276,8 @@ export class PairTrials extends ScenarioTrials {
     if (references.length < 2 * orders.length) return false;
 
     const outcomes = new Outcomes(form.scenario, references);
-    if (trials.some((trial) => hits.includes(trial.name) && fits(outcomes.compare(trial)))) return false;
+    const hits = trials.filter(({ name }) => form.scenario.narrowedFor?.includes(name));
+    if (hits.some((trial) => fits(outcomes.compare(trial)))) return false;
 
     const setupOf = ({ exchanges }: Trial): string =>
       exchanges.slice(0, form.scenario.racers[0]).map(statusOf).join();

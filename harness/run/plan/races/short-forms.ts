@@ -1,4 +1,7 @@
 /** Chooses the steps that most trials of a pair leave out. */
+import { Form } from '../../../../checkers/races/forms.ts';
+import { differingStepsOf } from '../../../../checkers/races/judged-trial.ts';
+import type { JudgedForm } from '../../../../checkers/races/judgement.ts';
 import { contentOf, namesTakenBy } from '../../../plan/requests/arrangements.ts';
 import { isReadRequest, type ListedRequest } from '../../../plan/requests/fields.ts';
 import type { PlannedScenario, RequestList } from '../../../plan/requests/scenarios.ts';
@@ -24,8 +27,8 @@ export function cutAtNextWrite(planned: PlannedScenario, { additions }: Survey):
 export function onlyRelatedSteps(
   planned: PlannedScenario,
   list: RequestList,
-  { effects }: Survey,
-  spare: ReadonlySet<string>,
+  { effects, additions }: Survey,
+  spare: ReadonlySet<string> = additions,
 ): PlannedScenario {
   const { scenario, requests } = planned;
   const keyOf = (at: number): string => contentOf(requests[at]!);
@@ -59,6 +62,25 @@ export function onlyRelatedSteps(
 
   const baselines = [...kept].map((at) => scenario.steps[at]!.baseline);
   return keeping(planned, (at) => kept.has(at) || baselines.includes(at));
+}
+
+/**
+ * Keeps the related steps, to confirm the trials that have differed. A write that is always refused cleans nothing up. Returns undefined
+ * if that saves nothing, or if a trial has differed in another step.
+ */
+export function narrowedFor(
+  { form, judged, differing }: JudgedForm,
+  planned: PlannedScenario,
+  list: RequestList,
+  survey: Survey,
+): PlannedScenario | undefined {
+  const { scenario } = onlyRelatedSteps(planned, list, survey, survey.additions.union(survey.refusals));
+  const { positions } = new Form(scenario, true);
+  const showsAll = judged
+    .flatMap(({ first, comparison }) => [first, comparison].flatMap(differingStepsOf))
+    .every((step) => positions.includes(form.positions[step]!));
+  if (!showsAll || positions.length === form.positions.length) return undefined;
+  return { ...planned, scenario: { ...scenario, narrowedFor: differing.map(({ trial }) => trial.name) } };
 }
 
 /** Returns the reads between the race and the next write. */
