@@ -45,8 +45,14 @@ test('a stock that a background job lowers by one is no clock', async () => {
   expect(details.masked).toEqual([]);
 });
 
-test('a number that alternates is no clock in a list of reads, whose passes have no pause', async () => {
+test.each<[string, boolean, (reads: number, now: number) => number]>([
+  ['a countdown', true, (_, now) => Math.floor((END - now) / 1000)],
+  ['a number that alternates', false, (reads) => reads % 2],
+])('in a list of reads, %s is a time: %s', async (_, isTime, valueOf) => {
   let reads = 0;
-  const { details } = await runList([{ do: 'GET /shard' }], () => () => [200, { shard: reads++ % 2 }]);
-  expect(details.masked.map(({ kind }) => kind)).not.toContain('time');
+  const { details } = await runList([{ do: 'GET /sale' }], ({ now }) => () => [
+    200,
+    { value: valueOf(reads++, now()) },
+  ]);
+  expect(details.masked.some(({ kind }) => kind === 'time')).toBe(isTime);
 });

@@ -15,17 +15,17 @@ const PROBE_PAUSE_MS = 4500;
 export async function learnClocks(runner: TrialRunner, passes: readonly Trial[]): Promise<void> {
   const { scenario } = runner;
   const places = [...scenario.steps.keys()];
-  if (places.every((at) => clocksAt(scenario, at, passes, JITTER_MS).length === 0)) return;
+  if (places.every((at) => clocksAt(scenario, at, passes).length === 0)) return;
 
   const probed = [...passes, await runner.run({ kind: 'warm-up' }, { pause: PROBE_PAUSE_MS })];
   for (const at of places) {
-    const clocks = clocksAt(scenario, at, probed, PROBE_PAUSE_MS / 2);
+    const clocks = clocksAt(scenario, at, probed);
     if (clocks.length > 0) runner.amendStep(at, { clocks });
   }
 }
 
-/** Returns the paths whose numbers follow the time since some earlier write, or since a fixed moment, over more than `span` ms. */
-function clocksAt(scenario: Scenario, at: number, passes: readonly Trial[], span: number): readonly string[] {
+/** Returns the paths whose numbers follow the time since some earlier write, or since a fixed moment. */
+function clocksAt(scenario: Scenario, at: number, passes: readonly Trial[]): readonly string[] {
   const datesAt = (step: number): readonly number[] =>
     passes.map(({ exchanges }) => exchanges[step]?.reply?.date ?? NaN);
   const writes = scenario.steps.slice(0, at).flatMap(({ isRead }, step) => (isRead ? [] : [datesAt(step)]));
@@ -38,7 +38,7 @@ function clocksAt(scenario: Scenario, at: number, passes: readonly Trial[], span
       const tolerance = Math.abs(rate) + JITTER_MS;
       const follows = (age: readonly number[]): boolean =>
         spreadOf(times.map((time, pass) => time - age[pass]!)) < tolerance;
-      return spreadOf(times) > span && ages.some(follows);
+      return spreadOf(times) > JITTER_MS && ages.some(follows);
     }),
   );
 }
