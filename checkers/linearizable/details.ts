@@ -209,7 +209,7 @@ function counterexampleDetails(
   };
 }
 
-export function resultSummary({ keys, operations, segmented }: LinearizableDetails): string {
+export function resultSummary({ model, keys, operations, segmented }: LinearizableDetails): string {
   const { key, verdict, reason, counterexample, unexplained } = keys[0]!;
   const keySuffix = key === '' ? '' : ` on key ${JSON.stringify(key)}`;
   switch (verdict) {
@@ -226,13 +226,15 @@ export function resultSummary({ keys, operations, segmented }: LinearizableDetai
     }
     case 'unknown': {
       const { kind, message, explained, completions } = reason!;
-      return `no verdict${keySuffix}: ${message.split('\n')[0]}; ${explained} of ${completions} completions explained${nextStepAfter(kind)}`;
+      return `no verdict${keySuffix}: ${message.split('\n')[0]}; ${explained} of ${completions} completions explained${nextStepAfter(kind, model)}`;
     }
   }
 }
 
 /** The work of a search grows exponentially with the operations that overlap, so an easier history often helps more than a higher limit. */
-function nextStepAfter(kind: UnknownReason['kind']): string {
+function nextStepAfter(kind: UnknownReason['kind'], model: string): string {
   if (kind !== 'timeout' && kind !== 'memory') return '';
+  if (model === 'multi-register')
+    return `; for transactions, try faultline check --checker transactions, or allow more with --${kind}`;
   return `; allow more with faultline check --${kind}, or record fewer clients and timeouts per key`;
 }

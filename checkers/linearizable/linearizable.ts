@@ -84,7 +84,11 @@ export class LinearizabilityChecker implements Checker {
     );
     const stillHolds =
       explain && checked.verdict === 'invalid'
-        ? describeWhatStillHolds(operations, options.showsOneKey)
+        ? describeWhatStillHolds(
+            operations,
+            new Set(checked.partitions.flatMap(({ blocked }) => blocked ?? [])),
+            options.showsOneKey,
+          )
         : undefined;
     const result = buildCheckResult(this.#model, {
       operations: operations.length,

@@ -18,14 +18,22 @@ const OPERATIONS_OF_START = 1000;
 const MAX_ELEMENTS = 500_000;
 
 /**
- * Returns undefined unless the operations are those of registers, or of sets that only grow. With `isBrief`, also if most
+ * Returns undefined unless the operations are those of registers, or of sets that only grow, and the part that can be examined
+ * has one of the `blocked` operations. With `isBrief`, also returns undefined if most
  * written values repeat: reads then have no certain source, and the guarantees usually stay undecided.
  */
-export function describeWhatStillHolds(operations: RecordedOperations, isBrief = false): string | undefined {
+export function describeWhatStillHolds(
+  operations: RecordedOperations,
+  blocked: ReadonlySet<number>,
+  isBrief = false,
+): string | undefined {
   const { model } = operations.recording;
   if (!MODELS.includes(model.name)) return undefined;
 
   const count = affordableCount(operations);
+  // What holds before the violation says nothing about it.
+  const examined = Array.from({ length: count }, (_, at) => operations.at(at).id);
+  if (count < operations.length && !examined.some((id) => blocked.has(id))) return undefined;
   if (isBrief && doMostValuesRepeat(operations, count)) return undefined;
 
   const history = new SessionHistory(model.init() as Json);

@@ -91,27 +91,33 @@ test.each([
   expect(detailsOf([await check('linearizable', script)], 'linearizable')!.stillHolds ?? '').toMatch(line);
 });
 
-test('of a long history, that line claims only the start', { tags: ['deep'] }, async () => {
-  const ops = [
-    ...storeHistory(1, {
-      operations: 15_000,
-      clients: 10,
-      keys: 3,
-      areSets: false,
-      repeats: false,
-      lag: 0,
-      errors: 0.01,
-    }),
-  ];
-  const lastRead = ops.findLast(({ type, f }) => type === 'ok' && f === 'get');
-  const result = await check(
-    'linearizable',
-    ops.map((op) => (op === lastRead ? { ...op, value: -1 } : op)),
-  );
-  expect(detailsOf([result], 'linearizable')!.stillHolds).toMatch(
-    /^the first \S+ successful operations are causal$/,
-  );
-});
+test(
+  'of a long history, that line claims only the start, and only if that has the violation',
+  { tags: ['deep'] },
+  async () => {
+    const ops = [
+      ...storeHistory(1, {
+        operations: 15_000,
+        clients: 10,
+        keys: 3,
+        areSets: false,
+        repeats: false,
+        lag: 0,
+        errors: 0.01,
+      }),
+    ];
+    const reads = ops.filter(({ type, f }) => type === 'ok' && f === 'get');
+    const lineWith = async (phantom: Op | undefined) => {
+      const result = await check(
+        'linearizable',
+        ops.map((op) => (op === phantom ? { ...op, value: -1 } : op)),
+      );
+      return detailsOf([result], 'linearizable')!.stillHolds;
+    };
+    expect(await lineWith(reads[100])).toMatch(/^in the first \S+ successful operations, /);
+    expect(await lineWith(reads.at(-1))).toBeUndefined();
+  },
+);
 
 test.each([
   ['null', 'are causal, but session-causal is broken', 1],

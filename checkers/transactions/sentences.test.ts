@@ -114,22 +114,40 @@ test('a long list in a proof shows only its end and the elements that the proof 
   expect((details as TransactionsDetails).broken[0]!.transactions).toMatchSnapshot();
 });
 
-test('a proof on registers omits the transactions that only pass on the order of a session', () => {
-  const steps = [
-    ['w', 'x', 1],
-    ['w', 'y', 1],
-    ['w', 'y', 2],
-    ['w', 'x', 2],
-    ['w', 'y', 3],
-    ['w', 'y', 4],
-    ['r', 'x', 1],
-  ];
-  const checker = new TransactionsChecker('session-serializable');
-  for (const [at, step] of steps.entries()) {
-    const request = step[0] === 'r' ? ['r', 'x', null] : step;
-    checker.push({ index: 2 * at, time: 0, process: 0, type: 'invoke', f: 'txn', value: [request] });
-    checker.push({ index: 2 * at + 1, time: 0, process: 0, type: 'ok', f: 'txn', value: [step] });
-  }
-  const [proof] = (checker.finish().details as TransactionsDetails).broken;
-  expect(proof!.transactions.map(({ begin }) => begin)).toEqual([0, 6, 12]);
-});
+test.each(['session-serializable', 'strict-serializable'] as const)(
+  'a proof against %s takes no detour through other transactions',
+  (level) => {
+    // The second process links each write of y to a later one of the first, in fewer edges than the session has.
+    const filler = (at: number) => [
+      [
+        0,
+        [
+          ['r', 'y', at - 1 || null],
+          ['w', 'z', at],
+        ],
+      ],
+      ...[1, 2, 3].map((step) => [0, [['w', 'other', 10 * at + step]]]),
+      [
+        1,
+        [
+          ['r', 'z', at],
+          ['w', 'y', at],
+        ],
+      ],
+    ];
+    const all = [
+      [0, [['w', 'x', 1]]],
+      [0, [['w', 'x', 2]]],
+      ...[1, 2, 3, 4].flatMap(filler),
+      [0, [['r', 'x', 1]]],
+    ] as [number, Json[][]][];
+    const checker = new TransactionsChecker(level);
+    for (const [at, [process, value]] of all.entries()) {
+      const request = value.map((step) => (step[0] === 'r' ? step.with(2, null) : step));
+      checker.push({ index: 2 * at, time: at, process, type: 'invoke', f: 'txn', value: request });
+      checker.push({ index: 2 * at + 1, time: at, process, type: 'ok', f: 'txn', value });
+    }
+    const [proof] = (checker.finish().details as TransactionsDetails).broken;
+    expect(proof!.transactions.map(({ begin }) => begin).toSorted((a, b) => a - b)).toEqual([0, 2, 44]);
+  },
+);

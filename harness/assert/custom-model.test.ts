@@ -35,7 +35,7 @@ function totalIn(
 test('a violation that needs most operations is shown as its place, on one screen', async () => {
   const { message } = await judgeHistory(history, totalIn(Map), { keepIn: false });
   expect(message).toMatch(
-    /add 5 +in flight; placing it first does not help\n.*read → 3159 +its result fits no state below/,
+    /add 5 +outcome unknown; placing it first does not help\n.*read → 3159 +its result fits no state below/,
   );
   expect(message.match(/\[\["sum",\d+/g)).toEqual(['[["sum",3160', '[["sum",3165']);
   expect(message.split('\n').length).toBeLessThanOrEqual(24);

@@ -24,6 +24,8 @@ type TransactionNamer = (transaction: number) => string;
 
 /** The maximum number of deductions to print. A reader cannot follow more. */
 const MAX_DEDUCTIONS = 14;
+/** Of these, so many are from the end, which has the contradiction. */
+const LAST_DEDUCTIONS = 4;
 
 export function explainRegisterProof(
   recording: Recording,
@@ -33,9 +35,11 @@ export function explainRegisterProof(
   if (proof.kind === 'exhausted') return describeExhaustedSearch(recording, proof, transactionNamer);
   const sentences = buildProofSentences(recording, proof, transactionNamer);
   const left = sentences.length - MAX_DEDUCTIONS;
+  // The end of a proof by cases would lack its assumption.
+  const cutAt = MAX_DEDUCTIONS - (proof.kind === 'forced' ? LAST_DEDUCTIONS : 0);
   return {
     ...getAnomalyName(proof),
-    sentences: left > 1 ? [...sentences.slice(0, MAX_DEDUCTIONS), `… and ${left} more steps.`] : sentences,
+    sentences: left > 1 ? sentences.toSpliced(cutAt, left, `… and ${left} more steps.`) : sentences,
   };
 }
 

@@ -1,6 +1,8 @@
 /** Reconstructs why one write preceded another, from the edges that the graph had before the deduction. */
 import type { Budget } from '../../budget.ts';
+import { SESSION_EDGE, TIME_EDGE } from '../graph.ts';
 import {
+  BEGIN_COMMIT_EDGE,
   RULE_ASSUMED,
   type Constraints,
   RULE_DIRECT_SUCCESSOR,
@@ -80,6 +82,16 @@ export function findPathToTargets(
   return direct ?? shortestPath(constraints, start, targetSet, limit, budget);
 }
 
+/** A node, and how a path has reached it. */
+interface Visit {
+  readonly node: number;
+  /** `SESSION_EDGE` or `TIME_EDGE` if the last step can go on along further edges of that kind, and otherwise 0. */
+  readonly order: number;
+  readonly place: number;
+  readonly previous: Visit | undefined;
+}
+
+/** Counts steps as an explanation does: a series of edges in one session or in real time is one step. */
 function shortestPath(
   constraints: Constraints,
   start: number,
@@ -92,20 +104,40 @@ function shortestPath(
   const kinds = visibilityEdgeKinds(constraints);
   let end = 0;
   for (const target of targetSet) end = Math.max(end, positions?.[target] ?? 0);
-  // Iterating over a map also visits the entries added meanwhile, so the map is the queue.
-  const reached = new Map([[start, { from: -1, place: -1 }]]);
-  for (const node of reached.keys()) {
-    budget?.spend(20 + 3 * (rows[node + 1]! - rows[node]!));
-    for (let place = rows[node]!; place < rows[node + 1]!; place++) {
-      const target = graph.edgeTargetAt(place);
-      if ((positions?.[target] ?? 0) > end || (graph.edgeKindAt(place) & kinds) === 0) continue;
-      if (graph.edgeInsertionIndexAt(place) >= limit || reached.has(target)) continue;
-      reached.set(target, { from: node, place });
-      if (!targetSet.has(target)) continue;
-      const path: number[] = [];
-      for (let at = target; at !== start; at = reached.get(at)!.from) path.push(reached.get(at)!.place);
-      return path.reverse();
+
+  const visitedByOrder = new Map([0, SESSION_EDGE, TIME_EDGE].map((order) => [order, new Set<number>()]));
+  for (
+    let visits: Visit[] = [{ node: start, order: 0, place: -1, previous: undefined }];
+    visits.length > 0;
+  ) {
+    const oneStepFurther: Visit[] = [];
+    // The loop also takes the visits that it appends.
+    for (const visit of visits) {
+      const { node } = visit;
+      if (targetSet.has(node)) return pathTo(visit);
+      const visited = visitedByOrder.get(visit.order)!;
+      if (visited.has(node)) continue;
+      visited.add(node);
+
+      budget?.spend(20 + 3 * (rows[node + 1]! - rows[node]!));
+      for (let place = rows[node]!; place < rows[node + 1]!; place++) {
+        const target = graph.edgeTargetAt(place);
+        const kind = graph.edgeKindAt(place);
+        if ((positions?.[target] ?? 0) > end || (kind & kinds) === 0) continue;
+        if (graph.edgeInsertionIndexAt(place) >= limit) continue;
+        const isSameStep =
+          kind === visit.order || kind === BEGIN_COMMIT_EDGE || constraints.transactionOf(node) < 0;
+        const order = isSameStep ? visit.order : kind & (SESSION_EDGE | TIME_EDGE);
+        (isSameStep ? visits : oneStepFurther).push({ node: target, order, place, previous: visit });
+      }
     }
+    visits = oneStepFurther;
   }
   return undefined;
+}
+
+function pathTo(last: Visit): readonly number[] {
+  const places: number[] = [];
+  for (let visit = last; visit.previous !== undefined; visit = visit.previous) places.push(visit.place);
+  return places.reverse();
 }

@@ -95,26 +95,23 @@ test.each([
 );
 
 test(
-  'a proof of 150,000 operations is shown, and a heap that cannot hold it keeps the verdict',
+  'check and report keep the verdict if the heap cannot hold its explanation',
   { tags: ['deep'] },
   async () => {
-    const increments = Array.from({ length: 150_000 }, (_, at) => at + 1).concat(7);
-    const lines = increments.map(
-      (value) =>
-        `{"process":0,"type":"invoke","f":"inc"}\n{"process":0,"type":"ok","f":"inc","value":${value}}\n`,
-    );
-    writeFileSync(join(folder, 'counter.jsonl'), lines.join(''));
-    const args = [CLI_PATH, 'check', 'counter.jsonl', '--model', 'atomic-counter'];
+    const call = (f: string, value?: number) =>
+      `${JSON.stringify({ process: 0, type: 'invoke', f })}\n${JSON.stringify({ process: 0, type: 'ok', f, value })}\n`;
+    writeFileSync(join(folder, 'counter.jsonl'), call('inc').repeat(150_001) + call('read', 150_000));
+    const args = [CLI_PATH, 'check', 'counter.jsonl', '--model', 'counter'];
 
     const whole = await execa(process.execPath, args, { cwd: folder, reject: false });
-    expect([whole.exitCode, whole.stdout]).toEqual([1, expect.stringContaining('wrong result')]);
-    const cut = await execa(process.execPath, ['--max-old-space-size=100', ...args], {
+    expect([whole.exitCode, whole.stdout]).toEqual([1, expect.stringContaining('count too low')]);
+    const cut = await execa(process.execPath, ['--max-old-space-size=68', ...args], {
       cwd: folder,
       reject: false,
     });
     expect([cut.exitCode, cut.stdout]).toEqual([1, expect.stringContaining('within Node’s heap limit')]);
 
-    await execa(process.execPath, ['--max-old-space-size=100', ...args.with(1, 'report')], { cwd: folder });
+    await execa(process.execPath, ['--max-old-space-size=68', ...args.with(1, 'report')], { cwd: folder });
     expect(readFileSync(join(folder, 'report.html'), 'utf8')).toMatch(
       /counter.jsonl: invalid.*within Node’s heap limit/s,
     );

@@ -12,7 +12,7 @@ import { explainQueue, type RemovalOrder } from './objects/queues.ts';
 import { explainOverwrittenValue, explainMismatch, explainObservation } from './objects/registers.ts';
 import { formatCompletionTime, type ViolationText } from './phrases.ts';
 import { explainSet } from './objects/sets.ts';
-import { explainRepeatedPiece, explainText } from './objects/texts.ts';
+import { explainRepeatedPiece, explainText, wholeStartOf } from './objects/texts.ts';
 import { explainTransaction } from './objects/transactions.ts';
 import { explainVersion } from './objects/versioned.ts';
 import { displayValue } from './value.ts';
@@ -56,15 +56,29 @@ const registerFamily: ModelFamily = {
     const appends = operations.filter(({ f }) => f === 'append');
     if (typeof observedValue !== 'string' || appends.length === 0) return undefined;
     const ofText = explainText(observedValue, subject, true) ?? explainRepeatedPiece(observedValue, subject);
-    if (ofText !== undefined || appends.some(({ value }) => observedValue.endsWith(String(value))))
-      return ofText;
-    // No append can have produced this value, so it was written whole, as in a register.
+    if (ofText !== undefined) return ofText;
+    // A value that no append can have produced was written whole, as in a register. Any other lasts no longer than its start.
+    const isAppended = appends.some(({ value }) => observedValue.endsWith(String(value)));
+    const start = isAppended ? wholeStartOf(observedValue, subject) : observedValue;
+    if (start === undefined) return undefined;
     const versions = collectValueVersions(
       operations.filter(({ f }) => f !== 'append'),
       context.initialValue,
     );
-    if (possibleWriters(observedValue, versions, operation).length === 0) return undefined;
-    return explainOverwrittenValue({ operation, observedValue }, versions, context);
+    if (possibleWriters(start, versions, operation).length === 0) return undefined;
+    if (!isAppended) return explainOverwrittenValue({ operation, observedValue }, versions, context);
+    // Later reads are compared with the whole value, so they do not tell whether its start was lost.
+    const found = explainOverwrittenValue(
+      { operation, observedValue: start },
+      { ...versions, observations: [] },
+      context,
+    );
+    return (
+      found && {
+        ...found,
+        sentences: [`That value was built by appending to ${displayValue(start)}.`, ...found.sentences],
+      }
+    );
   },
 };
 

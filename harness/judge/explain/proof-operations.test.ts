@@ -45,7 +45,8 @@ async function proofOf(ops: readonly Op[]) {
   const explainer = Explainer.forChecks([result])!;
   for (const op of ops) explainer.push(op);
   const { operations, related } = detailsOf([result], 'linearizable')!.keys[0]!.counterexample!;
-  return { pattern: explainer.finish().pattern, values: operations.map(({ value }) => value), related };
+  const { pattern, sentences } = explainer.finish();
+  return { pattern, text: sentences.join(' '), values: operations.map(({ value }) => value), related };
 }
 
 test('a read of "732" has not seen a failed put of "7", but has seen a failed append of "2"', async () => {
@@ -108,3 +109,15 @@ test.each([
     expect(await explainFile(file, [structuredClone(result)])).toEqual(expected);
   },
 );
+
+test('a read of an appended value is stale if a cas has replaced its start, and only then', async () => {
+  const start = [update('put', 'p'), update('cas', ['p', 'c']), update('append', '.a')];
+  const replaced = await proofOf(opsOf(...start, update('cas', ['c.a', 'd']), get('c.a')));
+  expect(replaced).toMatchObject({
+    pattern: 'stale read',
+    text: expect.stringContaining('appending to "c"'),
+  });
+
+  const reordered = await proofOf(opsOf(...start, update('append', '.b'), get('c.b.a')));
+  expect(reordered.text).not.toContain('appending to');
+});

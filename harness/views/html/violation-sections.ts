@@ -1,25 +1,28 @@
 /** The sections of a run's page that show a violation: its proof, the history around it and the nodes' logs. */
 import { formatNsInterval } from '../../../checkers/wording.ts';
+import { joinWithAnd } from '../../../history/wording.ts';
 import { formatWithCommas, formatRunTime, plural } from '../../../platform/text/text.ts';
 import type { Counterexample, HistoryExcerpt, NodeLogs, TransactionProof } from '../page/data.ts';
 import { code, link, narrowColumn, note, numberColumn, table } from './components.ts';
 import type { Section } from './document.ts';
 import { joinContent, markup, type Content } from './markup.ts';
 
+const MAX_NAMED_OPERATIONS = 8;
+
 export function counterexampleSection({
   key,
   of,
-  operations,
+  size: { operations, context: contextIds },
   minimal,
   orders,
   proof,
   start,
 }: Counterexample): Section {
-  const context = operations.filter(({ needed }) => !needed).map(({ id }) => `op ${id}`);
-  const isAlone = operations.length === 1;
+  const context = contextIds.map((id) => `op ${id}`);
+  const isAlone = operations === 1;
   const size =
     context.length > 0
-      ? `; the proof needs ${operations.length - context.length}, and ${context.join(', ')} ${context.length === 1 ? 'gives' : 'give'} context`
+      ? `; the proof needs ${formatWithCommas(operations - context.length)}, and ${joinWithAnd(context, MAX_NAMED_OPERATIONS)} ${context.length === 1 ? 'gives' : 'give'} context`
       : minimal && !isAlone && ', and none can be left out';
   const options = orders.map(
     (_, index) => markup`<option value="${index}">Order ${index + 1} of ${orders.length}</option>`,
@@ -28,7 +31,7 @@ export function counterexampleSection({
     proof === undefined
       ? `No ${isAlone ? 'valid order' : 'order of them'} can include`
       : `The symptom, “${proof.kind}”, appears in`;
-  const body = markup`${start !== undefined && markup`<p>${start}</p>`}<p>${operations.length} of the ${formatWithCommas(of)} operations${key !== '' && [' on key ', code(key)]} ${isAlone ? 'shows' : 'show'} the violation${size}. ${conclusion} the operation marked&nbsp;✗.</p>
+  const body = markup`${start !== undefined && markup`<p>${start}</p>`}<p>${formatWithCommas(operations)} of the ${formatWithCommas(of)} operations${key !== '' && [' on key ', code(key)]} ${isAlone ? 'shows' : 'show'} the violation${size}. ${conclusion} the operation marked&nbsp;✗.</p>
 <div class="controls"><span class="controls"${orders.length === 0 && ' hidden'}><button id="earlier">Previous step</button><button id="later">Next step</button><select id="orders" aria-label="Order"${orders.length < 2 && ' hidden'}>${options}</select><span id="place" class="soft"></span></span>
 <span class="controls end"><button id="zoom-out" aria-label="Zoom out">−</button><button id="zoom-in" aria-label="Zoom in">+</button><button id="timeline-reset" aria-label="Reset the view">Reset</button><label><input type="checkbox" id="to-scale"> To scale</label></span></div>
 <div id="timeline" class="timeline" tabindex="0" aria-label="Counterexample; the arrow keys step, and plus and minus zoom"></div>

@@ -47,11 +47,24 @@ test('the steps of a proof that begins with a read start at the value that was r
   ]);
 });
 
-test.each([
-  [500, /^The proof begins with 441 further operations/],
-  [8000, /^A valid order of 7,952 earlier operations leaves this state: 7952 /],
-])('a page says what precedes the operations that it draws, of %i', async (count, start) => {
+test.each([1500, 8000])('a page says where a proof starts after %i increments', async (count) => {
   const increments = Array.from({ length: count }, (_, at) => ({ f: 'inc', result: at + 1 }));
   const page = await pageOfCounter('atomic-counter', [...increments, { f: 'inc', result: count - 5 }]);
-  expect(page).toMatchObject({ start: expect.stringMatching(start), orders: [], blocked: 2 * count });
+  expect(page).toMatchObject({ orders: [], blocked: 2 * count });
+  expect(page.start).toMatch(
+    new RegExp(`^A valid order of \\S+ earlier operations leaves this state: ${count - 48} `),
+  );
+});
+
+test('a page counts the whole proof, also if it draws only its end', async () => {
+  const increments = Array.from({ length: 100 }, () => ({ f: 'inc' }));
+  const { size, operations, start } = await pageOfCounter('counter', [
+    ...increments,
+    { f: 'read', result: 99 },
+  ]);
+  expect([size.operations, operations.length, start]).toEqual([
+    101,
+    60,
+    expect.stringContaining('Only the last 60'),
+  ]);
 });

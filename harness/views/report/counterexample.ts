@@ -12,7 +12,6 @@ import { buildLinearizationOrders } from './steps.ts';
 import { invalidKeys, sessionViolationOf } from '../../judge/explain/evidence.ts';
 import type { OperationDetails } from '../../../checkers/linearizable/linearizable.ts';
 import { describeEarlier } from '../earlier-operations.ts';
-import { plural } from '../../../platform/text/text.ts';
 
 /** Display limits: the last operations of a large counterexample, and the start of long strings. */
 const MAX_OPERATIONS = 60;
@@ -30,18 +29,18 @@ export function counterexampleOf(
   const { operations, blocked, minimal, earlier } = key.counterexample;
   const sorted = [...operations].sort((a, b) => a.invoke - b.invoke);
   const keptOperations = sorted.slice(-MAX_OPERATIONS);
-  const omitted = sorted.length - keptOperations.length;
   const start = [
     ...(earlier ? describeEarlier(earlier) : []),
-    ...(omitted > 0
+    ...(sorted.length > keptOperations.length
       ? [
-          `The proof begins with ${plural(omitted, 'further operation')}, which are not drawn. The verdict's JSON lists them.`,
+          `Only the last ${keptOperations.length} operations of the proof are drawn. The verdict's JSON lists all.`,
         ]
       : []),
   ].join(' ');
   return {
     key: key.key,
     of: key.operations,
+    size: sizeOf(sorted),
     minimal,
     blocked,
     operations: keptOperations.map(toPageOperation),
@@ -58,11 +57,19 @@ function sessionCounterexampleOf(checks: RunVerdict['checks'], nth: number): Cou
   return {
     key: '',
     of: details.operations,
+    size: sizeOf(proof.operations),
     minimal: false,
     blocked: proof.blocked,
     operations: proof.operations.slice(-MAX_OPERATIONS).map(toPageOperation),
     orders: [],
     proof: { kind: proof.kind, sentences: proof.sentences.map(truncateText) },
+  };
+}
+
+function sizeOf(operations: readonly OperationDetails[]): Counterexample['size'] {
+  return {
+    operations: operations.length,
+    context: operations.filter(({ needed }) => !needed).map(({ invoke }) => invoke),
   };
 }
 

@@ -139,10 +139,10 @@ function proofLines(
   ];
 }
 
-const IN_FLIGHT_REMARKS: { readonly [step in InFlightOperation['step']]: string } = {
-  illegal: 'in flight; cannot come next',
-  keeps: 'in flight; changes nothing',
-  changes: 'in flight; placing it first does not help',
+const STEP_REMARKS: { readonly [step in InFlightOperation['step']]: string } = {
+  illegal: 'cannot come next',
+  keeps: 'changes nothing',
+  changes: 'placing it first does not help',
 };
 
 /** Lists the failing operation, the latest ones in flight with the reason why they do not help, and the last completed. */
@@ -159,12 +159,13 @@ function placeLines(
     .filter(({ outcome }) => outcome === 'unknown')
     .sort((a, b) => Number(steps.has(a.invoke)) - Number(steps.has(b.invoke)));
   const shown = new Set([...completed, ...open].slice(1 - MAX_OPERATIONS_AT_PLACE));
-  const remarkOn = ({ invoke, outcome }: OperationDetails): string => {
+  const remarkOn = ({ invoke, outcome, complete }: OperationDetails): string => {
     const step = steps.get(invoke);
     if (invoke === blocked)
       return step === 'illegal' ? 'its result fits no state below' : 'its result fits no order';
     if (outcome === 'known') return 'already completed';
-    return step === undefined ? 'in flight' : IN_FLIGHT_REMARKS[step];
+    const status = complete === null ? 'outcome unknown' : 'in flight';
+    return step === undefined ? status : `${status}; ${STEP_REMARKS[step]}`;
   };
   const hiddenCount = open.filter((op) => !shown.has(op)).length;
   return [

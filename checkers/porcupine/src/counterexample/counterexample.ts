@@ -15,7 +15,13 @@ import { NO_STATE } from '../jit/classes.ts';
 import { historyPrefix, LONG_HISTORY, type FirstViolation, type InvalidPrefix } from './prefix.ts';
 import { relevantPrefix } from './relevant.ts';
 import { tailAfter, type Tail } from './tail.ts';
-import type { Counterexample, FinalConfiguration, InFlightOperation, KeptOperation } from '../result.ts';
+import type {
+  Counterexample,
+  EarlierOperations,
+  FinalConfiguration,
+  InFlightOperation,
+  KeptOperation,
+} from '../result.ts';
 import { Search } from '../jit/search.ts';
 import { linearize } from '../jit/witness.ts';
 
@@ -26,7 +32,11 @@ const VERDICT_WORK_FACTOR = 2;
 /** Up to this many operations, `minimal.ts` can afford to try them all, and finds a smaller proof than the bounds. */
 const SHORT_HISTORY = 32;
 /** The work of `minimal.ts` grows with at least the square of the operations if their states all differ. */
-const REDUCED_TAIL_LENGTH = 48;
+const REDUCED_TAIL_LENGTHS = [48, 16];
+/** A tail that needs more operations counts as not reduced. */
+const MAX_REDUCED_TAIL = 12;
+/** A shorter history is shown whole, if it cannot be reduced. */
+const MIN_LENGTH_FOR_TAIL = 60;
 /** Each configuration lists a whole linearization, so a long counterexample gets only a few. */
 const LONG_COUNTEREXAMPLE = 5000;
 const FEW_CONFIGURATIONS = 8;
@@ -54,8 +64,9 @@ export function buildCounterexample<S, I, O>(
     TICKS_PER_OPERATION * operations.length + VERDICT_WORK_FACTOR * verdictWork;
   const { tail } = found;
   // Without these hints, each trial would search the whole prefix.
-  if (tail && tail.head.length > LONG_COUNTEREXAMPLE && !model.collection && !boundsOf(model))
-    return counterexampleInTail(tail, found, budget);
+  const isTooLong = tail && tail.head.length > LONG_COUNTEREXAMPLE && !model.collection && !boundsOf(model);
+  const direct = isTooLong && counterexampleInTail(model, history, found, budget);
+  if (direct) return direct;
 
   const relevant = history.length > LONG_HISTORY ? relevantPrefix(model, history, found) : undefined;
   const quick = relevant && describeMinimal(model, relevant, budget, workFor(relevant));
@@ -64,9 +75,10 @@ export function buildCounterexample<S, I, O>(
   const prefix = historyPrefix(model, history, found.blockedOperation, tail !== undefined);
   const violation = { ...found, operations: prefix };
   const extraWork = workFor(violation);
-  const reductionBudget = (): Budget => budget.subBudgetByWork(BASE_TICKS + extraWork);
   const blocked = violation.blockedOperation.id;
-  const bounded = boundsOf(model) && operationsOfBrokenBound(model, violation, reductionBudget());
+  const bounded =
+    boundsOf(model) &&
+    operationsOfBrokenBound(model, violation, budget.subBudgetByWork(BASE_TICKS + extraWork));
   if (bounded !== undefined) {
     const fromAnchor = { ...model, init: () => bounded.stateBefore };
     const { operations } = bounded;
@@ -83,39 +95,81 @@ export function buildCounterexample<S, I, O>(
 
   const smallest = quick ?? describeMinimal(model, violation, budget, extraWork);
   if (smallest !== undefined) return smallest;
-  if (tail) return counterexampleInTail(tail, found, budget);
+  const needsTail = found.longestLinearization.length > MIN_LENGTH_FOR_TAIL && !canDropUpdates(model, prefix);
+  const inTail = needsTail && counterexampleInTail(model, history, found, budget);
+  if (inTail) return inTail;
 
-  const counterexampleShrinker = new CounterexampleShrinker(model, violation, reductionBudget());
-  const minimal = counterexampleShrinker.run();
-  const { operations } = counterexampleShrinker;
-  const knownOperations = operations.filter((operation) => !isUnknown(operation));
+  return describeWeakened(model, violation, budget, extraWork);
+}
+
+/**
+ * Prefers the longest tail that can be reduced. If only the blocked operation is left, the states before it say more, so the tail
+ * stays whole. Returns undefined if the whole prefix is short enough for that, or if the model rejects the linearization.
+ */
+function counterexampleInTail<S, I, O>(
+  model: Model<S, I, O>,
+  history: Operations<I, O>,
+  found: FirstViolation<I, O>,
+  budget: Budget,
+): Counterexample | undefined {
+  const { blockedOperation, longestLinearization } = found;
+  const outer = found.tail ?? { head: [], model, operations: history };
+  const prefix = historyPrefix(outer.model, outer.operations, blockedOperation);
+  // The linearization may have a read that is still in flight, which the prefix lacks.
+  const ids = new Set(prefix.map(({ id }) => id));
+  const order = longestLinearization.slice(outer.head.length).filter((id) => ids.has(id));
+  const tails = REDUCED_TAIL_LENGTHS.flatMap((length) => tailAfter(outer.model, prefix, order, length) ?? []);
+  const earlierOf = ({ head, model }: Tail<unknown, I, O>): EarlierOperations => ({
+    operations: outer.head.length + head.length,
+    state: describeState(model, model.init()),
+  });
+
+  for (const tail of tails) {
+    const reduced = describeMinimal(tail.model, { ...found, operations: tail.operations }, budget, 0);
+    const neededCount = reduced?.operations.filter(({ needed }) => needed).length ?? Infinity;
+    if (neededCount === 1) break;
+    if (neededCount <= MAX_REDUCED_TAIL) return { ...reduced!, earlier: earlierOf(tail) };
+  }
+
+  const [tail] = tails;
+  if (tail === undefined || longestLinearization.length <= LONG_HISTORY) return undefined;
+  return {
+    ...describeWeakened(tail.model, { ...found, operations: tail.operations }, budget, 0),
+    earlier: earlierOf(tail),
+  };
+}
+
+function describeWeakened<S, I, O>(
+  model: Model<S, I, O>,
+  violation: InvalidPrefix<I, O>,
+  budget: Budget,
+  extraWork: number,
+): Counterexample {
+  const shrinker = new CounterexampleShrinker(
+    model,
+    violation,
+    budget.subBudgetByWork(BASE_TICKS + extraWork),
+  );
+  const minimal = shrinker.run();
+  const { operations } = shrinker;
+  const known = new Set(operations.filter((operation) => !isUnknown(operation)));
   return describeCounterexample(
     model,
     operations,
-    new Set(knownOperations),
-    blocked,
+    known,
+    violation.blockedOperation.id,
     minimal,
     budget,
     extraWork,
   );
 }
 
-function counterexampleInTail<I, O>(
-  tail: Tail<unknown, I, O>,
-  found: FirstViolation<I, O>,
-  budget: Budget,
-): Counterexample {
-  const prefix = historyPrefix(tail.model, tail.operations, found.blockedOperation);
-  const order = found.longestLinearization.slice(tail.head.length);
-  const { head, model, operations } = tailAfter(tail.model, prefix, order, REDUCED_TAIL_LENGTH) ?? {
-    ...tail,
-    head: [],
-    operations: prefix,
-  };
-  return {
-    ...buildCounterexample(model, operations, { ...found, tail: undefined }, budget),
-    earlier: { operations: tail.head.length + head.length, state: describeState(model, model.init()) },
-  };
+/** Whether `weaken.ts` can tell which updates no other operation observes. */
+function canDropUpdates<S, I, O>(model: Model<S, I, O>, operations: readonly Operation<I, O>[]): boolean {
+  return operations.every(({ input, output }) => {
+    const kind = model.effect?.(input, output)?.kind;
+    return kind !== undefined && (kind !== 'update' || model.lineage !== undefined);
+  });
 }
 
 function describeMinimal<S, I, O>(

@@ -72,7 +72,8 @@ test('a long history has the same first violation whether or not its model has h
 });
 
 test.each([
-  { before: 400, hasEarlier: false },
+  { before: 30, hasEarlier: false },
+  { before: 400, hasEarlier: true },
   { before: 8000, hasEarlier: true },
 ])(
   'a stale read after $before operations has a short proof that holds from its start',
@@ -118,4 +119,26 @@ test('the tail of a queue is not taken to start empty', () => {
   const tail = tailAfter(fifoQueue(), history, [0, 1, 2], 1)!;
   expect(checkOperations(tail.model, tail.operations).verdict).toBe('valid');
   expect(tail.model.collection).toBeUndefined();
+});
+
+test('a read that is in flight throughout does not hold back the start of the tail', () => {
+  const register = {
+    name: 'register without hints',
+    init: () => -1,
+    step: (state, input, output) => input ?? (output === undefined || output === state ? state : ILLEGAL),
+    pure: (input) => input === null,
+  } as Model<number, number | null, number>;
+  const at = (id: number, input: number | null, output: number) => ({
+    id,
+    process: 0,
+    input,
+    output,
+    call: 2 * id,
+    return: 2 * id + 1,
+  });
+  const writes = Array.from({ length: 900 }, (_, id) => at(id + 1, id + 1, id + 1));
+  const history = [{ ...at(0, null, 5), process: 1, return: 5000 }, ...writes, at(901, null, 898)];
+
+  const { counterexample } = checkOperations(register, history, { counterexample: true }).partitions[0]!;
+  expect(counterexample).toMatchObject({ earlier: { operations: 852, state: '852' }, minimal: true });
 });

@@ -69,26 +69,47 @@ export function explainText(
 }
 
 /** Finds a piece that was appended too often to whatever value the string began with, even one that a compare-and-set wrote. */
-export function explainRepeatedPiece(
+export function explainRepeatedPiece(readText: string, subject: ViolationInput): ViolationText | undefined {
+  const parts = splitAfterAnyWrite(readText, subject);
+  if (parts === undefined) return undefined;
+  const { first, rest, isWhole } = parts;
+  // A first piece that may have been either appended or written whole cannot be counted.
+  if (isWhole && rest.includes(first)) return undefined;
+  const appends = subject.operations.filter(({ f }) => f === 'append');
+  return explainDuplicateAppend({ pieces: isWhole ? rest : [first, ...rest] }, { ...subject, appends });
+}
+
+/** Returns the value that was written whole, and from which appends have built `readText`, if only one can have been. */
+export function wholeStartOf(readText: string, subject: ViolationInput): string | undefined {
+  const parts = splitAfterAnyWrite(readText, subject);
+  return parts?.isWhole && !parts.isAppended ? parts.first : undefined;
+}
+
+interface SplitText {
+  readonly first: string;
+  /** Whether `first` was ever the whole value, and whether it was ever appended. */
+  readonly isWhole: boolean;
+  readonly isAppended: boolean;
+  readonly rest: readonly Json[];
+}
+
+/** Returns undefined unless the text has exactly one split. */
+function splitAfterAnyWrite(
   readText: string,
-  { failingOperation, operations, context }: ViolationInput,
-): ViolationText | undefined {
+  { operations, context }: ViolationInput,
+): SplitText | undefined {
   const textsOf = (values: readonly (Json | undefined)[]): Set<string> =>
     new Set(values.filter((value): value is string => typeof value === 'string' && value !== ''));
-  const appends = operations.filter(({ f }) => f === 'append');
-  const appended = textsOf(appends.map(({ value }) => value));
+  const appended = textsOf(operations.filter(({ f }) => f === 'append').map(({ value }) => value));
   const written = operations.map(({ f, value }) =>
     f === 'cas' && isList(value) ? value[1] : f === 'put' ? value : null,
   );
   const wholeValues = textsOf([context.initialValue, ...written]);
 
-  const parts = decomposeText(readText, new Set([...wholeValues, ...appended]), appended);
-  if (!('only' in parts)) return undefined;
-  const [first, ...rest] = parts.only;
-  const isWhole = wholeValues.has(first as string);
-  // A first piece that may have been either appended or written whole cannot be counted.
-  if (isWhole && rest.includes(first!)) return undefined;
-  return explainDuplicateAppend({ pieces: isWhole ? rest : parts.only }, { failingOperation, appends });
+  const parts = decomposeText(readText, wholeValues.union(appended), appended);
+  if (!('only' in parts) || parts.only.length === 0) return undefined;
+  const [first, ...rest] = parts.only as [string, ...string[]];
+  return { first, rest, isWhole: wholeValues.has(first), isAppended: appended.has(first) };
 }
 
 /** Returns an acknowledged write whose text occurs nowhere in `readText`. Needs no boundaries between pieces. */

@@ -53,7 +53,7 @@ export function runExample(text: string): RunPage {
     stacks: [text],
     whyReport: whyExample(text),
     counterexample: {
-      ...{ key: text, of: 10, minimal: true, blocked: 198 },
+      ...{ key: text, of: 10, size: { operations: 3, context: [] }, minimal: true, blocked: 198 },
       operations: [
         { id: 40, end: 45, process: text, text: `first ${text}`, node: 'n2', from: 200, until: 225 },
         { id: 50, end: null, process: '2', text: 'second', node: null, from: 250, until: null },

@@ -6,7 +6,15 @@ import { widthOf } from '../spans.ts';
 import { computeLayout, progressAtStep, timelineLines } from './timeline.ts';
 
 function counterexampleOf(operations: readonly Operation[], blocked: number): Counterexample {
-  return { key: 'x', of: operations.length, minimal: true, blocked, operations, orders: [] };
+  return {
+    key: 'x',
+    of: operations.length,
+    size: { operations: operations.length, context: [] },
+    minimal: true,
+    blocked,
+    operations,
+    orders: [],
+  };
 }
 
 const operation = (id: number, end: number | null, process: string, text: string): Operation => ({

@@ -215,7 +215,7 @@ export class CounterexamplePane implements Pane {
 }
 
 function headerLines(
-  { key, operations, of, minimal, blocked, proof }: Counterexample,
+  { key, operations, of, size: { operations: count, context }, minimal, blocked, proof }: Counterexample,
   orders: readonly LinearizationOrder[],
   nth: number,
   width: number,
@@ -223,15 +223,15 @@ function headerLines(
   const keySuffix = key === '' ? '' : ` of key ${JSON.stringify(key)}`;
   const others = operations.filter(({ needed }) => !needed).map(({ id }) => `op ${id}`);
   const size =
-    others.length > 0
-      ? `; the proof needs ${operations.length - others.length}`
+    context.length > 0
+      ? `; the proof needs ${count - context.length}`
       : `, ${minimal ? 'none can be left out' : 'possibly not minimal'}`;
   const before = others.length === 0 || width < MIN_DETAIL_COLUMNS ? '' : ` (context: ${others.join(', ')})`;
   const failing = operations.find(({ id }) => id === blocked);
   const positionSuffix = orders.length > 1 ? ` · order ${nth + 1} of ${orders.length}` : '';
   return [
     ...wrapText(
-      `${operations.length} of the ${plural(of, 'operation')}${keySuffix} are enough to show it${proof ? `: ${proof.kind}` : size}${before}${positionSuffix}`,
+      `${count} of the ${plural(of, 'operation')}${keySuffix} are enough to show it${proof ? `: ${proof.kind}` : size}${before}${positionSuffix}`,
       width,
       'bold',
     ),
