@@ -186,7 +186,7 @@ export function findingOf({ outcomes, differing, judged, references, isDamaged }
       trial: trial.name,
       timing: timingOf(scenario, trial),
       order: comparison.order,
-      rows,
+      rows: rows.map((row) => withOtherHalf(row, one, outcomes!)),
       ...(refusal && { refusal }),
     };
   });
@@ -214,6 +214,28 @@ export function findingOf({ outcomes, differing, judged, references, isDamaged }
     hasDamaged: isDamaged,
     ...(suspect !== undefined && { suspect }),
   };
+}
+
+/**
+ * A racing read that has seen half of a write differs from each order in other paths, and either half alone looks right. Adds the paths
+ * in which it differs only from the other order.
+ */
+function withOtherHalf(
+  row: ProofRow,
+  { trial, comparison }: JudgedTrial,
+  { scenario, orders }: Outcomes,
+): ProofRow {
+  const { label, step, differences, more } = row;
+  const other = orders.find(({ racers }) => racers.length === 2 && racers[0] !== comparison.order[0]);
+  if (label === '' || !scenario.steps[step]!.isRead || differences.length === 0 || more > 0 || !other)
+    return row;
+
+  const [actual, expected] = [other.view(trial)[step]!, other.outcomes[0]![step]!];
+  if (actual.status !== expected.status) return row;
+  const shared = differencesOf(actual, expected)
+    .filter(({ path }) => differences.every((one) => one.path !== path))
+    .map((one) => ({ ...one, expected: one.actual }));
+  return { ...row, ...limitDifferences([...differences, ...shared]) };
 }
 
 /** An outcome is worst if both racers report success and a read differs, and then the more so, the more reads do. */

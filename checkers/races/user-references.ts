@@ -9,7 +9,7 @@ import { OTHER, OWN } from './names.ts';
 import type { Order } from './order.ts';
 import { Outcomes } from './outcomes.ts';
 import { ruleForgivingEither, type RuleName } from './rules.ts';
-import type { Scenario, Status, Step, Trial } from './trials.ts';
+import { labelOf, type Scenario, type Status, type Step, type Trial } from './trials.ts';
 import { passesOf, SHARED } from './user-passes.ts';
 import type { StepView } from './views.ts';
 
@@ -74,13 +74,15 @@ export class UserReferences {
     this.#passes = references.map((trial) => passesOf(scenario, trial));
   }
 
-  /** Returns the reads that ask for a user's data, but whose replies do not tell whose data they are. */
+  /** Returns the reads that ask for a user's data, but whose replies do not tell whose data they are, at any place in the list. */
   get anonymousReads(): readonly Step[] {
-    return this.#scenario.steps.filter(({ isRead, isConstant, isBaseline }, step) => {
-      if (!isRead || isConstant || isBaseline) return false;
-      const replies = this.#usualAt(step)
-        .replies.flat()
+    const { steps } = this.#scenario;
+    const repliesTo = (read: Step): readonly StepView[] =>
+      steps
+        .flatMap((one, step) => (labelOf(one) === labelOf(read) ? this.#usualAt(step).replies.flat() : []))
         .filter(({ status }) => Number(status) < 300);
+    return steps.filter((read) => {
+      const replies = read.isRead && !read.isConstant && !read.isBaseline ? repliesTo(read) : [];
       return replies.length > 0 && replies.every((reply) => countOf(OWN, reply) === 0);
     });
   }

@@ -25,6 +25,8 @@ interface SecondActor extends Pick<Scenario, 'untried'> {
   readonly target: readonly string[];
   /** Whether the actors share only some of the IDs in the request body, such as the room but not the guest. */
   readonly isPartial: boolean;
+  /** Whether each actor has its own object in the path, such as a cart, into which it has put the target. It then prepares after the first. */
+  readonly isIndirect?: true;
 }
 
 export const placeholdersIn = (...parts: readonly unknown[]): readonly string[] =>
@@ -170,7 +172,7 @@ export class Arrangements {
         const own = this.#ownNamesOf(request, choice.target);
         if (own.length === 0) return [];
 
-        const second = { ...choice, before: this.#preparationOf(own, choice.target, before) };
+        const second = { ...choice, before: this.#preparationOf(own, choice, before) };
         return this.#withEarlyReads({ kind: 'actors', before, race: [request, request], after, second });
       }),
     );
@@ -192,7 +194,7 @@ export class Arrangements {
 
   /** Returns the requests with which a second pass performs a write on data of its own. */
   repetitionOf(write: ListedRequest, before: readonly ListedRequest[]): readonly ListedRequest[] {
-    return [...this.#preparationOf(this.needsOf(write), [], before), write];
+    return [...this.#preparationOf(this.needsOf(write), { target: [] }, before), write];
   }
 
   get bursts(): readonly Arrangement[] {
@@ -250,15 +252,35 @@ export class Arrangements {
     return isRepeated ? arrangement : { ...arrangement, after: [...arrangement.after, this.extra(read)] };
   }
 
-  /** Returns what a write may act on: the placeholders in its path, or if that has none, all or some of the taken IDs in its body. */
+  /**
+   * Returns what a write may act on: the placeholders in its path, or if that has none, all or some of the taken IDs in its body. A write
+   * without IDs in its body, such as a checkout, may also act on each ID that earlier writes have put into the object in its path.
+   */
   #targetsOf(write: ListedRequest, before: readonly ListedRequest[]): readonly Omit<SecondActor, 'before'>[] {
     const isId = (name: string): boolean => this.#takenNames.has(name) && !this.#credentialNames.has(name);
     const inPath = placeholdersIn(write.do).filter((name) => name === 'fresh' || isId(name));
-    const ids = [...new Set(placeholdersIn(write.body, write.json, write.form))].filter(
-      (name) => isId(name) && namesTakenBy(before).includes(name) && !inPath.includes(name),
-    );
-    if (inPath.length > 0)
-      return [{ target: inPath, isPartial: false, ...(ids.length > 0 && { untried: listNames(ids, 'or') }) }];
+    const idsIn = (requests: readonly ListedRequest[]): readonly string[] =>
+      [...new Set(placeholdersIn(requests.map(({ body, json, form }) => [body, json, form])))].filter(
+        (name) => isId(name) && namesTakenBy(before).includes(name) && !inPath.includes(name),
+      );
+    const ids = idsIn([write]);
+    if (inPath.length > 0 && ids.length > 0)
+      return [{ target: inPath, isPartial: false, untried: listNames(ids, 'or') }];
+    if (inPath.length > 0) {
+      const fills = (one: ListedRequest): boolean =>
+        !isReadRequest(one) &&
+        [...namesTakenBy([one]), ...placeholdersIn(one.do)].some(
+          (name) => isId(name) && inPath.includes(name),
+        );
+      return [
+        { target: inPath, isPartial: false },
+        ...idsIn(before.filter(fills)).map((id) => ({
+          target: [id],
+          isPartial: true,
+          isIndirect: true as const,
+        })),
+      ];
+    }
 
     // Nothing tells the thing from the actor, so each ID is the only shared one, and the only own one. All subsets would be too many.
     const alone = ids.length > 1 ? ids.map((id) => [id]) : [];
@@ -285,7 +307,7 @@ export class Arrangements {
   /** Returns the requests that give an actor its own values, and the writes that set it up without touching a target, such as a sign-up. */
   #preparationOf(
     own: readonly string[],
-    target: readonly string[],
+    { target, isIndirect }: Pick<SecondActor, 'target' | 'isIndirect'>,
     before: readonly ListedRequest[],
   ): readonly ListedRequest[] {
     const needs = new Set(own);
@@ -295,10 +317,11 @@ export class Arrangements {
       const touchesTarget = [...taken, ...this.needsOf(request), ...placeholdersIn(request.do)].some((name) =>
         target.includes(name),
       );
-      if (!isSource && (isReadRequest(request) || touchesTarget || !this.hasTrialValue(contentOf(request))))
-        return false;
+      const fillsOwnObject = isIndirect && placeholdersIn(request.do).some((name) => own.includes(name));
+      const isSetup = (fillsOwnObject || !touchesTarget) && this.hasTrialValue(contentOf(request));
+      if (!isSource && (isReadRequest(request) || !isSetup)) return false;
 
-      for (const name of this.needsOf(request)) needs.add(name);
+      for (const name of this.needsOf(request)) if (!isIndirect || !target.includes(name)) needs.add(name);
       return true;
     };
     return before.toReversed().filter(isKept).reverse();

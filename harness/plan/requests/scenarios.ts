@@ -180,10 +180,7 @@ export class RequestList {
     const placed = hasTwoUsers(outline)
       ? this.#placeForUsers(after, traits)
       : this.#placeForRace(outline, traits);
-    const all = [
-      ...(second?.before ?? []).map((request): Placed => ({ request, isSecond: true })),
-      ...placed,
-    ];
+    const all = [...asSecond(second?.isIndirect ? [] : (second?.before ?? [])), ...placed];
     const firstRacer = hasTwoUsers(outline) ? 0 : all.length - race.length - after.length;
 
     const steps = all.map(({ request, ...flags }, at): Step => {
@@ -218,7 +215,7 @@ export class RequestList {
     return { scenario, requests: all.map(({ request }) => request) };
   }
 
-  #placeForRace({ before: listed, race, after }: Outline, traits: ReadTraits): readonly Placed[] {
+  #placeForRace({ before: listed, race, after, second }: Outline, traits: ReadTraits): readonly Placed[] {
     // After its rival, a racer would only be refused.
     const rivals = race.map((racer) => traits.rivals.get(contentOf(racer)));
     const before = listed.filter((one) => one.take !== undefined || !rivals.includes(contentOf(one)));
@@ -231,6 +228,7 @@ export class RequestList {
 
     // A baseline would fill the cache that a racing read needs empty, so it precedes the writes that clear that.
     const setup = before.map((request): Placed => ({ request }));
+    if (second?.isIndirect) setup.push(...asSecond(second.before));
     for (const read of reads) {
       const isEarly = isRacer(read) && this.needsOf(read).length === 0;
       setup.splice(isEarly ? 0 : setup.length, 0, { request: this.#list.extra(read), isBaseline: true });
@@ -248,9 +246,7 @@ export class RequestList {
     const isHarmless = (): boolean =>
       onlyAdds(write) || (this.#list.hasTrialValue(contentOf(write)) && after.every(onlyAdds));
     if (isFilled && clears(write) && isHarmless() && !this.namesRaces)
-      setup.push(
-        ...this.#list.repetitionOf(write, before).map((request): Placed => ({ request, isSecond: true })),
-      );
+      setup.push(...asSecond(this.#list.repetitionOf(write, before)));
     return [...setup, ...[...race, ...after].map((request) => ({ request }))];
   }
 
@@ -313,6 +309,9 @@ export class RequestList {
     return step;
   }
 }
+
+const asSecond = (requests: readonly ListedRequest[]): readonly Placed[] =>
+  requests.map((request) => ({ request, isSecond: true }));
 
 const isDuplicate = (race: readonly ListedRequest[]): boolean =>
   race.length === 2 && contentOf(race[0]!) === contentOf(race[1]!);

@@ -115,6 +115,33 @@ const CASES: Record<string, Case> = {
     seats(({ headers }, sessions) => sessions.get(headers['authorization']!)),
     ['POST /seats by two actors'],
   ],
+  'two buyers with their own carts get the last item': [
+    [
+      { do: 'POST /products', take: { product: 'json.id' } },
+      { do: 'POST /carts', take: { cart: 'json.id' } },
+      { do: 'POST /items/{cart}', json: { product: '{product}' } },
+      { do: 'POST /checkout/{cart}' },
+      { do: 'GET /stock/{product}' },
+    ],
+    ({ sleep }, bug) => {
+      const stock: number[] = [];
+      const carts: (number | undefined)[] = [];
+      return async ({ path: [kind, id], body }) => {
+        if (kind === 'products') return [201, { id: stock.push(1) - 1 }];
+        if (kind === 'carts') return [201, { id: carts.push(undefined) - 1 }];
+        if (kind === 'stock') return [200, { left: stock[Number(id)] }];
+        if (kind === 'items') return ((carts[Number(id)] = Number(body['product'])), [204]);
+
+        const product = carts[Number(id)];
+        if (product === undefined || stock[product] === 0) return [409];
+        carts[Number(id)] = undefined;
+        if (bug) await sleep();
+        stock[product]!--;
+        return (await sleep(), [201]);
+      };
+    },
+    ['POST /checkout/{cart} by two actors with the same {product}'],
+  ],
   'a set under a fresh name loses a member': [
     [{ do: 'POST /tags/{fresh}', json: { tag: '{fresh}' } }, { do: 'GET /tags/{fresh}' }],
     ({ sleep }, bug) => {
@@ -364,3 +391,31 @@ test('a read that makes a random choice each time is not stale', { tags: ['deep'
     expect(verdict, `seed ${seed}: ${summary}`).toBe('valid');
   }
 });
+
+test('the table of a read that has seen half of a write has both halves', async () => {
+  const [list, create] = CASES['a read of half a write is not excused by the background work of another']!;
+  const { details } = await runList(list, (tools) => create(tools, true));
+  const read = details.proofs[0]!.rows.find(({ label }) => label === 'B')!;
+  expect(read.differences.map(({ path, actual }) => `${path} ${actual}`).sort()).toEqual([
+    'json.from 8',
+    'json.to 0',
+  ]);
+});
+
+test.each([true, false])(
+  'a read that shows its user at some place in the list can show a leak: %s',
+  async (showsUser) => {
+    const service: Service = () => {
+      const users = new Set<string>();
+      return ({ method, path: [, user = ''] }) => {
+        if (method === 'GET') return [200, users.has(user) ? [showsUser ? user : 'note'] : []];
+        return (method === 'POST' ? users.add(user) : users.delete(user), [204]);
+      };
+    };
+    const { caveats } = await runList(
+      [...OWN_NOTES, { do: 'DELETE /notes/{fresh}' }, OWN_NOTES[1]!],
+      service,
+    );
+    expect(caveats.includes('a leak between two users would not show')).toBe(!showsUser);
+  },
+);

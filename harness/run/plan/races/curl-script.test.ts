@@ -94,3 +94,15 @@ test('the script of a leak keeps two users apart, and says whose data each has g
     /^together +A 200 text has 1 × (.)'s name B 200 text has 1 × \1's name$/m,
   );
 });
+
+test('the script of a race with two outcomes prints the paths of both', async () => {
+  const routes = `async (method, name) => {
+    const early = counts[name] ?? { PUT: 0, POST: 0 };
+    if (method === 'GET') return JSON.stringify(early);
+    await sleep(50);
+    counts[name] = { ...early, [method]: 1 };
+  }`;
+  const [first] = await outputOfScript(routes, [{ race: [write, { do: 'PUT /{fresh}' }] }, read]);
+  expect(first).toContain('json.POST 1');
+  expect(first).toContain('json.PUT 1');
+});

@@ -57,6 +57,8 @@ const startsWithB = (timing: RaceProof['timing']): boolean =>
 class CurlScript {
   readonly #system: NonNullable<Plan['system']['described'] | Plan['system']['extension']>;
   readonly #proof: RaceProof;
+  /** The rows of all outcomes, so that a trial with any of them differs from the one in turn. */
+  readonly #rows: readonly ProofRow[];
   readonly #requests: readonly ListedRequest[];
   readonly #firstRacer: number;
   readonly #skipped: ReadonlySet<number>;
@@ -70,7 +72,8 @@ class CurlScript {
     const requests = steps.map((step) => list.requestOf(step));
     this.#system = (plan.system.described ?? plan.system.extension)!;
     this.#proof = proof;
-    this.#requests = requests.slice(0, proof.rows.at(-1)!.step + 1);
+    this.#rows = [proof, ...proof.outcomes].flatMap(({ rows }) => rows);
+    this.#requests = requests.slice(0, Math.max(...this.#rows.map(({ step }) => step)) + 1);
     this.#firstRacer = proof.rows[0]!.step;
     this.#skipped = new Set([...steps.keys()].filter((step) => steps[step]!.isBaseline));
     const taken = requests.flatMap(({ take = {} }) => Object.entries(take));
@@ -180,7 +183,7 @@ class CurlScript {
   }
 
   #stepLines(call: Call): readonly string[] {
-    const isShown = this.#proof.rows.some((row) => row.step === call.step && row.differs);
+    const isShown = this.#rows.some((row) => row.step === call.step && row.differs);
     return [
       `curl ${this.#argumentsOf(call)}`,
       ...this.#takeLines(call),
@@ -269,9 +272,7 @@ class CurlScript {
   /** Prints the status of a reply, and the parts of it that have differed. Either racer may get the reply that differs. */
   #resultLines(call: Call): readonly string[] {
     const { step, label } = call;
-    const rows = this.#proof.rows.filter((row) =>
-      label === undefined ? row.step === step : row.label !== '',
-    );
+    const rows = this.#rows.filter((row) => (label === undefined ? row.step === step : row.label !== ''));
     const isSameRequest = ({ step: other }: ProofRow): boolean =>
       this.#requests[other]!.do === this.#requests[step]!.do;
     const commands = rows

@@ -268,7 +268,9 @@ export class TrialRunner {
     const sender = isSecond ? secondActor! : pass;
     if (!isRead && readsAtOnce) await pacer.sleep(pause);
     await pacer.awaitTurn(1);
-    sender.keep(await sender.send(form.positions[step]!, { lane: OTHER_STEPS }));
+    // The second actor may put a value of the first into its own object, but it prepares under its own name.
+    const owner = isSecond && form.scenario.target?.includes('fresh') === false ? pass : undefined;
+    sender.keep(await sender.send(form.positions[step]!, { lane: OTHER_STEPS }, owner));
     if (!isRead && !readsAtOnce) await pacer.sleep(pause);
   }
 }
