@@ -121,3 +121,13 @@ test('a read of an appended value is stale if a cas has replaced its start, and 
   const reordered = await proofOf(opsOf(...start, update('append', '.b'), get('c.b.a')));
   expect(reordered.text).not.toContain('appending to');
 });
+
+test('if two reads prove that an append vanished, the explanation names that append', async () => {
+  // So many appends are too many to show as context.
+  const letters = [...'abcdefghijkl'];
+  const whole = letters.join('');
+  const appends = letters.map((letter) => update('append', letter));
+  const { values, text } = await proofOf(opsOf(...appends, get(whole), get(whole.replace('b', ''))));
+  expect(values).toEqual([null, null]);
+  expect(text).toContain('append of "b"');
+});
