@@ -230,9 +230,7 @@ function withOtherHalf(
   if (label === '' || !scenario.steps[step]!.isRead || differences.length === 0 || more > 0 || !other)
     return row;
 
-  const [actual, expected] = [other.view(trial)[step]!, other.outcomes[0]![step]!];
-  if (actual.status !== expected.status) return row;
-  const shared = differencesOf(actual, expected)
+  const shared = differencesOf(other.view(trial)[step]!, other.outcomes[0]![step]!)
     .filter(({ path }) => differences.every((one) => one.path !== path))
     .map((one) => ({ ...one, expected: one.actual }));
   return { ...row, ...limitDifferences([...differences, ...shared]) };
