@@ -51,7 +51,7 @@ export type KeyDetails = {
   readonly unexplained?: { readonly invoke: number; readonly description: string };
 };
 
-/** A subset of a key's operations that is invalid on its own, or after the `earlier` ones. */
+/** A subset of a key's operations that has no valid order. It starts from the state in `earlier`, or else from the initial state. */
 export type CounterexampleDetails = {
   readonly earlier?: EarlierOperations;
   readonly operations: readonly OperationDetails[];

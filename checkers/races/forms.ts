@@ -29,7 +29,7 @@ export class Form {
   trialsOf(all: readonly Trial[]): readonly Trial[] {
     if (this.isShort) return all.map((trial) => this.cut(trial));
 
-    // A difference that both forms had to explain would have two chances of a false alarm.
+    // A trial that is being confirmed in the short form is not judged here too, because that would double the chance of a false alarm.
     return all.filter(({ isShort, name }) => !isShort && !this.scenario.narrowedFor?.includes(name));
   }
 }

@@ -95,7 +95,7 @@ function changeOfList(
   return change;
 }
 
-/** `clocks` are those of one step. */
+/** `clocks` has the paths in one step's reply whose numbers count time. */
 type StepConversions = Conversions & { readonly clocks: readonly string[] };
 
 class Reducer {

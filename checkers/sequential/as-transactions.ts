@@ -54,7 +54,7 @@ export function decideAsTransactions(
     return found;
 
   // The first read that is not linearizable may be merely stale, which sequential consistency allows.
-  // Checking the operations around the end of the conflict that was found gives a shorter proof.
+  // The conflict may therefore lie later and be long. A second check, around its last operation, usually gives a shorter proof.
   return violationAround(found.conflict.reduce((a, b) => Math.max(a, b))) ?? found;
 }
 

@@ -52,7 +52,7 @@ export interface PreparedHistory {
   readonly about: string;
   /** Whether the interpretation is based on all ops, not a sample. */
   readonly isBasedOnAllOps: boolean;
-  /** The indices of the ops depend on it. */
+  /** How events in one clock tick are ordered. A second read must use the same rule, or the ops get other indices. */
   readonly tieRule: TieRule;
   judgeOptions(progress: Progress): JudgeOptions;
 }

@@ -24,7 +24,7 @@ type TransactionNamer = (transaction: number) => string;
 
 /** The maximum number of deductions to print. A reader cannot follow more. */
 const MAX_DEDUCTIONS = 14;
-/** Of these, so many are from the end, which has the contradiction. */
+/** A shortened proof keeps this many of its last deductions, because they state the contradiction. */
 const LAST_DEDUCTIONS = 4;
 
 export function explainRegisterProof(
@@ -35,7 +35,7 @@ export function explainRegisterProof(
   if (proof.kind === 'exhausted') return describeExhaustedSearch(recording, proof, transactionNamer);
   const sentences = buildProofSentences(recording, proof, transactionNamer);
   const left = sentences.length - MAX_DEDUCTIONS;
-  // The end of a proof by cases would lack its assumption.
+  // A proof by cases is cut at its end, because its last deductions would otherwise appear under the wrong assumption.
   const cutAt = MAX_DEDUCTIONS - (proof.kind === 'forced' ? LAST_DEDUCTIONS : 0);
   return {
     ...getAnomalyName(proof),
@@ -126,12 +126,14 @@ function buildProofSentences(
   ];
 }
 
-/** A path from one transaction to another. `place` is its last edge, and `read` the version that an anti-dependency read, or -1. */
+/** One sentence of a proof: the reason why the transaction `from` came before the transaction `to`. */
 interface Step {
   readonly from: number;
   readonly to: number;
   readonly kind: number;
+  /** The position of the step's last edge in the graph. */
   readonly place: number;
+  /** If `from` read a version that `to` overwrote, that version. Otherwise -1. */
   readonly read: number;
 }
 

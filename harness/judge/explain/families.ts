@@ -57,7 +57,7 @@ const registerFamily: ModelFamily = {
     if (typeof observedValue !== 'string' || appends.length === 0) return undefined;
     const ofText = explainText(observedValue, subject, true) ?? explainRepeatedPiece(observedValue, subject);
     if (ofText !== undefined) return ofText;
-    // A value that no append can have produced was written whole, as in a register. Any other lasts no longer than its start.
+    // A value that was written whole is stale once it is overwritten, as in a register. So is any text that appends built from it.
     const isAppended = appends.some(({ value }) => observedValue.endsWith(String(value)));
     const start = isAppended ? wholeStartOf(observedValue, subject) : observedValue;
     if (start === undefined) return undefined;
@@ -67,7 +67,7 @@ const registerFamily: ModelFamily = {
     );
     if (possibleWriters(start, versions, operation).length === 0) return undefined;
     if (!isAppended) return explainOverwrittenValue({ operation, observedValue }, versions, context);
-    // Later reads are compared with the whole value, so they do not tell whether its start was lost.
+    // The observations are omitted, because they have whole texts and cannot be compared with `start`.
     const found = explainOverwrittenValue(
       { operation, observedValue: start },
       { ...versions, observations: [] },

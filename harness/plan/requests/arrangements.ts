@@ -25,7 +25,10 @@ interface SecondActor extends Pick<Scenario, 'untried'> {
   readonly target: readonly string[];
   /** Whether the actors share only some of the IDs in the request body, such as the room but not the guest. */
   readonly isPartial: boolean;
-  /** Whether each actor has its own object in the path, such as a cart, into which it has put the target. It then prepares after the first. */
+  /**
+   * Set if each actor has its own object in the path, such as a cart, and both objects hold the target, such as a product.
+   * The second actor then prepares after the first, because it needs the ID of that product.
+   */
   readonly isIndirect?: true;
 }
 

@@ -130,7 +130,7 @@ export interface Counterexample {
   readonly of: number;
   readonly minimal: boolean;
   readonly blocked: number;
-  /** The operations of the proof, which may be more than are drawn, and those of them that give only context. */
+  /** The number of operations in the whole proof, which may be more than are drawn, and the ids of those that give only context. */
   readonly size: { readonly operations: number; readonly context: readonly number[] };
   /** Says what precedes `operations`, if they do not show the violation from the initial state. */
   readonly start?: string;

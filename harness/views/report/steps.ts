@@ -168,7 +168,7 @@ function applyOperation(model: Model, state: unknown, op: OperationDetails): unk
   return model.step(state, ...inputAndOutputOf(op));
 }
 
-/** Converts an operation in the same way as `checkers/linearizable/operations.ts`. */
+/** Rebuilds the arguments that the model's `step` got during the check. They must match those of `checkers/linearizable/operations.ts`. */
 function inputAndOutputOf(op: OperationDetails): [input: unknown, output: unknown] {
   const { f, value, result, outcome, process } = op;
   const input = { f, process, ...(value !== null && { value }) };

@@ -31,11 +31,11 @@ const TICKS_PER_OPERATION = 50;
 const VERDICT_WORK_FACTOR = 2;
 /** Up to this many operations, `minimal.ts` can afford to try them all, and finds a smaller proof than the bounds. */
 const SHORT_HISTORY = 32;
-/** The work of `minimal.ts` grows with at least the square of the operations if their states all differ. */
+/** The lengths of the tails that are tried. They are short, because reducing a tail takes at least quadratic time. */
 const REDUCED_TAIL_LENGTHS = [48, 16];
-/** A tail that needs more operations counts as not reduced. */
+/** If the proof in a tail needs more operations than this, a shorter tail is tried. */
 const MAX_REDUCED_TAIL = 12;
-/** A shorter history is shown whole, if it cannot be reduced. */
+/** Up to this many operations, a history that cannot be reduced is shown whole instead of by its tail. */
 const MIN_LENGTH_FOR_TAIL = 60;
 /** Each configuration lists a whole linearization, so a long counterexample gets only a few. */
 const LONG_COUNTEREXAMPLE = 5000;
@@ -103,8 +103,10 @@ export function buildCounterexample<S, I, O>(
 }
 
 /**
- * Prefers the longest tail that can be reduced. If only the blocked operation is left, the states before it say more, so the tail
- * stays whole. Returns undefined if the whole prefix is short enough for that, or if the model rejects the linearization.
+ * Builds a proof that starts from the state which a valid order reaches shortly before the violation.
+ *
+ * A proof that has only the failing operation tells a reader little, so in that case the tail is shown without reduction.
+ * Returns undefined if the history is short enough to be shown whole instead, or if the model rejects the valid order.
  */
 function counterexampleInTail<S, I, O>(
   model: Model<S, I, O>,

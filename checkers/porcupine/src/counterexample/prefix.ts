@@ -41,7 +41,7 @@ export interface InvalidPrefix<I, O> extends FirstViolation<I, O> {
 
 /** Beyond this many operations, a pass over the whole history for each trial costs more than the verdict did. */
 export const LONG_HISTORY = 1000;
-/** The operations at the end of a long linearization that may be reordered to explain further completions. */
+/** To locate the violation in a long history, only this many operations at the end of its known valid order are searched again. */
 const TAIL_LENGTH = 200;
 /** Number of single steps backward before the step size starts to double. */
 const LINEAR_SEARCH_STEPS = 8;

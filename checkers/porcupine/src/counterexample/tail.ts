@@ -34,7 +34,7 @@ export function tailAfter<S, I, O>(
       rest.delete(first.id);
     }
   }
-  // A `Collection` is empty at first.
+  // The hints on collections assume an empty initial state, which the tail does not have.
   const { collection: _collection, likelyCollection: _likely, ...general } = mapModel(model);
   return { head, model: { ...general, init: () => state }, operations: [...rest.values()] };
 }

@@ -167,7 +167,7 @@ function getCollectionEvent(input: SetInput, output: Answer | undefined): Collec
   return elements && { kind: 'whole', elements };
 }
 
-/** Every pass over a history asks for the keys of each read. For a shorter list, the cache would cost more than it saves. */
+/** The keys of a read with this many elements are cached, because each pass over the history needs them again. */
 const LONG_READ = 1000;
 const keysOfLongReads = new WeakMap<readonly Value[], readonly ElementKey[] | undefined>();
 

@@ -4,11 +4,11 @@ import { contentOf, type Scenario, type Trial } from '../../../../checkers/races
 import { instantOf, isDurationName } from '../../../../checkers/races/values.ts';
 import type { TrialRunner } from './trial-runner.ts';
 
-/** The ms by which a number may advance with each unit. */
+/** How many ms one unit of a number may stand for. A negative rate counts down. */
 const RATES = [1000, -1000, 1, -1];
-/** The service reads its clock at some time during a request. */
+/** The allowed error in ms, because the service reads its clock at an unknown moment during a request. */
 const JITTER_MS = 250;
-/** A background job may also change a number by one or two after a pause, but does not keep pace with one this long. */
+/** The pause of the pass that confirms a clock, in ms. It is long enough to tell a clock from a number that a background job changes once. */
 const PROBE_PAUSE_MS = 4500;
 
 /** Records those numbers in the steps of the runner's scenario. The `passes` through it have had different pauses. */

@@ -1,4 +1,4 @@
-/** Which steps the trials send that confirm a difference, and what the pair still finds afterwards. */
+/** The trials that confirm a race omit the unrelated requests of the list. They must keep the related ones, and must not hide a second race. */
 import { expect, test } from 'vitest';
 import { Form } from '../../../../checkers/races/forms.ts';
 import { isConcurrent, TrialReader, type ScenarioRecord } from '../../../../checkers/races/trials.ts';
@@ -13,7 +13,7 @@ const UNRELATED = [{ do: 'POST /other/{fresh}' }, { do: 'GET /other/{fresh}' }];
 const PAIR = `${WRITE.do} twice`;
 
 interface Behaviour {
-  /** Answers first, unless it returns undefined. */
+  /** Overrides the reply to a request. If it returns undefined, the service replies as usual. */
   readonly answer?: (request: Request, countOf: (kind: string) => number) => [number, unknown?] | undefined;
   /** Returns the status of the `nth` write to `/racy` that meets another, and what it adds to the count. */
   readonly collide?: (nth: number, name: string) => readonly [status: number, change: number];

@@ -57,7 +57,7 @@ const startsWithB = (timing: RaceProof['timing']): boolean =>
 class CurlScript {
   readonly #system: NonNullable<Plan['system']['described'] | Plan['system']['extension']>;
   readonly #proof: RaceProof;
-  /** The rows of all outcomes, so that a trial with any of them differs from the one in turn. */
+  /** The table rows of every wrong outcome. The script prints all their fields, because an omitted one would make a wrong trial look right. */
   readonly #rows: readonly ProofRow[];
   readonly #requests: readonly ListedRequest[];
   readonly #firstRacer: number;

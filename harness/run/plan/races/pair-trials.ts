@@ -70,7 +70,7 @@ export class PairTrials extends ScenarioTrials {
   readonly #changesSharedData: boolean;
   /** Whether a measured duration may be the same in every reference, and has not been looked for. */
   #mayHideDurations: boolean;
-  /** Whether a confirmation may still try to do without the unrelated steps. */
+  /** Whether the trials that confirm a difference may omit the steps that are unrelated to it. That is attempted only once. */
   #mayNarrow: boolean;
 
   constructor(parts: TrialParts, planned: PlannedScenario, survey: Survey, report: (news: string) => void) {
@@ -372,7 +372,7 @@ export class PairTrials extends ScenarioTrials {
     if (raceErrorOf(this.record, unusual) === undefined) return !this.#hasFound('result');
     if (!this.#hasFound('error')) return true;
 
-    // The failed request may have left half of its effect.
+    // A request that ended with a server error may have been applied in part, which would be a second finding.
     const { form, outcomes } = this.#formOf(unusual.isShort);
     const comparison = outcomes?.compare(form.cut(unusual), undefined, outcomes.replies.forgivingErrors());
     return !this.#hasFound('result') && !(comparison !== undefined && fits(comparison));

@@ -268,7 +268,7 @@ export class TrialRunner {
     const sender = isSecond ? secondActor! : pass;
     if (!isRead && readsAtOnce) await pacer.sleep(pause);
     await pacer.awaitTurn(1);
-    // The second actor may put a value of the first into its own object, but it prepares under its own name.
+    // While it prepares, the second actor may use a shared ID of the first, such as a product, but never the first actor's {fresh}.
     const owner = isSecond && form.scenario.target?.includes('fresh') === false ? pass : undefined;
     sender.keep(await sender.send(form.positions[step]!, { lane: OTHER_STEPS }, owner));
     if (!isRead && !readsAtOnce) await pacer.sleep(pause);
