@@ -1,32 +1,23 @@
 /**
- * Reduces an invalid history to a part that shows the violation (`shared/bounds.ts`, `minimal.ts`, or else
- * `weaken.ts`), and describes the place at which every order of that part fails. The work is limited in proportion to
- * that of the verdict. Where a long history has no small part that is invalid by itself, its tail is reduced instead (`tail.ts`).
+ * Chooses how to reduce an invalid history to a part that shows the violation: `shared/bounds.ts`, `minimal.ts` or `weaken.ts`.
+ * If a long history has no small part that is invalid by itself, its tail is reduced instead (`tail.ts`).
+ * The work is limited in proportion to that of the verdict.
  */
 import { OutOfBudget, type Budget } from '../budget.ts';
 import { minimalCounterexample } from './minimal.ts';
-import { describeOperation, describeState } from '../describe.ts';
-import { compile, isUnknown, keptOperations, type CompiledProblem } from '../jit/compile.ts';
+import { describeState } from '../describe.ts';
+import { isUnknown } from '../jit/compile.ts';
 import type { Model, Operation, Operations } from '../model.ts';
 import { boundsOf } from '../models/bounds.ts';
 import { BoundsSearch } from '../shared/bounds.ts';
 import { CounterexampleShrinker } from './weaken.ts';
-import { NO_STATE } from '../jit/classes.ts';
 import { historyPrefix, LONG_HISTORY, type FirstViolation, type InvalidPrefix } from './prefix.ts';
 import { relevantPrefix } from './relevant.ts';
 import { tailAfter, type Tail } from './tail.ts';
-import type {
-  Counterexample,
-  EarlierOperations,
-  FinalConfiguration,
-  InFlightOperation,
-  KeptOperation,
-} from '../result.ts';
-import { Search } from '../jit/search.ts';
-import { linearize } from '../jit/witness.ts';
+import type { Counterexample, EarlierOperations } from '../result.ts';
+import { BASE_TICKS, describeCounterexample, LONG_COUNTEREXAMPLE, NoCounterexample } from './confirm.ts';
 
-/** Work budget of each method of reduction: a fixed amount, an amount per operation, and a multiple of the verdict's work. */
-const BASE_TICKS = 200_000;
+/** Beyond `BASE_TICKS`, each method of reduction may do an amount of work per operation, and a multiple of the verdict's work. */
 const TICKS_PER_OPERATION = 50;
 const VERDICT_WORK_FACTOR = 2;
 /** Up to this many operations, `minimal.ts` can afford to try them all, and finds a smaller proof than the bounds. */
@@ -37,20 +28,6 @@ const REDUCED_TAIL_LENGTHS = [48, 16];
 const MAX_REDUCED_TAIL = 12;
 /** Up to this many operations, a history that cannot be reduced is shown whole instead of by its tail. */
 const MIN_LENGTH_FOR_TAIL = 60;
-/** Each configuration lists a whole linearization, so a long counterexample gets only a few. */
-const LONG_COUNTEREXAMPLE = 5000;
-const FEW_CONFIGURATIONS = 8;
-/** Work budget of the confirming search, which has no hints and may have to try every order of the operations. */
-const TICKS_TO_CONFIRM = 500_000;
-/** The orders of any more appends of unknown outcome exceed that budget. */
-const MAX_APPENDS_TO_CONFIRM = 9;
-
-type FinalPlace = Pick<Counterexample, 'configurations' | 'more' | 'inFlight'>;
-
-const UNKNOWN_PLACE: FinalPlace = { configurations: [], more: true };
-
-/** Thrown if a search finds a linearization of a supposed counterexample. */
-class NoCounterexample extends Error {}
 
 /** `verdictWork` is the work that it took to find the history invalid. Does not throw if the budget runs out. */
 export function buildCounterexample<S, I, O>(
@@ -225,113 +202,4 @@ function operationsOfBrokenBound<S, I, O>(
     if (error instanceof OutOfBudget) return undefined;
     throw error;
   }
-}
-
-function describeCounterexample<S, I, O>(
-  model: Model<S, I, O>,
-  operations: readonly Operation<I, O>[],
-  needed: ReadonlySet<Operation<I, O>>,
-  blocked: number,
-  minimal: boolean,
-  budget: Budget,
-  extraWork: number,
-): Counterexample {
-  const search = (ticks: number, hints: boolean): FinalPlace | undefined =>
-    recheckCounterexample(model, operations, blocked, budget.subBudgetByWork(ticks), hints);
-  const withoutHints = hasTooManyOrders(model, operations)
-    ? undefined
-    : search(TICKS_TO_CONFIRM + (model.effect ? 0 : extraWork), false);
-  const place = withoutHints ?? (model.effect && search(BASE_TICKS + extraWork, true)) ?? UNKNOWN_PLACE;
-  const ordered = [...operations].sort((a, b) => a.call - b.call);
-  return {
-    operations: ordered.map((operation) => toKeptOperation(model, operation, needed.has(operation))),
-    ...place,
-    minimal,
-    confirmed: withoutHints !== undefined,
-  };
-}
-
-/** Each order of appends gives another state, so a search without hints would only use up its budget. */
-function hasTooManyOrders<S, I, O>(model: Model<S, I, O>, operations: readonly Operation<I, O>[]): boolean {
-  const texts = operations.filter(isUnknown).flatMap(({ input, output }) => {
-    const effect = model.effect?.(input, output);
-    return effect?.kind === 'update' ? (effect.appends ?? []) : [];
-  });
-  return new Set(texts).size > MAX_APPENDS_TO_CONFIRM;
-}
-
-/** Searches the counterexample again. Returns undefined if the budget runs out. */
-function recheckCounterexample<S, I, O>(
-  model: Model<S, I, O>,
-  operations: readonly Operation<I, O>[],
-  blocked: number,
-  budget: Budget,
-  hints: boolean,
-): FinalPlace | undefined {
-  try {
-    const compiledProblem = compile(model, operations, budget, hints);
-    const position = keptOperations(compiledProblem).findIndex(({ id }) => id === blocked);
-    const search = new Search(compiledProblem, budget, {
-      sampledEvent: compiledProblem.returnedAt[position],
-    });
-    if (search.run())
-      throw new NoCounterexample(
-        `a search ${hints ? 'with' : 'without'} hints finds the counterexample valid`,
-      );
-    return describeFinalPlace(model, compiledProblem, search, blocked);
-  } catch (error) {
-    if (error instanceof OutOfBudget) return undefined;
-    throw error;
-  }
-}
-
-function toKeptOperation<S, I, O>(
-  model: Model<S, I, O>,
-  operation: Operation<I, O>,
-  needed: boolean,
-): KeptOperation {
-  const { id, input, output } = operation;
-  const description = describeOperation(model, input, output);
-  return { id, outcome: isUnknown(operation) ? 'unknown' : 'known', needed, description };
-}
-
-function describeFinalPlace<S, I, O>(
-  model: Model<S, I, O>,
-  compiledProblem: CompiledProblem<S, I, O>,
-  search: Search,
-  last: number,
-): FinalPlace {
-  const { paths, hasMore } = search.samples;
-  const called: number[] = [];
-  for (let e = 0; e < search.furthestEvent; e++)
-    if ((compiledProblem.events[e]! & 1) === 0) called.push(compiledProblem.events[e]! >> 1);
-  const blocked = compiledProblem.events[search.furthestEvent]! >> 1;
-  const operations = keptOperations(compiledProblem);
-  const idOf = (operation: number): number => operations[operation]!.id;
-  // With the other operations removed, the search may fail at an earlier operation than the original search did.
-  if (idOf(blocked) !== last) return UNKNOWN_PLACE;
-  const distinct = new Map<string, FinalConfiguration>();
-  const steps = new Map<number, InFlightOperation['step']>();
-  const shownPaths = operations.length > LONG_COUNTEREXAMPLE ? paths.slice(0, FEW_CONFIGURATIONS) : paths;
-  for (const path of shownPaths) {
-    const { order, state } = linearize(compiledProblem, path);
-    const done = new Set(order);
-    const open = called.filter((operation) => !done.has(operation));
-    for (const operation of open) {
-      const id = idOf(operation);
-      const next = compiledProblem.classes.nextState(state, compiledProblem.classOf[operation]!);
-      if (next === NO_STATE) steps.set(id, steps.get(id) ?? 'illegal');
-      else if (steps.get(id) !== 'changes') steps.set(id, next === state ? 'keeps' : 'changes');
-    }
-    const pending = open.filter((operation) => operation !== blocked).map(idOf);
-    const described = describeState(model, compiledProblem.states.get(state));
-    const key = `${described} ${pending.join()}`;
-    if (!distinct.has(key))
-      distinct.set(key, { state: described, linearized: Array.from(order, idOf), pending });
-  }
-  return {
-    configurations: [...distinct.values()],
-    more: hasMore || shownPaths.length < paths.length,
-    inFlight: Array.from(steps, ([id, step]) => ({ id, step })),
-  };
 }

@@ -11,7 +11,7 @@ const JITTER_MS = 250;
 /** The pause of the pass that confirms a clock, in ms. It is long enough to tell a clock from a number that a background job changes once. */
 const PROBE_PAUSE_MS = 4500;
 
-/** Records those numbers in the steps of the runner's scenario. The `passes` through it have had different pauses. */
+/** Finds the numbers that count time, and records their paths in the runner's scenario. `passes` must have had different pauses. */
 export async function learnClocks(runner: TrialRunner, passes: readonly Trial[]): Promise<void> {
   const { scenario } = runner;
   const places = [...scenario.steps.keys()];
