@@ -19,6 +19,8 @@ export interface Store {
   apply(call: Call, errs: () => boolean, process: number): Json | undefined;
   /** Calls that each client makes after all others have ended. */
   readonly last?: Call;
+  /** The functions whose calls never time out, because the check could not decide the history then. */
+  readonly reliable?: readonly string[];
 }
 
 /** Returns an integer from 0 to `limit` - 1. */
@@ -29,11 +31,17 @@ const CLIENTS = 5;
 /** How many operations lie before an early violation, or after a late one. */
 const MARGIN = 500;
 
+export interface Shape {
+  readonly operations: number;
+  /** One call in this many times out, or none if it is 0. Half of those calls take effect, and their clients are replaced. */
+  readonly timeouts: number;
+  readonly seed: number;
+}
+
 export function* twinHistory(
   create: (below: Below) => Store,
-  operations: number,
   violation: Violation,
-  seed: number,
+  { operations, timeouts, seed }: Shape,
 ): Generator<Op> {
   const random = xoroshiro128plus(seed);
   const below: Below = (limit) => uniformInt(random, 0, limit - 1);
@@ -58,13 +66,23 @@ export function* twinHistory(
     return value === undefined ? call : { ...call, value };
   };
 
+  const timesOut = ({ f }: Call): boolean =>
+    timeouts > 0 && !store.reliable?.includes(f) && below(timeouts) === 0;
+
   const open = new Map<number, { readonly call: Call; answer?: Call }>();
+  const processes = Array.from({ length: CLIENTS }, (_, client) => client);
   while (started < operations || open.size > 0) {
-    const process = below(CLIENTS);
+    const client = below(CLIENTS);
+    const process = processes[client]!;
     const pending = open.get(process);
     if (pending?.answer !== undefined) {
       open.delete(process);
       yield opOf(process, 'ok', pending.answer);
+    } else if (pending !== undefined && timesOut(pending.call)) {
+      if (below(2)) store.apply(pending.call, () => false, process);
+      open.delete(process);
+      processes[client] = process + CLIENTS;
+      yield { ...opOf(process, 'info', pending.call), error: 'timeout' };
     } else if (pending !== undefined) pending.answer = perform(pending.call, process);
     else if (started < operations) {
       const call = store.draw(++started, process, operations - started);
@@ -73,7 +91,8 @@ export function* twinHistory(
     }
   }
 
-  for (let process = 0; store.last !== undefined && process < CLIENTS; process++) {
+  if (store.last === undefined) return;
+  for (const process of processes) {
     yield { ...opOf(process, 'invoke', store.last), final: true };
     yield { ...opOf(process, 'ok', perform(store.last, process)), final: true };
   }

@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { fileURLToPath } from 'node:url';
-import { twinHistory, type Violation } from './history.ts';
+import { twinHistory, type Shape, type Violation } from './history.ts';
 import { TWINS, type Twin } from './stores.ts';
 
 const MAIN = fileURLToPath(new URL('../../harness/cli/main.js', import.meta.url));
@@ -26,15 +26,16 @@ const ASSERT = `
     process.exitCode = message.startsWith('not linearizable') ? 1 : 2;
   });`;
 
-const { only, operations, through, times, seed, keep } = new Command('npm run bench -- twins')
+const { only, through, times, keep, ...shape } = new Command('npm run bench -- twins')
   .option('--only <pattern>', 'histories whose name has this regular expression', '')
   .option('--operations <n>', 'the length of each history', Number, 200_000)
+  .option('--timeouts <n>', 'let one call in this many time out', Number, 0)
   .addOption(new Option('--through <interface>').choices(['check', 'report', 'assert']).default('check'))
   .option('--times <n>', 'how often each history is checked', Number, 3)
   .option('--seed <n>', 'the seed of the histories', Number, 1)
   .option('--keep <folder>', 'an existing folder in which to leave the histories')
   .parse()
-  .opts<{ only: string; operations: number; through: string; times: number; seed: number; keep?: string }>();
+  .opts<Shape & { only: string; through: string; times: number; keep?: string }>();
 
 interface Cost {
   readonly seconds: number;
@@ -65,7 +66,7 @@ for (const [name, twin] of TWINS) {
 
 async function measure(name: string, twin: Twin, violation: Violation): Promise<Cost> {
   const file = join(keep ?? scratch.path, `${name.replaceAll(/\W+/g, '-')}-${violation}.jsonl`);
-  const lines = twinHistory(twin.create, operations, violation, seed).map((op) => `${JSON.stringify(op)}\n`);
+  const lines = twinHistory(twin.create, violation, shape).map((op) => `${JSON.stringify(op)}\n`);
   await pipeline(lines, createWriteStream(file));
 
   let cost: Cost = { seconds: Infinity, megabytes: Infinity };
@@ -93,5 +94,13 @@ async function measure(name: string, twin: Twin, violation: Violation): Promise<
 function argumentsOf({ model, checker }: Twin, file: string): readonly string[] {
   if (through === 'assert') return ['--input-type=module', '--eval', ASSERT, file, model!];
   const choice = model === undefined ? ['--checker', checker!] : ['--model', model];
-  return [MAIN, through, file, ...choice, ...(through === 'report' ? ['--out', `${file}.html`] : [])];
+  return [
+    MAIN,
+    through,
+    file,
+    ...choice,
+    '--timeout',
+    '30s',
+    ...(through === 'report' ? ['--out', `${file}.html`] : []),
+  ];
 }

@@ -118,6 +118,23 @@ function growingSet(below: Below): Store {
   };
 }
 
+/** A set of up to 12 elements, with removals. A wrong read errs on an element that only the first calls change. */
+function changingSet(below: Below): Store {
+  const elements = new Set<Json>();
+  return {
+    draw: (n) =>
+      below(3)
+        ? { f: n > 50 && below(2) ? 'remove' : 'add', value: below(n > 200 ? 11 : 12) }
+        : { f: 'read' },
+    apply: ({ f, value = null }, errs) =>
+      f === 'read'
+        ? errs()
+          ? [...elements.symmetricDifference(new Set([11]))]
+          : [...elements]
+        : void (f === 'add' ? elements.add(value) : elements.delete(value)),
+  };
+}
+
 /** A wrong addition is lost. */
 function counter(below: Below): Store {
   let sum = 0;
@@ -206,6 +223,7 @@ const lossyQueue =
         return message;
       },
       last: { f: isAcknowledged ? 'receive' : 'drain' },
+      reliable: ['dequeue', 'receive', 'ack'],
     };
   };
 
@@ -308,6 +326,7 @@ function jobs(): Store {
       parts: [{ partition: 0, length: 9, crc: f === 'output' && errs() ? 2 : 1 }],
       counters: { lines: 1, pairs: 1, keys: 1, out: 1 },
     }),
+    reliable: ['run', 'output'],
   };
 }
 
@@ -352,6 +371,7 @@ const MODELS: Readonly<Record<string, Twin['create']>> = {
   ),
   stack: collection('push', 'pop', (all) => all.pop()),
   set: growingSet,
+  'set, removals': changingSet,
   counter,
   'atomic-counter': counting('inc'),
   'unique-ids': counting('generate'),
