@@ -54,6 +54,8 @@ export type KeyDetails = {
 /** A subset of a key's operations that has no valid order. It starts from the state in `earlier`, or else from the initial state. */
 export type CounterexampleDetails = {
   readonly earlier?: EarlierOperations;
+  /** The only part of the object that the proof considers, such as `register "x"`. */
+  readonly part?: string;
   readonly operations: readonly OperationDetails[];
   /** Invocation index of the operation that cannot be linearized. */
   readonly blocked: number;

@@ -7,6 +7,7 @@ import type { Model, Operation, Operations } from 'porcupine-ts';
 import { ETCD_MODEL, type EtcdRequest } from '../../history/etcd.ts';
 import { isList } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
+import { identityKey } from '../identity.ts';
 import { findRevisionConflict } from './etcd/conflicts.ts';
 import type { Input, Output } from './recorded-operations.ts';
 
@@ -70,10 +71,7 @@ export function relatedOperations(
     lastUpdate ?? [],
     lastMissedAppend ?? [],
     Array.from(lastAcknowledged.values(), ({ id }) => id),
-    contradictedUpdates(
-      observer,
-      acknowledgedOfSet.sort((a, b) => a.return - b.return),
-    ),
+    contradictedUpdates(observer, acknowledgedOfSet),
     missedUpdates(observer, attempts),
     invertedAppends(observer, appends),
   ];
@@ -127,12 +125,21 @@ function contradictedUpdates(
   acknowledged: readonly KeyOperation[],
 ): readonly number[] {
   if (!isList(output?.value)) return [];
-  const seen = new Set(output.value.map((element) => JSON.stringify(element)));
-  const lastByElement = new Map(acknowledged.map((update) => [JSON.stringify(update.input.value), update]));
+  const seen = new Set(output.value.map(identityKey));
+  const elementOf = ({ input }: KeyOperation): number | string => identityKey(input.value ?? null);
+  const isContradicted = (update: KeyOperation): boolean =>
+    seen.has(elementOf(update)) !== (update.input.f === 'add');
+  const suspected = new Set(acknowledged.filter(isContradicted).map(elementOf));
+  const lastByElement = new Map(
+    acknowledged
+      .filter((update) => suspected.has(elementOf(update)))
+      .sort((a, b) => a.return - b.return)
+      .map((update) => [elementOf(update), update]),
+  );
 
-  return [...lastByElement]
-    .filter(([element, { input }]) => seen.has(element) !== (input.f === 'add'))
-    .map(([, { id }]) => id)
+  return [...lastByElement.values()]
+    .filter(isContradicted)
+    .map(({ id }) => id)
     .sort((a, b) => a - b)
     .slice(-MAX_EXAMPLES);
 }
@@ -140,11 +147,11 @@ function contradictedUpdates(
 /** For each observed value that no update supplied in time, returns the first update that failed, and the first that was late. */
 function missedUpdates(observer: KeyOperation, updates: readonly Update[]): readonly number[] {
   const text = observer.output?.value;
+  const isInTime = ({ index, hasFailed }: Update): boolean => !hasFailed && index < observer.return;
   let suspected = updates;
   if (typeof text === 'string') {
     // A piece is suspected only if the updates that came in time leave some of its place unexplained.
     const isExplained = new Uint8Array(text.length);
-    const isInTime = ({ index, hasFailed }: Update): boolean => !hasFailed && index < observer.return;
     for (const update of updates.filter(isInTime))
       for (const [from, until] of placesIn(text, update)) isExplained.fill(1, from, until);
     const canBePieces = updates.some(({ f }) => f === 'append');
@@ -156,17 +163,17 @@ function missedUpdates(observer: KeyOperation, updates: readonly Update[]): read
     );
   }
 
-  const updatesByValue = new Map<string, Update[]>();
-  for (const update of suspected) {
-    const group = `${update.f === 'remove'} ${JSON.stringify(writtenBy(update))}`;
-    if (!updatesByValue.get(group)?.push(update)) updatesByValue.set(group, [update]);
-  }
+  const groupOf = (update: Update): string => `${update.f === 'remove'} ${JSON.stringify(writtenBy(update))}`;
+  const updatesByValue = Map.groupBy(
+    suspected.filter((update) => !isInTime(update)),
+    groupOf,
+  );
+  for (const update of suspected)
+    if (updatesByValue.size > 0 && isInTime(update)) updatesByValue.delete(groupOf(update));
 
   const missed = [...updatesByValue.values()].flatMap((group) => {
     group.sort((a, b) => a.index - b.index);
     const effective = group.find(({ hasFailed }) => !hasFailed);
-    if (effective && effective.index < observer.return) return [];
-
     const failed = group.find(({ hasFailed, index }) => hasFailed && index < observer.return);
     return [failed, effective].flatMap((update) => update?.index ?? []);
   });
@@ -194,6 +201,8 @@ function invertedAppends({ output }: KeyOperation, appends: readonly KeyOperatio
   return [];
 }
 
-function scalarsOf(value: Json): readonly Json[] {
-  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(scalarsOf) : [value];
+function scalarsOf(value: Json, found: Json[] = []): readonly Json[] {
+  if (typeof value !== 'object' || value === null) found.push(value);
+  else for (const part of isList(value) ? value : Object.values(value)) scalarsOf(part, found);
+  return found;
 }

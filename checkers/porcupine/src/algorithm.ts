@@ -56,6 +56,8 @@ export interface ResumableAlgorithm {
   progress(): Progress;
   /** As in `progress`, but cheap. */
   readonly explainedCount: number;
+  /** For how many completions before its furthest place it has ruled out every other choice. */
+  readonly retreatCount?: number;
   /** Approximate memory use. */
   readonly bytes: number;
 }

@@ -43,10 +43,10 @@ export { log, type LogInput, type LogState } from './models/log.ts';
 export { models, type ModelEntry, type ModelOptions } from './models/models.ts';
 export {
   multiRegister,
-  type MultiRegisterInput,
   type MultiRegisterOptions,
   type MultiRegisterState,
 } from './models/multi-register.ts';
+export type { MultiRegisterInput } from './models/register-accesses.ts';
 export { mutex, ownedMutex, type MutexState } from './models/mutex.ts';
 export type { Answer } from './models/observe.ts';
 export { priorityQueue, type PriorityQueueInput } from './models/priority-queue.ts';

@@ -128,6 +128,8 @@ export interface CostlyOperation {
 export interface Counterexample {
   /** Set if the counterexample starts in the middle of a long history, and not in the initial state. */
   readonly earlier?: EarlierOperations;
+  /** Set if the counterexample considers one part of the object, such as `register "x"`. Its states then show only that part. */
+  readonly part?: string;
   /** The operations in call order, including the operation whose completion rules out every configuration. */
   readonly operations: readonly KeptOperation[];
   /** The possible states just before the failing completion, each with its pending operations. */

@@ -49,11 +49,20 @@ test('the steps of a proof that begins with a read start at the value that was r
 
 test.each([1500, 8000])('a page says where a proof starts after %i increments', async (count) => {
   const increments = Array.from({ length: count }, (_, at) => ({ f: 'inc', result: at + 1 }));
-  const page = await pageOfCounter('atomic-counter', [...increments, { f: 'inc', result: count - 5 }]);
+  const page = await pageOfCounter('atomic-counter', [...increments, { f: 'read', result: count - 5 }]);
   expect(page).toMatchObject({ orders: [], blocked: 2 * count });
   expect(page.start).toMatch(
     new RegExp(`^A valid order of \\S+ earlier operations leaves this state: ${count - 48} `),
   );
+});
+
+test('a page says that a proof considers only some results, and does not replay it with the whole model', async () => {
+  const increments = Array.from({ length: 100 }, (_, at) => ({ f: 'inc', result: at + 1 }));
+  expect(await pageOfCounter('atomic-counter', [...increments, { f: 'inc', result: 95 }])).toMatchObject({
+    start: 'The proof considers only the results of inc.',
+    operations: [{ text: 'inc → 100' }, { text: 'inc → 95' }],
+    orders: [],
+  });
 });
 
 test('a page counts the whole proof, also if it draws only its end', async () => {

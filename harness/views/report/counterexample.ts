@@ -11,7 +11,7 @@ import type { Counterexample, Operation } from '../page/data.ts';
 import { buildLinearizationOrders } from './steps.ts';
 import { invalidKeys, sessionViolationOf } from '../../judge/explain/evidence.ts';
 import type { OperationDetails } from '../../../checkers/linearizable/linearizable.ts';
-import { describeEarlier } from '../earlier-operations.ts';
+import { describeScope } from '../proof-scope.ts';
 
 /** Display limits: the last operations of a large counterexample, and the start of long strings. */
 const MAX_OPERATIONS = 60;
@@ -26,11 +26,11 @@ export function counterexampleOf(
   const keys = invalidKeys(checks).filter(({ counterexample }) => counterexample != null);
   const key = keys[nth];
   if (key?.counterexample == null) return sessionCounterexampleOf(checks, nth - keys.length);
-  const { operations, blocked, minimal, earlier } = key.counterexample;
+  const { operations, blocked, minimal } = key.counterexample;
   const sorted = [...operations].sort((a, b) => a.invoke - b.invoke);
   const keptOperations = sorted.slice(-MAX_OPERATIONS);
   const start = [
-    ...(earlier ? describeEarlier(earlier) : []),
+    ...describeScope(key.counterexample),
     ...(sorted.length > keptOperations.length
       ? [
           `Only the last ${keptOperations.length} operations of the proof are drawn. The verdict's JSON lists all.`,

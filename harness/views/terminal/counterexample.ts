@@ -11,7 +11,7 @@ import type {
 import { printableLine } from '../../../platform/text/printable.ts';
 import { formatWithCommas, elideMiddle } from '../../../platform/text/text.ts';
 import { tableLines } from '../../../platform/text/table.ts';
-import { describeEarlier } from '../earlier-operations.ts';
+import { describeScope } from '../proof-scope.ts';
 import { UNLIMITED_SIZE, wrapText } from './terminal-size.ts';
 
 /** Limits on what is printed. The verdict's JSON has the full counterexample. */
@@ -57,11 +57,8 @@ export function counterexampleLines(
 ): readonly string[] {
   const { counterexample } = details;
   if (counterexample == null) return ['a limit was reached before a counterexample was built'];
-  const { earlier } = counterexample;
   return [
-    ...(earlier ? describeEarlier(earlier) : []).flatMap((text) =>
-      wrapText(printableLine(text), size.columns),
-    ),
+    ...describeScope(counterexample).flatMap((text) => wrapText(printableLine(text), size.columns)),
     ...proofLines(details, counterexample, model, size),
   ];
 }

@@ -9,7 +9,9 @@ import { describeState } from '../describe.ts';
 import { isUnknown } from '../jit/compile.ts';
 import type { Model, Operation, Operations } from '../model.ts';
 import { boundsOf } from '../models/bounds.ts';
-import { BoundsSearch } from '../shared/bounds.ts';
+import { projectionsFor, projectorOf } from '../models/projections.ts';
+import { BoundsSearch, startOfAnchors } from '../shared/bounds.ts';
+import { stateAfterAnchor } from '../shared/window.ts';
 import { CounterexampleShrinker } from './weaken.ts';
 import { historyPrefix, LONG_HISTORY, type FirstViolation, type InvalidPrefix } from './prefix.ts';
 import { relevantPrefix } from './relevant.ts';
@@ -39,9 +41,13 @@ export function buildCounterexample<S, I, O>(
 ): Counterexample {
   const workFor = ({ operations }: InvalidPrefix<I, O>): number =>
     TICKS_PER_OPERATION * operations.length + VERDICT_WORK_FACTOR * verdictWork;
+  const projected = counterexampleByProjection(model, history, found, budget, verdictWork);
+  if (projected) return projected;
+
   const { tail } = found;
   // Without these hints, each trial would search the whole prefix.
-  const isTooLong = tail && tail.head.length > LONG_COUNTEREXAMPLE && !model.collection && !boundsOf(model);
+  const lacksHints = tail ? !model.collection && !boundsOf(model) : projectorOf(model) !== undefined;
+  const isTooLong = lacksHints && found.longestLinearization.length > LONG_COUNTEREXAMPLE;
   const direct = isTooLong && counterexampleInTail(model, history, found, budget);
   if (direct) return direct;
 
@@ -52,23 +58,8 @@ export function buildCounterexample<S, I, O>(
   const prefix = historyPrefix(model, history, found.blockedOperation, tail !== undefined);
   const violation = { ...found, operations: prefix };
   const extraWork = workFor(violation);
-  const blocked = violation.blockedOperation.id;
-  const bounded =
-    boundsOf(model) &&
-    operationsOfBrokenBound(model, violation, budget.subBudgetByWork(BASE_TICKS + extraWork));
-  if (bounded !== undefined) {
-    const fromAnchor = { ...model, init: () => bounded.stateBefore };
-    const { operations } = bounded;
-    return describeCounterexample(
-      fromAnchor,
-      operations,
-      new Set(operations),
-      blocked,
-      false,
-      budget,
-      extraWork,
-    );
-  }
+  const bounded = describeBrokenBound(model, violation, budget, extraWork);
+  if (bounded) return bounded;
 
   const smallest = quick ?? describeMinimal(model, violation, budget, extraWork);
   if (smallest !== undefined) return smallest;
@@ -77,6 +68,28 @@ export function buildCounterexample<S, I, O>(
   if (inTail) return inTail;
 
   return describeWeakened(model, violation, budget, extraWork);
+}
+
+/** Builds a proof with one of the model's projections (`models/projections.ts`), which leave few operations relevant. */
+function counterexampleByProjection<S, I, O>(
+  whole: Model<S, I, O>,
+  history: Operations<I, O>,
+  { blockedOperation, longestLinearization }: FirstViolation<I, O>,
+  budget: Budget,
+  verdictWork: number,
+): Counterexample | undefined {
+  if (longestLinearization.length <= SHORT_HISTORY) return undefined;
+  const found = { blockedOperation, longestLinearization, suspects: [] };
+
+  for (const { model, part, hasInitialState } of projectionsFor(whole, blockedOperation)) {
+    const prefix = hasInitialState
+      ? relevantPrefix(model, history, found)
+      : { ...found, operations: historyPrefix(model, history, blockedOperation) };
+    const describe = hasInitialState ? describeMinimal : describeBrokenBound;
+    const proof = prefix && describe(model, prefix, budget, verdictWork);
+    if (proof) return { ...proof, part };
+  }
+  return undefined;
 }
 
 /**
@@ -177,27 +190,38 @@ function describeMinimal<S, I, O>(
   }
 }
 
-/** Returns the operations that make the blocked operation's result impossible, and the state before the first of them. */
-function operationsOfBrokenBound<S, I, O>(
+/** Builds a proof from an anchor, the blocked operation, and the updates between them that make its result impossible. */
+function describeBrokenBound<S, I, O>(
   model: Model<S, I, O>,
   { operations, blockedOperation }: InvalidPrefix<I, O>,
   budget: Budget,
-): { readonly operations: readonly Operation<I, O>[]; readonly stateBefore: S } | undefined {
-  if (operations.length <= SHORT_HISTORY) return undefined;
+  extraWork: number,
+): Counterexample | undefined {
+  if (boundsOf(model) === undefined || operations.length <= SHORT_HISTORY) return undefined;
   // `minimal.ts` has a quick method for a set that only grows.
   if (operations.every(({ input, output }) => model.collection?.event(input, output))) return undefined;
 
   try {
-    const search = new BoundsSearch(model, operations, budget);
+    const since = startOfAnchors(model, operations, blockedOperation);
+    const allowed = budget.subBudgetByWork(BASE_TICKS + extraWork);
+    const search = new BoundsSearch(model, operations, allowed, undefined, since);
     const broken = search.findBrokenBound(blockedOperation);
     if (broken === undefined) return undefined;
 
-    const { operation: anchor, state } = broken.anchor;
+    const { anchor } = broken;
     const effect = model.effect!(anchor.input, anchor.output);
-    return {
-      operations: [anchor, ...search.neededUpdates(broken), blockedOperation],
-      stateBefore: effect?.kind === 'cas' ? effect.from : state,
-    };
+    const before = effect?.kind === 'cas' ? effect.from : stateAfterAnchor(model, anchor);
+    const proof = [anchor, ...search.neededUpdates(broken), blockedOperation];
+    const fromAnchor = { ...model, init: () => before };
+    return describeCounterexample(
+      fromAnchor,
+      proof,
+      new Set(proof),
+      blockedOperation.id,
+      false,
+      budget,
+      extraWork,
+    );
   } catch (error) {
     if (error instanceof OutOfBudget) return undefined;
     throw error;

@@ -54,3 +54,38 @@ export function helperOperationsFor<I, O>(
   });
   return { operations: candidates, assumedIds: givenIds, areInsertionsNeeded: kind === 'set' && isPlain };
 }
+
+/**
+ * Shortens the reads of a grow-only set. If every kept read saw an element, and one of its insertions was called before any kept
+ * operation, that insertion can come first. The operations are then linearizable if and only if they are without that element.
+ */
+export function withoutEarlyElements<I, O>(
+  { kind, event }: Collection<I, O>,
+  kept: readonly Operation<I, O>[],
+  insertions: readonly Operation<I, O>[],
+  assumedIds: ReadonlySet<number>,
+): { readonly collection: Collection<I, O>; readonly operations: readonly Operation<I, O>[] } {
+  const start = kept.reduce((first, { call }) => Math.min(first, call), Infinity);
+  const elementOf = ({ input, output }: Operation<I, O>): ElementKey | undefined => {
+    const found = event(input, output);
+    return found?.kind === 'insert' ? found.element : undefined;
+  };
+  const early = new Set<ElementKey | undefined>();
+  const late: Operation<I, O>[] = [];
+  for (const insertion of insertions)
+    if (insertion.call < start && assumedIds.has(insertion.id)) early.add(elementOf(insertion));
+    else late.push(insertion);
+
+  return {
+    operations: [...kept, ...late].filter((operation) => !early.has(elementOf(operation))),
+    collection: {
+      kind,
+      event(input, output) {
+        const found = event(input, output);
+        return found?.kind === 'whole'
+          ? { ...found, elements: found.elements.filter((one) => !early.has(one)) }
+          : found;
+      },
+    },
+  };
+}

@@ -9,7 +9,7 @@
  */
 import { OutOfBudget, type Budget } from '../budget.ts';
 import { checkGrowOnlySet } from '../distinct/grow-only.ts';
-import { helperOperationsFor } from './elements.ts';
+import { helperOperationsFor, withoutEarlyElements } from './elements.ts';
 import { rejectedOperationsAmong } from './rejects.ts';
 import { fewestExplainingOperations } from './search.ts';
 import { compile, isUnknown, type CompiledProblem } from '../jit/compile.ts';
@@ -149,7 +149,8 @@ class MinimalSearch<S, I, O> {
         const insertions = helpers.operations.filter(
           ({ id, input, output }) => !keptIds.has(id) && collection!.event(input, output)?.kind === 'insert',
         );
-        const { kind } = checkGrowOnlySet(collection!, [...candidates, ...insertions], budget);
+        const core = withoutEarlyElements(collection!, candidates, insertions, helpers.assumedIds);
+        const { kind } = checkGrowOnlySet(core.collection, core.operations, budget);
         if (kind !== 'undecided') return kind === 'valid' ? insertions : undefined;
       }
       if (helpers)

@@ -47,7 +47,9 @@ export function reducedHistory<S, I, O>(
     } else if (effect.kind === 'update') updates.push({ operation: weak, effect });
     else if ('to' in effect || effect.kind === 'write') {
       const state = byState.intern('to' in effect ? effect.to : effect.state);
-      (makers[state] ??= []).push({ operation: weak, effect });
+      // With its result, a swap observes the state that it replaces, and the caller may use that result.
+      const recorded = model.effect!(operation.input, operation.output);
+      (makers[state] ??= []).push({ operation: weak, effect: recorded?.kind === 'cas' ? recorded : effect });
     }
   }
   if (grows && !model.lineage) return undefined;

@@ -1,6 +1,7 @@
 /** Checks a long prefix without repeating the search: the start of a known linearization is kept, and only the rest is searched. */
 import { mapModel } from '../custom/members.ts';
 import { ILLEGAL, type Model, type Operation, type Operations } from '../model.ts';
+import { withoutUnobserved } from '../models/projections.ts';
 
 /** If `operations` are linearizable from the initial state of `model`, then `head` followed by that order is a linearization. */
 export interface Tail<S, I, O> {
@@ -36,5 +37,6 @@ export function tailAfter<S, I, O>(
   }
   // The hints on collections assume an empty initial state, which the tail does not have.
   const { collection: _collection, likelyCollection: _likely, ...general } = mapModel(model);
-  return { head, model: { ...general, init: () => state }, operations: [...rest.values()] };
+  const { operations } = withoutUnobserved(model, { operations: [...rest.values()] });
+  return { head, model: { ...general, init: () => state }, operations };
 }

@@ -63,6 +63,10 @@ export class JitAlgorithm<S, I, O> implements Algorithm, ResumableAlgorithm {
     return this.#search ? this.completionsBefore(this.#search.furthestEvent) : 0;
   }
 
+  get retreatCount(): number {
+    return this.#search ? this.explainedCount - this.completionsBefore(this.#search.revisedEvent) : 0;
+  }
+
   get bytes(): number {
     return this.#search?.bytes ?? 0;
   }

@@ -54,6 +54,7 @@ export class Search {
   readonly #frameSize: number;
   /** The furthest event at which a search path failed. */
   #furthestEvent = -1;
+  #revisedEvent = 0;
   /** A path that ended at `#furthestEvent`, and the number of choices that the current path shares with it. */
   #longestPath = new Stack();
   #sharedPrefixLength = 0;
@@ -93,6 +94,11 @@ export class Search {
    */
   get furthestEvent(): number {
     return Math.max(this.#furthestEvent, this.#position.event);
+  }
+
+  /** The earliest event to which the search has gone back since it first reached `furthestEvent`. */
+  get revisedEvent(): number {
+    return this.#position.event > this.#furthestEvent ? this.#position.event : this.#revisedEvent;
   }
 
   /** A path to `furthestEvent`. */
@@ -202,6 +208,7 @@ export class Search {
     const frame = this.#frames.length - this.#frameSize;
     const { items } = this.#frames;
     position.rewind(items[frame]!);
+    this.#revisedEvent = Math.min(this.#revisedEvent, position.event);
     position.state = items[frame + 1]!;
     position.usedUnknownsSetId = items[frame + 2]!;
     while (this.#choices.length > items[frame + 3]!) position.releaseUnknown(this.#choices.pop());
@@ -221,7 +228,7 @@ export class Search {
   #recordDeadEnd(): void {
     const { event } = this.#position;
     if (event > this.#furthestEvent) {
-      this.#furthestEvent = event;
+      this.#furthestEvent = this.#revisedEvent = event;
       this.#longestPath.copyFrom(this.#choices, this.#sharedPrefixLength);
       this.#sharedPrefixLength = this.#choices.length;
     }

@@ -35,16 +35,25 @@ export function counter(initial = 0): Model<number, CounterInput, Answer> {
 type CounterOperation = Operation<CounterInput, Answer>;
 
 function mayObserve(state: number, updates: readonly CounterOperation[], read: CounterOperation): boolean {
+  const seen = read.input.f === 'read' ? read.output?.value : undefined;
+  return typeof seen !== 'number' || mayFind(seen, state, updates, read);
+}
+
+/** Returns whether `sum` lies between the least and the greatest value that `observer` can find. See `MayObserve` for the rest. */
+export function mayFind(
+  sum: number,
+  state: number,
+  updates: readonly CounterOperation[],
+  observer: CounterOperation,
+): boolean {
   let least = state;
   let greatest = state;
   for (const { input, return: end } of updates) {
     const amount = input.f === 'read' ? 0 : integerAmount(input);
-    if (end < read.call || amount < 0) least += amount;
-    if (end < read.call || amount > 0) greatest += amount;
+    if (end < observer.call || amount < 0) least += amount;
+    if (end < observer.call || amount > 0) greatest += amount;
   }
-
-  const seen = read.input.f === 'read' ? read.output?.value : undefined;
-  return typeof seen !== 'number' || (least <= seen && seen <= greatest);
+  return least <= sum && sum <= greatest;
 }
 
 /** Integers only: a sum of fractions depends on the order of additions. */

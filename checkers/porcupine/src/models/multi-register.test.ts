@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { ILLEGAL } from '../model.ts';
-import { multiRegister, type MultiRegisterInput } from './multi-register.ts';
+import { multiRegister } from './multi-register.ts';
+import type { MultiRegisterInput } from './register-accesses.ts';
 import type { Value } from './value.ts';
 
 function stateAfter(input: MultiRegisterInput, value: Value, nullReads: 'null' | 'unknown' = 'null'): string {

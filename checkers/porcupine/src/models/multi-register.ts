@@ -12,17 +12,13 @@
  * A register holds null until written, and a read of null observes that. With `nullReads: 'unknown'`, a read of null
  * observes nothing, as in Knossos, whose histories cannot distinguish null from an unknown result.
  */
-import { ILLEGAL, type Model } from '../model.ts';
+import { isUnknown } from '../jit/compile.ts';
+import { ILLEGAL, type Model, type Operation } from '../model.ts';
 import { describeStep, type Answer } from './observe.ts';
+import { withProjector, type Projector } from './projections.ts';
+import { accessesOf, type MultiRegisterInput, type RegisterAccess } from './register-accesses.ts';
 import { entries, get, hashOf, put, sameMap, removeKey, type TextMap } from './text-map.ts';
-import { describeValue, isList, sameValue, type Value } from './value.ts';
-import { proven } from './proven.ts';
-
-export interface MultiRegisterInput {
-  readonly f: 'txn' | 'read' | 'write';
-  readonly key?: string;
-  readonly value?: Value;
-}
+import { describeValue, sameValue, type Value } from './value.ts';
 
 export interface MultiRegisterOptions {
   /** Initial value of each register. Unlisted registers start as null. */
@@ -33,34 +29,32 @@ export interface MultiRegisterOptions {
 /** Register values by key. Registers that hold null are omitted. */
 export type MultiRegisterState = TextMap<Value>;
 
-/** One access to one register. `observedValue` is undefined if the result is unknown. */
-type RegisterAccess =
-  | { readonly f: 'read'; readonly key: string; readonly observedValue: Value | undefined }
-  | { readonly f: 'write'; readonly key: string; readonly value: Value };
+type MultiRegisterModel = Model<MultiRegisterState, MultiRegisterInput, Answer>;
+type Accesses = typeof accessesOf;
 
 /** Creates the model of several registers that one operation reads and writes atomically. */
-export function multiRegister(
-  options: MultiRegisterOptions = {},
-): Model<MultiRegisterState, MultiRegisterInput, Answer> {
+export function multiRegister(options: MultiRegisterOptions = {}): MultiRegisterModel {
   const { initial = {}, nullReads = 'null' } = options;
-  const accesses = (input: MultiRegisterInput, output: Answer | undefined): readonly RegisterAccess[] => {
+  const accesses: Accesses = (input, output) => {
     const all = accessesOf(input, output);
     if (nullReads === 'null') return all;
     return all.map((access) =>
       access.f === 'read' && access.observedValue === null ? { ...access, observedValue: undefined } : access,
     );
   };
-  return proven({
+  const start = Object.entries(initial).reduce<MultiRegisterState>(assignRegister, null);
+  return withProjector(projectorOnRegisters(accesses), modelOf(accesses, start));
+}
+
+function modelOf(accesses: Accesses, initial: MultiRegisterState): MultiRegisterModel {
+  return {
     name: 'multi-register',
-    init: () => Object.entries(initial).reduce<MultiRegisterState>(assignRegister, null),
+    init: () => initial,
     step(state, input, output) {
       let next = state;
       for (const access of accesses(input, output)) {
         if (access.f === 'write') next = assignRegister(next, [access.key, access.value]);
-        else if (
-          access.observedValue !== undefined &&
-          !sameValue(get(next, access.key) ?? null, access.observedValue)
-        )
+        else if (isObservation(access) && !sameValue(get(next, access.key) ?? null, access.observedValue))
           return ILLEGAL;
       }
       return next;
@@ -70,13 +64,73 @@ export function multiRegister(
     pure: (input, output) => accesses(input, output).every(({ f }) => f === 'read'),
     effect(input, output) {
       const all = accesses(input, output);
-      if (all.some((access) => access.f === 'read' && access.observedValue !== undefined)) return undefined;
+      if (all.some(isObservation)) return undefined;
       return all.some(({ f }) => f === 'write') ? { kind: 'update' } : { kind: 'noop' };
     },
     describeOperation: (input, output) => describeStep(input, output, 'refused'),
     describeState: (state) =>
       `{${[...entries(state)].map(([key, value]) => `${key}:${describeValue(value)}`).join(',')}}`,
-  });
+  };
+}
+
+function projectorOnRegisters(accesses: Accesses): Projector<MultiRegisterState, MultiRegisterInput, Answer> {
+  return {
+    projectionsFor({ input, output }, initial) {
+      const keys = new Set(accesses(input, output).flatMap((one) => (isObservation(one) ? one.key : [])));
+      return Array.from(keys, (key) => ({
+        part: `register ${JSON.stringify(key)}`,
+        hasInitialState: true,
+        model: singleRegister(accesses, key, get(initial, key) ?? null),
+      }));
+    },
+
+    withoutUnobserved(operations) {
+      const unknownWriters = new Map<string, Operation[]>();
+      for (const operation of operations.filter(isUnknown))
+        for (const access of accesses(operation.input, operation.output))
+          if (access.f === 'write')
+            unknownWriters.getOrInsert(textOf(access.key, access.value), []).push(operation);
+      if (unknownWriters.size === 0) return operations;
+
+      const observed = new Set<readonly Operation[] | undefined>();
+      for (const { input, output } of operations)
+        for (const access of accesses(input, output))
+          if (isObservation(access))
+            observed.add(unknownWriters.get(textOf(access.key, access.observedValue)));
+      const needed = new Set([...observed].flat());
+      return operations.filter((operation) => !isUnknown(operation) || needed.has(operation));
+    },
+  };
+}
+
+/** On one register, a transaction is a read, a write or a cas. */
+function singleRegister(accesses: Accesses, key: string, initial: Value): MultiRegisterModel {
+  const own: Accesses = (input, output) => accesses(input, output).filter((access) => access.key === key);
+  const holding = (value: Value): MultiRegisterState => assignRegister(null, [key, value]);
+  const model = modelOf(own, holding(initial));
+  return {
+    ...model,
+    effect(input, output) {
+      const all = own(input, output);
+      const first = all.find((access) => access.f === 'write' || isObservation(access));
+      if (first === undefined) return { kind: 'noop' };
+
+      const from = isObservation(first) ? holding(first.observedValue) : null;
+      const to = model.step(from, input, output);
+      // A transaction that contradicts itself is legal in no state that this model reaches.
+      if (to === ILLEGAL) return { kind: 'read', state: assignRegister(null, [`not ${key}`, true]) };
+      if (first.f === 'write') return { kind: 'write', state: to };
+      return all.some(({ f }) => f === 'write') ? { kind: 'cas', from, to } : { kind: 'read', state: from };
+    },
+  };
+}
+
+function isObservation(access: RegisterAccess): access is RegisterAccess & { readonly observedValue: Value } {
+  return access.f === 'read' && access.observedValue !== undefined;
+}
+
+function textOf(key: string, value: Value): string {
+  return `${key} ${describeValue(value)}`;
 }
 
 function assignRegister(
@@ -84,103 +138,4 @@ function assignRegister(
   [key, value]: readonly [string, Value],
 ): MultiRegisterState {
   return value === null ? removeKey(state, key) : put(state, key, value);
-}
-
-function accessesOf(input: MultiRegisterInput, output: Answer | undefined): readonly RegisterAccess[] {
-  const { f, key, value = null } = input;
-  const answer = output?.value;
-  if (f !== 'txn' && f !== 'read' && f !== 'write') throw unsupportedOperationError(input);
-  if (key !== undefined && f === 'read') return [{ f, key, observedValue: output && (answer ?? null) }];
-  if (key !== undefined && f === 'write') return [{ f, key, value }];
-  const requestedSteps = parseMicroOps(value);
-  if (requestedSteps !== undefined && (f === 'txn' || requestedSteps.length > 0))
-    return transactionAccesses(requestedSteps, input, output);
-  if (f === 'write' && isRecord(value)) {
-    return Object.entries(value).map(([register, written]) => ({ f, key: register, value: written }));
-  }
-  if (f !== 'read') throw unsupportedOperationError(input);
-  return readAccesses(value, input, output);
-}
-
-/**
- * Returns the accesses of a transaction. The result repeats the steps with read values filled in. If the result has no
- * value, the read values come from the argument, in which null means unknown.
- */
-function transactionAccesses(
-  requestedSteps: readonly MicroOp[],
-  input: MultiRegisterInput,
-  output: Answer | undefined,
-): readonly RegisterAccess[] {
-  const answer = output?.value ?? undefined;
-  const answered = answer === undefined ? undefined : parseMicroOps(answer);
-  if (answer !== undefined && answered?.length !== requestedSteps.length)
-    throw unsupportedOperationError(input, answer);
-  return requestedSteps.map(({ f, key, value }, i): RegisterAccess => {
-    const answeredStep = answered?.[i];
-    if (answeredStep !== undefined && (answeredStep.f !== f || answeredStep.key !== key))
-      throw unsupportedOperationError(input, answer);
-    if (f === 'write') return { f, key, value };
-    if (answeredStep !== undefined) return { f, key, observedValue: answeredStep.value };
-    return { f, key, observedValue: output && (value ?? undefined) };
-  });
-}
-
-/** Returns the accesses of a multi-key read. A requested register that is missing from the result held null. */
-function readAccesses(
-  argument: Value,
-  input: MultiRegisterInput,
-  output: Answer | undefined,
-): readonly RegisterAccess[] {
-  const names = isList(argument)
-    ? argument.map(stringifyKey)
-    : isRecord(argument)
-      ? Object.keys(argument)
-      : [];
-  const answer = output?.value ?? undefined;
-  if (answer === undefined) {
-    const repeated = output !== undefined && isRecord(argument) ? argument : {};
-    return names.map((key) => ({ f: 'read', key, observedValue: repeated[key] ?? undefined }));
-  }
-  if (!isRecord(answer)) throw unsupportedOperationError(input, answer);
-  const all = new Set([...names, ...Object.keys(answer)]);
-  return [...all].map((key) => ({ f: 'read', key, observedValue: answer[key] ?? null }));
-}
-
-interface MicroOp {
-  readonly f: 'read' | 'write';
-  readonly key: string;
-  readonly value: Value;
-}
-
-const MICRO_OP_ALIASES: ReadonlyMap<Value, MicroOp['f']> = new Map([
-  ['r', 'read'],
-  ['read', 'read'],
-  ['w', 'write'],
-  ['write', 'write'],
-]);
-
-/** Parses a list of steps. Returns undefined if the value is not such a list. */
-function parseMicroOps(value: Value): readonly MicroOp[] | undefined {
-  if (!isList(value)) return undefined;
-  const found: MicroOp[] = [];
-  for (const step of value) {
-    if (!isList(step)) return undefined;
-    const f = MICRO_OP_ALIASES.get(step[0] ?? null);
-    if (f === undefined || step[1] === undefined) return undefined;
-    found.push({ f, key: stringifyKey(step[1]), value: step[2] ?? null });
-  }
-  return found;
-}
-
-function isRecord(value: Value): value is { readonly [name: string]: Value } {
-  return typeof value === 'object' && value !== null && !isList(value);
-}
-
-function stringifyKey(key: Value): string {
-  return typeof key === 'object' ? describeValue(key) : String(key);
-}
-
-function unsupportedOperationError(input: MultiRegisterInput, answer?: Value): TypeError {
-  const answered = answer === undefined ? '' : ` answered ${JSON.stringify(answer)}`;
-  return new TypeError(`a multi-register has no operation ${JSON.stringify(input)}${answered}`);
 }

@@ -10,14 +10,14 @@ import { countBelow } from '../distinct/ascending.ts';
 import { isUnknown } from '../jit/compile.ts';
 import type { Model, Operation } from '../model.ts';
 import { boundsOf } from '../models/bounds.ts';
-import { WindowCutter, type Anchor } from './window.ts';
+import { isAnchor, stateAfterAnchor, WindowCutter } from './window.ts';
 
 /** Which anchors are tried, counted back from the observer. The nearest may have overlapped the update that matters. */
 const ANCHOR_DISTANCES = [1, 2, 4, 8];
 
 /** After `anchor` and `updates`, `observer` cannot get its result. */
-interface BrokenBound<S, I, O> {
-  readonly anchor: Anchor<S, I, O>;
+interface BrokenBound<I, O> {
+  readonly anchor: Operation<I, O>;
   readonly updates: readonly Operation<I, O>[];
   readonly observer: Operation<I, O>;
 }
@@ -32,24 +32,25 @@ export class BoundsSearch<S, I, O> implements ResumableAlgorithm {
   readonly #cutter: WindowCutter<S, I, O>;
   /** In the order of their returns, like `#anchors`. */
   readonly #observers: readonly Operation<I, O>[];
-  readonly #anchors: readonly Anchor<S, I, O>[];
+  readonly #anchors: readonly Operation<I, O>[];
   readonly #anchorReturns: Float64Array;
   #position = 0;
 
-  /** `deadEnd` returns how many completions are known to be linearizable. */
+  /** `deadEnd` returns how many completions are known to be linearizable. Anchors called before `since` are not tried. */
   constructor(
     model: Model<S, I, O>,
     operations: readonly Operation<I, O>[],
     budget: Budget,
     deadEnd = (): number => 0,
+    since?: number,
   ) {
     this.#model = model;
     this.#budget = budget;
     this.#deadEnd = deadEnd;
-    this.#cutter = new WindowCutter(model, operations);
+    this.#cutter = new WindowCutter(model, operations, since);
     this.#observers = [...this.#cutter.completed].sort((a, b) => a.return - b.return);
-    this.#anchors = [...this.#cutter.anchors].sort((a, b) => a.operation.return - b.operation.return);
-    this.#anchorReturns = Float64Array.from(this.#anchors, ({ operation }) => operation.return);
+    this.#anchors = [...this.#cutter.anchors].sort((a, b) => a.return - b.return);
+    this.#anchorReturns = Float64Array.from(this.#anchors, (anchor) => anchor.return);
   }
 
   resume(work: number): AlgorithmResult | undefined {
@@ -59,7 +60,7 @@ export class BoundsSearch<S, I, O> implements ResumableAlgorithm {
       if (observer === undefined) return { kind: 'undecided', why: 'every result is within its bounds' };
 
       const broken = this.findBrokenBound(observer);
-      if (broken) return { kind: 'invalid', suspects: [broken.anchor.operation.id, observer.id] };
+      if (broken) return { kind: 'invalid', suspects: [broken.anchor.id, observer.id] };
     }
     return undefined;
   }
@@ -68,7 +69,7 @@ export class BoundsSearch<S, I, O> implements ResumableAlgorithm {
     return NO_PROGRESS;
   }
 
-  findBrokenBound(observer: Operation<I, O>): BrokenBound<S, I, O> | undefined {
+  findBrokenBound(observer: Operation<I, O>): BrokenBound<I, O> | undefined {
     this.#budget.tick();
     // An update that is legal in every state observes nothing.
     if (this.#model.effect?.(observer.input, observer.output)?.kind === 'update') return undefined;
@@ -83,7 +84,7 @@ export class BoundsSearch<S, I, O> implements ResumableAlgorithm {
   }
 
   /** Makes as many updates optional as possible, and returns the rest. */
-  neededUpdates({ anchor, updates: all, observer }: BrokenBound<S, I, O>): readonly Operation<I, O>[] {
+  neededUpdates({ anchor, updates: all, observer }: BrokenBound<I, O>): readonly Operation<I, O>[] {
     const optional = all.filter(isUnknown);
     let needed = all.filter((update) => !isUnknown(update));
 
@@ -104,11 +105,24 @@ export class BoundsSearch<S, I, O> implements ResumableAlgorithm {
   }
 
   #mayObserve(
-    anchor: Anchor<S, I, O>,
+    anchor: Operation<I, O>,
     updates: readonly Operation<I, O>[],
     observer: Operation<I, O>,
   ): boolean {
     this.#budget.spend(1 + updates.length);
-    return boundsOf(this.#model)!(anchor.state, updates, observer);
+    return boundsOf(this.#model)!(stateAfterAnchor(this.#model, anchor), updates, observer);
   }
+}
+
+/** Returns a time after which enough anchors were called to try `observer`. `operations` should be about in the order of time. */
+export function startOfAnchors<S, I, O>(
+  model: Model<S, I, O>,
+  operations: readonly Operation<I, O>[],
+  observer: Operation<I, O>,
+): number {
+  let left = 2 * ANCHOR_DISTANCES.at(-1)!;
+  const first = operations.findLast(
+    (one) => one.return < observer.call && isAnchor(model, one) && --left === 0,
+  );
+  return first?.call ?? -Infinity;
 }

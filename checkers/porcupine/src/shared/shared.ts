@@ -3,7 +3,10 @@
  * until one decides. Turns are counted in units of work, so the same search wins however busy the machine is.
  *
  * `jit` starts alone, and decides most histories before any other is created. After that, the search that has been charged
- * least goes next. Progress through the history is credited, so a search that advances steadily is rarely interrupted.
+ * least goes next. Progress is credited, so a search is rarely interrupted while it advances steadily, or steadily rules out
+ * the choices before a dead end. It can save up only about as much credit as another search needs to catch up.
+ *
+ * A *local* search examines the place where the others have stopped. It also gets its share of their work at that place.
  */
 import {
   NO_PROGRESS,
@@ -18,16 +21,21 @@ import { GeneralAlgorithm } from '../general/general.ts';
 import { JitAlgorithm } from '../jit/jit.ts';
 import type { Model, PartitionOperations } from '../model.ts';
 import { boundsOf } from '../models/bounds.ts';
+import { projectorOf, withoutUnobserved } from '../models/projections.ts';
 import type { AlgorithmName } from '../result.ts';
 import { BoundsSearch } from './bounds.ts';
 import { FewUnknownsSearch } from './few-unknowns.ts';
 import { isWorthPooling, PooledSearch } from './pooled.ts';
+import { ProjectionSearch } from './projections.ts';
 import { WindowSearch } from './windows.ts';
 
 const WORK_PER_TURN = 10_000;
 /** The work that `jit` does before the others start. */
 const HEAD_START = 50_000;
 const CREDIT_PER_COMPLETION = 200;
+/** The most credit that a search can have: a base, and an amount for each completion that it has explained. */
+const MAX_CREDIT = 400_000;
+const MAX_CREDIT_PER_COMPLETION = 10;
 /** The work of a search that has not come half as far as another counts this many times. */
 const STRAGGLER_FACTOR = 4;
 
@@ -39,13 +47,20 @@ interface Contestant {
   readonly weight: number;
   /** True if it can reach both verdicts. */
   readonly isComplete?: boolean;
+  /** True if it starts at the furthest place that any search has reached, and proves the history invalid up to its suspects. */
+  readonly isLocal?: boolean;
   readonly create: () => ResumableAlgorithm;
 }
 
 interface Entry {
   readonly contestant: Contestant;
   search: ResumableAlgorithm | undefined;
-  work: number;
+  /** Its work, less its credit. */
+  balance: number;
+  /** The completions for which it has had credit. */
+  creditedCount: number;
+  /** Its work since any search last got further. */
+  stalledWork: number;
 }
 
 export class SharedSearch<S, I, O> implements Algorithm {
@@ -66,11 +81,11 @@ export class SharedSearch<S, I, O> implements Algorithm {
     read?: () => HistoryOrUndecided<S, I, O>,
   ) {
     this.#model = model;
-    this.#givenOperations = givenOperations;
+    this.#givenOperations = withoutUnobserved(model, givenOperations);
     this.#budget = budget;
-    const jit = new JitAlgorithm(model, givenOperations, budget, read);
+    const jit = new JitAlgorithm(model, this.#givenOperations, budget, read);
     const contestant = { name: 'jit', weight: 1, isComplete: true, create: () => jit } as const;
-    this.#entries = [{ contestant, search: jit, work: -HEAD_START }];
+    this.#entries = [{ ...entryOf(contestant), search: jit, balance: -HEAD_START }];
     this.#createOthers = () => this.#otherContestants(jit);
   }
 
@@ -81,9 +96,8 @@ export class SharedSearch<S, I, O> implements Algorithm {
       if (result?.kind === 'undecided') this.#drop(entry);
       if (result === undefined || result.kind === 'undecided') continue;
 
-      const { name, why } = entry.contestant;
+      const { name, why, isLocal = false } = entry.contestant;
       if (why !== undefined) this.decidedBy = { name, why };
-      const isLocal = entry.search instanceof WindowSearch || entry.search instanceof BoundsSearch;
       this.#isInvalidUpToSuspects = isLocal && result.kind === 'invalid' && result.suspects!.length > 0;
       return result;
     }
@@ -107,6 +121,7 @@ export class SharedSearch<S, I, O> implements Algorithm {
     const model = this.#model;
     const budget = this.#budget;
     const { problem } = jit;
+    const deadEnd = (): number => this.#explainedCount();
     // With lookahead, `jit` is nearly always the best search.
     const weight = problem.hasOpaqueOperations ? 1 : 1 / 4;
     const contestants: readonly (Contestant | false)[] = [
@@ -114,8 +129,15 @@ export class SharedSearch<S, I, O> implements Algorithm {
         name: 'jit',
         why: 'a result is out of the bounds that earlier results set',
         weight: 1,
-        create: () =>
-          new BoundsSearch(model, this.#givenOperations.operations, budget, () => this.#explainedCount()),
+        isLocal: true,
+        create: () => new BoundsSearch(model, this.#givenOperations.operations, budget, deadEnd),
+      },
+      projectorOf(model) !== undefined && {
+        name: 'jit',
+        why: 'a short window is invalid even for a simpler model',
+        weight: 1 / 2,
+        isLocal: true,
+        create: () => new ProjectionSearch(model, this.#givenOperations.operations, budget, deadEnd),
       },
       problem.observedRanges.size > 0 && {
         name: 'jit',
@@ -127,8 +149,8 @@ export class SharedSearch<S, I, O> implements Algorithm {
         name: 'jit',
         why: 'a short window of the history is invalid',
         weight: weight / 2,
-        create: () =>
-          new WindowSearch(model, this.#givenOperations.operations, budget, () => this.#explainedCount()),
+        isLocal: true,
+        create: () => new WindowSearch(model, this.#givenOperations.operations, budget, deadEnd),
       },
       {
         name: 'general',
@@ -152,26 +174,30 @@ export class SharedSearch<S, I, O> implements Algorithm {
   }
 
   #nextEntry(): Entry {
-    if (this.#createOthers && chargeOf(this.#entries[0]!) >= 0) {
-      this.#entries.push(
-        ...this.#createOthers().map((contestant) => ({ contestant, search: undefined, work: 0 })),
-      );
+    // Starting a local search takes a pass over the history, so the others must first have done as much at one place.
+    const stalls = this.#entries.map(({ contestant, stalledWork }) => (contestant.isLocal ? 0 : stalledWork));
+    const overdueWork = Math.max(...stalls) - HEAD_START - this.#explainedCount();
+    if (this.#createOthers && (overdueWork > 0 || chargeOf(this.#entries[0]!) >= 0)) {
+      this.#entries.push(...this.#createOthers().map(entryOf));
       this.#createOthers = undefined;
     }
-    return this.#entries.reduce((least, entry) => (chargeOf(entry) < chargeOf(least) ? entry : least));
+    return (
+      this.#entries.find(
+        ({ contestant, stalledWork }) => contestant.isLocal && stalledWork < contestant.weight * overdueWork,
+      ) ?? this.#entries.reduce((least, entry) => (chargeOf(entry) < chargeOf(least) ? entry : least))
+    );
   }
 
   /** The searches share the memory limit too. If they exceed it together, the largest is dropped. */
   #takeTurn(entry: Entry): AlgorithmResult | undefined {
     const before = this.#budget.work;
+    const place = this.#explainedCount();
     let culprit = entry;
     try {
       const result = (entry.search ??= entry.contestant.create()).resume(WORK_PER_TURN);
       if (result) return result;
 
-      const { explainedCount } = entry.search;
-      const isStraggler = explainedCount > 0 && 2 * explainedCount < this.#explainedCount();
-      entry.work += (this.#budget.work - before) * (isStraggler ? STRAGGLER_FACTOR : 1);
+      this.#charge(entry, entry.search, this.#budget.work - before, place);
       culprit = this.#entries.reduce((largest, one) => (bytesOf(one) > bytesOf(largest) ? one : largest));
       this.#budget.checkMemory(this.#entries.reduce((sum, one) => sum + bytesOf(one), 0));
     } catch (error) {
@@ -182,14 +208,33 @@ export class SharedSearch<S, I, O> implements Algorithm {
     return undefined;
   }
 
+  /** `place` is how far any search had come before the turn. */
+  #charge(entry: Entry, search: ResumableAlgorithm, work: number, place: number): void {
+    const { explainedCount, retreatCount = 0 } = search;
+    const isStraggler = explainedCount > 0 && 2 * explainedCount < place;
+    const progress = Math.max(0, explainedCount + retreatCount - entry.creditedCount);
+    entry.creditedCount += progress;
+    entry.balance = Math.max(
+      entry.balance + work * (isStraggler ? STRAGGLER_FACTOR : 1) - CREDIT_PER_COMPLETION * progress,
+      -MAX_CREDIT - MAX_CREDIT_PER_COMPLETION * explainedCount,
+    );
+
+    entry.stalledWork += work;
+    if (explainedCount > place) for (const one of this.#entries) one.stalledWork = 0;
+  }
+
   #drop(entry: Entry): void {
     this.#pastProgress.push(entry.search?.progress() ?? NO_PROGRESS);
     this.#entries = this.#entries.filter((other) => other !== entry);
   }
 }
 
-function chargeOf({ contestant, search, work }: Entry): number {
-  return (work - CREDIT_PER_COMPLETION * (search?.explainedCount ?? 0)) / contestant.weight;
+function entryOf(contestant: Contestant): Entry {
+  return { contestant, search: undefined, balance: 0, creditedCount: 0, stalledWork: 0 };
+}
+
+function chargeOf({ contestant, balance }: Entry): number {
+  return balance / contestant.weight;
 }
 
 function bytesOf({ search }: Entry): number {

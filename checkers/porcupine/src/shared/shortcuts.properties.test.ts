@@ -26,6 +26,7 @@ test.each([
   ['pooled', 'without', SHORTCUTS.pooled, ['invalid']],
   ['windows', 'with', SHORTCUTS.windows, ['invalid']],
   ['bounds', 'with', SHORTCUTS.bounds, ['invalid']],
+  ['projections', 'with', SHORTCUTS.projections, ['invalid']],
 ] as const)(
   '%s %s hints agrees with brute force',
   { timeout: 600_000 },

@@ -16,12 +16,7 @@
 import { makeOutcomeUnknown } from '../counterexample/prefix.ts';
 import { countBelow } from '../distinct/ascending.ts';
 import { isUnknown } from '../jit/compile.ts';
-import type { Model, Operation } from '../model.ts';
-
-export interface Anchor<S, I, O> {
-  readonly operation: Operation<I, O>;
-  readonly state: S;
-}
+import type { Effect, Model, Operation } from '../model.ts';
 
 export interface Window<S, I, O> {
   readonly model: Model<S, I, O>;
@@ -33,33 +28,34 @@ const RESET = {};
 
 export class WindowCutter<S, I, O> {
   /** In call order, like `completed`. */
-  readonly anchors: readonly Anchor<S, I, O>[];
+  readonly anchors: readonly Operation<I, O>[];
   readonly completed: readonly Operation<I, O>[];
   readonly #model: Model<S, I, O>;
   readonly #unknown: readonly Operation<I, O>[];
   /** For each completed operation, the latest return among it and those before it. */
   readonly #latestReturns: Float64Array;
 
-  constructor(model: Model<S, I, O>, operations: readonly Operation<I, O>[]) {
-    const byCall = [...operations].sort((a, b) => a.call - b.call);
+  /** Only operations that were called at `since` or later become anchors. */
+  constructor(model: Model<S, I, O>, operations: readonly Operation<I, O>[], since = -Infinity) {
+    const byCall = operations
+      .filter((operation) => operation.return >= since)
+      .sort((a, b) => a.call - b.call);
     this.#model = model;
     this.#unknown = byCall.filter(isUnknown);
     this.completed = byCall.filter((operation) => !isUnknown(operation));
 
     let latest = -Infinity;
     this.#latestReturns = Float64Array.from(this.completed, (one) => (latest = Math.max(latest, one.return)));
-    this.anchors = this.completed.flatMap((operation) => {
-      const effect = model.effect?.(operation.input, operation.output);
-      if (effect?.kind === 'cas') return [{ operation, state: effect.to }];
-      return effect?.kind === 'read' || effect?.kind === 'write' ? [{ operation, state: effect.state }] : [];
-    });
+    this.anchors = this.completed.filter(
+      (operation) => operation.call >= since && isAnchor(model, operation),
+    );
   }
 
   /**
    * `end` must not be before the anchor's return. With `hidesLateResults`, the window uses no result that arrives after
    * its end, so that a violation is also one of the history up to there.
    */
-  cut({ operation: anchor, state }: Anchor<S, I, O>, end: number, hidesLateResults = false): Window<S, I, O> {
+  cut(anchor: Operation<I, O>, end: number, hidesLateResults = false): Window<S, I, O> {
     const operations = this.#unknown.filter(({ call }) => call <= end);
     for (const operation of this.#completedDuring(anchor.call, end)) {
       if (operation === anchor) operations.push({ ...anchor, input: RESET as I });
@@ -68,14 +64,14 @@ export class WindowCutter<S, I, O> {
       else if (hidesLateResults) operations.push(...makeOutcomeUnknown(this.#model, operation));
       else operations.push({ ...operation, return: Infinity });
     }
-    return { model: withReset(this.#model, state), operations };
+    return { model: withReset(this.#model, stateAfterAnchor(this.#model, anchor)), operations };
   }
 
   /**
    * Returns the updates that may take effect after `anchor` and before `observer`. Those that overlap the anchor, or return
    * after the observer, have an unknown outcome.
    */
-  updatesBetween({ operation: anchor }: Anchor<S, I, O>, observer: Operation<I, O>): Operation<I, O>[] {
+  updatesBetween(anchor: Operation<I, O>, observer: Operation<I, O>): Operation<I, O>[] {
     const updates = this.#unknown.filter(({ call }) => call <= observer.return);
     for (const operation of this.#completedDuring(anchor.call, observer.return)) {
       const [optional] = makeOutcomeUnknown(this.#model, operation);
@@ -105,6 +101,17 @@ export class WindowCutter<S, I, O> {
       return { ...operation, output: undefined };
     return { ...operation, return: Infinity };
   }
+}
+
+/** `operation` must have completed. */
+export function isAnchor<S, I, O>(model: Model<S, I, O>, { input, output }: Operation<I, O>): boolean {
+  const kind = model.effect?.(input, output)?.kind;
+  return kind === 'read' || kind === 'write' || kind === 'cas';
+}
+
+export function stateAfterAnchor<S, I, O>(model: Model<S, I, O>, { input, output }: Operation<I, O>): S {
+  const effect = model.effect!(input, output) as Extract<Effect<S>, { state: S } | { to: S }>;
+  return 'to' in effect ? effect.to : effect.state;
 }
 
 /** A model's members may be methods of a class, so they are bound instead of copied. */

@@ -11,7 +11,7 @@ import { Search } from '../jit/search.ts';
 import { findUnsuppliedState } from '../jit/supply.ts';
 import type { Model, Operation } from '../model.ts';
 import { isWorthPooling } from './pooled.ts';
-import { WindowCutter, type Anchor, type Window } from './window.ts';
+import { WindowCutter, type Window } from './window.ts';
 
 /** The operations that start after the anchor, and the work for one window, in the first round. */
 const FIRST_LENGTH = 8;
@@ -47,7 +47,7 @@ export class WindowSearch<S, I, O> implements ResumableAlgorithm {
     this.#deadEnd = deadEnd;
     this.#calls = Float64Array.from(cutter.completed, ({ call }) => call);
     this.#returns = Float64Array.from(cutter.completed, (operation) => operation.return).sort();
-    this.#anchorCalls = Float64Array.from(cutter.anchors, ({ operation }) => operation.call);
+    this.#anchorCalls = Float64Array.from(cutter.anchors, ({ call }) => call);
   }
 
   get bytes(): number {
@@ -85,7 +85,7 @@ export class WindowSearch<S, I, O> implements ResumableAlgorithm {
       ) {
         const anchor = anchors[last - back]!;
         // Lookahead may stop a search before the violation.
-        const end = Math.max(anchor.operation.return, this.#returnAt(place + round * FIRST_LENGTH));
+        const end = Math.max(anchor.return, this.#returnAt(place + round * FIRST_LENGTH));
         const found = yield* this.#examine(anchor, end, FIRST_WORK * 4 ** (round + 1));
         if (found) return found;
       }
@@ -99,8 +99,7 @@ export class WindowSearch<S, I, O> implements ResumableAlgorithm {
       const stride = Math.ceil(2 ** (round - 1));
       for (let at = 0; at < anchors.length; at += stride) {
         const anchor = anchors[at]!;
-        const lastCall =
-          this.#calls[countUpTo(this.#calls, anchor.operation.return) + FIRST_LENGTH * 2 ** round];
+        const lastCall = this.#calls[countUpTo(this.#calls, anchor.return) + FIRST_LENGTH * 2 ** round];
         const last = countBelow(this.#returns, lastCall ?? Infinity);
         if (last < this.#deadEnd()) continue;
         const found = yield* this.#examine(anchor, this.#returnAt(last), FIRST_WORK * 4 ** round);
@@ -115,7 +114,7 @@ export class WindowSearch<S, I, O> implements ResumableAlgorithm {
 
   /** For an invalid window, the suspects end with its first completion that cannot be explained, if that is found. */
   *#examine(
-    anchor: Anchor<S, I, O>,
+    anchor: Operation<I, O>,
     end: number,
     work: number,
   ): Steps<Extract<AlgorithmResult, { kind: 'invalid' }> | undefined> {
@@ -126,13 +125,13 @@ export class WindowSearch<S, I, O> implements ResumableAlgorithm {
     const position = anchors.indexOf(anchor);
     for (let back = 1; back <= Math.min(position, FIRST_LENGTH); back++) {
       const earlier = anchors[position - back]!;
-      if (earlier.operation.return >= anchor.operation.return) continue;
-      const found = yield* this.#examine(earlier, anchor.operation.return, work);
+      if (earlier.return >= anchor.return) continue;
+      const found = yield* this.#examine(earlier, anchor.return, work);
       if (found?.suspects?.length) return found;
     }
 
     let suspects: readonly number[] = [];
-    let low = countBelow(this.#returns, anchor.operation.return);
+    let low = countBelow(this.#returns, anchor.return);
     let high = countUpTo(this.#returns, end);
     while (low < high) {
       const middle = (low + high) >> 1;

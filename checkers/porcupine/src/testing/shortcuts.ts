@@ -10,6 +10,7 @@ import { boundsOf } from '../models/bounds.ts';
 import { BoundsSearch } from '../shared/bounds.ts';
 import { FewUnknownsSearch } from '../shared/few-unknowns.ts';
 import { isWorthPooling, PooledSearch } from '../shared/pooled.ts';
+import { ProjectionSearch } from '../shared/projections.ts';
 import { WindowCutter } from '../shared/window.ts';
 import { verifyWitness } from '../verify.ts';
 
@@ -40,13 +41,22 @@ export const SHORTCUTS = {
       : 'inapplicable';
   },
 
+  /** Tries every completion as the dead end. */
+  projections(model, operations) {
+    const isInvalid = operations.some(
+      (_, place) =>
+        new ProjectionSearch(model, operations, new Budget({}), () => place).resume()?.kind === 'invalid',
+    );
+    return isInvalid ? 'invalid' : 'inapplicable';
+  },
+
   /** Tries every anchor with every end. */
   windows(model, operations) {
     const budget = new Budget({});
     const cutter = new WindowCutter(model, operations);
     const windows = cutter.anchors.flatMap((anchor) =>
       cutter.completed
-        .filter((last) => last.return >= anchor.operation.return)
+        .filter((last) => last.return >= anchor.return)
         .flatMap((last) => [cutter.cut(anchor, last.return), cutter.cut(anchor, last.return, true)]),
     );
     const isInvalid = windows.some((window) => {

@@ -2,7 +2,7 @@
 import type { Json } from '../../../../history/op.ts';
 import type { ViolationInput } from '../object-context.ts';
 import { isBefore, lastCompleted, mayTakeEffect, type ObservedOperation } from '../operation.ts';
-import { describeProcess, type ViolationText } from '../phrases.ts';
+import { describeOperation, describeProcess, type ViolationText } from '../phrases.ts';
 import { describeType } from '../value.ts';
 
 export function explainCounter({
@@ -40,30 +40,38 @@ export function explainCounter({
   return explainCounterJump(read, failingOperation, operations, changes);
 }
 
-/** Detects a read that lacks changes which were acknowledged after an earlier read. */
+/** Detects a result that does not fit the result of an equal call before it, given the changes in between. */
 export function explainMissedChanges({
   failingOperation,
   operations,
 }: ViolationInput): ViolationText | undefined {
-  const { f, result: read } = failingOperation;
+  const { f, result } = failingOperation;
+  const isEqualCall = (one: ObservedOperation): boolean =>
+    one.f === f && counterDeltaOf(one) === counterDeltaOf(failingOperation);
   const earlier = lastCompleted(
-    operations.filter((one) => one.f === 'read' && one.outcome === 'ok' && isBefore(one, failingOperation)),
+    operations.filter((one) => isEqualCall(one) && one.outcome === 'ok' && isBefore(one, failingOperation)),
   );
-  if (f !== 'read' || typeof read !== 'number' || typeof earlier?.result !== 'number') return undefined;
+  if (typeof result !== 'number' || typeof earlier?.result !== 'number') return undefined;
 
   const changes = operations.filter(
-    (one) => mayTakeEffect(one) && one.end > earlier.op && one.op < failingOperation.end,
+    (one) =>
+      one !== failingOperation && mayTakeEffect(one) && one.end > earlier.op && one.op < failingOperation.end,
   );
   const isCertain = (one: ObservedOperation): boolean =>
-    isBefore(earlier, one) && isBefore(one, failingOperation);
+    one === earlier || (isBefore(earlier, one) && isBefore(one, failingOperation));
   const low = earlier.result + sum(changes.filter((one) => isCertain(one) || isDecrement(one)));
   const high = earlier.result + sum(changes.filter((one) => isCertain(one) || !isDecrement(one)));
-  if (read >= low && read <= high) return undefined;
+  if (result >= low && result <= high) return undefined;
 
+  const range = low === high ? low : `between ${low} and ${high}`;
+  if (f !== 'read') {
+    const sentence = `Before it began, ${describeOperation(earlier)} had returned ${earlier.result}. With the changes since then, its result could only have been ${range}.`;
+    return { pattern: 'wrong result', sentences: [sentence] };
+  }
   return {
-    pattern: read < low ? 'count too low' : 'count too high',
+    pattern: result < low ? 'count too low' : 'count too high',
     sentences: [
-      `${earlier.result} had been read by ${describeProcess(earlier)}. The changes between the two reads total ${sum(changes.filter(isCertain))}, so the counter could only have been ${low === high ? low : `between ${low} and ${high}`}.`,
+      `${earlier.result} had been read by ${describeProcess(earlier)}. The changes between the two reads total ${sum(changes.filter(isCertain))}, so the counter could only have been ${range}.`,
     ],
   };
 }

@@ -1,8 +1,15 @@
 /** Explains why a set cannot have contained, or lacked, an element as a result claims. */
+import { identityKey } from '../../../../checkers/identity.ts';
 import { isList } from '../../../../history/json.ts';
 import type { Json } from '../../../../history/op.ts';
 import type { ViolationInput } from '../object-context.ts';
-import { isBefore, lastCompleted, mayTakeEffect, type ObservedOperation } from '../operation.ts';
+import {
+  isBefore,
+  lastCompleted,
+  latestCompletionIndex,
+  mayTakeEffect,
+  type ObservedOperation,
+} from '../operation.ts';
 import { explainImpossibleOrigin } from '../origin.ts';
 import {
   describeAcknowledgement,
@@ -12,7 +19,17 @@ import {
   describeOperation,
   type ViolationText,
 } from '../phrases.ts';
-import { isSameValue, formatValueList, displayValue, canonicalText } from '../value.ts';
+import { isSameValue, formatValueList, displayValue } from '../value.ts';
+
+interface Subject {
+  readonly failingOperation: ObservedOperation;
+  readonly operations: readonly ObservedOperation[];
+  /** The updates of each element, by `identityKey`. */
+  readonly changes: ReadonlyMap<Json, readonly ObservedOperation[]>;
+}
+
+/** Returns whether the failing operation found an element to be absent. */
+type Missing = (element: Json) => boolean;
 
 export function explainSet({ failingOperation, operations: all }: ViolationInput): ViolationText | undefined {
   const { f, result } = failingOperation;
@@ -21,10 +38,16 @@ export function explainSet({ failingOperation, operations: all }: ViolationInput
     (one) =>
       !isUpdate(one) || (one.op !== failingOperation.op && (one.result !== false || one.value === false)),
   );
+  const subject = {
+    failingOperation,
+    operations,
+    changes: Map.groupBy(operations.filter(isUpdate), ({ value }) => identityKey(value)),
+  };
   if (f === 'contains' || isUpdate(failingOperation)) {
+    const { value } = failingOperation;
     return result === (f !== 'add')
-      ? explainUnexpectedElement([failingOperation.value], failingOperation, operations)
-      : explainMissingElement(new Set(), failingOperation, operations, [failingOperation.value]);
+      ? explainUnexpectedElement([value], subject)
+      : explainMissingElement((element) => isSameValue(element, value), subject);
   }
   if (failingOperation.f !== 'read') return undefined;
   const elements = isList(failingOperation.result)
@@ -34,62 +57,51 @@ export function explainSet({ failingOperation, operations: all }: ViolationInput
       : undefined;
   if (elements === undefined)
     return { pattern: 'no set', sentences: ['The result is not a list of elements.'] };
-  const readElements = new Set(elements.map(canonicalText));
+  const readElements = new Set(elements.map(identityKey));
+  const isMissing: Missing = (element) => !readElements.has(identityKey(element));
   return (
-    explainDuplicateElement(elements) ??
-    explainUnexpectedElement(elements, failingOperation, operations) ??
-    explainMissingElement(readElements, failingOperation, operations) ??
-    explainIncomparableReads(readElements, failingOperation, operations)
+    (readElements.size < elements.length ? explainDuplicateElement(elements) : undefined) ??
+    explainUnexpectedElement(elements, subject) ??
+    explainMissingElement(isMissing, subject) ??
+    explainIncomparableReads(isMissing, subject)
   );
 }
+
+const isAdd = ({ f }: ObservedOperation): boolean => f === 'add';
 
 function isUpdate({ f }: ObservedOperation): boolean {
   return f === 'add' || f === 'remove';
 }
 
-function explainDuplicateElement(elements: readonly Json[]): ViolationText | undefined {
-  const counts = new Map<string, number>();
-  for (const element of elements)
-    counts.set(canonicalText(element), (counts.get(canonicalText(element)) ?? 0) + 1);
-  const duplicate = elements.find((element) => counts.get(canonicalText(element))! > 1);
-  if (duplicate === undefined) return undefined;
-  const sentence = `The result contains ${displayValue(duplicate)} ${formatTimes(counts.get(canonicalText(duplicate))!)}, but a set cannot contain duplicates.`;
+function explainDuplicateElement(elements: readonly Json[]): ViolationText {
+  const copies = Map.groupBy(elements, identityKey)
+    .values()
+    .find(({ length }) => length > 1)!;
+  const sentence = `The result contains ${displayValue(copies[0]!)} ${formatTimes(copies.length)}, but a set cannot contain duplicates.`;
   return { pattern: 'duplicate element', sentences: [sentence] };
 }
 
 /** Detects an element that is present but cannot be. */
-function explainUnexpectedElement(
-  elements: readonly Json[],
-  failingOperation: ObservedOperation,
-  operations: readonly ObservedOperation[],
-): ViolationText | undefined {
-  const byElement = changesOf(operations);
-  const added = operations
-    .filter((operation) => operation.f === 'add' && mayTakeEffect(operation))
-    .map(({ value }) => value);
+function explainUnexpectedElement(elements: readonly Json[], subject: Subject): ViolationText | undefined {
+  const { failingOperation, operations, changes } = subject;
   for (const element of elements) {
-    const { adds = [], removes = [] } = byElement.get(canonicalText(element)) ?? {};
+    const updates = changes.get(identityKey(element)) ?? [];
+    const adds = updates.filter(isAdd);
     const origin = explainImpossibleOrigin(adds, failingOperation, {
       verb: 'added',
       noun: 'element',
-      explainNeverAdded: () => ({
-        pattern: 'phantom element',
-        sentences: [`${displayValue(element)} was never added.`, ...typeHint(element, added)],
-      }),
+      explainNeverAdded() {
+        const added = operations.filter((one) => isAdd(one) && mayTakeEffect(one)).map(({ value }) => value);
+        return {
+          pattern: 'phantom element',
+          sentences: [`${displayValue(element)} was never added.`, ...typeHint(element, added)],
+        };
+      },
     });
     if (origin !== undefined) return origin;
-    const possibleAdds = adds.filter(
-      (operation) => operation.op < failingOperation.end && mayTakeEffect(operation),
-    );
-    const lastRemoval = lastCompleted(
-      removes.filter(
-        (operation) =>
-          operation.outcome === 'ok' &&
-          isBefore(operation, failingOperation) &&
-          possibleAdds.every((add) => isBefore(add, operation)),
-      ),
-    );
-    if (lastRemoval !== undefined) {
+    const lastRemoval =
+      adds.length < updates.length && lastDecisiveUpdate('remove', updates, failingOperation);
+    if (lastRemoval) {
       return {
         pattern: 'removed element',
         sentences: [
@@ -101,34 +113,40 @@ function explainUnexpectedElement(
   return undefined;
 }
 
-/** Detects elements that are missing but must be present. If `queriedElements` is given, only those elements are checked. */
-function explainMissingElement(
-  readElements: ReadonlySet<string>,
-  failingOperation: ObservedOperation,
-  operations: readonly ObservedOperation[],
-  queriedElements?: readonly Json[],
-): ViolationText | undefined {
-  const missing: ObservedOperation[] = [];
-  for (const { adds, removes } of changesOf(operations).values()) {
-    const { value } = (adds[0] ?? removes[0])!;
-    if (
-      readElements.has(canonicalText(value)) ||
-      (queriedElements !== undefined && !queriedElements.some((one) => isSameValue(one, value)))
-    )
-      continue;
-    const certainAdd = lastCompleted(
-      adds.filter(
-        (operation) =>
-          operation.outcome === 'ok' &&
-          isBefore(operation, failingOperation) &&
-          removes.every(
-            (remove) =>
-              !mayTakeEffect(remove) || isBefore(remove, operation) || remove.op > failingOperation.end,
-          ),
-      ),
-    );
-    if (certainAdd !== undefined) missing.push(certainAdd);
-  }
+/** Of the `updates` of one element, returns an `f` that came before `observer`, and after every opposite update that it can have seen. */
+function lastDecisiveUpdate(
+  f: string,
+  updates: readonly ObservedOperation[],
+  observer: ObservedOperation,
+): ObservedOperation | undefined {
+  const undoneBy = endOfOpposites(f, updates, observer);
+  return lastCompleted(
+    updates.filter(
+      (one) => one.f === f && one.outcome === 'ok' && isBefore(one, observer) && one.op > undoneBy,
+    ),
+  );
+}
+
+/** Returns the last completion among the `updates` other than `f` that may have taken effect before `observer`. */
+function endOfOpposites(
+  f: string,
+  updates: readonly ObservedOperation[],
+  observer: ObservedOperation,
+): number {
+  return latestCompletionIndex(
+    updates.filter((one) => one.f !== f && mayTakeEffect(one) && one.op < observer.end),
+  );
+}
+
+/** Detects elements that are missing but must be present. */
+function explainMissingElement(isMissing: Missing, subject: Subject): ViolationText | undefined {
+  const { failingOperation, operations, changes } = subject;
+  const missing = changes
+    .values()
+    .filter(([first]) => isMissing(first!.value))
+    .map((updates) => lastDecisiveUpdate('add', updates, failingOperation))
+    .filter((add) => add !== undefined)
+    .toArray();
   const act = lastCompleted(missing);
   if (act !== undefined) {
     const others =
@@ -156,27 +174,23 @@ function explainMissingElement(
       ],
     };
   }
-  return explainVanishedElement(readElements, failingOperation, operations, queriedElements);
+  return explainVanishedElement(isMissing, subject);
 }
 
 /** Detects a missing element that was observed earlier and not removed since. */
 function explainVanishedElement(
-  readElements: ReadonlySet<string>,
-  failingOperation: ObservedOperation,
-  operations: readonly ObservedOperation[],
-  queriedElements: readonly Json[] | undefined,
+  isMissing: Missing,
+  { failingOperation, operations, changes }: Subject,
 ): ViolationText | undefined {
-  const byElement = changesOf(operations);
+  const removalEnds = new Map<Json, number>();
+  const endOfRemovals = (identity: Json): number =>
+    endOfOpposites('add', changes.get(identity) ?? [], failingOperation);
   for (const operation of operations.toReversed()) {
     if (!isBefore(operation, failingOperation)) continue;
     const seen = elementsSeenBy(operation).find(
       (element) =>
-        !readElements.has(canonicalText(element)) &&
-        (queriedElements === undefined || queriedElements.some((one) => isSameValue(one, element))) &&
-        (byElement.get(canonicalText(element))?.removes ?? []).every(
-          (remove) =>
-            !mayTakeEffect(remove) || isBefore(remove, operation) || remove.op > failingOperation.end,
-        ),
+        isMissing(element) &&
+        removalEnds.getOrInsertComputed(identityKey(element), endOfRemovals) < operation.op,
     );
     if (seen === undefined) continue;
     return {
@@ -191,9 +205,8 @@ function explainVanishedElement(
 
 /** Detects two reads that each have an element the other lacks, although nothing was removed. */
 function explainIncomparableReads(
-  readElements: ReadonlySet<string>,
-  failingOperation: ObservedOperation,
-  operations: readonly ObservedOperation[],
+  isMissing: Missing,
+  { failingOperation, operations }: Subject,
 ): ViolationText | undefined {
   if (operations.some((operation) => operation.f === 'remove' && mayTakeEffect(operation))) return undefined;
   for (const operation of operations.toReversed()) {
@@ -205,10 +218,11 @@ function explainIncomparableReads(
     )
       continue;
     const otherElements = elementsSeenBy(operation);
-    const other = new Set(otherElements.map(canonicalText));
-    const onlyThere = otherElements.find((element) => !readElements.has(canonicalText(element)));
-    const onlyHere = elementsSeenBy(failingOperation).find((element) => !other.has(canonicalText(element)));
-    if (onlyThere === undefined || onlyHere === undefined) continue;
+    const onlyThere = otherElements.find(isMissing);
+    if (onlyThere === undefined) continue;
+    const other = new Set(otherElements.map(identityKey));
+    const onlyHere = elementsSeenBy(failingOperation).find((element) => !other.has(identityKey(element)));
+    if (onlyHere === undefined) continue;
     return {
       pattern: 'disagreement',
       sentences: [
@@ -227,21 +241,4 @@ function elementsSeenBy({ f, outcome, value, result }: ObservedOperation): reado
 
 function sawElement(operation: ObservedOperation, element: Json): boolean {
   return elementsSeenBy(operation).some((one) => isSameValue(one, element));
-}
-
-interface ElementChanges {
-  readonly adds: ObservedOperation[];
-  readonly removes: ObservedOperation[];
-}
-
-function changesOf(operations: readonly ObservedOperation[]): ReadonlyMap<string, ElementChanges> {
-  const changes = new Map<string, ElementChanges>();
-  for (const operation of operations) {
-    if (operation.f !== 'add' && operation.f !== 'remove') continue;
-    const text = canonicalText(operation.value);
-    let one = changes.get(text);
-    if (one === undefined) changes.set(text, (one = { adds: [], removes: [] }));
-    (operation.f === 'add' ? one.adds : one.removes).push(operation);
-  }
-  return changes;
 }

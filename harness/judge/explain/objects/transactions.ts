@@ -16,6 +16,8 @@ interface AccessesByRegister {
   readonly reads: ReadonlyMap<string, Json>;
   /** The last value written to each register. */
   readonly writes: ReadonlyMap<string, Json>;
+  /** The writes that a later write of the same transaction replaced, and that no other transaction may see. */
+  readonly replacedWrites: readonly (readonly [register: string, value: Json])[];
   /** The first read that contradicts the transaction's own earlier write. */
   readonly inconsistentRead:
     | { readonly register: string; readonly writtenValue: Json; readonly readValue: Json }
@@ -56,7 +58,15 @@ export function explainTransaction(
       context,
     );
     if (finding === undefined) continue;
-    const [first, ...rest] = finding.sentences;
+    const isReplaced = all
+      .values()
+      .some(({ replacedWrites }) =>
+        replacedWrites.some(([at, value]) => at === register && isSameValue(value, readValue)),
+      );
+    const [first, ...rest] =
+      finding.pattern === 'phantom value' && isReplaced
+        ? ['Each transaction that wrote this value there replaced it before it ended.']
+        : finding.sentences;
     return {
       pattern: finding.pattern,
       sentences: [`It read ${displayValue(readValue)} from ${displayValue(register)}. ${first}`, ...rest],
@@ -108,6 +118,7 @@ function lookUpRegisterValue(values: ReadonlyMap<string, Json>, register: string
 function accessesOf({ f, key, value, result, outcome }: ObservedOperation): AccessesByRegister {
   const reads = new Map<string, Json>();
   const writes = new Map<string, Json>();
+  const replacedWrites: [string, Json][] = [];
   let inconsistentRead: AccessesByRegister['inconsistentRead'];
   const read = (register: string, readValue: Json): void => {
     const writtenValue = writes.get(register);
@@ -123,11 +134,13 @@ function accessesOf({ f, key, value, result, outcome }: ObservedOperation): Acce
   else {
     for (const step of steps ?? splitIntoRegisterSteps(f, isAnswered && f === 'read' ? result : value)) {
       const register = formatRegisterName(step.key);
-      if (step.f === 'write') writes.set(register, step.value);
-      else if (isAnswered) read(register, step.value);
+      if (step.f === 'write') {
+        if (writes.has(register)) replacedWrites.push([register, writes.get(register)!]);
+        writes.set(register, step.value);
+      } else if (isAnswered) read(register, step.value);
     }
   }
-  return { reads, writes, inconsistentRead };
+  return { reads, writes, replacedWrites, inconsistentRead };
 }
 
 /** Returns the steps of a transaction that only reads and writes, or undefined for any other value. */

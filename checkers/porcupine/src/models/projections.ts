@@ -1,0 +1,49 @@
+/**
+ * Lets a built-in model whose operations no `effect` describes offer *projections*: simpler models that have effects, and that allow
+ * every step that it allows. A transaction on many registers is a read, a write or a cas on each of them. `shared/projections.ts` uses this.
+ */
+import type { Model, Operation, PartitionOperations } from '../model.ts';
+import { proven } from './proven.ts';
+
+export interface Projection<I, O> {
+  readonly model: Model<unknown, I, O>;
+  /** Names what the projection keeps, such as `register "x"`. */
+  readonly part: string;
+  /** False if the initial state of `model` is arbitrary, so that it can only check what follows an anchor (`shared/window.ts`). */
+  readonly hasInitialState: boolean;
+}
+
+export interface Projector<S, I, O> {
+  /** Returns the projections in which the result of `observer` can be wrong. `initial` is the initial state of the whole object. */
+  projectionsFor(observer: Operation<I, O>, initial: S): readonly Projection<I, O>[];
+  /** Leaves out each operation of unknown outcome that sets no part to a value which some operation found there. */
+  withoutUnobserved?(operations: readonly Operation<I, O>[]): readonly Operation<I, O>[];
+}
+
+/** The key is `step`, because the reasoning does not hold for a copy of the model that replaces that function. */
+const PROJECTORS = new WeakMap<object, unknown>();
+
+export function withProjector<S, I, O>(projector: Projector<S, I, O>, model: Model<S, I, O>): Model<S, I, O> {
+  PROJECTORS.set(model.step, projector);
+  return proven(model);
+}
+
+export function projectorOf<S, I, O>(model: Model<S, I, O>): Projector<S, I, O> | undefined {
+  return PROJECTORS.get(model.step) as Projector<S, I, O> | undefined;
+}
+
+export function projectionsFor<S, I, O>(
+  model: Model<S, I, O>,
+  observer: Operation<I, O>,
+): readonly Projection<I, O>[] {
+  return projectorOf(model)?.projectionsFor(observer, model.init()) ?? [];
+}
+
+/** Returns operations that are linearizable if and only if the given ones are. */
+export function withoutUnobserved<S, I, O>(
+  model: Model<S, I, O>,
+  given: PartitionOperations<I, O>,
+): PartitionOperations<I, O> {
+  const operations = projectorOf(model)?.withoutUnobserved?.(given.operations);
+  return operations === undefined ? given : { operations };
+}

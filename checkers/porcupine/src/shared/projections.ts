@@ -1,0 +1,99 @@
+/**
+ * Looks for a violation with the projections of a model (`models/projections.ts`), so its only verdict is `invalid`. It takes the
+ * completion at which the searches have stopped, and checks ever longer windows (`window.ts`) that end there.
+ */
+import { NO_PROGRESS, type AlgorithmResult, type Progress, type ResumableAlgorithm } from '../algorithm.ts';
+import type { Budget } from '../budget.ts';
+import { isUnknown } from '../jit/compile.ts';
+import { JitAlgorithm } from '../jit/jit.ts';
+import type { Model, Operation } from '../model.ts';
+import { boundsOf } from '../models/bounds.ts';
+import { projectionsFor } from '../models/projections.ts';
+import { BoundsSearch } from './bounds.ts';
+import { WindowCutter } from './window.ts';
+
+/** Each round at one place adds a window that is this many times as long, and multiplies the work for each window by as much. */
+const GROWTH = 4;
+const FIRST_LENGTH = 8;
+const FIRST_WORK = 5000;
+
+/** The operations that were running at some time from `since` to the return of `observer`. */
+interface Stretch<I, O> {
+  readonly recent: readonly Operation<I, O>[];
+  readonly since: number;
+  readonly observer: Operation<I, O>;
+}
+
+export class ProjectionSearch<S, I, O> implements ResumableAlgorithm {
+  readonly explainedCount = 0;
+  readonly bytes = 0;
+  readonly #model: Model<S, I, O>;
+  readonly #budget: Budget;
+  readonly #deadEnd: () => number;
+  /** In the order of their returns, and so those of unknown outcome last. */
+  readonly #operations: readonly Operation<I, O>[];
+  #place = -1;
+  #round = 0;
+
+  /** `deadEnd` returns how many completions are known to be linearizable. */
+  constructor(
+    model: Model<S, I, O>,
+    operations: readonly Operation<I, O>[],
+    budget: Budget,
+    deadEnd: () => number,
+  ) {
+    this.#model = model;
+    this.#budget = budget;
+    this.#deadEnd = deadEnd;
+    this.#operations = operations.toSorted((a, b) => (a.return === b.return ? 0 : a.return - b.return));
+  }
+
+  resume(): AlgorithmResult | undefined {
+    const place = this.#deadEnd();
+    this.#round = place === this.#place ? this.#round + 1 : 0;
+    this.#place = place;
+    const scale = GROWTH ** this.#round;
+    const observer = this.#operations[place];
+    if (observer === undefined || isUnknown(observer))
+      return { kind: 'undecided', why: 'no completion is left' };
+
+    // Without a charge for the round itself, an operation that has no projection would take every turn.
+    this.#budget.spend(FIRST_LENGTH * scale);
+    const projections = projectionsFor(this.#model, observer);
+    for (let length = FIRST_LENGTH; length <= FIRST_LENGTH * scale; length *= GROWTH) {
+      const since = this.#operations[place - length]?.return ?? -Infinity;
+      const recent = this.#operations.filter((one) => one.return >= since && one.call <= observer.return);
+      this.#budget.spend(this.#operations.length >> 5);
+      if (
+        projections.some(({ model }) =>
+          this.#isInvalid(model, { recent, since, observer }, FIRST_WORK * scale),
+        )
+      )
+        return { kind: 'invalid', suspects: [observer.id] };
+    }
+    return undefined;
+  }
+
+  progress(): Progress {
+    return NO_PROGRESS;
+  }
+
+  /** Returns false if `work` is not enough to tell, or if none of the operations fixes the state. */
+  #isInvalid(model: Model<unknown, I, O>, { recent, since, observer }: Stretch<I, O>, work: number): boolean {
+    const budget = this.#budget;
+    budget.spend(recent.length);
+    if (
+      boundsOf(model) &&
+      new BoundsSearch(model, recent, budget, undefined, since).findBrokenBound(observer)
+    )
+      return true;
+
+    const cutter = new WindowCutter(model, recent, since);
+    const anchor = cutter.anchors.find((one) => one.return < observer.call);
+    const window = anchor && cutter.cut(anchor, observer.return, true);
+    return (
+      window !== undefined &&
+      new JitAlgorithm(window.model, window, budget, undefined).resume(work)?.kind === 'invalid'
+    );
+  }
+}
