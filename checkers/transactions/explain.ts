@@ -65,7 +65,9 @@ function describeProof(labels: ProofLabels, proof: Proof): AnomalyText {
     case 'forced':
     case 'cases':
     case 'exhausted':
-      return explainRegisterProof(labels.recording, proof, (transaction) => labels.label(transaction));
+      return explainRegisterProof(proof.part?.history.recording ?? labels.recording, proof, (transaction) =>
+        labels.label(proof.part?.transactions[transaction] ?? transaction),
+      );
   }
 }
 

@@ -31,13 +31,14 @@ import { hasSchedule } from './lists/schedule.ts';
 import { implies, LEVELS, type Level } from './levels.ts';
 import { FAILED, type Recording } from './recording.ts';
 import type { Constraints } from './registers/constraints.ts';
+import type { Part } from './registers/parts.ts';
 import type { Versions } from './registers/versions.ts';
 
 /**
  * Evidence that a history violates an isolation level. `mayBreakWeaker` is set if the check of some weaker level was
- * inconclusive, so the history may violate that level too.
+ * inconclusive, so the history may violate that level too. `part` is set if the proof refers to a part of the history.
  */
-export type Proof = { readonly mayBreakWeaker?: boolean } &
+export type Proof = { readonly mayBreakWeaker?: boolean; readonly part?: Part } &
   /**
    * A *misread* is an anomalous read that is evident without a cycle. `more` counts further misreads of the same kind.
    */
@@ -52,7 +53,13 @@ export type Proof = { readonly mayBreakWeaker?: boolean } &
       }
     | { readonly kind: 'lack'; readonly dependencies: Dependencies; readonly missedAppend: MissedAppend }
     /** A cycle on registers, for which the order of writes is deduced. */
-    | { readonly kind: 'forced'; readonly constraints: Constraints; readonly edges: readonly number[] }
+    | {
+        readonly kind: 'forced';
+        readonly constraints: Constraints;
+        readonly edges: readonly number[];
+        /** The insertion indexes of the edges that enclosing case splits assume and that the cycle relies on. */
+        readonly assumptions: readonly number[];
+      }
     /** A case split: both orders of two versions lead to a contradiction. */
     | {
         readonly kind: 'cases';

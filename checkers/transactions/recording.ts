@@ -60,9 +60,10 @@ export class Recording {
   readonly repeatedWrites = new Map<number, number[]>();
   /** Reads of a list that does not start with its initial value. */
   readonly truncatedReads: { readonly reader: number; readonly key: number }[] = [];
+  /** See `initialValueOf`. */
+  readonly initialValue: Json;
   /** Maps each repeated write of a value to the first write of that value. */
   readonly #firstWriteOfRepeat = new Map<number, number>();
-  readonly #initialValue: Json;
   /** By transaction: the first step of its invocation. */
   readonly #invocationSteps = new Int32List();
   readonly #keysByName = new Map<string, number>();
@@ -71,9 +72,8 @@ export class Recording {
   #hasNullWrites = false;
   #objectType: 'lists' | 'registers' | undefined;
 
-  /** For `initial`, see `initialValueOf`. */
   constructor(initial: Json = null) {
-    this.#initialValue = initial;
+    this.initialValue = initial;
   }
 
   get isRegisterHistory(): boolean {
@@ -286,7 +286,7 @@ export class Recording {
     if (key === undefined) {
       key = this.keys.length;
       this.#keysByName.set(name, key);
-      const initialValue = initialValueOf(this.#initialValue, name);
+      const initialValue = initialValueOf(this.initialValue, name);
       this.keys.push({
         name,
         initialValue,

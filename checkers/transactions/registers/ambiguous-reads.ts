@@ -9,6 +9,7 @@ import { OK } from '../recording.ts';
 import type { Isolation, OrderConstraint } from './constraints.ts';
 import { decideIsolationLevel, type LevelDecision } from './decide.ts';
 import { RegisterHistory } from './history.ts';
+import { indexVersions } from './versions.ts';
 import { countBelow } from './visibility.ts';
 
 /** With more combinations of sources than this, only the most likely combination is tried. */
@@ -34,7 +35,7 @@ export function decideByEnumeratingWriters(
   });
   for (const sources of combinations(lists)) {
     budget.spend(10_000 + 50 * recording.stepKeys.length);
-    const chosenHistory = new RegisterHistory(recording, sources);
+    const chosenHistory = new RegisterHistory(recording, indexVersions(recording, sources));
     if (isolation === 'parallel' && chosenHistory.versions.misreads.length > 0) continue;
     if (decideIsolationLevel(chosenHistory, isolation, order, budget) === 'holds') return 'holds';
   }

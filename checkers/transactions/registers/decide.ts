@@ -35,10 +35,11 @@ export function decideIsolationLevel(
   order: OrderConstraint,
   budget: Budget,
 ): LevelDecision {
-  const { stepKeys } = history.recording;
-  budget.checkMemory(100 * stepKeys.length);
-  budget.spend(10 * stepKeys.length);
-  const constraints = new Constraints(history, isolation, order);
+  if (isolation === 'snapshot' || isolation === 'serial') {
+    const found = findExecution(history, isolation, order, budget);
+    return 'kind' in found ? found : 'holds';
+  }
+  const constraints = buildConstraints(history, isolation, order, budget);
   if (isolation === 'committed')
     return likelyOrder(constraints, budget) ? 'holds' : findCycleProof(constraints, budget);
   if (isolation === 'atomic' || isolation === 'causal') {
@@ -46,13 +47,30 @@ export function decideIsolationLevel(
     return 'kind' in found ? found : 'holds';
   }
   orderInitialChains(constraints, budget);
-  return isolation === 'parallel'
-    ? decideParallelSnapshotIsolation(constraints, budget)
-    : decideSnapshotOrSerializable(constraints, budget);
+  return decideParallelSnapshotIsolation(constraints, budget);
 }
 
-/** Snapshot isolation and serializability. */
-function decideSnapshotOrSerializable(constraints: Constraints, budget: Budget): LevelDecision {
+function buildConstraints(
+  history: RegisterHistory,
+  isolation: Isolation,
+  order: OrderConstraint,
+  budget: Budget,
+): Constraints {
+  const { stepKeys } = history.recording;
+  budget.checkMemory(100 * stepKeys.length);
+  budget.spend(10 * stepKeys.length);
+  return new Constraints(history, isolation, order);
+}
+
+/** Returns the events of a valid execution (`witness.ts`), or the proof that there is none. Throws `OutOfBudget`. */
+export function findExecution(
+  history: RegisterHistory,
+  isolation: 'snapshot' | 'serial',
+  order: OrderConstraint,
+  budget: Budget,
+): Int32Array | Proof {
+  const constraints = buildConstraints(history, isolation, order, budget);
+  orderInitialChains(constraints, budget);
   const first = likelyOrder(constraints, budget);
   if (first === undefined) return findCycleProof(constraints, budget);
   // If the history has real timestamps, the first order is usually almost right. Let the solver try to repair it, which
@@ -79,7 +97,7 @@ function decideSnapshotOrSerializable(constraints: Constraints, budget: Budget):
   return explainRefutation(constraints, choices, rest);
 }
 
-function verifyWitness(constraints: Constraints, { nodes }: NodeOrder): 'holds' {
+function verifyWitness(constraints: Constraints, { nodes }: NodeOrder): Int32Array {
   const { history, versions, nodesPerTransaction, order } = constraints;
   const events = new Int32List(2 * constraints.transactions);
   for (const node of nodes) {
@@ -88,7 +106,8 @@ function verifyWitness(constraints: Constraints, { nodes }: NodeOrder): 'holds' 
     if (nodesPerTransaction === 1) events.push(2 * one);
     events.push(nodesPerTransaction === 1 ? 2 * one + 1 : node);
   }
-  if (isValidExecution(history.recording, events.toArray(), order)) return 'holds';
+  if (isValidExecution(history.recording, events.toArray(), order, versions.ignoredReaders))
+    return events.toArray();
   throw new Error('the order found for a level failed verification');
 }
 
@@ -160,10 +179,17 @@ function splitOnChainOrder(
     // Count the graphs of finished cases too, because their proofs keep those graphs in memory.
     const usedBytes = constraints.bytes * (1 + proofs.reduce((sum, proof) => sum + caseCount(proof), 0));
     const decision = decideCase(constraints.withAssumedOrder(pair), budget.subBudget(Infinity, usedBytes));
-    if (decision === 'holds') return decision;
+    // A contradiction that does not rely on the assumption also refutes the other case. Without this shortcut, each
+    // irrelevant split would double the search.
+    if (decision === 'holds' || !reliesOn(decision, constraints.graph.edgeCount)) return decision;
     proofs.push(decision);
   }
   return { kind: 'cases', versions: constraints.versions, one, other, proofs };
+}
+
+function reliesOn(proof: Proof, assumedEdge: number): boolean {
+  if (proof.kind === 'cases') return proof.proofs.some((one) => reliesOn(one, assumedEdge));
+  return proof.kind !== 'forced' || proof.assumptions.includes(assumedEdge);
 }
 
 function caseCount(proof: Proof): number {
@@ -206,8 +232,7 @@ function findCycleProof(constraints: Constraints, budget: Budget): Proof {
     stronglyConnectedComponents(graph, rule),
     transactions * nodesPerTransaction,
   );
-  verifyCycle(constraints, edges, budget);
-  return { kind: 'forced', constraints, edges };
+  return { kind: 'forced', constraints, edges, assumptions: verifyCycle(constraints, edges, budget) };
 }
 
 /** Builds the proof for a reader that depends on a writer but read the initial value of a key that the writer wrote. */
@@ -224,6 +249,5 @@ function missedWriteProof(constraints: Constraints, { version }: MissedWrite, bu
   const rows = graph.edgeOffsets();
   const path = findPathToTargets(constraints, writer, [reader], limit, budget)!;
   const edges = [...path, rows[reader + 1]! - 1, rows[constraints.nodeAfterReaders(key) + 1]! - 1];
-  verifyCycle(constraints, edges, budget);
-  return { kind: 'forced', constraints, edges };
+  return { kind: 'forced', constraints, edges, assumptions: verifyCycle(constraints, edges, budget) };
 }

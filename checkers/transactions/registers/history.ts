@@ -18,11 +18,11 @@ export class RegisterHistory {
   readonly commitDeadlines: Int32Array;
   #chains: Chains | undefined;
 
-  /** For `sources`, see `versionsOf`. */
-  constructor(recording: Recording, sources?: readonly number[]) {
+  /** `timedReads` are the reads from which commit times are estimated. */
+  constructor(recording: Recording, versions = indexVersions(recording), timedReads = versions.read) {
     this.recording = recording;
-    this.versions = indexVersions(recording, sources);
-    const { allVersions, read } = this.versions;
+    this.versions = versions;
+    const { allVersions } = versions;
     const { begins, ends, committedTransactions, length } = recording;
     this.writers = new Int32Array(allVersions.length);
     this.readerCounts = new Int32Array(allVersions.length);
@@ -35,7 +35,7 @@ export class RegisterHistory {
     for (let at = committedTransactions.length - 1; at >= 0; at--) {
       const reader = committedTransactions.at(at);
       const end = (this.commitDeadlines[reader] = ends.at(reader));
-      for (const version of read[reader]!) {
+      for (const version of timedReads[reader]!) {
         const writer = this.writers[version]!;
         if (writer < 0) continue;
         this.commitDeadlines[writer] = end;

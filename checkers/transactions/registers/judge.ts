@@ -1,7 +1,8 @@
 /**
  * Determines which levels a register history satisfies. Reads do not show the order of writes, so each level is decided
  * separately (`decide.ts`), which can take exponential time from parallel snapshot isolation up. This file divides the budget:
- * the requested level comes first, and the other levels get what is left.
+ * the requested level comes first, and the other levels get what is left. Once a level is violated, the others
+ * are first tried near its violations (`windows.ts`).
  */
 import {
   type Budget,
@@ -20,8 +21,9 @@ import { implies, LEVELS, type Level } from '../levels.ts';
 import type { Recording } from '../recording.ts';
 import { decideByEnumeratingWriters } from './ambiguous-reads.ts';
 import type { Isolation, OrderConstraint } from './constraints.ts';
-import { decideIsolationLevel } from './decide.ts';
+import { decideIsolationLevel, type LevelDecision } from './decide.ts';
 import { RegisterHistory } from './history.ts';
+import { findWindows, Windows } from './windows.ts';
 
 export interface JudgeLimits {
   readonly requestedLevel: Level;
@@ -34,7 +36,7 @@ export interface JudgeLimits {
 
 type DecidableLevel = Exclude<Level, 'read-uncommitted'>;
 
-const LEVEL_DEFINITIONS: { readonly [level in DecidableLevel]: readonly [Isolation, OrderConstraint] } = {
+export const LEVEL_DEFINITIONS = {
   'read-committed': ['committed', 'none'],
   'read-atomic': ['atomic', 'none'],
   causal: ['causal', 'none'],
@@ -46,7 +48,13 @@ const LEVEL_DEFINITIONS: { readonly [level in DecidableLevel]: readonly [Isolati
   'session-serializable': ['serial', 'session'],
   'strong-snapshot-isolation': ['snapshot', 'time'],
   'strict-serializable': ['serial', 'time'],
-};
+} as const satisfies { readonly [level in DecidableLevel]: readonly [Isolation, OrderConstraint] };
+
+function hasExecution(
+  level: Level,
+): level is Extract<Level, `${string}serializable` | `${'' | 'session-' | 'strong-'}snapshot-isolation`> {
+  return implies(level, 'snapshot-isolation');
+}
 
 /** Stronger levels are often easier to decide, because sessions and real time leave fewer orders to try. */
 const EASIER_STRONGER_LEVEL: { readonly [level in DecidableLevel]?: readonly DecidableLevel[] } = {
@@ -94,19 +102,23 @@ const OTHER_LEVELS_WORK_PER_STEP = { holding: 60, otherwise: 1500 };
 const MIN_WORK_PER_STEP = 100;
 
 export function judgeRegisters(recording: Recording, effort: JudgeLimits): JudgedTransactions {
-  return new RegisterJudge(recording).run(effort);
+  return new RegisterJudge(recording, effort).run();
 }
 
 class RegisterJudge {
   readonly #history: RegisterHistory;
+  readonly #limits: JudgeLimits;
   readonly #proofs = new Map<Level, Proof>();
   readonly #satisfiedLevels = new Set<Level>();
   /** Levels that more work would not decide, with the resource that ran out, if any. */
   readonly #abandonedLevels = new Map<Level, LimitedResource | undefined>();
+  /** By strong level: the windows around its violations, or why there are none. */
+  readonly #windows = new Map<Level, Windows | OutOfBudget | undefined>();
   readonly #attempt: number;
   #isOutOfTime = false;
 
-  constructor(recording: Recording) {
+  constructor(recording: Recording, limits: JudgeLimits) {
+    this.#limits = limits;
     this.#history = new RegisterHistory(recording);
     this.#attempt = ATTEMPT_WORK + ATTEMPT_WORK_PER_STEP * recording.stepKeys.length;
     const { misreads } = this.#history.versions;
@@ -118,7 +130,8 @@ class RegisterJudge {
     if (!this.#proofs.has('read-uncommitted')) this.#satisfiedLevels.add('read-uncommitted');
   }
 
-  run({ requestedLevel, budget, otherLevels, onDecided }: JudgeLimits): JudgedTransactions {
+  run(): JudgedTransactions {
+    const { requestedLevel, budget, otherLevels, onDecided } = this.#limits;
     if (requestedLevel !== 'read-uncommitted') this.#decideRequested(requestedLevel, budget);
     const isAnyOpen = (): boolean => OTHER_LEVELS_ORDER.some((level) => this.#isUndecided(level));
     if (this.#isKnown(requestedLevel) && isAnyOpen()) onDecided?.(this.#buildResult(requestedLevel));
@@ -177,19 +190,48 @@ class RegisterJudge {
     const [isolation, order] = LEVEL_DEFINITIONS[level];
     const isBySources =
       this.#history.versions.ambiguousReads.length > 0 && !implies(level, 'snapshot-isolation');
-    const decision = catchOutOfBudget(() =>
-      (isBySources ? decideByEnumeratingWriters : decideIsolationLevel)(
-        this.#history,
-        isolation,
-        order,
-        budget,
-      ),
-    );
+    const decision =
+      this.#decideInWindows(level, budget) ??
+      catchOutOfBudget(() =>
+        (isBySources ? decideByEnumeratingWriters : decideIsolationLevel)(
+          this.#history,
+          isolation,
+          order,
+          budget,
+        ),
+      );
     if (decision === 'holds') this.#satisfiedLevels.add(level);
     else if (decision === undefined) this.#abandonedLevels.set(level, undefined);
     else if (!(decision instanceof OutOfBudget)) this.#proofs.set(level, decision);
     else if (decision.resource === 'memory') this.#abandonedLevels.set(level, 'memory');
     else this.#isOutOfTime = decision.resource === 'time';
+  }
+
+  /** Leaves at least half of the budget for an attempt on the whole history. */
+  #decideInWindows(level: DecidableLevel, budget: Budget): LevelDecision | undefined {
+    const windows = this.#windowsFor(level);
+    if (!(windows instanceof Windows)) return undefined;
+    const decision = catchOutOfBudget(() =>
+      windows.decide(LEVEL_DEFINITIONS[level], budget.subBudget(budget.remainingWork / 2)),
+    );
+    return decision instanceof OutOfBudget ? undefined : decision;
+  }
+
+  #windowsFor(level: DecidableLevel): Windows | OutOfBudget | undefined {
+    const { requestedLevel, budget } = this.#limits;
+    for (const [violated, proof] of this.#proofs) {
+      // Windows need an execution, and only the levels from snapshot isolation up have one.
+      const strong = hasExecution(violated) ? violated : 'strict-serializable';
+      if (proof.part !== undefined || !implies(strong, level)) continue;
+      return this.#windows.getOrInsertComputed(strong, () => {
+        // A history that passed gets too little work for the search to pay off.
+        if (this.#levelHolds(requestedLevel)) return undefined;
+        // The search has a budget of its own, so that the levels lose no work if it fails.
+        const share = budget.subBudget(Math.min(WORK_GROWTH * this.#attempt, budget.remainingWork / 4));
+        return catchOutOfBudget(() => findWindows(this.#history, LEVEL_DEFINITIONS[strong], proof, share));
+      });
+    }
+    return undefined;
   }
 
   #levelHolds(level: Level): boolean {

@@ -19,24 +19,28 @@ import { OK } from '../recording.ts';
 import { type Constraints, BEGIN_COMMIT_EDGE } from './constraints.ts';
 import { findPathToTargets, findOrderingReason } from './reasons.ts';
 
-/** Throws unless the edges form a cycle and each edge is justified. */
-export function verifyCycle(constraints: Constraints, edges: readonly number[], budget: Budget): void {
+/** Throws unless the edges form a cycle and each edge is justified. Returns what `verifyPaths` returns. */
+export function verifyCycle(
+  constraints: Constraints,
+  edges: readonly number[],
+  budget: Budget,
+): readonly number[] {
   const rows = constraints.graph.edgeOffsets();
   const start = edges.findIndex((place) => constraints.transactionOf(findEdgeSource(rows, place)) >= 0);
   const cycle = [...edges.slice(start), ...edges.slice(0, start)];
   assertProofStep(
     start >= 0 && findEdgeSource(rows, cycle[0]!) === constraints.graph.edgeTargetAt(cycle.at(-1)!),
   );
-  verifyPaths(constraints, [cycle], budget);
+  return verifyPaths(constraints, [cycle], budget);
 }
 
-/** Throws unless each edge of the paths is justified. */
+/** Throws unless each edge of the paths is justified. Returns the insertion indexes of the assumed edges that the paths rely on. */
 export function verifyPaths(
   constraints: Constraints,
   paths: readonly (readonly number[])[],
   budget: Budget,
-): void {
-  new ProofVerifier(constraints, budget).verify(paths);
+): readonly number[] {
+  return new ProofVerifier(constraints, budget).verify(paths);
 }
 
 function assertProofStep(condition: boolean): void {
@@ -48,16 +52,18 @@ class ProofVerifier {
   readonly #budget: Budget;
   /** The edges that the proof uses, as indexes into the adjacency arrays. */
   readonly #usedEdges = new Set<number>();
+  readonly #assumptions: number[] = [];
 
   constructor(constraints: Constraints, budget: Budget) {
     this.#constraints = constraints;
     this.#budget = budget;
   }
 
-  verify(paths: readonly (readonly number[])[]): void {
+  verify(paths: readonly (readonly number[])[]): readonly number[] {
     for (const path of paths) this.#verifyPath(path);
     // Iterating over a set also visits the entries added meanwhile.
     for (const place of this.#usedEdges) assertProofStep(this.#isJustified(place));
+    return this.#assumptions;
   }
 
   /**
@@ -158,7 +164,10 @@ class ProofVerifier {
   #isOrdered(place: number, earlier: number, later: number): boolean {
     const { isolation, versions } = this.#constraints;
     const reason = findOrderingReason(this.#constraints, place, earlier, later, this.#budget);
-    if (reason.kind === 'assumed') return true;
+    if (reason.kind === 'assumed') {
+      this.#assumptions.push(this.#constraints.graph.edgeInsertionIndexAt(place));
+      return true;
+    }
     this.#verifyPath(reason.path);
     if (reason.kind === 'seen')
       return this.#read(reason.reader, later) && (isolation !== 'atomic' || reason.path.length === 1);

@@ -127,6 +127,23 @@ test('a violation that no single order of writes shows is proven case by case', 
   `);
 });
 
+test('a proof by cases leaves out the splits that its contradictions do not rely on', () => {
+  const history = concurrentHistory(
+    'w z 1, r w',
+    'r x, r z',
+    'r w, w z 3, w x 3',
+    'r y, w z 4, w x 4',
+    'w w 5, w z 5',
+    'w x 6, w w 6, r z 3',
+    'r y, r z 5, r x 3',
+  );
+  const { sentences } = checkHistory(history, 'parallel-snapshot-isolation').details!.broken[0]!;
+  expect(sentences.filter((sentence) => sentence.startsWith('Suppose'))).toEqual([
+    'Suppose T2 wrote to w before T1.',
+    'Suppose T1 wrote to w before T2.',
+  ]);
+});
+
 test('a value that a failed and a committed transaction both wrote is no aborted read', () => {
   expect(
     new RegisterHistory(recordingOf('0! w:x:1; 1 w:x:1 w:x:2; 2 r:x:1')).versions.misreads,

@@ -42,6 +42,8 @@ export interface Versions {
   readonly misreads: readonly ReadAnomaly[];
   /** These reads are missing from `read`, `readers` and `updaters`. */
   readonly ambiguousReads: readonly AmbiguousRead[];
+  /** The transactions whose reads were left out by `withoutReadsOf`. */
+  readonly ignoredReaders?: ReadonlySet<number>;
 }
 
 interface MutableVersion extends Version {
@@ -56,6 +58,25 @@ const EMPTY_LIST: number[] = [];
 /** `sources` assigns a version to each ambiguous read, in the order of `ambiguousReads`. */
 export function indexVersions(recording: Recording, sources?: readonly number[]): Versions {
   return new VersionIndexer(recording, sources).index();
+}
+
+/** Returns the index as if the transactions had read nothing. Shares all that does not change with `versions`. */
+export function withoutReadsOf(versions: Versions, ignoredReaders: ReadonlySet<number>): Versions {
+  const allVersions = versions.allVersions.slice();
+  const read = versions.read.slice();
+  const isKept = (reader: number): boolean => !ignoredReaders.has(reader);
+  for (const version of new Set([...ignoredReaders].flatMap((reader) => read[reader]!))) {
+    const { key, element, writer, readers, updaters } = allVersions[version]!;
+    allVersions[version] = {
+      key,
+      element,
+      writer,
+      readers: readers.filter(isKept),
+      updaters: updaters.filter(isKept),
+    };
+  }
+  for (const reader of ignoredReaders) read[reader] = EMPTY_LIST;
+  return { ...versions, allVersions, read, ignoredReaders };
 }
 
 class VersionIndexer {

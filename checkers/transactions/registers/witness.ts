@@ -7,12 +7,13 @@ import type { OrderConstraint } from './constraints.ts';
 
 /**
  * `events` has `2 * transaction` for a begin and `2 * transaction + 1` for a commit. Returns whether each transaction reads
- * its snapshot, no two writers of a key overlap, and `order` is respected.
+ * its snapshot, no two writers of a key overlap, and `order` is respected. The reads of `ignoredReaders` may return anything.
  */
 export function isValidExecution(
   recording: Recording,
   events: Iterable<number>,
   order: OrderConstraint,
+  ignoredReaders?: ReadonlySet<number>,
 ): boolean {
   const {
     length,
@@ -59,7 +60,10 @@ export function isValidExecution(
       if (value >= 0) {
         ownWriter[key] = one;
         ownValues[key] = recording.canonicalElement(value);
-      } else if (reads.at(-1 - value) - 1 !== (ownWriter[key] === one ? ownValues : values)[key])
+      } else if (
+        reads.at(-1 - value) - 1 !== (ownWriter[key] === one ? ownValues : values)[key] &&
+        !ignoredReaders?.has(one)
+      )
         return false;
     }
     return true;
