@@ -426,7 +426,7 @@ describe('printed histories round-trip', () => {
         {
           f: name,
           key: fc.constantFrom<Json>(null, 1, '1', '', 'a key of some length'),
-          value: fc.oneof(scalar, fc.array(fc.oneof(scalar, fc.array(scalar)))),
+          value: fc.oneof(scalar, fc.array(fc.oneof(scalar, fc.array(scalar))), fc.dictionary(name, scalar)),
           node: fc.oneof(name, fc.constant('')),
           error: fc.oneof(name, fc.constant(null)),
         },
@@ -476,6 +476,20 @@ describe('printed histories round-trip', () => {
     await expect(read(`${lines[0]!}${rest}\n${lines[1]!}\n`)).rejects.toThrow(':1:');
   });
 
+  test.each([
+    ['{"from": 0, "to": [1, {}], "constructor": null}', true],
+    ['{"a":{"a":{"a":{"a":1}}}}', true],
+    ['{"a":{"a":{"a":{"a":{}}}}}', false],
+    ['{"a":1,"a":2}', false],
+    ['{"a":1,}', false],
+    ['{"__proto__":{}}', false],
+    ['{"#tagged":["clojure.lang.MapEntry",["k",1]]}', false],
+  ])('the fast history parser reads only plain objects: %s', (value, isRead) => {
+    const fast = new FastLineParser();
+    fast.setBuffer(Buffer.from(`{"process":0,"type":"ok","f":"read","value":${value}}\n${' '.repeat(16)}`));
+    expect(fast.read(0)?.value).toEqual(isRead ? JSON.parse(value) : undefined);
+  });
+
   test('the fast history parser accepts no line that JSON rejects', async () => {
     const validLine = JSON.stringify({
       index: 10,
@@ -485,7 +499,20 @@ describe('printed histories round-trip', () => {
       f: 'cas',
       key: 'k',
       // Use strings and numbers of many lengths, because the parser reads four or eight bytes at a time.
-      value: ['a', 1, null, 'abc', 'abcd', 'abcdefg', 'abcdefgh', 'abcdefghijkl', 1234, -56789, ''],
+      value: [
+        'a',
+        1,
+        null,
+        'abc',
+        'abcd',
+        'abcdefg',
+        'abcdefgh',
+        'abcdefghijkl',
+        1234,
+        -56789,
+        '',
+        { a: {}, '0': [{ b: 1 }] },
+      ],
       node: 'n',
       error: 'e',
     });

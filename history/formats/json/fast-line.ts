@@ -1,6 +1,6 @@
 /**
  * Parses the usual lines of a JSON Lines history directly from bytes: the members of `Op` in any order, with plain ASCII
- * strings, integers of up to 15 digits, and nested arrays of these. A space may follow each comma and colon. Any other
+ * strings, integers of up to 15 digits, and nested arrays and objects of these. A space may follow each comma and colon. Any other
  * line is left to the full parser, which returns the same op for every line that is accepted here.
  */
 import type { Json, Op, OpType, ProcessId } from '../../op.ts';
@@ -20,6 +20,7 @@ const COMMA = 44;
 const MINUS = 45;
 const ZERO = 48;
 const NINE = 57;
+const COLON = 58;
 const OPEN_BRACKET = 91;
 const CLOSE_BRACKET = 93;
 const OPEN_BRACE = 123;
@@ -76,6 +77,10 @@ export class FastLineParser {
   readonly #names: CachedStringReader;
   readonly #keys = new CachedStringReader(15);
   readonly #values = new CachedStringReader(13);
+  /** Rejects tags such as `#tagged`, which can change the op's key, and the name that an assignment would not create. */
+  readonly #memberNames = new CachedStringReader(9, (text) =>
+    text.startsWith('#') || text === '__proto__' ? undefined : text,
+  );
   #buffer: Buffer = Buffer.alloc(0);
   #view: DataView = new DataView(new ArrayBuffer(0));
   /** Lines that start before this offset end at least `LOOKAHEAD_BYTES` bytes before the end of the buffer. */
@@ -211,6 +216,7 @@ export class FastLineParser {
     const byte = this.#buffer[at]!;
     if (byte === QUOTE) return this.#readText(this.#values, at);
     if (byte === OPEN_BRACKET) return depth < MAX_DEPTH ? this.#readList(at, depth + 1) : undefined;
+    if (byte === OPEN_BRACE) return depth < MAX_DEPTH ? this.#readObject(at, depth + 1) : undefined;
     if (byte <= NINE) {
       const number = this.#readNatural(byte === MINUS ? at + 1 : at);
       return byte !== MINUS ? (number < 0 ? undefined : number) : number > 0 ? -number : undefined;
@@ -244,6 +250,24 @@ export class FastLineParser {
       items.push(item);
     }
     return this.#closeArray(items);
+  }
+
+  #readObject(from: number, depth: number): Json | undefined {
+    const buffer = this.#buffer;
+    const object: { [name: string]: Json } = {};
+    if (buffer[from + 1] === CLOSE_BRACE) {
+      this.end = from + 2;
+      return object;
+    }
+    this.end = from;
+    do {
+      const name = this.#readText(this.#memberNames, skipSpace(buffer, this.end + 1));
+      if (name === undefined || buffer[this.end] !== COLON || Object.hasOwn(object, name)) return undefined;
+      const value = this.#readValue(skipSpace(buffer, this.end + 1), depth);
+      if (value === undefined) return undefined;
+      object[name] = value;
+    } while (buffer[this.end] === COMMA);
+    return buffer[this.end++] === CLOSE_BRACE ? object : undefined;
   }
 
   #closeArray(items: Json): Json | undefined {
