@@ -1,3 +1,4 @@
+import { register } from 'porcupine-ts';
 import { expect, test } from 'vitest';
 import { checkersByName, type CheckerName } from '../../../../checkers/catalogue.ts';
 import { NodeCrashChecker } from '../../../../checkers/run/crashes/nodes.ts';
@@ -144,3 +145,20 @@ test('the explanation of a crash omits an earlier exit that the machine caused o
   const lines = [...historyOf(['0 add 1', '0 ok']), exit('n2', 'SIGKILL'), exit('n1', 'SIGSEGV')];
   expect(explainRun(new NodeCrashChecker(), lines)).toEqual(['crash', 'n1 exited at 0.040 s.']);
 });
+
+test.each([
+  ['on its key', '0 write @x 1; 0 ok', 'write of 1 (op 0) to key "x"'],
+  ['on any key, if there is none on its own', '1 write @z 1; 1 ok', 'write of 2 (op 2) to key "y"'],
+])(
+  'a result that is not sequentially consistent follows the last write of its process %s',
+  async (_, first, write) => {
+    const ops = historyOf(
+      `${first}; 0 write @y 2; 0 ok; 0 write @y 3; 0 fail; 0 read @x; 0 ok 9; 0 write @y 4; 0 ok`.split('; '),
+    );
+    const checker = checkersByName.sequential.make({ model: register(), timeout: 60_000 });
+    for (const op of ops) checker.push(op);
+    const explainer = new CheckExplainer(await checker.finish());
+    for (const op of ops) explainer.push(op);
+    expect(explainer.finish().sentences).toContain(`It comes after process 0's ${write}.`);
+  },
+);

@@ -2,7 +2,7 @@
 import { detailsOf } from '../../../../checkers/details.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import { isList } from '../../../../history/json.ts';
-import type { Json } from '../../../../history/op.ts';
+import type { Json, ProcessId } from '../../../../history/op.ts';
 import { isBefore, mayTakeEffect, type ObservedOperation } from '../operation.ts';
 import { describeOperation } from '../phrases.ts';
 import { isSameValue, displayValue } from '../value.ts';
@@ -21,30 +21,43 @@ const keySuffix = ({ key }: ObservedOperation): string =>
 export function sequentialExplainer(check: CheckResult): ViolationExplainer {
   const { conflict, model } = detailsOf([check], 'sequential')!;
   const citedIndices = new Set(conflict?.map(({ invoke }) => invoke));
+  const citedKeys = new Set(conflict?.map(({ key }) => key));
+  // Other models may divide their state by something other than the key.
+  const isRegisters = ['kv', 'register'].includes(model);
+  let hasPlainWrites = isRegisters;
+  const lastUpdateByProcess = new Map<ProcessId, ObservedOperation>();
+  /** By cited operation: the last acknowledged update of its process, on any key. */
+  const precedingUpdates = new Map<number, ObservedOperation>();
   return {
-    // The proof is the conflict together with all updates.
-    retain: (operation) => operation,
+    notice(operation) {
+      const { op, process, f, outcome } = operation;
+      hasPlainWrites &&= READ_FUNCTIONS.includes(f) || WRITE_FUNCTIONS.includes(f);
+      const last = lastUpdateByProcess.get(process);
+      if (citedIndices.has(op) && last !== undefined && last.op < op) precedingUpdates.set(op, last);
+      if (outcome === 'ok' && UPDATE_FUNCTIONS.includes(f)) lastUpdateByProcess.set(process, operation);
+    },
+    retain(operation) {
+      const { op, f, key = '' } = operation;
+      const isRelevantUpdate = UPDATE_FUNCTIONS.includes(f) && (!isRegisters || citedKeys.has(key));
+      return isRelevantUpdate || citedIndices.has(op) ? operation : undefined;
+    },
     explain(operations) {
       const results = operations.filter(({ op }) => citedIndices.has(op));
       if (results.length === 0 || results.length > MAX_CITED_OPS) return undefined;
-      const hasPlainWrites =
-        ['kv', 'register'].includes(model) &&
-        operations.every(({ f }) => READ_FUNCTIONS.includes(f) || WRITE_FUNCTIONS.includes(f));
       const writes = hasPlainWrites
         ? operations.filter((operation) => WRITE_FUNCTIONS.includes(operation.f) && mayTakeEffect(operation))
         : undefined;
       const isOneKey = results.every(({ key }) => key === results[0]!.key);
       const sentences = results.flatMap((operation, index) => {
         const earlier = results.slice(0, index).findLast(({ process }) => process === operation.process);
-        const ownWrites = operations.filter(
-          ({ f, outcome, process, op }) =>
-            UPDATE_FUNCTIONS.includes(f) &&
-            outcome === 'ok' &&
-            process === operation.process &&
-            op < operation.op,
-        );
+        const isOwnWriteToKey = ({ f, outcome, process, op, key }: ObservedOperation): boolean =>
+          op < operation.op &&
+          process === operation.process &&
+          key === operation.key &&
+          outcome === 'ok' &&
+          UPDATE_FUNCTIONS.includes(f);
         const ownWrite =
-          (isOneKey ? ownWrites.findLast(({ key }) => key === operation.key) : undefined) ?? ownWrites.at(-1);
+          (isOneKey ? operations.findLast(isOwnWriteToKey) : undefined) ?? precedingUpdates.get(operation.op);
         const sentence = outcomeSentence(operation);
         return [
           operation.key === undefined
