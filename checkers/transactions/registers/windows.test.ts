@@ -147,3 +147,19 @@ test.each([
     proof !== 'holds' && findWindows(history, ['serial', 'time'], proof, budget, Infinity) !== undefined,
   ).toBe(hasWindows);
 });
+
+test.each([
+  [1, true],
+  [2, false],
+])(
+  'a second search follows only if the first found no more violations than were known: %i',
+  (count, hasWindows) => {
+    // The read of a future value closes a cycle at once, and so hides the stale reads, which need deductions.
+    const staleReads = ['x', 'y'].slice(0, count).map((key) => `0 w:${key}:1; 0 w:${key}:2; 0 r:${key}:1`);
+    const history = new RegisterHistory(recordingOf(['0 r:z:1; 0 w:z:1', ...staleReads].join('; ')));
+    const proof = decideIsolationLevel(history, 'serial', 'time', budget);
+    expect(
+      proof !== 'holds' && findWindows(history, ['serial', 'time'], proof, budget, Infinity) !== undefined,
+    ).toBe(hasWindows);
+  },
+);

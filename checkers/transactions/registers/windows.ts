@@ -42,27 +42,30 @@ export function findWindows(
   const { recording, versions } = history;
   if (versions.misreads.length > 0 || versions.ambiguousReads.length > 0) return undefined;
   let suspects: ReadonlySet<number> = new Set();
+  let violations = violationsOf(proof);
   for (let search = 0; search < MAX_SEARCHES; search++) {
-    suspects = suspects.union(new Set(suspectsOf(proof)));
+    suspects = suspects.union(new Set(violations.flat()));
     if (suspects.size > maxTransactions) break;
     const relaxed = new RegisterHistory(recording, withoutReadsOf(versions, suspects), versions.read);
     const found = findExecution(relaxed, isolation, order, budget);
     if (!('kind' in found)) return new Windows(history, found, suspects, maxTransactions);
-    proof = found;
+    const further = violationsOf(found);
+    // If the violations multiply, they are probably everywhere, and the next search would fail too.
+    if (further.length > violations.length) break;
+    violations = further;
   }
   return undefined;
 }
 
-/** Returns the transactions on any cycle of the proof's graphs, which often covers further violations. */
-function suspectsOf(proof: Proof): readonly number[] {
-  if (proof.kind === 'exhausted') return proof.transactions;
-  if (proof.kind === 'cases') return proof.proofs.flatMap(suspectsOf);
+/** Returns the transactions of each cyclic component of the proof's graphs, which often show further violations. */
+function violationsOf(proof: Proof): readonly (readonly number[])[] {
+  if (proof.kind === 'exhausted') return [proof.transactions];
+  if (proof.kind === 'cases') return proof.proofs.flatMap(violationsOf);
   if (proof.kind !== 'forced') return [];
   const { constraints } = proof;
-  return stronglyConnectedComponents(constraints.graph, { kinds: -1 })
-    .cyclicComponents.flat()
-    .map((node) => constraints.transactionOf(node))
-    .filter((one) => one >= 0);
+  return stronglyConnectedComponents(constraints.graph, { kinds: -1 }).cyclicComponents.map((nodes) =>
+    nodes.map((node) => constraints.transactionOf(node)).filter((one) => one >= 0),
+  );
 }
 
 export class Windows {
