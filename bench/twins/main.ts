@@ -13,6 +13,7 @@ import { fileURLToPath } from 'node:url';
 import { twinHistory, type Shape, type Violation } from './history.ts';
 import { TWINS, type Twin } from './stores.ts';
 
+const VIOLATIONS = ['none', 'early', 'late'] as const;
 const MAIN = fileURLToPath(new URL('../../harness/cli/main.js', import.meta.url));
 const PRINT_USAGE =
   'data:text/javascript,process.on("exit",()=>console.error(JSON.stringify(process.resourceUsage())))';
@@ -46,61 +47,53 @@ using scratch = mkdtempDisposableSync(join(tmpdir(), 'faultline-bench-'));
 console.log(`${'history'.padEnd(30)}${'valid'.padEnd(18)}early (CPU, memory)  late (CPU, memory)`);
 for (const [name, twin] of TWINS) {
   if (!new RegExp(only).test(name) || (through === 'assert' && twin.model === undefined)) continue;
-  const valid = await measure(name, twin, 'none');
-  const cells = [
-    name.padEnd(30),
-    `${valid.seconds.toFixed(2)} s, ${Math.round(valid.megabytes)} MB`.padEnd(18),
-  ];
-  for (const violation of ['early', 'late'] as const) {
-    const { seconds, megabytes } = await measure(name, twin, violation);
-    const ratios = [seconds / valid.seconds, megabytes / valid.megabytes];
-    cells.push(
-      ratios
-        .map((ratio) => ratio.toFixed(2).padEnd(6))
-        .join('')
-        .padEnd(21),
-    );
-  }
-  console.log(cells.join('').trimEnd());
+  const [valid, ...invalid] = await measureTwins(name, twin);
+  const ratios = invalid.map(({ seconds, megabytes }) =>
+    [seconds / valid!.seconds, megabytes / valid!.megabytes]
+      .map((ratio) => ratio.toFixed(2).padEnd(6))
+      .join(''),
+  );
+  const cost = `${valid!.seconds.toFixed(2)} s, ${Math.round(valid!.megabytes)} MB`;
+  console.log(
+    `${name.padEnd(30)}${cost.padEnd(18)}${ratios.map((cell) => cell.padEnd(21)).join('')}`.trimEnd(),
+  );
 }
 
-async function measure(name: string, twin: Twin, violation: Violation): Promise<Cost> {
-  const file = join(keep ?? scratch.path, `${name.replaceAll(/\W+/g, '-')}-${violation}.jsonl`);
-  const lines = twinHistory(twin.create, violation, shape).map((op) => `${JSON.stringify(op)}\n`);
-  await pipeline(lines, createWriteStream(file));
-
-  let cost: Cost = { seconds: Infinity, megabytes: Infinity };
-  for (let run = 0; run < times; run++) {
-    const { exitCode, stdout, stderr } = await execa(
-      process.execPath,
-      ['--import', PRINT_USAGE, ...argumentsOf(twin, file)],
-      { lines: true, reject: false },
-    );
-    if (exitCode !== (violation === 'none' || through === 'report' ? 0 : 1)) {
-      console.error(
-        `${name}, ${violation}: exit code ${exitCode}\n${[...stdout, ...stderr].slice(0, 4).join('\n')}`,
-      );
-      process.exitCode = 1;
-    }
-    const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(stderr.at(-1)!) as NodeJS.ResourceUsage;
-    cost = {
-      seconds: Math.min(cost.seconds, (userCPUTime + systemCPUTime) / 1e6),
-      megabytes: Math.min(cost.megabytes, maxRSS / 1024),
-    };
+/** Returns a cost for each of `VIOLATIONS`. The histories take turns, so that a change in the machine's load affects all of them. */
+async function measureTwins(name: string, twin: Twin): Promise<readonly Cost[]> {
+  const fileOf = (violation: Violation): string =>
+    join(keep ?? scratch.path, `${name.replaceAll(/\W+/g, '-')}-${violation}.jsonl`);
+  for (const violation of VIOLATIONS) {
+    const lines = twinHistory(twin.create, violation, shape).map((op) => `${JSON.stringify(op)}\n`);
+    await pipeline(lines, createWriteStream(fileOf(violation)));
   }
-  return cost;
+
+  const runs = VIOLATIONS.map((): Cost[] => []);
+  for (let run = 0; run < times; run++)
+    for (const [at, violation] of VIOLATIONS.entries())
+      runs[at]!.push(await measure(twin, fileOf(violation), violation));
+  return runs.map((costs) => ({
+    seconds: Math.min(...costs.map(({ seconds }) => seconds)),
+    megabytes: Math.min(...costs.map(({ megabytes }) => megabytes)),
+  }));
+}
+
+async function measure(twin: Twin, file: string, violation: Violation): Promise<Cost> {
+  const { exitCode, stdout, stderr } = await execa(
+    process.execPath,
+    ['--import', PRINT_USAGE, ...argumentsOf(twin, file)],
+    { lines: true, reject: false },
+  );
+  if (exitCode !== (violation === 'none' || through === 'report' ? 0 : 1)) {
+    console.error(`${file}: exit code ${exitCode}\n${[...stdout, ...stderr].slice(0, 4).join('\n')}`);
+    process.exitCode = 1;
+  }
+  const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(stderr.at(-1)!) as NodeJS.ResourceUsage;
+  return { seconds: (userCPUTime + systemCPUTime) / 1e6, megabytes: maxRSS / 1024 };
 }
 
 function argumentsOf({ model, checker }: Twin, file: string): readonly string[] {
   if (through === 'assert') return ['--input-type=module', '--eval', ASSERT, file, model!];
   const choice = model === undefined ? ['--checker', checker!] : ['--model', model];
-  return [
-    MAIN,
-    through,
-    file,
-    ...choice,
-    '--timeout',
-    '30s',
-    ...(through === 'report' ? ['--out', `${file}.html`] : []),
-  ];
+  return [MAIN, through, file, ...choice, ...(through === 'report' ? ['--out', `${file}.html`] : [])];
 }
