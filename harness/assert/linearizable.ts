@@ -31,7 +31,12 @@ import { doubtOfVersions, withDoubts } from '../judge/interpret/doubts.ts';
 import { describeInterpretation } from '../judge/interpret/interpretation-text.ts';
 import type { FailedCas, Interpretation, NilReads } from '../judge/interpret/interpretation.ts';
 import { interpretHistory } from '../judge/interpret/interpret.ts';
-import { suggestRecheck, RECHECK_TIMEOUT_MS, type RecheckSuggestion } from '../judge/recheck.ts';
+import {
+  describeSuggestion,
+  suggestRecheck,
+  RECHECK_TIMEOUT_MS,
+  type RecheckSuggestion,
+} from '../judge/recheck.ts';
 import { HistoryProfiler } from '../judge/interpret/history-profile.ts';
 import { Translator } from '../judge/interpret/operations/translator.ts';
 import { AmbiguousHistoryError } from '../judge/interpret/operations/ambiguous-history-error.ts';
@@ -429,9 +434,7 @@ function formatOutcomeMessage(
     `${verdictText}: ${operations} operations, ${interpretationText}`,
     ...formatCaveats(caveatsOf(checks)),
     ...formatCheckResults(verdict, reportedChecks, explanation),
-    ...(otherChoice === undefined
-      ? []
-      : ['', `with ${otherChoice.option} it is ${otherChoice.verdict}: ${otherChoice.why}`]),
+    ...(otherChoice === undefined ? [] : ['', `with ${describeSuggestion(otherChoice)}`]),
     ...(command === undefined ? [] : ['', `to reproduce:  ${command}`]),
   ];
   return stripVTControlCharacters(lines.join('\n'));

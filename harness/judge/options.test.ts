@@ -8,7 +8,7 @@ import { planFrom, SMALL_PLAN } from '../campaign/workers/fixtures/plans.ts';
 import type { Plan } from '../plan/index.ts';
 import { planJudgeOptions } from './plan-options.ts';
 import { requestedCheckLimits, type CheckRequest } from './prepare.ts';
-import { suggestRecheck } from './recheck.ts';
+import { describeSuggestion, suggestRecheck } from './recheck.ts';
 
 const PLAN = planFrom(SMALL_PLAN);
 const requiring = (fields: object): Partial<Plan> => ({ require: { ...PLAN.require, ...fields } });
@@ -138,3 +138,30 @@ test.each([
     expect(found?.option).toBe(option);
   },
 );
+
+test.each([
+  [10, 1, '--nil-reads unknown it is valid'],
+  [6000, 0, '--nil-reads unknown it may be valid'],
+])('a stale read of nil after %i writes takes %i rechecks', async (writes, expectedRechecks, hint) => {
+  const checker = new LinearizabilityChecker(register() as Model);
+  for (let at = 0, index = 0; at <= writes; at++) {
+    const call = at === writes ? { f: 'read', value: null } : { f: 'write', value: at };
+    for (const type of ['invoke', 'ok'] as const)
+      checker.push({ index, time: index++, process: 0, type, ...call });
+  }
+  const interpretation = {
+    initial: {},
+    nilReads: { value: 'initial' },
+    mayNilBeUnknown: true,
+    failedCas: {},
+  };
+  const judged = { verdict: 'invalid', checks: [await checker.finish()] };
+
+  let rechecks = 0;
+  const found = await suggestRecheck(
+    interpretation as never,
+    judged as never,
+    async () => (rechecks++, 'valid'),
+  );
+  expect([rechecks, describeSuggestion(found!)]).toEqual([expectedRechecks, expect.stringContaining(hint)]);
+});

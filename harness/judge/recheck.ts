@@ -1,6 +1,7 @@
 /**
  * Finds an option that would change the verdict. An option is tried only if the result suggests that it may help, and
- * is reported only after a recheck confirms the change.
+ * is reported after a recheck confirms the change. A recheck would double the time for a long history, so an option that only
+ * discards results of its counterexample is reported without one.
  */
 import { detailsOf } from '../../checkers/details.ts';
 import { formatValue } from '../../history/notation.ts';
@@ -15,6 +16,7 @@ import type { Interpretation, UserOptions } from './interpret/interpretation.ts'
 export interface RecheckSuggestion {
   /** The option as typed on the command line. */
   readonly option: string;
+  /** The verdict with that option, or `unknown` if there was no recheck. */
   readonly verdict: Verdict;
   /** The explanation shown to the user. */
   readonly why: string;
@@ -46,10 +48,18 @@ export async function suggestRecheck(
         ? recheckForInvalid(interpretation, counterexample)
         : [];
   for (const { checkRequest, option, reason } of choices) {
+    const isLong = counterexample !== undefined && heldHistoryOf(counterexample) !== undefined;
+    if (isLong && checkRequest.init === undefined) return { option, verdict: 'unknown', why: reason };
+
     const other = await judgeWith(checkRequest);
     if (other !== verdict && other !== 'unknown') return { option, verdict: other, why: reason };
   }
   return undefined;
+}
+
+/** Returns a sentence without its first word, which is "with". */
+export function describeSuggestion({ option, verdict, why }: RecheckSuggestion): string {
+  return `${option} it ${verdict === 'unknown' ? 'may be valid' : `is ${verdict}`}: ${why}`;
 }
 
 /** Suggests a recheck if a valid verdict may depend on `--nil-reads unknown`. */

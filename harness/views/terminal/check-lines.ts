@@ -4,6 +4,7 @@ import { caveatsBesideSummaries } from '../../../checkers/caveats.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { Report } from '../../judge/check/report.ts';
 import { describeSources } from '../../judge/interpret/interpretation-text.ts';
+import { describeSuggestion } from '../../judge/recheck.ts';
 import { printableLine } from '../../../platform/text/printable.ts';
 import { formatCaveats } from './caveat-lines.ts';
 import { formatCheckResults, tableLines } from './verdict.ts';
@@ -19,7 +20,7 @@ export function reportLines(report: Report): readonly string[] {
   const checks = judged.checks as readonly CheckResult[];
   const interpretationText = prepared === undefined ? '' : chalk.dim(` · ${printableLine(prepared.about)}`);
   const notes = prepared === undefined ? changes : [describeSources(prepared.meaning), ...changes];
-  const hint = otherChoice && `With ${otherChoice.option} it is ${otherChoice.verdict}: ${otherChoice.why}.`;
+  const hint = otherChoice && `With ${describeSuggestion(otherChoice)}.`;
   const furtherRaces = violationDetailsOf(checks, 'races')?.proofs.slice(1) ?? [];
   // Another tool's history may not tell whom its faults hit, so the absence of an outage says little.
   const hasOutage = detailsOf(checks, 'availability')?.writes?.outages[0] !== undefined;
