@@ -116,12 +116,17 @@ export function compile<S, I, O>(
   return buildProblem(model, { operations }, columns, { states, classes, initialState }, budget);
 }
 
-/** Like `compile`, for operations already recorded as rows. Appends are not supported. */
+/**
+ * Like `compile`, for operations already recorded as rows. Appends are not supported. Operations that return at `until` or later
+ * get an unknown outcome, and those that are called later are dropped.
+ */
 export function compileFromRows<S, I, O>(
   model: Model<S, I, O>,
-  { givenOperations, kindOf, from, to, call, return: end, states, initialState }: History<S, I, O>,
+  { givenOperations, kindOf, from, to, call, return: returns, states, initialState }: History<S, I, O>,
   budget: Budget,
+  until = Infinity,
 ): CompiledProblem<S, I, O> {
+  const end = until === Infinity ? returns : returns.map((time) => (time < until ? time : Infinity));
   const classes = new OperationClasses<S, I, O>(model, states, budget, true);
   const positions = new Int32Array(call.length);
   const classOf = new Int32Array(call.length);
@@ -129,7 +134,8 @@ export function compileFromRows<S, I, O>(
     budget.tick();
     positions[i] = i;
     const kind = kindOf[i]!;
-    const isLeftOut = end[i] === Infinity && (kind === NOOP || kind === READ || kind === FAILED_CAS);
+    const isLeftOut =
+      call[i]! > until || (end[i] === Infinity && (kind === NOOP || kind === READ || kind === FAILED_CAS));
     classOf[i] = isLeftOut
       ? NO_CLASS
       : classes.classifyTransition(kind, from[i]!, to[i]!, end[i] !== Infinity);

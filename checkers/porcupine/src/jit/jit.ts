@@ -10,11 +10,15 @@ import {
 } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import type { PartitionOperations, Model } from '../model.ts';
+import { pendingEffectsAreUnchanged } from '../zones/first-violation.ts';
 import type { History } from '../zones/history.ts';
 import { compile, compileFromRows, isUnknown, keptOperations, type CompiledProblem } from './compile.ts';
 import { Search, type SearchPath } from './search.ts';
 import { linearize } from './witness.ts';
 import { findUnsuppliedState } from './supply.ts';
+
+/** The work for the history before a proven violation. A harder one is left to all searches together. */
+const WORK_PER_EVENT = 10;
 
 /** Creates the algorithm. `read` returns the numeric history, if the operations were already recorded as rows. */
 export function createJitAlgorithm<S, I, O>(
@@ -35,6 +39,8 @@ export class JitAlgorithm<S, I, O> implements Algorithm, ResumableAlgorithm {
   #problem: CompiledProblem<S, I, O> | undefined;
   #search: Search | undefined;
   #hasFailed = false;
+  /** The positions of the operations with which `supply.ts` proved a violation. */
+  #proof: Int32Array | undefined;
 
   constructor(
     model: Model<S, I, O>,
@@ -79,8 +85,8 @@ export class JitAlgorithm<S, I, O> implements Algorithm, ResumableAlgorithm {
     const { problem } = this;
     const proof = this.#search ? undefined : findUnsuppliedState(problem);
     if (proof) {
-      const positions = Int32Array.from(proof, (operation) => problem.positions[operation]!);
-      return { kind: 'invalid', suspects: idsOf(problem, positions) };
+      this.#proof = Int32Array.from(proof, (operation) => problem.positions[operation]!);
+      return { kind: 'invalid', suspects: idsOf(problem, this.#proof) };
     }
 
     this.#search ??= new Search(problem, this.#budget);
@@ -102,6 +108,7 @@ export class JitAlgorithm<S, I, O> implements Algorithm, ResumableAlgorithm {
   }
 
   progress(): Progress {
+    if (this.#proof && this.#history) return this.#progressBefore(this.#proof, this.#history);
     if (!this.#search) return NO_PROGRESS;
     const attemptCounts = countAttemptsByOperationId(this.problem, this.#search.attemptCounts);
     // With lookahead, the search stops before the completion that it cannot explain.
@@ -110,6 +117,24 @@ export class JitAlgorithm<S, I, O> implements Algorithm, ResumableAlgorithm {
       ...this.progressOf(this.#search.longestPath, this.#search.furthestEvent),
       attemptCounts,
       isStuck,
+    };
+  }
+
+  /** Tries to show that the last operation of `proof` is the first violation. Rows make this cheaper than a check of a prefix. */
+  #progressBefore(proof: Int32Array, history: History<S, I, O>): Progress {
+    const until = history.return[proof.at(-1)!]!;
+    const isAlone = history.return.indexOf(until) === history.return.lastIndexOf(until);
+    if (!isAlone || !pendingEffectsAreUnchanged(this.#model, history, until)) return NO_PROGRESS;
+
+    const prefix = compileFromRows(this.#model, history, this.#budget, until);
+    if (findUnsuppliedState(prefix)) return NO_PROGRESS;
+    const search = new Search(prefix, this.#budget);
+    if (search.run(WORK_PER_EVENT * prefix.events.length) !== true) return NO_PROGRESS;
+    return {
+      explainedCount: prefix.events.length - prefix.positions.length,
+      longestLinearization: idsOf(prefix, positionsOf(prefix, search.choices)),
+      isMaximal: true,
+      suspects: idsOf(prefix, proof),
     };
   }
 
