@@ -9,12 +9,13 @@ import { describeState } from '../describe.ts';
 import { isUnknown } from '../jit/compile.ts';
 import type { Model, Operation, Operations } from '../model.ts';
 import { boundsOf } from '../models/bounds.ts';
-import { projectionsFor, projectorOf } from '../models/projections.ts';
+import { projectionsFor, projectorOf, type Projection } from '../models/projections.ts';
 import { BoundsSearch, startOfAnchors } from '../shared/bounds.ts';
 import { stateAfterAnchor } from '../shared/window.ts';
 import { CounterexampleShrinker } from './weaken.ts';
 import { historyPrefix, LONG_HISTORY, type FirstViolation, type InvalidPrefix } from './prefix.ts';
 import { relevantPrefix } from './relevant.ts';
+import { refuteWithSuppliers } from './suppliers.ts';
 import { tailAfter, type Tail } from './tail.ts';
 import type { Counterexample, EarlierOperations } from '../result.ts';
 import { BASE_TICKS, describeCounterexample, LONG_COUNTEREXAMPLE, NoCounterexample } from './confirm.ts';
@@ -81,13 +82,24 @@ function counterexampleByProjection<S, I, O>(
   if (longestLinearization.length <= SHORT_HISTORY) return undefined;
   const found = { blockedOperation, longestLinearization, suspects: [] };
 
-  for (const { model, part, hasInitialState } of projectionsFor(whole, blockedOperation)) {
-    const prefix = hasInitialState
-      ? relevantPrefix(model, history, found)
-      : { ...found, operations: historyPrefix(model, history, blockedOperation) };
-    const describe = hasInitialState ? describeMinimal : describeBrokenBound;
-    const proof = prefix && describe(model, prefix, budget, verdictWork);
-    if (proof) return { ...proof, part };
+  const prove = (projection: Projection<I, O>): Counterexample | undefined => {
+    const { model } = projection;
+    if (projection.isSupplier) {
+      const proof = refuteWithSuppliers(projection, history, blockedOperation, budget);
+      return (
+        proof && describeCounterexample(model, proof, new Set(proof), blockedOperation.id, false, budget, 0)
+      );
+    }
+    if (!projection.hasInitialState) {
+      const operations = historyPrefix(model, history, blockedOperation);
+      return describeBrokenBound(model, { ...found, operations }, budget, verdictWork);
+    }
+    const relevant = relevantPrefix(model, history, found);
+    return relevant && describeMinimal(model, relevant, budget, verdictWork);
+  };
+  for (const projection of projectionsFor(whole, blockedOperation)) {
+    const proof = prove(projection);
+    if (proof) return { ...proof, part: projection.part };
   }
   return undefined;
 }

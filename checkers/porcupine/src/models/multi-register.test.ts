@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { checkOperations } from '../check.ts';
 import { ILLEGAL } from '../model.ts';
 import { multiRegister } from './multi-register.ts';
 import type { MultiRegisterInput } from './register-accesses.ts';
@@ -34,4 +35,37 @@ test.each<[Value, Value]>([
   [[['add', 'x', 1]], null],
 ])('the transaction %j with the result %j is refused', (value, result) => {
   expect(() => stateAfter({ f: 'txn', value }, result)).toThrow('has no operation');
+});
+
+test.each([
+  [{ x: 'new', y: 'old' }, [200, 201, 202]],
+  [{ x: 'new', y: 'new' }, undefined],
+  [{ x: 'old', y: 'old' }, undefined],
+])('in a long history, a read of %j during a write of both registers has the proof %j', (seen, proof) => {
+  const write = (id: number, value: Value, end = 2 * id + 1) => ({
+    id,
+    process: 0,
+    input: { f: 'write', value: { x: value, y: value } } as const,
+    output: {},
+    call: 2 * id,
+    return: end,
+  });
+  const read = {
+    id: 202,
+    process: 1,
+    input: { f: 'read', value: ['x', 'y'] } as const,
+    output: { value: seen },
+    call: 404,
+    return: 405,
+  };
+  const history = [
+    ...Array.from({ length: 200 }, (_, id) => write(id, id)),
+    write(200, 'old'),
+    write(201, 'new', 999),
+    read,
+  ];
+
+  const { counterexample } = checkOperations(multiRegister(), history, { counterexample: true })
+    .partitions[0]!;
+  expect(counterexample?.operations.map(({ id }) => id)).toEqual(proof);
 });

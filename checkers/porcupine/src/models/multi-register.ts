@@ -15,7 +15,7 @@
 import { isUnknown } from '../jit/compile.ts';
 import { ILLEGAL, type Model, type Operation } from '../model.ts';
 import { describeStep, type Answer } from './observe.ts';
-import { withProjector, type Projector } from './projections.ts';
+import { withProjector, type Projection, type Projector } from './projections.ts';
 import { accessesOf, type MultiRegisterInput, type RegisterAccess } from './register-accesses.ts';
 import { entries, get, hashOf, put, sameMap, removeKey, type TextMap } from './text-map.ts';
 import { describeValue, sameValue, type Value } from './value.ts';
@@ -75,13 +75,15 @@ function modelOf(accesses: Accesses, initial: MultiRegisterState): MultiRegister
 
 function projectorOnRegisters(accesses: Accesses): Projector<MultiRegisterState, MultiRegisterInput, Answer> {
   return {
-    projectionsFor({ input, output }, initial) {
-      const keys = new Set(accesses(input, output).flatMap((one) => (isObservation(one) ? one.key : [])));
-      return Array.from(keys, (key) => ({
+    projectionsFor(observer, initial) {
+      const reads = accesses(observer.input, observer.output).filter(isObservation);
+      const keys = new Set(reads.map(({ key }) => key));
+      const singles = Array.from(keys, (key) => ({
         part: `register ${JSON.stringify(key)}`,
         hasInitialState: true,
         model: singleRegister(accesses, key, get(initial, key) ?? null),
       }));
+      return keys.size > 1 ? [...singles, onlyReadsOf(observer, accesses, initial)] : singles;
     },
 
     withoutUnobserved(operations) {
@@ -122,6 +124,34 @@ function singleRegister(accesses: Accesses, key: string, initial: Value): MultiR
       if (first.f === 'write') return { kind: 'write', state: to };
       return all.some(({ f }) => f === 'write') ? { kind: 'cas', from, to } : { kind: 'read', state: from };
     },
+  };
+}
+
+/** Ignores the registers that `observer` does not read, and the reads of each transaction that has other steps or another result. */
+function onlyReadsOf(
+  observer: Operation<MultiRegisterInput, Answer>,
+  accesses: Accesses,
+  initial: MultiRegisterState,
+): Projection<MultiRegisterInput, Answer> {
+  const reads = accesses(observer.input, observer.output).filter(isObservation);
+  const keys = new Set(reads.map(({ key }) => key));
+  const kept: Accesses = (input, output) => {
+    const isAlike =
+      sameValue(input.value ?? null, observer.input.value ?? null) &&
+      sameValue(output?.value ?? null, observer.output?.value ?? null);
+    return accesses(input, output).filter(({ f, key }) => keys.has(key) && (isAlike || f === 'write'));
+  };
+  const suppliesRead = (access: RegisterAccess): boolean =>
+    access.f === 'write' &&
+    reads.some(({ key, observedValue }) => key === access.key && sameValue(observedValue, access.value));
+  return {
+    part: 'the reads of the marked operation, and the writes to those registers',
+    hasInitialState: true,
+    model: modelOf(
+      kept,
+      [...entries(initial)].filter(([key]) => keys.has(key)).reduce<MultiRegisterState>(assignRegister, null),
+    ),
+    isSupplier: ({ input }) => accesses(input, undefined).some(suppliesRead),
   };
 }
 

@@ -60,6 +60,13 @@ function historyOf(draw: Draw, random: Random, wrong: number): Operation[] {
   });
 }
 
+/** Some histories record the values that were read in the call, and no result. */
+function withResultAsArgument(operation: Operation): Operation {
+  return operation.output
+    ? { ...operation, input: { f: 'txn', ...operation.output }, output: {} }
+    : operation;
+}
+
 function onlyOn(key: string, { input, output, ...rest }: Operation): Operation {
   const own = (holder: unknown) => (holder as { value: string[][] }).value.filter((step) => step[1] === key);
   return { ...rest, input: { f: 'txn', value: own(input) }, output: output && { value: own(output) } };
@@ -85,6 +92,10 @@ test.each([
 
     const isRefuted = SHORTCUTS.projections(model, history) === 'invalid';
     expect(isRefuted && expected === 'valid', `history ${i} is refuted`).toBe(false);
+    if (model.name === 'multi-register' && expected === 'valid')
+      expect(SHORTCUTS.projections(model, history.map(withResultAsArgument)), `history ${i}`).not.toBe(
+        'invalid',
+      );
     counts.valid += Number(expected === 'valid');
     counts.refuted += Number(isRefuted);
     if (counterexample?.part === undefined) continue;

@@ -11,6 +11,8 @@ export interface Projection<I, O> {
   readonly part: string;
   /** False if the initial state of `model` is arbitrary, so that it can only check what follows an anchor (`shared/window.ts`). */
   readonly hasInitialState: boolean;
+  /** Set for a model without effects. The operations for which it returns false cannot help to make the observer legal. */
+  readonly isSupplier?: (operation: Operation<I, O>) => boolean;
 }
 
 export interface Projector<S, I, O> {

@@ -4,6 +4,7 @@
  */
 import { NO_PROGRESS, type AlgorithmResult, type Progress, type ResumableAlgorithm } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
+import { refuteWithSuppliers } from '../counterexample/suppliers.ts';
 import { isUnknown } from '../jit/compile.ts';
 import { JitAlgorithm } from '../jit/jit.ts';
 import type { Model, Operation } from '../model.ts';
@@ -59,7 +60,8 @@ export class ProjectionSearch<S, I, O> implements ResumableAlgorithm {
 
     // Without a charge for the round itself, an operation that has no projection would take every turn.
     this.#budget.spend(FIRST_LENGTH * scale);
-    const projections = projectionsFor(this.#model, observer);
+    const all = projectionsFor(this.#model, observer);
+    const projections = all.filter(({ isSupplier }) => isSupplier === undefined);
     for (let length = FIRST_LENGTH; length <= FIRST_LENGTH * scale; length *= GROWTH) {
       const since = this.#operations[place - length]?.return ?? -Infinity;
       const recent = this.#operations.filter((one) => one.return >= since && one.call <= observer.return);
@@ -71,7 +73,11 @@ export class ProjectionSearch<S, I, O> implements ResumableAlgorithm {
       )
         return { kind: 'invalid', suspects: [observer.id] };
     }
-    return undefined;
+    // This takes a pass over the history, so it comes after the first windows, and only once.
+    const isRefuted =
+      this.#round === 0 &&
+      all.some((one) => refuteWithSuppliers(one, this.#operations, observer, this.#budget));
+    return isRefuted ? { kind: 'invalid', suspects: [observer.id] } : undefined;
   }
 
   progress(): Progress {
