@@ -112,7 +112,8 @@ export class LinearizabilityChecker implements Checker {
       longest,
     ).filter((index) => !counterexample.operations.some(({ invoke }) => invoke === index));
     const proof = { ...counterexample, related };
-    if (operations.length > LONG_HISTORY) holdHistory(proof, (onOp) => this.#pairing.replay(key, onOp));
+    const object = this.#model.keyOf === undefined ? undefined : key;
+    if (operations.length > LONG_HISTORY) holdHistory(proof, (onOp) => this.#pairing.replay(object, onOp));
     return { ...details, counterexample: proof };
   }
 }

@@ -191,7 +191,7 @@ export class OperationPairing {
   }
 
   /** Passes on what an explanation of `key` needs, in order: not the nodes' statuses and the failures that could have changed nothing. Call after `finish`. */
-  replay(key: string, onOp: (op: Op) => void): void {
+  replay(key: string | undefined, onOp: (op: Op) => void): void {
     const others = [...this.failedUpdates, ...this.#otherOps].sort((a, b) => b.index - a.index);
     this.#operations.replayKnown(key, (op) => {
       while (others.length > 0 && others.at(-1)!.index < op.index) onOp(others.pop()!);

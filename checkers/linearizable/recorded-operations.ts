@@ -266,9 +266,9 @@ export class RecordedOperations {
 
   /**
    * Passes on the operations on `key` that have a known outcome, as ops in the order of the history. Of other keys, passes on only the
-   * invocations that have an argument.
+   * invocations that have an argument. Without a `key`, all operations are on one object.
    */
-  replayKnown(key: string, onOp: (op: Op) => void): void {
+  replayKnown(key: string | undefined, onOp: (op: Op) => void): void {
     const calls = new Float64Array(this.#length);
     const byCall: number[] = [];
     const byReturn: number[] = [];
@@ -276,7 +276,8 @@ export class RecordedOperations {
       const { floats, ints, values } = this.#chunks[Math.floor(position / CHUNK_CAPACITY)]!;
       const at = position % CHUNK_CAPACITY;
       if (floats[FLOATS_PER_ROW * at + RETURN_COLUMN] === Infinity) continue;
-      const isOnKey = (this.#keyText(ints[INTS_PER_ROW * at + KEY_COLUMN]!) ?? '') === key;
+      const isOnKey =
+        key === undefined || (this.#keyText(ints[INTS_PER_ROW * at + KEY_COLUMN]!) ?? '') === key;
       if (isOnKey) byReturn.push(position);
       else if ((values[at] ?? null) === null) continue;
 

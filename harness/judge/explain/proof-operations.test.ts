@@ -5,11 +5,14 @@ import { expect, test } from 'vitest';
 import { simulate } from '../../../bench/check/simulate.ts';
 import { injectStaleRead } from '../../../bench/check/stale-read.ts';
 import { writeHistory } from '../../../bench/check/write-history.ts';
+import { twinHistory } from '../../../bench/twins/history.ts';
+import { TWINS } from '../../../bench/twins/stores.ts';
 import { detailsOf } from '../../../checkers/details.ts';
 import {
   LinearizabilityChecker,
   type LinearizableOptions,
 } from '../../../checkers/linearizable/linearizable.ts';
+import { createModelByName } from '../../../checkers/linearizable/models.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { Json, Op } from '../../../history/op.ts';
 import { temporaryFolder } from '../../../testing/temporary-folder.ts';
@@ -107,6 +110,21 @@ test.each([
     expect(await explainFile(file, [result])).toEqual(expected);
     writeHistory(file, ops);
     expect(await explainFile(file, [structuredClone(result)])).toEqual(expected);
+  },
+);
+
+test.each([...TWINS].filter(([name]) => /^model (?:versioned|multi|log|set|unique)/.test(name)))(
+  'a violation of the %s is explained from memory as it is from the whole history',
+  async (_, { model, create }) => {
+    const ops = [...twinHistory(create, 'late', { operations: 5500, timeouts: 1000, seed: 1 })];
+    const checker = new LinearizabilityChecker(createModelByName(model!, {})!);
+    for (const op of ops) checker.push(op);
+    const result = await checker.finish();
+
+    const [held, whole] = [Explainer.forChecks([result])!, Explainer.forChecks([result])!];
+    expect(held.pushHeldHistory()).toBe(true);
+    for (const op of ops) whole.push(op);
+    expect(held.finish()).toEqual(whole.finish());
   },
 );
 
