@@ -121,7 +121,8 @@ test.each([...TWINS].filter(([name]) => /^model (?:versioned|multi|log|set|uniqu
     for (const op of ops) checker.push(op);
     const result = await checker.finish();
 
-    const [held, whole] = [Explainer.forChecks([result])!, Explainer.forChecks([result])!];
+    const held = Explainer.forChecks([result])!;
+    const whole = Explainer.forChecks([result])!;
     expect(held.pushHeldHistory()).toBe(true);
     for (const op of ops) whole.push(op);
     expect(held.finish()).toEqual(whole.finish());
