@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Op } from '../../../history/op.ts';
-import { describeResent } from './attempts.ts';
+import { ResentOperations } from './attempts.ts';
 
 const attempts = [
   { time: 1e8, type: 'info', node: 'n1', error: 'timeout' },
@@ -20,5 +20,8 @@ test.each([
   ['a later read of its key', 2, [expect.stringContaining('need not be the cause'), SENTENCE]],
   ['a read of another key', 3, []],
 ])('the attempts for a violation that names %s', (_, index, sentences) => {
-  expect(describeResent(ops, [ops[index]!])).toEqual(sentences);
+  const resent = new ResentOperations();
+  for (const op of ops) resent.push(op);
+
+  expect(resent.sentences([index], [])).toEqual(sentences);
 });

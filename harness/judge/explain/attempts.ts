@@ -1,17 +1,13 @@
 /** Lists the attempts of the operations that a violation names, if their clients sent them more than once. */
 import { readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import type { CheckResult } from '../../../checkers/types.ts';
 import { formatNsAsSeconds } from '../../../checkers/wording.ts';
 import { isRunHistory } from '../../../history/long.ts';
 import { isClientOp, type Op, type OpAttempt } from '../../../history/op.ts';
-import { readHistory } from '../../../history/reader.ts';
 import { joinWithAnd, plural } from '../../../history/wording.ts';
 import { isSafeFile } from '../../store/run-files.ts';
 import { RunFolder } from '../../store/run-folder.ts';
-import type { RunVerdict } from '../../store/verdict.ts';
-import { evidenceOf } from './evidence.ts';
-import { suspectPeriods } from './service/index.ts';
+import type { ProofPeriod } from './power-losses.ts';
 import { displayValue } from './value.ts';
 
 const MAX_OPERATIONS = 2;
@@ -24,53 +20,50 @@ interface Resent {
   readonly completion: Op;
 }
 
-/** `sentences` are those of the explanation so far. */
-export function attemptSentences(
-  history: string,
-  check: CheckResult,
-  sentences: readonly string[],
-): readonly string[] {
-  // The plan spares other runs a pass over their history.
+export function mayResend(history: string): boolean {
   const { path, plan } = new RunFolder(dirname(history));
-  if (
-    !isRunHistory(basename(history)) ||
-    !isSafeFile(path, plan) ||
-    !readFileSync(plan, 'utf8').includes('resend: true')
-  )
-    return [];
-
-  const ops = [...readHistory(history)];
-  const { indexes } = evidenceOf([check] as RunVerdict['checks'], { sentences });
-  const suspects = suspectPeriods(ops, check);
-  const named = ops.filter(
-    ({ index, time, attempts }) =>
-      indexes.includes(index) ||
-      suspects.some(({ from, endTime }) => endTime === time && from === attempts?.[0]?.time),
+  return (
+    isRunHistory(basename(history)) &&
+    isSafeFile(path, plan) &&
+    readFileSync(plan, 'utf8').includes('resend: true')
   );
-  return describeResent(ops, named);
 }
 
-/** If none of the `named` ops was resent, as for a wrong sum, describes the last resent operation on their key. */
-export function describeResent(ops: readonly Op[], named: readonly Op[]): readonly string[] {
-  const invocations = new Map<Op['process'], Op>();
-  const resent = ops.filter(isClientOp).flatMap((op): Resent[] => {
-    if (op.type === 'invoke') invocations.set(op.process, op);
-    return op.attempts ? [{ invocation: invocations.get(op.process)!, completion: op }] : [];
-  });
-  const cited = resent.filter(
-    ({ invocation, completion }) => named.includes(invocation) || named.includes(completion),
-  );
-  if (cited.length > 0) return cited.slice(0, MAX_OPERATIONS).map(sentenceOf);
+/** Takes all ops of the history in order. */
+export class ResentOperations {
+  readonly #invocations = new Map<Op['process'], Op>();
+  readonly #resent: Resent[] = [];
+  /** By index, with null for an op that is not a client's. Which ops a violation names is known only after the last one. */
+  readonly #keys: (string | undefined | null)[] = [];
 
-  const first = named.find(isClientOp);
-  const earlier = resent.filter(
-    ({ invocation: { key, index } }) => first && key === first.key && index < first.index,
-  );
-  if (earlier.length === 0) return [];
-  return [
-    `Before op ${first!.index}, clients had resent ${plural(earlier.length, 'operation')} on this object, which need not be the cause.`,
-    sentenceOf(earlier.at(-1)!),
-  ];
+  push(op: Op): void {
+    this.#keys[op.index] = isClientOp(op) ? op.key : null;
+    if (!isClientOp(op)) return;
+    if (op.type === 'invoke') this.#invocations.set(op.process, op);
+    if (op.attempts) this.#resent.push({ invocation: this.#invocations.get(op.process)!, completion: op });
+  }
+
+  /** If none of the `named` ops and `suspects` was resent, as for a wrong sum, describes the last resent operation on their key. */
+  sentences(named: readonly number[], suspects: readonly ProofPeriod[]): readonly string[] {
+    const periods = new Set(suspects.map(({ from, endTime }) => `${from} ${endTime}`));
+    const cited = this.#resent.filter(
+      ({ invocation, completion: { index, time, attempts } }) =>
+        named.includes(invocation.index) ||
+        named.includes(index) ||
+        periods.has(`${attempts?.[0]?.time} ${time}`),
+    );
+    if (cited.length > 0) return cited.slice(0, MAX_OPERATIONS).map(sentenceOf);
+
+    const first = Math.min(...named.filter((index) => index in this.#keys && this.#keys[index] !== null));
+    const earlier = this.#resent.filter(
+      ({ invocation: { key, index } }) => key === this.#keys[first] && index < first,
+    );
+    if (first === Infinity || earlier.length === 0) return [];
+    return [
+      `Before op ${first}, clients had resent ${plural(earlier.length, 'operation')} on this object, which need not be the cause.`,
+      sentenceOf(earlier.at(-1)!),
+    ];
+  }
 }
 
 function sentenceOf({ invocation: { f, value, index }, completion: { attempts = [] } }: Resent): string {

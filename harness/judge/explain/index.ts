@@ -5,7 +5,6 @@ import { explanationOf } from '../../../checkers/transactions/explain.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { Op } from '../../../history/op.ts';
 import { readTranslatedOps, type TranslatedReadOptions } from '../interpret/operations/read-translated.ts';
-import { attemptSentences } from './attempts.ts';
 import { CheckExplainer } from './checks/index.ts';
 import { StatusInterval } from './checks/status-interval.ts';
 import { failedChecksOf } from './evidence.ts';
@@ -21,8 +20,7 @@ import {
   type ProofPeriod,
 } from './power-losses.ts';
 import { explainRace } from './races/index.ts';
-import { serviceAccount } from './service/index.ts';
-import { alwaysThrowingSentences } from './thrown.ts';
+import { RunAccount } from './run-account.ts';
 
 export interface Explanation {
   /**
@@ -55,22 +53,36 @@ export interface KillSentence {
 
 /** Explains the violation, and adds what power losses undid. */
 export async function explainFile(
-  ...args: Parameters<typeof explainViolation>
+  file: string,
+  checks: readonly CheckResult[],
+  translatedReadOptions: TranslatedReadOptions = {},
+  options: ExplainOptions = {},
 ): Promise<Explanation | undefined> {
-  const found = await explainViolation(...args);
-  if (found === undefined) return undefined;
-  const [file, checks, , { interruptions = [] } = {}] = args;
+  const [check] = failedChecksOf(checks);
+  if (check === undefined) return undefined;
+  const account = new RunAccount(file, check);
+  const read: ReadOps = (onOp) =>
+    readTranslatedOps(
+      file,
+      (op) => {
+        onOp(op);
+        account.push(op);
+      },
+      translatedReadOptions,
+    );
+  const found =
+    (await explainObjects(file, checks, read, options)) ?? (await explainCheck(file, check, read, account));
+  const { interruptions = [] } = options;
   const { pattern, sentences, figure, period = WHOLE_RUN, waited } = found;
-  const check = checks.find(({ verdict }) => verdict === 'invalid')!;
   // No wait brings back what a power loss has undone.
   const mayBeLate = waited !== undefined && (isStillProgressing(waited) || !undidDataDuring(checks, period));
   return {
     pattern,
     sentences: [
-      ...(check.checker === 'recovery' ? alwaysThrowingSentences(file) : []),
+      ...account.throwingSentences(),
       ...sentences,
-      ...attemptSentences(file, check, sentences),
-      ...serviceAccount(file, check, period).sentences,
+      ...account.attemptSentences(sentences),
+      ...account.service(period).sentences,
       ...powerLossSentences(checks, period),
       ...(mayBeLate ? [waitSentence(waited)] : []),
       ...interruptions
@@ -83,19 +95,20 @@ export async function explainFile(
 
 type TimedExplanation = Explanation & { readonly period?: ProofPeriod; readonly waited?: Waited | undefined };
 
-/** Rereads the history with the options that the judge used, and explains the violation. */
-async function explainViolation(
+/** Rereads the history with the options that the judge used. */
+type ReadOps = (onOp: (op: Op) => void) => Promise<unknown>;
+
+/** Returns undefined unless there is a counterexample of linearizability, or a lost element. */
+async function explainObjects(
   file: string,
   checks: readonly CheckResult[],
-  translatedReadOptions: TranslatedReadOptions = {},
-  options: ExplainOptions = {},
+  read: ReadOps,
+  options: ExplainOptions,
 ): Promise<TimedExplanation | undefined> {
-  const [check] = failedChecksOf(checks);
-  if (check === undefined) return undefined;
   const explainer = Explainer.forChecks(checks, options) ?? LostElementExplainer.forChecks(checks);
-  if (explainer === undefined) return explainCheck(file, check, translatedReadOptions);
+  if (explainer === undefined) return undefined;
   if (!(explainer instanceof Explainer && explainer.pushHeldHistory()))
-    await readTranslatedOps(file, (op) => explainer.push(op), translatedReadOptions);
+    await read((op) => explainer.push(op));
   if (explainer instanceof LostElementExplainer) return explainer.finish(file);
   return { ...explainer.finish(), period: explainer.period };
 }
@@ -103,7 +116,8 @@ async function explainViolation(
 async function explainCheck(
   file: string,
   check: CheckResult,
-  translatedReadOptions: TranslatedReadOptions,
+  read: ReadOps,
+  account: RunAccount,
 ): Promise<TimedExplanation> {
   if (check.checker === 'transactions') {
     const anomaly = detailsOf([check], 'transactions')!.broken[0]!;
@@ -121,10 +135,7 @@ async function explainCheck(
     explainer.push(op);
     interval?.push(op);
   };
-  await readTranslatedOps(file, push, translatedReadOptions);
-  const text = explainer.finish(
-    interval?.sentences(file),
-    (period) => serviceAccount(file, check, period).faults,
-  );
+  await read(push);
+  const text = explainer.finish(interval?.sentences(file), (period) => account.service(period).faults);
   return { ...text, period: explainer.period, waited: explainer.waitedForLoss };
 }

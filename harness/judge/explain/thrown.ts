@@ -41,18 +41,49 @@ export function originOf(error: string | undefined, thrown: readonly ThrownError
 
 /** Describes each function that never succeeded, and that mostly ended with an error of the user's own code. */
 export function alwaysThrowingSentences(history: string): readonly string[] {
-  const thrown = readThrownErrors(history).filter(({ isOfCall }) => !isOfCall);
-  if (thrown.length === 0) return [];
+  const functions = ThrowingFunctions.forRun(history);
+  if (functions === undefined) return [];
+  for (const op of readHistory(history)) functions.push(op);
+  return functions.sentences();
+}
 
-  const completions = new Map<string, Op[]>();
-  for (const op of readHistory(history))
-    if (isClientOp(op) && op.type !== 'invoke')
-      (completions.get(op.f) ?? completions.set(op.f, []).get(op.f)!).push(op);
+interface Outcomes {
+  count: number;
+  hasSucceeded: boolean;
+  thrownCount: number;
+  firstThrown?: string | undefined;
+}
 
-  return [...completions].flatMap(([f, ops]) => {
-    const throwing = ops.filter(({ error }) => originOf(error, thrown) !== undefined);
-    if (ops.some(({ type }) => type === 'ok') || 2 * throwing.length <= ops.length) return [];
-    const { error } = throwing[0]!;
-    return `No ${f} succeeded: ${throwing.length} of ${plural(ops.length, 'attempt')} threw, the first with ${JSON.stringify(error)} in ${originOf(error, thrown)!.place}.`;
-  });
+/** Takes all ops of the history in order. */
+export class ThrowingFunctions {
+  readonly #thrown: readonly ThrownError[];
+  readonly #outcomes = new Map<string, Outcomes>();
+
+  private constructor(thrown: readonly ThrownError[]) {
+    this.#thrown = thrown;
+  }
+
+  /** Returns undefined if no node has logged an error of the user's own code. */
+  static forRun(history: string): ThrowingFunctions | undefined {
+    const thrown = readThrownErrors(history).filter(({ isOfCall }) => !isOfCall);
+    return thrown.length === 0 ? undefined : new ThrowingFunctions(thrown);
+  }
+
+  push(op: Op): void {
+    if (!isClientOp(op) || op.type === 'invoke') return;
+    const outcomes = this.#outcomes.getOrInsert(op.f, { count: 0, hasSucceeded: false, thrownCount: 0 });
+    outcomes.count++;
+    outcomes.hasSucceeded ||= op.type === 'ok';
+    if (outcomes.hasSucceeded || originOf(op.error, this.#thrown) === undefined) return;
+    outcomes.thrownCount++;
+    outcomes.firstThrown ??= op.error;
+  }
+
+  sentences(): readonly string[] {
+    return [...this.#outcomes].flatMap(([f, { count, hasSucceeded, thrownCount, firstThrown }]) =>
+      hasSucceeded || 2 * thrownCount <= count
+        ? []
+        : `No ${f} succeeded: ${thrownCount} of ${plural(count, 'attempt')} threw, the first with ${JSON.stringify(firstThrown)} in ${originOf(firstThrown, this.#thrown)!.place}.`,
+    );
+  }
 }

@@ -1,16 +1,13 @@
 /** Adds to an explanation what the run folder says about the service itself: its exception, and its interrupted requests. */
 import { dirname } from 'node:path';
 import { violationDetailsOf } from '../../../../checkers/details.ts';
-import { FaultLog } from '../../../../checkers/run/faults.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import { isClientOp, type Op } from '../../../../history/op.ts';
-import { readHistory } from '../../../../history/reader.ts';
 import { plural } from '../../../../history/wording.ts';
-import { readRequests } from '../../../store/requests.ts';
 import { collectEvidenceValues } from '../evidence.ts';
 import type { ProofPeriod } from '../power-losses.ts';
 import { exceptionSentences } from './exception-stack.ts';
-import { findInterruptions, type Interruption } from './interruptions.ts';
+import type { Interruption } from './interruptions.ts';
 import type { ObjectsDetails } from '../../../../checkers/objects/objects.ts';
 
 const MAX_SHOWN = 2;
@@ -23,22 +20,24 @@ export interface ServiceAccount {
   readonly faults?: readonly number[];
 }
 
-/** `check` is the one that is explained. */
-export function serviceAccount(history: string, check: CheckResult, period: ProofPeriod): ServiceAccount {
+/** `check` is the one that is explained. `interruptions` is undefined without a log of requests. */
+export function serviceAccount(
+  history: string,
+  check: CheckResult,
+  period: ProofPeriod,
+  interruptions: readonly Interruption[] | undefined,
+  suspects: readonly ProofPeriod[],
+): ServiceAccount {
   const { ended = [] } = violationDetailsOf([check], 'nodes') ?? {};
   const exit =
     ended.find(({ failedRestart }) => failedRestart) ??
     ended.find(({ isCrash, because }) => isCrash && because === null);
   const exception = exit ? exceptionSentences(dirname(history), exit) : [];
-  const requests = readRequests(dirname(history));
-  if (requests.length === 0) return { sentences: exception };
+  if (interruptions === undefined) return { sentences: exception };
 
-  const ops = [...readHistory(history)];
-  const faultLog = new FaultLog();
-  for (const op of ops) faultLog.push(op);
   // The faults of other trials have struck other data.
   const start = check.checker === 'races' ? period.from : 0;
-  const all = findInterruptions(requests, faultLog.faults).filter(
+  const all = interruptions.filter(
     ({ time, request }) =>
       time >= start && time <= period.endTime && request.node === (exit?.node ?? request.node),
   );
@@ -48,7 +47,6 @@ export function serviceAccount(history: string, check: CheckResult, period: Proo
     mayBeDuplicate: rule !== undefined || check.anomalies?.[0]?.kind.startsWith('duplicate') === true,
     peer: rule?.node,
   };
-  const suspects = suspectPeriods(ops, check);
   const shown = (exit ? all.toSorted((a, b) => b.time - a.time) : mostSuspectFirst(all, suspects, clues))
     .slice(0, MAX_SHOWN)
     .sort((a, b) => a.time - b.time);
@@ -109,18 +107,34 @@ export function mostSuspectFirst(
 
 /** Returns when the operations ran whose values the finding names. Such a guess may only order what is shown or tried. */
 export function suspectPeriods(ops: readonly Op[], check: CheckResult): readonly ProofPeriod[] {
-  const rows = violationDetailsOf([check], 'settled-state')?.rules.flatMap((rule) => rule.rows) ?? [];
-  const numbers = rows.map((row) => /\b\d+\b/.exec(row)?.[0]);
-  const { objects = [] } = (check.details ?? {}) as Partial<ObjectsDetails>;
-  // The explanation is about the first object.
-  const elements = new Map(
-    objects.slice(0, 1).map(({ key, details }) => [key, collectEvidenceValues(details)]),
-  );
-  const invocations = new Map<Op['process'], Op>();
-  return ops.filter(isClientOp).flatMap((op) => {
-    if (op.type === 'invoke') invocations.set(op.process, op);
-    const { time, key = '', value = null } = invocations.get(op.process) ?? op;
-    const isNamed = (elements.get(key) ?? numbers).includes(JSON.stringify(value));
-    return op.type !== 'invoke' && isNamed ? { from: time, endTime: op.time } : [];
-  });
+  const suspects = new SuspectOperations(check);
+  for (const op of ops) suspects.push(op);
+  return suspects.periods;
+}
+
+/** Finds the `suspectPeriods`. Takes all ops of the history in order. */
+export class SuspectOperations {
+  readonly periods: ProofPeriod[] = [];
+  readonly #numbers: readonly string[];
+  readonly #elements: ReadonlyMap<string, readonly string[]>;
+  readonly #invocations = new Map<Op['process'], Op>();
+
+  constructor(check: CheckResult) {
+    const rows = violationDetailsOf([check], 'settled-state')?.rules.flatMap((rule) => rule.rows) ?? [];
+    this.#numbers = rows.flatMap((row) => /\b\d+\b/.exec(row)?.[0] ?? []);
+    const { objects = [] } = (check.details ?? {}) as Partial<ObjectsDetails>;
+    // The explanation is about the first object.
+    this.#elements = new Map(
+      objects.slice(0, 1).map(({ key, details }) => [key, collectEvidenceValues(details)]),
+    );
+  }
+
+  push(op: Op): void {
+    if (!isClientOp(op)) return;
+    if (op.type === 'invoke') return void this.#invocations.set(op.process, op);
+    const { time, key = '', value = null } = this.#invocations.get(op.process) ?? op;
+    const named = this.#elements.get(key) ?? this.#numbers;
+    if (named.length > 0 && named.includes(JSON.stringify(value)))
+      this.periods.push({ from: time, endTime: op.time });
+  }
 }
