@@ -7,7 +7,6 @@ import { heldHistoryOf } from '../../../checkers/linearizable/held-histories.ts'
 import type { KeyDetails, LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
 import { firstStopBetween } from '../../../checkers/run/fault-sentences.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
-import { ETCD_MODEL } from '../../../history/etcd.ts';
 import { tryParseJson } from '../../../history/json.ts';
 import type { Json, Op } from '../../../history/op.ts';
 import { Excerpt } from './excerpt.ts';
@@ -83,7 +82,7 @@ export class Explainer {
 
   /** Pushes the history that the checker still holds, if that is enough. Returns false if the caller must push the ops. */
   pushHeldHistory(): boolean {
-    const isEnough = this.#details.model !== ETCD_MODEL && this.#options.leaderRole === undefined;
+    const isEnough = this.#options.leaderRole === undefined;
     const replay = isEnough ? heldHistoryOf(this.#key.counterexample!) : undefined;
     replay?.((op) => this.push(op));
     return replay !== undefined;
