@@ -86,6 +86,8 @@ export interface Progress {
   readonly isStuck?: boolean;
   /** True if the history is known to be invalid up to the last return among the result's suspects. */
   readonly isInvalidUpToSuspects?: boolean;
+  /** True if the result's only suspect cannot be explained, and was running at the end of the explained prefix. */
+  readonly isLocated?: boolean;
   /** Ids of a few operations that prove that the next completion cannot be linearized, if such a proof is known. */
   readonly suspects?: readonly number[];
   /** Operation ids, in linearization order, of the history prefix that is known to be linearizable. */

@@ -3,7 +3,7 @@ import { isList } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
 import type { ViolationInput } from './object-context.ts';
 import type { ObservedOperation } from './operation.ts';
-import { explainCounter, explainMissedChanges } from './objects/counters.ts';
+import { explainCounter, explainMissedChanges, explainRepeatedResult } from './objects/counters.ts';
 import { explainEtcd, etcdResult } from './objects/etcd.ts';
 import { explainDuplicateId } from './objects/ids.ts';
 import { explainFencedMutex, explainMutex, explainOwnedMutex, explainSemaphore } from './objects/locks.ts';
@@ -13,7 +13,7 @@ import { explainOverwrittenValue, explainMismatch, explainObservation } from './
 import { formatCompletionTime, type ViolationText } from './phrases.ts';
 import { explainSet } from './objects/sets.ts';
 import { explainRepeatedPiece, explainText, wholeStartOf } from './objects/texts.ts';
-import { explainTransaction } from './objects/transactions.ts';
+import { explainLostUpdate, explainTransaction } from './objects/transactions.ts';
 import { explainVersion } from './objects/versioned.ts';
 import { displayValue } from './value.ts';
 import { possibleWriters, valueObservedBy, collectValueVersions } from './versions.ts';
@@ -99,6 +99,8 @@ const transactionFamily: ModelFamily = {
       : `process ${process} read ${displayValue(result)}${at}`,
   findExplanation: (subject) =>
     explainTransaction(subject, (register) => initialRegisterValue(subject.context.initialValue, register)),
+  findFurtherExplanation: (subject) =>
+    explainLostUpdate(subject, (register) => initialRegisterValue(subject.context.initialValue, register)),
 };
 
 const setFamily: ModelFamily = {
@@ -126,7 +128,7 @@ const counterFamily: ModelFamily = {
   excerpt: 'effects',
   describeResult: ({ process, result }, at) => `process ${process} read ${displayValue(result)}${at}`,
   findExplanation: explainCounter,
-  findFurtherExplanation: explainMissedChanges,
+  findFurtherExplanation: (subject) => explainRepeatedResult(subject) ?? explainMissedChanges(subject),
 };
 
 const idFamily: ModelFamily = {

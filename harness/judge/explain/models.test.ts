@@ -41,6 +41,7 @@ const HISTORIES: { readonly [model: string]: { readonly [pattern: string]: strin
   'multi-register': {
     'a stale read': `0 write {"x":1}; 0 ok; 0 write {"x":2}; 0 ok; 0 read ["x"]; 0 ok {"x":1}`,
     'half of a transaction': `0 txn [["w","x",1],["w","y",1]]; 1 txn [["r","x",null],["r","y",null]]; 1 ok [["r","x",1],["r","y",null]]; 0 ok`,
+    'a lost update': `0 write {"x":1}; 0 ok; 0 txn [["r","x",null],["w","x",2]]; 1 txn [["r","x",null],["w","x",3]]; 0 ok [["r","x",1],["w","x",2]]; 1 ok [["r","x",1],["w","x",3]]`,
     'a value that its writer replaced': `0 txn [["w","x",1],["w","x",2]]; 0 ok; 1 read ["x"]; 1 ok {"x":1}`,
     'an own write that is not seen': `0 txn [["w","x",1],["r","x",null]]; 0 ok [["w","x",1],["r","x",2]]`,
   },
@@ -64,6 +65,7 @@ const HISTORIES: { readonly [model: string]: { readonly [pattern: string]: strin
   },
   'atomic-counter': {
     'a lost increment': `0 inc; 0 ok 1; 0 inc; 0 ok 2; 1 read; 1 ok 1`,
+    'one result for two increments': `0 inc; 0 ok 1; 1 inc; 2 inc; 3 inc; 1 ok 3; 2 ok 3; 3 ok 2`,
     'a result that went back after timeouts': `0 inc; 0 ok 1; 1 inc; 1 info; 2 inc; 2 info; 0 inc; 0 ok 4; 0 inc; 0 ok 3`,
   },
   counter: {

@@ -22,6 +22,15 @@ test('the counterexample shows only a few of many similar operations', async () 
   expect(shownLines.join('\n')).toContain('17 more like these');
 });
 
+test('the marked operation is shown, also among many similar ones', async () => {
+  const checker = new LinearizabilityChecker(createModelByName('counter', {})!);
+  const lines = [...Array.from({ length: 20 }, () => ['0 inc', '0 ok']).flat(), '1 read', '1 ok 19'];
+  for (const op of historyOf(lines)) checker.push(op);
+  const [key] = ((await checker.finish()).details as unknown as LinearizableDetails).keys;
+  const marked = { ...key!, counterexample: { ...key!.counterexample!, blocked: 20 } };
+  expect(textOf(marked)).toMatch(/✗ +op 20 /);
+});
+
 async function lostAppend(model: Model) {
   const checker = new LinearizabilityChecker(model);
   const letters = [...'abcdefghijklmnopqrst'];

@@ -79,10 +79,13 @@ function proofLines(
   const isStillRunning = ({ outcome, complete, needed, result }: OperationDetails): boolean =>
     outcome === 'unknown' && complete !== null && complete > end && (needed || (result ?? true) !== true);
   const omitsContext =
-    collapseIdenticalOperations(sorted).length > MAX_OPERATIONS &&
+    collapseIdenticalOperations(sorted, counterexample.blocked).length > MAX_OPERATIONS &&
     needed <= MAX_OPERATIONS &&
     sorted.some(isOptional);
-  const distinct = collapseIdenticalOperations(omitsContext ? sorted.filter((op) => op.needed) : sorted);
+  const distinct = collapseIdenticalOperations(
+    omitsContext ? sorted.filter((op) => op.needed) : sorted,
+    counterexample.blocked,
+  );
   const object = Object.hasOwn(OBJECT_NOUNS, model) ? OBJECT_NOUNS[model]! : 'object';
   if (distinct.length > MAX_OPERATIONS) {
     const heading = `The proof takes ${formatWithCommas(sorted.length)} of the ${formatWithCommas(operations)} operations${keyPhrase(key, keptOperations, model)}. Every order of them fails by this point:`;
@@ -178,7 +181,10 @@ function placeLines(
 }
 
 /** Shortens long series of identical operations to the first few and the last, preserving order. */
-function collapseIdenticalOperations(operations: readonly OperationDetails[]): readonly OperationDetails[] {
+function collapseIdenticalOperations(
+  operations: readonly OperationDetails[],
+  blocked: number,
+): readonly OperationDetails[] {
   const groups = new Map<string, OperationDetails[]>();
   for (const operation of operations) {
     const groupKey = `${operation.description} ${operation.needed}`;
@@ -193,7 +199,7 @@ function collapseIdenticalOperations(operations: readonly OperationDetails[]): r
         : group,
     ),
   );
-  return operations.filter((operation) => shownOperations.has(operation));
+  return operations.filter((operation) => shownOperations.has(operation) || operation.invoke === blocked);
 }
 
 /** Returns a phrase such as ` of key "x"`. For sets and unique IDs, names the element or ID instead. */

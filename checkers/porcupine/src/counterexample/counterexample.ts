@@ -15,7 +15,6 @@ import { stateAfterAnchor } from '../shared/window.ts';
 import { CounterexampleShrinker } from './weaken.ts';
 import { historyPrefix, LONG_HISTORY, type FirstViolation, type InvalidPrefix } from './prefix.ts';
 import { relevantPrefix } from './relevant.ts';
-import { refuteWithSuppliers } from './suppliers.ts';
 import { tailAfter, type Tail } from './tail.ts';
 import type { Counterexample, EarlierOperations } from '../result.ts';
 import { BASE_TICKS, describeCounterexample, LONG_COUNTEREXAMPLE, NoCounterexample } from './confirm.ts';
@@ -84,8 +83,8 @@ function counterexampleByProjection<S, I, O>(
 
   const prove = (projection: Projection<I, O>): Counterexample | undefined => {
     const { model } = projection;
-    if (projection.isSupplier) {
-      const proof = refuteWithSuppliers(projection, history, blockedOperation, budget);
+    if (projection.refute) {
+      const proof = projection.refute(history, budget);
       return (
         proof && describeCounterexample(model, proof, new Set(proof), blockedOperation.id, false, budget, 0)
       );

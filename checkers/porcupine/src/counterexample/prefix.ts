@@ -76,6 +76,13 @@ export function firstViolation<S, I, O>(
   const { positions: completed, returns } = completionsOf(operations);
   const completion = (at: number): Operation<I, O> => operations.at(completed[at]!)!;
   let { longestLinearization } = progress;
+  // The few completions before it have stopped the searches, and would stop those of their prefixes too.
+  const suspect = progress.isLocated
+    ? completed.findLast((at) => operations.at(at)!.id === suspects[0])
+    : undefined;
+  if (suspect !== undefined)
+    return { blockedOperation: operations.at(suspect)!, longestLinearization, suspects };
+
   let shownBy = suspects;
   const isStuckLate = progress.isStuck === true && progress.explainedCount > LONG_HISTORY;
   const cut = isStuckLate ? tailAfter(model, operations, longestLinearization, TAIL_LENGTH) : undefined;

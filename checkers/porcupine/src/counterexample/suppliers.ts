@@ -1,7 +1,6 @@
 /** Refutes a result with the few operations that can have supplied it, such as the writers of the values in a fractured read. */
 import { OutOfBudget, type Budget } from '../budget.ts';
-import type { Operation, Operations } from '../model.ts';
-import type { Projection } from '../models/projections.ts';
+import type { Model, Operation, Operations } from '../model.ts';
 import { historyPrefix } from './prefix.ts';
 import { fewestExplainingOperations } from './search.ts';
 
@@ -9,14 +8,17 @@ import { fewestExplainingOperations } from './search.ts';
 const MAX_SUPPLIERS = 8;
 const MAX_WORK = 100_000;
 
-/** Returns `observer` and its suppliers, if no choice among those makes it legal. Returns undefined if the budget runs out. */
-export function refuteWithSuppliers<I, O>(
-  { model, isSupplier }: Projection<I, O>,
+/**
+ * Returns `observer` and its suppliers, if no choice among those makes it legal. `isSupplier` must be true for every operation
+ * that could help with that. Returns undefined if the budget runs out.
+ */
+export function refuteWithSuppliers<S, I, O>(
+  model: Model<S, I, O>,
+  isSupplier: (operation: Operation<I, O>) => boolean,
   history: Operations<I, O>,
   observer: Operation<I, O>,
   budget: Budget,
 ): readonly Operation<I, O>[] | undefined {
-  if (isSupplier === undefined) return undefined;
   const suppliers: Operation<I, O>[] = [];
   for (let at = 0; at < history.length && suppliers.length <= MAX_SUPPLIERS; at++) {
     const operation = history.at(at)!;
@@ -27,7 +29,6 @@ export function refuteWithSuppliers<I, O>(
 
   const operations = historyPrefix(model, [...suppliers, observer], observer);
   try {
-    budget.spend(history.length);
     const allowed = budget.subBudgetByWork(MAX_WORK);
     return fewestExplainingOperations(model, operations, new Set([observer.id]), allowed)
       ? undefined

@@ -2,7 +2,7 @@
  * A counter whose updates return its value. Some APIs return the new value (Redis's `INCR`) and some the old one
  * (fetch-and-add), so the first result of each function decides which, and all later results must agree.
  */
-import { ILLEGAL, type Model, type Operation } from '../model.ts';
+import { ILLEGAL, type Model, type Operation, type Operations } from '../model.ts';
 import { withBounds, type MayObserve } from './bounds.ts';
 import { integerAmount, mayFind, type CounterInput } from './counter.ts';
 import { partitionByKey, describeStep, keyOf, type Answer } from './observe.ts';
@@ -72,17 +72,36 @@ function projectionsFor(
     },
     describeOperation: (input, output) => describeStep(input, output, 'refused'),
     describeState: (state) =>
-      `at the value for which ${describeStep(observer.input, { value: state }, 'refused')}`,
+      `the value at which ${describeStep(observer.input, { value: state }, 'refused').replace('→', 'returns')}`,
   };
   const mayObserve: MayObserve<number, CounterInput, Answer> = (state, updates, one) => {
     const found = stateFoundBy(one.input, one.output);
     return found === undefined || mayFind(found, state, updates, one);
   };
-  return [
-    {
-      model: withBounds(mayObserve, model),
-      part: `the results of ${observer.input.f}`,
-      hasInitialState: false,
-    },
-  ];
+  const projection = {
+    model: withBounds(mayObserve, model),
+    part: `the results of ${observer.input.f}`,
+    hasInitialState: false,
+  };
+  const found = stateFoundBy(observer.input, observer.output);
+  const direction = Math.sign(amountOf(observer.input));
+  if (found === undefined || direction === 0) return [projection];
+
+  // Two equal updates find the same state only if an opposite update can come between them.
+  const refute = (
+    history: Operations<CounterInput, Answer>,
+  ): readonly Operation<CounterInput, Answer>[] | undefined => {
+    let rival: Operation<CounterInput, Answer> | undefined;
+    let lastOppositeReturn = -Infinity;
+    for (let at = 0; at < history.length; at++) {
+      const one = history.at(at)!;
+      if (one.call > observer.return || one.id === observer.id) continue;
+      if (Math.sign(amountOf(one.input)) === -direction)
+        lastOppositeReturn = Math.max(lastOppositeReturn, one.return);
+      const isRival = one.return <= observer.return && stateFoundBy(one.input, one.output) === found;
+      if (isRival && one.call >= (rival?.call ?? -Infinity)) rival = one;
+    }
+    return rival && lastOppositeReturn < Math.min(rival.call, observer.call) ? [rival, observer] : undefined;
+  };
+  return [{ ...projection, model: { ...model, init: () => found }, refute }, projection];
 }

@@ -12,6 +12,7 @@
  * A register holds null until written, and a read of null observes that. With `nullReads: 'unknown'`, a read of null
  * observes nothing, as in Knossos, whose histories cannot distinguish null from an unknown result.
  */
+import { refuteWithSuppliers } from '../counterexample/suppliers.ts';
 import { isUnknown } from '../jit/compile.ts';
 import { ILLEGAL, type Model, type Operation } from '../model.ts';
 import { describeStep, type Answer } from './observe.ts';
@@ -144,14 +145,15 @@ function onlyReadsOf(
   const suppliesRead = (access: RegisterAccess): boolean =>
     access.f === 'write' &&
     reads.some(({ key, observedValue }) => key === access.key && sameValue(observedValue, access.value));
+  const isSupplier = ({ input }: Operation<MultiRegisterInput>): boolean =>
+    accesses(input, undefined).some(suppliesRead);
+  const start = [...entries(initial)].filter(([key]) => keys.has(key));
+  const model = modelOf(kept, start.reduce<MultiRegisterState>(assignRegister, null));
   return {
     part: 'the reads of the marked operation, and the writes to those registers',
     hasInitialState: true,
-    model: modelOf(
-      kept,
-      [...entries(initial)].filter(([key]) => keys.has(key)).reduce<MultiRegisterState>(assignRegister, null),
-    ),
-    isSupplier: ({ input }) => accesses(input, undefined).some(suppliesRead),
+    model,
+    refute: (history, budget) => refuteWithSuppliers(model, isSupplier, history, observer, budget),
   };
 }
 

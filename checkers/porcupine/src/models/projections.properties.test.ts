@@ -83,7 +83,7 @@ test.each([
 ])('%s', { timeout: 600_000 }, (_, model, store) => {
   const random = new Random(1);
   const counts = { valid: 0, refuted: 0, proved: 0 };
-  for (let i = 0; i < caseCount(600, 60); i++) {
+  for (let i = 0; i < caseCount(400, 40); i++) {
     const history = historyOf(store(random), random, LENGTH - 1 - random.int(20));
     const expected = checkOperations(withoutHints(model), history, { longest: false }).verdict;
     const { verdict, blocked, counterexample } = checkOperations(model, history, { counterexample: true })

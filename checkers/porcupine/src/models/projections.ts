@@ -2,7 +2,8 @@
  * Lets a built-in model whose operations no `effect` describes offer *projections*: simpler models that have effects, and that allow
  * every step that it allows. A transaction on many registers is a read, a write or a cas on each of them. `shared/projections.ts` uses this.
  */
-import type { Model, Operation, PartitionOperations } from '../model.ts';
+import type { Budget } from '../budget.ts';
+import type { Model, Operation, Operations, PartitionOperations } from '../model.ts';
 import { proven } from './proven.ts';
 
 export interface Projection<I, O> {
@@ -11,8 +12,11 @@ export interface Projection<I, O> {
   readonly part: string;
   /** False if the initial state of `model` is arbitrary, so that it can only check what follows an anchor (`shared/window.ts`). */
   readonly hasInitialState: boolean;
-  /** Set for a model without effects. The operations for which it returns false cannot help to make the observer legal. */
-  readonly isSupplier?: (operation: Operation<I, O>) => boolean;
+  /**
+   * Set if the projection needs no windows. Looks through the whole history for a few operations that show the result of the observer
+   * to be impossible. Returns them with the observer, as a history that is invalid for `model`.
+   */
+  readonly refute?: (history: Operations<I, O>, budget: Budget) => readonly Operation<I, O>[] | undefined;
 }
 
 export interface Projector<S, I, O> {

@@ -1,10 +1,10 @@
 /**
  * Looks for a violation with the projections of a model (`models/projections.ts`), so its only verdict is `invalid`. It takes the
- * completion at which the searches have stopped, and checks ever longer windows (`window.ts`) that end there.
+ * completion at which the searches have stopped, and checks ever longer windows (`window.ts`) that end there. The searches
+ * also use the results of the operations that are in flight there, so from the second round on, those are tried too.
  */
 import { NO_PROGRESS, type AlgorithmResult, type Progress, type ResumableAlgorithm } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
-import { refuteWithSuppliers } from '../counterexample/suppliers.ts';
 import { isUnknown } from '../jit/compile.ts';
 import { JitAlgorithm } from '../jit/jit.ts';
 import type { Model, Operation } from '../model.ts';
@@ -53,31 +53,38 @@ export class ProjectionSearch<S, I, O> implements ResumableAlgorithm {
     const place = this.#deadEnd();
     this.#round = place === this.#place ? this.#round + 1 : 0;
     this.#place = place;
-    const scale = GROWTH ** this.#round;
-    const observer = this.#operations[place];
-    if (observer === undefined || isUnknown(observer))
-      return { kind: 'undecided', why: 'no completion is left' };
+    const first = this.#operations[place];
+    if (first === undefined || isUnknown(first)) return { kind: 'undecided', why: 'no completion is left' };
 
     // Without a charge for the round itself, an operation that has no projection would take every turn.
-    this.#budget.spend(FIRST_LENGTH * scale);
+    this.#budget.spend(FIRST_LENGTH * GROWTH ** this.#round);
+    const observers =
+      this.#round === 0
+        ? [first]
+        : this.#operations.slice(place).filter((one) => one.call <= first.return && !isUnknown(one));
+    const wrong = observers.find((one) => this.#isWrong(one, this.#round === (one === first ? 0 : 1)));
+    return wrong && { kind: 'invalid', suspects: [wrong.id] };
+  }
+
+  /** `isNew` is true in the first round that tries `observer`. */
+  #isWrong(observer: Operation<I, O>, isNew: boolean): boolean {
+    const scale = GROWTH ** this.#round;
     const all = projectionsFor(this.#model, observer);
-    const projections = all.filter(({ isSupplier }) => isSupplier === undefined);
+    const windowed = all.filter(({ refute }) => refute === undefined);
     for (let length = FIRST_LENGTH; length <= FIRST_LENGTH * scale; length *= GROWTH) {
-      const since = this.#operations[place - length]?.return ?? -Infinity;
+      const since = this.#operations[this.#place - length]?.return ?? -Infinity;
       const recent = this.#operations.filter((one) => one.return >= since && one.call <= observer.return);
       this.#budget.spend(this.#operations.length >> 5);
       if (
-        projections.some(({ model }) =>
-          this.#isInvalid(model, { recent, since, observer }, FIRST_WORK * scale),
-        )
+        windowed.some(({ model }) => this.#isInvalid(model, { recent, since, observer }, FIRST_WORK * scale))
       )
-        return { kind: 'invalid', suspects: [observer.id] };
+        return true;
     }
-    // This takes a pass over the history, so it comes after the first windows, and only once.
-    const isRefuted =
-      this.#round === 0 &&
-      all.some((one) => refuteWithSuppliers(one, this.#operations, observer, this.#budget));
-    return isRefuted ? { kind: 'invalid', suspects: [observer.id] } : undefined;
+
+    // This takes a pass over the history, so it comes after the windows, and only once.
+    if (!isNew || windowed.length === all.length) return false;
+    this.#budget.spend(this.#operations.length);
+    return all.some(({ refute }) => refute?.(this.#operations, this.#budget));
   }
 
   progress(): Progress {

@@ -104,3 +104,22 @@ test.each([
   expect(invalid.counterexample!.operations.length).toBeLessThan(8);
   expect(invalid.work / valid.work).toBeLessThan(2);
 });
+
+test('two overlapping increments with one result are the whole proof', () => {
+  const valid = historyOf('atomic-counter');
+  const history = valid.with(WRONG + 1, {
+    ...valid[WRONG]!,
+    id: WRONG + 1,
+    return: valid[WRONG]!.return + 30,
+  });
+
+  const [found] = checkOperations(models['atomic-counter']!.make(), history, {
+    counterexample: true,
+    memory: 2 ** 27,
+  }).partitions;
+  expect(found!.counterexample!.operations.map(({ id }) => id)).toEqual([WRONG, WRONG + 1]);
+  expect(found).toMatchObject({
+    blocked: WRONG + 1,
+    algorithm: { why: expect.stringContaining('simpler model') },
+  });
+});

@@ -72,6 +72,7 @@ export class SharedSearch<S, I, O> implements Algorithm {
   /** The progress of the searches that were dropped. */
   readonly #pastProgress: Progress[] = [];
   #isInvalidUpToSuspects = false;
+  #isLocated = false;
   #createOthers: (() => readonly Contestant[]) | undefined;
 
   constructor(
@@ -99,6 +100,7 @@ export class SharedSearch<S, I, O> implements Algorithm {
       const { name, why, isLocal = false } = entry.contestant;
       if (why !== undefined) this.decidedBy = { name, why };
       this.#isInvalidUpToSuspects = isLocal && result.kind === 'invalid' && result.suspects!.length > 0;
+      this.#isLocated = entry.search instanceof ProjectionSearch;
       return result;
     }
   }
@@ -114,6 +116,7 @@ export class SharedSearch<S, I, O> implements Algorithm {
       ...furthest,
       ...(attemptCounts && { attemptCounts }),
       isInvalidUpToSuspects: this.#isInvalidUpToSuspects,
+      isLocated: this.#isLocated,
     };
   }
 
@@ -134,7 +137,7 @@ export class SharedSearch<S, I, O> implements Algorithm {
       },
       projectorOf(model) !== undefined && {
         name: 'jit',
-        why: 'a short window is invalid even for a simpler model',
+        why: 'a few operations are invalid even for a simpler model',
         weight: 1 / 2,
         isLocal: true,
         create: () => new ProjectionSearch(model, this.#givenOperations.operations, budget, deadEnd),

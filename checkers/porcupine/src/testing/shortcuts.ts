@@ -41,12 +41,12 @@ export const SHORTCUTS = {
       : 'inapplicable';
   },
 
-  /** Tries every completion as the dead end. */
+  /** Tries every completion as the dead end, for two rounds. */
   projections(model, operations) {
-    const isInvalid = operations.some(
-      (_, place) =>
-        new ProjectionSearch(model, operations, new Budget({}), () => place).resume()?.kind === 'invalid',
-    );
+    const isInvalid = operations.some((_, place) => {
+      const search = new ProjectionSearch(model, operations, new Budget({}), () => place);
+      return (search.resume() ?? search.resume())?.kind === 'invalid';
+    });
     return isInvalid ? 'invalid' : 'inapplicable';
   },
 

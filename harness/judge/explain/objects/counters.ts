@@ -40,6 +40,32 @@ export function explainCounter({
   return explainCounterJump(read, failingOperation, operations, changes);
 }
 
+/** Detects two equal updates with the same result, although no opposite change can have come between them. */
+export function explainRepeatedResult({
+  failingOperation,
+  operations,
+}: ViolationInput): ViolationText | undefined {
+  const { f, result } = failingOperation;
+  const delta = counterDeltaOf(failingOperation);
+  const rival = operations.find(
+    (one) =>
+      one.isInProof &&
+      one !== failingOperation &&
+      one.f === f &&
+      counterDeltaOf(one) === delta &&
+      one.result === result,
+  );
+  if (rival === undefined || delta === 0 || typeof result !== 'number') return undefined;
+  const mayUndo = (one: ObservedOperation): boolean =>
+    counterDeltaOf(one) * delta < 0 &&
+    mayTakeEffect(one) &&
+    one.end > Math.min(rival.op, failingOperation.op);
+  if (operations.some(mayUndo)) return undefined;
+
+  const sentence = `${result} was also returned to ${describeOperation(rival)}, but each of the two must change the counter.`;
+  return { pattern: 'wrong result', sentences: [sentence] };
+}
+
 /** Detects a result that does not fit the result of an equal call before it, given the changes in between. */
 export function explainMissedChanges({
   failingOperation,

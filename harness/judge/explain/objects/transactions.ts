@@ -4,7 +4,7 @@ import { isObject } from '../../../../history/json.ts';
 import type { Json } from '../../../../history/op.ts';
 import { stepsOf, type Step } from '../../../../history/steps.ts';
 import type { ViolationInput } from '../object-context.ts';
-import { latestCompletionIndex, type ObservedOperation } from '../operation.ts';
+import { latestCompletionIndex, mayTakeEffect, type ObservedOperation } from '../operation.ts';
 import { explainObservation } from './registers.ts';
 import { describeOperation, type ViolationText } from '../phrases.ts';
 import { isSameValue, displayValue } from '../value.ts';
@@ -73,6 +73,41 @@ export function explainTransaction(
     };
   }
   return explainFracturedRead(failingOperation, seen, versionsOf, all);
+}
+
+/** Detects that two transactions replaced the same value, which was stored only once. `initialOf` is as for `explainTransaction`. */
+export function explainLostUpdate(
+  { failingOperation, operations }: ViolationInput,
+  initialOf: (register: string) => Json | undefined,
+): ViolationText | undefined {
+  const replaces = (operation: ObservedOperation, register: string, value: Json): boolean => {
+    const { reads, writes } = accessesOf(operation);
+    return (
+      reads.has(register) &&
+      isSameValue(reads.get(register)!, value) &&
+      writes.has(register) &&
+      !isSameValue(writes.get(register)!, value)
+    );
+  };
+  for (const [register, value] of accessesOf(failingOperation).reads) {
+    const initial = initialOf(register);
+    if (initial === undefined || !replaces(failingOperation, register, value)) continue;
+    const rival = operations.find(
+      (one) => one.isInProof && one !== failingOperation && replaces(one, register, value),
+    );
+    const stores = (one: ObservedOperation): boolean =>
+      mayTakeEffect(one) &&
+      lookUpRegisterValue(accessesOf(one).writes, register).some((to) => isSameValue(to, value));
+    if (rival === undefined || operations.filter(stores).length + Number(isSameValue(initial, value)) > 1)
+      continue;
+    return {
+      pattern: 'lost update',
+      sentences: [
+        `It read ${displayValue(value)} from ${displayValue(register)} and replaced it, and so did ${describeOperation(rival)}. That value was stored only once, so one update is lost.`,
+      ],
+    };
+  }
+  return undefined;
 }
 
 /** Detects a fractured read: `failingOperation` saw one write of a transaction, but an older value in place of another write. */
