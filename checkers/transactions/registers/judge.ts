@@ -224,7 +224,7 @@ class RegisterJudge {
       const strong = hasExecution(violated) ? violated : 'strict-serializable';
       if (proof.part !== undefined || !implies(strong, level)) continue;
       return this.#windows.getOrInsertComputed(strong, () => {
-        // A history that passed gets too little work for the search to pay off.
+        // If the requested level holds, the other levels get only a small budget, and finding the windows would cost more than that.
         if (this.#levelHolds(requestedLevel)) return undefined;
         // The search has a budget of its own, so that the levels lose no work if it fails.
         const share = budget.subBudget(Math.min(WORK_GROWTH * this.#attempt, budget.remainingWork / 4));

@@ -19,7 +19,7 @@ import { OK } from '../recording.ts';
 import { type Constraints, BEGIN_COMMIT_EDGE } from './constraints.ts';
 import { findPathToTargets, findOrderingReason } from './reasons.ts';
 
-/** Throws unless the edges form a cycle and each edge is justified. Returns what `verifyPaths` returns. */
+/** Throws unless the edges form a cycle and each edge is justified. Returns the insertion indexes of the assumed edges that the cycle relies on. */
 export function verifyCycle(
   constraints: Constraints,
   edges: readonly number[],

@@ -50,14 +50,17 @@ export function findWindows(
     const found = findExecution(relaxed, isolation, order, budget);
     if (!('kind' in found)) return new Windows(history, found, suspects, maxTransactions);
     const further = violationsOf(found);
-    // If the violations multiply, they are probably everywhere, and the next search would fail too.
+    // A search that finds more violations than the last suggests that the whole history has them. Another search would fail too.
     if (further.length > violations.length) break;
     violations = further;
   }
   return undefined;
 }
 
-/** Returns the transactions of each cyclic component of the proof's graphs, which often show further violations. */
+/**
+ * Returns one group of transactions for each violation. The dependency graph of a proof may have cycles besides the one that the
+ * proof cites, so each of its strongly connected components counts as a violation.
+ */
 function violationsOf(proof: Proof): readonly (readonly number[])[] {
   if (proof.kind === 'exhausted') return [proof.transactions];
   if (proof.kind === 'cases') return proof.proofs.flatMap(violationsOf);
@@ -75,7 +78,7 @@ export class Windows {
   readonly #commits: Int32Array;
   /** By block: where it starts in `#commits`. The last entry is the end. */
   readonly #blockStarts: number[] = [0];
-  /** By transaction. */
+  /** The number of the block that each transaction belongs to. */
   readonly #blocks: Int32Array;
   /** The smallest window of each suspect, ordered by start. */
   readonly #smallestWindows: readonly Window[];

@@ -43,7 +43,10 @@ export class ResentOperations {
     if (op.attempts) this.#resent.push({ invocation: this.#invocations.get(op.process)!, completion: op });
   }
 
-  /** If none of the `named` ops and `suspects` was resent, as for a wrong sum, describes the last resent operation on their key. */
+  /**
+   * Describes the attempts of the resent operations that the violation cites, by index (`named`) or by period (`suspects`). If it cites
+   * none, as when a sum is wrong, describes the last earlier operation on the same key that was resent.
+   */
   sentences(named: readonly number[], suspects: readonly ProofPeriod[]): readonly string[] {
     const periods = new Set(suspects.map(({ from, endTime }) => `${from} ${endTime}`));
     const cited = this.#resent.filter(

@@ -130,7 +130,10 @@ export interface Counterexample {
   readonly of: number;
   readonly minimal: boolean;
   readonly blocked: number;
-  /** The number of operations in the whole proof, which may be more than are drawn, and the ids of those that give only context. */
+  /**
+   * The size of the whole proof, of which the page may draw only the end. `context` has the ids of the operations that help a reader,
+   * but that the proof does not need.
+   */
   readonly size: { readonly operations: number; readonly context: readonly number[] };
   /** Says what precedes `operations`, if they do not show the violation from the initial state. */
   readonly start?: string;

@@ -96,7 +96,7 @@ export class Search {
     return Math.max(this.#furthestEvent, this.#position.event);
   }
 
-  /** The earliest event to which the search has gone back since it first reached `furthestEvent`. */
+  /** How far the search has backtracked from `furthestEvent`: the earliest event at which it has since tried another choice. */
   get revisedEvent(): number {
     return this.#position.event > this.#furthestEvent ? this.#position.event : this.#revisedEvent;
   }

@@ -66,7 +66,7 @@ export class ProjectionSearch<S, I, O> implements ResumableAlgorithm {
     return wrong && { kind: 'invalid', suspects: [wrong.id] };
   }
 
-  /** `isNew` is true in the first round that tries `observer`. */
+  /** Returns whether a projection shows the result of `observer` to be impossible. `isNew` is true if no earlier round has tried that operation. */
   #isWrong(observer: Operation<I, O>, isNew: boolean): boolean {
     const scale = GROWTH ** this.#round;
     const all = projectionsFor(this.#model, observer);
@@ -81,7 +81,7 @@ export class ProjectionSearch<S, I, O> implements ResumableAlgorithm {
         return true;
     }
 
-    // This takes a pass over the history, so it comes after the windows, and only once.
+    // `refute` reads the whole history, so it runs only if the windows found nothing, and only once for each operation.
     if (!isNew || windowed.length === all.length) return false;
     this.#budget.spend(this.#operations.length);
     return all.some(({ refute }) => refute?.(this.#operations, this.#budget));

@@ -57,7 +57,7 @@ interface Entry {
   search: ResumableAlgorithm | undefined;
   /** Its work, less its credit. */
   balance: number;
-  /** The completions for which it has had credit. */
+  /** The progress, in completions, that has already been deducted from `balance`, so that none is credited twice. */
   creditedCount: number;
   /** Its work since any search last got further. */
   stalledWork: number;

@@ -8,7 +8,10 @@ import type { TrialRunner } from './trial-runner.ts';
 const RATES = [1000, -1000, 1, -1];
 /** The allowed error in ms, because the service reads its clock at an unknown moment during a request. */
 const JITTER_MS = 250;
-/** The pause of the pass that confirms a clock, in ms. It is long enough to tell a clock from a number that a background job changes once. */
+/**
+ * How long to wait, in ms, before reading again a number that seems to be a clock. The wait must be long enough to tell a clock,
+ * which keeps changing, from a number that a background job changes once.
+ */
 const PROBE_PAUSE_MS = 4500;
 
 /** Finds the numbers that count time, and records their paths in the runner's scenario. `passes` must have had different pauses. */
