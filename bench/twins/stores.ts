@@ -227,24 +227,24 @@ const lossyQueue =
     };
   };
 
-/** Consumers that read from the start. A wrong poll skips a message. */
+/** Consumers that read from the start, or from where the log ends when they call the function `open`. A wrong poll skips a message. */
 const consumed =
   (
     write: (n: number) => Call,
     format: (entries: readonly (readonly [number, Json])[]) => Json,
-    open?: Call,
+    open?: string,
   ) =>
   (below: Below): Store => {
     const log: (readonly [number, Json])[] = [];
     const positions = new Map<number, number>();
     return {
       draw(n, process) {
-        const key = open && { key: `s${process}` };
-        if (open && !positions.has(process)) return { ...open, ...key };
+        const key = open === undefined ? {} : { key: `s${process}` };
+        if (open && !positions.has(process)) return { f: open, ...key, value: { from: log.length + 1 } };
         return below(2) ? { f: 'poll', ...key } : write(n);
       },
       apply({ f, value = null }, errs, process) {
-        if (f === open?.f) return void positions.set(process, 0);
+        if (f === open) return void positions.set(process, (value as { from: number }).from - 1);
         if (f !== 'poll') return log.push([log.length + 1, value]);
         const entries = log.slice(positions.get(process) ?? 0);
         positions.set(process, log.length);
@@ -419,7 +419,7 @@ const CHECKS: Readonly<Record<string, Twin['create']>> = {
   watch: consumed(
     (n) => ({ f: 'put', key: 'k', value: `v${n}` }),
     (entries) => entries.map(([position, value]) => ({ position, key: 'k', value })),
-    { f: 'open', value: { from: 1 } },
+    'open',
   ),
   lease: lock(
     (n) => ({ value: { holder: `h${n}`, ttl: 2000 } }),

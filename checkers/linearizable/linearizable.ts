@@ -5,6 +5,7 @@
  * `details`: `LinearizableDetails`.
  */
 import type { CheckedPartition, Model } from 'porcupine-ts';
+import { isList } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
 import { withCaveats } from '../caveats.ts';
 import { DEFECT, TOO_FEW_OPERATIONS } from '../conclusion.ts';
@@ -112,8 +113,12 @@ export class LinearizabilityChecker implements Checker {
       longest,
     ).filter((index) => !counterexample.operations.some(({ invoke }) => invoke === index));
     const proof = { ...counterexample, related };
+    const seen = new Set(
+      proof.operations.flatMap(({ value, result }) => [result, isList(value) ? value[0] : value]),
+    );
     const object = this.#model.keyOf === undefined ? undefined : key;
-    if (operations.length > LONG_HISTORY) holdHistory(proof, (onOp) => this.#pairing.replay(object, onOp));
+    if (operations.length > LONG_HISTORY)
+      holdHistory(proof, (onOp) => this.#pairing.replay(object, seen, onOp));
     return { ...details, counterexample: proof };
   }
 }

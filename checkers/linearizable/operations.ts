@@ -190,10 +190,13 @@ export class OperationPairing {
     return this.#operations;
   }
 
-  /** Passes on what an explanation of `key` needs, in order: not the nodes' statuses and the failures that could have changed nothing. Call after `finish`. */
-  replay(key: string | undefined, onOp: (op: Op) => void): void {
+  /**
+   * Passes on the ops that an explanation of `key` needs, in order. That excludes the nodes' statuses, and failures that could have changed
+   * nothing. `seen` has the values that the proof observes, which another key may have been given. Call after `finish`.
+   */
+  replay(key: string | undefined, seen: ReadonlySet<Json | undefined>, onOp: (op: Op) => void): void {
     const others = [...this.failedUpdates, ...this.#otherOps].sort((a, b) => b.index - a.index);
-    this.#operations.replayKnown(key, (op) => {
+    this.#operations.replayKnown(key, seen, (op) => {
       while (others.length > 0 && others.at(-1)!.index < op.index) onOp(others.pop()!);
       onOp(op);
     });

@@ -266,9 +266,9 @@ export class RecordedOperations {
 
   /**
    * Passes on the operations on `key` that have a known outcome, as ops in the order of the history. Of other keys, passes on only the
-   * invocations that have an argument. Without a `key`, all operations are on one object.
+   * invocations whose argument is one of `seen`, a list or an object. Without a `key`, all operations are on one object.
    */
-  replayKnown(key: string | undefined, onOp: (op: Op) => void): void {
+  replayKnown(key: string | undefined, seen: ReadonlySet<Json | undefined>, onOp: (op: Op) => void): void {
     const calls = new Float64Array(this.#length);
     const byCall: number[] = [];
     const byReturn: number[] = [];
@@ -279,7 +279,7 @@ export class RecordedOperations {
       const isOnKey =
         key === undefined || (this.#keyText(ints[INTS_PER_ROW * at + KEY_COLUMN]!) ?? '') === key;
       if (isOnKey) byReturn.push(position);
-      else if ((values[at] ?? null) === null) continue;
+      else if (values[at] == null || (typeof values[at] !== 'object' && !seen.has(values[at]))) continue;
 
       // The order of completions is nearly that of the calls, so an insertion sort is fastest.
       const call = (calls[position] = floats[FLOATS_PER_ROW * at + CALL_COLUMN]!);

@@ -53,3 +53,15 @@ test.each([
   expect(explainer.finish()).toEqual(expected);
   expect(expected).toBeDefined();
 });
+
+test('a history that is explained from memory names the other key that was given the value', async () => {
+  const history = [...simulate({ ...trafficOptions, operations: 6000, values: 'unique' })];
+  const read = history.findLast(({ type, f }) => type === 'ok' && f === 'get')!;
+  const put = history.find(({ f, key }) => f === 'put' && key !== read.key)!;
+  const file = join(folder, 'long.jsonl');
+  writeHistory(file, history.with(read.index, { ...read, value: put.value! }));
+
+  const explainer = Explainer.forChecks((await judge(file, judgeOptions)).checks as CheckResult[])!;
+  expect(explainer.pushHeldHistory()).toBe(true);
+  expect(explainer.finish().sentences.join(' ')).toContain(`it was written to key "${put.key}"`);
+});

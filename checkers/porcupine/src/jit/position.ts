@@ -32,6 +32,17 @@ export const CHOICE_LINEARIZE_NOW = 1;
  */
 export const FIRST_SLOT_CHOICE = 2;
 
+const ARRAY_MEMBERS = [
+  'linearizedSlots',
+  'maybeLinearizedSlots',
+  'readOnlySlots',
+  'alwaysLegalSlots',
+  'conditionalSlots',
+  'operationBySlot',
+  'calledCounts',
+  'usedCounts',
+] as const;
+
 export class SearchPosition {
   event = 0;
   state: number;
@@ -48,13 +59,14 @@ export class SearchPosition {
   /** For each group of interchangeable operations of unknown outcome, how many were called and how many linearized. */
   readonly calledCounts: Int32Array;
   readonly usedCounts: Int32Array;
-  readonly multisetTable = new MultisetTable();
+  readonly multisetTable: MultisetTable;
   readonly problem: SearchProblem;
 
   /** See `SearchOptions`. */
   readonly poolsUnknowns: boolean;
 
-  constructor(problem: SearchProblem, poolsUnknowns = false) {
+  constructor(problem: SearchProblem, poolsUnknowns = false, multisetTable = new MultisetTable()) {
+    this.multisetTable = multisetTable;
     this.poolsUnknowns = poolsUnknowns;
     this.problem = problem;
     this.state = problem.initialState;
@@ -67,6 +79,22 @@ export class SearchPosition {
     this.operationBySlot = new Int32Array(problem.slots).fill(-1);
     this.calledCounts = new Int32Array(problem.classes.size);
     this.usedCounts = new Int32Array(problem.classes.size);
+  }
+
+  clone(): SearchPosition {
+    const copy = new SearchPosition(this.problem, this.poolsUnknowns, this.multisetTable);
+    copy.event = this.event;
+    copy.state = this.state;
+    copy.usedUnknownsSetId = this.usedUnknownsSetId;
+    for (const name of ARRAY_MEMBERS) copy[name].set(this[name]);
+    return copy;
+  }
+
+  /** Applies `choices` until they end or the search reaches `event`. Returns how many were applied. */
+  follow(choices: Int32Array, event: number): number {
+    let count = 0;
+    while (count < choices.length && this.advance() && this.event < event) this.apply(choices[count++]!);
+    return count;
   }
 
   /** The operation that returns at the current event. */

@@ -29,8 +29,8 @@ export type SearchPath = Int32Array;
 export interface SearchOptions {
   /** The event at which the search collects the paths to its configurations. */
   readonly sampledEvent?: number | undefined;
-  /** Follows `path` up to `event`, and never revises those choices. A failure then proves nothing. */
-  readonly start?: { readonly path: SearchPath; readonly event: number };
+  /** Continues from `position`, to which `path` has led, and never revises those choices. A failure then proves nothing. */
+  readonly start?: { readonly path: SearchPath; readonly position: SearchPosition };
   /** Limits the operations of unknown outcome that take effect at one event. A failure then proves nothing. */
   readonly maxUnknownsAt?: (event: number) => number;
   /**
@@ -74,18 +74,14 @@ export class Search {
     this.#problem = problem;
     this.#budget = budget;
     this.#sampledEvent = sampledEvent;
-    this.#position = new SearchPosition(problem, poolsUnknowns);
+    this.#position = start?.position ?? new SearchPosition(problem, poolsUnknowns);
     this.#maxUnknownsAt = maxUnknownsAt;
     // A counterexample lists every configuration, also those that mirror another.
     this.#branches = new Branches(this.#position, sampledEvent < 0);
     this.#memo = new Memo(this.#position.wordCount, this.#position.multisetTable, budget);
     this.#frameSize = FRAME_SIZE + 2 * this.#position.wordCount;
     this.attemptCounts = new Float64Array(problem.classes.size);
-
-    for (const choice of start?.path ?? []) {
-      if (!this.#position.advance() || this.#position.event >= start!.event) break;
-      this.#applyChoice(choice);
-    }
+    if (start) this.#choices.append(start.path);
   }
 
   /**

@@ -8,6 +8,7 @@
 import type { AlgorithmResult, Progress, ResumableAlgorithm } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import type { JitAlgorithm } from '../jit/jit.ts';
+import { SearchPosition } from '../jit/position.ts';
 import { Search, type SearchPath } from '../jit/search.ts';
 
 /** The work without progress after which the first attempt at a place ends. Each further attempt gets twice as much. */
@@ -15,12 +16,17 @@ const PATIENCE = 3000;
 /** The events that the first attempt goes back. This doubles too. */
 const RETREAT = 2;
 
+/** How many events before the start of an attempt its base is kept, so that the next attempts can go back that far. */
+const BASE_DISTANCE = 2000;
+
 const SETUP_WORK = 200;
 
 export class FewUnknownsSearch<S, I, O> implements ResumableAlgorithm {
   readonly #jit: JitAlgorithm<S, I, O>;
   readonly #budget: Budget;
   #furthest: { readonly path: SearchPath; readonly event: number } = { path: new Int32Array(), event: 0 };
+  /** The position after the first `length` choices of the furthest path. Attempts copy it, instead of following the whole path. */
+  #base: { readonly position: SearchPosition; length: number } | undefined;
   /** The attempts that have ended without getting further. */
   #failures = 0;
   #search: Search | undefined;
@@ -64,9 +70,19 @@ export class FewUnknownsSearch<S, I, O> implements ResumableAlgorithm {
     const { path, event: stuckAt } = this.#furthest;
     const limit = 1 + (this.#failures >> 1);
     this.#idleWork = 0;
-    this.#budget.spend(SETUP_WORK + ((path.length + (this.#jit.problem.states.size >> 4)) >> 2));
-    return new Search(this.#jit.problem, this.#budget, {
-      start: { path, event: stuckAt - RETREAT * 2 ** this.#failures },
+    const { problem } = this.#jit;
+    const start = stuckAt - RETREAT * 2 ** this.#failures;
+    if (this.#base === undefined || this.#base.position.event > start)
+      this.#base = { position: new SearchPosition(problem), length: 0 };
+
+    const base = this.#base;
+    const before = base.length;
+    base.length += base.position.follow(path.subarray(base.length), start - BASE_DISTANCE);
+    const position = base.position.clone();
+    const length = base.length + position.follow(path.subarray(base.length), start);
+    this.#budget.spend(SETUP_WORK + ((length - before + (problem.states.size >> 4)) >> 2));
+    return new Search(problem, this.#budget, {
+      start: { path: path.subarray(0, length), position },
       maxUnknownsAt: (event) => (event <= stuckAt ? limit : 0),
     });
   }
