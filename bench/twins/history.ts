@@ -29,7 +29,7 @@ export type Violation = 'none' | 'early' | 'late';
 
 const CLIENTS = 5;
 /** How many operations lie before an early violation, or after a late one. */
-const MARGIN = 500;
+export const MARGIN = 500;
 
 export interface Shape {
   readonly operations: number;

@@ -2,14 +2,19 @@
  * `npm run bench -- twins`: what one violation adds to the CPU time and the memory of a check. Each figure is the lowest of its runs.
  *
  *     npm run bench -- twins --only 'queue' --operations 20000 --through report
+ *     npm run bench -- twins --only '^run' --operations 20000
  */
 import { Command, Option } from 'commander';
 import { execa } from 'execa';
-import { createWriteStream, mkdtempDisposableSync } from 'node:fs';
+import { createWriteStream, mkdtempDisposableSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { fileURLToPath } from 'node:url';
+import type { RunVerdict } from '../../harness/store/verdict.ts';
+import type { Op } from '../../history/op.ts';
+import { etcd, etcdReport } from './etcd.ts';
+import { FOLDER_TWINS, runArguments, writeFolder, type FolderTwin } from './folders.ts';
 import { twinHistory, type Shape, type Violation } from './history.ts';
 import { TWINS, type Twin } from './stores.ts';
 
@@ -43,15 +48,30 @@ interface Cost {
   readonly megabytes: number;
 }
 
+/** Writes a twin at or beside `path`, and returns the arguments of Node.js that judge it, or undefined if there is no such twin. */
+type Prepare = (path: string, violation: Violation) => Promise<readonly string[] | undefined>;
+
 using scratch = mkdtempDisposableSync(join(tmpdir(), 'faultline-bench-'));
+let simulation: Promise<unknown> | undefined;
+
+const rows = new Map<string, Prepare>();
+for (const [name, twin] of TWINS)
+  if (through !== 'assert' || twin.model !== undefined) rows.set(name, prepareHistory(twin));
+if (through !== 'assert') rows.set('model etcd', prepareHistory({ create: etcd }, etcdReport));
+if (through !== 'assert' && shape.timeouts === 0)
+  for (const [check, twin] of Object.entries(FOLDER_TWINS))
+    rows.set(`run ${check}`, prepareFolder(check, twin));
+
 console.log(`${'history'.padEnd(30)}${'valid'.padEnd(18)}early (CPU, memory)  late (CPU, memory)`);
-for (const [name, twin] of TWINS) {
-  if (!new RegExp(only).test(name) || (through === 'assert' && twin.model === undefined)) continue;
-  const [valid, ...invalid] = await measureTwins(name, twin);
-  const ratios = invalid.map(({ seconds, megabytes }) =>
-    [seconds / valid!.seconds, megabytes / valid!.megabytes]
-      .map((ratio) => ratio.toFixed(2).padEnd(6))
-      .join(''),
+for (const [name, prepare] of rows) {
+  if (!new RegExp(only).test(name)) continue;
+  const [valid, ...invalid] = await measureTwins(name, prepare);
+  const ratios = invalid.map((cost) =>
+    cost === undefined
+      ? '-'
+      : [cost.seconds / valid!.seconds, cost.megabytes / valid!.megabytes]
+          .map((ratio) => ratio.toFixed(2).padEnd(6))
+          .join(''),
   );
   const cost = `${valid!.seconds.toFixed(2)} s, ${Math.round(valid!.megabytes)} MB`;
   console.log(
@@ -60,40 +80,76 @@ for (const [name, twin] of TWINS) {
 }
 
 /** Returns a cost for each of `VIOLATIONS`. The histories take turns, so that a change in the machine's load affects all of them. */
-async function measureTwins(name: string, twin: Twin): Promise<readonly Cost[]> {
-  const fileOf = (violation: Violation): string =>
-    join(keep ?? scratch.path, `${name.replaceAll(/\W+/g, '-')}-${violation}.jsonl`);
-  for (const violation of VIOLATIONS) {
-    const lines = twinHistory(twin.create, violation, shape).map((op) => `${JSON.stringify(op)}\n`);
-    await pipeline(lines, createWriteStream(fileOf(violation)));
-  }
+async function measureTwins(name: string, prepare: Prepare): Promise<readonly (Cost | undefined)[]> {
+  using own = mkdtempDisposableSync(join(scratch.path, 'twins-'));
+  const twins = await Array.fromAsync(VIOLATIONS, async (violation) => {
+    const path = join(keep ?? own.path, `${name.replaceAll(/\W+/g, '-')}-${violation}`);
+    return { violation, path, command: await prepare(path, violation), costs: [] as Cost[] };
+  });
 
-  const runs = VIOLATIONS.map((): Cost[] => []);
   for (let run = 0; run < times; run++)
-    for (const [at, violation] of VIOLATIONS.entries())
-      runs[at]!.push(await measure(twin, fileOf(violation), violation));
-  return runs.map((costs) => ({
-    seconds: Math.min(...costs.map(({ seconds }) => seconds)),
-    megabytes: Math.min(...costs.map(({ megabytes }) => megabytes)),
-  }));
+    for (const { violation, path, command, costs } of twins)
+      if (command !== undefined) costs.push(await measure(command, path, violation));
+  return twins.map(
+    ({ command, costs }) =>
+      command && {
+        seconds: Math.min(...costs.map(({ seconds }) => seconds)),
+        megabytes: Math.min(...costs.map(({ megabytes }) => megabytes)),
+      },
+  );
 }
 
-async function measure(twin: Twin, file: string, violation: Violation): Promise<Cost> {
-  const { exitCode, stdout, stderr } = await execa(
-    process.execPath,
-    ['--import', PRINT_USAGE, ...argumentsOf(twin, file)],
-    { lines: true, reject: false },
-  );
-  if (exitCode !== (violation === 'none' || through === 'report' ? 0 : 1)) {
-    console.error(`${file}: exit code ${exitCode}\n${[...stdout, ...stderr].slice(0, 4).join('\n')}`);
-    process.exitCode = 1;
-  }
+async function measure(command: readonly string[], path: string, violation: Violation): Promise<Cost> {
+  const { exitCode, stdout, stderr } = await execa(process.execPath, ['--import', PRINT_USAGE, ...command], {
+    lines: true,
+    reject: false,
+  });
+  if (exitCode !== (violation === 'none' || through === 'report' ? 0 : 1))
+    fail(`${path}: exit code ${exitCode}\n${[...stdout, ...stderr].slice(0, 4).join('\n')}`);
   const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(stderr.at(-1)!) as NodeJS.ResourceUsage;
   return { seconds: (userCPUTime + systemCPUTime) / 1e6, megabytes: maxRSS / 1024 };
 }
 
-function argumentsOf({ model, checker }: Twin, file: string): readonly string[] {
-  if (through === 'assert') return ['--input-type=module', '--eval', ASSERT, file, model!];
-  const choice = model === undefined ? ['--checker', checker!] : ['--model', model];
-  return [MAIN, through, file, ...choice, ...(through === 'report' ? ['--out', `${file}.html`] : [])];
+function fail(message: string): void {
+  console.error(message);
+  process.exitCode = 1;
+}
+
+function prepareHistory(
+  { model, checker, create }: Twin,
+  format = (ops: Generator<Op>): Generator<object> => ops,
+): Prepare {
+  return async (path, violation) => {
+    const file = `${path}.jsonl`;
+    const lines = format(twinHistory(create, violation, shape)).map((op) => `${JSON.stringify(op)}\n`);
+    await pipeline(lines, createWriteStream(file));
+    if (through === 'assert') return ['--input-type=module', '--eval', ASSERT, file, model!];
+    const choice = model ? ['--model', model] : checker ? ['--checker', checker] : [];
+    return [MAIN, through, file, ...choice, ...(through === 'report' ? ['--out', `${file}.html`] : [])];
+  };
+}
+
+function prepareFolder(check: string, twin: FolderTwin): Prepare {
+  return async (folder, violation) => {
+    if (violation === 'early' && twin.isLateOnly) return undefined;
+    await (simulation ??= execa(process.execPath, [MAIN, ...runArguments(shape), '--out', scratch.path]));
+    rmSync(folder, { recursive: true, force: true });
+    await writeFolder(join(scratch.path, 'latest'), folder, twin, violation);
+
+    const command = [MAIN, 'check', folder, ...(twin.needsOption ? ['--checker', check] : [])];
+    const { exitCode, stdout } = await execa(process.execPath, [...command, '--json'], { reject: false });
+    const { verdict, ops, checks, findings, explanation } = JSON.parse(stdout) as RunVerdict;
+    const broken = checks.filter((one) => one.verdict === 'invalid').map((one) => one.checker);
+    if (violation === 'none' ? exitCode !== 0 : exitCode !== 1 || broken.join() !== check)
+      fail(`${folder}: exit code ${exitCode}, invalid checks: ${broken.join(', ') || 'none'}`);
+
+    // `report` shows the stored verdict, and does not check a folder again.
+    const file = join(folder, 'verdict.json');
+    const stored = JSON.parse(readFileSync(file, 'utf8')) as RunVerdict;
+    writeFileSync(
+      file,
+      JSON.stringify({ ...stored, verdict, ops, checks, findings, explanation, met: exitCode === 0 }),
+    );
+    return through === 'report' ? [MAIN, 'report', folder] : command;
+  };
 }
