@@ -129,7 +129,7 @@ function* validOps(run: string): Generator<Op> {
   });
 }
 
-/** Copies `run` to `folder` with the edit. It streams, because a child's peak memory starts at that of its parent. */
+/** Copies `run` to `folder` with the edit. */
 export async function writeFolder(
   run: string,
   folder: string,

@@ -20,8 +20,14 @@ import { TWINS, type Twin } from './stores.ts';
 
 const VIOLATIONS = ['none', 'early', 'late'] as const;
 const MAIN = fileURLToPath(new URL('../../harness/cli/main.js', import.meta.url));
-const PRINT_USAGE =
-  'data:text/javascript,process.on("exit",()=>console.error(JSON.stringify(process.resourceUsage())))';
+/** A module that prints the `Cost` of its process. It reads the peak memory from Linux, because `maxRSS` starts at the size of the parent. */
+const PRINT_COST = `data:text/javascript,${encodeURIComponent(`
+  import { readFileSync } from 'node:fs';
+  process.on('exit', () => {
+    const { user, system } = process.cpuUsage();
+    const [, kilobytes] = /VmHWM:\\s*(\\d+)/.exec(readFileSync('/proc/self/status', 'utf8'));
+    console.error(JSON.stringify({ seconds: (user + system) / 1e6, megabytes: kilobytes / 1024 }));
+  });`)}`;
 /** A script that passes a history to `assertLinearizable` as an array, as a test would, and exits with the codes of `check`. */
 const ASSERT = `
   import { readFileSync } from 'node:fs';
@@ -100,14 +106,13 @@ async function measureTwins(name: string, prepare: Prepare): Promise<readonly (C
 }
 
 async function measure(command: readonly string[], path: string, violation: Violation): Promise<Cost> {
-  const { exitCode, stdout, stderr } = await execa(process.execPath, ['--import', PRINT_USAGE, ...command], {
+  const { exitCode, stdout, stderr } = await execa(process.execPath, ['--import', PRINT_COST, ...command], {
     lines: true,
     reject: false,
   });
   if (exitCode !== (violation === 'none' || through === 'report' ? 0 : 1))
     fail(`${path}: exit code ${exitCode}\n${[...stdout, ...stderr].slice(0, 4).join('\n')}`);
-  const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(stderr.at(-1)!) as NodeJS.ResourceUsage;
-  return { seconds: (userCPUTime + systemCPUTime) / 1e6, megabytes: maxRSS / 1024 };
+  return JSON.parse(stderr.at(-1)!) as Cost;
 }
 
 function fail(message: string): void {
