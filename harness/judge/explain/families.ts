@@ -3,7 +3,7 @@ import { isList } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
 import type { ViolationInput } from './object-context.ts';
 import type { ObservedOperation } from './operation.ts';
-import { explainCounter, explainMissedChanges, explainRepeatedResult } from './objects/counters.ts';
+import { explainCounter, explainCounterFurther } from './objects/counters.ts';
 import { explainEtcd, etcdResult } from './objects/etcd.ts';
 import { explainDuplicateId } from './objects/ids.ts';
 import { explainFencedMutex, explainMutex, explainOwnedMutex, explainSemaphore } from './objects/locks.ts';
@@ -128,7 +128,7 @@ const counterFamily: ModelFamily = {
   excerpt: 'effects',
   describeResult: ({ process, result }, at) => `process ${process} read ${displayValue(result)}${at}`,
   findExplanation: explainCounter,
-  findFurtherExplanation: (subject) => explainRepeatedResult(subject) ?? explainMissedChanges(subject),
+  findFurtherExplanation: explainCounterFurther,
 };
 
 const idFamily: ModelFamily = {

@@ -1,15 +1,83 @@
 /** Explains why a counter cannot have had the value that was read. */
 import type { Json } from '../../../../history/op.ts';
-import type { ViolationInput } from '../object-context.ts';
+import { plural } from '../../../../platform/text/text.ts';
+import type { ObjectContext, ViolationInput } from '../object-context.ts';
 import { isBefore, lastCompleted, mayTakeEffect, type ObservedOperation } from '../operation.ts';
 import { describeOperation, describeProcess, type ViolationText } from '../phrases.ts';
 import { describeType } from '../value.ts';
 
-export function explainCounter({
-  failingOperation,
-  operations,
-  context,
-}: ViolationInput): ViolationText | undefined {
+/** `basis` has the operations that the sentences cite or count. */
+interface Argument extends ViolationText {
+  readonly basis: readonly ObservedOperation[];
+}
+
+export function explainCounter(subject: ViolationInput): ViolationText | undefined {
+  return inTermsOfProof(explainWrongCount(subject), subject);
+}
+
+export function explainCounterFurther(subject: ViolationInput): ViolationText | undefined {
+  return explainRepeatedResult(subject) ?? inTermsOfProof(explainMissedChanges(subject), subject);
+}
+
+/**
+ * The pattern follows from the whole history, but a proof has only as many changes as it needs. A reader compares the sums
+ * with that table, so the sentences are replaced if they count other changes.
+ */
+function inTermsOfProof(argument: Argument | undefined, subject: ViolationInput): ViolationText | undefined {
+  if (argument === undefined || argument.basis.every(({ isInProof }) => isInProof)) return argument;
+
+  const { failingOperation, operations } = subject;
+  const listed = operations.filter((one) => one.isInProof && isBefore(one, failingOperation));
+  const anchors = listed.filter((one) => isEqualCall(one, failingOperation)).reverse();
+  // Whether an update returns the old or the new value is unknown, so only a read can be compared with the initial value.
+  const starts = failingOperation.f === 'read' && listed.length > 0 ? [...anchors, undefined] : anchors;
+  for (const anchor of starts) {
+    const sentences = describeBrokenBound(anchor, subject);
+    if (sentences !== undefined) return { pattern: argument.pattern, sentences };
+  }
+  return argument;
+}
+
+/** Counts from the result of `anchor`, or else from the initial value. As in the proof, the changes outside it are optional. */
+function describeBrokenBound(
+  anchor: ObservedOperation | undefined,
+  { failingOperation, operations, context }: ViolationInput,
+): readonly string[] | undefined {
+  const { f, result } = failingOperation;
+  const start = anchor ? anchor.result : initialValueOf(context);
+  if (typeof start !== 'number' || typeof result !== 'number') return undefined;
+
+  const changes = operations.filter(
+    (one) => one.end > (anchor?.op ?? -1) && one !== anchor && mayPrecede(one, failingOperation),
+  );
+  const isCertain = (one: ObservedOperation): boolean =>
+    one.isInProof === true && one.op > (anchor?.end ?? -1) && isBefore(one, failingOperation);
+  const certain = changes.filter(isCertain);
+  const expected = start + sum(certain) + counterDeltaOf(failingOperation);
+  const direction = Math.sign(result - expected);
+  const slack = sum(changes.filter((one) => !isCertain(one) && counterDeltaOf(one) * direction > 0));
+  if (Math.abs(result - expected) <= Math.abs(slack)) return undefined;
+
+  const [verb, bound] = direction < 0 ? ['lowered', 'at least'] : ['raised', 'at most'];
+  const origin =
+    anchor === undefined
+      ? `The counter started at ${start}`
+      : f === 'read'
+        ? `${start} had been read before this operation began, by ${describeProcess(anchor)}`
+        : `Before it began, ${describeOperation(anchor)} had returned ${start}`;
+  const since =
+    certain.length === 0
+      ? ''
+      : `, and the proof has ${plural(certain.length, 'change')} ${anchor ? 'between the two' : 'before the read'}, with a total of ${sum(certain)}`;
+  const other = certain.length === 0 && f === 'read' ? '' : 'other ';
+  const rest =
+    slack === 0
+      ? `No ${other}change can have ${verb} it since then`
+      : `The ${other}changes since then can have ${verb} it by at most ${Math.abs(slack)}`;
+  return [`${origin}${since}.`, `${rest}, so the result had to be ${bound} ${expected + slack}.`];
+}
+
+function explainWrongCount({ failingOperation, operations, context }: ViolationInput): Argument | undefined {
   const read = failingOperation.result;
   if (failingOperation.f !== 'read')
     return explainWrongUpdateResult({ failingOperation, operations, context });
@@ -20,16 +88,14 @@ export function explainCounter({
         : '';
     return {
       pattern: 'no number',
+      basis: [],
       sentences: [
         `A counter holds a number, but ${read === null ? 'nothing' : describeType(read)} was read${hint}.`,
       ],
     };
   }
-  const initial = typeof context.initialValue === 'number' ? context.initialValue : 0;
-  const changes = operations.filter(
-    (operation) =>
-      counterDeltaOf(operation) !== 0 && mayTakeEffect(operation) && operation.op < failingOperation.end,
-  );
+  const initial = initialValueOf(context);
+  const changes = operations.filter((operation) => mayPrecede(operation, failingOperation));
   const completedChanges = changes.filter((operation) => isBefore(operation, failingOperation));
   const open = changes.filter((operation) => !isBefore(operation, failingOperation));
   const certainTotal = initial + sum(completedChanges);
@@ -41,18 +107,14 @@ export function explainCounter({
 }
 
 /** Detects two equal updates with the same result, although no opposite change can have come between them. */
-export function explainRepeatedResult({
-  failingOperation,
-  operations,
-}: ViolationInput): ViolationText | undefined {
-  const { f, result } = failingOperation;
+function explainRepeatedResult({ failingOperation, operations }: ViolationInput): ViolationText | undefined {
+  const { result } = failingOperation;
   const delta = counterDeltaOf(failingOperation);
   const rival = operations.find(
     (one) =>
       one.isInProof &&
       one !== failingOperation &&
-      one.f === f &&
-      counterDeltaOf(one) === delta &&
+      isEqualCall(one, failingOperation) &&
       one.result === result,
   );
   if (rival === undefined || delta === 0 || typeof result !== 'number') return undefined;
@@ -67,22 +129,16 @@ export function explainRepeatedResult({
 }
 
 /** Detects a result that does not fit the result of an equal call before it, given the changes in between. */
-export function explainMissedChanges({
-  failingOperation,
-  operations,
-}: ViolationInput): ViolationText | undefined {
+function explainMissedChanges({ failingOperation, operations }: ViolationInput): Argument | undefined {
   const { f, result } = failingOperation;
-  const isEqualCall = (one: ObservedOperation): boolean =>
-    one.f === f && counterDeltaOf(one) === counterDeltaOf(failingOperation);
   const earlier = lastCompleted(
-    operations.filter((one) => isEqualCall(one) && one.outcome === 'ok' && isBefore(one, failingOperation)),
+    operations.filter(
+      (one) => isEqualCall(one, failingOperation) && one.outcome === 'ok' && isBefore(one, failingOperation),
+    ),
   );
   if (typeof result !== 'number' || typeof earlier?.result !== 'number') return undefined;
 
-  const changes = operations.filter(
-    (one) =>
-      one !== failingOperation && mayTakeEffect(one) && one.end > earlier.op && one.op < failingOperation.end,
-  );
+  const changes = operations.filter((one) => one.end > earlier.op && mayPrecede(one, failingOperation));
   const isCertain = (one: ObservedOperation): boolean =>
     one === earlier || (isBefore(earlier, one) && isBefore(one, failingOperation));
   const low = earlier.result + sum(changes.filter((one) => isCertain(one) || isDecrement(one)));
@@ -90,12 +146,14 @@ export function explainMissedChanges({
   if (result >= low && result <= high) return undefined;
 
   const range = low === high ? low : `between ${low} and ${high}`;
+  const basis = [earlier, ...changes.filter(isCertain)];
   if (f !== 'read') {
     const sentence = `Before it began, ${describeOperation(earlier)} had returned ${earlier.result}. With the changes since then, its result could only have been ${range}.`;
-    return { pattern: 'wrong result', sentences: [sentence] };
+    return { pattern: 'wrong result', sentences: [sentence], basis };
   }
   return {
     pattern: result < low ? 'count too low' : 'count too high',
+    basis,
     sentences: [
       `${earlier.result} had been read by ${describeProcess(earlier)}. The changes between the two reads total ${sum(changes.filter(isCertain))}, so the counter could only have been ${range}.`,
     ],
@@ -107,16 +165,12 @@ function explainWrongUpdateResult({
   failingOperation,
   operations,
   context,
-}: ViolationInput): ViolationText | undefined {
+}: ViolationInput): Argument | undefined {
   const { result } = failingOperation;
   if (typeof result !== 'number') return undefined;
-  const changes = operations.filter(
-    (operation) =>
-      operation !== failingOperation && mayTakeEffect(operation) && operation.op < failingOperation.end,
-  );
+  const changes = operations.filter((operation) => mayPrecede(operation, failingOperation));
   const open = changes.filter((operation) => !isBefore(operation, failingOperation));
-  const certainTotal =
-    (typeof context.initialValue === 'number' ? context.initialValue : 0) + sum(changes) - sum(open);
+  const certainTotal = initialValueOf(context) + sum(changes) - sum(open);
   const low = certainTotal + sum(open.filter(isDecrement));
   const high = certainTotal + sum(open.filter((operation) => !isDecrement(operation)));
   if ([result, result - counterDeltaOf(failingOperation)].some((before) => before >= low && before <= high))
@@ -124,6 +178,7 @@ function explainWrongUpdateResult({
   const range = low === high ? `${low}` : `between ${low} and ${high}`;
   return {
     pattern: 'wrong result',
+    basis: changes,
     sentences: [
       `The counter was ${range} before this ${failingOperation.f}, so ${result} is neither its old nor its new value.`,
     ],
@@ -137,7 +192,7 @@ function explainOutOfBounds(
   openOperations: readonly ObservedOperation[],
   initial: number,
   isOurs: boolean,
-): ViolationText {
+): Argument {
   const could = low === high ? `${low}` : `between ${low} and ${high}`;
   const before =
     over.length === 0
@@ -151,6 +206,7 @@ function explainOutOfBounds(
   const from = read - (low - initial);
   return {
     pattern: read < low ? 'count too low' : 'count too high',
+    basis: [...over, ...openOperations],
     sentences: [
       `The counter could only have been ${could}: ${start}${before}${concurrentText}.`,
       ...(over.length === 0 && openOperations.length === 0 && !isOurs
@@ -166,7 +222,7 @@ function explainCounterJump(
   failingOperation: ObservedOperation,
   operations: readonly ObservedOperation[],
   changes: readonly ObservedOperation[],
-): ViolationText | undefined {
+): Argument | undefined {
   const earlierChanges = changes.toSorted((a, b) => (a.end === b.end ? 0 : a.end - b.end));
   const laterChanges: ObservedOperation[] = [];
   let fall = 0;
@@ -194,6 +250,7 @@ function explainCounterJump(
       laterChanges.length === 0 ? 'nothing changed it after that' : `the later changes allow ${allowed}`;
     return {
       pattern: read < low ? 'count went back' : 'count jumped',
+      basis: [operation],
       sentences: [
         `${before} had been read before this operation began, by ${describeProcess(operation)}, and ${laterChangesText}.`,
       ],
@@ -208,6 +265,22 @@ function counterDeltaOf({ f, value }: ObservedOperation): number {
   return f === 'add' && typeof value === 'number' ? value : 0;
 }
 
+/** Returns whether `operation` is a change that may have taken effect before `observer`. */
+function mayPrecede(operation: ObservedOperation, observer: ObservedOperation): boolean {
+  return (
+    operation !== observer &&
+    counterDeltaOf(operation) !== 0 &&
+    mayTakeEffect(operation) &&
+    operation.op < observer.end
+  );
+}
+
+function isEqualCall(a: ObservedOperation, b: ObservedOperation): boolean {
+  return a.f === b.f && counterDeltaOf(a) === counterDeltaOf(b);
+}
+
+const initialValueOf = ({ initialValue }: ObjectContext): number =>
+  typeof initialValue === 'number' ? initialValue : 0;
 const isDecrement = (operation: ObservedOperation): boolean => counterDeltaOf(operation) < 0;
 const sum = (operations: readonly ObservedOperation[]): number =>
   operations.reduce((total, operation) => total + counterDeltaOf(operation), 0);
