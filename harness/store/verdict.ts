@@ -14,6 +14,21 @@ const explanationSchema = z.strictObject({
     .readonly()
     .optional()
     .describe('The lines of a table that follows the sentences.'),
+  context: z
+    .array(
+      z.strictObject({
+        invoke: z.int().describe('The index of the invocation.'),
+        complete: z.int().nullable().describe('The index of the completion, if the outcome is known.'),
+        process: z.union([z.number(), z.string()]),
+        description: z.string(),
+        invoked: z.number().describe('The time of the invocation in ns.'),
+        completed: z.number().nullable(),
+        node: z.string().nullable(),
+      }),
+    )
+    .readonly()
+    .optional()
+    .describe('The operations that the sentences cite, and that the counterexample lacks.'),
   sources: z
     .array(
       z.strictObject({

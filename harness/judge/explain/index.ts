@@ -7,6 +7,7 @@ import type { Op } from '../../../history/op.ts';
 import { readTranslatedOps, type TranslatedReadOptions } from '../interpret/operations/read-translated.ts';
 import { CheckExplainer } from './checks/index.ts';
 import { StatusInterval } from './checks/status-interval.ts';
+import type { ContextRow } from './context-rows.ts';
 import { failedChecksOf } from './evidence.ts';
 import { explainFailedRestart } from './failed-restart.ts';
 import { Explainer, type LeaderOptions } from './linearizable.ts';
@@ -31,6 +32,8 @@ export interface Explanation {
   readonly sentences: readonly string[];
   /** Lines that follow the sentences, in a font of fixed width and without wrapping. */
   readonly figure?: readonly string[] | undefined;
+  /** The operations that the sentences cite, and that the counterexample of `linearizable` lacks. */
+  readonly context?: readonly ContextRow[] | undefined;
   /** For each cited operation of a user's simulated system: its lines in brief, and those of `sentences` that are about them. */
   readonly sources?:
     | readonly {
@@ -73,7 +76,7 @@ export async function explainFile(
   const found =
     (await explainObjects(file, checks, read, options)) ?? (await explainCheck(file, check, read, account));
   const { interruptions = [] } = options;
-  const { pattern, sentences, figure, period = WHOLE_RUN, waited } = found;
+  const { pattern, sentences, figure, context, period = WHOLE_RUN, waited } = found;
   // No wait brings back what a power loss has undone.
   const mayBeLate = waited !== undefined && (isStillProgressing(waited) || !undidDataDuring(checks, period));
   return {
@@ -90,6 +93,7 @@ export async function explainFile(
         .map(({ sentence }) => sentence),
     ],
     ...(figure && { figure }),
+    ...(context && { context }),
   };
 }
 

@@ -9,6 +9,7 @@ import { firstStopBetween } from '../../../checkers/run/fault-sentences.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { tryParseJson } from '../../../history/json.ts';
 import type { Json, Op } from '../../../history/op.ts';
+import { contextRowsFor, type ContextRow } from './context-rows.ts';
 import { Excerpt } from './excerpt.ts';
 import { familyOf, formatNodeAndTime } from './families.ts';
 import type { ObservedOperation } from './operation.ts';
@@ -88,7 +89,7 @@ export class Explainer {
     return replay !== undefined;
   }
 
-  finish(): ViolationText {
+  finish(): ViolationText & { readonly context?: readonly ContextRow[] } {
     const { blocked, operations, related, earlier } = this.#key.counterexample!;
     const scene = this.#violationContext;
     for (const op of this.#excerpt?.ops() ?? []) scene.push(op);
@@ -121,13 +122,16 @@ export class Explainer {
     const key = objectKeyOf(this.#key, this.#details) ?? '';
     const keyPrefix = key === '' ? '' : `key ${displayValue(key)}: `;
     const faultContext = faultContextOf(this.#key.counterexample!, scene, this.#options.leaderRole);
+    const reasons = related && !earlier ? withinProof(sentences, new Set([...proof, ...related])) : sentences;
+    const context = contextRowsFor(reasons, acts, this.#details.model);
     return {
       pattern: faultContext.isSplitBrain ? `split brain: ${pattern}` : pattern,
       sentences: [
         `${keyPrefix}${resultText} (op ${failingOperation.op}).`,
-        ...(related && !earlier ? withinProof(sentences, new Set([...proof, ...related])) : sentences),
+        ...reasons,
         ...faultContext.sentences,
       ],
+      ...(context.length > 0 && { context }),
     };
   }
 }

@@ -82,7 +82,7 @@ export function failureSummaryOf(
     ],
     proof:
       explanation?.figure ??
-      proofLines(unpassedChecks(checksToShow(verdict, signature))).map(stripVTControlCharacters),
+      proofLines(unpassedChecks(checksToShow(verdict, signature)), explanation).map(stripVTControlCharacters),
     commands: verdict.reproduce,
     folder,
   };

@@ -24,6 +24,8 @@ export function counterexampleSection({
     context.length > 0
       ? `; the proof needs ${formatWithCommas(operations - context.length)}, and ${joinWithAnd(context, MAX_NAMED_OPERATIONS)} ${context.length === 1 ? 'gives' : 'give'} context`
       : minimal && !isAlone && ', and none can be left out';
+  const stepped = orders[0]?.steps[0]?.remaining.map(({ operation }) => operation);
+  const skipped = contextIds.filter((id) => stepped?.includes(id) === false).map((id) => `op ${id}`);
   const options = orders.map(
     (_, index) => markup`<option value="${index}">Order ${index + 1} of ${orders.length}</option>`,
   );
@@ -31,7 +33,7 @@ export function counterexampleSection({
     proof === undefined
       ? `No ${isAlone ? 'valid order' : 'order of them'} can include`
       : `The symptom, “${proof.kind}”, appears in`;
-  const body = markup`${start !== undefined && markup`<p>${start}</p>`}<p>${formatWithCommas(operations)} of the ${formatWithCommas(of)} operations${key !== '' && [' on key ', code(key)]} ${isAlone ? 'shows' : 'show'} the violation${size}. ${conclusion} the operation marked&nbsp;✗.</p>
+  const body = markup`${start !== undefined && markup`<p>${start}</p>`}<p>${formatWithCommas(operations)} of the ${formatWithCommas(of)} operations${key !== '' && [' on key ', code(key)]} ${isAlone ? 'shows' : 'show'} the violation${size}. ${conclusion} the operation marked&nbsp;✗.${skipped.length > 0 && ` The steps leave out ${joinWithAnd(skipped)}, which only the explanation cites.`}</p>
 <div class="controls"><span class="controls"${orders.length === 0 && ' hidden'}><button id="earlier">Previous step</button><button id="later">Next step</button><select id="orders" aria-label="Order"${orders.length < 2 && ' hidden'}>${options}</select><span id="place" class="soft"></span></span>
 <span class="controls end"><button id="zoom-out" aria-label="Zoom out">−</button><button id="zoom-in" aria-label="Zoom in">+</button><button id="timeline-reset" aria-label="Reset the view">Reset</button><label><input type="checkbox" id="to-scale"> To scale</label></span></div>
 <div id="timeline" class="timeline" tabindex="0" aria-label="Counterexample; the arrow keys step, and plus and minus zoom"></div>

@@ -10,30 +10,33 @@ import type { RunVerdict } from '../../store/verdict.ts';
 import type { Counterexample, Operation } from '../page/data.ts';
 import { buildLinearizationOrders } from './steps.ts';
 import { invalidKeys, sessionViolationOf } from '../../judge/explain/evidence.ts';
-import type { OperationDetails } from '../../../checkers/linearizable/linearizable.ts';
+import { proofRowsOf, type Citations, type ProofRow } from '../proof-rows.ts';
 import { describeScope } from '../proof-scope.ts';
 
 /** Display limits: the last operations of a large counterexample, and the start of long strings. */
 const MAX_OPERATIONS = 60;
 const MAX_TEXT_LENGTH = 500;
 
-/** Returns the `nth` of `provingOperations` (from 0), if any. Orders are only computed with a `model`. */
+type DrawnOperation = Omit<ProofRow, 'isCited'>;
+
+/** Returns the `nth` of `provingOperations` (from 0), if any. Orders are only computed with a `model`. `explanation` is that of the first. */
 export function counterexampleOf(
   checks: RunVerdict['checks'],
   model: Model | undefined,
+  explanation?: Citations | null,
   nth = 0,
 ): Counterexample | undefined {
   const keys = invalidKeys(checks).filter(({ counterexample }) => counterexample != null);
   const key = keys[nth];
   if (key?.counterexample == null) return sessionCounterexampleOf(checks, nth - keys.length);
-  const { operations, blocked, minimal } = key.counterexample;
-  const sorted = [...operations].sort((a, b) => a.invoke - b.invoke);
-  const keptOperations = sorted.slice(-MAX_OPERATIONS);
+  const { blocked, minimal } = key.counterexample;
+  const sorted = proofRowsOf(key.counterexample, nth === 0 ? explanation : undefined);
+  const keptOperations = sorted.filter(({ isCited }, at) => isCited || at >= sorted.length - MAX_OPERATIONS);
   const start = [
     ...describeScope(key.counterexample),
     ...(sorted.length > keptOperations.length
       ? [
-          `Only the last ${keptOperations.length} operations of the proof are drawn. The verdict's JSON lists all.`,
+          `Only the last ${MAX_OPERATIONS} operations of the proof are drawn${keptOperations.length > MAX_OPERATIONS ? ', and those that the explanation cites' : ''}. The verdict's JSON lists all.`,
         ]
       : []),
   ].join(' ');
@@ -66,14 +69,14 @@ function sessionCounterexampleOf(checks: RunVerdict['checks'], nth: number): Cou
   };
 }
 
-function sizeOf(operations: readonly OperationDetails[]): Counterexample['size'] {
+function sizeOf(operations: readonly DrawnOperation[]): Counterexample['size'] {
   return {
     operations: operations.length,
     context: operations.filter(({ needed }) => !needed).map(({ invoke }) => invoke),
   };
 }
 
-function toPageOperation(operation: OperationDetails): Operation {
+function toPageOperation(operation: DrawnOperation): Operation {
   const { invoke, complete, process, description, node, invoked, completed, needed } = operation;
   return {
     id: invoke,

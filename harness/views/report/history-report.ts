@@ -71,7 +71,7 @@ export async function reportOfHistory(
     ],
     explanation: explanation ?? null,
     checks: checks.map((check) => ({ ...check, summary: truncateText(check.summary) })),
-    counterexample: counterexampleOf(checks, workload.model) ?? null,
+    counterexample: counterexampleOf(checks, workload.model, explanation) ?? null,
     history: excerpt?.finish() ?? null,
     proofs: proofsForHtmlReport(checks),
     diagrams: [],

@@ -81,7 +81,7 @@ export async function stageRunReport(
   const { invoked, ...fromHistory } = await readRunHistory(folder, { ...verdict, checks, explanation });
   const run = {
     ...fromHistory,
-    counterexample: counterexampleOf(checks, await modelOf(folder)) ?? null,
+    counterexample: counterexampleOf(checks, await modelOf(folder), explanation) ?? null,
   };
   const experiment = experimentOfChecks(verdict.checks);
   const logLinks = logFilesIn(folder.nodes).map(({ node, file }) => [node, links.file(file)] as const);

@@ -11,6 +11,7 @@ import type {
 import { printableLine } from '../../../platform/text/printable.ts';
 import { formatWithCommas, elideMiddle } from '../../../platform/text/text.ts';
 import { tableLines } from '../../../platform/text/table.ts';
+import { proofRowsOf, type Citations, type ProofRow } from '../proof-rows.ts';
 import { describeScope } from '../proof-scope.ts';
 import { UNLIMITED_SIZE, wrapText } from './terminal-size.ts';
 
@@ -53,46 +54,47 @@ const PARTITION_NOUNS: { readonly [model: string]: string } = { set: 'element', 
 export function counterexampleLines(
   details: KeyDetails,
   model = '',
+  explanation?: Citations,
   size = UNLIMITED_SIZE,
 ): readonly string[] {
   const { counterexample } = details;
   if (counterexample == null) return ['a limit was reached before a counterexample was built'];
   return [
     ...describeScope(counterexample).flatMap((text) => wrapText(printableLine(text), size.columns)),
-    ...proofLines(details, counterexample, model, size),
+    ...proofLines(details, counterexample, proofRowsOf(counterexample, explanation), model, size),
   ];
 }
 
 function proofLines(
   { key, operations }: KeyDetails,
   counterexample: CounterexampleDetails,
+  sorted: readonly ProofRow[],
   model: string,
   { columns, rows }: typeof UNLIMITED_SIZE,
 ): readonly string[] {
   const keptOperations = counterexample.operations;
   const needed = keptOperations.filter((op) => op.needed).length;
-  const sorted = [...keptOperations].sort((a, b) => a.invoke - b.invoke);
   const end = sorted.find(({ invoke }) => invoke === counterexample.blocked)?.complete ?? -1;
   // A proof may treat a completed operation as optional. It then has states that the object never had.
-  const isOptional = ({ outcome, complete }: OperationDetails): boolean =>
+  const isOptional = ({ outcome, complete }: ProofRow): boolean =>
     outcome === 'unknown' && complete !== null && complete < end;
-  const isStillRunning = ({ outcome, complete, needed, result }: OperationDetails): boolean =>
+  const isStillRunning = ({ outcome, complete, needed, result }: ProofRow): boolean =>
     outcome === 'unknown' && complete !== null && complete > end && (needed || (result ?? true) !== true);
   const omitsContext =
     collapseIdenticalOperations(sorted, counterexample.blocked).length > MAX_OPERATIONS &&
     needed <= MAX_OPERATIONS &&
     sorted.some(isOptional);
   const distinct = collapseIdenticalOperations(
-    omitsContext ? sorted.filter((op) => op.needed) : sorted,
+    omitsContext ? sorted.filter((op) => op.needed || op.isCited) : sorted,
     counterexample.blocked,
   );
   const object = Object.hasOwn(OBJECT_NOUNS, model) ? OBJECT_NOUNS[model]! : 'object';
   if (distinct.length > MAX_OPERATIONS) {
-    const heading = `The proof takes ${formatWithCommas(sorted.length)} of the ${formatWithCommas(operations)} operations${keyPhrase(key, keptOperations, model)}. Every order of them fails by this point:`;
+    const heading = `The proof takes ${formatWithCommas(keptOperations.length)} of the ${formatWithCommas(operations)} operations${keyPhrase(key, keptOperations, model)}. Every order of them fails by this point:`;
     return [
       ...wrapText(heading, columns),
       ...placeLines(
-        sorted.filter((op) => !isOptional(op)),
+        sorted.filter((op) => op.isCited || !isOptional(op)),
         counterexample,
       ),
       ...stateLines(
@@ -112,9 +114,9 @@ function proofLines(
       : ', none of which can be left out';
   return [
     ...wrapText(
-      needed === keptOperations.length
+      needed === sorted.length
         ? `${formatWithCommas(needed)} of the ${formatWithCommas(operations)} operations${keyPhrase(key, keptOperations, model)} ${sufficiencyText}${size}:`
-        : `${formatWithCommas(keptOperations.length)} of the ${formatWithCommas(operations)} operations${keyPhrase(key, keptOperations, model)} are enough to show it; the proof needs ${formatWithCommas(needed)}, and the rest give context:`,
+        : `${formatWithCommas(sorted.length)} of the ${formatWithCommas(operations)} operations${keyPhrase(key, keptOperations, model)} are enough to show it; the proof needs ${formatWithCommas(needed)}, and the rest give context:`,
       columns,
     ),
     ...operationTable(distinct, counterexample.blocked, (op) => [
@@ -130,7 +132,8 @@ function proofLines(
         ]
       : []),
     // Omit the list of states on a small screen, where it would push the verdict out of view.
-    ...(needed > 1 && !omitsContext && rows >= ROWS_FOR_STATES
+    // Also omit it if the explanation has added rows, because the states do not take those into account.
+    ...(needed > 1 && !omitsContext && sorted.length === keptOperations.length && rows >= ROWS_FOR_STATES
       ? stateLines(
           counterexample,
           `After only these operations, when op ${counterexample.blocked} completed, the ${object}`,
@@ -145,9 +148,9 @@ const STEP_REMARKS: { readonly [step in InFlightOperation['step']]: string } = {
   changes: 'placing it first does not help',
 };
 
-/** Lists the failing operation, the latest ones in flight with the reason why they do not help, and the last completed. */
+/** Lists the failing operation, the latest ones in flight with the reason why they do not help, the last completed, and those that are cited. */
 function placeLines(
-  sorted: readonly OperationDetails[],
+  sorted: readonly ProofRow[],
   { blocked, inFlight = [] }: CounterexampleDetails,
 ): readonly string[] {
   const steps = new Map(inFlight.map(({ id, step }) => [id, step]));
@@ -158,12 +161,15 @@ function placeLines(
   const open = others
     .filter(({ outcome }) => outcome === 'unknown')
     .sort((a, b) => Number(steps.has(a.invoke)) - Number(steps.has(b.invoke)));
-  const shown = new Set([...completed, ...open].slice(1 - MAX_OPERATIONS_AT_PLACE));
-  const remarkOn = ({ invoke, outcome, complete }: OperationDetails): string => {
+  const shown = new Set([
+    ...[...completed, ...open].slice(1 - MAX_OPERATIONS_AT_PLACE),
+    ...others.filter(({ isCited }) => isCited),
+  ]);
+  const remarkOn = ({ invoke, outcome, complete, needed }: ProofRow): string => {
     const step = steps.get(invoke);
     if (invoke === blocked)
       return step === 'illegal' ? 'its result fits no state below' : 'its result fits no order';
-    if (outcome === 'known') return 'already completed';
+    if (outcome === 'known') return needed ? 'already completed' : 'context only';
     const status = complete === null ? 'outcome unknown' : 'in flight';
     return step === undefined ? status : `${status}; ${STEP_REMARKS[step]}`;
   };
@@ -181,11 +187,8 @@ function placeLines(
 }
 
 /** Shortens long series of identical operations to the first few and the last, preserving order. */
-function collapseIdenticalOperations(
-  operations: readonly OperationDetails[],
-  blocked: number,
-): readonly OperationDetails[] {
-  const groups = new Map<string, OperationDetails[]>();
+function collapseIdenticalOperations(operations: readonly ProofRow[], blocked: number): readonly ProofRow[] {
+  const groups = new Map<string, ProofRow[]>();
   for (const operation of operations) {
     const groupKey = `${operation.description} ${operation.needed}`;
     const group = groups.get(groupKey);
@@ -199,7 +202,9 @@ function collapseIdenticalOperations(
         : group,
     ),
   );
-  return operations.filter((operation) => shownOperations.has(operation) || operation.invoke === blocked);
+  return operations.filter(
+    (operation) => shownOperations.has(operation) || operation.isCited || operation.invoke === blocked,
+  );
 }
 
 /** Returns a phrase such as ` of key "x"`. For sets and unique IDs, names the element or ID instead. */
@@ -238,9 +243,9 @@ function configurationLine({ state, linearized }: FinalConfiguration, start: str
 }
 
 function operationTable(
-  operations: readonly OperationDetails[],
+  operations: readonly ProofRow[],
   blocked: number,
-  lastCells: (operation: OperationDetails) => readonly string[],
+  lastCells: (operation: ProofRow) => readonly string[],
 ): readonly string[] {
   const rows = operations.map((op) => [
     op.invoke === blocked ? chalk.red('✗') : ' ',
@@ -253,14 +258,14 @@ function operationTable(
 }
 
 /** Formats an operation's start and end times, or returns '' if the history has no timestamps. */
-function formatInterval({ invoked, complete, completed }: OperationDetails, digits: number): string {
+function formatInterval({ invoked, complete, completed }: ProofRow, digits: number): string {
   const formatSeconds = (ns: number): string => `${(ns / 1e9).toFixed(digits)} s`;
   if (invoked === 0 && completed === 0) return '';
   return `${formatSeconds(invoked)} – ${completed === null || complete === null ? 'open' : formatSeconds(completed)}`;
 }
 
 /** Returns the decimals of a second at which most times differ. A history may count in ticks, which are read as nanoseconds. */
-function digitsToTellApart(operations: readonly OperationDetails[]): number {
+function digitsToTellApart(operations: readonly ProofRow[]): number {
   const times = [...new Set(operations.flatMap(({ invoked, completed }) => [invoked, completed ?? invoked]))];
   const countAt = (digits: number): number => new Set(times.map((ns) => (ns / 1e9).toFixed(digits))).size;
   return 2 * countAt(4) > times.length

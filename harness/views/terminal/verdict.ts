@@ -302,7 +302,7 @@ export function formatCheckResults(
     lines.push('', ...explanationLines(explanation, room));
   const recovery = violationDetailsOf(checks, 'recovery');
   if (recovery?.stuck != null) lines.push('', ...stuckSystemLines(recovery));
-  const proof = proofLines(checks, room);
+  const proof = proofLines(checks, explanation, room);
   return proof.length === 0 ? lines : [...lines, '', ...proof];
 }
 
@@ -314,7 +314,11 @@ function summariesOf({ checker, summary, anomalies }: CheckResult): readonly str
 }
 
 /** Returns the operations that prove a violation, or no lines if no check has a counterexample. */
-export function proofLines(checks: readonly CheckResult[], room = UNLIMITED_SIZE): readonly string[] {
+export function proofLines(
+  checks: readonly CheckResult[],
+  explanation?: Explanation,
+  room = UNLIMITED_SIZE,
+): readonly string[] {
   const transactions = checks.find(
     ({ checker, verdict }) => checker === 'transactions' && verdict === 'invalid',
   );
@@ -323,7 +327,11 @@ export function proofLines(checks: readonly CheckResult[], room = UNLIMITED_SIZE
   if (failed === undefined) return lines;
   const { keys, model } = failed;
   if (keys[0] === undefined) return lines;
-  return [...lines, ...(lines.length > 0 ? [''] : []), ...counterexampleLines(keys[0], model, room)];
+  return [
+    ...lines,
+    ...(lines.length > 0 ? [''] : []),
+    ...counterexampleLines(keys[0], model, explanation, room),
+  ];
 }
 
 /** Formats an explanation. Wraps and escapes the sentences, because they can be long and can contain client data. */

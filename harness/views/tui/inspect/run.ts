@@ -174,8 +174,10 @@ export class Run {
     if (findings === undefined) return [];
     this.#model ??= folder === undefined ? Promise.resolve(undefined) : modelOf(folder);
     const model = await this.#model;
-    const { checks } = findings;
-    return provingOperations(checks).flatMap((_, nth) => counterexampleOf(checks, model, nth) ?? []);
+    const { checks, explanation } = findings;
+    return provingOperations(checks).flatMap(
+      (_, nth) => counterexampleOf(checks, model, explanation, nth) ?? [],
+    );
   }
 }
 

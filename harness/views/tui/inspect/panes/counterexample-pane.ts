@@ -188,7 +188,7 @@ export class CounterexamplePane implements Pane {
       [],
       ...(step === undefined
         ? explainMissingLinearization(shownCounterexample, columns)
-        : stepLines(shownCounterexample, step, `step ${this.#step} of ${this.#steps.length - 1}`, columns)),
+        : stepLines(shownCounterexample, step, this.#step, this.#steps.length - 1, columns)),
     ];
     const processes = timelineLines(layout, blocked, progress, undefined, from, columns);
     const room = rows - head.length - faults.length - 1;
@@ -243,7 +243,8 @@ function headerLines(
 function stepLines(
   shownCounterexample: Counterexample,
   step: OrderStep,
-  place: string,
+  orderedCount: number,
+  stepCount: number,
   width: number,
 ): readonly Line[] {
   const { operations, blocked } = shownCounterexample;
@@ -251,7 +252,6 @@ function stepLines(
     const operation = operations.find((one) => one.id === id);
     return operation === undefined ? `op ${id}` : `op ${id}, process ${operation.process}: ${operation.text}`;
   };
-  const orderedCount = operations.length - step.remaining.length;
   const { states, more } = step.reachable;
   const others = states.filter((state) => state !== step.state);
   const reached =
@@ -260,7 +260,7 @@ function stepLines(
       : `other orders of ${plural(orderedCount, 'operation')} lead to ${others.join(' or ') || 'the same'}${more ? ', and more' : ''}`;
   const after = step.operation === undefined ? 'before any of them' : `after ${textOf(step.operation)}`;
   return [
-    ...wrapText(`${place}, ${after}`, width, 'title'),
+    ...wrapText(`step ${orderedCount} of ${stepCount}, ${after}`, width, 'title'),
     ...wrapText(`state: ${step.state}${orderedCount === 0 ? '' : `; ${reached}`}`, width),
     ...(step.remaining.length === 0 ? [line('none is left')] : []),
     ...step.remaining.flatMap(({ operation, why, possible }) => {
