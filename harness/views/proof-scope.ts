@@ -3,9 +3,10 @@ import type { CounterexampleDetails } from '../../checkers/linearizable/details.
 import { elideMiddle, plural } from '../../platform/text/text.ts';
 
 export function describeScope({ earlier, part }: CounterexampleDetails): readonly string[] {
-  if (part !== undefined) return [`The proof considers only ${elideMiddle(part)}.`];
-  if (earlier === undefined) return [];
+  const ofPart = part === undefined ? [] : [`The proof considers only ${elideMiddle(part)}.`];
+  if (earlier === undefined) return ofPart;
   return [
+    ...ofPart,
     `A valid order of ${plural(earlier.operations, 'earlier operation')} leaves this state: ${elideMiddle(earlier.state)}.`,
     'The proof starts there. No other order of them makes the history valid.',
   ];

@@ -11,7 +11,7 @@ import { explainLog } from './objects/logs.ts';
 import { explainQueue, type RemovalOrder } from './objects/queues.ts';
 import { explainOverwrittenValue, explainMismatch, explainObservation } from './objects/registers.ts';
 import { formatCompletionTime, type ViolationText } from './phrases.ts';
-import { explainSet } from './objects/sets.ts';
+import { describeElementProof, explainSet } from './objects/sets.ts';
 import { explainRepeatedPiece, explainText, wholeStartOf } from './objects/texts.ts';
 import { explainLostUpdate, explainTransaction } from './objects/transactions.ts';
 import { explainVersion } from './objects/versioned.ts';
@@ -112,6 +112,7 @@ const setFamily: ModelFamily = {
     return `process ${process} read ${isList(result) && result.length > 0 ? displayValue(result) : 'an empty set'}${at}`;
   },
   findExplanation: explainSet,
+  findFurtherExplanation: describeElementProof,
 };
 
 const logFamily: ModelFamily = {

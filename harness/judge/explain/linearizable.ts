@@ -13,7 +13,7 @@ import { contextRowsFor, type ContextRow } from './context-rows.ts';
 import { Excerpt } from './excerpt.ts';
 import { familyOf, formatNodeAndTime } from './families.ts';
 import type { ObservedOperation } from './operation.ts';
-import type { ViolationText } from './phrases.ts';
+import { GENERAL_PATTERN, type ViolationText } from './phrases.ts';
 import { periodOf, type ProofPeriod } from './power-losses.ts';
 import { faultContextOf } from './surroundings.ts';
 import { displayValue } from './value.ts';
@@ -27,7 +27,7 @@ export interface LeaderOptions {
 }
 
 const GENERAL_EXPLANATION: ViolationText = {
-  pattern: 'no order explains it',
+  pattern: GENERAL_PATTERN,
   sentences: ['No order of the operations that respects real time produces this result.'],
 };
 
@@ -90,14 +90,16 @@ export class Explainer {
   }
 
   finish(): ViolationText & { readonly context?: readonly ContextRow[] } {
-    const { blocked, operations, related, earlier } = this.#key.counterexample!;
+    const { blocked, operations, related, earlier, part } = this.#key.counterexample!;
     const scene = this.#violationContext;
     for (const op of this.#excerpt?.ops() ?? []) scene.push(op);
-    const proof = new Set(operations.map(({ invoke }) => invoke));
+    const proof = new Map(operations.map(({ invoke, needed }) => [invoke, needed]));
     const acts = scene.operations.map((operation) => {
       const isInProof = proof.has(operation.op);
       const isRelated = related?.includes(operation.op) === true;
-      return isInProof || isRelated ? { ...operation, isInProof, isRelated } : operation;
+      return isInProof || isRelated
+        ? { ...operation, isInProof, isNeeded: proof.get(operation.op) === true, isRelated }
+        : operation;
     });
     const failingOperation = acts.find(({ op }) => op === blocked)!;
     const family = familyOf(this.#details.model);
@@ -108,6 +110,7 @@ export class Explainer {
       `process ${failingOperation.process} got the result ${description}${at}`;
     const objectContext = {
       initialValue: parseInitialState(this.#details.initial),
+      part,
       isFaultlineRun: scene.isFaultlineRun,
       finalReads: scene.finalReads,
       crashBetween: (write: ObservedOperation, read: ObservedOperation) =>
@@ -118,11 +121,12 @@ export class Explainer {
     const first = family?.findExplanation(subject);
     const further = first === undefined ? family?.findFurtherExplanation?.(subject) : undefined;
     const { pattern, sentences } = first ?? further ?? GENERAL_EXPLANATION;
-    this.alias = further && GENERAL_EXPLANATION.pattern;
+    this.alias = further && pattern !== GENERAL_PATTERN ? GENERAL_PATTERN : undefined;
     const key = objectKeyOf(this.#key, this.#details) ?? '';
     const keyPrefix = key === '' ? '' : `key ${displayValue(key)}: `;
     const faultContext = faultContextOf(this.#key.counterexample!, scene, this.#options.leaderRole);
-    const reasons = related && !earlier ? withinProof(sentences, new Set([...proof, ...related])) : sentences;
+    const reasons =
+      related && !earlier ? withinProof(sentences, new Set([...proof.keys(), ...related])) : sentences;
     const context = contextRowsFor(reasons, acts, this.#details.model);
     return {
       pattern: faultContext.isSplitBrain ? `split brain: ${pattern}` : pattern,

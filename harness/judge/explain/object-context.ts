@@ -5,6 +5,8 @@ import type { ObservedOperation } from './operation.ts';
 export interface ObjectContext {
   /** The object's initial value according to its model. Undefined if the initial state is not a readable value. */
   readonly initialValue: Json | undefined;
+  /** The only part of the object that the proof considers, such as `element 7`. */
+  readonly part?: string | undefined;
   /** Whether Faultline recorded the history. If so, the initial value is known and no `--init` hint is needed. */
   readonly isFaultlineRun: boolean;
   /** Index of the `final-reads` entry, after which the runner reads the final state. */

@@ -22,6 +22,8 @@ export interface ObservedOperation {
   readonly completed: number | undefined;
   /** True if the counterexample's table lists the operation. */
   readonly isInProof?: boolean;
+  /** True if the table lists it for more than context. */
+  readonly isNeeded?: boolean;
   /** True if the proof cites the operation outside that table. */
   readonly isRelated?: boolean;
 }

@@ -12,6 +12,9 @@ export interface ViolationText {
   readonly sentences: readonly string[];
 }
 
+/** The pattern of a violation that has no more specific one. */
+export const GENERAL_PATTERN = 'no order explains it';
+
 export const formatNsAsSeconds = (ns: number): string => `${(ns / 1e9).toFixed(3)} s`;
 
 /** Returns whether the operation has timestamps. In a history without timestamps, all ops are at time 0. */

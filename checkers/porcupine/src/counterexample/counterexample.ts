@@ -7,9 +7,10 @@ import { OutOfBudget, type Budget } from '../budget.ts';
 import { minimalCounterexample } from './minimal.ts';
 import { describeState } from '../describe.ts';
 import { isUnknown } from '../jit/compile.ts';
+import { JitAlgorithm } from '../jit/jit.ts';
 import type { Model, Operation, Operations } from '../model.ts';
 import { boundsOf } from '../models/bounds.ts';
-import { projectionsFor, projectorOf, type Projection } from '../models/projections.ts';
+import { projectionsFor, projectorOf, suspectedPartsOf, type Projection } from '../models/projections.ts';
 import { BoundsSearch, startOfAnchors } from '../shared/bounds.ts';
 import { stateAfterAnchor } from '../shared/window.ts';
 import { CounterexampleShrinker } from './weaken.ts';
@@ -24,6 +25,8 @@ const TICKS_PER_OPERATION = 50;
 const VERDICT_WORK_FACTOR = 2;
 /** Up to this many operations, `minimal.ts` can afford to try them all, and finds a smaller proof than the bounds. */
 const SHORT_HISTORY = 32;
+/** In a part without hints, a proof is made from this many of the latest updates. */
+const LATEST_UPDATES = 8;
 /** The lengths of the tails that are tried. They are short, because reducing a tail takes at least quadratic time. */
 const REDUCED_TAIL_LENGTHS = [48, 16];
 /** If the proof in a tail needs more operations than this, a shorter tail is tried. */
@@ -41,7 +44,9 @@ export function buildCounterexample<S, I, O>(
 ): Counterexample {
   const workFor = ({ operations }: InvalidPrefix<I, O>): number =>
     TICKS_PER_OPERATION * operations.length + VERDICT_WORK_FACTOR * verdictWork;
-  const projected = counterexampleByProjection(model, history, found, budget, verdictWork);
+  const projected =
+    counterexampleByProjection(model, history, found, budget, verdictWork) ??
+    counterexampleInSuspectedPart(model, history, found, budget, verdictWork);
   if (projected) return projected;
 
   const { tail } = found;
@@ -103,6 +108,76 @@ function counterexampleByProjection<S, I, O>(
   return undefined;
 }
 
+/** Builds a proof with the operations on one of the parts that the model suspects, such as an element of a set. */
+function counterexampleInSuspectedPart<S, I, O>(
+  whole: Model<S, I, O>,
+  history: Operations<I, O>,
+  { blockedOperation, longestLinearization }: FirstViolation<I, O>,
+  budget: Budget,
+  verdictWork: number,
+): Counterexample | undefined {
+  const suspectedParts = suspectedPartsOf(whole);
+  if (suspectedParts === undefined || longestLinearization.length <= SHORT_HISTORY) return undefined;
+
+  const prefix = historyPrefix(whole, history, blockedOperation);
+  const updatesIn = (
+    model: Pick<Model<unknown, I, O>, 'pure'>,
+    operations: readonly Operation<I, O>[],
+  ): readonly Operation<I, O>[] =>
+    operations.filter(({ id, input, output }) => id !== blockedOperation.id && !model.pure?.(input, output));
+  const violationAmong = (operations: readonly Operation<I, O>[]): InvalidPrefix<I, O> => {
+    const ids = new Set(operations.map(({ id }) => id));
+    const order = longestLinearization.filter((id) => ids.has(id));
+    return { blockedOperation, longestLinearization: order, suspects: [], operations };
+  };
+  const prove = (model: Model<unknown, I, O>, violation: InvalidPrefix<I, O>): Counterexample | undefined => {
+    const candidates = new Set(violation.longestLinearization.slice(-LATEST_UPDATES));
+    const relevant = relevantPrefix(model, violation.operations, violation) ?? { ...violation, candidates };
+    return describeMinimal(model, relevant, budget, verdictWork);
+  };
+  const updates = updatesIn(whole, prefix);
+  const parts = suspectedParts(blockedOperation, updates, longestLinearization);
+
+  // An update that was missed tells a reader more than a read that saw it, so the other reads are left out at first.
+  let best: Counterexample | undefined;
+  for (const { model, part } of parts) {
+    const proof = prove(model, violationAmong([...updatesIn(model, updates), blockedOperation]));
+    if (proof && neededCountOf(proof) < neededCountOf(best)) best = { ...proof, part };
+    if (neededCountOf(best) <= 2) break;
+  }
+  if (best) return best;
+
+  for (const { model, part } of parts.filter((one) => one.model.effect)) {
+    const violation = violationAmong(
+      prefix.filter(({ input, output }) => model.effect!(input, output)?.kind !== 'noop'),
+    );
+    if (!isInvalid(model, violation, budget)) continue;
+    const proof =
+      prove(model, violation) ?? counterexampleInTail(model, violation.operations, violation, budget);
+    if (proof) return { ...proof, part };
+  }
+  return undefined;
+}
+
+function neededCountOf(proof: Counterexample | undefined): number {
+  return proof?.operations.filter(({ needed }) => needed).length ?? Infinity;
+}
+
+/** Returns false if the search takes too long. */
+function isInvalid<S, I, O>(
+  model: Model<S, I, O>,
+  { operations }: InvalidPrefix<I, O>,
+  budget: Budget,
+): boolean {
+  try {
+    const search = new JitAlgorithm(model, { operations }, budget, undefined);
+    return search.resume(BASE_TICKS + TICKS_PER_OPERATION * operations.length)?.kind === 'invalid';
+  } catch (error) {
+    if (error instanceof OutOfBudget) return false;
+    throw error;
+  }
+}
+
 /**
  * Builds a proof that starts from the state which a valid order reaches shortly before the violation.
  *
@@ -129,7 +204,7 @@ function counterexampleInTail<S, I, O>(
 
   for (const tail of tails) {
     const reduced = describeMinimal(tail.model, { ...found, operations: tail.operations }, budget, 0);
-    const neededCount = reduced?.operations.filter(({ needed }) => needed).length ?? Infinity;
+    const neededCount = neededCountOf(reduced);
     if (neededCount === 1) break;
     if (neededCount <= MAX_REDUCED_TAIL) return { ...reduced!, earlier: earlierOf(tail) };
   }

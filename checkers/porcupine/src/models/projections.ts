@@ -45,6 +45,31 @@ export function projectionsFor<S, I, O>(
   return projectorOf(model)?.projectionsFor(observer, model.init()) ?? [];
 }
 
+/**
+ * Returns the projections in which the result of `observer` may be wrong, the likeliest first. `order` has the ids of a linearization of
+ * the history before that result, and `updates` are the operations of that history that are not read-only. This suits a model with too many
+ * parts to try each, such as a set. Only proofs use it.
+ */
+export type SuspectedParts<I, O> = (
+  observer: Operation<I, O>,
+  updates: readonly Operation<I, O>[],
+  order: readonly number[],
+) => readonly Pick<Projection<I, O>, 'model' | 'part'>[];
+
+const SUSPECTED_PARTS = new WeakMap<object, unknown>();
+
+export function withSuspectedParts<S, I, O>(
+  find: SuspectedParts<I, O>,
+  model: Model<S, I, O>,
+): Model<S, I, O> {
+  SUSPECTED_PARTS.set(model.step, find);
+  return model;
+}
+
+export function suspectedPartsOf<S, I, O>(model: Model<S, I, O>): SuspectedParts<I, O> | undefined {
+  return SUSPECTED_PARTS.get(model.step) as SuspectedParts<I, O> | undefined;
+}
+
 /** Returns operations that are linearizable if and only if the given ones are. */
 export function withoutUnobserved<S, I, O>(
   model: Model<S, I, O>,

@@ -16,6 +16,8 @@ import {
 import { withBounds } from './bounds.ts';
 import { elementOf } from './container.ts';
 import { partitionByKey, describeStep, keyOf, type Answer } from './observe.ts';
+import { withSuspectedParts } from './projections.ts';
+import { suspectedElements, type SetInput } from './set-elements.ts';
 import {
   entries,
   get,
@@ -29,10 +31,7 @@ import {
 } from './text-map.ts';
 import { describeValue, isList, type Value } from './value.ts';
 
-export type SetInput = { readonly key?: string } & (
-  | { readonly f: 'add' | 'remove' | 'contains'; readonly value: Value }
-  | { readonly f: 'read' }
-);
+export type { SetInput };
 
 /** The elements, keyed by serialized value. */
 export type SetState = TextMap<true>;
@@ -52,7 +51,7 @@ export function set({ reportsChange = [] }: SetOptions = {}): Model<SetState, Se
     return reportsChange.includes(input.f) || (!result && input.value !== false) ? result : undefined;
   };
 
-  return withBounds<SetState, SetInput, Answer>(mayObserve, {
+  const model = withBounds<SetState, SetInput, Answer>(mayObserve, {
     name: 'set',
     init: () => null,
     step(state, input, output) {
@@ -98,6 +97,9 @@ export function set({ reportsChange = [] }: SetOptions = {}): Model<SetState, Se
     describeOperation: (input, output) => describeStep(input, output, 'no'),
     describeState: (state) => `{${[...entries(state)].map(([text]) => text).join(',')}}`,
   });
+  const elementsOf = ({ value }: Answer): ReadonlySet<string> | undefined =>
+    serializeDistinctElements(value ?? []);
+  return withSuspectedParts(suspectedElements({ changeOf, membershipResult, elementsOf }), model);
 }
 
 type SetOperation = Operation<SetInput, Answer>;

@@ -2,6 +2,7 @@
 import { identityKey } from '../../../../checkers/identity.ts';
 import { isList } from '../../../../history/json.ts';
 import type { Json } from '../../../../history/op.ts';
+import { joinWithAnd } from '../../../../history/wording.ts';
 import type { ViolationInput } from '../object-context.ts';
 import {
   isBefore,
@@ -14,6 +15,7 @@ import { explainImpossibleOrigin } from '../origin.ts';
 import {
   describeAcknowledgement,
   formatTimes,
+  GENERAL_PATTERN,
   typeHint,
   describeProcess,
   describeOperation,
@@ -27,6 +29,8 @@ interface Subject {
   /** The updates of each element, by `identityKey`. */
   readonly changes: ReadonlyMap<Json, readonly ObservedOperation[]>;
 }
+
+const MAX_NAMED_OPERATIONS = 4;
 
 /** Returns whether the failing operation found an element to be absent. */
 type Missing = (element: Json) => boolean;
@@ -65,6 +69,57 @@ export function explainSet({ failingOperation, operations: all }: ViolationInput
     explainMissingElement(isMissing, subject) ??
     explainIncomparableReads(isMissing, subject)
   );
+}
+
+/**
+ * Puts a proof about one or two elements into words. Only a long history gets such a proof, so the pattern stays the general one:
+ * a signature must not change when a history is shrunk.
+ */
+export function describeElementProof({
+  failingOperation,
+  operations,
+  context,
+}: ViolationInput): ViolationText | undefined {
+  if (context.part === undefined) return undefined;
+  const listed = operations.filter((one) => one.isInProof && one !== failingOperation);
+  const needed = listed.filter(({ isNeeded }) => isNeeded).map(describeOperation);
+  const timedOut = listed.find(({ outcome }) => outcome === 'unknown');
+  const together = needed.length === 0 ? '' : ` together with ${joinWithAnd(needed, MAX_NAMED_OPERATIONS)}`;
+  return {
+    pattern: GENERAL_PATTERN,
+    sentences: [
+      ...(failingOperation.f === 'read'
+        ? describeMissedUpdate(failingOperation, listed.filter(isUpdate))
+        : []),
+      `No order of the operations on ${context.part} allows this result${together}.`,
+      ...(timedOut
+        ? [`The outcome of ${describeOperation(timedOut)} is unknown, but it can take effect only once.`]
+        : []),
+    ],
+  };
+}
+
+/** Names the last of `updates` that `read` contradicts, and a later one of another element with which it agrees. */
+function describeMissedUpdate(
+  read: ObservedOperation,
+  updates: readonly ObservedOperation[],
+): readonly string[] {
+  const agrees = (update: ObservedOperation): boolean => sawElement(read, update.value) === isAdd(update);
+  const finding = ({ value }: ObservedOperation): string =>
+    `${sawElement(read, value) ? 'has' : 'lacks'} ${displayValue(value)}`;
+  const missed = updates.filter((one) => one.outcome === 'ok' && !agrees(one)).sort((a, b) => b.end - a.end);
+  for (const earlier of missed) {
+    const later = updates.findLast(
+      (one) => agrees(one) && isBefore(earlier, one) && !isSameValue(one.value, earlier.value),
+    );
+    if (later && later.op > read.op)
+      return [
+        `The result ${finding(later)}, as after ${describeOperation(later)}. But it ${finding(earlier)}, although ${describeOperation(earlier)} had completed before that began.`,
+      ];
+  }
+  return missed
+    .slice(0, 1)
+    .map((one) => `The result ${finding(one)}, in spite of ${describeOperation(one)}.`);
 }
 
 const isAdd = ({ f }: ObservedOperation): boolean => f === 'add';
