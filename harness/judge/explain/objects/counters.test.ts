@@ -75,3 +75,32 @@ test.each([
 ])('a read of %s after two increments is explained with those that its proof has', async (read, expected) => {
   expect(await textOf('counter', `0 inc; 0 ok; 0 inc; 0 ok; 1 read; 1 ok ${read}`)).toMatch(expected);
 });
+
+test.each([
+  [0, 1],
+  [1, 1],
+  [0, -1],
+])('an update that counts twice is explained, if results lag by %i and each adds %i', async (lag, amount) => {
+  let skips = 0;
+  for (let seed = 1; seed <= caseCount(60, 8); seed++) {
+    const create = (): Store => {
+      let sum = 0;
+      return {
+        draw: () => ({ f: 'add', value: amount }),
+        apply: (_, errs) => (sum += amount * (errs() ? 2 : 1)) - lag * amount,
+      };
+    };
+    const shape = { operations: 600, timeouts: 400, seed };
+    expect(await textOf('atomic-counter', [...twinHistory(create, 'none', shape)])).toBe('valid');
+    const ops = [...twinHistory(create, 'early', shape)];
+    const text = await textOf('atomic-counter', ops);
+    expect(text, `seed ${seed}`).toMatch(/^(?:wrong result|valid)/);
+    const [, found, reached] = /skipped a value: .* reach (\S+) first, .* only to (\S+)\./.exec(text) ?? [];
+    if (found === undefined) continue;
+
+    skips++;
+    // One value was skipped, and a timed-out update that had no effect could have stood for it.
+    expect(Number(found) - Number(reached), text).toBe(amount);
+  }
+  expect(skips).toBeGreaterThan(0);
+});

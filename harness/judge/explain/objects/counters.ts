@@ -16,7 +16,11 @@ export function explainCounter(subject: ViolationInput): ViolationText | undefin
 }
 
 export function explainCounterFurther(subject: ViolationInput): ViolationText | undefined {
-  return explainRepeatedResult(subject) ?? inTermsOfProof(explainMissedChanges(subject), subject);
+  return (
+    explainRepeatedResult(subject) ??
+    inTermsOfProof(explainMissedChanges(subject), subject) ??
+    explainSkippedValue(subject)
+  );
 }
 
 /**
@@ -156,6 +160,67 @@ function explainMissedChanges({ failingOperation, operations }: ViolationInput):
     basis,
     sentences: [
       `${earlier.result} had been read by ${describeProcess(earlier)}. The changes between the two reads total ${sum(changes.filter(isCertain))}, so the counter could only have been ${range}.`,
+    ],
+  };
+}
+
+/** While the failing update was in progress, it could stand for the skipped value. Its result then leaves another one unexplained. */
+function explainSkippedValue(subject: ViolationInput): ViolationText | undefined {
+  const { failingOperation, operations } = subject;
+  const others = operations.filter((one) => one.isInProof && one.end < failingOperation.end);
+  return [failingOperation, ...others]
+    .values()
+    .map((observer) => explainGapBefore(observer, subject))
+    .find(Boolean);
+}
+
+/**
+ * Detects a value that the changes before it do not add up to, in a counter that moves in one direction. There, the results
+ * tell which of the changes in progress came first. The claim must hold whether updates return the old or the new value.
+ */
+function explainGapBefore(
+  observer: ObservedOperation,
+  { failingOperation, operations, context }: ViolationInput,
+): ViolationText | undefined {
+  const { f, result } = observer;
+  const changes = operations.filter((one) => mayPrecede(one, observer));
+  const updates = f === 'read' ? changes : [...changes, observer];
+  const direction = Math.sign(sum(updates));
+  const isAlike = (one: ObservedOperation): boolean =>
+    one.f === updates[0]!.f && counterDeltaOf(one) * direction > 0;
+  if (typeof result !== 'number' || direction === 0 || !updates.every(isAlike)) return undefined;
+
+  const initial = initialValueOf(context);
+  const unanswered = changes.filter((one) => one.outcome !== 'ok' || typeof one.result !== 'number');
+  const answered = changes.filter((one) => one.outcome === 'ok' && typeof one.result === 'number');
+  const readings = [true, false].flatMap((returnsNew) => {
+    const foundBy = (one: ObservedOperation): number =>
+      Number(one.result) - (returnsNew ? counterDeltaOf(one) : 0);
+    if (answered.some((one) => (foundBy(one) - initial) * direction < 0)) return [];
+    const found = foundBy(observer);
+    const earlier = answered.filter((one) => (found - foundBy(one)) * direction > 0);
+    return [{ found, total: sum(earlier), reached: initial + sum(earlier) + sum(unanswered) }];
+  });
+  if (readings.length === 0 || readings.some(({ found, reached }) => (found - reached) * direction <= 0))
+    return undefined;
+
+  const { found, total, reached } = readings[0]!;
+  const cause =
+    observer === failingOperation ? 'that result' : `the result ${result} of ${describeOperation(observer)}`;
+  const unknownText =
+    unanswered.length === 0
+      ? ''
+      : `, and ${plural(unanswered.length, 'change')} without a result can add ${sum(unanswered)}`;
+  return {
+    pattern:
+      observer === failingOperation && f === 'read'
+        ? direction > 0
+          ? 'count too high'
+          : 'count too low'
+        : 'wrong result',
+    sentences: [
+      `The counter skipped a value: ${cause} needs it to reach ${found} first, but the changes bring it only to ${reached}.`,
+      `It started at ${initial}, and the changes that returned an earlier value total ${total}${unknownText}. Every other change returned a later value, or began too late.`,
     ],
   };
 }
