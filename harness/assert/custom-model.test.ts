@@ -32,12 +32,10 @@ function totalIn(
   };
 }
 
-test('a violation that needs most operations is shown as its place, on one screen', async () => {
+test('a result that no choice of operations gives is shown with the last changes before it', async () => {
   const { message } = await judgeHistory(history, totalIn(Map), { keepIn: false });
-  expect(message).toMatch(
-    /add 5 +outcome unknown; placing it first does not help\n.*read → 3159 +its result fits no state below/,
-  );
-  expect(message.match(/\[\["sum",\d+/g)).toEqual(['[["sum",3160', '[["sum",3165']);
+  expect(message).toMatch(/the proof needs 1.*\n(?:.*add 7[789] .*context only\n){3} +✗ .*read → 3159/);
+  expect(message.match(/\[\["sum",\d+/g)).toEqual(['[["sum",2926', '[["sum",3160']);
   expect(message.split('\n').length).toBeLessThanOrEqual(24);
 });
 

@@ -61,3 +61,21 @@ test('a long proof shows the operations that it needs, and calls no completed on
   expect(text).toMatch(/append k "c".*✗.*more for context/s);
   expect(text).not.toContain('in flight');
 });
+
+test('the end of a long proof has one row for identical operations in flight, and each cited one', async () => {
+  const key = await lostAppend({ ...createModelByName('kv', {})!, lineage: undefined });
+  const [read] = key.counterexample!.operations.slice(-1);
+  const rowsOf = (from: number, fields: (invoke: number) => object) =>
+    Array.from({ length: 13 }, (_, at) => ({ ...read!, invoke: from + at, ...fields(from + at) }));
+  const operations = [
+    ...rowsOf(0, (invoke) => ({ complete: invoke, description: `append ${invoke} → ok` })),
+    ...rowsOf(20, () => ({ complete: null, outcome: 'unknown', description: 'append → ?' })),
+    read!,
+  ];
+  const long = { ...key, counterexample: { ...key.counterexample!, operations, inFlight: [] } };
+  const text = textOf(long);
+  expect(text.match(/append → \?/g)).toHaveLength(1);
+  expect(text).toContain('12 more in flight');
+  expect(text).not.toContain('append 2 →');
+  expect(counterexampleLines(long, 'kv', { sentences: ['See op 2.'] }).join('\n')).toContain('append 2 →');
+});

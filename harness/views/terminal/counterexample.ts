@@ -133,7 +133,10 @@ function proofLines(
       : []),
     // Omit the list of states on a small screen, where it would push the verdict out of view.
     // Also omit it if the explanation has added rows, because the states do not take those into account.
-    ...(needed > 1 && !omitsContext && sorted.length === keptOperations.length && rows >= ROWS_FOR_STATES
+    ...((needed > 1 || (counterexample.earlier && sorted.length > 1)) &&
+    !omitsContext &&
+    sorted.length === keptOperations.length &&
+    rows >= ROWS_FOR_STATES
       ? stateLines(
           counterexample,
           `After only these operations, when op ${counterexample.blocked} completed, the ${object}`,
@@ -161,10 +164,6 @@ function placeLines(
   const open = others
     .filter(({ outcome }) => outcome === 'unknown')
     .sort((a, b) => Number(steps.has(a.invoke)) - Number(steps.has(b.invoke)));
-  const shown = new Set([
-    ...[...completed, ...open].slice(1 - MAX_OPERATIONS_AT_PLACE),
-    ...others.filter(({ isCited }) => isCited),
-  ]);
   const remarkOn = ({ invoke, outcome, complete, needed }: ProofRow): string => {
     const step = steps.get(invoke);
     if (invoke === blocked)
@@ -173,6 +172,11 @@ function placeLines(
     const status = complete === null ? 'outcome unknown' : 'in flight';
     return step === undefined ? status : `${status}; ${STEP_REMARKS[step]}`;
   };
+  const distinctOpen = new Map(open.map((op) => [`${op.description} ${remarkOn(op)}`, op]));
+  const shown = new Set([
+    ...[...completed, ...distinctOpen.values()].slice(1 - MAX_OPERATIONS_AT_PLACE),
+    ...others.filter(({ isCited }) => isCited),
+  ]);
   const hiddenCount = open.filter((op) => !shown.has(op)).length;
   return [
     ...operationTable(

@@ -1,11 +1,13 @@
 /** @module-tag drawn */
 import { expect, test } from 'vitest';
 import { checkOperations } from '../check.ts';
-import { ILLEGAL, type Model } from '../model.ts';
+import { ILLEGAL, type Model, type Operation } from '../model.ts';
+import { atomicCounter } from '../models/atomic-counter.ts';
 import { kv } from '../models/kv.ts';
 import { fifoQueue } from '../models/queue.ts';
 import { caseCount } from '../testing/draws.ts';
 import { mutate } from '../testing/mutate.ts';
+import { hasOrderWith } from '../testing/optional-orders.ts';
 import { Random } from '../testing/random.ts';
 import { simulate } from '../testing/simulate.ts';
 import { tailAfter } from './tail.ts';
@@ -141,4 +143,68 @@ test('a read that is in flight throughout does not hold back the start of the ta
 
   const { counterexample } = checkOperations(register, history, { counterexample: true }).partitions[0]!;
   expect(counterexample).toMatchObject({ earlier: { operations: 852, state: '852' }, minimal: true });
+});
+
+type Amount = { readonly f: string; readonly value: number };
+type Account = Model<unknown, Amount, { readonly value: number }>;
+
+const account = {
+  name: 'account without hints',
+  init: () => 0,
+  step: (state: number, { f, value }, output) =>
+    f === 'add' ? state + value : (output?.value ?? state) === state ? state : ILLEGAL,
+} as Account;
+
+test.each([
+  ['a lost deposit', account, 0],
+  ['a deposit that counts many times', account, 1000],
+  ['an increment that counts twice', atomicCounter() as Account, 2],
+])('%s has a short proof that holds whichever other operations follow its start', (_, model, factor) => {
+  const random = new Random(1);
+  const sizes: number[] = [];
+  for (let i = 0; i < caseCount(200, 8); i++) {
+    const length = i % 2 === 0 ? 300 : 1300;
+    let sum = 0;
+    const history = Array.from({ length }, (_, id): Operation<Amount, { readonly value: number }> => {
+      const isWrong = id === length - 30;
+      const input =
+        isWrong || random.int(3)
+          ? { f: 'add', value: model === account ? 1 + random.int(9) : 1 }
+          : { f: 'read', value: 0 };
+      sum += input.value * (isWrong ? factor : 1);
+      const call = { id, process: id, input, call: 2 * id - random.int(6) };
+      return id % 100 === 50
+        ? { ...call, output: undefined, return: Infinity }
+        : { ...call, output: { value: sum }, return: 2 * id + random.int(6) };
+    });
+    const { blocked, longest, counterexample } = checkOperations(model, history, { counterexample: true })
+      .partitions[0]!;
+    if (counterexample?.earlier === undefined) continue;
+
+    const ids = counterexample.operations.map(({ id }) => id);
+    sizes.push(ids.length);
+    expect(
+      ids.filter((id) => id === blocked),
+      `history ${i}`,
+    ).toHaveLength(1);
+    const end = history[blocked!]!.return;
+    const prefix = history
+      .filter(
+        ({ call, input, output, return: returned }) =>
+          call <= end && (returned <= end || !model.pure?.(input, output)),
+      )
+      .map((one) => (one.return > end ? { ...one, output: undefined, return: Infinity } : one));
+    const byId = new Map(prefix.map((one) => [one.id, one]));
+    const head = longest!.flatMap((id) => byId.get(id) ?? []).slice(0, counterexample.earlier.operations);
+    const state = head.reduce((before, { input, output }) => model.step(before, input, output), model.init());
+    expect(counterexample.earlier.state, `history ${i}`).toBe(model.describeState?.(state) ?? String(state));
+
+    const rest = prefix.filter((one) => !head.includes(one));
+    const needed = counterexample.operations.filter((one) => one.needed).map(({ id }) => id);
+    expect(hasOrderWith({ ...model, init: () => state }, rest, needed), `history ${i}`).toBe(false);
+  }
+  sizes.sort((a, b) => a - b);
+  expect(sizes.length).toBeGreaterThan(3);
+  expect(sizes[sizes.length >> 1]).toBeLessThanOrEqual(5);
+  expect(sizes.at(-1)).toBeLessThanOrEqual(12);
 });

@@ -5,8 +5,9 @@
  */
 import { expect, test } from 'vitest';
 import { checkOperations } from '../check.ts';
-import type { Model, Operation } from '../model.ts';
+import { ILLEGAL, type Model, type Operation } from '../model.ts';
 import { caseCount } from '../testing/draws.ts';
+import { hasOrderWith } from '../testing/optional-orders.ts';
 import { Random } from '../testing/random.ts';
 import { set } from './set.ts';
 
@@ -57,38 +58,18 @@ function hasOrder(
     .map((one) => (one.return > end ? { ...one, output: undefined, return: Infinity } : one));
   const step = (
     state: readonly number[],
-    { input: { f, value }, output }: SetOperation,
-  ): readonly number[] | undefined => {
+    { f, value }: Call,
+    output: SetOperation['output'],
+  ): readonly number[] | typeof ILLEGAL => {
     const result = output?.value;
     if (typeof result === 'object')
-      return elements.every((one) => result.includes(one) === state.includes(one)) ? state : undefined;
-    if (result === !(state.includes(value!) !== (f === 'add'))) return undefined;
+      return elements.every((one) => result.includes(one) === state.includes(one)) ? state : ILLEGAL;
+    if (result === !(state.includes(value!) !== (f === 'add'))) return ILLEGAL;
     return f === 'contains'
       ? state
       : elements.filter((one) => (one === value ? f === 'add' : state.includes(one)));
   };
-
-  const visited = new Set<string>();
-  const search = (state: readonly number[], left: readonly SetOperation[]): boolean => {
-    const key = `${state.join()} ${left.map(({ id }) => id).join()}`;
-    if (visited.has(key)) return false;
-    visited.add(key);
-    const due = Math.min(...left.filter(({ id }) => needed.includes(id)).map((one) => one.return));
-    return (
-      due === Infinity ||
-      left.some((next) => {
-        const after = next.call <= due && step(state, next);
-        return (
-          after &&
-          search(
-            after,
-            left.filter((one) => one !== next && one.return >= next.call),
-          )
-        );
-      })
-    );
-  };
-  return search([], operations);
+  return hasOrderWith({ init: (): readonly number[] => [], step }, operations, needed);
 }
 
 test('a proof about elements has no operation on another, holds whichever others took effect, and needs each of its own', () => {

@@ -83,7 +83,7 @@ function historyOf(name: string, wrong?: number): Operation[] {
 test.each([
   ['atomic-counter', 'the results of inc'],
   ['multi-register', expect.stringMatching(/^register "x\d"$/)],
-  ['set', undefined],
+  ['set', 'element "never added"'],
 ])('%s', (name, part) => {
   const model = models[name]!.make();
   const check = (wrong?: number) => {
