@@ -28,6 +28,8 @@ const VERDICT_WORK_FACTOR = 2;
 const SHORT_HISTORY = 32;
 /** In a part without hints, a proof is made from this many of the latest updates. */
 const LATEST_UPDATES = 8;
+/** The reads of a part are first taken from this many operations before the violation. */
+const LATEST_OPERATIONS = 500;
 /** The lengths of the tails that are tried. They are short, because reducing a tail takes at least quadratic time. */
 const TAIL_LENGTHS = [48, 16, 8, 4];
 /** If the proof in a tail has more operations than this, a shorter tail is tried. */
@@ -123,40 +125,60 @@ function counterexampleInSuspectedPart<S, I, O>(
   if (suspectedParts === undefined || longestLinearization.length <= SHORT_HISTORY) return undefined;
 
   const prefix = historyPrefix(whole, history, blockedOperation);
-  const updatesIn = (
-    model: Pick<Model<unknown, I, O>, 'pure'>,
+  const updates = prefix.filter(
+    ({ id, input, output }) => id !== blockedOperation.id && !whole.pure?.(input, output),
+  );
+  const parts = suspectedParts(blockedOperation, updates, longestLinearization);
+  const hinted = parts.filter(({ model }) => model.effect);
+
+  const violationAmong = (
+    model: Model<unknown, I, O>,
     operations: readonly Operation<I, O>[],
-  ): readonly Operation<I, O>[] =>
-    operations.filter(({ id, input, output }) => id !== blockedOperation.id && !model.pure?.(input, output));
-  const violationAmong = (operations: readonly Operation<I, O>[]): InvalidPrefix<I, O> => {
-    const ids = new Set(operations.map(({ id }) => id));
-    const order = longestLinearization.filter((id) => ids.has(id));
-    return { blockedOperation, longestLinearization: order, suspects: [], operations };
+  ): InvalidPrefix<I, O> => {
+    const own = operations.filter(({ input, output }) =>
+      model.effect ? model.effect(input, output)?.kind !== 'noop' : !model.pure?.(input, output),
+    );
+    const byId = new Map([...own, blockedOperation].map((one) => [one.id, one]));
+    const order = longestLinearization.filter((id) => byId.has(id));
+    return { blockedOperation, longestLinearization: order, suspects: [], operations: [...byId.values()] };
   };
   const prove = (model: Model<unknown, I, O>, violation: InvalidPrefix<I, O>): Counterexample | undefined => {
     const candidates = new Set(violation.longestLinearization.slice(-LATEST_UPDATES));
     const relevant = relevantPrefix(model, violation.operations, violation) ?? { ...violation, candidates };
     return describeMinimal(model, relevant, budget, verdictWork);
   };
-  const updates = updatesIn(whole, prefix);
-  const parts = suspectedParts(blockedOperation, updates, longestLinearization);
+  const smallestOf = (
+    some: typeof parts,
+    operations: readonly Operation<I, O>[],
+  ): Counterexample | undefined => {
+    let best: Counterexample | undefined;
+    for (const { model, part } of some) {
+      const proof = prove(model, violationAmong(model, operations));
+      if (proof && neededCountOf(proof) < neededCountOf(best)) best = { ...proof, part };
+      if (neededCountOf(best) <= 2) break;
+    }
+    return best;
+  };
 
   // An update that was missed tells a reader more than a read that saw it, so the other reads are left out at first.
-  let best: Counterexample | undefined;
-  for (const { model, part } of parts) {
-    const proof = prove(model, violationAmong([...updatesIn(model, updates), blockedOperation]));
-    if (proof && neededCountOf(proof) < neededCountOf(best)) best = { ...proof, part };
-    if (neededCountOf(best) <= 2) break;
-  }
-  if (best) return best;
-
-  for (const { model, part } of parts.filter((one) => one.model.effect)) {
-    const violation = violationAmong(
-      prefix.filter(({ input, output }) => model.effect!(input, output)?.kind !== 'noop'),
+  // A read of the whole object observes every part, so there are many, and the latest are tried before all.
+  const isRecent = (at: number): boolean => at >= prefix.length - LATEST_OPERATIONS;
+  const quick =
+    smallestOf(hinted, updates) ??
+    smallestOf(
+      hinted,
+      prefix.filter(({ input, output }, at) => isRecent(at) || !whole.pure?.(input, output)),
+    ) ??
+    smallestOf(
+      parts.filter(({ model }) => !model.effect),
+      updates,
     );
-    if (!isInvalid(model, violation, budget)) continue;
-    const proof =
-      prove(model, violation) ?? counterexampleInTail(model, violation.operations, violation, budget);
+  if (quick) return quick;
+
+  for (const { model, part } of hinted) {
+    const own = violationAmong(model, prefix);
+    if (!isInvalid(model, own, budget)) continue;
+    const proof = prove(model, own) ?? counterexampleInTail(model, own.operations, own, budget);
     if (proof) return { ...proof, part };
   }
   return undefined;

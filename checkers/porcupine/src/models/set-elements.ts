@@ -5,7 +5,7 @@
 import { ILLEGAL, type Effect, type Model, type Operation } from '../model.ts';
 import { describeStep, type Answer } from './observe.ts';
 import type { SuspectedParts } from './projections.ts';
-import { describeValue, type Value } from './value.ts';
+import { describeValue, isList, type Value } from './value.ts';
 
 export type SetInput = { readonly key?: string } & (
   | { readonly f: 'add' | 'remove' | 'contains'; readonly value: Value }
@@ -74,8 +74,9 @@ function textOf({ input }: Pick<SetOperation, 'input'>): string {
 function singleElement(text: string, results: SetResults): ElementModel {
   const effect = (input: SetInput, output: Answer | undefined): Effect<boolean> => {
     if (input.f === 'read') {
-      const state = output && results.elementsOf(output)?.has(text);
-      return state === undefined ? { kind: 'noop' } : { kind: 'read', state };
+      const seen = output && (output.value ?? []);
+      if (seen === undefined || !isList(seen)) return { kind: 'noop' };
+      return { kind: 'read', state: seen.some((one) => describeValue(one) === text) };
     }
     if (textOf({ input }) !== text) return { kind: 'noop' };
     if (input.f === 'contains')

@@ -117,7 +117,9 @@ function describeMissedUpdate(
         `The result ${finding(later)}, as after ${describeOperation(later)}. But it ${finding(earlier)}, although ${describeOperation(earlier)} had completed before that began.`,
       ];
   }
+  // If the proof rests on a read instead, that update may have been undone.
   return missed
+    .filter(({ isNeeded }) => isNeeded)
     .slice(0, 1)
     .map((one) => `The result ${finding(one)}, in spite of ${describeOperation(one)}.`);
 }
