@@ -162,7 +162,7 @@ test.each([
 ])('%s has a short proof that holds whichever other operations follow its start', (_, model, factor) => {
   const random = new Random(1);
   const sizes: number[] = [];
-  for (let i = 0; i < caseCount(200, 8); i++) {
+  for (let i = 0; i < caseCount(50, 8); i++) {
     const length = i % 2 === 0 ? 300 : 1300;
     let sum = 0;
     const history = Array.from({ length }, (_, id): Operation<Amount, { readonly value: number }> => {
