@@ -3,7 +3,7 @@ import { isList } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
 import type { ViolationInput } from './object-context.ts';
 import type { ObservedOperation } from './operation.ts';
-import { explainCounter, explainMissedChanges, explainRepeatedResult } from './objects/counters.ts';
+import { explainCounter, explainCounterFurther } from './objects/counters.ts';
 import { explainEtcd, etcdResult } from './objects/etcd.ts';
 import { explainDuplicateId } from './objects/ids.ts';
 import { explainFencedMutex, explainMutex, explainOwnedMutex, explainSemaphore } from './objects/locks.ts';
@@ -11,7 +11,7 @@ import { explainLog } from './objects/logs.ts';
 import { explainQueue, type RemovalOrder } from './objects/queues.ts';
 import { explainOverwrittenValue, explainMismatch, explainObservation } from './objects/registers.ts';
 import { formatCompletionTime, type ViolationText } from './phrases.ts';
-import { explainSet } from './objects/sets.ts';
+import { describeElementProof, explainSet } from './objects/sets.ts';
 import { explainRepeatedPiece, explainText, wholeStartOf } from './objects/texts.ts';
 import { explainLostUpdate, explainTransaction } from './objects/transactions.ts';
 import { explainVersion } from './objects/versioned.ts';
@@ -112,6 +112,7 @@ const setFamily: ModelFamily = {
     return `process ${process} read ${isList(result) && result.length > 0 ? displayValue(result) : 'an empty set'}${at}`;
   },
   findExplanation: explainSet,
+  findFurtherExplanation: describeElementProof,
 };
 
 const logFamily: ModelFamily = {
@@ -128,7 +129,7 @@ const counterFamily: ModelFamily = {
   excerpt: 'effects',
   describeResult: ({ process, result }, at) => `process ${process} read ${displayValue(result)}${at}`,
   findExplanation: explainCounter,
-  findFurtherExplanation: (subject) => explainRepeatedResult(subject) ?? explainMissedChanges(subject),
+  findFurtherExplanation: explainCounterFurther,
 };
 
 const idFamily: ModelFamily = {
