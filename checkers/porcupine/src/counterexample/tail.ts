@@ -1,7 +1,7 @@
 /** Checks a long prefix without repeating the search: the start of a known linearization is kept, and only the rest is searched. */
 import { mapModel } from '../custom/members.ts';
 import { ILLEGAL, type Model, type Operation, type Operations } from '../model.ts';
-import { withoutUnobserved } from '../models/projections.ts';
+import { withoutUnobserved } from '../models/reasoning.ts';
 
 /** If `operations` are linearizable from the initial state of `model`, then `head` followed by that order is a linearization. */
 export interface Tail<S, I, O> {

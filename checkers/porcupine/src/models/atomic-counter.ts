@@ -3,10 +3,9 @@
  * (fetch-and-add), so the first result of each function decides which, and all later results must agree.
  */
 import { ILLEGAL, type Model, type Operation, type Operations } from '../model.ts';
-import { withBounds, type MayObserve } from './bounds.ts';
+import { withReasoning, type MayObserve, type Projection } from './reasoning.ts';
 import { integerAmount, mayFind, type CounterInput } from './counter.ts';
 import { partitionByKey, describeStep, keyOf, type Answer } from './observe.ts';
-import { withProjector, type Projection } from './projections.ts';
 
 const UPDATE_FUNCTIONS = ['add', 'inc', 'dec'] as const;
 
@@ -16,7 +15,7 @@ export type AtomicCounterState = { readonly sum: number } & {
 
 /** Creates the model of a counter whose updates return its old or new value. */
 export function atomicCounter(initial = 0): Model<AtomicCounterState, CounterInput, Answer> {
-  return withProjector<AtomicCounterState, CounterInput, Answer>(
+  return withReasoning<AtomicCounterState, CounterInput, Answer>(
     { projectionsFor },
     {
       name: 'atomic-counter',
@@ -79,7 +78,7 @@ function projectionsFor(
     return found === undefined || mayFind(found, state, updates, one);
   };
   const projection = {
-    model: withBounds(mayObserve, model),
+    model: withReasoning({ mayObserve }, model),
     part: `the results of ${observer.input.f}`,
     hasInitialState: false,
   };

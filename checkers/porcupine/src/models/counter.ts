@@ -1,6 +1,6 @@
 /** A counter: `add n`, `inc`, `dec` and `read`. Results of updates are ignored; `atomic-counter.ts` checks them. */
 import { ILLEGAL, type Model, type Operation } from '../model.ts';
-import { withBounds } from './bounds.ts';
+import { withReasoning } from './reasoning.ts';
 import { partitionByKey, describeStep, keyOf, type Answer } from './observe.ts';
 
 export type CounterInput = { readonly key?: string } & (
@@ -10,26 +10,29 @@ export type CounterInput = { readonly key?: string } & (
 
 /** Creates the model of a counter with `add`, `inc`, `dec` and `read`. */
 export function counter(initial = 0): Model<number, CounterInput, Answer> {
-  return withBounds(mayObserve, {
-    name: 'counter',
-    init: () => initial,
-    step(state, input, output) {
-      if (input.f !== 'read') return state + integerAmount(input);
-      return output === undefined || state === output.value ? state : ILLEGAL;
+  return withReasoning(
+    { mayObserve },
+    {
+      name: 'counter',
+      init: () => initial,
+      step(state, input, output) {
+        if (input.f !== 'read') return state + integerAmount(input);
+        return output === undefined || state === output.value ? state : ILLEGAL;
+      },
+      equal: (a, b) => a === b,
+      hash: (state) => state,
+      partition: partitionByKey,
+      keyOf,
+      pure: (input) => input.f === 'read',
+      effect(input, output) {
+        if (input.f !== 'read') return { kind: integerAmount(input) === 0 ? 'noop' : 'update' };
+        if (output === undefined) return { kind: 'noop' };
+        return typeof output.value === 'number' ? { kind: 'read', state: output.value } : undefined;
+      },
+      describeOperation: (input, output) => describeStep(input, output, 'refused'),
+      describeState: String,
     },
-    equal: (a, b) => a === b,
-    hash: (state) => state,
-    partition: partitionByKey,
-    keyOf,
-    pure: (input) => input.f === 'read',
-    effect(input, output) {
-      if (input.f !== 'read') return { kind: integerAmount(input) === 0 ? 'noop' : 'update' };
-      if (output === undefined) return { kind: 'noop' };
-      return typeof output.value === 'number' ? { kind: 'read', state: output.value } : undefined;
-    },
-    describeOperation: (input, output) => describeStep(input, output, 'refused'),
-    describeState: String,
-  });
+  );
 }
 
 type CounterOperation = Operation<CounterInput, Answer>;

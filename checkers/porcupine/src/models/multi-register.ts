@@ -16,7 +16,7 @@ import { refuteWithSuppliers } from '../counterexample/suppliers.ts';
 import { isUnknown } from '../jit/compile.ts';
 import { ILLEGAL, type Model, type Operation } from '../model.ts';
 import { describeStep, type Answer } from './observe.ts';
-import { withProjector, type Projection, type Projector } from './projections.ts';
+import { withReasoning, type Projection, type Reasoning } from './reasoning.ts';
 import { accessesOf, type MultiRegisterInput, type RegisterAccess } from './register-accesses.ts';
 import { entries, get, hashOf, put, sameMap, removeKey, type TextMap } from './text-map.ts';
 import { describeValue, sameValue, type Value } from './value.ts';
@@ -44,7 +44,7 @@ export function multiRegister(options: MultiRegisterOptions = {}): MultiRegister
     );
   };
   const start = Object.entries(initial).reduce<MultiRegisterState>(assignRegister, null);
-  return withProjector(projectorOnRegisters(accesses), modelOf(accesses, start));
+  return withReasoning(reasoningOnRegisters(accesses), modelOf(accesses, start));
 }
 
 function modelOf(accesses: Accesses, initial: MultiRegisterState): MultiRegisterModel {
@@ -74,7 +74,7 @@ function modelOf(accesses: Accesses, initial: MultiRegisterState): MultiRegister
   };
 }
 
-function projectorOnRegisters(accesses: Accesses): Projector<MultiRegisterState, MultiRegisterInput, Answer> {
+function reasoningOnRegisters(accesses: Accesses): Reasoning<MultiRegisterState, MultiRegisterInput, Answer> {
   return {
     projectionsFor(observer, initial) {
       const reads = accesses(observer.input, observer.output).filter(isObservation);

@@ -4,7 +4,7 @@
  */
 import { ILLEGAL, type Effect, type Model, type Operation } from '../model.ts';
 import { describeStep, type Answer } from './observe.ts';
-import type { SuspectedParts } from './projections.ts';
+import type { Reasoning } from './reasoning.ts';
 import { describeValue, isList, type Value } from './value.ts';
 
 export type SetInput = { readonly key?: string } & (
@@ -31,7 +31,9 @@ const MAX_PAIRS = 4;
  * A read fits at the end of a linearization, except for the elements about which it disagrees with the final state. So those are the
  * suspects. A set that only grows has none, because its `collection` hints give a proof faster.
  */
-export function suspectedElements(results: SetResults): SuspectedParts<SetInput, Answer> {
+export function suspectedElements(
+  results: SetResults,
+): NonNullable<Reasoning<unknown, SetInput, Answer>['suspectedParts']> {
   const single = (text: string) => ({ part: `element ${text}`, model: singleElement(text, results) });
   const pair = ([a, b]: readonly [string, string]) => ({
     part: `elements ${a} and ${b}`,
@@ -42,7 +44,7 @@ export function suspectedElements(results: SetResults): SuspectedParts<SetInput,
     if (updates.every(({ input, output }) => input.f === 'add' && !results.changeOf(input, output)))
       return [];
     if (observer.input.f !== 'read') return [single(textOf(observer))];
-    const seen = results.elementsOf(observer.output!);
+    const seen = observer.output && results.elementsOf(observer.output);
     if (seen === undefined) return [];
 
     const byId = new Map(updates.map((update) => [update.id, update]));

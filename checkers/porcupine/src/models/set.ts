@@ -13,10 +13,9 @@ import {
   type Operation,
   type Partition,
 } from '../model.ts';
-import { withBounds } from './bounds.ts';
+import { withReasoning } from './reasoning.ts';
 import { elementOf } from './container.ts';
 import { partitionByKey, describeStep, keyOf, type Answer } from './observe.ts';
-import { withSuspectedParts } from './projections.ts';
 import { suspectedElements, type SetInput } from './set-elements.ts';
 import {
   entries,
@@ -51,55 +50,59 @@ export function set({ reportsChange = [] }: SetOptions = {}): Model<SetState, Se
     return reportsChange.includes(input.f) || (!result && input.value !== false) ? result : undefined;
   };
 
-  const model = withBounds<SetState, SetInput, Answer>(mayObserve, {
-    name: 'set',
-    init: () => null,
-    step(state, input, output) {
-      switch (input.f) {
-        case 'add':
-        case 'remove': {
-          const text = describeValue(input.value);
-          const isChange = (get(state, text) === true) === (input.f === 'remove');
-          if ((changeOf(input, output) ?? isChange) !== isChange) return ILLEGAL;
-          if (!isChange) return state;
-          return input.f === 'add' ? put(state, text, true) : removeKey(state, text);
-        }
-        case 'contains': {
-          const found = get(state, describeValue(input.value)) === true;
-          return output === undefined || found === membershipResult(output) ? state : ILLEGAL;
-        }
-        case 'read': {
-          if (output === undefined) return state;
-          return equalsElements(state, output.value ?? []) ? state : ILLEGAL;
-        }
-        default:
-          throw new TypeError(`a set has no operation ${JSON.stringify(input)}`);
-      }
-    },
-    equal: sameMap,
-    hash: hashOf,
-    partition: (history) => partitionByKey(history).flatMap(partitionByElement),
-    keyOf,
-    collection: {
-      kind: 'set',
-      event(input, output) {
-        const isChange = changeOf(input, output);
-        if (isChange === undefined || input.f === 'read') return getCollectionEvent(input, output);
-        return isChange
-          ? undefined
-          : { kind: input.f === 'add' ? 'present' : 'absent', element: elementOf(input.value) };
-      },
-    },
-    pure: (input, output) =>
-      input.f === 'read' || input.f === 'contains' || changeOf(input, output) === false,
-    effect: (input, output) =>
-      changeOf(input, output) === undefined ? getOperationEffect(input, output) : undefined,
-    describeOperation: (input, output) => describeStep(input, output, 'no'),
-    describeState: (state) => `{${[...entries(state)].map(([text]) => text).join(',')}}`,
-  });
   const elementsOf = ({ value }: Answer): ReadonlySet<string> | undefined =>
     serializeDistinctElements(value ?? []);
-  return withSuspectedParts(suspectedElements({ changeOf, membershipResult, elementsOf }), model);
+  const suspectedParts = suspectedElements({ changeOf, membershipResult, elementsOf });
+
+  return withReasoning<SetState, SetInput, Answer>(
+    { mayObserve, suspectedParts },
+    {
+      name: 'set',
+      init: () => null,
+      step(state, input, output) {
+        switch (input.f) {
+          case 'add':
+          case 'remove': {
+            const text = describeValue(input.value);
+            const isChange = (get(state, text) === true) === (input.f === 'remove');
+            if ((changeOf(input, output) ?? isChange) !== isChange) return ILLEGAL;
+            if (!isChange) return state;
+            return input.f === 'add' ? put(state, text, true) : removeKey(state, text);
+          }
+          case 'contains': {
+            const found = get(state, describeValue(input.value)) === true;
+            return output === undefined || found === membershipResult(output) ? state : ILLEGAL;
+          }
+          case 'read': {
+            if (output === undefined) return state;
+            return equalsElements(state, output.value ?? []) ? state : ILLEGAL;
+          }
+          default:
+            throw new TypeError(`a set has no operation ${JSON.stringify(input)}`);
+        }
+      },
+      equal: sameMap,
+      hash: hashOf,
+      partition: (history) => partitionByKey(history).flatMap(partitionByElement),
+      keyOf,
+      collection: {
+        kind: 'set',
+        event(input, output) {
+          const isChange = changeOf(input, output);
+          if (isChange === undefined || input.f === 'read') return getCollectionEvent(input, output);
+          return isChange
+            ? undefined
+            : { kind: input.f === 'add' ? 'present' : 'absent', element: elementOf(input.value) };
+        },
+      },
+      pure: (input, output) =>
+        input.f === 'read' || input.f === 'contains' || changeOf(input, output) === false,
+      effect: (input, output) =>
+        changeOf(input, output) === undefined ? getOperationEffect(input, output) : undefined,
+      describeOperation: (input, output) => describeStep(input, output, 'no'),
+      describeState: (state) => `{${[...entries(state)].map(([text]) => text).join(',')}}`,
+    },
+  );
 }
 
 type SetOperation = Operation<SetInput, Answer>;

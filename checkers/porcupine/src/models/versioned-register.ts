@@ -3,7 +3,7 @@
  * `[version, value]`, with the version that an update made or a read saw, or null if that is not known.
  */
 import { ILLEGAL, type Effect, type Model, type Operation } from '../model.ts';
-import { withBounds } from './bounds.ts';
+import { withReasoning } from './reasoning.ts';
 import { describeStep, keyOf, partitionByKey, type Answer } from './observe.ts';
 import { describeValue, hashOfValue, isList, sameValue, type Value } from './value.ts';
 
@@ -26,56 +26,62 @@ export function versionedRegister(
   nullReads: 'null' | 'unknown' = 'null',
 ): Model<VersionedState, VersionedInput, Answer> {
   const isIgnored = (seen: Value): boolean => seen === null && nullReads === 'unknown';
-  return withBounds(mayObserve, {
-    name: 'versioned-register',
-    init: () => ({ version: 0, value: initial }),
-    step(state, input, output) {
-      if (input.f === 'read') {
-        if (output === undefined) return state;
-        const [version, value] = pairOf(output.value ?? [null, null]);
-        const isSame = isIgnored(value) || sameValue(value, state.value);
-        return isSame && (version ?? state.version) === state.version ? state : ILLEGAL;
-      }
+  return withReasoning(
+    { mayObserve },
+    {
+      name: 'versioned-register',
+      init: () => ({ version: 0, value: initial }),
+      step(state, input, output) {
+        if (input.f === 'read') {
+          if (output === undefined) return state;
+          const [version, value] = pairOf(output.value ?? [null, null]);
+          const isSame = isIgnored(value) || sameValue(value, state.value);
+          return isSame && (version ?? state.version) === state.version ? state : ILLEGAL;
+        }
 
-      const { version, expected, value } = parseUpdate(input, output);
-      const matches = expected === undefined || sameValue(expected, state.value);
-      if (output?.ok === false && expected !== undefined) return matches ? ILLEGAL : state;
-      if (!matches) return output === undefined ? state : ILLEGAL;
-      return version === null || version === state.version + 1
-        ? { version: state.version + 1, value }
-        : ILLEGAL;
-    },
-    equal: (a, b) => a.version === b.version && sameValue(a.value, b.value),
-    hash: ({ version, value }) => (Math.imul(version, 0x01000193) + hashOfValue(value)) | 0,
-    partition: partitionByKey,
-    keyOf,
-    pure: ({ f }, output) => f === 'read' || (f === 'cas' && output?.ok === false),
-    effect(input, output): Effect<VersionedState> | undefined {
-      if (output === undefined) return { kind: input.f === 'read' ? 'noop' : 'update' };
-      if (input.f === 'read') {
-        const [version, value] = pairOf(output.value ?? [null, null]);
-        return version === null || isIgnored(value) ? undefined : { kind: 'read', state: { version, value } };
-      }
+        const { version, expected, value } = parseUpdate(input, output);
+        const matches = expected === undefined || sameValue(expected, state.value);
+        if (output?.ok === false && expected !== undefined) return matches ? ILLEGAL : state;
+        if (!matches) return output === undefined ? state : ILLEGAL;
+        return version === null || version === state.version + 1
+          ? { version: state.version + 1, value }
+          : ILLEGAL;
+      },
+      equal: (a, b) => a.version === b.version && sameValue(a.value, b.value),
+      hash: ({ version, value }) => (Math.imul(version, 0x01000193) + hashOfValue(value)) | 0,
+      partition: partitionByKey,
+      keyOf,
+      pure: ({ f }, output) => f === 'read' || (f === 'cas' && output?.ok === false),
+      effect(input, output): Effect<VersionedState> | undefined {
+        if (output === undefined) return { kind: input.f === 'read' ? 'noop' : 'update' };
+        if (input.f === 'read') {
+          const [version, value] = pairOf(output.value ?? [null, null]);
+          return version === null || isIgnored(value)
+            ? undefined
+            : { kind: 'read', state: { version, value } };
+        }
 
-      const { version, expected, value } = parseUpdate(input, output);
-      if (version === null || expected === undefined || output.ok === false) return undefined;
-      return { kind: 'cas', from: { version: version - 1, value: expected }, to: { version, value } };
-    },
-    describeOperation(input, output) {
-      const { f, key } = input;
-      const call = {
-        f,
-        ...(key !== undefined && { key }),
-        ...(f !== 'read' && { value: pairOf(input.value)[1] }),
-      };
-      if (output?.value === undefined || output.value === null) return describeStep(call, output, 'mismatch');
+        const { version, expected, value } = parseUpdate(input, output);
+        if (version === null || expected === undefined || output.ok === false) return undefined;
+        return { kind: 'cas', from: { version: version - 1, value: expected }, to: { version, value } };
+      },
+      describeOperation(input, output) {
+        const { f, key } = input;
+        const call = {
+          f,
+          ...(key !== undefined && { key }),
+          ...(f !== 'read' && { value: pairOf(input.value)[1] }),
+        };
+        if (output?.value === undefined || output.value === null)
+          return describeStep(call, output, 'mismatch');
 
-      const [version, value] = pairOf(output.value);
-      const described = describeStep(call, f === 'read' ? { value } : {}, 'mismatch');
-      return version === null ? described : `${described}, version ${version}`;
+        const [version, value] = pairOf(output.value);
+        const described = describeStep(call, f === 'read' ? { value } : {}, 'mismatch');
+        return version === null ? described : `${described}, version ${version}`;
+      },
+      describeState: ({ version, value }) => `${describeValue(value)} at version ${version}`,
     },
-    describeState: ({ version, value }) => `${describeValue(value)} at version ${version}`,
-  });
+  );
 }
 
 type VersionedOperation = Operation<VersionedInput, Answer>;

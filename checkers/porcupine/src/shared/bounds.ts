@@ -1,5 +1,5 @@
 /**
- * Compares each result with the states that earlier operations found, using the model's bounds (`models/bounds.ts`). Like a
+ * Compares each result with the states that earlier operations found, using the model's bounds (`models/reasoning.ts`). Like a
  * window (`window.ts`), this starts at an anchor, and its only verdict is `invalid`. But it needs no search, so the number
  * of operations of unknown outcome hardly matters, and it yields a short proof.
  */
@@ -9,7 +9,7 @@ import { makeOutcomeUnknown } from '../counterexample/prefix.ts';
 import { countBelow } from '../distinct/ascending.ts';
 import { isUnknown } from '../jit/compile.ts';
 import type { Model, Operation } from '../model.ts';
-import { boundsOf } from '../models/bounds.ts';
+import { reasoningOf } from '../models/reasoning.ts';
 import { isAnchor, stateAfterAnchor, WindowCutter } from './window.ts';
 
 /** Which anchors are tried, counted back from the observer. The nearest may have overlapped the update that matters. */
@@ -110,7 +110,7 @@ export class BoundsSearch<S, I, O> implements ResumableAlgorithm {
     observer: Operation<I, O>,
   ): boolean {
     this.#budget.spend(1 + updates.length);
-    return boundsOf(this.#model)!(stateAfterAnchor(this.#model, anchor), updates, observer);
+    return reasoningOf(this.#model).mayObserve!(stateAfterAnchor(this.#model, anchor), updates, observer);
   }
 }
 

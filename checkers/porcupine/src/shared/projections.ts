@@ -1,16 +1,17 @@
 /**
- * Looks for a violation with the projections of a model (`models/projections.ts`), so its only verdict is `invalid`. It takes the
+ * Looks for a violation with the projections of a model (`models/reasoning.ts`), so its only verdict is `invalid`. It takes the
  * completion at which the searches have stopped, and checks ever longer windows (`window.ts`) that end there. The searches
  * also use the results of the operations that are in flight there, so from the second round on, those are tried too.
+ * A part that the model only suspects is checked from the start of the history instead (`suspects.ts`).
  */
 import { NO_PROGRESS, type AlgorithmResult, type Progress, type ResumableAlgorithm } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import { isUnknown } from '../jit/compile.ts';
 import { JitAlgorithm } from '../jit/jit.ts';
 import type { Model, Operation } from '../model.ts';
-import { boundsOf } from '../models/bounds.ts';
-import { projectionsFor } from '../models/projections.ts';
+import { projectionsFor, reasoningOf } from '../models/reasoning.ts';
 import { BoundsSearch } from './bounds.ts';
+import { isPartInvalid, suspectsFor } from './suspects.ts';
 import { WindowCutter } from './window.ts';
 
 /** Each round at one place adds a window that is this many times as long, and multiplies the work for each window by as much. */
@@ -31,21 +32,24 @@ export class ProjectionSearch<S, I, O> implements ResumableAlgorithm {
   readonly #model: Model<S, I, O>;
   readonly #budget: Budget;
   readonly #deadEnd: () => number;
+  readonly #longestLinearization: () => readonly number[];
   /** In the order of their returns, and so those of unknown outcome last. */
   readonly #operations: readonly Operation<I, O>[];
   #place = -1;
   #round = 0;
 
-  /** `deadEnd` returns how many completions are known to be linearizable. */
+  /** `deadEnd` returns how many completions are known to be linearizable, and `longestLinearization` the ids of their order. */
   constructor(
     model: Model<S, I, O>,
     operations: readonly Operation<I, O>[],
     budget: Budget,
     deadEnd: () => number,
+    longestLinearization: () => readonly number[],
   ) {
     this.#model = model;
     this.#budget = budget;
     this.#deadEnd = deadEnd;
+    this.#longestLinearization = longestLinearization;
     this.#operations = operations.toSorted((a, b) => (a.return === b.return ? 0 : a.return - b.return));
   }
 
@@ -56,6 +60,9 @@ export class ProjectionSearch<S, I, O> implements ResumableAlgorithm {
     const first = this.#operations[place];
     if (first === undefined || isUnknown(first)) return { kind: 'undecided', why: 'no completion is left' };
 
+    if (this.#round === 0 && this.#isSuspectedPartInvalid(first))
+      return { kind: 'invalid', suspects: [first.id] };
+
     // Without a charge for the round itself, an operation that has no projection would take every turn.
     this.#budget.spend(FIRST_LENGTH * GROWTH ** this.#round);
     const observers =
@@ -64,6 +71,15 @@ export class ProjectionSearch<S, I, O> implements ResumableAlgorithm {
         : this.#operations.slice(place).filter((one) => one.call <= first.return && !isUnknown(one));
     const wrong = observers.find((one) => this.#isWrong(one, this.#round === (one === first ? 0 : 1)));
     return wrong && { kind: 'invalid', suspects: [wrong.id] };
+  }
+
+  #isSuspectedPartInvalid(observer: Operation<I, O>): boolean {
+    const suspects = suspectsFor(this.#model, this.#operations, observer, this.#longestLinearization);
+    if (suspects === undefined) return false;
+    this.#budget.spend(suspects.prefix.length);
+    return suspects.parts.some(
+      ({ model }) => model.effect && isPartInvalid(model, suspects.prefix, this.#budget),
+    );
   }
 
   /** Returns whether a projection shows the result of `observer` to be impossible. `isNew` is true if no earlier round has tried that operation. */
@@ -96,7 +112,7 @@ export class ProjectionSearch<S, I, O> implements ResumableAlgorithm {
     const budget = this.#budget;
     budget.spend(recent.length);
     if (
-      boundsOf(model) &&
+      reasoningOf(model).mayObserve &&
       new BoundsSearch(model, recent, budget, undefined, since).findBrokenBound(observer)
     )
       return true;

@@ -123,3 +123,29 @@ test('two overlapping increments with one result are the whole proof', () => {
     algorithm: { why: expect.stringContaining('simpler model') },
   });
 });
+
+test.each([
+  [
+    true,
+    { verdict: 'invalid', blocked: LENGTH + 3, algorithm: { why: expect.stringContaining('simpler model') } },
+  ],
+  [false, { verdict: 'valid' }],
+])(
+  'an addition that timed out explains a late element only if it was not seen and removed before (%s)',
+  (wasSeen, expected) => {
+    const on = (id: number, f: string, call: number, value?: boolean): Operation => ({
+      ...{ id: LENGTH + id, process: LENGTH + id, input: { f, value: 'e' }, call },
+      ...(f === 'add' ? { output: undefined, return: Infinity } : { output: { value }, return: call + 1 }),
+    });
+    const history = [
+      on(0, 'add', -300),
+      on(1, 'contains', -200, wasSeen),
+      on(2, 'remove', -100),
+      ...historyOf('set'),
+      on(3, 'contains', 20 * LENGTH, true),
+    ];
+    expect(checkOperations(models['set']!.make(), history, { memory: 2 ** 27 }).partitions[0]).toMatchObject(
+      expected,
+    );
+  },
+);

@@ -20,8 +20,7 @@ import { OutOfBudget, type Budget } from '../budget.ts';
 import { GeneralAlgorithm } from '../general/general.ts';
 import { JitAlgorithm } from '../jit/jit.ts';
 import type { Model, PartitionOperations } from '../model.ts';
-import { boundsOf } from '../models/bounds.ts';
-import { projectorOf, withoutUnobserved } from '../models/projections.ts';
+import { reasoningOf, withoutUnobserved } from '../models/reasoning.ts';
 import type { AlgorithmName } from '../result.ts';
 import { BoundsSearch } from './bounds.ts';
 import { FewUnknownsSearch } from './few-unknowns.ts';
@@ -124,23 +123,31 @@ export class SharedSearch<S, I, O> implements Algorithm {
     const model = this.#model;
     const budget = this.#budget;
     const { problem } = jit;
+    const { mayObserve, projectionsFor, suspectedParts } = reasoningOf(model);
     const deadEnd = (): number => this.#explainedCount();
     // With lookahead, `jit` is nearly always the best search.
     const weight = problem.hasOpaqueOperations ? 1 : 1 / 4;
     const contestants: readonly (Contestant | false)[] = [
-      boundsOf(model) !== undefined && {
+      mayObserve !== undefined && {
         name: 'jit',
         why: 'a result is out of the bounds that earlier results set',
         weight: 1,
         isLocal: true,
         create: () => new BoundsSearch(model, this.#givenOperations.operations, budget, deadEnd),
       },
-      projectorOf(model) !== undefined && {
+      (projectionsFor ?? suspectedParts) !== undefined && {
         name: 'jit',
         why: 'a few operations are invalid even for a simpler model',
         weight: 1 / 2,
         isLocal: true,
-        create: () => new ProjectionSearch(model, this.#givenOperations.operations, budget, deadEnd),
+        create: () =>
+          new ProjectionSearch(
+            model,
+            this.#givenOperations.operations,
+            budget,
+            deadEnd,
+            () => this.progress().longestLinearization,
+          ),
       },
       problem.observedRanges.size > 0 && {
         name: 'jit',

@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { Budget } from '../budget.ts';
 import { checkOperations } from '../check.ts';
 import type { Operation } from '../model.ts';
-import { boundsOf } from '../models/bounds.ts';
+import { reasoningOf } from '../models/reasoning.ts';
 import { models } from '../models/models.ts';
 import { isLinearizable } from '../testing/brute-force.ts';
 import { drawHistory } from '../testing/drawing.ts';
@@ -50,7 +50,7 @@ test.each([
   },
 );
 
-test.each(Object.keys(models).filter((name) => boundsOf(modelOf(name))))(
+test.each(Object.keys(models).filter((name) => reasoningOf(modelOf(name)).mayObserve))(
   'the bounds of %s allow either order of operations whose intervals only touch',
   { timeout: 600_000 },
   (name) => {

@@ -6,7 +6,7 @@ import { JitAlgorithm } from '../jit/jit.ts';
 import { Search } from '../jit/search.ts';
 import { findUnsuppliedState } from '../jit/supply.ts';
 import type { Model, Operation, Verdict } from '../model.ts';
-import { boundsOf } from '../models/bounds.ts';
+import { reasoningOf } from '../models/reasoning.ts';
 import { BoundsSearch } from '../shared/bounds.ts';
 import { FewUnknownsSearch } from '../shared/few-unknowns.ts';
 import { isWorthPooling, PooledSearch } from '../shared/pooled.ts';
@@ -36,7 +36,7 @@ export const SHORTCUTS = {
   },
 
   bounds(model, operations) {
-    return boundsOf(model)
+    return reasoningOf(model).mayObserve
       ? verdictOf(new BoundsSearch(model, operations, new Budget({})), model, operations)
       : 'inapplicable';
   },
@@ -44,7 +44,13 @@ export const SHORTCUTS = {
   /** Tries every completion as the dead end, for two rounds. */
   projections(model, operations) {
     const isInvalid = operations.some((_, place) => {
-      const search = new ProjectionSearch(model, operations, new Budget({}), () => place);
+      const search = new ProjectionSearch(
+        model,
+        operations,
+        new Budget({}),
+        () => place,
+        () => [],
+      );
       return (search.resume() ?? search.resume())?.kind === 'invalid';
     });
     return isInvalid ? 'invalid' : 'inapplicable';
