@@ -45,13 +45,20 @@ test(
   },
 );
 
-test.each(['counter', 'set-removes'] as const)(
+test.each([
+  ['counter', ['read', 'add', 'read']],
+  ['set-removes', ['add', 'read']],
+] as const)(
   'a stale read of a %s after many timeouts is the marked operation of a short proof',
-  async (family) => {
+  async (family, functions) => {
     const { counterexample } = await checkFamily({ family, clients: 5, timeouts: 5, violation: 'stale' });
     const { operations, blocked, confirmed } = counterexample!;
-    expect(operations.map(({ f }) => f)).toEqual(['read', 'add', 'read']);
-    expect(operations[2]).toMatchObject({ invoke: blocked, result: operations[0]!.result });
+    expect(operations.map(({ f }) => f)).toEqual(functions);
+    const [anchor] = operations;
+    const read = operations.at(-1)!;
+    expect(read.invoke).toBe(blocked);
+    if (family === 'counter') expect(read.result).toBe(anchor!.result);
+    else expect(read.result).not.toContain(anchor!.value);
     expect(confirmed).toBe(true);
   },
 );

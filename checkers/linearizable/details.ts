@@ -39,6 +39,8 @@ export type KeyDetails = {
   /** The algorithm that decided the key, and why it was chosen. */
   readonly algorithm: CheckedPartition['algorithm'];
   readonly elapsed: number;
+  /** For a key that was checked past earlier violations: the invocation indices of the operations that were left out. */
+  readonly setAside?: readonly number[];
   /** Invocation indices in linearization order. Present on request, for a valid key. */
   readonly witness?: readonly number[];
   /**

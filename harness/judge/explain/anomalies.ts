@@ -5,7 +5,7 @@
  * does the check (`later-violations.ts`), because a known violation must not hide a new one.
  */
 import { violationDetailsOf } from '../../../checkers/details.ts';
-import { firstOfEachKind, VALUE_VIOLATION_KINDS, type Anomaly } from '../../../checkers/anomalies.ts';
+import { firstOfEachKind, type Anomaly } from '../../../checkers/anomalies.ts';
 import { withCaveats, type OwnCaveat } from '../../../checkers/caveats.ts';
 import type { KeyDetails, LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
 import { resultSummary } from '../../../checkers/linearizable/details.ts';
@@ -15,6 +15,7 @@ import type { JudgeOptions } from '../judge.ts';
 import { Explainer, objectKeyOf } from './linearizable.ts';
 import { findImpossibleReads, READ_FUNCTIONS } from './impossible-reads.ts';
 import { violationsOf } from './later-violations.ts';
+import { GENERAL_PATTERN } from './phrases.ts';
 
 const UNJUDGED: OwnCaveat = {
   stance: 'doubt',
@@ -98,10 +99,21 @@ export async function withLinearizableAnomalies<T extends CheckWithDetails>(
   return withFields(added, isComplete);
 }
 
-/** Returns whether stale reads may be the whole cause. One that fits some order contradicts a later operation, but cannot lose a write or invent a value. */
+/** The violations that stale reads alone can cause: one that fits some order contradicts a later operation. */
+const STALENESS_KINDS = [
+  'stale read',
+  'order flip',
+  'disagreement',
+  'two values at once',
+  'removed element',
+  'wrong mismatch',
+  GENERAL_PATTERN,
+];
+
+/** Returns whether stale reads may be the whole cause. */
 function isStaleness({ kind }: Anomaly, { counterexample }: KeyDetails): boolean {
   return (
-    !['lost write', ...VALUE_VIOLATION_KINDS].includes(kind) &&
+    STALENESS_KINDS.includes(kind) &&
     counterexample!.operations.some(({ f, needed }) => needed && READ_FUNCTIONS.includes(f))
   );
 }

@@ -126,7 +126,6 @@ const logFamily: ModelFamily = {
 };
 
 const counterFamily: ModelFamily = {
-  excerpt: 'effects',
   describeResult: ({ process, result }, at) => `process ${process} read ${displayValue(result)}${at}`,
   findExplanation: explainCounter,
   findFurtherExplanation: explainCounterFurther,

@@ -5,8 +5,9 @@ import { expect, onTestFinished, test } from 'vitest';
 import { CONSENSUS_RULES } from '../../../checkers/invariants/consensus/rules.ts';
 import { InvariantsChecker } from '../../../checkers/invariants/invariants.ts';
 import { PerGroupInvariant } from '../../../checkers/invariants/status/in-groups.ts';
+import { createModelByName } from '../../../checkers/linearizable/models.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
-import type { Op } from '../../../history/op.ts';
+import type { Json, Op } from '../../../history/op.ts';
 import { kv } from '../../../workloads/kv.ts';
 import { failureTimeOf } from '../../diagnose/recording/proof.ts';
 import { storedFindings } from '../findings.ts';
@@ -132,4 +133,92 @@ test.each([
       { checker: 'linearizable', kind },
     );
   expect([timeOf('stale read'), timeOf('phantom value')]).toEqual([5, 9]);
+});
+
+/** Each call is `[f, argument, result]`, and none overlaps another. `final-reads` is the runner's entry. Returns the kind and the text of each finding. */
+async function findingsPast(modelName: string, calls: readonly (readonly [string, Json?, Json?])[]) {
+  const history = calls
+    .flatMap(([f, argument, result], nth): Op[] => [
+      { index: 2 * nth, time: 2 * nth, process: 0, type: 'invoke', f, value: argument },
+      { index: 2 * nth + 1, time: 2 * nth + 1, process: 0, type: 'ok', f, value: result ?? argument },
+    ])
+    .map((op): Op => (op.f === 'final-reads' ? { ...op, process: 'runner', type: 'info' } : op));
+  const file = historyFile(history);
+  const options = { workload: { model: createModelByName(modelName)! }, timeout: 60_000, goesOn: true };
+  const judged = await judge(file, { ...options, checks: ['linearizable'], require: undefined });
+  const checks = await withLinearizableAnomalies(judged.checks, (onOp) => history.forEach(onOp), options);
+  const findings = await withLaterExplanations(
+    storedFindings({ checks }, {}),
+    checks as readonly CheckResult[],
+    file,
+    {},
+  );
+  return findings.map(({ signature, explanation }) => [
+    signature.split(': ')[1],
+    explanation?.sentences.join(' '),
+  ]);
+}
+
+test.each([
+  ['that is lost', [1, 2], ['stale read', 'lost element']],
+  ['that is only late', [1, 2, 3], ['stale read']],
+])('after a stale read of a set, an element %s gives its own findings', async (_, last, kinds) => {
+  const findings = await findingsPast('set', [
+    ['add', 1],
+    ['add', 2],
+    ['read', null, [1]],
+    ['add', 3],
+    ['read', null, [1, 2]],
+    ['read', null, last],
+  ]);
+  expect(findings.map(([kind]) => kind)).toEqual(kinds);
+});
+
+test('a known stale read of several registers does not hide a value that nobody can have seen', async () => {
+  const findings = await findingsPast('multi-register', [
+    ['write', { x: 1 }],
+    ['write', { x: 2 }],
+    ['read', ['x'], { x: 1 }],
+    [
+      'txn',
+      [
+        ['w', 'x', 3],
+        ['r', 'x', null],
+      ],
+      [
+        ['w', 'x', 3],
+        ['r', 'x', 2],
+      ],
+    ],
+  ]);
+  expect(findings.map(([kind]) => kind)).toEqual(['stale read', 'own write not seen']);
+});
+
+test('the explanation of a later finding does not rely on a result that was set aside', async () => {
+  const findings = await findingsPast('counter', [
+    ['add', 5],
+    ['read', null, 0],
+    ['read', null, 5],
+    ['read', null, 6],
+  ]);
+  expect(findings).toEqual([
+    ['count too low', undefined],
+    ['count too high', expect.not.stringContaining('(op 2)')],
+  ]);
+});
+
+test.each([
+  ['a stale read', 0, 12, ['count too low']],
+  ['a lost addition', 10, 10, ['lost addition']],
+  ['both', 0, 10, ['count too low', 'lost addition']],
+])('a counter with %s has a finding for each', async (_, first, last, kinds) => {
+  const findings = await findingsPast('counter', [
+    ['add', 10],
+    ['read', null, first],
+    ['add', 2],
+    ['read', null, last],
+    ['final-reads'],
+    ['read', null, last],
+  ]);
+  expect(findings.map(([kind]) => kind)).toEqual(kinds);
 });

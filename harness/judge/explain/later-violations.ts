@@ -48,7 +48,11 @@ export async function* violationsOf(
   const edits: Edits = new Map();
   const check = async (part: readonly Op[]): Promise<KeyDetails | undefined> => {
     const edited = part.flatMap((op) => (edits.has(op.index) ? (edits.get(op.index) ?? []) : op));
-    return (await checkKeys(edited, model, Math.max(1, deadline - performance.now())))[0];
+    const [found] = await checkKeys(edited, model, Math.max(1, deadline - performance.now()));
+    const setAside = part.filter(
+      ({ index, type }) => type === 'invoke' && edits.has(index) && !edits.get(index),
+    );
+    return found && { ...found, setAside: setAside.map(({ index }) => index) };
   };
   const writers = writersByValue(ops);
 

@@ -94,13 +94,16 @@ export class Explainer {
     const scene = this.#violationContext;
     for (const op of this.#excerpt?.ops() ?? []) scene.push(op);
     const proof = new Map(operations.map(({ invoke, needed }) => [invoke, needed]));
-    const acts = scene.operations.map((operation) => {
-      const isInProof = proof.has(operation.op);
-      const isRelated = related?.includes(operation.op) === true;
-      return isInProof || isRelated
-        ? { ...operation, isInProof, isNeeded: proof.get(operation.op) === true, isRelated }
-        : operation;
-    });
+    const setAside = new Set(this.#key.setAside);
+    const acts = scene.operations
+      .filter(({ op }) => !setAside.has(op))
+      .map((operation) => {
+        const isInProof = proof.has(operation.op);
+        const isRelated = related?.includes(operation.op) === true;
+        return isInProof || isRelated
+          ? { ...operation, isInProof, isNeeded: proof.get(operation.op) === true, isRelated }
+          : operation;
+      });
     const failingOperation = acts.find(({ op }) => op === blocked)!;
     const family = familyOf(this.#details.model);
     const at = formatNodeAndTime(failingOperation);

@@ -24,6 +24,8 @@ const ROWS_FOR_STATES = 30;
 const COLUMNS_FOR_REMARKS = 100;
 /** Of a series of identical operations, such as counter increments, this many are shown, plus the last. */
 const MAX_IDENTICAL_OPERATIONS = 2;
+/** A table with this few rows is shown whole, even if some of them are identical. */
+const MAX_UNABRIDGED_ROWS = 12;
 
 /** The noun for the object that each model describes. */
 const OBJECT_NOUNS: { readonly [model: string]: string } = {
@@ -192,6 +194,7 @@ function placeLines(
 
 /** Shortens long series of identical operations to the first few and the last, preserving order. */
 function collapseIdenticalOperations(operations: readonly ProofRow[], blocked: number): readonly ProofRow[] {
+  if (operations.length <= MAX_UNABRIDGED_ROWS) return operations;
   const groups = new Map<string, ProofRow[]>();
   for (const operation of operations) {
     const groupKey = `${operation.description} ${operation.needed}`;

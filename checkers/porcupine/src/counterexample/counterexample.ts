@@ -55,7 +55,9 @@ export function buildCounterexample<S, I, O>(
   const bounded = describeBrokenBound(model, violation, budget, extraWork);
   if (bounded) return bounded;
 
-  const smallest = quick ?? describeMinimal(model, violation, budget, extraWork);
+  // If a result is within its bounds, nearly every earlier update is needed to rule it out, and a long history has too many to try.
+  const needsAll = reasoningOf(model).mayObserve && !model.collection && prefix.length > LONG_HISTORY;
+  const smallest = quick ?? (needsAll ? undefined : describeMinimal(model, violation, budget, extraWork));
   if (smallest !== undefined) return smallest;
   const needsTail = found.longestLinearization.length > MIN_LENGTH_FOR_TAIL && !canDropUpdates(model, prefix);
   const inTail = needsTail && counterexampleInTail(model, history, found, budget);

@@ -71,7 +71,9 @@ function projectionsFor(
     },
     describeOperation: (input, output) => describeStep(input, output, 'refused'),
     describeState: (state) =>
-      `the value at which ${describeStep(observer.input, { value: state }, 'refused').replace('→', 'returns')}`,
+      observer.input.f === 'read'
+        ? String(state)
+        : `the value at which ${describeStep(observer.input, { value: state }, 'refused').replace('→', 'returns')}`,
   };
   const mayObserve: MayObserve<number, CounterInput, Answer> = (state, updates, one) => {
     const found = stateFoundBy(one.input, one.output);

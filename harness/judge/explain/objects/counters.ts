@@ -12,7 +12,10 @@ interface Argument extends ViolationText {
 }
 
 export function explainCounter(subject: ViolationInput): ViolationText | undefined {
-  return inTermsOfProof(explainWrongCount(subject), subject);
+  const found = inTermsOfProof(explainWrongCount(subject), subject);
+  return found?.pattern === 'count too low' || found === undefined
+    ? (explainLoss(subject, found) ?? found)
+    : found;
 }
 
 export function explainCounterFurther(subject: ViolationInput): ViolationText | undefined {
@@ -21,6 +24,28 @@ export function explainCounterFurther(subject: ViolationInput): ViolationText | 
     inTermsOfProof(explainMissedChanges(subject), subject) ??
     explainSkippedValue(subject)
   );
+}
+
+/**
+ * Tells a lost addition from a stale read, so that one does not hide the other as a known finding. An addition is lost if the last
+ * final read is too low. A read that lacks more than that one does was also stale.
+ */
+function explainLoss(subject: ViolationInput, found: ViolationText | undefined): ViolationText | undefined {
+  const { failingOperation, operations, context } = subject;
+  const shortfallOf = (read: ObservedOperation): number => {
+    const counted = operations.filter(
+      (one) => mayPrecede(one, read) && (isDecrement(one) || isBefore(one, read)),
+    );
+    return initialValueOf(context) + sum(counted) - Number(read.result);
+  };
+  const last = operations.findLast(({ f, result }) => f === 'read' && typeof result === 'number');
+  if (failingOperation.f !== 'read' || last === undefined || last.op < (context.finalReads ?? Infinity))
+    return undefined;
+
+  const lost = shortfallOf(last);
+  if (lost <= 0 || shortfallOf(failingOperation) > lost) return undefined;
+  const sentence = `After all faults were healed, the counter was still ${lost} below the total of its acknowledged changes, so an addition is lost.`;
+  return { pattern: 'lost addition', sentences: [...(found?.sentences ?? []), sentence] };
 }
 
 /**
