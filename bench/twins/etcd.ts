@@ -1,4 +1,4 @@
-/** A store for the model `etcd`, which only a history in the format of etcd's robustness reports selects. */
+/** A store for the model `etcd`. No option selects that model: `check` chooses it for a file in the format of etcd's robustness reports. */
 import type { Json, Op } from '../../history/op.ts';
 import type { Below, Call, Store } from './history.ts';
 
@@ -35,7 +35,7 @@ export function etcd(below: Below): Store {
   };
 }
 
-/** Yields a record for each call and its response. */
+/** Converts a history to the format of etcd's robustness reports, which has one record for a call together with its response. */
 export function* etcdReport(ops: Iterable<Op>): Generator<object> {
   const calls = new Map<Op['process'], Op>();
   for (const op of ops) {

@@ -5,7 +5,7 @@ import type { ObservedOperation } from './operation.ts';
 export interface ObjectContext {
   /** The object's initial value according to its model. Undefined if the initial state is not a readable value. */
   readonly initialValue: Json | undefined;
-  /** The only part of the object that the proof considers, such as `element 7`. */
+  /** Set if the proof ignores most of the object. It names what the proof considers, such as `element 7` of a set. */
   readonly part?: string | undefined;
   /** Whether Faultline recorded the history. If so, the initial value is known and no `--init` hint is needed. */
   readonly isFaultlineRun: boolean;

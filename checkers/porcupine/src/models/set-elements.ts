@@ -17,14 +17,14 @@ interface SetResults {
   /** Returns whether an update changed the set, or undefined if its result does not say. */
   changeOf(input: SetInput, output: Answer | undefined): boolean | undefined;
   membershipResult(output: Answer): boolean;
-  /** Returns undefined if the result of a read is not a set. */
+  /** Returns the elements that a read returned, or undefined if its result is not a list or has duplicates. */
   elementsOf(output: Answer): ReadonlySet<string> | undefined;
 }
 
 type SetOperation = Operation<SetInput, Answer>;
 type ElementModel = Model<boolean, SetInput, Answer>;
 
-/** Each pair takes a search of all its updates, and the first is nearly always right. */
+/** How many pairs of elements are tried for a proof. Each costs a search of the updates of both, and the first pair nearly always gives the proof. */
 const MAX_PAIRS = 4;
 
 /**

@@ -25,7 +25,7 @@ export class FewUnknownsSearch<S, I, O> implements ResumableAlgorithm {
   readonly #jit: JitAlgorithm<S, I, O>;
   readonly #budget: Budget;
   #furthest: { readonly path: SearchPath; readonly event: number } = { path: new Int32Array(), event: 0 };
-  /** The position after the first `length` choices of the furthest path. Attempts copy it, instead of following the whole path. */
+  /** A saved state of the search, after the first `length` choices of the furthest path. Each attempt starts from a copy, so it need not replay those choices. */
   #base: { readonly position: SearchPosition; length: number } | undefined;
   /** The attempts that have ended without getting further. */
   #failures = 0;

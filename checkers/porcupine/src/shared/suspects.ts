@@ -1,4 +1,7 @@
-/** Checks the whole history of a part that a model suspects (`Reasoning.suspectedParts`), such as one element of a set. */
+/**
+ * An object such as a set has too many parts to check each. Its model therefore names the few about which a result may be wrong
+ * (`Reasoning.suspectedParts`), and this module checks each of those from the start of the history.
+ */
 import { OutOfBudget, type Budget } from '../budget.ts';
 import { historyPrefix } from '../counterexample/prefix.ts';
 import { JitAlgorithm } from '../jit/jit.ts';

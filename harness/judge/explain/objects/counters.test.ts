@@ -99,7 +99,7 @@ test.each([
     if (found === undefined) continue;
 
     skips++;
-    // One value was skipped, and a timed-out update that had no effect could have stood for it.
+    // The store applied one update twice, so the gap that the sentence states must be the amount of one update.
     expect(Number(found) - Number(reached), text).toBe(amount);
   }
   expect(skips).toBeGreaterThan(0);

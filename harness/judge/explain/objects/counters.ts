@@ -6,7 +6,7 @@ import { isBefore, lastCompleted, mayTakeEffect, type ObservedOperation } from '
 import { describeOperation, describeProcess, type ViolationText } from '../phrases.ts';
 import { describeType } from '../value.ts';
 
-/** `basis` has the operations that the sentences cite or count. */
+/** An explanation, together with the operations that its sentences name or add up (`basis`). Those may be more than the proof has. */
 interface Argument extends ViolationText {
   readonly basis: readonly ObservedOperation[];
 }
@@ -58,7 +58,8 @@ function inTermsOfProof(argument: Argument | undefined, subject: ViolationInput)
   const { failingOperation, operations } = subject;
   const listed = operations.filter((one) => one.isInProof && isBefore(one, failingOperation));
   const anchors = listed.filter((one) => isEqualCall(one, failingOperation)).reverse();
-  // Whether an update returns the old or the new value is unknown, so only a read can be compared with the initial value.
+  // The count starts at an earlier equal call, or at the initial value (`undefined`). The latter suits only a read, because an
+  // update may return the value either before or after its change.
   const starts = failingOperation.f === 'read' && listed.length > 0 ? [...anchors, undefined] : anchors;
   for (const anchor of starts) {
     const sentences = describeBrokenBound(anchor, subject);

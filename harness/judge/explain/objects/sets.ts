@@ -117,7 +117,7 @@ function describeMissedUpdate(
         `The result ${finding(later)}, as after ${describeOperation(later)}. But it ${finding(earlier)}, although ${describeOperation(earlier)} had completed before that began.`,
       ];
   }
-  // If the proof rests on a read instead, that update may have been undone.
+  // Name a contradicted update only if the proof needs it. Otherwise an opposite update may have followed, and the sentence would mislead.
   return missed
     .filter(({ isNeeded }) => isNeeded)
     .slice(0, 1)
