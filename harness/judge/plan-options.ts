@@ -37,7 +37,7 @@ export function planJudgeOptions(
     checks: plan.checks,
 
     ...sharedOptionsOf(plan, system.leaderRole),
-    goesOn: plan.onViolation === 'continue' && plan.expect === 'valid',
+    goesOn: plan.onViolation === 'continue',
     expect: plan.expect,
     ...(plan.isolation && { level: plan.isolation }),
     timeout: plan.checkTimeout ?? CHECK_TIMEOUT_MS,

@@ -277,9 +277,11 @@ function withoutOutageLimit({ require: { outage: _, ...require }, ...plan }: Pla
 function prepareForShrinking(plan: Plan, settlesSoon: boolean): Plan {
   const name = /-shrunk$/.test(plan.name) ? plan.name : `${plan.name.slice(0, MAX_NAME_LENGTH)}-shrunk`;
   // Drop `explore`: a plan found by exploration already has concrete values.
-  const { explore: _, expectedFindings: __, ...fixed } = plan;
+  const { explore: _, expectedFindings, ...fixed } = plan;
   const { outage } = plan.require;
   const require = { okOps: 1, ...(outage !== undefined && { outage }) };
-  const smaller: Plan = { ...fixed, name, expect: 'invalid', onViolation: 'stop', require };
+  // A run that stops at a stale read cannot tell it from a loss, so a loss would shrink to a known stale read.
+  const onViolation = expectedFindings?.[0]?.startsWith('linearizable: lost ') ? plan.onViolation : 'stop';
+  const smaller: Plan = { ...fixed, name, expect: 'invalid', onViolation, require };
   return settlesSoon ? { ...smaller, settle: Math.min(plan.settle ?? SETTLE_MS, SETTLE_MS) } : smaller;
 }
