@@ -15,6 +15,7 @@ import { CarryOver } from './folder/carry-over.ts';
 import type { SavedCorpus } from './folder/corpus-file.ts';
 import type { Journal } from './folder/journal.ts';
 import type { JudgedSeed, PlanSubject, SeedOutcome } from './outcome.ts';
+import { addCost, NO_COST, type SeedCost } from './report/cost.ts';
 import { Coverage } from './report/coverage.ts';
 import type { EarlierFinding, EarlierReport } from './report/report.ts';
 import { SituationCoverage, type CoveredSituation } from './report/situation-coverage.ts';
@@ -97,6 +98,8 @@ export interface ExplorationResult extends CampaignResults {
 export interface FinishedExploration extends ExplorationResult {
   readonly mutators: readonly MutatorResult[];
   readonly exposure: Exposure | undefined;
+  /** The sum of the seeds that have run since the campaign was started or resumed. */
+  readonly cost: SeedCost;
   /** The rules of consensus that applied in no seed of a JavaScript system. */
   readonly uncheckedInvariants: JudgedSeed['uncheckedInvariants'];
   readonly pace: PaceReport | undefined;
@@ -130,6 +133,7 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
     .slice(0, Math.min(MAX_EARLIER_PARENTS, Math.floor(options.seeds / 2)));
   let seedCount = 0;
   let exposure: Exposure | undefined;
+  let cost = NO_COST;
   let unchecked: JudgedSeed['uncheckedInvariants'];
 
   function candidateAt(index: number): Candidate | undefined {
@@ -172,6 +176,7 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
   /** A finding that is expected, known or from an earlier campaign stays, or it would be reported as gone. */
   async function runSeed({ plan, space: own }: Candidate, signal: AbortSignal): Promise<SeedOutcome> {
     const outcome = await runner.run(plan, signal);
+    if (outcome.kind === 'judged') cost = addCost(cost, outcome.cost);
     if (outcome.kind !== 'judged' || plan.onViolation === 'stop' || plan.expect !== 'valid') return outcome;
     const { failures } = triage(outcome, knownSignatures, own.documentedFindings);
     return withoutConsequences(
@@ -224,6 +229,7 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
     mutators: search.results,
     uncheckedInvariants: unchecked?.length ? unchecked : undefined,
     exposure,
+    cost,
     pace: search.pace.reportFor(space),
     situations: situations.items,
     earlier: earlier && { findings: carryOver.earlierFindings, parents: search.earlierParents },

@@ -11,6 +11,8 @@ import type { Plan } from '../plan/index.ts';
 import type { TrialRun } from '../run/plan/trial/trial.ts';
 import type { Judged, Outcome, Subject } from '../run/subject.ts';
 import type { SavedCode } from '../store/coverage/reached-code.ts';
+import type { PhaseClock, PhaseCosts } from '../run/plan/phases.ts';
+import { countEffectiveFaults, type SeedCost } from './report/cost.ts';
 import { courseOf, type Course } from './report/history/course.ts';
 import { faultsAndOverlaps } from './report/variation-coverage.ts';
 import { observeRun, observeTraces, type RunObservations } from './report/observed.ts';
@@ -28,6 +30,7 @@ export interface JudgedSeed extends Judged {
   readonly events: number;
   readonly marks: { readonly [mark: string]: number };
   readonly course?: Course;
+  readonly cost?: SeedCost & PhaseCosts;
   /** The types of message that simulated nodes have sent to each other. */
   readonly messages?: readonly string[] | undefined;
   /** The size of all data that simulated nodes have sent to each other. */
@@ -48,7 +51,7 @@ export interface JudgedSeed extends Judged {
   readonly omitted?: { readonly part: 'startup' | 'functions'; readonly why: string };
 }
 
-export function outcomeOf(run: TrialRun, time = Infinity): SeedOutcome {
+export function outcomeOf(run: TrialRun, time = Infinity, phases?: PhaseClock): SeedOutcome {
   const { verdict, checks, ops, marks, virtual, events, recording } = run;
   const failure = verdict === 'unknown' ? firstCheckCrash(checks) : undefined;
   if (failure !== undefined) return { kind: 'crashed', error: failure.message };
@@ -67,6 +70,9 @@ export function outcomeOf(run: TrialRun, time = Infinity): SeedOutcome {
   const caveats = caveatsOf(checks);
   const rules = detailsOf(checks, 'invariants');
   const uncheckedInvariants = rules && (rules.unapplied ?? []);
+  const observed = recording
+    ? observeRun(recording.folder, run, time)
+    : run.traces && observeTraces(run.traces, run, time);
   return {
     kind: 'judged',
     verdict,
@@ -86,8 +92,8 @@ export function outcomeOf(run: TrialRun, time = Infinity): SeedOutcome {
     faults: faultsAndOverlaps(run.schedule),
     ...(caveats.length > 0 && { caveats }),
     ...(run.code && { code: run.code }),
-    ...(run.traces && { observed: observeTraces(run.traces, run, time) }),
-    ...(recording && { observed: observeRun(recording.folder, run, time) }),
+    ...(observed && { observed }),
+    ...(phases && { cost: { faults: countEffectiveFaults(run.history), ...phases.finish(observed?.steps) } }),
   };
 }
 

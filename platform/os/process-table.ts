@@ -52,6 +52,22 @@ export function processTable(): ReadonlyMap<number, { readonly parent: number; r
   return table;
 }
 
+/** Linux counts CPU time in ticks of this many ms on every supported processor. */
+const TICK_MS = 10;
+
+/** Returns the CPU time in ms of this process and, on Linux, of its running and ended descendants. */
+export function cpuTimeWithDescendants(): number {
+  const { user, system } = process.cpuUsage();
+  const children = Map.groupBy(processTable(), ([, { parent }]) => parent);
+  const ticksOf = (pid: number): number => {
+    // The fields are the process's own two times, and those of the children that it has waited for.
+    const times = statFields(`/proc/${pid}/stat`).slice(pid === process.pid ? 13 : 11, 15);
+    const below = children.get(pid)?.map(([child]) => ticksOf(child)) ?? [];
+    return [...times.map(Number), ...below].reduce((sum, ticks) => sum + ticks, 0);
+  };
+  return (user + system) / 1000 + TICK_MS * ticksOf(process.pid);
+}
+
 /**
  * Returns the fields of a `stat` file from the state on, or none if the process is gone. The command name before them is in
  * parentheses and may contain any character.

@@ -1,6 +1,7 @@
 /** Runs the campaign of a plan from its start to its report, and records and shrinks its failures. */
 import { rmSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { cpuTimeWithDescendants } from '../../../platform/os/process-table.ts';
 import { formatPath } from '../../../platform/text/paths.ts';
 import { uncheckedInvariantsOf } from '../../plan/system/chosen-invariants.ts';
 import { signatureOf } from '../../judge/findings/finding.ts';
@@ -12,6 +13,7 @@ import { explore, type ExplorationResult, type FinishedExploration } from '../ex
 import { CampaignFolder, type FinishedCampaign } from '../folder/campaign-folder.ts';
 import { runLifeCycle, TIME_IS_UP, type CampaignStorage, type SearchContext } from '../life-cycle.ts';
 import type { PlanSubject } from '../outcome.ts';
+import { campaignCost } from '../report/cost.ts';
 import { hasVerdict } from '../report/failures.ts';
 import { createFailureKindListener } from '../report/new-kinds.ts';
 import { relocateReport } from '../report/relocate-report.ts';
@@ -74,7 +76,12 @@ export async function runExploration(
     },
     async search(search) {
       const context = { ...exploration, ...storage, ...search, settings, listener };
+      const cpuBefore = cpuTimeWithDescendants();
       const explored = await exploreSeeds(context);
+      const cost = campaignCost(
+        explored.cost,
+        queue === undefined ? cpuTimeWithDescendants() - cpuBefore : undefined,
+      );
       const { invalid, seeds } = explored.tally;
       if (settings.keepGoing !== true && plan.expect === 'valid' && invalid > 0 && seeds < exploration.seeds)
         listener.onNote('stopped at the first finding; --keep-going searches for others');
@@ -88,7 +95,7 @@ export async function runExploration(
           )
         : report.recorded;
       return {
-        report: { ...report, recorded },
+        report: { ...report, recorded, cost },
         corpus: { command: 'explore', subject: plan.name, ...explored.corpus },
       };
     },

@@ -1,5 +1,6 @@
 /** Merges the reports of campaigns with disjoint seeds. */
 import { withCampaignCaveats } from './caveats.ts';
+import { mergedCost } from './cost.ts';
 import { rarestFirst, type MarkCoverage } from './coverage.ts';
 import { groupKey, milderField, type FailureGroup } from './failures.ts';
 import type { CoveredItem } from './variation-coverage.ts';
@@ -44,6 +45,7 @@ export function mergedReport(
     met: mergeCoveredItems(reports.flatMap(({ met }) => met)),
     situations: situations.length > 0 ? situations : undefined,
     exposure: reports.map(({ exposure }) => exposure).reduce(addExposure),
+    cost: mergedCost(reports.flatMap(({ cost }) => cost ?? [])),
     pace: reports.find(({ pace }) => pace !== undefined)?.pace,
     mutators: reports[0]!.mutators && sumMutatorResults(reports.flatMap(({ mutators }) => mutators ?? [])),
     unknowns: mergedGroups(reports.flatMap(({ unknowns }) => unknowns)),

@@ -137,6 +137,14 @@ export const campaignReportSchema = z.object({
         .optional(),
     })
     .optional(),
+  cost: z
+    .object({
+      faults: wholeNumber,
+      shares: z.object({ starting: z.number(), faults: z.number(), ending: z.number() }),
+      cpuMs: z.number().optional(),
+      faultsPerCpuMinute: z.number().optional(),
+    })
+    .optional(),
   pace: z
     .object({
       election: z.number().optional(),

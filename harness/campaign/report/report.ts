@@ -5,6 +5,7 @@ import { FORMAT_VERSION } from '../../store/format.ts';
 import { faultlineBuild } from '../../run/plan/environment.ts';
 import type { Plan } from '../../plan/index.ts';
 import { withCampaignCaveats, type CountedCaveat } from './caveats.ts';
+import type { CampaignCost } from './cost.ts';
 import type { MarkCoverage } from './coverage.ts';
 import type { CampaignResults } from '../campaign.ts';
 import type { FailureGroup } from './failures.ts';
@@ -118,6 +119,8 @@ export interface CampaignReport {
   readonly situations?: readonly CoveredSituation[] | undefined;
   /** What the faults of all seeds did. */
   readonly exposure?: Exposure | undefined;
+  /** Where the time of a plan's seeds went. After `--resume`, of those that have run since. */
+  readonly cost?: CampaignCost | undefined;
   /** The change to the plan that would check most. */
   readonly bestAddition?: string | undefined;
   /** Set if the plan has no `require.outage`, although a search could then draw lasting faults. */

@@ -7,6 +7,7 @@ import pLimit from 'p-limit';
 import { enableTracerReuse } from '../../../tracer/index.ts';
 import type { Plan } from '../../plan/index.ts';
 import type { RunEvent } from '../../run/plan/events.ts';
+import { PhaseClock } from '../../run/plan/phases.ts';
 import { createCoverageTrialRunner } from '../../run/plan/trial/covering.ts';
 import { MissingFunctionError, ProgramSetupError } from '../../../platform/node/setup-error.ts';
 import { userErrorText } from '../../../platform/node/user-error.ts';
@@ -109,10 +110,12 @@ export function createSeedProcessPool(options: ProcessesOptions): SeedProcessPoo
   async function runOnce(plan: Plan, signal: AbortSignal): Promise<SeedOutcome> {
     let folder: string | undefined;
     const keepFolder = { resultsFolder, reproduce, onFolder: (path: string) => void (folder = path) };
-    const onEvent = (event: RunEvent): void => follow(plan, event);
+    const phases = new PhaseClock();
+    const onEvent = (event: RunEvent): void =>
+      event.kind === 'phase' ? phases.enter(event.phase, event.steps) : follow(plan, event);
     const outcome = await covering(plan, { signal, keepFolder, onEvent })
       .then((run): SeedOutcome => {
-        const result = outcomeOf(run, plan.time);
+        const result = outcomeOf(run, plan.time, phases);
         if (result.kind !== 'judged' || folder === undefined) return result;
         return { ...result, inputs: newInputs(inputDigestsOf(folder)) };
       })

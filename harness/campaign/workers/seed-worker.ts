@@ -2,6 +2,7 @@
 import type { SourceCoverage } from './source-coverage.ts';
 import { simulatesOwnCode } from '../../run/plan/source/own-code.ts';
 import { signatureOf } from '../../judge/findings/finding.ts';
+import { PhaseClock } from '../../run/plan/phases.ts';
 import { simulatedTrial } from '../../run/plan/trial/simulated.ts';
 import { userErrorText } from '../../../platform/node/user-error.ts';
 import type { FoundRun, ShrunkFailure } from '../../diagnose/shrink/found.ts';
@@ -41,8 +42,9 @@ export default async function runSeedInThread(
     if (isOwn && (plan.explore?.coverage ?? plan.system.described !== undefined))
       coverage ??= await (await import('./source-coverage.ts')).SourceCoverage.start(plan);
 
-    const run = await simulatedTrial.run(plan, options);
-    const judged = outcomeOf(run, plan.time);
+    const phases = new PhaseClock();
+    const run = await simulatedTrial.run(plan, { ...options, onPhase: phases.enter });
+    const judged = outcomeOf(run, plan.time, phases);
     if (!isOwn || judged.kind !== 'judged') return judged;
     const outcome = { ...judged, ...(coverage && { sources: await coverage.take() }) };
     if (plan.isConfirmation) return { ...outcome, lines: historyLines(run.history) };

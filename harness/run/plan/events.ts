@@ -8,6 +8,7 @@ import type { Op } from '../../../history/op.ts';
 import type { HostEvent } from '../../hosts/host.ts';
 import type { Plan } from '../../plan/index.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
+import type { Phase } from './phases.ts';
 import type { PolledNode, NodeOnHost } from './recorders/statuses.ts';
 import type { SeenViolation, OnlineThreadProgress } from '../../judge/online/online-protocol.ts';
 
@@ -29,6 +30,8 @@ export type RunEvent =
   | { readonly kind: 'notice'; readonly text: string; readonly failing?: string }
   /** All nodes accept connections. `ms` is the time since the run started. */
   | { readonly kind: 'up'; readonly ms: number }
+  /** The load or the ending begins. `steps` counts those of the tracer so far. */
+  | { readonly kind: 'phase'; readonly phase: Phase; readonly steps?: number | undefined }
   | { readonly kind: 'first-op'; readonly ms: number }
   /** The first passes through a list of requests begin. */
   | { readonly kind: 'scenarios'; readonly names: readonly string[]; readonly ms: number }

@@ -91,6 +91,7 @@ export async function recordInLockstep(
       checksOnline: true,
       signal: AbortSignal.any([signal, stop.signal]),
       onEvent,
+      onPhase: (phase) => onEvent({ kind: 'phase', phase }),
       schedule,
       procedures: await importProcedures(plan),
       nodeOptions,

@@ -130,6 +130,7 @@ export async function runInRealTime(
         {
           signal,
           onEvent,
+          onPhase: (phase, steps) => onEvent({ kind: 'phase', phase, steps }),
           schedule,
           liveControl,
           procedures,

@@ -21,6 +21,7 @@ import { planJudgeOptions } from '../../judge/plan-options.ts';
 import { programInvariants } from '../../judge/program-invariants.ts';
 import { withOnlineConfirmation } from './confirm.ts';
 import { eventLineOf, outputLinesOf } from './recorders/program-output.ts';
+import type { PhaseClock } from './phases.ts';
 import { runSimulation } from './simulation.ts';
 import { secretsOf } from '../../secrets/secrets.ts';
 import type { ProgramTraces } from './trial/traces.ts';
@@ -52,6 +53,7 @@ export interface SimulateOptions {
   readonly signal?: AbortSignal;
   readonly schedule?: readonly RecordedFault[];
   readonly trace?: TraceListener;
+  readonly onPhase?: PhaseClock['enter'] | undefined;
   /** Gets the virtual clock when the run starts. */
   readonly onClock?: ((now: () => number) => void) | undefined;
 }
@@ -92,6 +94,7 @@ async function simulateAndCheck(plan: Plan, options: SimulateOptions): Promise<S
     schedule,
     trace,
     onEvent: undefined,
+    onPhase: options.onPhase,
     ...(isOwn && { discardsLog: !readsLogs }),
     ...((isOwn || isProgram || readsLogs) && {
       onLog(node, time, event, data) {

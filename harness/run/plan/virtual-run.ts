@@ -15,6 +15,7 @@ import type { ProcedureFunctions } from './experiment/procedures.ts';
 import type { RunContext } from './load/make-load.ts';
 import { longestDuration } from './load/final-limits.ts';
 import { watchRequiredMarks } from './recorders/reached.ts';
+import type { PhaseClock } from './phases.ts';
 import { deriveStreamSeed } from './seeds.ts';
 import { OnlineRecorder } from './recorders/online-recorder.ts';
 import type { ProgramTraces } from './trial/traces.ts';
@@ -33,6 +34,7 @@ export interface SimulationOptions extends Pick<SimOptions, 'onMark' | 'onChange
   readonly signal: AbortSignal;
   /** If undefined, no events are emitted. */
   readonly onEvent: ((event: RunEvent) => void) | undefined;
+  readonly onPhase?: PhaseClock['enter'] | undefined;
   readonly schedule?: readonly RecordedFault[] | undefined;
   readonly onLog?: (node: NodeId, ms: number, event: string, data: { readonly [key: string]: Json }) => void;
   readonly onFate?: FateListener;
@@ -117,7 +119,12 @@ export function createCheckedRecorder(
 export async function runInVirtualTime(
   plan: Plan,
   stage: RunContext,
-  { onEvent, schedule, procedures }: Pick<SimulationOptions, 'onEvent' | 'schedule' | 'procedures'>,
+  {
+    onEvent,
+    onPhase,
+    schedule,
+    procedures,
+  }: Pick<SimulationOptions, 'onEvent' | 'onPhase' | 'schedule' | 'procedures'>,
   { signal, onlineViolation }: OnlineCheckState,
   drive: <T>(limit: number, work: Promise<T>) => Promise<T>,
 ): Promise<Pick<SimulationEnding, 'schedule' | 'virtual' | 'onlineViolation'>> {
@@ -134,7 +141,7 @@ export async function runInVirtualTime(
   try {
     const happened = await drive(
       limit,
-      runExperiment(plan, stage, { signal, onEvent, schedule, procedures }),
+      runExperiment(plan, stage, { signal, onEvent, onPhase, schedule, procedures }),
     );
     return { schedule: happened, virtual: timeline.now(), onlineViolation: onlineViolation() };
   } finally {

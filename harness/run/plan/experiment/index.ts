@@ -12,6 +12,7 @@ import { untilAborted, type FinalPhase } from '../load/final-context.ts';
 import { recordUnreadyNodes, runFinalOperations, type FinalResult } from '../load/final-phase.ts';
 import type { RunContext } from '../load/make-load.ts';
 import { watchRoles } from '../load/roles.ts';
+import type { Phase } from '../phases.ts';
 import { recordStatuses } from '../recorders/statuses.ts';
 import { restartAgain } from '../second-restart.ts';
 import { injectFaults } from './faults.ts';
@@ -37,7 +38,11 @@ export async function runExperiment(
   options: ExperimentOptions,
 ): Promise<readonly RecordedFault[]> {
   const { workload } = context;
-  if (!generatesLoad(workload)) return runTrials(plan, context, options);
+  const enter = (phase: Phase): void => options.onPhase?.(phase, context.host.steps?.());
+  if (!generatesLoad(workload)) {
+    enter('faults');
+    return runTrials(plan, context, options).finally(() => enter('ending'));
+  }
 
   const roles = watchRoles(plan, context);
   if (roles !== undefined) await roles.whenKnown;
@@ -45,7 +50,9 @@ export async function runExperiment(
   try {
     const servers = serversOf(plan, context);
     const recordIdleServers = servers.length > 0 ? await watchServers(servers, experiment.stage) : undefined;
+    enter('faults');
     const loadEnd = await applyLoadAndFaults(experiment);
+    enter('ending');
     if (!hasFinalPhase(experiment)) return loadEnd.faults;
 
     const ending = await quiesce(experiment, loadEnd);

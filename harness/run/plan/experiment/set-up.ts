@@ -23,6 +23,7 @@ import {
 } from '../recorders/statuses.ts';
 import { watchOutages } from '../recorders/outage-watch.ts';
 import { recordStalls } from '../recorders/stalls.ts';
+import type { PhaseClock } from '../phases.ts';
 import type { ProcedureFunctions } from './procedures.ts';
 import { Stops } from './stops.ts';
 
@@ -31,6 +32,7 @@ export interface ExperimentOptions {
   readonly signal: AbortSignal;
   /** If undefined, no events are emitted and no per-second statistics are collected. */
   readonly onEvent: ((event: RunEvent) => void) | undefined;
+  readonly onPhase?: PhaseClock['enter'] | undefined;
   /** Faults recorded in another run, replayed instead of the plan's faults. */
   readonly schedule?: readonly RecordedFault[] | undefined;
   /** For a live observer such as the dashboard: more events, and control of the run. */

@@ -8,10 +8,11 @@ const QUICK_CHECK_MS = 10_000;
 export const simulatedTrial: Trial = {
   isDeterministic: true,
   cost: 'thread',
-  run: (plan, { signal, onClock, isQuick = false } = {}) =>
+  run: (plan, { signal, onClock, onPhase, isQuick = false } = {}) =>
     simulate(plan, {
       ...(signal && { signal }),
       onClock,
+      onPhase,
       ...(isQuick && {
         // Check during the run only if a violation is expected: that ends a failing run early, but makes a passing run
         // about 10% slower.

@@ -3,6 +3,7 @@ import type { RecordedFault } from '../../../../nemesis/index.ts';
 import type { Op } from '../../../../history/op.ts';
 import type { CoverageOptions, HeldThread, RunCoverage } from '../../../../tracer/index.ts';
 import type { Plan } from '../../../plan/index.ts';
+import type { PhaseClock } from '../phases.ts';
 import type { RunOutcome } from '../run.ts';
 import type { ReplaySettings, RunOptions } from '../executor.ts';
 import type { RunVerdict } from '../../../store/verdict.ts';
@@ -24,6 +25,8 @@ export interface TrialOptions {
   readonly isQuick?: boolean;
   /** Gets the virtual clock of a simulation when it starts. */
   readonly onClock?: (now: () => number) => void;
+  /** Gets the phases of a simulation. Those of processes are events. */
+  readonly onPhase?: PhaseClock['enter'];
   /** Records the code that programs execute, if the host can. */
   readonly coverage?: CoverageOptions | undefined;
   readonly cutOff?: RunOptions['cutOff'];

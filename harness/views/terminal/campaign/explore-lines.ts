@@ -50,6 +50,7 @@ export function explorationLines(
   const groups = failures.slice(0, MAX_GROUPS);
   return [
     resultHeadline(report),
+    ...costLines(report),
     ...(verbose ? [speedText(report), ...mutatorLines(report)] : []),
     ...resultLines(report),
     ...unknownVerdictLines(report),
@@ -112,6 +113,15 @@ export function resultLines(report: CampaignReport): readonly string[] {
 function mutatorLines({ mutators }: CampaignReport): readonly string[] {
   const shares = mutators?.map(({ name, seeds }) => `${printableLine(name)} ${formatWithCommas(seeds)}`);
   return shares === undefined ? [] : [chalk.dim(`seeds by mutator: ${shares.join(', ')}`)];
+}
+
+function costLines({ cost }: CampaignReport): readonly string[] {
+  if (cost === undefined) return [];
+  const { faults, shares, faultsPerCpuMinute: rate } = cost;
+  const phases = Object.entries(shares).map(([phase, share]) => `${phase} ${Math.round(100 * share)}%`);
+  const perMinute =
+    rate === undefined ? '' : `, ${formatWithCommas(rate < 10 ? rate : Math.round(rate))} per CPU minute`;
+  return [chalk.dim(`time: ${phases.join(', ')} · ${plural(faults, 'fault')} took effect${perMinute}`)];
 }
 
 function paceLines({ pace }: CampaignReport): readonly string[] {

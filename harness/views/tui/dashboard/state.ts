@@ -191,6 +191,8 @@ function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
       const races = [...before.races, event.proof];
       return addTimelineNote({ ...before, races }, event.ms, `✗ ${summaryOf(event.proof)}`, 'bad');
     }
+    case 'phase':
+      return before;
     case 'first-op':
       return addTimelineNote(before, event.ms, 'first operation answered');
     case 'second':
