@@ -13,6 +13,7 @@ import { printableLine } from '../../platform/text/printable.ts';
 import { shellWord } from '../../platform/text/shell-words.ts';
 import { EXIT, type ExitCode } from './exit-codes.ts';
 import { NodeStartError } from '../../platform/node/setup-error.ts';
+import { StorageError } from '../store/storage-error.ts';
 
 export interface Failure {
   /** The message to print: one line, which the end of a log may follow. */
@@ -63,6 +64,10 @@ export function classifyError(error: unknown): Failure {
       line: `faultline: ${needsNodeMessage('this command')}; start it with "npx faultline"`,
       exit: EXIT.harness,
     };
+
+  // Such a message says where the run is.
+  if (findSystemError(error)?.code === StorageError.code)
+    return { line: `faultline: ${toSingleLine((error as Error).message)}`, exit: EXIT.harness };
 
   const recheckHint =
     currentRunFolder === undefined

@@ -8,13 +8,17 @@ import { SEGMENTED_MODELS } from '../../checkers/linearizable/long/supported.ts'
 import { LONG_HISTORY_BYTES } from '../../history/long.ts';
 import { workloadOf } from '../../workloads/index.ts';
 import { isSystemPath } from '../hosts/system-path.ts';
-import type { Plan } from '../plan/index.ts';
+import { runsPrograms, type Plan } from '../plan/index.ts';
+import { freeRawSpace } from '../store/raw-folders.ts';
+import { rawDiskRemedy } from '../store/storage-error.ts';
 import { formatWithCommas } from '../../platform/text/text.ts';
 import { experimentOf } from '../plan/experiment-kind.ts';
 
 /** The machine's resources, in bytes. */
 export interface AvailableResources {
+  /** For the results, and for a run in progress. */
   readonly disk: number;
+  readonly rawDisk?: number;
   readonly memory: number;
   /** The heap limit of this process. */
   readonly heap: number;
@@ -48,7 +52,10 @@ const ASSUMED_OPS_PER_SECOND = 10_000;
  * Estimates the resources that a long run needs, without loading any user module. Returns undefined for a run that is
  * not long.
  */
-export function estimateNeeds(plan: Plan, available: () => AvailableResources): ResourceNeeds | undefined {
+export function estimateNeeds(
+  plan: Plan,
+  available: (plan: Plan) => AvailableResources,
+): ResourceNeeds | undefined {
   const { workload, time, checks } = plan;
   if (!experimentOf(plan).isTimed) return undefined;
 
@@ -64,7 +71,7 @@ export function estimateNeeds(plan: Plan, available: () => AvailableResources): 
   // The uncompressed history stays on disk until its compressed copy is complete.
   const disk = 2 * LONG_HISTORY_BYTES + operations * COMPRESSED_BYTES_PER_OPERATION;
   const memory = bounded ? SEGMENTED_CHECK_MEMORY_BYTES : operations * MEMORY_BYTES_PER_OPERATION;
-  const warnings = resourceWarnings({ disk, memory, bounded }, available());
+  const warnings = resourceWarnings({ disk, memory, bounded }, available(plan));
   const amount =
     workload.rate === Infinity
       ? `${formatWithCommas(operations)} operations if the system serves ${formatWithCommas(rate)} per second`
@@ -89,6 +96,10 @@ function resourceWarnings(
       `the history will not fit on the disk, which has ${formatBytes(available.disk)} free; lower time or workload.rate, or choose another disk with --out`,
     );
   }
+  if (needs.disk > (available.rawDisk ?? Infinity))
+    warnings.push(
+      `the history will not fit on the disk on which a run is recorded, which has ${formatBytes(available.rawDisk!)} free; lower time or workload.rate, or ${rawDiskRemedy()}`,
+    );
   if (needs.bounded) return warnings;
   if (needs.memory > available.memory) {
     warnings.push(
@@ -113,13 +124,16 @@ export function tooLongToShrink(
 }
 
 /** Returns the disk space and memory available to a run under the folder `resultsFolder`, which need not exist yet. */
-export function availableResourcesAt(resultsFolder: string): () => AvailableResources {
-  return () => {
+export function availableResourcesAt(
+  resultsFolder: string,
+): (plan: Pick<Plan, 'host'>) => AvailableResources {
+  return ({ host }) => {
     let folder = resolve(resultsFolder);
     while (!existsSync(folder)) folder = dirname(folder);
     const { bavail, bsize } = statfsSync(folder);
     return {
       disk: bavail * bsize,
+      rawDisk: freeRawSpace({ hasOtherUsers: runsPrograms(host) }),
       memory: Math.min(totalmem(), process.constrainedMemory() || Infinity),
       heap: getHeapStatistics().heap_size_limit,
     };

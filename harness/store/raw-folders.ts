@@ -3,11 +3,13 @@ import {
   chmodSync,
   cpSync,
   lstatSync,
+  mkdirSync,
   mkdtempSync,
   readdirSync,
   realpathSync,
   renameSync,
   rmSync,
+  statfsSync,
   statSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -33,20 +35,46 @@ function canOthersEnter(folder: string): boolean {
   );
 }
 
-export function createRawFolder(): string {
+/** Root's programs may run as other users. If none does, `XDG_CACHE_HOME` applies even where only root can enter it. */
+export function createRawFolder({ hasOtherUsers = true } = {}): string {
   let failure: unknown;
   const candidates = parentCandidates();
+  const mustBeOpen = process.getuid?.() === 0 && (hasOtherUsers || !process.env['XDG_CACHE_HOME']);
   for (const parent of candidates)
     try {
       prepare(parent);
-      // The programs of root may run as other users.
-      if (process.getuid?.() === 0 && parent !== candidates.at(-1) && !canOthersEnter(realpathSync(parent)))
-        continue;
+      if (mustBeOpen && parent === cacheFolder('running') && !openCache(parent)) continue;
       return realpathSync(mkdtempSync(join(parent, `${process.pid}-`)));
     } catch (error) {
       failure = error;
     }
   throw failure;
+}
+
+/** Lets other users pass through the folders above `parent` that Faultline has made for itself. Returns whether they can reach it. */
+function openCache(parent: string): boolean {
+  const own = dirname(realpathSync(parent));
+  const folders = readdirSync(dirname(own)).length === 1 ? [own, dirname(own)] : [own];
+  if (canOthersEnter(own)) return true;
+  if (basename(own) !== 'faultline' || !canOthersEnter(dirname(folders.at(-1)!))) return false;
+
+  // The other parts of the cache hold the user's code, and stay private.
+  for (const entry of readdirSync(own, { withFileTypes: true }))
+    if (entry.isDirectory() && entry.name !== basename(parent)) chmodSync(join(own, entry.name), 0o700);
+  for (const folder of folders) chmodSync(folder, statSync(folder).mode | 0o011);
+  return true;
+}
+
+/** Returns the space in bytes that a run has while it is in progress. */
+export function freeRawSpace(options: Parameters<typeof createRawFolder>[0]): number {
+  try {
+    const folder = createRawFolder(options);
+    const { bavail, bsize } = statfsSync(folder);
+    removeRawFolder(folder);
+    return bavail * bsize;
+  } catch {
+    return Infinity;
+  }
 }
 
 function prepare(parent: string): void {
@@ -80,10 +108,52 @@ export function removeRawFolder(folder: string): void {
   }
 }
 
-/** Like `renameSync`, also between file systems. There, the caller removes `from`. */
-export function moveEntry(from: string, to: string): void {
+/**
+ * Moves what `from` holds into the folder `to`, the smallest files first. If something does not fit, it still stores all else
+ * that does, leaves `from` complete, and throws the first error.
+ */
+export function moveEntries(from: string, to: string, isWanted = (_name: string) => true): void {
+  const renamed: (readonly [from: string, to: string])[] = [];
+  const errors: unknown[] = [];
+  const move = (source: string, target: string, names: readonly string[]): void => {
+    const entries = names.map((name) => {
+      const stats = lstatSync(join(source, name));
+      return { name, stats, size: stats.isDirectory() ? Number.MAX_VALUE : stats.size };
+    });
+    for (const { name, stats } of entries.sort((a, b) => a.size - b.size)) {
+      const paths = [join(source, name), join(target, name)] as const;
+      try {
+        if (moveEntry(...paths) === 'renamed') renamed.push(paths);
+      } catch (error) {
+        errors.push(error);
+        if (stats.isDirectory())
+          attempt(() => {
+            mkdirSync(paths[1], stats.mode);
+            move(...paths, readdirSync(paths[0]));
+          });
+      }
+    }
+  };
+
+  move(from, to, readdirSync(from).filter(isWanted));
+  if (errors.length === 0) return;
+  for (const [source, target] of renamed) attempt(() => renameSync(target, source));
+  throw errors[0];
+}
+
+function attempt(step: () => void): void {
+  try {
+    step();
+  } catch {
+    // The failure that led here is the one to report.
+  }
+}
+
+/** Like `renameSync`, also between file systems. There, it copies, and the caller removes `from`. */
+export function moveEntry(from: string, to: string): 'renamed' | 'copied' {
   try {
     renameSync(from, to);
+    return 'renamed';
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EXDEV') throw error;
     const draft = join(to, '..', `.running-${process.pid}-${basename(to)}`);
@@ -94,6 +164,7 @@ export function moveEntry(from: string, to: string): void {
     try {
       cpSync(from, draft, { recursive: true, verbatimSymlinks: true, preserveTimestamps: true, filter });
       renameSync(draft, to);
+      return 'copied';
     } finally {
       rmSync(draft, { recursive: true, force: true });
     }

@@ -172,7 +172,7 @@ export function createTracedRuns(
       return await work(async (holds, once) => {
         const { isShown, dumps, control } = once ?? {};
         makeFolder(parent);
-        const folder = createRawFolder();
+        const folder = createRawFolder({ hasOtherUsers: false });
         folders.push(folder);
         const outputFile = join(folder, OUTPUT_FILE);
         const stopFollowing = isShown ? onOutput && followOutput(outputFile, onOutput, signal) : undefined;

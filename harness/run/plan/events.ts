@@ -26,7 +26,10 @@ export type RunEvent =
     }
   /** The external programs that the nodes are about to run. */
   | { readonly kind: 'programs'; readonly programs: readonly ProgramVersion[] }
-  /** A slow step before the start, or a limit of this run that the user should know. `failing` names a function that only fails. */
+  /**
+   * A slow step before the start, or a limit of this run that the user should know. `failing` names what has failed, such as a
+   * function. A campaign shows that once, whichever seed has it.
+   */
   | { readonly kind: 'notice'; readonly text: string; readonly failing?: string }
   /** All nodes accept connections. `ms` is the time since the run started. */
   | { readonly kind: 'up'; readonly ms: number }

@@ -1,8 +1,9 @@
 /** Passes everything that leaves a run through the filter of secrets: its events, its error, its verdict and its files. */
-import type { Plan } from '../../plan/index.ts';
+import { runsPrograms, type Plan } from '../../plan/index.ts';
 import { mapStrings } from '../../secrets/kept.ts';
 import { secretsOf, type Secrets } from '../../secrets/secrets.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
+import { StorageError } from '../../store/storage-error.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import type { RunOptions } from './executor.ts';
 import { StagedRun } from './staged-run.ts';
@@ -23,7 +24,7 @@ export async function hidingSecrets<Result>(
   let staged: StagedRun | undefined;
   const stage = (stored: RunFolder): StagedRun => {
     staged?.discard();
-    return (staged = new StagedRun(stored, secrets));
+    return (staged = new StagedRun(stored, secrets, runsPrograms(plan.host)));
   };
   const relocate = (text: string): string => staged?.relocate(text) ?? text;
   const onEvent: RunOptions['onEvent'] = (event) => {
@@ -35,12 +36,21 @@ export async function hidingSecrets<Result>(
   };
 
   try {
-    return await run({ ...options, secrets, stage, onEvent });
-  } catch (error) {
-    secrets.hideInThrown(error, relocate);
-    throw error;
-  } finally {
+    const result = await run({ ...options, secrets, stage, onEvent });
     staged?.finish();
+    return result;
+  } catch (thrown) {
+    const error = staged?.explain(thrown) ?? thrown;
+    try {
+      staged?.finish();
+      secrets.hideInThrown(error, relocate);
+    } catch (unstored) {
+      // The run's own error comes first, and its paths still lead to the raw folder.
+      secrets.hideInThrown(error);
+      if (error instanceof StorageError) throw unstored;
+      options.onEvent({ kind: 'notice', text: (unstored as StorageError).message });
+    }
+    throw error;
   }
 }
 

@@ -18,6 +18,7 @@ import { isSystemPath, systemDisplayPath, systemPathFor } from '../../hosts/syst
 import { nodeNames, runsPrograms, stringifyPlan, type Plan } from '../../plan/index.ts';
 import { metadataText } from '../../store/about-run.ts';
 import { createRunFolder, type RunFolder } from '../../store/run-folder.ts';
+import { isDiskFull, StorageError } from '../../store/storage-error.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { amendmentAfter } from './amendments.ts';
 import { faultlineBuild } from './environment.ts';
@@ -32,7 +33,7 @@ import { removeRequests } from '../../store/requests.ts';
 import { hideInVerdict, hidingSecrets, type FilteredOptions } from './filtered-run.ts';
 import { experimentOf } from '../../plan/experiment-kind.ts';
 import { mapStrings, revealed } from '../../secrets/kept.ts';
-import { followUpCommands } from '../../store/follow-up-commands.ts';
+import { followUpCommands, safeCommands } from '../../store/follow-up-commands.ts';
 import type { StagedRun } from './staged-run.ts';
 
 export interface RunOutcome {
@@ -70,12 +71,12 @@ async function loadExecutor(start: HostStart): Promise<RunExecutor> {
  * 5. Publish: save the verdict, and let the caller confirm a failure with a second run.
  *
  * Rejects only if the harness fails (a full disk, a node that does not start). In that case, everything the run started has been
- * stopped, and the recorded files stay in the folder.
+ * stopped, and the recorded files stay in the folder. A violation that cannot be stored is returned with its raw folder.
  */
 export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutcome> {
   const invariants = await loadInvariants(plan);
 
-  const { folder, verdict } = await hidingSecrets(plan, options, async (filtered) => {
+  const finished = await hidingSecrets(plan, options, async (filtered): Promise<FinishedRun> => {
     const { staged, ...run } = await record(plan, filtered);
     await recordInputs(plan, run.programs, run.folder);
 
@@ -84,17 +85,47 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     const { judgeRun } = await import('./run-verdict.ts');
     const judged = await judgeRun(plan, run, invariants, filtered);
 
-    if (experimentOf(plan).name === 'list')
-      (await import('./races/scripts.ts')).saveRaceScripts(revealed(plan), run.folder, judged);
-    await tidyFolder(plan, run.folder, judged, options);
+    const written = options.reproduce(staged.stored.path);
+    const verdictIn = (folder: RunFolder, commands: readonly string[]): RunVerdict => {
+      const relocated = folder === staged.raw ? judged : mapStrings(judged, staged.relocate);
+      return hideInVerdict({ ...relocated, reproduce: [...commands] }, filtered.secrets);
+    };
+    try {
+      if (experimentOf(plan).name === 'list')
+        (await import('./races/scripts.ts')).saveRaceScripts(revealed(plan), run.folder, judged);
+      await tidyFolder(plan, run.folder, judged, options);
+      // The verdict is among the small files, which move first.
+      saveVerdict(staged.raw, verdictIn(staged.stored, safeCommands(written)));
+    } catch (error) {
+      // None of this is needed to store the run, and the results may have room.
+      if (!isDiskFull(error)) throw error;
+    }
 
-    staged.finish();
-    const reproduce = [...followUpCommands(staged.stored, options.reproduce(staged.stored.path))];
-    const relocated = { ...mapStrings(judged, staged.relocate), reproduce };
-    return { folder: staged.stored, verdict: hideInVerdict(relocated, filtered.secrets) };
+    try {
+      staged.finish();
+      return {
+        folder: staged.stored,
+        verdict: verdictIn(staged.stored, followUpCommands(staged.stored, written)),
+      };
+    } catch (error) {
+      if (!(error instanceof StorageError)) throw error;
+      // The paths in the plan lead from the stored folder, so only that one can be replayed.
+      const reruns = safeCommands(written).filter((command) => !command.startsWith('faultline replay '));
+      return { folder: staged.raw, verdict: verdictIn(staged.raw, reruns), unstored: error };
+    }
   });
-  return publish(folder, verdict, options);
+  return publish(finished, options);
 }
+
+interface FinishedRun {
+  readonly folder: RunFolder;
+  readonly verdict: RunVerdict;
+  /** Set if the run is still in its raw folder. */
+  readonly unstored?: Error;
+}
+
+const saveVerdict = (folder: RunFolder, verdict: RunVerdict): void =>
+  folder.write(folder.verdict, `${JSON.stringify(verdict, null, 2)}\n`);
 
 async function loadInvariants(plan: Plan): Promise<SystemInvariants | undefined> {
   if (!plan.checks.includes('invariants')) return undefined;
@@ -119,22 +150,29 @@ async function tidyFolder(
   if (unwindsStacks !== false) await unwindRunStacks(folder.path);
 }
 
-/** The second run reads the saved verdict, which then gains its result. */
+/** Announces the verdict before any failure to store it. Such a failure ends a run that passes, but does not hide a violation. */
 async function publish(
-  folder: RunFolder,
-  verdict: RunVerdict,
+  { folder, verdict, unstored }: FinishedRun,
   { confirm, onEvent }: RunOptions,
 ): Promise<RunOutcome> {
-  const save = (): void => folder.write(folder.verdict, `${JSON.stringify(verdict, null, 2)}\n`);
-  save();
-
-  const reproduced = await confirm?.(folder.path, verdict);
-  if (reproduced !== undefined) {
-    verdict.reproduced = reproduced;
-    save();
+  let failure: unknown = unstored;
+  try {
+    if (unstored === undefined) {
+      saveVerdict(folder, verdict);
+      // The second run reads the saved verdict, which then gains its result.
+      const reproduced = await confirm?.(folder.path, verdict);
+      if (reproduced !== undefined) saveVerdict(folder, Object.assign(verdict, { reproduced }));
+    }
+  } catch (error) {
+    failure = error;
   }
 
   onEvent({ kind: 'judged', verdict, folder: folder.path });
+  if (failure !== undefined) {
+    const isStorage = failure instanceof StorageError || isDiskFull(failure);
+    if (!isStorage || verdict.met || verdict.verdict !== 'invalid') throw failure;
+    onEvent({ kind: 'notice', text: (failure as Error).message, failing: folder.path });
+  }
   return { folder: folder.path, verdict };
 }
 
@@ -190,6 +228,9 @@ async function recordOnce(plan: Plan, options: FilteredOptions): Promise<StagedR
     if (event.kind === 'programs') programs.push(...event.programs);
     options.onEvent(event);
   };
+  const fileNotices = hosts[plan.host].isVirtual
+    ? undefined
+    : (await import('./sandbox/user-files.ts')).watchUserFiles(plan, folder.path, options.resultsFolder);
   try {
     const result = await running(withSecrets, folder, { ...options, storedFolder: stored.path, onEvent });
     return { staged, folder, startedAt, programs, result };
@@ -202,10 +243,7 @@ async function recordOnce(plan: Plan, options: FilteredOptions): Promise<StagedR
       error.message = relocateExcerpt(error.message, (log) => logPathIn(folder, log));
     throw error;
   } finally {
-    const text = hosts[plan.host].isVirtual
-      ? undefined
-      : (await import('./sandbox/user-files.ts')).refusedWriteNotice(plan, folder.path);
-    if (text !== undefined) options.onEvent({ kind: 'notice', text });
+    for (const text of fileNotices?.() ?? []) options.onEvent({ kind: 'notice', text, failing: text });
   }
 }
 

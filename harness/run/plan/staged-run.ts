@@ -1,22 +1,20 @@
 /** Records a run in a raw folder, and moves its files to its folder among the results once they are safe. */
-import {
-  appendFileSync,
-  chmodSync,
-  closeSync,
-  existsSync,
-  openSync,
-  readdirSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { appendFileSync, chmodSync, closeSync, existsSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { compressBlock, createContentReader } from '../../../history/blocks.ts';
 import { formatPath, withForwardSlashes } from '../../../platform/text/paths.ts';
 import { hashOfFile, saveBlob } from '../../../tracer/index.ts';
 import { findDataWithSecrets, hideInHistory, hideInRunFiles } from '../../secrets/run-files.ts';
 import type { Secrets } from '../../secrets/secrets.ts';
-import { createRawFolder, moveEntry, removeRawFolder } from '../../store/raw-folders.ts';
+import { createRawFolder, moveEntries, removeRawFolder } from '../../store/raw-folders.ts';
 import { RunFolder } from '../../store/run-folder.ts';
+import {
+  describeKeptRun,
+  describeStorageFailure,
+  fullDiskOf,
+  isDiskFull,
+  StorageError,
+} from '../../store/storage-error.ts';
 
 const WITHHELD_FILE = 'withheld.txt';
 const COPY_INTERVAL_MS = 500;
@@ -26,18 +24,24 @@ const MAX_COPIED_BYTES = 4 * 1024 * 1024;
 const unfinished = new Set<StagedRun>();
 
 function finishAll(): void {
-  for (const run of unfinished) run.finish();
+  for (const run of unfinished)
+    try {
+      run.finish();
+    } catch (error) {
+      process.stderr.write(`faultline: ${(error as Error).message}\n`);
+    }
 }
 
 export class StagedRun {
-  readonly raw = new RunFolder(createRawFolder());
+  readonly raw: RunFolder;
   readonly stored: RunFolder;
   readonly #secrets: Secrets;
   readonly #timer: NodeJS.Timeout;
   /** How much of which history the results have so far. */
   #copied = { file: '', bytes: 0 };
 
-  constructor(stored: RunFolder, secrets: Secrets) {
+  constructor(stored: RunFolder, secrets: Secrets, hasOtherUsers: boolean) {
+    this.raw = new RunFolder(createRawFolder({ hasOtherUsers }));
     this.stored = stored;
     this.#secrets = secrets;
     // A program that runs as another user needs permission to reach its data folder.
@@ -61,18 +65,33 @@ export class StagedRun {
           .replaceAll(this.raw.path, () => this.stored.path)
       : text;
 
+  /** Filters the files and moves them. If that fails, it keeps the raw folder complete, and throws `StorageError`. */
   finish(): void {
     if (!this.#end()) return;
+    let isFiltered = false;
     try {
+      // It takes room that the whole history needs, and `check` would pass it for the run if that does not fit.
+      if (this.#copied.file !== '') this.#removeCopy();
       hideInRunFiles(this.raw.path, this.#secrets);
       this.#withholdData();
-      if (this.#copied.file !== '' && this.#copied.file !== basename(this.raw.history)) this.#removeCopy();
-      for (const name of readdirSync(this.raw.path))
-        if (join(this.raw.path, name) !== this.raw.plan)
-          moveEntry(join(this.raw.path, name), join(this.stored.path, name));
-    } finally {
-      removeRawFolder(this.raw.path);
+      isFiltered = true;
+      moveEntries(this.raw.path, this.stored.path, (name) => name !== basename(this.raw.plan));
+    } catch (cause) {
+      const failure = describeStorageFailure(cause, isFiltered ? 'stored' : 'raw', this.#folders);
+      throw new StorageError(`${failure}; ${describeKeptRun(this.#folders, isFiltered)}`, { cause });
     }
+    removeRawFolder(this.raw.path);
+  }
+
+  /** Returns an error of the run itself, or one that names the disk if that was full. Call it before `finish`, which frees space. */
+  explain(error: unknown): unknown {
+    if (!isDiskFull(error) || !unfinished.has(this)) return error;
+    const failure = describeStorageFailure(error, fullDiskOf(this.#folders), this.#folders);
+    return new StorageError(failure, { cause: error });
+  }
+
+  get #folders(): { readonly raw: string; readonly stored: string } {
+    return { raw: this.raw.path, stored: this.stored.path };
   }
 
   discard(): void {

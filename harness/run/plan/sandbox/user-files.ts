@@ -1,8 +1,10 @@
 /** Keeps a run from changing the user's files: its nodes get copies, or else the files are read-only for them. */
 import { existsSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { userCacheFolder } from '../../../../platform/os/cache-folder.ts';
+import { watchMetadata } from '../../../../platform/sandbox/metadata-watch.ts';
+import { formatPath } from '../../../../platform/text/paths.ts';
 import { readOnlyWrapper } from '../../../../platform/sandbox/read-only.ts';
 import { blobFolder, type FolderAlias, type UserFileOptions } from '../../../../tracer/index.ts';
 import { hosts } from '../../../hosts/registry.ts';
@@ -67,8 +69,7 @@ export async function protectUserFiles(
   if (plan.shareFiles === true && rerun === undefined) return {};
   if (host.runs === 'running' || host.needsMachines || !mayChangeUserFiles(plan)) return {};
 
-  const project = readSurroundings(folder)?.project?.path ?? process.cwd();
-  const projects = [project, ...workingDirectoriesOf(plan.system.described)].map(realPathOf);
+  const projects = projectsOf(plan, folder);
   // A host that mounts cannot run under the wrapper.
   const covers = await host.coversFor?.(projects);
   const wrapper = host.coversFor === undefined ? wrapperFor(projects, folder) : undefined;
@@ -82,23 +83,55 @@ export async function protectUserFiles(
   );
 }
 
+const MAX_NAMED_FILES = 5;
 const REFUSED_WRITE =
   /EACCES|EROFS|permission denied|read-?only (file system|database)|SQLITE_(READONLY|CANTOPEN)/i;
+const REFUSED_RENAME = /EXDEV|cross-device link/i;
+const MISSING_PACKAGE = /Cannot find (module|package) '[^./]/;
 
-/** A node that fails on read-only files seldom says why they are. */
-export function refusedWriteNotice(plan: Plan, folder: string): string | undefined {
-  const isReadOnly = ['process', 'proxies', 'stdio'].includes(plan.host) && plan.shareFiles !== true;
-  if (!isReadOnly || !mayChangeUserFiles(plan)) return undefined;
-  const node = nodeNames(plan).find((name) =>
-    ['output.log', 'node.log']
-      .map((log) => join(folder, 'nodes', name, log))
-      .some((log) => existsSync(log) && lastLines(log, 100).some((line) => REFUSED_WRITE.test(line))),
-  );
-  return (
-    node &&
-    readOnlyWrapper([]) &&
-    `${node} was denied access to a file. On host ${plan.host}, your files are read-only: let it write to its data folder, or pass --share-files`
-  );
+const hasReadOnlyFiles = (plan: Plan): boolean =>
+  ['process', 'proxies', 'stdio'].includes(plan.host) && plan.shareFiles !== true && mayChangeUserFiles(plan);
+
+/**
+ * Call before a run in `folder`. The returned function says afterwards where the protection of the user's files has made a
+ * node fail, which seldom says so itself, and where it has not held.
+ */
+export function watchUserFiles(plan: Plan, folder: string, resultsFolder: string): () => readonly string[] {
+  if (!mayChangeUserFiles(plan)) return () => [];
+  const isReadOnly = hasReadOnlyFiles(plan);
+  const changedFiles = isReadOnly
+    ? watchMetadata(projectsOf(plan, folder), [resolve(resultsFolder)])
+    : () => [];
+  const nodeThatSays = (pattern: RegExp): string | undefined =>
+    nodeNames(plan).find((name) =>
+      ['output.log', 'node.log']
+        .map((log) => join(folder, 'nodes', name, log))
+        .some((log) => existsSync(log) && lastLines(log, 100).some((line) => pattern.test(line))),
+    );
+
+  return () => {
+    const denied = isReadOnly && nodeThatSays(REFUSED_WRITE);
+    const renaming = plan.host === 'netns' && plan.shareFiles !== true && nodeThatSays(REFUSED_RENAME);
+    const importing = ['proxies', 'stdio'].includes(plan.host) && nodeThatSays(MISSING_PACKAGE);
+    const changed = changedFiles().map((file) => formatPath(file));
+    const more = changed.length > MAX_NAMED_FILES ? ` and ${changed.length - MAX_NAMED_FILES} more` : '';
+    return [
+      denied &&
+        readOnlyWrapper([]) &&
+        `${denied} was denied access to a file. On host ${plan.host}, your files are read-only: let it write to its data folder, or pass --share-files`,
+      renaming &&
+        `${renaming} could not rename a file or folder. On host netns it has a copy of your project, in which this machine cannot rename an existing folder: use --host lockstep, or pass --share-files`,
+      importing &&
+        `${importing} did not find a package. Its data folder is in ${dirname(folder)}, outside your project: name the package by its path, or set NODE_PATH to the project's node_modules`,
+      changed.length > 0 &&
+        `the mode, owner or time of ${changed.slice(0, MAX_NAMED_FILES).join(', ')}${more} changed during the run. Host ${plan.host} protects only the contents of your files`,
+    ].filter((text) => typeof text === 'string');
+  };
+}
+
+function projectsOf(plan: Plan, folder: string): readonly string[] {
+  const project = readSurroundings(folder)?.project?.path ?? process.cwd();
+  return [project, ...workingDirectoriesOf(plan.system.described)].map(realPathOf);
 }
 
 function wrapperFor(projects: readonly string[], folder: string): readonly string[] | undefined {

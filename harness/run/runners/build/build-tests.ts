@@ -3,6 +3,7 @@
  * cached. So they run once, outside the tracer, with a recorder in place of each test program. The seeds then run only
  * those programs.
  */
+import { makeFolder } from '../../../../platform/os/make-folder.ts';
 import { readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { shellWord } from '../../../../platform/text/shell-words.ts';
@@ -65,6 +66,7 @@ export async function buildTests(
       programs.some(({ file }) => holdsInheritedValue(readFileSync(file)));
     const privateFolder = command.tool.privateFolder(finished) ?? (holdsValues() ? cacheFolder() : undefined);
     try {
+      if (privateFolder === cacheFolder()) makeFolder(privateFolder, 0o700);
       const { files, outside } = layOutBuild(programs, cwd, build, privateFolder);
       const roots = privateFolder === undefined ? undefined : command.tool.roots?.(command, cwd);
       const rootsFile = roots ? [{ path: join(build, ROOTS_FILE), text: JSON.stringify(roots) }] : [];

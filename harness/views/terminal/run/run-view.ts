@@ -10,6 +10,7 @@ import { statusLine, type StatusOutput } from '../../../../platform/text/status-
 import { runProgress } from './run-progress.ts';
 import { plainPrinter } from '../plain.ts';
 import type { VerboseOptions } from '../verbose.ts';
+import { printableLine } from '../../../../platform/text/printable.ts';
 
 export interface RunView {
   readonly onEvent: (event: RunEvent) => void;
@@ -41,7 +42,13 @@ export function isCi(env: NodeJS.ProcessEnv): boolean {
 
 /** A view that prints no events. The caller prints the outcome afterwards. */
 export function quietView(write: WriteLine): RunView {
-  return { onEvent: () => undefined, liveControl: undefined, showMessage: write, close: () => false };
+  let isJudged = false;
+  // After the verdict, a notice says that the run could not be stored.
+  const onEvent: RunView['onEvent'] = (event) => {
+    isJudged ||= event.kind === 'judged';
+    if (isJudged && event.kind === 'notice') write(printableLine(event.text));
+  };
+  return { onEvent, liveControl: undefined, showMessage: write, close: () => false };
 }
 
 export function plainView(terminal: StatusOutput, write: WriteLine, format: VerboseOptions): RunView {

@@ -1,0 +1,90 @@
+/**
+ * Runs whose disks fill up. Each disk is a small file system in a mount namespace of the run's own.
+ *
+ * @module-tag deep
+ */
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { execa, execaSync } from 'execa';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { temporaryFolder } from '../../testing/temporary-folder.ts';
+
+const root = fileURLToPath(new URL('../..', import.meta.url));
+const parent = temporaryFolder('full-disks');
+const UNSHARE = [...(process.getuid?.() === 0 ? [] : ['-r']), '-m'];
+const canMount = execaSync('unshare', [...UNSHARE, 'true'], { reject: false }).exitCode === 0;
+
+/** It loses every write from the `LOSES`th on, and logs `NOISE` characters for each. */
+const SERVER = `import { createServer } from 'node:http';
+const { LOSES = Infinity, NOISE = 0 } = process.env;
+const numbers = [];
+createServer(({ method, url }, response) => {
+  if (method === 'POST' && numbers.length < LOSES) numbers.push(Number(url.slice(1)));
+  if (NOISE > 0) console.log('noise '.repeat(NOISE / 6));
+  response.end(method === 'POST' ? '' : JSON.stringify(numbers));
+}).listen(8080);`;
+const PLAN = `system:
+  command: node server.mjs
+  nodes: 1
+  client: { http: 8080, add: { do: 'POST /{value}', ok: 200 }, read: { do: 'GET /', ok: { 200: json } } }
+workload: { name: set, rate: 100/s }
+host: sim
+time: 5s
+seed: 1`;
+
+/** Runs the plan with a disk of this size at `small`. `stored` lists what the run has left there. */
+async function runWithDisk(size: string, env: object, { out = 'small/results', cache = 'cache' } = {}) {
+  const cwd = mkdtempSync(join(parent, 'project-'));
+  mkdirSync(join(cwd, 'small'));
+  chmodSync(cwd, 0o700);
+  writeFileSync(join(cwd, 'server.mjs'), SERVER);
+  writeFileSync(join(cwd, 'plan.yaml'), PLAN);
+  onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
+
+  const script =
+    'mount -t tmpfs -o size=$0 tmpfs small && "$@"; code=$?; find small -type f >stored; exit $code';
+  const run = ['run', 'plan.yaml', '--out', out, '--set', `system.env=${JSON.stringify(env)}`];
+  const { exitCode, all } = await execa(
+    'unshare',
+    [...UNSHARE, 'sh', '-c', script, size, process.execPath, join(root, 'dist/harness/cli/main.js'), ...run],
+    { cwd, all: true, reject: false, env: { NO_COLOR: '1', XDG_CACHE_HOME: join(cwd, cache) } },
+  );
+  const raw = /stays in (\S+) for a day/.exec(all)?.[1] ?? '';
+  return { exitCode, all, raw, cwd, stored: readFileSync(join(cwd, 'stored'), 'utf8') };
+}
+
+describe.runIf(canMount)('a full disk', () => {
+  test('for the results costs a violation neither its verdict nor its history', async () => {
+    const { exitCode, all, raw, cwd, stored } = await runWithDisk('64k', { LOSES: '50' });
+
+    expect(all).toMatch(/^INVALID[^]*no space left on the disk of small.results.*--out/m);
+    expect(exitCode).toBe(1);
+    expect(stored).toMatch(/verdict\.json/);
+    expect(stored).not.toMatch(/history\.jsonl/);
+    expect(raw).toContain(join(cwd, 'cache'));
+    const checked = await execa(process.execPath, [join(root, 'dist/harness/cli/main.js'), 'check', raw], {
+      cwd,
+      reject: false,
+    });
+    expect(checked.exitCode, checked.stderr).toBe(1);
+  });
+
+  test('for a large log costs only that log, and a run that passes is then not green', async () => {
+    const { exitCode, all, raw, stored } = await runWithDisk('2m', { NOISE: '12000' });
+
+    expect(all).toMatch(/^VALID[^]*no space left/m);
+    expect(exitCode).toBe(255);
+    for (const name of ['verdict.json', 'schedule.json', 'history.jsonl']) expect(stored).toContain(name);
+    expect(stored).not.toContain('output.log');
+    expect(existsSync(join(raw, 'nodes/n1/output.log'))).toBe(true);
+  });
+
+  test('for the run in progress is named, with the variable that moves it', async () => {
+    const { exitCode, all } = await runWithDisk('64k', {}, { out: 'results', cache: 'small' });
+
+    expect(all).toMatch(/no space left on the disk of \S+small.faultline.running.*XDG_CACHE_HOME/);
+    expect(all).not.toContain('--out');
+    expect(exitCode).toBe(255);
+  });
+});
