@@ -263,6 +263,8 @@ export interface Invocation {
   readonly object?: string;
   /** The node to contact, if the client must not choose one: see `SystemTraits.delivery` and `readsOwnCopies`. */
   readonly node?: NodeId;
+  /** Set if the plan did not ask for `node`. A client that finds the primary itself then sends no write there. */
+  readonly isNodeOptional?: true;
   /** A UUID that stays the same when the operation is sent again. The history does not record it. */
   readonly requestId?: string;
   /** Marks a final read, made after all faults are healed. This flag is not recorded in the history. */
@@ -411,6 +413,8 @@ export interface SystemTraits {
   readonly objects?: { readonly [operation: string]: readonly string[] };
   /** Returns the options that would have no effect in this run: option → reason. Such a plan is rejected. */
   ineffectiveOptions?(run: RunShape): { readonly [option: string]: string | false };
+  /** Returns why the nodes with this role can serve no operation. A plan that sends one there with `to` is rejected. */
+  whyUnserving?(role: string, options: OptionValues): string | false;
   /**
    * Returns which option may keep even a correct system from answering in time, and what to change. A run whose final
    * operations fail is then `unknown` instead of stuck.

@@ -104,8 +104,14 @@ export interface Address {
   readonly localAddress?: string;
   /** The HTTP header `Host`, if it is not `host` and `port`. A server that listens only on localhost gets `localhost:PORT`. */
   readonly authority?: string;
+  /** The server's own address, if `host` is a proxy that accepts connections even while the server does not. */
+  readonly serverHost?: string;
   /** The options of `tls.connect`, if the plan has `system.tls`. */
-  readonly tls?: { readonly [option in 'ca' | 'cert' | 'key' | 'servername']?: string };
+  readonly tls?: { readonly [option in 'ca' | 'cert' | 'key' | 'servername']?: string } & {
+    /** The IP address that the certificate must list, if the plan names one. */
+    readonly ip?: string;
+    checkServerIdentity?(host: string, certificate: object): Error | undefined;
+  };
   /** The plan's `system.login`, with the values of its environment variables. */
   readonly login?: Credentials;
 }

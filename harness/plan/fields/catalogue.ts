@@ -32,6 +32,7 @@ export type SystemEntry = Pick<
   | 'operations'
   | 'objects'
   | 'ineffectiveOptions'
+  | 'whyUnserving'
   | 'weakModes'
   | 'marks'
   | 'invariants'

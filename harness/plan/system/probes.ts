@@ -141,10 +141,13 @@ function sendAndRead(address: Address, text: string, awaited: RegExp, timeout: n
 
 export function acceptsConnections(address: Address): Promise<void> {
   return new Promise((resolve, reject) => {
-    const socket = connect({ ...address, timeout: PROBE_TIMEOUT_MS }, () => {
-      socket.destroy();
-      resolve();
-    });
+    const socket = connect(
+      { ...address, host: address.serverHost ?? address.host, timeout: PROBE_TIMEOUT_MS },
+      () => {
+        socket.destroy();
+        resolve();
+      },
+    );
     socket.once('error', reject);
     socket.once('timeout', () =>
       socket.destroy(new Error(`connect to ${address.host}:${address.port} timed out`)),

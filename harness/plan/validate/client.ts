@@ -17,7 +17,10 @@ const CLIENT_KINDS = ['http', 'module', 'program', 'sql'];
 /** The kinds of client to which a field applies. */
 const CLIENT_KINDS_BY_FIELD: { readonly [field: string]: readonly string[] } = {
   ...Object.fromEntries(
-    [...HTTP_OPERATION_FIELDS, 'requests', 'refused', 'headers', 'aws'].map((field) => [field, ['http']]),
+    [...HTTP_OPERATION_FIELDS, 'requests', 'refused', 'error', 'headers', 'aws'].map((field) => [
+      field,
+      ['http'],
+    ]),
   ),
   ...Object.fromEntries(Object.keys(sqlFields).map((field) => [field, ['sql']])),
   port: ['sql'],

@@ -4,7 +4,7 @@ import type { SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import { formatAlternatives, ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
 import { clientFunctionName, invokedOperations } from '../catalogue/offered.ts';
 import { parseDuration } from '../fields/units.ts';
-import { routedOperationsOf } from '../system/clients/destinations.ts';
+import { destinationsOf, routedOperationsOf } from '../system/clients/destinations.ts';
 import { DEFAULTS } from '../schema/schema.ts';
 
 export function checkSettingsTakeEffect(
@@ -19,6 +19,7 @@ export function checkSettingsTakeEffect(
     ...checkOpenAhead(ownProperty(data, 'workload'), workload),
     ...checkDelivery(ownProperty(data, 'workload'), system, workload),
     ...checkDestinations(ownProperty(ownProperty(data, 'system'), 'client'), system, workload),
+    ...checkRolesServe(data, system),
   ];
 }
 
@@ -66,6 +67,18 @@ function checkDestinations(client: unknown, system: SystemEntry, workload: Workl
   });
 }
 
+function checkRolesServe(data: unknown, system: SystemEntry): Diagnostic[] {
+  const client = ownProperty(ownProperty(data, 'system'), 'client');
+  return routedOperationsOf(client).flatMap((name) =>
+    destinationsOf({ [name]: ownProperty(client, name) }).flatMap((role): Diagnostic[] => {
+      const reason = system.whyUnserving?.(role, optionsOf(data, system));
+      if (!reason) return [];
+      const message = `${inBackticks(name)} cannot go to ${inBackticks(role)}: ${reason}`;
+      return [{ path: ['system', 'client', name, 'to'], at: 'value', message, hint: 'remove this field' }];
+    }),
+  );
+}
+
 function checkOpenAhead(given: unknown, { object }: WorkloadEntry): Diagnostic[] {
   if (ownProperty(given, 'openAhead') === undefined || object === 'stream') return [];
   const message = '`openAhead` would have no effect: this workload has no streams';
@@ -101,15 +114,20 @@ function checkObjectTypeSupport(
   ];
 }
 
-function checkOptions(data: unknown, system: SystemEntry, operations: readonly string[]): Diagnostic[] {
-  if (system.ineffectiveOptions === undefined) return [];
-  const givenOptions = ownProperty(ownProperty(data, 'system'), 'options');
-  const options = Object.fromEntries(
+function optionsOf(data: unknown, system: SystemEntry): OptionValues {
+  const given = ownProperty(ownProperty(data, 'system'), 'options');
+  return Object.fromEntries(
     Object.entries(system.options).map(([name, spec]) => {
-      const value = ownProperty(givenOptions, name);
+      const value = ownProperty(given, name);
       return [name, (spec.kind === 'duration' ? parseDurationMs(value) : value) ?? spec.default];
     }),
   ) as OptionValues;
+}
+
+function checkOptions(data: unknown, system: SystemEntry, operations: readonly string[]): Diagnostic[] {
+  if (system.ineffectiveOptions === undefined) return [];
+  const givenOptions = ownProperty(ownProperty(data, 'system'), 'options');
+  const options = optionsOf(data, system);
   const reasons = system.ineffectiveOptions({
     options,
     operations,

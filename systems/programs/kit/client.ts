@@ -11,6 +11,8 @@ import type { Failure } from '../../../history/op.ts';
 export interface Adapter {
   /** `own`: unless `attempt.node` is set, the adapter finds the node itself and sets it. */
   readonly routing: Routing | 'own';
+  /** Returns whether only the primary may get an operation. The adapter then finds it, whichever node the invocation names. */
+  needsPrimary?(invocation: Invocation): boolean;
   /** Performs one operation. A rejection is an outcome of kind `error`. */
   invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome>;
   close(): void;
@@ -27,8 +29,7 @@ export function createAdapterClient(env: ClientEnv, adapter: Adapter): Client {
   let cancelCurrent: (() => void) | undefined;
   return {
     invoke(invocation, timeout, done) {
-      // A replica that lags would make writes seem lost, so an adapter that can find the primary decides for a final read.
-      const given = choice === undefined && invocation.final ? undefined : invocation.node;
+      const given = choosesNode(adapter, invocation) ? undefined : invocation.node;
       const attempt = new Attempt(env, given ?? choice?.nodeFor(invocation), timeout);
       const finish = (outcome: Outcome): void => {
         if (attempt.isOver) return;
@@ -53,6 +54,13 @@ export function createAdapterClient(env: ClientEnv, adapter: Adapter): Client {
       adapter.close();
     },
   };
+}
+
+function choosesNode(adapter: Adapter, invocation: Invocation): boolean {
+  if (adapter.needsPrimary?.(invocation) === true) return true;
+  // A replica that lags would make writes seem lost in a final read, and one that accepts a write may stop replicating.
+  const isUnrequestedWrite = invocation.isNodeOptional === true && !isRead(invocation);
+  return adapter.routing === 'own' && (invocation.final === true || isUnrequestedWrite);
 }
 
 function completionOf(

@@ -58,6 +58,10 @@ export class MongoAdapter implements Adapter {
     });
   }
 
+  needsPrimary({ final }: Invocation): boolean {
+    return final === true;
+  }
+
   async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
     const client = await this.#connections.acquire(attempt.node!, attempt);
     const isTransaction = invocation.f === 'txn';

@@ -62,6 +62,8 @@ export function loadLibrary(): MongoLibrary {
 /** Connects to a node with a new `MongoClient`. A client cannot be reused if its first connection attempt failed. */
 export async function connect(env: ProgramEnv, node: NodeId, options: Document): Promise<MongoClient> {
   const { host, port, localAddress, tls, login } = env.reach(node, MONGODB_PORT);
+  // The client library rejects an option that it does not know.
+  const { ip: _, ...tlsOptions } = tls ?? {};
   const client = new (loadLibrary().MongoClient)(
     `mongodb://${host.includes(':') ? `[${host}]` : host}:${port}`,
     {
@@ -72,7 +74,7 @@ export async function connect(env: ProgramEnv, node: NodeId, options: Document):
       serverSelectionTimeoutMS: 1000,
       connectTimeoutMS: 3000,
       ...(localAddress !== undefined && { localAddress }),
-      ...(tls && { tls: true, ...tls }),
+      ...(tls && { tls: true, ...tlsOptions }),
       ...(login && { auth: { username: login.user, password: login.password } }),
       ...options,
     },

@@ -27,6 +27,8 @@ const LOGIN = { port: POSTGRES_PORT, user: USER, database: 'postgres' };
 /** Probe timeout in ms, generous for slow machines. */
 const TIMEOUT_MS = 3000;
 
+const NOT_ON_STANDBY = 'a standby rejects `isolation: serializable`';
+
 const postgresServer: Server = {
   name: 'postgres',
   about: 'PostgreSQL, alone or as a primary with asynchronous or synchronous standbys',
@@ -72,10 +74,12 @@ const postgresServer: Server = {
     reads:
       (nodes === 1 && 'a single node has no standby') ||
       (!operations.some((f) => ['get', 'read', 'txn'].includes(f)) && 'this workload has no reads') ||
-      (options['isolation'] === 'serializable' && 'a standby rejects `isolation: serializable`'),
+      (options['isolation'] === 'serializable' && NOT_ON_STANDBY),
     cancelAfter:
       Number(options['cancelAfter']) >= opTimeout && 'clients give up earlier, at `workload.opTimeout`',
   }),
+  whyUnserving: (role, options) =>
+    ['followers', 'standby'].includes(role) && options['isolation'] === 'serializable' && NOT_ON_STANDBY,
   isReusable: true,
   program: {
     needs: ['postgres', 'initdb', 'pg_basebackup', 'pg_ctl'].map((name) => ({

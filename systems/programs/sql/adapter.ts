@@ -43,6 +43,11 @@ export class SqlAdapter implements Adapter {
     this.routing = database.settings.reads === undefined ? 'any-node' : 'own';
   }
 
+  /** A standby may lag by design, or reject the isolation level, so it gets only the reads that the plan asks for. */
+  needsPrimary({ isNodeOptional }: Invocation): boolean {
+    return isNodeOptional === true && this.#database.settings.reads === 'primary';
+  }
+
   async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
     const { dialect, settings, preparedTransactions } = this.#database;
     const target = this.#targetOf(invocation, attempt);
@@ -160,6 +165,7 @@ export class SqlAdapter implements Adapter {
       if (!isStandby) await this.#database.preparedTransactions.rollBackAbandoned(connection);
       await this.#database.dialect.forbidRetries?.(connection);
       for (const text of setup) await connection.query(text);
+      if (isStandby) await this.#database.dialect.forbidWrites?.(connection);
     };
     try {
       await withQueryTimeout(connection, CONNECT_TIMEOUT_MS, configure());

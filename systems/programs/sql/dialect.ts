@@ -44,6 +44,8 @@ export interface Dialect {
   connect(address: Address, login: Login, timeout: number, isolation?: string): Promise<Connection>;
   /** Turns off the server's own repetition of statements, which would invalidate `noEffect`. */
   forbidRetries?(connection: Connection): Promise<void>;
+  /** Makes a session on a standby refuse writes, if the server would accept those of an administrator. */
+  forbidWrites?(connection: Connection): Promise<void>;
   isStandby(connection: Connection): Promise<boolean>;
   /** Returns the error's code if the server sent the error, and undefined for a broken connection. */
   codeOf(error: unknown): string | undefined;

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { resolve } from 'node:path';
+import type { PeerCertificate } from 'node:tls';
 import { errorText } from '../../../../nemesis/holds.ts';
 import type { NodeId } from '../../../../systems/contract.ts';
 import type { Address, Credentials } from '../../../../systems/program.ts';
@@ -17,7 +18,7 @@ export function createCredentialInjector(
   return (address, servername) => ({
     ...address,
     ...(login && { login }),
-    ...(tls && { tls: { servername, ...tls } }),
+    ...(tls && { tls: { ...(tls.ip === undefined && { servername }), ...tls } }),
   });
 }
 
@@ -31,7 +32,7 @@ export function createAddressResolver(settings: AttachSettings): (node: NodeId, 
     const [, name, ipv6 = '', port = usualPort] = endpoint;
     const host = name ?? ipv6;
     // TLS allows no IP address as a server name.
-    const servername = isIP(host) === 0 && { servername: host };
+    const servername = isIP(host) === 0 && tls?.ip === undefined && { servername: host };
     return {
       host,
       port: Number(port),
@@ -66,5 +67,15 @@ function certificatesOf(
       throw new SetupError(`cannot read system.tls.${field}: ${errorText(error)}`);
     }
   });
-  return { ...Object.fromEntries(contents), ...(name !== undefined && { servername: name }) };
+  return { ...Object.fromEntries(contents), ...(name !== undefined && identityOf(name)) };
+}
+
+/** TLS allows no IP address as a server name, so one is only compared with the certificate. */
+function identityOf(name: string): NonNullable<Address['tls']> {
+  if (isIP(name) === 0) return { servername: name };
+  const { checkServerIdentity } = process.getBuiltinModule('node:tls');
+  return {
+    ip: name,
+    checkServerIdentity: (_, certificate: PeerCertificate) => checkServerIdentity(name, certificate),
+  };
 }

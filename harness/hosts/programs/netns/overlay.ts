@@ -57,10 +57,13 @@ function overlayScript(folders: readonly string[]): string {
     const work = `/dev/pts/work${at}`;
     const isOurs = uid === process.getuid!() && gid === process.getgid!();
     // The lower layer is `.`, because a path in an option would need escapes.
+    const mount = (option: string): string =>
+      `mount -t overlay -o lowerdir=.,upperdir=${upper},workdir=${work}${option} faultline ${shellWord(folder)}`;
+    // Without `redirect_dir`, no existing folder can be renamed. The kernel refuses it in a user namespace.
     return `mkdir -m ${(mode & 0o7777).toString(8)} ${upper} ${work}
 ${isOurs ? '' : `chown ${uid}:${gid} ${upper} 2>/dev/null || true`}
 cd ${shellWord(folder)}
-mount -t overlay -o lowerdir=.,upperdir=${upper},workdir=${work}${isRoot ? '' : ',userxattr'} faultline ${shellWord(folder)}`;
+${isRoot ? `${mount(',redirect_dir=on')} 2>/dev/null || ${mount('')}` : mount(',userxattr')}`;
   });
   return `(set -e
 mount -t tmpfs faultline /dev/pts; mkdir /dev/pts/kept; mount --bind "$1" /dev/pts/kept

@@ -111,7 +111,8 @@ export class Proxies implements Backend {
 
   addressFor(node: NodeId, port: number, caller: 'clients' | 'harness'): Address {
     const host = this.#proxyAddress(node);
-    return caller === 'clients' ? { host, port } : { host, port, localAddress: STATUS_SOURCE_ADDRESS };
+    if (caller === 'clients') return { host, port };
+    return { host, port, localAddress: STATUS_SOURCE_ADDRESS, serverHost: this.#listenAddress(node) };
   }
 
   async cut(links: readonly Link[], mode: CutMode): Promise<void> {

@@ -5,12 +5,16 @@ import type { ProgramEnv, ProgramSystem } from '../../../../systems/program.ts';
 import { ownProperty } from '../../fields/diagnostic.ts';
 import { HTTP_OPERATION_FIELDS, type ClientFields } from '../fields/fields.ts';
 
-/** Keeps the client's node if `to` includes it, or if no node has the role at present. */
-export function nodeAmong(to: string | readonly string[], current: NodeId, env: ProgramEnv): NodeId {
+function nodesOf(to: string | readonly string[], env: ProgramEnv): readonly NodeId[] {
   const { kinds = {} } = env;
-  const nodes = [to]
+  return [to]
     .flat()
     .flatMap((name) => (Object.hasOwn(kinds, name) ? kinds[name]! : (env.nodesInRole?.(name) ?? name)));
+}
+
+/** Keeps the client's node if `to` includes it, or if no node has the role at present. */
+export function nodeAmong(to: string | readonly string[], current: NodeId, env: ProgramEnv): NodeId {
+  const nodes = nodesOf(to, env);
   if (nodes.length === 0 || nodes.includes(current)) return current;
   return nodes[Math.floor(env.random('to') * nodes.length)]!;
 }
@@ -39,7 +43,14 @@ function routedClient(client: Client, fields: ClientFields, env: ProgramEnv): Cl
       const to = ownProperty(ownProperty(fields, invocation.f), 'to') as string | string[] | undefined;
       if (to === undefined || invocation.local) return client.invoke(invocation, timeout, done);
       latest = nodeAmong(to, invocation.node ?? latest, env);
-      client.invoke({ ...invocation, node: latest }, timeout, done);
+      // While no node is the leader, the latest one may be a standby.
+      const { isNodeOptional: _, ...requested } = invocation;
+      const isOptional = nodesOf(to, env).length === 0;
+      client.invoke(
+        { ...requested, node: latest, ...(isOptional && { isNodeOptional: true }) },
+        timeout,
+        done,
+      );
     },
     close: () => client.close(),
   };

@@ -155,10 +155,35 @@ test.each([
   ['cas', 'json.swapped', '{"swapped":false,"error":"compare failed"}', 'fail'],
   ['put', null, '{"errors":[{"message":"timeout"}]}', 'info'],
   ['put', null, '{"errors":[]}', 'ok'],
+  ['put', null, '{"error":{"code":0,"message":"","requestId":"7f"}}', 'ok'],
+  ['put', null, '{"error":{"code":0,"message":"deadlock"}}', 'info'],
+  ['cas', 'json.swapped', '{"swapped":false,"error":"version conflict"}', 'fail'],
+  ['cas', 'json.swapped', '{"swapped":true,"error":"replica is slow"}', 'ok'],
+  ['get', 'json.value', '{"value":3,"error":{"code":7}}', 'ok'],
+  ['get', 'json.value', '{"value":null,"error":{"code":0,"message":""}}', 'ok'],
+  ['get', 'json.data.item', '{"data":{"item":null},"errors":[{"message":"timeout"}]}', 'fail'],
   ['get', 'json', '{"error":"a stored document"}', 'ok'],
 ])('a %s with `ok: { 200: %s }` that gets %s ends with %s', async (f, part, body, type) => {
   const step = { do: 'POST /', ok: { 200: part } };
   expect((await invokeWithResponse({ f, value: [1, 2] }, step, 200, body)).completion.type).toBe(type);
+});
+
+test.each([
+  ['{"swapped":false,"problem":{"code":14}}', 'info'],
+  ['{"swapped":true,"problem":{"code":14}}', 'info'],
+  ['{"swapped":false,"problem":{"code":0}}', 'fail'],
+  ['{"swapped":true,"error":"not the named field"}', 'ok'],
+])('with a named error field, a cas that gets %s ends with %s', async (body, type) => {
+  const { port } = await mockServer((_, socket) => socket.write(httpResponse(200, body)));
+  const env = envWithPorts(port);
+  const cas = { do: 'POST /', ok: { 200: 'json.swapped' } };
+  const client = createAdapterClient(
+    env,
+    new HttpAdapter(env, { http: 80, error: 'json.problem.code', cas }),
+  );
+  onTestFinished(() => client.close());
+
+  expect((await invokeAndWait(client, { f: 'cas', value: [1, 2] })).type).toBe(type);
 });
 
 test.each([

@@ -157,6 +157,7 @@ export class HttpAdapter implements Adapter {
       const response: Exchange = { ...received, ...decodeResponse(received) };
       const outcome = responseToOutcome(invocation, step, response, {
         alwaysRefused: this.#fields.refused,
+        errorPart: this.#fields.error,
         vars,
         hasResult,
       });

@@ -15,7 +15,7 @@ import { saysAbsent, saysConditionFailed } from '../../../../history/error-words
 import { tryParseJson } from '../../../../history/json.ts';
 import { hasNoResult } from '../../../../systems/programs/kit/results.ts';
 import { FUNCTIONS_WITH_RESULT } from './answers.ts';
-import { hasHolder, reportedError } from './reported-error.ts';
+import { hasHolder, isError, reportedError } from './reported-error.ts';
 
 /** Object types whose reads are never strings, so a text body is parsed as JSON. */
 const STRUCTURED_TYPES = ['set', 'counter', 'bank', 'log', 'lists', 'registers'];
@@ -30,6 +30,8 @@ const EMPTY_RESULTS: { readonly [object: string]: Json } = {
 
 export interface ResponseContext {
   readonly alwaysRefused: ClientFields['refused'];
+  /** Where a response reports an error, if the plan says so. */
+  readonly errorPart: ClientFields['error'];
   readonly vars: TemplateVars;
   /** False for a step that only leads to, or follows, the one with the operation's result. */
   readonly hasResult: boolean;
@@ -40,7 +42,7 @@ export function responseToOutcome(
   invocation: Invocation,
   { ok, mismatch, refused }: HttpStep,
   response: HttpResponse,
-  { alwaysRefused, vars, hasResult }: ResponseContext,
+  { alwaysRefused, errorPart, vars, hasResult }: ResponseContext,
 ): Outcome {
   const { f } = invocation;
   const { status } = response;
@@ -52,7 +54,7 @@ export function responseToOutcome(
         : undefined;
     const outcome: Outcome =
       part === undefined ? { kind: 'ok' } : parseSuccessResponse(invocation, part, response, vars);
-    return status < 300 && !isAnswer(outcome, part, response, vars)
+    return status < 300 && !isAnswer(outcome, part, errorPart, response, vars)
       ? {
           kind: 'error',
           error: shortLine(`status ${status} with an error or without a result: ${response.body}`),
@@ -70,20 +72,27 @@ export function responseToOutcome(
 function isAnswer(
   outcome: Outcome,
   part: string | null | undefined,
+  errorPart: string | undefined,
   response: HttpResponse,
   vars: TemplateVars,
 ): boolean {
-  const path = typeof part === 'string' ? jsonPathOf(part, vars) : [];
-  // A whole body that is the result may be a stored document.
-  const isWholeResult = typeof part === 'string' && (path?.length ?? 0) === 0;
+  if (outcome.kind === 'error') return true;
   const mayLackFlag = outcome.kind === 'declined';
-  if (outcome.kind === 'error' || isWholeResult || !(mayLackFlag || response.body.includes('"error')))
-    return true;
-
-  const body = tryParseJson(response.body);
+  const isSuspect = mayLackFlag || errorPart !== undefined || response.body.includes('"error');
+  const body = isSuspect ? tryParseJson(response.body) : undefined;
   if (body === undefined) return true;
-  const error = reportedError(body, path!);
-  if (error === undefined) return !mayLackFlag || hasHolder(body, path!);
+
+  const path = (typeof part === 'string' && jsonPathOf(part, vars)) || [];
+  const named = errorPart === undefined ? undefined : select(errorPart, response, vars);
+  // What the plan selects outranks a guess. Null does not, because GraphQL sends it in place of a result that has failed.
+  const isSelected =
+    typeof part === 'string' && (path.length === 0 || (select(part, response, vars) ?? null) !== null);
+  const error = isError(named)
+    ? JSON.stringify(named)
+    : errorPart !== undefined || isSelected
+      ? undefined
+      : reportedError(body, path);
+  if (error === undefined) return !mayLackFlag || hasHolder(body, path);
   // The error may only put the outcome into words.
   return mayLackFlag ? saysConditionFailed(error) : outcome.value === null && saysAbsent(error);
 }

@@ -80,19 +80,17 @@ export const attachFields = {
           ca: pemFileSchema.optional().describe("The certificate authority. Defaults to Node.js's own list."),
           cert: pemFileSchema.optional().describe("The client's certificate."),
           key: pemFileSchema.optional().describe("The client's private key."),
-          name: nonEmptyStringSchema('a host name')
+          name: nonEmptyStringSchema('a host name or an IP address')
             .optional()
             .describe(
-              "The name that the servers' certificates must have. Defaults to the node's name, or to its host in `at`.",
+              "The name or IP address that the servers' certificates must have. Defaults to the node's name, or to its host in `at`.",
             ),
         }),
       ],
       { error: 'true, or a mapping such as { ca: ca.pem }' },
     )
     .optional()
-    .describe(
-      'Connects to the nodes in `at`, or to nodes that run from images, with TLS, and verifies their certificates.',
-    ),
+    .describe('Connects to the nodes with TLS, and verifies their certificates.'),
   faults: strictObjectSchema({
     crash: nodeFaultCommands.describe('How to kill a node and start it again.'),
     pause: nodeFaultCommands.describe('How to suspend a node and resume it.'),

@@ -174,6 +174,11 @@ const clientSchema = strictObjectSchema({
     .record(z.string(), operationSchema, { error: 'a mapping of operations to requests' })
     .optional()
     .describe('HTTP requests for other operations, such as `push` and `pop`.'),
+  error: selectorSchema
+    .optional()
+    .describe(
+      'Where a JSON response with a successful status reports an error, such as `json.error.code`. The outcome is then unknown, whatever `ok` selects.',
+    ),
   refused: statusCodesSchema
     .optional()
     .describe('Status codes that mean any operation definitely had no effect.'),

@@ -12,7 +12,7 @@ export interface ClientOperation {
   readonly isLocal?: boolean;
   readonly isFinalRead?: boolean;
   readonly isRetry?: boolean;
-  /** The node to ask, if the client must not choose. */
+  /** The node to ask, unless the client would never send such an operation there. */
   readonly node?: NodeId;
 }
 
@@ -67,7 +67,7 @@ export function invokeUnrecorded(
           {
             ...pool.addObjectType(workload.toClient(invocation)),
             ...(isUserModel(workload.model) && { keepsResult: true }),
-            ...(node !== undefined && { node }),
+            ...(node !== undefined && { node, isNodeOptional: true }),
             ...(isFinalRead && { final: true }),
             ...(isLocal && { node: invocation.node!, final: true, local: true }),
           },

@@ -31,6 +31,7 @@ const NO_EFFECT_ERRORS: { readonly [code: string]: NoEffectOutcome['kind'] } = {
   ER_LOCK_WAIT_TIMEOUT: 'declined',
   ER_DUP_ENTRY: 'declined',
   ER_OPTION_PREVENTS_STATEMENT: 'refused', // the node is read-only
+  ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION: 'refused', // the session is on a standby
   ER_UNKNOWN_COM_ERROR: 'refused', // a Galera node has no quorum, or is catching up
 };
 
@@ -53,6 +54,8 @@ export const mysql: Dialect = {
       if (serverErrorCode(error) === undefined) throw error; // other servers answer that they lack the variable
     });
   },
+  // `read_only` does not bind a user with READ ONLY ADMIN or SUPER, such as root.
+  forbidWrites: async (connection) => void (await connection.query('set session transaction read only')),
   async isStandby(connection) {
     const { rows } = await connection.query('select @@global.read_only as standby');
     return !['0', 'OFF'].includes(String(rows?.[0]?.['standby']));
@@ -80,12 +83,15 @@ async function connect(
   const connection = await loadMysql2().createConnection({
     // The client library does not pass an IP address to TLS. Node.js then checks the certificate against the socket's `_host`.
     stream: () =>
-      (socket = Object.assign(connectTo({ ...address, noDelay: true }), tls && { _host: address.host })),
+      (socket = Object.assign(
+        connectTo({ ...address, noDelay: true }),
+        tls && { _host: tls.ip ?? address.host },
+      )),
     user,
     password,
     ...(schema === undefined && { database }),
     ...(tls && {
-      host: tls.servername ?? address.host,
+      host: tls.servername ?? tls.ip ?? address.host,
       ssl: { ...tls, rejectUnauthorized: true, verifyIdentity: true },
     }),
     connectTimeout: Math.max(1, timeout),

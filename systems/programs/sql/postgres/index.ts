@@ -94,7 +94,7 @@ async function connect(
   const client = new (loadPg().Client)({
     stream: () => createBoundSocket(address),
     // The client library uses the host only as the name that the server's certificate must have.
-    host: address.tls?.servername ?? address.host,
+    host: address.tls?.servername ?? address.tls?.ip ?? address.host,
     port: address.port,
     user,
     password: () => password ?? '',
