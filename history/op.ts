@@ -10,7 +10,7 @@
  * The nemesis records the same pair of ops for the start and for the stop of each fault, under its own process name
  * (`nemesis-0`, …, or `nemesis-hand` for manual faults). Spontaneous events and markers are a single `info` op: `host`
  * records a node that stopped on its own (`node.halted`, `node.exited`), and `runner` records the start of the
- * `final-reads`, `ended-early`, `step-limit`, `gave-up`, `cut-off`, `not-ready`, its own stalls (`stalled`), calm periods (`calm.began`, `calm.ended`) and pauses
+ * the start of each `round`, `rounds.ended`, `final-reads`, `ended-early`, `step-limit`, `gave-up`, `cut-off`, `not-ready`, its own stalls (`stalled`), calm periods (`calm.began`, `calm.ended`) and pauses
  * (`workload.paused`, `workload.resumed`).
  */
 

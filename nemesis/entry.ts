@@ -10,8 +10,8 @@ export interface Span {
   readonly max: number;
 }
 
-/** When a fault is active. No fault of the entry starts or lasts past `until`. */
-export type Timing = Recurrence & { readonly until?: number };
+/** When a fault is active. No fault of the entry starts or lasts past `until`. With `round`, the times count from the start of that round. */
+export type Timing = Recurrence & { readonly until?: number; readonly round?: number };
 
 type Recurrence =
   /** Starts at intervals of `every` and lasts `for`. The first start is at `after`, or else after one interval. */

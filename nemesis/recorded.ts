@@ -14,13 +14,15 @@ const recordedFaultSchema = z
     /** If present, the fault waits for this moment, starting at the time `at`, and then lasts for `until - at` ms. */
     on: momentSchema.optional(),
     effect: effectSchema,
+    /** In a run with rounds: its round, counted from 1, and when that began. */
+    round: z.strictObject({ nth: z.int().positive(), at: z.number().nonnegative() }).optional(),
   })
   .readonly();
 export type RecordedFault = z.infer<typeof recordedFaultSchema>;
 export type LaneName = RecordedFault['lane'];
 
 /** A fault at a given time, as a plan lists them. */
-export type ScheduledFault = Omit<RecordedFault, 'lane'>;
+export type ScheduledFault = Omit<RecordedFault, 'lane' | 'round'>;
 
 /** Assigns each fault its own lane, so that faults can overlap. */
 export function assignLanes(schedule: readonly ScheduledFault[]): readonly RecordedFault[] {

@@ -271,6 +271,8 @@ export interface Program extends NodeProgram {
   settle?(env: ProgramEnv, runOn: RunOn, options: OptionValues): Promise<void>;
   /** Called once when all nodes are ready, before the first client connects: creates a schema, for example. */
   prepare?(env: ProgramEnv, runOn: RunOn, options: OptionValues): Promise<void>;
+  /** Called in place of `prepare` after a start from a copy: repeats the parts of it that only wait. */
+  awaitPrepared?(env: ProgramEnv, runOn: RunOn): Promise<void>;
   /**
    * For a system that is already running: called when a run ends or is interrupted, after its clients have closed.
    * Removes what would affect the server's other users. Resolves with a message for each thing that may remain.

@@ -22,12 +22,14 @@ import { SituationCoverage, type CoveredSituation } from './report/situation-cov
 import { TraitCounts } from './report/traits/trait-counts.ts';
 import { createTraitExtractor } from './report/traits/traits-of.ts';
 import { VariationCoverage } from './report/variation-coverage.ts';
+import { Budget } from './search/budget.ts';
 import type { PaceReport } from './search/pace.ts';
 import { withoutConsequences } from './search/consequences.ts';
 import type { MutatorResult } from './report/mutator-results.ts';
 import { Search } from './search/search.ts';
 import { MAX_SEEDS_IN_FLIGHT } from './seeds-in-flight.ts';
 import { placeInCampaign, seedAt, WHOLE_CAMPAIGN, type Shard } from './shards/shard.ts';
+import { roundOf } from './space/rounds.ts';
 import { restoreCandidate, saveCandidate } from './space/saved-candidate.ts';
 import type { SearchSpace } from './space/space.ts';
 import {
@@ -148,7 +150,7 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
 
   /** Such a seed must not depend on what earlier ones have found, so even the first goes on past a violation. */
   function unsteeredCandidate(seed: number): Candidate {
-    const candidate = freshCandidate(space, seed);
+    const candidate = new Budget().complete(space, seed, (fitted) => freshCandidate(fitted, seed));
     return keepGoing ? goingPastFindings(candidate, space) : candidate;
   }
 
@@ -202,16 +204,12 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
       learning: steer ? { lagAt, learn: strategy.learn.bind(strategy) } : undefined,
     },
     documentedFindings: (candidate) => candidate.space.documentedFindings,
-    describe: ({
-      testCase: {
-        plan,
-        space: { variants },
-      },
-    }) => ({
-      seed: plan.seed,
-      ...(variants && { variants }),
-      ...(plan.scenarios && { scenarios: plan.scenarios }),
-    }),
+    describe({ testCase, outcome }) {
+      const { seed, scenarios } =
+        outcome.kind === 'judged' ? roundOf(testCase, outcome.observed?.roundCount).plan : testCase.plan;
+      const { variants } = testCase.space;
+      return { seed, ...(variants && { variants }), ...(scenarios && { scenarios }) };
+    },
     savePlan: ({ testCase: { plan }, outcome }) =>
       options.save(outcome.kind === 'judged' ? planToSave(plan, outcome, keepGoing) : plan),
     restartOf: (outcome) => outcome.observed?.restart,
@@ -272,7 +270,8 @@ function planToSave(plan: Plan, outcome: JudgedSeed, keepGoing: boolean): Plan {
     : executed;
 }
 
-function planAsExecuted(plan: Plan, { fallback, omitted }: JudgedSeed): Plan {
-  const hosted = fallback === undefined ? plan : planOnFallbackHost(plan, fallback.host);
+function planAsExecuted(plan: Plan, { fallback, omitted, fromCopy }: JudgedSeed): Plan {
+  const started = fromCopy === false ? { ...plan, fromCopy: undefined } : plan;
+  const hosted = fallback === undefined ? started : planOnFallbackHost(started, fallback.host);
   return omitted === undefined ? hosted : omitPlanPart(hosted, omitted.part);
 }

@@ -44,6 +44,8 @@ export interface JudgedSeed extends Judged {
   readonly code?: RunCoverage;
   /** What ran of a simulated system's own files, if the plan asks. It does not steer. */
   readonly sources?: SavedCode;
+  /** For a seed that the search wanted to start from a copy: whether it did. */
+  readonly fromCopy?: boolean;
   /** The host on which the seed ran instead of its plan's host, and the reason. */
   readonly fallback?: { readonly host: Plan['host']; readonly why: string };
 

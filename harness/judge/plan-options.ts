@@ -1,4 +1,5 @@
 /** Derives the options for checking a run's history from its plan. */
+import { roundAlone } from '../plan/rounds.ts';
 import { formatShare } from '../plan/fields/units.ts';
 import type { Caveat } from '../../checkers/caveats.ts';
 import { chosenInvariants } from '../../checkers/invariants/choices.ts';
@@ -142,7 +143,7 @@ function requirementsOf(plan: Plan): Requirements {
   const { require, workload } = plan;
   return {
     okOps: require.okOps,
-    faults: (plan.schedule ?? plan.nemesis).length,
+    faults: (plan.schedule ?? roundAlone(plan).nemesis).length,
     ...(require.faults && { lanes: require.faults }),
     ...(require.marks && { marks: require.marks }),
     workload: {

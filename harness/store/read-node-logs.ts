@@ -7,7 +7,7 @@ import { parseLogEntry } from '../../platform/os/node-log.ts';
 import { listNodes, timestampedLogPath } from './node-logs.ts';
 import { isSafeFile } from './run-files.ts';
 
-interface LogLine {
+export interface LogLine {
   readonly time: number;
   readonly text: string;
 }

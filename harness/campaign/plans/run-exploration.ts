@@ -19,6 +19,7 @@ import { createFailureKindListener } from '../report/new-kinds.ts';
 import { relocateReport } from '../report/relocate-report.ts';
 import { buildReport, type CampaignReport } from '../report/report.ts';
 import { searchForMarks } from '../search/reach.ts';
+import { withCopyTrials } from './copies.ts';
 import { processExecutor, steeringLagOf, type PlanExecutor, type ShrinkRun } from './executor.ts';
 import type { Exploration, ExplorationListener, ExplorationSettings } from './exploration.ts';
 import { recordFailures, withReproduction } from './record.ts';
@@ -160,7 +161,9 @@ async function exploreSeeds(context: Context): Promise<FinishedExploration> {
   const reportsMarks = trial.cost === 'thread' || space.isProgram;
   const exploring = explore(space, {
     ...listener,
-    runner,
+    runner: space.mayCopy
+      ? withCopyTrials(runner, (reason) => listener.onNote(`each seed sets up its own cluster: ${reason}`))
+      : runner,
     firstSeed: plan.seed,
     seeds: context.seeds,
     ...(shard && { shard }),

@@ -11,10 +11,11 @@ import { isFileMoment, operationText } from '../../../nemesis/moments/moment.ts'
 import { readSummary, type SiteReaches } from '../../../tracer/index.ts';
 import { readFileOperations, readSendKinds } from '../../store/file-operations.ts';
 import { RunFolder } from '../../store/run-folder.ts';
-import { readOutputLines } from '../../run/plan/trial/marks.ts';
+import { readOutputLines, readTimedLines } from '../../run/plan/trial/marks.ts';
 import type { ProgramTraces } from '../../run/plan/trial/traces.ts';
 import type { TrialRun } from '../../run/plan/trial/trial.ts';
 import { findDisruptions, harshestRestart, type RestartKind } from './history/disruptions.ts';
+import { RoundCredits } from './round-credits.ts';
 import { findTakeovers } from './history/leaders.ts';
 import { findSituations, type Situations } from './history/situations.ts';
 import { mergeSendKinds, type SendKind } from '../../../nemesis/moments/sends.ts';
@@ -37,6 +38,10 @@ export interface RunObservations {
   /** Empty if no node connected to another. Absent if the run does not tell. */
   readonly sends?: readonly SendKind[] | undefined;
   readonly situations?: Situations;
+  /** The number of rounds that began, with the last. Absent without `rounds`. */
+  readonly roundCount?: number;
+  /** For each mark, feature and sequence, the round that first reached it. */
+  readonly reachedIn?: { readonly [name: string]: number };
   /** When the first operation was invoked, in ms of the history. */
   readonly start?: number;
   /** The number of steps, if the run was in lockstep. */
@@ -55,17 +60,22 @@ const MAX_LINES = 50_000;
 /** The start of a log line identifies the log statement that printed the line; the rest is mostly data. */
 const TEMPLATE_LENGTH = 60;
 
-/** `time` is the planned length of the workload, in ms. */
+/** `time` is the planned length of the last round, in ms. */
 export function observeRun(path: string, run: TrialRun, time: number): RunObservations {
   const folder = new RunFolder(path);
+  const credits = new RoundCredits(run.history);
+  const { starts } = credits;
   const summary = readSummary(path);
   const traces = {
     output: readOutputLines(folder),
     files: readFileOperations(folder),
     sends: readSendKinds(folder),
   };
+  const observed = observeTraces(traces, run, (starts.at(-1) ?? 0) - (starts[0] ?? 0) + time);
+  if (starts.length > 0) creditRounds(credits, run, traces.files);
   return {
-    ...observeTraces(traces, run, time),
+    ...observed,
+    ...(starts.length > 0 && { roundCount: starts.length, reachedIn: creditsOf(observed, run, credits) }),
     steps: summary?.steps,
     reaches: summary?.holds?.reaches,
     withoutSites: summary?.holds?.withoutSites,
@@ -81,7 +91,7 @@ export function observeTraces(
   const disruptions = findDisruptions(history);
   const takeovers = findTakeovers(samples);
   return {
-    features: [...extractLogTemplates(output), ...findRoleChanges(history)],
+    features: [...extractLogTemplates(output), ...findRoleChanges(history).keys()],
     ...findOperationSequences(files, time),
     fileTriggeredEntries: [
       ...new Set(
@@ -96,29 +106,59 @@ export function observeTraces(
   };
 }
 
+function creditRounds(
+  { add, starts }: RoundCredits,
+  { history, recording, markTimes = {} }: TrialRun,
+  files: FileTraces,
+): void {
+  for (const [mark, ms] of Object.entries(markTimes)) add(mark, ms);
+  for (const [change, ms] of findRoleChanges(history)) add(change, ms);
+  for (const { text, time } of recording ? readTimedLines(recording).take(MAX_LINES) : [])
+    add(logFeatureOf(text), time);
+  // The trace of files begins with the first round.
+  findOperationSequences(files, Infinity, (sequence, ms) => add(sequence, starts[0]! + ms));
+}
+
+function creditsOf(
+  { features, sequences }: RunObservations,
+  { marks }: TrialRun,
+  { reachedIn }: RoundCredits,
+): RoundCredits['reachedIn'] {
+  const names = [...Object.keys(marks), ...features, ...sequences.map((steps) => steps.join('\n'))];
+  return Object.fromEntries(
+    names.flatMap((name) => (Object.hasOwn(reachedIn, name) ? [[name, reachedIn[name]!]] : [])),
+  );
+}
+
+const logFeatureOf = (line: string): string =>
+  `log ${withoutRandomWords(templateOf(line.slice(0, 500))).slice(0, TEMPLATE_LENGTH)}`;
+
 function extractLogTemplates(lines: Iterable<string>): ReadonlySet<string> {
   const templates = new Set<string>();
   let count = 0;
   for (const line of lines) {
     if (templates.size === MAX_TEMPLATES || ++count > MAX_LINES) break;
     // Skip indented lines, which continue a message, for example with a stack trace.
-    if (/^\S/.test(line))
-      templates.add(`log ${withoutRandomWords(templateOf(line.slice(0, 500))).slice(0, TEMPLATE_LENGTH)}`);
+    if (/^\S/.test(line)) templates.add(logFeatureOf(line));
   }
   return templates;
 }
 
-function findRoleChanges(history: readonly Op[]): ReadonlySet<string> {
+/** Returns each kind of change with its first time, in ms. */
+function findRoleChanges(history: readonly Op[]): ReadonlyMap<string, number> {
   const roles = new Map<string | undefined, string>();
-  const changes = new Set<string>();
-  for (const { process, f, node, value } of history) {
+  const changes = new Map<string, number>();
+  for (const { process, f, node, value, time } of history) {
     if (process !== 'host' || f !== 'node.status') continue;
     const before = roles.get(node);
     const role = String(getOwnProperty(value, 'role') ?? getOwnProperty(value, 'state'));
     roles.set(node, role);
     // Include the other nodes' roles, which distinguish, for example, a second leader from an ordinary election.
     if (before !== undefined && before !== role)
-      changes.add(`role ${before} to ${role} among ${[...roles.values()].sort().join(' ')}`);
+      changes.getOrInsert(
+        `role ${before} to ${role} among ${[...roles.values()].sort().join(' ')}`,
+        time / 1e6,
+      );
   }
   return changes;
 }
@@ -127,6 +167,7 @@ function findRoleChanges(history: readonly Op[]): ReadonlySet<string> {
 export function findOperationSequences(
   traces: FileTraces,
   until = Infinity,
+  onSequence?: (sequence: string, ms: number) => void,
 ): Pick<RunObservations, 'operations' | 'sequences' | 'writes'> {
   const operations: Record<string, number> = {};
   const sequences = new Map<string, readonly string[]>();
@@ -136,10 +177,12 @@ export function findOperationSequences(
     for (const kind of new Set(inTime)) if (kind.operation === 'write') writes.add(operationText(kind));
     // Skip writes: a power loss undoes an unsynced write anyway, so cutting the power before a write tests nothing new.
     const texts = inTime.filter(({ operation }) => operation !== 'write').map(operationText);
+    const textTimes = times.filter((_, at) => kinds[sequence[at]!]!.operation !== 'write');
     for (const [at, text] of texts.entries()) {
       operations[text] = (operations[text] ?? 0) + 1;
       const latest = texts.slice(Math.max(0, at + 1 - MAX_SEQUENCE_LENGTH), at + 1);
       if (at + 1 >= MAX_SEQUENCE_LENGTH || operations[text] === 1) sequences.set(latest.join('\n'), latest);
+      onSequence?.(latest.join('\n'), textTimes[at]!);
     }
   }
   const rarestFirst = [...sequences.values()].sort(

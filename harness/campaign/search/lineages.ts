@@ -19,6 +19,11 @@ export class Lineages {
     this.#sizes.set(candidate, size);
   }
 
+  /** Counts the children of `round` as those of the seed that had it. */
+  share(round: Candidate, seed: Candidate): void {
+    this.#sizes.set(round, this.#sizes.get(seed)!);
+  }
+
   /** Returns whether `parent` may have another child. Simulations have no limit, because their seeds are cheap. */
   readonly hasRoom = (parent: Candidate): boolean =>
     !parent.space.isProgram ||

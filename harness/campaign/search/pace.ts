@@ -132,7 +132,7 @@ export class Pace {
   }
 }
 
-const median = (values: readonly number[]): number | undefined =>
+export const median = (values: readonly number[]): number | undefined =>
   values.toSorted((a, b) => a - b)[(values.length - 1) >> 1];
 
 /** Rounds towards 1, so that the noise of a measurement rarely changes the fit. */

@@ -11,10 +11,12 @@ import type { KnownSignatures } from '../../judge/findings/known.ts';
 import { resolveExecutionMode } from '../../hosts/execution.ts';
 import type { JudgedSeed } from '../outcome.ts';
 import { sumMutatorResults, type MutatorResult } from '../report/mutator-results.ts';
+import { roundOf } from '../space/rounds.ts';
 import type { SearchSpace } from '../space/space.ts';
 import { goingPastFindings, type Candidate, type Strategy } from '../strategy.ts';
 import { triage } from '../triage.ts';
-import { Corpus, type FeatureShares } from './corpus.ts';
+import { Budget } from './budget.ts';
+import { Corpus, type FeatureShares, type ParentSeed } from './corpus.ts';
 import { estimateCpuCost, featuresOf } from './feedback.ts';
 import { Lineages } from './lineages.ts';
 import { mutatorsFor } from './mutators/index.ts';
@@ -34,6 +36,7 @@ const REPEAT_PENALTY = 20;
 /** A finding that no earlier seed showed is worth as much as about 250 new features. */
 const FINDING_GAIN = 8;
 
+type Parent = Omit<ParentSeed, 'feature'>;
 type MutatorProposal = Proposal & { readonly mutator: Mutator };
 
 /** Stand-ins for the mutator of a case that an earlier campaign has made. */
@@ -52,6 +55,7 @@ export class Search implements Strategy {
   readonly earlierParents = { rerun: 0, kept: 0 };
   readonly #lineages = new Lineages();
   readonly #wasteTracker = new WasteTracker();
+  readonly #budget = new Budget();
   readonly #stepLimits = new StepLimits();
   readonly #proposals = new WeakMap<Candidate, MutatorProposal>();
   readonly #signatures = new Set<string>();
@@ -76,23 +80,31 @@ export class Search implements Strategy {
   }
 
   candidateFor(seed: number): Candidate {
+    const space = isLeftOut('pace') ? this.#space : this.pace.fit(this.#space);
+    let chosen!: MutatorProposal;
+    const candidate = this.#budget.complete(space, seed, (fitted) => {
+      chosen = this.#chooseProposal(fitted, seed);
+      const named = withMutatorName(chosen);
+      // After the first finding, a seed that stopped at a violation would mostly stop at the same one.
+      return this.#stepLimits.apply(
+        this.#signatures.size > 0 ? goingPastFindings(named, this.#space) : named,
+      );
+    });
+    this.#lineages.add(candidate, chosen.parent);
+    this.#proposals.set(candidate, chosen);
+    return candidate;
+  }
+
+  #chooseProposal(space: SearchSpace, seed: number): MutatorProposal {
     const random = randomStream(seed, 'explore', 'steer');
     const { hasRoom } = this.#lineages;
-    const space = isLeftOut('pace') ? this.#space : this.pace.fit(this.#space);
     const request = { space, corpus: this.corpus, hasRoom, seed, source: seed, random };
     const first = this.#firstProposal(request);
     const isSteered =
       this.#wasteTracker.isWasteCommon && !isLeftOut('waste') && !chance(UNSTEERED_PERCENT, random);
     const chosen = isSteered ? this.#avoidWastefulProposal(first, request) : first;
     chosen.onChosen?.();
-    const named = withMutatorName(chosen);
-    // After the first finding, a seed that stopped at a violation would mostly stop at the same one.
-    const candidate = this.#stepLimits.apply(
-      this.#signatures.size > 0 ? goingPastFindings(named, this.#space) : named,
-    );
-    this.#lineages.add(candidate, chosen.parent);
-    this.#proposals.set(candidate, chosen);
-    return candidate;
+    return chosen;
   }
 
   /** Makes the search learn from a case of an earlier campaign, which runs instead of a proposal. */
@@ -107,7 +119,9 @@ export class Search implements Strategy {
     const { status, failures } = triage(outcome, this.#knownSignatures, candidate.space.documentedFindings);
     const unseen = failures.map(signatureOf).filter((signature) => !this.#signatures.has(signature));
     for (const signature of unseen) this.#signatures.add(signature);
-    this.#wasteTracker.add(candidate, wasteReasonsOf(candidate, outcome));
+    const { roundCount, reachedIn = {} } = outcome.observed ?? {};
+    this.#wasteTracker.add(roundOf(candidate, roundCount), wasteReasonsOf(candidate, outcome));
+    this.#budget.add(candidate, outcome);
     this.#stepLimits.add(candidate, outcome);
     this.pace.add(outcome, candidate.plan.system.nodes);
 
@@ -122,16 +136,39 @@ export class Search implements Strategy {
     onOutcome?.(outcome);
 
     const role = this.#parentRoles.assign(candidate, outcome, status);
+    // A child gets other rounds before that of its parent.
     const isRepeatable =
-      outcome.fallback === undefined && resolveExecutionMode(candidate.plan).isDeterministic;
+      (outcome.fallback ?? candidate.plan.rounds) === undefined &&
+      resolveExecutionMode(candidate.plan).isDeterministic;
     const isEarlier = mutator === EARLIER_CASES.parent;
-    const parent = { candidate, isRepeatable, isEarlier };
+    const parents = new Map<number | undefined, Parent>();
+    const parentFor = (feature = ''): Parent =>
+      parents.getOrInsertComputed(reachedIn[feature], (nth) => ({
+        candidate: this.#asParent(candidate, nth),
+        isRepeatable,
+        isEarlier,
+      }));
     // An earlier campaign's counts tell which features of the first seed are rare.
     const telling = isFirst && !isEarlier ? [] : features;
-    const isKept = role === 'parent' && this.corpus.keepSeed(parent, telling);
+    const byRound = role === 'parent' ? Map.groupBy(telling, ({ name }) => parentFor(name)) : [];
+    const isKept = [...byRound]
+      .map(([parent, reached]) => this.corpus.keepSeed(parent, reached))
+      .includes(true);
     if (isEarlier) this.earlierParents.rerun++;
     if (isEarlier && isKept) this.earlierParents.kept++;
-    for (const one of this.#mutators) one.learn?.(outcome, role === 'none' ? undefined : parent);
+    for (const one of this.#mutators)
+      one.learn?.(outcome, role === 'none' ? undefined : parentFor(), parentFor);
+  }
+
+  /** A parent is one round, without what the budget has added to it. */
+  #asParent(candidate: Candidate, nth: number | undefined): Candidate {
+    const { space, plan } = candidate;
+    if (plan.rounds === undefined && plan.fromCopy === space.base.fromCopy) return candidate;
+
+    const round = roundOf(candidate, nth);
+    const parent = { ...round, plan: { ...round.plan, fromCopy: space.base.fromCopy } };
+    this.#lineages.share(parent, candidate);
+    return parent;
   }
 
   /** Asks the mutators until one has a proposal. The mutator `fresh` always has one. */

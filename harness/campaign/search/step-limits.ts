@@ -1,5 +1,6 @@
 /** Limits the steps of each seed by those of earlier seeds, so that one storm of messages cannot use up a campaign. */
 import { clamp, roundToThreeDigits } from '../../plan/faults/draw.ts';
+import { totalTimeOf } from '../../plan/rounds.ts';
 import { canHoldThreads } from '../../plan/schema/holds-field.ts';
 import type { JudgedSeed } from '../outcome.ts';
 import type { Candidate } from '../strategy.ts';
@@ -20,7 +21,7 @@ export class StepLimits {
   add(candidate: Candidate, outcome: JudgedSeed): void {
     const { observed, virtual, findings } = outcome;
     if (observed?.steps === undefined || !(virtual > 0)) return;
-    const time = candidate.plan.enoughAfter ?? candidate.plan.time;
+    const time = totalTimeOf({ ...candidate.plan, time: candidate.plan.enoughAfter ?? candidate.plan.time });
     // A bug can cause a storm, which says nothing about the usual cost. If most of the run fitted, the limit was high enough.
     if (
       findings.length > 0 &&

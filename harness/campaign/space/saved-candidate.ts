@@ -15,6 +15,7 @@ const CHANGEABLE_FIELDS = [
   'workload',
   'nemesis',
   'startup',
+  'rounds',
   'time',
   'require',
   'holds',

@@ -29,6 +29,7 @@ import { faultLimitsOf, type FaultLimits } from './fault-limits.ts';
 import { isProcedureEntry, keptFaultsOf, ownFaultTypesOf } from './kept-faults.ts';
 import { fitsRun } from './scenarios/scene.ts';
 import { dependsOnTime, possibleFaults, programDefaults, scenarioSpace } from './program-defaults.ts';
+import { hasSetup } from '../../run/plan/sandbox/copy-trial.ts';
 import { revalidate } from '../../plan/revalidate.ts';
 import { requestFaultsOf } from './request-faults.ts';
 import { experimentOf } from '../../plan/experiment-kind.ts';
@@ -49,6 +50,8 @@ export interface SearchSpace {
   readonly isTimeFree?: boolean;
   /** Whether it may lengthen the seeds of a simulation whose elections turn out to be slow. */
   readonly mayStretch?: boolean;
+  /** Whether the search may start seeds from a copy of a prepared cluster. */
+  readonly mayCopy?: boolean;
   /** Whether an option of the command has fixed the length of a seed. */
   readonly isTimeFixed?: boolean;
   /** Whether the command line sets `onViolation`, so that the search must not change it. */
@@ -156,6 +159,12 @@ export function buildSpace(givenPlan: Plan, catalogue: Catalogue, host: Plan['ho
     opTimeout: explore.opTimeout ?? { min: workload.opTimeout / 4, max: workload.opTimeout * 2 },
     time,
     isTimeFree: isProgram && isTimed && explore.time === undefined && !isTimeKept,
+    mayCopy:
+      isProgram &&
+      isTimed &&
+      hasSetup(plan) &&
+      (plan.fromCopy ?? plan.startup ?? (plan.unsyncedStartup || undefined)) === undefined &&
+      revalidate({ ...base, nemesis: [], fromCopy: true }, catalogue).problem === undefined,
     mayStretch: hasOwnRoles && explore.time === undefined,
     options: explore.options ?? {},
     counts: Object.entries(system.options).flatMap(([name, { kind }]) => (kind === 'count' ? [name] : [])),

@@ -49,7 +49,7 @@ export function drawVariation(space: SearchSpace, seed: number, aim?: Scenario):
   return withLastingFaults(space, drawUsualVariation(space, seed, aim), seed);
 }
 
-function drawUsualVariation(space: SearchSpace, seed: number, aim: Scenario | undefined): Variation {
+export function drawUsualVariation(space: SearchSpace, seed: number, aim: Scenario | undefined): Variation {
   const { base, faults, chosenFields } = space;
   const variation = {
     nodes: drawInteger(space.nodes, seed, 'nodes'),

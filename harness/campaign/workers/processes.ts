@@ -24,7 +24,7 @@ import type { SeedRunnerPool } from './threads.ts';
 export interface ProcessesOptions {
   /** Number of runs at a time. */
   readonly jobs: number;
-  /** Timeout per seed in ms of wall time, excluding the time that the seed waits to start. */
+  /** Timeout per seed in ms of wall time, excluding the time that the seed waits to start. Each round begins it anew. */
   readonly limit: number;
   /** The real-time host to use if the plan's host cannot run a seed. */
   readonly fallback?: Plan['host'] | undefined;
@@ -76,7 +76,7 @@ export function createSeedProcessPool(options: ProcessesOptions): SeedProcessPoo
     const abort = (): void => stop.abort();
     const timer = setTimeout(abort, limit);
     signal.addEventListener('abort', abort, { once: true });
-    const run = runOnce(plan, stop.signal);
+    const run = runOnce(plan, stop.signal, () => timer.refresh());
     running.set(stop, run);
     const outcome = await run;
     running.delete(stop);
@@ -107,12 +107,15 @@ export function createSeedProcessPool(options: ProcessesOptions): SeedProcessPoo
   }
 
   /** Runs one seed. Never rejects: an error becomes part of the outcome. */
-  async function runOnce(plan: Plan, signal: AbortSignal): Promise<SeedOutcome> {
+  async function runOnce(plan: Plan, signal: AbortSignal, onRound: () => void): Promise<SeedOutcome> {
     let folder: string | undefined;
     const keepFolder = { resultsFolder, reproduce, onFolder: (path: string) => void (folder = path) };
     const phases = new PhaseClock();
-    const onEvent = (event: RunEvent): void =>
-      event.kind === 'phase' ? phases.enter(event.phase, event.steps) : follow(plan, event);
+    const onEvent = (event: RunEvent): void => {
+      if (event.kind === 'phase') phases.enter(event.phase, event.steps);
+      else if (event.kind === 'round') onRound();
+      else follow(plan, event);
+    };
     const outcome = await covering(plan, { signal, keepFolder, onEvent })
       .then((run): SeedOutcome => {
         const result = outcomeOf(run, plan.time, phases);

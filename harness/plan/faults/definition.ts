@@ -18,7 +18,9 @@ export interface FaultDefinition<N extends FaultName, Written, Scheduled> {
   /** Converts a parsed entry to a nemesis entry with all defaults filled in. */
   toEntry(written: Written, timing: Timing): EntryOf<N>;
   /** The inverse of `toEntry`, without the timing fields. */
-  toPlanFields(entry: EntryOf<N>): Omit<Written, 'every' | 'for' | 'after' | 'always' | 'on' | 'until'>;
+  toPlanFields(
+    entry: EntryOf<N>,
+  ): Omit<Written, 'every' | 'for' | 'after' | 'always' | 'on' | 'until' | 'round'>;
   /** Reports fields that conflict or would have no effect. `entry` is the raw user input. */
   validate(entry: object, validationContext: ValidationContext): readonly Diagnostic[];
 

@@ -13,7 +13,7 @@ import { momentText } from '../../../nemesis/moments/moment.ts';
 /** Describes a nemesis entry, such as `pause the leader every 7 s for 1 s`. */
 export function describeNemesis(entry: NemesisEntry): string {
   const end = entry.timing.until === undefined ? '' : ` until ${formatMilliseconds(entry.timing.until)}`;
-  return `${definitionOf(entry.fault).describe(entry)}${entry.among ? ` among ${entry.among.join(', ')}` : ''} ${describeTiming(entry.timing)}${end}`;
+  return `${definitionOf(entry.fault).describe(entry)}${entry.among ? ` among ${entry.among.join(', ')}` : ''} ${describeTiming(entry.timing)}${end}${entry.timing.round === undefined ? '' : ` in round ${entry.timing.round}`}`;
 }
 
 function describeTiming(timing: Timing): string {

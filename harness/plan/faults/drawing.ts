@@ -58,6 +58,8 @@ interface DenseSpace {
   /** Whether the nodes are programs in virtual time. Their seeds have moments on connections. */
   readonly isVirtualProgram: boolean;
   readonly hasCalmPeriods: boolean;
+  /** Whether the faults are for one of the rounds that precede a seed's own. */
+  readonly isEarlierRound?: boolean;
   /** Whether the nodes of a JavaScript system have connections of their own. */
   readonly usesSockets?: boolean;
   /** Whether the nodes are the user's JavaScript, in a simulation. */

@@ -2,7 +2,15 @@
 import { z } from 'zod';
 import { NAMED_TARGETS, type NamedTarget, type Target } from '../../../nemesis/entry.ts';
 import { faults, type FaultName } from '../../../nemesis/faults/index.ts';
-import { NODE_ID, duration, strictObjectSchema, oneOrMore, nonEmptyStringSchema } from '../fields/fields.ts';
+import {
+  MAX_ROUNDS,
+  NODE_ID,
+  boundedIntegerSchema,
+  duration,
+  strictObjectSchema,
+  oneOrMore,
+  nonEmptyStringSchema,
+} from '../fields/fields.ts';
 import { GROUP_NAME } from '../../hosts/topology.ts';
 import { ownProperty, type Diagnostic } from '../fields/diagnostic.ts';
 import { formatDuration, type DurationLimits } from '../fields/units.ts';
@@ -87,6 +95,11 @@ export function timingFields(fault: FaultName, lasts: DurationLimits = { positiv
     until: duration({ positive: true })
       .optional()
       .describe('Time after which no fault of this entry is active. Defaults to the end of the run.'),
+    round: boundedIntegerSchema(1, MAX_ROUNDS)
+      .optional()
+      .describe(
+        "Limits the entry to this one of the plan's `rounds`, from whose start its times then count.",
+      ),
     always: z
       .boolean({ error: 'true or false' })
       .optional()

@@ -21,6 +21,9 @@ import {
 export const MAX_CLIENTS = 10_000;
 export const MAX_KEYS = 1_000_000;
 export const MAX_LANES = 100;
+export const MAX_ROUNDS = 200;
+/** The entries of all rounds together. */
+export const MAX_ENTRIES = 1000;
 export const MAX_WEIGHT = 1_000_000;
 /** Maximum clock offset in ms. */
 export const MAX_OFFSET = 24 * 3_600_000;

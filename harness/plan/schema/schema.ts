@@ -12,6 +12,7 @@ import { scheduleEntrySchema, nemesisEntrySchema } from '../faults/index.ts';
 import { programFields } from '../system/fields/fields.ts';
 import { branchesSchema } from './branches-field.ts';
 import { calmPeriodsSchema, calmSchema } from './calm-fields.ts';
+import { burstSchema, roundsSchema, scenariosSchema, weightsSchema } from './rounds-field.ts';
 import { startupSchema } from './startup-field.ts';
 import { inheritSchema } from './inherit-field.ts';
 import { holdsSchema, spinLoopsSchema } from './holds-field.ts';
@@ -19,8 +20,7 @@ import { exploreSchema } from './explore-fields.ts';
 import {
   MAX_CLIENTS,
   MAX_KEYS,
-  MAX_LANES,
-  MAX_WEIGHT,
+  MAX_ENTRIES,
   boundedIntegerSchema,
   duration,
   strictObjectSchema,
@@ -151,21 +151,11 @@ export const planSchema = strictObjectSchema({
       .describe(
         'Total rate across all clients, or `max` for no limit. Defaults to 500/s, 80/s for `gfs-snapshot`, or `max` for `requests`.',
       ),
-    burst: strictObjectSchema({
-      rate: rate.describe('Total rate during a burst.'),
-      after: duration().prefault('0s').describe('Start of the first burst.'),
-      every: duration({ positive: true }).describe('Time from one start to the next.'),
-      for: duration({ positive: true }).describe('Duration of each burst.'),
-    })
-      .optional()
-      .describe('Periods with another rate of operations.'),
+    burst: burstSchema.optional().describe('Periods with another rate of operations.'),
     keys: boundedIntegerSchema(1, MAX_KEYS)
       .optional()
       .describe('Number of keys. The default depends on the workload.'),
-    ops: z
-      .record(z.string(), boundedIntegerSchema(0, MAX_WEIGHT), {
-        error: 'a mapping of operations to weights',
-      })
+    ops: weightsSchema
       .optional()
       .describe(
         'Relative weight of each operation. Operations that are not listed are never invoked. The default depends on the workload.',
@@ -207,7 +197,7 @@ export const planSchema = strictObjectSchema({
   }).describe('The operations that clients invoke.'),
   nemesis: z
     .array(nemesisEntrySchema, { error: 'a list of faults' })
-    .max(MAX_LANES, { error: `at most ${MAX_LANES} faults` })
+    .max(MAX_ENTRIES, { error: `at most ${MAX_ENTRIES} faults` })
     .prefault([])
     .describe('Faults to inject. Each entry has its own timer, so faults can overlap.'),
   schedule: z
@@ -215,6 +205,7 @@ export const planSchema = strictObjectSchema({
     .optional()
     .describe('Faults at exact times on exact nodes and links. Replaces `nemesis`.'),
   startup: startupSchema.optional(),
+  rounds: roundsSchema.optional(),
   time: duration({ positive: true })
     .prefault(DEFAULTS.time)
     .describe('Duration of the workload and fault injection. For `requests`, a limit that defaults to 1h.'),
@@ -270,9 +261,7 @@ export const planSchema = strictObjectSchema({
     .boolean({ error: 'true or false' })
     .optional()
     .describe('Records the kinds of send between nodes on `lockstep`, even if no fault waits for one.'),
-  scenarios: z
-    .array(z.string(), { error: 'a list of names' })
-    .readonly()
+  scenarios: scenariosSchema
     .optional()
     .describe('A label: the scenarios from which `explore` generated this plan.'),
   unsyncedStartup: z

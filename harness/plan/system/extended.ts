@@ -104,6 +104,7 @@ function extendedProgram(
       await program.prepare?.(env, runOn, options);
       await nodeSteps.prepare(env, runOn);
     },
+    awaitPrepared: (env, runOn) => nodeSteps.awaitPrepared(env, runOn),
   };
 }
 

@@ -1,12 +1,12 @@
-/** Validates `workload.burst`. */
-import { ownProperty, type Diagnostic } from '../fields/diagnostic.ts';
+/** Validates the `burst` of the workload or of a round. */
+import { ownProperty, type Diagnostic, type Path } from '../fields/diagnostic.ts';
 import { parseDurationMs } from './timing.ts';
 
-export function checkBurst(workload: unknown): Diagnostic[] {
+export function checkBurst(workload: unknown, path: Path = ['workload']): Diagnostic[] {
   const burst = ownProperty(workload, 'burst');
   if (burst === undefined) return [];
   const diagnosticsFor = (message: string, hint: string, ...field: string[]): Diagnostic[] => [
-    { path: ['workload', 'burst', ...field], at: 'value', message, hint },
+    { path: [...path, 'burst', ...field], at: 'value', message, hint },
   ];
   if (ownProperty(workload, 'operations') !== undefined)
     return diagnosticsFor('`burst` would have no effect: the operations are listed', 'remove this field');

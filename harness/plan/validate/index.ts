@@ -16,6 +16,7 @@ import { checkExplore } from './explore.ts';
 import { checkHasDisks } from './moments.ts';
 import { checkNemesis, nemesisContextOf } from './nemesis.ts';
 import { checkOperations } from './operations.ts';
+import { checkRounds } from './rounds.ts';
 import { checkSchedule } from './schedule.ts';
 import { checkStartup } from './startup.ts';
 import { checkBurst } from './burst.ts';
@@ -98,6 +99,7 @@ export function checkSemantics(data: unknown, general: Catalogue): Diagnostic[] 
     ...checkExplore(data, knownSystem, knownWorkload, catalogue, checkOption),
     ...checkStartup(data, knownSystem, catalogue),
     ...checkBurst(workload),
+    ...checkRounds(data),
     ...checkSchedule(data, knownSystem, catalogue),
     ...Object.entries({
       traceFiles: 'see file operations',

@@ -7,6 +7,7 @@ import { findHost, isSimulator, runsPrograms } from '../../hosts/registry.ts';
 import { systemDisplayPath } from '../../hosts/system-path.ts';
 import { findModuleFile } from '../../../platform/node/modules/source-files.ts';
 import { checkMoment } from './moments.ts';
+import { timeOfEntry } from './rounds.ts';
 import { checkTiming } from './timing.ts';
 import {
   lookup,
@@ -37,20 +38,17 @@ export function checkNemesis(
 ): Diagnostic[] {
   const entries = ownProperty(data, 'nemesis');
   if (!Array.isArray(entries)) return [];
-  return checkEntries(
-    ['nemesis'],
-    entries,
-    nemesisContextOf(data, system, catalogue),
-    ownProperty(data, 'time'),
+  return checkEntries(['nemesis'], entries, nemesisContextOf(data, system, catalogue), (entry) =>
+    timeOfEntry(data, entry),
   );
 }
 
-/** Validates the list of raw entries at `list`. `time` is the raw duration in which they must start. */
+/** Validates the list of raw entries at `list`. `timeOf` gives the raw duration in which one must start. */
 export function checkEntries(
   list: Path,
   entries: readonly unknown[],
   setting: NemesisContext,
-  time: unknown,
+  timeOf: (entry: unknown) => unknown,
 ): Diagnostic[] {
   return entries.flatMap((entry: unknown, index) => {
     const fault = correctedFaultName(entry);
@@ -59,7 +57,7 @@ export function checkEntries(
     return [
       ...checkEntryFields(path, fault, entry, setting),
       ...checkMoment(path, entry, setting),
-      ...checkTiming(path, fault, entry, time),
+      ...checkTiming(path, fault, entry, timeOf(entry)),
     ];
   });
 }

@@ -31,7 +31,7 @@ const UNUSED_FIELDS = {
     'operations',
   ],
   explore: ['clients', 'keys', 'ops', 'lanes', 'triggers', 'actions', 'dense', 'time'],
-  plan: ['schedule', 'calm', 'calmPeriods', 'branches', 'enoughAfter'],
+  plan: ['schedule', 'rounds', 'calm', 'calmPeriods', 'branches', 'enoughAfter'],
 } as const;
 
 export function checkRequestList(data: unknown): Diagnostic[] {

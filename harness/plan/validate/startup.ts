@@ -33,7 +33,7 @@ export function checkStartup(
     if (!Array.isArray(entries)) return [];
     return [
       ...entries.flatMap((entry: unknown, index) => checkStartupFault(['startup', phase, index], entry)),
-      ...checkEntries(['startup', phase], entries, setting, formatDuration(STARTUP_MS)),
+      ...checkEntries(['startup', phase], entries, setting, () => formatDuration(STARTUP_MS)),
     ];
   });
 }

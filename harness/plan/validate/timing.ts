@@ -7,11 +7,15 @@ import { planFieldsToMoment, momentToPlanFields } from '../faults/moment-fields.
 import { DEFAULTS } from '../schema/schema.ts';
 import { collapseSpan, formatDuration, parseDuration, normalizeSpan } from '../fields/units.ts';
 
-type TimingFields = Pick<PlanFaultEntry, 'every' | 'for' | 'after' | 'always' | 'on' | 'until'>;
+type TimingFields = Pick<PlanFaultEntry, 'every' | 'for' | 'after' | 'always' | 'on' | 'until' | 'round'>;
 
 /** Returns the timing of a validated entry, using the fault's defaults for omitted fields. */
 export function timingOf(entry: PlanFaultEntry): Timing {
-  return { ...recurrenceOf(entry), ...(entry.until !== undefined && { until: entry.until }) };
+  return { ...recurrenceOf(entry), ...limitsOf(entry) };
+}
+
+function limitsOf({ until, round }: Pick<TimingFields, 'until' | 'round'>): Pick<Timing, 'until' | 'round'> {
+  return { ...(until !== undefined && { until }), ...(round !== undefined && { round }) };
 }
 
 function recurrenceOf(entry: PlanFaultEntry): Timing {
@@ -29,7 +33,7 @@ function recurrenceOf(entry: PlanFaultEntry): Timing {
 
 /** The inverse of `timingOf`. */
 export function toTimingFields(timing: Timing): TimingFields {
-  return { ...recurrenceFields(timing), ...(timing.until !== undefined && { until: timing.until }) };
+  return { ...recurrenceFields(timing), ...limitsOf(timing) };
 }
 
 function recurrenceFields(timing: Timing): TimingFields {

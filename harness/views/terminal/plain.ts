@@ -1,4 +1,5 @@
 /** Prints the events of a run as plain text, for CI logs and for terminals without the dashboard. */
+import { roundAlone } from '../../plan/rounds.ts';
 import chalk from 'chalk';
 import { summaryOf } from '../../../checkers/races/proof.ts';
 import { outcomeLines } from '../../judge/explain/races/outcomes.ts';
@@ -167,7 +168,10 @@ function runHeader(event: StartedEvent): readonly string[] {
   return [
     ...shortHeader(event),
     printableLine(experimentOf(plan).describeWork(plan)),
-    ...plan.nemesis.map((entry, lane) => `fault ${lane}: ${describeNemesis(entry)}`),
+    ...(plan.rounds?.length
+      ? [`first ${plural(plan.rounds.length, 'round')} with other faults, and then:`]
+      : []),
+    ...roundAlone(plan).nemesis.map((entry, lane) => `fault ${lane}: ${describeNemesis(entry)}`),
     chalk.dim(`recording to ${printableLine(formatPath(folder))}`),
     chalk.dim(
       resolveExecutionMode(plan).ordersMessages

@@ -86,9 +86,9 @@ export class FileOperationMutator implements Mutator {
     };
   }
 
-  learn({ observed }: JudgedSeed, seed: Parent | undefined): void {
-    if (observed === undefined || seed === undefined) return;
-    const { candidate: parent } = seed;
+  learn({ observed }: JudgedSeed, last: Parent | undefined, parentFor?: (feature: string) => Parent): void {
+    if (observed === undefined || last === undefined) return;
+    const { candidate: parent } = last;
     if (!toleratedFaultTypes(parent.space).includes('power-loss') || !canAddFaults(parent)) return;
     for (const [text, count] of Object.entries(observed.operations))
       this.#counts[text] = (this.#counts[text] ?? 0) + count;
@@ -98,6 +98,7 @@ export class FileOperationMutator implements Mutator {
     for (const sequence of observed.sequences) {
       if (sequence.slice(-2).some((text) => probes.has(text))) continue;
       const key = [cluster, ...sequence].join('\n');
+      const seed = parentFor?.(sequence.join('\n')) ?? last;
       const existing = this.#targets.get(key);
       if (existing !== undefined) {
         existing.runs++;

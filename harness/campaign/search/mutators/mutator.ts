@@ -18,8 +18,15 @@ export interface Mutator {
   readonly weight: number;
   /** Returns undefined if it has nothing to try. Must not change any state, because the search may drop the proposal. */
   propose(request: ProposalRequest): Proposal | undefined;
-  /** Called for the seeds of all mutators, in seed order. `parent` is undefined unless later seeds may build on the seed. */
-  learn?(outcome: JudgedSeed, parent: Omit<ParentSeed, 'feature'> | undefined): void;
+  /**
+   * Called for the seeds of all mutators, in seed order. `parent` is undefined unless later seeds may build on the seed.
+   * It is the last round, and `parentFor` returns the round that first reached a feature.
+   */
+  learn?(
+    outcome: JudgedSeed,
+    parent: Omit<ParentSeed, 'feature'> | undefined,
+    parentFor?: (feature: string) => Omit<ParentSeed, 'feature'>,
+  ): void;
   /** Returns whether it must be asked before the others. */
   isUrgent?(request: ProposalRequest): boolean;
 }

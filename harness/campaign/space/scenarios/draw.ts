@@ -75,7 +75,7 @@ export function drawScenarios(
 }
 
 /** Beside a disk fault, a crash loses unsynced data. As a power loss it says so, and still fails once shrinking drops the disk fault. */
-function withNamedPowerLosses(
+export function withNamedPowerLosses(
   nemesis: readonly NemesisEntry[],
   { families }: FaultSpace,
 ): readonly NemesisEntry[] {

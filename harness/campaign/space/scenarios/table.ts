@@ -25,6 +25,7 @@ import {
   blackoutAtReplies,
   catchUp,
   longOutage,
+  oneAway,
   LONG_OUTAGES_MS,
   timeWithOutage,
   periodic,
@@ -95,6 +96,11 @@ const row = (
 export const MAIN_SCENARIOS: readonly Row[] = [
   row('periodic', 32, periodic, [(scene) => isDense(scene) || scene.space.program === undefined]),
   row('sparse', 8, sparse, []),
+  row('one-away', 50, oneAway, [
+    has('isEarlierRound'),
+    hasPeers,
+    allows('partition', 'pause', 'crash', 'shutdown'),
+  ]),
   row(
     'catch-up',
     15,
@@ -132,7 +138,7 @@ export const ADDITIONS: readonly Row[] = [
   row('jitter', 55, jitter, [isGeneral, hasPeers, allows('delay')]),
   row('lossy-links', 30, lossyLinks, [isGeneral, hasPeers, allows('packet')]),
   row('slow-disks', 40, slowDisks, [isGeneral, allows('disk'), hasKills]),
-  row('crowd', 30, crowd, [hasRoles]),
+  row('crowd', 30, crowd, [hasRoles, (scene) => !has('isEarlierRound')(scene)]),
   row('action', 50, action, [({ space }) => space.dense!.actions.length > 0]),
   row('rejoin', 50, rejoin, [isGeneral, canSpareNode, has('hasMembership')]),
   row('moment', 60, moment, [isGeneral]),

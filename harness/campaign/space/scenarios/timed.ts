@@ -148,6 +148,14 @@ export function absence(scene: Scene): Draft {
   return oneFault({ ...takeAway(pick(faults, random), 'one', scene), ...timing });
 }
 
+/** Takes one node away for nearly a whole round. On the scale of the system, the others take over while it may still serve its clients. */
+export function oneAway(scene: Scene): Draft {
+  const { space, window, random } = scene;
+  const fault = pick(allowed(scene, 'partition', 'partition', 'pause', 'crash', 'shutdown'), random);
+  const target = space.hasRoles && chance(50, random) ? 'leader' : 'one';
+  return oneFault({ ...takeAway(fault, target, scene), ...once(scene, 0.05 * window, 0.95 * window) });
+}
+
 /** Kills all nodes at once, again and again, so that no peer can repair what one has lost. */
 export function blackout(scene: Scene): Draft {
   const { pace, window, random } = scene;

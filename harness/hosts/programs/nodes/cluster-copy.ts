@@ -14,6 +14,9 @@ export type ClusterCopy =
     readonly isOfDependencies?: boolean;
   };
 
+/** The `part` of the caveat which says that a cluster differs from the one that it is a copy of. */
+export const COPY_PART = 'copy';
+
 /** How far the clocks of a saved cluster are behind a virtual clock, in ms. Longer than any startup. */
 const BACKDATING_MS = 3_600_000;
 

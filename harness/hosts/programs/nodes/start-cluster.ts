@@ -5,7 +5,8 @@ import type { NodeId } from '../../../../systems/contract.ts';
 import type { ProgramEnv, RunOn } from '../../../../systems/program.ts';
 import type { Host } from '../../host.ts';
 import type { Backend } from './backend.ts';
-import { backdateFiles, startupSteps } from './cluster-copy.ts';
+import { backdateFiles, COPY_PART, startupSteps } from './cluster-copy.ts';
+import { awaitSavedShape, saveShape } from './cluster-shape.ts';
 import type { ProgramHostOptions } from './host-options.ts';
 import type { ProgramNode } from './program-node.ts';
 import type { Readiness } from './readiness.ts';
@@ -24,7 +25,10 @@ interface Cluster {
 
 export async function startCluster(
   {
-    system: { program },
+    system: { program, leaderRole },
+    topology,
+    directory,
+    onCaveat,
     options,
     copy,
     runStartupPhase = (_phase, _host, work) => work(),
@@ -56,6 +60,28 @@ export async function startCluster(
     await runStartupPhase('preparing', host, () =>
       whileAlive(program.prepare?.({ ...env, nodes: clientNodes }, runOn, options)),
     );
+
+  // If `prepare` runs after the copy, it forms the cluster itself.
+  if (copy !== undefined && copy.isOfDependencies !== true && program.copied === undefined) {
+    const kinds = Object.values(topology?.kinds ?? {});
+    const cluster = { host, kinds: kinds.length > 0 ? kinds : [host.nodes], leaderRole };
+    if (copy.kind === 'save') await whileAlive(saveShape(cluster, directory));
+    else await whileAlive(awaitCopy(cluster, copy.nodes));
+  }
+
+  async function awaitCopy(cluster: Parameters<typeof awaitSavedShape>[0], saved: string): Promise<void> {
+    await program.awaitPrepared?.({ ...env, nodes: clientNodes }, runOn);
+    const reason = await awaitSavedShape(cluster, saved);
+    if (reason !== undefined)
+      onCaveat?.({
+        check: 'host',
+        stance: 'scope',
+        cause: 'host-limit',
+        part: COPY_PART,
+        reason,
+        remedy: 'set `fromCopy: false`',
+      });
+  }
 
   readiness.checkRunning(nodes);
   if (copy?.kind === 'save') await Promise.all(nodes.map((node) => node.shutdown()));

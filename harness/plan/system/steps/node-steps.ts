@@ -62,6 +62,14 @@ export class NodeSteps {
     }
   }
 
+  /** A `GET` changes nothing, so it is there to wait for the cluster. If it fails now, the run shows whether the cluster serves. */
+  async awaitPrepared(env: ProgramEnv, runOn: RunOn): Promise<void> {
+    const steps = [this.#fields.prepare ?? []].flat();
+    for (const step of steps.some(({ take }) => take !== undefined) ? [] : steps)
+      if (step.http?.startsWith('GET '))
+        await this.#prepareStep('`prepare`', step, env, runOn).catch(() => undefined);
+  }
+
   async #prepareStep(name: string, step: PrepareStep, env: ProgramEnv, runOn: RunOn): Promise<void> {
     const receiver = step.on === undefined ? undefined : nodesNamed(step.on, env)[0]!;
     const nodes = step.each === undefined ? [receiver ?? env.nodes[0]!] : nodesNamed(step.each, env);

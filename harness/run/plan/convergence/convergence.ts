@@ -1,4 +1,5 @@
 /** The last step of a program's run: every member must catch up with its leader, and all must hold the same data. */
+import type { LaggingNode } from '../../../../checkers/run/catch-up.ts';
 import type { ReplicaDifference, ReplicaReport } from '../../../../checkers/run/replicas.ts';
 import { isList } from '../../../../history/json.ts';
 import type { Entry, Recorder } from '../../../../history/recorder.ts';
@@ -26,6 +27,8 @@ interface ConvergenceOptions {
   readonly members: readonly Member[];
   readonly comparesCopies: boolean;
   readonly load: Load;
+  /** The clients that write. Defaults to `load`, which keeps the writes out of the history. */
+  readonly writers?: FinalWriteOptions['load'];
   readonly writes: WriteSource;
   /** How long a node may make no progress, in ms. */
   readonly limit: number;
@@ -85,7 +88,7 @@ export class Convergence {
   /** Performs a write, which is retried for `limit` ms. It overwrites a difference only if the workload has no other key. */
   async write(
     limit: number,
-    load: FinalWriteOptions['load'] = this.#options.load,
+    load: FinalWriteOptions['load'] = this.#options.writers ?? this.#options.load,
   ): Promise<FinalWrite | undefined> {
     const { writes, timeline, signal } = this.#options;
     const differing = this.#replicas?.differingKeys ?? [];
@@ -101,9 +104,12 @@ export class Convergence {
     return undefined;
   }
 
-  /** Waits for the members after a successful write, and resolves with the entries that record the outcome. */
-  async finish(): Promise<readonly Entry[]> {
-    const { system, members, timeline, limit, isVirtual, signal } = this.#options;
+  /** Waits for the members after a successful write. Resolves with those that lag, and the comparison of the copies. */
+  async awaitMembers(): Promise<{
+    readonly lagging: readonly LaggingNode[];
+    readonly report: ReplicaReport | undefined;
+  }> {
+    const { system, members, timeline, limit, signal } = this.#options;
     const write = async (): Promise<boolean> => (await this.write(0))?.completion.type === 'ok';
     const lagging =
       members.length > 1
@@ -118,6 +124,13 @@ export class Convergence {
           })
         : [];
     const report = this.#earlyReport ?? (await this.#compareReplicas(lagging.map(({ node }) => node)));
+    return { lagging, report };
+  }
+
+  /** Waits for the members, and resolves with the entries that record the outcome. */
+  async finish(): Promise<readonly Entry[]> {
+    const { limit, isVirtual, signal } = this.#options;
+    const { lagging, report } = await this.awaitMembers();
     if (this.#plan.checks.includes('invariants')) await this.#recordStatusesAtRest();
     else if (lagging.length > 0) await recordStatuses(this.#options);
     if (signal.aborted) return [];

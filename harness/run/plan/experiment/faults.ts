@@ -14,19 +14,24 @@ import {
   type RecordedFault,
 } from '../../../../nemesis/index.ts';
 import type { Plan } from '../../../plan/index.ts';
+import { roundAlone } from '../../../plan/rounds.ts';
 import type { RunHandle } from '../live.ts';
 import { retryLimit } from '../load/final-limits.ts';
 import { deriveStreamSeed } from '../seeds.ts';
 import { withArgumentChecks } from './procedures.ts';
 import type { Experiment } from './set-up.ts';
 
-/** Injects the faults of the plan or of a recorded schedule. Resolves when all faults are healed. `calm` holds them during calm periods. */
+/**
+ * Injects the faults of a round, or those that a recorded schedule has for it. `plan` is that round alone, and `earlierRound` its
+ * number unless it is the last. Resolves when all faults are healed. `calm` holds them during calm periods.
+ */
 export function injectFaults(
   experiment: Experiment,
+  plan: Plan,
   calm: CalmGate | undefined,
+  earlierRound?: number,
 ): Promise<readonly RecordedFault[]> {
   const {
-    plan,
     stage,
     clients: { load },
     replies,
@@ -36,7 +41,13 @@ export function injectFaults(
     onEvent,
   } = experiment;
   const { system, host, timeline, history } = stage;
-  const schedule = experiment.schedule ?? (plan.schedule && assignLanes(plan.schedule));
+  const lastRound = 1 + (experiment.plan.rounds?.length ?? 0);
+  const nth = earlierRound ?? lastRound;
+  const schedule =
+    experiment.schedule?.flatMap(({ round = { nth, at: 0 }, ...fault }) =>
+      round.nth === nth ? shifted(fault, -round.at) : [],
+    ) ??
+    (plan.schedule && assignLanes(plan.schedule));
   let manualFaults: ManualFaults | undefined;
 
   const start = timeline.now();
@@ -53,6 +64,8 @@ export function injectFaults(
       sleepUntil: (ms: number, signal: AbortSignal) => timeline.sleepUntil(start + ms, signal),
     },
     record: (entry: Entry) => {
+      // Checkers take a successful `heal` for the end of all faults of the run.
+      if (earlierRound !== undefined && entry.f === 'heal' && entry.type !== 'info') return;
       const op = history.record(
         withDeclaredChange(entry, plan, (system as Partial<ProgramSystem>).program?.actions),
       );
@@ -64,7 +77,7 @@ export function injectFaults(
     },
     signal: stops.loadSignal,
     procedures: experiment.procedures && {
-      modules: withArgumentChecks(experiment.procedures, plan, system),
+      modules: withArgumentChecks(experiment.procedures, experiment.plan, system),
       stallLimit: retryLimit(plan),
       seed: deriveStreamSeed(plan, 'faults', 'procedures'),
       abortSignal: stops.signal,
@@ -77,10 +90,25 @@ export function injectFaults(
 
   const injecting = schedule
     ? runSchedule({ schedule, ...setting })
-    : runNemesis({ entries: plan.nemesis, seed: deriveStreamSeed(plan, 'faults', 'nemesis'), ...setting });
+    : runNemesis({
+        entries: plan.nemesis,
+        seed: deriveStreamSeed(plan, 'faults', 'nemesis'),
+        // The earlier rounds share the lanes after those of the last.
+        firstLane: earlierRound === undefined ? 0 : roundAlone(experiment.plan).nemesis.length,
+        ...setting,
+      });
   liveControl?.onHandle(createRunHandle(experiment, () => manualFaults));
-  return injecting;
+  if (lastRound === 1) return injecting;
+
+  const round = { nth, at: start - experiment.start };
+  return injecting.then((faults) => faults.map((fault) => ({ ...shifted(fault, round.at), round })));
 }
+
+const shifted = (fault: RecordedFault, ms: number): RecordedFault => ({
+  ...fault,
+  at: Math.max(0, fault.at + ms),
+  until: Math.max(0, fault.until + ms),
+});
 
 /** Records with the start of an action whether it changes the members, if the plan or the system says so. */
 function withDeclaredChange(entry: Entry, { system }: Plan, actions: Program['actions']): Entry {

@@ -16,6 +16,8 @@ import type { Phase } from '../phases.ts';
 import { recordStatuses } from '../recorders/statuses.ts';
 import { restartAgain } from '../second-restart.ts';
 import { injectFaults } from './faults.ts';
+import { runRounds } from './rounds.ts';
+import { roundAlone } from '../../../plan/rounds.ts';
 import { setUp, type Experiment, type ExperimentOptions } from './set-up.ts';
 import { askClosingQuestions } from '../load/closing-questions.ts';
 import { serversOf, watchServers } from './idle-servers.ts';
@@ -25,7 +27,7 @@ import { generatesLoad } from '../../../../workloads/types.ts';
 /**
  * Resolves with the faults that were injected. The phases are:
  *
- * 1. Apply the load and the faults, until the plan's time is up and every fault is healed.
+ * 1. Apply the load and the faults of each round, until its time is up and every fault is healed.
  * 2. Quiesce: let the open operations finish, and restart the nodes that a fault has left down.
  * 3. Watch the idle cluster, if the plan asks for that: its nodes must catch up without a write.
  * 4. Perform the final reads and the final write.
@@ -82,14 +84,41 @@ interface Ending extends Pick<LoadEnd, 'unfinishedCalm'> {
 }
 
 async function applyLoadAndFaults(experiment: Experiment): Promise<LoadEnd> {
-  const { plan, stage, clients, start, stops, excuses } = experiment;
-  const { host, timeline, history, system } = stage;
+  const { plan, stage } = experiment;
+  const { host, history } = stage;
+  // Without rounds, the load must start in this tick, or the pinned seeds of simulations would take another course.
+  const earlier = plan.rounds?.length ? await runRounds(experiment) : undefined;
+  const last =
+    earlier?.mayContinue === false ? await skipLastRound(experiment) : await runLastRound(experiment);
+
+  const faults = [...(earlier?.faults ?? []), ...last.faults];
+  if (host.hasExitedInRestart !== undefined && haveAllNodesEnded(host))
+    await restartAgain(host, faults, history);
+  return { ...last, faults };
+}
+
+/** The history still gets the heal that ends all faults. */
+async function skipLastRound(experiment: Experiment): Promise<LoadEnd> {
+  experiment.endRounds();
+  const faults = await injectFaults(
+    { ...experiment, schedule: undefined, liveControl: undefined },
+    { ...experiment.plan, nemesis: [] },
+    undefined,
+  );
+  return { faults, unfinishedCalm: undefined };
+}
+
+async function runLastRound(experiment: Experiment): Promise<LoadEnd> {
+  const { stage, clients, stops } = experiment;
+  const { excuses } = experiment.finalContext;
+  const { timeline, system } = stage;
   const { load, countSuccessfulWrites } = clients;
-  experiment.startLoad();
+  const plan = roundAlone(experiment.plan);
+  const start = experiment.beginRound(plan, 1 + (experiment.plan.rounds?.length ?? 0));
 
   const hasCalmPeriods = Boolean(plan.calmPeriods?.length) && plan.calm !== 'none' && isProgram(system);
   const gate = hasCalmPeriods ? new CalmGate() : undefined;
-  const injecting = injectFaults(experiment, gate);
+  const injecting = injectFaults(experiment, plan, gate);
 
   const timeUp = timeline.sleepUntil(start + plan.time, stops.loadSignal);
   // A write during the last restart would repair the node before the idle period.
@@ -99,9 +128,6 @@ async function applyLoadAndFaults(experiment: Experiment): Promise<LoadEnd> {
     gate &&
     runCalmPeriods(plan, { ...stage, gate, load, start, timeUp, pace, countSuccessfulWrites, excuses });
   const [faults, , unfinishedCalm] = await Promise.all([injecting, loading, calming]);
-
-  if (host.hasExitedInRestart !== undefined && haveAllNodesEnded(host))
-    await restartAgain(host, faults, history);
   return { faults, unfinishedCalm };
 }
 
@@ -111,7 +137,7 @@ function hasFinalPhase({ stage: { host, timeline }, stops }: Experiment): boolea
 }
 
 async function quiesce(experiment: Experiment, { faults, unfinishedCalm }: LoadEnd): Promise<Ending> {
-  const { plan, stage, clients, stops, excuses } = experiment;
+  const { plan, stage, clients, stops } = experiment;
   const { host, timeline, history } = stage;
   const { signal } = stops;
 
@@ -126,7 +152,7 @@ async function quiesce(experiment: Experiment, { faults, unfinishedCalm }: LoadE
   // A run that has ended early has few steps left, or nothing more to show.
   const calmKinds = stops.hasEndedEarly() ? [] : [plan.calm, unfinishedCalm?.kind];
   return {
-    phase: { ...stage, ...clients, faults, servingNodes: experiment.servingNodes, excuses, signal },
+    phase: { ...stage, ...clients, ...experiment.finalContext, faults, signal },
     calmKinds,
     unfinishedCalm,
   };

@@ -43,7 +43,7 @@ import { shapes } from '../../../../nemesis/grudge.ts';
 /** By the path of the module. */
 export type ProcedureFunctions = ReadonlyMap<string, Procedure>;
 
-const TIMING_FIELDS = ['every', 'after', 'until', 'always', 'on', 'at'];
+const TIMING_FIELDS = ['every', 'after', 'until', 'round', 'always', 'on', 'at'];
 
 /** Must precede the start of a simulation, which cannot wait for files and watches the globals that a compiler changes. Rejects with `SetupError`. */
 export async function importProcedures(plan: Plan): Promise<ProcedureFunctions> {

@@ -52,14 +52,16 @@ export interface Experiment extends Pick<ExperimentOptions, 'schedule' | 'liveCo
   readonly statuses: StatusPolls;
   readonly stops: Stops;
   readonly faultLog: FaultLog;
-  readonly servingNodes: ServingNodes;
+  readonly finalContext: Pick<FinalPhase, 'servingNodes' | 'excuses'>;
   /** When the experiment began on the timeline, in ms. */
   readonly start: number;
   readonly onEvent: (event: RunEvent) => void;
-  readonly excuses: FinalPhase['excuses'];
   /** When the first operation succeeded, which tells how fast the system is. */
   firstSuccessMs(): number | undefined;
-  startLoad(): void;
+  /** Starts the load of a round, which is given as a plan of its own. Returns the time from which it counts. */
+  beginRound(round: Plan, nth: number): number;
+  /** Called when no further round follows. */
+  endRounds(): void;
   tearDown(): Promise<void>;
 }
 
@@ -71,9 +73,17 @@ interface StatusPolls {
 
 export function setUp(plan: Plan, context: LoadContext, options: ExperimentOptions): Experiment {
   const { schedule, liveControl, onFailure, onEvent = () => {} } = options;
-  const stops = new Stops(plan, context, options, () => clients.load.isRunning);
+  const roundCount = plan.rounds?.length ?? 0;
+  let lastRoundStart: number | undefined;
+  // The load rests between two rounds.
+  const stops = new Stops(
+    plan,
+    context,
+    options,
+    () => lastRoundStart === undefined || clients.load.isRunning,
+  );
   const servingNodes = new ServingNodes();
-  const watch = startOutageWatch(plan, context, stops, liveControl && onEvent);
+  const watch = startOutageWatch(plan, context, stops, liveControl && onEvent, () => lastRoundStart);
   const record: Recorder['record'] = (entry) => {
     const op = stops.history.record(entry);
     servingNodes.push(op);
@@ -106,18 +116,27 @@ export function setUp(plan: Plan, context: LoadContext, options: ExperimentOptio
     statuses,
     stops,
     faultLog,
-    servingNodes,
+    finalContext: { servingNodes, excuses: (wait = plan.settle) => excusesOf(faultLog.faults, wait) },
     start,
     schedule,
     liveControl,
     procedures: options.procedures,
     onEvent,
-    excuses: (wait = plan.settle) => excusesOf(faultLog.faults, wait),
     firstSuccessMs: () => firstSuccessMs,
-    startLoad() {
-      seconds?.start(timeline, (second) => onEvent({ kind: 'second', second, ms: timeline.now() }));
-      clients.load.start();
+    beginRound(round, nth) {
+      if (nth === 1)
+        seconds?.start(timeline, (second) => onEvent({ kind: 'second', second, ms: timeline.now() }));
+      const isLast = nth > roundCount;
+      const begin = roundCount === 0 ? start : timeline.now();
+      if (isLast) lastRoundStart = begin;
+      if (roundCount > 0) {
+        history.record({ process: 'runner', type: 'info', f: 'round', value: nth });
+        onEvent({ kind: 'round', nth, ms: begin });
+      }
+      clients.load.start(isLast ? undefined : clients.sourceOf(round));
+      return begin;
     },
+    endRounds: () => void (lastRoundStart ??= Infinity),
     async tearDown() {
       stops.close();
       endStallWatch?.();
@@ -135,15 +154,15 @@ function startOutageWatch(
   { timeline, system }: LoadContext,
   stops: Stops,
   onLiveEvent: ((event: RunEvent) => void) | undefined,
+  lastRoundStart: () => number | undefined,
 ): ReturnType<typeof watchOutages> | undefined {
   const enoughAfter = timeline.isVirtual ? plan.enoughAfter : undefined;
   if ((enoughAfter ?? onLiveEvent) === undefined) return undefined;
 
-  const late = timeline.now() + (enoughAfter ?? Infinity);
   return watchOutages(plan, {
     leaderRole: system.leaderRole,
     onLengths: onLiveEvent && ((lengths) => onLiveEvent({ kind: 'outage', ...lengths, ms: timeline.now() })),
-    isLate: () => timeline.now() >= late,
+    isLate: () => timeline.now() >= (lastRoundStart() ?? Infinity) + (enoughAfter ?? Infinity),
     // The op that has shown enough is still being recorded.
     onEnough: () => void (stops.hasEndedEarly() || timeline.setImmediate(stops.endEarly)),
   });

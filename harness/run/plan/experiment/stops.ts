@@ -4,6 +4,7 @@
  */
 import type { Recorder } from '../../../../history/recorder.ts';
 import type { Plan } from '../../../plan/index.ts';
+import { totalTimeOf } from '../../../plan/rounds.ts';
 import { isServicePlan } from '../../../plan/system/service.ts';
 import { watchForEarlyEnd, type EarlyEnd } from '../early-end.ts';
 import type { RunEvent } from '../events.ts';
@@ -76,7 +77,7 @@ export class Stops {
       timeline,
       history: this.history,
       freeStepsPerMs: () =>
-        !this.#isLoadRunning() && isServicePlan(this.#plan) ? limit / this.#plan.time : 0,
+        !this.#isLoadRunning() && isServicePlan(this.#plan) ? limit / totalTimeOf(this.#plan) : 0,
       onLimit: this.endEarly,
       onOverrun: () => this.#abort.abort(),
     });

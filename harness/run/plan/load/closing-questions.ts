@@ -58,7 +58,7 @@ export async function askClosingQuestions(
 }
 
 /** Returns none if the client cannot be told which node to ask. */
-function clientNodesOf(plan: Plan, { system, host }: FinalPhase): readonly NodeId[] {
+export function clientNodesOf(plan: Plan, { system, host }: FinalPhase): readonly NodeId[] {
   if (runsServers(plan)) return planTopology(plan).clientNodes;
   return system.readsOwnCopies === true || system.delivery?.includes('route') ? host.nodes : [];
 }

@@ -4,6 +4,7 @@ import { SETTLE_MS } from '../../../../checkers/run/fault-excuses.ts';
 import { resolveExecutionMode } from '../../../hosts/execution.ts';
 import { hosts } from '../../../hosts/registry.ts';
 import type { Plan } from '../../../plan/plan.ts';
+import { totalTimeOf } from '../../../plan/rounds.ts';
 import { isServicePlan } from '../../../plan/system/service.ts';
 import { MAX_LIMITS, type WaitLimits } from '../convergence/patience.ts';
 
@@ -37,10 +38,11 @@ export function backlogLimits(plan: Plan): WaitLimits {
 
 /** Returns how long the experiment can take if every final operation uses all its time, ms. */
 export function longestDuration(plan: Plan): number {
-  const { time, workload } = plan;
+  const { rounds = [], workload } = plan;
   const { after, times } = extraReadRounds(plan);
   return (
-    time +
+    totalTimeOf(plan) +
+    rounds.length * WAITS_FOR_NODES * MAX_LIMITS * (plan.settle ?? SETTLE_MS) +
     workload.opTimeout +
     after +
     REDELIVERY_MS +

@@ -21,6 +21,7 @@ const JITTER_SLOTS_PER_OPERATION = 1000;
 
 export class GeneratedSource implements OperationSource {
   readonly #generator: Generator;
+  readonly #next: Generator['next'];
   readonly #rate: number;
   /** Due time of operation 0, in ms. Advances when operations are skipped. */
   #firstDueTime = 0;
@@ -33,9 +34,10 @@ export class GeneratedSource implements OperationSource {
   /**
    * `rate` is in operations per second across all clients; Infinity means as fast as possible. Without `scatter`,
    * operations are evenly spaced, and a few clients do all the work under low load unless the generator sets
-   * `takesTurns`.
+   * `takesTurns`. `next` replaces that of the generator.
    */
-  constructor(generator: Generator, rate: number, scatter?: Random, burst?: Burst) {
+  constructor(generator: Generator, rate: number, scatter?: Random, burst?: Burst, next?: Generator['next']) {
+    this.#next = next ?? ((process) => generator.next(process));
     this.#bursts = burst && new BurstClock(burst, rate);
     this.#generator = generator;
     this.#rate = rate;
@@ -53,7 +55,7 @@ export class GeneratedSource implements OperationSource {
     this.#batchOffsets.pop();
     const takesTurns = this.#generator.takesTurns ?? this.#jitterRandom !== undefined;
     const clientPosition = takesTurns ? 0 : idleClients.length - 1;
-    return { invocation: this.#generator.next(idleClients[clientPosition]!.process), by: clientPosition };
+    return { invocation: this.#next(idleClients[clientPosition]!.process), by: clientPosition };
   }
 
   /** Returns the due time of the next operation, in units of 1 / rate. */

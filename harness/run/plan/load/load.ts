@@ -6,7 +6,7 @@ import type { ClientHolds } from './client-holds.ts';
 import { deliver, type DeliveryContext } from './delivery.ts';
 import { FinalReadQueue } from './final-read-queue.ts';
 import type { LoadOptions } from './load-options.ts';
-import type { NextOperation } from './source.ts';
+import type { NextOperation, OperationSource } from './source.ts';
 import { type ClientOperation, invokeUnrecorded } from './unrecorded-operations.ts';
 import { GRACE_MS, NO_ANSWER, type PendingOperation, type Worker, WorkerPool } from './worker-pool.ts';
 import { LimitError } from '../../../../history/limits.ts';
@@ -26,6 +26,7 @@ export class Load {
   readonly #finalReads: FinalReadQueue;
   /** Undefined if each operation is sent once, to the node that its client chooses. */
   readonly #delivery: DeliveryContext | undefined;
+  #source!: OperationSource;
   #phase: Phase = 'idle';
   #isPumping = false;
   /** The dispatches since timers last had a turn. */
@@ -54,10 +55,13 @@ export class Load {
     this.#finalReads = new FinalReadQueue(options.timeline, this.#onWorkDue, options.retriesEvenly);
   }
 
-  start(): void {
+  /** Starts the load, or that of the next round once the clients are idle. */
+  start(source = this.#options.source): void {
+    this.#source = source;
     this.#phase = 'running';
     this.#startTime = this.#options.timeline.now();
-    this.#startWatchdog();
+    this.#pausedAt = undefined;
+    if (!this.#isWatching) this.#startWatchdog();
     this.#pump();
   }
 
@@ -103,12 +107,18 @@ export class Load {
    * Invokes the workload's final reads and retries each until it is `ok`, for at most `limit` ms, and slowly after
    * `timeout` ms. Resolves with the reads that never succeeded.
    */
-  async finalReads(timeout: number, limit = timeout, backlog?: Patience): Promise<readonly Invocation[]> {
+  async finalReads(
+    timeout: number,
+    limit = timeout,
+    backlog?: Patience,
+    isWanted = (_: Invocation): boolean => true,
+  ): Promise<readonly Invocation[]> {
     this.#phase = 'final';
     if (!this.#isWatching) this.#startWatchdog();
     const { source, finalReadNodes } = this.#options;
     const reads = source
       .finalInvocations()
+      .filter(isWanted)
       .flatMap((read) => finalReadNodes?.map((node) => ({ ...read, node })) ?? [read]);
     this.#finalReads.begin(reads, timeout, limit, backlog);
     this.#pump();
@@ -215,8 +225,8 @@ export class Load {
       return invocation && { invocation, by: this.#pool.idleWorkers.length - 1 };
     }
     if (this.#phase !== 'running' || this.#pausedAt !== undefined) return undefined;
-    const { source, timeline } = this.#options;
-    const next = source.nextOperation(timeline.now() - this.#startTime, this.#pool.idleWorkers);
+    const { timeline } = this.#options;
+    const next = this.#source.nextOperation(timeline.now() - this.#startTime, this.#pool.idleWorkers);
     if (next === undefined || 'by' in next) return next;
     this.#cancelPump = timeline.setTimer(next.wait, this.#onWorkDue);
     return undefined;

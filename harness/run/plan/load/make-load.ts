@@ -24,6 +24,8 @@ import { GeneratedSource } from './generated-source.ts';
 import { ScriptedSource } from './listed-source.ts';
 import { Load } from './load.ts';
 import type { PerSecondStats } from './per-second-stats.ts';
+import { reweighted } from './reweighted.ts';
+import type { OperationSource } from './source.ts';
 import type { RoleWatch } from './roles.ts';
 import { onlyWrites } from '../../../plan/catalogue/offered.ts';
 import { workloadEntryOf } from '../../../plan/catalogue/workload-entry.ts';
@@ -79,6 +81,8 @@ export function makeLoad(
   readonly writes: WriteSource;
   readonly succeededFunctions: ReadonlySet<string>;
   readonly countSuccessfulWrites: () => number;
+  /** Returns the source of one of the plan's `rounds`, given as a plan of its own. */
+  readonly sourceOf: (round: Plan) => OperationSource;
 } {
   const { clients, rate, opTimeout, operations, burst, route, resend } = plan.workload;
   const workload = adaptWorkload(system, asked, plan);
@@ -155,7 +159,13 @@ export function makeLoad(
     functions: written,
     isRead: (one: Invocation) => isRead(workload.toClient(one)),
   };
-  return { load, writes, succeededFunctions, countSuccessfulWrites: () => writeCount };
+  const sourceOf = (round: Plan): OperationSource => {
+    const random = createRandom(deriveStreamSeed(round, 'workload', 'weights'), branching);
+    const next = reweighted(generator, plan.workload.ops, round.workload.ops, random);
+    const scatter = createJitterRandom(round, system as Partial<System>, branching);
+    return new GeneratedSource(generator, round.workload.rate, scatter, round.workload.burst, next);
+  };
+  return { load, writes, succeededFunctions, countSuccessfulWrites: () => writeCount, sourceOf };
 }
 
 /** Fits the workload to the system's options, and uses transactions if its client lacks an operation that the workload needs. */

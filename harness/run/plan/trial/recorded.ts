@@ -11,7 +11,7 @@ import { runPlan, type RunOutcome } from '../run.ts';
 import type { ReplaySettings, RunOptions } from '../executor.ts';
 import { RunFolder } from '../../../store/run-folder.ts';
 import { readLoggedTimes } from './logged-times.ts';
-import { readMarkCounts } from './marks.ts';
+import { readMarkCounts, readMarkTimes } from './marks.ts';
 import type { Trial, TrialOptions, TrialRun } from './trial.ts';
 
 export function recordedTrial(isDeterministic: boolean): Trial {
@@ -68,6 +68,7 @@ async function runAndRecord(
     ...readTrialRun(recording),
     code: options.coverage && readCoverage(recording.folder),
     marks,
+    ...(plan.rounds && { markTimes: await readMarkTimes(recording, plan) }),
     recording,
   };
 }

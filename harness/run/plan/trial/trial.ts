@@ -54,6 +54,8 @@ export interface TrialRun extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'>
   readonly code?: RunCoverage | undefined;
   /** How often each mark was reached, by any node. */
   readonly marks: { readonly [mark: string]: number };
+  /** For a recorded run with `rounds`: when each mark was first reached, in ms. */
+  readonly markTimes?: { readonly [mark: string]: number };
   /** For each finding that is a line of a node's log, a time by which it was printed, in ns. */
   readonly loggedTimes?: { readonly [signature: string]: number };
   /** Duration of the run on the host's clock, in ms. */

@@ -1,4 +1,5 @@
 /** Shows on a terminal how far a run without a dashboard has come. Virtual time can be much slower than real time. */
+import { totalTimeOf } from '../../../plan/rounds.ts';
 import { resolveExecutionMode } from '../../../hosts/execution.ts';
 import type { RunEvent } from '../../../run/plan/events.ts';
 import type { StatusLine } from '../../../../platform/text/status-line.ts';
@@ -26,7 +27,7 @@ export function runProgress(status: StatusLine): RunProgress {
   let isLoading = true;
   const advance = (event: RunEvent): void => {
     if (event.kind === 'started') {
-      planned = event.plan.time / 1000;
+      planned = totalTimeOf(event.plan) / 1000;
       total = `${planned} s${resolveExecutionMode(event.plan).isVirtual ? ' of virtual time' : ''}`;
       phase = 'starting the nodes';
     } else if (event.kind === 'up') phase = `0 of ${total}`;

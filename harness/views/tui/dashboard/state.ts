@@ -193,6 +193,8 @@ function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
     }
     case 'phase':
       return before;
+    case 'round':
+      return addTimelineNote(before, event.ms, `round ${event.nth}`);
     case 'first-op':
       return addTimelineNote(before, event.ms, 'first operation answered');
     case 'second':

@@ -1,0 +1,25 @@
+/** Tells which round of a run first reached each thing, so that steering builds on that round. */
+import type { Op } from '../../../history/op.ts';
+
+/** Returns when each round began, with the last, in ms of the history. Empty for a run without `rounds`. */
+export const roundStartsOf = (history: readonly Op[]): readonly number[] =>
+  history.filter(({ process, f }) => process === 'runner' && f === 'round').map(({ time }) => time / 1e6);
+
+export class RoundCredits {
+  readonly starts: readonly number[];
+  readonly #rounds = new Map<string, number>();
+
+  constructor(history: readonly Op[]) {
+    this.starts = roundStartsOf(history);
+  }
+
+  /** Notes that `name` was reached at this ms of the history. What the start has reached belongs to the first round. */
+  readonly add = (name: string, ms: number): void => {
+    const round = Math.max(1, this.starts.findLastIndex((start) => start <= ms) + 1);
+    if (round < (this.#rounds.get(name) ?? Infinity)) this.#rounds.set(name, round);
+  };
+
+  get reachedIn(): { readonly [name: string]: number } {
+    return Object.fromEntries(this.#rounds);
+  }
+}
