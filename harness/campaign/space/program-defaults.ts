@@ -74,7 +74,7 @@ function alternativeOptions(plan: Plan, { options }: SystemEntry): NonNullable<E
 export function scenarioSpace(
   plan: Plan,
   system: SystemEntry,
-): Pick<FaultSpace, 'hasRoles' | 'hasProcedures' | 'program' | 'dense'> {
+): Pick<FaultSpace, 'hasRoles' | 'hasProcedures' | 'procedureTimes' | 'program' | 'dense'> {
   const { explore = {}, nemesis, host } = plan;
   const namesNoFaults = explore.faults === undefined && nemesis.length === 0;
   const { actions = {}, membership } = plan.system.described ?? plan.system.extension ?? {};
@@ -106,12 +106,19 @@ export function scenarioSpace(
   };
   return {
     hasRoles: system.roles?.length !== 0,
-    ...(nemesis.some(isProcedureEntry) && { hasProcedures: true }),
+    ...(nemesis.some(isProcedureEntry) && { hasProcedures: true, procedureTimes: procedureTimesOf(plan) }),
     ...(system.isProgram === true && {
       program: { isMild: explore.faults === undefined && ownFaultTypesOf(plan).length === 0 },
     }),
     ...(usesDenseFaults(plan) && { dense }),
   };
+}
+
+function procedureTimesOf({ nemesis }: Plan): FaultSpace['procedureTimes'] {
+  const timing = nemesis.find((entry) => isProcedureEntry(entry) && entry.timing.kind === 'clock')?.timing;
+  if (timing?.kind !== 'clock') return undefined;
+  const first = timing.after ?? timing.every.min;
+  return { first, second: first + timing.every.min };
 }
 
 /** A system that is already running may need long for each fault, and a goal of availability assumes few faults. */

@@ -161,6 +161,7 @@ function drawRound({ space, variation: own, plan }: Candidate, seed: number, lon
       opTimeout: [own.opTimeout],
       time: [length],
       isTimeFree: false,
+      isTimeFixed: true,
       faults: {
         ...faults!,
         pace: scale * usual,

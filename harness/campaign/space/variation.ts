@@ -75,14 +75,19 @@ export function drawUsualVariation(space: SearchSpace, seed: number, aim: Scenar
   if (faults === undefined) return variation;
   const lanes = drawInteger(space.lanes, seed, 'lanes');
   const fullTime = space.isTimeFree === true ? maxOfChoice(space.time) : undefined;
-  const mayOutlast =
-    faults.dense?.isOwnCode === true && !chosenFields.includes('time') && space.isTimeFixed !== true;
+  const isTimeOpen = !chosenFields.includes('time') && space.isTimeFixed !== true;
+  const mayOutlast = faults.dense?.isOwnCode === true && isTimeOpen;
   const {
     nemesis = [],
     calmShares = [],
     keepsMix = false,
     ...drawn
-  } = drawScenarios(seed, faults, { ...variation, lanes, fullTime, mayOutlast }, aim);
+  } = drawScenarios(
+    seed,
+    faults,
+    { ...variation, lanes, fullTime, mayOutlast, mayAwaitProcedure: isTimeOpen },
+    aim,
+  );
   const setting = (name: 'clients' | 'rate' | 'keys' | 'opTimeout'): number =>
     chosenFields.includes(name) || drawn[name] === undefined
       ? variation[name]

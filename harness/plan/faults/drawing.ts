@@ -24,6 +24,8 @@ export interface RunDimensions {
 export interface FaultSpace {
   /** Whether every seed runs a procedure. */
   readonly hasProcedures?: boolean;
+  /** When a procedure on a timer first runs, and when it would run again, in ms. */
+  readonly procedureTimes?: { readonly first: number; readonly second: number } | undefined;
   readonly families: readonly FaultName[];
   readonly modes: readonly CutMode[];
   /** Marks that a fault may wait for. */

@@ -12,6 +12,7 @@ import type { ProgramFields } from './fields/fields.ts';
 const HARNESS_CODE_FOLDER = ownModulesFolder();
 const STACK_FRAME = /^\s+at (?:async )?(?:.*?\()?((?:file:\/\/)?\/[^\n]+?):(\d+):\d+\)?$/gm;
 
+const exit = process.exit.bind(process);
 let installedErrorHandler: ((error: unknown) => void) | undefined;
 
 interface Frame {
@@ -69,7 +70,6 @@ export function catchUncaughtErrors(subject: string | undefined, onError: (error
   process.on('uncaughtException', report);
   process.on('unhandledRejection', report);
   if (subject === undefined) return;
-  const exit = process.exit.bind(process);
   process.exit = (code) => {
     const caller = framesOf(new Error())[1];
     if (caller?.file.startsWith(HARNESS_CODE_FOLDER)) return exit(code);

@@ -1,4 +1,5 @@
 /** Imports a user's JavaScript or TypeScript file in the same way on every supported Node.js. */
+import { registerHooks } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import type { Exports } from './namespaces.ts';
 
@@ -11,11 +12,29 @@ const TYPESCRIPT_ERRORS = [
 
 const translatedFiles = new Map<string, Promise<Exports>>();
 
+/** Node.js evaluates an ES module again if its URL has another query. */
+let query = '';
+let forgetCount = 0;
+
+/** Makes `importFile` evaluate ES modules anew, with those that they import by relative paths. */
+export function forgetImportedFiles(): void {
+  translatedFiles.clear();
+  query = `?faultline=${++forgetCount}`;
+  if (forgetCount > 1) return;
+  registerHooks({
+    resolve(specifier, context, next) {
+      const resolved = next(specifier, context);
+      const isOwn = specifier.startsWith('.') && context.parentURL?.endsWith(query) === true;
+      return isOwn ? { ...resolved, url: resolved.url + query } : resolved;
+    },
+  });
+}
+
 /** Like `import()`, this evaluates a file once in each thread. */
 export async function importFile(file: string): Promise<Exports> {
   if (!/\.[cm]?tsx?$/.test(file) && !translatedFiles.has(file)) {
     try {
-      return (await import(pathToFileURL(file).href)) as Exports;
+      return (await import(pathToFileURL(file).href + query)) as Exports;
     } catch (error) {
       if (!TYPESCRIPT_ERRORS.includes((error as NodeJS.ErrnoException | undefined)?.code ?? '')) throw error;
     }

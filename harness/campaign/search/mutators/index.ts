@@ -1,4 +1,5 @@
 import type { SearchSpace } from '../../space/space.ts';
+import { AcrossProcedureMutator } from './across-procedure.ts';
 import { FileOperationMutator } from './at-file-operation.ts';
 import { UnsyncedFileMutator } from './at-unsynced-file.ts';
 import { EarlyAimMutator } from './early-aims.ts';
@@ -16,7 +17,7 @@ export function mutatorsFor(space: SearchSpace): readonly Mutator[] {
   if (!experimentOf(space.base).takesAnyFault) return [new FreshMutator(space)];
 
   const optional = [
-    ...(space.faults?.hasProcedures === true ? [new StepMutator()] : []),
+    ...(space.faults?.hasProcedures === true ? [new AcrossProcedureMutator(), new StepMutator()] : []),
     new VariationMutator(),
     new FileOperationMutator(),
     new UnsyncedFileMutator(),

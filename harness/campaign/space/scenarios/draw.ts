@@ -5,6 +5,7 @@ import { chance, pick, pickWeighted, roundToThreeDigits } from '../../../plan/fa
 import type { FaultSpace } from '../../../plan/faults/drawing.ts';
 import { isLeftOut } from '../../ablation.ts';
 import { faultEndTime } from '../calm.ts';
+import { ACROSS_PROCEDURE } from './procedures.ts';
 import { fitsRun, hasEnoughNodes, isRestart, type Draft, type Scenario, type Scene } from './scene.ts';
 import { ADDITIONS, MAIN_SCENARIOS, type Row } from './table.ts';
 import { withCertainFault } from './timed.ts';
@@ -25,7 +26,7 @@ const RESTART_PERCENT = 60;
 /** Families that have no effect on the one node of a cluster, other than on its clients. */
 const INTER_NODE_FAULTS: readonly FaultName[] = ['partition', 'delay', 'packet'];
 
-type Setting = Pick<Scene, 'nodes' | 'time' | 'opTimeout' | 'fullTime' | 'mayOutlast'> &
+type Setting = Pick<Scene, 'nodes' | 'time' | 'opTimeout' | 'fullTime' | 'mayOutlast' | 'mayAwaitProcedure'> &
   Partial<Pick<Scene, 'lanes'>>;
 
 export function sceneOf(space: FaultSpace, setting: Setting, random: Random): Scene {
@@ -54,8 +55,11 @@ export function drawScenarios(
       ({ weight }) => weight,
       stream('main'),
     );
-  const fullTime =
-    first.fullTime ?? (first.mayOutlast === true && main.name === 'long-outage' ? first.time : undefined);
+  const mayOutlast =
+    main.name === ACROSS_PROCEDURE
+      ? first.mayAwaitProcedure
+      : first.mayOutlast && main.name === 'long-outage';
+  const fullTime = first.fullTime ?? (mayOutlast === true ? first.time : undefined);
   const time =
     fullTime !== undefined && main.time ? roundToThreeDigits(main.time(fullTime, first)) : first.time;
   const names = [main.name];

@@ -196,6 +196,8 @@ test('each seed names one main scenario, and every scenario that applies occurs'
   expect(joinDistinctSorted(plans.map(({ scenarios }) => scenarios![0]!))).toBe(
     namesOf(
       MAIN_SCENARIOS,
+      'one-away',
+      'across-procedure',
       'at-step',
       'long-outage',
       'in-flight',

@@ -44,6 +44,8 @@ export interface Scene extends Required<RunDimensions> {
   readonly fullTime?: number | undefined;
   /** Whether a simulated seed may outlast `time` for a long outage. Other scenarios would make it too costly. */
   readonly mayOutlast?: boolean;
+  /** Whether the seed may outlast `time` while a procedure waits for a fault to end. */
+  readonly mayAwaitProcedure?: boolean;
   /** The scenarios that the seed has already. */
   readonly names: readonly string[];
   readonly random: Random;

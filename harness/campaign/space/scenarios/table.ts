@@ -18,6 +18,12 @@ import {
   seesSends,
   startup,
 } from './moments.ts';
+import {
+  ACROSS_PROCEDURE,
+  acrossProcedure,
+  faultsAcrossProcedure,
+  timeAcrossProcedure,
+} from './procedures.ts';
 import { allowed, kills, type Scenario, type Scene, isRestart } from './scene.ts';
 import {
   absence,
@@ -118,6 +124,13 @@ export const MAIN_SCENARIOS: readonly Row[] = [
     row(one.name, 2, (scene) => atRequests(one, scene), [hasPeers, (scene) => canInterrupt(one, scene)]),
   ),
   row('at-step', 40, atAnyStep, [({ space }) => space.hasProcedures === true]),
+  row(
+    ACROSS_PROCEDURE,
+    30,
+    acrossProcedure,
+    [(scene) => faultsAcrossProcedure(scene).length > 0],
+    timeAcrossProcedure,
+  ),
   row('in-flight', 40, inFlight, [hasPeers, has('usesSockets'), allows('partition', 'crash')]),
   row('flapping', 3, flapping, [canFlap]),
   row('flapping', 17, flapping, [canFlap, hasPeers]),

@@ -11,6 +11,8 @@ import type { SandboxRun } from '../../../hosts/definition.ts';
 import type { HostOptions } from '../../../hosts/host.ts';
 import { planTopology, type Plan } from '../../../plan/index.ts';
 import { faultsOfProcedures } from '../../../plan/procedures.ts';
+import { describeUserModules } from '../../../plan/system/user-code.ts';
+import { forgetImportedFiles } from '../../../../platform/node/modules/import-file.ts';
 import { connect, serializeError } from '../../../../platform/node/rpc.ts';
 import { RunFolder } from '../../../store/run-folder.ts';
 import type { LiveControl, RunHandle } from '../live.ts';
@@ -136,7 +138,8 @@ async function executeRequest({
     await harnessPeer.emit('failed', serializeError(error));
   }
   const start = sandboxStartForPlan(plan);
-  if ('endRun' in start && (await start.endRun())) return;
+  if ('endRun' in start && (await start.endRun()))
+    return describeUserModules(plan) === undefined ? undefined : forgetImportedFiles();
   // Exit explicitly, which also ends any remaining client programs and connections.
   process.exit();
 }
