@@ -1,9 +1,12 @@
 /** Version 0.6.0 gave every simulation the delays of a search, without naming them in its plan. Its runs repeat only with them. */
-import { basename, dirname, resolve, win32 } from 'node:path';
+import { existsSync, readdirSync } from 'node:fs';
+import { basename, dirname, join, resolve, win32 } from 'node:path';
 import { isMap, parseDocument } from 'yaml';
 import { METADATA_FILE } from '../store/about-run.ts';
 import { objectsAt, readFields, type Fields } from './fields.ts';
 
+const REPORT_FILE = 'report.json';
+const CAMPAIGN_PREFIX = 'explored-';
 const DELAYS_OF_RELEASE = { reorderDelay: { min: '10ms', max: '100ms' }, slowFileCalls: true };
 
 /** Returns `text` unchanged unless `file` is the plan of a simulation that 0.6.0 has recorded. A shard's record names its `build`. */
@@ -30,7 +33,18 @@ function runsStoredWith(file: string): readonly string[] {
   if (basename(file) === 'plan.yaml') return [folder];
   if (!/^\d+\.yaml$/.test(basename(file))) return [];
   // The path may have the separators of any system.
-  return objectsAt(readFields(folder, 'report.json'), 'recorded').map((run) =>
-    resolve(folder, '..', win32.basename(String(run['folder']))),
-  );
+  return reportsOf(folder)
+    .flatMap((report) => objectsAt(report, 'recorded'))
+    .map((run) => resolve(folder, '..', win32.basename(String(run['folder']))));
+}
+
+/** The `merge` of 0.6.0 left each shard's plans in a folder without a report, which the merged report beside it names. */
+function reportsOf(folder: string): readonly Fields[] {
+  if (existsSync(join(folder, REPORT_FILE))) return [readFields(folder, REPORT_FILE)];
+  const [parent, name] = [resolve(folder, '..'), basename(resolve(folder))];
+  if (!name.startsWith(CAMPAIGN_PREFIX)) return [];
+  return readdirSync(parent)
+    .filter((other) => other.startsWith(CAMPAIGN_PREFIX))
+    .map((other) => readFields(join(parent, other), REPORT_FILE))
+    .filter((report) => JSON.stringify(report).split(/[\\/]/).includes(name));
 }
