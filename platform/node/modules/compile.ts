@@ -105,9 +105,11 @@ export function compileModule(
   // An `await` is a syntax error in a static block, whereas a function would take `await (x)` for a call.
   const awaits =
     commonJs === undefined && /\bawait\b/.test(syncCode) && !isScript(`(class { static { ${syncCode}\n} })`);
+  const self =
+    commonJs === undefined && (settings?.format ?? 'module') === 'module' ? 'undefined' : 'exports';
   const compile = <Run>(keyword: string, body: string): Run => {
     // The inner function lets the module declare a name such as `require` itself.
-    const text = `((${PARAMETERS}) => (${keyword} function () { ${body}\n}).call(exports))`;
+    const text = `((${PARAMETERS}) => (${keyword} function () { ${body}\n}).call(${self}))`;
     if (hookedCode === undefined) scriptTexts.set(file, text);
     return runInThisContext(isLibrary ? text : text + sourceMapComment(url, source), {
       // Packages such as `bindings` compare the names in a stack with `__filename`.

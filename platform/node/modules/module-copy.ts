@@ -258,7 +258,10 @@ export class ModuleCopy {
     if (instance?.module === module) instance.compiled = compiled;
 
     const resolve = (specifier: string): string => this.#resolve(String(specifier), file, compiled.resolve);
-    const resolveUrl = (specifier: string): string => urlOf(resolve(specifier));
+    const resolveUrl = (specifier: string): string => {
+      const target = resolve(specifier);
+      return isBuiltin(target) ? target.replace(/^(node:)?/, 'node:') : urlOf(target);
+    };
 
     const view = (specifier: string, namespace: Exports): Exports =>
       this.#viewFrom(compiled, specifier, resolve(specifier), namespace);

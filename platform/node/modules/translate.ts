@@ -13,6 +13,7 @@ import { Declarations, type Resolve } from './declarations.ts';
 import { keepImports } from './kept-imports.ts';
 import { resolveMetadataTypes } from './metadata-types.ts';
 import { DECORATOR, stripTypes, type TypeScriptSettings } from './typescript.ts';
+import { disguiseUsing, keepUsing } from './using.ts';
 
 export interface Translation {
   readonly code: string;
@@ -54,8 +55,11 @@ interface Babel {
 }
 
 /** Raise this when a change here, or an upgrade of jiti or SWC, changes what is produced. */
-const CACHE_VERSION = 4;
+const CACHE_VERSION = 5;
 const SYNTAX_ERROR = /^exports\.__JITI_ERROR__ = (.*)/;
+/** Babel calls an anonymous default export `_default`. A getter leaves that name in stack traces, and so in signatures. */
+const DEFAULT_NAMING = `
+;if (typeof exports.default === 'function' && exports.default.name === '_default') Reflect.defineProperty(exports.default, 'name', { get: () => 'default' });`;
 /** jiti differs from `tsc` only in files with one of these words. Others are spared the time that SWC takes to load. */
 const NEEDS_SWC = /\b(class|using)\b|\b(namespace|module)\s+[\w$.]+\s*\{/;
 
@@ -81,7 +85,10 @@ export function translate(
 
     let stripped;
     try {
-      stripped = classes && NEEDS_SWC.test(source) ? stripTypes(file, typed, classes) : undefined;
+      stripped =
+        classes && NEEDS_SWC.test(source)
+          ? stripTypes(file, disguiseUsing(file, typed, declarations), classes)
+          : undefined;
     } catch (error) {
       if (error instanceof SyntaxError) fail(error.message, Reflect.get(error, 'line') as number);
       throw error;
@@ -98,6 +105,7 @@ export function translate(
         plugins: [
           collectImports(usedImports, classes !== undefined),
           renameImportMeta,
+          keepUsing,
           ...(map ? [restoreLines(map)] : []),
         ],
       },
@@ -107,7 +115,8 @@ export function translate(
     if (error === undefined) {
       const { files, missingImports } = declarations;
       const dependencies = files.filter((other) => other !== file);
-      return { code, usedImports, dependencies, missingImports, guessesFields };
+      const naming = /\b_default\b/.test(code) && !/\b_default\b/.test(source) ? DEFAULT_NAMING : '';
+      return { code: code + naming, usedImports, dependencies, missingImports, guessesFields };
     }
     const { message, line, column } = JSON.parse(error) as { message: string } & Position;
     return fail(message, (map && sourceLineOf(map, { line, column })) ?? line);

@@ -3,8 +3,8 @@
  *
  * @module-tag deep
  */
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { execaNode } from 'execa';
 import ts from 'typescript';
 import { expect, test } from 'vitest';
@@ -19,7 +19,10 @@ const ES_MODULE = "Object.defineProperty(exports, '__esModule', { value: true })
 /** Returns the path of the first file. */
 function save(files: Record<string, string>): string {
   const folder = mkdtempSync(join(parent, 'case-'));
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), text);
+  }
   return join(folder, Object.keys(files)[0]!);
 }
 
@@ -341,3 +344,23 @@ test('a type, and a name that CommonJS adds later, may be imported', async () =>
 
   expect(await resultOf(files)).toBe(3);
 });
+
+test.each<[string, Record<string, string>, string[]]>([
+  ['an installed 5', { 'node_modules/typescript/package.json': '{ "version": "5.9.3" }' }, []],
+  ['an installed 7', { 'node_modules/typescript/package.json': '{ "version": "7.1.2" }' }, ['x']],
+  ['a required 6', { 'package.json': '{ "devDependencies": { "typescript": "^6.0.0" } }' }, ['x']],
+  [
+    'an alias of 6',
+    { 'package.json': '{ "devDependencies": { "typescript": "npm:@typescript/typescript6@6.0.2" } }' },
+    ['x'],
+  ],
+  ['a required 5', { 'package.json': '{ "dependencies": { "typescript": "~5.4" } }' }, []],
+])(
+  'without a target, a field without a value follows the TypeScript of the project: %s',
+  async (_, files, keys) => {
+    const main = 'class C { x?: number } export default Object.keys(new C())';
+    const config = '{ "compilerOptions": { "module": "commonjs", "outDir": "dist" } }';
+
+    expect(await resultOf({ 'main.ts': main, 'tsconfig.json': config, ...files })).toEqual(keys);
+  },
+);

@@ -37,6 +37,7 @@ export interface TypeScriptSettings {
   readonly keepsImports: boolean;
 }
 
+const COMPILERS = ['typescript', '@typescript/native-preview'];
 const TARGET_WITHOUT_FIELDS = /^es(3|5|6|201\d|202[01])$/i;
 export const DECORATOR = /(?:^|[({,;]|\bexport)[ \t]*@[A-Za-z_$][\w$.]*[\s(]/m;
 const PARAMETER_PROPERTY =
@@ -54,8 +55,11 @@ export function typeScriptSettingsOf(file: string, source: string, hasProject: b
   const hasItsFormat = isIncluded || packageTypeOf(dirname(file)) !== 'module';
   const module = (hasItsFormat && options.module?.toLowerCase()) || '';
   const format = formatOf(file, module);
+  // TypeScript 6 changed the defaults of `target`, `strict` and `esModuleInterop`.
+  const hasOldDefaults = project === undefined || (typeScriptVersionAt(dirname(project.path)) ?? 5) < 6;
   // Unless `module` implies another, the default target of TypeScript 5 is ES5. Other tools define fields.
-  const lacksTarget = isIncluded && options.target === undefined && !module.startsWith('node');
+  const lacksTarget =
+    isIncluded && hasOldDefaults && options.target === undefined && !module.startsWith('node');
   const runner = lacksTarget ? runnerOf(options, format, source) : 'other';
   const target = options.target ?? (runner === 'other' ? 'esnext' : 'es5');
   // Without a declaration, decorators are legacy ones, as they are for jiti alone.
@@ -70,10 +74,10 @@ export function typeScriptSettingsOf(file: string, source: string, hasProject: b
       verbatimModuleSyntax: isIncluded && options.verbatimModuleSyntax === true,
     },
     format,
-    hasCallableNamespaces: isIncluded && format !== 'module' && options.esModuleInterop !== true,
+    hasCallableNamespaces: isIncluded && format !== 'module' && !(options.esModuleInterop ?? !hasOldDefaults),
     metadata:
       legacyDecorator && options.emitDecoratorMetadata === true
-        ? { isStrict: options.strictNullChecks ?? options.strict === true }
+        ? { isStrict: options.strictNullChecks ?? options.strict ?? !hasOldDefaults }
         : undefined,
     guessesDecorators: hasProject && !isDeclared && DECORATOR.test(source),
     guessesFields: runner === 'either' && !('useDefineForClassFields' in options) && /\bclass\b/.test(source),
@@ -141,12 +145,45 @@ function formatOf(file: string, module: string): ImportFormat {
   return module.startsWith('node') ? 'commonjs' : 'open';
 }
 
-function packageTypeOf(folder: string): unknown {
+/** Returns the major version of the compiler that the project in `folder` has installed, or else of the one that it asks for. */
+function typeScriptVersionAt(folder: string): number | undefined {
+  const folders = [folder];
+  while (dirname(folders.at(-1)!) !== folders.at(-1)) folders.push(dirname(folders.at(-1)!));
+  const versions = folders.values().flatMap((one) => {
+    const { dependencies, devDependencies } = manifestIn(one) ?? {};
+    const asked = { ...dependencies, ...devDependencies };
+    return COMPILERS.map((name) => manifestIn(join(one, 'node_modules', name))?.version ?? asked[name]);
+  });
+  // A range may follow the name of an alias, as in `npm:@typescript/typescript6@^6.0.2`.
+  return versions
+    .map((version) =>
+      /^(latest|next|\*)$/.test(version ?? '')
+        ? Infinity
+        : Number(/^(?:npm:.+@)?[~^>=v ]*(\d+)/.exec(version ?? '')?.[1]),
+    )
+    .find((major) => major > 0);
+}
+
+interface Manifest {
+  readonly type?: unknown;
+  readonly version?: string;
+  readonly dependencies?: { readonly [name: string]: string };
+  readonly devDependencies?: Manifest['dependencies'];
+}
+
+function manifestIn(folder: string): Manifest | undefined {
   try {
-    return (JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as { type?: unknown }).type;
+    return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8').replace(/^\uFEFF/, '')) as Manifest;
   } catch {
-    return dirname(folder) === folder ? undefined : packageTypeOf(dirname(folder));
+    return undefined;
   }
+}
+
+function packageTypeOf(folder: string): unknown {
+  const manifest = manifestIn(folder);
+  return manifest !== undefined || dirname(folder) === folder
+    ? manifest?.type
+    : packageTypeOf(dirname(folder));
 }
 
 export const loadSwc = (): typeof Swc => createRequire(import.meta.url)('@swc/wasm') as typeof Swc;
