@@ -1,9 +1,9 @@
 # The steps of .ci/run, which sources this file. Steps of each kind start in the order given here.
-PACKAGES=(git jq iproute2 procps util-linux python3 nftables chromium etcd-server redis-server redis-sentinel postgresql-15 openssl
+PACKAGES=(git jq iproute2 procps util-linux python3 nftables chromium etcd-server redis-server redis-sentinel postgresql-15 mariadb-server openssl
   docker.io busybox-static socat openssh-server curl gcc g++ make rustc cargo default-jdk-headless sqlite3 libsqlite3-dev gdb elfutils lcov
   gcc-aarch64-linux-gnu g++-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-arm cpio e2fsprogs xz-utils)
 # Only some deep tests need these, and are skipped without them.
-[ -z "$all" ] || PACKAGES+=(mariadb-server cmake kotlin ruby-rspec)
+[ -z "$all" ] || PACKAGES+=(cmake kotlin ruby-rspec)
 # From conda-forge, for the tests of `go-test` and the lab template.
 TOOLCHAIN=go-nocgo
 
@@ -87,6 +87,7 @@ servers() {
     done
     [ "$code" -eq 0 ] || status=1
   done
+  PATH=$PATH:$scratch/servers/bin REAL_SYSTEMS='galera rabbitmq mongodb seaweedfs' npm run --silent test:deep -- real-systems || status=1
   return "$status"
 }
 # better-sqlite3 is no development dependency, because it must be compiled. Without optimization, that takes under a minute.
@@ -148,6 +149,8 @@ step gate computes test "the README's test command" npm test
 step gate computes lint "types, lint rules, formatting, import rules and unused exports" npm run lint
 step gate computes packed 'the package, installed into an empty project' bash .ci/packed.sh archive
 step gate computes kept 'the inputs and stored runs of earlier releases' npm run --silent test:deep -- testing/installed/{release,restored}
+step gate computes options 'PostgreSQL, MariaDB, Redis and etcd pass in lockstep with each of their options' \
+  env REAL_SYSTEMS='postgres mysql redis redis-sentinel redis-cluster etcd' npm run --silent test:deep -- real-systems
 step all computes git-url 'the package, installed from a Git URL' bash .ci/packed.sh git
 step all computes runners 'Jest, ts-jest, Bun and Deno' bash .ci/runners.sh
 step all computes sqlite-adapter 'better-sqlite3 works on a simulated node as in Node.js' sqlite_adapter
