@@ -115,9 +115,13 @@ export function makeFolder(
   }
 }
 
-export function makeTemporaryFolder(files: FileCalls, prefix: string, options: unknown): unknown {
+export function temporaryName(files: FileCalls, prefix: string): string {
   const draw = (): string => NAME_CHARACTERS[Math.floor(files.user.random() * NAME_CHARACTERS.length)]!;
-  const path = prefix + Array.from({ length: 6 }, draw).join('');
+  return prefix + Array.from({ length: 6 }, draw).join('');
+}
+
+export function makeTemporaryFolder(files: FileCalls, prefix: string, options: unknown): unknown {
+  const path = temporaryName(files, prefix);
   files.makeFolder(path, 0o700, 'mkdtemp');
   return encoded(path, optionsOf(options));
 }

@@ -1,5 +1,6 @@
 /** The functions of `node:fs` on files and descriptors, as steps (`steps.ts`). Those on whole folders are in `folders.ts`. */
 import { constants } from 'node:fs';
+import { resolve } from 'node:path';
 import { bytesOf } from '../globals/thread-pool.ts';
 import {
   dataOf,
@@ -17,7 +18,7 @@ import {
   type Options,
 } from './arguments.ts';
 import type { FileCalls } from './calls.ts';
-import { systemError, unlessMissing } from './errors.ts';
+import { systemError, unlessMissing, wrongType } from './errors.ts';
 import {
   copy,
   copyFile,
@@ -27,6 +28,7 @@ import {
   openFolder,
   remove,
   removeFolder,
+  temporaryName,
 } from './folders.ts';
 import type { Inode } from './inode.ts';
 import { statsOf } from './stats.ts';
@@ -40,6 +42,7 @@ const WRITE_BYTES = 512 * 1024;
 const FILE_SYSTEM = {
   type: 0xef53,
   bsize: 4096,
+  frsize: 4096,
   blocks: 2 ** 24,
   bfree: 2 ** 23,
   bavail: 2 ** 23,
@@ -127,8 +130,30 @@ function readFile(files: FileCalls, file: unknown, given: unknown): Steps {
     yield;
     throwIfAborted(options);
     const bytes = files.read(descriptor, Infinity);
-    return options.encoding ? bytes.toString(options.encoding as BufferEncoding) : Buffer.from(bytes);
+    const { buffer } = options as { readonly buffer?: unknown };
+    const result = buffer === undefined ? undefined : copyInto(buffer, bytes);
+    return options.encoding
+      ? bytes.toString(options.encoding as BufferEncoding)
+      : (result ?? Buffer.from(bytes));
   });
+}
+
+/** `given` is the option `buffer` of `readFile`: a view, or a function that returns one for a size. */
+function copyInto(given: unknown, bytes: Buffer): Buffer {
+  const view: unknown = typeof given === 'function' ? given(bytes.length) : given;
+  if (!ArrayBuffer.isView(view))
+    wrongType('options.buffer', 'an instance of Buffer, TypedArray, or DataView', view);
+  const target = bytesOf(view as ArrayBufferView);
+  if (target.length < bytes.length) {
+    const message = `The property 'options.buffer.byteLength' is smaller than the file size of ${bytes.length} bytes. Received ${target.length}`;
+    throw Object.assign(new TypeError(message), { code: 'ERR_INVALID_ARG_VALUE' });
+  }
+  return target.subarray(0, bytes.copy(target));
+}
+
+/** Unlike Node.js's blob, this one keeps the contents that the file has now. */
+function* openAsBlob(files: FileCalls, path: unknown, options?: { readonly type?: string }): Steps {
+  return new Blob([(yield* readFile(files, pathOf(path), undefined)) as Buffer<ArrayBuffer>], options);
 }
 
 /** With `takesIterables`, as in the form with promises, the data may come from a stream. */
@@ -197,6 +222,7 @@ export const FUNCTIONS: { readonly [name: string]: FileFunction } = {
     }),
 
   readFile,
+  openAsBlob,
   writeFile: writeFile('w'),
   appendFile: writeFile('a'),
   copyFile,
@@ -245,6 +271,16 @@ export const FUNCTIONS: { readonly [name: string]: FileFunction } = {
 
   mkdir: onPath(makeFolder),
   mkdtemp: onPath(makeTemporaryFolder),
+  mkdtempDisposable: onPath((files, prefix, options) => {
+    const path = makeTemporaryFolder(files, prefix, options);
+    // The working directory may change before the folder is removed.
+    const fullPath = resolve(files.cwd, String(path));
+    return { path, removal: () => remove(files, fullPath, { recursive: true, force: true }) };
+  }),
+  mkstemp: onPath((files, prefix, options) => {
+    const path = temporaryName(files, prefix);
+    return { path: encoded(path, optionsOf(options)), fd: files.open(path, flagsOf('wx+'), 0o600) };
+  }),
   readdir: onPath(list),
   opendir: onPath(openFolder),
   rmdir: removeFolder,

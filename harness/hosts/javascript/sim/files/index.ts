@@ -15,7 +15,7 @@ import { wrongType } from './errors.ts';
 import { FileHandle, withReadBuffer } from './file-handle.ts';
 import { FUNCTIONS, writeFile, type FileFunction } from './functions.ts';
 import { asPendingWrite } from './pending-writes.ts';
-import { runAsPromise, runLater, runNow } from './steps.ts';
+import { runAsPromise, runLater, runNow, type Steps } from './steps.ts';
 
 type Form = (files: FileCalls, name: string, run: FileFunction, args: readonly unknown[]) => unknown;
 
@@ -32,7 +32,20 @@ const WITH_PROMISES: typeof FUNCTIONS = {
 /** The real file that Node.js's own `readFileSync` is reading. Its loaders call it, and it calls the replaced functions. */
 let realDescriptor: number | undefined;
 
-const synchronous: Form = (files, name, run, args) => runNow(run(files, ...args));
+interface TemporaryEntry {
+  readonly path: unknown;
+  readonly fd: number;
+  readonly removal: () => Steps;
+}
+
+const synchronous: Form = (files, name, run, args) => {
+  const result = runNow(run(files, ...args));
+  if (name !== 'mkdtempDisposable') return result;
+
+  const { path, removal } = result as TemporaryEntry;
+  const remove = (): void => void runNow(removal());
+  return { path, remove, [Symbol.dispose]: remove };
+};
 
 const withCallback: Form = (files, name, run, given) => {
   const last = given.findLastIndex((arg) => arg !== undefined);
@@ -53,7 +66,13 @@ const withCallback: Form = (files, name, run, given) => {
 
 const withPromise: Form = async (files, name, run, [file, ...rest]) => {
   const result = await runAsPromise(files, run(files, file instanceof FileHandle ? file.fd : file, ...rest));
-  return name === 'open' ? new FileHandle(files, result as number) : result;
+  if (name === 'open') return new FileHandle(files, result as number);
+  if (name !== 'mkstemp' && name !== 'mkdtempDisposable') return result;
+
+  const { path, fd, removal } = result as TemporaryEntry;
+  if (name === 'mkstemp') return { __proto__: null, path, handle: new FileHandle(files, fd) };
+  const remove = async (): Promise<void> => void (await runAsPromise(files, removal()));
+  return { __proto__: null, path, remove, [Symbol.asyncDispose]: remove };
 };
 
 export function replaceFiles(): void {
@@ -61,12 +80,34 @@ export function replaceFiles(): void {
   replaceFunction(fs.realpath, 'native', 'realpath', withCallback);
   for (const name of functionNamesOf(fs)) {
     if (/^create\w+Stream$/.test(name)) replaceStream(name);
+    else if (name === 'openAsBlob') replaceFunction(fs, name, name, withPromise);
     else replaceFunction(fs, name, name, name.endsWith('Sync') ? synchronous : withCallback);
   }
   // Node.js defines these two when they are first read.
   for (const name of ['opendir', 'opendirSync'])
     replaceFunction(fs, name, name, name === 'opendir' ? withCallback : synchronous);
   for (const name of functionNamesOf(fs.promises)) replaceFunction(fs.promises, name, name, withPromise);
+  replacePeriodicFlush();
+}
+
+/** `Utf8Stream` has kept the real `setInterval`. */
+function replacePeriodicFlush(): void {
+  replaceWith(fs, 'Utf8Stream', {
+    construct(target, args, newTarget) {
+      const { periodicFlush } = Object(args[0]) as { readonly periodicFlush?: number };
+      if (currentNode() === undefined || !(periodicFlush! > 0))
+        return Reflect.construct(target, args, newTarget) as object;
+
+      const stream = Reflect.construct(
+        target,
+        [{ ...args[0], periodicFlush: 0 }],
+        newTarget,
+      ) as fs.Utf8Stream;
+      const timer = setInterval(() => stream.flush(() => undefined), periodicFlush).unref();
+      stream.once('close', () => clearInterval(timer));
+      return Object.defineProperty(stream, 'periodicFlush', { value: periodicFlush });
+    },
+  });
 }
 
 function replaceFunction(owner: object, key: string, fullName: string, form: Form): void {

@@ -11,6 +11,17 @@ const TYPES = {
   device: { bits: 0o020000, entry: 6 },
 } as const;
 
+/** Node.js's own getters need private fields. */
+const INSTANTS = Object.fromEntries(
+  ['atime', 'mtime', 'ctime', 'birthtime'].map((name) => {
+    function get(this: Record<string, number | bigint>): Temporal.Instant {
+      const nanoseconds = this[`${name}Ns`] ?? BigInt(Math.round(Number(this[`${name}Ms`]) * 1000)) * 1000n;
+      return new Temporal.Instant(nanoseconds as bigint);
+    }
+    return [`${name}Instant`, { get, configurable: true }];
+  }),
+);
+
 let bigIntPrototype: object | undefined;
 
 export function statsOf(inode: Inode, isBigInt = false): fs.Stats {
@@ -53,7 +64,7 @@ export function statsOf(inode: Inode, isBigInt = false): fs.Stats {
     name,
     { value, enumerable: true, writable: true, configurable: true },
   ]);
-  return Object.create(prototype, Object.fromEntries(descriptors)) as fs.Stats;
+  return Object.create(prototype, { ...Object.fromEntries(descriptors), ...INSTANTS }) as fs.Stats;
 }
 
 export function entryOf(name: string | Buffer, { kind }: Inode, folder: string): fs.Dirent {

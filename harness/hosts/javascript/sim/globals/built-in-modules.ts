@@ -1,25 +1,14 @@
 /** Gives built-in modules the refusals and caveats that `built-ins.ts` lists, unless another file of this folder simulates them. */
 import Module from 'node:module';
-import { BUILT_IN_EXPORTS, BUILT_IN_MODULES } from '../built-ins.ts';
-import { LOCKSTEP_ADVICE, refuse, runAsHarness, type RunningNode } from '../guard.ts';
+import { OWNERS, treatmentsOf } from '../built-ins.ts';
+import { currentNode, LOCKSTEP_ADVICE, refuse, runAsHarness, type RunningNode } from '../guard.ts';
 import { withSharedPatches } from './patches.ts';
 import { perNode } from './realm.ts';
-import { optionalBuiltIn, replace } from './replace.ts';
+import { optionalBuiltIn, replace, replaceWith } from './replace.ts';
 import { watchModule } from './slots.ts';
 
-/** Loading these modules takes time or changes others, so they are guarded only when a node first asks for them. */
-const LATE_GUARDS: { readonly [module: string]: (exports: object) => void } = {
-  domain: (exports) => noteCalls(exports, ['create', 'createDomain'], 'node:domain'),
-  inspector(exports) {
-    noteCalls((Reflect.get(exports, 'Session') as typeof Object).prototype, ['connect'], 'node:inspector');
-    refuseCalls(exports, ['open', 'waitForDebugger'], 'node:inspector');
-  },
-  'inspector/promises'(exports) {
-    LATE_GUARDS['inspector']!(process.getBuiltinModule('node:inspector'));
-    refuseCalls(exports, ['open', 'waitForDebugger'], 'node:inspector');
-  },
-  repl: (exports) => refuseCalls(exports, ['start'], 'node:repl'),
-};
+/** Node.js or Faultline loads these anyway. Loading another takes time or changes others, so it is guarded when a node first asks for it. */
+const EARLY_MODULES = 'fs http2 net perf_hooks process util v8 vm worker_threads zlib'.split(' ');
 
 const RUNS_NO_TEST = /^(skip|(before|after)(Each)?)$/;
 
@@ -28,13 +17,6 @@ const modulesOf = perNode(() => new Set<string>());
 
 /** Call after all other replacements. */
 export function guardBuiltIns(): void {
-  for (const [module, treatments] of Object.entries(BUILT_IN_EXPORTS)) {
-    const exports = process.getBuiltinModule(module) as Record<string, unknown>;
-    for (const [name, treatment] of treatments) {
-      if (treatment === 'refused') refuseCalls(exports, [name], `node:${module}`);
-    }
-  }
-
   // A server that drops its privileges would drop those of Faultline.
   for (const name of ['initgroups', 'setegid', 'seteuid', 'setgid', 'setgroups', 'setuid'])
     replace(process, name, (node) => void node.escapes.add('user'));
@@ -48,6 +30,9 @@ export function guardBuiltIns(): void {
     );
   // The harness's own imports must not get a node's patches.
   replace(Module, 'syncBuiltinESMExports', () => undefined);
+
+  for (const name of EARLY_MODULES) guardExports(optionalBuiltIn(`node:${name}`), `node:${name}`);
+  guardExports(Reflect.get(globalThis, 'Storage')?.prototype ?? {}, 'Storage.prototype');
 }
 
 /** Call before a node's code gets a built-in module. */
@@ -56,7 +41,7 @@ export function beforeBuiltIn(node: RunningNode, specifier: string): void {
   if (modulesOf(node).has(name)) return;
   modulesOf(node).add(name);
 
-  if (!BUILT_IN_MODULES.has(name)) node.escapes.add(`unsimulated node:${name}`);
+  if (!OWNERS.includes(`node:${name}`)) node.escapes.add(`unsimulated node:${name}`);
   if (!guardedModules.has(name)) withSharedPatches(() => runAsHarness(() => guardModule(name)));
   node.patches?.expectPatches();
 }
@@ -88,19 +73,31 @@ export function guardModule(name: string): void {
   if (name === 'process') return;
 
   const exports = optionalBuiltIn(`node:${name}`);
-  LATE_GUARDS[name]?.(exports);
+  guardExports(exports, `node:${name}`);
+  if (name.startsWith('inspector')) {
+    const inspector = optionalBuiltIn('node:inspector') as { readonly Session?: typeof Object };
+    guardExports(inspector, 'node:inspector');
+    guardCall(inspector.Session?.prototype ?? {}, 'connect', 'caveat', 'node:inspector');
+  }
   watchModule(exports, name);
 }
 
-function refuseCalls(owner: object, names: readonly string[], place: string): void {
-  for (const name of names) replace(owner, name, () => refuse(`${name}() of ${place}`, LOCKSTEP_ADVICE));
+function guardExports(exports: object, owner: string): void {
+  for (const [name, treatment] of treatmentsOf(owner) ?? [])
+    if (treatment === 'refused' || treatment === 'caveat') guardCall(exports, name, treatment, owner);
 }
 
-function noteCalls(owner: object, names: readonly string[], module: string): void {
-  for (const name of names)
-    replace(
-      owner,
-      name,
-      (node, _, original) => (node.escapes.add(`unsimulated ${module}`), runAsHarness(original)),
-    );
+/** Leaves alone a function that has been replaced already. */
+function guardCall(exports: object, name: string, treatment: 'refused' | 'caveat', owner: string): void {
+  const guarded = <Result>(call: () => Result): Result => {
+    const node = currentNode();
+    if (node === undefined) return call();
+    if (treatment === 'refused') refuse(`${name}() of ${owner}`, LOCKSTEP_ADVICE);
+    node.escapes.add(`unsimulated ${name}() of ${owner}`);
+    return runAsHarness(call);
+  };
+  replaceWith(exports, name, {
+    apply: (...call) => guarded(() => Reflect.apply(...call) as unknown),
+    construct: (...call) => guarded(() => Reflect.construct(...call) as object),
+  });
 }

@@ -25,7 +25,9 @@ import { watchForPatches } from './patches.ts';
 import { replaceProcess } from './process.ts';
 import { replaceRandomness } from './random.ts';
 import { countReplacements } from './replace.ts';
+import { replaceSaltedCalls } from './salts.ts';
 import { countWatched } from './slots.ts';
+import { replaceStamps } from './stamps.ts';
 import { replaceSubscriptions } from './subscriptions.ts';
 import { replaceSubtle } from './subtle.ts';
 import { replaceSurroundings } from './surroundings.ts';
@@ -66,6 +68,7 @@ function replaceOnce(): void {
 
   replaceSubtle();
   replaceKeyGeneration();
+  replaceSaltedCalls();
   replaceCryptoJobs();
   replaceCompression();
   replaceWebAssembly();
@@ -78,6 +81,7 @@ function replaceOnce(): void {
   replaceSubscriptions();
   replaceEventTimes();
   replaceUserTiming();
+  replaceStamps();
   replaceLifetimes();
   replaceLocks();
   showMainThread();

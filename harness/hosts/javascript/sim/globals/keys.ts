@@ -1,16 +1,17 @@
 /** Draws a node's cryptographic keys from its seed. OpenSSL has a generator of its own, which cannot be seeded. */
 import nodeCrypto, { type KeyObject } from 'node:crypto';
 import { replace } from './replace.ts';
+import { unseeded } from './salts.ts';
 
 export function replaceKeyGeneration(): void {
   replace(nodeCrypto, 'generateKeySync', (_, __, original) =>
     nodeCrypto.createSecretKey(nodeCrypto.randomBytes((original() as KeyObject).symmetricKeySize!)),
   );
 
-  replace(nodeCrypto, 'generateKeyPairSync', (_, [type, options], original) => {
+  replace(nodeCrypto, 'generateKeyPairSync', (node, [type, options], original) => {
     const { publicKeyEncoding, privateKeyEncoding, ...parameters } = options ?? {};
-    const redraw = REDRAW[type];
-    if (redraw === undefined) return original();
+    const redraw = /^ml-(kem|dsa)-/.test(type) ? redrawSeed : REDRAW[type];
+    if (redraw === undefined) return unseeded(node, `a key of type ${type}`, original());
 
     const sample = original([type, parameters]) as Record<'publicKey' | 'privateKey', KeyObject>;
     const privateKey = redraw(sample.privateKey);
@@ -20,6 +21,47 @@ export function replaceKeyGeneration(): void {
       privateKey: privateKeyEncoding ? privateKey.export(privateKeyEncoding) : privateKey,
     };
   });
+
+  replaceKeyAgreement();
+  replace(nodeCrypto, 'generatePrimeSync', (node, [bits, options], original) => {
+    const sample = original();
+    if (options?.safe || options?.add !== undefined || bits < MIN_DRAWN_PRIME_BITS)
+      return unseeded(node, 'generatePrime() for a special or small prime', sample);
+    const prime = drawPrime(bits, 1n);
+    return options?.bigint
+      ? prime
+      : new Uint8Array(Buffer.from(prime.toString(16).padStart(2 * Math.ceil(bits / 8), '0'), 'hex')).buffer;
+  });
+}
+
+/** Below this size, the search for the next prime may need another bit. */
+const MIN_DRAWN_PRIME_BITS = 32;
+
+function replaceKeyAgreement(): void {
+  const { ECDH, DiffieHellman, DiffieHellmanGroup } = nodeCrypto;
+  replace(ECDH.prototype, 'generateKeys', (_, [encoding, format], original, curve: nodeCrypto.ECDH) => {
+    // The secret has no more bits than a coordinate, and two leading zeros keep it below the order of any curve.
+    original([]);
+    const length = curve.getPublicKey(null, 'compressed').length - 1;
+    curve.setPrivateKey(nodeCrypto.randomBytes(length - 2));
+    return curve.getPublicKey(encoding, format);
+  });
+
+  const { setPrivateKey, getPrivateKey } = DiffieHellman.prototype as nodeCrypto.DiffieHellman;
+  replace(DiffieHellman.prototype, 'generateKeys', (_, __, original, group: nodeCrypto.DiffieHellman) => {
+    try {
+      Reflect.apply(getPrivateKey, group, []);
+    } catch {
+      Reflect.apply(setPrivateKey, group, [nodeCrypto.randomBytes(group.getPrime().length - 1)]);
+    }
+    return original();
+  });
+  replace(DiffieHellmanGroup.prototype, 'generateKeys', (node, _, original) =>
+    unseeded(node, 'getDiffieHellman()', original()),
+  );
+  replace(nodeCrypto, 'createDiffieHellman', (node, [prime], original) =>
+    typeof prime === 'number' ? unseeded(node, 'createDiffieHellman() with a size', original()) : original(),
+  );
 }
 
 /** Each function returns a seeded key with the parameters of a sample. */
@@ -38,6 +80,17 @@ function redrawBytes(sample: KeyObject): KeyObject {
   const encoding = { format: 'der', type: 'pkcs8' } as const;
   return nodeCrypto.createPrivateKey({
     key: nodeCrypto.randomFillSync(sample.export(encoding), HEADER_BYTES),
+    ...encoding,
+  });
+}
+
+/** OpenSSL stores such a key as its seed, which comes last. */
+function redrawSeed(sample: KeyObject): KeyObject {
+  const encoding = { format: 'der', type: 'pkcs8' } as const;
+  const key = sample.export(encoding);
+  const length = sample.asymmetricKeyType!.startsWith('ml-kem') ? 64 : 32;
+  return nodeCrypto.createPrivateKey({
+    key: nodeCrypto.randomFillSync(key, key.length - length),
     ...encoding,
   });
 }

@@ -64,7 +64,7 @@ export function replaceProcess(): void {
   // A test runner's own listener would report the rejection as a failure of the test.
   replace(process, 'emit', (node, [event, ...args], original) => {
     const events = node.realm.processEvents;
-    if (event === 'warning') node.print(String(args[0]));
+    if (event === 'warning') node.print(`${String(args[0])}\n`);
     // Node.js itself reports an exception of a callback that its native code has called.
     if (event === 'uncaughtExceptionMonitor') return false;
     if (event !== 'unhandledRejection' && event !== 'uncaughtException')

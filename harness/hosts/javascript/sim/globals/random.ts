@@ -30,6 +30,13 @@ export function replaceRandomness(): void {
     'randomBytes',
     withCallback((node, args, original) => fill(node, original(args) as Bytes)),
   );
+  // Reading one of these old names would print a warning with `--pending-deprecation`.
+  for (const alias of ['pseudoRandomBytes', 'prng', 'rng'])
+    Reflect.defineProperty(nodeCrypto, alias, {
+      value: nodeCrypto.randomBytes,
+      writable: true,
+      configurable: true,
+    });
   replace(
     nodeCrypto,
     'randomInt',

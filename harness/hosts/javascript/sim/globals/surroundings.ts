@@ -3,6 +3,7 @@ import os from 'node:os';
 import perfHooks, { type EventLoopUtilization } from 'node:perf_hooks';
 import tty from 'node:tty';
 import util from 'node:util';
+import v8 from 'node:v8';
 import workerThreads from 'node:worker_threads';
 import { currentNode, type RunningNode } from '../guard.ts';
 import { perNode } from './realm.ts';
@@ -69,6 +70,19 @@ function replaceResourceUse(): void {
   replace(os, 'freemem', () => Math.min(FREE_BYTES, os.totalmem()));
   for (const name of ['cpuUsage', 'threadCpuUsage', 'resourceUsage'])
     replace(process, name, (_, __, original) => zeroed(original([]) as object));
+  replace(v8, 'getHeapStatistics', (_, __, original) => ({
+    ...zeroed(original() as object),
+    total_heap_size: MEMORY.heapTotal,
+    total_physical_size: MEMORY.heapTotal,
+    used_heap_size: MEMORY.heapUsed,
+    external_memory: MEMORY.external,
+    total_available_size: FREE_BYTES,
+    heap_size_limit: FREE_BYTES + MEMORY.heapUsed,
+  }));
+  replace(v8, 'getHeapSpaceStatistics', (_, __, original) =>
+    (original() as v8.HeapSpaceInfo[]).map((space) => ({ ...zeroed(space), space_name: space.space_name })),
+  );
+  replace(v8, 'getHeapCodeStatistics', (_, __, original) => zeroed(original() as object));
   replace(os, 'loadavg', () => [0, 0, 0]);
   replace(os, 'cpus', (node, _, original) =>
     (original() as os.CpuInfo[]).map(({ model, times }) => ({

@@ -4,6 +4,7 @@ import zlib from 'node:zlib';
 import type { RunningNode } from '../guard.ts';
 import { refuseLayout } from '../sockets/layout.ts';
 import { replace, replaceWith } from './replace.ts';
+import { noteSalt } from './salts.ts';
 import { assertAsynchronous, startTimer } from './timers.ts';
 
 /** Jobs take different times, so two of them can finish in either order, as they can on a thread pool. */
@@ -40,7 +41,11 @@ export function replaceCryptoJobs(): void {
   for (const name of CRYPTO_JOBS)
     replace(nodeCrypto, name, (node, args, original) => {
       const callback: unknown = args.at(-1);
-      if (typeof callback !== 'function') return original();
+      if (typeof callback !== 'function') {
+        const result = original();
+        noteSalt(node, name, args);
+        return result;
+      }
       assertAsynchronous(node, `${name}() of node:crypto`);
 
       const compute = Reflect.get(nodeCrypto, `${name}Sync` in nodeCrypto ? `${name}Sync` : name);

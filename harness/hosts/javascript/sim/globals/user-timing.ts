@@ -1,5 +1,6 @@
-/** Gives each node its own marks and measures of `performance`, on its own clock. */
-import type { RunningNode } from '../guard.ts';
+/** Gives each node its own marks, measures and timings of `performance`, on its own clock. */
+import perfHooks, { type RecordableHistogram } from 'node:perf_hooks';
+import { currentNode, type RunningNode } from '../guard.ts';
 import { uptimeOf } from './clocks.ts';
 import { perNode } from './realm.ts';
 import { replace } from './replace.ts';
@@ -41,6 +42,72 @@ export function replaceUserTiming(): void {
   replace(performance, 'clearMeasures', (node, [name]) => clear(node, 'measure', name));
   // `fetch` reports each request to a buffer of the thread, which starts a real timer when it is full.
   replace(performance, 'markResourceTiming', () => undefined);
+
+  replaceHistogramClocks();
+  replaceNodeTiming();
+}
+
+/** A histogram takes no value below 1 ns. */
+const nanosecondsSince = (start: number): number => Math.max(1, Math.ceil((performance.now() - start) * 1e6));
+
+function replaceHistogramClocks(): void {
+  for (const owner of [perfHooks, performance])
+    replace(owner, 'timerify', (_, [timed, options], original) => {
+      const { name, length } = original() as () => unknown;
+      function timerified(this: unknown, ...args: unknown[]): unknown {
+        const start = performance.now();
+        const end = (): void => options?.histogram?.record(nanosecondsSince(start));
+        const result = new.target ? Reflect.construct(timed, args) : timed.apply(this, args);
+        if (!new.target && typeof result?.finally === 'function') return result.finally(end);
+        end();
+        return result;
+      }
+      return Object.defineProperties(timerified, { name: { value: name }, length: { value: length } });
+    });
+
+  const latest = new WeakMap<RecordableHistogram, number>();
+  const prototype = Object.getPrototypeOf(perfHooks.createHistogram()) as object;
+  replace(prototype, 'recordDelta', (_, __, ___, histogram: RecordableHistogram) => {
+    if (latest.has(histogram)) histogram.record(nanosecondsSince(latest.get(histogram)!));
+    latest.set(histogram, performance.now());
+  });
+}
+
+/** A node starts at once, and its event loop is idle ever after. */
+function replaceNodeTiming(): void {
+  const real = performance.nodeTiming;
+  const timingOf = (node: RunningNode): object => {
+    const started = {
+      startTime: 0,
+      nodeStart: 0,
+      v8Start: 0,
+      bootstrapComplete: 0,
+      environment: 0,
+      loopStart: 0,
+    };
+    const uptime = uptimeOf(node);
+    const timing = {
+      name: 'node',
+      entryType: 'node',
+      ...started,
+      duration: uptime,
+      loopExit: -1,
+      idleTime: uptime,
+    };
+    return { ...timing, uvMetricsInfo: { loopCount: 0, events: 0, eventsWaiting: 0 }, toJSON: () => timing };
+  };
+  Object.defineProperty(performance, 'nodeTiming', {
+    configurable: true,
+    get() {
+      const node = currentNode();
+      return node === undefined ? real : timingOf(node);
+    },
+  });
+  replace(performance, 'toJSON', () => ({
+    nodeTiming: performance.nodeTiming,
+    timeOrigin: performance.timeOrigin,
+    eventLoopUtilization: performance.eventLoopUtilization(),
+  }));
 }
 
 function record(node: RunningNode, entry: Entry): Entry {
