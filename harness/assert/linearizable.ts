@@ -3,7 +3,6 @@
  * not pass.
  */
 import { createHash } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { models, validateMembers, type Model } from 'porcupine-ts';
@@ -20,6 +19,7 @@ import { isUserModel, wrapUserModel } from '../../checkers/user-model/user-model
 import { isClientOp, type Op } from '../../history/op.ts';
 import { HistoryFormatError } from '../../history/reader.ts';
 import { workloads } from '../../workloads/index.ts';
+import type { Secrets } from '../secrets/secrets.ts';
 import type { Explanation } from '../judge/explain/index.ts';
 import { Explainer } from '../judge/explain/linearizable.ts';
 import { historyJudgeOptions } from '../judge/history-options.ts';
@@ -41,7 +41,6 @@ import { HistoryProfiler } from '../judge/interpret/history-profile.ts';
 import { Translator } from '../judge/interpret/operations/translator.ts';
 import { AmbiguousHistoryError } from '../judge/interpret/operations/ambiguous-history-error.ts';
 import { formatCheckResults } from '../views/terminal/verdict.ts';
-import { makeFolder } from '../../platform/os/make-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { shellWord } from '../../platform/text/shell-words.ts';
 import {
@@ -236,15 +235,19 @@ async function judgeGiven(
   );
 
   const { verdict } = found;
-  const savedFile = verdict === 'valid' ? undefined : saveHistory(ops, options.keepIn ?? 'results');
+  // A test that passes is spared the filter's modules and the search for `.env` files.
+  const secrets =
+    verdict === 'valid' ? undefined : (await import('../secrets/secrets.ts')).secretsOfCommand(process.cwd());
+  const savedFile = secrets && (await saveHistory(ops, options.keepIn ?? 'results', secrets));
+  const message = formatOutcomeMessage(
+    options.checker,
+    found,
+    savedFile && formatCheckCommand(savedFile, model, options),
+  );
   return {
     verdict,
     caveats: caveatsOf(found.checks),
-    message: formatOutcomeMessage(
-      options.checker,
-      found,
-      savedFile && formatCheckCommand(savedFile, model, options),
-    ),
+    message: secrets?.hide(message) ?? message,
   };
 }
 
@@ -472,7 +475,11 @@ const OPS_PER_PIECE = 2000;
  * Saves the history and returns its path. Returns undefined if saving is disabled or fails, so that a write error does
  * not hide the test failure.
  */
-function saveHistory(ops: readonly Op[], folder: string | false): string | undefined {
+async function saveHistory(
+  ops: readonly Op[],
+  folder: string | false,
+  secrets: Secrets,
+): Promise<string | undefined> {
   if (folder === false || !ops.some(isClientOp)) return undefined;
   // The lines of a long history would take more memory as strings than the check did.
   const pieces: Buffer[] = [];
@@ -485,8 +492,7 @@ function saveHistory(ops: readonly Op[], folder: string | false): string | undef
 
   const file = join(folder, 'histories', `${hash.digest('hex').slice(0, 12)}.jsonl`);
   try {
-    makeFolder(join(folder, 'histories'));
-    for (const [at, piece] of pieces.entries()) writeFileSync(file, piece, { flag: at === 0 ? 'w' : 'a' });
+    (await import('../store/writer.ts')).storeHistory(file, pieces, secrets);
     return file;
   } catch {
     return undefined;

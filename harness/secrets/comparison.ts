@@ -43,7 +43,8 @@ export function withoutRandomWords(template: string): string {
 export function matchesButForSecrets(listed: string, found: string): boolean {
   return (
     replaceRanges(listed, findCertainSecrets(listed), () => '***') === found ||
-    hiddenTexts(listed, found, '\\S+') !== undefined ||
+    // Without its variable, the word may be empty.
+    hiddenTexts(listed, found, '\\S*') !== undefined ||
     hiddenTexts(found, listed, '\\S+')?.some(isPlainText) === false ||
     (hiddenTexts(listed, found, '.+') !== undefined &&
       hiddenTexts(listed, found, `${patternOfVariables()}|\\S+`) !== undefined)

@@ -9,6 +9,7 @@ import {
   BEFORE_PASSWORD,
   findCredentials,
   findPlainPasswords,
+  inSettings,
   isPlainText,
   keptCredentialsIn,
   looksRandom,
@@ -58,17 +59,27 @@ export class Secrets {
 
   /** Adds the secrets of a system. Those of containers are known only once the run has read their files. */
   add(system: SystemSettings): void {
-    for (const [name, password] of findPlainPasswords(system, this.#env)) {
-      if (this.#labelByForm.has(password)) continue;
-      this.#plainPasswords.add(password);
-      this.#labelByForm.set(password, labelOf(name));
-    }
+    this.#addPlain(findPlainPasswords(system, this.#env));
     this.#addAll(findCredentials(system, this.#env));
   }
 
   /** Adds the secrets to which the words of a command refer. */
   addKept(words: readonly string[]): void {
     this.#addAll(keptCredentialsIn(words));
+  }
+
+  /** Adds a value that the run has used under the name of a credential. */
+  addNamed(name: string, value: string): void {
+    this.#addPlain(findPlainPasswords({}, { password: value }).map(([, password]) => [name, password]));
+    this.#addAll(inSettings(value, 'password').map((secret) => [name, secret]));
+  }
+
+  #addPlain(passwords: readonly Variable[]): void {
+    for (const [name, password] of passwords) {
+      if (this.#labelByForm.has(password)) continue;
+      this.#plainPasswords.add(password);
+      this.#labelByForm.set(password, labelOf(name));
+    }
   }
 
   #addAll(credentials: readonly Variable[]): void {
@@ -106,6 +117,11 @@ export class Secrets {
       (!skipsIssued && this.issued.occursIn(text)) ||
       findCertainSecrets(text).length > 0
     );
+  }
+
+  /** For a program, whose libraries may have texts that only look like a URL with a password. */
+  hasKnownSecret(bytes: Buffer): boolean {
+    return bytes.toString(this.isAscii ? 'latin1' : 'utf8').search(this.#pattern) >= 0;
   }
 
   hide(text: string, { hasLabels = false, skipsIssued = false }: HideOptions = {}): string {

@@ -1,6 +1,6 @@
 /** The `Recording` for a test of `go-test` that ran as WebAssembly. */
 import { existsSync, readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { basename, resolve } from 'node:path';
 import { SetupError } from '../../../platform/node/setup-error.ts';
 import { hashOfFile } from '../../../tracer/index.ts';
 import type { SavedGoTest } from '../../run/command/saved-command.ts';
@@ -16,8 +16,9 @@ import {
   type Instances,
   type TestInvocation,
 } from '../../run/go/wasm/instances.ts';
-import { keepInstance, keepModule, summaryOf } from '../../run/go/wasm/kept-instance.ts';
+import { keepInstance, keepModule, moduleNameOf, summaryOf } from '../../run/go/wasm/kept-instance.ts';
 import { judgeTest, type StoredSeed } from '../../run/stored-seed.ts';
+import { withheldHere } from '../../store/writer.ts';
 import type { Rerun, RerunComparison } from './recording.ts';
 import {
   seedOutcome,
@@ -47,12 +48,10 @@ export interface TimedReplay {
 /** `templates/go-test/scheduler.go` prints this before the stacks. */
 const DUMP_HEADING = 'faultline: the goroutines, starting with the one that runs next:\n';
 
-export function wasmSeedRecording(
-  seed: StoredSeed,
-  goTest: SavedGoTest,
-  recordedModule: string,
-): WasmRecording {
-  if (!existsSync(recordedModule))
+export function wasmSeedRecording(seed: StoredSeed, goTest: SavedGoTest, savedModule: string): WasmRecording {
+  const withheld = withheldHere(savedModule);
+  const recordedModule = withheld ?? savedModule;
+  if (!existsSync(recordedModule) && withheld === undefined)
     throw new SetupError(
       `the test's build, ${recordedModule}, is missing; copy the whole folder of results, not only the seed's`,
     );
@@ -63,16 +62,33 @@ export function wasmSeedRecording(
   let sources = seed.command.sources;
   let instances: Promise<Instances> | undefined;
 
+  async function compile(signal?: AbortSignal): Promise<Buffer> {
+    const scratch = createScratch();
+    try {
+      return await compileTests(await openPackage(packageFolder, scratch.runs, signal), scratch.runs);
+    } finally {
+      scratch.remove();
+    }
+  }
+
+  /** A build that was withheld stays on the machine that made it, so any other builds it again. */
+  async function readModule(): Promise<Buffer> {
+    if (existsSync(module)) return readFileSync(module);
+    const binary = await compile();
+    if (module.endsWith(moduleNameOf(hashOfModule(binary)))) return binary;
+    throw new SetupError(
+      `the test's build was kept out of the results, because it may hold a secret, and the one made here differs; use the same version of Go, or copy that machine's build to ${module}`,
+    );
+  }
+
   async function execute(
     { branches }: SeedCase,
     tools: Partial<TestInvocation>,
     signal: AbortSignal | undefined,
   ): Promise<InstanceOutcome> {
-    instances ??= openInstances(readFileSync(module), {
-      folder: packageFolder,
-      jobs: 1,
-      limit: settings.limit,
-    });
+    instances ??= readModule().then((binary) =>
+      openInstances(binary, { folder: packageFolder, jobs: 1, limit: settings.limit }),
+    );
     return (await instances).execute({ ...invocationOf(goTest, argv), branches, ...tools }, signal);
   }
 
@@ -91,7 +107,7 @@ export function wasmSeedRecording(
             {
               path: module,
               kind: 'executable' as const,
-              recorded: hashOfFile(recordedModule)!,
+              recorded: hashOfFile(recordedModule) ?? basename(recordedModule, '.wasm'),
               now: hashOfFile(module)!,
             },
           ];
@@ -155,18 +171,10 @@ export function wasmSeedRecording(
       return output.slice(output.lastIndexOf(DUMP_HEADING) + DUMP_HEADING.length);
     },
     async rebuild(out, signal) {
-      const scratch = createScratch();
-      try {
-        sources = digestOfSources(packageFolder);
-        const binary = await compileTests(
-          await openPackage(packageFolder, scratch.runs, signal),
-          scratch.runs,
-        );
-        module = keepModule(binary, hashOfModule(binary), resultsFolderOf(seed, out));
-        await close();
-      } finally {
-        scratch.remove();
-      }
+      sources = digestOfSources(packageFolder);
+      const binary = await compile(signal);
+      module = keepModule(binary, hashOfModule(binary), resultsFolderOf(seed, out), packageFolder);
+      await close();
     },
     useOwnVariables: () => false,
     close,

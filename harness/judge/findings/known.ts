@@ -6,10 +6,12 @@
  * matches a stall in any function. Some present signatures look like such an entry, and are written with `exact: true`.
  */
 import { existsSync, writeFileSync } from 'node:fs';
-import { isMap, isSeq, parseDocument, type Document, type Node, type YAMLSeq } from 'yaml';
+import { isMap, isSeq, parseDocument, visit, type Document, type Node, type YAMLSeq } from 'yaml';
 import { z } from 'zod';
 import { traitsOfCheck } from '../../../checkers/catalogue.ts';
 import { readTextFile, TextEncodingError } from '../../../platform/node/text-file.ts';
+import { committedTextFilter } from '../../secrets/committed.ts';
+import type { SystemSettings } from '../../secrets/credentials.ts';
 import { exactMark, quotedSignature, signatureOf, type Finding } from './finding.ts';
 import { kindWithoutFunction } from '../../../checkers/run/crashes/crashing-function.ts';
 
@@ -58,18 +60,26 @@ export function readKnownSignatures(
 type KnownFinding = Finding & { readonly wideEntries?: readonly string[] | undefined };
 
 /** Appends findings to the file, and keeps its comments. Returns how many were added. */
-export function addKnownFindings(file: string, findings: readonly Finding[]): number {
+export function addKnownFindings(
+  file: string,
+  findings: readonly Finding[],
+  system?: SystemSettings,
+): number {
   const doc: Document = existsSync(file) ? readDocument(file) : parseDocument('');
   if (findings.length === 0 && existsSync(file)) return 0;
   if (!isSeq(doc.contents)) doc.contents = doc.createNode([]);
-  for (const finding of findings) doc.add(entryOf(finding));
+  for (const finding of findings) doc.add(doc.createNode(entryOf(finding)));
   if (findings.length > 0) (doc.contents as YAMLSeq).flow = false;
-  writeFileSync(file, doc.toString({ lineWidth: 0 }));
+  writeDocument(file, doc, system);
   return findings.length;
 }
 
 /** Replaces each wide entry by the findings that it has matched, which keep its other fields and comments. Returns those entries. */
-export function narrowKnownFindings(file: string, known: readonly KnownFinding[]): readonly string[] {
+export function narrowKnownFindings(
+  file: string,
+  known: readonly KnownFinding[],
+  system?: SystemSettings,
+): readonly string[] {
   const wide = new Set(known.flatMap(({ wideEntries = [] }) => wideEntries));
   if (wide.size === 0) return [];
   const doc = readDocument(file);
@@ -88,7 +98,7 @@ export function narrowKnownFindings(file: string, known: readonly KnownFinding[]
         return Object.assign(entry, { commentBefore: item.commentBefore, comment: item.comment });
       });
   });
-  writeFileSync(file, doc.toString({ lineWidth: 0 }));
+  writeDocument(file, doc, system);
   return [...wide];
 }
 
@@ -101,6 +111,19 @@ function entryOf(
 
 const looksWide = ({ checker, kind }: Finding): boolean =>
   checker === 'exit' || (traitsOfCheck(checker).reports === 'stall' && kind === kindWithoutFunction(kind));
+
+/** In a signature, `***` matches any word, so an entry does not depend on the variables that it hides. */
+function writeDocument(file: string, doc: Document, system: SystemSettings | undefined): void {
+  const hide = committedTextFilter(system);
+  visit(doc, {
+    Scalar(key, node) {
+      if (key === 'key' || typeof node.value !== 'string') return;
+      const [check = ''] = /^[\w-]+: /.exec(node.value) ?? [];
+      node.value = check + hide(node.value.slice(check.length));
+    },
+  });
+  writeFileSync(file, doc.toString({ lineWidth: 0 }));
+}
 
 function readDocument(file: string): Document {
   // YAML accepts neither the no-break spaces of text from a web page nor tabs as indentation.

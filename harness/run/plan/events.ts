@@ -42,8 +42,11 @@ export type RunEvent =
   | ({ readonly kind: 'scenario'; readonly ms: number } & ScenarioProgress)
   /** A race has been confirmed. The verdict may have more of its outcomes. */
   | { readonly kind: 'race'; readonly proof: RaceProof; readonly ms: number }
-  /** The service has handed out a credential. The filter of secrets takes this event, and does not pass it on. */
-  | { readonly kind: 'secret'; readonly secret: string }
+  /**
+   * The service has handed out a credential, or a procedure has passed one under a `name`. The filter of secrets takes this event,
+   * and does not pass it on.
+   */
+  | { readonly kind: 'secret'; readonly secret: string; readonly name?: string }
   /** Statistics for the last second of load. `ms` is the time since the run started. */
   | { readonly kind: 'second'; readonly second: SecondStats; readonly ms: number }
   /** A nemesis history entry: the invocation or completion of a fault's start or stop. */

@@ -28,6 +28,8 @@ export async function hidingSecrets<Result>(
   };
   const relocate = (text: string): string => staged?.relocate(text) ?? text;
   const onEvent: RunOptions['onEvent'] = (event) => {
+    if (event.kind === 'secret' && event.name !== undefined)
+      return secrets.addNamed(event.name, event.secret);
     // A reply may repeat a part of a request's path, which names the scenario.
     if (event.kind === 'secret')
       return listed.includes(event.secret) ? undefined : secrets.issued.add(event.secret);

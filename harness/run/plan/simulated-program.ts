@@ -67,7 +67,12 @@ export async function simulateProgram(plan: Plan, options: SimulationOptions): P
       (limit, work) => host.runUntilSettled(timeline.now() + limit, work),
     );
 
-    for (const caveat of simulationCaveats(host, undefined, plan.require.faults === 'some'))
+    for (const caveat of simulationCaveats(
+      host,
+      undefined,
+      plan.require.faults === 'some',
+      options.procedureEscapes,
+    ))
       history.record(caveatEntry(caveat));
     options.onEnd?.(host);
     return { ...ending, marks: host.marks, events: host.queue.executedCount, traces: tracesOf(host) };

@@ -5,7 +5,7 @@
 import { chosenInvariants } from '../../../checkers/invariants/choices.ts';
 import { caveatEntry } from '../../../checkers/caveats.ts';
 import { startStallWatch } from '../../../platform/node/stall-watch.ts';
-import { runAsHarness } from '../../hosts/javascript/sim/guard.ts';
+import { runAsHarness, type Escape } from '../../hosts/javascript/sim/guard.ts';
 import { simulationCaveats } from '../../hosts/javascript/sim/caveats.ts';
 import type { UserCopier } from '../../hosts/javascript/system-copies.ts';
 import { prepareSystem } from '../../hosts/prepare.ts';
@@ -14,6 +14,7 @@ import type { SimOptions } from '../../hosts/javascript/sim/options.ts';
 import { loadModuleSystem, systemFileOf } from '../../hosts/system.ts';
 import { isSystemPath } from '../../hosts/system-path.ts';
 import { loadPlanWorkload, type Plan } from '../../plan/index.ts';
+import { procedureModulesOf } from '../../plan/procedures.ts';
 import { importProcedures } from './experiment/procedures.ts';
 import { hostEventToEntry } from './recorders/host-events.ts';
 import { StateWatcher } from './recorders/state-watcher.ts';
@@ -30,7 +31,14 @@ export type { SimulationOptions };
 
 export async function runSimulation(given: Plan, givenOptions: SimulationOptions): Promise<SimulationEnding> {
   const plan = revealed(given);
-  const options = { ...givenOptions, procedures: await importProcedures(plan) };
+  const escapes = new Set<Escape>();
+  const procedures =
+    procedureModulesOf(plan).length === 0
+      ? new Map()
+      : await (
+          await import('../../hosts/javascript/sim/procedure-files.ts')
+        ).withOwnFiles(() => importProcedures(plan), escapes);
+  const options = { ...givenOptions, procedures, procedureEscapes: escapes };
   if (plan.system.described !== undefined)
     return (await import('./simulated-program.ts')).simulateProgram(plan, options);
 
@@ -103,7 +111,12 @@ async function simulateSystem(
       (limit, work) => host.runUntilSettled(limit, work),
     );
 
-    for (const caveat of simulationCaveats(host, copier, plan.require.faults === 'some'))
+    for (const caveat of simulationCaveats(
+      host,
+      copier,
+      plan.require.faults === 'some',
+      options.procedureEscapes,
+    ))
       history.record(caveatEntry(caveat));
     options.onEnd?.(host);
     return {

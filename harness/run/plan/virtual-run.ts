@@ -9,6 +9,7 @@ import type { TraceListener } from '../../hosts/javascript/sim/draws.ts';
 import type { SimHost } from '../../hosts/javascript/sim/index.ts';
 import type { FateListener, SimOptions } from '../../hosts/javascript/sim/options.ts';
 import { type Plan } from '../../plan/index.ts';
+import type { Escape } from '../../hosts/javascript/sim/guard.ts';
 import type { RunEvent } from './events.ts';
 import { runExperiment } from './experiment/index.ts';
 import type { ProcedureFunctions } from './experiment/procedures.ts';
@@ -24,8 +25,9 @@ import type { ProgramTraces } from './trial/traces.ts';
 const MARGIN_MS = 300_000;
 
 export interface SimulationOptions extends Pick<SimOptions, 'onMark' | 'onChange' | 'probe' | 'discardsLog'> {
-  /** `runSimulation` sets this itself. */
+  /** `runSimulation` sets these two itself. */
   readonly procedures?: ProcedureFunctions;
+  readonly procedureEscapes?: ReadonlySet<Escape>;
   /** Creates the recorder. `now` returns ns since the start. */
   readonly recorder: (now: () => number) => Recorder;
   /** Whether to check the history as it grows. The first violation ends the run if the plan says so. */

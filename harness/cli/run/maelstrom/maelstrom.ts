@@ -8,6 +8,7 @@ import {
   buildMaelstromPlan,
   type MaelstromOptions,
 } from '../../../plan/starters/maelstrom/maelstrom-plan.ts';
+import { wordsWithReferences } from '../../../secrets/arguments.ts';
 import { printError, stderr, stdout } from '../../output.ts';
 import type { Reporter } from '../../options/reporter-option.ts';
 import { runLoadedPlans } from '../run/run.ts';
@@ -35,7 +36,9 @@ export async function maelstrom(words: readonly string[], options: MaelstromCliO
     printError(`unknown command \`${verb}\`; arguments for the node go after \`test\` or --`);
     return EXIT.usage;
   }
-  const plan = buildMaelstromPlan(options, words.slice(verb === undefined ? 0 : 1));
+  const nodeWords = words.slice(verb === undefined ? 0 : 1);
+  // A printed plan is the user's own, and must work on any machine.
+  const plan = buildMaelstromPlan(options, options.plan ? nodeWords : wordsWithReferences(nodeWords));
   const text = stringify(plan, { lineWidth: 0 });
   const file = `maelstrom -w ${options.workload}`;
   const overrides = { set: [], ...(options.seed !== undefined && { seed: options.seed }) };

@@ -124,10 +124,12 @@ function printReport(
     for (const line of unreproducedLines(`seed ${seed}`)) write(line);
   for (const line of explorationLines(report, folder, options)) write(line);
   const findings = report.failures.filter(({ checker }) => hasVerdict(checker));
+  const { system } = exploration.plan;
   if (options.updateKnown && !report.interrupted)
-    for (const entry of narrowKnownFindings(options.known!, report.known ?? [])) write(narrowedLine(entry));
+    for (const entry of narrowKnownFindings(options.known!, report.known ?? [], system))
+      write(narrowedLine(entry));
   if (options.updateKnown)
-    write(`${options.known}: ${plural(addKnownFindings(options.known!, findings), 'finding')} added`);
+    write(`${options.known}: ${plural(addKnownFindings(options.known!, findings, system), 'finding')} added`);
   const cases = isEmptyShard(report, exploration, options) ? [] : campaignCases(report, folder);
   writeReports(options.reporter, cases, startedAt, humanOutput(options.json));
   const scope = { startedAt, isComplete: !report.interrupted, ...(shard && { shard: shardName(shard) }) };

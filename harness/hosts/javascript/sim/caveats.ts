@@ -4,7 +4,7 @@ import { existingDataCaveats } from '../../existing-data.ts';
 import { collectPatches } from './globals/patches.ts';
 import type { Escape, PlainEscape } from './guard.ts';
 import type { SimHost } from './index.ts';
-import { strayWrites } from './outside-files.ts';
+import { strayWrites, waysToFilesAmong } from './outside-files.ts';
 
 type Limit = Required<Pick<Caveat, 'part' | 'reason' | 'remedy'>>;
 
@@ -129,6 +129,7 @@ export function simulationCaveats(
   host: SimHost,
   outside: OutsideUse | undefined,
   areFaultsDrawn: boolean,
+  ofProcedures: ReadonlySet<Escape> = new Set(),
 ): readonly Caveat[] {
   const shared = [...(outside?.sharedPackages ?? [])].map(([name, cause]) => ({
     part: name,
@@ -141,7 +142,7 @@ export function simulationCaveats(
     remedy: 'run that server on a node, whose ID is its host name',
   }));
   collectPatches();
-  const stray = shared.length > 0 ? strayWrites() : [];
+  const stray = [...(shared.length > 0 ? strayWrites() : []), ...waysToFilesAmong(ofProcedures)];
   const escapes = [...new Set([...host.escapes, ...(outside?.escapes ?? []), ...stray])].sort();
   const volumes = host.nodes.flatMap((node) => host.getNode(node).usedVolume ?? []);
   const sparesDatabase = volumes.some(({ databases }) => databases.hasLostPower);

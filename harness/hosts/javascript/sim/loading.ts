@@ -89,9 +89,18 @@ export function runOutside<T>(files: FileCalls, escapes: Set<Escape>, run: () =>
   }
 }
 
+/** Gives `files` to code that runs in virtual time beside the nodes, and to all that it starts. Nothing waits for its end. */
+export function runBesideNodes<T>(files: FileCalls, escapes: Set<Escape>, run: () => T): T {
+  return loading.run(createLoad({ files, escapes, isSimulated: false }), run);
+}
+
 function startLoad(options: LoadOptions): Load {
   activeLoads++;
   resourceHook.enable();
+  return createLoad(options);
+}
+
+function createLoad(options: LoadOptions): Load {
   return {
     ...options,
     isOver: false,

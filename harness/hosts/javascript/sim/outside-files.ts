@@ -14,18 +14,19 @@ const loadedPackages = new Set<string>();
 const strayEscapes = new Set<Escape>();
 let filesOfSharedPackages: FileCalls | undefined;
 
-export function createOutsideFiles(): FileCalls {
+/** `replaced` is no longer used, and gives up its descriptors. `later` runs a step of an asynchronous call. */
+export function createOutsideFiles(replaced?: FileCalls, later = stepOutside): FileCalls {
   const user = {
     date: () => Date.now(),
     random: () => Math.random(),
     print: (text: string) => void process.stderr.write(text),
-    later: stepOutside,
+    later,
     refuse(apiName: string): never {
       throw refusalOutside(apiName);
     },
   };
-  outsideFiles.push(new FileCalls(new Volume(), user, (outsideFiles.length + 1) * DESCRIPTOR_RANGE));
-  return outsideFiles.at(-1)!;
+  const place = replaced === undefined ? outsideFiles.length : outsideFiles.indexOf(replaced);
+  return (outsideFiles[place] = new FileCalls(new Volume(), user, (place + 1) * DESCRIPTOR_RANGE));
 }
 
 /** Returns the files that a descriptor belongs to, unless it is a node's or a real one. A shared package may use it at any time. */
@@ -44,8 +45,10 @@ export function runOnFiles<T>(files: FileCalls, work: () => T): T {
 }
 
 /** Returns the ways to the real files that such code, or a package that was loaded late, has taken in this thread. */
-export const strayWrites = (): readonly Escape[] =>
-  (['native', 'process', 'confined process'] as const).filter((kind) => strayEscapes.has(kind));
+export const strayWrites = (): readonly Escape[] => waysToFilesAmong(strayEscapes);
+
+export const waysToFilesAmong = (escapes: ReadonlySet<Escape>): readonly Escape[] =>
+  (['native', 'process', 'confined process'] as const).filter((kind) => escapes.has(kind));
 
 /** Runs the top level of a package that all nodes share. It belongs to none of them, so it gets real globals and the shared files. */
 export function loadSharedPackage<T>(target: string, load: () => T): T {

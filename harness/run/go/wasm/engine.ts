@@ -60,7 +60,7 @@ export async function wasmEngine(goPackage: GoPackage, options: EngineOptions): 
         };
         if (!isKept(run)) return run;
         const { goTest, ...origin } = describeTestCase(run, goPackage, options);
-        const module = keepModule(binary, build, options.folder);
+        const module = keepModule(binary, build, options.folder, goPackage.folder);
         const saved = { ...origin, goTest: { ...goTest, module }, argv, seed, settings };
         return { ...run, folder: keepInstance(outcome, seedFolderOf(run, options), saved).path };
       },

@@ -1,18 +1,13 @@
 /** The folder of a test that ran as WebAssembly. `instance.json` takes the place of the tracer's summary. */
 import { createHash } from 'node:crypto';
-import {
-  existsSync,
-  mkdtempSync,
-  readFileSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { ASSERTIONS_FILE, OUTPUT_FILE } from '../../../../tracer/index.ts';
 import { makeFolder } from '../../../../platform/os/make-folder.ts';
+import { secretsOfCommand } from '../../../secrets/secrets.ts';
+import { storeProgram } from '../../../store/writer.ts';
+import { hasUntrackedInputs } from '../../runners/build/go-inputs.ts';
 import { describeProject } from '../../../store/project.ts';
 import type { KeptFolder } from '../../../store/seed-folders.ts';
 import { writeSurroundings } from '../../../store/surroundings.ts';
@@ -48,15 +43,14 @@ export function readInstanceSummary(folder: string): InstanceSummary | undefined
   }
 }
 
-/** Saves a test program among the results, under a name that depends on its content. Returns the file. */
-export function keepModule(binary: Buffer, build: string, folder: string): string {
-  const file = resolve(folder, 'modules', `${build.slice(0, 16)}.wasm`);
-  if (existsSync(file)) return realpathSync(file);
-  makeFolder(dirname(file));
-  writeFileSync(`${file}.${process.pid}`, binary);
-  renameSync(`${file}.${process.pid}`, file);
-  return realpathSync(file);
+/** Saves a test program under a name that depends on its content: among the results, unless it may hold a secret. Returns the file. */
+export function keepModule(binary: Buffer, build: string, folder: string, packageFolder: string): string {
+  const file = resolve(folder, 'modules', moduleNameOf(build));
+  const go = { prefix: [], argv: ['go'], programs: [{ cwd: packageFolder }] };
+  return storeProgram(file, binary, secretsOfCommand(packageFolder), () => hasUntrackedInputs(go, ['.'], []));
 }
+
+export const moduleNameOf = (build: string): string => `${build.slice(0, 16)}.wasm`;
 
 export function keepInstance(outcome: InstanceOutcome, first: string, command: SavedCommand): KeptFolder {
   makeFolder(dirname(first));

@@ -18,6 +18,7 @@ import { roundAlone } from '../../../plan/rounds.ts';
 import type { RunHandle } from '../live.ts';
 import { retryLimit } from '../load/final-limits.ts';
 import { deriveStreamSeed } from '../seeds.ts';
+import { actionSecretFilter } from '../../../secrets/action-values.ts';
 import { withArgumentChecks } from './procedures.ts';
 import type { Experiment } from './set-up.ts';
 
@@ -50,6 +51,7 @@ export function injectFaults(
     (plan.schedule && assignLanes(plan.schedule));
   let manualFaults: ManualFaults | undefined;
 
+  const hideSecrets = actionSecretFilter((name, secret) => onEvent({ kind: 'secret', name, secret }));
   const start = timeline.now();
   const setting = {
     host,
@@ -63,9 +65,11 @@ export function injectFaults(
       now: () => timeline.now() - start,
       sleepUntil: (ms: number, signal: AbortSignal) => timeline.sleepUntil(start + ms, signal),
     },
-    record: (entry: Entry) => {
+    record: (given: Entry) => {
       // Checkers take a successful `heal` for the end of all faults of the run.
-      if (earlierRound !== undefined && entry.f === 'heal' && entry.type !== 'info') return;
+      if (earlierRound !== undefined && given.f === 'heal' && given.type !== 'info') return;
+      const mayHaveValues = experiment.procedures?.size && given.value !== undefined;
+      const entry = mayHaveValues ? { ...given, value: hideSecrets(given.value!) } : given;
       const op = history.record(
         withDeclaredChange(entry, plan, (system as Partial<ProgramSystem>).program?.actions),
       );

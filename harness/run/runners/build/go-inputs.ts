@@ -26,7 +26,7 @@ export const goOutput = (
 
 /** Outside a Git work tree nothing is tracked, and only embedded files count. `packages` are patterns for `go list`. */
 export function hasUntrackedInputs(
-  build: FinishedBuild,
+  build: Pick<FinishedBuild, 'prefix' | 'argv'> & { readonly programs: readonly { readonly cwd: string }[] },
   packages: readonly string[],
   flags: readonly string[],
 ): boolean {
