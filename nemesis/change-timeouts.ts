@@ -37,6 +37,7 @@ export function withChangeTimeouts(host: NemesisHost, clock: Clock): NemesisHost
     groups: host.groups,
     standIns: host.standIns,
     confirmsCuts: host.confirmsCuts,
+    mayBypassLinks: host.mayBypassLinks,
     ...(host.onsetOf && { onsetOf: (fault, parts) => host.onsetOf!(fault, parts) }),
     cut: (links, mode) => withTimeout('cutting links', host.cut(links, mode)),
     heal: (links) => withTimeout('healing links', host.heal(links)),

@@ -123,6 +123,8 @@ export interface NemesisHost {
   cut(links: readonly Link[], mode: CutMode): Promise<void>;
   /** Set if `cut` itself verifies that the links are down, and rejects otherwise. Such a host has no `counters`. */
   readonly confirmsCuts?: true | undefined;
+  /** Set if a node that is configured with its peer's own address reaches it past the links. */
+  readonly mayBypassLinks?: true | undefined;
   /**
    * Returns when an active fault took effect on all of these nodes or links. Only for a host that needs time to confirm
    * a change, and so resolves it late.

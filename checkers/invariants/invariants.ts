@@ -3,7 +3,7 @@
  *
  * - `invalid`: an invariant was violated. The summary gives the first violation.
  * - `unknown`: the nodes were never queried, fewer than two responded, an invariant found nothing to compare
- *   between nodes, or an invariant has a bug. An invariant that the plan did not ask for causes only a caveat.
+ *   between nodes, or an invariant has a bug. A built-in rule that the plan did not ask for causes only a caveat of scope.
  *
  * `details`: `InvariantsDetails`, or null if the history is malformed.
  */
@@ -22,6 +22,7 @@ import { withCaveats, type OwnCaveat } from '../caveats.ts';
 import { isRuleOverPeers } from './consensus/rules.ts';
 
 const MAX_LISTED_NAMES = 10;
+const WAIVER = 'if this run has nothing to compare, set `require.comparisons: false`';
 
 export interface SystemInvariants {
   /** The system's name. */
@@ -31,6 +32,8 @@ export interface SystemInvariants {
   readonly loadProblem?: string;
   /** Set if the plan did not ask for them, so that too few statuses or a `loadProblem` cause only a caveat. */
   readonly isOptional?: boolean;
+  /** Set if the user has written the invariants that are no built-in rules, and each must have had something to compare. */
+  readonly mustCompareOwn?: boolean;
   readonly caveats?: readonly OwnCaveat[];
 }
 
@@ -131,6 +134,10 @@ export class InvariantsChecker implements Checker {
     }
 
     const samples = [...responseCounts.values()].reduce((sum, n) => sum + n, 0);
+    const idle = this.#idleOwnInvariants();
+    if (problem === undefined && idle.length > 0)
+      return withCaveats(this.#buildResult(valid(null), 'no violation was seen', details), idle);
+
     const lack = this.#missingStatuses();
     const omission = problem === undefined ? lack : this.#systemInvariants?.loadProblem;
     if (omission !== undefined && this.#systemInvariants?.isOptional === true)
@@ -144,8 +151,7 @@ export class InvariantsChecker implements Checker {
     if (problem !== undefined)
       return this.#buildResult(problem === this.#describeIdleRule() ? CHANCE : DEFECT, problem, details);
     if (lack !== undefined) {
-      const summary = `${lack}; if this run has nothing to compare, set \`require.comparisons: false\``;
-      return this.#buildResult(TOO_FEW_OPERATIONS, summary, details);
+      return this.#buildResult(TOO_FEW_OPERATIONS, `${lack}; ${WAIVER}`, details);
     }
 
     const untested = this.#untestedInvariants();
@@ -178,6 +184,23 @@ export class InvariantsChecker implements Checker {
     );
   }
 
+  /** Returns a caveat for each invariant of the user that could not have failed. */
+  #idleOwnInvariants(): readonly OwnCaveat[] {
+    if (this.#systemInvariants?.mustCompareOwn !== true) return [];
+    const { states, responseCounts } = this.#breaches;
+    const hasStatus = responseCounts.values().some((count) => count > 0);
+
+    return states.flatMap(({ invariant, absentFields: { first } }): readonly OwnCaveat[] => {
+      const { name, compared } = invariant;
+      const isIdle = !hasStatus || compared === 0 || first !== undefined;
+      if (!isIdle || invariant instanceof PerGroupInvariant) return [];
+
+      const why = hasStatus ? first && describeAbsence(first) : 'no node reported a status';
+      const reason = `${name} compared nothing${why === undefined ? '' : `: ${why}`}`;
+      return [{ stance: 'unchecked', cause: 'nothing-compared', part: name, reason, remedy: WAIVER }];
+    });
+  }
+
   /** Returns the invariants that had nothing to check, by name. */
   #untestedInvariants(): ReadonlyMap<string, { readonly why: string; readonly isDefault: boolean }> {
     return new Map(
@@ -185,7 +208,7 @@ export class InvariantsChecker implements Checker {
         ({ invariant, absentFields }): (readonly [string, { why: string; isDefault: boolean }])[] => {
           if (!(invariant instanceof PerGroupInvariant)) {
             return absentFields.first === 'status.facts'
-              ? [[invariant.name, { why: 'no status had `facts`', isDefault: true }] as const]
+              ? [[invariant.name, { why: describeAbsence('status.facts'), isDefault: true }] as const]
               : [];
           }
           const reason = invariant.missingEvidence();
@@ -251,10 +274,15 @@ function caveatsOfAbsentFields({
       stance: 'scope',
       cause: 'nothing-compared',
       part: name,
-      reason: `${name} reads \`${first}\`, which was absent from every sample`,
-      remedy: first.startsWith('status.') ? 'an invariant gets your own fields only in `facts`' : undefined,
+      reason: `${name} was not checked: ${describeAbsence(first)}`,
     },
   ];
+}
+
+function describeAbsence(field: string): string {
+  if (field === 'status.facts') return 'no status had `facts`';
+  const hint = field.startsWith('status.') ? ' (an invariant gets your own fields only in `facts`)' : '';
+  return `it reads \`${field}\`, which was absent from every sample${hint}`;
 }
 
 function breachDetails({

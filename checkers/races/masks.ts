@@ -1,7 +1,8 @@
 /**
  * Learns from the repeats of one order which of its values cannot be compared, and hides them.
  *
- * - A time becomes its distance from the reply in whole hours, unless it is distant and always the same.
+ * - A time becomes its distance from the reply, unless it is distant and always the same. The distance is in minutes if the repeats
+ *   agree on those, and otherwise in hours.
  * - A generated value, such as an ID or a token, is hidden unless every repeat has it.
  * - A text that varies becomes its sorted words. Words of one trial are hidden, and so are words with digits unless every repeat has them in the same place.
  */
@@ -13,6 +14,7 @@ import type { Layout } from './layout.ts';
 import { OTHER, OWN } from './names.ts';
 import type { RuleName } from './rules.ts';
 import { isGenerated, samplesByField, scalarsOf, varies } from './samples.ts';
+import { distanceOf, formatDistance, isSameDistance, minutesOf, type Distance } from './distances.ts';
 import { hasTwoUsers, type Trial } from './trials.ts';
 import {
   DURATION,
@@ -64,12 +66,29 @@ export class Masks {
   /** For each generated field, the values that every repeat has. */
   readonly #constantValues = new Map<Field, ReadonlySet<Json>>();
   readonly #texts = new Map<Field, TextMask>();
+  /** For each field whose times are equally distant in every repeat, those distances. */
+  readonly #distances = new Map<Field, readonly Distance[]>();
 
   constructor(context: MaskContext, repeats: readonly Trial[]) {
     this.#context = context;
     for (const [field, samples] of samplesByField(repeats, (trial) => context.scalars.get(trial)!))
       if (!varies(samples))
         this.#constantFields.set(field, context.scalars.get(samples[0]!.trial)!.get(field)!);
+
+    for (const [field, samples] of samplesByField(repeats, (trial) => context.scalars.get(trial)!)) {
+      const { step } = field;
+      const [first, ...others] = samples.map(({ trial }) =>
+        context.scalars
+          .get(trial)!
+          .get(field)!
+          .flatMap((value) => instantOf(value) ?? [])
+          .map((instant) => distanceOf(instant, trial, step)),
+      );
+      const covers = (some: readonly Distance[], all: readonly Distance[]): boolean =>
+        all.every((one) => some.some((other) => isSameDistance(one, other)));
+      if (first!.length > 0 && others.every((some) => covers(first!, some) && covers(some, first!)))
+        this.#distances.set(field, first!);
+    }
 
     const timeless = new Map(
       repeats.map((trial) => [
@@ -143,7 +162,16 @@ export class Masks {
     if (isText(shown) && field.isPage) shown = withoutDurations(shown);
     if (instant !== undefined && !this.#context.states.has(field)) {
       const hours = hoursFrom(instant, trial.exchanges[step]!.reply!.date);
-      shown = hours === 0 ? '{now}' : isConstant ? value : `{now${hours > 0 ? '+' : ''}${hours}h}`;
+      const usual = this.#distances.get(field);
+      if (hours !== 0 && isConstant) shown = value;
+      else if (usual === undefined) shown = formatDistance(hours, 'h');
+      else {
+        const own = distanceOf(instant, trial, step);
+        // A time that never changes, such as that of the service's start, recedes.
+        const same = this.#constantFields.get(field)?.flatMap((one) => instantOf(one) ?? []).indexOf(instant);
+        const distance = usual[same ?? -1] ?? own;
+        shown = formatDistance(minutesOf(usual.find((one) => isSameDistance(one, distance)) ?? own), 'min');
+      }
     }
 
     if (isLearning && shown !== value) this.kinds.set(field, 'time');

@@ -13,7 +13,7 @@ import type { RuleName } from './rules.ts';
 import type { Values } from './samples.ts';
 import { hasTwoUsers, orderOf, type Scenario, type Trial } from './trials.ts';
 import { isText, wordsOf } from './values.ts';
-import { isAlike, keyOf, Viewer, type View } from './views.ts';
+import { isAlike, keyOf, Viewer, type StepView, type View } from './views.ts';
 
 /** A trial beside one outcome of one order. It fits if it has no differences and no shortfalls. */
 export interface Comparison {
@@ -43,6 +43,7 @@ export class Outcomes {
   readonly answers: Answers;
   /** Whether a mask may rest only on a name, a size or the small number of references. */
   readonly hasDoubtfulMask: boolean;
+  readonly #racingWrites: RacingWrites;
 
   /** With `hidesRandom`, a value is masked even if the repeats of an order only sometimes disagree on it. */
   constructor(scenario: Scenario, references: readonly Trial[], hidesRandom = false) {
@@ -57,6 +58,7 @@ export class Outcomes {
     }));
 
     const racingWrites = new RacingWrites(context);
+    this.#racingWrites = racingWrites;
     this.answers = learnAnswers(references);
     const viewer = new Viewer(
       layout.parts,
@@ -139,6 +141,21 @@ export class Outcomes {
     return excuses;
   }
 
+  /** Returns whether a step is the first racer of `order`, and has made its reply after the second has changed the state. */
+  #repliesLate(step: number, actual: StepView, order: Order, expected: View): boolean {
+    const [first, second] = order.racers.map((racer) => this.scenario.racers[racer]!);
+    if (step !== first || second === undefined || !this.#racingWrites.has(step)) return false;
+    if (actual.status !== expected[step]!.status) return false;
+
+    const reversed = this.orders.find(({ racers }) => racers.length === 2 && racers !== order.racers);
+    const later = [expected[second]!, ...(reversed?.outcomes.map((view) => view[step]!) ?? [])];
+    return this.#racingWrites.showsLaterState(
+      actual.content ?? {},
+      expected[step]!.content ?? {},
+      later.map(({ content }) => content ?? {}),
+    );
+  }
+
   #compareSteps(
     trial: Trial,
     order: Order,
@@ -168,7 +185,7 @@ export class Outcomes {
 
       compared.add(step);
       for (const rule of one.excuses) forgiven.add(rule);
-      if (!isAlike(one, other)) differences.push(step);
+      if (!isAlike(one, other) && !this.#repliesLate(step, one, order, expected)) differences.push(step);
       else if (one.whole !== other.whole) forgiven.add('racing body');
       else if (one.unsorted !== other.unsorted) forgiven.add('list order');
     }

@@ -9,7 +9,7 @@ import { subtract, textsOf, type Change } from './collections.ts';
 import { rootOf, type Field } from './fields.ts';
 import { MAP_VALUE, Ignored } from './ignored.ts';
 import { EARLIER, OTHER, OWN, withRoles, type Names } from './names.ts';
-import { contentOf, type Pass, type Scenario } from './trials.ts';
+import { contentOf, type Pass, type Scenario, type Step } from './trials.ts';
 import { differByClock, DURATION, isText, segmentsOf, withoutTimes } from './values.ts';
 
 /** A *map* is an object whose keys are generated. It is compared as a list of entries with this member and `MAP_VALUE`. */
@@ -57,7 +57,7 @@ export class OwnParts {
       const reducer = new Reducer(
         pass,
         new Ignored([...(step.ignore ?? []), ...(step.paced ?? [])], this.usedIgnores),
-        { ...this.#conversions, clocks: step.clocks ?? [] },
+        { ...this.#conversions, clocks: step.clocks ?? [], countdowns: step.countdowns ?? {}, date: exchanges[at]!.reply!.date },
       );
       const before = contentOf(step, exchanges[step.baseline ?? -1]);
       const reduced = reducer.reduce(content, before, rootOf(this.scenario, at));
@@ -95,8 +95,8 @@ function changeOfList(
   return change;
 }
 
-/** `clocks` has the paths in one step's reply whose numbers count time. */
-type StepConversions = Conversions & { readonly clocks: readonly string[] };
+/** `clocks` has the paths in one step's reply whose numbers count time, and `date` is the time of that reply. */
+type StepConversions = Conversions & Required<Pick<Step, 'clocks' | 'countdowns'>> & { readonly date: number };
 
 class Reducer {
   lost = 0;
@@ -113,7 +113,11 @@ class Reducer {
 
   reduce(value: Json, before: Json | undefined, field: Field): Json {
     if (isList(value)) return this.#reduceList(value, isList(before) ? before : [], field);
-    if (typeof value === 'number' && this.#conversions.clocks.includes(field.path)) return DURATION;
+    if (typeof value === 'number' && this.#conversions.clocks.includes(field.path)) {
+      const { countdowns, date } = this.#conversions;
+      const end = new Date(date + value * (countdowns[field.path] ?? NaN));
+      return Number.isNaN(end.getTime()) ? DURATION : end.toISOString();
+    }
     if (!isObject(value)) {
       const change = this.#conversions.totals.has(field) ? changeOf(value, before) : undefined;
       return change ?? this.#reduceScalar(value, before, field);

@@ -1,7 +1,9 @@
 /**
  * The rule `racing body`. A write may read the state for its reply after the other racer has changed that. So its reply counts only
- * for what it alone can tell, such as `acquired: true` or `Thank you`. Numbers are left out, and so is what a read also shows.
+ * for what it alone can tell, such as `acquired: true` or `Thank you`. What a read also shows is left out, except a number
+ * that no reference has. The first racer may also return a number of the state that the second has left.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { getOwnProperty } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { addTo, intersect, subtract } from './collections.ts';
@@ -22,6 +24,8 @@ export class RacingWrites {
   readonly #vocabulary: ReadonlySet<string>;
   /** The names of the fields that the other racer may change. */
   readonly #stateNames: ReadonlySet<string>;
+  /** The numbers that the references have, by the names of their fields. */
+  readonly #numbers = new Map<string, Set<Json>>();
   /** The words that a read shows more often in some references than in others. */
   readonly #stateWords: ReadonlySet<string>;
   /** Whether the racers' pages have words of their own in each trial, such as generated names. */
@@ -41,6 +45,9 @@ export class RacingWrites {
         ? read.filter(showsOther).map(({ name }) => name)
         : [...scenario.sentNames, ...read.map(({ name }) => name)],
     );
+
+    for (const [{ name }, values] of references.flatMap((some) => [...some]))
+      for (const value of values.filter(isNumber)) this.#numbers.getOrInsert(name, new Set()).add(value);
 
     const pages = fields.filter(({ step, isPage }) => isPage && this.has(step));
     this.#stateWords = new Set(
@@ -72,15 +79,36 @@ export class RacingWrites {
           field.path,
           String(value).startsWith(GENERATED) ? value : this.#wordsOf(getOwnProperty(own, 'text')!),
         );
-      if (this.showsState(field)) return;
-
-      const isNumber = typeof value === 'number' || (typeof value === 'string' && /^-?[\d.]+$/.test(value));
-      if (field.isSelected || (!isNumber && !kept.get(field.path)?.includes(value)))
-        addTo(kept, field.path, value);
+      if (this.#isLeftOut(field, value)) return;
+      if (field.isSelected || !kept.get(field.path)?.includes(value)) addTo(kept, field.path, value);
     });
     return Object.fromEntries(
       [...kept].map(([path, values]) => [path, values.length === 1 ? values[0]! : values]),
     );
+  }
+
+  /**
+   * Returns whether the first racer's result differs from the expected one only in numbers that it has in a `later` result, which shows
+   * the state after both racers. A result that the plan selects must be exact.
+   */
+  showsLaterState(actual: Json, expected: Json, later: readonly Json[]): boolean {
+    const valuesAt = (result: Json, path: string): readonly Json[] => [getOwnProperty(result, path) ?? []].flat();
+    return Object.keys({ ...(actual as object), ...(expected as object) }).every((path) => {
+      const values = valuesAt(actual, path);
+      const usual = valuesAt(expected, path);
+      const isSame = (others: readonly Json[]): boolean => isDeepStrictEqual(values, others);
+      if (isSame(usual)) return true;
+
+      const changed = [...new Set(values).symmetricDifference(new Set(usual))];
+      const isSelected = path.split('.', 1)[0] === 'result';
+      return !isSelected && changed.every(isNumber) && later.some((result) => isSame(valuesAt(result, path)));
+    });
+  }
+
+  #isLeftOut(field: Field, value: Json): boolean {
+    // The numbers of two users run on from one pass to the next.
+    if (hasTwoUsers(this.#scenario)) return this.showsState(field) || (isNumber(value) && !field.isSelected);
+    return this.showsState(field) && (!isNumber(value) || this.#numbers.get(field.name)?.has(value) === true);
   }
 
   /** A word counts once, because a page repeats its labels for each item that it shows. */
@@ -94,6 +122,9 @@ export class RacingWrites {
       .join(' ');
   }
 }
+
+const isNumber = (value: Json): boolean =>
+  typeof value === 'number' || (typeof value === 'string' && /^-?[\d.]+$/.test(value));
 
 const steadyPartOf = (page: Json): string =>
   withoutDurations(withoutTimes(page as string)).replace(COUNTED_NOUN, '');

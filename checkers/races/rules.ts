@@ -36,7 +36,7 @@ export const isRefusal = (status: number | string): boolean => Number(status) >=
 const RULES = {
   'list order': { text: 'the items of a list were in another order', isRoutine: true },
   'racing body': {
-    text: 'a racing write returned other numbers, or other values or words that a read also returns',
+    text: 'a racing write returned the state after the other write, or other values or words that a read also returns',
     remedy: 'if such a value must be exact, name it with a selector in `ok`',
     isRoutine: true,
   },

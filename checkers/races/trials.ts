@@ -66,6 +66,8 @@ export type Step = {
   readonly durations?: { readonly [path: string]: readonly number[] };
   /** The paths in its reply whose numbers count time up or down, such as `json.expires_in`. */
   readonly clocks?: readonly string[];
+  /** Those that count down from a write, with the ms that one unit stands for. They are compared as the time at which they end. */
+  readonly countdowns?: { readonly [path: string]: number };
   /** For a read after a burst: the paths that depend on how fast the copies follow each other. */
   readonly paced?: readonly string[];
   readonly ok?: readonly number[];

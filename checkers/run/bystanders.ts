@@ -1,4 +1,4 @@
-/** Finds the faults that hit only nodes on which no client depends, and so tested nothing. */
+/** Finds the faults that hit only nodes on which no client seems to depend. That is inferred from the order of startup, so it stops no gate. */
 import { isList } from '../../history/json.ts';
 import type { OwnCaveat } from '../caveats.ts';
 import type { Fault } from './faults.ts';
@@ -17,10 +17,10 @@ export function bystanderCaveats(faults: readonly Fault[], needed: readonly stri
     if (sameNamedFaults.some((fault) => mayAffect(fault, needed))) return [];
     const hit = [...new Set(sameNamedFaults.flatMap(({ targets }) => listTargetNodes(targets)))].join(', ');
     return {
-      stance: isAllInVain ? ('unchecked' as const) : ('scope' as const),
+      stance: 'scope' as const,
       cause: 'bystanders' as const,
       part: isAllInVain ? undefined : name,
-      reason: `no ${name} reached a node that clients depend on (${needed.join(', ')}), only ${hit}`,
+      reason: `no ${name} reached a node that clients are known to depend on (${needed.join(', ')}), only ${hit}`,
       remedy: "name a node or kind in the fault's `target`",
     };
   });

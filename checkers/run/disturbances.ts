@@ -1,13 +1,15 @@
 /** Follows the faults of a history and the recovery from each, and decides which failed operations are excused. */
 import { NOT_AWAITED, type Failure, type Op } from '../../history/op.ts';
-import { errorKind, isProgrammingError, kindByStructure, reportsAbsence } from './error-kind.ts';
+import { declaredKind, errorKind, isProgrammingError, isServerError, kindByStructure, reportsAbsence } from './error-kind.ts';
 import { excusesOf } from './fault-excuses.ts';
 import { FaultLog, type Fault } from './faults.ts';
-import { isPlainRead } from './reads.ts';
+import { isPlainRead, isWriteOp } from './reads.ts';
 
 export interface FailureContext {
   /** Whether the system is a JavaScript module of the user. */
   readonly isUsersModule?: boolean | undefined;
+  /** Whether Faultline has the system's client, and so knows the words of its errors. */
+  readonly isBuiltIn?: boolean | undefined;
   /** Whether only a fault can delay an answer: the time is virtual, and the network loses nothing by itself. */
   readonly isUndisturbed?: boolean | undefined;
   /** Whether the network loses messages outside faults too. A node may report the timeout that follows as any error. */
@@ -102,7 +104,7 @@ export class Disturbances {
     if (kind === 'declined' || kind === 'refused') return 'answer';
 
     const extra = this.#extraConnections.get(node) ?? 0;
-    if (kind === 'timeout') {
+    if (kind === 'timeout' && !isServerError(op)) {
       if (this.overlap(invoked)) this.#extraConnections.set(node, extra + 1);
       // Only where nothing but a fault can delay an answer does a timeout count like an error.
       if (!isUndisturbed || failure?.code === NOT_AWAITED) return 'fault';
@@ -116,6 +118,8 @@ export class Disturbances {
       return 'kind is a guess';
     // Simulated nodes start together, and say `Refused` until they have.
     if (isUsersModule && isUndisturbed && this.#lastEvent < 0) return undefined;
+    // A server that is still starting says 503.
+    if (this.#context.isBuiltIn !== true && isServerError(op) && this.#lastEvent < 0) return undefined;
     if (!this.#hasServed(this.#nodes, node, invoked)) return 'recovery';
     if (this.#lastEvent >= 0 && !this.#hasServed(this.#functions, f, invoked)) return 'recovery';
 
@@ -126,6 +130,14 @@ export class Disturbances {
     }
     // Another shard may still be starting.
     return this.#hasServed(this.#keys, key, invoked) ? undefined : 'key has not served';
+  }
+
+  /** Returns whether a failure without an excuse may be a violation. A correct `acquire` may wait for as long as the lock is held. */
+  isUnexplained(op: Op, invocation: Op): boolean {
+    const { isBuiltIn = false, isUndisturbed = false } = this.#context;
+    const kind = isBuiltIn && !isServerError(op) ? errorKind(op) : declaredKind(op);
+    if (kind !== 'no answer') return kind === 'definite';
+    return isUndisturbed && isWriteOp(invocation) && op.f !== 'acquire';
   }
 
   /** Returns whether the node had not served yet since the last fault when the operation began. */

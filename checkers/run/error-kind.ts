@@ -67,6 +67,32 @@ function kindByWords(failed: Failed, error: string): ErrorKind {
   return isTemporary ? 'temporary' : 'definite';
 }
 
+/** A server says 503 on purpose. Any other such status is a failure of its own, or of a server behind it. */
+export const isServerError = ({ failure }: Failed): boolean =>
+  failure?.status !== undefined && failure.status >= 500 && failure.status !== 503;
+
+/** The text with which the user declares an error as expected, if it may have had an effect and so cannot be a refusal. */
+const DECLARATION = /outcome unknown/i;
+
+/**
+ * Like `errorKind`, for a system of the user. Its words do not make an error expected. They are read only to tell a missing answer, and
+ * only if the error has neither a status nor a class.
+ */
+export function declaredKind(failed: Failed): ErrorKind {
+  const { error = '', failure } = failed;
+  if (DECLARATION.test(error)) return 'temporary';
+  if (isServerError(failed)) return 'definite';
+
+  const kind = kindByStructure(failed);
+  const isFromWords = failure?.status === undefined && !SQLSTATE.test(failure?.code ?? '');
+  if (kind !== undefined) return kind === 'temporary' && isFromWords ? 'definite' : kind;
+  return (failure?.status ?? failure?.class) === undefined && saysNoAnswer(error) ? 'no answer' : 'definite';
+}
+
+/** Returns whether the user's code threw an `Error` that says nothing but its text, as a follower may do instead of a refusal. */
+export const isPlainError = ({ failure }: Failed): boolean =>
+  failure?.kind === 'error' && failure.class !== undefined && (failure.status ?? failure.code) === undefined && !IS_PROGRAMMING_CLASS.test(failure.class);
+
 /** Returns whether an error says that the data, or the table or stream that held it, does not exist. */
 export function reportsAbsence(failed: Failed): boolean {
   if (errorKind(failed) !== 'definite' || isProgrammingError(failed)) return false;

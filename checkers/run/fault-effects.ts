@@ -168,14 +168,21 @@ function procedureCaveats(faults: readonly Fault[]): readonly OwnCaveat[] {
     );
   const runs = faults.filter((fault) => isProcedure(fault) && fault.isUndone);
   const actions = faults.filter(({ procedure, name }) => procedure !== undefined && name === 'do');
+  const gap = (reason: string) => ({ cause: 'not-exercised', part: reason, reason }) as const;
   return [
-    ...neverDone(runs, ({ description }) => `the procedure ${description} took no step`),
+    ...neverDone(runs, ({ description }) => `the procedure ${description} took no step`).map(
+      (reason): OwnCaveat => ({ stance: 'scope', ...gap(reason) }),
+    ),
     ...neverDone(
       actions,
       (action) =>
         `the action ${actionOf(action.parameters)} of the procedure ${action.procedure!.description} never succeeded`,
-    ),
-  ].map((reason) => ({ stance: 'scope', cause: 'not-exercised', part: reason, reason }));
+    ).map((reason): OwnCaveat => ({
+      stance: 'unchecked',
+      ...gap(reason),
+      remedy: 'correct it in `system.actions`, or remove the step',
+    })),
+  ];
 }
 
 /** Whether a fault has failed while it started or ended, which may have left its nodes unusable. */

@@ -3,7 +3,7 @@ import { joinWithAnd, plural } from '../../history/wording.ts';
 import type { OwnCaveat } from '../caveats.ts';
 import { formatLogLine } from './crashes/log-lines.ts';
 import { isUnjudgedAbsence } from './disturbances.ts';
-import { isProgrammingError, PROGRAMMING_ERROR } from './error-kind.ts';
+import { isProgrammingError, isServerError, PROGRAMMING_ERROR } from './error-kind.ts';
 import type { OperationTable, UnexcusedFailures } from './operation-table.ts';
 
 export const EXPECTED_ERROR_REMEDY =
@@ -26,7 +26,7 @@ function caveatOf(
   isUsersModule: boolean,
   isRun: boolean,
 ): OwnCaveat {
-  const { kind, first, definite, functions, nodes, errors } = failures;
+  const { kind, first, unexplained, functions, nodes, errors } = failures;
   const error = formatLogLine(errors.mostCommon()!.error);
 
   if (isUsersModule && isProgrammingError(first))
@@ -49,22 +49,24 @@ function caveatOf(
     };
 
   const operations = plural(errors.total, 'operation');
-  if (kind === 'timeout')
+  // Whether a history from elsewhere had a fault is not known.
+  const stance = unexplained !== undefined && isRun ? 'doubt' : 'scope';
+  const example = unexplained ?? first;
+  if (kind === 'timeout' && !isServerError(example))
     return {
-      stance: 'scope',
+      stance,
       cause: 'tolerated',
       part: 'timeouts',
-      reason: `${operations} timed out without any fault, first op ${first.index} (${first.f})`,
+      reason: `${operations} timed out without any fault, first op ${example.index} (${example.f})`,
       remedy: 'look for a request that is never answered, or raise `workload.opTimeout`',
     };
 
   const where = nodes.size === 0 ? '' : ` on ${joinWithAnd([...nodes].sort())}`;
   return {
-    // Whether a history from elsewhere had a fault is not known.
-    stance: definite !== undefined && isRun ? 'doubt' : 'scope',
+    stance,
     cause: 'tolerated',
     part,
-    reason: `no fault explains the errors of ${operations} (${joinWithAnd([...functions].sort())}${where}), first op ${(definite ?? first).index}: ${error}`,
+    reason: `no fault explains the errors of ${operations} (${joinWithAnd([...functions].sort())}${where}), first op ${example.index}: ${error}`,
     remedy: EXPECTED_ERROR_REMEDY,
   };
 }

@@ -23,8 +23,8 @@ export type OperationCount = {
 export interface UnexcusedFailures {
   readonly kind: OutcomeKind;
   readonly first: Op;
-  /** The first that retrying would not cure. */
-  definite?: Op;
+  /** The first that may be a violation. */
+  unexplained?: Op;
   readonly functions: Set<string>;
   readonly nodes: Set<string>;
   readonly errors: ErrorCounts;
@@ -112,8 +112,13 @@ export class OperationTable {
     const isThrown = this.#isUsersModule && isProgrammingError(op);
     if (isThrown && excuse !== 'fault' && !this.#disturbances.isRecovering(op, invocation))
       this.firstThrown ??= op;
-    if (excuse === undefined || isThrown) addTo(this.#unexcused, op, kind);
-    if (excuse === undefined || excuse === 'key has not served') addTo(this.#onUnservedKeys, op, kind);
+    const addTo = (groups: Map<string, UnexcusedFailures>): void => {
+      const group = addToGroup(groups, op, kind);
+      if (group.unexplained === undefined && this.#disturbances.isUnexplained(op, invocation))
+        group.unexplained = op;
+    };
+    if (excuse === undefined || isThrown) addTo(this.#unexcused);
+    if (excuse === undefined || excuse === 'key has not served') addTo(this.#onUnservedKeys);
   }
 }
 
@@ -123,7 +128,7 @@ export function labelOf(kind: OutcomeKind, failure: Failure | undefined): string
   return detail === undefined ? kind : `${kind} ${detail}`;
 }
 
-function addTo(groups: Map<string, UnexcusedFailures>, op: Op, kind: OutcomeKind): void {
+function addToGroup(groups: Map<string, UnexcusedFailures>, op: Op, kind: OutcomeKind): UnexcusedFailures {
   const label = groups.size < MAX_NAMES ? labelOf(kind, op.failure) : kind;
   const group: UnexcusedFailures = groups.get(label) ?? {
     kind,
@@ -137,7 +142,7 @@ function addTo(groups: Map<string, UnexcusedFailures>, op: Op, kind: OutcomeKind
   group.functions.add(op.f);
   if (op.node !== undefined) group.nodes.add(op.node);
   group.errors.add(op.error);
-  if (kind === 'error' && errorKind(op) === 'definite') group.definite ??= op;
+  return group;
 }
 
 /** Without a recorded kind, `fail` means that the system has said no, except for a read, which fails in every case. */

@@ -1,7 +1,6 @@
 /** Derives the options for checking a run's history from its plan. */
 import { roundAlone } from '../plan/rounds.ts';
 import { formatShare } from '../plan/fields/units.ts';
-import type { Caveat } from '../../checkers/caveats.ts';
 import { chosenInvariants } from '../../checkers/invariants/choices.ts';
 import type { Goals } from '../../checkers/run/goals.ts';
 import type { Requirements } from '../../checkers/run/non-vacuity.ts';
@@ -33,7 +32,8 @@ export function planJudgeOptions(
     invariants: {
       system: system.name,
       invariants: chosenInvariants(system.invariants, plan.system.invariants),
-      isOptional: plan.require.comparisons === false,
+      isOptional: plan.require.comparisons === false || plan.require.comparisons === 'own',
+      mustCompareOwn: isSystemPath(plan.system.name) && plan.require.comparisons !== false,
     },
     checks: plan.checks,
 
@@ -66,7 +66,7 @@ export function sharedOptionsOf(
   const { logPattern, durableAfter, staleness, delivery, guard } = plan;
   const goals = goalsOf(plan);
   return {
-    waived: waivedCausesOf(plan),
+    waived: plan.require.comparisons === false ? ['ignored-result', 'idle-server'] : ['ignored-result'],
     require: requirementsOf(plan),
     finalChecks: finalChecksOf(plan),
     ...(goals && { goals }),
@@ -101,17 +101,6 @@ function lossSettingOf(plan: Plan): string | undefined {
   return plan.network?.loss ? `network.loss: ${formatShare(plan.network.loss)}` : undefined;
 }
 
-/** A plan has named its model, and may have named the targets of its faults. */
-function waivedCausesOf({ require, nemesis, schedule }: Plan): readonly Caveat['cause'][] {
-  const isNamed = (entry: object): boolean => 'target' in entry && typeof entry.target === 'object';
-  const namesTargets = require.faults !== 'some' && (schedule !== undefined || nemesis.every(isNamed));
-  return [
-    'ignored-result',
-    ...(namesTargets ? (['bystanders'] as const) : []),
-    ...(require.comparisons === false ? (['idle-server'] as const) : []),
-  ];
-}
-
 function finalChecksOf(plan: Plan): FinalChecks {
   const {
     settle,
@@ -126,6 +115,7 @@ function finalChecksOf(plan: Plan): FinalChecks {
     hasStateRules: plan.checks.includes('settled-state'),
     hasWorkers: !hasReplicasWithStatus(plan) && Object.keys(described?.kinds ?? {}).length > 1,
     isUsersModule: runs === 'modules' && isSystemPath(plan.system.name),
+    isBuiltIn: described === undefined && !isSystemPath(plan.system.name),
     isLossy,
     isUndisturbed:
       isVirtual &&

@@ -46,7 +46,7 @@ export async function loadRecordedInvariants(plan: Plan, verdictFile: string): P
     read.verdict.checks.some(({ checker, verdict }) => checker === 'invariants' && verdict === 'valid');
   return {
     system: systemDisplayPath(name),
-    isOptional: hasHeld && plan.require.comparisons === false,
+    isOptional: hasHeld && (plan.require.comparisons === false || plan.require.comparisons === 'own'),
     invariants: [],
     loadProblem: whyNotCheckedAgain('invariants', name, verdictFile),
   };

@@ -58,7 +58,7 @@ export function fillInDefaults(wellFormed: SchemaValidPlan, file: string, catalo
   return {
     ...(workload.settle !== undefined && { settle: workload.settle }),
     ...rest,
-    ...(addsInvariants && { require: { comparisons: false, ...plan.require } }),
+    ...(addsInvariants && { require: { comparisons: isOwnSystem && 'own', ...plan.require } }),
     ...(typeof expect === 'string' ? { expect } : { expect: 'invalid', expectedFindings: expect }),
     name,
     host: planHostOrDefault(wellFormed, systemEntry, hosts) as Plan['host'],

@@ -2,14 +2,14 @@
  * Cuts links between nodes, or between clients and nodes.
  *
  * Observed if the link counters show no byte delivered over a cut link between the time the cut took effect and just
- * before the heal. Data in flight may still arrive before that. The fault is idle if the links carried nothing before
- * the cut and were offered nothing during it, because the traffic may take another path.
+ * before the heal. Data in flight may still arrive before that. A cut between nodes that never talk counts too. It is idle
+ * if the silence may mean that the traffic takes another path, or if it only separates the clients from nodes that they do not use.
  */
 import { z } from 'zod';
 import { CUT_MODES, type Direction, type PartitionShape, type Target, type Timing } from '../entry.ts';
 import { effectFields, type Fault, type FaultObservation } from '../fault.ts';
 import { grudge, linkText, shapes } from '../grudge.ts';
-import type { CutMode, Link, LinkCounters } from '../host.ts';
+import { CLIENTS, type CutMode, type Link, type LinkCounters } from '../host.ts';
 import { LinkCounts } from '../link-counts.ts';
 import { targetText } from './node-fault.ts';
 import { resolveTarget } from '../targets.ts';
@@ -104,7 +104,9 @@ export const partition: Fault<PartitionEntry, z.infer<typeof effectSchema>> = {
         if (before === undefined || after === undefined) {
           return { observed: false, evidence: { error: counts.problem } };
         }
-        return compareLinkCounters(links, before, after);
+        const needsTraffic =
+          host.mayBypassLinks === true || links.every(({ from, to }) => from === CLIENTS || to === CLIENTS);
+        return compareLinkCounters(links, before, after, needsTraffic);
       },
     };
   },
@@ -118,6 +120,7 @@ function compareLinkCounters(
   links: readonly Link[],
   before: readonly LinkCounters[],
   after: readonly LinkCounters[],
+  needsTraffic: boolean,
 ): FaultObservation {
   let carried = 0;
   let delivered = 0;
@@ -141,6 +144,6 @@ function compareLinkCounters(
     delivered,
     ...(leaks.length > 0 && { leaks }),
   };
-  if (carried === 0 && offered === 0 && delivered === 0) return { observed: false, idle: true, evidence };
+  if (needsTraffic && carried + offered + delivered === 0) return { observed: false, idle: true, evidence };
   return { observed: delivered === 0, evidence };
 }

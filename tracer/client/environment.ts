@@ -23,10 +23,14 @@ export interface EnvironmentOptions {
   readonly isCommand?: boolean;
 }
 
+/** Variables that only say that this is CI. They are the same in every job, and tests use them to decide whether to run. */
+const CI_FLAG =
+  /^(CI|CONTINUOUS_INTEGRATION|CI_SERVER|(GITHUB|GITEA|FORGEJO)_ACTIONS|(GITLAB|CIRRUS)_CI|CIRCLECI|TRAVIS|BUILDKITE|TF_BUILD|DRONE|APPVEYOR|SEMAPHORE|CODEBUILD_CI)$/;
 /** Variables whose recorded values suit any machine. */
-export const RESTORED_VARIABLES = /^(TZ|USER|LOGNAME|LANG|LANGUAGE|LC_[A-Z]+|TERM)$/;
+export const RESTORED_VARIABLES = new RegExp(`^(TZ|USER|LOGNAME|LANG|LANGUAGE|LC_[A-Z]+|TERM)$|${CI_FLAG.source}`);
 /** The usual values of these variables, which are no secret. Any other value is recorded only by its length. */
 const PUBLIC_VALUES: readonly (readonly [name: RegExp, value: RegExp])[] = [
+  [CI_FLAG, /^(true|false|yes|no|[01]|woodpecker)$/i],
   [/^(LANG|LC_)/, /^((C|POSIX|[a-z]{2,3}(_[A-Z]{2})?)(\.(UTF-8|utf8|ISO-8859-\d+))?(@euro)?(:|$))*$|^UTF-8$/],
   [
     /^TZ$/,
@@ -60,7 +64,7 @@ const PATH_PADDING = { unit: 2048, reserve: 1024 } as const;
 /** Returns the environment of any traced command. */
 export function stableEnvironment(env: NodeJS.ProcessEnv): Record<string, string> {
   const keptVariables = Object.entries({ ...env, OPENSSL_ia32cap: OPENSSL_CAPABILITIES })
-    .filter(([name]) => !VOLATILE_VARIABLES.test(name) && !CI_JOB_VARIABLES.test(name))
+    .filter(([name]) => CI_FLAG.test(name) || !(VOLATILE_VARIABLES.test(name) || CI_JOB_VARIABLES.test(name)))
     .sort(([one], [other]) => (one < other ? -1 : 1));
   return Object.fromEntries(keptVariables);
 }

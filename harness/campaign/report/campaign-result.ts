@@ -67,6 +67,7 @@ export function inconclusiveReason(
   report: VerdictFields & { readonly interrupted?: boolean },
 ): string | undefined {
   if (report.mixedShards !== undefined) return report.mixedShards;
+  if (report.tests?.doubt !== undefined) return report.tests.doubt;
   if (report.tests?.finalRunProblem !== undefined) return report.tests.finalRunProblem;
   if (report.tests?.states?.problem !== undefined) return report.tests.states.problem;
   const tested = testedSeeds(report);

@@ -90,6 +90,7 @@ function mergedTests(reports: readonly CampaignReport[], shards: readonly number
     notes: lines(({ notes }) => notes),
     holdNotes: lines(({ holdNotes }) => holdNotes),
     overdue: reports.map(({ tests }) => tests?.overdue).find((text) => text !== undefined),
+    doubt: all.find((tests) => tests.doubt !== undefined)?.doubt,
     finalRunProblem: all.find((tests) => tests.finalRunProblem !== undefined)?.finalRunProblem,
     optionError: errors.includes(undefined) ? undefined : errors[0],
   };

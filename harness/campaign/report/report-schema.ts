@@ -197,6 +197,7 @@ export const campaignReportSchema = z.object({
       holdNotes: z.array(z.string()).readonly(),
       overdue: z.string().optional(),
       optionError: z.string().optional(),
+      doubt: z.string().optional(),
       finalRunProblem: z.string().optional(),
     })
     .optional(),

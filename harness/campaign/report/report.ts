@@ -70,6 +70,8 @@ export interface TestsReport {
   readonly optionError?: string | undefined;
   /** Describes a run that `--for` has ended, and without which there is no verdict. */
   readonly overdue?: string | undefined;
+  /** What the runs have shown only together, and may be a violation. */
+  readonly doubt?: string | undefined;
   /** Why the final run of `exec` did not write the command's files. */
   readonly finalRunProblem?: string | undefined;
 }

@@ -236,6 +236,7 @@ export class TestSearch<Details> {
             ? (this.#account.gap ?? this.#holdNotes?.gap)
             : undefined,
         notes: hooks.notes(),
+        doubt: hooks.doubt?.(),
         ...(crashes && {
           states: crashes.searched,
           notes: [...crashes.notes, ...stateNotes(crashes.searched)],

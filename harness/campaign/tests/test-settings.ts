@@ -68,4 +68,6 @@ export interface TestHooks<Details> {
   rerunCommand(testCase: TestCase): string;
   /** Returns sentences about what the runs have not tested. */
   notes(): readonly string[];
+  /** Returns what the runs have shown only together, and may be a violation. */
+  doubt?(): string | undefined;
 }

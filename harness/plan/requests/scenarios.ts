@@ -49,7 +49,7 @@ export interface ReadTraits {
   /** For each write that is refused at its place, the earlier one that excludes it. */
   readonly rivals: ReadonlyMap<string, string>;
   /** For each request, the paths in its reply whose numbers count time. */
-  readonly clocks: ReadonlyMap<string, readonly string[]>;
+  readonly clocks: ReadonlyMap<string, Pick<Step, 'clocks' | 'countdowns'>>;
 }
 
 /** For each write, the reads that show its effect. All are given by their `contentOf`. */
@@ -199,7 +199,7 @@ export class RequestList {
         ...(second && at === firstRacer + 1 && { isSecond: true }),
         ...(baseline >= 0 && baseline < at && at >= firstRacer && { baseline }),
         ...(takes && { takes }),
-        ...(clocks && { clocks }),
+        ...clocks,
         ...(traits.rivals.has(contentOf(request)) && { hasRival: true }),
       };
     });

@@ -356,10 +356,10 @@ export const planSchema = strictObjectSchema({
       .optional()
       .describe('Marks that some node must reach (`faultline list marks`).'),
     comparisons: z
-      .boolean({ error: 'true or false' })
+      .literal([true, false, 'own'], { error: 'true, false or own' })
       .optional()
       .describe(
-        "Whether a JavaScript system's invariants must find statuses to compare, and a service's built-in servers must get requests. Defaults to true, for invariants only if `checks` lists them.",
+        "Whether a JavaScript system's invariants must find statuses to compare, and a service's built-in servers must get requests. `own` exempts the rules of consensus, and is the default unless `checks` lists `invariants`.",
       ),
     messagesPerOp: z
       .number({ error: 'a number such as 30' })

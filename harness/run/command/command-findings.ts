@@ -27,7 +27,7 @@ import {
 import { withFunction, withOtherFunction } from '../runners/findings/crash-sites.ts';
 import { failuresBeforeStall } from '../runners/findings/exit-findings.ts';
 import { CRASH_FORMATS, NODE_EXCEPTION } from '../../../checkers/run/crashes/crash-formats.ts';
-import { isThreadAssertion, PYTEST_THREAD } from './thread-assertions.ts';
+import { doubtOfCrashes, PYTEST_THREAD } from './unnoticed-crashes.ts';
 
 interface EndedCommand {
   readonly end: TracerEnd;
@@ -41,8 +41,8 @@ export interface CommandOutcome extends Pick<SeedRun, 'missing' | 'marks' | 'isD
   /** How the command ended. */
   readonly reason: string;
   readonly findings: readonly SeedFinding[];
-  /** The first crash that a command printed although it passed. */
-  readonly ignoredCrash?: string;
+  /** The crashes that a command printed although it passed. */
+  readonly ignoredCrashes?: readonly string[];
   /** The number of tests that a runner skipped in a command that exited with 0. */
   readonly skippedTests?: number;
   /** Sentences about tests that did not run or did not count. Present if the command used a known runner. */
@@ -180,18 +180,15 @@ function judgeSuccess(evidence: Evidence, failOnCrash: boolean): CommandOutcome 
     return { status: 'failed', reason: `${reason}, but ${findings[0]!.summary}`, findings };
   const expected = new Set(reports.flatMap((report) => report.expectedCrashes).map(templateOfCrash));
   const unexpected = crashes.filter(({ template }) => !expected.has(template));
-  const dead = unexpected.find(isThreadAssertion);
-  if (dead !== undefined) {
-    const doubt = `a thread died of a failed assertion (${dead.text}); --fail-on-crash makes that a finding`;
-    return { status: 'unknown', isDoubt: true, reason: `${reason}, but ${doubt}`, findings };
-  }
-  const ignoredCrash = unexpected[0]?.text;
+  const doubt = doubtOfCrashes(unexpected);
+  if (doubt !== undefined) return { status: 'unknown', isDoubt: true, reason: `${reason}, but ${doubt}`, findings };
+  const ignoredCrashes = unexpected.map(({ text }) => text);
   const [printed] = reports.flatMap(({ failures }) => failures);
   const outcome = (status: CommandOutcome['status'], objection?: string): CommandOutcome => ({
     status,
     reason: objection === undefined ? reason : `${reason}, but ${objection}`,
     findings,
-    ...(ignoredCrash !== undefined && { ignoredCrash }),
+    ...(ignoredCrashes.length > 0 && { ignoredCrashes }),
     ...(hasRunner && { skippedTests: reports.reduce((sum, { skipped }) => sum + skipped, 0) }),
     ...(printed && {
       testNotes: [`The command exited with 0, but its output reports that ${printed.test} failed.`],

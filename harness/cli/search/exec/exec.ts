@@ -1,4 +1,5 @@
 /** Implements `faultline exec`. */
+import { UnevenCrashes } from '../../../run/command/unnoticed-crashes.ts';
 import { dirname } from 'node:path';
 import { formatPath } from '../../../../platform/text/paths.ts';
 import { verdictOf } from '../../../campaign/report/campaign-result.ts';
@@ -152,6 +153,7 @@ async function runAndReport(
       ...withSelection(options, selection),
       ...(holdsFrom !== undefined && { holdsFrom: formatPath(holdsFrom) }),
     });
+  const crashes = new UnevenCrashes();
   let isSummarized = false;
   const summarize = (report: CampaignReport): void => {
     if (!isSummarized)
@@ -171,11 +173,14 @@ async function runAndReport(
       ...knownFailureNotes(results, options),
       ...new Set(results.flatMap(({ missingDetails = [] }) => missingDetails)),
     ],
+    doubt: () => crashes.doubt,
     onRun({ outcome: { details: run }, status }, { tally }) {
       // A night has millions of runs of single tests, and the report has counted them.
-      if (run.selection === undefined || run.output !== undefined || run.ignoredCrash !== undefined)
+      if (run.selection === undefined || run.output !== undefined || run.ignoredCrashes !== undefined)
         results.push({ ...run, result: status });
       seeds.add(run.seed);
+      if (run.status === 'passed')
+        crashes.add(JSON.stringify(run.selection ?? null), { seed: run.seed, crashes: run.ignoredCrashes ?? [] });
       const isListed =
         (status === 'invalid' || status === 'unknown') && tally.invalid + tally.unknown <= MAX_LISTED_SEEDS;
       if (isListed && !settings.isSingleSeed) progress.onNote(`${runName(run)}: ${elideMiddle(run.reason)}`);

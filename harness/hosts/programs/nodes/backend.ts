@@ -68,7 +68,7 @@ export interface NodeSandbox {
   onSpawned(pid: number): void;
 }
 
-export interface Backend extends Pick<NemesisHost, 'cut' | 'heal' | 'shape' | 'counters'> {
+export interface Backend extends Pick<NemesisHost, 'cut' | 'heal' | 'shape' | 'counters' | 'mayBypassLinks'> {
   /** True if starting a process takes no time on the nodes' clocks. */
   readonly startsAtOnce?: boolean;
   /** Sets up the backend. Call first. Rejects if the machine does not support the backend. */

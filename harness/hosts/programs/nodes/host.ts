@@ -61,6 +61,7 @@ class ProgramHost implements Host {
   readonly nodes: readonly NodeId[];
   readonly groups: Topology['groups'];
   readonly standIns: Topology['standIns'];
+  readonly mayBypassLinks: true | undefined;
   readonly #backend: Backend;
   readonly #options: ProgramHostOptions;
   readonly #nodes = new Map<NodeId, ProgramNode>();
@@ -82,6 +83,7 @@ class ProgramHost implements Host {
 
   constructor(backend: Backend, options: ProgramHostOptions) {
     this.#backend = backend;
+    this.mayBypassLinks = backend.mayBypassLinks;
     this.nodes = options.nodes;
     this.#options = options;
     this.#containers = new NodeContainers(options);

@@ -32,6 +32,7 @@ export interface ProxiesOptions {
 }
 
 export class Proxies implements Backend {
+  readonly mayBypassLinks = true;
   readonly #options: ProxiesOptions;
   /** Marker in the environment of every process of the run, so that leftovers can be found after the harness dies. */
   readonly #runMarker = newSecret();

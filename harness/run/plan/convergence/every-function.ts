@@ -3,7 +3,7 @@
  * its key. A refusal or a declined condition is an answer; an error or a timeout that lasts is a failure.
  */
 import { formatLogLine } from '../../../../checkers/run/crashes/log-lines.ts';
-import { isProgrammingError } from '../../../../checkers/run/error-kind.ts';
+import { isPlainError, isProgrammingError } from '../../../../checkers/run/error-kind.ts';
 import type { LastingFailure } from '../../../../checkers/run/lasting.ts';
 import { EXPECTED_ERROR_REMEDY } from '../../../../checkers/run/operation-caveats.ts';
 import { kindOf, labelOf } from '../../../../checkers/run/operation-table.ts';
@@ -36,7 +36,7 @@ export async function tryEveryFunction(questions: Questions): Promise<readonly L
     await tryEachOnce(questions, open, isRetry);
     return open.size === 0;
   });
-  return failuresOf([...open].filter(({ failures }) => failures.length > 1));
+  return failuresOf([...open].filter(({ failures }) => failures.length > 1), nodes);
 }
 
 /** The workload chooses the operations, because a repeated value might be rejected. It no longer offers a key that it has retired. */
@@ -72,7 +72,14 @@ async function tryEachOnce(questions: Questions, open: Set<Cell>, isRetry: boole
 }
 
 /** Returns one failure for each error. */
-function failuresOf(cells: readonly Cell[]): readonly LastingFailure[] {
+function failuresOf(cells: readonly Cell[], nodes: readonly NodeId[]): readonly LastingFailure[] {
+  // A follower leaves a function to another node, whatever it throws to say so.
+  const isOfFollower = ({ f, failures }: Cell): boolean => {
+    const failing = nodes.filter((node) => cells.some((cell) => cell.f === f && cell.node === node));
+    const last = failures.at(-1)!;
+    return isPlainError(last) && failing.includes(last.node!) && failing.length < nodes.length;
+  };
+
   const groups = new Map<string, Cell[]>();
   for (const cell of cells) {
     const last = { ...cell.failures.at(-1)!, f: cell.f };
@@ -90,6 +97,7 @@ function failuresOf(cells: readonly Cell[]): readonly LastingFailure[] {
       kind: `lasting ${label}`,
       summary: `${joinWithAnd(shown)} still failed at the end of the run, without any fault: ${formatLogLine(last.error ?? 'no answer')}${remedy}`,
       isDefinite: isProgrammingError(last),
+      ...(group.every(isOfFollower) && { mayBeRefusal: true }),
     };
   });
 }

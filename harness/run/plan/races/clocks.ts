@@ -1,6 +1,6 @@
 /** Finds the numbers that count time up or down in seconds or ms, such as `expires_in`. Their shape does not show that they are times. */
 import { rootOf, visit } from '../../../../checkers/races/fields.ts';
-import { contentOf, type Scenario, type Trial } from '../../../../checkers/races/trials.ts';
+import { contentOf, type Scenario, type Step, type Trial } from '../../../../checkers/races/trials.ts';
 import { instantOf, isDurationName } from '../../../../checkers/races/values.ts';
 import type { TrialRunner } from './trial-runner.ts';
 
@@ -18,32 +18,37 @@ const PROBE_PAUSE_MS = 4500;
 export async function learnClocks(runner: TrialRunner, passes: readonly Trial[]): Promise<void> {
   const { scenario } = runner;
   const places = [...scenario.steps.keys()];
-  if (places.every((at) => clocksAt(scenario, at, passes).length === 0)) return;
+  if (places.every((at) => clocksAt(scenario, at, passes).clocks.length === 0)) return;
 
   const probed = [...passes, await runner.run({ kind: 'warm-up' }, { pause: PROBE_PAUSE_MS })];
   for (const at of places) {
-    const clocks = clocksAt(scenario, at, probed);
-    if (clocks.length > 0) runner.amendStep(at, { clocks });
+    const found = clocksAt(scenario, at, probed);
+    if (found.clocks.length > 0) runner.amendStep(at, found);
   }
 }
 
 /** Returns the paths whose numbers follow the time since some earlier write, or since a fixed moment. */
-function clocksAt(scenario: Scenario, at: number, passes: readonly Trial[]): readonly string[] {
+function clocksAt(scenario: Scenario, at: number, passes: readonly Trial[]): Required<Pick<Step, 'clocks' | 'countdowns'>> {
   const datesAt = (step: number): readonly number[] =>
     passes.map(({ exchanges }) => exchanges[step]?.reply?.date ?? NaN);
   const writes = scenario.steps.slice(0, at).flatMap(({ isRead }, step) => (isRead ? [] : [datesAt(step)]));
   const ages = [[], ...writes].map((since) => datesAt(at).map((date, pass) => date - (since[pass] ?? 0)));
 
   const numbers = passes.map((pass) => numbersAt(scenario, at, pass));
-  return [...numbers[0]!.keys()].filter((path) =>
-    RATES.some((rate) => {
+  const found = [...numbers[0]!.keys()].flatMap((path) =>
+    RATES.flatMap((rate) => {
       const times = numbers.map((some) => rate * (some.get(path) ?? NaN));
       const tolerance = Math.abs(rate) + JITTER_MS;
       const follows = (age: readonly number[]): boolean =>
         spreadOf(times.map((time, pass) => time - age[pass]!)) < tolerance;
-      return spreadOf(times) > JITTER_MS && ages.some(follows);
-    }),
+      const start = spreadOf(times) > JITTER_MS ? ages.findIndex(follows) : -1;
+      return start < 0 ? [] : [{ path, rate, isCountdown: rate < 0 && start > 0 }];
+    }).slice(0, 1),
   );
+  return {
+    clocks: found.map(({ path }) => path),
+    countdowns: Object.fromEntries(found.flatMap(({ path, rate, isCountdown }) => (isCountdown ? [[path, -rate]] : []))),
+  };
 }
 
 /** Returns the last number at each path of a body. The masks already know a Unix time, and a duration by its name. */

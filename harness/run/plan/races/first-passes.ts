@@ -67,10 +67,15 @@ export async function surveyList(parts: TrialParts): Promise<Survey | undefined>
 
   const { pause, quick } = await learnPause(runner, references, longest);
   const learnt = { ...planned, scenario: runner.scenario };
-  const clocks = new Map<string, readonly string[]>();
-  for (const [at, step] of learnt.scenario.steps.entries())
-    for (const path of step.clocks ?? [])
-      clocks.set(contentAt(at), [...new Set(clocks.get(contentAt(at))).add(path)]);
+  const clocks = new Map<string, Pick<Step, 'clocks' | 'countdowns'>>();
+  for (const [at, step] of learnt.scenario.steps.entries()) {
+    if (step.clocks === undefined) continue;
+    const earlier = clocks.get(contentAt(at));
+    clocks.set(contentAt(at), {
+      clocks: [...new Set([...(earlier?.clocks ?? []), ...step.clocks])],
+      countdowns: { ...earlier?.countdowns, ...step.countdowns },
+    });
+  }
 
   const passes = [...references, ...quick].sort((a, b) => a.start - b.start);
   const durations = passes.flatMap(({ exchanges }) =>

@@ -57,11 +57,11 @@ export function campaignLines(
 
 /** A test suite may crash a thread or a child process on purpose, so a crash in a passing seed is only mentioned. */
 export function crashNotes(results: readonly SeedResult[]): readonly string[] {
-  const crashed = results.filter(({ ignoredCrash }) => ignoredCrash !== undefined);
+  const crashed = results.filter(({ ignoredCrashes }) => ignoredCrashes !== undefined);
   const [first] = crashed;
   if (first === undefined) return [];
   return [
-    `${plural(new Set(crashed.map(({ seed }) => seed)).size, 'seed')} exited with 0 but printed a crash, which --fail-on-crash makes a finding. Seed ${first.seed}: ${first.ignoredCrash}`,
+    `${plural(new Set(crashed.map(({ seed }) => seed)).size, 'seed')} exited with 0 but printed a crash, which --fail-on-crash makes a finding. Seed ${first.seed}: ${first.ignoredCrashes![0]}`,
   ];
 }
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { CRASH_FORMATS } from '../../../checkers/run/crashes/crash-formats.ts';
 import { findCrashReports } from '../../../checkers/run/crashes/crash-reports.ts';
-import { isThreadAssertion, PYTEST_THREAD } from './thread-assertions.ts';
+import { doubtOfCrashes, PYTEST_THREAD, UnevenCrashes } from './unnoticed-crashes.ts';
 
 const python = (error: string) =>
   `Exception in thread Thread-1 (work):\nTraceback (most recent call last):\n  File "t.py", line 6, in work\n${error}`;
@@ -15,6 +15,8 @@ test.each([
   [python('AssertionError: wrong total'), true],
   [python('ConnectionResetError'), false],
   [pytest, true],
+  ['ub.c:3:58: runtime error: signed integer overflow', true],
+  ['WARNING: ThreadSanitizer: data race (pid=7)\n    #0 add count.c:4', true],
   [java('Thread-0'), true],
   [java('main'), false],
   [rust('<unnamed>'), true],
@@ -22,5 +24,16 @@ test.each([
   [rust('tests::should_panic'), false],
 ])('%s', (output, expected) => {
   const [report] = findCrashReports(output.split('\n'), [...CRASH_FORMATS, PYTEST_THREAD]);
-  expect(isThreadAssertion(report!)).toBe(expected);
+  expect(doubtOfCrashes([report!]) !== undefined).toBe(expected);
+});
+
+test('a crash that only some seeds of the same tests print is a doubt, also beside a provoked one', () => {
+  const crashes = new UnevenCrashes();
+  crashes.add('a', { seed: 1, crashes: ['provoked 1'] });
+  crashes.add('a', { seed: 2, crashes: ['provoked 2'] });
+  crashes.add('b', { seed: 1, crashes: [] });
+  expect(crashes.doubt).toBeUndefined();
+
+  crashes.add('a', { seed: 3, crashes: ['KeyError', 'provoked 1'] });
+  expect(crashes.doubt).toContain('seed 3 printed a crash that seed 1 did not (KeyError)');
 });
