@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks the histories that FOLDER/verdicts.tsv lists (file, verdict, model). Exits with 1 if any verdict differs.
+# Checks the histories that FOLDER/verdicts.tsv lists (file, verdict, model). Exits with 1 if any exit code differs.
 #
 #   .ci/verdicts.sh FOLDER [option of faultline check...]
 set -u
@@ -14,12 +14,11 @@ while IFS=$'\t' read -r file verdict model; do
   total=$((total + 1))
   named=()
   grep -qx -- "$model" <<<"$models" && named=(--model "$model")
-  said=$(node dist/harness/cli/main.js check "$folder/$file" "${named[@]}" "$@" 2>&1)
+  node dist/harness/cli/main.js check "$folder/$file" "${named[@]}" "$@" >/dev/null 2>&1
   case $? in
     0) found=valid ;;
     1) found=invalid ;;
-    # The listed verdict is that of linearizability alone, whereas a pass also needs a successful cas.
-    2) [[ $said = *'✓ linearizable'*'no cas succeeded'* ]] && found=valid || found=unknown ;;
+    2) found=unknown ;;
     *) found=refused ;;
   esac
   if [ "$found" = "$verdict" ]; then

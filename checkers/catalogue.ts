@@ -25,6 +25,7 @@ import { DRAWS_FUNCTIONS, TokenDrawChecker } from './objects/draws.ts';
 import { LeaseChecker, type LeaseOptions } from './leases/lease.ts';
 import { LEASE_FUNCTIONS } from './leases/leases.ts';
 import { LinearizabilityChecker, type LinearizableOptions } from './linearizable/linearizable.ts';
+import { wrapWithDeleteResults, type DeleteResultOptions } from './linearizable/delete-results.ts';
 import { LongHistoryChecker, type LongHistoryOptions } from './linearizable/long/long-linearizable.ts';
 import { isBuiltInSet, wrapWithSetResults, type SetResultOptions } from './linearizable/set-results.ts';
 import { AnswersChecker } from './run/answers.ts';
@@ -66,6 +67,7 @@ export interface CheckerOptions
     Omit<CounterOptions, 'initial'>,
     LogPatternOptions,
     SetResultOptions,
+    DeleteResultOptions,
     Omit<LinearizableOptions, 'timeout'> {
   /** The model of one key. Checkers whose `functions` is undefined throw a RangeError without a model. */
   readonly model: Model | undefined;
@@ -143,16 +145,13 @@ const checkerDefinitions = {
             'linearizable',
             model,
             () =>
-              wrapWithSetResults(
-                requireModel(model),
-                options,
-                (chosen, added, isTrial) =>
+              wrapWithResults(requireModel(model), options, (chosen, added, isTrial, isProvisional) =>
                   new LinearizabilityChecker(chosen, {
                     ...options,
                     modelOptions: { ...options.modelOptions, ...added },
                     ...(isTrial && { explain: false, longest: false }),
-                    // Another reading of a set's results, or the audit of a user's model, may overturn a violation.
-                    ...((isBuiltInSet(chosen) || isUserModel(chosen)) && { onDecided: undefined }),
+                    // Another reading of the results, or the audit of a user's model, may overturn a violation.
+                    ...((isProvisional || isBuiltInSet(chosen) || isUserModel(chosen)) && { onDecided: undefined }),
                   }),
               ),
             options.timeout,
@@ -170,17 +169,17 @@ const checkerDefinitions = {
       proof: 'conflict',
       generalPattern: 'no order explains it',
     },
-    make: ({ model, timeout, deadline, memory, modelOptions, mayReportFailure }) =>
+    make: ({ model, timeout, deadline, memory, ...options }) =>
       wrapWithModelAudit('sequential', model, () =>
-        wrapWithSetResults(
+        wrapWithResults(
           requireModel(model),
-          { modelOptions, mayReportFailure },
+          options,
           (chosen) =>
             new SequentialConsistencyChecker(chosen, {
               timeout,
               deadline,
               memory,
-              nullReads: modelOptions?.nullReads,
+              nullReads: options.modelOptions?.nullReads,
             }),
         ),
       ),
@@ -569,6 +568,18 @@ function sessionCheck(name: Guarantee, summary: string): CatalogueEntry {
     make: ({ modelOptions, timeout, deadline }) =>
       new SessionChecker(name, { initial: modelOptions?.initial as Json | undefined, timeout, deadline }),
   };
+}
+
+/** Adds what a built-in model lacks: the meanings of the results of updates, and for `multi-register` independent keys. */
+function wrapWithResults(
+  model: Model,
+  options: SetResultOptions & DeleteResultOptions & Pick<CheckerOptions, 'hasIndependentKeys'>,
+  create: (model: Model, added: ModelOptions, isTrial: boolean, isProvisional: boolean) => Checker,
+): Checker {
+  if (model.name === 'multi-register' && options.hasIndependentKeys) return new ByKeyChecker(() => create(model, {}, false, true));
+  return wrapWithDeleteResults(model, options, (one, isProvisional) =>
+    wrapWithSetResults(one, options, (chosen, added, isTrial) => create(chosen, added, isTrial, isProvisional)),
+  );
 }
 
 function perIndependentKey(

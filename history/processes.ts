@@ -25,7 +25,7 @@ export class OpSequenceValidator {
       return undefined;
     }
     if (doing === undefined || doing === ENDED_PROCESS)
-      return `expected process ${op.process} to invoke ${op.f} before its ${op.type}`;
+      return `expected process ${op.process} to invoke ${op.f} before its ${op.type}; if nothing asked for it, as for a pushed message, record an invocation before it`;
     if (doing.f !== op.f || (op.key !== undefined && doing.key !== op.key))
       return `expected process ${op.process} to complete ${describeOp(doing)}, but found ${op.type} of ${describeOp(op)}`;
     this.#pendingInvocations.set(op.process, op.type === 'info' ? ENDED_PROCESS : undefined);

@@ -3,6 +3,9 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { readChunks, hasCompressionMagic, readChunksSync, readRunChunksSync } from './chunks.ts';
 import { detectFormat, createParser, type FormatName } from './formats/detect.ts';
+import type { FieldRoles } from './formats/assigned-fields.ts';
+import { FileFacts } from './formats/facts.ts';
+import { inOwnTerms } from './origins.ts';
 import { JsonLinesParser } from './formats/json/jsonl.ts';
 import type { KeySource, OrderedOutput, Parser, ParserOptions } from './formats/parser.ts';
 import { ExcerptCompleter } from './excerpt.ts';
@@ -17,6 +20,9 @@ export { HistoryFormatError, type TornLine } from './malformed.ts';
 export { FORMATS, type FormatName } from './formats/detect.ts';
 export type { KeySource } from './formats/parser.ts';
 
+const NO_OPERATIONS =
+  'expected operations, but no line has a process, a function or a value; name their fields as in --fields process=who,f=what,value=data';
+
 export const DEFAULT_KEY_SOURCE: KeySource = { from: 'member', name: 'key' };
 
 /**
@@ -29,6 +35,7 @@ export function* readHistory(file: string, onTorn: (tornLine: TornLine) => void 
     file,
     key: DEFAULT_KEY_SOURCE,
     isWrittenByRun: true,
+    facts: new FileFacts(),
     emit: (op) => ops.push(op),
     onTorn,
     onNormalization: () => {},
@@ -48,6 +55,7 @@ export function* readHistory(file: string, onTorn: (tornLine: TornLine) => void 
 /** Lets reads of one file whose options differ only in `tieRule` parse it once. Starts empty. */
 export interface ParsedFile {
   emitAgain?: (output: OrderedOutput) => FormatName;
+  facts?: FileFacts;
 }
 
 export interface ReadOptions {
@@ -55,6 +63,9 @@ export interface ReadOptions {
   readonly key?: KeySource;
   /** The entries of `--map`. Needed to split a record that holds both a call and its result into two ops. */
   readonly aliases?: ReadonlyMap<string, string> | undefined;
+  readonly fields?: FieldRoles | undefined;
+  /** Called before the first op of a file from elsewhere. The facts are complete after its last. */
+  readonly onFacts?: (facts: FileFacts) => void;
   /** See `ParserOptions.keepsValues`. */
   readonly keepsValues?: boolean;
   readonly keptResults?: ParserOptions['keptResults'];
@@ -81,6 +92,8 @@ export async function readOps(
   {
     key = DEFAULT_KEY_SOURCE,
     aliases,
+    fields,
+    onFacts,
     keepsValues = false,
     keptResults,
     resolveFailure,
@@ -94,13 +107,19 @@ export async function readOps(
   }: ReadOptions = {},
 ): Promise<FormatName> {
   const processes = new OpSequenceValidator();
+  const isStrict = isWrittenByRun(file);
+  const facts = (parsed?.emitAgain && parsed.facts) ?? new FileFacts();
+  facts.forgetOrigins();
+  if (!isStrict) onFacts?.(facts);
+  let isEmpty = true;
   const emit = (op: Op, line: number): void => {
+    isEmpty = false;
+    if (!isStrict) facts.addLine(op, line);
     const problem = processes.push(op) ?? problemOf?.(op);
-    if (problem !== undefined) throw new HistoryFormatError(file, line, 1, problem);
+    if (problem !== undefined) throw new HistoryFormatError(file, line, 1, inOwnTerms(problem, facts.origins));
     push(op);
   };
-  const isStrict = isWrittenByRun(file);
-  const excerpt = isStrict ? undefined : new ExcerptCompleter(emit, onChange);
+  const excerpt = isStrict ? undefined : new ExcerptCompleter(emit, onChange, facts);
   let format: FormatName = 'jsonl';
   let parser: Parser | undefined;
   let bytes = 0;
@@ -112,6 +131,7 @@ export async function readOps(
   const onReorderable: ParserOptions['onReorderable'] = (emitAgain) => {
     if (!isRepeatable) return;
     const earlierChanges = [...changes];
+    parsed!.facts = facts;
     parsed!.emitAgain = (output) => {
       for (const change of earlierChanges) output.onNormalization(change);
       emitAgain(output);
@@ -121,15 +141,17 @@ export async function readOps(
 
   try {
     if (parsed?.emitAgain)
-      return parsed.emitAgain({ tieRule, onTies, onNormalization: onChange, emit: emitOp });
+      return parsed.emitAgain({ tieRule, onTies, onNormalization: onChange, emit: emitOp, facts });
     for await (const chunk of readChunks(file, () => (cut = true))) {
       if (chunk.length === 0) continue;
       if (parser === undefined) {
-        format = detectFormat(chunk, file);
+        format = detectFormat(chunk, file, fields);
         parser = createParser(format, {
           file,
           key,
           aliases,
+          fields,
+          facts,
           keepsValues,
           keptResults,
           resolveFailure,
@@ -164,6 +186,8 @@ export async function readOps(
         'the compressed file is truncated, so operations are missing: copy or compress the whole history again',
       );
     parser?.end(cut);
+    excerpt?.flush();
+    if (isEmpty && facts.skippedCount > 0) throw new HistoryFormatError(file, 1, 1, NO_OPERATIONS);
     return format;
   } finally {
     // Also after an error, because the ops before it may be shown, or may have an earlier problem.
@@ -185,6 +209,7 @@ export function canParseLinesSeparately(file: string): boolean {
     file,
     key: DEFAULT_KEY_SOURCE,
     isWrittenByRun: true,
+    facts: new FileFacts(),
     emit: () => {},
     onTorn: () => {},
     onNormalization: () => {},

@@ -14,13 +14,19 @@ interface Difference {
 
 export class IgnoredResults {
   readonly #differences = new Map<string, Difference>();
+  readonly #isUserModel: boolean;
+
+  constructor(isUserModel = false) {
+    this.#isUserModel = isUserModel;
+  }
 
   /** Takes a successful update and the value of its completion. */
   add(invocation: Op, result: Json | undefined): void {
     const { f, value: argument } = invocation;
-    if (argument === undefined || result === undefined || isAcknowledgement(result)) return;
+    if (result === undefined || isAcknowledgement(result)) return;
     if (isDeepStrictEqual(argument, result)) return;
 
+    const isRepeated = this.#differences.has(f);
     const first = this.#differences.get(f) ?? {
       invocation,
       result,
@@ -29,20 +35,21 @@ export class IgnoredResults {
     };
     this.#differences.set(f, first);
     first.isConstant &&= typeof result !== typeof argument && isDeepStrictEqual(result, first.result);
-    first.hasOtherArguments ||= !isDeepStrictEqual(argument, first.invocation.value);
+    first.hasOtherArguments ||= argument === undefined ? isRepeated && typeof result === 'string' : !isDeepStrictEqual(argument, first.invocation.value);
   }
 
   /** One result for all arguments, such as `STORED`, is an acknowledgement too. */
   get caveats(): readonly OwnCaveat[] {
     return [...this.#differences]
       .filter(([, { isConstant, hasOtherArguments }]) => !(isConstant && hasOtherArguments))
-      .map(([f, { invocation, result }]) => ({
-        stance: 'unchecked',
+      .map(([f, { invocation: { value, index }, result }]) => ({
         cause: 'ignored-result',
         part: f,
-        reason: `${f} ${excerpt(invocation.value!)} (op ${invocation.index}) completed with ${excerpt(result)}, but the model ignores the results of ${f}`,
-        remedy:
-          'name the model with --model: one that checks the result, or this one if the result does not matter',
+        reason: `${f}${value === undefined ? '' : ` ${excerpt(value)}`} (op ${index}) completed with ${excerpt(result)}, but the model ignores the results of ${f}`,
+        // An update without an argument, such as `pop`, returns what it has found.
+        ...(this.#isUserModel && value === undefined
+          ? { stance: 'unchecked', remedy: 'return ILLEGAL for a wrong one, or record no result if any is right' }
+          : { stance: 'scope' }),
       }));
   }
 }

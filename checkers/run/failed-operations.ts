@@ -58,6 +58,10 @@ export class FailedWrites {
     }
   }
 
+  get hasWritten(): boolean {
+    return this.#hasWritten;
+  }
+
   get problems(): readonly string[] {
     const { total } = this.#errors;
     return this.#hasWritten || total < MIN_FAILURES

@@ -230,8 +230,9 @@ export class NonVacuityChecker implements Checker {
           (f) => !untested.includes(f) && (counted.includes(f) || (lacks.length === 0 && isWorthNaming(f))),
         )
         .map((f): OwnCaveat => ({
-          // The others may have failed by chance, or as the plan intends.
-          ...(counted.includes(f) ? { stance: 'scope' } : { stance: 'unchecked', remedy: remedyOf(f) }),
+          ...(counted.includes(f) || this.#isBesideResults(f)
+            ? { stance: 'scope' }
+            : { stance: 'unchecked', remedy: `if ${f.name} is meant to fail, remove it from the history` }),
           cause: 'not-exercised',
           part: f.name,
           reason: neverSucceededText(f),
@@ -253,6 +254,11 @@ export class NonVacuityChecker implements Checker {
       { checker: 'non-vacuity', ...(lacks.length > 0 ? doubt : valid(this.#okOps)), summary, details },
       caveats,
     );
+  }
+
+  /** Nobody has asked for each function of a history from elsewhere, so it is enough that other results were compared. */
+  #isBesideResults({ name, last }: FailedFunction): boolean {
+    return this.#hasRead && (name === 'cas' || this.#failedWrites.hasWritten) && !isProgrammingError(last ?? {});
   }
 
   /** If a node has ended, the check `nodes` shows its exception. */
@@ -324,13 +330,6 @@ export class NonVacuityChecker implements Checker {
     const missing = (this.#requirements.marks ?? []).filter((mark) => !this.#reachedMarks.has(mark));
     return missing.map((mark) => `no node reached the required mark ${mark}`);
   }
-}
-
-function remedyOf({ name, invoked, error }: FailedFunction): string {
-  // With more attempts, mismatches alone leave the result unknown too.
-  return name === 'cas' && error?.error !== CAS_MISMATCH_ERROR && invoked < MIN_CAS_ATTEMPTS
-    ? 'pass --failed-cas observed if a failed cas found another value'
-    : `if ${name} is meant to fail, remove it from the history`;
 }
 
 function isWorthNaming({ invoked, error, last }: FailedFunction): boolean {

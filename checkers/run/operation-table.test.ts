@@ -13,6 +13,9 @@ const FAILURES: Record<string, Failure> = {
   '500': { kind: 'error', status: 500 },
   '404': { kind: 'error', status: 404 },
   '503': { kind: 'error', status: 503 },
+  '502': { kind: 'error', status: 502 },
+  '504': { kind: 'timeout', status: 504 },
+  busy: { kind: 'error', class: 'SqliteError', code: 'SQLITE_BUSY' },
   thrown: { kind: 'error', class: 'Error' },
   typo: { kind: 'error', class: 'TypeError' },
   reset: { kind: 'error', class: 'Error', code: 'ECONNRESET' },
@@ -66,10 +69,11 @@ test.each<[string, string, string, FailureContext?]>([
   ['answers', 'refused declined', ''],
   ['an error during a fault', 'crash ok 500 500 heal', ''],
   ['an error after an exit', 'exit 500 500', ''],
-  ['an error of a node that has not served', '500/put/n2', ''],
+  ['an error of a node that has not served', 'thrown/put/n2', ''],
+  ['a server error there', '500/put/n2', 'error 500'],
   ['the same in a simulation', '500/put/n2', 'error 500', { isUsersModule: true, isUndisturbed: true }],
   ['an error of a function that has never worked', '500/cas', 'error 500'],
-  ['an error on a key that has not served', '500/put/n1/k2', ''],
+  ['an error on a key that has not served', 'thrown/put/n1/k2', ''],
   ['errors before the node has served again', 'crash heal ok/put/n2 500 500', ''],
   ['errors before the function has worked again', 'crash heal ok/get 500 500', ''],
   ['one broken connection after each fault', 'crash heal ok 500 crash heal ok 500', ''],
@@ -113,6 +117,26 @@ test.each([
   });
 
   expect(partsOf(table)).toBe(expected);
+});
+
+test.each<[string, string, string, FailureContext?]>([
+  ['500', 'database is locked', 'doubt'],
+  ['502', 'bad gateway', 'doubt'],
+  ['504', 'gateway timeout', 'doubt'],
+  ['503', 'oops', 'scope'],
+  ['500', 'lost the ballot, outcome unknown', 'scope'],
+  ['thrown', 'server busy', 'doubt'],
+  ['thrown', 'server busy', 'scope', { isBuiltIn: true }],
+  ['busy', 'database is locked', 'doubt'],
+  ['deadlock', 'deadlock detected', 'scope'],
+  ['reset', 'ECONNRESET', 'scope'],
+  ['reset', 'ECONNRESET', 'doubt', { isUndisturbed: true }],
+  ['timeout', 'timeout', 'doubt', { isUndisturbed: true }],
+  ['timeout/get', 'timeout', 'scope', { isUndisturbed: true }],
+  ['timeout/acquire', 'timeout', 'scope', { isUndisturbed: true }],
+])('without a fault, %s with the text %j is %s', (step, error, stance, context) => {
+  const caveats = caveatsOfFailures(tableOf(WARM + step, context, error));
+  expect(caveats.map((one) => one.stance)).toEqual([stance]);
 });
 
 test('where keys do not repeat, a key need not have served', () => {

@@ -136,7 +136,7 @@ class ModelAuditChecker implements Checker {
       return { ...result, summary: `${result.summary}; ${advice.text}` };
     if (result.verdict !== 'valid') return result;
     if (!audit.acceptsMadeUpResults) {
-      const ignored = new IgnoredResults();
+      const ignored = new IgnoredResults(true);
       this.#visitOperations(ops, ({ f }, output, _, invocation) => {
         if (writes.has(f)) ignored.add(invocation, output?.value);
       });

@@ -5,6 +5,7 @@
 import type { Model } from 'porcupine-ts';
 import { isUserModel } from '../../checkers/user-model/user-model.ts';
 import { resolveHistoryPath } from '../../history/find.ts';
+import type { FieldRoles } from '../../history/formats/assigned-fields.ts';
 import type { TieRule } from '../../history/formats/ties.ts';
 import { isClientOp, type Op } from '../../history/op.ts';
 import { HistoryFormatError, readOps } from '../../history/reader.ts';
@@ -20,6 +21,7 @@ export async function checkWithExtraFields<Result>(
   history: readonly GivenOp[] | string,
   model: Model | undefined,
   check: (beforePass?: CheckRequest['beforePass']) => Promise<Result>,
+  fields?: FieldRoles,
 ): Promise<Result> {
   let result = await check();
   if (!isUserModel(model)) return result;
@@ -29,12 +31,12 @@ export async function checkWithExtraFields<Result>(
   const loadFields = async (tieRule?: TieRule): Promise<void> => {
     extraFields.clear();
     for (const name of names)
-      for (const [{ index, type }, value] of await readField(history, name, tieRule))
+      for (const [{ index, type }, value] of await readField(history, name, fields, tieRule))
         if (type === 'invoke') extraFields.set(index, { ...extraFields.get(index), [name]: value });
   };
   // The loop also visits the names that a repeated check adds.
   for (const name of absentFields.ofInputs) {
-    const values = await readField(history, name);
+    const values = await readField(history, name, fields);
     const invoked = values.filter(([op]) => op.type === 'invoke');
     if (values.length === 0) continue;
     if (invoked.length === 0) throw completionFieldMistake(name);
@@ -45,7 +47,7 @@ export async function checkWithExtraFields<Result>(
   }
 
   for (const name of absentFields.ofOutputs)
-    if ((await readField(history, name)).length > 0) throw completionFieldMistake(name);
+    if ((await readField(history, name, fields)).length > 0) throw completionFieldMistake(name);
   return result;
 }
 
@@ -58,9 +60,10 @@ function completionFieldMistake(name: string): HistoryMistake {
 async function readField(
   history: readonly GivenOp[] | string,
   name: string,
+  fields: FieldRoles | undefined,
   tieRule?: TieRule,
 ): Promise<FieldValues> {
-  if (typeof history === 'string') return readFieldOfFile(history, name, tieRule);
+  if (typeof history === 'string') return readFieldOfFile(history, name, fields, tieRule);
   return history.flatMap((op, position): FieldValues => {
     const value = ownProperty(op, name);
     return value === undefined ? [] : [[{ index: op.index ?? position, type: op.type }, value]];
@@ -71,6 +74,7 @@ async function readField(
 async function readFieldOfFile(
   path: string,
   name: string,
+  fields: FieldRoles | undefined,
   tieRule: TieRule | undefined,
 ): Promise<FieldValues> {
   const values: [Op, unknown][] = [];
@@ -81,6 +85,7 @@ async function readFieldOfFile(
     await readOps(resolveHistoryPath(path), add, {
       key: { from: 'member', name },
       keepsValues: true,
+      fields,
       tieRule,
     });
   } catch (error) {

@@ -39,7 +39,7 @@ function problemOf(op: unknown): string | undefined {
 }
 
 /** Names of non-client processes. */
-const NON_CLIENT_PROCESS = /nemesis|^(?:host|runner)$/i;
+const NON_CLIENT_PROCESS = /nemesis/i;
 
 /** Converts the given ops to history ops, whose times keep their unit. Throws `HistoryMistake` if they are invalid. */
 export function parseGivenOps(givenOps: readonly GivenOp[], isExact = false): readonly Op[] {

@@ -60,6 +60,8 @@ import {
   STRING_RULE,
   type OptionRules,
 } from './options.ts';
+import { FIELD_ROLES, type FieldRole, type FieldRoles } from '../../history/formats/assigned-fields.ts';
+import type { Origins } from '../../history/origins.ts';
 import { GUARANTEE_CHECKS } from '../../checkers/sessions/guarantees.ts';
 import { checkWithExtraFields } from './extra-fields.ts';
 import { CheckExplainer } from '../judge/explain/checks/index.ts';
@@ -79,8 +81,10 @@ export interface LinearizableOptions {
   /** Whether a read of null observed the initial value or carries no information. */
   readonly nilReads?: NilReads;
   readonly failedCas?: FailedCas;
-  /** For the model `set`: the functions that return true only if they changed the set. */
-  readonly reportsChange?: readonly ('add' | 'remove')[];
+  /** For the models `set` and `kv`: the functions that return true only if they changed something. */
+  readonly reportsChange?: readonly ('add' | 'remove' | 'delete')[];
+  /** What the fields of a file hold: `{ time: 't_ns', ignore: ['note'] }`. */
+  readonly fields?: { readonly [role in FieldRole]?: string | readonly string[] };
   /** Maps the model's function names to the history's: `{ add: 'broadcast' }`. */
   readonly map?: { readonly [f: string]: string };
   /** The time in ms after which the verdict is `unknown`. */
@@ -95,7 +99,7 @@ export interface LinearizableOptions {
 export type Guarantee = (typeof GUARANTEE_CHECKS)[number];
 
 /** These options match the options of `faultline check` with the same names. */
-export interface GuaranteeOptions extends Pick<LinearizableOptions, 'key' | 'init' | 'map' | 'keepIn'> {
+export interface GuaranteeOptions extends Pick<LinearizableOptions, 'key' | 'init' | 'map' | 'fields' | 'keepIn'> {
   /** For `regular-register` and `regular-set`: for how many ms a read may miss an acknowledged write. */
   readonly staleness?: number;
 }
@@ -123,7 +127,13 @@ const OPTION_RULES: OptionRules<LinearizableOptions> = {
   failedCas: oneOfRule(['mismatch', 'observed', 'dropped'] satisfies FailedCas[]),
   reportsChange: {
     expected: `a list such as ['add', 'remove']`,
-    accepts: (value) => Array.isArray(value) && value.every((f) => f === 'add' || f === 'remove'),
+    accepts: (value) => Array.isArray(value) && value.every((f) => ['add', 'remove', 'delete'].includes(f)),
+  },
+  fields: {
+    expected: `an object such as { time: 't_ns' }, with the parts ${FIELD_ROLES.join(', ')}`,
+    accepts: (value) =>
+      isPlainObject(value) &&
+      Object.entries(value).every(([role, names]) => FIELD_ROLES.some((one) => one === role) && [names].flat().every(STRING_RULE.accepts)),
   },
   map: {
     expected: `an object such as { add: 'publish' }`,
@@ -146,6 +156,7 @@ interface CheckOutcome {
   /** A description of how the history was interpreted, such as `register from null, one object`. */
   readonly interpretationText: string;
   readonly otherChoice?: RecheckSuggestion | undefined;
+  readonly origins?: Origins | undefined;
 }
 
 /**
@@ -191,10 +202,10 @@ export async function judgeGuarantee(
       `unknown guarantee \`${guarantee}\`; expected one of ${GUARANTEE_CHECKS.join(', ')}`,
     );
 
-  const { key, init, map, keepIn } = OPTION_RULES;
+  const { key, init, map, fields, keepIn } = OPTION_RULES;
   checkOptions(
     options,
-    { key, init, map, keepIn, staleness: positiveNumberRule('milliseconds') },
+    { key, init, map, fields, keepIn, staleness: positiveNumberRule('milliseconds') },
     HistoryMistake,
   );
   return judgeGiven(history, undefined, { ...options, checker: guarantee });
@@ -214,6 +225,8 @@ async function judgeGiven(
     };
   }
 
+  if (options.fields !== undefined)
+    throw new HistoryMistake('`fields` applies to files; give the ops of an array their usual names');
   const isOwn = typeof model === 'object';
   const { key, ...others } = options;
   if (key !== undefined && !['none', 'value', 'key'].includes(key))
@@ -370,6 +383,7 @@ async function checkFile(
           { ...checkRequest, beforePass },
           silent,
         ),
+      checkRequest.fields,
     );
     const { verdict, checks, ops: operations } = judged;
     const { about } = preparedHistory;
@@ -379,6 +393,7 @@ async function checkFile(
       operations,
       explanation,
       interpretationText: about,
+      origins: judged.origins,
       otherChoice,
     };
   } catch (error) {
@@ -394,12 +409,13 @@ function toCheckRequest(
   options: RequestOptions,
   hasNativeValues = false,
 ): CheckRequest {
-  const { timeout = TIMEOUT_MS, memory = MEMORY_BYTES, keepIn: _, map, init, ...userOptions } = options;
+  const { timeout = TIMEOUT_MS, memory = MEMORY_BYTES, keepIn: _, map, init, fields, ...userOptions } = options;
   if (typeof model === 'string' && createModelByName(model) === undefined && !Object.hasOwn(workloads, model))
     throw new HistoryMistake(`there is no model ${model}: expected one of ${Object.keys(models).join(', ')}`);
   return {
     ...userOptions,
     ...(init !== undefined && { init: toHistoryValue(init, 'init') }),
+    ...(fields && { fields: rolesOf(fields) }),
     showsOneKey: true,
     timeout,
     memory,
@@ -412,6 +428,9 @@ function toCheckRequest(
     }),
   };
 }
+
+const rolesOf = (fields: NonNullable<LinearizableOptions['fields']>): FieldRoles =>
+  new Map(FIELD_ROLES.flatMap((role) => [fields[role] ?? []].flat().map((name) => [name, role] as const)));
 
 function rethrowAsHistoryMistake<T>(decide: () => T): T {
   try {
@@ -428,7 +447,7 @@ function formatOutcomeMessage(
   checkOutcome: CheckOutcome,
   command: string | undefined,
 ): string {
-  const { verdict, checks, explanation, operations, interpretationText, otherChoice } = checkOutcome;
+  const { verdict, checks, explanation, operations, interpretationText, otherChoice, origins } = checkOutcome;
   const reportedChecks = verdict === 'valid' ? checks : checks.filter((check) => check.verdict !== 'valid');
   const verdictText = { valid: checker, invalid: `not ${checker}`, unknown: `unknown whether ${checker}` }[
     verdict
@@ -436,7 +455,7 @@ function formatOutcomeMessage(
   const lines = [
     `${verdictText}: ${operations} operations, ${interpretationText}`,
     ...formatCaveats(caveatsOf(checks)),
-    ...formatCheckResults(verdict, reportedChecks, explanation),
+    ...formatCheckResults(verdict, reportedChecks, explanation, undefined, origins),
     ...(otherChoice === undefined ? [] : ['', `with ${describeSuggestion(otherChoice)}`]),
     ...(command === undefined ? [] : ['', `to reproduce:  ${command}`]),
   ];
@@ -446,7 +465,7 @@ function formatOutcomeMessage(
 function formatCheckCommand(
   path: string,
   model: GivenModel | undefined,
-  { key, init, nilReads, failedCas, reportsChange, map = {}, staleness, checker }: RequestOptions,
+  { key, init, nilReads, failedCas, reportsChange, map = {}, fields = {}, staleness, checker }: RequestOptions,
 ): string | undefined {
   // Only a model name can appear in the command that repeats the check; a model object cannot.
   if (typeof model === 'object') return undefined;
@@ -459,6 +478,7 @@ function formatCheckCommand(
     ['failed-cas', failedCas],
     ['reports-change', reportsChange?.join(',') || undefined],
     ['staleness', staleness === undefined ? undefined : `${staleness}ms`],
+    ['fields', [...rolesOf(fields)].map(([name, role]) => `${role}=${name}`).join(',') || undefined],
     ['map', names.length === 0 ? undefined : names.join(',')],
   ];
   const userOptions = options.flatMap(([name, value]) =>

@@ -40,11 +40,11 @@ export function historyJudgeOptions(
   customModel?: Model,
   invariants?: SystemInvariants,
 ): JudgeOptions & { readonly linearizable: { readonly modelOptions: ModelOptions } } {
-  const { checks, keys, initial, nilReads } = interpretation;
+  const { checks, keys, initial, nilReads, reportsChange, hasDeletes, areKeysStores } = interpretation;
   const modelOptions: ModelOptions = {
     ...(initial.value !== null && { initial: initial.value as Value }),
     ...(nilReads.value === 'unknown' && { nullReads: 'unknown' }),
-    ...(interpretation.reportsChange && { reportsChange: interpretation.reportsChange }),
+    ...(reportsChange && { reportsChange: reportsChange.filter((f) => f !== 'delete') }),
   };
   const model = customModel ?? (interpretation.model && findModel(interpretation.model.value, modelOptions));
   if (interpretation.model !== undefined && interpretation.model.from !== 'plan' && model === undefined) {
@@ -53,22 +53,24 @@ export function historyJudgeOptions(
       `the workload ${interpretation.model.value} has no model for the check ${checks[0]}; use --checker ${workloadCheck}`,
     );
   }
-  const isModelNamed = customModel !== undefined || interpretation.model?.from !== 'history';
   return {
     workload: { ...(model && { model }) },
     invariants,
     checks,
     hasIndependentKeys:
-      keys.value.from === 'value' || (keys.value.from === 'member' && interpretation.level !== undefined),
+      interpretation.model?.value === 'multi-register'
+        ? areKeysStores
+        : keys.value.from === 'value' || (keys.value.from === 'member' && interpretation.level !== undefined),
     ...(plan
       ? sharedOptionsOf(plan)
-      : { require: undefined, waived: isModelNamed ? ['ignored-result'] : [] }),
+      : { require: undefined }),
     ...(interpretation.staleness !== undefined && { staleness: interpretation.staleness }),
     timeout,
     ...(interpretation.level && { level: interpretation.level.value }),
-    linearizable: { modelOptions, mayReportFailure: setUpdatesThatMayFail(interpretation) },
+    linearizable: { modelOptions, mayReportFailure: setUpdatesThatMayFail(interpretation), ...(hasDeletes && { deleteResults: reportsChange?.includes('delete') ? 'existed' : 'unknown' }) },
     readOptions: {
       aliases: interpretation.aliases,
+      fields: interpretation.fields,
       keepsValues: customModel !== undefined,
       keptResults: customModel === undefined ? KEPT_RESULTS.get(model?.name) : undefined,
       key: keys.value.from === 'member' || keys.value.from === 'nowhere' ? keys.value : DEFAULT_KEY_SOURCE,

@@ -20,6 +20,8 @@ import { waitingFunctions } from '../../checkers/run/waiting-functions.ts';
 import type { Op } from '../../history/op.ts';
 import { withAbsentReadsJudged } from './absent-reads.ts';
 import type { JudgeOptions, JudgeResult } from './options.ts';
+import type { FileFacts } from '../../history/formats/facts.ts';
+import { withUnreadParts } from './unread-parts.ts';
 import { RunningCheck, type PartialResultListener } from './running-check.ts';
 
 export type { JudgeOptions, JudgeResult, Supervisor } from './options.ts';
@@ -85,19 +87,20 @@ async function judgeInSegments(file: string, judgeOptions: JudgeOptions): Promis
 
 async function finishJudgement(
   judgement: RunningCheck,
-  { tornLine, changes }: HistoryReadNotices,
+  { tornLine, changes, facts }: HistoryReadNotices,
   format: FormatName,
-  { supervisor }: Pick<JudgeOptions, 'supervisor'>,
+  { supervisor, workload }: Partial<Pick<JudgeOptions, 'supervisor' | 'workload'>>,
 ): Promise<JudgeResult> {
-  const file = { torn: tornLine, format, changes };
+  const file = { torn: tornLine, format, changes, hasSeparateSums: facts?.hasSeparateSums };
+  // An early result must not outlive the doubt about a field.
   const onPartial: PartialResultListener | undefined =
-    supervisor && (({ pending, ...partial }) => supervisor.onPartial({ ...partial, ...file }, pending));
+    supervisor && facts?.suspects[0] === undefined ? (({ pending, ...partial }) => supervisor.onPartial({ ...partial, ...file }, pending)) : undefined;
   const result = await judgement.finish(onPartial);
   const checks =
     changes.includes(INVENTED_CLIENTS) || changes.includes(SPLIT_CLIENTS)
       ? result.checks.map(withoutSessions)
       : result.checks;
-  return { ...result, checks, ...file };
+  return withUnreadParts({ ...result, checks, ...file }, facts, workload?.model);
 }
 
 /** The weaker guarantees are those of sessions, which a history does not show if its processes are made up. */
@@ -109,8 +112,10 @@ function withoutSessions<Check extends { readonly details: unknown }>(check: Che
 /** Collects what the reader reports about the file. */
 class HistoryReadNotices {
   tornLine: TornLine | undefined;
+  facts: FileFacts | undefined;
   readonly changes: string[] = [];
-  readonly listeners: Pick<TranslatedReadOptions, 'onTorn' | 'onChange'> = {
+  readonly listeners: Pick<TranslatedReadOptions, 'onTorn' | 'onChange' | 'onFacts'> = {
+    onFacts: (facts) => (this.facts = facts),
     onTorn: (line) => (this.tornLine = line),
     onChange: (change) => this.changes.push(change),
   };

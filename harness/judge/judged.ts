@@ -9,12 +9,11 @@ import { HistoryFormatError, type ParsedFile } from '../../history/reader.ts';
 import { explainFile, type Explanation } from './explain/index.ts';
 import type { Progress } from './check-progress.ts';
 import { addDurabilityCheck } from './durability.ts';
-import { doubtOfFailure, doubtOfVersions, withDoubts } from './interpret/doubts.ts';
+import { doubtOfFailure, doubtOfSums, doubtOfVersions, withDoubts } from './interpret/doubts.ts';
 import type { UserOptions } from './interpret/interpretation.ts';
 import { AmbiguousHistoryError } from './interpret/operations/ambiguous-history-error.ts';
 import { prepareHistory, type PreparedHistory, type CheckRequest } from './prepare.ts';
 import { judge, type JudgeResult, type JudgeOptions, type Supervisor } from './judge.ts';
-import { optionsOfStricterMeaning } from './stricter-meanings.ts';
 import { settleTies } from './tied-calls.ts';
 import { doubtOfExcerpt } from './undecided.ts';
 import { suggestRecheck, RECHECK_TIMEOUT_MS, type RecheckSuggestion } from './recheck.ts';
@@ -70,17 +69,11 @@ export async function judgePreparedHistory(
 
   try {
     let reading = await judgeReading(usual, checkRequest, judgeOptions, supervisor);
-    const stricter = await optionsOfStricterMeaning(usual, reading.judged, {
-      ...judgeOptions,
-      ...supervised(() => {}),
-      readOptions: { ...judgeOptions.readOptions, tieRule: reading.prepared.tieRule },
-    });
-    const strict = stricter && (await judgeWith(stricter, checkRequest.timeout).catch(ignoreMisfit));
-    if (strict?.verdict === 'valid') reading = { ...strict, prepared: usual };
 
     const { unclearFailure } = reading;
     for (const doubt of [
       doubtOfVersions(usual.meaning, checkRequest),
+      reading.judged.hasSeparateSums ? doubtOfSums(usual.meaning) : undefined,
       unclearFailure && doubtOfFailure(unclearFailure),
     ]) {
       if (doubt === undefined) continue;
@@ -97,7 +90,7 @@ export async function judgePreparedHistory(
 
     const { prepared: preparedHistory, judged: judgeResult } = reading;
     const mayLackStart =
-      checkRequest.init === undefined && judgeResult.changes.includes(BEGINS_MID_OPERATION);
+      checkRequest.init === undefined && usual.meaning.initial.from !== 'header' && judgeResult.changes.includes(BEGINS_MID_OPERATION);
     if (judgeResult.verdict === 'invalid' && !mayLackStart)
       supervisor?.onPartial(preparedHistory, judgeResult, []);
     const explanation = await explainFile(

@@ -62,7 +62,7 @@ export class LongHistory implements LongHistoryOptions {
   readonly rereadHistory = (
     push: (op: Op) => void,
     isDone: () => boolean,
-    listeners: Pick<TranslatedReadOptions, 'onTorn' | 'onChange'> = {},
+    listeners: Pick<TranslatedReadOptions, 'onTorn' | 'onChange' | 'onFacts'> = {},
   ): ReturnType<typeof readTranslatedOps> => {
     const before = this.#bytesRead;
     return readTranslatedOps(this.#file, push, {

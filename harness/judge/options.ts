@@ -6,6 +6,7 @@ import { type CheckerName } from '../../checkers/catalogue.ts';
 import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
 import type { LinearizableOptions } from '../../checkers/linearizable/linearizable.ts';
 import type { SetResultOptions } from '../../checkers/linearizable/set-results.ts';
+import type { DeleteResultOptions } from '../../checkers/linearizable/delete-results.ts';
 import type { LogLines } from '../../checkers/run/crashes/log-lines.ts';
 import { type Goals } from '../../checkers/run/goals.ts';
 import { type NodesOptions } from '../../checkers/run/crashes/nodes.ts';
@@ -14,6 +15,7 @@ import type { OutageOptions } from '../../checkers/run/outages/report.ts';
 import type { Limits } from '../../checkers/limits.ts';
 import type { Workload } from '../../workloads/types.ts';
 import type { FormatName, TornLine } from '../../history/reader.ts';
+import type { Origins } from '../../history/origins.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { type TranslatedReadOptions } from './interpret/operations/read-translated.ts';
 import type { FinalChecks } from '../../checkers/run/final-omissions.ts';
@@ -82,7 +84,7 @@ export interface JudgeOptions {
   /** Whether to also measure latency, and availability unless `outages` is given. Defaults to true. */
   readonly includesMeasurements?: boolean;
   /** Additional options for the `linearizable` check. */
-  readonly linearizable?: Omit<LinearizableOptions, 'timeout' | 'startThreads'> & SetResultOptions;
+  readonly linearizable?: Omit<LinearizableOptions, 'timeout' | 'startThreads'> & SetResultOptions & DeleteResultOptions;
   /** Options for reading and interpreting the history. */
   readonly readOptions?: Omit<TranslatedReadOptions, 'onTorn' | 'onChange'>;
 }
@@ -97,12 +99,13 @@ export interface Supervisor {
 }
 
 export interface JudgeResult extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'> {
-  /**
-   * A truncated last line left by a killed harness. The verdict covers the preceding prefix, which is sound because a
-   * prefix of a linearizable history is linearizable.
-   */
+  /** A truncated last line. The verdict covers the lines before it. */
   readonly torn: TornLine | undefined;
   readonly format: FormatName;
   /** Descriptions of the normalizations applied to the file, such as sorting lines or renumbering clients. */
   readonly changes: readonly string[];
+  /** For a file from elsewhere. */
+  readonly origins?: Origins | undefined;
+  /** See `FileFacts`. */
+  readonly hasSeparateSums?: boolean | undefined;
 }

@@ -66,7 +66,7 @@ export function sharedOptionsOf(
   const { logPattern, durableAfter, staleness, delivery, guard } = plan;
   const goals = goalsOf(plan);
   return {
-    waived: plan.require.comparisons === false ? ['ignored-result', 'idle-server'] : ['ignored-result'],
+    waived: plan.require.comparisons === false ? ['idle-server'] : [],
     require: requirementsOf(plan),
     finalChecks: finalChecksOf(plan),
     ...(goals && { goals }),

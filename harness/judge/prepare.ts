@@ -5,6 +5,7 @@
 import { existsSync } from 'node:fs';
 import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
 import { resolveHistoryPath } from '../../history/find.ts';
+import { FileFacts } from '../../history/formats/facts.ts';
 import type { TieRule } from '../../history/formats/ties.ts';
 import type { Json } from '../../history/op.ts';
 import { FORMATS, readOps, type FormatName } from '../../history/reader.ts';
@@ -180,7 +181,7 @@ function hasResults({ functions }: HistoryProfile): boolean {
 
 async function profileHistory(
   history: string,
-  { key, map, ownModel }: CheckRequest,
+  { key, map, fields, ownModel }: CheckRequest,
   readsWholeHistory: boolean,
   progress: Progress,
 ): Promise<{
@@ -190,9 +191,12 @@ async function profileHistory(
 }> {
   const surveyor = new HistoryProfiler(key !== 'none');
   let coversWholeHistory = true;
+  let facts = new FileFacts();
   const format = await readOps(history, (op) => surveyor.push(op), {
     ...(key !== undefined && key !== 'value' && { key: keySourceOf(key) }),
     aliases: map,
+    fields,
+    onFacts: (found) => (facts = found),
     keepsValues: ownModel !== undefined,
     onProgress: (bytes) => {
       progress.read(history, bytes);
@@ -201,7 +205,8 @@ async function profileHistory(
       return 'stop';
     },
   });
-  return { format, profile: surveyor.finish(), coversWholeHistory };
+  const { initial, hasOnlyCompletions } = facts;
+  return { format, profile: { ...surveyor.finish(), initial, hasOnlyCompletions }, coversWholeHistory };
 }
 
 /** Imported lazily: most histories have no plan, and loading the plan code would slow down small checks. */

@@ -13,7 +13,7 @@ export interface TiedReading {
 }
 
 const TOO_COARSE =
-  'the clock is too coarse: no operation ends before another begins, so nothing orders the calls of different clients; record the times in microseconds or nanoseconds';
+  'the clock is too coarse: nearly all operations overlap, so little orders the calls of different clients; record the times in microseconds or nanoseconds';
 const LINES_IN_DOUBT =
   'the history is valid if calls of different clients in one clock tick are concurrent, but invalid if the lines are in the order of events; if they are, give each op an index, and otherwise record finer times';
 

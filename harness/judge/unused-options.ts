@@ -65,8 +65,11 @@ export function refuseUnusedOptions(
     !(model && models[model]?.functions['cas'] !== undefined)
   )
     refuse('--failed-cas', `${subject} has no compare-and-set`);
-  if (userOptions.reportsChange !== undefined && (model !== 'set' || userOptions.ownModel !== undefined))
-    refuse('--reports-change', `it applies to the built-in model set, not to ${subject}`);
+  for (const f of userOptions.reportsChange ?? []) {
+    const owner = f === 'delete' ? 'kv' : 'set';
+    if (model !== owner || userOptions.ownModel !== undefined)
+      refuse('--reports-change', `it applies to the built-in model ${owner}, not to ${subject}`);
+  }
   if (userOptions.init !== undefined && userOptions.init !== null && !isTransactional) {
     const takesInteger = checks.some((check) => traitsOfCheck(check).initial === 'integer');
     if (takesInteger && !Number.isSafeInteger(userOptions.init))

@@ -6,7 +6,7 @@ import { isObject } from '../json.ts';
 import { HistoryFormatError } from '../malformed.ts';
 import { excerpt } from '../notation.ts';
 import type { Json } from '../op.ts';
-import { parseCall, RESULT_FIELDS, VALUE_FIELDS } from './call.ts';
+import { ID_FIELDS, parseCall, RESULT_FIELDS, VALUE_FIELDS } from './call.ts';
 import { FieldError } from './field-error.ts';
 import { FieldLookup, type RecordField } from './members.ts';
 import type { OperationSplitter } from './operations.ts';
@@ -14,7 +14,6 @@ import { isOutcomeName } from './outcome-names.ts';
 import type { ParserOptions } from './parser.ts';
 
 const KIND_FIELDS = ['type', 'event', 'kind', 'phase', 'eventtype'];
-const ID_FIELDS = ['opid', 'operationid', 'requestid', 'reqid', 'callid', 'id'];
 const TIME_FIELD = /^(?:time|timestamp|ts)(?:ns|us|ms)?$/;
 const CALL_KIND = /^(?:call|start|begin|request|invocation)(?:event)?$/i;
 const RETURN_KIND = /^(?:return|ret|end|finish|response|reply|complete|completion)(?:event)?$/i;
@@ -77,6 +76,8 @@ export class CallEvents {
       throw new FieldError(`expected a call or a return as before, but found ${excerpt(kind)}`);
     const id = ID_FIELDS.find((name) => members.valueByName(name) !== undefined);
     const all = members.fields();
+    const times = all.filter(({ normalizedName, value }) => TIME_FIELD.test(normalizedName) && !isBlank(value));
+    this.#options.facts.hasTimes ||= times.length > 0;
     const fields = all
       .filter(
         ({ normalizedName }) =>
@@ -94,8 +95,7 @@ export class CallEvents {
       isCall,
       id: id === undefined ? undefined : members.valueByName(id),
       process: members.get('process'),
-      time: all.find(({ normalizedName, value }) => TIME_FIELD.test(normalizedName) && !isBlank(value))
-        ?.value,
+      time: (times.find(({ name }) => name === 'time') ?? times[0])?.value,
       fields,
       line,
     });
@@ -135,7 +135,7 @@ export class CallEvents {
         throw this.#formatError(
           event,
           event.id === undefined
-            ? `cannot tell which call a return belongs to, because line ${other.line} has another ${eventKind} of this client; add a field id to each event`
+            ? `cannot tell which call a return belongs to, because line ${other.line} has another ${eventKind} of this client; add a field id to each event, or name it with --fields id=FIELD`
             : `expected one ${eventKind} with the id ${excerpt(event.id)}, but line ${other.line} has another`,
         );
       }

@@ -2,7 +2,7 @@
 import { isObject } from '../json.ts';
 import { excerpt } from '../notation.ts';
 import type { Json } from '../op.ts';
-import { FieldError } from './field-error.ts';
+import { FieldError, otherNameAdvice } from './field-error.ts';
 import { functionKind, type FunctionKind } from './function-kind.ts';
 import { isMetadataField, FieldLookup, type RecordField } from './members.ts';
 import { isOutcomeName } from './outcome-names.ts';
@@ -51,6 +51,8 @@ export const RESULT_FIELDS = [
   'observed',
   'out',
 ];
+export const ID_FIELDS = ['opid', 'operationid', 'requestid', 'reqid', 'callid', 'id'];
+const OPERATION_FIELDS = [...FUNCTION_FIELDS, ...ARGUMENT_FIELDS, ...RESULT_FIELDS, ...ID_FIELDS, 'input', 'request'];
 const CAS_ARGUMENTS = [
   ['expected', 'new'],
   ['old', 'new'],
@@ -61,6 +63,16 @@ const CAS_ARGUMENTS = [
   ['expected', 'value'],
   ['old', 'value'],
 ] as const;
+
+/** Whether a record has none of the parts of an operation, like a line that marks a phase or describes the run. */
+export function isRemark(record: FieldLookup): boolean {
+  return (
+    record.get('process') == null &&
+    record.startAndEnd?.[1] === undefined &&
+    !/^:?(?:invoke|ok|fail)$/i.test(String(record.get('type'))) &&
+    OPERATION_FIELDS.every((name) => record.valueByName(name) == null)
+  );
+}
 
 /** Throws `FieldError`. */
 export function parseCall(record: FieldLookup, { key, aliases, keepsValues }: ParserOptions): Call {
@@ -115,7 +127,7 @@ function functionName(request: UnreadFields, outer: UnreadFields, input: Json | 
       'expected a function, but Input is empty: Go writes only fields whose names begin with a capital letter',
     );
   throw new FieldError(
-    `expected a function such as "get" or "put" in a field named Op or f, but found ${excerpt(f)}`,
+    `expected a function such as "get" or "put" in a field named Op or f, but found ${excerpt(f)}${otherNameAdvice(f, 'f')}`,
   );
 }
 

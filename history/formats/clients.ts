@@ -4,8 +4,8 @@
  */
 import type { Op, ProcessId } from '../op.ts';
 
-/** Names of Faultline's and Jepsen's non-client processes. */
-const NON_CLIENT_PROCESS = /^(?:nemesis(?![a-z])|host$|runner$)/i;
+/** The other processes of Faultline, `host` and `runner`, record only `info` ops, so clients may have their names. */
+const NON_CLIENT_PROCESS = /^nemesis(?![a-z])/i;
 
 /** The maximum number of renamed clients to list. */
 const MAX_LISTED_CLIENTS = 5;

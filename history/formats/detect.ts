@@ -1,5 +1,6 @@
 /** Detects the format of a history from its first bytes, ignoring the file name. */
 import { HistoryFormatError } from '../malformed.ts';
+import type { FieldRoles } from './assigned-fields.ts';
 import { CsvParser } from './csv/csv.ts';
 import { findHeader } from './csv/csv-header.ts';
 import { EdnParser } from './edn/edn.ts';
@@ -30,7 +31,7 @@ const PARSERS: { readonly [name in FormatName]: new (options: ParserOptions) => 
 const LOG_LINE = /\b(?:TRACE|DEBUG|INFO|WARN|ERROR)\b.*\bjepsen\b|\bjepsen\b.*"level":/;
 
 /** `head` is the first chunk of the file. */
-export function detectFormat(head: Buffer, file: string): FormatName {
+export function detectFormat(head: Buffer, file: string, fields?: FieldRoles): FormatName {
   const text = head.toString().trimStart(); // `trimStart` also removes a byte order mark
   const start = withoutLeadingComments(text);
   const line = start.slice(0, start.indexOf('\n') + 1 || undefined).trim();
@@ -47,13 +48,13 @@ export function detectFormat(head: Buffer, file: string): FormatName {
   if (/^\{[^\n]*:key\s+"/.test(start)) return 'porcupine-kv';
   const isRemark = /^#[^\S\n]/.test(start); // a CSV comment; in EDN a tag directly follows the #
   if (!isRemark && /^[{[(#;^]/.test(start)) return 'edn';
-  if (findHeader(start) !== undefined) return 'csv';
+  if (findHeader(start, fields) !== undefined) return 'csv';
   if (start.split('\n').some((line) => LOG_LINE.test(line) || LOGGED_OP.test(line))) return 'jepsen-log';
   throw new HistoryFormatError(
     file,
     1,
     1,
-    'expected a history: JSON, EDN, a table with a header (CSV) or a Jepsen log, optionally compressed with gzip or zstd',
+    'expected a history: JSON, EDN, a table with a header (CSV) or a Jepsen log, optionally compressed with gzip or zstd; if this is a table, name its columns as in --fields process=who,f=what,start=from,end=to',
   );
 }
 

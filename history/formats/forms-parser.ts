@@ -23,6 +23,7 @@ export abstract class FormsParser<Form> implements Parser {
   /** The closing bracket of the enclosing list, or '' if there is no such list. */
   #closingBracket: string | undefined;
   #isListClosed = false;
+  #hasForms = false;
   /** Whether an op was just read, so that a comma may follow. */
   #isCommaAllowed = false;
 
@@ -34,8 +35,8 @@ export abstract class FormsParser<Form> implements Parser {
   /** Maps each opening bracket of an enclosing list to its closing bracket. */
   protected abstract readonly listBrackets: { readonly [opener: string]: string };
   protected abstract createReader(text: string, final: boolean): FormReader<Form>;
-  /** Throws `FieldError` if the form is not an op. */
-  protected abstract handleForm(form: Form, line: number): void;
+  /** Throws `FieldError` if the form is not an op. `lineAt` takes rising offsets within the form. */
+  protected abstract handleForm(form: Form, line: number, lineAt: (offset: number) => number): void;
   /** Called after the last form. */
   protected abstract finish(): void;
 
@@ -55,6 +56,12 @@ export abstract class FormsParser<Form> implements Parser {
 
   end(): void {
     this.#text += this.#utf8.decode(undefined, this.#line);
+    this.#read(false);
+    // What remains is an op that the file ends in. One that spans lines may lack a bracket, and contain many others.
+    if (this.#hasForms && /^#?[\w.]*\{[^\n]*$/.test(this.#text)) {
+      this.options.onTorn({ line: this.#line, text: this.#text });
+      return this.finish();
+    }
     this.#read(true);
     if (this.#closingBracket && !this.#isListClosed)
       throw this.#formatError(
@@ -68,6 +75,11 @@ export abstract class FormsParser<Form> implements Parser {
   #read(final: boolean): void {
     const reader = this.createReader(this.#text, final);
     let done = 0;
+    const lineAt = (offset: number): number => {
+      this.#advancePosition(done, offset);
+      done = offset;
+      return this.#line;
+    };
     try {
       for (;;) {
         const char = reader.peekCharacter();
@@ -92,7 +104,8 @@ export abstract class FormsParser<Form> implements Parser {
         } else {
           const form = reader.form();
           this.#closingBracket ??= '';
-          this.handleForm(form, this.#line);
+          this.handleForm(form, this.#line, lineAt);
+          this.#hasForms = true;
           this.#isCommaAllowed = true;
         }
         this.#advancePosition(done, reader.at);

@@ -45,10 +45,12 @@ export class JepsenTextParser implements Parser {
   #hadError = false;
 
   constructor(options: ParserOptions) {
+    if (options.fields !== undefined)
+      throw new HistoryFormatError(options.file, 1, 1, "--fields has no effect here: the fields of Jepsen's text have no names");
     this.#options = options;
     this.#utf8 = new Utf8Decoder(options.file);
     this.#opMaker = new OpMaker(options.key);
-    this.#order = new OpSorter(options);
+    this.#order = new OpSorter(options, false);
   }
 
   push(chunk: Buffer): void {
@@ -69,15 +71,8 @@ export class JepsenTextParser implements Parser {
     const text = this.#partialLine + this.#utf8.decode(undefined, this.#line + 1);
     if (text.trim() !== '') {
       const isWhole = COMPLETE_VALUE.test(text) && (PRINTED_OP.test(text) || LOGGED_OP.test(text));
-      if (!isWhole) {
-        this.#line++;
-        const hint = 'end it with a newline if it is whole, or remove it';
-        throw this.#formatError(
-          0,
-          `expected a newline after the last line, which may have been cut off: ${hint}`,
-        );
-      }
-      this.#read(text);
+      if (isWhole) this.#read(text);
+      else this.#options.onTorn({ line: ++this.#line, text });
     }
     if (this.#ops === 0) throw this.#formatError(0, 'expected an op, but this log has none');
     this.#order.end();

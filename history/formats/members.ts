@@ -62,6 +62,12 @@ const VALUE_LIKE_NAMES = new Set(
   'v val arg args argument input data written result output ret return returned response answer'.split(' '),
 );
 
+/** Advises the option that assigns a field of an op with this type. */
+export const assignValue =
+  (type: Json | undefined) =>
+  (found: string): string =>
+    `pass --fields ${shellWord(`${/invoke/i.test(JSON.stringify(type) ?? '') ? 'value' : 'result'}=${found}`)}, or --fields ${shellWord(`ignore=${found}`)}`;
+
 /** Whether a field is metadata: the process, time, index, node or key. */
 export function isMetadataField(normalizedName: string): boolean {
   return METADATA_FIELDS.has(normalizedName);
@@ -79,10 +85,11 @@ export class FieldLookup {
   /** Maps plain names to the names in the record. */
   readonly #names: ReadonlyMap<string, string>;
   readonly #timeFields: FieldLayout['timeFields'];
+  readonly #namesWithoutRole: FieldLayout['withoutRole'];
 
   constructor(members: { readonly [name: string]: Json }) {
     this.#members = members;
-    ({ names: this.#names, timeFields: this.#timeFields } = getFieldLayout(Object.keys(members)));
+    ({ names: this.#names, timeFields: this.#timeFields, withoutRole: this.#namesWithoutRole } = getFieldLayout(Object.keys(members)));
   }
 
   fields(): RecordField[] {
@@ -128,11 +135,16 @@ export class FieldLookup {
     return key === undefined ? this.#rejectSimilarField(KEY_LIKE_NAMES, 'key', fix) : key;
   }
 
-  value(): Json | undefined {
+  value(fix: (found: string) => string = () => 'rename it to "value"'): Json | undefined {
     const value = this.get('value');
-    return value === undefined
-      ? this.#rejectSimilarField(VALUE_LIKE_NAMES, 'value', () => 'rename it to "value"')
-      : value;
+    return value === undefined ? this.#rejectSimilarField(VALUE_LIKE_NAMES, 'value', fix) : value;
+  }
+
+  /** Returns the fields that `get` does not return for any role, without those of these plain names. */
+  fieldsWithoutRole(except: readonly string[]): readonly RecordField[] {
+    return this.#namesWithoutRole.flatMap(([normalizedName, name]) =>
+      except.includes(normalizedName) ? [] : [{ name, normalizedName, value: this.#members[name]! }],
+    );
   }
 
   #rejectSimilarField(names: ReadonlySet<string>, field: string, fix: (found: string) => string): undefined {
@@ -151,6 +163,7 @@ export class FieldLookup {
 interface FieldLayout {
   readonly names: ReadonlyMap<string, string>;
   readonly timeFields: (typeof TIME_FIELD_PAIRS)[number] | undefined;
+  readonly withoutRole: readonly (readonly [normalizedName: string, name: string])[];
 }
 
 /** A cache: the records of a history share a few sets of names. */
@@ -164,13 +177,18 @@ function getFieldLayout(written: readonly string[]): FieldLayout {
   // Reverse the entries, so that the first field wins if two names are equal after normalization.
   const names = new Map(written.map((name) => [normalizeName(name), name] as const).reverse());
   const started = TIME_FIELD_PAIRS.filter(([start]) => names.has(start));
-  layout = { names, timeFields: started.find(([, end]) => names.has(end)) ?? started[0] };
+  const withRole = Object.values(NAMES_BY_ROLE).map((some) => some.find((name) => names.has(name)));
+  layout = {
+    names,
+    timeFields: started.find(([, end]) => names.has(end)) ?? started[0],
+    withoutRole: [...names].filter(([name]) => !withRole.includes(name)).reverse(),
+  };
   if (layoutCache.size >= MAX_LAYOUTS) layoutCache.clear();
   layoutCache.set(id, layout);
   return layout;
 }
 
-function normalizeName(name: string): string {
+export function normalizeName(name: string): string {
   return name
     .trim()
     .toLowerCase()

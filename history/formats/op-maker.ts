@@ -1,7 +1,7 @@
 /** Builds ops from the parsed fields of a third-party history, and reports missing fields. */
 import { excerpt, formatValue } from '../notation.ts';
 import { parseFailure, type Json, type Op, type OpType, type ProcessId } from '../op.ts';
-import { FieldError } from './field-error.ts';
+import { FieldError, otherNameAdvice } from './field-error.ts';
 import { KeyNames } from './key-names.ts';
 import { intern } from './op-of.ts';
 import type { KeySource } from './parser.ts';
@@ -43,7 +43,7 @@ export class OpMaker {
     // A numeric code becomes a name that `--map` can refer to.
     const f = typeof fields.f === 'number' ? String(fields.f) : parseName(fields.f)?.trim();
     if (f === undefined || f === '')
-      throw new FieldError(`expected f, the name of a function, but found ${excerpt(fields.f)}`);
+      throw new FieldError(`expected f, the name of a function, but found ${excerpt(fields.f)}${otherNameAdvice(fields.f, 'f')}`);
     const isClient = typeof process === 'number' || type === 'invoke';
     const { key, value } = isClient
       ? this.#splitKeyAndValue(fields)
@@ -115,7 +115,7 @@ function parseProcessId(process: Json | undefined): ProcessId {
   if (typeof process === 'number' && Number.isInteger(process)) return process;
   const name = parseName(process)?.trim();
   if (name === undefined || name === '')
-    throw new FieldError(`expected a process, an integer or a name, but found ${excerpt(process)}`);
+    throw new FieldError(`expected a process, an integer or a name, but found ${excerpt(process)}${otherNameAdvice(process, 'process')}`);
   return /^\d{1,15}$/.test(name) ? Number(name) : name;
 }
 
@@ -123,7 +123,7 @@ function parseOpType(type: Json | undefined): OpType {
   const name = parseName(type)?.trim().toLowerCase();
   if (name === 'invoke' || name === 'ok' || name === 'fail' || name === 'info') return name;
   throw new FieldError(
-    `expected a type: invoke, ok, fail or info, but found ${excerpt(type)}; events may also be named call and return, with an id that pairs them; the record of a whole operation needs times named start and end`,
+    `expected a type: invoke, ok, fail or info, but found ${excerpt(type)}; events may also be named call and return, with an id that pairs them; the record of a whole operation needs times named start and end; assign other names as in --fields type=FIELD or --fields start=FIELD,end=FIELD`,
   );
 }
 

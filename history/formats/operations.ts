@@ -40,6 +40,8 @@ interface Row {
 interface SplitOperation extends TimedCall {
   readonly invocation: UnindexedOp;
   readonly completion: UnindexedOp | undefined;
+  /** Whether the file names the client. */
+  readonly isNamed: boolean;
   readonly line: number;
 }
 
@@ -127,12 +129,12 @@ export class OperationSplitter {
     if (!this.#hasEndTimes && this.#durationField !== undefined)
       throw this.#formatError(
         this.#rows[0]!.line,
-        `expected the time at which each operation ended, but found only ${this.#durationField}, whose unit is unknown: add a field named end`,
+        `expected the time at which each operation ended, but found only ${this.#durationField}, whose unit is unknown: add a field named end, or name it with --fields end=FIELD`,
       );
     if (!this.#hasEndTimes && this.#possibleEndFields.size > 0)
       throw this.#formatError(
         this.#rows[0]?.line ?? 1,
-        `expected the time at which each operation ended in a field named end, but found ${[...this.#possibleEndFields].join(' and ')}: name the two times start and end, in the same unit`,
+        `expected the time at which each operation ended in a field named end, but found ${[...this.#possibleEndFields].join(' and ')}: name the two times with --fields start=FIELD,end=FIELD; they need the same unit`,
       );
     this.#requireResults();
     this.#rejectResultsInFlags();
@@ -167,14 +169,23 @@ export class OperationSplitter {
       this.#opMaker.createOp({ process, type, f, key, value, error, node });
     try {
       const { type, value, error } = this.#outcomes.outcomeOf(call);
+      this.#addFacts(call, type === 'ok');
       const invocation = op('invoke', withoutReadResults(call.argument));
       const end = endTime ?? (type === 'fail' ? startTime : undefined);
       const completion = end === undefined ? undefined : op(type, value, error);
       const isUnknown = end === undefined || type === 'info';
-      return { client: invocation.process, start: startTime, end, isUnknown, invocation, completion, line };
+      return { client: invocation.process, start: startTime, end, isUnknown, invocation, completion, isNamed: this.#hasClients, line };
     } catch (error) {
       throw error instanceof FieldError ? this.#formatError(line, error.message) : error;
     }
+  }
+
+  #addFacts({ f, kind, result, value, unreadFields }: Call, isOk: boolean): void {
+    const { facts } = this.#options;
+    const unused = unreadFields.filter((field) => !this.#outcomes.reads(field));
+    facts.addUnused(unused);
+    if (isOk) facts.addAnswer(f, result !== undefined || (kind === 'read' && value !== undefined), unused);
+    facts.hasSeparateSums ||= kind === 'update' && typeof result?.value === 'number';
   }
 
   /** Throws if no read has a result although reads have a field that was not understood: all would read as null. */
@@ -196,7 +207,7 @@ export class OperationSplitter {
       if (unread === undefined) continue;
       throw this.#formatError(
         line,
-        `expected the result of ${call.f} in a field named value or result, but found ${unread.name}: rename it, or use --map ignore=${shellWord(unread.name)}`,
+        `expected the result of ${call.f} in a field named value or result, but found ${unread.name}: pass --fields ${shellWord(`result=${unread.name}`)}, or ${unread.place === 'response' ? '--map' : '--fields'} ${shellWord(`ignore=${unread.name}`)}`,
       );
     }
   }
@@ -239,6 +250,7 @@ function emitEvents(
     onReorderable,
     onNormalization,
     emit,
+    facts,
   }: OrderedOutput & Pick<ParserOptions, 'onReorderable'>,
 ): void {
   const ties = new TieOrder(ticksOf(events), tieRule);
@@ -259,6 +271,7 @@ function emitEvents(
       const { client, completion, isUnknown, line } = operation;
       const begun = isInvocation ? numbers.begin(client) : undefined;
       const process = begun?.process ?? processes.get(operation)!;
+      if (isInvocation && process !== client && operation.isNamed) facts.clients.set(process, client);
       if (isInvocation && completion !== undefined) processes.set(operation, process);
       else {
         processes.delete(operation);

@@ -25,7 +25,7 @@ interface PlacedRow {
   readonly needsOwnProcess: boolean;
 }
 
-type SorterOptions = Pick<ParserOptions, 'file' | 'emit' | 'onNormalization' | 'tieRule' | 'onTies'>;
+type SorterOptions = Pick<ParserOptions, 'file' | 'emit' | 'onNormalization' | 'tieRule' | 'onTies' | 'facts'>;
 
 const inSameProcess = (row: Row): PlacedRow => ({ row, needsOwnProcess: false });
 
@@ -42,7 +42,11 @@ export class OpSorter {
   /** The line of the first op, if that op has neither index nor time. All ops then keep their place in the file. */
   #unorderedLine: number | undefined;
 
-  constructor(options: SorterOptions) {
+  readonly #areIndicesWritten: boolean;
+
+  /** `areIndicesWritten` is false if the parser counts the ops itself. */
+  constructor(options: SorterOptions, areIndicesWritten = true) {
+    this.#areIndicesWritten = areIndicesWritten;
     const { file, emit, onNormalization } = options;
     this.#options = options;
     this.#file = file;
@@ -61,6 +65,7 @@ export class OpSorter {
     if (this.#unorderedLine !== undefined) return false;
     this.#clock ??= new TimestampConverter(op.time);
     if (!this.#clock.isIdentity || !this.#clients.tryKeepProcess(op)) return false;
+    this.#options.facts.hasIndices = true;
     this.#nextIndex++;
     this.#time = op.time;
     this.#emit(op, line);
@@ -68,6 +73,9 @@ export class OpSorter {
   }
 
   push(op: UnindexedOp, index: number | undefined, time: Timestamp | undefined, line: number): void {
+    const { facts } = this.#options;
+    facts.hasIndices ||= index !== undefined && this.#areIndicesWritten;
+    facts.hasTimes ||= time !== undefined;
     const isUnordered = index === undefined && time === undefined;
     if (isUnordered && !this.hasEmittedOps && this.#remainingRows.length === 0) this.#unorderedLine = line;
     const isNext = this.#unorderedLine === undefined ? index === this.#nextIndex : isUnordered;
@@ -84,6 +92,7 @@ export class OpSorter {
     for (const { row, needsOwnProcess } of this.#sortRows(rows)) {
       const { op, index, time, line } = row;
       const process = this.#clients.assignProcessNumber(op, needsOwnProcess);
+      if (typeof process === 'number' && process !== op.process) this.#options.facts.clients.set(process, op.process);
       const first = this.#clients.firstNumberOf(op.process);
       const client = op.type === 'invoke' && first !== process ? first : undefined;
       this.#emitOp(process === op.process ? op : { ...op, process, client }, index, time, line);

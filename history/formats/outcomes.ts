@@ -17,6 +17,7 @@ import {
   isCountField,
   isErrorField,
   isHttpStatus,
+  isOutcomeName,
   isStatusField,
   looksLikeError,
   OUTCOME_ALIASES,
@@ -122,6 +123,12 @@ export class OutcomeClassifier {
     return `--map ${this.#aliases.get(name)}=${name}: no record with a start and an end has a field or status ${name}`;
   }
 
+  /** After `observe`: returns whether a field has a say in outcomes, or the user has dismissed it. */
+  reads({ name, normalizedName }: RecordField): boolean {
+    const { hasStatusWords, isHttp } = this.#usage.get(name)!;
+    return isOutcomeName(normalizedName) || this.#aliases.has(name) || hasStatusWords || (isHttp && !isCountField(normalizedName));
+  }
+
   /** Throws `FieldError`. */
   outcomeOf(call: Call): Outcome {
     const { kind, result } = call;
@@ -163,9 +170,15 @@ export class OutcomeClassifier {
         type: 'ok',
         value: typeof returned === 'string' ? (parseBoolean(returned) ?? returned) : returned,
       };
+    if (this.#isJudgedDelete(call)) return { type: 'ok', value: returned === undefined ? call.value || undefined : returned };
     if (kind === 'write' && this.#keptResults === 'value' && (call.argument ?? null) !== null)
       return { type: 'ok', value: returned };
     return { type: 'ok', value: returnedValue(call, returned, signals.has('present')) };
+  }
+
+  /** Go writes "" for the argument of a function that has none. */
+  #isJudgedDelete({ f, argument }: Call): boolean {
+    return this.#keptResults === 'value' && !argument && /^(?:del|delete|remove)$/i.test(f);
   }
 
   #hadNoEffect({ kind }: Call, { name, normalizedName, value }: RecordField, error: string): boolean {
@@ -266,12 +279,13 @@ export class OutcomeClassifier {
   }
 
   /** Returns undefined if the field holds a returned value and not a status. */
-  #resultSignal(result: RecordField, { kind, value: other }: Call): OutcomeSignal | undefined {
+  #resultSignal(result: RecordField, call: Call): OutcomeSignal | undefined {
+    const { kind, value: other } = call;
     const { name, value } = result;
     if (kind === 'read' && this.#writtenStatusWords.has(value)) return undefined;
     const isWrite = kind === 'write' || kind === 'update';
     if (typeof value === 'boolean')
-      return kind === 'write' && !value && !this.#keepsValues && this.#keptResults !== 'flag'
+      return kind === 'write' && !value && !this.#keepsValues && this.#keptResults !== 'flag' && !this.#isJudgedDelete(call)
         ? 'unsuccessful'
         : undefined;
     if (typeof value !== 'string') return isWrite ? this.#statusOf(value) : undefined;

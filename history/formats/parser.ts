@@ -4,6 +4,8 @@
  */
 import type { Op } from '../op.ts';
 import type { TornLine } from '../malformed.ts';
+import type { FieldRoles } from './assigned-fields.ts';
+import type { FileFacts } from './facts.ts';
 import type { TieReport, TieRule } from './ties.ts';
 
 export interface Parser {
@@ -34,6 +36,9 @@ export interface ParserOptions {
   readonly key: KeySource;
   /** The entries of `--map`, from the history's names to ours. */
   readonly aliases?: ReadonlyMap<string, string> | undefined;
+  readonly fields?: FieldRoles | undefined;
+  /** The parser fills these in. */
+  readonly facts: FileFacts;
   /** Keeps the argument and result of a JSON or CSV record, even if a function of that name usually has none. */
   readonly keepsValues?: boolean;
   /** Keeps the result of a record that writes: a `flag` such as whether a set changed, or any other `value`. */
@@ -55,4 +60,4 @@ export interface ParserOptions {
   readonly onNormalization: (change: string) => void;
 }
 
-export type OrderedOutput = Pick<ParserOptions, 'tieRule' | 'onTies' | 'onNormalization' | 'emit'>;
+export type OrderedOutput = Pick<ParserOptions, 'tieRule' | 'onTies' | 'onNormalization' | 'emit' | 'facts'>;

@@ -2,28 +2,38 @@
  * Converts JSON objects or CSV rows with varying field names to ops. A record is one op, a whole operation with a
  * call time and a return time, or the call or return of an operation.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { excerpt } from '../notation.ts';
 import { isObject } from '../json.ts';
 import type { Json, Op } from '../op.ts';
 import { HistoryFormatError } from '../malformed.ts';
+import { AssignedFields } from './assigned-fields.ts';
+import { isRemark } from './call.ts';
+import { functionKind } from './function-kind.ts';
 import { CallEvents, isCallEvent, isInvocationWithId } from './call-events.ts';
 import { ABSENT_NUMBER } from './json/fast-line.ts';
 import { FieldError } from './field-error.ts';
 import type { KeyNames } from './key-names.ts';
 import { parseMoment } from './moment.ts';
-import { OpMaker } from './op-maker.ts';
+import { OpMaker, type UnindexedOp } from './op-maker.ts';
 import { OperationSplitter } from './operations.ts';
 import { OpSorter } from './order.ts';
 import type { ParserOptions } from './parser.ts';
-import { FieldLookup } from './members.ts';
+import { assignValue, FieldLookup } from './members.ts';
 
 /** Jepsen's `:final?` and `:seek-to-beginning?`, by their plain names. */
 const FINAL_FLAGS = ['final?', 'final', 'seektobeginning?'];
+const OTHER_USED_FIELDS = [...FINAL_FLAGS, 'failure', 'rebalancelog', 'attempts'];
+const TRANSACTION_FORM =
+  'if these are the steps of a transaction, record it as {"process": 1, "type": "ok", "f": "txn", "value": [["r", "x", 1], ["w", "y", 2]]}';
 
 export class RecordConverter {
   readonly order: OpSorter;
   readonly #options: ParserOptions;
   readonly #opMaker: OpMaker;
+  readonly #assigned: AssignedFields;
+  /** The argument of each process's last invocation. */
+  readonly #arguments = new Map<Op['process'], Op['value']>();
   readonly #ignoresKeys: boolean;
   readonly #operations: OperationSplitter;
   readonly #calls: CallEvents;
@@ -34,6 +44,7 @@ export class RecordConverter {
 
   constructor(options: ParserOptions) {
     this.#options = options;
+    this.#assigned = new AssignedFields(options.fields);
     this.#ignoresKeys = options.key.from === 'nowhere';
     this.#opMaker = new OpMaker(options.key, options.keepsValues);
     this.order = new OpSorter(options);
@@ -52,6 +63,7 @@ export class RecordConverter {
       return false;
     this.#hasEvents = true;
     if (this.order.tryEmit(op, line)) return true;
+    if (op.type === 'invoke') this.#arguments.set(op.process, op.value);
     const { index, time } = op;
     this.order.push(
       op,
@@ -62,11 +74,38 @@ export class RecordConverter {
     return true;
   }
 
+  /** Takes a record, or a wrapper such as `{"operations": […]}`. `lineOf` returns the line of a record inside it. Throws `FieldError`. */
+  pushForm(form: Json, line: number, lineOf: (record: Json) => number = () => line): void {
+    const name = isObject(form) ? nameOfRecords(form) : undefined;
+    if (name === undefined) return this.push(form, line);
+
+    const { facts, file } = this.#options;
+    const { [name]: records, ...header } = form as { readonly [name: string]: Json };
+    facts.addUnusedOfHeader(facts.addHeader(this.#assigned.rename(header)));
+    for (const record of records as readonly Json[]) {
+      const at = lineOf(record);
+      try {
+        this.push(record, at);
+      } catch (error) {
+        if (!(error instanceof FieldError)) throw error;
+        const mayBeSteps = /^(?:ops|steps|txn)$/i.test(name) && error.message.startsWith('expected a process');
+        throw new HistoryFormatError(file, at, 1, mayBeSteps ? `${error.message}; ${TRANSACTION_FORM}` : error.message);
+      }
+    }
+  }
+
   /** Throws `FieldError`. */
   push(record: Json, line: number): void {
     if (typeof record !== 'object' || record === null || Array.isArray(record))
       throw new FieldError(`expected an op: an object, but found ${excerpt(record)}`);
-    const members = new FieldLookup(record as { readonly [name: string]: Json });
+    const { facts } = this.#options;
+    const renamed = this.#assigned.rename(record as { readonly [name: string]: Json });
+    const members = new FieldLookup(renamed);
+    if (isRemark(members)) {
+      facts.addHeader(renamed);
+      return facts.addSkipped(line);
+    }
+
     const { startAndEnd } = members;
     if (
       startAndEnd !== undefined &&
@@ -75,6 +114,7 @@ export class RecordConverter {
     ) {
       if (this.order.hasEmittedOps)
         throw new FieldError('expected an op as before, but found a whole operation');
+      facts.hasTimes = true;
       this.#operations.push(members, startAndEnd, line);
       return;
     }
@@ -107,20 +147,36 @@ export class RecordConverter {
     this.#hasEvents = true;
     const source = this.#options.key;
     const key = source.from === 'member' ? members.key(source.name) : undefined;
+    const type = members.get('type');
+    const result = this.#assigned.hasResult && !/invoke/i.test(String(type)) ? members.valueByName('result') : undefined;
     const op = this.#opMaker.createOp({
       process: members.get('process'),
-      type: members.get('type'),
+      type,
       f: members.get('f'),
       key,
-      value: members.value(),
+      value: result !== undefined ? result : this.#assigned.hasResult ? members.get('value') : members.value(assignValue(type)),
       node: members.get('node'),
       error: members.get('error'),
       failure: members.valueByName('failure'),
       isFinal: FINAL_FLAGS.some((name) => members.valueByName(name) === true),
       isRebalanced: members.valueByName('rebalancelog') != null,
     });
+    this.#addFacts(op, members, result);
     const index = parseIndex(members.get('index'));
     this.order.push(op, index, parseMoment(members.get('time')), line);
+  }
+
+  #addFacts({ process, type, f, value }: UnindexedOp, members: FieldLookup, result: Json | undefined): void {
+    const { facts, key } = this.#options;
+    const unused = members
+      .fieldsWithoutRole(this.#assigned.hasResult ? [...OTHER_USED_FIELDS, 'result'] : OTHER_USED_FIELDS)
+      .filter(({ name }) => key.from !== 'member' || name !== key.name);
+    facts.addUnused(unused);
+    facts.hasSeparateSums ||= typeof result === 'number' && functionKind(f) === 'update';
+    if (type === 'invoke') this.#arguments.set(process, value);
+    if (type !== 'ok') return;
+    const isEcho = (value ?? null) === null || isDeepStrictEqual(value, this.#arguments.get(process));
+    facts.addAnswer(f, !isEcho, unused);
   }
 
   /** Whether a record with a start and no end is a whole operation that never returned. */
@@ -130,6 +186,8 @@ export class RecordConverter {
   }
 
   end(): void {
+    const { problem } = this.#assigned;
+    if (problem !== undefined) throw new HistoryFormatError(this.#options.file, 1, 1, problem);
     this.#pushUndecided();
     this.order.end();
     this.#calls.end(this.#operations);
@@ -146,14 +204,12 @@ export function parseIndex(index: Json | undefined): number | undefined {
   return number < 0 ? undefined : number;
 }
 
-/** Unwraps the records of a wrapper object such as `{"operations": […]}`. Any other form is a single record. */
-export function unwrapRecords(form: Json): readonly Json[] {
-  if (!isObject(form)) return [form];
-  const all = Object.entries(form).filter(
-    ([, value]) => Array.isArray(value) && value.length > 0 && value.every(isObject),
-  );
-  const lists = all.length > 1 ? all.filter(([name]) => /^(?:history|operations|ops)$/i.test(name)) : all;
-  return lists.length === 1 && !('type' in form) && !('Input' in form)
-    ? (lists[0]![1] as readonly Json[])
-    : [form];
+/** Returns the name of the list of records, if the object is a wrapper around them. */
+function nameOfRecords(form: { readonly [name: string]: Json }): string | undefined {
+  const all = Object.keys(form).filter((name) => {
+    const value = form[name];
+    return Array.isArray(value) && value.length > 0 && value.every(isObject);
+  });
+  const lists = all.length > 1 ? all.filter((name) => /^(?:history|operations|ops)$/i.test(name)) : all;
+  return lists.length === 1 && !('type' in form) && !('Input' in form) ? lists[0] : undefined;
 }

@@ -19,7 +19,7 @@ export interface TieReport {
   readonly turns: number;
   /** Whether the lines are sorted by time, and order the calls of different clients within a tick. */
   readonly followsLines: boolean;
-  /** Whether there are several clients, and the clock orders none of their calls because most take no time. */
+  /** Whether there are several clients, and the clock orders hardly any of their calls because those take no time. */
   readonly isTooCoarse: boolean;
 }
 
@@ -33,6 +33,10 @@ export interface PlacedEvent<Event> {
   /** Whether the invocation is placed before its client's previous completion, and so needs its own process. */
   readonly needsOwnProcess: boolean;
 }
+
+/** A clock is too coarse if this share of the calls lies in ticks that have so many calls on one key. */
+const BLURRED_SHARE = 0.9;
+const MIN_BLURRED_CALLS = 8;
 
 export const SPLIT_CLIENTS =
   'some calls that begin in the tick in which their client’s previous call ended are taken to overlap with that call';
@@ -122,6 +126,8 @@ function chainsOf<Event extends TiedEvent>(tick: readonly Event[]): Map<TiedEven
 
 /** See `TieReport.isTooCoarse`. `events` are sorted by time. */
 export function isTooCoarse(events: readonly (TiedEvent & { readonly time: number | bigint })[]): boolean {
+  if (countBlurredEvents(events) >= BLURRED_SHARE * events.length) return events.length > 0;
+
   const firstEnd = events.find(({ isInvocation }) => !isInvocation);
   const lastStart = events.findLast(({ isInvocation }) => isInvocation);
   if (firstEnd === undefined || lastStart === undefined || lastStart.time !== firstEnd.time) return false;
@@ -129,6 +135,21 @@ export function isTooCoarse(events: readonly (TiedEvent & { readonly time: numbe
   const tick = events.filter(({ time }) => time === firstEnd.time);
   const hasOneClient = events.every(({ client }) => client !== undefined && client === firstEnd.client);
   return !hasOneClient && tick.length > events.length / 2;
+}
+
+/** Counts the events of the calls that begin and end in one tick, among many others on their key by several clients. */
+function countBlurredEvents(events: readonly (TiedEvent & { readonly time: number | bigint })[]): number {
+  let count = 0;
+  for (const tick of ticksOf(events)) {
+    if (tick.length < 2 * MIN_BLURRED_CALLS) continue;
+    const begun = new Set(tick.filter(({ isInvocation }) => isInvocation).map(({ invocation }) => invocation));
+    const whole = tick.filter(({ isInvocation, invocation }) => !isInvocation && begun.has(invocation));
+    for (const calls of Map.groupBy(whole, ({ invocation }) => invocation.key).values()) {
+      const hasOneClient = calls.every(({ client }) => client !== undefined && client === calls[0]!.client);
+      if (calls.length >= MIN_BLURRED_CALLS && !hasOneClient) count += 2 * calls.length;
+    }
+  }
+  return count;
 }
 
 export const byTime = (

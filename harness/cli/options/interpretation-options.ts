@@ -1,6 +1,7 @@
 /** Options that control how a history is interpreted, shared by every command that checks one. */
 import { Command, InvalidArgumentError, Option } from 'commander';
 import type { Json } from '../../../history/op.ts';
+import { FIELD_ROLES, type FieldRoles } from '../../../history/formats/assigned-fields.ts';
 import { parseValue } from '../../../history/formats/parse-value.ts';
 import { formatValue } from '../../../history/notation.ts';
 import type { FunctionNames } from '../../judge/interpret/operations/function-names.ts';
@@ -19,7 +20,7 @@ export interface InterpretationNames {
 
 /** Converts the options back to command-line arguments for `check`. */
 export function formatCheckArguments(userOptions: UserOptions): readonly string[] {
-  const { init, map, ...words } = userOptions;
+  const { init, map, fields, ...words } = userOptions;
   const valuesByOption: { readonly [option: string]: string | undefined } = {
     '--checker': words.checker,
     '--model': words.model,
@@ -31,6 +32,7 @@ export function formatCheckArguments(userOptions: UserOptions): readonly string[
     '--reports-change': words.reportsChange?.join(','),
     '--level': words.level,
     '--staleness': words.staleness === undefined ? undefined : `${words.staleness}ms`,
+    '--fields': fields && [...fields].map(([name, role]) => `${role}=${name}`).join(','),
     '--map': map && [...map].map(([userName, canonicalName]) => `${canonicalName}=${userName}`).join(','),
   };
   return Object.entries(valuesByOption).flatMap(([option, value]) =>
@@ -82,6 +84,11 @@ export function addInterpretationOptions(
       "map the model's operation names to those in the history, such as add=broadcast,read=look",
       parseFunctionNameMap,
     )
+    .option(
+      '--fields <names>',
+      `what the fields of the history hold, such as time=t_ns,result=output; the parts are ${FIELD_ROLES.join(', ')}`,
+      parseFieldRoles,
+    )
     .addOption(
       new Option(
         '--failed-cas <meaning>',
@@ -90,7 +97,7 @@ export function addInterpretationOptions(
     )
     .option(
       '--reports-change <functions>',
-      'for the model set: the functions that return true only if they changed the set, such as add,remove; by default, other meanings of their results are tried too',
+      'for the models set and kv: the functions that return true only if they changed something, of add, remove and delete; by default, other meanings of their results are tried too',
       parseSetUpdates,
     )
     .addOption(
@@ -108,8 +115,21 @@ export function addInterpretationOptions(
 
 function parseSetUpdates(text: string): UserOptions['reportsChange'] {
   const names = text.split(',').map((name) => name.trim());
-  if (names.every((name) => name === 'add' || name === 'remove')) return names;
-  throw new InvalidArgumentError('expected add, remove or add,remove');
+  if (names.every((name) => name === 'add' || name === 'remove' || name === 'delete')) return names;
+  throw new InvalidArgumentError('expected add, remove, add,remove or delete');
+}
+
+/** Parses `time=t_ns,result=output` and merges it with earlier uses of the option. */
+function parseFieldRoles(text: string, before: FieldRoles = new Map()): FieldRoles {
+  const roles = new Map(before);
+  for (const pair of text.split(',')) {
+    const [, part, name] = /^\s*([^=\s]+)\s*=\s*:?(\S(?:.*\S)?)\s*$/.exec(pair) ?? [];
+    const role = FIELD_ROLES.find((one) => one === part);
+    if (role === undefined || name === undefined)
+      throw new InvalidArgumentError(`expected PART=FIELD pairs such as time=t_ns, where PART is one of ${FIELD_ROLES.join(', ')}`);
+    roles.set(name, role);
+  }
+  return roles;
 }
 
 /** Accepts JSON, and EDN for values that JSON lacks, such as `:empty`. */

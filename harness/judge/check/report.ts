@@ -33,7 +33,7 @@ export function reportAsJson({
   otherChoice,
   omitted,
 }: Report): object {
-  const { torn, ...rest } = judged;
+  const { torn, origins: _, hasSeparateSums: __, ...rest } = judged;
   return {
     history,
     model: prepared?.model ?? null,

@@ -163,9 +163,9 @@ function withinProof(sentences: readonly string[], proof: ReadonlySet<number>): 
  */
 export function objectKeyOf(
   { key, counterexample }: KeyDetails,
-  { model }: LinearizableDetails,
+  { model, key: store }: LinearizableDetails & { readonly key?: string },
 ): string | undefined {
-  if (model === KEYLESS_MODEL) return undefined;
+  if (model === KEYLESS_MODEL) return store;
   const last = counterexample?.operations.find(({ invoke }) => invoke === counterexample.blocked);
   return last?.key === undefined ? key : (last.key ?? '');
 }

@@ -30,6 +30,18 @@ export function doubtOfVersions(
   };
 }
 
+/** Returns undefined unless the results of a counter's updates were taken for echoes, because each equals its argument. */
+export function doubtOfSums({ model }: Interpretation): Doubt<UserOptions> | undefined {
+  if (model?.value !== 'counter') return undefined;
+  return {
+    part: 'results',
+    subject: 'the result of each update equals its argument',
+    usualPremise: 'it only repeats that',
+    others: [{ premise: 'it is the count', relation: 'stricter', settings: { model: 'atomic-counter' } }],
+    remedy: 'pass --model atomic-counter if it is the count, and otherwise leave its field out with --fields ignore=FIELD',
+  };
+}
+
 export function doubtOfFailure({ status, error }: UnclearFailure): Doubt<UserOptions> {
   return {
     part: 'outcomes',

@@ -1,5 +1,6 @@
 /** Profiles the operations of a history, as input to its interpretation. */
 import { isFaultlineFault } from '../../../checkers/run/faults.ts';
+import type { FileFacts } from '../../../history/formats/facts.ts';
 import { isList } from '../../../history/json.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../../history/op.ts';
 import { nameOrSynonymNeedsArgument, matchingFunction } from './operations/function-names.ts';
@@ -16,7 +17,7 @@ export interface FunctionShapes {
   readonly pairedResultShapes?: ReadonlySet<Shape>;
 }
 
-export interface HistoryProfile {
+export interface HistoryProfile extends Partial<Pick<FileFacts, 'initial' | 'hasOnlyCompletions'>> {
   readonly functions: ReadonlyMap<string, FunctionShapes>;
   /** The functions that returned a number other than their argument. */
   readonly functionsReturningNumbers: ReadonlySet<string>;

@@ -20,8 +20,9 @@ import {
   type FunctionNames,
 } from './operations/function-names.ts';
 import type { SourcedSetting, KeyInterpretation, Interpretation, UserOptions } from './interpretation.ts';
-import { MODELS } from './models.ts';
-import { isPresent } from './operations/shapes.ts';
+import { firstTieRule } from '../tied-calls.ts';
+import { acceptsInitialValue, MODELS } from './models.ts';
+import { isPresent, shapeOf } from './operations/shapes.ts';
 import type { HistoryProfile } from './history-profile.ts';
 import { AmbiguousHistoryError } from './operations/ambiguous-history-error.ts';
 import { shellWord } from '../../../platform/text/shell-words.ts';
@@ -45,9 +46,33 @@ export function interpretHistory(
     plan,
     functionNames.size === 0 ? rest : { ...rest, map: functionNames },
   );
-  const withAliases = { ...meaning, aliases: userOptions.map };
+  const withAliases = withHeader({ ...meaning, aliases: userOptions.map }, profile, userOptions);
+  if (profile.hasOnlyCompletions && firstTieRule(meaning) !== 'clients')
+    throw new AmbiguousHistoryError(
+      `no operation has an invocation, so the history has no real time; record the invocations, or pass ${meaning.level ? '--level serializable' : '--checker sequential'}`,
+    );
   refuseUnusedOptions(withAliases, userOptions, { profile, format, hasPlan: plan !== undefined });
   return withAliases;
+}
+
+/** Uses the initial value that the file states. A user's model has its own, and a collection starts empty. */
+function withHeader(meaning: Interpretation, profile: HistoryProfile, { init, ownModel }: UserOptions): Interpretation {
+  const { initial = null } = profile;
+  const isEmpty = typeof initial === 'object' && Object.keys(initial ?? {}).length === 0;
+  if (init !== undefined || ownModel !== undefined || isEmpty) return meaning;
+
+  const { model, checks, level, hasKeys } = meaning;
+  if (level !== undefined || model?.value === 'multi-register')
+    return { ...meaning, initial: { value: initialValuesByKey(initial), from: 'header' } };
+
+  const writesMaps = profile.functions.values().some(({ argumentShapes }) => argumentShapes.has('map'));
+  const isByKey = hasKeys && shapeOf(initial) === 'map' && !writesMaps;
+  const takesOne = acceptsInitialValue(model?.value) || checks.some((check) => traitsOfCheck(check).initial);
+  if (isByKey || !takesOne)
+    throw new AmbiguousHistoryError(
+      `the header's field initial cannot be used, because ${model?.value ?? checks[0]} ${isByKey ? 'has one initial value for all keys' : 'starts empty'}; record that state as the first operations, and pass --init null`,
+    );
+  return { ...meaning, initial: { value: initial, from: 'header' }, isNilZero: meaning.isNilZero && initial === 0 };
 }
 
 function interpretWithoutAliases(
@@ -113,12 +138,19 @@ function interpretWithoutAliases(
     failedCas: optionOrDefault(userOptions.failedCas, 'mismatch'),
     staleness: userOptions.staleness,
     reportsChange: userOptions.reportsChange,
+    fields: userOptions.fields,
+    hasDeletes: plan === undefined && !isOwn && model?.value === 'kv' && [...names.values()].includes('delete'),
+    areKeysStores:
+      model?.value === 'multi-register' &&
+      (keys.value.from === 'value' || (keys.value.from === 'member' && profile.hasKeys)) &&
+      (profile.transactions !== 'none' ||
+        profile.functions.values().some(({ resultShapes, pairedResultShapes }) => resultShapes.has('map') || pairedResultShapes?.has('map'))),
     transactionsOn: profile.hasAppends ? 'lists' : 'registers',
     level: !isTransactional
       ? undefined
       : userOptions.level === undefined && plan?.isolation !== undefined
         ? { value: plan.isolation, from: 'plan' }
-        : optionOrDefault(userOptions.level, DEFAULT_LEVEL),
+        : optionOrDefault(userOptions.level, profile.hasOnlyCompletions ? 'serializable' : DEFAULT_LEVEL),
     functions: {
       value: new Map([...names].filter(([userName, canonicalName]) => userName !== canonicalName)),
       from: userOptions.map === undefined ? 'history' : 'option',

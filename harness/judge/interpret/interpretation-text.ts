@@ -24,6 +24,7 @@ export function describeInterpretation(interpretation: Interpretation): string {
 
 const SOURCE_LABELS: { readonly [source in SettingSource]: string } = {
   history: 'detected',
+  header: 'from the header',
   option: 'from the command line',
   plan: 'from the plan',
   default: 'default',
@@ -82,5 +83,5 @@ function describeKeys({
 
 /** Returns whether the title omits the initial value. A semaphore's initial value is shown only if the user set it. */
 function startsEmpty({ model, initial }: Interpretation): boolean {
-  return initial.from !== 'option' && (model?.value === 'semaphore' || !acceptsInitialValue(model?.value));
+  return initial.from !== 'option' && initial.from !== 'header' && (model?.value === 'semaphore' || !acceptsInitialValue(model?.value));
 }

@@ -1,12 +1,13 @@
 /** The options for reading a history, and the interpretation that `interpret.ts` derives from them. */
-import type { Model, ModelOptions } from 'porcupine-ts';
+import type { Model } from 'porcupine-ts';
 import type { CheckerName } from '../../../checkers/catalogue.ts';
 import type { RequestedLevel } from '../../../checkers/transactions/levels.ts';
+import type { FieldRoles } from '../../../history/formats/assigned-fields.ts';
 import type { Json } from '../../../history/op.ts';
 import type { KeySource } from '../../../history/reader.ts';
 import type { FunctionNames } from './operations/function-names.ts';
 
-export type SettingSource = 'history' | 'option' | 'plan' | 'default';
+export type SettingSource = 'history' | 'header' | 'option' | 'plan' | 'default';
 
 export interface SourcedSetting<T> {
   readonly value: T;
@@ -30,10 +31,12 @@ export interface UserOptions {
   readonly staleness?: number;
   /** Maps the history's function names to the model's. */
   readonly map?: FunctionNames;
+  /** What the fields of a file hold. */
+  readonly fields?: FieldRoles;
   /** A user-supplied model, used instead of `model`. */
   readonly ownModel?: Model;
-  /** The updates of a set whose result says whether they changed it. */
-  readonly reportsChange?: ModelOptions['reportsChange'];
+  /** The updates of a set or a key-value store whose result says whether they changed it. */
+  readonly reportsChange?: readonly ('add' | 'remove' | 'delete')[];
   /** These select the other readings of `doubts.ts`. No user sets them. */
   readonly ignoresVersions?: true;
   readonly unclearFailures?: 'fail';
@@ -77,7 +80,12 @@ export interface Interpretation {
   readonly level: SourcedSetting<RequestedLevel> | undefined;
   /** The user's tolerance for stale reads, which replaces that of the plan. */
   readonly staleness?: number | undefined;
-  readonly reportsChange?: ModelOptions['reportsChange'];
+  readonly reportsChange?: UserOptions['reportsChange'];
+  readonly fields?: FieldRoles | undefined;
+  /** For `kv`: whether the history has deletes, whose results the model alone would ignore. */
+  readonly hasDeletes: boolean;
+  /** For `multi-register`: whether each key is a separate set of registers, and not one register. */
+  readonly areKeysStores: boolean;
   /** The kind of object that transactions access. */
   readonly transactionsOn: 'lists' | 'registers';
 }

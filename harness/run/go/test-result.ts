@@ -7,7 +7,7 @@ import { kindOfMessage } from '../command/message-pattern.ts';
 import type { GoFinding, TestRun } from './engine.ts';
 import { extractTestFailure, hasCrashed, type Failure } from './failure.ts';
 import { signatureOf } from '../../judge/findings/finding.ts';
-import { isLogMessage, reportedFailures } from './reported-failures.ts';
+import { isLogMessage, reportedFailures, rowOfFailure } from './reported-failures.ts';
 
 export interface ProcessOutcome extends SeedAssertions {
   readonly status: 'exited' | 'failed' | 'hung';
@@ -65,11 +65,12 @@ function printedResult(
         findingOf(
           name,
           extractTestFailure({ status: 'failed', output: `${extractTestOutput(name, output)}\n--- FAIL` }),
+          folder,
         ),
       )
       // A subtest that panics is reported by the finding of the whole test.
       .filter(({ place }) => !isFatal || place !== undefined);
-    const fatalFindings = isFatal ? [findingOf(test, extractTestFailure({ status: failed, output }))] : [];
+    const fatalFindings = isFatal ? [findingOf(test, extractTestFailure({ status: failed, output }), folder)] : [];
     const findings = withEachFailure([...fatalFindings, ...ofSubtests], output, folder);
     return { status: failed, findings: [...findings, ...asserted], skips };
   }
@@ -87,14 +88,16 @@ function printedResult(
   return { status: skips.length === leaves.length ? 'skipped' : 'passed', findings: [], skips };
 }
 
+const ROW_MARK = / \(row \w+\)$/;
+
 /**
  * `last` has the last message of each failed test, or its crash. Adds the earlier failures, so that a known one hides no
  * other. A message that only logs after a failure is replaced, and its signature stays valid for that failure.
  */
 function withEachFailure(last: readonly GoFinding[], output: string, folder: string): readonly GoFinding[] {
-  const reported = reportedFailures(output, folder).map((failure) => findingOf(failure.test, failure));
+  const reported = reportedFailures(output, folder).map((failure) => findingOf(failure.test, failure, folder));
   const isAtSamePlace = (one: GoFinding, other: GoFinding): boolean =>
-    one.test === other.test && one.place === other.place;
+    one.test === other.test && one.place === other.place && ROW_MARK.exec(one.kind)?.[0] === ROW_MARK.exec(other.kind)?.[0];
   const findings = last.map((finding) => {
     const failure = reported.findLast(({ test }) => test === finding.test);
     return failure !== undefined && isLogMessage(finding, folder)
@@ -107,15 +110,22 @@ function withEachFailure(last: readonly GoFinding[], output: string, folder: str
 }
 
 /** The signature has no line number, so that it survives edits. */
-function findingOf(test: string, { message, place, lastMessage }: Failure): GoFinding {
-  const kindOf = (text: string): string => `${test.replace(/(?<=\/.*)\d+/g, '#')}: ${kindOfMessage(text)}`;
+function findingOf(test: string, { message, place, lastMessage }: Failure, folder: string): GoFinding {
+  const kindOf = (text: string, name = test): string => `${name}: ${kindOfMessage(text)}`;
+  // A short number in the name of a subtest is that of its row. A long one may be a seed.
+  const named = test.replace(/(?<=\/.*)\d{4,}/g, '#');
+  const anyRow = test.replace(/(?<=\/.*)\d+/g, '#');
+  const row = place && rowOfFailure({ test, message, place }, folder);
+  const kind = `${kindOf(message, named)}${row ? ` (row ${row})` : ''}`;
+  const others = [message, ...(lastMessage === undefined ? [] : [lastMessage])].map((text) => kindOf(text, anyRow));
+  const aliases = others.filter((other) => other !== kind).map((other) => `test: ${other}`);
   return {
     checker: 'test',
-    kind: kindOf(message),
+    kind,
     summary: message,
     test,
     ...(place !== undefined && { place }),
-    ...(lastMessage !== undefined && { aliases: [`test: ${kindOf(lastMessage)}`] }),
+    ...(aliases.length > 0 && { aliases }),
   };
 }
 

@@ -5,6 +5,7 @@
 import { createHash } from 'node:crypto';
 import { basename, relative } from 'node:path';
 import type { ProjectFiles } from './project-files.ts';
+import { findTableRow } from './table-rows.ts';
 import type { Place, TestFailure } from './test-failure.ts';
 
 export interface SourceLocation {
@@ -14,6 +15,8 @@ export interface SourceLocation {
   readonly mark: string;
   /** The same for the lines that have called it, if it lies in a helper of the tests. */
   readonly callers?: string | undefined;
+  /** A hash of the row that has failed, if the line runs for each row of a table. */
+  readonly row?: string | undefined;
 }
 
 const TEST_FILE = /test|spec|(?:^|\/)t\//i;
@@ -46,14 +49,16 @@ export class Sources {
   }
 
   /** Returns the innermost place of a failure in the project's own code. */
-  locate({ test, places }: Pick<TestFailure, 'test' | 'places'>): SourceLocation | undefined {
+  locate(failure: Pick<TestFailure, 'test' | 'places'> & Partial<TestFailure>): SourceLocation | undefined {
+    const { test, places, message = '', detail = '' } = failure;
     const own = places.filter(({ file }) => !LIBRARY_FILE.test(file));
     for (const [index, place] of own.entries()) {
       const found = this.#lookUp(place, test);
       if (found === undefined) continue;
       const { file, hash } = found;
       const callers = TEST_FILE.test(file) ? this.#callersMark(own.slice(index + 1), hash, test) : undefined;
-      return { place: formatPlace({ ...place, file }), mark: `${basename(file)}@${hash}`, callers };
+      const row = this.#rowOf(own.slice(index), test, `${message} ${detail}`);
+      return { place: formatPlace({ ...place, file }), mark: `${basename(file)}@${hash}`, callers, row };
     }
     const name = own[0] && basename(own[0].file);
     return name === undefined ? undefined : { place: formatPlace({ ...own[0], file: name }), mark: name };
@@ -65,6 +70,20 @@ export class Sources {
     );
     const [hash = '', file] = answer?.split(/ (.*)/) ?? [];
     return file === undefined ? undefined : { file, hash };
+  }
+
+  /** The loop may be around the failing line, or around a call of the helper that has it. */
+  #rowOf(places: readonly Place[], test: string, message: string): string | undefined {
+    return this.ask(`row ${shortHash(message)} at ${formatPlace(places[0]!)} of ${test}`, (project) =>
+      places
+        .values()
+        .map(({ file, line }) => {
+          const path = project.find(file, /\w+/.exec(test)?.[0]);
+          const row = path && line && TEST_FILE.test(basename(path)) && findTableRow(project.lines(path), line, message);
+          return row ? shortHash(row) : undefined;
+        })
+        .find((row) => row !== undefined),
+    );
   }
 
   /** Each line counts once, because the depth of a recursion may vary. */

@@ -2,6 +2,7 @@
 import chalk from 'chalk';
 import { caveatsBesideSummaries } from '../../../checkers/caveats.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
+import { inOwnTerms } from '../../../history/origins.ts';
 import type { Report } from '../../judge/check/report.ts';
 import { describeSources } from '../../judge/interpret/interpretation-text.ts';
 import { describeSuggestion } from '../../judge/recheck.ts';
@@ -16,7 +17,7 @@ import { outcomeLines } from '../../judge/explain/races/outcomes.ts';
 
 export function reportLines(report: Report): readonly string[] {
   const { history, prepared, judged, explanation, otherChoice, omitted } = report;
-  const { verdict, torn, changes } = judged;
+  const { verdict, torn, changes, origins } = judged;
   const checks = judged.checks as readonly CheckResult[];
   const interpretationText = prepared === undefined ? '' : chalk.dim(` · ${printableLine(prepared.about)}`);
   const notes = prepared === undefined ? changes : [describeSources(prepared.meaning), ...changes];
@@ -28,10 +29,10 @@ export function reportLines(report: Report): readonly string[] {
     `${chalk.bold(printableLine(history))} ${verdict}${interpretationText}`,
     ...notes.map((note) => chalk.dim(`  ${printableLine(note)}`)),
     ...(torn === undefined ? [] : [chalk.yellow(`line ${torn.line} is truncated and was ignored`)]),
-    ...formatCaveats(caveatsBesideSummaries(checks)),
+    ...formatCaveats(caveatsBesideSummaries(checks).map((one) => ({ ...one, reason: inOwnTerms(one.reason, origins) }))),
     ...(verdict === 'valid' ? totalsLines(detailsOf(checks, 'non-vacuity')?.operations) : []),
     ...(hasOutage ? outageLines(checks).map((line) => `  ${line}`) : []),
-    ...formatCheckResults(verdict, checks, explanation),
+    ...formatCheckResults(verdict, checks, explanation, undefined, origins),
     ...furtherRaces.flatMap((proof) => tableLines(summaryOf(proof), outcomeLines(proof))),
     ...[hint, omitted].flatMap((text) => (text === undefined ? [] : ['', chalk.yellow(printableLine(text))])),
     '',

@@ -8,6 +8,7 @@ import type {
   KeyDetails,
   OperationDetails,
 } from '../../../checkers/linearizable/linearizable.ts';
+import { inOwnTerms, type Origins } from '../../../history/origins.ts';
 import { printableLine } from '../../../platform/text/printable.ts';
 import { formatWithCommas, elideMiddle } from '../../../platform/text/text.ts';
 import { tableLines } from '../../../platform/text/table.ts';
@@ -58,12 +59,13 @@ export function counterexampleLines(
   model = '',
   explanation?: Citations,
   size = UNLIMITED_SIZE,
+  origins?: Origins,
 ): readonly string[] {
   const { counterexample } = details;
   if (counterexample == null) return ['a limit was reached before a counterexample was built'];
   return [
-    ...describeScope(counterexample).flatMap((text) => wrapText(printableLine(text), size.columns)),
-    ...proofLines(details, counterexample, proofRowsOf(counterexample, explanation), model, size),
+    ...describeScope(counterexample).flatMap((text) => wrapText(printableLine(inOwnTerms(text, origins)), size.columns)),
+    ...proofLines(details, counterexample, proofRowsOf(counterexample, explanation), model, size, origins),
   ];
 }
 
@@ -73,6 +75,7 @@ function proofLines(
   sorted: readonly ProofRow[],
   model: string,
   { columns, rows }: typeof UNLIMITED_SIZE,
+  origins: Origins | undefined,
 ): readonly string[] {
   const keptOperations = counterexample.operations;
   const needed = keptOperations.filter((op) => op.needed).length;
@@ -98,10 +101,12 @@ function proofLines(
       ...placeLines(
         sorted.filter((op) => op.isCited || !isOptional(op)),
         counterexample,
+        origins,
       ),
       ...stateLines(
         counterexample,
         `In those orders, when op ${counterexample.blocked} completed, the ${object}`,
+origins,
       ),
     ];
   }
@@ -121,7 +126,7 @@ function proofLines(
         : `${formatWithCommas(sorted.length)} of the ${formatWithCommas(operations)} operations${keyPhrase(key, keptOperations, model)} are enough to show it; the proof needs ${formatWithCommas(needed)}, and the rest give context:`,
       columns,
     ),
-    ...operationTable(distinct, counterexample.blocked, (op) => [
+    ...operationTable(distinct, counterexample.blocked, origins, (op) => [
       formatInterval(op, digits),
       printableLine(op.node ?? ''),
       chalk.dim(isStillRunning(op) ? 'still running' : op.needed ? '' : contextRemark),
@@ -142,6 +147,7 @@ function proofLines(
       ? stateLines(
           counterexample,
           `After only these operations, when op ${counterexample.blocked} completed, the ${object}`,
+origins,
         )
       : []),
   ];
@@ -157,6 +163,7 @@ const STEP_REMARKS: { readonly [step in InFlightOperation['step']]: string } = {
 function placeLines(
   sorted: readonly ProofRow[],
   { blocked, inFlight = [] }: CounterexampleDetails,
+  origins: Origins | undefined,
 ): readonly string[] {
   const steps = new Map(inFlight.map(({ id, step }) => [id, step]));
   const others = sorted.filter(({ invoke }) => invoke !== blocked);
@@ -184,6 +191,7 @@ function placeLines(
     ...operationTable(
       sorted.filter((op) => shown.has(op) || op.invoke === blocked),
       blocked,
+      origins,
       (op) => [...(sorted[0]!.node === null ? [] : [printableLine(op.node ?? '')]), remarkOn(op)],
     ),
     ...(hiddenCount > 0
@@ -229,35 +237,37 @@ function keyPhrase(key: string, keptOperations: readonly OperationDetails[], mod
 function stateLines(
   { configurations, more, earlier }: CounterexampleDetails,
   subject: string,
+  origins: Origins | undefined,
 ): readonly string[] {
   // Remove duplicates, because different linearizations can give the same state.
   const lines = configurations
     .filter(({ state }, at) => configurations.findIndex((one) => one.state === state) === at)
-    .map((one) => configurationLine(one, earlier ? 'at the start' : 'initial state'));
+    .map((one) => configurationLine(one, earlier ? 'at the start' : 'initial state', origins));
   if (lines.length === 0) return [];
   return [
     '',
-    `${subject} could only have been:`,
+    `${inOwnTerms(subject, origins)} could only have been:`,
     ...lines.slice(0, MAX_CONFIGURATIONS),
     ...(more || lines.length > MAX_CONFIGURATIONS ? [chalk.dim("  … and more, in the verdict's JSON")] : []),
   ];
 }
 
-function configurationLine({ state, linearized }: FinalConfiguration, start: string): string {
+function configurationLine({ state, linearized }: FinalConfiguration, start: string, origins?: Origins): string {
   const last = linearized.at(-1);
   const after = last === undefined ? ` (${start})` : ` (after op ${last})`;
-  return `  ${printableLine(elideMiddle(state))}${chalk.dim(after)}`;
+  return `  ${printableLine(elideMiddle(state))}${chalk.dim(inOwnTerms(after, origins))}`;
 }
 
 function operationTable(
   operations: readonly ProofRow[],
   blocked: number,
+  origins: Origins | undefined,
   lastCells: (operation: ProofRow) => readonly string[],
 ): readonly string[] {
   const rows = operations.map((op) => [
     op.invoke === blocked ? chalk.red('✗') : ' ',
-    `op ${op.invoke}`,
-    `process ${op.process}`,
+    inOwnTerms(`op ${op.invoke}`, origins),
+    printableLine(inOwnTerms(`process ${op.process}`, origins)),
     printableLine(elideMiddle(op.description)),
     ...lastCells(op),
   ]);

@@ -6,6 +6,7 @@ import { traitsOfCheck } from '../../../checkers/catalogue.ts';
 import { formatPath, formatPathArgument } from '../../../platform/text/paths.ts';
 import { caveatsBesideSummaries } from '../../../checkers/caveats.ts';
 import { detailsOf, violationDetailsOf } from '../../../checkers/details.ts';
+import { inOwnTerms, type Origins } from '../../../history/origins.ts';
 import type { CheckResult, Verdict } from '../../../checkers/types.ts';
 import type { Explanation } from '../../judge/explain/index.ts';
 import { STACKS_FILE, SUMMARY_FILE } from '../../../tracer/index.ts';
@@ -283,12 +284,13 @@ export function formatCheckResults(
   checks: readonly CheckResult[],
   explanation?: Explanation,
   room = UNLIMITED_SIZE,
+  origins?: Origins,
 ): readonly string[] {
   const width = Math.max(0, ...checks.map(({ checker }) => checker.length));
   const lines = checks.flatMap((check) =>
     summariesOf(check).flatMap((summary) =>
       wrapText(
-        `  ${isMeasurement(check) ? chalk.dim('·') : VERDICT_SYMBOLS[check.verdict]} ${check.checker.padEnd(width)}  ${printable(elidedSummary(summary))}`,
+        `  ${isMeasurement(check) ? chalk.dim('·') : VERDICT_SYMBOLS[check.verdict]} ${check.checker.padEnd(width)}  ${printable(elidedSummary(inOwnTerms(summary, origins)))}`,
         room.columns,
         ' '.repeat(width + 6),
       ),
@@ -297,12 +299,12 @@ export function formatCheckResults(
   if (verdict !== 'invalid') return lines;
   const stillHolds = violationDetailsOf(checks, 'linearizable')?.stillHolds;
   if (stillHolds !== undefined)
-    lines.push(...wrapText(`  ${chalk.dim('·')} ${printable(stillHolds)}`, room.columns, '    '));
+    lines.push(...wrapText(`  ${chalk.dim('·')} ${printable(inOwnTerms(stillHolds, origins))}`, room.columns, '    '));
   if (explanation !== undefined && !repeatsProof(explanation, checks))
-    lines.push('', ...explanationLines(explanation, room));
+    lines.push('', ...explanationLines(explanation, room, origins));
   const recovery = violationDetailsOf(checks, 'recovery');
   if (recovery?.stuck != null) lines.push('', ...stuckSystemLines(recovery));
-  const proof = proofLines(checks, explanation, room);
+  const proof = proofLines(checks, explanation, room, origins);
   return proof.length === 0 ? lines : [...lines, '', ...proof];
 }
 
@@ -318,11 +320,12 @@ export function proofLines(
   checks: readonly CheckResult[],
   explanation?: Explanation,
   room = UNLIMITED_SIZE,
+  origins?: Origins,
 ): readonly string[] {
   const transactions = checks.find(
     ({ checker, verdict }) => checker === 'transactions' && verdict === 'invalid',
   );
-  const lines = transactions === undefined ? [] : transactionLines(transactions, room).slice(1);
+  const lines = transactions === undefined ? [] : transactionLines(transactions, room, origins).slice(1);
   const failed = violationDetailsOf(checks, 'linearizable');
   if (failed === undefined) return lines;
   const { keys, model } = failed;
@@ -330,7 +333,7 @@ export function proofLines(
   return [
     ...lines,
     ...(lines.length > 0 ? [''] : []),
-    ...counterexampleLines(keys[0], model, explanation, room),
+    ...counterexampleLines(keys[0], model, explanation, room, origins),
   ];
 }
 
@@ -338,13 +341,14 @@ export function proofLines(
 function explanationLines(
   { pattern, sentences, figure }: Explanation,
   { columns }: TerminalSize,
+  origins?: Origins,
 ): readonly string[] {
   return [
     chalk.bold(printable(pattern)),
     ...sentences.flatMap((sentence) =>
-      wrapText(`  ${printable(sentence)}`, Math.min(columns, WIDTH), '    '),
+      wrapText(`  ${printable(inOwnTerms(sentence, origins))}`, Math.min(columns, WIDTH), '    '),
     ),
-    ...figureLines(figure, columns),
+    ...figureLines(figure?.map((line) => inOwnTerms(line, origins)), columns),
   ];
 }
 

@@ -1,4 +1,5 @@
 /** Detects the header of a CSV file: its line, separator and column names. */
+import type { FieldRoles } from '../assigned-fields.ts';
 import { FieldLookup } from '../members.ts';
 
 export interface Header {
@@ -13,11 +14,11 @@ const SEPARATORS = [',', ';', '\t', '|'];
 const MAX_HEADER_LINES = 20;
 
 /** Returns undefined if none of the first lines has the required columns. */
-export function findHeader(text: string): Header | undefined {
+export function findHeader(text: string, fields?: FieldRoles): Header | undefined {
   for (const [at, line] of text.split('\n', MAX_HEADER_LINES).entries()) {
     for (const separator of SEPARATORS) {
       const names = line.split(separator).map((name) => name.trim().replace(/^"(.*)"$/, '$1'));
-      if (isHeader(names)) return { line: at + 1, separator, names };
+      if (isHeader(names.map((name) => fields?.get(name) ?? name))) return { line: at + 1, separator, names };
     }
   }
   return undefined;

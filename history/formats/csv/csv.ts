@@ -38,8 +38,10 @@ export class CsvParser implements Parser {
 
   end(): void {
     this.#decodedChunks.push(this.#utf8.decode(undefined, 1));
-    const text = this.#decodedChunks.join('');
-    const header = findHeader(text)!; // format detection has already checked that there is a header
+    const all = this.#decodedChunks.join('');
+    const header = findHeader(all, this.#options.fields)!; // format detection has already checked that there is a header
+    const text = withoutTornRow(all, header);
+    if (text !== all) this.#options.onTorn({ line: text.split('\n').length, text: all.slice(text.length) });
     const records = new RecordConverter(this.#options);
     const { file } = this.#options;
     let at = header.line;
@@ -81,6 +83,16 @@ export class CsvParser implements Parser {
     }
     records.end();
   }
+}
+
+/** The last row is cut off if it has no newline, and ends inside quotes or before the cells that the row above it has. */
+function withoutTornRow(text: string, { separator }: Header): string {
+  const start = text.lastIndexOf('\n') + 1;
+  const last = text.slice(start);
+  const above = text.slice(text.lastIndexOf('\n', start - 2) + 1, start);
+  const cellsOf = (row: string): number => row.replaceAll(/"[^"]*"/g, '').split(separator).length;
+  const isWhole = start === 0 || /^\s*(?:```)?$/.test(last) || (text.split('"').length % 2 === 1 && cellsOf(last) >= cellsOf(above));
+  return isWhole ? text : text.slice(0, start);
 }
 
 function parseRow(cells: readonly string[], { names, separator }: Header): { readonly [name: string]: Json } {

@@ -10,19 +10,25 @@ import { FormsParser } from '../forms-parser.ts';
 import { parseMoment } from '../moment.ts';
 import { OpMaker, type OpFields } from '../op-maker.ts';
 import { OpSorter } from '../order.ts';
-import { FieldLookup } from '../members.ts';
+import { HistoryFormatError } from '../../malformed.ts';
+import { AssignedFields } from '../assigned-fields.ts';
+import { isRemark } from '../call.ts';
+import { assignValue, FieldLookup, type RecordField } from '../members.ts';
 import type { ParserOptions } from '../parser.ts';
 import { parseIndex } from '../records.ts';
 
+const OP_FIELDS = ['process', 'type', 'f', 'value', 'node', 'error', 'index', 'time'];
 const OP_TAG = /(^|[./])Op$/;
 
 export class EdnParser extends FormsParser<Edn> {
   protected readonly listBrackets = { '[': ']', '(': ')' };
   readonly #opMaker: OpMaker;
   readonly #opSorter: OpSorter;
+  readonly #assigned: AssignedFields;
 
   constructor(options: ParserOptions) {
     super(options);
+    this.#assigned = new AssignedFields(options.fields);
     this.#opMaker = new OpMaker(options.key);
     this.#opSorter = new OpSorter(options);
   }
@@ -32,22 +38,50 @@ export class EdnParser extends FormsParser<Edn> {
   }
 
   protected handleForm(form: Edn, line: number): void {
-    const { key } = this.options;
+    const { key, fields, facts } = this.options;
     const keyName = key.from === 'member' ? key.name : undefined;
     const op = new OpForm();
+    const set = (name: string, value: Json): void => {
+      if (name === keyName) op.key = value;
+      if (name !== keyName || OP_FIELDS.includes(name)) op.set(name, value);
+    };
     const items = opKeysAndValues(form);
+    const entries: [string, Json][] = [];
     for (let i = 0; i < items.length; i += 2) {
       const name = items[i]!;
       if (!isKeyword(name)) continue;
-      const value = exactJson(items[i + 1]!);
-      op.set(name.name, value);
-      if (name.name === keyName) op.key = value;
+      if (fields === undefined) set(name.name, exactJson(items[i + 1]!));
+      else entries.push([name.name, exactJson(items[i + 1]!)]);
     }
-    op.rejectMisnamedFields(keyName);
-    this.#opSorter.push(this.#opMaker.createOp(op), parseIndex(op.index), parseMoment(op.time), line);
+    if (fields !== undefined) {
+      const { result, ...renamed } = this.#assigned.rename(Object.fromEntries(entries));
+      for (const [name, value] of Object.entries(renamed)) set(name, value);
+      if (result !== undefined) set(this.#assigned.hasResult ? 'value' : 'result', result);
+    }
+
+    const others = op.otherMembers && Object.fromEntries(op.otherMembers);
+    if (op.process === undefined && op.f === undefined && op.value === undefined && isRemark(new FieldLookup(others ?? {}))) {
+      facts.addHeader(others ?? {});
+      return facts.addSkipped(line);
+    }
+    const unused = others && this.#unusedFields(op, new FieldLookup(others), keyName);
+    const made = this.#opMaker.createOp(op);
+    if (made.type === 'ok' && unused !== undefined) facts.addAnswer(made.f, made.value != null, unused);
+    this.#opSorter.push(made, parseIndex(op.index), parseMoment(op.time), line);
+  }
+
+  /** Throws `FieldError` if the key or value is missing and another field may hold it under a different name. */
+  #unusedFields(op: OpForm, others: FieldLookup, keyName: string | undefined): readonly RecordField[] {
+    if (keyName === 'key' && op.key === undefined) others.key('key');
+    if (op.value === undefined && !this.#assigned.hasResult) others.value(assignValue(op.type));
+    const unused = others.fields().reverse();
+    this.options.facts.addUnused(unused);
+    return unused;
   }
 
   protected finish(): void {
+    const { problem } = this.#assigned;
+    if (problem !== undefined) throw new HistoryFormatError(this.options.file, 1, 1, problem);
     this.#opSorter.end();
   }
 }
@@ -65,7 +99,7 @@ class OpForm implements OpFields {
   time: Json | undefined = undefined;
   isFinal = false;
   isRebalanced = false;
-  #otherMembers: (readonly [name: string, value: Json])[] | undefined;
+  otherMembers: (readonly [name: string, value: Json])[] | undefined;
 
   set(name: string, value: Json): void {
     switch (name) {
@@ -89,16 +123,8 @@ class OpForm implements OpFields {
       case 'key':
         return;
       default:
-        (this.#otherMembers ??= []).push([name, value]);
+        (this.otherMembers ??= []).push([name, value]);
     }
-  }
-
-  /** Throws `FieldError` if the key or value is missing and another field may hold it under a different name. */
-  rejectMisnamedFields(keyName: string | undefined): void {
-    if (this.#otherMembers === undefined) return;
-    const members = new FieldLookup(Object.fromEntries(this.#otherMembers));
-    if (keyName === 'key' && this.key === undefined) members.key('key');
-    if (this.value === undefined) members.value();
   }
 }
 

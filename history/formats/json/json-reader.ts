@@ -36,6 +36,8 @@ export class JsonReader implements FormReader<Json> {
   readonly #text: string;
   readonly #isLastChunk: boolean;
   at: number;
+  /** If given, it gets the offsets of the objects in a list inside a form, such as the records in a wrapper. */
+  starts: WeakMap<object, number> | undefined;
 
   /** `isLastChunk` means that no more text follows. */
   constructor(text: string, at: number, isLastChunk: boolean) {
@@ -62,6 +64,7 @@ export class JsonReader implements FormReader<Json> {
   #readObject(depth: number): Json {
     const start = this.at++;
     const object: { [name: string]: Json } = {};
+    if (depth === 2) this.starts?.set(object, start);
     for (let isFirst = true; !this.#isAtClosing('}', start, isFirst); isFirst = false) {
       const at = this.at;
       if (this.peekCharacter() !== '"') throw this.#unexpectedError('a name in quotes');

@@ -3,7 +3,7 @@ import type { Json } from '../../op.ts';
 import { FormsParser } from '../forms-parser.ts';
 import { JsonReader } from './json-reader.ts';
 import type { ParserOptions } from '../parser.ts';
-import { RecordConverter, unwrapRecords } from '../records.ts';
+import { RecordConverter } from '../records.ts';
 
 /** The size limit of a wrapper object around a history, which must be read as one string. */
 const MAX_WRAPPER_BYTES = 2 ** 28;
@@ -13,6 +13,7 @@ export const WRAPPER_START = /^\s*\{[^{}]{0,4096}:\s*\[\s*\{/;
 export class JsonParser extends FormsParser<Json> {
   protected readonly listBrackets = { '[': ']' };
   readonly #records: RecordConverter;
+  readonly #starts = new WeakMap<object, number>();
 
   constructor(options: ParserOptions) {
     super(options);
@@ -20,11 +21,11 @@ export class JsonParser extends FormsParser<Json> {
   }
 
   protected createReader(text: string, final: boolean): JsonReader {
-    return new JsonReader(text, 0, final);
+    return Object.assign(new JsonReader(text, 0, final), { starts: this.#starts });
   }
 
-  protected handleForm(form: Json, line: number): void {
-    for (const record of unwrapRecords(form)) this.#records.push(record, line);
+  protected handleForm(form: Json, line: number, lineAt: (offset: number) => number): void {
+    this.#records.pushForm(form, line, (record) => lineAt(this.#starts.get(record as object)!));
   }
 
   protected finish(): void {

@@ -16,7 +16,7 @@ import { intern, createOp } from '../op-of.ts';
 import { opProblem } from '../op-problem.ts';
 import { MAX_OP_BYTES } from '../../limits.ts';
 import type { Parser, ParserOptions } from '../parser.ts';
-import { RecordConverter, unwrapRecords } from '../records.ts';
+import { RecordConverter } from '../records.ts';
 
 const NEWLINE = 10;
 /** Matches comment lines and Markdown code fences. */
@@ -38,11 +38,11 @@ export class JsonLinesParser implements Parser {
 
   constructor(options: ParserOptions) {
     this.#options = options;
-    const { key } = options;
+    const { key, fields } = options;
     const hasKeys = key.from === 'member' && key.name === 'key';
-    this.#records = options.isWrittenByRun && hasKeys ? undefined : new RecordConverter(options);
+    this.#records = options.isWrittenByRun && hasKeys && !fields ? undefined : new RecordConverter(options);
     this.#fastParser =
-      hasKeys || key.from === 'nowhere'
+      (hasKeys || key.from === 'nowhere') && !fields
         ? new FastLineParser(this.#records?.keyNames, options.keepsValues)
         : undefined;
   }
@@ -138,9 +138,9 @@ export class JsonLinesParser implements Parser {
       return;
     }
     try {
-      for (const record of unwrapRecords(value)) this.#records.push(record, this.#line);
+      this.#records.pushForm(value, this.#line);
     } catch (error) {
-      if (error instanceof FieldError) return refuse(1, error.message);
+      if (error instanceof FieldError) throw this.#formatError(1, error.message);
       throw error;
     }
   }

@@ -14,6 +14,8 @@ const MAX_MS = 1000;
 const MAX_OPERATIONS = 50_000;
 
 export class ModelAudit<S, I, O> {
+  /** The first exception of `step` for an output of undefined. */
+  errorOfUnknownOutput: string | undefined;
   readonly #observesSearch: boolean;
   readonly #model: Model<unknown, I, O>;
   readonly #sampler = new Sampler<I, O>();
@@ -78,6 +80,13 @@ export class ModelAudit<S, I, O> {
       ? 'also accepts made-up results, so it checks nothing; return ILLEGAL for a wrong result'
       : this.#missingOutput;
     return gap && `${subjectOf(this.#model, 'step')} ${gap}`;
+  }
+
+  get unknownOutputDefect(): string | undefined {
+    return (
+      this.errorOfUnknownOutput &&
+      `${subjectOf(this.#model, 'step')} threw for an output of undefined (${this.errorOfUnknownOutput}); return the next state then, because the search also tries operations without their outputs`
+    );
   }
 
   /** Whether `findDefect` has anything to go by that it did not have the last time. */

@@ -2,6 +2,7 @@
  * The package's entry points. Those in `check.ts` and `online/` trust their model. These first validate a custom model,
  * split the history as it says, and withhold a verdict that rests on a defect in it.
  */
+import { isOutOfBudget } from '../budget.ts';
 import * as trusting from '../check.ts';
 import { findMisplacedOutput, toOperations, validateOperations, withIds, type Event } from '../events.ts';
 import type { GivenOperation, GivenOperations, Model, Partition } from '../model.ts';
@@ -133,6 +134,7 @@ function checkCustom<S, I, O>(
   }
   const message =
     audit.findDefect(checked.verdict, options.timeout) ??
+    (checked.verdict === 'unknown' ? audit.unknownOutputDefect : undefined) ??
     (checked.verdict === 'valid' ? audit.findUnjudgedResults(options.timeout) : undefined);
   if (message === undefined) return checked;
 
@@ -194,7 +196,7 @@ export function online<S, I, O>(
         return defect === undefined ? violation : undefined;
       } catch (error) {
         // A rejection that is taken for a state often makes the next step throw.
-        defect = audit.findDefect('unknown');
+        defect = audit.findDefect('unknown') ?? audit.unknownOutputDefect;
         if (defect === undefined) throw error;
         return undefined;
       }
@@ -218,9 +220,14 @@ function watched<S, I, O>(model: Model<S, I, O>, audit: ModelAudit<S, I, O>): Mo
   return {
     ...mapModel(model),
     step(state, input, output) {
-      const next = model.step(state, input, output);
-      audit.observe(state, input, output, next);
-      return next;
+      try {
+        const next = model.step(state, input, output);
+        audit.observe(state, input, output, next);
+        return next;
+      } catch (error) {
+        if (output === undefined && !isOutOfBudget(error)) audit.errorOfUnknownOutput ??= String(error);
+        throw error;
+      }
     },
   };
 }

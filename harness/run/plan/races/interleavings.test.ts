@@ -70,7 +70,7 @@ function serve(programs: Instruction[][], hasLock: boolean): Service {
         await sleep(1 + random(4));
         step(program, thread, cells);
       }
-      return [thread.status, { id: `r${random(1e9)}`, cells: [...cells] }] as const;
+      return [thread.status, { id: `r${random(1e9)}` }] as const;
     };
     return ({ method, path: [name = '', id] }) => {
       const cells = objects.get(name) ?? objects.set(name, [0, 0]).get(name)!;

@@ -230,7 +230,30 @@ const CASES: Record<string, Case> = {
       await sleep();
       return [200, { count: state.count, acquired }];
     },
-    caveat: /a racing write returned other numbers/,
+    caveat: /a racing write returned the state after the other write/,
+  },
+  'racing body: a number may be read late, but not early': {
+    list: twice(),
+    async write({ state }, { sleep, bug }) {
+      const early = state.count + 1;
+      await sleep();
+      state.count++;
+      await sleep();
+      return [200, { ticket: bug ? early : state.count }];
+    },
+    path: 'json.ticket',
+  },
+  'racing body: a number of the state must be one that some order has': {
+    list: twice(),
+    async write({ state }, { sleep, bug }) {
+      const isCrowded = state.isBusy === true;
+      state.isBusy = true;
+      await sleep();
+      state.count++;
+      state.isBusy = false;
+      return [200, { count: bug && isCrowded ? -1 : state.count }];
+    },
+    path: 'json.count',
   },
   'racing body: a selector makes a number count': {
     list: twice({ ok: { 200: 'json.ticket' } }),
@@ -306,6 +329,25 @@ const CASES: Record<string, Case> = {
     ],
     path: 'json.expires',
   },
+  ...Object.fromEntries(
+    Object.entries({
+      'a time': (end: number) => new Date(end),
+      'a countdown': (end: number, now: number) => Math.floor((end - now) / 1000),
+    }).map(([form, show]): [string, Case] => [
+      `times: five minutes must not be lost in ${form}`,
+      {
+        list: [post(), ...twice()],
+        async write({ state }, { sleep, bug, now }) {
+          const early = state.expires ?? now();
+          await sleep();
+          state.expires = (bug ? early : (state.expires ?? early)) + 300_000;
+          return [200];
+        },
+        read: ({ state }, { now }) => [200, { left: show(state.expires ?? now(), now()) }],
+        path: 'json.left',
+      },
+    ]),
+  ),
   'durations: a sum of them is state': {
     list: TWO_ITEMS,
     write: appendNumber,

@@ -99,13 +99,13 @@ function findingsOfReports(
   for (const cause of causes) if (cause.crash !== undefined) explained.add(cause.template);
 
   return withoutRepetitions([
-    ...failures.map((failure) => {
-      const { finding, widerSignatures } = testFinding(failure, sources);
+    ...withRowsApart(failures.map((failure) => {
+      const { finding, widerSignatures, hasRow } = testFinding(failure, sources);
       const former = first.ofFailure(failure, (failure.crashes ?? []).map(templateOfCrash));
       const whole = failure.wholeTest && testFinding({ ...failure, test: failure.wholeTest }, sources);
       const ofWhole = whole ? [signatureOf(whole.finding), ...whole.widerSignatures] : [];
-      return { ...finding, aliases: [...widerSignatures, ...ofWhole, ...former] };
-    }),
+      return { ...finding, aliases: [...widerSignatures, ...ofWhole, ...former], ofTable: [...ofWhole, ...(hasRow ? widerSignatures : [])] };
+    })),
     ...reports.flatMap(({ retries }) => retries.map((retry) => testFinding(retry, sources).finding)),
     ...findingsOfExits(unexplained, outputLines(run), results, crashes),
     ...reports
@@ -115,6 +115,16 @@ function findingsOfReports(
       ),
     ...crashes.filter(({ template }) => !explained.has(template)).map(crashFinding),
   ]);
+}
+
+/** An entry without a row, or without the parameters of a subtest, was written for one row. It is too wide if several rows fail. */
+function withRowsApart(findings: readonly (SeedFinding & { readonly ofTable: readonly string[] })[]): readonly SeedFinding[] {
+  return findings.map(({ ofTable, ...finding }) => {
+    const isShared = (alias: string): boolean =>
+      findings.some((other) => other.kind !== finding.kind && other.ofTable.includes(alias));
+    const wideAliases = ofTable.filter(isShared);
+    return wideAliases.length === 0 ? finding : { ...finding, wideAliases };
+  });
 }
 
 function exitFinding(
@@ -133,13 +143,14 @@ function exitFinding(
 function testFinding(
   failure: TestFailure,
   sources: Sources,
-): { finding: SeedFinding; widerSignatures: readonly string[] } {
+): { finding: SeedFinding; widerSignatures: readonly string[]; hasRow: boolean } {
   const test = formatLogLine(failure.test);
   const message = formatLogLine(failure.message);
   const location = sources.locate(failure);
   const kind = `${test}: ${kindOfMessage(message) || 'failed without a message'}`;
   const marks = [location?.mark ?? failure.program ?? []].flat();
   if (location?.callers !== undefined) marks.push(`${location.mark} from ${location.callers}`);
+  if (location?.row !== undefined) marks.push(`${marks.at(-1)} row ${location.row}`);
   const kinds = [kind, ...marks.map((mark) => `${kind} (${formatLogLine(mark)})`)];
   const detail = failure.detail ?? '';
   const shownDetail = formatLogLine(
@@ -153,6 +164,7 @@ function testFinding(
         message === '' ? `${test} failed` : `${test} failed: ${message}${shownDetail && ` · ${shownDetail}`}`,
       ...(location && { place: formatLogLine(location.place) }),
     },
+    hasRow: location?.row !== undefined,
     widerSignatures: (marks.length === 0 ? kinds : kinds.slice(0, -1)).map((wider) =>
       signatureOf({ checker: 'test', kind: wider }),
     ),
