@@ -189,6 +189,7 @@ step all waits ssh-harmless 'no command stores a secret or changes a file on hos
 step all waits javascript 'the JavaScript guide and reference print what they show' walk_through docs/{guides,reference}/javascript.md
 step all waits pages 'every command in the documentation runs' pages
 step all waits wine 'Node.js for Windows, under Wine' under_wine
+step all waits challenges 'a correct node passes each Maelstrom challenge' bash .ci/challenges.sh
 step all waits orphans 'no process outlives the harness' bash .ci/orphans.sh
 step all waits full-disk 'a full disk for results' bash .ci/full-disk.sh "$scratch/full"
 step all waits correct 'correct systems are valid on processes' correct_plans

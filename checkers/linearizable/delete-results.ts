@@ -60,7 +60,8 @@ class DeleteResultsChecker implements Checker {
 
     const remedy = `${meanings[0] === 'existed' ? 'pass --reports-change delete if they do, and ' : ''}record no result for delete if they do not matter`;
     const reason = `the history is invalid if the results of delete ${PREMISES[meanings[0]!]}: ${results[0].summary}`;
-    return withCaveats(plain, [{ stance: 'doubt', cause: 'not-judged', part: 'delete', reason, remedy }]);
+    const others = plain.caveats?.filter(({ part }) => part !== 'delete') ?? [];
+    return withCaveats({ ...plain, caveats: [] }, [...others, { stance: 'doubt', cause: 'not-judged', part: 'delete', reason, remedy }]);
   }
 
   /** Returns none for an acknowledgement, or for something else than data, such as a revision. */

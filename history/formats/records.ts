@@ -88,7 +88,7 @@ export class RecordConverter {
         this.push(record, at);
       } catch (error) {
         if (!(error instanceof FieldError)) throw error;
-        const mayBeSteps = /^(?:ops|steps|txn)$/i.test(name) && error.message.startsWith('expected a process');
+        const mayBeSteps = /^(?:ops|steps|txn)$/i.test(name) && new FieldLookup(record as typeof header).get('process') === undefined;
         throw new HistoryFormatError(file, at, 1, mayBeSteps ? `${error.message}; ${TRANSACTION_FORM}` : error.message);
       }
     }

@@ -26,9 +26,9 @@ const MISTAKES = [
   ['commit:', 'commitIndex:', 'no rule of consensus was checked', 0],
   ['{ invariants,', '{', 'the export `invariants` was not used', 2],
   ['facts: { puts }', 'facts: { puts, keys: new Set([1]) }', 'a Set as an array', 0],
-  ['facts:', 'fact:', 'no status had `facts`', 0],
-  ['facts?.puts', 'facts?.put', 'reads `facts.put`, which was absent', 0],
-  ['facts?.puts', 'puts', 'your own fields only in `facts`', 0],
+  ['facts:', 'fact:', 'no status had `facts`', 2],
+  ['facts?.puts', 'facts?.put', 'reads `facts.put`, which was absent', 2],
+  ['facts?.puts', 'puts', 'your own fields only in `facts`', 2],
   ['puts++;', "if (++puts === 5) throw new Error('gap');", 'no fault explains the errors of 1 operation', 2],
 ] as const;
 let systems = 0;
