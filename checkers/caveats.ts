@@ -1,6 +1,6 @@
 /**
- * A caveat qualifies the result of a check. A pass may say what was not asked. It may not say that something asked was not
- * checked, or that something seen may be a violation. So each caveat has a stance, and `applyStances` lets only one of them pass.
+ * A caveat qualifies the result of a check. A gate stops if something that the user wrote down could not have failed, or if the run saw a
+ * failure that it cannot explain, but not for what Faultline inferred. So each caveat has a stance, and `applyStances` lets only one pass.
  */
 import type { Json } from '../history/op.ts';
 import type { Entry } from '../history/recorder.ts';

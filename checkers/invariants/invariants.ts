@@ -13,7 +13,6 @@ import { MalformedHistoryError, Pairing } from '../pairing.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import {
   InvariantViolationTracker,
-  type InvariantState,
   type InvariantViolation,
   type MakeInvariant,
 } from './breaches.ts';
@@ -134,8 +133,8 @@ export class InvariantsChecker implements Checker {
     }
 
     const samples = [...responseCounts.values()].reduce((sum, n) => sum + n, 0);
-    const idle = this.#idleOwnInvariants();
-    if (problem === undefined && idle.length > 0)
+    const idle = this.#idleInvariants();
+    if (problem === undefined && idle.some(({ stance }) => stance === 'unchecked'))
       return withCaveats(this.#buildResult(valid(null), 'no violation was seen', details), idle);
 
     const lack = this.#missingStatuses();
@@ -178,15 +177,15 @@ export class InvariantsChecker implements Checker {
           part,
           reason: `${part} was not checked: ${why}`,
         })),
-        ...states.filter(({ invariant }) => !untested.has(invariant.name)).flatMap(caveatsOfAbsentFields),
+        ...idle.filter(({ part }) => !untested.has(part!)),
         ...(this.#systemInvariants?.caveats ?? []),
       ],
     );
   }
 
-  /** Returns a caveat for each invariant of the user that could not have failed. */
-  #idleOwnInvariants(): readonly OwnCaveat[] {
-    if (this.#systemInvariants?.mustCompareOwn !== true) return [];
+  /** Returns a caveat for each invariant that could not have failed, apart from the rules of consensus. */
+  #idleInvariants(): readonly OwnCaveat[] {
+    const isAsked = this.#systemInvariants?.mustCompareOwn === true;
     const { states, responseCounts } = this.#breaches;
     const hasStatus = responseCounts.values().some((count) => count > 0);
 
@@ -197,7 +196,8 @@ export class InvariantsChecker implements Checker {
 
       const why = hasStatus ? first && describeAbsence(first) : 'no node reported a status';
       const reason = `${name} compared nothing${why === undefined ? '' : `: ${why}`}`;
-      return [{ stance: 'unchecked', cause: 'nothing-compared', part: name, reason, remedy: WAIVER }];
+      const caveat = { cause: 'nothing-compared', part: name, reason } as const;
+      return [isAsked ? { ...caveat, stance: 'unchecked', remedy: WAIVER } : { ...caveat, stance: 'scope' }];
     });
   }
 
@@ -262,21 +262,6 @@ export class InvariantsChecker implements Checker {
   #buildResult(conclusion: Conclusion, summary: string, details: InvariantsDetails | null): CheckResult {
     return { checker: 'invariants', ...conclusion, summary, details };
   }
-}
-
-function caveatsOfAbsentFields({
-  invariant: { name },
-  absentFields: { first },
-}: InvariantState): readonly OwnCaveat[] {
-  if (first === undefined) return [];
-  return [
-    {
-      stance: 'scope',
-      cause: 'nothing-compared',
-      part: name,
-      reason: `${name} was not checked: ${describeAbsence(first)}`,
-    },
-  ];
 }
 
 function describeAbsence(field: string): string {

@@ -5,6 +5,7 @@
 import type { Model } from 'porcupine-ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
 import { withCaveats } from '../caveats.ts';
+import { settleDoubt, type Doubt } from '../readings.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { withDeleteResults, type DeleteMeaning } from './delete-model.ts';
 
@@ -58,10 +59,17 @@ class DeleteResultsChecker implements Checker {
     if (results[0] === undefined) return plain;
     if (isCertain) return results[0];
 
-    const remedy = `${meanings[0] === 'existed' ? 'pass --reports-change delete if they do, and ' : ''}record no result for delete if they do not matter`;
-    const reason = `the history is invalid if the results of delete ${PREMISES[meanings[0]!]}: ${results[0].summary}`;
+    const [meaning] = meanings;
+    const doubt: Doubt<undefined> = {
+      part: 'delete',
+      subject: 'delete has results',
+      usualPremise: 'they say nothing about the key',
+      others: [{ premise: `they ${PREMISES[meaning!]}`, relation: 'stricter', settings: undefined }],
+      remedy: `${meaning === 'existed' ? 'pass --reports-change delete if they do, and ' : ''}record no result if they do not matter`,
+    };
+    const { caveats } = await settleDoubt(plain, doubt, () => Promise.resolve(results[0]));
     const others = plain.caveats?.filter(({ part }) => part !== 'delete') ?? [];
-    return withCaveats({ ...plain, caveats: [] }, [...others, { stance: 'doubt', cause: 'not-judged', part: 'delete', reason, remedy }]);
+    return withCaveats({ ...plain, caveats: [] }, [...others, ...caveats]);
   }
 
   /** Returns none for an acknowledgement, or for something else than data, such as a revision. */

@@ -14,11 +14,6 @@ interface Difference {
 
 export class IgnoredResults {
   readonly #differences = new Map<string, Difference>();
-  readonly #isUserModel: boolean;
-
-  constructor(isUserModel = false) {
-    this.#isUserModel = isUserModel;
-  }
 
   /** Takes a successful update and the value of its completion. */
   add(invocation: Op, result: Json | undefined): void {
@@ -43,13 +38,10 @@ export class IgnoredResults {
     return [...this.#differences]
       .filter(([, { isConstant, hasOtherArguments }]) => !(isConstant && hasOtherArguments))
       .map(([f, { invocation: { value, index }, result }]) => ({
+        stance: 'scope',
         cause: 'ignored-result',
         part: f,
         reason: `${f}${value === undefined ? '' : ` ${excerpt(value)}`} (op ${index}) completed with ${excerpt(result)}, but the model ignores the results of ${f}`,
-        // An update without an argument, such as `pop`, returns what it has found.
-        ...(this.#isUserModel && value === undefined
-          ? { stance: 'unchecked', remedy: 'return ILLEGAL for a wrong one, or record no result if any is right' }
-          : { stance: 'scope' }),
       }));
   }
 }

@@ -13,6 +13,7 @@ import { isProcedure } from './procedures.ts';
 import { actionOf } from './membership.ts';
 import { WorkloadPauses } from './workload-pauses.ts';
 
+const ACTION_REMEDY = 'correct it in `system.actions`, or remove the step';
 const NEVER_STARTED_ADVICE = 'the run ended first; lower `after` or raise `time`';
 
 export interface FaultRequirements {
@@ -168,21 +169,18 @@ function procedureCaveats(faults: readonly Fault[]): readonly OwnCaveat[] {
     );
   const runs = faults.filter((fault) => isProcedure(fault) && fault.isUndone);
   const actions = faults.filter(({ procedure, name }) => procedure !== undefined && name === 'do');
-  const gap = (reason: string) => ({ cause: 'not-exercised', part: reason, reason }) as const;
-  return [
-    ...neverDone(runs, ({ description }) => `the procedure ${description} took no step`).map(
-      (reason): OwnCaveat => ({ stance: 'scope', ...gap(reason) }),
-    ),
-    ...neverDone(
-      actions,
-      (action) =>
-        `the action ${actionOf(action.parameters)} of the procedure ${action.procedure!.description} never succeeded`,
-    ).map((reason): OwnCaveat => ({
-      stance: 'unchecked',
-      ...gap(reason),
-      remedy: 'correct it in `system.actions`, or remove the step',
-    })),
-  ];
+  const idleRuns = neverDone(runs, ({ description }) => `the procedure ${description} took no step`);
+  const failedActions = neverDone(
+    actions,
+    (action) =>
+      `the action ${actionOf(action.parameters)} of the procedure ${action.procedure!.description} never succeeded`,
+  );
+  return [...idleRuns, ...failedActions].map((reason) => ({
+    ...(idleRuns.includes(reason) ? { stance: 'scope' } : { stance: 'unchecked', remedy: ACTION_REMEDY }),
+    cause: 'not-exercised',
+    part: reason,
+    reason,
+  }));
 }
 
 /** Whether a fault has failed while it started or ended, which may have left its nodes unusable. */

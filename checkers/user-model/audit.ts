@@ -136,12 +136,17 @@ class ModelAuditChecker implements Checker {
       return { ...result, summary: `${result.summary}; ${advice.text}` };
     if (result.verdict !== 'valid') return result;
     if (!audit.acceptsMadeUpResults) {
-      const ignored = new IgnoredResults(true);
+      const withArguments = new Set<string>();
+      const ignored = new IgnoredResults();
       this.#visitOperations(ops, ({ f }, output, _, invocation) => {
         if (writes.has(f)) ignored.add(invocation, output?.value);
+        if (invocation.value != null) withArguments.add(f);
       });
-      const unjudgedWrites = ignored.caveats.filter(({ part }) => audit.acceptsMadeUpResultsOf(part!));
-      return withCaveats(result, [...unjudgedReads(ops, writes, audit), ...unjudgedWrites]);
+      const unjudged = ignored.caveats.filter(({ part }) => audit.acceptsMadeUpResultsOf(part!));
+      const ofWrites = unjudged.filter(({ part }) => withArguments.has(part!));
+      // An update without an argument, such as `pop`, returns what it has found, as a read does.
+      for (const { part } of unjudged) if (!withArguments.has(part!)) writes.delete(part!);
+      return withCaveats(result, [...unjudgedReads(ops, writes, audit), ...ofWrites]);
     }
 
     // The only function whose results the model judges may never have succeeded.
