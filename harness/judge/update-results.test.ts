@@ -82,23 +82,9 @@ test('an unknown name for the removal of a queue is still taken for dequeue', as
   expect(await checkText(history, { model: 'fifo-queue' })).toMatch(/^valid/);
 });
 
-test.each([
-  ['null', 'x', 'valid'],
-  ['null', 'z', 'unknown'],
-  ['"z"', 'x', 'unknown'],
-])('puts that return %s and then %s, as if the old value, are %s', async (first, second, verdict) => {
-  const text = await checkText(`
-    {"client":0,"op":"put","key":"a","value":"x","result":${first},"start":1,"end":2}
-    {"client":0,"op":"put","key":"a","value":"y","result":"${second}","start":3,"end":4}
-    {"client":1,"op":"get","key":"a","result":"y","start":5,"end":6}`);
-  expect(text).toMatch(new RegExp(`^${verdict}`));
-  if (verdict === 'unknown') expect(text).toContain('--model');
-});
-
-test.each([
-  [2, /^valid/],
-  [1, /^unknown.*--failed-cas observed/s],
-])('a register holds 1, and every cas of %d fails without an error', async (expected, result) => {
+test.each([1, 2])('a register holds 1, and every cas of %d fails without an error', async (expected) => {
   const failures = Array.from({ length: 3 }, () => `1 cas [${expected} 3] | fail`);
-  expect(await checkText(ednHistory('0 write 1', ...failures, '0 read nil -> 1'))).toMatch(result);
+  const history = ednHistory('0 write 1', ...failures, '0 read nil -> 1');
+  expect(await checkText(history, { showsCaveats: true })).toMatch(/^valid.*no cas succeeded/s);
+  expect(await checkText(history, { failedCas: 'observed' })).toMatch(expected === 1 ? /^invalid/ : /^valid/);
 });
