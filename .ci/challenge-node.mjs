@@ -72,11 +72,18 @@ function kafka() {
   const own = {
     send: ({ key, msg }) => ({ offset: logs.getOrInsert(key, []).push(msg) - 1 }),
     poll: ({ offsets }) => ({
-      msgs: mapValues(offsets, (from, key) => (logs.get(key) ?? []).slice(from).map((msg, at) => [from + at, msg])),
+      msgs: mapValues(offsets, (from, key) =>
+        (logs.get(key) ?? []).slice(from).map((msg, at) => [from + at, msg]),
+      ),
     }),
     commit_offsets: ({ offsets }) =>
-      void Object.assign(committed, mapValues(offsets, (offset, key) => Math.max(offset, committed[key] ?? 0))),
-    list_committed_offsets: ({ keys }) => ({ offsets: Object.fromEntries(keys.map((key) => [key, committed[key]])) }),
+      void Object.assign(
+        committed,
+        mapValues(offsets, (offset, key) => Math.max(offset, committed[key] ?? 0)),
+      ),
+    list_committed_offsets: ({ keys }) => ({
+      offsets: Object.fromEntries(keys.map((key) => [key, committed[key]])),
+    }),
   };
   return mapValues(own, (handle) => (body) => (self === nodes[0] ? handle(body) : call(nodes[0], body)));
 }
@@ -88,7 +95,8 @@ function transactions() {
   let clock = 0;
   const apply = ({ time, writes }) => {
     clock = Math.max(clock, Math.ceil(time));
-    for (const [key, value] of writes) if (time >= (store.get(key)?.time ?? 0)) store.set(key, { time, value });
+    for (const [key, value] of writes)
+      if (time >= (store.get(key)?.time ?? 0)) store.set(key, { time, value });
   };
   return {
     gossip: ({ items }) => items.forEach(apply),

@@ -145,13 +145,18 @@ const checkerDefinitions = {
             'linearizable',
             model,
             () =>
-              wrapWithResults(requireModel(model), options, (chosen, added, isTrial, isProvisional) =>
+              wrapWithResults(
+                requireModel(model),
+                options,
+                (chosen, added, isTrial, isProvisional) =>
                   new LinearizabilityChecker(chosen, {
                     ...options,
                     modelOptions: { ...options.modelOptions, ...added },
                     ...(isTrial && { explain: false, longest: false }),
                     // Another reading of the results, or the audit of a user's model, may overturn a violation.
-                    ...((isProvisional || isBuiltInSet(chosen) || isUserModel(chosen)) && { onDecided: undefined }),
+                    ...((isProvisional || isBuiltInSet(chosen) || isUserModel(chosen)) && {
+                      onDecided: undefined,
+                    }),
                   }),
               ),
             options.timeout,
@@ -576,9 +581,12 @@ function wrapWithResults(
   options: SetResultOptions & DeleteResultOptions & Pick<CheckerOptions, 'hasIndependentKeys'>,
   create: (model: Model, added: ModelOptions, isTrial: boolean, isProvisional: boolean) => Checker,
 ): Checker {
-  if (model.name === 'multi-register' && options.hasIndependentKeys) return new ByKeyChecker(() => create(model, {}, false, true));
+  if (model.name === 'multi-register' && options.hasIndependentKeys)
+    return new ByKeyChecker(() => create(model, {}, false, true));
   return wrapWithDeleteResults(model, options, (one, isProvisional) =>
-    wrapWithSetResults(one, options, (chosen, added, isTrial) => create(chosen, added, isTrial, isProvisional)),
+    wrapWithSetResults(one, options, (chosen, added, isTrial) =>
+      create(chosen, added, isTrial, isProvisional),
+    ),
   );
 }
 

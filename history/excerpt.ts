@@ -14,7 +14,8 @@ import { stepsOf, withoutReadResults } from './steps.ts';
 export const BEGINS_MID_OPERATION =
   'this is an excerpt: operations without an invocation are taken to have begun before its first line';
 
-const ONLY_COMPLETIONS = 'no operation has an invocation, so only the order of each client is known, and no real time';
+const ONLY_COMPLETIONS =
+  'no operation has an invocation, so only the order of each client is known, and no real time';
 
 /** How many ops are held back to look for such completions. */
 const HEAD_LENGTH = 2000;
@@ -48,7 +49,10 @@ export class ExcerptCompleter {
   #emitWhole(op: Op, line: number): void {
     const { time, process, f, key } = op;
     if (isClientOp(op))
-      this.#emit({ index: this.#count++, time, process, type: 'invoke', f, key, value: argumentOf(op, []) }, line);
+      this.#emit(
+        { index: this.#count++, time, process, type: 'invoke', f, key, value: argumentOf(op, []) },
+        line,
+      );
     this.#emit({ ...op, index: this.#count++ }, line);
   }
 

@@ -19,7 +19,8 @@ export function inOwnTerms(text: string, origins: Origins | undefined): string {
     const noun = one ?? many;
     const list = number ?? numbers!;
     if (noun === undefined) return all;
-    if (/^p/i.test(noun)) return `${noun} ${list.replaceAll(/\d+/g, (n) => String(clients.get(Number(n)) ?? n))}`;
+    if (/^p/i.test(noun))
+      return `${noun} ${list.replaceAll(/\d+/g, (n) => String(clients.get(Number(n)) ?? n))}`;
     if (lines === undefined || list.match(/\d+/g)!.some((n) => !lines[Number(n)])) return all;
 
     // A whole operation has both its ops on one line.

@@ -116,7 +116,8 @@ export async function readOps(
     isEmpty = false;
     if (!isStrict) facts.addLine(op, line);
     const problem = processes.push(op) ?? problemOf?.(op);
-    if (problem !== undefined) throw new HistoryFormatError(file, line, 1, inOwnTerms(problem, facts.origins));
+    if (problem !== undefined)
+      throw new HistoryFormatError(file, line, 1, inOwnTerms(problem, facts.origins));
     push(op);
   };
   const excerpt = isStrict ? undefined : new ExcerptCompleter(emit, onChange, facts);

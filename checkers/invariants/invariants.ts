@@ -11,11 +11,7 @@ import type { Json, Op } from '../../history/op.ts';
 import { CHANCE, DEFECT, INVALID, TOO_FEW_OPERATIONS, valid, type Conclusion } from '../conclusion.ts';
 import { MalformedHistoryError, Pairing } from '../pairing.ts';
 import type { Checker, CheckResult } from '../types.ts';
-import {
-  InvariantViolationTracker,
-  type InvariantViolation,
-  type MakeInvariant,
-} from './breaches.ts';
+import { InvariantViolationTracker, type InvariantViolation, type MakeInvariant } from './breaches.ts';
 import { PerGroupInvariant } from './status/in-groups.ts';
 import { withCaveats, type OwnCaveat } from '../caveats.ts';
 import { isRuleOverPeers } from './consensus/rules.ts';

@@ -19,8 +19,14 @@ type CreateChecker = (model: Model, isProvisional: boolean) => Checker;
 
 const PREMISES = { existed: 'say whether the key existed', value: 'are the deleted values' } as const;
 
-export function wrapWithDeleteResults(model: Model, { deleteResults }: DeleteResultOptions, create: CreateChecker): Checker {
-  return deleteResults === undefined ? create(model, false) : new DeleteResultsChecker(model, deleteResults === 'existed', create);
+export function wrapWithDeleteResults(
+  model: Model,
+  { deleteResults }: DeleteResultOptions,
+  create: CreateChecker,
+): Checker {
+  return deleteResults === undefined
+    ? create(model, false)
+    : new DeleteResultsChecker(model, deleteResults === 'existed', create);
 }
 
 class DeleteResultsChecker implements Checker {
@@ -40,7 +46,9 @@ class DeleteResultsChecker implements Checker {
   push(op: Op): void {
     this.#ops.push(op);
     // Whether false means that the key was absent or that the call failed, nothing has changed.
-    this.#plain.push(op.value === false && op.f === 'delete' && op.type === 'ok' ? { ...op, type: 'fail' } : op);
+    this.#plain.push(
+      op.value === false && op.f === 'delete' && op.type === 'ok' ? { ...op, type: 'fail' } : op,
+    );
   }
 
   async finish(): Promise<CheckResult> {
@@ -85,7 +93,8 @@ class DeleteResultsChecker implements Checker {
       const { key, value: argument } = invocations.get(process) ?? op;
       const text = JSON.stringify([key, f === 'cas' && Array.isArray(value) ? value[1] : value]);
       if (type === 'invoke' && f !== 'delete') written.add(text);
-      if (type === 'ok' && f === 'delete' && value !== null && value !== argument) results.push({ text, value });
+      if (type === 'ok' && f === 'delete' && value !== null && value !== argument)
+        results.push({ text, value });
     }
 
     const values = new Set(results.map(({ value }) => value));
@@ -94,7 +103,10 @@ class DeleteResultsChecker implements Checker {
     const isWithin = (...flags: Json[]): boolean => values.size > 0 && values.isSubsetOf(new Set(flags));
     if (isWithin(0, 1) || (isWithin(false, true) && values.has(false)))
       // False may also be a failure, and a constant may only mean "done".
-      return { meanings: mayBeValues ? ['existed', 'value'] : ['existed'], isCertain: values.has(0) && values.has(1) };
+      return {
+        meanings: mayBeValues ? ['existed', 'value'] : ['existed'],
+        isCertain: values.has(0) && values.has(1),
+      };
     return { meanings: mayBeValues ? ['value'] : [], isCertain: writtenCount === results.length };
   }
 }

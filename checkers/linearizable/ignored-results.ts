@@ -30,19 +30,30 @@ export class IgnoredResults {
     };
     this.#differences.set(f, first);
     first.isConstant &&= typeof result !== typeof argument && isDeepStrictEqual(result, first.result);
-    first.hasOtherArguments ||= argument === undefined ? isRepeated && typeof result === 'string' : !isDeepStrictEqual(argument, first.invocation.value);
+    first.hasOtherArguments ||=
+      argument === undefined
+        ? isRepeated && typeof result === 'string'
+        : !isDeepStrictEqual(argument, first.invocation.value);
   }
 
   /** One result for all arguments, such as `STORED`, is an acknowledgement too. */
   get caveats(): readonly OwnCaveat[] {
     return [...this.#differences]
       .filter(([, { isConstant, hasOtherArguments }]) => !(isConstant && hasOtherArguments))
-      .map(([f, { invocation: { value, index }, result }]) => ({
-        stance: 'scope',
-        cause: 'ignored-result',
-        part: f,
-        reason: `${f}${value === undefined ? '' : ` ${excerpt(value)}`} (op ${index}) completed with ${excerpt(result)}, but the model ignores the results of ${f}`,
-      }));
+      .map(
+        ([
+          f,
+          {
+            invocation: { value, index },
+            result,
+          },
+        ]) => ({
+          stance: 'scope',
+          cause: 'ignored-result',
+          part: f,
+          reason: `${f}${value === undefined ? '' : ` ${excerpt(value)}`} (op ${index}) completed with ${excerpt(result)}, but the model ignores the results of ${f}`,
+        }),
+      );
   }
 }
 

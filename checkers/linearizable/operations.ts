@@ -115,7 +115,8 @@ export class OperationReader implements InputReader {
 
   /** An update that is legal in every state cannot depend on its result. */
   #ignoresResult(invocation: Op, value: Json): boolean {
-    if ((invocation.value === undefined && invocation.f !== 'delete') || this.#isReadOnly(invocation)) return false;
+    if ((invocation.value === undefined && invocation.f !== 'delete') || this.#isReadOnly(invocation))
+      return false;
     const { name } = this.#model;
     // `set-results.ts` examines these.
     if (name === 'set' && (typeof value === 'boolean' || value === 0 || value === 1)) return false;

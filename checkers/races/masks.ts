@@ -168,7 +168,10 @@ export class Masks {
       else {
         const own = distanceOf(instant, trial, step);
         // A time that never changes, such as that of the service's start, recedes.
-        const same = this.#constantFields.get(field)?.flatMap((one) => instantOf(one) ?? []).indexOf(instant);
+        const same = this.#constantFields
+          .get(field)
+          ?.flatMap((one) => instantOf(one) ?? [])
+          .indexOf(instant);
         const distance = usual[same ?? -1] ?? own;
         shown = formatDistance(minutesOf(usual.find((one) => isSameDistance(one, distance)) ?? own), 'min');
       }

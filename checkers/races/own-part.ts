@@ -57,7 +57,12 @@ export class OwnParts {
       const reducer = new Reducer(
         pass,
         new Ignored([...(step.ignore ?? []), ...(step.paced ?? [])], this.usedIgnores),
-        { ...this.#conversions, clocks: step.clocks ?? [], countdowns: step.countdowns ?? {}, date: exchanges[at]!.reply!.date },
+        {
+          ...this.#conversions,
+          clocks: step.clocks ?? [],
+          countdowns: step.countdowns ?? {},
+          date: exchanges[at]!.reply!.date,
+        },
       );
       const before = contentOf(step, exchanges[step.baseline ?? -1]);
       const reduced = reducer.reduce(content, before, rootOf(this.scenario, at));
@@ -96,7 +101,8 @@ function changeOfList(
 }
 
 /** `clocks` has the paths in one step's reply whose numbers count time, and `date` is the time of that reply. */
-type StepConversions = Conversions & Required<Pick<Step, 'clocks' | 'countdowns'>> & { readonly date: number };
+type StepConversions = Conversions &
+  Required<Pick<Step, 'clocks' | 'countdowns'>> & { readonly date: number };
 
 class Reducer {
   lost = 0;

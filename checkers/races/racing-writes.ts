@@ -92,7 +92,8 @@ export class RacingWrites {
    * the state after both racers. A result that the plan selects must be exact.
    */
   showsLaterState(actual: Json, expected: Json, later: readonly Json[]): boolean {
-    const valuesAt = (result: Json, path: string): readonly Json[] => [getOwnProperty(result, path) ?? []].flat();
+    const valuesAt = (result: Json, path: string): readonly Json[] =>
+      [getOwnProperty(result, path) ?? []].flat();
     return Object.keys({ ...(actual as object), ...(expected as object) }).every((path) => {
       const values = valuesAt(actual, path);
       const usual = valuesAt(expected, path);

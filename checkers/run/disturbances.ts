@@ -1,6 +1,13 @@
 /** Follows the faults of a history and the recovery from each, and decides which failed operations are excused. */
 import { NOT_AWAITED, type Failure, type Op } from '../../history/op.ts';
-import { declaredKind, errorKind, isProgrammingError, isServerError, kindByStructure, reportsAbsence } from './error-kind.ts';
+import {
+  declaredKind,
+  errorKind,
+  isProgrammingError,
+  isServerError,
+  kindByStructure,
+  reportsAbsence,
+} from './error-kind.ts';
 import { excusesOf } from './fault-excuses.ts';
 import { FaultLog, type Fault } from './faults.ts';
 import { isPlainRead, isWriteOp } from './reads.ts';

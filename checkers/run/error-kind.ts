@@ -91,7 +91,10 @@ export function declaredKind(failed: Failed): ErrorKind {
 
 /** Returns whether the user's code threw an `Error` that says nothing but its text, as a follower may do instead of a refusal. */
 export const isPlainError = ({ failure }: Failed): boolean =>
-  failure?.kind === 'error' && failure.class !== undefined && (failure.status ?? failure.code) === undefined && !IS_PROGRAMMING_CLASS.test(failure.class);
+  failure?.kind === 'error' &&
+  failure.class !== undefined &&
+  (failure.status ?? failure.code) === undefined &&
+  !IS_PROGRAMMING_CLASS.test(failure.class);
 
 /** Returns whether an error says that the data, or the table or stream that held it, does not exist. */
 export function reportsAbsence(failed: Failed): boolean {

@@ -258,7 +258,9 @@ export class NonVacuityChecker implements Checker {
 
   /** Nobody has asked for each function of a history from elsewhere, so it is enough that other results were compared. */
   #isBesideResults({ name, last }: FailedFunction): boolean {
-    return this.#hasRead && (name === 'cas' || this.#failedWrites.hasWritten) && !isProgrammingError(last ?? {});
+    return (
+      this.#hasRead && (name === 'cas' || this.#failedWrites.hasWritten) && !isProgrammingError(last ?? {})
+    );
   }
 
   /** If a node has ended, the check `nodes` shows its exception. */

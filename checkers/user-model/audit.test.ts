@@ -180,15 +180,12 @@ test.each(['7', 'true', '"a"', '[7]', '{"a":7}'])(
 );
 
 test.each([
-  [
-    'changes nothing',
-    0,
-    [
-      'your model also accepts made-up results of max; return ILLEGAL for a wrong one, or record no result if any is right',
-    ],
-  ],
-  ['changes the state', 1, undefined],
-])('a model ignores the results of a function that %s', async (_, change, warnings) => {
+  ['changes nothing', 0],
+  ['changes the state, and has no argument', 1],
+])('a model ignores the results of a function that %s', async (_, change) => {
+  const warnings = [
+    'your model also accepts made-up results of max; return ILLEGAL for a wrong one, or record no result if any is right',
+  ];
   const step: Parameters<typeof auditOf>[0] = (state, { f }, output) =>
     f === 'max' ? Number(state) + change : output?.value === 9 ? ILLEGAL : state;
 

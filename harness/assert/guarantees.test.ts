@@ -75,7 +75,9 @@ describe.each<[string, (ops: readonly GivenOp[]) => GivenHistory]>([
 
   test('a function that never has a key needs keyOf', async () => {
     const history = given([...count({ key: 'a' }), ...count({ f: 'total' })]);
-    await expect(assertLinearizable(history, meter, unsaved)).rejects.toThrow(/total \((op 2|line 3)\) has no key/);
+    await expect(assertLinearizable(history, meter, unsaved)).rejects.toThrow(
+      /total \((op 2|line 3)\) has no key/,
+    );
     await expect(history).not.toBeLinearizable({ ...meter, keyOf: () => 'all' }, unsaved);
   });
 });

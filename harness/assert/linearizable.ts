@@ -99,7 +99,10 @@ export interface LinearizableOptions {
 export type Guarantee = (typeof GUARANTEE_CHECKS)[number];
 
 /** These options match the options of `faultline check` with the same names. */
-export interface GuaranteeOptions extends Pick<LinearizableOptions, 'key' | 'init' | 'map' | 'fields' | 'keepIn'> {
+export interface GuaranteeOptions extends Pick<
+  LinearizableOptions,
+  'key' | 'init' | 'map' | 'fields' | 'keepIn'
+> {
   /** For `regular-register` and `regular-set`: for how many ms a read may miss an acknowledged write. */
   readonly staleness?: number;
 }
@@ -133,7 +136,10 @@ const OPTION_RULES: OptionRules<LinearizableOptions> = {
     expected: `an object such as { time: 't_ns' }, with the parts ${FIELD_ROLES.join(', ')}`,
     accepts: (value) =>
       isPlainObject(value) &&
-      Object.entries(value).every(([role, names]) => FIELD_ROLES.some((one) => one === role) && [names].flat().every(STRING_RULE.accepts)),
+      Object.entries(value).every(
+        ([role, names]) =>
+          FIELD_ROLES.some((one) => one === role) && [names].flat().every(STRING_RULE.accepts),
+      ),
   },
   map: {
     expected: `an object such as { add: 'publish' }`,
@@ -409,7 +415,15 @@ function toCheckRequest(
   options: RequestOptions,
   hasNativeValues = false,
 ): CheckRequest {
-  const { timeout = TIMEOUT_MS, memory = MEMORY_BYTES, keepIn: _, map, init, fields, ...userOptions } = options;
+  const {
+    timeout = TIMEOUT_MS,
+    memory = MEMORY_BYTES,
+    keepIn: _,
+    map,
+    init,
+    fields,
+    ...userOptions
+  } = options;
   if (typeof model === 'string' && createModelByName(model) === undefined && !Object.hasOwn(workloads, model))
     throw new HistoryMistake(`there is no model ${model}: expected one of ${Object.keys(models).join(', ')}`);
   return {
@@ -465,7 +479,17 @@ function formatOutcomeMessage(
 function formatCheckCommand(
   path: string,
   model: GivenModel | undefined,
-  { key, init, nilReads, failedCas, reportsChange, map = {}, fields = {}, staleness, checker }: RequestOptions,
+  {
+    key,
+    init,
+    nilReads,
+    failedCas,
+    reportsChange,
+    map = {},
+    fields = {},
+    staleness,
+    checker,
+  }: RequestOptions,
 ): string | undefined {
   // Only a model name can appear in the command that repeats the check; a model object cannot.
   if (typeof model === 'object') return undefined;

@@ -61,13 +61,15 @@ export function historyJudgeOptions(
       interpretation.model?.value === 'multi-register'
         ? areKeysStores
         : keys.value.from === 'value' || (keys.value.from === 'member' && interpretation.level !== undefined),
-    ...(plan
-      ? sharedOptionsOf(plan)
-      : { require: undefined }),
+    ...(plan ? sharedOptionsOf(plan) : { require: undefined }),
     ...(interpretation.staleness !== undefined && { staleness: interpretation.staleness }),
     timeout,
     ...(interpretation.level && { level: interpretation.level.value }),
-    linearizable: { modelOptions, mayReportFailure: setUpdatesThatMayFail(interpretation), ...(hasDeletes && { deleteResults: reportsChange?.includes('delete') ? 'existed' : 'unknown' }) },
+    linearizable: {
+      modelOptions,
+      mayReportFailure: setUpdatesThatMayFail(interpretation),
+      ...(hasDeletes && { deleteResults: reportsChange?.includes('delete') ? 'existed' : 'unknown' }),
+    },
     readOptions: {
       aliases: interpretation.aliases,
       fields: interpretation.fields,

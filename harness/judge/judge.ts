@@ -94,7 +94,9 @@ async function finishJudgement(
   const file = { torn: tornLine, format, changes, hasSeparateSums: facts?.hasSeparateSums };
   // An early result must not outlive the doubt about a field.
   const onPartial: PartialResultListener | undefined =
-    supervisor && facts?.suspects[0] === undefined ? (({ pending, ...partial }) => supervisor.onPartial({ ...partial, ...file }, pending)) : undefined;
+    supervisor && facts?.suspects[0] === undefined
+      ? ({ pending, ...partial }) => supervisor.onPartial({ ...partial, ...file }, pending)
+      : undefined;
   const result = await judgement.finish(onPartial);
   const checks =
     changes.includes(INVENTED_CLIENTS) || changes.includes(SPLIT_CLIENTS)

@@ -90,7 +90,9 @@ export async function judgePreparedHistory(
 
     const { prepared: preparedHistory, judged: judgeResult } = reading;
     const mayLackStart =
-      checkRequest.init === undefined && usual.meaning.initial.from !== 'header' && judgeResult.changes.includes(BEGINS_MID_OPERATION);
+      checkRequest.init === undefined &&
+      usual.meaning.initial.from !== 'header' &&
+      judgeResult.changes.includes(BEGINS_MID_OPERATION);
     if (judgeResult.verdict === 'invalid' && !mayLackStart)
       supervisor?.onPartial(preparedHistory, judgeResult, []);
     const explanation = await explainFile(

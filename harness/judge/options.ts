@@ -84,7 +84,9 @@ export interface JudgeOptions {
   /** Whether to also measure latency, and availability unless `outages` is given. Defaults to true. */
   readonly includesMeasurements?: boolean;
   /** Additional options for the `linearizable` check. */
-  readonly linearizable?: Omit<LinearizableOptions, 'timeout' | 'startThreads'> & SetResultOptions & DeleteResultOptions;
+  readonly linearizable?: Omit<LinearizableOptions, 'timeout' | 'startThreads'> &
+    SetResultOptions &
+    DeleteResultOptions;
   /** Options for reading and interpreting the history. */
   readonly readOptions?: Omit<TranslatedReadOptions, 'onTorn' | 'onChange'>;
 }

@@ -15,17 +15,27 @@ const EFFECTS = {
 } as const;
 
 /** `facts` is undefined for the history of a run, whose last line is cut off only if the run was killed. */
-export function withUnreadParts(judged: JudgeResult, facts: FileFacts | undefined, model: Model | undefined): JudgeResult {
+export function withUnreadParts(
+  judged: JudgeResult,
+  facts: FileFacts | undefined,
+  model: Model | undefined,
+): JudgeResult {
   if (facts === undefined) return judged;
 
   const ofModel = new Set(isUserModel(model) ? model.absentFields.ofInputs : []);
   const checks = facts.hasOnlyCompletions ? judged.checks.map(withoutRealTime) : judged.checks;
-  const noted = { ...judged, checks, changes: [...judged.changes, ...facts.describe(ofModel)], origins: facts.origins };
+  const noted = {
+    ...judged,
+    checks,
+    changes: [...judged.changes, ...facts.describe(ofModel)],
+    origins: facts.origins,
+  };
   const suspects = facts.suspects.filter(({ name }) => !ofModel.has(name));
   const role = suspects[0]?.role;
   if (role !== undefined) {
     const names = suspects.filter((one) => one.role === role).map(({ name }) => name);
-    const option = (meaning: string): string => `--fields ${shellWord(names.map((name) => `${meaning}=${name}`).join(','))}`;
+    const option = (meaning: string): string =>
+      `--fields ${shellWord(names.map((name) => `${meaning}=${name}`).join(','))}`;
     return asUndecided(
       noted,
       `${joinWithAnd(names)} may be ${EFFECTS[role]}; pass ${option(role)}, or else ${option('ignore')}`,

@@ -76,7 +76,9 @@ export class CallEvents {
       throw new FieldError(`expected a call or a return as before, but found ${excerpt(kind)}`);
     const id = ID_FIELDS.find((name) => members.valueByName(name) !== undefined);
     const all = members.fields();
-    const times = all.filter(({ normalizedName, value }) => TIME_FIELD.test(normalizedName) && !isBlank(value));
+    const times = all.filter(
+      ({ normalizedName, value }) => TIME_FIELD.test(normalizedName) && !isBlank(value),
+    );
     this.#options.facts.hasTimes ||= times.length > 0;
     const fields = all
       .filter(

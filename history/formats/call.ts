@@ -52,7 +52,14 @@ export const RESULT_FIELDS = [
   'out',
 ];
 export const ID_FIELDS = ['opid', 'operationid', 'requestid', 'reqid', 'callid', 'id'];
-const OPERATION_FIELDS = [...FUNCTION_FIELDS, ...ARGUMENT_FIELDS, ...RESULT_FIELDS, ...ID_FIELDS, 'input', 'request'];
+const OPERATION_FIELDS = [
+  ...FUNCTION_FIELDS,
+  ...ARGUMENT_FIELDS,
+  ...RESULT_FIELDS,
+  ...ID_FIELDS,
+  'input',
+  'request',
+];
 const CAS_ARGUMENTS = [
   ['expected', 'new'],
   ['old', 'new'],

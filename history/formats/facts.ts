@@ -52,7 +52,8 @@ export class FileFacts {
 
   addUnused(fields: readonly RecordField[]): void {
     for (const { name, normalizedName, value } of fields) {
-      if (name === '' || this.#unused.has(name) || value === null || this.#unused.size === MAX_FIELDS) continue;
+      if (name === '' || this.#unused.has(name) || value === null || this.#unused.size === MAX_FIELDS)
+        continue;
       this.#unused.add(name);
       if (isClock(normalizedName, value)) this.#clocks.add(name);
     }
@@ -124,7 +125,8 @@ export class FileFacts {
     const others = names.length - MAX_LISTED_FIELDS;
     const listed = others > 0 ? [...names.slice(0, MAX_LISTED_FIELDS), `${others} more`] : names;
     const { first, count = 0 } = this.#skipped ?? {};
-    const skipped = count === 1 ? `line ${first} is` : `${formatWithCommas(count)} lines from line ${first} on are`;
+    const skipped =
+      count === 1 ? `line ${first} is` : `${formatWithCommas(count)} lines from line ${first} on are`;
     return [
       ...(names.length > 0 ? [`fields that were not used: ${joinWithAnd(listed)}`] : []),
       ...(count > 0 ? [`${skipped} skipped, for lack of a process, a function and a value`] : []),

@@ -46,7 +46,12 @@ export class JepsenTextParser implements Parser {
 
   constructor(options: ParserOptions) {
     if (options.fields !== undefined)
-      throw new HistoryFormatError(options.file, 1, 1, "--fields has no effect here: the fields of Jepsen's text have no names");
+      throw new HistoryFormatError(
+        options.file,
+        1,
+        1,
+        "--fields has no effect here: the fields of Jepsen's text have no names",
+      );
     this.#options = options;
     this.#utf8 = new Utf8Decoder(options.file);
     this.#opMaker = new OpMaker(options.key);

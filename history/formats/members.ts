@@ -89,7 +89,11 @@ export class FieldLookup {
 
   constructor(members: { readonly [name: string]: Json }) {
     this.#members = members;
-    ({ names: this.#names, timeFields: this.#timeFields, withoutRole: this.#namesWithoutRole } = getFieldLayout(Object.keys(members)));
+    ({
+      names: this.#names,
+      timeFields: this.#timeFields,
+      withoutRole: this.#namesWithoutRole,
+    } = getFieldLayout(Object.keys(members)));
   }
 
   fields(): RecordField[] {

@@ -43,7 +43,9 @@ export class OpMaker {
     // A numeric code becomes a name that `--map` can refer to.
     const f = typeof fields.f === 'number' ? String(fields.f) : parseName(fields.f)?.trim();
     if (f === undefined || f === '')
-      throw new FieldError(`expected f, the name of a function, but found ${excerpt(fields.f)}${otherNameAdvice(fields.f, 'f')}`);
+      throw new FieldError(
+        `expected f, the name of a function, but found ${excerpt(fields.f)}${otherNameAdvice(fields.f, 'f')}`,
+      );
     const isClient = typeof process === 'number' || type === 'invoke';
     const { key, value } = isClient
       ? this.#splitKeyAndValue(fields)
@@ -115,7 +117,9 @@ function parseProcessId(process: Json | undefined): ProcessId {
   if (typeof process === 'number' && Number.isInteger(process)) return process;
   const name = parseName(process)?.trim();
   if (name === undefined || name === '')
-    throw new FieldError(`expected a process, an integer or a name, but found ${excerpt(process)}${otherNameAdvice(process, 'process')}`);
+    throw new FieldError(
+      `expected a process, an integer or a name, but found ${excerpt(process)}${otherNameAdvice(process, 'process')}`,
+    );
   return /^\d{1,15}$/.test(name) ? Number(name) : name;
 }
 

@@ -174,7 +174,16 @@ export class OperationSplitter {
       const end = endTime ?? (type === 'fail' ? startTime : undefined);
       const completion = end === undefined ? undefined : op(type, value, error);
       const isUnknown = end === undefined || type === 'info';
-      return { client: invocation.process, start: startTime, end, isUnknown, invocation, completion, isNamed: this.#hasClients, line };
+      return {
+        client: invocation.process,
+        start: startTime,
+        end,
+        isUnknown,
+        invocation,
+        completion,
+        isNamed: this.#hasClients,
+        line,
+      };
     } catch (error) {
       throw error instanceof FieldError ? this.#formatError(line, error.message) : error;
     }

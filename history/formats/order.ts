@@ -25,7 +25,10 @@ interface PlacedRow {
   readonly needsOwnProcess: boolean;
 }
 
-type SorterOptions = Pick<ParserOptions, 'file' | 'emit' | 'onNormalization' | 'tieRule' | 'onTies' | 'facts'>;
+type SorterOptions = Pick<
+  ParserOptions,
+  'file' | 'emit' | 'onNormalization' | 'tieRule' | 'onTies' | 'facts'
+>;
 
 const inSameProcess = (row: Row): PlacedRow => ({ row, needsOwnProcess: false });
 
@@ -92,7 +95,8 @@ export class OpSorter {
     for (const { row, needsOwnProcess } of this.#sortRows(rows)) {
       const { op, index, time, line } = row;
       const process = this.#clients.assignProcessNumber(op, needsOwnProcess);
-      if (typeof process === 'number' && process !== op.process) this.#options.facts.clients.set(process, op.process);
+      if (typeof process === 'number' && process !== op.process)
+        this.#options.facts.clients.set(process, op.process);
       const first = this.#clients.firstNumberOf(op.process);
       const client = op.type === 'invoke' && first !== process ? first : undefined;
       this.#emitOp(process === op.process ? op : { ...op, process, client }, index, time, line);

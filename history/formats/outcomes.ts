@@ -126,7 +126,12 @@ export class OutcomeClassifier {
   /** After `observe`: returns whether a field has a say in outcomes, or the user has dismissed it. */
   reads({ name, normalizedName }: RecordField): boolean {
     const { hasStatusWords, isHttp } = this.#usage.get(name)!;
-    return isOutcomeName(normalizedName) || this.#aliases.has(name) || hasStatusWords || (isHttp && !isCountField(normalizedName));
+    return (
+      isOutcomeName(normalizedName) ||
+      this.#aliases.has(name) ||
+      hasStatusWords ||
+      (isHttp && !isCountField(normalizedName))
+    );
   }
 
   /** Throws `FieldError`. */
@@ -170,7 +175,8 @@ export class OutcomeClassifier {
         type: 'ok',
         value: typeof returned === 'string' ? (parseBoolean(returned) ?? returned) : returned,
       };
-    if (this.#isJudgedDelete(call)) return { type: 'ok', value: returned === undefined ? call.value || undefined : returned };
+    if (this.#isJudgedDelete(call))
+      return { type: 'ok', value: returned === undefined ? call.value || undefined : returned };
     if (kind === 'write' && this.#keptResults === 'value' && (call.argument ?? null) !== null)
       return { type: 'ok', value: returned };
     return { type: 'ok', value: returnedValue(call, returned, signals.has('present')) };
@@ -285,7 +291,11 @@ export class OutcomeClassifier {
     if (kind === 'read' && this.#writtenStatusWords.has(value)) return undefined;
     const isWrite = kind === 'write' || kind === 'update';
     if (typeof value === 'boolean')
-      return kind === 'write' && !value && !this.#keepsValues && this.#keptResults !== 'flag' && !this.#isJudgedDelete(call)
+      return kind === 'write' &&
+        !value &&
+        !this.#keepsValues &&
+        this.#keptResults !== 'flag' &&
+        !this.#isJudgedDelete(call)
         ? 'unsuccessful'
         : undefined;
     if (typeof value !== 'string') return isWrite ? this.#statusOf(value) : undefined;

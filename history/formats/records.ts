@@ -88,8 +88,15 @@ export class RecordConverter {
         this.push(record, at);
       } catch (error) {
         if (!(error instanceof FieldError)) throw error;
-        const mayBeSteps = /^(?:ops|steps|txn)$/i.test(name) && new FieldLookup(record as typeof header).get('process') === undefined;
-        throw new HistoryFormatError(file, at, 1, mayBeSteps ? `${error.message}; ${TRANSACTION_FORM}` : error.message);
+        const mayBeSteps =
+          /^(?:ops|steps|txn)$/i.test(name) &&
+          new FieldLookup(record as typeof header).get('process') === undefined;
+        throw new HistoryFormatError(
+          file,
+          at,
+          1,
+          mayBeSteps ? `${error.message}; ${TRANSACTION_FORM}` : error.message,
+        );
       }
     }
   }
@@ -148,13 +155,19 @@ export class RecordConverter {
     const source = this.#options.key;
     const key = source.from === 'member' ? members.key(source.name) : undefined;
     const type = members.get('type');
-    const result = this.#assigned.hasResult && !/invoke/i.test(String(type)) ? members.valueByName('result') : undefined;
+    const result =
+      this.#assigned.hasResult && !/invoke/i.test(String(type)) ? members.valueByName('result') : undefined;
     const op = this.#opMaker.createOp({
       process: members.get('process'),
       type,
       f: members.get('f'),
       key,
-      value: result !== undefined ? result : this.#assigned.hasResult ? members.get('value') : members.value(assignValue(type)),
+      value:
+        result !== undefined
+          ? result
+          : this.#assigned.hasResult
+            ? members.get('value')
+            : members.value(assignValue(type)),
       node: members.get('node'),
       error: members.get('error'),
       failure: members.valueByName('failure'),

@@ -142,7 +142,9 @@ function countBlurredEvents(events: readonly (TiedEvent & { readonly time: numbe
   let count = 0;
   for (const tick of ticksOf(events)) {
     if (tick.length < 2 * MIN_BLURRED_CALLS) continue;
-    const begun = new Set(tick.filter(({ isInvocation }) => isInvocation).map(({ invocation }) => invocation));
+    const begun = new Set(
+      tick.filter(({ isInvocation }) => isInvocation).map(({ invocation }) => invocation),
+    );
     const whole = tick.filter(({ isInvocation, invocation }) => !isInvocation && begun.has(invocation));
     for (const calls of Map.groupBy(whole, ({ invocation }) => invocation.key).values()) {
       const hasOneClient = calls.every(({ client }) => client !== undefined && client === calls[0]!.client);

@@ -27,7 +27,9 @@ export interface EnvironmentOptions {
 const CI_FLAG =
   /^(CI|CONTINUOUS_INTEGRATION|CI_SERVER|(GITHUB|GITEA|FORGEJO)_ACTIONS|(GITLAB|CIRRUS)_CI|CIRCLECI|TRAVIS|BUILDKITE|TF_BUILD|DRONE|APPVEYOR|SEMAPHORE|CODEBUILD_CI)$/;
 /** Variables whose recorded values suit any machine. */
-export const RESTORED_VARIABLES = new RegExp(`^(TZ|USER|LOGNAME|LANG|LANGUAGE|LC_[A-Z]+|TERM)$|${CI_FLAG.source}`);
+export const RESTORED_VARIABLES = new RegExp(
+  `^(TZ|USER|LOGNAME|LANG|LANGUAGE|LC_[A-Z]+|TERM)$|${CI_FLAG.source}`,
+);
 /** The usual values of these variables, which are no secret. Any other value is recorded only by its length. */
 const PUBLIC_VALUES: readonly (readonly [name: RegExp, value: RegExp])[] = [
   [CI_FLAG, /^(true|false|yes|no|[01]|woodpecker)$/i],

@@ -126,7 +126,9 @@ function parseFieldRoles(text: string, before: FieldRoles = new Map()): FieldRol
     const [, part, name] = /^\s*([^=\s]+)\s*=\s*:?(\S(?:.*\S)?)\s*$/.exec(pair) ?? [];
     const role = FIELD_ROLES.find((one) => one === part);
     if (role === undefined || name === undefined)
-      throw new InvalidArgumentError(`expected PART=FIELD pairs such as time=t_ns, where PART is one of ${FIELD_ROLES.join(', ')}`);
+      throw new InvalidArgumentError(
+        `expected PART=FIELD pairs such as time=t_ns, where PART is one of ${FIELD_ROLES.join(', ')}`,
+      );
     roles.set(name, role);
   }
   return roles;

@@ -12,11 +12,17 @@ const folder = temporaryFolder('histories');
 /** Returns the exit code, and then the output. */
 async function check(text: string, options = ''): Promise<string> {
   writeFileSync(join(folder, 'history'), text);
-  const { exitCode, stdout, stderr } = await faultlineIn(folder, 'check', 'history', ...options.split(' ').filter(Boolean));
+  const { exitCode, stdout, stderr } = await faultlineIn(
+    folder,
+    'check',
+    'history',
+    ...options.split(' ').filter(Boolean),
+  );
   return `${exitCode} ${stdout}${stderr}`;
 }
 
-const lines = (...records: readonly object[]): string => records.map((one) => `${JSON.stringify(one)}\n`).join('');
+const lines = (...records: readonly object[]): string =>
+  records.map((one) => `${JSON.stringify(one)}\n`).join('');
 
 type Step = readonly [f: string, argument?: unknown, result?: unknown];
 const opsOf = (...steps: readonly Step[]) =>
@@ -26,7 +32,16 @@ const opsOf = (...steps: readonly Step[]) =>
   ]);
 const events = (...steps: readonly Step[]): string => lines(...opsOf(...steps));
 const records = (...steps: readonly Step[]): string =>
-  lines(...steps.map(([op, value, result], at) => ({ client: 0, op, value, result, start: 10 * at + 1, end: 10 * at + 5 })));
+  lines(
+    ...steps.map(([op, value, result], at) => ({
+      client: 0,
+      op,
+      value,
+      result,
+      start: 10 * at + 1,
+      end: 10 * at + 5,
+    })),
+  );
 
 const GOOD = events(['write', 1], ['read', undefined, 1]);
 const STALE = events(['write', 1], ['write', 2], ['read', undefined, 1]);
@@ -45,14 +60,35 @@ const ADDITIONS = lines(
 );
 const TABLE = 'who,what,v,from,to\nann,write,1,1,2\nann,write,2,3,4\nbob,read,1,5,6\n';
 const COLUMNS = '--fields process=who,f=what,start=from,end=to';
-const EDN = '{:process 0 :type :invoke :f :write :value 1 :t 5}\n{:process 0 :type :ok :f :write :value 1 :t 6}\n{:process 1 :type :invoke :f :read :t 1}\n{:process 1 :type :ok :f :read :value 1 :t 2}\n';
+const EDN =
+  '{:process 0 :type :invoke :f :write :value 1 :t 5}\n{:process 0 :type :ok :f :write :value 1 :t 6}\n{:process 1 :type :invoke :f :read :t 1}\n{:process 1 :type :ok :f :read :value 1 :t 2}\n';
 const COMPLETIONS = (read: number | null): string =>
   lines(
-    { process: 1, type: 'ok', f: 'txn', value: [['r', 'x', null], ['w', 'x', 6]] },
-    { process: 2, type: 'ok', f: 'txn', value: [['r', 'x', read], ['w', 'x', 7]] },
+    {
+      process: 1,
+      type: 'ok',
+      f: 'txn',
+      value: [
+        ['r', 'x', null],
+        ['w', 'x', 6],
+      ],
+    },
+    {
+      process: 2,
+      type: 'ok',
+      f: 'txn',
+      value: [
+        ['r', 'x', read],
+        ['w', 'x', 7],
+      ],
+    },
   );
 const STORES = (read: number): string =>
-  events(['txn', [3, [['w', 'a', 1]]], [3, [['w', 'a', 1]]]], ['txn', [4, [['w', 'a', 2]]], [4, [['w', 'a', 2]]]], ['txn', [3, [['r', 'a', null]]], [3, [['r', 'a', read]]]]);
+  events(
+    ['txn', [3, [['w', 'a', 1]]], [3, [['w', 'a', 1]]]],
+    ['txn', [4, [['w', 'a', 2]]], [4, [['w', 'a', 2]]]],
+    ['txn', [3, [['r', 'a', null]]], [3, [['r', 'a', read]]]],
+  );
 const ticks = (callsPerTick: number): string =>
   lines(
     ...Array.from({ length: 60 }, (_, at) => {
@@ -60,7 +96,11 @@ const ticks = (callsPerTick: number): string =>
       return { client: at, op: at % 2 === 0 ? 'write' : 'read', value: at - (at % 2), start, end: start };
     }),
   );
-const FAILED_CAS = lines(...[1, 2, 3].flatMap(() => ['invoke', 'fail'].map((type) => ({ process: 1, type, f: 'cas', value: [7, 8] }))));
+const FAILED_CAS = lines(
+  ...[1, 2, 3].flatMap(() =>
+    ['invoke', 'fail'].map((type) => ({ process: 1, type, f: 'cas', value: [7, 8] })),
+  ),
+);
 
 test.each<[string, string, string, RegExp]>([
   ['an unknown clock', JOINED, '', /^2 .*not used: t_ns and trace.*--fields time=t_ns/s],
@@ -72,15 +112,35 @@ test.each<[string, string, string, RegExp]>([
   ['an assigned clock in EDN', EDN, '--fields time=t', /^1 /],
   ['a field that no record has', GOOD, '--fields time=t', /^254 .*no record has a field t/],
   ['an unused result', ADDITIONS, '--model counter', /^2 .*--fields result=output/s],
-  ['a result that may be an echo', ADDITIONS, '--model counter --fields result=output', /^2 .*--model atomic-counter/s],
+  [
+    'a result that may be an echo',
+    ADDITIONS,
+    '--model counter --fields result=output',
+    /^2 .*--model atomic-counter/s,
+  ],
   ['the same as a count', ADDITIONS, '--model atomic-counter --fields result=output', /^1 /],
   ['a table with its own names', TABLE, '', /^254 .*--fields process=/],
   ['the same, assigned', TABLE, COLUMNS, /^1 .*✗ +line 4 +process bob/s],
   ['a mark', `{"note":"warm"}\n${GOOD}{"type":"info"}\n`, '', /^0 .*2 lines from line 1 on are skipped/s],
   ['only marks', '{"who":1,"what":"put"}\n', '', /^254 .*--fields/],
-  ['a header line', `{"initial":7}\n${events(['read', undefined, 7], ['write', 1])}`, '', /^0 .*register from 7/],
-  ['a wrapper', `{"initial": 7, "ops": [\n${STALE.trim().replaceAll('\n', ',\n')}\n]}`, '', /^1 .*from 7.*\(line 6\)/s],
-  ['a header that no model takes', `{"initial":[1]}\n${events(['push', 2])}`, '--model stack', /^254 .*field initial/],
+  [
+    'a header line',
+    `{"initial":7}\n${events(['read', undefined, 7], ['write', 1])}`,
+    '',
+    /^0 .*register from 7/,
+  ],
+  [
+    'a wrapper',
+    `{"initial": 7, "ops": [\n${STALE.trim().replaceAll('\n', ',\n')}\n]}`,
+    '',
+    /^1 .*from 7.*\(line 6\)/s,
+  ],
+  [
+    'a header that no model takes',
+    `{"initial":[1]}\n${events(['push', 2])}`,
+    '--model stack',
+    /^254 .*field initial/,
+  ],
   ['a cut line', `${GOOD}{"process":0,"ty`, '', /^2 .*ends inside line 5/s],
   ['a cut line after a violation', `${STALE}{"process":0,"ty`, '', /^1 /],
   ['a cut line of EDN', `${EDN}{:process 0 :ty`, '--fields ignore=t', /^2 .*ends inside line 5/s],
@@ -95,7 +155,12 @@ test.each<[string, string, string, RegExp]>([
   ['the value of another store', STORES(2), '--model multi-register', /^1 /],
   ['revisions', events(['put', 'a', 5], ['put', 'b', 6], ['get', undefined, 'b']), '', /^0 /],
   ['no successful cas', GOOD + FAILED_CAS, '', /^0 .*no cas succeeded/s],
-  ['a named client in a refusal', JOINED.replace('"ok"', '"invoke"'), '', /^254 .*:2:1: expected process reader/],
+  [
+    'a named client in a refusal',
+    JOINED.replace('"ok"', '"invoke"'),
+    '',
+    /^254 .*:2:1: expected process reader/,
+  ],
 ])('%s', async (_, text, options, expected) => {
   expect(await check(text, options)).toMatch(expected);
 });
@@ -113,8 +178,15 @@ test.each<[unknown, unknown, string, number]>([
   ['b', 'b', '', 1],
   [17, 18, '', 0],
 ])('after puts of a and b, two deletes return %j and %j %s', async (first, second, options, code) => {
-  const steps: Step[] = [['put', 'a'], ['put', 'b'], ['delete', undefined, first], ['delete', undefined, second], ['get', undefined, null]];
-  for (const form of [events, records]) expect(await check(form(...steps), options)).toMatch(new RegExp(`^${code} `));
+  const steps: Step[] = [
+    ['put', 'a'],
+    ['put', 'b'],
+    ['delete', undefined, first],
+    ['delete', undefined, second],
+    ['get', undefined, null],
+  ];
+  for (const form of [events, records])
+    expect(await check(form(...steps), options)).toMatch(new RegExp(`^${code} `));
 });
 
 test.each([
@@ -136,10 +208,14 @@ test.each([
 });
 
 test('a model that cannot take an unknown output gets a correction', () => {
-  const step = (n: number, _: string, output?: { count: number }) => (output!.count === n + 1 ? n + 1 : ILLEGAL);
+  const step = (n: number, _: string, output?: { count: number }) =>
+    output!.count === n + 1 ? n + 1 : ILLEGAL;
   const { partitions } = checkOperations({ name: 'gate', init: () => 0, step }, [
     { input: 'pass', output: { count: 2 }, call: 0, return: 10 },
     { input: 'pass', output: { count: 3 }, call: 5, return: 15 },
   ]);
-  expect(partitions[0]!.reason).toMatchObject({ kind: 'model', message: expect.stringContaining('output of undefined') });
+  expect(partitions[0]!.reason).toMatchObject({
+    kind: 'model',
+    message: expect.stringContaining('output of undefined'),
+  });
 });

@@ -27,17 +27,21 @@ export default defineSystem({ nodes: 1, node() {
 test.for([
   ['kv', 'lost write'],
   ['set', 'lost element'],
-])('shrink keeps a loss in a %s that follows a known stale read', { tags: ['deep'] }, async ([name, kind]) => {
-  writeFileSync(
-    join(folder, 'plan.yaml'),
-    `{ system: ./forgetful.mjs, host: sim, seed: 1, time: 1s, checks: [linearizable],
+])(
+  'shrink keeps a loss in a %s that follows a known stale read',
+  { tags: ['deep'] },
+  async ([name, kind]) => {
+    writeFileSync(
+      join(folder, 'plan.yaml'),
+      `{ system: ./forgetful.mjs, host: sim, seed: 1, time: 1s, checks: [linearizable],
        workload: { name: ${name}, rate: 40/s, keys: 1, clients: 2 },
        nemesis: [{ fault: crash, after: 700ms, every: 10s, for: 100ms }] }`,
-  );
-  const run = await faultlineIn(folder, 'run', 'plan.yaml', '--known', 'known.yaml');
-  expect([run.exitCode, run.stdout]).toEqual([1, expect.stringContaining(kind!)]);
+    );
+    const run = await faultlineIn(folder, 'run', 'plan.yaml', '--known', 'known.yaml');
+    expect([run.exitCode, run.stdout]).toEqual([1, expect.stringContaining(kind!)]);
 
-  const { stdout } = await faultlineIn(folder, 'shrink');
-  expect(stdout).not.toContain('finding changed');
-  expect(stdout).toMatch(/shrunk to .*1 fault/);
-});
+    const { stdout } = await faultlineIn(folder, 'shrink');
+    expect(stdout).not.toContain('finding changed');
+    expect(stdout).toMatch(/shrunk to .*1 fault/);
+  },
+);

@@ -38,7 +38,8 @@ export function doubtOfSums({ model }: Interpretation): Doubt<UserOptions> | und
     subject: 'the result of each update equals its argument',
     usualPremise: 'it only repeats that',
     others: [{ premise: 'it is the count', relation: 'stricter', settings: { model: 'atomic-counter' } }],
-    remedy: 'pass --model atomic-counter if it is the count, and otherwise leave its field out with --fields ignore=FIELD',
+    remedy:
+      'pass --model atomic-counter if it is the count, and otherwise leave its field out with --fields ignore=FIELD',
   };
 }
 

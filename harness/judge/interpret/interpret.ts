@@ -56,7 +56,11 @@ export function interpretHistory(
 }
 
 /** Uses the initial value that the file states. A user's model has its own, and a collection starts empty. */
-function withHeader(meaning: Interpretation, profile: HistoryProfile, { init, ownModel }: UserOptions): Interpretation {
+function withHeader(
+  meaning: Interpretation,
+  profile: HistoryProfile,
+  { init, ownModel }: UserOptions,
+): Interpretation {
   const { initial = null } = profile;
   const isEmpty = typeof initial === 'object' && Object.keys(initial ?? {}).length === 0;
   if (init !== undefined || ownModel !== undefined || isEmpty) return meaning;
@@ -72,7 +76,11 @@ function withHeader(meaning: Interpretation, profile: HistoryProfile, { init, ow
     throw new AmbiguousHistoryError(
       `the header's field initial cannot be used, because ${model?.value ?? checks[0]} ${isByKey ? 'has one initial value for all keys' : 'starts empty'}; record that state as the first operations, and pass --init null`,
     );
-  return { ...meaning, initial: { value: initial, from: 'header' }, isNilZero: meaning.isNilZero && initial === 0 };
+  return {
+    ...meaning,
+    initial: { value: initial, from: 'header' },
+    isNilZero: meaning.isNilZero && initial === 0,
+  };
 }
 
 function interpretWithoutAliases(
@@ -139,12 +147,18 @@ function interpretWithoutAliases(
     staleness: userOptions.staleness,
     reportsChange: userOptions.reportsChange,
     fields: userOptions.fields,
-    hasDeletes: plan === undefined && !isOwn && model?.value === 'kv' && [...names.values()].includes('delete'),
+    hasDeletes:
+      plan === undefined && !isOwn && model?.value === 'kv' && [...names.values()].includes('delete'),
     areKeysStores:
       model?.value === 'multi-register' &&
       (keys.value.from === 'value' || (keys.value.from === 'member' && profile.hasKeys)) &&
       (profile.transactions !== 'none' ||
-        profile.functions.values().some(({ resultShapes, pairedResultShapes }) => resultShapes.has('map') || pairedResultShapes?.has('map'))),
+        profile.functions
+          .values()
+          .some(
+            ({ resultShapes, pairedResultShapes }) =>
+              resultShapes.has('map') || pairedResultShapes?.has('map'),
+          )),
     transactionsOn: profile.hasAppends ? 'lists' : 'registers',
     level: !isTransactional
       ? undefined

@@ -83,5 +83,9 @@ function describeKeys({
 
 /** Returns whether the title omits the initial value. A semaphore's initial value is shown only if the user set it. */
 function startsEmpty({ model, initial }: Interpretation): boolean {
-  return initial.from !== 'option' && initial.from !== 'header' && (model?.value === 'semaphore' || !acceptsInitialValue(model?.value));
+  return (
+    initial.from !== 'option' &&
+    initial.from !== 'header' &&
+    (model?.value === 'semaphore' || !acceptsInitialValue(model?.value))
+  );
 }

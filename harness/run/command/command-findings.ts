@@ -181,7 +181,8 @@ function judgeSuccess(evidence: Evidence, failOnCrash: boolean): CommandOutcome 
   const expected = new Set(reports.flatMap((report) => report.expectedCrashes).map(templateOfCrash));
   const unexpected = crashes.filter(({ template }) => !expected.has(template));
   const doubt = doubtOfCrashes(unexpected);
-  if (doubt !== undefined) return { status: 'unknown', isDoubt: true, reason: `${reason}, but ${doubt}`, findings };
+  if (doubt !== undefined)
+    return { status: 'unknown', isDoubt: true, reason: `${reason}, but ${doubt}`, findings };
   const ignoredCrashes = unexpected.map(({ text }) => text);
   const [printed] = reports.flatMap(({ failures }) => failures);
   const outcome = (status: CommandOutcome['status'], objection?: string): CommandOutcome => ({

@@ -33,7 +33,10 @@ export function isLogMessage({ test, summary, place = '' }: GoFinding, folder: s
 }
 
 /** Returns a hash of the row that has failed, if `place` runs for each row of a table. */
-export function rowOfFailure({ test, message, place }: { readonly test: string; readonly message: string; readonly place: string }, folder: string): string | undefined {
+export function rowOfFailure(
+  { test, message, place }: { readonly test: string; readonly message: string; readonly place: string },
+  folder: string,
+): string | undefined {
   const [file, line] = place.split(':');
   return sourcesOf(folder).locate({ test, message, places: [{ file: file!, line: Number(line) }] })?.row;
 }

@@ -70,7 +70,9 @@ function printedResult(
       )
       // A subtest that panics is reported by the finding of the whole test.
       .filter(({ place }) => !isFatal || place !== undefined);
-    const fatalFindings = isFatal ? [findingOf(test, extractTestFailure({ status: failed, output }), folder)] : [];
+    const fatalFindings = isFatal
+      ? [findingOf(test, extractTestFailure({ status: failed, output }), folder)]
+      : [];
     const findings = withEachFailure([...fatalFindings, ...ofSubtests], output, folder);
     return { status: failed, findings: [...findings, ...asserted], skips };
   }
@@ -95,9 +97,13 @@ const ROW_MARK = / \(row \w+\)$/;
  * other. A message that only logs after a failure is replaced, and its signature stays valid for that failure.
  */
 function withEachFailure(last: readonly GoFinding[], output: string, folder: string): readonly GoFinding[] {
-  const reported = reportedFailures(output, folder).map((failure) => findingOf(failure.test, failure, folder));
+  const reported = reportedFailures(output, folder).map((failure) =>
+    findingOf(failure.test, failure, folder),
+  );
   const isAtSamePlace = (one: GoFinding, other: GoFinding): boolean =>
-    one.test === other.test && one.place === other.place && ROW_MARK.exec(one.kind)?.[0] === ROW_MARK.exec(other.kind)?.[0];
+    one.test === other.test &&
+    one.place === other.place &&
+    ROW_MARK.exec(one.kind)?.[0] === ROW_MARK.exec(other.kind)?.[0];
   const findings = last.map((finding) => {
     const failure = reported.findLast(({ test }) => test === finding.test);
     return failure !== undefined && isLogMessage(finding, folder)
@@ -117,7 +123,9 @@ function findingOf(test: string, { message, place, lastMessage }: Failure, folde
   const anyRow = test.replace(/(?<=\/.*)\d+/g, '#');
   const row = place && rowOfFailure({ test, message, place }, folder);
   const kind = `${kindOf(message, named)}${row ? ` (row ${row})` : ''}`;
-  const others = [message, ...(lastMessage === undefined ? [] : [lastMessage])].map((text) => kindOf(text, anyRow));
+  const others = [message, ...(lastMessage === undefined ? [] : [lastMessage])].map((text) =>
+    kindOf(text, anyRow),
+  );
   const aliases = others.filter((other) => other !== kind).map((other) => `test: ${other}`);
   return {
     checker: 'test',

@@ -79,7 +79,11 @@ export class Sources {
         .values()
         .map(({ file, line }) => {
           const path = project.find(file, /\w+/.exec(test)?.[0]);
-          const row = path && line && TEST_FILE.test(basename(path)) && findTableRow(project.lines(path), line, message);
+          const row =
+            path &&
+            line &&
+            TEST_FILE.test(basename(path)) &&
+            findTableRow(project.lines(path), line, message);
           return row ? shortHash(row) : undefined;
         })
         .find((row) => row !== undefined),

@@ -5,8 +5,10 @@
 
 const LOOP = /^\s*for\b|\.(?:forEach|each)\b/;
 /** A test or subtest that is named after its row. */
-const NAMED_ROW = /\.Run\(\s*[^"\s]|\.(?:subTest|test)\(\s*\w|\b(?:test|it)\(\s*(?:\w|`.*\$\{|(['"]).*\1\s*\+)/;
-const TOKEN = /"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|`[^`]*`|\/\/.*|#\s.*|(?<![\w.])-?\d+(?:\.\d+)?|\w+|\S/g;
+const NAMED_ROW =
+  /\.Run\(\s*[^"\s]|\.(?:subTest|test)\(\s*\w|\b(?:test|it)\(\s*(?:\w|`.*\$\{|(['"]).*\1\s*\+)/;
+const TOKEN =
+  /"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|`[^`]*`|\/\/.*|#\s.*|(?<![\w.])-?\d+(?:\.\d+)?|\w+|\S/g;
 const MAX_TABLE_LINES = 2000;
 
 /** The tokens between two brackets. */
@@ -47,21 +49,27 @@ function tableOf(lines: readonly string[], loop: number): readonly Row[] {
   const subject = after ?? before ?? lines[loop]!.replace(/.*\.each\(/, '');
   if (/^[[({]|^map\[/.test(subject)) return rowsAt(lines, loop, subject);
 
-  return subject
-    .matchAll(/[A-Za-z_]\w*/g)
-    .map(([name]) => {
-      const definition = new RegExp(`\\b${name}\\s*(?::[^=]*)?=(?!=)|\\b(?:func|def|function) ${name}\\(.*?\\)`);
-      const earlier = lines.findLastIndex((text, at) => at < loop && definition.test(text));
-      const at = earlier >= 0 ? earlier : lines.findIndex((text) => definition.test(text));
-      return at < 0 ? [] : rowsAt(lines, at, lines[at]!.split(definition).at(-1)!);
-    })
-    .find((rows) => rows.length > 0) ?? [];
+  return (
+    subject
+      .matchAll(/[A-Za-z_]\w*/g)
+      .map(([name]) => {
+        const definition = new RegExp(
+          `\\b${name}\\s*(?::[^=]*)?=(?!=)|\\b(?:func|def|function) ${name}\\(.*?\\)`,
+        );
+        const earlier = lines.findLastIndex((text, at) => at < loop && definition.test(text));
+        const at = earlier >= 0 ? earlier : lines.findIndex((text) => definition.test(text));
+        return at < 0 ? [] : rowsAt(lines, at, lines[at]!.split(definition).at(-1)!);
+      })
+      .find((rows) => rows.length > 0) ?? []
+  );
 }
 
 /** Returns the outermost series of bracketed items in the statement that starts with `start`, in the line `first`. */
 function rowsAt(lines: readonly string[], first: number, start: string): readonly Row[] {
   const rest = lines.slice(first + 1, first + MAX_TABLE_LINES);
-  const end = rest.findIndex((text) => /^\s*[^\s)\]}]/.test(text) && indentOf(text) <= indentOf(lines[first]!));
+  const end = rest.findIndex(
+    (text) => /^\s*[^\s)\]}]/.test(text) && indentOf(text) <= indentOf(lines[first]!),
+  );
   const tokens = [start, ...(end < 0 ? rest : rest.slice(0, end))].join('\n').match(TOKEN) ?? [];
 
   const open: { readonly rows: Row[]; itemStart: number }[] = [];
@@ -76,7 +84,8 @@ function rowsAt(lines: readonly string[], first: number, start: string): readonl
     group.itemStart = at + 1;
     if (token === ',') continue;
     open.pop();
-    if (group.rows.length > 1 && open.length < (table?.depth ?? Infinity)) table = { rows: group.rows, depth: open.length };
+    if (group.rows.length > 1 && open.length < (table?.depth ?? Infinity))
+      table = { rows: group.rows, depth: open.length };
   }
   return table?.rows ?? [];
 }

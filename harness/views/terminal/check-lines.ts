@@ -29,7 +29,9 @@ export function reportLines(report: Report): readonly string[] {
     `${chalk.bold(printableLine(history))} ${verdict}${interpretationText}`,
     ...notes.map((note) => chalk.dim(`  ${printableLine(note)}`)),
     ...(torn === undefined ? [] : [chalk.yellow(`line ${torn.line} is truncated and was ignored`)]),
-    ...formatCaveats(caveatsBesideSummaries(checks).map((one) => ({ ...one, reason: inOwnTerms(one.reason, origins) }))),
+    ...formatCaveats(
+      caveatsBesideSummaries(checks).map((one) => ({ ...one, reason: inOwnTerms(one.reason, origins) })),
+    ),
     ...(verdict === 'valid' ? totalsLines(detailsOf(checks, 'non-vacuity')?.operations) : []),
     ...(hasOutage ? outageLines(checks).map((line) => `  ${line}`) : []),
     ...formatCheckResults(verdict, checks, explanation, undefined, origins),

@@ -64,7 +64,9 @@ export function counterexampleLines(
   const { counterexample } = details;
   if (counterexample == null) return ['a limit was reached before a counterexample was built'];
   return [
-    ...describeScope(counterexample).flatMap((text) => wrapText(printableLine(inOwnTerms(text, origins)), size.columns)),
+    ...describeScope(counterexample).flatMap((text) =>
+      wrapText(printableLine(inOwnTerms(text, origins)), size.columns),
+    ),
     ...proofLines(details, counterexample, proofRowsOf(counterexample, explanation), model, size, origins),
   ];
 }
@@ -106,7 +108,7 @@ function proofLines(
       ...stateLines(
         counterexample,
         `In those orders, when op ${counterexample.blocked} completed, the ${object}`,
-origins,
+        origins,
       ),
     ];
   }
@@ -147,7 +149,7 @@ origins,
       ? stateLines(
           counterexample,
           `After only these operations, when op ${counterexample.blocked} completed, the ${object}`,
-origins,
+          origins,
         )
       : []),
   ];
@@ -252,7 +254,11 @@ function stateLines(
   ];
 }
 
-function configurationLine({ state, linearized }: FinalConfiguration, start: string, origins?: Origins): string {
+function configurationLine(
+  { state, linearized }: FinalConfiguration,
+  start: string,
+  origins?: Origins,
+): string {
   const last = linearized.at(-1);
   const after = last === undefined ? ` (${start})` : ` (after op ${last})`;
   return `  ${printableLine(elideMiddle(state))}${chalk.dim(inOwnTerms(after, origins))}`;

@@ -31,7 +31,9 @@ export function transactionLines(
           ' '.repeat(displayWidth(prefix)),
         );
       }),
-      ...sentences.flatMap((sentence) => wrapText(`  ${printable(inOwnTerms(sentence, origins))}`, columns, '    ')),
+      ...sentences.flatMap((sentence) =>
+        wrapText(`  ${printable(inOwnTerms(sentence, origins))}`, columns, '    '),
+      ),
       ...cycleDrawing({ circle }).map((line) => `    ${printable(line)}`),
       ...statements.map((line) => chalk.dim(`  ${printable(line)}`)),
     ];

@@ -299,7 +299,9 @@ export function formatCheckResults(
   if (verdict !== 'invalid') return lines;
   const stillHolds = violationDetailsOf(checks, 'linearizable')?.stillHolds;
   if (stillHolds !== undefined)
-    lines.push(...wrapText(`  ${chalk.dim('·')} ${printable(inOwnTerms(stillHolds, origins))}`, room.columns, '    '));
+    lines.push(
+      ...wrapText(`  ${chalk.dim('·')} ${printable(inOwnTerms(stillHolds, origins))}`, room.columns, '    '),
+    );
   if (explanation !== undefined && !repeatsProof(explanation, checks))
     lines.push('', ...explanationLines(explanation, room, origins));
   const recovery = violationDetailsOf(checks, 'recovery');
@@ -348,7 +350,10 @@ function explanationLines(
     ...sentences.flatMap((sentence) =>
       wrapText(`  ${printable(inOwnTerms(sentence, origins))}`, Math.min(columns, WIDTH), '    '),
     ),
-    ...figureLines(figure?.map((line) => inOwnTerms(line, origins)), columns),
+    ...figureLines(
+      figure?.map((line) => inOwnTerms(line, origins)),
+      columns,
+    ),
   ];
 }
 

@@ -91,7 +91,10 @@ function withoutTornRow(text: string, { separator }: Header): string {
   const last = text.slice(start);
   const above = text.slice(text.lastIndexOf('\n', start - 2) + 1, start);
   const cellsOf = (row: string): number => row.replaceAll(/"[^"]*"/g, '').split(separator).length;
-  const isWhole = start === 0 || /^\s*(?:```)?$/.test(last) || (text.split('"').length % 2 === 1 && cellsOf(last) >= cellsOf(above));
+  const isWhole =
+    start === 0 ||
+    /^\s*(?:```)?$/.test(last) ||
+    (text.split('"').length % 2 === 1 && cellsOf(last) >= cellsOf(above));
   return isWhole ? text : text.slice(0, start);
 }
 

@@ -60,7 +60,12 @@ export class EdnParser extends FormsParser<Edn> {
     }
 
     const others = op.otherMembers && Object.fromEntries(op.otherMembers);
-    if (op.process === undefined && op.f === undefined && op.value === undefined && isRemark(new FieldLookup(others ?? {}))) {
+    if (
+      op.process === undefined &&
+      op.f === undefined &&
+      op.value === undefined &&
+      isRemark(new FieldLookup(others ?? {}))
+    ) {
       facts.addHeader(others ?? {});
       return facts.addSkipped(line);
     }

@@ -180,7 +180,10 @@ async function runAndReport(
         results.push({ ...run, result: status });
       seeds.add(run.seed);
       if (run.status === 'passed')
-        crashes.add(JSON.stringify(run.selection ?? null), { seed: run.seed, crashes: run.ignoredCrashes ?? [] });
+        crashes.add(JSON.stringify(run.selection ?? null), {
+          seed: run.seed,
+          crashes: run.ignoredCrashes ?? [],
+        });
       const isListed =
         (status === 'invalid' || status === 'unknown') && tally.invalid + tally.unknown <= MAX_LISTED_SEEDS;
       if (isListed && !settings.isSingleSeed) progress.onNote(`${runName(run)}: ${elideMiddle(run.reason)}`);

@@ -36,7 +36,10 @@ export async function tryEveryFunction(questions: Questions): Promise<readonly L
     await tryEachOnce(questions, open, isRetry);
     return open.size === 0;
   });
-  return failuresOf([...open].filter(({ failures }) => failures.length > 1), nodes);
+  return failuresOf(
+    [...open].filter(({ failures }) => failures.length > 1),
+    nodes,
+  );
 }
 
 /** The workload chooses the operations, because a repeated value might be rejected. It no longer offers a key that it has retired. */

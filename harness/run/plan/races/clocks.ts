@@ -28,7 +28,11 @@ export async function learnClocks(runner: TrialRunner, passes: readonly Trial[])
 }
 
 /** Returns the paths whose numbers follow the time since some earlier write, or since a fixed moment. */
-function clocksAt(scenario: Scenario, at: number, passes: readonly Trial[]): Required<Pick<Step, 'clocks' | 'countdowns'>> {
+function clocksAt(
+  scenario: Scenario,
+  at: number,
+  passes: readonly Trial[],
+): Required<Pick<Step, 'clocks' | 'countdowns'>> {
   const datesAt = (step: number): readonly number[] =>
     passes.map(({ exchanges }) => exchanges[step]?.reply?.date ?? NaN);
   const writes = scenario.steps.slice(0, at).flatMap(({ isRead }, step) => (isRead ? [] : [datesAt(step)]));
@@ -47,7 +51,9 @@ function clocksAt(scenario: Scenario, at: number, passes: readonly Trial[]): Req
   );
   return {
     clocks: found.map(({ path }) => path),
-    countdowns: Object.fromEntries(found.flatMap(({ path, rate, isCountdown }) => (isCountdown ? [[path, -rate]] : []))),
+    countdowns: Object.fromEntries(
+      found.flatMap(({ path, rate, isCountdown }) => (isCountdown ? [[path, -rate]] : [])),
+    ),
   };
 }
 

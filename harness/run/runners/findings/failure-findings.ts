@@ -99,13 +99,19 @@ function findingsOfReports(
   for (const cause of causes) if (cause.crash !== undefined) explained.add(cause.template);
 
   return withoutRepetitions([
-    ...withRowsApart(failures.map((failure) => {
-      const { finding, widerSignatures, hasRow } = testFinding(failure, sources);
-      const former = first.ofFailure(failure, (failure.crashes ?? []).map(templateOfCrash));
-      const whole = failure.wholeTest && testFinding({ ...failure, test: failure.wholeTest }, sources);
-      const ofWhole = whole ? [signatureOf(whole.finding), ...whole.widerSignatures] : [];
-      return { ...finding, aliases: [...widerSignatures, ...ofWhole, ...former], ofTable: [...ofWhole, ...(hasRow ? widerSignatures : [])] };
-    })),
+    ...withRowsApart(
+      failures.map((failure) => {
+        const { finding, widerSignatures, hasRow } = testFinding(failure, sources);
+        const former = first.ofFailure(failure, (failure.crashes ?? []).map(templateOfCrash));
+        const whole = failure.wholeTest && testFinding({ ...failure, test: failure.wholeTest }, sources);
+        const ofWhole = whole ? [signatureOf(whole.finding), ...whole.widerSignatures] : [];
+        return {
+          ...finding,
+          aliases: [...widerSignatures, ...ofWhole, ...former],
+          ofTable: [...ofWhole, ...(hasRow ? widerSignatures : [])],
+        };
+      }),
+    ),
     ...reports.flatMap(({ retries }) => retries.map((retry) => testFinding(retry, sources).finding)),
     ...findingsOfExits(unexplained, outputLines(run), results, crashes),
     ...reports
@@ -118,7 +124,9 @@ function findingsOfReports(
 }
 
 /** An entry without a row, or without the parameters of a subtest, was written for one row. It is too wide if several rows fail. */
-function withRowsApart(findings: readonly (SeedFinding & { readonly ofTable: readonly string[] })[]): readonly SeedFinding[] {
+function withRowsApart(
+  findings: readonly (SeedFinding & { readonly ofTable: readonly string[] })[],
+): readonly SeedFinding[] {
   return findings.map(({ ofTable, ...finding }) => {
     const isShared = (alias: string): boolean =>
       findings.some((other) => other.kind !== finding.kind && other.ofTable.includes(alias));
