@@ -78,7 +78,7 @@ function* plansFor(system: ProgramSystem, options: Options, client: object | und
         };
 }
 
-function firstAccepted(plans: Generator<object>): object | undefined {
+function firstAccepted(plans: IteratorObject<object>): object | undefined {
   return plans.find(
     (plan) => 'plan' in resolvePlan(JSON.stringify(plan), 'plan.yaml', { set: [] }, catalogue),
   );
@@ -107,6 +107,15 @@ function isInstalled({ program }: ProgramSystem): boolean {
 const programs = (await Promise.all(Object.values(systems).map(async (load) => (await load()).system)))
   .filter(isProgram)
   .filter(({ name }) => selected?.includes(name) ?? true);
+
+test('PostgreSQL refuses reads on followers at `serializable`, which a standby rejects', () => {
+  const isAccepted = (isolation: string): boolean => {
+    const system = { name: 'postgres', options: { isolation }, client: { get: { to: 'followers' } } };
+    return firstAccepted([{ system, workload: 'kv' }].values()) !== undefined;
+  };
+
+  expect(['repeatable read', 'serializable'].map(isAccepted)).toEqual([true, false]);
+});
 
 for (const system of programs)
   describe.runIf(selected !== undefined || isInstalled(system))(system.name, () => {
