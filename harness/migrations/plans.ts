@@ -41,7 +41,8 @@ function runsStoredWith(file: string): readonly string[] {
 /** The `merge` of 0.6.0 left each shard's plans in a folder without a report, which the merged report beside it names. */
 function reportsOf(folder: string): readonly Fields[] {
   if (existsSync(join(folder, REPORT_FILE))) return [readFields(folder, REPORT_FILE)];
-  const [parent, name] = [resolve(folder, '..'), basename(resolve(folder))];
+  const parent = resolve(folder, '..');
+  const name = basename(resolve(folder));
   if (!name.startsWith(CAMPAIGN_PREFIX)) return [];
   return readdirSync(parent)
     .filter((other) => other.startsWith(CAMPAIGN_PREFIX))

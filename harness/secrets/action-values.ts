@@ -17,7 +17,8 @@ export function actionSecretFilter(onSecret: (name: string, secret: string) => v
 
   const hideFields = (value: Json, names: readonly string[]): Json => {
     if (isSecretField(names, value)) {
-      const [name, secret] = [names.at(-1)!.replaceAll(/[^\w.-]/g, '_'), scalarTextOf(value)!];
+      const name = names.at(-1)!.replaceAll(/[^\w.-]/g, '_');
+      const secret = scalarTextOf(value)!;
       if (!labels.has(secret)) onSecret(name, secret);
       return labels.getOrInsert(secret, `***[${name}]`);
     }

@@ -111,7 +111,8 @@ export function watchUserFiles(plan: Plan, folder: string, resultsFolder: string
 
   return () => {
     const denied = isReadOnly && nodeThatSays(REFUSED_WRITE);
-    const renaming = plan.host === 'netns' && plan.shareFiles !== true && nodeThatSays(REFUSED_RENAME);
+    const renaming =
+      hosts[plan.host].coversFor !== undefined && plan.shareFiles !== true && nodeThatSays(REFUSED_RENAME);
     const importing = ['proxies', 'stdio'].includes(plan.host) && nodeThatSays(MISSING_PACKAGE);
     const changed = changedFiles().map((file) => formatPath(file));
     const more = changed.length > MAX_NAMED_FILES ? ` and ${changed.length - MAX_NAMED_FILES} more` : '';
@@ -120,7 +121,7 @@ export function watchUserFiles(plan: Plan, folder: string, resultsFolder: string
         readOnlyWrapper([]) &&
         `${denied} was denied access to a file. On host ${plan.host}, your files are read-only: let it write to its data folder, or pass --share-files`,
       renaming &&
-        `${renaming} could not rename a file or folder. On host netns it has a copy of your project, in which this machine cannot rename an existing folder: use --host lockstep, or pass --share-files`,
+        `${renaming} could not rename a file or folder. On host ${plan.host} it has a copy of your project, in which this machine cannot rename an existing folder: use --host lockstep, or pass --share-files`,
       importing &&
         `${importing} did not find a package. Its data folder is in ${dirname(folder)}, outside your project: name the package by its path, or set NODE_PATH to the project's node_modules`,
       changed.length > 0 &&

@@ -101,11 +101,9 @@ test('they draw from the seed', async () => {
     for (const type of ['ml-kem-768', 'ml-dsa-44']) show(crypto.generateKeyPairSync(type).publicKey.export({ format: 'jwk' }).pub);
     show(crypto.pseudoRandomBytes(8));
     show(URL.createObjectURL(new Blob([])));`;
-  const [first, again, other] = [
-    await outputOf(script),
-    await outputOf(script),
-    await outputOf(script, 'seed=2'),
-  ];
+  const first = await outputOf(script);
+  const again = await outputOf(script);
+  const other = await outputOf(script, 'seed=2');
 
   expect(first.result).toEqual(QUIET);
   expect(again.lines).toEqual(first.lines);
