@@ -20,7 +20,7 @@ export interface FaultTraits {
   /** Which correct nodes may fail to start while it is active. */
   readonly hinders: 'none' | 'target' | 'any';
   /** What a host of programs must intercept for it. */
-  readonly needs: 'nothing' | 'disks' | 'packets';
+  readonly needs: 'nothing' | 'disks' | 'packets' | 'names';
 }
 
 export const FAULT_TRAITS = {
@@ -32,6 +32,8 @@ export const FAULT_TRAITS = {
   upgrade: { blocks: 'process', ends: 'shutdown', leaves: 'new-release', hinders: 'any', needs: 'nothing' },
   delay: { blocks: 'nothing', ends: 'no', leaves: 'nothing', hinders: 'none', needs: 'packets' },
   packet: { blocks: 'nothing', ends: 'no', leaves: 'nothing', hinders: 'any', needs: 'packets' },
+  move: { blocks: 'process', ends: 'shutdown', leaves: 'nothing', hinders: 'any', needs: 'names' },
+  dns: { blocks: 'links', ends: 'no', leaves: 'nothing', hinders: 'any', needs: 'names' },
   clock: { blocks: 'nothing', ends: 'no', leaves: 'clock-jump', hinders: 'target', needs: 'nothing' },
   disk: { blocks: 'disk', ends: 'no', leaves: 'disk-error', hinders: 'target', needs: 'disks' },
   flip: { blocks: 'process', ends: 'kill', leaves: 'damaged-data', hinders: 'target', needs: 'disks' },

@@ -1,6 +1,6 @@
 /** A link that is currently cut or shaped. */
-import { linkText } from './grudge.ts';
 import type { CutMode, Link, NemesisHost, Shape } from './host.ts';
+import { linkKey } from './link-table.ts';
 
 export interface BrokenLink {
   readonly link: Link;
@@ -17,7 +17,7 @@ export function reportBrokenLinks(
   const broken = new Map<string, BrokenLink>();
   const change = (links: readonly Link[], transform: (before: BrokenLink) => BrokenLink): void => {
     for (const link of links) {
-      const key = linkText(link);
+      const key = linkKey(link);
       const now = transform(broken.get(key) ?? { link });
       if (now.cut === undefined && now.shape === undefined) broken.delete(key);
       else broken.set(key, now);

@@ -60,6 +60,11 @@ export function withChangeTimeouts(host: NemesisHost, clock: Clock): NemesisHost
       upgrade: (node, to) => host.upgrade!(node, to),
       hasRun: (node, release) => host.hasRun?.(node, release) ?? false,
     }),
+    ...(host.move && { move: (node) => withTimeout(`moving ${node}`, host.move!(node)) }),
+    ...(host.failLookups && {
+      failLookups: (node, areFailing) => host.failLookups!(node, areFailing),
+      failedLookups: (node) => host.failedLookups!(node),
+    }),
     restart: (node) => withTimeout(`restarting ${node}`, host.restart(node)),
     state: (node) => host.state(node),
     status: (node, timeout) => host.status(node, timeout),

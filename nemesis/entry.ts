@@ -63,7 +63,7 @@ export const DIRECTIONS = ['both', 'in', 'out'] as const;
 export type Direction = (typeof DIRECTIONS)[number];
 
 /** The values of `CutMode`, for parsers. */
-export const CUT_MODES = ['stall', 'reset', 'discard'] as const satisfies readonly CutMode[];
+export const CUT_MODES = ['stall', 'reset', 'discard', 'forget'] as const satisfies readonly CutMode[];
 
 /** Named targets. `trigger` is the node that reached the fault's mark or moment. */
 export const NAMED_TARGETS = [

@@ -34,6 +34,7 @@ export const effectFields = {
     .array(z.strictObject({ from: z.string(), to: z.string() }).readonly())
     .min(1)
     .readonly(),
+  port: z.number().int().optional(),
 };
 
 /** The result of `resolveEffect`: the effect to apply, or the reason why the fault is skipped. */

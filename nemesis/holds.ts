@@ -6,7 +6,7 @@
  *     lane 1   crash n1          ├───────────────┤
  *     n1       up         paused │ down          │ up       never resumed or restarted in between
  *
- *  - a link is cut while any lane cuts it, in the mode of the lane that has cut it longest;
+ *  - a link is cut while any lane cuts it, in the mode of the lane that has cut it longest, unless one has `forget`;
  *  - shapes, skews and disk faults of several lanes are combined by `composition.ts`;
  *  - a node is down while any lane holds it down, else paused while any lane holds it paused, else up.
  *
@@ -26,6 +26,7 @@ import {
   type TimestampedSkew,
 } from './composition.ts';
 import type { CutMode, DiskFault, Link, NemesisHost, Shape, Skew } from './host.ts';
+import { linkKey } from './link-table.ts';
 import { errorText, SharedHolds, releaseAfterError, type ReleaseHold } from './shared-holds.ts';
 
 export type { ReleaseHold };
@@ -54,6 +55,7 @@ export class Holds {
   readonly #shapes: SharedHolds<Link, Shape>;
   readonly #skews: SharedHolds<NodeId, TimestampedSkew>;
   readonly #diskFaults: SharedHolds<NodeId, DiskFault>;
+  readonly #lookupFailures: SharedHolds<NodeId, true>;
   readonly #nodes = new Set<NodeHold>();
   /** Nodes that a fault paused or crashed and that are not restored yet. Excludes nodes that ended by themselves. */
   readonly #touchedNodes = new Set<NodeId>();
@@ -75,10 +77,9 @@ export class Holds {
   constructor(host: NemesisHost, clock: Clock) {
     this.#host = host;
     this.#clock = clock;
-    const linkKey = ({ from, to }: Link): string => `${from}→${to}`;
     this.#cuts = new SharedHolds<Link, CutMode>({
       key: linkKey,
-      combine: (modes) => modes[0]!,
+      combine: (modes) => (modes.includes('forget') ? 'forget' : modes[0]!),
       apply: (links, mode) => host.cut(links, mode),
       clear: (links) => host.heal(links),
     });
@@ -100,6 +101,12 @@ export class Holds {
       apply: (nodes, diskFault) => forEachNode(nodes, (node) => this.#setDiskFault(node, diskFault)),
       clear: (nodes) => forEachNode(nodes, (node) => this.#setDiskFault(node, null)),
     });
+    this.#lookupFailures = new SharedHolds<NodeId, true>({
+      key: (node) => node,
+      combine: () => true,
+      apply: async (nodes) => nodes.forEach((node) => host.failLookups!(node, true)),
+      clear: async (nodes) => nodes.forEach((node) => host.failLookups!(node, false)),
+    });
   }
 
   /** `cutLinks`, `shape`, `skew`, `injectDiskFault` and `holdNodes` resolve when the fault is active, and undo it before rejecting. */
@@ -109,6 +116,10 @@ export class Holds {
 
   shape(links: readonly Link[], shape: Shape): Promise<ReleaseHold> {
     return this.#shapes.acquire(links, shape);
+  }
+
+  failLookups(nodes: readonly NodeId[]): Promise<ReleaseHold> {
+    return this.#lookupFailures.acquire(nodes, true);
   }
 
   async skew(skewed: readonly { readonly node: NodeId; readonly skew: Skew }[]): Promise<ReleaseHold> {
@@ -235,6 +246,7 @@ export class Holds {
       () => this.#cuts.releaseAll(),
       () => this.#shapes.releaseAll(),
       () => this.#skews.releaseAll(),
+      () => this.#lookupFailures.releaseAll(),
       async () => {
         await this.#diskFaults.releaseAll();
         this.#diskFailureHoldCounts.clear();

@@ -18,6 +18,8 @@ export const CLIENTS: Endpoint = 'clients';
 export interface Link {
   readonly from: Endpoint;
   readonly to: Endpoint;
+  /** Narrows the link to the connections to this port, whichever end listens there, and the datagrams to and from it. */
+  readonly port?: number;
 }
 
 /**
@@ -25,8 +27,9 @@ export interface Link {
  *  - `stall`: bytes are held and delivered on heal, as TCP's retransmission would; new connections hang.
  *  - `reset`: connections over it are reset, new ones refused by reset.
  *  - `discard`: whole messages vanish; only where the framing is known.
+ *  - `forget`: as `stall`, but the connections that exist stay silent in both directions for ever, also after the heal.
  */
-export type CutMode = 'stall' | 'reset' | 'discard';
+export type CutMode = 'stall' | 'reset' | 'discard' | 'forget';
 
 /** Traffic shaping of a link that is not cut. Messages on one link stay in order unless `reorder` is set. */
 export interface Shape {
@@ -151,6 +154,12 @@ export interface NemesisHost {
   upgrade?(node: NodeId, to: string): { readonly from: string; readonly to: string };
   /** Returns whether `upgrade` has selected this release for the node before. */
   hasRun?(node: NodeId, release: string): boolean;
+  /** Gives a node that is down another address, to which its names then lead. Nothing answers at the old one. */
+  move?(node: NodeId): Promise<AddressChange>;
+  /** Makes the node's lookups of the other nodes' names fail, or work again. Survives restarts. */
+  failLookups?(node: NodeId, areFailing: boolean): void;
+  /** Returns how many lookups of the node have failed for that reason since the start of the run. */
+  failedLookups?(node: NodeId): number;
   /** Restarts a node that is down or halted, using its existing data. Resolves when the node accepts connections. */
   restart(node: NodeId): Promise<void>;
   /** Returns the node's current state according to the operating system. */
@@ -198,6 +207,8 @@ export interface NemesisHost {
   /** Runs a system action and resolves with its response. Rejects with `NothingToDo` if the action does not apply. */
   act?(node: NodeId, action: string, values?: ActionValues): Promise<Json>;
 }
+
+export type AddressChange = { readonly from: string; readonly to: string };
 
 /** Values for the placeholders of an action. */
 export type ActionValues = { readonly [name: string]: Json };

@@ -449,6 +449,7 @@ export class Lane {
       ...(effect.fault === 'partition' && { links: effect.links.map(linkText) }),
       ...((effect.fault === 'delay' || effect.fault === 'packet') &&
         hasSomeNodeLinks(effect.links, host.nodes) && { impaired: effect.links.map(linkText) }),
+      ...(effect.fault === 'disk' && effect.trouble.kind === 'slow' && { syncDelay: effect.trouble.delay }),
       ...(active.mayHalt !== undefined && { mayHalt: active.mayHalt }),
       ...(reachedMoment !== undefined && { moment: formatReachedMoment(reachedMoment) }),
     });

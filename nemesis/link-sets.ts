@@ -21,3 +21,13 @@ export function hasSomeNodeLinks(links: readonly Link[], nodes: readonly NodeId[
 export function linkSetText(set: LinkSet): string {
   return set === 'all' ? 'all links' : `links of ${set}`;
 }
+
+/** Returns the field `port`, or nothing if the fault hits whole links. */
+export function portField({ port }: { readonly port?: number | undefined }): { readonly port?: number } {
+  return port === undefined ? {} : { port };
+}
+
+/** Returns the words that follow the description of some links, such as ` on port 7000`. */
+export function portText({ port }: { readonly port?: number | undefined }): string {
+  return port === undefined ? '' : ` on port ${port}`;
+}

@@ -3,6 +3,7 @@ import { owningNodeId } from './among.ts';
 import { describeCut } from './cut.ts';
 import type { ResolveEffectResult } from './fault.ts';
 import type { Effect } from './faults/index.ts';
+import { cutSuffix } from './faults/partition.ts';
 import { CLIENTS, type NemesisHost } from './host.ts';
 import { resolveTarget, type TargetOptions } from './targets.ts';
 import { plural } from '../history/wording.ts';
@@ -39,7 +40,10 @@ export async function resolveRoles(
       ({ from, to }) => from !== to,
     );
     if (links.length === 0) return { skipped: 'both ends of its links are the same node' };
-    if (effect.fault === 'partition') return { effect: { ...effect, ...describeCut(links), links } };
+    if (effect.fault === 'partition') {
+      const { isolated, about } = describeCut(links);
+      return { effect: { ...effect, isolated, about: about + cutSuffix(effect), links } };
+    }
     return {
       effect: { ...effect, links, about: effect.about.replace(/^\d+ links?/, plural(links.length, 'link')) },
     };

@@ -407,6 +407,14 @@ export interface SystemTraits {
   /** The role that `target: leader` selects. */
   readonly leaderRole: string;
   readonly nodes: { readonly default: number; readonly min: number; readonly max: number };
+  /**
+   * Returns how many nodes may be faulty at once while the others serve, or undefined for a minority of each kind. `kinds` has the
+   * number of nodes of each kind, if the run has kinds.
+   */
+  tolerates?(run: {
+    readonly kinds: { readonly [kind: string]: number };
+    readonly options: OptionValues;
+  }): number | undefined;
   /** The operations that the client supports, such as `get` and `put`. */
   readonly operations: readonly string[];
   /** For operations that the client supports only on some object types: operation → those types. */
@@ -441,6 +449,8 @@ export interface SystemTraits {
   readonly readsOwnCopies?: boolean;
   /** If true, a search aims faults at the requests on the nodes' own connections. The host finds this out. */
   readonly usesSockets?: boolean;
+  /** If true, the nodes know each other by address, so a search does not suggest moving them. */
+  readonly storesAddresses?: boolean;
   /** If true, a search adds power losses, and aims faults at file operations. The host finds this out. */
   readonly usesFiles?: boolean;
   /** Whether the status has a `term` and a `commit`, which every follower of a leader must reach. The host finds this out. */

@@ -9,6 +9,7 @@
 import { ProcessMap } from '../../history/by-process.ts';
 import { isClientOp, type Json, type Op } from '../../history/op.ts';
 import { FunctionNameMap } from '../by-function.ts';
+import { withCaveats } from '../caveats.ts';
 import { valid } from '../conclusion.ts';
 import { FaultLog, displayedStartTime, wasActive, type Fault } from './faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
@@ -17,6 +18,7 @@ import {
   describeLongestOutage,
   formatOutageLength,
   judgeOutages,
+  outageCaveats,
   outageDetails,
   type OutageDetails,
   type OutageOptions,
@@ -88,7 +90,7 @@ export class AvailabilityChecker implements Checker {
 
   constructor(options: OutageOptions = {}) {
     this.#options = options;
-    this.#meter = new OutageMeter(options.cluster);
+    this.#meter = new OutageMeter(options);
   }
 
   push(op: Op): void {
@@ -118,10 +120,17 @@ export class AvailabilityChecker implements Checker {
       outside: outcomesWhere((segment) => ![...segment.faults].some(wasActive)),
     };
     if (writes.limit !== null) {
-      const judgement = judgeOutages(writes, writes.limit, measurement, this.#meter.health);
+      const judgement = judgeOutages(writes, writes.limit, measurement, this.#meter);
       const { first, last } = writes.outages[0] ?? { first: 0, last: 0 };
-      const cited = judgement.verdict === 'invalid' && { cited: { failing: [last], involved: [first] } };
-      return { checker: 'availability', ...judgement, details: { ...details, ...cited } };
+      const cited = judgement.verdict === 'invalid' && {
+        cited: { failing: [last], involved: first === last ? [] : [first] },
+      };
+      const result: CheckResult = {
+        checker: 'availability',
+        ...judgement,
+        details: { ...details, ...cited },
+      };
+      return withCaveats(result, judgement.verdict === 'valid' ? outageCaveats(writes) : []);
     }
 
     const others = [...this.#faultLog.unrecognizedActions];

@@ -46,6 +46,7 @@ const NODE_FAULT_PHRASES: { readonly [fault: string]: readonly [one: string, sev
   partition: ['was cut off', 'were cut off'],
   pause: ['was paused', 'were paused'],
   rejoin: ['was removed, wiped and added again', 'were removed, wiped and added again'],
+  dns: ['could not look up names', 'could not look up names'],
   hold: ['had a thread held', 'had a thread held'],
   disk: ['had a disk fault', 'had a disk fault'],
   clock: ['had a wrong clock', 'had wrong clocks'],
@@ -172,7 +173,10 @@ function describeFault(fault: StartedFault, startedFaults: readonly StartedFault
     (getOwnProperty(fault.parameters, 'replay') !== undefined ||
       getOwnProperty(fault.parameters, 'shape') === 'clients')
   ) {
-    const others = about?.split(' | ')[1]?.split(' ');
+    // A description with more than the two sides is shown whole.
+    const others = /^[^,]* \| ([^,]*)$/
+      .exec(about?.includes(' on port ') ? '' : (about ?? ''))?.[1]
+      ?.split(' ');
     return others === undefined
       ? `${subject} had links cut ${formatPeriod(fault)}${detail}.`
       : `${subject} had no link to ${others.join(' or ')} ${formatPeriod(fault)}.`;
@@ -185,7 +189,8 @@ function describeFault(fault: StartedFault, startedFaults: readonly StartedFault
     }[stopKindOf(fault)!];
     const silence =
       getOwnProperty(fault.parameters, 'silent') === true ? ' without closing any connection' : '';
-    return `${subject} ${stopPhrase} by ${formatTime(started, fault)}${silence}${detail}${describeRestart(fault, startedFaults, isOne)}.`;
+    const verb = name === 'move' ? 'had been stopped and given another address' : stopPhrase;
+    return `${subject} ${verb} by ${formatTime(started, fault)}${silence}${detail}${describeRestart(fault, startedFaults, isOne)}.`;
   }
   if (name === 'flip' && about?.endsWith(', truncated') === true)
     return `${subject} had a file truncated by ${formatTime(started, fault)}.`;

@@ -42,6 +42,8 @@ export interface Fault {
   links?: readonly (readonly [from: string, to: string])[];
   /** The links that `delay` or `packet` affected, if it spared others between nodes. */
   impaired?: readonly (readonly [from: string, to: string])[];
+  /** How much longer each sync of a slow disk took, in ms. */
+  syncDelay?: number;
   /** Whether the fault took effect. Undefined until that is recorded. */
   tookEffect: boolean | undefined;
   /** True if the fault had nothing to act on. */
@@ -134,6 +136,8 @@ export class FaultLog {
       if (Array.isArray(links))
         fault[field] = links.map((link) => String(link).split('→')).map(([from = '', to = '']) => [from, to]);
     }
+    const syncDelay = getProperty(op.value, 'syncDelay');
+    if (typeof syncDelay === 'number') fault.syncDelay = syncDelay;
     const mayHalt = getProperty(op.value, 'mayHalt');
     if (Array.isArray(mayHalt)) fault.mayHalt = mayHalt;
     fault.problem = op.error ?? (typeof skipped === 'string' ? skipped : undefined);

@@ -38,6 +38,8 @@ export interface HostDefinition {
   readonly maxNodes?: number;
   readonly faults: readonly FaultName[];
   readonly cutModes: readonly CutMode[];
+  /** Set if a fault of links can be limited to one `port`. */
+  readonly tellsPortsApart?: true;
   /** Whether time is virtual. Times in the history then have no relation to the machine's clock. */
   readonly isVirtual: boolean;
   /** Whether the same plan and seed always give the same history. */

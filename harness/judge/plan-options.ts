@@ -88,6 +88,7 @@ export function outageOptionsOf(plan: Plan, leaderRole: string | undefined): Out
     cluster: {
       kinds: Object.keys(kinds).length > 0 ? Object.values(kinds) : [nodes],
       clientNodes: staysHome && route !== 'any' ? clientNodes.slice(0, clients) : clientNodes,
+      tolerates: plan.system.tolerates,
       leaderRole,
     },
     limit: plan.require.outage,

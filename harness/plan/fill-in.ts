@@ -55,6 +55,9 @@ export function fillInDefaults(wellFormed: SchemaValidPlan, file: string, catalo
   const addsInvariants =
     hasModuleRules && (checks === undefined || (isOwnSystem && !checks.includes('invariants')));
   const isOwnWorkload = ownOne === undefined && isSystemPath(plan.workload.name!);
+  const options = fillInSystemOptions(system, plan.system.options);
+  const kinds = Object.fromEntries(layout?.kinds?.map(({ name, nodes }) => [name, nodes.length]) ?? []);
+  const tolerates = plan.system.tolerates ?? systemEntry?.tolerates?.({ kinds, options });
   return {
     ...(workload.settle !== undefined && { settle: workload.settle }),
     ...rest,
@@ -65,8 +68,9 @@ export function fillInDefaults(wellFormed: SchemaValidPlan, file: string, catalo
     system: {
       name: plan.system.name ?? name,
       nodes: plan.system.nodes ?? system.nodes.default,
+      ...(tolerates !== undefined && { tolerates }),
       bugs: plan.system.bugs,
-      options: fillInSystemOptions(system, plan.system.options),
+      options,
       durations: Object.keys(system.options).filter((name) => system.options[name]!.kind === 'duration'),
       ...(spec && { described: spec }),
       ...(extension && { extension }),

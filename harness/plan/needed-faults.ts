@@ -10,6 +10,9 @@ import { ownProperty } from './fields/diagnostic.ts';
 
 /** Only a host with this fault manages the nodes' disks. */
 const DISK_FAULT = 'power-loss';
+/** Forms of a fault that only some hosts have. They count as faults when a host is chosen. */
+const FORGETTING = 'a partition with `mode: forget`';
+const ON_ONE_PORT = 'a fault with `port`';
 /** A variant sets a field by its path, such as `explore.faults`. */
 const FAULT_LIST = /(?:^|\.)faults$/;
 
@@ -20,7 +23,13 @@ export function neededFaults(data: unknown): readonly string[] {
 }
 
 export function lackedFaults(faults: readonly string[], host: HostEntry | undefined): readonly string[] {
-  return faults.filter((fault) => host?.available === true && !host.faults.some((own) => own === fault));
+  if (host?.available !== true) return [];
+  const offered = [
+    ...host.faults,
+    host.modes.includes('forget') && FORGETTING,
+    host.tellsPortsApart && ON_ONE_PORT,
+  ];
+  return faults.filter((fault) => !offered.includes(fault));
 }
 
 /** Such as `cannot inject disk and flip here, because /dev/fuse cannot be opened`. */
@@ -54,7 +63,10 @@ function faultsIn(value: unknown, seen = new Set<object>()): string[] {
   const isFault = (name: unknown): name is string =>
     typeof name === 'string' && Object.hasOwn(faultDefinitions, name);
   return Object.entries(value).flatMap(([key, inner]: [string, unknown]) => {
-    if (key === 'fault' || FAULT_LIST.test(key)) return [inner].flat().filter(isFault);
+    if (key === 'fault' || FAULT_LIST.test(key))
+      return [inner].flat().flatMap((name) => (name === 'forget' ? FORGETTING : isFault(name) ? name : []));
+    if (key === 'mode' && inner === 'forget') return [FORGETTING];
+    if (key === 'port' && 'fault' in value) return [ON_ONE_PORT];
     if (key === 'on') return isFileMoment({ operation: rawOperationOf(inner) }) ? [DISK_FAULT] : [];
     return faultsIn(inner, seen);
   });

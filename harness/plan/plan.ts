@@ -69,6 +69,8 @@ export interface PlanSystem {
   readonly name: string;
   /** The number of nodes. `nodeNames` returns their IDs. */
   readonly nodes: number;
+  /** How many nodes may be faulty at once, as the plan or the system says. Undefined for a minority of each kind. */
+  readonly tolerates?: number;
   /** The enabled seeded bugs, without duplicates. */
   readonly bugs: readonly string[];
   /** The value of every system option. Durations are in ms. */
@@ -147,7 +149,7 @@ export interface Exploration {
     readonly reorder?: Choice<number>;
   };
   /** The fault types to pick from, replacing the plan's `nemesis`. */
-  readonly faults?: 'all' | readonly FaultName[];
+  readonly faults?: 'all' | readonly (FaultName | 'forget')[];
   /**
    * Maps each dimension to its choices, and each choice to plan settings. Each seed applies one choice of each
    * dimension.

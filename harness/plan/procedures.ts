@@ -5,13 +5,15 @@ import type { Effect, NemesisEntry } from '../../nemesis/faults/index.ts';
 import { sourceFiles } from '../../platform/node/modules/source-files.ts';
 import { hosts, type HostName } from '../hosts/registry.ts';
 
-/** A host provides for these before its nodes start: with disks of its own, a shaper of packets, or other executables. */
+/** A host provides for these before its nodes start: with disks of its own, a shaper of packets, a name server, or other executables. */
 export const PREPARED_FAULTS: readonly string[] = [
   'power-loss',
   'disk',
   'flip',
   'delay',
   'packet',
+  'move',
+  'dns',
   'upgrade',
 ];
 

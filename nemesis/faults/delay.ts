@@ -7,7 +7,8 @@ import { z } from 'zod';
 import type { LinkSet, Timing } from '../entry.ts';
 import { effectFields, type Fault } from '../fault.ts';
 import type { LinkCounters } from '../host.ts';
-import { linkSetText, expandLinkSet } from '../link-sets.ts';
+import { linkSetText, expandLinkSet, portField, portText } from '../link-sets.ts';
+import { onPort } from '../link-table.ts';
 
 export interface DelayEntry {
   readonly fault: 'delay';
@@ -16,15 +17,18 @@ export interface DelayEntry {
   readonly delay: number;
   /** Additional delay in ms, uniform in [0, jitter). */
   readonly jitter: number;
+  /** Limits the fault to the traffic of this port. */
+  readonly port?: number;
   readonly timing: Timing;
 }
 
-const { about, links } = effectFields;
+const { about, links, port } = effectFields;
 const effectSchema = z
   .strictObject({
     fault: z.literal('delay'),
     about,
     links,
+    port,
     delay: z.number().nonnegative(),
     jitter: z.number().nonnegative(),
   })
@@ -37,23 +41,27 @@ export const delay: Fault<DelayEntry, z.infer<typeof effectSchema>> = {
     { name: 'links', about: 'all links, links between nodes, or links between clients and nodes' },
     { name: 'delay', about: 'delay added to every message' },
     { name: 'jitter', about: 'maximum additional random delay' },
+    { name: 'port', about: 'only the connections to this port' },
   ],
   defaults: { links: 'nodes', delay: 50, jitter: 0, every: 10_000, for: 5000 },
   needs: ['shape', 'counters'],
   effect: effectSchema,
-  recordedParameters: ({ links, delay, jitter }) => ({ links, delay, jitter }),
+  recordedParameters: ({ links, delay, jitter, port }) => ({ links, delay, jitter, ...portField({ port }) }),
 
-  async resolveEffect({ links, delay, jitter }, { host }) {
+  async resolveEffect({ links, delay, jitter, port }, { host }) {
     const slowed = expandLinkSet(links, host.nodes);
     if (slowed.length === 0)
       return { skipped: `no links between ${host.nodes.length} nodes`, code: 'no-links' };
     // The sum of two decimal fractions can have a binary rounding error.
     const longest = Number((delay + jitter).toPrecision(15));
-    const description = `${linkSetText(links)} +${delay}${jitter > 0 ? `–${longest}` : ''} ms`;
-    return { effect: { fault: 'delay', about: description, links: slowed, delay, jitter } };
+    const description = `${linkSetText(links)}${portText({ port })} +${delay}${jitter > 0 ? `–${longest}` : ''} ms`;
+    return {
+      effect: { fault: 'delay', about: description, links: slowed, ...portField({ port }), delay, jitter },
+    };
   },
 
-  async start({ links, delay, jitter }, { host, holds }) {
+  async start({ delay, jitter, ...effect }, { host, holds }) {
+    const links = onPort(effect.links, effect.port);
     const release = await holds.shape(links, { delay, jitter });
     const read = (): Promise<number | undefined> => host.counters(links).then(sumDelivered, () => undefined);
     const before = await read();

@@ -9,7 +9,7 @@ test("a slow-disk fault is confirmed to take effect through the disk's counters"
   await fixture.run([diskEntry('n1', 'slow', timing)]);
   expect(fixture.transcript().slice(0, 4)).toEqual([
     '1000 nemesis-0 invoke disk.start {"target":"n1","trouble":"slow","delay":50,"for":1000}',
-    '1001 nemesis-0 ok disk.start {"about":"slow +50 ms n1","targets":["n1"]}',
+    '1001 nemesis-0 ok disk.start {"about":"slow +50 ms n1","targets":["n1"],"syncDelay":50}',
     '2001 nemesis-0 invoke disk.stop',
     '2002 nemesis-0 ok disk.stop {"observed":true,"evidence":{"disks":{"n1":{"syncs":1001,"slowed":1001,"failed":0}},"during":{"n1":"up"},"after":{"n1":"up"}}}',
   ]);

@@ -9,6 +9,7 @@ import { clock } from './clock.ts';
 import { crash } from './crash.ts';
 import { delay } from './delay.ts';
 import { disk } from './disk.ts';
+import { dns } from './dns.ts';
 import { doFault } from './do.ts';
 import type {
   ActiveFault,
@@ -19,6 +20,7 @@ import type {
 } from '../fault.ts';
 import { flip } from './flip.ts';
 import { hold } from './hold.ts';
+import { move } from './move.ts';
 import { packet } from './packet.ts';
 import { partition } from './partition.ts';
 import { pause } from './pause.ts';
@@ -40,6 +42,8 @@ const faultDefinitions = {
   upgrade,
   delay,
   packet,
+  move,
+  dns,
   clock,
   disk,
   flip,
@@ -77,6 +81,10 @@ export function resolveFaultEffect(
 export function startFault(effect: Effect, options: StartOptions): Promise<ActiveFault> {
   return getFaultByName(effect.fault).start(effect, options);
 }
+
+/** Returns whether a node that keeps its old connections or addresses can never reach a peer again after the fault. */
+export const cutsOffPeers = (effect: Effect): boolean =>
+  effect.fault === 'move' || (effect.fault === 'partition' && effect.mode === 'forget');
 
 export function parametersOf(entry: NemesisEntry): { readonly [name: string]: Json } {
   return {

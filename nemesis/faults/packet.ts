@@ -9,7 +9,8 @@ import type { LinkSet, Timing } from '../entry.ts';
 import { effectFields, type Fault } from '../fault.ts';
 import type { LinkCounters } from '../host.ts';
 import { LinkCounts } from '../link-counts.ts';
-import { linkSetText, expandLinkSet } from '../link-sets.ts';
+import { linkSetText, expandLinkSet, portField, portText } from '../link-sets.ts';
+import { onPort } from '../link-table.ts';
 
 /** The probabilities apply to each message independently. */
 export interface PacketEntry {
@@ -20,16 +21,19 @@ export interface PacketEntry {
   readonly reorder: number;
   /** Applies only to the UDP datagrams of programs. */
   readonly late?: number;
+  /** Limits the fault to the traffic of this port. */
+  readonly port?: number;
   readonly timing: Timing;
 }
 
-const { about, links } = effectFields;
+const { about, links, port } = effectFields;
 const probabilitySchema = z.number().min(0).max(1);
 const effectSchema = z
   .strictObject({
     fault: z.literal('packet'),
     about,
     links,
+    port,
     loss: probabilitySchema,
     duplicate: probabilitySchema,
     reorder: probabilitySchema,
@@ -49,22 +53,31 @@ export const packet: Fault<PacketEntry, z.infer<typeof effectSchema>> = {
     },
     { name: 'reorder', about: 'probability that a message is overtaken by later ones' },
     { name: 'late', about: 'probability that a UDP datagram arrives seconds late' },
+    { name: 'port', about: 'only the connections to this port' },
   ],
   defaults: { links: 'nodes', loss: 0.05, duplicate: 0, reorder: 0, every: 10_000, for: 5000 },
   needs: ['shape', 'counters'],
   effect: effectSchema,
-  recordedParameters: (entry) => ({ links: entry.links, ...probabilitiesOf(entry) }),
+  recordedParameters: (entry) => ({ links: entry.links, ...portField(entry), ...probabilitiesOf(entry) }),
 
   async resolveEffect(entry, { host }) {
     const { links } = entry;
     const hit = expandLinkSet(links, host.nodes);
     if (hit.length === 0) return { skipped: `no links between ${host.nodes.length} nodes`, code: 'no-links' };
-    const description = `${linkSetText(links)}: ${probabilitiesText(probabilitiesOf(entry))}`;
-    return { effect: { fault: 'packet', about: description, links: hit, ...probabilitiesOf(entry) } };
+    const description = `${linkSetText(links)}${portText(entry)}: ${probabilitiesText(probabilitiesOf(entry))}`;
+    return {
+      effect: {
+        fault: 'packet',
+        about: description,
+        links: hit,
+        ...portField(entry),
+        ...probabilitiesOf(entry),
+      },
+    };
   },
 
   async start(effect, { host, holds }) {
-    const { links } = effect;
+    const links = onPort(effect.links, effect.port);
     const release = await holds.shape(links, { delay: 0, jitter: 0, ...probabilitiesOf(effect) });
     const counts = new LinkCounts(host, links);
     const before = await counts.read();

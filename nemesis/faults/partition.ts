@@ -11,6 +11,8 @@ import { effectFields, type Fault, type FaultObservation } from '../fault.ts';
 import { grudge, linkText, shapes } from '../grudge.ts';
 import { CLIENTS, type CutMode, type Link, type LinkCounters } from '../host.ts';
 import { LinkCounts } from '../link-counts.ts';
+import { portField, portText } from '../link-sets.ts';
+import { onPort } from '../link-table.ts';
 import { targetText } from './node-fault.ts';
 import { resolveTarget } from '../targets.ts';
 
@@ -21,15 +23,18 @@ export interface PartitionEntry {
   readonly mode: CutMode;
   /** The nodes to isolate, for the shapes `one`, `clients` and `partial`. Defaults to one random node. */
   readonly target?: Target;
+  /** Limits the fault to the traffic of this port. */
+  readonly port?: number;
   readonly timing: Timing;
 }
 
-const { about, links } = effectFields;
+const { about, links, port } = effectFields;
 const effectSchema = z
   .strictObject({
     fault: z.literal('partition'),
     about,
     links,
+    port,
     /** The isolated side, or empty if there is none. */
     isolated: z.array(z.string()).readonly(),
     mode: z.enum(CUT_MODES),
@@ -48,21 +53,23 @@ export const partition: Fault<PartitionEntry, z.infer<typeof effectSchema>> = {
     {
       name: 'mode',
       about:
-        'stall: data is held until the partition heals; reset: connections are reset; discard: messages are dropped',
+        'stall: data is held until the partition heals; reset: connections are reset; discard: messages are dropped; forget: existing connections stay silent for ever',
     },
     { name: 'target', about: 'the node to isolate, for the shapes one, clients and partial' },
+    { name: 'port', about: 'only the connections to this port' },
   ],
   defaults: { shape: 'majority-minority', direction: 'both', mode: 'stall', every: 10_000, for: 5000 },
   needs: ['cut', 'heal', 'counters'],
   effect: effectSchema,
-  recordedParameters: ({ shape, direction, mode, target }) => ({
+  recordedParameters: ({ shape, direction, mode, target, port }) => ({
     shape,
     direction,
     mode,
+    ...portField({ port }),
     ...(target !== undefined && { target: targetText(target) }),
   }),
 
-  async resolveEffect({ shape, direction, mode, target }, options) {
+  async resolveEffect({ shape, direction, mode, target, port }, options) {
     const { host, random } = options;
     const { targeted } = shapes[shape];
     const isolated =
@@ -77,15 +84,17 @@ export const partition: Fault<PartitionEntry, z.infer<typeof effectSchema>> = {
     return {
       effect: {
         fault: 'partition',
-        about: cut.description,
+        about: cut.description + cutSuffix({ mode, port }),
         isolated: cut.isolatedNodes,
         links: cut.links,
+        ...portField({ port }),
         mode,
       },
     };
   },
 
-  async start({ isolated, links, mode }, { host, holds }) {
+  async start({ isolated, mode, ...effect }, { host, holds }) {
+    const links = onPort(effect.links, effect.port);
     const release = await holds.cutLinks(links, mode);
     if (host.confirmsCuts) {
       const evidence = { links: links.length, confirmed: true };
@@ -111,6 +120,11 @@ export const partition: Fault<PartitionEntry, z.infer<typeof effectSchema>> = {
     };
   },
 };
+
+/** Returns what the description of a cut has after its links. `forget` is named, because it outlasts the cut. */
+export function cutSuffix(cut: { readonly mode: CutMode; readonly port?: number | undefined }): string {
+  return portText(cut) + (cut.mode === 'forget' ? ', connections forgotten' : '');
+}
 
 /**
  * Compares the counters at the start and end of a cut. In the evidence, `carried` is the bytes delivered before the

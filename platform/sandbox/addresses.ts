@@ -2,6 +2,7 @@
 import { CLIENTS, type Endpoint } from '../../nemesis/host.ts';
 import type { NodeId } from '../../systems/contract.ts';
 
+export const NODE_SUBNET = '10.9.0';
 export const CLIENTS_ADDRESS = '10.9.0.254';
 /** Source address of the harness's status requests, so that they bypass cuts between clients and nodes. */
 export const STATUS_SOURCE_ADDRESS = '10.9.0.253';
@@ -29,7 +30,7 @@ export function addressOf(end: Endpoint, { nodes, identities }: AddressedNodes):
   if (end === CLIENTS) return CLIENTS_ADDRESS;
   const index = nodes.indexOf(end);
   if (index < 0) throw new Error(`no node is named ${JSON.stringify(end)}`);
-  return identities[end]?.address ?? `10.9.0.${index + 1}`;
+  return identities[end]?.address ?? `${NODE_SUBNET}.${index + 1}`;
 }
 
 /** Throws if a fixed address is already in use. */

@@ -14,6 +14,8 @@ export const system: System = {
   roles: ['master', 'chunkserver'],
   leaderRole: 'master',
   nodes: { default: 5, min: 4, max: 9 },
+  // The master has no replica.
+  tolerates: () => 0,
   operations: [
     'create',
     'delete',

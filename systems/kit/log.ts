@@ -135,6 +135,11 @@ export class Log<Entry extends LogEntry> {
     this.sync();
   }
 
+  /** Identifies the sync or rewrite that is in progress. */
+  get pendingSync(): DiskToken | undefined {
+    return this.#pendingFlush?.token;
+  }
+
   /** Syncs pending writes, unless a sync is already in progress. */
   sync(): void {
     if (!this.#fsync) {

@@ -14,6 +14,8 @@ export const system: System = {
   roles: ['coordinator', 'worker'],
   leaderRole: 'coordinator',
   nodes: { default: 5, min: 3, max: 9 },
+  // The master has no replica.
+  tolerates: () => 0,
   operations: ['run', 'output', 'sequential'],
   bugs,
   options,

@@ -16,6 +16,8 @@ export const system: System = {
   roles: ['primary', 'backup', 'spare', 'waiting', 'arbiter'],
   leaderRole: 'primary',
   nodes: { default: 4, min: 3, max: 9 },
+  // A primary that has no backup yet cannot be replaced.
+  tolerates: () => 0,
   operations: ['get', 'put', 'append', 'cas', 'delete', 'draw', 'tick'],
   bugs,
   options,

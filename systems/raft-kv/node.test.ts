@@ -142,6 +142,18 @@ test('beyond maxPending, writes and reads are refused as overloaded', () => {
   expect(replies).toEqual(Array(6).fill({ refused: 'overloaded' }));
 });
 
+test.each([
+  [1000, true],
+  [60_000, false],
+])('a leader whose syncs take %i ms stays in office: %s', (delay, stays) => {
+  const cluster = clusterOf(3);
+  const leader = leaderOf(cluster);
+  cluster.getNode(leader).disk.setFault = { kind: 'slow', delay };
+  requestFromLeader(cluster, { f: 'register' });
+  cluster.queue.run(4000);
+  expect([leaderOf(cluster) === leader, leaderOf(cluster) !== undefined]).toEqual([stays, true]);
+});
+
 test('the leader keeps at most maxInFlight appends pending for a partitioned follower', () => {
   const cluster = clusterOf(3, { maxInFlight: 4, maxBatch: 1 });
   const leader = leaderOf(cluster);

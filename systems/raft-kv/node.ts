@@ -2,7 +2,16 @@
  * A Raft node (Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)"; Ongaro's
  * thesis). Dispatches incoming events to its components and handles role changes.
  */
-import type { DiskCompletion, Json, Node, NodeId, NodeStatus, RequestId, TimerId } from '../contract.ts';
+import type {
+  DiskCompletion,
+  DiskToken,
+  Json,
+  Node,
+  NodeId,
+  NodeStatus,
+  RequestId,
+  TimerId,
+} from '../contract.ts';
 import type { Bugs } from './bugs.ts';
 import { Election } from './election.ts';
 import type { StatusFacts } from './facts.ts';
@@ -24,6 +33,9 @@ const SHOWN_TERMS = 8;
 /** Number of recent terms as leader that a node reports. */
 const MAX_REPORTED_TERMS = 16;
 
+/** A leader resigns if one sync of its log takes more than this many election timeouts. */
+const MAX_SYNC_TIMEOUTS = 5;
+
 export abstract class RaftNode<M extends Machine = Machine> implements Node {
   /** The node's state. Public so that tests can check the protocol's invariants. */
   readonly member: Member<M>;
@@ -38,6 +50,11 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
   /** Timers that run only while this node is leader. */
   #heartbeat: TimerId | undefined;
   #quorumCheck: TimerId | undefined;
+  /** The sync that was in progress at the last quorum check, and at how many checks before that one. */
+  #watchedSync: { readonly token: DiskToken | undefined; readonly age: number } = {
+    token: undefined,
+    age: 0,
+  };
   /** Whether a requested membership change is still uncommitted. */
   #isChangingMembership = false;
   /** The most recent terms in which this node was leader, since it started. */
@@ -105,12 +122,27 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
       else this.#becomeFollower(this.member.term, null); // this node was removed from the cluster
     } else if (timer === this.#quorumCheck) {
       this.#quorumCheck = this.env.setTimer(this.member.settings.electionTimeout);
+      if (this.#isDiskHung()) {
+        this.env.log('resigns, because its disk hangs', { term: this.member.term });
+        return this.#becomeFollower(this.member.term, null);
+      }
       if (this.#replication.quorumActive() || !this.member.settings.checkQuorum) return;
       if (this.member.bugs.has('leader-never-steps-down')) return;
       this.env.log('lost contact with a majority', { term: this.member.term });
       this.env.reached('stepped-down-quorum');
       this.#becomeFollower(this.member.term, null);
     }
+  }
+
+  /**
+   * Call once per election timeout. The heartbeats of a leader whose disk hangs would keep the others from electing one that can
+   * write. It cannot be elected again meanwhile, because it must first save its term.
+   */
+  #isDiskHung(): boolean {
+    const token = this.member.log.pendingSync;
+    const age = token !== undefined && token === this.#watchedSync.token ? this.#watchedSync.age + 1 : 0;
+    this.#watchedSync = { token, age };
+    return age >= MAX_SYNC_TIMEOUTS && this.member.quorum < this.member.membership.members.length;
   }
 
   abstract onRequest(id: RequestId, body: Json): void;

@@ -207,6 +207,8 @@ export interface TracerControl {
   runSetup(argv: readonly string[], input: string): SetupResult;
   /** Gives each node its address and host name. */
   setNetwork(layout: NetworkLayout): void;
+  /** Nothing answers at the node's old address afterwards. */
+  setAddress(node: string, address: string): void;
   /** See `world/network/loopback-servers.ts` for these three. */
   openLoopbacks(nodes: readonly string[]): void;
   placeOfServer(node: string, port: number): 'address' | 'loopback' | null;

@@ -78,6 +78,7 @@ function createControlMethods(
       for (const end of Object.values(layout.endpoints))
         if (end !== CLIENTS) threads.group(end).hostName = end;
     },
+    setAddress: (node, address) => network.router.layout.move(node, address),
     openLoopbacks: (nodes) => void (network.router.loopbackServers.openNodes = nodes),
     placeOfServer: (node, port) =>
       network.router.loopbackServers.placeOf(node, { host: network.router.layout.addressOf(node)!, port }),
@@ -96,6 +97,7 @@ function createControlMethods(
     emptySharedMemory: (node, folder) => void mounts.redirectToEmpty(folder, 0o1777, node),
     cut(links, mode) {
       interceptSends();
+      if (mode === 'forget') network.forget(links, [...threads.processes.values()].flatMap(streamSocketsOf));
       network.cut(links, mode);
     },
     heal: (links) => network.heal(links),

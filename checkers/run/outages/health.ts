@@ -23,6 +23,8 @@ export interface Impairment extends Period {
   cuts: readonly NodePair[];
   /** `always`: the clients are cut off or idle. `if leading`: the nodes or links work, but badly, so the others need not replace them. */
   stopsClock: 'no' | 'always' | 'if leading';
+  /** Set if it is the effect of a fault. */
+  readonly fault?: Fault;
 }
 
 export interface Leadership {
@@ -51,12 +53,15 @@ export class HealthLog {
   memberChange: (Pick<Excuse, 'reason' | 'remedy'> & { readonly time: number }) | undefined;
 
   readonly #leaderRole: string | undefined;
+  readonly #limit: number;
   readonly #ofFaults = new Map<Fault, Impairment>();
   readonly #downNodes = new Map<string, Impairment>();
   readonly #leads = new Map<string, boolean>();
   #pause: Impairment | undefined;
 
-  constructor(leaderRole?: string) {
+  /** `limit` is the longest outage that is allowed, in ms. */
+  constructor(leaderRole?: string, limit = Infinity) {
+    this.#limit = limit;
     this.#leaderRole = leaderRole;
   }
 
@@ -94,12 +99,12 @@ export class HealthLog {
   #updateFault(fault: Fault, time: number): void {
     if (!this.#ofFaults.has(fault)) {
       if (fault.outcome !== 'starting' || isProcedure(fault)) return;
-      this.#ofFaults.set(fault, this.#begin(time, {}));
+      this.#ofFaults.set(fault, this.#begin(time, { fault }));
     }
     const impairment = this.#ofFaults.get(fault)!;
     if (fault.outcome === 'starting') return;
 
-    if (fault.outcome !== 'skipped') Object.assign(impairment, effectOf(fault));
+    if (fault.outcome !== 'skipped') Object.assign(impairment, effectOf(fault, this.#limit));
     for (const node of [...nodesHitBy(fault), ...impairment.cuts.flat()]) this.namedNodes.add(node);
     if (fault.outcome === 'on') return;
 
@@ -108,7 +113,8 @@ export class HealthLog {
     // What could not be undone may last. A node that could not be restarted is down until the history shows otherwise.
     const mayLast =
       fault.outcome === 'stopped' && !fault.isUndone && traitsOfFault(fault.name).blocks === 'links';
-    if (!mayLast) impairment.until = time;
+    // A sync that began under the fault stays slow.
+    if (!mayLast) impairment.until = time + (fault.syncDelay ?? 0) * 1e6;
   }
 
   #recordAftermath(fault: Fault, time: number): void {
@@ -172,7 +178,10 @@ export function reportsLeading(node: string, status: Json | undefined, leaderRol
   return role === leaderRole || isLeadingRole(role) || getOwnProperty(status, 'leader') === node;
 }
 
-function effectOf(fault: Fault): Pick<Impairment, 'nodes' | 'cuts' | 'stopsClock'> {
+/** Such a node can make no write durable within the limit, so the others must replace it as they would a dead one. */
+export const hangsDisk = ({ syncDelay = 0 }: Fault, limit: number): boolean => syncDelay > limit;
+
+function effectOf(fault: Fault, limit: number): Pick<Impairment, 'nodes' | 'cuts' | 'stopsClock'> {
   const { name, impaired, links = impaired, parameters } = fault;
   const hitsOnlyClients =
     name === 'quiet' || name === 'stall' || getOwnProperty(parameters, 'links') === CLIENTS;
@@ -186,6 +195,6 @@ function effectOf(fault: Fault): Pick<Impairment, 'nodes' | 'cuts' | 'stopsClock
 
   const nodes = nodesHitBy(fault);
   const { blocks, leaves } = traitsOfFault(name);
-  const isAway = blocks === 'process' || blocks === 'links' || leaves === 'action';
+  const isAway = blocks === 'process' || blocks === 'links' || leaves === 'action' || hangsDisk(fault, limit);
   return { nodes: nodes.length > 0 ? nodes : 'all', cuts: [], stopsClock: isAway ? 'no' : 'if leading' };
 }

@@ -1,13 +1,15 @@
 /**
- * Measures outages. An *outage* runs from the start of an unsuccessful write to the end of a later one, with no success between,
- * while one majority stays healthy. The meter keeps only the unsuccessful writes and the changes of health.
+ * Measures outages. An *outage* is a time in which writes were waiting or failing and none succeeded (`waits.ts`), while one
+ * majority stayed healthy (`epochs.ts`). It is measured for all writes together, and for those of each key (`keys.ts`).
  */
 import { ProcessMap } from '../../../history/by-process.ts';
 import { CAS_MISMATCH_ERROR, isClientOp, NOT_AWAITED, type Op } from '../../../history/op.ts';
 import { isWriteOp } from '../reads.ts';
-import { countedUntil, epochsOf, type Epoch } from './epochs.ts';
-import { HealthLog } from './health.ts';
+import { Epochs, type LeftOutReason } from './epochs.ts';
+import { HealthLog, type Period } from './health.ts';
+import { KeyWaits } from './keys.ts';
 import type { Cluster } from './majority.ts';
+import { periodOf, Waits, type Stretch, type Wait, type Write } from './waits.ts';
 
 export type MeasuredOutage = {
   /** In ns. */
@@ -15,10 +17,14 @@ export type MeasuredOutage = {
   readonly until: number;
   /** The ms between them that count. */
   readonly ms: number;
-  /** The invocations of its first and last unsuccessful write. */
+  /** The invocations of its first and last write that waited or failed. */
   readonly first: number;
   readonly last: number;
   readonly majority: readonly string[];
+  /** Set if it concerns only the writes of this key. */
+  readonly key?: string;
+  /** Set if all its writes went to faulty nodes: the most ms for which one of them waited. */
+  readonly waitAtFaultyNode?: number;
 };
 
 export interface Measurement {
@@ -26,34 +32,32 @@ export interface Measurement {
   readonly outages: readonly MeasuredOutage[];
   /** The one after the latest success. */
   readonly current: MeasuredOutage | undefined;
+  /** The longest outage of each key that had one. */
+  readonly keyOutages: readonly MeasuredOutage[];
+  /** The ms in which writes were waiting or failing and none succeeded, but that did not count. */
+  readonly leftOut: { readonly [reason in LeftOutReason]?: number };
   /** Whether a write was invoked while a majority was healthy and the time counted. */
   readonly wasAsked: boolean;
-  /** The most ms for which a single write was open without any success, while one majority was healthy. */
-  readonly longestWait: number;
-  /** The most ms from an unsuccessful write to a later one without a success between, whatever the health. */
+  /** The rounds in which a fault of nodes or links outlasted the limit under load, while a majority was healthy and the time counted. */
+  readonly lastingRounds: number;
+  /** The most ms in which writes were waiting or failing and none succeeded, whatever the health. */
   readonly longestGap: number;
   /** For how many ms an outage had lasted when the run was ended early, or 0. */
   readonly interrupted: number;
 }
 
-interface Write {
-  readonly index: number;
-  readonly from: number;
-  /** The number of successes before its invocation. */
-  readonly successes: number;
-  hasFailed: boolean;
+export interface MeterOptions {
+  /** By default, the cluster consists of the nodes that the history names. */
+  readonly cluster?: Cluster | undefined;
+  /** The longest outage that is allowed, in ms. */
+  readonly limit?: number | undefined;
+  /** Set for a meter that uses `forgetPast`. It does not measure single keys. */
+  readonly isLive?: boolean;
 }
 
-interface Completion {
-  readonly write: Write;
-  readonly time: number;
-  readonly successes: number;
-  /** Since when the write has been open without any success. */
-  readonly waitsSince: number;
-}
-
-/** A successful write that waited less says nothing about an outage, and is not kept. In ns. */
-const NOTABLE_WAIT = 100e6;
+/** Even a healthy system may take this long for a write, in ms. */
+const NOTABLE_WAIT_MS = 100;
+const ALWAYS: Period = { from: -Infinity, until: Infinity };
 
 export const isServed = ({ type, error, failure }: Op): boolean =>
   type === 'ok' || (type === 'fail' && (error === CAS_MISMATCH_ERROR || failure?.kind === 'declined'));
@@ -63,22 +67,31 @@ export class OutageMeter {
   readonly health: HealthLog;
   readonly #cluster: Cluster | undefined;
   readonly #open = new ProcessMap<Write>();
-  /** The writes that have not succeeded, in the order of their invocations. */
-  readonly #unserved = new Set<Write>();
-  #completions: Completion[] = [];
+  readonly #all: Waits;
+  readonly #keys: KeyWaits | undefined;
+  readonly #limit: number;
+  readonly #roundStarts: number[] = [];
+  #writeCount = 0;
   /** The time of the first write after each op that may have changed the health. */
   #firstWrites: number[] = [];
   #mayHaveChanged = true;
-  #successes = 0;
-  #lastSuccess = -Infinity;
   #start: number | undefined;
+  /** When the latest write ended. */
+  #loadEnd = 0;
   #isOver = false;
-  #earlyEnd: { readonly time: number; readonly successes: number } | undefined;
+  #earlyEnd: { readonly time: number; readonly gap: readonly Wait[] } | undefined;
 
-  /** Without `cluster`, it consists of the nodes that the history names. */
-  constructor(cluster?: Cluster) {
+  constructor({ cluster, limit = Infinity, isLive = false }: MeterOptions = {}) {
+    const notableWait = Math.min(limit, NOTABLE_WAIT_MS) * 1e6;
     this.#cluster = cluster;
-    this.health = new HealthLog(cluster?.leaderRole);
+    this.#limit = limit;
+    this.health = new HealthLog(cluster?.leaderRole, limit);
+    this.#all = new Waits(notableWait);
+    this.#keys = isLive ? undefined : new KeyWaits(notableWait);
+  }
+
+  get cluster(): Cluster {
+    return this.#cluster ?? clusterOf(this.health.namedNodes);
   }
 
   push(op: Op): void {
@@ -87,7 +100,8 @@ export class OutageMeter {
       // The final operations are retried ever more slowly, and the check `recovery` judges them.
       this.#isOver ||= op.process === 'runner' && op.f === 'final-reads';
       if (op.process === 'runner' && op.f === 'ended-early')
-        this.#earlyEnd = { time: op.time, successes: this.#successes };
+        this.#earlyEnd = { time: op.time, gap: this.#all.currentGap };
+      if (op.process === 'runner' && op.f === 'round') this.#roundStarts.push(op.time);
       this.#mayHaveChanged = true;
       return this.health.push(op);
     }
@@ -96,10 +110,11 @@ export class OutageMeter {
     else if (!this.#isOver && isWriteOp(op)) this.#invoke(op);
   }
 
-  #invoke({ process, index, time }: Op): void {
-    const write = { index, from: time, successes: this.#successes, hasFailed: false };
+  #invoke({ process, index, time, key, node }: Op): void {
+    const write = { index, position: this.#writeCount++, from: time, node };
     this.#open.set(process, write);
-    this.#unserved.add(write);
+    this.#all.invoke(write);
+    this.#keys?.invoke(write, key);
     if (this.#mayHaveChanged) this.#firstWrites.push(time);
     this.#mayHaveChanged = false;
   }
@@ -109,97 +124,107 @@ export class OutageMeter {
     if (write === undefined) return;
     this.#open.set(op.process, undefined);
 
-    write.hasFailed = !isServed(op) && op.failure?.code !== NOT_AWAITED;
-    const waitsSince = Math.max(write.from, this.#lastSuccess);
-    if (write.hasFailed || op.time - waitsSince >= NOTABLE_WAIT)
-      this.#completions.push({ write, time: op.time, successes: this.#successes, waitsSince });
-    if (!write.hasFailed) this.#unserved.delete(write);
-    if (!isServed(op)) return;
-    this.#successes++;
-    this.#lastSuccess = op.time;
+    write.node = op.node ?? write.node;
+    const outcome = isServed(op) ? 'served' : op.failure?.code === NOT_AWAITED ? 'abandoned' : 'failed';
+    this.#all.complete(write, op.time, outcome);
+    this.#keys?.complete(write, op.time, outcome);
+    this.#loadEnd = op.time;
   }
 
   /** Drops the writes and faults of the outages that are over, so that repeated measurements of a running system stay cheap. */
   forgetPast(): void {
-    for (const write of this.#unserved) {
-      if (write.successes === this.#successes) break;
-      this.#unserved.delete(write);
-    }
-    this.#completions = this.#completions.filter(({ successes }) => successes === this.#successes);
+    this.#all.pastGaps = [];
     this.#firstWrites = [];
-    this.health.forgetBefore(this.#lastSuccess);
+    this.health.forgetBefore(this.#all.lastSuccess);
   }
 
-  measure(): Measurement {
-    const epochs = epochsOf(
-      this.health,
-      this.#cluster ?? clusterOf(this.health.namedNodes),
-      this.#start ?? 0,
-    );
-    const [atEnd, atStart, atWait, atWrite] = [0, 1, 2, 3].map(() => epochFinder(epochs)) as [
-      Finder,
-      Finder,
-      Finder,
-      Finder,
-    ];
-    const failed = [...this.#unserved].filter(({ hasFailed }) => hasFailed);
-    const outages = new Map<number, MeasuredOutage>();
-    let longestWait = 0;
-    let longestGap = 0;
-    let firstOfGap = 0;
-    let first = 0;
+  /** Another `cluster` shows what the outages would be if it tolerated more or less. */
+  measure(cluster: Cluster = this.cluster): Measurement {
+    const epochs = new Epochs(this.health, cluster, this.#start ?? 0);
+    const all = this.#all;
+    const outages = new Map(gapsOf(all).map((gap) => [gap, longestOf(outagesIn(gap, all, epochs))]));
+    const stretches = gapsOf(all).flatMap((gap) => all.stretchesOf(gap, ALWAYS));
 
-    for (const { write, time, successes, waitsSince } of this.#completions) {
-      while ((failed[firstOfGap]?.successes ?? Infinity) < successes) firstOfGap++;
-      if (write.hasFailed && (failed[firstOfGap]?.index ?? Infinity) < write.index)
-        longestGap = Math.max(longestGap, (time - failed[firstOfGap]!.from) / 1e6);
+    const leftOut: { [reason in LeftOutReason]?: number } = {};
+    for (const stretch of stretches)
+      for (const [length, reason] of epochs.partsOf(stretch))
+        if (reason !== undefined && length > 0) leftOut[reason] = (leftOut[reason] ?? 0) + length / 1e6;
 
-      const epoch = atEnd(time);
-      if (epoch.healthy === undefined) continue;
-      const { majority, since } = epoch.healthy;
-      const msSince = (from: number, find: Finder): number =>
-        (countedUntil(epoch, time) - countedUntil(find(from), from)) / 1e6;
-      longestWait = Math.max(longestWait, msSince(Math.max(waitsSince, since), atWait));
-
-      first = Math.max(first, firstOfGap);
-      while ((failed[first]?.from ?? Infinity) < since) first++;
-      const start = failed[first];
-      if (!write.hasFailed || start === undefined || start.index >= write.index) continue;
-      const ms = msSince(start.from, atStart);
-      if (ms > (outages.get(successes)?.ms ?? 0))
-        outages.set(successes, {
-          from: start.from,
-          until: time,
-          ms,
-          first: start.index,
-          last: write.index,
-          majority,
-        });
-    }
-
-    const { time: endTime = 0, successes: successesAtEnd = -1 } = this.#earlyEnd ?? {};
-    const last = outages.get(successesAtEnd);
+    const last = this.#earlyEnd && outages.get(this.#earlyEnd.gap);
     return {
-      interrupted: last === undefined ? 0 : Math.min(last.ms, Math.max(0, endTime - last.from) / 1e6),
-      outages: [...outages.values()],
-      current: outages.get(this.#successes),
-      wasAsked: this.#firstWrites.map(atWrite).some(({ healthy, counts }) => healthy !== undefined && counts),
-      longestWait,
-      longestGap,
+      outages: [...outages.values()].filter((outage) => outage !== undefined),
+      current: outages.get(all.currentGap),
+      keyOutages: this.#keyOutages(epochs),
+      leftOut,
+      wasAsked: this.#firstWrites.some((time) => epochs.countsAt(time)),
+      lastingRounds: this.#lastingRounds(epochs),
+      longestGap: stretches.reduce((most, { from, until }) => Math.max(most, (until - from) / 1e6), 0),
+      interrupted:
+        last === undefined ? 0 : Math.min(last.ms, Math.max(0, this.#earlyEnd!.time - last.from) / 1e6),
     };
+  }
+
+  #keyOutages(epochs: Epochs): readonly MeasuredOutage[] {
+    const keys = this.#keys;
+    return [...(keys?.byKey ?? [])].flatMap(([key, waits]) => {
+      const counts = ({ failures }: Stretch): boolean => keys!.excludeChance(failures);
+      const longest = longestOf(gapsOf(waits).flatMap((gap) => outagesIn(gap, waits, epochs, counts)));
+      return longest === undefined ? [] : { ...longest, key };
+    });
+  }
+
+  #lastingRounds(epochs: Epochs): number {
+    const lasting = this.health.impairments.filter(({ fault, nodes, cuts, from, until }) => {
+      if (fault === undefined || fault.isIdle || nodes.length + cuts.length === 0) return false;
+      const parts = epochs.partsOf({
+        from,
+        until: Math.min(until, fault.endTime ?? Infinity, this.#loadEnd),
+      });
+      return (
+        parts.reduce((sum, [length, reason]) => sum + (reason === undefined ? length / 1e6 : 0), 0) >
+        this.#limit
+      );
+    });
+    return new Set(lasting.map(({ from }) => this.#roundStarts.findLastIndex((start) => start <= from))).size;
   }
 }
 
-type Finder = (time: number) => Epoch;
+const gapsOf = ({ pastGaps, currentGap }: Waits): readonly (readonly Wait[])[] =>
+  currentGap.length === 0 ? pastGaps : [...pastGaps, currentGap];
 
-/** Returns a function that finds the epoch of a time. It starts from its last answer, because the times asked for are nearly sorted. */
-function epochFinder(epochs: readonly Epoch[]): Finder {
-  let at = 0;
-  return (time) => {
-    while ((epochs[at + 1]?.from ?? Infinity) <= time) at++;
-    while (at > 0 && epochs[at]!.from > time) at--;
-    return epochs[at]!;
-  };
+const longestOf = (outages: readonly MeasuredOutage[]): MeasuredOutage | undefined =>
+  outages.reduce<MeasuredOutage | undefined>(
+    (best, one) => (one.ms > (best?.ms ?? 0) ? one : best),
+    undefined,
+  );
+
+function outagesIn(
+  gap: readonly Wait[],
+  waits: Waits,
+  epochs: Epochs,
+  counts: (stretch: Stretch) => boolean = () => true,
+): readonly MeasuredOutage[] {
+  return [...epochs.healthyPeriodsIn(periodOf(gap))].flatMap(({ majority, ...period }) =>
+    waits
+      .stretchesOf(gap, period)
+      .filter(counts)
+      .map(({ from, until, waits: parts }) => {
+        const most = (valueOf: (wait: Wait) => number): number =>
+          parts.reduce((best, one) => Math.max(best, valueOf(one)), -Infinity);
+        const isAtFaultyNodes = parts.every(
+          ({ write: { node } }) => node !== undefined && !majority.includes(node),
+        );
+        return {
+          from,
+          until,
+          ms: epochs.countedIn({ from, until }) / 1e6,
+          first: -most(({ write }) => -write.index),
+          last: most(({ write }) => write.index),
+          majority,
+          ...(isAtFaultyNodes && { waitAtFaultyNode: most((wait) => wait.until - wait.from) / 1e6 }),
+        };
+      }),
+  );
 }
 
 /** A history need not name every node, but one that names `n3` also has `n1` and `n2`. */

@@ -3,12 +3,14 @@ import { getOwnProperty } from '../../../history/json.ts';
 import { DEFAULT_ROLE } from '../../../history/roles.ts';
 import { joinWithAnd } from '../../../history/wording.ts';
 import type { Anomaly } from '../../anomalies.ts';
-import { CHANCE, DEFECT, INVALID, SUSPECT, valid, type Conclusion } from '../../conclusion.ts';
+import type { OwnCaveat } from '../../caveats.ts';
+import { CHANCE, DEFECT, DOUBT, INVALID, SUSPECT, valid, type Conclusion } from '../../conclusion.ts';
 import { wasActive, type Fault } from '../faults.ts';
 import { isProcedure } from '../procedures.ts';
-import { nodesHitBy, type HealthLog } from './health.ts';
+import type { LeftOutReason } from './epochs.ts';
+import { hangsDisk, nodesHitBy, type HealthLog } from './health.ts';
 import type { Cluster } from './majority.ts';
-import type { MeasuredOutage, Measurement } from './meter.ts';
+import type { MeasuredOutage, Measurement, OutageMeter } from './meter.ts';
 
 export interface OutageOptions {
   readonly cluster?: Cluster | undefined;
@@ -24,8 +26,11 @@ export type Outage = MeasuredOutage & {
 };
 
 export type OutageDetails = {
-  /** The longest ones, longest first. */
+  /** The longest ones, longest first. One with a `key` is listed only if it is longer than those of all writes at its time. */
   readonly outages: readonly Outage[];
+  readonly leftOut?: Measurement['leftOut'];
+  /** With a limit: in how many rounds a tolerated fault outlasted it. */
+  readonly lastingRounds?: number;
   /** Whether a write was invoked while a majority was healthy. */
   readonly wasAsked: boolean;
   readonly limit: number | null;
@@ -37,15 +42,40 @@ const MAX_OUTAGES = 100;
 /** An outage that has lasted this share of the limit is more than a failover that the end of a run happened to meet. */
 const NOTABLE_SHARE = 0.25;
 
+/** The outage of a key begins and ends with its own writes, and so is always a little longer than one of all keys. */
+const KEY_MARGIN = 2;
+/** Less time that was left out is not worth a mention, in ms. */
+const MIN_LEFT_OUT_MS = 100;
+const LEFT_OUT_WORDS: { readonly [reason in LeftOutReason]: string } = {
+  faulty: 'with too many faulty nodes',
+  leader: 'with a slow or impaired leader',
+  clients: 'with clients cut off or idle',
+};
+
+/** Returns both kinds of outage, longest first. That of a key is left out if it only repeats one of all writes. */
+function rankedOutages({ outages, keyOutages }: Measurement, limit = Infinity): readonly MeasuredOutage[] {
+  const repeats = (ofKey: MeasuredOutage, ofAll: MeasuredOutage): boolean =>
+    ofAll.from < ofKey.until &&
+    ofKey.from < ofAll.until &&
+    (ofAll.ms > limit || (ofKey.ms <= limit && ofKey.ms <= KEY_MARGIN * ofAll.ms));
+  return [...outages, ...keyOutages.filter((ofKey) => !outages.some((ofAll) => repeats(ofKey, ofAll)))].sort(
+    (a, b) => b.ms - a.ms,
+  );
+}
+
 export function outageDetails(
-  { outages, wasAsked }: Measurement,
+  measurement: Measurement,
   health: HealthLog,
   { limit, cluster, loss }: OutageOptions,
 ): OutageDetails {
-  const longest = outages.toSorted((a, b) => b.ms - a.ms).slice(0, MAX_OUTAGES);
+  const { wasAsked, lastingRounds } = measurement;
+  const longest = rankedOutages(measurement, limit).slice(0, MAX_OUTAGES);
+  const leftOut = Object.entries(measurement.leftOut).filter(([, ms]) => ms >= MIN_LEFT_OUT_MS);
   const faults = longest.length === 0 ? [] : faultsWithLeaders(health, cluster?.leaderRole !== DEFAULT_ROLE);
   return {
     outages: longest.map((outage) => ({ ...outage, after: faultBefore(outage, faults) })),
+    ...(leftOut.length > 0 && { leftOut: Object.fromEntries(leftOut) }),
+    ...(limit !== undefined && { lastingRounds }),
     wasAsked,
     limit: limit ?? null,
     leaderRole: cluster?.leaderRole ?? null,
@@ -56,11 +86,35 @@ export function outageDetails(
 export const formatOutageLength = (ms: number): string =>
   ms < 999.5 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`;
 
-/** Returns words such as `3.7 s, after crash n3 (leader)`. */
-export function describeLongestOutage({ outages: [longest], wasAsked }: OutageDetails): string {
-  if (longest === undefined)
-    return wasAsked ? 'none' : 'not measured, because no write was invoked while a majority was healthy';
-  return `${formatOutageLength(longest.ms)}, ${longest.after === null ? 'before any fault' : `after ${longest.after.text}`}`;
+function describeOutage({ ms, key, after }: Outage): string {
+  const ofKey = key === undefined ? '' : ` for key ${JSON.stringify(key)}`;
+  return `${formatOutageLength(ms)}${ofKey}, ${after === null ? 'before any fault' : `after ${after.text}`}`;
+}
+
+/** Returns words such as `3.7 s, after crash n3 (leader); not counted: 2.0 s with too many faulty nodes`. */
+export function describeLongestOutage({ outages, wasAsked, leftOut = {} }: OutageDetails): string {
+  const [longest] = outages;
+  if (longest === undefined && !wasAsked)
+    return 'not measured, because no write was invoked while a majority was healthy';
+
+  const ofAll = outages.find(({ key }) => key === undefined);
+  const parts = Object.entries(leftOut).map(
+    ([reason, ms]) => `${formatOutageLength(ms)} ${LEFT_OUT_WORDS[reason as LeftOutReason]}`,
+  );
+  return [
+    longest === undefined ? 'none' : describeOutage(longest),
+    ...(longest === ofAll
+      ? []
+      : [`for all keys: ${ofAll === undefined ? 'none' : formatOutageLength(ofAll.ms)}`]),
+    ...(parts.length === 0 ? [] : [`not counted: ${joinWithAnd(parts)}`]),
+  ].join('; ');
+}
+
+/** A short fault can cause a long outage too, so a run without a lasting fault has still tested something. */
+export function outageCaveats({ limit, lastingRounds }: OutageDetails): readonly OwnCaveat[] {
+  if (limit === null || lastingRounds !== 0) return [];
+  const reason = `no tolerated fault outlasted require.outage (${formatOutageLength(limit)})`;
+  return [{ stance: 'scope', cause: 'not-exercised', part: 'outage', reason }];
 }
 
 type Judgement = Conclusion & { readonly summary: string; readonly anomalies?: readonly Anomaly[] };
@@ -68,16 +122,57 @@ type Judgement = Conclusion & { readonly summary: string; readonly anomalies?: r
 export function judgeOutages(
   details: OutageDetails,
   limit: number,
-  { longestWait, longestGap, interrupted }: Measurement,
-  { memberChange }: HealthLog,
+  measurement: Measurement,
+  meter: OutageMeter,
 ): Judgement {
+  const { longestGap, interrupted } = measurement;
+  const { cluster, health } = meter;
   const [longest] = details.outages;
   const allowed = `require.outage allows ${formatOutageLength(limit)}`;
-  if (longest !== undefined && longest.ms > limit) {
+  const excessIfTolerating = (tolerates: number): MeasuredOutage | undefined =>
+    rankedOutages(meter.measure({ ...cluster, tolerates }), limit).find(({ ms }) => ms > limit);
+
+  // The healthy nodes were never asked if all clients were kept waiting by the others.
+  const isUnasked = ({ waitAtFaultyNode = 0 }: MeasuredOutage): boolean => waitAtFaultyNode > limit;
+  if (
+    longest !== undefined &&
+    longest.ms > limit &&
+    !details.outages.every((one) => one.ms <= limit || isUnasked(one))
+  ) {
+    const { majority, key } = longest;
+    const faultyCount = cluster.kinds.flat().length - majority.length;
     const loss = details.loss === undefined ? '' : `, with background loss (${details.loss})`;
-    const summary = `outage of ${describeLongestOutage(details)}${loss}: ${joinWithAnd(longest.majority)} ${longest.majority.length === 1 ? 'was' : 'were'} healthy, but no write succeeded; ${allowed}`;
+    const hasHungDisk = health.impairments.some(
+      ({ fault, from, until }) =>
+        fault !== undefined && hangsDisk(fault, limit) && from < longest.until && longest.from < until,
+    );
+    const summary = [
+      `outage of ${describeOutage(longest)}${loss}: ${joinWithAnd(majority)} ${majority.length === 1 ? 'was' : 'were'} healthy, but no write ${key === undefined ? '' : 'of that key '}succeeded`,
+      allowed,
+      faultyCount > 1 &&
+        excessIfTolerating(1) === undefined &&
+        `${faultyCount} nodes were faulty, so set \`system.tolerates\` if the system tolerates fewer`,
+      hasHungDisk &&
+        'if the system need not replace a node whose disk hangs, lower the `delay` of `disk`, or list `explore.faults` without `disk`',
+    ]
+      .filter(Boolean)
+      .join('; ');
     return { ...INVALID, summary, anomalies: [{ kind: 'outage', summary }] };
   }
+  if (longest !== undefined && longest.ms > limit)
+    return {
+      ...SUSPECT,
+      summary: `writes waited at faulty nodes for ${formatOutageLength(longest.ms)} while none succeeded, which may be an outage; ${allowed}, so set \`workload.opTimeout\` well below that`,
+    };
+
+  // One of two nodes is no majority, but a pair is usually built to survive the loss of one.
+  const hasPair = cluster.tolerates === undefined && cluster.kinds.some(({ length }) => length === 2);
+  const ofPair = hasPair ? excessIfTolerating(1) : undefined;
+  if (ofPair !== undefined)
+    return {
+      ...DOUBT,
+      summary: `no write ${ofPair.key === undefined ? '' : `of key ${JSON.stringify(ofPair.key)} `}succeeded for ${formatOutageLength(ofPair.ms)} while one node of a pair was faulty; ${allowed}, so set \`system.tolerates\` to 1 if the pair must serve then, or else to 0`,
+    };
 
   if (!details.wasAsked)
     return {
@@ -90,11 +185,7 @@ export function judgeOutages(
       ...SUSPECT,
       summary: `the run ended early, ${formatOutageLength(interrupted)} into an outage; ${allowed}, so let it run on, or raise \`maxSteps\` if that ended it`,
     };
-  if (longestWait > limit)
-    return {
-      ...SUSPECT,
-      summary: `a write waited for ${formatOutageLength(longestWait)} while none succeeded, which may be an outage; ${allowed}, so set \`workload.opTimeout\` well below that`,
-    };
+  const { memberChange } = health;
   if (memberChange !== undefined && longestGap > limit)
     return {
       ...DEFECT,

@@ -27,7 +27,7 @@ import { discoverFaultMoments } from './survey.ts';
 import { saveSeedPlan } from './seed-plan.ts';
 import { threadExecutor } from './thread-executor.ts';
 import { allowsLastingFaults, lacksSpareNode } from '../space/lasting.ts';
-import { bestAddition } from '../report/best-addition.ts';
+import { bestAddition, suggestedFaults } from '../report/best-addition.ts';
 
 export interface ExplorationHooks {
   readonly signal: AbortSignal;
@@ -248,7 +248,11 @@ async function reportOf(
     exposure: explored.exposure,
     bestAddition: bestAddition(context.space, situations),
     ...(plan.require.outage === undefined && allowsLastingFaults(context.space) && { mayLimitOutages: true }),
-    ...(lacksSpareNode(context.space) && { lacksSpareNode: true }),
+    ...(lacksSpareNode(context.space)
+      ? { lacksSpareNode: true }
+      : plan.require.outage !== undefined &&
+        allowsLastingFaults(context.space) && { drawsLastingFaults: true }),
+    suggestedFaults: suggestedFaults(context.space),
     traits: traits.report,
     earlier,
   });

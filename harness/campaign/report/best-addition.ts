@@ -29,3 +29,10 @@ export function bestAddition(
   const [field] = lacked.toSorted((a, b) => count(b) - count(a));
   return untestedSituations(situations)[0]?.advice ?? (field && `add \`${field}\` to \`system.status\``);
 }
+
+/** Returns the faults of the search together with `move` and `dns`, if those would be new and the nodes can survive them. */
+export function suggestedFaults({ faults, usesNames }: SearchSpace): readonly string[] | undefined {
+  const added = (['move', 'dns'] as const).filter((name) => faults?.families.includes(name) === false);
+  if (faults === undefined || usesNames !== true || added.length < 2) return undefined;
+  return [...faults.families, ...(faults.modes.includes('forget') ? ['forget'] : []), ...added];
+}

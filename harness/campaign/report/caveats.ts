@@ -14,7 +14,8 @@ export interface CaveatFields {
   readonly failures: readonly FailureGroup[];
   readonly unknowns: readonly FailureGroup[];
   readonly tests?: unknown;
-  readonly exposure?: Pick<Exposure, 'steps'> | undefined;
+  readonly exposure?: Pick<Exposure, 'steps' | 'lastingRounds'> | undefined;
+  readonly drawsLastingFaults?: boolean | undefined;
   readonly uncheckedInvariants?:
     | readonly { readonly name: string; readonly fields: readonly string[] }[]
     | undefined;
@@ -38,7 +39,10 @@ export function withCampaignCaveats<Report extends CaveatFields>(
   counted: readonly CountedCaveat[],
 ): Report & { readonly caveats: readonly CountedCaveat[] } {
   const ofSeeds = sumCaveats(
-    counted.filter(({ seeds, cause }) => seeds !== undefined && cause !== 'no-faults'),
+    counted.filter(
+      ({ seeds, cause, part }) =>
+        seeds !== undefined && cause !== 'no-faults' && !(part === 'outage' && report.drawsLastingFaults),
+    ),
   ).filter((caveat) => !isGap(caveat) || caveat.seeds >= report.tally.valid + (report.tally.known ?? 0));
   const leftOut = ofSeeds.filter(isOmission);
   return {
@@ -85,6 +89,16 @@ export function caveatsOfWhole(report: CaveatFields): readonly Caveat[] {
     const reason = `no seed interrupted these steps: ${spared.map(({ procedure, name }) => `${name} of ${procedure}`).join(', ')}`;
     caveats.push({ check: 'faults', part: 'steps', stance: 'scope', cause: 'not-exercised', reason });
   }
+
+  if (report.drawsLastingFaults === true && report.exposure?.lastingRounds === 0 && failures.length === 0)
+    caveats.push({
+      check: 'availability',
+      part: 'outage',
+      stance: 'unchecked',
+      cause: 'not-exercised',
+      reason: 'require.outage was not tested: no tolerated fault outlasted it in any round',
+      remedy: 'raise `--seeds`',
+    });
 
   if (uncheckedInvariants.length > 0)
     caveats.push({

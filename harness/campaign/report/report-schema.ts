@@ -113,6 +113,8 @@ export const campaignReportSchema = z.object({
   bestAddition: z.string().optional(),
   lacksSpareNode: z.boolean().optional(),
   mayLimitOutages: z.boolean().optional(),
+  drawsLastingFaults: z.boolean().optional(),
+  suggestedFaults: z.array(z.string()).readonly().optional(),
   exposure: z
     .object({
       leaderChanges: wholeNumber.optional(),
@@ -120,6 +122,7 @@ export const campaignReportSchema = z.object({
       requests: z.array(z.string()).readonly(),
       fileOperations: z.array(z.string()).readonly(),
       tornWrites: wholeNumber.optional(),
+      lastingRounds: wholeNumber.optional(),
       steps: z
         .array(
           z.object({

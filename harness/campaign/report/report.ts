@@ -127,6 +127,10 @@ export interface CampaignReport {
   readonly bestAddition?: string | undefined;
   /** Set if the plan has no `require.outage`, although a search could then draw lasting faults. */
   readonly mayLimitOutages?: boolean | undefined;
+  /** Set if the plan has `require.outage`, and the search may draw lasting faults. */
+  readonly drawsLastingFaults?: boolean | undefined;
+  /** For nodes that know each other by name: a value of `explore.faults` that adds the faults of names. */
+  readonly suggestedFaults?: readonly string[] | undefined;
   /** Set if the plan has `require.outage`, but too few nodes for lasting faults. */
   readonly lacksSpareNode?: boolean | undefined;
   /** What the search measured of a program, and how it fitted the seeds. After `merge`, that of one shard. */

@@ -5,6 +5,7 @@
 import { MIN_NODES_BY_TARGET } from '../../../nemesis/entry.ts';
 import type { NemesisEntry } from '../../../nemesis/faults/index.ts';
 import { shapes } from '../../../nemesis/grudge.ts';
+import { portField } from '../../../nemesis/link-sets.ts';
 import { subSeed } from '../../../nemesis/random.ts';
 import type { Topology } from '../../hosts/topology.ts';
 import { planTopology, type Plan } from '../../plan/index.ts';
@@ -22,8 +23,9 @@ export interface FaultLimits {
 const SEVERITY_FIELDS: { readonly [fault: string]: readonly string[] } = {
   disk: ['trouble'],
   clock: ['mode', 'offset', 'drift', 'period'],
-  delay: ['links'],
-  packet: ['links'],
+  partition: ['port'],
+  delay: ['links', 'port'],
+  packet: ['links', 'port'],
 };
 
 export function faultLimitsOf(plan: Plan): FaultLimits | undefined {
@@ -89,9 +91,15 @@ function withSeverityOf(model: NemesisEntry, drawn: NemesisEntry): NemesisEntry 
     }
     case 'flip':
       return model.target === 'all' ? { ...model, timing: drawn.timing } : drawn;
+    case 'partition':
+      return { ...drawn, ...portField(model) };
     case 'delay':
     case 'packet':
-      return model.links === 'all' ? drawn : { ...(drawn as typeof model), links: model.links };
+      return {
+        ...(drawn as typeof model),
+        ...(model.links !== 'all' && { links: model.links }),
+        ...portField(model),
+      };
     default:
       return drawn;
   }

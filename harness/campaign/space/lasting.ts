@@ -1,6 +1,7 @@
 /**
  * Draws the faults that last, for a plan with `require.outage`. They follow the usual faults of a seed. Each hits one node, and
- * there are never more than a majority can spare, so one stays healthy wherever they fall.
+ * there are never more than the system tolerates. Some seeds add one short fault meanwhile, after which the cluster must recover
+ * without the nodes that are away.
  */
 import type { FaultName, NemesisEntry } from '../../../nemesis/faults/index.ts';
 import { minorityOf } from '../../../nemesis/grudge.ts';
@@ -28,20 +29,36 @@ export interface LastingFaults {
 /** The parts of a variation that lasting faults depend on, or change. */
 interface Seed extends Record<'nodes' | 'time' | 'clients' | 'opTimeout', number> {
   readonly scenarios?: readonly string[];
+  readonly extraSettle?: number | undefined;
   readonly lasting?: LastingFaults;
 }
 
 /** The other seeds end with the periods without faults, which show other bugs. */
 const LASTING_PERCENT = 85;
 const LEADER_PERCENT = 70;
-/** A node that is wholly away is the case that every system is designed for, so most faults cut only some links. */
-const FAMILIES: readonly FaultName[] = [
-  ...Array<FaultName>(9).fill('partition'),
-  'crash',
+/**
+ * A node that is wholly away is the case that every system is designed for, so most faults cut only some links. The first fault
+ * of each seed has the next type in this list, so that even a short search has them all.
+ */
+const FAMILIES: readonly FaultName[] = (
+  ['disk', 'crash', 'move', 'disk', 'pause', 'dns', 'power-loss', 'disk', 'shutdown'] as const
+).flatMap((family) => [family, 'partition'] as const);
+const SHORT_FAULT_PERCENT = 50;
+const SHORT_FAMILIES: readonly FaultName[] = [
+  'partition',
+  'partition',
+  'partition',
   'pause',
-  'power-loss',
-  'shutdown',
+  'crash',
+  'move',
+  'dns',
 ];
+/** The length of a short fault, in elections. */
+const SHORT_LENGTHS = [0.5, 2, 4, 8];
+/** Each sync of a hung disk takes this many times the limit. */
+const HUNG_SYNC_LIMITS = 1.5;
+/** The nodes must still be away when the limit is over, although their faults may start late. */
+const MARGIN = 1.1;
 const CUTS: readonly Fields[] = [
   ...Array<Fields>(6).fill({ shape: 'partial' }),
   { shape: 'one', direction: 'in' },
@@ -87,14 +104,23 @@ export function withLastingFaults<Variation extends Seed>(
   const healAt = faults.dense === undefined ? variation.time : faultEndTime(variation.time);
   // Without a pause, the nodes that were away are still behind.
   const after = roundToThreeDigits(healAt + pick([0.1, 1, 3], random) * pace);
-  const enoughAfter = Math.ceil(after + Math.max(limit / 4, ELECTIONS_TO_NOTICE * election));
+  const notice = Math.max(limit / 4, ELECTIONS_TO_NOTICE * election);
+  const short = drawShortFault(faults, after + pick([0.2, 1], random) * notice, election, random);
+  const enoughAfter = Math.ceil(
+    Math.max(after + MARGIN * limit + (short?.length ?? 0), (short?.end ?? after) + notice),
+  );
   const time = Math.ceil(enoughAfter + 1.25 * limit);
 
-  const nemesis = targets.map((target) => {
-    const fault = pick(families, random);
+  const hungSync = roundToThreeDigits(HUNG_SYNC_LIMITS * limit);
+  const nemesis = targets.map((drawn, nth) => {
+    const fault = nth === 0 ? families.at(seed % families.length)! : pick(families, random);
+    // To the others, a follower whose disk hangs is only a paused one.
+    const target = fault === 'disk' && nth === 0 && drawn === 'one' && faults.hasRoles ? 'leader' : drawn;
     const cut = fault === 'partition' && { ...pick(CUTS, random), mode: pick(faults.modes, random) };
-    return entry({ fault, ...cut, target, after, for: time, every: 2 * time });
+    const hang = fault === 'disk' && { trouble: 'slow', delay: hungSync };
+    return entry({ fault, ...cut, ...hang, target, after, for: time, every: 2 * time });
   });
+  if (short !== undefined) nemesis.push(entry({ ...short.fields, every: 2 * time }));
 
   const isOpen = (field: string): boolean => !chosenFields.includes(field);
   return {
@@ -104,9 +130,29 @@ export function withLastingFaults<Variation extends Seed>(
     ...(isOpen('opTimeout') && {
       opTimeout: Math.min(variation.opTimeout, roundToThreeDigits(limit / TIMEOUTS_PER_LIMIT)),
     }),
+    // The last sync of a hung disk outlasts the fault.
+    ...(nemesis.some(({ fault }) => fault === 'disk') && {
+      extraSettle: (variation.extraSettle ?? 0) + hungSync,
+    }),
     scenarios: [...(variation.scenarios ?? []), LASTING_SCENARIO],
     lasting: { healAt, nemesis, enoughAfter, time },
   };
+}
+
+function drawShortFault(
+  { families, modes, hasRoles }: FaultSpace,
+  after: number,
+  election: number,
+  random: Random,
+): { readonly fields: Fields; readonly length: number; readonly end: number } | undefined {
+  const allowed = SHORT_FAMILIES.filter((family) => families.includes(family));
+  if (allowed.length === 0 || !chance(SHORT_FAULT_PERCENT, random)) return undefined;
+
+  const fault = pick(allowed, random);
+  const target = hasRoles && chance(LEADER_PERCENT, random) ? 'leader' : 'one';
+  const length = pick(SHORT_LENGTHS, random) * election;
+  const cut = fault === 'partition' && { shape: 'one', mode: pick(modes, random) };
+  return { fields: { fault, ...cut, target, after, for: length }, length, end: after + length };
 }
 
 /** Makes an entry end before the lasting faults begin. Returns none if it would then never start, or if its nodes would not be healthy again. */
@@ -122,17 +168,23 @@ function drawTargets(plan: Plan, nodes: number, hasRoles: boolean, random: Rando
   const spare = spareNodesOf(plan, nodes);
   if (spare.length === 0) return [];
 
-  const targets = chance(75, random) ? spare : [pick(spare, random)];
+  const { tolerates = spare.length } = plan.system;
+  const start = tolerates < spare.length ? random.int(spare.length) : 0;
+  const most = [...spare.slice(start), ...spare.slice(0, start)].slice(0, tolerates);
+  const targets = chance(75, random) ? most : [pick(spare, random)];
   if (!hasRoles || !chance(LEADER_PERCENT, random)) return targets;
   return ['leader', ...targets.slice(1).filter((target) => target === 'one')];
 }
 
-/** Returns a target for each node that a majority can do without. */
+/** Returns a target for each node that may be among the faulty ones. */
 function spareNodesOf(plan: Plan, nodes: number): readonly string[] {
+  const { tolerates } = plan.system;
+  const spareOf = (count: number): number =>
+    tolerates === undefined ? minorityOf(count) : Math.min(tolerates, count - 1);
   const kinds = Object.entries(planTopology(plan).kinds);
   return kinds.length > 1
-    ? kinds.flatMap(([kind, members]) => Array<string>(minorityOf(members.length)).fill(kind))
-    : Array<string>(minorityOf(nodes)).fill('one');
+    ? kinds.flatMap(([kind, members]) => Array<string>(spareOf(members.length)).fill(kind))
+    : Array<string>(spareOf(nodes)).fill('one');
 }
 
 /** A plan that keeps its own faults gets lasting ones of the same types. */

@@ -3,6 +3,7 @@ import type { FaultName } from '../../../nemesis/faults/index.ts';
 import { roundToThreeDigits } from '../../plan/faults/draw.ts';
 import type { FaultSpace } from '../../plan/faults/drawing.ts';
 import type { HostEntry, SystemEntry } from '../../plan/fields/catalogue.ts';
+import { ownProperty } from '../../plan/fields/diagnostic.ts';
 import { findHost, isSimulator, runsPrograms } from '../../hosts/registry.ts';
 import { COMMAND_FAULTS } from '../../hosts/settings/attach.ts';
 import { isSystemPath } from '../../hosts/system-path.ts';
@@ -58,6 +59,13 @@ export function possibleFaults({ system }: Plan, host: HostEntry): readonly Faul
   const lacking: readonly string[] =
     at === undefined ? [] : COMMAND_FAULTS.filter((name) => !(name in commands));
   return host.faults.filter((name) => !lacking.includes(name));
+}
+
+/** A program learns the addresses of its peers only through a list with `{ip}`, so without one it must use their names. */
+export function knowsPeersByName({ system }: Plan, entry: SystemEntry): boolean {
+  const lists = JSON.stringify(ownProperty(system.described ?? system.extension, 'lists') ?? {});
+  const hasSockets = entry.isProgram === true || entry.usesSockets === true;
+  return system.nodes > 1 && hasSockets && entry.storesAddresses !== true && !lists.includes('{ip}');
 }
 
 /** Returns the options that the system lets a search vary. A plan with variants or subsets makes its own choices. */

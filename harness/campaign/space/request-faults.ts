@@ -25,7 +25,11 @@ export function requestFaultsOf(plan: Plan, host: HostEntry): readonly FaultName
   const { at, faults: commands = {} } = system.described ?? system.extension ?? {};
   const wanted = explore.faults === 'all' ? INTERRUPTING_FAULTS : (explore.faults ?? DEFAULT_FAULTS);
   return wanted.filter(
-    (fault) => host.available && host.faults.includes(fault) && (at === undefined || fault in commands),
+    (fault): fault is FaultName =>
+      fault !== 'forget' &&
+      host.available &&
+      host.faults.includes(fault) &&
+      (at === undefined || fault in commands),
   );
 }
 

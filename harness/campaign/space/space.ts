@@ -28,7 +28,13 @@ import { hostsFor } from '../../plan/host-of.ts';
 import { faultLimitsOf, type FaultLimits } from './fault-limits.ts';
 import { isProcedureEntry, keptFaultsOf, ownFaultTypesOf } from './kept-faults.ts';
 import { fitsRun } from './scenarios/scene.ts';
-import { dependsOnTime, possibleFaults, programDefaults, scenarioSpace } from './program-defaults.ts';
+import {
+  dependsOnTime,
+  knowsPeersByName,
+  possibleFaults,
+  programDefaults,
+  scenarioSpace,
+} from './program-defaults.ts';
 import { hasSetup } from '../../run/plan/sandbox/copy-trial.ts';
 import { revalidate } from '../../plan/revalidate.ts';
 import { requestFaultsOf } from './request-faults.ts';
@@ -63,6 +69,8 @@ export interface SearchSpace {
   /** The simulator's network and disk settings. The plans of external programs ignore them. */
   readonly sim: Required<NonNullable<Exploration['sim']>>;
   readonly lanes: Choice<number>;
+  /** Whether the nodes know each other by name, on a host that can move them. */
+  readonly usesNames?: boolean;
   /** The marks that can trigger faults, if the system declares any. */
   readonly marks: readonly string[];
   /** Undefined if every seed uses the plan's own faults. */
@@ -129,12 +137,16 @@ export function buildSpace(givenPlan: Plan, catalogue: Catalogue, host: Plan['ho
   const { workload } = plan;
   const time = explore.time ?? [plan.time];
   const { takesAnyFault, isTimed } = experimentOf(plan);
-  const families = takesAnyFault ? faultSpaceOf(plan, system, hostEntry) : undefined;
+  const families = takesAnyFault
+    ? faultSpaceOf(plan, system, hostEntry, givenPlan.explore?.faults)
+    : undefined;
   const faults = families && { ...families, ...scenarioSpace({ ...givenPlan, host }, system) };
   const { min, max } = system.nodes;
-  const sizes = [...new Set([...CLUSTER_SIZES.map((n) => clamp(n, min, max)), plan.system.nodes])].sort(
-    (a, b) => a - b,
-  );
+  const { nodes: ownSize, tolerates = 0 } = plan.system;
+  // What a plan tolerates need not hold for a smaller cluster, once it is no minority of that.
+  const sizes = [...new Set([...CLUSTER_SIZES.map((n) => clamp(n, min, max)), ownSize])]
+    .filter((size) => size >= ownSize || size > 2 * tolerates)
+    .sort((a, b) => a - b);
   // Code that runs on a single node need not replicate anything.
   const isSingle = plan.system.nodes === 1 && (isSystemPath(plan.system.name) || system.nodes.default > 1);
   const keptFaults = faults ? keptFaultsOf(plan) : [];
@@ -178,6 +190,7 @@ export function buildSpace(givenPlan: Plan, catalogue: Catalogue, host: Plan['ho
       ...explore.sim,
     },
     lanes: explore.lanes ?? LANE_COUNTS,
+    usesNames: possibleFaults(plan, hostEntry).includes('move') && knowsPeersByName(plan, system),
     marks: Object.keys(system.marks ?? {}),
     faults,
     ...(keptFaults.length > 0 && { keptFaults }),
@@ -197,6 +210,7 @@ function faultSpaceOf(
   plan: Plan,
   system: SystemEntry,
   host: HostEntry,
+  listed: Exploration['faults'],
 ): Pick<FaultSpace, 'families' | 'modes' | 'triggers'> | undefined {
   const hasProcedure = plan.nemesis.some(isProcedureEntry);
   const ownTypes = hasProcedure ? ownFaultTypesOf(plan) : [];
@@ -209,19 +223,40 @@ function faultSpaceOf(
     return undefined;
   if (!host.available) return undefined;
   const all = possibleFaults(plan, host).filter(
-    (name) => faultDefinitions[name].exploration.isNeverDrawn !== true,
+    (name) =>
+      (faultDefinitions[name].exploration.isNeverDrawn ?? faultDefinitions[name].exploration.mustBeNamed) !==
+      true,
   );
   const families: readonly FaultName[] =
     requestedFaults === undefined
       ? all.filter((name) => faultDefinitions[name].exploration.isOptIn !== true)
       : requestedFaults === 'all'
         ? all
-        : requestedFaults;
+        : [...new Set(requestedFaults.map((name) => (name === 'forget' ? 'partition' : name)))];
   return {
     families,
-    modes: system.protocol === undefined ? host.modes : messageCutModes(plan),
+    modes:
+      system.protocol === undefined ? cutModesOf(plan, system, host.modes, listed) : messageCutModes(plan),
     triggers: plan.explore?.triggers ?? [],
   };
+}
+
+/**
+ * `listed` is the plan's own `explore.faults`. A correct system may need minutes to notice a forgotten connection, so by default
+ * only a plan that limits outages gets `forget`. Without sockets, it would only repeat `discard`.
+ */
+function cutModesOf(
+  { nemesis, require }: Plan,
+  { isProgram, usesSockets }: SystemEntry,
+  modes: FaultSpace['modes'],
+  listed: Exploration['faults'],
+): FaultSpace['modes'] {
+  const isOwn = nemesis.some((entry) => entry.fault === 'partition' && entry.mode === 'forget');
+  const isDefault = isOwn || (require.outage !== undefined && (isProgram === true || usesSockets === true));
+  const named = listed === 'all' ? [] : listed;
+  const forgets = named === undefined ? isDefault : named.includes('forget');
+  const hasOthers = !forgets || named?.includes('partition') !== false;
+  return modes.filter((mode) => (mode === 'forget' ? forgets : hasOthers));
 }
 
 /** Partitions in Maelstrom and in the labs drop messages, so another mode is generated only if the plan uses it. */

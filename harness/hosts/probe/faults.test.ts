@@ -70,8 +70,8 @@ describe('every fault', { tags: ['deep'] }, () => {
   );
 });
 
-/** An upgrade needs two releases of a program, a hold a compiled one, a rejoin a cluster and a procedure a module; their own tests provide them. */
-const FAULTS_TESTED_ELSEWHERE: readonly string[] = ['upgrade', 'hold', 'rejoin', 'procedure'];
+/** An upgrade needs two releases of a program, a hold a compiled one, a rejoin a cluster, a procedure a module, and `move` and `dns` names; their own tests provide them. */
+const FAULTS_TESTED_ELSEWHERE: readonly string[] = ['upgrade', 'hold', 'rejoin', 'procedure', 'move', 'dns'];
 
 test.each(PROBED_HOSTS)(
   'the table of expected fault effects has a row for every fault of host %s',

@@ -306,6 +306,7 @@ export class Pipe {
       case 'reset':
         return true;
       case 'stall':
+      case 'forget':
         return this.#queuedBytes < MAX_STALLED_BYTES;
       case 'open':
         return (

@@ -33,7 +33,7 @@ export const allHosts: Catalogue['hosts'] = Object.fromEntries(
 );
 
 function createHostEntry(
-  { faults: supported, cutModes, maxNodes }: HostDefinition,
+  { faults: supported, cutModes, tellsPortsApart, maxNodes }: HostDefinition,
   limits: readonly FaultLimit[] = [],
 ): HostEntry {
   const lacks = Object.fromEntries(limits.flatMap((limit) => limit.faults.map((name) => [name, limit.why])));
@@ -43,6 +43,7 @@ function createHostEntry(
       supported.includes(name) && !(name in lacks) ? [name] : [],
     ),
     modes: cutModes,
+    ...(tellsPortsApart && { tellsPortsApart }),
     ...(limits.length > 0 && { lacks }),
     ...(maxNodes !== undefined && { maxNodes }),
   };

@@ -61,7 +61,7 @@ export interface ValidationContext {
   readonly isProgram: boolean;
 }
 
-interface FaultExploration {
+export interface FaultExploration {
   /** Generates random parameters in plan syntax. Omitted fields take their defaults. */
   draw(drawing: FaultDrawContext): DrawnFields;
   /** The fault takes effect as soon as it starts. Other faults need traffic to be observed. */
@@ -72,6 +72,8 @@ interface FaultExploration {
   readonly mayBeInstant?: true;
   /** Generated only if the plan asks for the fault, because it breaks a guarantee that nodes may rely on. */
   readonly isOptIn?: true;
+  /** Generated only if the plan names the fault: `all` leaves it out, because many correct systems do not survive it. */
+  readonly mustBeNamed?: true;
   /** Never generated, because only a plan can supply the parameters. */
   readonly isNeverDrawn?: true;
   /** Minimum number of nodes. Defaults to 1. */

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { LINK_SETS } from '../../../nemesis/entry.ts';
 import { faults } from '../../../nemesis/faults/index.ts';
-import { linkSetText } from '../../../nemesis/link-sets.ts';
+import { linkSetText, portField, portText } from '../../../nemesis/link-sets.ts';
 import { chance, logUniform } from './draw.ts';
 import { duration, strictObjectSchema } from '../fields/fields.ts';
 import { linksField, groupBidirectionalLinks } from '../fields/links.ts';
@@ -12,7 +12,7 @@ import { parseDurationAmount, isZero } from './amounts.ts';
 import { MANUAL_TIMING, choicesForLinks } from './manual.ts';
 import { drawLinks, formatRoundedDuration as drawnDuration, longestDelay } from './drawing.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
-import { faultField, timingFields, commonScheduleFields } from './fields.ts';
+import { faultField, portSchema, timingFields, commonScheduleFields } from './fields.ts';
 
 const { defaults } = faults.delay;
 const JITTER_HELP = 'Maximum random delay added on top of `delay`, chosen per message.';
@@ -22,12 +22,14 @@ const planEntrySchema = strictObjectSchema({
   links: z.enum(LINK_SETS).prefault(defaults.links).describe('The links to affect.'),
   delay: duration().prefault(formatDuration(defaults.delay)).describe('Delay added to every message.'),
   jitter: duration().prefault(formatDuration(defaults.jitter)).describe(JITTER_HELP),
+  port: portSchema,
   ...timingFields('delay'),
 });
 
 const scheduleEntrySchema = strictObjectSchema({
   ...commonScheduleFields('delay'),
   links: linksField.describe('The links to delay.'),
+  port: portSchema,
   delay: duration().describe('Delay added to every message.'),
   jitter: duration().prefault('0s').describe(JITTER_HELP),
 });
@@ -38,7 +40,14 @@ export const delay: FaultDefinition<
   z.output<typeof scheduleEntrySchema>
 > = {
   entrySchema: planEntrySchema,
-  toEntry: ({ fault, links, delay, jitter }, timing) => ({ fault, links, delay, jitter, timing }),
+  toEntry: ({ fault, links, delay, jitter, port }, timing) => ({
+    fault,
+    links,
+    ...portField({ port }),
+    delay,
+    jitter,
+    timing,
+  }),
   toPlanFields: ({ timing: _, ...entry }) => entry,
   validate: checkAmounts,
 
@@ -47,14 +56,20 @@ export const delay: FaultDefinition<
   toEffect({ fault, delay, jitter, ...written }) {
     const links = groupBidirectionalLinks(written.links).flat();
     const jitterSuffix = jitter > 0 ? ` to ${formatDuration(roundToNanoseconds(delay + jitter))}` : '';
-    const description = `${plural(links.length, 'link')} +${formatDuration(delay)}${jitterSuffix}`;
-    return { fault, about: description, links, delay, jitter };
+    const description = `${plural(links.length, 'link')}${portText(written)} +${formatDuration(delay)}${jitterSuffix}`;
+    return { fault, about: description, links, ...portField(written), delay, jitter };
   },
-  toScheduleFields: ({ fault, links, delay, jitter }) => ({ fault, links, delay, jitter }),
+  toScheduleFields: ({ fault, links, delay, jitter, port }) => ({
+    fault,
+    links,
+    ...portField({ port }),
+    delay,
+    jitter,
+  }),
 
-  describe({ links, delay, jitter }) {
+  describe({ links, delay, jitter, port }) {
     const jitterSuffix = jitter > 0 ? ` + 0…${formatMilliseconds(jitter)}` : '';
-    return `delay ${linkSetText(links)} by ${formatMilliseconds(delay)}${jitterSuffix}`;
+    return `delay ${linkSetText(links)}${portText({ port })} by ${formatMilliseconds(delay)}${jitterSuffix}`;
   },
   evidence: () => '',
 

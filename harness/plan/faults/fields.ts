@@ -126,6 +126,11 @@ export function commonScheduleFields<Name extends FaultName>(fault: Name, positi
   };
 }
 
+/** The field `port` of the faults that hit links. */
+export const portSchema = boundedIntegerSchema(1, 65_535)
+  .optional()
+  .describe('Affects only the connections to this port, and the datagrams to and from it.');
+
 /** The node names of a schedule entry. */
 export const scheduledNodesSchema = z
   .array(z.string().regex(GROUP_NAME, { error: 'a node such as n1' }), { error: 'a list of nodes' })

@@ -5,10 +5,12 @@ import { clock } from './clock.ts';
 import { crash } from './crash.ts';
 import { delay } from './delay.ts';
 import { disk } from './disk.ts';
+import { dns } from './dns.ts';
 import { doFault } from './do.ts';
 import type { FaultDefinition } from './definition.ts';
 import { flip } from './flip.ts';
 import { hold } from './hold.ts';
+import { move } from './move.ts';
 import { packet } from './packet.ts';
 import { partition } from './partition.ts';
 import { pause } from './pause.ts';
@@ -29,6 +31,8 @@ const definitionsByFaultName = {
   upgrade,
   delay,
   packet,
+  move,
+  dns,
   clock,
   disk,
   flip,

@@ -1,7 +1,7 @@
 /** Defines the faults that hit whole nodes and have no parameter except the target. */
 import { faults } from '../../../nemesis/faults/index.ts';
 import { strictObjectSchema } from '../fields/fields.ts';
-import type { FaultEvidence } from './definition.ts';
+import type { FaultEvidence, FaultExploration } from './definition.ts';
 import { drawTarget, type FaultDrawContext, type DrawnFields } from './drawing.ts';
 import {
   commonScheduleFields,
@@ -37,14 +37,22 @@ interface NodeFaultTraits {
   readonly verb: string;
   /** Whether the fault has an effect even if it is healed at once. */
   readonly mayBeInstant: boolean;
+  /** Replaces the defaults of a fault that every search may draw, and that takes effect at once. */
+  readonly exploration?: Omit<FaultExploration, 'draw'>;
   readonly evidence?: (evidence: FaultEvidence) => string;
   /** The fault's line in the dashboard's menu. Without one, the dashboard does not offer it. */
   readonly menuLabel?: string;
 }
 
-export function defineNodeFault<Name extends 'crash' | 'pause' | 'shutdown'>(
+export function defineNodeFault<Name extends 'crash' | 'pause' | 'shutdown' | 'move' | 'dns'>(
   fault: Name,
-  { verb, mayBeInstant, evidence = () => '', menuLabel }: NodeFaultTraits,
+  {
+    verb,
+    mayBeInstant,
+    exploration = { takesEffectAtOnce: true },
+    evidence = () => '',
+    menuLabel,
+  }: NodeFaultTraits,
 ) {
   return {
     ...nodeFaultEffect,
@@ -61,7 +69,7 @@ export function defineNodeFault<Name extends 'crash' | 'pause' | 'shutdown'>(
     describe: ({ target }: { readonly target: Target }) => `${verb} ${describeTarget(target)}`,
     evidence,
     exploration: {
-      takesEffectAtOnce: true,
+      ...exploration,
       ...(mayBeInstant && { mayBeInstant }),
       draw: drawNodeFault,
     } as const,

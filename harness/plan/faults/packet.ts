@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { LINK_SETS } from '../../../nemesis/entry.ts';
 import { faults } from '../../../nemesis/faults/index.ts';
-import { linkSetText } from '../../../nemesis/link-sets.ts';
+import { linkSetText, portField, portText } from '../../../nemesis/link-sets.ts';
 import { probabilitiesOf, probabilitiesText } from '../../../nemesis/faults/packet.ts';
 import { chance, logUniform, roundToThreeDigits } from './draw.ts';
 import { strictObjectSchema, fractionSchema } from '../fields/fields.ts';
@@ -13,7 +13,7 @@ import { parseShareAmount, isZero } from './amounts.ts';
 import { MANUAL_TIMING, choicesForLinks } from './manual.ts';
 import { drawLinks } from './drawing.ts';
 import type { FaultDefinition, ValidationContext } from './definition.ts';
-import { faultField, timingFields, commonScheduleFields } from './fields.ts';
+import { faultField, portSchema, timingFields, commonScheduleFields } from './fields.ts';
 
 const { defaults } = faults.packet;
 const PROBABILITY_FIELDS = ['loss', 'duplicate', 'reorder'] as const;
@@ -39,6 +39,7 @@ const planEntrySchema = strictObjectSchema({
     .optional()
     .describe('Probability that a message is overtaken by later ones. Defaults to 0.'),
   late: lateSchema,
+  port: portSchema,
   ...timingFields('packet'),
 });
 
@@ -50,6 +51,7 @@ const scheduledProbabilitySchema = fractionSchema({
 const scheduleEntrySchema = strictObjectSchema({
   ...commonScheduleFields('packet'),
   links: linksField.describe('The links to affect.'),
+  port: portSchema,
   loss: scheduledProbabilitySchema.describe('Probability that a message is lost.'),
   duplicate: scheduledProbabilitySchema.describe('Probability that a message is duplicated.'),
   reorder: scheduledProbabilitySchema.describe('Probability that a message is overtaken by later ones.'),
@@ -62,7 +64,7 @@ export const packet: FaultDefinition<
   z.output<typeof scheduleEntrySchema>
 > = {
   entrySchema: planEntrySchema,
-  toEntry({ fault, links, loss, duplicate = 0, reorder = 0, late = 0 }, timing) {
+  toEntry({ fault, links, loss, duplicate = 0, reorder = 0, late = 0, port }, timing) {
     const isLossMeant = duplicate === 0 && reorder === 0 && late === 0;
     const chances = probabilitiesOf({
       loss: loss ?? (isLossMeant ? defaults.loss : 0),
@@ -70,7 +72,7 @@ export const packet: FaultDefinition<
       reorder,
       late,
     });
-    return { fault, links, timing, ...chances };
+    return { fault, links, ...portField({ port }), timing, ...chances };
   },
   toPlanFields: ({ timing: _, ...entry }) => entry,
   validate: (entry, context) =>
@@ -86,15 +88,21 @@ export const packet: FaultDefinition<
     const chances = probabilitiesOf(written);
     return {
       fault: 'packet',
-      about: `${plural(links.length, 'link')}: ${probabilitiesText(chances)}`,
+      about: `${plural(links.length, 'link')}${portText(written)}: ${probabilitiesText(chances)}`,
       links,
+      ...portField(written),
       ...chances,
     };
   },
-  toScheduleFields: (effect) => ({ fault: 'packet', links: effect.links, ...probabilitiesOf(effect) }),
+  toScheduleFields: (effect) => ({
+    fault: 'packet',
+    links: effect.links,
+    ...portField(effect),
+    ...probabilitiesOf(effect),
+  }),
 
   describe: (entry) =>
-    `packets of ${linkSetText(entry.links)} (${probabilitiesText(probabilitiesOf(entry))})`,
+    `packets of ${linkSetText(entry.links)}${portText(entry)} (${probabilitiesText(probabilitiesOf(entry))})`,
   evidence: ({ mangled }) =>
     typeof mangled === 'number' ? ` (${formatWithCommas(mangled)} messages hit)` : '',
 

@@ -2,7 +2,9 @@ import { z } from 'zod';
 import { describeCut } from '../../../nemesis/cut.ts';
 import { DIRECTIONS, CUT_MODES, PARTITION_SHAPES, type PartitionShape } from '../../../nemesis/entry.ts';
 import { faults } from '../../../nemesis/faults/index.ts';
+import { cutSuffix } from '../../../nemesis/faults/partition.ts';
 import { shapes } from '../../../nemesis/grudge.ts';
+import { portField, portText } from '../../../nemesis/link-sets.ts';
 import { chance, pick } from './draw.ts';
 import { strictObjectSchema } from '../fields/fields.ts';
 import { linksField, groupBidirectionalLinks } from '../fields/links.ts';
@@ -16,11 +18,11 @@ import {
 import { formatWithCommas } from '../../../platform/text/text.ts';
 import { MANUAL_TIMING, type ManualFaultChoice } from './manual.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
-import { faultField, targetSchema, timingFields, commonScheduleFields } from './fields.ts';
+import { faultField, portSchema, targetSchema, timingFields, commonScheduleFields } from './fields.ts';
 
 const { defaults } = faults.partition;
 const MODE_HELP =
-  '`stall` holds data until the partition heals, `reset` resets connections, and `discard` drops messages.';
+  '`stall` holds data until the partition heals, `reset` resets connections, and `discard` drops messages. With `forget`, the connections that exist stay silent for ever.';
 
 const planEntrySchema = strictObjectSchema({
   fault: faultField('partition'),
@@ -36,12 +38,14 @@ const planEntrySchema = strictObjectSchema({
   target: targetSchema
     .optional()
     .describe('The nodes to isolate, for the shapes `one`, `clients` and `partial`. Random by default.'),
+  port: portSchema,
   ...timingFields('partition'),
 });
 
 const scheduleEntrySchema = strictObjectSchema({
   ...commonScheduleFields('partition'),
   links: linksField.describe('The links to cut.'),
+  port: portSchema,
   mode: z.enum(CUT_MODES).prefault(defaults.mode).describe(MODE_HELP),
 });
 
@@ -56,11 +60,12 @@ export const partition: FaultDefinition<
   z.output<typeof scheduleEntrySchema>
 > = {
   entrySchema: planEntrySchema,
-  toEntry: ({ fault, shape, direction, mode, target }, timing) => ({
+  toEntry: ({ fault, shape, direction, mode, target, port }, timing) => ({
     fault,
     shape,
     direction,
     mode,
+    ...portField({ port }),
     ...(target !== undefined && { target }),
     timing,
   }),
@@ -68,15 +73,23 @@ export const partition: FaultDefinition<
   validate: checkShape,
 
   scheduleSchema: scheduleEntrySchema,
-  toEffect({ fault, links, mode }) {
+  toEffect({ fault, links, mode, port }) {
     const cut = groupBidirectionalLinks(links).flat();
-    return { fault, ...describeCut(cut), links: cut, mode };
+    const { isolated, about } = describeCut(cut);
+    return {
+      fault,
+      isolated,
+      about: about + cutSuffix({ mode, port }),
+      links: cut,
+      ...portField({ port }),
+      mode,
+    };
   },
-  toScheduleFields: ({ fault, links, mode }) => ({ fault, links, mode }),
+  toScheduleFields: ({ fault, links, mode, port }) => ({ fault, links, ...portField({ port }), mode }),
 
-  describe({ shape, direction, mode }) {
+  describe({ shape, direction, mode, port }) {
     const directionSuffix = direction === 'both' ? '' : `, direction ${direction}`;
-    return `partition (${shape}${directionSuffix}${mode === 'stall' ? '' : `, by ${mode}`})`;
+    return `partition (${shape}${directionSuffix}${mode === 'stall' ? '' : `, by ${mode}`})${portText({ port })}`;
   },
   evidence({ offered, delivered }) {
     if (typeof offered !== 'number' || typeof delivered !== 'number') return '';

@@ -27,6 +27,7 @@ export interface Catalogue {
 export type SystemEntry = Pick<
   SystemTraits,
   | 'nodes'
+  | 'tolerates'
   | 'bugs'
   | 'options'
   | 'operations'
@@ -39,6 +40,7 @@ export type SystemEntry = Pick<
   | 'readsEachNode'
   | 'readsOwnCopies'
   | 'usesSockets'
+  | 'storesAddresses'
   | 'usesFiles'
   | 'delivery'
 > & {
@@ -110,6 +112,7 @@ export type HostEntry =
       readonly available: true;
       readonly faults: readonly FaultName[];
       readonly modes: readonly CutMode[];
+      readonly tellsPortsApart?: true;
       /** The maximum number of nodes, if the host has a lower limit than systems do. */
       readonly maxNodes?: number;
       /** Why the host cannot inject one of its usual faults on this machine, by fault. */

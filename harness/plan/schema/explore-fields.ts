@@ -91,12 +91,12 @@ export const exploreSchema = strictObjectSchema({
     .optional()
     .describe('Network and disk behavior while no fault is active.'),
   faults: z
-    .union([z.literal('all'), z.array(z.enum(FAULT_NAMES))], {
+    .union([z.literal('all'), z.array(z.enum([...FAULT_NAMES, 'forget']))], {
       error: 'all, or a list of faults',
     })
     .optional()
     .describe(
-      "Fault types to pick from, replacing the entries of `nemesis` other than procedures, actions and those with `on`. By default the plan's `nemesis` is kept, or all types are used if it is empty. For a program, the default is the types in `nemesis`.",
+      "Fault types to pick from, replacing the entries of `nemesis` other than procedures, actions and those with `on`. By default the plan's `nemesis` is kept, or all types are used if it is empty. For a program, the default is the types in `nemesis`. `forget` stands for partitions in that mode. `all` leaves out `move`, `dns` and `forget`.",
     ),
   ...swarmFields,
   lanes: choiceSchema(

@@ -93,6 +93,11 @@ export const planSchema = strictObjectSchema({
     nodes: boundedIntegerSchema(1, MAX_NODES)
       .optional()
       .describe('Number of nodes. The default depends on the system.'),
+    tolerates: boundedIntegerSchema(0, MAX_NODES)
+      .optional()
+      .describe(
+        'How many nodes may be faulty at once while the others must serve [writes](outages.md#what-a-system-tolerates). Defaults to what a built-in system declares, or else to a minority of each kind.',
+      ),
     bugs: z
       .array(nonEmptyStringSchema('the name of a bug'), { error: 'a list of bugs' })
       .prefault([])
@@ -302,7 +307,7 @@ export const planSchema = strictObjectSchema({
   enoughAfter: duration({ positive: true })
     .optional()
     .describe(
-      'In virtual time, ends the workload and the faults once a write that began after this time succeeds, or an outage exceeds `require.outage`. `explore` sets it for [lasting faults](outages.md#searching-for-outages).',
+      'In virtual time, ends the workload and the faults once a write that began after this time succeeds and no key is still failing, or an outage exceeds `require.outage`. `explore` sets it for [lasting faults](outages.md#searching-for-outages).',
     ),
   holds: holdsSchema.optional(),
   spinLoops: spinLoopsSchema.optional(),
@@ -378,7 +383,7 @@ export const planSchema = strictObjectSchema({
     outage: duration({ positive: true })
       .optional()
       .describe(
-        'Longest time for which a healthy majority may serve no write. With it, `explore` also draws faults that last.',
+        'Longest time for which the system, or one key, may serve no write under faults that it tolerates. With it, `explore` also draws faults that last.',
       ),
   })
     .prefault({})

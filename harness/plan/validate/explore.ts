@@ -156,13 +156,15 @@ function exploredHost(data: unknown, system: SystemEntry | undefined, { hosts }:
 
 function checkFaults(rawFaults: unknown, host: string, catalogue: Catalogue): Diagnostic[] {
   if (!Array.isArray(rawFaults)) return [];
+  const checkType = (name: string): Diagnostic[] =>
+    name === 'forget'
+      ? checkHostSupport([], 'partition', { mode: name }, { host, catalogue })
+      : checkHostSupport([], name, {}, { host, catalogue });
   return rawFaults.flatMap((fault: unknown, index) =>
-    (typeof fault === 'string' ? checkHostSupport([], fault, {}, { host, catalogue }) : []).map(
-      (mistake) => ({
-        ...mistake,
-        path: ['explore', 'faults', index],
-      }),
-    ),
+    (typeof fault === 'string' ? checkType(fault) : []).map((mistake) => ({
+      ...mistake,
+      path: ['explore', 'faults', index],
+    })),
   );
 }
 

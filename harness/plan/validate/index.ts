@@ -247,6 +247,12 @@ function checkSystem(data: unknown, system: SystemEntry): Diagnostic[] {
       ),
     );
   }
+  const tolerates = ownProperty(data, 'tolerates');
+  const count = typeof nodes === 'number' ? nodes : system.nodes.default;
+  if (typeof tolerates === 'number' && tolerates >= count)
+    mistakes.push(
+      wrongValue(['system', 'tolerates'], tolerates, `fewer than the ${count} nodes of the system`),
+    );
   const bugs = ownProperty(data, 'bugs');
   if (Array.isArray(bugs)) mistakes.push(...checkBugs(bugs, system));
   const options = ownProperty(data, 'options');

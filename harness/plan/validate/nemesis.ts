@@ -3,7 +3,7 @@ import { CUT_MODES } from '../../../nemesis/entry.ts';
 import type { ValidationContext } from '../faults/definition.ts';
 import { faultDefinitions } from '../faults/index.ts';
 import type { Catalogue, HostEntry, SystemEntry } from '../fields/catalogue.ts';
-import { findHost, isSimulator, runsPrograms } from '../../hosts/registry.ts';
+import { findHost, HOST_NAMES, isSimulator, runsPrograms } from '../../hosts/registry.ts';
 import { systemDisplayPath } from '../../hosts/system-path.ts';
 import { findModuleFile } from '../../../platform/node/modules/source-files.ts';
 import { checkMoment } from './moments.ts';
@@ -120,7 +120,22 @@ export function checkHostSupport(
     ...(CUT_MODES.some((knownMode) => knownMode === mode)
       ? checkWith('mode', String(mode), ({ modes }) => modes)
       : []),
+    ...(ownProperty(entry, 'port') === undefined ? [] : checkPort()),
   ];
+
+  function checkPort(): Diagnostic[] {
+    const hostEntry = lookup(catalogue.hosts, host);
+    if (!hostEntry?.available || hostEntry.tellsPortsApart) return [];
+    const capableHosts = HOST_NAMES.filter((name) => findHost(name)?.tellsPortsApart);
+    return [
+      {
+        path: [...path, 'port'],
+        at: 'name',
+        message: `host ${inBackticks(host)} does not support \`port\` on a fault`,
+        hint: `supported by: ${capableHosts.join(', ')}`,
+      },
+    ];
+  }
 
   function checkWith(
     field: string,

@@ -14,10 +14,10 @@ export function outagesOf(checks: RunVerdict['checks']): readonly OutageWindow[]
   if (writes === undefined || (windows.length === 0 && writes.limit === null)) return [];
   return writes.outages
     .filter(({ ms }) => ms >= MIN_SHARE_OF_LONGEST * writes.outages[0]!.ms)
-    .map(({ from, until, ms, majority, after }) => ({
+    .map(({ from, until, ms, majority, after, key }) => ({
       from: from / 1e6,
       until: until / 1e6,
-      length: formatOutageLength(ms),
+      length: formatOutageLength(ms) + (key === undefined ? '' : ` for key ${truncateText(key)}`),
       majority,
       after: after && truncateText(after.text),
     }));

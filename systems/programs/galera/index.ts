@@ -44,6 +44,7 @@ const galeraServer: Server = {
   delivery: ['route'],
   leaderRole: 'synced',
   nodes: { default: 3, min: 1, max: 9 },
+  storesAddresses: true,
   bugs: {},
   attach: { ports: [mysql.login.port], options: [...CLIENT_OPTIONS, 'syncWait'] },
   options: {

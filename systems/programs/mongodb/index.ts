@@ -25,6 +25,12 @@ export const system: ProgramSystem = {
   roles: ['primary', 'secondary', 'router', 'starting'],
   leaderRole: 'primary',
   nodes: { default: 3, min: 1, max: 7 },
+  // Each replica set needs a majority of its own.
+  tolerates({ kinds: { shard, config = 1 }, options: { shards } }) {
+    if (shard === undefined) return undefined;
+    const sizes = [Math.floor(shard / Number(shards)), ...(config > 1 ? [config] : [])];
+    return Math.floor((Math.min(...sizes) - 1) / 2);
+  },
   operations: ['get', 'put', 'cas', 'append', 'delete', 'add', 'read', 'txn', 'select'],
   objects: { add: ['set', 'counter'], read: ['set', 'counter', 'kv', 'text'] },
   bugs: {},

@@ -25,6 +25,8 @@ const mysqlServer: Server = {
   roles: ['primary', 'standby'],
   leaderRole: 'primary',
   nodes: { default: 1, min: 1, max: 5 },
+  // No standby takes over by itself.
+  tolerates: () => 0,
   delivery: ['to'],
   bugs: {},
   attach: { ports: [mysql.login.port], options: [...CLIENT_OPTIONS, 'reads'] },

@@ -35,6 +35,8 @@ const postgresServer: Server = {
   roles: ['primary', 'standby'],
   leaderRole: 'primary',
   nodes: { default: 2, min: 1, max: 5 },
+  // No standby takes over by itself.
+  tolerates: () => 0,
   delivery: ['to'],
   bugs: {},
   attach: { ports: [POSTGRES_PORT], options: [...CLIENT_OPTIONS, 'reads', 'cancelAfter'] },

@@ -39,6 +39,9 @@ export const system: ProgramSystem = {
   roles: ['master', 'replica'],
   leaderRole: 'master',
   nodes: { default: 6, min: 6, max: 30 },
+  // Each master has one replica.
+  tolerates: () => 1,
+  storesAddresses: true,
   operations: OPERATIONS,
   objects: STORE_OBJECTS,
   bugs: {},

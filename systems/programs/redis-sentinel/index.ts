@@ -32,6 +32,9 @@ export const system: ProgramSystem = {
   roles: ['master', 'replica'],
   leaderRole: 'master',
   nodes: { default: 3, min: 3, max: 9 },
+  // The sentinels need a majority, but one server is enough.
+  tolerates: ({ kinds: { redis, sentinel = 0 } }) => (redis === 2 ? Number(sentinel > 2) : undefined),
+  storesAddresses: true,
   operations: OPERATIONS,
   objects: STORE_OBJECTS,
   delivery: ['to'],

@@ -24,6 +24,7 @@ export const system: ProgramSystem = {
   roles: ['leader', 'follower'],
   leaderRole: 'leader',
   nodes: { default: 7, min: 3, max: 17 },
+  storesAddresses: true,
   operations: ['get', 'put', 'delete', 'add', 'read'],
   objects: { add: ['set'], read: ['set'] },
   bugs: {},

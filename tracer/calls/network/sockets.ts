@@ -103,7 +103,7 @@ function connect(thread: Thread, world: World): Outcome | Task {
   if (obstacle !== 'stall') return -errno.ECONNREFUSED;
   return socket.isBlocking
     ? connectWhenHealed(thread, world, socket, path, link)
-    : network.connectLater(socket, path, link);
+    : network.connectLater(socket, path);
 }
 
 function connectNow(thread: Thread, { network, clock }: World, socket: Descriptor, path: Path): number {
@@ -132,7 +132,7 @@ function* connectWhenHealed(
   while (!socket.isDetached && network.cutModeEitherWay(link) === 'stall') {
     // After the socket's own timeout, the attempt goes on as that of a non-blocking socket.
     if (clock.now >= until && timeout < CONNECT_TIMEOUT_NS)
-      return socket.withoutBlocking(() => network.connectLater(socket, path, link));
+      return socket.withoutBlocking(() => network.connectLater(socket, path));
     if (clock.now >= until) return -errno.ETIMEDOUT;
     if ((yield { deadline: clock.deadlineAfter(CONNECT_RETRY_INTERVAL_NS) }) === 'signal')
       return interruptedResult(thread, timeout);

@@ -25,7 +25,7 @@ import {
   socketTypeOf,
 } from './sockets.ts';
 
-const EPHEMERAL_PORTS = { first: 32_768, count: 28_000 } as const;
+export const EPHEMERAL_PORTS = { first: 32_768, count: 28_000 } as const;
 /** 127.64.0.0, above the loopback addresses that name servers and containers use. */
 const FIRST_REAL_ADDRESS = 0x7f400000;
 
@@ -45,6 +45,8 @@ export interface Binding {
 export interface Route {
   readonly local: Endpoint;
   readonly peer: Endpoint;
+  /** For TCP: the port to which the connection was opened. */
+  readonly serverPort?: number;
   /** What the program is told instead, if the connection was led to its loopback device. */
   readonly shown?: Route;
 }
@@ -61,6 +63,10 @@ export class Bindings {
 
   get reservedPort(): ReservedPort {
     return (this.#reservedPort ??= new ReservedPort());
+  }
+
+  get routes(): Iterable<Route> {
+    return this.#routes.values();
   }
 
   /** Returns undefined for a socket that is not bound. */

@@ -12,6 +12,7 @@ import type { Descriptor } from '../descriptors.ts';
 import type { Process } from '../thread.ts';
 import type { Timers } from '../timers.ts';
 import { decodeEndpoint } from './endpoints.ts';
+import type { Outbox } from './outbox.ts';
 import {
   disconnect,
   hasSocketOption,
@@ -75,6 +76,32 @@ export function keepHalfOpen(socket: Descriptor, peer: Peer, clock: Clock, timer
     }
     silentMs += CHECK_INTERVAL_MS;
     cancelTimer = timers.set(clock.deadlineAfter(CHECK_INTERVAL_MS * MILLISECOND), check);
+  };
+  check();
+  return () => cancelTimer?.();
+}
+
+/**
+ * Calls `onTimeout` when the socket of a connection that the network has forgotten gives up on its data or its probes.
+ * Returns a function that stops watching it.
+ */
+export function awaitTimeout(
+  outbox: Outbox,
+  clock: Clock,
+  timers: Timers,
+  onTimeout: () => void,
+): () => void {
+  const { socket } = outbox;
+  const end = { socket, reachesMachine: (): boolean => false };
+  let silentMs = 0;
+  let unansweredMs = 0;
+  let cancelTimer: (() => void) | undefined;
+  const check = (): void => {
+    if (socket.fd < 0) return;
+    if (outbox.hasData ? endsAfterData(end, unansweredMs) : endsAfterProbe(end, silentMs)) return onTimeout();
+    if (outbox.hasData) unansweredMs += 1000;
+    silentMs += 1000;
+    cancelTimer = timers.set(clock.deadlineAfter(1000 * MILLISECOND), check);
   };
   check();
   return () => cancelTimer?.();

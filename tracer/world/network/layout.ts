@@ -13,6 +13,8 @@ import {
 } from './endpoints.ts';
 
 const BROADCAST = '255.255.255.255';
+/** Owns the addresses that machines have left. It has no sockets. */
+const NO_MACHINE = '';
 export const PREFIX_LENGTH = 24;
 
 export const broadcastOf = (address: string): string => address.replace(/\d+$/, '255');
@@ -30,6 +32,17 @@ export class Layout {
     for (const [machine, address] of this.#addressByMachine)
       this.#machineByAddress.set(linkLocalOf(address), machine);
     this.#harnessAddress = harness;
+  }
+
+  move(machine: string, address: string): void {
+    this.#addressByMachine.set(machine, address);
+    this.#machineByAddress.set(address, machine).set(linkLocalOf(address), machine);
+  }
+
+  /** Returns whether a machine has moved away from `host`. */
+  isVacated(host: string): boolean {
+    const machine = this.#machineByAddress.get(host);
+    return machine !== undefined && isIpv4(host) && this.#addressByMachine.get(machine) !== host;
   }
 
   get machines(): readonly string[] {
@@ -53,6 +66,7 @@ export class Layout {
   /** Returns the machine that `machine` reaches at `host`, or undefined if there is none in the run. */
   ownerOf(host: string, machine: string): string | undefined {
     if (isLoopback(host) || isWildcard(host)) return machine;
+    if (this.isVacated(host)) return NO_MACHINE;
     return host === this.#harnessAddress ? CLIENTS : this.#machineByAddress.get(host);
   }
 

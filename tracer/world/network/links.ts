@@ -1,48 +1,48 @@
 /** The state of each directed link between two endpoints, and the link that a socket uses. */
-import type { CutMode, Link, Shape } from '../../../nemesis/host.ts';
+import type { Link } from '../../../nemesis/host.ts';
+import { LinkTable, type CountedLink } from '../../../nemesis/link-table.ts';
 import type { Descriptor } from '../descriptors.ts';
-import type { Route } from './bindings.ts';
+import { EPHEMERAL_PORTS, type Route } from './bindings.ts';
 import type { Router } from './router.ts';
 
-export interface LinkState extends Link {
-  cutMode: CutMode | undefined;
-  shape: Shape | null;
-  offeredBytes: number;
-  deliveredBytes: number;
-  mangledCount: number;
+export interface LinkState extends Link, CountedLink {
+  /** Set if it stalls for ever: for a forgotten connection, or on the way to an address that a node has left. */
+  readonly isDead?: true;
 }
 
-export class Links {
+export class Links extends LinkTable<LinkState> {
   readonly #router: Router;
-  readonly #states = new Map<string, LinkState>();
-  readonly #linkByConnection = new WeakMap<Descriptor, LinkState | null>();
+  readonly #forgottenRoutes = new WeakSet<Route>();
+  #linkByConnection = new WeakMap<Descriptor, LinkState | null>();
 
   constructor(router: Router) {
+    super((link) => ({
+      ...link,
+      cutMode: undefined,
+      shape: undefined,
+      offeredBytes: 0,
+      deliveredBytes: 0,
+      mangledCount: 0,
+    }));
     this.#router = router;
   }
 
-  get hasFaults(): boolean {
-    for (const { cutMode, shape } of this.#states.values())
-      if (cutMode !== undefined || shape !== null) return true;
-    return false;
+  reverseOf(link: Link): LinkState {
+    const { from, to, port } = link;
+    return this.get({ from: to, to: from, ...(port !== undefined && { port }) });
   }
 
-  get({ from, to }: Link): LinkState {
-    const key = `${from} ${to}`;
-    let state = this.#states.get(key);
-    if (state === undefined) {
-      state = {
-        from,
-        to,
-        cutMode: undefined,
-        shape: null,
-        offeredBytes: 0,
-        deliveredBytes: 0,
-        mangledCount: 0,
-      };
-      this.#states.set(key, state);
+  /** Gives both ends of each connection that crosses one of `links` a dead link. */
+  forgetConnections(links: readonly Link[]): void {
+    const isOn = (link: Link): boolean =>
+      links.some(
+        ({ from, to, port = link.port }) => from === link.from && to === link.to && port === link.port,
+      );
+    for (const route of this.#router.bindings.routes) {
+      const link = route.serverPort === undefined ? undefined : this.linkOf(route);
+      if (link !== undefined && (isOn(link) || isOn(this.reverseOf(link)))) this.#forgottenRoutes.add(route);
     }
-    return state;
+    this.#linkByConnection = new WeakMap();
   }
 
   /** Returns the link of a TCP connection. */
@@ -56,8 +56,32 @@ export class Links {
   }
 
   /** Returns undefined for traffic that no fault affects. `to` is given for traffic to a group. */
-  linkOf({ local, peer }: Route, to = this.#router.layout.linkEndOf(peer.host)): LinkState | undefined {
-    const from = this.#router.layout.linkEndOf(local.host);
-    return from === undefined || to === undefined || from === to ? undefined : this.get({ from, to });
+  linkOf(route: Route, to = this.#router.layout.linkEndOf(route.peer.host)): LinkState | undefined {
+    const { layout } = this.#router;
+    const from = layout.linkEndOf(route.local.host);
+    if (from === undefined || to === undefined || from === to) return undefined;
+    const link = this.get({ from, to, port: route.serverPort ?? servicePortOf(route) });
+    return this.#forgottenRoutes.has(route) || layout.isVacated(route.peer.host) ? deadCopyOf(link) : link;
   }
+}
+
+/** A datagram belongs to the port that it goes to, unless it answers a client. */
+function servicePortOf({ local, peer }: Route): number {
+  return peer.port >= EPHEMERAL_PORTS.first && local.port < EPHEMERAL_PORTS.first ? local.port : peer.port;
+}
+
+/** What is offered to the copy counts for `link`. */
+function deadCopyOf(link: LinkState): LinkState {
+  return {
+    ...link,
+    isDead: true,
+    cutMode: 'stall',
+    shape: undefined,
+    get offeredBytes() {
+      return link.offeredBytes;
+    },
+    set offeredBytes(bytes) {
+      link.offeredBytes = bytes;
+    },
+  };
 }

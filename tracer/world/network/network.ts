@@ -16,7 +16,7 @@ import { MILLISECOND, type Clock } from '../clock.ts';
 import { DelayedDatagrams } from './delayed-datagrams.ts';
 import type { Descriptor } from '../descriptors.ts';
 import { errno, sys } from '../../kernel/libc.ts';
-import { connectionKey, keepHalfOpen } from './half-open.ts';
+import { awaitTimeout, connectionKey, keepHalfOpen } from './half-open.ts';
 import { LateSends } from './late-sends.ts';
 import { Links, type LinkState } from './links.ts';
 import { NetworkMoments } from './network-moments.ts';
@@ -32,12 +32,12 @@ import type { RequestLog } from './request-log.ts';
 const RESEND_DELAY_MS = 200;
 /** The size of a segment without data. */
 const SEGMENT_HEADER_SIZE = 60;
+const SHUT_RD = 0;
 const RANDOM_RESOLUTION = 1 << 30;
 
 interface ConnectAttempt {
   readonly socket: Descriptor;
   readonly path: Path;
-  readonly link: LinkState;
 }
 
 export class Network {
@@ -61,6 +61,8 @@ export class Network {
   readonly #silentMachines = new Set<string>();
   /** The inodes of the sockets whose other end has lost power. */
   readonly #halfOpenSockets = new Set<string>();
+  /** The inodes of the sockets that have given up on a forgotten connection. */
+  readonly #timedOutSockets = new Set<string>();
   readonly #halfOpenWatches: (() => void)[] = [];
 
   constructor(clock: Clock, timers: Timers, random: Random) {
@@ -73,12 +75,24 @@ export class Network {
 
   cut(links: readonly Link[], mode: CutMode): void {
     if (mode === 'discard') throw new Error('a program has no messages of a known form to discard');
-    for (const link of links) this.links.get(link).cutMode = mode;
+    this.links.change(links, { cutMode: mode === 'forget' ? 'stall' : mode });
     this.#onLinksChanged();
   }
 
+  /**
+   * Silences the connections across `links` for ever. `sockets` are the TCP sockets of all processes. The outbox of each end
+   * keeps it open, so that the kernel tells the peer nothing when the process ends.
+   */
+  forget(links: readonly Link[], sockets: readonly Descriptor[]): void {
+    this.links.forgetConnections(links);
+    for (const socket of [...this.#outboxes.values().map((outbox) => outbox.socket), ...sockets]) {
+      const link = this.links.linkOfConnection(socket);
+      if (link?.isDead) this.#outboxOf(socket, link);
+    }
+  }
+
   heal(links: readonly Link[]): void {
-    for (const link of links) this.links.get(link).cutMode = undefined;
+    this.links.change(links, { cutMode: undefined });
     this.#onLinksChanged();
   }
 
@@ -108,6 +122,7 @@ export class Network {
   /** Call at the end of a run. A connection with two dead ends never ends, and its timer would keep the tracer busy. */
   stopWatchingHalfOpen(): void {
     for (const stop of this.#halfOpenWatches.splice(0)) stop();
+    for (const outbox of [...this.#outboxes.values()]) if (outbox.link.isDead) outbox.discard();
   }
 
   endSilence(machine: string): void {
@@ -117,20 +132,17 @@ export class Network {
   }
 
   shape(links: readonly Link[], shape: Shape | null): void {
-    for (const link of links) this.links.get(link).shape = shape;
+    this.links.change(links, { shape: shape ?? undefined });
   }
 
   counters(links: readonly Link[]): readonly LinkCounters[] {
-    return links.map((link) => {
-      const { offeredBytes, deliveredBytes, mangledCount } = this.links.get(link);
-      return { offered: offeredBytes, delivered: deliveredBytes, mangled: mangledCount };
-    });
+    return this.links.counters(links);
   }
 
   /** Returns the cut mode of `link` or of its reverse link, if either is cut. A TCP handshake needs both. */
   cutModeEitherWay(link: LinkState): CutMode | undefined {
     if (this.#isSilent(link)) return 'stall';
-    return link.cutMode ?? this.links.get({ from: link.to, to: link.from }).cutMode;
+    return link.cutMode ?? this.links.reverseOf(link).cutMode;
   }
 
   countHandshake(link: LinkState): void {
@@ -139,19 +151,19 @@ export class Network {
     link.offeredBytes += SEGMENT_HEADER_SIZE;
     if (link.cutMode !== undefined) return;
     link.deliveredBytes += SEGMENT_HEADER_SIZE;
-    const reverse = this.links.get({ from: link.to, to: link.from });
+    const reverse = this.links.reverseOf(link);
     if (reverse.cutMode !== undefined) reverse.offeredBytes += SEGMENT_HEADER_SIZE;
   }
 
   /** Leaves a non-blocking socket connecting until the link heals. Returns the result of `connect`. */
-  connectLater(socket: Descriptor, path: Path, link: LinkState): number {
+  connectLater(socket: Descriptor, path: Path): number {
     const address = encodeEndpoint(
       this.router.bindings.reservedPort.blackhole(),
       socketTypeOf(socket).family,
     );
     const result = sys.connect(socket.fd, address, address.length);
     this.#pendingConnects = this.#pendingConnects.filter((attempt) => attempt.socket.fd >= 0);
-    if (result === -errno.EINPROGRESS) this.#pendingConnects.push({ socket, path, link });
+    if (result === -errno.EINPROGRESS) this.#pendingConnects.push({ socket, path });
     return result;
   }
 
@@ -159,6 +171,7 @@ export class Network {
   sendStream(socket: Descriptor, bytes: Buffer): number {
     const link = this.links.linkOfConnection(socket);
     if (link === undefined) return this.lateSends.send(socket, bytes);
+    if (link.isDead && this.#timedOutSockets.has(socket.inode)) return -errno.ETIMEDOUT;
     if (link.cutMode === 'reset') {
       link.offeredBytes += bytes.length;
       this.#beginWrite(socket, link, bytes)?.('cut');
@@ -192,7 +205,7 @@ export class Network {
     const { isInternet, isStream } = socketTypeOf(socket);
     const link = isInternet && isStream ? this.links.linkOfConnection(socket) : undefined;
     if (link === undefined || link.to === CLIENTS) return false;
-    return link.cutMode === undefined && link.shape === null && !this.#outboxes.has(socket.inode);
+    return link.cutMode === undefined && link.shape === undefined && !this.#outboxes.has(socket.inode);
   }
 
   /** Call after a thread has sent on a TCP connection by itself. */
@@ -234,7 +247,7 @@ export class Network {
       };
       const { shape } = link;
       link.offeredBytes += bytes.length;
-      if (shape === null || link.cutMode !== undefined) return arrive(socket);
+      if (shape === undefined || link.cutMode !== undefined) return arrive(socket);
       if (this.#faultOccurs(link, shape.loss)) {
         report?.('lost');
         return 0;
@@ -304,16 +317,25 @@ export class Network {
 
   #outboxOf(socket: Descriptor, link: LinkState): Outbox {
     const { inode } = socket;
-    if (!this.#outboxes.has(inode))
-      this.#outboxes.set(
-        inode,
-        new Outbox(socket, link, this.#clock, this.#timers, () => this.#outboxes.delete(inode)),
-      );
-    return this.#outboxes.get(inode)!;
+    const known = this.#outboxes.get(inode);
+    const outbox =
+      known ?? new Outbox(socket, link, this.#clock, this.#timers, () => this.#outboxes.delete(inode));
+    this.#outboxes.set(inode, outbox);
+    if (!link.isDead || known?.link.isDead) return outbox;
+
+    outbox.link = link;
+    const onTimeout = (): void => {
+      this.#timedOutSockets.add(inode);
+      // This wakes the program up, and unlike a reset does not reach the peer.
+      sys.shutdown(outbox.socket.fd, SHUT_RD);
+    };
+    this.#halfOpenWatches.push(awaitTimeout(outbox, this.#clock, this.#timers, onTimeout));
+    return outbox;
   }
 
   #queueInOutbox(socket: Descriptor, link: LinkState, content: Buffer | number): boolean {
-    if (!this.#outboxes.has(socket.inode) && link.cutMode !== 'stall' && link.shape === null) return false;
+    if (!this.#outboxes.has(socket.inode) && link.cutMode !== 'stall' && link.shape === undefined)
+      return false;
     const outbox = this.#outboxOf(socket, link);
     const { shape } = link;
     // TCP hides duplicated and reordered segments, and turns a lost one into a delay.
@@ -322,7 +344,7 @@ export class Network {
     const extra = (isLost ? RESEND_DELAY_MS : 0) + this.#drawReorderDelay(link);
     outbox.add(
       content,
-      shape === null ? this.#clock.now : this.#arrivalTime(shape, extra),
+      shape === undefined ? this.#clock.now : this.#arrivalTime(shape, extra),
       this.#beginWrite(socket, link, content),
     );
     return true;
@@ -346,9 +368,9 @@ export class Network {
 
   #onLinksChanged(): void {
     for (const outbox of [...this.#outboxes.values()]) outbox.flush();
-    this.#pendingConnects = this.#pendingConnects.filter(({ socket, path, link }) => {
+    this.#pendingConnects = this.#pendingConnects.filter(({ socket, path }) => {
       if (socket.fd < 0) return false;
-      if (this.cutModeEitherWay(link) !== undefined) return true;
+      if (this.cutModeEitherWay(this.links.linkOf(path)!) !== undefined) return true;
       disconnect(socket);
       const address = this.router.open(socket, path);
       sys.connect(socket.fd, address, address.length);

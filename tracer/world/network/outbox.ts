@@ -7,7 +7,7 @@ import { disconnect, send, wasReset } from './sockets.ts';
 import type { Timers } from '../timers.ts';
 import type { WriteEntry } from '../../client/timeline-entry.ts';
 
-type OutboxLink = Pick<LinkState, 'cutMode' | 'deliveredBytes'>;
+type OutboxLink = Pick<LinkState, 'cutMode' | 'deliveredBytes' | 'isDead'>;
 
 export type ReportFate = (fate: WriteEntry['fate']) => void;
 
@@ -26,7 +26,7 @@ export interface LateData {
 
 export class Outbox {
   readonly #socket: Descriptor;
-  readonly #link: OutboxLink;
+  #link: OutboxLink;
   readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #onEmpty: () => void;
@@ -80,6 +80,19 @@ export class Outbox {
 
   get socket(): Descriptor {
     return this.#socket;
+  }
+
+  get link(): OutboxLink {
+    return this.#link;
+  }
+
+  set link(link: OutboxLink) {
+    this.#link = link;
+  }
+
+  /** Whether data or a FIN waits. */
+  get hasData(): boolean {
+    return this.#items.length > 0;
   }
 
   /** Drops the data that has not arrived, and closes the outbox. */

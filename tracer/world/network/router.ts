@@ -62,7 +62,8 @@ export class Router {
     if (!socketTypeOf(socket).isStream && layout.isBroadcast(host, from.machine))
       if (!hasSocketOption(socket, SOCKET_OPTION.broadcast)) throw new CallError(errno.EACCES);
     const source = isSpecific ? bound : layout.sourceFor(host, from.machine);
-    return { from, local: { host: source, port: from.port }, peer: { host, port } };
+    const path = { from, local: { host: source, port: from.port }, peer: { host, port } };
+    return socketTypeOf(socket).isStream ? { ...path, serverPort: port } : path;
   }
 
   /** Returns the machine at the end of a path, or undefined if it leads to a group or out of the run. */
@@ -89,7 +90,13 @@ export class Router {
       peer: { host: this.layout.sourceFor(to.host!, machine), port: local.port },
     };
     this.bindings.setRoute(from, to, path);
-    if (isStream) this.bindings.setRoute(to, from, { local: peer, peer: local, ...(shown && { shown }) });
+    if (isStream)
+      this.bindings.setRoute(to, from, {
+        local: peer,
+        peer: local,
+        serverPort: peer.port,
+        ...(shown && { shown }),
+      });
     return encodeEndpoint(to.real, family);
   }
 

@@ -1,4 +1,5 @@
 /** What the faults of a run did, in the same form for simulations and programs. */
+import { detailsOf } from '../../../../checkers/details.ts';
 import { parseNodeSample } from '../../../../checkers/invariants/samples.ts';
 import { maskNumbers } from '../../../../nemesis/moments/file-pattern.ts';
 import { isFileMoment } from '../../../../nemesis/moments/moment.ts';
@@ -25,6 +26,8 @@ export interface Exposure {
   /** The power losses that kept only a part of a write. Undefined unless a simulated program wrote files. */
   readonly tornWrites?: number | undefined;
   readonly outages?: readonly LongestOutage[] | undefined;
+  /** With `require.outage`: the rounds in which a tolerated fault outlasted that limit. */
+  readonly lastingRounds?: number | undefined;
   /** Absent without procedures. */
   readonly steps?: readonly StepExposure[] | undefined;
 }
@@ -52,6 +55,7 @@ export function courseOf({ history, schedule, traces, checks }: TrialRun): Cours
     leaderChanges: takeovers.length === 0 ? undefined : takeovers.length - 1,
     tornWrites: traces?.tornWrites,
     outages: longestOutagesOf({ checks }),
+    lastingRounds: detailsOf(checks, 'availability')?.writes?.lastingRounds,
     restarts: restarts.flatMap(({ targets }) => targets).length,
     requests: distinct(
       moments
@@ -80,6 +84,8 @@ export function addExposure(sum: Exposure | undefined, more: Exposure | undefine
       more.leaderChanges === undefined ? sum?.leaderChanges : more.leaderChanges + (sum?.leaderChanges ?? 0),
     tornWrites: more.tornWrites === undefined ? sum?.tornWrites : more.tornWrites + (sum?.tornWrites ?? 0),
     outages: longestOfEachFault([...(sum?.outages ?? []), ...(more.outages ?? [])]),
+    lastingRounds:
+      more.lastingRounds === undefined ? sum?.lastingRounds : more.lastingRounds + (sum?.lastingRounds ?? 0),
     restarts: more.restarts + (sum?.restarts ?? 0),
     requests: distinct([...(sum?.requests ?? []), ...more.requests]),
     fileOperations: distinct([...(sum?.fileOperations ?? []), ...more.fileOperations]),

@@ -1,8 +1,9 @@
 /** The scenarios that take no node away, but change the conditions under which other faults do. */
 import { chance, clamp, pick, roundToThreeDigits } from '../../../plan/faults/draw.ts';
-import { between, oneFault, type Draft, type Scene } from './scene.ts';
+import { allowed, between, entry, once, oneFault, takeAway, type Draft, type Scene } from './scene.ts';
 
 const CONSTANT = { links: 'nodes', always: true };
+export const RECONNECTING_FAULTS = ['move', 'crash', 'shutdown', 'partition'] as const;
 const CALM_PERIODS = { every: 10_000, most: 4 } as const;
 
 export function jitter(scene: Scene): Draft {
@@ -51,6 +52,24 @@ export function rejoin(scene: Scene): Draft {
     for: share(0.01, 0.2),
     every: share(0.3, 1),
   });
+}
+
+/** Most programs look a name up only to connect, so the resolver fails just while a node returns. */
+export function returnWithoutNames(scene: Scene): Draft {
+  const { window, pace, random } = scene;
+  const after = window * between(0.1, 0.5, scene);
+  const away = pace * between(0.1, 1, scene);
+  const absence = takeAway(pick(allowed(scene, ...RECONNECTING_FAULTS), random), 'one', scene);
+  return {
+    nemesis: [
+      entry({
+        fault: 'dns',
+        target: pick(['all', 'majority'], random),
+        ...once(scene, after, away + pace * between(0.5, 2, scene)),
+      }),
+      entry({ ...absence, ...once(scene, after, away) }),
+    ],
+  };
 }
 
 /** Bursts fill logs up to their snapshot thresholds at less cost than a high rate. */

@@ -259,8 +259,9 @@ export function startup(scene: Scene): Draft {
       until: STARTUP_END_MS,
     });
   };
-  // No node leads yet.
-  const forming = [interruption({ hasRoles: false })];
+  // No node leads yet. A forgotten connection could keep a correct cluster from starting in time.
+  const modes = space.modes.map((mode) => (mode === 'forget' ? 'stall' : mode));
+  const forming = [interruption({ hasRoles: false, modes })];
   if (space.dense?.isVirtualProgram === true && canReset(scene) && chance(50, random))
     forming.push(
       entry({

@@ -208,7 +208,7 @@ test('each seed names one main scenario, and every scenario that applies occurs'
     ),
   );
   expect(joinDistinctSorted(plans.flatMap(({ scenarios }) => scenarios!.slice(1)))).toBe(
-    namesOf(ADDITIONS, 'rejoin', 'crash-after-message'),
+    namesOf(ADDITIONS, 'rejoin', 'crash-after-message', 'return-without-names'),
   );
   const churning = plans.filter(({ scenarios }) => scenarios![0]!.startsWith('churn'));
   expect(Math.abs(churning.length / plans.length - 0.3)).toBeLessThan(0.1);

@@ -3,7 +3,18 @@
  * addition with its weight as a percentage. `npm run bench -- search --without NAME` measures what one gains.
  */
 import { pick } from '../../../plan/faults/draw.ts';
-import { action, bursts, calmPeriods, jitter, lossyLinks, rejoin, crowd, slowDisks } from './background.ts';
+import {
+  action,
+  bursts,
+  calmPeriods,
+  jitter,
+  lossyLinks,
+  RECONNECTING_FAULTS,
+  rejoin,
+  returnWithoutNames,
+  crowd,
+  slowDisks,
+} from './background.ts';
 import { churn, churnAtReplies, churnWithPauses, churnWithRestarts, CHURN_ELECTIONS } from './churn.ts';
 import { canFlap, flapping } from './busy.ts';
 import {
@@ -154,6 +165,12 @@ export const ADDITIONS: readonly Row[] = [
   row('crowd', 30, crowd, [hasRoles, (scene) => !has('isEarlierRound')(scene)]),
   row('action', 50, action, [({ space }) => space.dense!.actions.length > 0]),
   row('rejoin', 50, rejoin, [isGeneral, canSpareNode, has('hasMembership')]),
+  row('return-without-names', 50, returnWithoutNames, [
+    isGeneral,
+    hasPeers,
+    allows('dns'),
+    allows(...RECONNECTING_FAULTS),
+  ]),
   row('moment', 60, moment, [isGeneral]),
   row('crash-after-message', 25, afterMessages, [
     ...AFTER_MESSAGES,

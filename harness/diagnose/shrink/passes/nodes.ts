@@ -5,9 +5,11 @@ import type { FailingRun, Pass } from '../failing.ts';
 import { firstFailingCandidate } from './fewer.ts';
 
 /** Returns the pass that removes nodes. `minNodes` is the system's minimum number of nodes. */
-export const fewerNodes = (minNodes: number): Pass => ({
+export const fewerNodes = (leastOfSystem: number): Pass => ({
   name: 'fewer nodes',
   async shrink(from, attempt) {
+    // What a plan tolerates need not hold for a smaller cluster, once it is no minority of that.
+    const minNodes = Math.max(leastOfSystem, 2 * (from.plan.system.tolerates ?? 0) + 1);
     for (let best: FailingRun = from; ;) {
       const { nodes } = best.plan.system;
       const all = nodeNames(best.plan).toReversed();

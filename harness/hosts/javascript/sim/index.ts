@@ -5,6 +5,7 @@
 import { createBranching, type Branching } from '../../../../nemesis/branching.ts';
 import {
   CLIENTS,
+  type AddressChange,
   type CutMode,
   type DamageOptions,
   type DataLoss,
@@ -15,6 +16,7 @@ import {
   type Losses,
   type NodeState,
   type Shape,
+  type ShutdownResult,
   type Skew,
 } from '../../../../nemesis/host.ts';
 import type { FileTraces } from '../../../../nemesis/moments/file-trace.ts';
@@ -229,7 +231,7 @@ export class SimHost implements Host {
     this.network.cut(links, mode);
     this.tcp.onLinksChanged();
     if (mode !== 'reset') return;
-    for (const { from, to } of links) {
+    for (const { from, to } of links.filter(({ port }) => port === undefined)) {
       if (from === CLIENTS) this.#requests.reset(to);
       else if (to === CLIENTS) this.#requests.reset(from);
     }
@@ -269,6 +271,24 @@ export class SimHost implements Host {
     if (isSilent) this.tcp.silenceSocketsOf(node);
     this.crashNow(node, loses === 'unsynced' ? LOSE_ALL_UNSYNCED : this.#randomSurvival);
     return this.getNode(node).volume.losePower(loses, seed);
+  }
+
+  /** The node of a JavaScript system gets no signal. It ends at once, and loses no data. */
+  async shutdown(node: NodeId): Promise<ShutdownResult> {
+    this.crashNow(node, (pending) => ({ operations: pending, tornBytes: 0 }));
+    return { how: 'it was stopped', isKilled: false };
+  }
+
+  async move(node: NodeId): Promise<AddressChange> {
+    return this.tcp.move(node);
+  }
+
+  failLookups(node: NodeId, areFailing: boolean): void {
+    this.tcp.failingLookups[areFailing ? 'add' : 'delete'](node);
+  }
+
+  failedLookups(node: NodeId): number {
+    return this.tcp.failedLookups.get(node) ?? 0;
   }
 
   crashNow(node: NodeId, survival: CrashSurvival): void {

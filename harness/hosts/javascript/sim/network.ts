@@ -3,11 +3,12 @@
  * node. Messages are copied when sent. Their latency comes from the link's random stream, whose first draw sets the
  * link's length. They arrive in order, unless loss, duplication or reordering is configured.
  *
- * Cuts apply on arrival: `stall` holds messages until the link is healed, like TCP retransmission, while `discard` and
- * `reset` drop them.
+ * Cuts apply on arrival: `stall` holds messages until the link is healed, like TCP retransmission, while the other
+ * modes drop them. Only TCP (`tcp/`) has ports.
  */
 import type { Branching } from '../../../../nemesis/branching.ts';
 import { CLIENTS, type CutMode, type Link, type LinkCounters, type Shape } from '../../../../nemesis/host.ts';
+import { linkKey, LinkTable } from '../../../../nemesis/link-table.ts';
 import type { Message } from '../../../../systems/contract.ts';
 import { createRandomDraw, type RandomDraw, type TraceListener } from './draws.ts';
 import type { SimEvent } from './event.ts';
@@ -64,12 +65,14 @@ export class LinkState implements Link {
   deliveredBytes = 0;
   mangledCount = 0;
 
-  constructor(link: Link, draw: RandomDraw) {
+  /** The ports of a link share its random stream and its length. */
+  constructor(link: Link, draw: RandomDraw, whole?: LinkState) {
     this.from = link.from;
     this.to = link.to;
-    this.name = linkKey(link);
+    this.name = whole?.name ?? linkKey(link);
     this.draw = draw;
-    this.latencyFraction = MIN_LATENCY_FRACTION + (1 - MIN_LATENCY_FRACTION) * draw('length');
+    this.latencyFraction =
+      whole?.latencyFraction ?? MIN_LATENCY_FRACTION + (1 - MIN_LATENCY_FRACTION) * draw('length');
   }
 }
 
@@ -81,7 +84,7 @@ export class Network {
   #settings: NetworkSettings;
   #alignment = { sentUntil: -1, due: 0 };
   readonly links: readonly Link[];
-  readonly #links = new Map<string, Map<string, LinkState>>();
+  readonly #links: LinkTable<LinkState>;
   /**
    * Hook for tests that drive a simulation manually. Intercepts each arriving message, which the test can deliver with
    * `deliverUnlessCut` immediately, later or never.
@@ -102,18 +105,22 @@ export class Network {
     this.#queue = queue;
     this.#settings = settings;
     this.links = links;
-    for (const link of links) {
-      const from = this.#links.get(link.from) ?? new Map<string, LinkState>();
-      this.#links.set(link.from, from);
-      from.set(link.to, new LinkState(link, createRandomDraw(seed, linkKey(link), trace, branching)));
-    }
+    let isComplete = false;
+    this.#links = new LinkTable((link, whole) => {
+      if (isComplete && whole === undefined) throw new Error(`no link ${linkKey(link)}`);
+      return new LinkState(
+        link,
+        whole?.draw ?? createRandomDraw(seed, linkKey(link), trace, branching),
+        whole,
+      );
+    });
+    for (const link of links) this.#links.get(link);
+    isComplete = true;
   }
 
   /** Returns a link's state, which callers may cache. Throws if the link does not exist. */
-  link(from: string, to: string): LinkState {
-    const link = this.#links.get(from)?.get(to);
-    if (link === undefined) throw new Error(`no link ${from}→${to}`);
-    return link;
+  link(from: string, to: string, port?: number): LinkState {
+    return this.#links.get(port === undefined ? { from, to } : { from, to, port });
   }
 
   /** Sends a message and calls `deliver` per delivery. `isAtMostOnce` prevents duplicates; `client` is for the listener. */
@@ -189,12 +196,12 @@ export class Network {
   }
 
   cut(links: readonly Link[], mode: CutMode): void {
-    for (const link of this.#getLinkStates(links)) link.cutMode = mode;
+    this.#links.change(links, { cutMode: mode });
   }
 
   heal(links: readonly Link[]): void {
-    for (const link of this.#getLinkStates(links)) {
-      link.cutMode = undefined;
+    this.#links.change(links, { cutMode: undefined });
+    for (const link of links.map((one) => this.#links.get(one))) {
       const heldMessages = link.heldMessages.splice(0);
       link.heldBytes = 0;
       // Resend the held messages in order, before any new message.
@@ -208,7 +215,7 @@ export class Network {
   }
 
   shape(links: readonly Link[], shape: Shape | null): void {
-    for (const link of this.#getLinkStates(links)) link.shape = shape ?? undefined;
+    this.#links.change(links, { shape: shape ?? undefined });
   }
 
   get hasAlignedClients(): boolean {
@@ -233,11 +240,7 @@ export class Network {
   }
 
   counters(links: readonly Link[]): readonly LinkCounters[] {
-    return this.#getLinkStates(links).map(({ offeredBytes, deliveredBytes, mangledCount }) => ({
-      offered: offeredBytes,
-      delivered: deliveredBytes,
-      mangled: mangledCount,
-    }));
+    return this.#links.counters(links);
   }
 
   #dispatch(link: LinkState, parcel: MessageInFlight, outOfOrder: boolean): void {
@@ -320,12 +323,4 @@ export class Network {
     if (shaped !== undefined) link.mangledCount++;
     return true;
   }
-
-  #getLinkStates(links: readonly Link[]): LinkState[] {
-    return links.map(({ from, to }) => this.link(from, to));
-  }
-}
-
-function linkKey({ from, to }: Link): string {
-  return `${from}→${to}`;
 }

@@ -14,7 +14,9 @@ import type { ProbeObservations } from './seen.ts';
 
 const DELAY_MS = 80;
 
-export function networkRows({ cutModes }: HostDefinition): readonly FaultTestRow[] {
+export function networkRows(host: HostDefinition): readonly FaultTestRow[] {
+  // `cloud.test.ts` has `forget`, after which the connections of these nodes would never work again.
+  const cutModes = host.cutModes.filter((mode) => mode !== 'forget');
   return [
     ...cutModes.flatMap((mode) => DIRECTIONS.map((direction) => partitionRow(mode, direction))),
     ...cutModes.flatMap((mode) => DIRECTIONS.map((direction) => clientPartitionRow(mode, direction))),

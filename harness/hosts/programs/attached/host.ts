@@ -225,7 +225,7 @@ class AttachedHost implements Host {
   async #beginFault(
     fault: (typeof COMMAND_FAULTS)[number],
     name: string,
-    ends: { node: NodeId } | Link,
+    ends: { node: NodeId } | Omit<Link, 'port'>,
   ): Promise<void> {
     const { faults, folder } = this.#options.settings;
     const commands = faults?.[fault];

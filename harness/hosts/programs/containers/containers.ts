@@ -29,7 +29,8 @@ const JOB_TIMEOUT_MS = 300_000;
 const JOB_OUTPUT_FILE = 'output.log';
 
 /** What a backend provides for containers. */
-export interface ContainerSupport extends Pick<ContainerFilesOptions, 'onMounted'> {
+export interface ContainerSupport
+  extends Pick<ContainerFilesOptions, 'onMounted'>, Pick<NodeContainerOptions, 'nameServer'> {
   /** A private folder in memory. */
   readonly folder: string;
   /** Folders that every process must see at the same path. */
@@ -89,6 +90,7 @@ export class Containers {
         folder: join(support.folder, 'roots', user.name),
         system,
         addressOf,
+        nameServer: support.nameServer,
         sourceOf: (mount) => storage.sourceOf(user, mount),
         exposedFolders: this.#bindsFor(user),
         onMounted: support.onMounted,

@@ -2,7 +2,9 @@
 import { chmodSync, chownSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
+import { CLIENTS } from '../../../../nemesis/host.ts';
 import type { Command } from '../../../../systems/program.ts';
+import { CLIENTS_ADDRESS } from '../../../../platform/sandbox/addresses.ts';
 import { runCommand } from '../../../../platform/sandbox/run-command.ts';
 import { resolveUserAccount, NOBODY, type Account } from '../../../../platform/sandbox/container/account.ts';
 import {
@@ -10,6 +12,7 @@ import {
   type ContainerFilesOptions,
 } from '../../../../platform/sandbox/container/container-files.ts';
 import { enterContainerCommand } from '../../../../platform/sandbox/container/enter.ts';
+import type { NameServer } from '../netns/name-server.ts';
 
 /** Docker lets every user bind every port. */
 const DEFAULT_SYSCTLS = { 'net.ipv4.ip_unprivileged_port_start': '0' };
@@ -19,6 +22,8 @@ export interface NodeContainerOptions extends Omit<ContainerFilesOptions, 'etc'>
   readonly address: string;
   /** Returns the address of a node. */
   readonly addressOf: (node: string) => string;
+  /** Defined if the addresses of nodes can change. Their names are then left out of `/etc/hosts`. */
+  readonly nameServer?: Pick<NameServer, 'address' | 'addName'> | undefined;
   /** The plan's or the built-in system's user, which replaces the container's. `nobody` if the image lacks that user. */
   readonly user: string | undefined;
   /** The node's data folder, which the user must own. */
@@ -34,17 +39,22 @@ export class NodeContainer {
   #account = NOBODY;
 
   constructor(options: NodeContainerOptions) {
-    const { container, name, address, addressOf } = options;
+    const { container, name, address, addressOf, nameServer } = options;
     this.#options = options;
     this.#hostname = container.hostname ?? name;
-    const hostLines = container.hosts.map(
-      ({ name, target }) => `${isIP(target) ? target : addressOf(target)} ${name}\n`,
+    const own = address === CLIENTS_ADDRESS ? CLIENTS : name;
+    const hostLines = [{ name: this.#hostname, target: own }, ...container.hosts].flatMap(
+      ({ name, target }) => {
+        if (isIP(target)) return `${target} ${name}\n`;
+        nameServer?.addName(own, name, target);
+        return nameServer ? [] : `${target === own ? address : addressOf(target)} ${name}\n`;
+      },
     );
     const etc = {
-      hosts: `${address} ${this.#hostname}\n${hostLines.join('')}${readFileSync('/etc/hosts', 'utf8')}`,
+      hosts: hostLines.join('') + readFileSync('/etc/hosts', 'utf8'),
       hostname: `${this.#hostname}\n`,
-      // No name server listens at this address, so a lookup of an unknown name fails at once.
-      'resolv.conf': 'nameserver 127.0.0.1\n',
+      // Nothing listens on the loopback address, so a lookup of an unknown name fails at once.
+      'resolv.conf': `nameserver ${nameServer?.address ?? '127.0.0.1'}\n`,
     };
     this.files = new ContainerFiles({ ...options, etc });
   }

@@ -1,12 +1,19 @@
 /** The backend of host `lockstep`. The tracer gives the nodes their addresses and host names, and injects the faults. */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { CLIENTS, type CutMode, type Link, type LinkCounters, type Shape } from '../../../../nemesis/host.ts';
+import {
+  CLIENTS,
+  type AddressChange,
+  type CutMode,
+  type Link,
+  type LinkCounters,
+  type Shape,
+} from '../../../../nemesis/host.ts';
 import type { NodeId } from '../../../../systems/contract.ts';
 import type { ContainerSupport } from '../containers/containers.ts';
 import { Processes } from '../../../../platform/os/processes.ts';
 import { addressOf, STATUS_SOURCE_ADDRESS } from '../../../../platform/sandbox/addresses.ts';
-import { hostsFile, isSafeToHide, placeOfPrivateFolder, SHARED_MEMORY } from '../netns/mounts.ts';
+import { isSafeToHide, placeOfPrivateFolder, SHARED_MEMORY } from '../netns/mounts.ts';
 import { SandboxedNodes, type SandboxedNodesOptions } from '../netns/sandboxed-nodes.ts';
 import type { Backend, NodeBoot, NodeDisk, NodeSandbox } from '../nodes/backend.ts';
 import type { DiskOptions } from '../fuse/disk.ts';
@@ -42,10 +49,15 @@ export class LockstepBackend extends SandboxedNodes implements Backend {
     request('mountEmpty', place);
     this.folder = join(place, 'faultline');
     mkdirSync(this.folder);
-    writeFileSync(join(this.folder, 'hosts'), hostsFile(this));
-    request('bind', join(this.folder, 'hosts'), '/etc/hosts');
     const endpoints = [...this.nodes, CLIENTS].map((end) => [addressOf(end, this), end] as const);
     request('setNetwork', { endpoints: Object.fromEntries(endpoints), harness: STATUS_SOURCE_ADDRESS });
+    await this.setUpNames((source, target) => request('bind', source, target));
+  }
+
+  async move(node: NodeId): Promise<AddressChange> {
+    const change = this.changeAddress(node);
+    request('setAddress', node, change.to);
+    return change;
   }
 
   async shortPathTo(folder: string, node: NodeId): Promise<string> {

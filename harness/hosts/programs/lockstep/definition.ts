@@ -8,6 +8,7 @@ export const lockstep: HostDefinition = {
   runsImages: true,
   faults: [...netns.faults, 'hold'],
   cutModes: netns.cutModes,
+  tellsPortsApart: true,
   isVirtual: true,
   isDeterministic: true,
   available: async (needs) => (await import('./support.ts')).lockstepAvailability(needs),
@@ -16,9 +17,9 @@ export const lockstep: HostDefinition = {
     kind: 'sandbox',
     spawn: async (argv, run, env) => (await import('./launch.ts')).startDriver(argv, run, env),
     endRun: async () => request('endRun'),
-    async backend({ nodes, identities, visiblePaths }) {
+    async backend({ nodes, identities, visiblePaths, faults }) {
       const { LockstepBackend } = await import('./backend.ts');
-      return new LockstepBackend({ nodes, identities, neededPaths: visiblePaths });
+      return new LockstepBackend({ nodes, identities, neededPaths: visiblePaths, faults });
     },
   },
 };

@@ -13,6 +13,8 @@ export const netns: HostDefinition = {
     'upgrade',
     'delay',
     'packet',
+    'move',
+    'dns',
     'clock',
     'disk',
     'flip',
@@ -22,7 +24,8 @@ export const netns: HostDefinition = {
     'quiet',
     'stall',
   ],
-  cutModes: ['stall', 'reset'],
+  cutModes: ['stall', 'reset', 'forget'],
+  tellsPortsApart: true,
   isVirtual: false,
   isDeterministic: false,
   available: async (needs = { hasImages: false }) => (await import('./support.ts')).netnsAvailability(needs),
@@ -36,7 +39,7 @@ export const netns: HostDefinition = {
     async backend({ nodes, identities, visiblePaths, faults }) {
       const { Namespaces } = await import('./namespaces.ts');
       const isShaped = faults.some(({ fault }) => fault === 'delay' || fault === 'packet');
-      return new Namespaces({ nodes, identities, neededPaths: visiblePaths, isShaped });
+      return new Namespaces({ nodes, identities, neededPaths: visiblePaths, faults, isShaped });
     },
   },
 };

@@ -20,7 +20,7 @@ export function hubRules(nodes: readonly NodeId[]): string {
 }`;
 }
 
-/** Returns the commands that cut links in the hub, or heal links that are cut. Clients are not connected to it. */
+/** Returns the commands that cut links in the hub, or heal links that are cut. Clients are not connected to it, and it knows no ports. */
 export function hubCommands(
   verb: 'add' | 'delete',
   links: readonly Link[],
@@ -29,7 +29,9 @@ export function hubCommands(
   const commands = links.flatMap((link) => {
     const from = nodes.indexOf(link.from);
     const to = nodes.indexOf(link.to);
-    return from < 0 || to < 0 ? [] : `${verb} element ${TABLE} cut_to_${to} { "${routerDeviceOf(from)}" }`;
+    return from < 0 || to < 0 || link.port !== undefined
+      ? []
+      : `${verb} element ${TABLE} cut_to_${to} { "${routerDeviceOf(from)}" }`;
   });
   return [...new Set(commands)];
 }

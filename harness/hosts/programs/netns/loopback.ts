@@ -39,7 +39,7 @@ export class NamespaceLoopbacks implements Loopbacks {
 
   open(nodes: readonly NodeId[]): void {
     for (const node of nodes)
-      this.#nodes.set(node, new NodeLoopback(this.#fileOf(node), addressOf(node, this.#run)));
+      this.#nodes.set(node, new NodeLoopback(this.#fileOf(node), () => addressOf(node, this.#run)));
     this.#timer = setInterval(() => void this.refresh(), REFRESH_INTERVAL_MS).unref();
   }
 
@@ -96,11 +96,11 @@ class NodeLoopback {
   readonly #publicPorts = new Set<number>();
   readonly #enter: readonly string[];
   readonly #processes: () => readonly number[];
-  readonly #address: string;
+  readonly #address: () => string;
   #work: Promise<void> = Promise.resolve();
   #isWaiting = false;
 
-  constructor(file: string, address: string) {
+  constructor(file: string, address: () => string) {
     this.#enter = ['nsenter', `--net=${file}`];
     this.#processes = namespaceProcessLister(file);
     this.#address = address;
@@ -149,7 +149,7 @@ class NodeLoopback {
     const relayPorts = [...this.relays.values()].map(({ port }) => port);
     this.ports = new Set(listeners.map((one) => one.port));
     for (const port of this.ports) {
-      if ([this.#address, '0.0.0.0', '0'.repeat(32)].some((host) => has(host, port)))
+      if ([this.#address(), '0.0.0.0', '0'.repeat(32)].some((host) => has(host, port)))
         this.#publicPorts.add(port);
       const ipv4 = listeners.find((one) => one.port === port && one.host.startsWith('127.'));
       if (this.#publicPorts.has(port) || relayPorts.includes(port)) targets.delete(port);

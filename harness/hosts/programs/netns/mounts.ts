@@ -1,6 +1,6 @@
 /** Sandbox setup shared by all hosts: a private folder and host name resolution. */
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { join, sep } from 'node:path';
+import { existsSync, lstatSync, mkdirSync, readlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve, sep } from 'node:path';
 import { runSetup } from '../../../../platform/sandbox/setup-command.ts';
 import { addressOf, CLIENTS_ADDRESS, type AddressedNodes } from '../../../../platform/sandbox/addresses.ts';
 
@@ -10,6 +10,7 @@ import { addressOf, CLIENTS_ADDRESS, type AddressedNodes } from '../../../../pla
  */
 const TMPFS_CANDIDATES = ['/run', '/media', '/srv', '/mnt'];
 export const SHARED_MEMORY = '/dev/shm';
+const LOCAL_NAMES = '127.0.0.1 localhost\n::1 localhost\n';
 
 /** Returns the folder to cover. `needed` lists paths that must stay visible. */
 export function placeOfPrivateFolder(needed: readonly string[]): string {
@@ -37,18 +38,42 @@ export function isSafeToHide(folder: string, needed: readonly string[]): boolean
   return existsSync(folder) && !needed.some((path) => `${path}${sep}`.startsWith(`${folder}${sep}`));
 }
 
-/** Makes the node names and `clients` resolve for every program in the sandbox. */
-export async function addHostNames(run: AddressedNodes, folder: string): Promise<void> {
-  const file = join(folder, 'hosts');
-  writeFileSync(file, hostsFile(run));
-  await bindMount(file, '/etc/hosts');
+/**
+ * Writes the files through which programs find the nodes and `clients` by name into the private `folder`. Returns each with
+ * the file that it must cover. With a name server, only `localhost` is left in `/etc/hosts`.
+ */
+export function writeResolverFiles(
+  run: AddressedNodes,
+  folder: string,
+  nameServer: string | undefined,
+): readonly (readonly [source: string, target: string])[] {
+  const files =
+    nameServer === undefined
+      ? { hosts: LOCAL_NAMES + hostLines(run) }
+      : { hosts: LOCAL_NAMES, 'resolv.conf': `nameserver ${nameServer}\n` };
+  return Object.entries(files).map(([name, text]) => {
+    const source = join(folder, name);
+    const target = join('/etc', name);
+    writeFileSync(source, text);
+    restoreHiddenTarget(target, dirname(folder));
+    return [source, target];
+  });
 }
 
-export function hostsFile(run: AddressedNodes): string {
+/** With systemd, `/etc/resolv.conf` is a link into `/run`, which the sandbox has covered. A mount needs the link to lead somewhere. */
+function restoreHiddenTarget(link: string, covered: string): void {
+  if (existsSync(link) || lstatSync(link, { throwIfNoEntry: false }) === undefined) return;
+  const target = resolve(dirname(link), readlinkSync(link));
+  if (!target.startsWith(covered + sep)) return;
+  mkdirSync(dirname(target), { recursive: true });
+  writeFileSync(target, '');
+}
+
+function hostLines(run: AddressedNodes): string {
   const names = run.nodes.map((node) =>
     [addressOf(node, run), ...new Set([node, ...(run.identities[node]?.aliases ?? [])])].join(' '),
   );
-  const lines = ['127.0.0.1 localhost', '::1 localhost', `${CLIENTS_ADDRESS} clients`, ...names];
+  const lines = [`${CLIENTS_ADDRESS} clients`, ...names];
   return `${lines.join('\n')}\n`;
 }
 

@@ -13,7 +13,6 @@ import { namespaceFile, connectNamespaces } from './wiring.ts';
 import {
   bindMount,
   isSafeToHide,
-  addHostNames,
   createPrivateFolder,
   mountPrivateSharedMemory,
   SHARED_MEMORY,
@@ -32,11 +31,8 @@ export class NodeNamespaces extends SandboxedNodes {
     this.checkNodes('netns');
     locateExecutables([{ name: 'ip', package: 'iproute2' }], sandboxEnvironment()['PATH'] ?? '');
     this.folder = await createPrivateFolder(this.neededPaths);
-    await Promise.all([
-      addHostNames(this, this.folder),
-      mountPrivateSharedMemory(this.neededPaths),
-      connectNamespaces(this, this.folder),
-    ]);
+    await Promise.all([mountPrivateSharedMemory(this.neededPaths), connectNamespaces(this, this.folder)]);
+    await this.setUpNames(bindMount);
   }
 
   async shortPathTo(folder: string, node: NodeId): Promise<string> {
@@ -59,8 +55,9 @@ export class NodeNamespaces extends SandboxedNodes {
     };
   }
 
-  override tearDown(): Promise<void> {
-    return this.loopbacks.close();
+  override async tearDown(): Promise<void> {
+    await super.tearDown();
+    await this.loopbacks.close();
   }
 
   boot(node: NodeId): Promise<Omit<NodeBoot, 'silence'>> {

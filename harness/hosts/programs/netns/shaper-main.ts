@@ -6,23 +6,40 @@
  */
 import { read, writeSync } from 'node:fs';
 import { constants } from 'node:os';
+import type { Link, Shape } from '../../../../nemesis/host.ts';
+import { combineShapes } from '../../../../nemesis/composition.ts';
+import { linkKey } from '../../../../nemesis/link-table.ts';
 import { errnoOf } from '../../../../platform/disk/errno.ts';
 import { serveHost } from '../nodes/helper-side.ts';
 import { PacketLink } from './packet-link.ts';
 import type { EndpointAddresses, ShaperCalls } from './shaper-protocol.ts';
+
+interface Entry {
+  readonly link: Link;
+  readonly queue: PacketLink;
+  shape: Shape | null;
+}
 
 const [json = '{}', device = ''] = process.argv.slice(2);
 const tunDescriptor = Number(device);
 const endpoints = new Map(
   Object.entries(JSON.parse(json) as EndpointAddresses).map(([end, address]) => [address, end]),
 );
-const links = new Map<string, PacketLink>();
+/** By `linkKey`. A port that has ever been shaped has a queue of its own, on which the shape of its whole link applies too. */
+const queues = new Map<string, Entry>();
 
 const { ready } = serveHost<ShaperCalls>({
   shape(links, shape) {
-    for (const { from, to } of links) getOrCreateLink(from, to).shape(shape);
+    for (const link of links) entryOf(link).shape = shape;
+    for (const entry of links.flatMap(entriesOn)) {
+      const parts = new Set([entryOf({ from: entry.link.from, to: entry.link.to }), entry]);
+      const shapes = [...parts].flatMap((part) => part.shape ?? []);
+      entry.queue.shape(shapes.length === 0 ? null : combineShapes(shapes));
+    }
   },
-  mangled: (links) => links.map(({ from, to }) => getOrCreateLink(from, to).mangledCount),
+  addAddress: (end, address) => void endpoints.set(address, end),
+  mangled: (links) =>
+    links.map((link) => entriesOn(link).reduce((sum, { queue }) => sum + queue.mangledCount, 0)),
 });
 readPackets(Buffer.alloc(65_536));
 ready();
@@ -33,16 +50,33 @@ function readPackets(buffer: Buffer): void {
     const packet = Uint8Array.prototype.slice.call(buffer, 0, length);
     const from = endpoints.get(packet.slice(12, 16).join('.'));
     const to = endpoints.get(packet.slice(16, 20).join('.'));
-    if (from !== undefined && to !== undefined) getOrCreateLink(from, to).enqueue(packet);
+    if (from !== undefined && to !== undefined) queueFor({ from, to }, packet).enqueue(packet);
     readPackets(buffer);
   });
 }
 
-function getOrCreateLink(from: string, to: string): PacketLink {
-  const key = `${from} ${to}`;
-  const link = links.get(key) ?? new PacketLink(from, to, writePacket);
-  links.set(key, link);
-  return link;
+function entryOf(link: Link): Entry {
+  return queues.getOrInsertComputed(linkKey(link), () => ({
+    link,
+    queue: new PacketLink(link.from, link.to, writePacket),
+    shape: null,
+  }));
+}
+
+/** Returns the entry of a port, or those of a whole link and its ports. */
+function entriesOn({ from, to, port }: Link): Entry[] {
+  return [...queues.values()].filter(
+    ({ link }) => link.from === from && link.to === to && (port === undefined || port === link.port),
+  );
+}
+
+/** TCP and UDP both begin with the two ports. */
+function queueFor(link: Link, packet: Uint8Array): PacketLink {
+  const headerBytes = 4 * (packet[0]! & 0xf);
+  const [destination, source] = [2, 0].map((at) =>
+    queues.get(linkKey({ ...link, port: 256 * packet[headerBytes + at]! + packet[headerBytes + at + 1]! })),
+  );
+  return (destination ?? source ?? entryOf(link)).queue;
 }
 
 function writePacket(packet: Uint8Array): void {

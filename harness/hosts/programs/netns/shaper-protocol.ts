@@ -6,6 +6,7 @@ export type EndpointAddresses = { readonly [endpoint: Endpoint]: string };
 
 export interface ShaperCalls {
   shape(links: readonly Link[], shape: Shape | null): void;
+  addAddress(end: Endpoint, address: string): void;
   /** Returns how many packets of each link were lost, doubled or held back so far. */
   mangled(links: readonly Link[]): readonly number[];
 }

@@ -9,8 +9,10 @@ import { closeSync, openSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { errorText } from '../../../../nemesis/holds.ts';
 import type { Endpoint, Link, Shape } from '../../../../nemesis/host.ts';
+import { linkKey } from '../../../../nemesis/link-table.ts';
 import { builtModule } from '../../../../platform/node/built.ts';
 import { HelperProcess } from '../nodes/helper.ts';
+import { declareLinkSet, fillCommands, rulesFor } from './link-sets.ts';
 import type { EndpointAddresses, ShaperCalls } from './shaper-protocol.ts';
 
 const TUN_DEVICE = '/dev/net/tun';
@@ -26,6 +28,8 @@ const OPEN_TUN_SCRIPT = `
   my $request = pack('a16 S x22', '${SHAPER_DEVICE}', 0x1001);
   ioctl($tun, 0x400454ca, $request) or die "TUNSETIFF: $!";
   exec(@ARGV, fileno($tun)) or die "$ARGV[0]: $!";`;
+
+const MARKING_RULES = rulesFor('shaped', `meta mark set ${FIREWALL_MARK}`);
 
 /**
  * Routing setup. Local addresses are looked up last, so that marked packets for the clients reach the device first.
@@ -43,19 +47,20 @@ const ROUTING_SCRIPT = `
   ip rule del pref 0
   nft -f - <<'END'
     table ip faultline_shaper {
-      set shaped { type ipv4_addr . ipv4_addr; }
+      ${declareLinkSet('shaped')}
       chain passing { type filter hook prerouting priority mangle;
-        iifname != "${SHAPER_DEVICE}" ip saddr . ip daddr @shaped meta mark set ${FIREWALL_MARK}; }
+        iifname "${SHAPER_DEVICE}" return
+        ${MARKING_RULES}; }
       chain sent { type route hook output priority mangle;
-        ip saddr . ip daddr @shaped meta mark set ${FIREWALL_MARK}; }
+        ${MARKING_RULES}; }
     }
 END`;
 
 export class Shaper {
   readonly #helper: HelperProcess<ShaperCalls>;
-  readonly #addresses: EndpointAddresses;
+  #addresses: EndpointAddresses;
   readonly #commandPrefix: readonly string[];
-  readonly #shapedLinks = new Set<string>();
+  readonly #shapedLinks = new Map<string, Link>();
 
   private constructor(
     helper: HelperProcess<ShaperCalls>,
@@ -87,20 +92,17 @@ export class Shaper {
 
   async shape(links: readonly Link[], shape: Shape | null): Promise<void> {
     if (shape !== null) await this.#helper.call('shape', links, shape);
-    const changed = links
-      .map((link) => this.#addressPair(link))
-      .filter((link) => this.#shapedLinks.has(link) === (shape === null));
-    if (changed.length > 0) {
-      const change = shape === null ? 'delete' : 'add';
-      await this.#runCommand([
-        'nft',
-        `${change} element ip faultline_shaper shaped { ${changed.join(', ')} }`,
-      ]);
-    }
-    for (const link of changed)
-      if (shape === null) this.#shapedLinks.delete(link);
-      else this.#shapedLinks.add(link);
+    for (const link of links)
+      if (shape === null) this.#shapedLinks.delete(linkKey(link));
+      else this.#shapedLinks.set(linkKey(link), link);
+    await this.#markShapedLinks();
     if (shape === null) await this.#helper.call('shape', links, shape);
+  }
+
+  async onMoved(end: Endpoint, address: string): Promise<void> {
+    this.#addresses = { ...this.#addresses, [end]: address };
+    await this.#helper.call('addAddress', end, address);
+    await this.#markShapedLinks();
   }
 
   /** How many packets of each link were lost, doubled or held back so far. */
@@ -112,8 +114,12 @@ export class Shaper {
     await this.#helper.stop();
   }
 
-  #addressPair({ from, to }: Link): string {
-    return `${this.#addressOfEndpoint(from)} . ${this.#addressOfEndpoint(to)}`;
+  #markShapedLinks(): Promise<void> {
+    const links = [...this.#shapedLinks.values()];
+    const commands = fillCommands('ip faultline_shaper', 'shaped', links, (end) =>
+      this.#addressOfEndpoint(end),
+    );
+    return this.#runCommand(['nft', '-f', '-'], commands.join('\n'));
   }
 
   #addressOfEndpoint(endpoint: Endpoint): string {
@@ -122,13 +128,15 @@ export class Shaper {
     return address;
   }
 
-  #runCommand(command: readonly string[]): Promise<void> {
+  #runCommand(command: readonly string[], input = ''): Promise<void> {
     const [program = '', ...args] = [...this.#commandPrefix, ...command];
     return new Promise((resolve, reject) => {
-      execFile(program, args, (error, _output, complaint) => {
+      const { stdin } = execFile(program, args, (error, _output, complaint) => {
         if (error === null) resolve();
         else reject(new Error(`cannot delay links: ${complaint.trim() || error.message}`));
       });
+      // A command that ends without reading reports its own error.
+      stdin!.on('error', () => undefined).end(input);
     });
   }
 }

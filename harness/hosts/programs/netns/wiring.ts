@@ -5,6 +5,7 @@
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { AddressChange } from '../../../../nemesis/host.ts';
 import type { NodeId } from '../../../../systems/contract.ts';
 import { runSetup } from '../../../../platform/sandbox/setup-command.ts';
 import {
@@ -67,13 +68,36 @@ export async function connectNamespaces(run: AddressedNodes, folder: string): Pr
   );
 }
 
+/** Gives a node that is down its new address. The old one keeps its route, so that a sender gets no error. */
+export async function rewire(
+  run: AddressedNodes,
+  folder: string,
+  node: NodeId,
+  { from, to }: AddressChange,
+): Promise<void> {
+  const index = run.nodes.indexOf(node);
+  const device = routerDeviceOf(index);
+  const inNode = [
+    `addr add ${to}/32 dev eth0`,
+    `route replace default via ${GATEWAY_ADDRESS} src ${to}`,
+    `addr del ${from}/32 dev eth0`,
+  ];
+  const inRouter = [
+    `neighbor replace ${to} lladdr ${hardwareAddress(1, index + 1)} dev ${device}`,
+    `route replace ${to} dev ${device} src ${CLIENTS_ADDRESS}`,
+  ];
+  await runSetup(['nsenter', `--net=${namespaceFile(folder, node)}`, 'ip', '-batch', '-'], inNode.join('\n'));
+  await runSetup(['ip', '-batch', '-'], inRouter.join('\n'));
+}
+
 /**
  * Returns a script that starts the loopback device and runs `ip`. It also caps TCP's retransmission timeout, on kernels
- * that support this. Otherwise exponential backoff can delay recovery by as long as the cut lasted.
+ * that support this. Otherwise exponential backoff can delay recovery by as long as the cut lasted. With the cap, the usual
+ * number of retries would end a connection after 15 s instead of minutes, so that number is raised.
  */
 function setupScript(ipCommands: readonly string[]): string {
   const batch = ['link set lo up', ...ipCommands].join('\n');
-  return `echo 1000 2>/dev/null >/proc/sys/net/ipv4/tcp_rto_max_ms\nip -batch - <<END || exit 1\n${batch}\nEND\n`;
+  return `echo 1000 2>/dev/null >/proc/sys/net/ipv4/tcp_rto_max_ms && echo 255 >/proc/sys/net/ipv4/tcp_retries2\nip -batch - <<END || exit 1\n${batch}\nEND\n`;
 }
 
 function hardwareAddress(side: number, number: number): string {

@@ -68,7 +68,12 @@ export interface NodeSandbox {
   onSpawned(pid: number): void;
 }
 
-export interface Backend extends Pick<NemesisHost, 'cut' | 'heal' | 'shape' | 'counters' | 'mayBypassLinks'> {
+export interface Backend extends Pick<
+  NemesisHost,
+  'cut' | 'heal' | 'shape' | 'counters' | 'mayBypassLinks' | 'move'
+> {
+  /** Defined after `setUp` if the run has faults that change the nodes' names. */
+  readonly nameServer?: Required<Pick<NemesisHost, 'failLookups' | 'failedLookups'>> | undefined;
   /** True if starting a process takes no time on the nodes' clocks. */
   readonly startsAtOnce?: boolean;
   /** Sets up the backend. Call first. Rejects if the machine does not support the backend. */

@@ -61,7 +61,20 @@ export async function createNodes(
     const boot = disk && backend.boot && (await rethrowAsSetupError(backend.boot(id)));
     const node = new ProgramNode({
       program: nodeProgram,
-      description: { id, nodes, kind, kinds, ...backend.addresses(id), data, options, lifeOf },
+      description: {
+        id,
+        nodes,
+        kind,
+        kinds,
+        ...backend.addresses(id),
+        // It changes when the node moves.
+        get address() {
+          return backend.addresses(id).address;
+        },
+        data,
+        options,
+        lifeOf,
+      },
       release: first,
       sandbox,
       user,

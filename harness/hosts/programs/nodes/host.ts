@@ -5,6 +5,7 @@
 import { describeCaveat, type Caveat } from '../../../../checkers/caveats.ts';
 import {
   type ActionValues,
+  type AddressChange,
   NothingToDo,
   type CutMode,
   type DataLoss,
@@ -263,6 +264,20 @@ class ProgramHost implements Host {
     this.#supervisor.noteChange(node.id);
     this.#statuses.disconnect(node.id);
     return process === undefined ? node.shutdown() : node.endProcess(process, 'shutdown');
+  }
+
+  move(node: NodeId): Promise<AddressChange> {
+    if (this.#backend.move === undefined) throw new Error('this host cannot move nodes');
+    return this.#backend.move(node);
+  }
+
+  failLookups(node: NodeId, areFailing: boolean): void {
+    this.#backend.nameServer?.failLookups(node, areFailing);
+  }
+
+  failedLookups(node: NodeId): number {
+    if (this.#backend.nameServer === undefined) throw new Error('the plan has no fault `dns`');
+    return this.#backend.nameServer.failedLookups(node);
   }
 
   upgrade(id: NodeId, to: string): { readonly from: string; readonly to: string } {

@@ -62,7 +62,8 @@ export function outageExplainer(check: CheckResult): ViolationExplainer {
       faults.push(op);
       if (op.f === 'node.status' && op.time <= outage.until) recordStatus(op);
     },
-    notice({ op, f, value, outcome, error = 'no answer' }) {
+    notice({ op, f, key, value, outcome, error = 'no answer' }) {
+      if (outage.key !== undefined && key !== outage.key) return;
       if (op < outage.first || op > outage.last || outcome === 'ok' || !isWriteOp({ f, value } as Op)) return;
       const text = error.slice(0, MAX_ERROR_LENGTH);
       errors.set(text, (errors.get(text) ?? 0) + 1);
@@ -74,7 +75,7 @@ export function outageExplainer(check: CheckResult): ViolationExplainer {
       return {
         pattern: 'outage',
         sentences: [
-          `No write succeeded for ${formatOutageLength(outage.ms)}, from ${formatNsAsSeconds(outage.from)} (op ${outage.first}) to ${formatNsAsSeconds(outage.until)} (op ${outage.last}).`,
+          `No write ${outage.key === undefined ? '' : `of key ${JSON.stringify(outage.key)} `}succeeded for ${formatOutageLength(outage.ms)}, from ${formatNsAsSeconds(outage.from)} (op ${outage.first}) to ${formatNsAsSeconds(outage.until)} (op ${outage.last}).`,
           majoritySentence(outage),
           ...(lasting.length === 0 ? [noFaultSentence(outage)] : lasting.map(lastingFaultSentence)),
           ...(loss === undefined
@@ -94,7 +95,7 @@ export function outageExplainer(check: CheckResult): ViolationExplainer {
 function majoritySentence({ majority }: Outage): string {
   return majority.length === 1
     ? `All that time, ${majority[0]} ran and had no fault.`
-    : `All that time, the majority ${joinWithAnd(majority)} ran, reached each other and had no other fault.`;
+    : `All that time, ${joinWithAnd(majority)} ran, reached each other and had no other fault.`;
 }
 
 const noFaultSentence = ({ after }: Outage): string =>
@@ -130,7 +131,7 @@ function nodeSentences(
       .map(([verb, peers]) => `${verb} ${peers.length === 0 ? 'no follower' : `only ${joinWithAnd(peers)}`}`);
     const led = `${node} still led${term === undefined ? '' : ` term ${term}`}`;
     if (limits.length > 0) return `${led}, but could ${limits.join(', and could ')}.`;
-    return `${led}${outage.majority.includes(node) ? ', and belonged to the majority' : ''}.`;
+    return `${led}${outage.majority.includes(node) ? ', and had no fault' : ''}.`;
   };
 
   const sentences: string[] = [];
@@ -158,6 +159,7 @@ function electionSentences(elections: number, won: number): readonly string[] {
 
 function errorSentence(errors: ReadonlyMap<string, number>): string {
   const sorted = [...errors].sort((a, b) => b[1] - a[1]);
+  if (sorted.length === 0) return 'No write failed, but each had to wait.';
   const total = sorted.reduce((sum, [, count]) => sum + count, 0);
   const common = sorted.slice(0, MAX_ERRORS).map(([error, count]) => `${count} with "${error}"`);
   return `${plural(total, 'write')} ended without success: ${common.join(', ')}${sorted.length > MAX_ERRORS ? ', and others' : ''}.`;

@@ -2,12 +2,16 @@
 import { errorKind, isInternalError } from '../../../../checkers/run/error-kind.ts';
 import { coversNode } from '../../../../checkers/run/fault-excuses.ts';
 import type { UnservingNode } from '../../../../checkers/run/unserving.ts';
+import { cutsOffPeers } from '../../../../nemesis/faults/index.ts';
 import type { NodeId } from '../../../../systems/contract.ts';
 import { STILL_STARTING } from '../../../../systems/define/responses.ts';
 import { DECLINED_ERRORS } from '../../../../systems/programs/kit/outcome.ts';
 import type { FinalPhase } from '../load/final-context.ts';
 import { nextWrite } from '../load/final-write.ts';
 import { limitsForNodes, Patience } from './patience.ts';
+
+/** With these, a node says that it got no answer from another. */
+const GATEWAY_STATUSES = [502, 504];
 
 /** Resolves with the running nodes that fail every attempt for `limit` ms. */
 export async function findUnservingNodes(
@@ -42,7 +46,7 @@ export async function findUnservingNodes(
 /** Resolves with undefined if the node succeeds, or refuses as a working node may. */
 async function ask(
   node: NodeId,
-  { load, writes, servingNodes }: FinalPhase,
+  { load, writes, servingNodes, faults }: FinalPhase,
 ): Promise<UnservingNode | undefined> {
   const service = servingNodes.serviceOf(node);
   const reads = load.finalInvocations.filter(writes.isRead);
@@ -62,7 +66,10 @@ async function ask(
     return { node, f, error: 'its function has not returned', mustServe: service !== undefined };
   if (service === undefined || Object.values<string>(DECLINED_ERRORS).includes(error)) return undefined;
 
-  const isBroken = errorKind(completion) === 'no answer' || isInternalError(completion);
+  const lacksPeer =
+    GATEWAY_STATUSES.includes(completion.failure?.status ?? 0) &&
+    faults.some(({ effect }) => cutsOffPeers(effect));
+  const isBroken = errorKind(completion) === 'no answer' || isInternalError(completion) || lacksPeer;
   return isBroken || service.isEqual
     ? { node, f, error, mustServe: isBroken && service.isEqual && f === service.last.f }
     : undefined;

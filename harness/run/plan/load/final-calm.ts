@@ -1,6 +1,7 @@
 /** The calm period at the end of an experiment, in which a cluster without faults must make progress. */
 import { caveatEntry } from '../../../../checkers/caveats.ts';
 import { SETTLE_MS } from '../../../../checkers/run/fault-excuses.ts';
+import { cutsOffPeers } from '../../../../nemesis/faults/index.ts';
 import { isProgram } from '../../../../systems/program.ts';
 import { hosts } from '../../../hosts/registry.ts';
 import type { CalmKind, Plan } from '../../../plan/plan.ts';
@@ -31,7 +32,9 @@ export async function runCalmPeriod(
   recordCaveats();
   if (pace === undefined || cluster === undefined) return false;
 
-  const hasHalfOpen = faults.some(({ effect }) => effect.fault === 'power-loss' && effect.silent === true);
+  const hasHalfOpen = faults.some(
+    ({ effect }) => cutsOffPeers(effect) || (effect.fault === 'power-loss' && effect.silent === true),
+  );
   const watching = watchCalmPeriod({
     ...cluster,
     write:

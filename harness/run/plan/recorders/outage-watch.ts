@@ -20,23 +20,30 @@ interface WatchOptions {
   readonly onLengths: ((lengths: OutageLengths) => void) | undefined;
   /** Returns whether the time `enoughAfter` has come. */
   readonly isLate: () => boolean;
-  /** Called once a late write has succeeded, or an outage has exceeded the plan's limit. */
+  /** Called once a late write has succeeded and no key is failing, or an outage has exceeded the plan's limit. */
   readonly onEnough: () => void;
 }
 
 /** Returns a function that takes each op of the run. It needs no timer, and so changes no simulation. */
 export function watchOutages(plan: Plan, options: WatchOptions): (op: Op) => void {
   const { cluster, limit = Infinity } = outageOptionsOf(plan, options.leaderRole);
-  const meter = new OutageMeter(cluster);
-  const lateWrites = new ProcessMap<boolean>();
+  const meter = new OutageMeter({ cluster, limit, isLive: true });
+  const writes = new ProcessMap<{ readonly key: string | undefined; readonly isLate: boolean }>();
+  /** The keys whose last write before `enoughAfter` failed, until one succeeds. Each may be in an outage of its own. */
+  const failingKeys = new Set<string | undefined>();
   let longest = 0;
   let nextMeasurement = 0;
 
   return (op) => {
     meter.push(op);
     if (!isClientOp(op)) return;
-    if (op.type === 'invoke') return lateWrites.set(op.process, options.isLate() && isWriteOp(op));
-    if (lateWrites.get(op.process) === true && isServed(op)) options.onEnough();
+    if (op.type === 'invoke')
+      return writes.set(op.process, isWriteOp(op) ? { key: op.key, isLate: options.isLate() } : undefined);
+    const write = writes.get(op.process);
+    if (write !== undefined && isServed(op)) {
+      failingKeys.delete(write.key);
+      if (write.isLate && failingKeys.size === 0) options.onEnough();
+    } else if (write?.isLate === false) failingKeys.add(write.key);
     if (op.time < nextMeasurement) return;
 
     nextMeasurement = op.time + MEASURE_INTERVAL;

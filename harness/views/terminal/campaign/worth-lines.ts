@@ -25,24 +25,38 @@ export function worthLines({ exposure }: Pick<CampaignReport, 'exposure'>): read
   ].map(printableLine);
 }
 
-/** Lists the longest outage after each type of fault, and suggests a limit if the plan could have one. */
+/** Lists the longest outage after each type of fault, and suggests a limit and further faults if the plan could have them. */
 export function outageLines({
   exposure,
   mayLimitOutages,
   lacksSpareNode,
-}: Pick<CampaignReport, 'exposure' | 'mayLimitOutages' | 'lacksSpareNode'>): readonly string[] {
+  suggestedFaults,
+}: Pick<
+  CampaignReport,
+  'exposure' | 'suggestedFaults' | 'mayLimitOutages' | 'lacksSpareNode'
+>): readonly string[] {
   const outages = (exposure?.outages ?? []).map(
     ({ fault, ms, seed }, at) =>
       `${fault} ${formatOutageLength(ms)}${at === 0 && seed !== undefined ? ` (seed ${seed})` : ''}`,
   );
   return [
     ...(outages.length === 0 ? [] : [printableLine(`longest outage after: ${outages.join(' · ')}`)]),
+    ...(exposure?.lastingRounds === undefined
+      ? []
+      : [`a tolerated fault outlasted require.outage in ${plural(exposure.lastingRounds, 'round')}`]),
     ...(lacksSpareNode === true
-      ? ['no seed had lasting faults: a majority of fewer than 3 nodes can spare none']
+      ? [
+          'no seed had lasting faults; if the system must serve while a node is faulty, set `system.tolerates`',
+        ]
       : []),
     ...(mayLimitOutages === true
       ? ['to search for faults under which a healthy majority serves nothing: --set require.outage=10s']
       : []),
+    ...(suggestedFaults === undefined
+      ? []
+      : [
+          `if the nodes must survive new addresses and failing lookups: --set 'explore.faults=[${suggestedFaults.join(',')}]'`,
+        ]),
   ];
 }
 

@@ -9,15 +9,18 @@ export function describeNode(
   id: NodeId,
   { nodes, kinds }: Topology,
   options: ProgramNode['options'],
+  addressOf: (node: NodeId) => string = (node) => nodeAddress(nodes, node)!,
 ): Omit<ProgramNode, 'restarted'> {
-  const addressOf = (node: NodeId): string => nodeAddress(nodes, node)!;
   return {
     id,
     nodes,
     kinds,
     kind: Object.keys(kinds).find((name) => kinds[name]!.includes(id)),
     at: (node, port) => `${node}:${port}`,
-    address: addressOf(id),
+    // It changes when the node moves.
+    get address() {
+      return addressOf(id);
+    },
     addressOf,
     pathOf: (name) => name,
     data: dataFolderOf(id),

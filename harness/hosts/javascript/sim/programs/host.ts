@@ -37,7 +37,6 @@ import { Restarts } from '../../../programs/nodes/restarts.ts';
 import { startInOrder } from '../../../programs/nodes/start-order.ts';
 import { Supervisor } from '../../../programs/nodes/supervisor.ts';
 import type { Topology } from '../../../topology.ts';
-import { nodeAddress } from '../../addresses.ts';
 import { copiesOf } from '../../user-system.ts';
 import { LOSE_ALL_UNSYNCED } from '../disk.ts';
 import { deliverSignal } from '../globals/process.ts';
@@ -159,7 +158,7 @@ export class SimProgramHost extends SimHost {
     this.#restarts = new Restarts(this.#readiness, this.#supervisor);
 
     for (const id of topology.nodes) {
-      const description = describeNode(id, topology, config.options);
+      const description = describeNode(id, topology, config.options, (one) => this.tcp.addresses.of(one)!);
       const machine = this.getNode(id);
       machine.onChange = () => machine.incarnation && exitIfIdle(machine.incarnation);
       this.#nodes.set(
@@ -258,7 +257,7 @@ export class SimProgramHost extends SimHost {
     return this.getNode(id).volume.losePower(loses, seed);
   }
 
-  async shutdown(id: NodeId): Promise<ShutdownResult> {
+  override async shutdown(id: NodeId): Promise<ShutdownResult> {
     const { machine, program } = this.#node(id);
     if (machine.isDown) {
       this.#kill(id);
@@ -448,7 +447,7 @@ export class SimProgramHost extends SimHost {
       notify: (text) => this.notify(() => this.#options.onNotice?.(text)),
       describe: (id) => this.#node(id).description,
       isStopped: (id) => this.#node(id).machine.isDown || this.#shutdowns.has(id),
-      reach: (id, port) => this.#options.withCredentials({ host: nodeAddress(nodes, id)!, port }, id),
+      reach: (id, port) => this.#options.withCredentials({ host: this.tcp.addresses.of(id)!, port }, id),
     };
   }
 

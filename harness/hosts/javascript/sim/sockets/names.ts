@@ -20,6 +20,7 @@ export function replaceNames(): void {
         1,
         Object.assign(outsideError(node, 'getaddrinfo', 'ENOTFOUND', name), { hostname: name }),
       );
+    else if (failsLookup(node, address)) setTimeout(done, 1, resolverError(name));
     else if (options?.all) setImmediate(done, null, [{ address, family: 4 }]);
     else setImmediate(done, null, address, 4);
     return {};
@@ -53,9 +54,23 @@ export function replaceNames(): void {
 
 export function addressOf({ id, tcp }: RunningNode, name: string): string | undefined {
   const lowered = name.toLowerCase();
-  return lowered === 'localhost'
-    ? LOOPBACK
-    : nodeAddress(tcp?.nodes ?? [id], tcp?.aliases.get(lowered) ?? name);
+  if (lowered === 'localhost') return LOOPBACK;
+  if (tcp === undefined) return nodeAddress([id], name);
+  const named = tcp.aliases.get(lowered) ?? tcp.nodes.find((node) => node.toLowerCase() === lowered);
+  return named && tcp.addresses.of(named);
+}
+
+/** Counts the lookup if the fault `dns` hits it. A node always knows its own names. */
+function failsLookup({ id, tcp }: RunningNode, address: string): boolean {
+  if (tcp?.failingLookups.has(id) !== true || tcp.nodeAt(address, id) === id) return false;
+  tcp.failedLookups.set(id, (tcp.failedLookups.get(id) ?? 0) + 1);
+  return true;
+}
+
+function resolverError(hostname: string): Error {
+  const code = 'EAI_AGAIN';
+  const error = new Error(`getaddrinfo ${code} ${hostname}`);
+  return Object.assign(error, { errno: errorNumber(code), code, syscall: 'getaddrinfo', hostname });
 }
 
 /** The run gets a caveat too, because code that reconnects often drops its errors. */

@@ -33,7 +33,8 @@ export class ServerHandle {
   listen(): number {
     const { id, tcp } = this.#node;
     if (tcp === undefined) return 0;
-    if (tcp.nodeAt(this.#listener.address, id) !== id) return errorNumber('EADDRNOTAVAIL');
+    const { address } = this.#listener;
+    if (tcp.nodeAt(address, id) !== id || tcp.isVacated(address)) return errorNumber('EADDRNOTAVAIL');
     if (tcp.listenerAt(this.#listener) !== undefined) return errorNumber('EADDRINUSE');
 
     tcp.listeners.add(this.#listener);

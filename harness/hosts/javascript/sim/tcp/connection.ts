@@ -23,6 +23,8 @@ export interface ConnectionHost {
     | undefined;
   /** Whether `onFate` also gets the segments that stay on one node. */
   readonly reportsLoopback: boolean;
+  /** Returns whether a node has moved away from the address. */
+  isVacated(address: string): boolean;
   listenerFor(from: SocketAddress, to: SocketAddress): Listener | undefined;
 }
 
@@ -31,6 +33,8 @@ export const PROBES = 'faultline probes';
 
 /** Linux gives up on a connection attempt after six retransmissions. */
 const CONNECT_LIMIT_MS = 127_000;
+/** How long Linux resends data by default; see `tcp_retries2` in the kernel's ip-sysctl documentation. */
+const RESEND_LIMIT_MS = 924_600;
 /** How long a `reset` partition takes to refuse an attempt. Without a delay, a loop of attempts would stop the clock. */
 const REFUSAL_MS = 1;
 
@@ -41,19 +45,30 @@ export class Connection implements EndpointPair {
   readonly #tcp: ConnectionHost;
   /** Present during a silent partition. */
   #timeouts: readonly SimEvent[] | undefined;
+  #isSilenced = false;
 
   constructor(tcp: ConnectionHost, from: SocketAddress, to: SocketAddress) {
     this.#tcp = tcp;
-    this.client = this.#createEndpoint(from, to);
-    this.server = this.#createEndpoint(to, from);
+    this.client = this.#createEndpoint(from, to, to.port);
+    this.server = this.#createEndpoint(to, from, to.port);
 
     this.client.signal('connect');
-    if (this.#ends.some(({ outgoing }) => outgoing.link?.cutMode !== undefined))
+    if (tcp.isVacated(to.address)) this.#silence();
+    else if (this.#ends.some(({ outgoing }) => outgoing.link?.cutMode !== undefined))
       tcp.queue.scheduleAfter(REFUSAL_MS, 'connect', () => this.onLinksChanged());
   }
 
+  /** Whether no segment will ever arrive again. */
+  get isSilenced(): boolean {
+    return this.#isSilenced;
+  }
+
   onLinksChanged(): void {
+    if (this.#isSilenced) return;
     const modes = this.#ends.map(({ outgoing }) => outgoing.link?.cutMode);
+    const isAttempt = this.client.state === 'connecting';
+    if (isAttempt ? this.#tcp.isVacated(this.server.local.address) : modes.includes('forget'))
+      return this.#silence();
     if (modes.includes('reset')) return this.#break(this.#ends, 'ECONNRESET');
 
     for (const { outgoing } of this.#ends) outgoing.resume();
@@ -97,6 +112,7 @@ export class Connection implements EndpointPair {
 
   forgetIfOver(): void {
     const isOver = this.client.isOver && this.server.state !== 'open';
+    if (isOver && this.#isSilenced) for (const end of this.#ends) this.dropSegments(end);
     if (isOver && this.#ends.every(({ outgoing }) => outgoing.isEmpty)) this.#tcp.connections.delete(this);
   }
 
@@ -112,12 +128,12 @@ export class Connection implements EndpointPair {
     return `${this.client.local.port}→${this.server.local.port}`;
   }
 
-  #createEndpoint(local: SocketAddress, remote: SocketAddress): Endpoint {
+  #createEndpoint(local: SocketAddress, remote: SocketAddress, serverPort: number): Endpoint {
     const { queue, network } = this.#tcp;
     const link =
       local.node === remote.node || [local.node, remote.node].includes(PROBES)
         ? undefined
-        : network.link(local.node, remote.node);
+        : network.link(local.node, remote.node, serverPort);
     const flow = new Flow({
       queue,
       network,
@@ -140,6 +156,18 @@ export class Connection implements EndpointPair {
       listener?.accept(receiver);
     }
     this.forgetIfOver();
+  }
+
+  /** Each end learns of it only from its own timers. */
+  #silence(): void {
+    this.#isSilenced = true;
+    this.#timeouts ??= this.#ends.flatMap((end) => this.#startTimeout(end));
+    for (const end of this.#ends) {
+      const expire = (): void => void (end.isOver || this.#break([end], 'ETIMEDOUT'));
+      end.outgoing.silence(() =>
+        this.#tcp.queue.scheduleAfter(RESEND_LIMIT_MS, 'connection times out', expire),
+      );
+    }
   }
 
   #startTimeout(end: Endpoint): readonly SimEvent[] {

@@ -40,6 +40,8 @@ export class Flow {
   /** How many bytes of the next write still pass while the flow is held. */
   #passingBytes = 0;
   #isScheduled = false;
+  /** Set once nothing arrives any more. Called when a segment begins to wait. */
+  #onStuck: (() => void) | undefined;
 
   constructor(options: FlowOptions) {
     this.link = options.link;
@@ -82,6 +84,12 @@ export class Flow {
     this.#held = undefined;
   }
 
+  /** Delivers nothing from now on. Calls `onStuck` as soon as a segment waits. */
+  silence(onStuck: () => void): void {
+    this.#onStuck = onStuck;
+    if (!this.isEmpty) onStuck();
+  }
+
   /** Continues after the link has healed. */
   resume(): void {
     if (!this.isEmpty) this.#scheduleAt(this.#options.queue.now + this.#drawDelay());
@@ -98,7 +106,7 @@ export class Flow {
     if (link !== undefined) link.offeredBytes += sizeOf(payload);
 
     const due = queue.now + this.#drawDelay();
-    this.#segments.push({ payload, sent: queue.now, due, messages });
+    if (this.#segments.push({ payload, sent: queue.now, due, messages }) === 1) this.#onStuck?.();
     this.#scheduleAt(due);
   }
 
@@ -115,7 +123,7 @@ export class Flow {
   readonly #deliver = (): void => {
     const { queue, link, onArrival } = this.#options;
     this.#isScheduled = false;
-    if (link?.cutMode !== undefined) return;
+    if (link?.cutMode !== undefined || this.#onStuck !== undefined) return;
 
     while (!this.isEmpty && this.#segments[0]!.due <= queue.now) {
       const segment = this.#segments.shift()!;

@@ -1,6 +1,15 @@
 /** TCP in memory: the addresses, ports and connections of all nodes. `../sockets/` puts Node.js's modules on top of it. */
+import type { AddressChange } from '../../../../../nemesis/host.ts';
+import { MovedAddresses } from '../../../../../nemesis/moved-addresses.ts';
 import type { NodeId } from '../../../../../systems/contract.ts';
-import { isLoopback, isWildcard, LOOPBACK, nodeAddress, OBSERVER_ADDRESS } from '../../addresses.ts';
+import {
+  isLoopback,
+  isWildcard,
+  LOOPBACK,
+  NODE_SUBNET,
+  nodeAddress,
+  OBSERVER_ADDRESS,
+} from '../../addresses.ts';
 import type { EventQueue } from '../event-queue.ts';
 import type { Network } from '../network.ts';
 import { Connection, type ConnectionHost, type Listener } from './connection.ts';
@@ -16,6 +25,10 @@ export class Tcp implements ConnectionHost {
   readonly moments: ConnectionMoments;
   readonly connections = new Set<Connection>();
   readonly listeners = new Set<Listener>();
+  readonly addresses: MovedAddresses;
+  /** The nodes on which lookups of other nodes' names fail, and how many have failed on each node. */
+  readonly failingLookups = new Set<NodeId>();
+  readonly failedLookups = new Map<NodeId, number>();
   /** The further host names of nodes, in lower case. */
   readonly aliases = new Map<string, NodeId>();
   /** The hosts outside the simulation that nodes have tried to reach. */
@@ -30,12 +43,26 @@ export class Tcp implements ConnectionHost {
     this.queue = queue;
     this.network = network;
     this.moments = moments;
+    this.addresses = new MovedAddresses(
+      NODE_SUBNET,
+      nodes.map((node) => [node, nodeAddress(nodes, node)!]),
+    );
+  }
+
+  isVacated(address: string): boolean {
+    return this.addresses.isVacated(address);
+  }
+
+  move(node: NodeId): AddressChange {
+    const change = this.addresses.move(node);
+    this.onLinksChanged();
+    return change;
   }
 
   /** Returns the node that `from` reaches at an IP address, or undefined if the address is outside the simulation. */
   nodeAt(address: string, from: NodeId): NodeId | undefined {
     if (isLoopback(address) || isWildcard(address)) return from;
-    return this.nodes.find((node) => nodeAddress(this.nodes, node) === address.replace(/^::ffff:/, ''));
+    return this.addresses.holderOf(address.replace(/^::ffff:/, ''));
   }
 
   freePort(node: NodeId): number {
@@ -58,7 +85,7 @@ export class Tcp implements ConnectionHost {
 
   connect(node: NodeId, to: SocketAddress, port: number = this.freePort(node)): Endpoint {
     const target = isWildcard(to.address) ? LOOPBACK : to.address.replace(/^::ffff:/, '');
-    const address = isLoopback(target) ? target : (nodeAddress(this.nodes, node) ?? OBSERVER_ADDRESS);
+    const address = isLoopback(target) ? target : (this.addresses.of(node) ?? OBSERVER_ADDRESS);
     const connection = new Connection(this, { node, address, port }, { ...to, address: target });
     this.hasUsedLoopback ||= isLoopback(target);
     this.connections.add(connection);
@@ -100,6 +127,6 @@ export class Tcp implements ConnectionHost {
   close(): void {
     for (const connection of this.connections)
       for (const end of [connection.client, connection.server])
-        if (end.outgoing.link?.cutMode !== undefined) connection.dropSegments(end);
+        if (connection.isSilenced || end.outgoing.link?.cutMode !== undefined) connection.dropSegments(end);
   }
 }
