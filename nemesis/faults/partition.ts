@@ -113,8 +113,11 @@ export const partition: Fault<PartitionEntry, z.infer<typeof effectSchema>> = {
         if (before === undefined || after === undefined) {
           return { observed: false, evidence: { error: counts.problem } };
         }
+        // A port without traffic may be a wrong number.
         const needsTraffic =
-          host.mayBypassLinks === true || links.every(({ from, to }) => from === CLIENTS || to === CLIENTS);
+          effect.port !== undefined ||
+          host.mayBypassLinks === true ||
+          links.every(({ from, to }) => from === CLIENTS || to === CLIENTS);
         return compareLinkCounters(links, before, after, needsTraffic);
       },
     };

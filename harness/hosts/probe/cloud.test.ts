@@ -124,6 +124,14 @@ describe.for(['sim', 'lockstep', 'netns'] as const)('on host %s', (host) => {
   );
 });
 
+test(
+  'a cut of a port that nothing uses has no effect, so the run is unknown',
+  { tags: ['deep'] },
+  async () => {
+    expect((await run('sim', [{ fault: 'partition', links: BOTH_WAYS, port: 7002 }])).exitCode).toBe(2);
+  },
+);
+
 test.for([
   [{ fault: 'move', nodes: ['n1'] }, 'fault `move`'],
   [{ fault: 'dns', nodes: ['n1'] }, 'fault `dns`'],
