@@ -2,7 +2,7 @@
 import { CAS_MISMATCH_ERROR, type Json, type Op } from '../../history/op.ts';
 import { isReadName, isReadOp } from './reads.ts';
 
-export const NO_ERROR_TEXT = 'no error was recorded';
+const NO_ERROR_TEXT = 'no error was recorded';
 
 /** Distinct errors counted for each function; further ones are ignored. */
 const MAX_ERRORS = 100;
