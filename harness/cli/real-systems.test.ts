@@ -30,6 +30,7 @@ const WORKLOADS = [
   { name: 'set' },
   { name: 'queue' },
   { name: 'lock' },
+  { name: 'lease' },
   { name: 'list-append' },
   { name: 'watch' },
 ];
