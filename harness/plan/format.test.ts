@@ -53,7 +53,7 @@ test('a source excerpt shows only part of a long line', () => {
   |
 3 | …ault: pause }, { fault: pause }, { fault: pause }, { fault: puase }, { fault: pause }, { fault: pause }, { fault: pause …
   |                                                              ^^^^^
-  = expected: one of partition, pause, crash, power-loss, shutdown, upgrade, delay, packet, clock, disk, flip, do, quiet, stall, hold, rejoin, procedure
+  = expected: one of partition, pause, crash, power-loss, shutdown, upgrade, delay, packet, move, dns, clock, disk, flip, do, quiet, stall, hold, rejoin, procedure
   = hint: did you mean \`pause\`?
 
 1 error in plans/p.yaml; nothing was started

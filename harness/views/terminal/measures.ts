@@ -22,13 +22,15 @@ export function formatMeasurements(checks: readonly CheckResult[]): readonly str
   ];
 }
 
+const BRIEF_OUTAGE_MS = 1000;
+
 /** Returns no line for a run without faults, unless its plan limits outages. A check that did not pass says it itself. */
 export function outageLines(checks: readonly CheckResult[]): readonly string[] {
   const passed = checks.filter(({ verdict }) => verdict === 'valid');
   const details = detailsOf(passed, 'availability');
   const text = longestOutageText(details);
-  // Beside a failure, that there was none would only distract.
-  const isIdle = passed.length < checks.length && details?.writes?.outages.length === 0;
+  // Beside a failure, a brief outage would only distract.
+  const isIdle = passed.length < checks.length && (details?.writes?.outages[0]?.ms ?? 0) < BRIEF_OUTAGE_MS;
   return text === undefined || isIdle ? [] : [`longest outage: ${printableLine(text)}`];
 }
 
