@@ -21,7 +21,8 @@ export function formatCaveats(
   columns = Infinity,
 ): readonly string[] {
   return caveats.flatMap((caveat) => {
-    const isScope = caveat.stance === 'scope' && SCOPE_CAUSES.includes(caveat.cause);
+    const isScope =
+      caveat.stance === 'scope' && (SCOPE_CAUSES.includes(caveat.cause) || caveat.part === 'outage');
     const text = `${indent}${isScope ? '·' : chalk.yellow('!')} ${printable(describeCountedCaveat(caveat))}`;
     return wrapText(text, columns, `${indent}  `).map((line) => (isScope ? chalk.dim(line) : line));
   });
