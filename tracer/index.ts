@@ -130,7 +130,7 @@ export {
 } from './client/stacks/dump.ts';
 export { coreLines, stackLines } from './client/stacks/stack-text.ts';
 export { unwindDumps } from './client/stacks/unwind.ts';
-export { checksumUntil, hasHashAt, storedStep, type LoggedStep } from './client/step-log.ts';
+export { checksumUntil, hasHashAt, stepsUntil, storedStep, type LoggedStep } from './client/step-log.ts';
 export {
   TIMELINE_FILE,
   WRITES_FILE,

@@ -22,14 +22,15 @@ export function roundAlone({ rounds = [], ...plan }: Plan, nth?: number): Plan {
   const round = nth === undefined ? undefined : rounds[nth - 1];
   const nemesis = plan.nemesis
     .filter(({ timing }) => timing.round === (round && nth))
-    .map((entry) => inRound(entry, undefined));
+    .map((entry) => (round === undefined ? entry : inRound(entry, undefined)));
   if (round === undefined) return { ...plan, nemesis };
 
   const { enoughAfter: _, calmPeriods: __, ...rest } = plan;
   const { burst: ___, ...workload } = plan.workload;
   const { time, scenarios, rate = workload.rate, ops = workload.ops, burst } = round;
-  const seedOf = (part: 'faults' | 'workload'): number =>
-    subSeed(plan.seeds[part] ?? plan.seed, `round ${nth}`) >>> 0;
+  // A round keeps its random choices when others are removed.
+  const label = `round of ${time} ${rounds.slice(0, nth).filter((other) => other.time === time).length}`;
+  const seedOf = (part: 'faults' | 'workload'): number => subSeed(plan.seeds[part] ?? plan.seed, label) >>> 0;
   return {
     ...rest,
     workload: { ...workload, rate, ops, ...(burst && { burst }) },

@@ -119,9 +119,13 @@ export function firstDifferentStep(recordedSteps: StoredSteps, now: StoredSteps)
 
 /** Returns a checksum of the steps in `log` that ended before the millisecond of the time `ms`. */
 export function checksumUntil(log: Buffer, ms: number): number {
+  return crc32(log.subarray(0, stepsUntil(log, ms) * RECORD_BYTES));
+}
+
+export function stepsUntil(log: Buffer, ms: number): number {
   let end = 0;
   while (end + RECORD_BYTES <= log.length && log.readUInt32LE(end + 4) < Math.floor(ms)) end += RECORD_BYTES;
-  return crc32(log.subarray(0, end));
+  return end / RECORD_BYTES;
 }
 
 function firstDifferentByte(one: Buffer, other: Buffer): number {

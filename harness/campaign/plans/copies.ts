@@ -1,10 +1,14 @@
-/** Lets the seeds that a search wants to start from a copy do so only after a trial of that copy. */
+/** The copies of a prepared cluster in a campaign: a seed starts from one only after a trial, and a finding says if it needs one. */
 import { rmSync } from 'node:fs';
 import type { Plan } from '../../plan/index.ts';
 import { whyCopyFails } from '../../run/plan/sandbox/copy-trial.ts';
 import { folderOf } from '../../run/subject.ts';
 import { addCost, NO_COST, type SeedCost } from '../report/cost.ts';
-import type { PlanSubject } from '../outcome.ts';
+import { signatureOf, type Finding } from '../../judge/findings/finding.ts';
+import type { PlanSubject, SeedOutcome } from '../outcome.ts';
+import type { RecordedFailure } from '../report/report.ts';
+
+const MAX_TESTED_FAILURES = 5;
 
 /** `onRefused` gets each reason against a copy once. The time of a trial counts as the start of the seed that needed it. */
 export function withCopyTrials(runner: PlanSubject, onRefused: (reason: string) => void): PlanSubject {
@@ -14,9 +18,7 @@ export function withCopyTrials(runner: PlanSubject, onRefused: (reason: string) 
 
   async function isCopyUsable(plan: Plan, signal: AbortSignal): Promise<boolean> {
     const reason = await whyCopyFails(plan, async (trial) => {
-      const outcome = await runner.run(trial, signal);
-      const folder = folderOf(outcome);
-      if (folder !== undefined) rmSync(folder, { recursive: true, force: true });
+      const outcome = await runAside(runner, trial, signal);
       const isJudged = outcome.kind === 'judged' && outcome.fallback === undefined;
       return isJudged
         ? { verdict: outcome.verdict, caveats: outcome.caveats ?? [] }
@@ -42,4 +44,45 @@ export function withCopyTrials(runner: PlanSubject, onRefused: (reason: string) 
       return { ...outcome, ...(cost && { cost }), fromCopy: isUsable };
     },
   };
+}
+
+/** Runs each failure that started from a copy again from nothing: first its failing round alone, and then all of it. */
+export async function withNeedOfCopy(
+  failures: readonly RecordedFailure[],
+  runner: PlanSubject,
+  signal: AbortSignal,
+): Promise<readonly RecordedFailure[]> {
+  const { openRecording } = await import('../../diagnose/recording/open.ts');
+  const { failingRoundPlans } = await import('../../diagnose/recording/cheaper-plans.ts');
+
+  async function needsCopy({ folder, signature }: RecordedFailure): Promise<boolean> {
+    const recording = await openRecording(folder);
+    await recording.close();
+    const isSought = (one: Finding): boolean => signatureOf(one) === signature;
+    const finding = recording.findings.find(isSought);
+    if (recording.kind !== 'plan' || recording.plan.fromCopy !== true || finding === undefined) return false;
+
+    const { fromCopy: _, ...plan } = recording.plan;
+    const run = { checks: recording.verdict?.checks ?? [], history: recording.history() };
+    for (const candidate of [...failingRoundPlans(plan, run, finding).slice(0, 1), plan]) {
+      const outcome = await runAside(runner, candidate, signal);
+      if (outcome.kind !== 'judged' || outcome.findings.some(isSought)) return false;
+    }
+    return true;
+  }
+
+  const results: RecordedFailure[] = [];
+  for (const failure of failures) {
+    const isNeeded = results.length < MAX_TESTED_FAILURES && !signal.aborted && (await needsCopy(failure));
+    results.push(isNeeded ? { ...failure, needsCopy: true } : failure);
+  }
+  return results;
+}
+
+/** Runs a plan that is no seed of the campaign, and removes its folder. */
+async function runAside(runner: PlanSubject, plan: Plan, signal: AbortSignal): Promise<SeedOutcome> {
+  const outcome = await runner.run(plan, signal);
+  const folder = folderOf(outcome);
+  if (folder !== undefined) rmSync(folder, { recursive: true, force: true });
+  return outcome;
 }

@@ -19,7 +19,7 @@ import { createFailureKindListener } from '../report/new-kinds.ts';
 import { relocateReport } from '../report/relocate-report.ts';
 import { buildReport, type CampaignReport } from '../report/report.ts';
 import { searchForMarks } from '../search/reach.ts';
-import { withCopyTrials } from './copies.ts';
+import { withCopyTrials, withNeedOfCopy } from './copies.ts';
 import { processExecutor, steeringLagOf, type PlanExecutor, type ShrinkRun } from './executor.ts';
 import type { Exploration, ExplorationListener, ExplorationSettings } from './exploration.ts';
 import { recordFailures, withReproduction } from './record.ts';
@@ -89,12 +89,20 @@ export async function runExploration(
       const report = await reportOf(explored, search.elapsedMs(), context);
       // A simulation has already run twice, and the programs of a queue's workers may not exist here.
       const isRerun = trial.isDeterministic && trial.cost !== 'thread' && queue === undefined;
-      const recorded = isRerun
+      const repeated = isRerun
         ? await search.wait(
             'testing whether the failing seeds repeat',
             withReproduction(report.recorded, signal),
           )
         : report.recorded;
+      // Shrinking tests that too, on a shorter plan.
+      const recorded =
+        exploration.space.mayCopy && shrink === undefined && repeated.length > 0
+          ? await search.wait(
+              'testing whether the failing seeds need the copy',
+              withNeedOfCopy(repeated, search.executor, signal),
+            )
+          : repeated;
       return {
         report: { ...report, recorded, cost },
         corpus: { command: 'explore', subject: plan.name, ...explored.corpus },

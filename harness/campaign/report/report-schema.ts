@@ -184,6 +184,7 @@ export const campaignReportSchema = z.object({
         verdict: z.enum(['valid', 'invalid', 'unknown']),
         confirmed: z.boolean(),
         reproduced: z.boolean().optional(),
+        needsCopy: z.boolean().optional(),
       }),
     )
     .readonly(),

@@ -32,6 +32,8 @@ export interface RecordedFailure {
   readonly confirmed: boolean;
   /** For programs on a deterministic host: whether a second run had the finding. Absent if there was none. */
   readonly reproduced?: boolean | undefined;
+  /** Set if the search started the seed from a copy of the prepared cluster, and it did not fail from nothing. */
+  readonly needsCopy?: boolean | undefined;
 }
 
 /** A finding of the campaign from which this one started. */

@@ -1,9 +1,6 @@
 /** Tells which round of a run first reached each thing, so that steering builds on that round. */
 import type { Op } from '../../../history/op.ts';
-
-/** Returns when each round began, with the last, in ms of the history. Empty for a run without `rounds`. */
-export const roundStartsOf = (history: readonly Op[]): readonly number[] =>
-  history.filter(({ process, f }) => process === 'runner' && f === 'round').map(({ time }) => time / 1e6);
+import { roundStartsOf } from '../../run/plan/experiment/round-starts.ts';
 
 export class RoundCredits {
   readonly starts: readonly number[];

@@ -25,8 +25,8 @@ export function isExplicit({ schedule, workload }: Plan): boolean {
 
 export function explicitPlan(failing: FailingRun): Plan {
   const { run } = failing;
-  const plan = endingAsRun(failing);
-  const { keys, operations = generatedOperations(plan, run.history) } = plan.workload;
+  const plan = failing.plan.rounds === undefined ? endingAsRun(failing) : asOneRound(failing);
+  const { keys, operations = generatedOperations(failing.plan, run.history) } = plan.workload;
   // A plan cannot list operations on anything but keys, such as the streams of `watch`. They stay generated.
   const canBeListed = operations.every(({ key }) => key === undefined || KEY_PATTERN.test(key));
   const { isTraced } = resolveExecutionMode(plan);
@@ -47,6 +47,14 @@ export function explicitPlan(failing: FailingRun): Plan {
         .map((fault) => fitFaultToPlan(isTraced ? atEndOfTick(fault) : fault, plan.time))
         .filter((fault) => hasValidTimes(fault, plan.time)),
   };
+}
+
+/** The listed operations and faults then count from the start of the first round. */
+function asOneRound(failing: FailingRun): Plan {
+  const { history } = failing.run;
+  const { rounds: _, enoughAfter: __, calmPeriods: ___, ...plan } = failing.plan;
+  const end = history.find(({ process, f }) => process === 'runner' && f === 'final-reads') ?? history.at(-1);
+  return { ...plan, time: Math.floor(Math.max(0, toPlanTime(failing, end?.time ?? 0) ?? 0)) + 1 };
 }
 
 /** Replaces `enoughAfter` by the time at which it ended the run. */

@@ -1,5 +1,6 @@
 /** A plan that fails, with the failing run. */
 import type { Plan } from '../../plan/index.ts';
+import { totalTimeOf } from '../../plan/rounds.ts';
 import type { TrialRun } from '../../run/plan/trial/trial.ts';
 import { loadStartOf } from './load-start.ts';
 import { experimentOf } from '../../plan/experiment-kind.ts';
@@ -51,6 +52,6 @@ export function measurePlanSize({ plan, run }: FailingRun): PlanSize {
     keys,
     faults: experiment.isTimed ? (plan.schedule?.length ?? run.schedule.length) : plan.nemesis.length,
     ops: experiment.countListed(plan) ?? run.ops,
-    time: plan.time,
+    time: totalTimeOf(plan),
   };
 }

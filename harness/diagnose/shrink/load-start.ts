@@ -16,6 +16,8 @@ const startsByHistory = new WeakMap<readonly Op[], number | undefined>();
 
 /** Returns when the load started, in ns of the history. Undefined if that is unknown, because no client ran. */
 export function loadStartOf(plan: Plan, history: readonly Op[]): number | undefined {
+  if (plan.rounds?.length)
+    return history.find(({ process, f }) => process === 'runner' && f === 'round')?.time;
   if (isSimulator(plan.host) && !runsServers(plan)) return 0;
 
   if (!startsByHistory.has(history)) startsByHistory.set(history, latestPossibleStart(plan, history));

@@ -23,7 +23,7 @@ export function quorumGuard(
   const answers = new Map<number, Promise<boolean>>();
 
   const probe = async ({ system }: Plan): Promise<boolean> => {
-    const { schedule: _, startup: __, enoughAfter: ___, ...plan } = original.plan;
+    const { schedule: _, startup: __, enoughAfter: ___, rounds: ____, ...plan } = original.plan;
     const time = plan.workload.operations === undefined ? Math.min(plan.time, MAX_PROBE_MS) : plan.time;
     const faultless = await run({ ...plan, system, nemesis: [], time, onViolation: 'continue' });
     return faultless !== undefined && hasServedWrite(faultless.history);

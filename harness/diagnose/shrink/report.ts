@@ -26,6 +26,8 @@ export interface ShrinkReport {
   readonly minimal: boolean;
   /** Present if shrinking stopped because the plan was short enough to read. */
   readonly short?: true;
+  /** Present if the plan failed only from a copy of the prepared cluster. */
+  readonly needsCopy?: true;
   /** Number of runs. */
   readonly tried: number;
   /** The time that shrinking took, in ms. */
@@ -45,6 +47,7 @@ export function buildShrinkReport({
   start,
   isMinimal,
   isShortEnough,
+  needsCopy,
   attemptCount,
   elapsedMs,
   steps,
@@ -63,6 +66,7 @@ export function buildShrinkReport({
     to: measurePlanSize(smallestRun),
     minimal: isMinimal,
     ...(isShortEnough && { short: true }),
+    ...(needsCopy && { needsCopy }),
     tried: attemptCount,
     elapsed: Math.round(elapsedMs),
     steps,

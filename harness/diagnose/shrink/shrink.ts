@@ -16,6 +16,7 @@ import {
   type TrialRun,
 } from '../../run/plan/trial/index.ts';
 import { isCutOff } from '../../run/plan/early-end.ts';
+import { isCopyWorthwhile } from '../recording/cheaper-plans.ts';
 import { cutOffAfter } from '../recording/cut-off.ts';
 import { OutOfTimeError, runBefore } from '../recording/deadline.ts';
 import type { FailingRun, Pass } from './failing.ts';
@@ -67,6 +68,8 @@ export interface ShrinkResult extends SearchResult {
   readonly targetSignature: string;
   /** True if the finding has not changed, or only from one wrong order to another. */
   readonly isSameFailure: boolean;
+  /** True if the smallest plan starts from a copy of the prepared cluster, and has not failed without. */
+  readonly needsCopy?: boolean;
   /** Wall time in ms. */
   readonly elapsedMs: number;
 }
@@ -74,7 +77,9 @@ export interface ShrinkResult extends SearchResult {
 /** Number of real-time runs in which the original plan may show its violation. */
 const INITIAL_RUNS = 5;
 /** So many passes may rely on a stored run before the plan itself must fail again. */
-const TRUSTING_PASSES = 3;
+const TRUSTING_PASSES = 5;
+
+const TRIES_WITHOUT_COPY = 2;
 
 /** The plan does not fail as its stored run did, perhaps because the program has been fixed. */
 class StaleRecording extends Error {}
@@ -112,8 +117,17 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
       known: brief?.known,
     };
     const stored = isTraced ? storedFailure(failing, expectedSignature, options.recorded) : undefined;
-    const first = stored ?? (await firstFailure(failing, expectedSignature, run, tries));
-    if (first === undefined) return undefined;
+    const original = stored ?? (await firstFailure(failing, expectedSignature, run, tries));
+    if (original === undefined) return undefined;
+    const runAside = (candidate: Plan): Promise<TrialRun> => trial.run(candidate, { signal });
+    const copied =
+      isTraced && (await isCopyWorthwhile(original.plan, original.run, catalogue, runAside))
+        ? await firstFailure({ ...original.plan, fromCopy: true }, signatureOf(original.finding), run, {
+            ...tries,
+            isStrict: true,
+          })
+        : undefined;
+    const first = copied ?? original;
     const { finding } = first;
     const isOutage = traitsOfCheck(finding.checker).proof === 'outage';
     const start = { run: first.run, plan: isOutage ? first.plan : withoutOutageLimit(first.plan) };
@@ -174,7 +188,7 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
         }),
       }),
       jobs: isTraced ? (options.jobs ?? 1) : 1,
-      passes: stored ? passes.toSpliced(TRUSTING_PASSES, 0, confirmationOf(start)) : passes,
+      passes: first === stored ? passes.toSpliced(TRUSTING_PASSES, 0, confirmationOf(start)) : passes,
       ...(brief && !isList && !isOutage && briefPasses(passes, system, finding)),
       // In real time, a candidate that passed once gets a second run.
       ...(trial.cost === 'processes' && { retriesPerStage: trial.isDeterministic ? [0] : [0, 1] }),
@@ -188,7 +202,7 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
       onFailing,
       onMissed: (missed) => keptRuns.discard(missed),
     });
-    if (stored && found.smallestRun === start) throw new StaleRecording();
+    if (first === stored && found.smallestRun === start) throw new StaleRecording();
     // A plan that lists thousands of operations may exceed the size limit for plan files. Fall back to the plan with
     // generated operations then.
     result =
@@ -205,6 +219,19 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
       const whole = await run(result.plan, { signal: abortAfterGrace(signal) });
       if (findingIn(whole) !== undefined) result = { ...result, run: whole };
     }
+    // A plan that starts from nothing is easier to reproduce by hand.
+    let needsCopy = false;
+    for (
+      let draw = 0;
+      draw < TRIES_WITHOUT_COPY && result.plan.fromCopy === true && !signal.aborted && elapsed() < budget;
+      draw++
+    ) {
+      const { fromCopy: _, ...rest }: Plan = result.plan;
+      const fromNothing: Plan = draw === 0 ? rest : { ...rest, seeds: { ...rest.seeds, network: draw } };
+      const whole = await run(fromNothing);
+      if (findingIn(whole) !== undefined) result = { plan: fromNothing, run: whole };
+      needsCopy = result.run !== whole && copied === undefined && !signal.aborted;
+    }
     const { plan: smallest, run: smallestRun } = result;
     const held =
       smallestRun.held &&
@@ -219,7 +246,8 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
         plan: withStoredWeights(smallest, catalogue),
         run: { ...smallestRun, ...(held && { held }) },
       },
-      start,
+      start: copied ? original : start,
+      needsCopy,
       violation: findingIn(result.run) ?? finding,
       targetSignature,
       isSameFailure: sameFinding(result.run, targetSignature, brief?.known) !== undefined,

@@ -4,6 +4,7 @@ import type { RecordedFault } from '../../../nemesis/index.ts';
 import { describeNemesis } from '../../plan/faults/describe.ts';
 import { diskPlanOf } from '../../hosts/programs/fuse/disk-plan.ts';
 import { runsPrograms, type Plan } from '../../plan/index.ts';
+import { withOnlyRounds } from '../../plan/rounds.ts';
 import { fitFaultToPlan } from '../shrink/explicit.ts';
 import { hasValidTimes, type Fault } from '../shrink/change.ts';
 import { formatMilliseconds, formatRunTime } from '../../../platform/text/text.ts';
@@ -39,7 +40,7 @@ export function faultReducer(
     const keepsDisks = runsPrograms(plan.host) && diskPlanOf(plan.nemesis, false).areMounted;
     const listed = { ...plan, nemesis: [], schedule: faults.map((fault) => fault.listed) };
     const exact =
-      isDeterministic && faults.length > 0
+      isDeterministic && faults.length > 0 && plan.rounds === undefined
         ? await attempt(keepsDisks ? { ...listed, traceFiles: true } : listed, faults[0]!.at ?? 0)
         : undefined;
     if (exact !== undefined)
@@ -48,13 +49,25 @@ export function faultReducer(
         faults.map((fault) => createFaultFactor(fault.listed, fault.at)),
         attempt,
       );
-    const lanes = plan.nemesis.map((entry): Factor<Plan> => ({
+    const rounds = (plan.rounds ?? []).map((round, index): Factor<Plan> => ({
       kind: 'fault',
-      id: faultFactorId(entry),
-      name: describeNemesis(entry),
-      remove: (basePlan) => ({ ...basePlan, nemesis: basePlan.nemesis.filter((other) => other !== entry) }),
+      id: 'fault: round',
+      name: `round ${index + 1}${round.scenarios?.length ? ` (${round.scenarios.join(', ')})` : ''}`,
+      remove: (basePlan) =>
+        withOnlyRounds(
+          basePlan,
+          (basePlan.rounds ?? []).flatMap((other, at) => (other === round ? [] : at + 1)),
+        ),
     }));
-    return minimizeFactors(from, lanes, attempt);
+    const lanes = plan.nemesis
+      .filter(({ timing }) => timing.round === undefined)
+      .map((entry): Factor<Plan> => ({
+        kind: 'fault',
+        id: faultFactorId(entry),
+        name: describeNemesis(entry),
+        remove: (basePlan) => ({ ...basePlan, nemesis: basePlan.nemesis.filter((other) => other !== entry) }),
+      }));
+    return minimizeFactors(from, [...rounds, ...lanes], attempt);
   };
 }
 

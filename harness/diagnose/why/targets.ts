@@ -106,7 +106,7 @@ async function planTarget(recording: PlanRecording, finding: Finding): Promise<T
     ),
     shortenedCase() {
       const time = Math.ceil(end + Math.max(MIN_POST_FAILURE_MS, end / 2));
-      const isListed = plan.schedule !== undefined || plan.workload.operations !== undefined;
+      const isListed = (plan.schedule ?? plan.workload.operations ?? plan.rounds) !== undefined;
       return cutOff === undefined && hasStopped && !isListed && time < plan.time * 0.75
         ? { case: { ...plan, time }, time }
         : undefined;

@@ -69,6 +69,7 @@ export function shrinkLines(
     ...planLines(plan, minimal, history),
     ...holdLines(report.held ?? [], minimal).map((line) => printableLine(line)),
     ...nonCourseFaultLines(plan, minimal).map((line) => chalk.yellow(line)),
+    ...(report.needsCopy ? [needsCopyLine('this plan')] : []),
     ...confirmationLines(report),
     '',
     ...verdictLines({ ...verdict, expect, met: verdict.met && expect === 'invalid' }, folder, {
@@ -84,6 +85,11 @@ export function shrunkSizeLine({ from, to, noun }: ShrinkReport): string {
     `${plural(nodes, 'node')}, ${plural(ops, noun ?? 'operation')}, ${plural(faults, 'fault')}`;
   return `${chalk.bold(`shrunk to ${size(to)}`)} ${chalk.dim(`(from ${size(from)})`)}`;
 }
+
+export const needsCopyLine = (subject: string): string =>
+  chalk.yellow(
+    `${subject} needs the copy of the prepared cluster: from nothing, it did not fail. The nodes restart once more with a copy, and lose what \`prepare\` did only in memory; \`fromCopy: false\` turns copies off`,
+  );
 
 function confirmationLines({ confirmation }: ShrinkReport): readonly string[] {
   if (confirmation === undefined) return [];

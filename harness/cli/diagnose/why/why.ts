@@ -35,6 +35,7 @@ import {
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { parseBudget } from '../../options/budget-option.ts';
 import { humanOutput, printError, stderr, stdout } from '../../output.ts';
+import { findCheaperRun } from '../cheaper-run.ts';
 import { reduceCrash } from '../reduce-crash.ts';
 import { withRecording, type RecordingOptions } from '../with-recording.ts';
 import { interruptibly } from '../../interruption.ts';
@@ -60,6 +61,7 @@ export async function why(
   given: string,
   options: WhyOptions,
   givenBudget = parseBudget(options.budget),
+  isCheapest = false,
 ): Promise<ExitCode> {
   let alone: SeedOfTestAlone | undefined;
   const code = await withRecording(given, options, (recording, path) =>
@@ -80,7 +82,9 @@ export async function why(
           json: options.json,
         });
       const start = performance.now();
-      alone = await findSeedOfTestAlone(recording, finding, givenBudget ?? DEFAULT_BUDGET_MS.costly, signal);
+      const search = [recording, finding, givenBudget ?? DEFAULT_BUDGET_MS.costly, signal] as const;
+      alone =
+        (await findSeedOfTestAlone(...search)) ?? (isCheapest ? undefined : await findCheaperRun(...search));
       if (alone !== undefined) return EXIT.met;
       const answerLines = createAnswerLines({ ...finding, signature: signatureOf(finding) });
       const onAnswer = (answers: WhyAnswers): void => {
@@ -139,7 +143,7 @@ export async function why(
     }),
   );
   return alone !== undefined && code === EXIT.met
-    ? why(alone.path, { ...options, finding: alone.finding }, givenBudget && alone.budget)
+    ? why(alone.path, { ...options, finding: alone.finding }, givenBudget && alone.budget, true)
     : code;
 }
 

@@ -50,6 +50,7 @@ import {
 } from './settings.ts';
 import { closeGaps, endAtViolationPass, roundAllTimes, roundTimes, shorterRun } from './times.ts';
 import { earlierFaults, listedFaults, noEarlyEnd, onlyLastingFaults } from './outage.ts';
+import { fewerRounds, onlyTheFailingRound } from './rounds.ts';
 import { oneRequest } from './one-request.ts';
 import { fewerRequests, onlyTheScenario } from './request-list.ts';
 
@@ -93,10 +94,14 @@ export function selectShrinkPasses(
 ): readonly Pass[] {
   const { checker } = finding;
   const { nodes, options: all, protocol } = system;
-  if (traitsOfCheck(checker).proof === 'outage') return outagePasses(system);
+  const ofRounds = [onlyTheFailingRound(finding), fewerRounds];
+  if (traitsOfCheck(checker).proof === 'outage') return [...ofRounds, ...outagePasses(system)];
   if (protocol !== undefined) return maelstromPasses(checker);
   if (trial.cost === 'processes')
-    return trial.isDeterministic ? tracedProgramPasses(finding, nodes.min) : realTimePasses(nodes.min);
+    return [
+      ...ofRounds,
+      ...(trial.isDeterministic ? tracedProgramPasses(finding, nodes.min) : realTimePasses(nodes.min)),
+    ];
   // Do not shrink string options: they usually name the code or data under test, so changing one would change the
   // system.
   const options = Object.fromEntries(

@@ -17,7 +17,7 @@ export const listedFaults: Pass = {
   name: 'faults listed one by one',
   async shrink(from, attempt) {
     const { plan } = from;
-    if (plan.schedule !== undefined) return from;
+    if ((plan.schedule ?? plan.rounds) !== undefined) return from;
     const { schedule = [], time: end } = explicitPlan(from);
     const whole = schedule.map((fault) => (fault.until >= end - 1 ? { ...fault, until: plan.time } : fault));
     return (await attempt({ ...plan, nemesis: [], schedule: whole })) ?? from;

@@ -4,7 +4,7 @@
  * Without `fromCopy`, only the plan's built-in servers are prepared.
  */
 import { chmodSync, existsSync, lutimesSync, readdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { isProgram } from '../../../../systems/program.ts';
 import { EPOCH } from '../../../../tracer/index.ts';
 import { SetupError } from '../../../../platform/node/setup-error.ts';
@@ -33,6 +33,8 @@ interface Preparation {
 
 /** The preparations that are kept for later runs, by key. The one that was used last comes last. */
 const keptPreparations = new Map<string, Preparation>();
+/** The folders of the runs that this process has made in its own surroundings. Their reruns need no other preparation. */
+const ownRuns = new Set<string>();
 process.on('exit', () => keptPreparations.forEach(removePreparation));
 
 /** Returns why the plan's cluster cannot start from a copy, or undefined if it can. */
@@ -101,13 +103,16 @@ async function preparationPlan(plan: Plan): Promise<Plan> {
 }
 
 function getOrStartPreparation(runExecutor: RunExecutor, plan: Plan, options: RunOptions): Preparation {
+  const { recording, usesOwnVariables, storedFolder } = options;
+  const isOwn = recording === undefined || usesOwnVariables === true || ownRuns.has(resolve(recording));
+  if (isOwn && storedFolder !== undefined) ownRuns.add(resolve(storedFolder));
   const key = JSON.stringify([
     plan.host,
     plan.system,
     plan.date,
     plan.fromCopy,
     plan.privateLocalhost,
-    options.recording === undefined || options.usesOwnVariables === true,
+    isOwn,
   ]);
   const earlier = keptPreparations.get(key);
   const preparation =

@@ -2,9 +2,10 @@
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { isClientOp, type Op } from '../../../../history/op.ts';
 import { readHistory } from '../../../../history/reader.ts';
 import { parseSchedule, type RecordedFault } from '../../../../nemesis/index.ts';
-import { readCoverage, readHolds } from '../../../../tracer/index.ts';
+import { readCoverage, readHolds, STEPS_FILE, stepsUntil } from '../../../../tracer/index.ts';
 import type { Plan } from '../../../plan/index.ts';
 import { unwindStacksForNewFindings } from '../sandbox/dumps.ts';
 import { runPlan, type RunOutcome } from '../run.ts';
@@ -89,7 +90,16 @@ export function readTrialRun(recording: RunOutcome): TrialRun {
     loggedTimes: readLoggedTimes(recording),
     virtual: (history.at(-1)?.time ?? 0) / 1e6,
     events: 0,
+    steps: readSteps(folder, history),
   };
+}
+
+function readSteps({ path }: RunFolder, history: readonly Op[]): TrialRun['steps'] {
+  const file = join(path, STEPS_FILE);
+  const first = history.find(isClientOp);
+  if (first === undefined || !existsSync(file)) return undefined;
+  const log = readFileSync(file);
+  return { starting: stepsUntil(log, first.time / 1e6), all: stepsUntil(log, Infinity) };
 }
 
 /** Returns the faults that a run injected. A run that ended while its nodes were starting has no schedule file. */

@@ -60,6 +60,8 @@ export interface TrialRun extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'>
   readonly loggedTimes?: { readonly [signature: string]: number };
   /** Duration of the run on the host's clock, in ms. */
   readonly virtual: number;
+  /** The tracer's steps before the first operation, and in all. Absent on other hosts. */
+  readonly steps?: { readonly starting: number; readonly all: number } | undefined;
   /** Number of simulation events. */
   readonly events: number;
   /** Present for a simulated program. Those of other programs are in the run folder. */

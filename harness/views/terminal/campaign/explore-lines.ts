@@ -29,6 +29,7 @@ import type { VerboseOptions } from '../verbose.ts';
 import { knownNotes } from '../known-lines.ts';
 import { unmetLines } from './test-lines.ts';
 import { outageLines, worthLines } from './worth-lines.ts';
+import { needsCopyLine } from '../shrink-report.ts';
 import { totalsLines } from '../operation-totals.ts';
 
 /** Limits on what is printed. `report.json` has the full lists. */
@@ -74,6 +75,7 @@ export function explorationLines(
       ...(verbose ? ['', ...formatFailureGroup(group, MAX_SEEDS)] : formatFailureGroup(group, 1)),
       ...relationLines(group, groups),
     ]),
+    ...report.recorded.filter(({ needsCopy }) => needsCopy).map(({ seed }) => needsCopyLine(`seed ${seed}`)),
     ...(failures.length > MAX_GROUPS
       ? [
           '',
