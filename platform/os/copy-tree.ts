@@ -10,7 +10,8 @@ import {
   readlinkSync,
   readSync,
   symlinkSync,
-  utimesSync,
+  lutimesSync,
+  type Stats,
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
@@ -21,22 +22,25 @@ let zeros: Buffer | undefined;
 /**
  * Copies files, folders and symbolic links with their modes and times, and skips sockets and pipes. Entries are created
  * in sorted order, because a memory file system lists them by age. Preallocated space stays sparse.
+ * `finish` gets each copy with the status of its original, in place of setting its times.
  */
-export function copyTree(from: string, to: string): void {
+export function copyTree(from: string, to: string, finish = keepTimes): void {
   copyEntry(from, to);
 
   function copyEntry(source: string, target: string): void {
     const stats = lstatSync(source);
-    if (stats.isSymbolicLink()) return symlinkSync(readlinkSync(source), target);
-    if (stats.isDirectory()) {
+    if (stats.isSymbolicLink()) symlinkSync(readlinkSync(source), target);
+    else if (stats.isDirectory()) {
       mkdirSync(target, { recursive: true });
       for (const name of readdirSync(source).sort()) copyEntry(join(source, name), join(target, name));
     } else if (stats.isFile()) copyWithHoles(source, target, stats.size);
     else return;
-    chmodSync(target, stats.mode);
-    utimesSync(target, stats.atime, stats.mtime);
+    finish(target, stats);
+    if (!stats.isSymbolicLink()) chmodSync(target, stats.mode);
   }
 }
+
+const keepTimes = (copy: string, { atime, mtime }: Stats): void => lutimesSync(copy, atime, mtime);
 
 /** Copies a regular file of `size` bytes, and leaves holes for long runs of zeros. */
 export function copyWithHoles(source: string | Buffer, target: string | Buffer, size: number): void {

@@ -235,6 +235,8 @@ export interface TracerControl {
   clockError(node: string): number | null;
   /** Mounts an in-memory copy over a folder. The copy is written back at the end of the run. */
   keepInMemory(folder: string): void;
+  /** Copies a folder's contents with their owners. The copies count as created now. Traced, each file would cost nine stops. */
+  copyFolder(from: string, to: string): void;
   /** Declares the mounts below the root of a container, in the order of mounting. */
   setMounts(root: string, mounts: readonly MountPoint[]): void;
   addDisk(node: string, folder: string, settings: DiskSettings): void;

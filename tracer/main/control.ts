@@ -1,4 +1,6 @@
 /** Answers the driver's requests (`TracerControl`). */
+import { lchownSync, lstatSync } from 'node:fs';
+import { copyTree } from '../../platform/os/copy-tree.ts';
 import { CLIENTS } from '../../nemesis/host.ts';
 import type { FileOperation } from '../../nemesis/moments/moment.ts';
 import { flipStoredBit } from '../../platform/disk/flip.ts';
@@ -115,6 +117,12 @@ function createControlMethods(
       return isRunning ? clock.skewOf(group) / MILLISECOND : null;
     },
     keepInMemory: (folder) => memoryFolders.add(folder, world),
+    copyFolder: (from, to) =>
+      copyTree(mounts.realPath(from), mounts.realPath(to), (copy, { uid, gid }) => {
+        const made = lstatSync(copy);
+        if (made.uid !== uid || made.gid !== gid) lchownSync(copy, uid, gid);
+        world.fileStatus.onCreate(`${made.dev}:${made.ino}`);
+      }),
     setMounts: (root, mounts) => disks.containers.set(root, mounts),
     setSilent(node, isSilent) {
       if (!isSilent) return network.endSilence(node);

@@ -6,7 +6,8 @@ import type { Failure } from './target.ts';
 import type { BranchableCase, EnteredFunction } from '../recording/recording.ts';
 
 const NEARBY_RUN_COUNTS = { cheap: 20, costly: 6 } as const;
-const ATTEMPTS_PER_NEIGHBOUR = 4;
+/** The comparison is over once so many neighbours in a row have ruled nothing out, or so many attempts have given none. */
+const FUTILE = { neighbours: 3, attempts: 12 } as const;
 
 /** A neighbour keeps the run until `from` or less. Resolves with undefined if none passed. */
 export async function failingFunctions<Case extends BranchableCase>(
@@ -22,6 +23,9 @@ export async function failingFunctions<Case extends BranchableCase>(
   let failureOnlyFunctions = failing.functions;
   let neighbours = 0;
   let attempts = 0;
+  const futile = { neighbours: 0, attempts: 0 };
+  const isOpen = (): boolean =>
+    failureOnlyFunctions.length > 0 && futile.neighbours < FUTILE.neighbours && futile.attempts < FUTILE.attempts;
   const nextNeighbour = (): Case => {
     // Most neighbours have faults too, so that the code which handles any fault does not stand out.
     const kind = attempts++ % 3;
@@ -32,12 +36,16 @@ export async function failingFunctions<Case extends BranchableCase>(
       faults: kind !== 1,
     });
   };
-  while (attempts < runCount * ATTEMPTS_PER_NEIGHBOUR && neighbours < runCount && !experiments.shouldStop) {
+  while (isOpen() && neighbours < runCount && !experiments.shouldStop) {
     const batch = Array.from({ length: Math.min(experiments.jobs, runCount - neighbours) }, nextNeighbour);
     for (const run of await experiments.runAll(batch, true)) {
+      futile.attempts++;
       if (run?.outcome !== 'passed' || run.functions === undefined) continue;
       const entered = new Set(run.functions.map(keyOf));
-      failureOnlyFunctions = failureOnlyFunctions.filter((func) => !entered.has(keyOf(func)));
+      const remaining: readonly EnteredFunction[] = failureOnlyFunctions.filter((func) => !entered.has(keyOf(func)));
+      futile.neighbours = remaining.length < failureOnlyFunctions.length ? 0 : futile.neighbours + 1;
+      futile.attempts = 0;
+      failureOnlyFunctions = remaining;
       neighbours++;
     }
   }

@@ -71,7 +71,7 @@ export class TimelineSearch<Case extends BranchableCase> {
   /** A later call continues from the runs so far. */
   async findInterval(): Promise<void> {
     if (this.#curve.points.length === 0) await this.#measureStart();
-    await this.#bisect();
+    if (await this.#canPassFromStart()) await this.#bisect();
     this.#isCutShort = this.#experiments.shouldStop;
   }
 
@@ -125,6 +125,14 @@ export class TimelineSearch<Case extends BranchableCase> {
     if (hasStopped && failureRate(start) > 0.25) this.#curve.failureCutoffTime = Math.ceil(end * 1.05 + 50);
     // That a run always fails is a statement too, and needs as many runs as any other.
     await this.#curve.sample(0, this.#runCounts.final, hasPassingRun);
+  }
+
+  /** If nearly every run fails anyway, no later point could fail significantly more often. */
+  async #canPassFromStart(): Promise<boolean> {
+    const { final } = this.#runCounts;
+    const isLow = (point: WhyPoint): boolean => failureRate(point) <= 0.5;
+    const start = await this.#curve.sample(0, final, isLow);
+    return isLow(start) || start.runs < final || failsMoreOften({ runs: final, failed: final }, start);
   }
 
   /** Goes back from `to` until a point fails significantly less often. */

@@ -68,6 +68,10 @@ export class LockstepBackend extends SandboxedNodes implements Backend {
     return path;
   }
 
+  copyFolder(from: string, to: string): void {
+    request('copyFolder', from, to);
+  }
+
   override containerSupport(): ContainerSupport {
     return {
       ...super.containerSupport(),

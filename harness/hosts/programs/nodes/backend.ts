@@ -84,6 +84,8 @@ export interface Backend extends Pick<
   releaseOf?(node: NodeId, needs: readonly Executable[], choice: ReleaseChoice): Promise<Release>;
   /** Resolves with a path to `folder` that is short enough for Unix socket names. */
   shortPathTo(folder: string, node: NodeId): Promise<string>;
+  /** Copies the contents of a data folder with their owners, faster than this process could. */
+  copyFolder?(from: string, to: string): void;
   /** Returns a path to `folder` that is the same in every run, so that the run folder's path is no input of a program. */
   linkTo?(folder: string, name: string): string;
   /** Mounts a disk that supports fault injection over `folder`. */

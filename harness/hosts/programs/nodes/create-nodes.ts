@@ -54,8 +54,8 @@ export async function createNodes(
     const isDependency = nodeProgram.dependency !== undefined;
     if (isDependency || standIns.includes(id)) backend.markDependency?.(id);
     const isRestored = copy?.kind === 'restore' && (isDependency || copy.isOfDependencies !== true);
-    if (isRestored) copyTree(join(copy.nodes, id, 'data'), data);
-    await user?.takeOwnership([data]);
+    if (isRestored) (backend.copyFolder ?? copyTree)(join(copy.nodes, id, 'data'), data);
+    if (!isRestored || backend.copyFolder === undefined) await user?.takeOwnership([data]);
     const hasDisk = disks.areMounted && !(isDependency && disks.areOnlyTraced === true);
     const disk = hasDisk ? await rethrowAsSetupError(backend.disk(data, disks, id)) : undefined;
     const boot = disk && backend.boot && (await rethrowAsSetupError(backend.boot(id)));

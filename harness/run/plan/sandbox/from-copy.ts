@@ -3,12 +3,10 @@
  * process share that preparation. Its seed is fixed, so a replay in lockstep prepares the same bytes again.
  * Without `fromCopy`, only the plan's built-in servers are prepared.
  */
-import { chmodSync, existsSync, lutimesSync, readdirSync, rmSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { chmodSync, existsSync, rmSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { isProgram } from '../../../../systems/program.ts';
-import { EPOCH } from '../../../../tracer/index.ts';
 import { SetupError } from '../../../../platform/node/setup-error.ts';
-import { hosts } from '../../../hosts/registry.ts';
 import type { Plan } from '../../../plan/index.ts';
 import { hasImages } from '../../../plan/system/fields/container-fields.ts';
 import { loadPlanSystem } from '../../../plan/system/system-of.ts';
@@ -20,8 +18,6 @@ import { createRawFolder } from '../../../store/raw-folders.ts';
 const PREPARATION_SEED = 0x9e37_79b9;
 /** A swarm needs one preparation for each size of cluster. */
 const MAX_KEPT_PREPARATIONS = 4;
-/** The time of all prepared files on a virtual clock, in seconds: after the preparation, and before any run. */
-const PREPARED_FILE_TIME_S = EPOCH - 60;
 
 interface Preparation {
   readonly key: string;
@@ -148,20 +144,8 @@ function startPreparation(
     onEvent: (event) => event.kind === 'notice' && onEvent(event),
     reproduce: () => [],
     copy: { kind: 'save', isOfDependencies: plan.fromCopy !== true },
-  }).then((result) => {
-    if (hosts[plan.host].isVirtual && existsSync(folder.nodes)) normalizeFileTimes(folder.nodes);
-    return result;
   });
   return { key, folder, result: ending, referenceCount: 0 };
-}
-
-/** Replaces the real times of the files, which would differ between two preparations. */
-function normalizeFileTimes(folder: string): void {
-  for (const entry of readdirSync(folder, { withFileTypes: true })) {
-    const path = join(folder, entry.name);
-    if (entry.isDirectory()) normalizeFileTimes(path);
-    lutimesSync(path, PREPARED_FILE_TIME_S, PREPARED_FILE_TIME_S);
-  }
 }
 
 function forgetPreparation(preparation: Preparation): void {
