@@ -45,7 +45,7 @@ function fileBelow(out: string, name: string): string | undefined {
 /** Returns everything in a campaign's report and corpus, except times and the name of its folder. */
 function resultsIn(out: string): unknown {
   const texts = ['report.json', 'corpus.json'].map((name) => readFileSync(fileBelow(out, name)!, 'utf8'));
-  const varying = ['elapsed', 'seedsPerSecond', 'virtualPerWall', 'peakMemory', 'jobs'];
+  const varying = ['elapsed', 'seedsPerSecond', 'virtualPerWall', 'peakMemory', 'jobs', 'cost'];
   return JSON.parse(
     `[${texts.join()}]`.replaceAll(out, 'OUT').replaceAll(/\d{4}-\d\d-\d\dT\d+Z/g, 'TIME'),
     (key, value: unknown) => (varying.includes(key) ? undefined : value),

@@ -279,7 +279,7 @@ export const planSchema = strictObjectSchema({
     .boolean({ error: 'true or false' })
     .optional()
     .describe(
-      "Sets up a program's cluster once, shuts it down, and starts each run from a copy of its data folders.",
+      "Sets up a program's cluster once, shuts it down, and starts each run from a copy of its data folders. By default, `explore` [decides for each seed](exploring.md#copies-of-a-prepared-cluster).",
     ),
   privateLocalhost: z
     .boolean({ error: 'true or false' })

@@ -75,7 +75,7 @@ export function exploreCommand(): Command {
     )
     .option(
       '--limit <duration>',
-      `wall-clock time limit per seed; defaults to ${formatDuration(DEFAULTS.thread.limit)} (${formatDuration(DEFAULTS.requests.limit)} with a list of requests), or for a program to the run's duration plus ${formatDuration(DEFAULTS.processes.limit)}`,
+      `wall-clock time limit per seed or round; defaults to ${formatDuration(DEFAULTS.thread.limit)} (${formatDuration(DEFAULTS.requests.limit)} with a list of requests), or for a program to the run's duration plus ${formatDuration(DEFAULTS.processes.limit)}`,
       parseDurationArgument,
     )
     .addOption(shareFilesOption())

@@ -1,0 +1,104 @@
+/** Several rounds on one cluster, and the copies from which a search starts, through the built command. */
+import { describe, expect, test } from 'vitest';
+import { lockstepAvailability } from '../hosts/programs/lockstep/support.ts';
+import { smallStore } from './testing/small-store.ts';
+
+const { available } = await lockstepAvailability();
+
+/** A register that forgets its value in a restart. `POST /replica` changes its role, on disk only in mode `saved`. */
+const REGISTER = `
+import fs from 'node:fs';
+import { createServer } from 'node:http';
+const [ip, mode] = process.argv.slice(1);
+let role = fs.existsSync('replica') ? 'replica' : 'leader';
+let value = null;
+createServer(({ method, url }, response) => {
+  if (url === '/replica') {
+    role = 'replica';
+    if (mode === 'saved') fs.writeFileSync('replica', '');
+  } else if (method === 'PUT') value = Number(url.slice(1));
+  response.end(JSON.stringify(url === '/status' ? { role } : value));
+}).listen(8080, ip);`;
+
+const CLIENT = {
+  http: 8080,
+  put: { do: 'PUT /{value}', ok: 200 },
+  get: { do: 'GET /', ok: { 200: 'json' } },
+};
+
+const register = ({ mode = 'memory', system, plan, files }) =>
+  smallStore({
+    files,
+    system: {
+      command: [process.execPath, '--input-type=module', '-e', REGISTER, '{ip}', mode],
+      client: CLIENT,
+      ...system,
+    },
+    plan: { host: 'lockstep', workload: { name: 'kv', clients: 1, keys: 1, rate: '20/s' }, ...plan },
+  });
+
+describe.runIf(available)('rounds', { tags: ['deep'] }, () => {
+  test('a later round does not hide a lost write, which replays, and shrinks to its round', async () => {
+    const writes = { time: '500ms', ops: { put: 1, get: 0 } };
+    const faultline = register({
+      plan: {
+        seed: 1,
+        time: '500ms',
+        rounds: [writes, { ...writes, time: '2s' }, writes],
+        nemesis: [
+          { fault: 'pause', after: '100ms', every: '9s', for: '50ms', round: 1 },
+          { fault: 'crash', after: '1500ms', every: '9s', for: '9s', round: 2 },
+        ],
+      },
+    });
+    const run = await faultline('run', 'plan.yaml');
+    expect(run.exitCode, run.all).toBe(1);
+
+    const folder = / replay (\S+)/.exec(run.stdout)[1];
+    const replayed = await faultline('replay', folder, '--out', 'again');
+    expect(replayed.stdout, replayed.all).toMatch(/identical, byte for byte$/);
+    const shrunk = await faultline('shrink', folder, '--jobs', '1', '--verbose');
+    expect(shrunk.stdout, shrunk.all).toContain('only the failing round');
+  });
+
+  const explore = (faultline, seeds) =>
+    faultline('explore', 'plan.yaml', ...`--seeds ${seeds} --seed 1 --jobs 1 --time 2s --json`.split(' '));
+  const explored = { explore: { faults: ['pause'] } };
+
+  test.each([
+    ['memory', true],
+    ['saved', false],
+  ])('with a role in %s, the search refuses the copy: %s', async (mode, isRefused) => {
+    const faultline = register({
+      mode,
+      plan: explored,
+      system: {
+        nodes: 2,
+        status: { http: 'GET :8080/status', role: 'role' },
+        prepare: { http: 'POST :8080/replica', on: 'n2' },
+        client: { ...CLIENT, put: { ...CLIENT.put, to: 'n1' }, get: { ...CLIENT.get, to: 'n1' } },
+      },
+    });
+    const { stdout, all } = await explore(faultline, 3);
+    expect(
+      all.includes('the roles leader, leader, but the original had the roles leader, replica'),
+      all,
+    ).toBe(isRefused);
+    const { cost } = JSON.parse(stdout);
+    expect(cost.faults).toBeGreaterThan(0);
+    expect(cost.shares.starting + cost.shares.faults + cost.shares.ending).toBeCloseTo(1, 1);
+  });
+
+  test("a user's module has no state from an earlier seed", async () => {
+    const client = `import { seen } from './state.mjs';
+export const get = ({ key }) => seen[key] ?? null;
+export const put = ({ key, value }) => void (seen[key] = value);`;
+    const faultline = register({
+      plan: explored,
+      system: { client: { module: './client.mjs', operations: ['get', 'put'] } },
+      files: { 'client.mjs': client, 'state.mjs': 'export const seen = {};' },
+    });
+    const { stdout, all } = await explore(faultline, 4);
+    expect(JSON.parse(stdout), all).toMatchObject({ tally: { seeds: 4 }, failures: [] });
+  });
+});
