@@ -92,9 +92,21 @@ function candidateSettingKeys({ space: { variants = [] }, plan }: Candidate): re
   return [`nodes ${plan.system.nodes}`, ...pairs, ...faults, ...endingKeys(plan)];
 }
 
-/** What a calm period can show depends on the fault just before it. */
-function endingKeys({ nemesis, calm }: Plan): readonly string[] {
+/**
+ * What a calm period can show depends on the fault just before it. With a limit on outages, the faults that last count instead.
+ * Only seeds without those have calm periods, and would otherwise be preferred until all such endings have been tried.
+ */
+function endingKeys({ nemesis, calm, enoughAfter, require }: Plan): readonly string[] {
+  const describe = (entry: Plan['nemesis'][number]): string =>
+    `${entry.fault} of ${'target' in entry ? JSON.stringify(entry.target) : 'the network'}`;
+  if (require.outage !== undefined) {
+    const lasting =
+      enoughAfter === undefined ? undefined : nemesis.find(({ timing }) => timing.until === undefined);
+    return lasting === undefined ? [] : [`lasting ${describe(lasting)}`];
+  }
+
   const last = nemesis.at(-1);
-  if (calm === undefined || last === undefined || last.timing.until !== undefined) return [];
-  return [`${calm} after ${last.fault} of ${'target' in last ? JSON.stringify(last.target) : 'the network'}`];
+  return calm === undefined || last === undefined || last.timing.until !== undefined
+    ? []
+    : [`${calm} after ${describe(last)}`];
 }
