@@ -26,7 +26,7 @@ const CLIENT = {
   get: { do: 'GET /', ok: { 200: 'json' } },
 };
 
-const register = ({ mode = 'memory', system, plan, files }) =>
+const register = ({ mode = 'memory', system = {}, plan = {}, files = {} }) =>
   smallStore({
     files,
     system: {
@@ -54,14 +54,14 @@ describe.runIf(available)('rounds', { tags: ['deep'] }, () => {
     const run = await faultline('run', 'plan.yaml');
     expect(run.exitCode, run.all).toBe(1);
 
-    const folder = / replay (\S+)/.exec(run.stdout)[1];
+    const folder = / replay (\S+)/.exec(run.stdout)![1]!;
     const replayed = await faultline('replay', folder, '--out', 'again');
     expect(replayed.stdout, replayed.all).toMatch(/identical, byte for byte$/);
     const shrunk = await faultline('shrink', folder, '--jobs', '1', '--verbose');
     expect(shrunk.stdout, shrunk.all).toContain('only the failing round');
   });
 
-  const explore = (faultline, seeds) =>
+  const explore = (faultline: ReturnType<typeof smallStore>, seeds: number) =>
     faultline('explore', 'plan.yaml', ...`--seeds ${seeds} --seed 1 --jobs 1 --time 2s --json`.split(' '));
   const explored = { explore: { faults: ['pause'] } };
 

@@ -1,10 +1,16 @@
 import { expect, test } from 'vitest';
-import { formatProblems, loadCatalogue, stringifyPlan } from './index.ts';
+import { formatProblems, loadCatalogue, stringifyPlan, type Plan } from './index.ts';
 import { resolvePlan } from './resolve.ts';
 import { roundAlone, totalTimeOf, withOnlyRounds } from './rounds.ts';
 
 const catalogue = await loadCatalogue();
-const resolve = (text) => resolvePlan(text, 'p.yaml', {}, catalogue);
+
+function resolve(text: string): Plan {
+  const resolved = resolvePlan(text, 'p.yaml', {}, catalogue);
+  if ('problems' in resolved) throw new Error(formatProblems(resolved.problems));
+  return resolved.plan;
+}
+
 const PLAN = `system: { name: raft-kv, nodes: 3 }
 workload: { name: kv, rate: 20/s }
 host: sim
@@ -16,12 +22,12 @@ nemesis:
   - { fault: partition, every: 4s, for: 3s, round: 2 }
   - { fault: crash, every: 4s, for: 1s }
 `;
-const { plan } = resolve(PLAN);
-const faultsOf = ({ nemesis }) => nemesis.map(({ fault, timing }) => [fault, timing.round]);
+const plan = resolve(PLAN);
+const faultsOf = ({ nemesis }: Plan) => nemesis.map(({ fault, timing }) => [fault, timing.round]);
 
 test('a plan with rounds is stored and read without change', () => {
   expect(totalTimeOf(plan)).toBe(16_300);
-  expect(resolve(stringifyPlan(plan)).plan).toEqual(plan);
+  expect(resolve(stringifyPlan(plan))).toEqual(plan);
 });
 
 test.each([
@@ -50,5 +56,5 @@ test.each([
   [/^rounds:.*/m, '', 'no `round` in a plan without `rounds`'],
   ['every: 100ms', 'after: 2s, every: 100ms', '300ms'],
 ])('replacing %s with "%s" is refused', (from, to, message) => {
-  expect(formatProblems(resolve(PLAN.replace(from, to)).problems)).toContain(message);
+  expect(() => resolve(PLAN.replace(from, to))).toThrow(message);
 });

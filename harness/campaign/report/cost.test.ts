@@ -19,5 +19,5 @@ test('shards count by their CPU time, and have no rate if one lacks it', () => {
     shares: { starting: 0.25, faults: 0.75 },
     faultsPerCpuMinute: 60,
   });
-  expect(mergedCost([short, { ...long, cpuMs: undefined }]).faultsPerCpuMinute).toBeUndefined();
+  expect(mergedCost([short, { ...long, cpuMs: undefined }])!.faultsPerCpuMinute).toBeUndefined();
 });

@@ -1,13 +1,14 @@
 import { expect, test } from 'vitest';
-import { formatProblems } from '../../plan/index.ts';
+import { formatProblems, type Plan } from '../../plan/index.ts';
 import { resolvePlan } from '../../plan/resolve.ts';
 import { roundAlone, totalTimeOf } from '../../plan/rounds.ts';
+import type { JudgedSeed } from '../outcome.ts';
 import { buildSpace } from '../space/space.ts';
 import { freshCandidate } from '../strategy.ts';
 import { catalogue as loaded } from '../workers/fixtures/plans.ts';
 import { Budget } from './budget.ts';
 
-const catalogue = { ...loaded, hosts: { ...loaded.hosts, lockstep: loaded.hosts['netns'] } };
+const catalogue = { ...loaded, hosts: { ...loaded.hosts, lockstep: loaded.hosts['netns']! } };
 const SERVER = `
 system:
   nodes: 3
@@ -21,7 +22,7 @@ seed: 1
 time: 10s`;
 
 /** Draws seeds of a cluster that needs `overhead` steps to start and end, and 10 for each ms of load. */
-function drawPlans({ set = [], overhead = 100_000, count = 12 } = {}) {
+function drawPlans({ set = [] as string[], overhead = 100_000, count = 12 } = {}) {
   const resolved = resolvePlan(SERVER, 'p.yaml', { set }, catalogue);
   if ('problems' in resolved) throw new Error(formatProblems(resolved.problems));
   const space = { ...buildSpace(resolved.plan, catalogue, 'lockstep'), whyInvalid: () => undefined };
@@ -30,13 +31,17 @@ function drawPlans({ set = [], overhead = 100_000, count = 12 } = {}) {
     const candidate = budget.complete(space, nth + 1, (one) => freshCandidate(one, nth + 1));
     const { plan } = candidate;
     const steps = { starting: 0.7 * overhead, faults: 10 * totalTimeOf(plan), ending: 0.3 * overhead };
-    budget.add(candidate, { cost: { steps }, findings: [], fromCopy: plan.fromCopy });
+    budget.add(candidate, {
+      cost: { steps },
+      findings: [],
+      fromCopy: plan.fromCopy,
+    } as unknown as JudgedSeed);
     return plan;
   });
 }
 
 const plans = drawPlans();
-const entriesOfRounds = (some) =>
+const entriesOfRounds = (some: Plan[]) =>
   some.flatMap(({ nemesis }) => nemesis.filter(({ timing }) => timing.round !== undefined));
 
 test.each([100_000, 300_000])(
@@ -51,30 +56,34 @@ test.each([100_000, 300_000])(
 
 test('a fixed time holds for all rounds together', () => {
   for (const plan of drawPlans({ set: ['explore.time=30s'], count: 4 })) {
-    expect(plan.rounds.length).toBeGreaterThan(1);
+    expect(plan.rounds!.length).toBeGreaterThan(1);
     expect(totalTimeOf(plan)).toSatisfy((time) => time > 29_000 && time <= 30_000);
   }
 });
 
 test('rounds have their own scenarios and loads, and faults from milliseconds to several seconds', () => {
-  const rounds = plans.flatMap((plan) => plan.rounds);
-  expect(new Set(rounds.map(({ scenarios }) => scenarios[0])).size).toBeGreaterThan(4);
+  const rounds = plans.flatMap((plan) => plan.rounds!);
+  expect(new Set(rounds.map(({ scenarios }) => scenarios![0])).size).toBeGreaterThan(4);
   expect(new Set(rounds.map(({ rate }) => rate)).size).toBeGreaterThan(rounds.length / 4);
-  const lengths = entriesOfRounds(plans).flatMap(({ timing }) => timing.for?.max ?? []);
+  const lengths = entriesOfRounds(plans).flatMap(({ timing }) =>
+    timing.kind === 'clock' ? timing.for.max : [],
+  );
   expect(Math.min(...lengths)).toBeLessThan(10);
   expect(Math.max(...lengths)).toBeGreaterThan(3000);
 });
 
 test('a fault that excuses something is only in the last round', () => {
   const some = drawPlans({ set: ['explore.faults=[partition, flip, disk]'] });
-  const excuses = ({ fault, trouble }) => fault === 'flip' || (fault === 'disk' && trouble !== 'slow');
+  const excuses = (one: Plan['nemesis'][number]) =>
+    one.fault === 'flip' || (one.fault === 'disk' && one.trouble !== 'slow');
   expect(some.flatMap((plan) => roundAlone(plan).nemesis).filter(excuses)).not.toEqual([]);
   expect(entriesOfRounds(some).length).toBeGreaterThan(20);
   expect(entriesOfRounds(some).filter(excuses)).toEqual([]);
 });
 
 test('the first seed and a few others start from nothing, unless the plan decides', () => {
-  const fromNothing = (some) => some.filter(({ fromCopy }) => fromCopy !== true).map(({ seed }) => seed);
+  const fromNothing = (some: Plan[]) =>
+    some.filter(({ fromCopy }) => fromCopy !== true).map(({ seed }) => seed);
   const seeds = fromNothing(drawPlans({ overhead: 5000, count: 40 }));
   expect(seeds[0]).toBe(1);
   expect(seeds.length).toSatisfy((count) => count > 1 && count < 20);
