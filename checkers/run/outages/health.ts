@@ -48,6 +48,8 @@ export class HealthLog {
   impairments: Impairment[] = [];
   /** The changes in what nodes say of themselves. */
   leaderships: Leadership[] = [];
+  /** The latest end of an impairment, in ns. It can lie ahead, and no op marks it then. */
+  lastEnd = -Infinity;
   readonly namedNodes = new Set<string>();
   /** Set once an action may have changed the members, and so what a majority is. */
   memberChange: (Pick<Excuse, 'reason' | 'remedy'> & { readonly time: number }) | undefined;
@@ -113,8 +115,10 @@ export class HealthLog {
     // What could not be undone may last. A node that could not be restarted is down until the history shows otherwise.
     const mayLast =
       fault.outcome === 'stopped' && !fault.isUndone && traitsOfFault(fault.name).blocks === 'links';
+    if (mayLast) return;
     // A sync that began under the fault stays slow.
-    if (!mayLast) impairment.until = time + (fault.syncDelay ?? 0) * 1e6;
+    impairment.until = time + (fault.syncDelay ?? 0) * 1e6;
+    this.lastEnd = Math.max(this.lastEnd, impairment.until);
   }
 
   #recordAftermath(fault: Fault, time: number): void {

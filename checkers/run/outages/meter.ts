@@ -116,7 +116,7 @@ export class OutageMeter {
     this.#all.invoke(write);
     this.#keys?.invoke(write, key);
     if (this.#mayHaveChanged) this.#firstWrites.push(time);
-    this.#mayHaveChanged = false;
+    this.#mayHaveChanged = time < this.health.lastEnd;
   }
 
   #complete(op: Op): void {
