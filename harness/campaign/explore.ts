@@ -150,7 +150,9 @@ export async function explore(space: SearchSpace, options: ExploreOptions): Prom
 
   /** Such a seed must not depend on what earlier ones have found, so even the first goes on past a violation. */
   function unsteeredCandidate(seed: number): Candidate {
-    const candidate = new Budget().complete(space, seed, (fitted) => freshCandidate(fitted, seed));
+    const candidate = new Budget().complete(space, seed, (fitted) => ({
+      candidate: freshCandidate(fitted, seed),
+    }));
     return keepGoing ? goingPastFindings(candidate, space) : candidate;
   }
 

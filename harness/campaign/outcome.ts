@@ -3,6 +3,7 @@ import { caveatsOf } from '../../checkers/caveats.ts';
 import { detailsOf } from '../../checkers/details.ts';
 import type { InvariantsDetails } from '../../checkers/invariants/invariants.ts';
 import type { CheckResult } from '../../checkers/types.ts';
+import { failingRoundOf } from '../diagnose/recording/proof.ts';
 import { deriveFindingKind } from '../judge/findings/finding.ts';
 import type { RunCoverage } from '../../tracer/index.ts';
 import { findingsOf } from '../judge/findings.ts';
@@ -39,6 +40,8 @@ export interface JudgedSeed extends Judged {
   /** The broken rules that a correct system may break too. They steer the search. */
   readonly hints?: readonly string[];
   readonly observed?: RunObservations;
+  /** The round of each finding, if the plan has `rounds`. */
+  readonly failingRounds?: readonly number[];
   readonly divergence?: Divergence;
   /** The program's blocks that earlier seeds had not reached, and its functions that fewer than `COMMON_SEEDS` had. */
   readonly code?: RunCoverage;
@@ -77,6 +80,7 @@ export function outcomeOf(run: TrialRun, time = Infinity, phases?: PhaseClock): 
     : run.traces && observeTraces(run.traces, run, time);
   return {
     kind: 'judged',
+    ...(observed?.roundCount && { failingRounds: findings.map((one) => failingRoundOf(run, one)) }),
     verdict,
     findings,
     ...(divergence && { divergence }),

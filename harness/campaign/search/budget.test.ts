@@ -28,7 +28,7 @@ function drawPlans({ set = [] as string[], overhead = 100_000, count = 12 } = {}
   const space = { ...buildSpace(resolved.plan, catalogue, 'lockstep'), whyInvalid: () => undefined };
   const budget = new Budget();
   return Array.from({ length: count }, (_, nth) => {
-    const candidate = budget.complete(space, nth + 1, (one) => freshCandidate(one, nth + 1));
+    const candidate = budget.complete(space, nth + 1, (one) => ({ candidate: freshCandidate(one, nth + 1) }));
     const { plan } = candidate;
     const steps = { starting: 0.7 * overhead, faults: 10 * totalTimeOf(plan), ending: 0.3 * overhead };
     budget.add(candidate, {

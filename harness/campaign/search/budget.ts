@@ -8,7 +8,7 @@ import type { Plan } from '../../plan/index.ts';
 import { totalTimeOf } from '../../plan/rounds.ts';
 import type { ByPhase } from '../../run/plan/phases.ts';
 import type { JudgedSeed } from '../outcome.ts';
-import { allowsRounds, withRoomForRounds, withRounds } from '../space/rounds.ts';
+import { allowsRounds, withRoomForRounds, withRounds, type RoundFilter } from '../space/rounds.ts';
 import type { SearchSpace } from '../space/space.ts';
 import { median } from './pace.ts';
 import type { Candidate } from '../strategy.ts';
@@ -29,6 +29,12 @@ const USUAL_STEPS_PER_MS = 20;
 /** The starts from nothing may take this share of all work. Besides, so many percent of the seeds always start that way. */
 const FROM_NOTHING = { share: 1 / 8, percent: 5 } as const;
 const MAX_SAMPLES = 9;
+
+/** The last round of a seed, and which rounds may precede it. */
+export interface LastRound {
+  readonly candidate: Candidate;
+  readonly isWanted?: RoundFilter | undefined;
+}
 
 export class Budget {
   readonly #overheads = { copy: [] as number[], nothing: [] as number[] };
@@ -55,13 +61,14 @@ export class Budget {
   }
 
   /** Calls `draw` for the last round of a seed, and adds its start and its earlier rounds. */
-  complete(root: SearchSpace, seed: number, draw: (space: SearchSpace) => Candidate): Candidate {
-    const isFixed = root.isTimeFixed === true || root.chosenFields.includes('time');
-    if (!isFixed || !allowsRounds(root)) return this.#withRounds(this.#withStart(draw(root)), undefined);
-
-    const length = drawChoice(root.time, randomStream(seed, 'explore', 'time'), Math.round);
-    const candidate = this.#withStart(draw(withRoomForRounds(root, length)));
-    return this.#withRounds(candidate, Math.max(0, length - candidate.variation.time));
+  complete(root: SearchSpace, seed: number, draw: (space: SearchSpace) => LastRound): Candidate {
+    const isFixed = (root.isTimeFixed === true || root.chosenFields.includes('time')) && allowsRounds(root);
+    const length = isFixed
+      ? drawChoice(root.time, randomStream(seed, 'explore', 'time'), Math.round)
+      : undefined;
+    const { candidate, isWanted } = draw(length === undefined ? root : withRoomForRounds(root, length));
+    const fixedTime = length === undefined ? undefined : Math.max(0, length - candidate.variation.time);
+    return this.#withRounds(this.#withStart(candidate), fixedTime, isWanted);
   }
 
   /** The first seed starts from nothing, and so do those with faults at start-up while that is affordable. */
@@ -81,11 +88,14 @@ export class Budget {
   }
 
   /** `fixedTime` is the time that the user's choice of a length leaves for rounds. */
-  #withRounds(candidate: Candidate, fixedTime: number | undefined): Candidate {
-    if (!allowsRounds(candidate.space)) return candidate;
+  #withRounds(candidate: Candidate, fixedTime: number | undefined, isWanted?: RoundFilter): Candidate {
+    // Earlier rounds would give the system time to sync what its start has written.
+    const isAboutStart =
+      candidate.plan.unsyncedStartup === true && candidate.space.base.unsyncedStartup !== true;
+    if (!allowsRounds(candidate.space) || (isAboutStart && fixedTime === undefined)) return candidate;
     const rate = median(this.#rates);
     const time = fixedTime ?? this.#timeOfRounds(candidate.plan, rate);
-    const { plan, ...rest } = withRounds(candidate, time);
+    const { plan, ...rest } = withRounds(candidate, time, isWanted);
     if (plan.maxSteps === undefined || candidate.space.base.maxSteps !== undefined) return { ...rest, plan };
     const steps = Math.round(
       STEP_LIMIT_FACTOR * (rate ?? USUAL_STEPS_PER_MS) * (totalTimeOf(plan) - plan.time),

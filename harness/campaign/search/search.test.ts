@@ -23,6 +23,7 @@ import { Corpus } from './corpus.ts';
 import { FileOperationMutator } from './mutators/at-file-operation.ts';
 import { VariationMutator } from './mutators/vary.ts';
 import type { Mutator, ProposalRequest } from './mutators/mutator.ts';
+import { roundAlone } from '../../plan/rounds.ts';
 import { Pace } from './pace.ts';
 import { ParentRoles } from './parents.ts';
 import { Search } from './search.ts';
@@ -31,6 +32,7 @@ import { faultEndTime } from '../space/calm.ts';
 
 const catalogue = { ...loaded, hosts: { ...loaded.hosts, lockstep: loaded.hosts['netns']! } };
 const DEEP_TEST_OPTIONS = { tags: ['deep'] };
+const ONE_ROUND = 'explore: { time: 10s }';
 const SERVER = `
 system:
   nodes: 3
@@ -83,12 +85,22 @@ function outcomeWith({ observed, ...overrides }: OutcomeOverrides): JudgedSeed {
   };
 }
 
-/** Returns the plans of the first `count` seeds. */
+/** Returns the round in which each of the first `count` seeds ends: the first with more findings than others, or else the last. */
 function collectSearchPlans(search: Search, count: number, answer: (plan: Plan) => OutcomeOverrides): Plan[] {
   return Array.from({ length: count }, (_, seed) => {
     const candidate = search.candidateFor(seed);
-    search.learn(candidate, outcomeWith(answer(candidate.plan)));
-    return candidate.plan;
+    const { plan } = candidate;
+    const rounds = [...(plan.rounds?.keys() ?? [])].map((index) => roundAlone(plan, index + 1));
+    rounds.push(roundAlone(plan));
+    const outcomes = rounds.map((round) => outcomeWith(answer(round)));
+    const counts = outcomes.map(({ findings }) => findings.length);
+    const end =
+      Math.max(...counts) > Math.min(...counts) ? counts.indexOf(Math.max(...counts)) : rounds.length - 1;
+    const outcome = outcomes[end]!;
+    const observed = { ...outcome.observed!, ...(plan.rounds && { roundCount: end + 1 }) };
+    const failingRounds = outcome.findings.map((_, nth) => counts.findIndex((count) => count > nth) + 1);
+    search.learn(candidate, { ...outcome, observed, failingRounds });
+    return rounds[end]!;
   });
 }
 
@@ -271,7 +283,7 @@ describe('at-file-operation', () => {
   });
 
   test('explore does not retry a fault at a sequence of file operations that a deterministic run failed to reach', () => {
-    expect(searchedPlans('', 30, () => SNAPSHOT).filter(isRepetition)).toHaveLength(3);
+    expect(searchedPlans(ONE_ROUND, 30, () => SNAPSHOT).filter(isRepetition)).toHaveLength(3);
   });
 
   test('a power loss at a common sequence of file operations ends before the calm end of the run, and one at a rare sequence need not', () => {
@@ -435,7 +447,8 @@ test.each([
         .slice(20)
         .filter(restarts).length;
     const steered = late((plan) => (restarts(plan) ? lost : {}));
-    expect(steered).toBeLessThan(late(() => ({})) / 2);
+    // Without steering, each of the 40 seeds would end in some round with a restart.
+    expect(steered).toBeLessThan(16);
     expect(steered).toBeGreaterThan(0);
   },
 );
@@ -491,7 +504,7 @@ describe('a program whose seeds all fail', () => {
         .slice(10)
         .filter(restarts).length;
     const steered = lateRestarts([{ checker: 'set', kind: 'lost', summary: '' }]);
-    expect(steered).toBeLessThan(lateRestarts([]) / 2);
+    expect(steered).toBeLessThan(28);
     expect(steered).toBeGreaterThan(0);
   });
 });
@@ -620,7 +633,7 @@ describe('step limits', () => {
 
   test('explore limits each later seed to four times the median number of scheduler steps, despite one extreme outlier', () => {
     const storm: OutcomeOverrides = { virtual: 12_000, observed: { steps: 9e6 } };
-    const plans = searchedPlans('', 6, ({ seed }) => (seed === 1 ? storm : usual));
+    const plans = searchedPlans(ONE_ROUND, 6, ({ seed }) => (seed === 1 ? storm : usual));
     expect(plans.map(({ maxSteps }) => maxSteps)).toEqual([
       150_000,
       ...plans.slice(1).map(({ time }) => 20 * Math.max(10_000, time)),
@@ -628,7 +641,7 @@ describe('step limits', () => {
   });
 
   test('if the first seed ends early at its limit on scheduler steps, explore gives the next seed four times as many', () => {
-    const plans = searchedPlans('', 2, () => ({ virtual: 1000, observed: { steps: 150_000 } }));
+    const plans = searchedPlans(ONE_ROUND, 2, () => ({ virtual: 1000, observed: { steps: 150_000 } }));
     expect(plans.map(({ maxSteps }) => maxSteps)).toEqual([150_000, 600_000]);
   });
 
@@ -637,7 +650,7 @@ describe('step limits', () => {
     [1000, 600_000],
   ])('after a failing seed that reached its limit at %d ms, the next may take %d steps', (virtual, limit) => {
     const findings = [{ checker: 'set', kind: 'lost element', summary: '' }];
-    const plans = searchedPlans('', 2, () => ({
+    const plans = searchedPlans(ONE_ROUND, 2, () => ({
       verdict: 'invalid',
       findings,
       virtual,
@@ -702,7 +715,9 @@ describe('the pace', () => {
   });
 
   test('with `explore.time`, seeds keep their length, and only the faults of a slow system get longer', () => {
-    const [usual, slow] = [1000, 6000].map((election) => laterPlans(election, 'explore: { time: 60s }'));
+    const [usual, slow] = [1000, 6000].map((election) =>
+      laterPlans(election, 'explore: { time: 60s }\ncalmPeriods: [{ at: 50s, kind: idle }]'),
+    );
     const shortestPeriod = (plans: readonly Plan[]): number =>
       Math.min(
         ...plans.flatMap(({ nemesis }) =>

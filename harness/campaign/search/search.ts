@@ -24,7 +24,7 @@ import type { Mutator, Proposal, ProposalRequest } from './mutators/mutator.ts';
 import { Pace } from './pace.ts';
 import { ParentRoles } from './parents.ts';
 import { StepLimits } from './step-limits.ts';
-import { wasteReasonsOf, WasteTracker } from './waste.ts';
+import { wasteByRound, WasteTracker } from './waste.ts';
 import { isLeftOut } from '../ablation.ts';
 
 /** While many seeds are wasted, a seed is chosen from this many proposals. */
@@ -33,11 +33,14 @@ const PROPOSALS_PER_SEED = 5;
 const UNSTEERED_PERCENT = 15;
 /** The weight of a proposed plan is divided by this for each earlier finding that it is expected to repeat. */
 const REPEAT_PENALTY = 20;
+/** Limits the findings that an earlier round is expected to repeat, relative to the last round. One may end the whole seed. */
+const ROUND_REPEATS = { factor: 2, plus: 0.01 } as const;
 /** A finding that no earlier seed showed is worth as much as about 250 new features. */
 const FINDING_GAIN = 8;
 
 type Parent = Omit<ParentSeed, 'feature'>;
 type MutatorProposal = Proposal & { readonly mutator: Mutator };
+type ChosenProposal = MutatorProposal & { readonly isSteered: boolean };
 
 /** Stand-ins for the mutator of a case that an earlier campaign has made. */
 const EARLIER_CASES = {
@@ -81,21 +84,22 @@ export class Search implements Strategy {
 
   candidateFor(seed: number): Candidate {
     const space = isLeftOut('pace') ? this.#space : this.pace.fit(this.#space);
-    let chosen!: MutatorProposal;
+    let chosen!: ChosenProposal;
     const candidate = this.#budget.complete(space, seed, (fitted) => {
       chosen = this.#chooseProposal(fitted, seed);
       const named = withMutatorName(chosen);
       // After the first finding, a seed that stopped at a violation would mostly stop at the same one.
-      return this.#stepLimits.apply(
-        this.#signatures.size > 0 ? goingPastFindings(named, this.#space) : named,
-      );
+      const last = this.#signatures.size > 0 ? goingPastFindings(named, this.#space) : named;
+      const most = ROUND_REPEATS.factor * this.#wasteTracker.expectedRepeatsOf(last) + ROUND_REPEATS.plus;
+      const isWanted = (round: Candidate): boolean => this.#wasteTracker.expectedRepeatsOf(round) <= most;
+      return { candidate: this.#stepLimits.apply(last), isWanted: chosen.isSteered ? isWanted : undefined };
     });
     this.#lineages.add(candidate, chosen.parent);
     this.#proposals.set(candidate, chosen);
     return candidate;
   }
 
-  #chooseProposal(space: SearchSpace, seed: number): MutatorProposal {
+  #chooseProposal(space: SearchSpace, seed: number): ChosenProposal {
     const random = randomStream(seed, 'explore', 'steer');
     const { hasRoom } = this.#lineages;
     const request = { space, corpus: this.corpus, hasRoom, seed, source: seed, random };
@@ -104,7 +108,7 @@ export class Search implements Strategy {
       this.#wasteTracker.isWasteCommon && !isLeftOut('waste') && !chance(UNSTEERED_PERCENT, random);
     const chosen = isSteered ? this.#avoidWastefulProposal(first, request) : first;
     chosen.onChosen?.();
-    return chosen;
+    return { ...chosen, isSteered };
   }
 
   /** Makes the search learn from a case of an earlier campaign, which runs instead of a proposal. */
@@ -119,8 +123,8 @@ export class Search implements Strategy {
     const { status, failures } = triage(outcome, this.#knownSignatures, candidate.space.documentedFindings);
     const unseen = failures.map(signatureOf).filter((signature) => !this.#signatures.has(signature));
     for (const signature of unseen) this.#signatures.add(signature);
-    const { roundCount, reachedIn = {} } = outcome.observed ?? {};
-    this.#wasteTracker.add(roundOf(candidate, roundCount), wasteReasonsOf(candidate, outcome));
+    const { reachedIn = {} } = outcome.observed ?? {};
+    this.#wasteTracker.add(wasteByRound(candidate, outcome));
     this.#budget.add(candidate, outcome);
     this.#stepLimits.add(candidate, outcome);
     this.pace.add(outcome, candidate.plan.system.nodes);

@@ -9,6 +9,7 @@
 import { signatureOf } from '../../judge/findings/finding.ts';
 import { isRange } from '../../plan/faults/draw.ts';
 import type { JudgedSeed } from '../outcome.ts';
+import { roundOf } from '../space/rounds.ts';
 import { isRestart } from '../space/scenarios/scene.ts';
 import type { Candidate } from '../strategy.ts';
 import { reachedStepLimit } from './step-limits.ts';
@@ -30,6 +31,24 @@ export function wasteReasonsOf(candidate: Candidate, outcome: JudgedSeed): reado
     // A valid seed may need its many steps for a burst of operations.
     ...(verdict !== 'valid' && reachedStepLimit(candidate, outcome) ? ['storm'] : []),
   ];
+}
+
+/** Returns the rounds of a seed with the reasons that arose in them. Those after the last reason prove nothing, and are left out. */
+export function wasteByRound(candidate: Candidate, outcome: JudgedSeed): readonly WastedRound[] {
+  const begun = outcome.observed?.roundCount;
+  const reasons = wasteReasonsOf(candidate, outcome);
+  // The reasons begin with the findings.
+  const rounds = reasons.map((_, index) => outcome.failingRounds?.[index] ?? begun ?? 1);
+  const length = rounds.length === 0 ? (begun ?? 1) : Math.max(...rounds);
+  return Array.from({ length }, (_, index) => ({
+    candidate: roundOf(candidate, begun && index + 1),
+    reasons: reasons.filter((_, at) => rounds[at] === index + 1),
+  }));
+}
+
+interface WastedRound {
+  readonly candidate: Candidate;
+  readonly reasons: readonly string[];
 }
 
 type Traits = ReadonlySet<string>;
@@ -59,24 +78,27 @@ class SeedCounts {
 export class WasteTracker {
   readonly #allSeeds = new SeedCounts();
   readonly #seedsByReason = new Map<string, SeedCounts>();
+  #seedCount = 0;
   #wastedCount = 0;
 
   get isWasteCommon(): boolean {
-    return this.#wastedCount > MAX_WASTED_SEED_FRACTION * this.#allSeeds.total;
+    return this.#wastedCount > MAX_WASTED_SEED_FRACTION * this.#seedCount;
   }
 
-  add(candidate: Candidate, reasons: readonly string[]): void {
-    const traits = candidateTraits(candidate);
-    this.#wastedCount = this.#wastedCount * DECAY_PER_SEED + Number(reasons.length > 0);
-    this.#allSeeds.decay();
-    this.#allSeeds.add(traits);
-    for (const reason of reasons)
-      if (!this.#seedsByReason.has(reason)) this.#seedsByReason.set(reason, new SeedCounts());
-    for (const [reason, seeds] of this.#seedsByReason) {
-      seeds.decay();
-      if (reasons.includes(reason)) seeds.add(traits);
-      if (seeds.total < FORGOTTEN_SEEDS) this.#seedsByReason.delete(reason);
+  /** For the models, each round of a seed counts like a seed of its own. */
+  add(rounds: readonly WastedRound[]): void {
+    const isWasted = rounds.some(({ reasons }) => reasons.length > 0);
+    this.#seedCount = this.#seedCount * DECAY_PER_SEED + 1;
+    this.#wastedCount = this.#wastedCount * DECAY_PER_SEED + Number(isWasted);
+    for (const seeds of [this.#allSeeds, ...this.#seedsByReason.values()]) seeds.decay();
+    for (const { candidate, reasons } of rounds) {
+      const traits = candidateTraits(candidate);
+      this.#allSeeds.add(traits);
+      for (const reason of new Set(reasons))
+        this.#seedsByReason.getOrInsertComputed(reason, () => new SeedCounts()).add(traits);
     }
+    for (const [reason, { total }] of this.#seedsByReason)
+      if (total < FORGOTTEN_SEEDS) this.#seedsByReason.delete(reason);
   }
 
   /** Returns the expected number of earlier reasons that the candidate's seed would repeat. */

@@ -77,10 +77,12 @@ export function withRoomForRounds(space: SearchSpace, length: number): SearchSpa
   };
 }
 
+export type RoundFilter = (round: Candidate) => boolean;
+
 /** Returns the candidate with rounds that take `time` ms in all, or unchanged if none fits. */
-export function withRounds(candidate: Candidate, time: number): Candidate {
+export function withRounds(candidate: Candidate, time: number, isWanted?: RoundFilter): Candidate {
   const { space, plan } = candidate;
-  const drawn = drawRounds(candidate, time);
+  const drawn = drawRounds(candidate, time, isWanted);
   const whole = {
     ...plan,
     rounds: drawn.map(({ round }) => round),
@@ -117,7 +119,7 @@ export function roundOf({ space, variation, plan: whole, originSeed }: Candidate
   };
 }
 
-function drawRounds(candidate: Candidate, time: number): readonly DrawnRound[] {
+function drawRounds(candidate: Candidate, time: number, isWanted?: RoundFilter): readonly DrawnRound[] {
   const { plan } = candidate;
   const waitsForReply = ({ timing }: NemesisEntry): boolean =>
     timing.kind === 'moment' && timing.moment.operation === 'reply';
@@ -132,6 +134,8 @@ function drawRounds(candidate: Candidate, time: number): readonly DrawnRound[] {
     const { round, entries: all } = drawRound(candidate, subSeed(plan.seed, `round ${nth}`), left);
     const entries = all.filter((entry) => hasSlowSyncs || !waitsForReply(entry));
     if (entries.length === 0 || entries.length > room || round.time > left) continue;
+    const alone = { ...plan, rounds: [round], nemesis: entries.map((entry) => inRound(entry, 1)) };
+    if (isWanted?.(roundOf({ ...candidate, plan: alone }, 1)) === false) continue;
     drawn.push({ round, entries });
     left -= round.time;
     room -= entries.length;

@@ -4,10 +4,9 @@ import { userErrorText } from '../../../platform/node/user-error.ts';
 import type { Catalogue, Plan } from '../../plan/index.ts';
 import { revalidate } from '../../plan/revalidate.ts';
 import { roundAlone, withOnlyRounds } from '../../plan/rounds.ts';
-import { roundStartsOf } from '../../run/plan/experiment/round-starts.ts';
 import { hasSetup, whyCopyFails } from '../../run/plan/sandbox/copy-trial.ts';
 import type { TrialRun } from '../../run/plan/trial/trial.ts';
-import { onsetOf, type CheckedHistory, type SoughtFinding } from './proof.ts';
+import { failingRoundOf, type CheckedHistory, type SoughtFinding } from './proof.ts';
 
 /** A copy must first be prepared and tried, which pays only if the start has this many of a run's steps. */
 const COSTLY_START = { steps: 8000, share: 0.6 } as const;
@@ -15,8 +14,7 @@ const COSTLY_START = { steps: 8000, share: 0.6 } as const;
 /** Returns the failing round alone, and then with the round before it. Empty for a plan without `rounds`. */
 export function failingRoundPlans(plan: Plan, run: CheckedHistory, finding: SoughtFinding): readonly Plan[] {
   if (plan.rounds === undefined) return [];
-  const onset = onsetOf(run, finding) / 1e6;
-  const nth = Math.max(1, roundStartsOf(run.history).filter((start) => start <= onset).length);
+  const nth = failingRoundOf(run, finding);
   const alone = roundAlone(plan, nth);
   if (nth === 1) return [alone];
 

@@ -6,6 +6,7 @@ import { isClientOp, type Op } from '../../../history/op.ts';
 import { evidenceOf } from '../../judge/explain/evidence.ts';
 import { signatureOf } from '../../judge/findings/finding.ts';
 import { narrowToKind } from '../../judge/findings/narrow.ts';
+import { roundStartsOf } from '../../run/plan/experiment/round-starts.ts';
 import type { TrialRun } from '../../run/plan/trial/trial.ts';
 import { isGuarantee } from '../../../checkers/sessions/guarantees.ts';
 
@@ -88,6 +89,12 @@ export function onsetOf(run: CheckedHistory, finding: SoughtFinding): number {
   const cited = evidenceFor(run, finding).values.length > 0 ? [] : proofOperations(run, finding);
   const citedTimes = cited.map(({ invocation, completion = invocation }) => completion.time);
   return Math.min(provenAt, ...elementTimes, cited.length === 0 ? Infinity : Math.max(...citedTimes));
+}
+
+/** Returns the round in which the finding first showed, counted from 1. */
+export function failingRoundOf(run: CheckedHistory, finding: SoughtFinding): number {
+  const onset = onsetOf(run, finding) / 1e6;
+  return Math.max(1, roundStartsOf(run.history).filter((start) => start <= onset).length);
 }
 
 /** Returns the end of the first successful read that began after the element was last known to be present. */

@@ -18,4 +18,4 @@ export interface ShrinkCliOptions extends VerboseOptions {
 
 /** The default of `--budget`, in ms. */
 export const DEFAULT_BUDGET_MS = { usual: 60_000, program: 300_000 };
-export const DEFAULT_CONFIRMATIONS = 10;
+export const DEFAULT_CONFIRMATIONS = 3;

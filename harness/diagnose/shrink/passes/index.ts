@@ -223,8 +223,11 @@ function tracedProgramPasses(finding: SoughtFinding, leastNodes: number): readon
   const hasManyOperations = (from: FailingRun): boolean => measurePlanSize(from).ops > FEW_OPERATIONS;
   const hasSeveralFaults = (from: FailingRun): boolean => measurePlanSize(from).faults > 1;
   const isLong = ({ plan }: FailingRun): boolean => plan.time > SHORT_RUN_MS;
+  // A copy is used only where the start outweighs the rest of a run.
+  const isMostlyStart = ({ plan }: FailingRun): boolean =>
+    plan.fromCopy === true && plan.time < 3 * CHEAP_RUN_MS;
   const isCostly = (from: FailingRun): boolean =>
-    from.plan.time > CHEAP_RUN_MS || (isLong(from) && hasManyOperations(from));
+    (from.plan.time > CHEAP_RUN_MS && !isMostlyStart(from)) || (isLong(from) && hasManyOperations(from));
   const hasFewOperations = (from: FailingRun): boolean => !hasManyOperations(from);
   const hasOperations = (from: FailingRun): boolean => measurePlanSize(from).ops > 0;
   const drawsHolds = ({ plan: { holds } }: FailingRun): boolean =>
@@ -250,6 +253,7 @@ function tracedProgramPasses(finding: SoughtFinding, leastNodes: number): readon
     ...onlyIf(hasManyOperations, aroundTheProof(finding), thinAroundCounterexample),
     // Each change may move the failure, and what now comes after it would cost tries of its own.
     untilTheFailure(finding),
+    ...onlyIf(isMostlyStart, ...onlyIf(hasFewOperations, eachOperation, removeUnusedIds)),
     ...onlyIf(hasSeveralFaults, singleFault, fewerFaults, moveFaultPass, patiently(fewerFaults)),
     earlierMoments,
     fewerHolds,
