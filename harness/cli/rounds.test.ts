@@ -16,7 +16,7 @@ createServer(({ method, url }, response) => {
   if (url === '/replica') {
     role = 'replica';
     if (mode === 'saved') fs.writeFileSync('replica', '');
-  } else if (method === 'PUT') value = Number(url.slice(1));
+  } else if (method === 'PUT') value = url.slice(1);
   response.end(JSON.stringify(url === '/status' ? { role } : value));
 }).listen(8080, ip);`;
 
@@ -47,7 +47,7 @@ describe.runIf(available)('rounds', { tags: ['deep'] }, () => {
         rounds: [writes, { ...writes, time: '2s' }, writes],
         nemesis: [
           { fault: 'pause', after: '100ms', every: '9s', for: '50ms', round: 1 },
-          { fault: 'crash', after: '1500ms', every: '9s', for: '9s', round: 2 },
+          { fault: 'crash', after: '1500ms', every: '9s', for: '5s', round: 2 },
         ],
       },
     });
@@ -62,7 +62,11 @@ describe.runIf(available)('rounds', { tags: ['deep'] }, () => {
   });
 
   const explore = (faultline: ReturnType<typeof smallStore>, seeds: number) =>
-    faultline('explore', 'plan.yaml', ...`--seeds ${seeds} --seed 1 --jobs 1 --time 2s --json`.split(' '));
+    faultline(
+      'explore',
+      'plan.yaml',
+      ...`--seeds ${seeds} --seed 1 --jobs 1 --time 2s --no-shrink --json`.split(' '),
+    );
   const explored = { explore: { faults: ['pause'] } };
 
   test.each([
