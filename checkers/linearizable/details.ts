@@ -73,6 +73,7 @@ export type CounterexampleDetails = {
   readonly more: boolean;
   readonly minimal: boolean;
   readonly confirmed: boolean;
+  readonly reducer?: string;
 };
 
 export type OperationDetails = {

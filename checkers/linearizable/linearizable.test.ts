@@ -123,6 +123,7 @@ test('an invalid linearizability result has the key and a minimal counterexample
     more: false,
     minimal: true,
     confirmed: true,
+    reducer: 'minimal',
     related: [],
     inFlight: [{ id: 5, step: 'illegal' }],
   });

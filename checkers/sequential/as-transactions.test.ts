@@ -5,6 +5,7 @@ import { caseCount } from '../../testing/same-draws.ts';
 import { OperationPairing } from '../linearizable/operations.ts';
 import { storeHistory } from '../sessions/testing/histories.ts';
 import { runCheckerOnHistory } from '../testing/judge.ts';
+import { parseOps } from '../testing/ops.ts';
 import type { CheckResult } from '../types.ts';
 import { decideAsTransactions } from './as-transactions.ts';
 import { partsAround } from './parts.ts';
@@ -41,9 +42,23 @@ test(
   },
 );
 
-test('a larger history goes to the engine', () => {
+test('a larger history goes to the engine, unless the order of one client decides', () => {
   const result = check([...storeHistory(1, { ...shape, operations: 400, keys: 20 })]);
-  expect(result).toMatchObject({ verdict: 'invalid', details: { by: 'transactions' } });
+  expect(result).toMatchObject({ verdict: 'invalid', details: { by: 'client order' } });
+
+  const crossed = parseOps(
+    ['x', 'y']
+      .map(
+        (key, at) =>
+          `0 9${at} invoke put ${key} 1\n0 9${at} ok put ${key}\n0 9${at} invoke get ${'yx'[at]}\n0 9${at} ok get ${'yx'[at]} null`,
+      )
+      .join('\n'),
+  );
+  const ops = [...crossed, ...storeHistory(1, { ...shape, operations: 400, lag: 0, errors: 0 })];
+  expect(check(ops.map((op, index) => ({ ...op, index, time: index })))).toMatchObject({
+    verdict: 'invalid',
+    details: { by: 'transactions' },
+  });
 });
 
 test('no part of a linearizable history is a violation', { tags: ['drawn'] }, () => {

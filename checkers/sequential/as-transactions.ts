@@ -90,7 +90,7 @@ function decide(ops: readonly Op[], initial: Json, limits: Limits): EngineVerdic
 
   // A dependency cycle may include correct reads. Keep only the reads that the contradiction needs, preferring later ones.
   const fewest =
-    history.length > MAX_OPERATIONS_TO_MINIMIZE ? [] : smallestConflict(reads.toReversed(), contradict)!;
+    history.length > MAX_OPERATIONS_TO_MINIMIZE ? [] : smallestConflict(reads.toReversed(), contradict);
   return { verdict: 'invalid', conflict: (fewest.length > 0 ? fewest : reads).map(({ start }) => start) };
 }
 

@@ -14,7 +14,7 @@ test('the set of conflicting operations that the sequential-consistency check re
     fc.property(conflicts, (sets) => {
       const contradict = (keptItems: ReadonlySet<number>): boolean =>
         sets.some((set) => set.every((one) => keptItems.has(one)));
-      const found = smallestConflict(operationNumbers, contradict)!;
+      const found = smallestConflict(operationNumbers, contradict);
       expect(contradict(new Set(found))).toBe(true);
       for (const one of found) {
         expect(contradict(new Set(found.filter((other) => other !== one)))).toBe(false);
@@ -38,6 +38,8 @@ test('the sequential-consistency check reports an empty conflict set if the oper
   expect(smallestConflict(operationNumbers, () => true)).toEqual([]);
 });
 
-test('the sequential-consistency check reports no conflicting operations if a search is undecided', () => {
-  expect(smallestConflict(operationNumbers, () => undefined)).toBeUndefined();
+test('the sequential-consistency check keeps what it has found if its budget ends', () => {
+  let calls = 2;
+  const found = smallestConflict(operationNumbers, (kept) => (calls-- > 0 ? kept.has(3) : undefined));
+  expect(found).toEqual(operationNumbers.slice(0, 10));
 });

@@ -9,8 +9,8 @@
  *     process 1   write y 1 · read x → nothing      but not both reads can precede the other write
  *
  * All keys are therefore searched together, which requires a small history. Two shortcuts decide most histories: if all
- * keys are linearizable the history is valid, and if one key alone has no order it is invalid. Larger histories
- * of registers go to the engine for transactions first (`as-transactions.ts`), in parts and then whole.
+ * keys are linearizable the history is valid, and if one key alone has no order it is invalid. In a larger
+ * history, the order of a single client often shows that (`client-order.ts`). Otherwise its registers go to the engine for transactions first (`as-transactions.ts`), in parts and then whole.
  *
  * A client that continues under a new process number after an unknown outcome counts as a separate process.
  *
@@ -36,7 +36,8 @@ import {
 import type { Checker, CheckResult } from '../types.ts';
 import { isUserModel } from '../user-model/user-model.ts';
 import { plural } from '../../history/wording.ts';
-import { decideAsTransactions, isRegisterModel } from './as-transactions.ts';
+import { decideAsTransactions } from './as-transactions.ts';
+import { ClientOrders } from './client-order.ts';
 
 export interface SequentialOptions {
   /** The total time limit in ms. Defaults to one minute. */
@@ -56,8 +57,8 @@ export type SequentialDetails = {
   readonly operations: number;
   readonly processes: number;
   readonly keys: number;
-  /** What decided the verdict: linearizability, the engine for transactions, a search of one key, or a search of all keys. */
-  readonly by: 'linearizability' | 'transactions' | { readonly key: string } | 'search';
+  /** What decided the verdict: linearizability, the engine for transactions, the order of one client, a search of one key, or a search of all keys. */
+  readonly by: 'linearizability' | 'transactions' | 'client order' | { readonly key: string } | 'search';
   readonly configurations: number;
   /** The duration of the check in ms. */
   readonly elapsed: number;
@@ -67,8 +68,8 @@ export type SequentialDetails = {
   readonly blocked: readonly BlockedOperation[];
   /**
    * For an invalid history: a minimal set of read-only operations that has no valid order together with all updates
-   * (empty if the updates alone conflict), or the one operation that needs a state that is never produced. Null if time
-   * ran out. If the engine for transactions decided, the set may not be minimal.
+   * (empty if the updates alone conflict), or the one operation that needs a state that is never produced. Null if no
+   * few were found in time. In a long history, the set may not be minimal.
    */
   readonly conflict: readonly ExplainedOperation[] | null;
 };
@@ -89,6 +90,12 @@ const DEFAULT_TIMEOUT_MS = 60_000;
 const DEFAULT_MAX_CONFIGURATIONS = 500_000;
 /** Up to this many operations, the search comes first, because it also finds an order or a minimal conflict. */
 const SMALL_HISTORY = 200;
+/** Shortening a proof may search this many configurations, and as many again as the verdict took. */
+const PROOF_CONFIGURATIONS = 50_000;
+/** The work for each operation with which the orders of all clients are tried. */
+const CLIENT_WORK = 100;
+/** More reads are no proof that a reader can follow. */
+const MAX_CONFLICT = 32;
 
 export class SequentialConsistencyChecker implements Checker {
   readonly #model: Model;
@@ -167,21 +174,26 @@ class SequentialCheck {
     const isSmall = this.#operations.length <= SMALL_HISTORY;
     const linear = checkRecording(this.#operations.recording, {
       timeout,
-      longest: !isSmall && isRegisterModel(this.#model),
+      longest: !isSmall,
       audit: false,
       ...(memory < Infinity && { memory }),
     });
     if (linear.verdict === 'valid') return this.#validResult('linearizability', null);
 
-    const suspect = linear.partitions.find(({ blocked }) => blocked !== undefined)?.blocked;
-    const decided = isSmall ? undefined : this.#resultOfEngine(suspect);
-    if (decided !== undefined) return decided;
-
-    const doubtful = new Set(
+    const labels = new Set(
       linear.partitions.filter(({ verdict }) => verdict !== 'valid').map(({ label }) => label),
     );
-    for (const key of this.#keys.length > 1 ? this.#keys : []) {
-      if (!doubtful.has(key.label)) continue;
+    const doubtful = this.#keys.filter(({ label }) => labels.has(label));
+    if (!isSmall) {
+      const suspects = linear.partitions.flatMap(({ blocked }) => blocked ?? []);
+      const decided =
+        this.#resultOfClients(doubtful, new Set(suspects)) ??
+        this.#resultOfEngine(suspects[0]) ??
+        this.#resultOfClients(doubtful);
+      if (decided !== undefined) return decided;
+    }
+
+    for (const key of this.#keys.length > 1 ? doubtful : []) {
       const found = this.#search([key], this.#deadline(1 / 2));
       if (found.kind === 'inexplicable') return this.#invalidResult(found, [key]);
     }
@@ -189,6 +201,26 @@ class SequentialCheck {
     if (found.kind === 'explained') return this.#validResult('search', operationIds(found.order));
     if (found.kind === 'inexplicable') return this.#invalidResult(found, this.#keys);
     return (isSmall ? this.#resultOfEngine() : undefined) ?? this.#unknownResult(found);
+  }
+
+  /** Tries the operations with these ids, or else all that the budget allows. */
+  #resultOfClients(keys: readonly KeyHistory[], ids?: ReadonlySet<number>): CheckResult | undefined {
+    const deadline = this.#deadline(1 / 2);
+    for (const key of keys) {
+      const orders = new ClientOrders(this.#model, groupOperationsByProcess([key]), deadline);
+      for (const { id } of key.operations) {
+        if (ids?.has(id) === false) continue;
+        if (orders.work > CLIENT_WORK * key.operations.length || performance.now() > deadline) break;
+        const conflict = orders
+          .conflictAt(id)
+          ?.map((operation) => this.#toExplainedOperation(operation, key.label));
+        if (conflict === undefined) continue;
+        const summary = `not sequentially consistent${onKey(key.label)}: no order of the updates fits ${describeOperations(conflict)}`;
+        const details = { ...this.#commonDetails('client order'), order: null, blocked: [], conflict };
+        return createCheckResult(INVALID, summary, details);
+      }
+    }
+    return undefined;
   }
 
   #resultOfEngine(suspect?: number): CheckResult | undefined {
@@ -220,8 +252,12 @@ class SequentialCheck {
     return this.#startTime + this.#limits.timeout * share;
   }
 
-  #search(keys: readonly KeyHistory[], deadline: number, keptIds?: ReadonlySet<number>): SearchResult {
-    const { configurations } = this.#limits;
+  #search(
+    keys: readonly KeyHistory[],
+    deadline: number,
+    keptIds?: ReadonlySet<number>,
+    configurations = this.#limits.configurations,
+  ): SearchResult {
     const processes = groupOperationsByProcess(keys).map((processOperations) =>
       keptIds
         ? processOperations.filter(({ id, ...call }) => keptIds.has(id) || !changesNothing(this.#model, call))
@@ -259,7 +295,7 @@ class SequentialCheck {
     const key = keys.length === 1 ? keys[0]!.label : undefined;
     const conflict = found.impossibleOperation
       ? [found.impossibleOperation]
-      : this.#conflictingOperations(keys);
+      : this.#conflictingOperations(keys, found);
     const details: SequentialDetails = {
       ...this.#commonDetails(key === undefined ? 'search' : { key }),
       order: operationIds(found.longestOrder),
@@ -268,25 +304,34 @@ class SequentialCheck {
         conflict?.map((operation) => this.#toExplainedOperation(operation, keys[operation.object]!.label)) ??
         null,
     };
-    const on = key === undefined || key === '' ? '' : ` on key ${JSON.stringify(key)}`;
     const reason = found.impossibleOperation
       ? `no operation produces the state that ${describeOperations(details.conflict ?? [])} requires`
       : details.conflict === null || details.conflict.length === 0
         ? `${describeOperations(details.blocked)} would be next, but no order can continue from there`
         : `no order of the updates fits ${describeOperations(details.conflict)}`;
-    return createCheckResult(INVALID, `not sequentially consistent${on}: ${reason}`, details);
+    return createCheckResult(INVALID, `not sequentially consistent${onKey(key)}: ${reason}`, details);
   }
 
-  #conflictingOperations(keys: readonly KeyHistory[]): readonly ObjectOperation[] | undefined {
+  #conflictingOperations(
+    keys: readonly KeyHistory[],
+    { blockedOperations }: FurthestPoint,
+  ): readonly ObjectOperation[] | undefined {
+    // The fewer reads a search has, the more orders it must try. In a long history, those at which it has stopped therefore come first.
+    const first = new Set(this.#operations.length > SMALL_HISTORY ? operationIds(blockedOperations) : []);
     const observations = groupOperationsByProcess(keys)
       .flat()
       .filter((operation) => changesNothing(this.#model, operation))
-      .sort((a, b) => a.return - b.return);
-    return smallestConflict(observations, (kept) => {
-      const found = this.#search(keys, this.#deadline(1), new Set([...kept].map(({ id }) => id)));
-      if (performance.now() > this.#deadline(1)) return undefined;
-      return found.kind === 'inexplicable';
+      .sort((a, b) => Number(first.has(b.id)) - Number(first.has(a.id)) || a.return - b.return);
+    const end = 2 * this.#configurations + PROOF_CONFIGURATIONS;
+    const conflict = smallestConflict(observations, (kept) => {
+      const left = end - this.#configurations;
+      if (left <= 0 || performance.now() > this.#deadline(1)) return undefined;
+      const share = Math.min(this.#limits.configurations, Math.ceil(left / 4));
+      return (
+        this.#search(keys, this.#deadline(1), new Set(operationIds([...kept])), share).kind === 'inexplicable'
+      );
     });
+    return conflict.length > MAX_CONFLICT ? undefined : conflict;
   }
 
   #toExplainedOperation({ id, process, input, output }: Operation, key: string): ExplainedOperation {
@@ -330,6 +375,8 @@ function createCheckResult(
 ): CheckResult {
   return { checker: 'sequential', ...conclusion, summary, details };
 }
+
+const onKey = (key = ''): string => (key === '' ? '' : ` on key ${JSON.stringify(key)}`);
 
 function describeOperations(operations: readonly ExplainedOperation[]): string {
   const first = operations.slice(0, 4).map(({ description, invoke }) => `${description} (op ${invoke})`);

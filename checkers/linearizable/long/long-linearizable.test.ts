@@ -70,7 +70,7 @@ test('a stale read near the end of a long history gets the same counterexample w
   expect([summary, rereadCount]).toEqual([unsegmentedResult.summary, 1]);
   const { related: _, ...counterexample } = (unsegmentedResult.details as unknown as LinearizableDetails)
     .keys[0]!.counterexample!;
-  expect(keys[0]!.counterexample).toEqual(counterexample);
+  expect(keys[0]!.counterexample).toEqual({ ...counterexample, reducer: expect.any(String) });
 });
 
 test('checking a long history in segments shows a stale read with the write of its value, even from the first segment', async () => {

@@ -3,7 +3,7 @@
  * algorithm, verifies its witness and turns its answer into a verdict.
  */
 import type { Budget } from './budget.ts';
-import type { PartitionOperations, Model } from './model.ts';
+import type { PartitionOperations, Model, Operation } from './model.ts';
 import type { AlgorithmName } from './result.ts';
 import type { Columns } from './structures/rows.ts';
 import type { History, UndecidedResult } from './zones/history.ts';
@@ -18,9 +18,18 @@ export type AlgorithmResult =
       readonly rowLinearization?: RowLinearization | undefined;
     }
   /** `suspects`: ids of a few operations that are probably enough to show the violation. */
-  | { readonly kind: 'invalid'; readonly suspects?: readonly number[] }
+  | { readonly kind: 'invalid'; readonly suspects?: readonly number[]; readonly refutation?: Refutation }
   /** The algorithm does not apply or could not decide, so another algorithm must be tried. */
   | UndecidedResult;
+
+/** Why a search has found the result of the operation `observer` impossible, if it took only a part of the object. The proof starts from this. */
+export interface Refutation {
+  readonly observer: number;
+  /** Names the projection (`models/reasoning.ts`) in which the result is impossible. */
+  readonly part: string;
+  /** A history that is invalid in that projection, if the search has one. */
+  readonly operations?: readonly Operation[];
+}
 
 /**
  * A linearization whose ids are computed on demand. This is a class because an own getter would give each object its

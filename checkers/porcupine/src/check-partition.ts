@@ -90,7 +90,7 @@ function decidePartition<S, I, O>(
         options.onViolation?.(result({ verdict: 'invalid' }));
         if (options.longest === false && !options.counterexample) return result({ verdict: 'invalid' });
         const work = budget.work - workBefore;
-        return result(whyInvalid(model, part.view, decision, answer.suspects ?? [], options, budget, work));
+        return result(whyInvalid(model, part.view, decision, answer, options, budget, work));
       }
       case 'undecided': {
         const reason = buildUnknownReason('inapplicable', answer.why, model, part, NO_PROGRESS);
@@ -156,7 +156,7 @@ function whyInvalid<S, I, O>(
   model: Model<S, I, O>,
   operations: Operations<I, O>,
   decision: FirstToDecide<S, I, O>,
-  suspects: readonly number[],
+  { suspects = [], refutation }: Extract<AlgorithmResult, { kind: 'invalid' }>,
   options: CheckOptions,
   budget: Budget,
   verdictWork: number,
@@ -171,10 +171,14 @@ function whyInvalid<S, I, O>(
       allowed: Budget,
     ): AlgorithmResult => new FirstToDecide(choices, from, { operations: prefix }, allowed).run();
     const violation = firstViolation(model, operations, progress, suspects, decide, budget);
-    const lacksSupplier = decision.chosenAlgorithm.name === 'jit' && violation.suspects.length > 0;
+    const found = {
+      ...violation,
+      lacksSupplier: decision.chosenAlgorithm.name === 'jit' && violation.suspects.length > 0,
+      refutation: refutation?.observer === violation.blockedOperation.id ? refutation : undefined,
+    };
     const explain = (allowed: Budget): Counterexample =>
       withCurrentBudget(allowed, () =>
-        buildCounterexample(model, operations, { ...violation, lacksSupplier }, allowed, verdictWork),
+        buildCounterexample({ model, history: operations, found, budget: allowed, verdictWork }),
       );
     return {
       verdict: 'invalid',

@@ -1,13 +1,13 @@
 /**
  * Builds a linearization of each partition while its operations are recorded. An operation is appended if its step is
- * legal. Otherwise the last few operations are reordered (`counterexample/reorder.ts`), or the operation waits for a write that has not
+ * legal. Otherwise the last few operations are reordered (`reorder.ts`), or the operation waits for a write that has not
  * returned yet. That succeeds if few operations overlap on one key, and the partition then needs neither rows nor a
  * search. A failure proves nothing.
  *
  * Every operation enters a linearization through `#append`, which checks it against the model and against real time.
  */
 import { ILLEGAL, type Illegal, type Model, type Operation, type Operations } from './model.ts';
-import { reorder, type StepBudget } from './counterexample/reorder.ts';
+import { reorder, type StepBudget } from './reorder.ts';
 import { LinearizationTails, TAIL_STATUS } from './structures/tails.ts';
 
 /** The maximum number of operations that wait for a place in the linearization. */

@@ -142,6 +142,8 @@ export interface Counterexample {
   readonly minimal: boolean;
   /** True if a search without the model's hints also finds the counterexample invalid. */
   readonly confirmed: boolean;
+  /** The method that has shortened the history (`counterexample/counterexample.ts`). */
+  readonly reducer: string;
 }
 
 /** The start of the longest linearization that the search found. No other order of these operations makes the history valid. */

@@ -1,13 +1,12 @@
 /** Builds a counterexample with a projection of the model (`models/reasoning.ts`), in which few operations are relevant. */
-import type { Budget } from '../budget.ts';
-import type { Model, Operation, Operations } from '../model.ts';
-import { projectionsFor, type Projection } from '../models/reasoning.ts';
-import type { Counterexample } from '../result.ts';
+import type { Model, Operation } from '../model.ts';
+import { projectionsFor } from '../models/reasoning.ts';
 import { isPartInvalid, suspectsFor } from '../shared/suspects.ts';
-import { describeCounterexample } from './confirm.ts';
-import { counterexampleInTail } from './in-tail.ts';
-import { historyPrefix, type FirstViolation, type InvalidPrefix } from './prefix.ts';
-import { describeBrokenBound, describeMinimal, neededCountOf, SHORT_HISTORY } from './reductions.ts';
+import type { Draft } from './confirm.ts';
+import { tailDraft } from './in-tail.ts';
+import { historyPrefix, type InvalidPrefix, type Task } from './prefix.ts';
+import { brokenBoundDraft, SHORT_HISTORY } from './by-bound.ts';
+import { minimalDraft } from './minimal.ts';
 import { relevantPrefix } from './relevant.ts';
 
 /** In a part without hints, a proof is made from this many of the latest updates. */
@@ -15,50 +14,50 @@ const LATEST_UPDATES = 8;
 /** The reads of a part are first taken from this many operations before the violation. */
 const LATEST_OPERATIONS = 500;
 
-/** Tries each projection in which the result of the blocked operation can be wrong. */
-export function counterexampleByProjection<S, I, O>(
-  whole: Model<S, I, O>,
-  history: Operations<I, O>,
-  { blockedOperation, longestLinearization }: FirstViolation<I, O>,
-  budget: Budget,
-  verdictWork: number,
-): Counterexample | undefined {
-  if (longestLinearization.length <= SHORT_HISTORY) return undefined;
-  const found = { blockedOperation, longestLinearization, suspects: [] };
+/** Tries each projection in which the result of the blocked operation can be wrong, starting with the one that the search has found. */
+export function* projectionDrafts<I, O>({
+  model: whole,
+  history,
+  found,
+  budget,
+  verdictWork,
+}: Task<I, O>): Generator<Draft<I, O>> {
+  const { blockedOperation, longestLinearization, refutation } = found;
+  if (longestLinearization.length <= SHORT_HISTORY) return;
+  const violation = { blockedOperation, longestLinearization, suspects: [] };
+  const isFound = ({ part }: { part: string }): number => Number(part === refutation?.part);
 
-  const prove = (projection: Projection<I, O>): Counterexample | undefined => {
-    const { model } = projection;
-    if (projection.refute) {
-      const proof = projection.refute(history, budget);
-      return (
-        proof && describeCounterexample(model, proof, new Set(proof), blockedOperation.id, false, budget, 0)
-      );
-    }
-    if (!projection.hasInitialState) {
+  for (const { model, part, refute, hasInitialState } of projectionsFor(whole, blockedOperation).toSorted(
+    (a, b) => isFound(b) - isFound(a),
+  )) {
+    let draft: Draft<I, O> | undefined;
+    if (refute) {
+      const known = isFound({ part }) ? (refutation!.operations as Operation<I, O>[] | undefined) : undefined;
+      const operations = known ?? refute(history, budget);
+      draft = operations && { model, operations, needed: new Set(operations), minimal: false, extraWork: 0 };
+    } else if (hasInitialState) {
+      const relevant = relevantPrefix(model, history, violation);
+      draft = relevant && minimalDraft(model, relevant, budget, verdictWork);
+    } else {
       const operations = historyPrefix(model, history, blockedOperation);
-      return describeBrokenBound(model, { ...found, operations }, budget, verdictWork);
+      draft = brokenBoundDraft(model, { ...violation, operations }, budget, verdictWork);
     }
-    const relevant = relevantPrefix(model, history, found);
-    return relevant && describeMinimal(model, relevant, budget, verdictWork);
-  };
-  for (const projection of projectionsFor(whole, blockedOperation)) {
-    const proof = prove(projection);
-    if (proof) return { ...proof, part: projection.part };
+    if (draft) yield { ...draft, part };
   }
-  return undefined;
 }
 
-/** Builds a proof with the operations on one of the parts that the model suspects, such as an element of a set. */
-export function counterexampleInSuspectedPart<S, I, O>(
-  whole: Model<S, I, O>,
-  history: Operations<I, O>,
-  { blockedOperation, longestLinearization }: FirstViolation<I, O>,
-  budget: Budget,
-  verdictWork: number,
-): Counterexample | undefined {
-  if (longestLinearization.length <= SHORT_HISTORY) return undefined;
+/** Builds proofs with the operations on one of the parts that the model suspects, such as an element of a set. */
+export function* suspectedPartDrafts<I, O>({
+  model: whole,
+  history,
+  found,
+  budget,
+  verdictWork,
+}: Task<I, O>): Generator<Draft<I, O> | undefined> {
+  const { blockedOperation, longestLinearization, refutation } = found;
+  if (longestLinearization.length <= SHORT_HISTORY) return;
   const suspects = suspectsFor(whole, history, blockedOperation, () => longestLinearization);
-  if (suspects === undefined) return undefined;
+  if (suspects === undefined) return;
 
   const { prefix, updates, parts } = suspects;
   const hinted = parts.filter(({ model }) => model.effect);
@@ -74,20 +73,20 @@ export function counterexampleInSuspectedPart<S, I, O>(
     const order = longestLinearization.filter((id) => byId.has(id));
     return { blockedOperation, longestLinearization: order, suspects: [], operations: [...byId.values()] };
   };
-  const prove = (model: Model<unknown, I, O>, violation: InvalidPrefix<I, O>): Counterexample | undefined => {
+  const prove = (model: Model<unknown, I, O>, violation: InvalidPrefix<I, O>): Draft<I, O> | undefined => {
     const candidates = new Set(violation.longestLinearization.slice(-LATEST_UPDATES));
     const relevant = relevantPrefix(model, violation.operations, violation) ?? { ...violation, candidates };
-    return describeMinimal(model, relevant, budget, verdictWork);
+    return minimalDraft(model, relevant, budget, verdictWork);
   };
   const smallestOf = (
     some: typeof parts,
     operations: readonly Operation<I, O>[],
-  ): Counterexample | undefined => {
-    let best: Counterexample | undefined;
+  ): Draft<I, O> | undefined => {
+    let best: Draft<I, O> | undefined;
     for (const { model, part } of some) {
       const proof = prove(model, violationAmong(model, operations));
-      if (proof && neededCountOf(proof) < neededCountOf(best)) best = { ...proof, part };
-      if (neededCountOf(best) <= 2) break;
+      if (proof && proof.needed.size < (best?.needed.size ?? Infinity)) best = { ...proof, part };
+      if (best && best.needed.size <= 2) break;
     }
     return best;
   };
@@ -95,23 +94,20 @@ export function counterexampleInSuspectedPart<S, I, O>(
   // An update that was missed tells a reader more than a read that saw it, so the other reads are left out at first.
   // A read of the whole object observes every part, so there are many, and the latest are tried before all.
   const isRecent = (at: number): boolean => at >= prefix.length - LATEST_OPERATIONS;
-  const quick =
-    smallestOf(hinted, updates) ??
-    smallestOf(
-      hinted,
-      prefix.filter(({ input, output }, at) => isRecent(at) || !whole.pure?.(input, output)),
-    ) ??
-    smallestOf(
-      parts.filter(({ model }) => !model.effect),
-      updates,
-    );
-  if (quick) return quick;
+  yield smallestOf(hinted, updates);
+  yield smallestOf(
+    hinted,
+    prefix.filter(({ input, output }, at) => isRecent(at) || !whole.pure?.(input, output)),
+  );
+  yield smallestOf(
+    parts.filter(({ model }) => !model.effect),
+    updates,
+  );
 
   for (const { model, part } of hinted) {
     const own = violationAmong(model, prefix);
-    if (!isPartInvalid(model, own.operations, budget)) continue;
-    const proof = prove(model, own) ?? counterexampleInTail(model, own.operations, own, budget);
-    if (proof) return { ...proof, part };
+    if (part !== refutation?.part && !isPartInvalid(model, own.operations, budget)) continue;
+    const proof = prove(model, own) ?? tailDraft(model, own.operations, own, budget);
+    yield proof && { ...proof, part };
   }
-  return undefined;
 }

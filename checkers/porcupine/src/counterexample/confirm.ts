@@ -9,7 +9,7 @@ import type { Model, Operation } from '../model.ts';
 import type { Counterexample, FinalConfiguration, InFlightOperation, KeptOperation } from '../result.ts';
 
 /** The work that any search for a counterexample may do, however short the history is. */
-export const BASE_TICKS = 200_000;
+export const WORK_OF_REDUCER = 200_000;
 /** Each configuration lists a whole linearization, so a long counterexample gets only a few. */
 export const LONG_COUNTEREXAMPLE = 5000;
 const FEW_CONFIGURATIONS = 8;
@@ -22,31 +22,53 @@ type FinalPlace = Pick<Counterexample, 'configurations' | 'more' | 'inFlight'>;
 
 const UNKNOWN_PLACE: FinalPlace = { configurations: [], more: true };
 
-/** Thrown if a search finds a linearization of a supposed counterexample. */
-export class NoCounterexample extends Error {}
+/** What a reducer offers as a proof. `model` may be simpler than that of the check, or start in a later state. */
+export interface Draft<I, O> extends Pick<Counterexample, 'minimal' | 'part' | 'earlier'> {
+  readonly model: Model<unknown, I, O>;
+  readonly operations: readonly Operation<I, O>[];
+  /** The others are context. */
+  readonly needed: ReadonlySet<Operation<I, O>>;
+  /** The work that confirming it may take beyond a fixed amount. */
+  readonly extraWork: number;
+}
 
-export function describeCounterexample<S, I, O>(
-  model: Model<S, I, O>,
+/** Returns a draft that needs all its operations of known outcome. */
+export function draftOf<I, O>(
+  model: Model<unknown, I, O>,
   operations: readonly Operation<I, O>[],
-  needed: ReadonlySet<Operation<I, O>>,
-  blocked: number,
-  minimal: boolean,
-  budget: Budget,
   extraWork: number,
-): Counterexample {
-  const search = (ticks: number, hints: boolean): FinalPlace | undefined =>
+): Draft<I, O> {
+  return {
+    model,
+    operations,
+    needed: new Set(operations.filter((one) => !isUnknown(one))),
+    minimal: false,
+    extraWork,
+  };
+}
+
+/** Returns undefined if the draft has a linearization after all. */
+export function confirm<I, O>(
+  { model, operations, needed, extraWork, ...scope }: Draft<I, O>,
+  blocked: number,
+  budget: Budget,
+): Omit<Counterexample, 'reducer'> | undefined {
+  const search = (ticks: number, hints: boolean): FinalPlace | 'valid' | undefined =>
     recheckCounterexample(model, operations, blocked, budget.subBudgetByWork(ticks), hints);
   const withoutHints = hasTooManyOrders(model, operations)
     ? undefined
     : search(TICKS_TO_CONFIRM + (model.effect ? 0 : extraWork), false);
-  const place = withoutHints ?? (model.effect && search(BASE_TICKS + extraWork, true)) ?? UNKNOWN_PLACE;
-  const ordered = [...operations].sort((a, b) => a.call - b.call);
-  return {
-    operations: ordered.map((operation) => toKeptOperation(model, operation, needed.has(operation))),
-    ...place,
-    minimal,
-    confirmed: withoutHints !== undefined,
-  };
+  const place = withoutHints ?? (model.effect && search(WORK_OF_REDUCER + extraWork, true)) ?? UNKNOWN_PLACE;
+  if (place === 'valid') return undefined;
+  const kept = operations
+    .toSorted((a, b) => a.call - b.call)
+    .map((one): KeptOperation => ({
+      id: one.id,
+      outcome: isUnknown(one) ? 'unknown' : 'known',
+      needed: needed.has(one),
+      description: describeOperation(model, one.input, one.output),
+    }));
+  return { operations: kept, ...place, ...scope, confirmed: withoutHints !== undefined };
 }
 
 /** Each order of appends gives another state, so a search without hints would only use up its budget. */
@@ -65,32 +87,18 @@ function recheckCounterexample<S, I, O>(
   blocked: number,
   budget: Budget,
   hints: boolean,
-): FinalPlace | undefined {
+): FinalPlace | 'valid' | undefined {
   try {
     const compiledProblem = compile(model, operations, budget, hints);
     const position = keptOperations(compiledProblem).findIndex(({ id }) => id === blocked);
     const search = new Search(compiledProblem, budget, {
       sampledEvent: compiledProblem.returnedAt[position],
     });
-    if (search.run())
-      throw new NoCounterexample(
-        `a search ${hints ? 'with' : 'without'} hints finds the counterexample valid`,
-      );
-    return describeFinalPlace(model, compiledProblem, search, blocked);
+    return search.run() ? 'valid' : describeFinalPlace(model, compiledProblem, search, blocked);
   } catch (error) {
     if (error instanceof OutOfBudget) return undefined;
     throw error;
   }
-}
-
-function toKeptOperation<S, I, O>(
-  model: Model<S, I, O>,
-  operation: Operation<I, O>,
-  needed: boolean,
-): KeptOperation {
-  const { id, input, output } = operation;
-  const description = describeOperation(model, input, output);
-  return { id, outcome: isUnknown(operation) ? 'unknown' : 'known', needed, description };
 }
 
 function describeFinalPlace<S, I, O>(

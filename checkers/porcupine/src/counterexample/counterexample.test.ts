@@ -1,7 +1,8 @@
 /** Tests the search for a minimal counterexample: its fallback if the budget runs out, and its treatment of a failed cas. */
 import { expect, test, vi } from 'vitest';
 import { Budget, OutOfBudget } from '../budget.ts';
-import type { Operation } from '../model.ts';
+import { checkOperations } from '../check.ts';
+import { ILLEGAL, type Model, type Operation } from '../model.ts';
 import { kv, type KvInput } from '../models/kv.ts';
 import { modelOf } from '../testing/histories.ts';
 import { buildCounterexample } from './counterexample.ts';
@@ -38,12 +39,14 @@ function counterexampleOf(suspects: readonly number[], starved: number) {
   vi.spyOn(budget, 'subBudgetByWork').mockImplementation(() =>
     trials++ < starved ? new SpentBudget({}) : new Budget({}),
   );
-  return buildCounterexample(
-    modelOf('register'),
-    operations,
-    { blockedOperation: operations[40]!, suspects, longestLinearization: [] },
+  const found = { blockedOperation: operations[40]!, suspects, longestLinearization: [] };
+  return buildCounterexample({
+    model: modelOf('register'),
+    history: operations,
+    found,
     budget,
-  );
+    verdictWork: 0,
+  });
 }
 
 test.each([[[]], [[36, 38]], [[2]]])(
@@ -51,6 +54,7 @@ test.each([[[]], [[36, 38]], [[2]]])(
   (suspects) => {
     expect(counterexampleOf(suspects, 1)).toMatchObject({
       operations: [36, 38, 40].map((id) => ({ id, needed: true })),
+      reducer: 'weakening',
       minimal: true,
       confirmed: true,
     });
@@ -63,6 +67,44 @@ test('if no search finishes, the counterexample keeps all operations and claims 
     minimal: false,
     confirmed: false,
   });
+});
+
+test('the mistake of a reducer leads to a longer proof, and leaves the verdict alone', () => {
+  // A swap with its result observes the state, and without it does not.
+  const swaps: Model<number, { f: string; value: number }, number> = {
+    name: 'swaps',
+    init: () => 0,
+    step: (state, { f, value }, old) =>
+      f !== 'write' && (old ?? state) !== state ? ILLEGAL : f === 'read' ? state : value,
+    effect({ f, value }, old) {
+      if (f === 'read') return old === undefined ? { kind: 'noop' } : { kind: 'read', state: old };
+      return f === 'swap' && old !== undefined
+        ? { kind: 'cas', from: old, to: value }
+        : { kind: 'write', state: value };
+    },
+  };
+  const rows = [
+    ['swap', 0, 0, 6, 6],
+    ['swap', 5, 5, 6, 6],
+    ['swap', 5, 5, 6, 15],
+    ['swap', 0, 0, 9, 15],
+    ['read', 0, 0, 9, 15],
+    ['write', 5, 0, 12, 12],
+  ] as const;
+  const history = rows.map(([f, value, output, call, end], id) => ({
+    id,
+    process: id,
+    input: { f, value },
+    output,
+    call,
+    return: end,
+  }));
+  expect(checkOperations(swaps, history, { counterexample: true }).partitions).toMatchObject([
+    {
+      verdict: 'invalid',
+      counterexample: { confirmed: true, reducer: expect.stringMatching(/prefix|none/) },
+    },
+  ]);
 });
 
 test.each<[inputs: KvInput[], ids: number[]]>([

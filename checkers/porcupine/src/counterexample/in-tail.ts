@@ -3,11 +3,12 @@ import type { Budget } from '../budget.ts';
 import { describeState } from '../describe.ts';
 import { isUnknown } from '../jit/compile.ts';
 import { ILLEGAL, type Model, type Operation, type Operations } from '../model.ts';
-import type { Counterexample, EarlierOperations } from '../result.ts';
+import type { EarlierOperations } from '../result.ts';
 import { stateComparer } from '../structures/states.ts';
-import { describeCounterexample } from './confirm.ts';
+import type { Draft } from './confirm.ts';
 import { historyPrefix, type FirstViolation } from './prefix.ts';
-import { describeMinimal, describeWeakened, neededCountOf } from './reductions.ts';
+import { minimalDraft } from './minimal.ts';
+import { weakenedDraft } from './weaken.ts';
 import { tailAfter, type Tail } from './tail.ts';
 
 /** The lengths of the tails that are tried. They are short, because reducing a tail takes at least quadratic time. */
@@ -22,12 +23,12 @@ const MAX_REDUCED_TAIL = 12;
  * operations it needs, but the update that was missed may then be part of that state.
  * If no choice of operations gives the failing result, the last changes are shown as context. Returns undefined if the model rejects the valid order.
  */
-export function counterexampleInTail<S, I, O>(
+export function tailDraft<S, I, O>(
   model: Model<S, I, O>,
   history: Operations<I, O>,
   found: FirstViolation<I, O>,
   budget: Budget,
-): Counterexample | undefined {
+): Draft<I, O> | undefined {
   const { blockedOperation, longestLinearization } = found;
   const outer = found.tail ?? { head: [], model, operations: history };
   const prefix = historyPrefix(outer.model, outer.operations, blockedOperation);
@@ -40,7 +41,7 @@ export function counterexampleInTail<S, I, O>(
 
   let tail: Tail<unknown, I, O> = { head: [], model: outer.model, operations: prefix };
   let start = 0;
-  let best: Counterexample | undefined;
+  let best: Draft<I, O> | undefined;
   let isImpossible = false;
   const earlierOf = (): EarlierOperations => ({
     operations: outer.head.length + start,
@@ -51,8 +52,8 @@ export function counterexampleInTail<S, I, O>(
     if (shorter === undefined) return undefined;
     tail = shorter;
     start += shorter.head.length;
-    const reduced = describeMinimal(tail.model, { ...found, operations: tail.operations }, budget, 0);
-    isImpossible = neededCountOf(reduced) === 1;
+    const reduced = minimalDraft(tail.model, { ...found, operations: tail.operations }, budget, 0);
+    isImpossible = reduced?.needed.size === 1;
     if (reduced === undefined || isImpossible) continue;
     if (reduced.operations.length < (best?.operations.length ?? Infinity))
       best = { ...reduced, earlier: earlierOf() };
@@ -60,24 +61,14 @@ export function counterexampleInTail<S, I, O>(
   }
   if (best && best.operations.length <= MAX_REDUCED_TAIL) return best;
   if (isImpossible) {
-    const context = changesIn(
-      tail.model,
-      order.slice(start).map((id) => byId.get(id)!),
-    );
-    const proof = describeCounterexample(
-      tail.model,
-      [...context, blockedOperation],
-      new Set([blockedOperation]),
-      blockedOperation.id,
-      true,
-      budget,
-      0,
-    );
-    return { ...proof, earlier: earlierOf() };
+    const last = order.slice(start).map((id) => byId.get(id)!);
+    const operations = [...changesIn(tail.model, last), blockedOperation];
+    const needed = new Set([blockedOperation]);
+    return { model: tail.model, operations, needed, minimal: true, extraWork: 0, earlier: earlierOf() };
   }
   return (
     best ?? {
-      ...describeWeakened(tail.model, { ...found, operations: tail.operations }, budget, 0),
+      ...weakenedDraft(tail.model, { ...found, operations: tail.operations }, budget, 0),
       earlier: earlierOf(),
     }
   );

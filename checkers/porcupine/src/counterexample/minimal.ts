@@ -18,6 +18,7 @@ import { stateComparer } from '../structures/states.ts';
 import type { Collection, CollectionEvent, ElementKey, Model, Operation } from '../model.ts';
 import { reducedHistory } from './observed.ts';
 import { LONG_HISTORY, type InvalidPrefix } from './prefix.ts';
+import { WORK_OF_REDUCER, type Draft } from './confirm.ts';
 
 /** Work budget of one trial search: an amount per operation plus a fixed amount. */
 const TICKS_PER_OPERATION = 20;
@@ -31,21 +32,19 @@ const RECENT_CHANGE_COUNT = 8;
 /** In a long history of a model without hints, the number of latest operations with which the candidates are first tried. */
 const RECENT_OPERATION_COUNT = 64;
 
-export interface MinimalCounterexample<I, O> {
-  readonly neededOperations: readonly Operation<I, O>[];
-  readonly otherOperations: readonly Operation<I, O>[];
-  /** True if every trial search finished within its budget. */
-  readonly isMinimal: boolean;
-}
-
 /** Returns undefined if no small subset was found within the budget. */
-export function minimalCounterexample<S, I, O>(
+export function minimalDraft<S, I, O>(
   model: Model<S, I, O>,
   violation: InvalidPrefix<I, O>,
   budget: Budget,
-): MinimalCounterexample<I, O> | undefined {
-  const search = new MinimalSearch(model, violation, budget);
-  return search.run();
+  extraWork: number,
+): Draft<I, O> | undefined {
+  const found = new MinimalSearch(
+    model,
+    violation,
+    budget.subBudgetByWork(WORK_OF_REDUCER + extraWork),
+  ).run();
+  return found && { ...found, model, extraWork };
 }
 
 class MinimalSearch<S, I, O> {
@@ -70,7 +69,7 @@ class MinimalSearch<S, I, O> {
     if (model.collection) this.#knownOperations = groupByElement(model.collection, this.#knownOperations);
   }
 
-  run(): MinimalCounterexample<I, O> | undefined {
+  run(): Omit<Draft<I, O>, 'model' | 'extraWork'> | undefined {
     const candidates = this.#start();
     if (candidates === undefined) return undefined;
     let needed = candidates;
@@ -81,11 +80,11 @@ class MinimalSearch<S, I, O> {
         if (this.#showsViolation(rest)) needed = rest;
       }
     }
-    const { blockedOperation } = this.#violation;
+    const all = [...needed, this.#violation.blockedOperation];
     return {
-      neededOperations: [...needed, blockedOperation],
-      otherOperations: this.#contextOperations([...needed, blockedOperation]),
-      isMinimal: this.#isComplete,
+      operations: [...all, ...this.#contextOperations(all)],
+      needed: new Set(all),
+      minimal: this.#isComplete,
     };
   }
 

@@ -13,7 +13,7 @@
  * prefix that is found is then invalid from the start of that tail. From the initial state, it is certain to be invalid only with
  * the results that its operations in flight return later.
  */
-import type { AlgorithmResult, Progress } from '../algorithm.ts';
+import type { AlgorithmResult, Progress, Refutation } from '../algorithm.ts';
 import { OutOfBudget, type Budget } from '../budget.ts';
 import { isUnknown } from '../jit/compile.ts';
 import type { Model, Operation, Operations } from '../model.ts';
@@ -26,6 +26,7 @@ export interface FirstViolation<I, O> {
   readonly longestLinearization: readonly number[];
   /** Ids of operations that are probably enough to show the violation. */
   readonly suspects: readonly number[];
+  readonly refutation?: Refutation | undefined;
   /** True if `jit/supply.ts` proved the violation. */
   readonly lacksSupplier?: boolean;
   /** Set if the violation was located in the tail of a long history. */
@@ -37,6 +38,15 @@ export interface InvalidPrefix<I, O> extends FirstViolation<I, O> {
   readonly operations: readonly Operation<I, O>[];
   /** The ids of the operations from which the proof must be made. Defaults to all. */
   readonly candidates?: ReadonlySet<number>;
+}
+
+/** What a reducer gets. `verdictWork` is the work that it took to find the history invalid. */
+export interface Task<I, O> {
+  readonly model: Model<unknown, I, O>;
+  readonly history: Operations<I, O>;
+  readonly found: FirstViolation<I, O>;
+  readonly budget: Budget;
+  readonly verdictWork: number;
 }
 
 /** Beyond this many operations, a pass over the whole history for each trial costs more than the verdict did. */
@@ -54,11 +64,12 @@ export function makeOutcomeUnknown<S, I, O>(
   model: Model<S, I, O>,
   operation: Operation<I, O>,
 ): Operation<I, O>[] {
-  const { input, output } = operation;
+  return isReadOnly(model, operation) ? [] : [{ ...operation, output: undefined, return: Infinity }];
+}
+
+export function isReadOnly<S, I, O>(model: Model<S, I, O>, { input, output }: Operation<I, O>): boolean {
   const kind = model.effect?.(input, output)?.kind;
-  const pure =
-    kind === 'noop' || kind === 'read' || kind === 'reject' || model.pure?.(input, output) === true;
-  return pure ? [] : [{ ...operation, output: undefined, return: Infinity }];
+  return kind === 'noop' || kind === 'read' || kind === 'reject' || model.pure?.(input, output) === true;
 }
 
 /**

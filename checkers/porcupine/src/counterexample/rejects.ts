@@ -5,7 +5,7 @@
  * before the cas is called, then nothing that precedes that operation can explain the cas.
  */
 import type { Model, Operation } from '../model.ts';
-import { makeOutcomeUnknown } from './prefix.ts';
+import { isReadOnly } from './prefix.ts';
 import { StateTable } from '../structures/states.ts';
 
 export interface RejectedOperations<I, O> {
@@ -31,9 +31,7 @@ export function rejectedOperationsAmong<S, I, O>(
     const fixed = fixing.find((one) => one.return < reject.call);
     const operationsBetween = operations.filter(
       (one) =>
-        one.return >= (fixed?.call ?? -Infinity) &&
-        one.call <= reject.return &&
-        makeOutcomeUnknown(model, one).length > 0,
+        one.return >= (fixed?.call ?? -Infinity) && one.call <= reject.return && !isReadOnly(model, one),
     );
     return fixed === undefined ? operationsBetween : withoutImpossibleCas(model, fixed, operationsBetween);
   });

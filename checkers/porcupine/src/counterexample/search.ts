@@ -13,6 +13,7 @@ import { OutOfBudget, type Budget } from '../budget.ts';
 import { ILLEGAL, type Model, type Operation } from '../model.ts';
 import { StateTable } from '../structures/states.ts';
 import { unobservedStateMerger } from './unobserved.ts';
+import { isReadOnly } from './prefix.ts';
 
 /** With more configurations, nearly every subset of the other operations has its own state, and the search is hopeless. */
 const MAX_CONFIGURATIONS = 1000;
@@ -45,9 +46,8 @@ export function fewestExplainingOperations<S, I, O>(
   budget: Budget,
   givenIds: ReadonlySet<number> = new Set(),
 ): readonly Operation<I, O>[] | undefined {
-  const candidates = operations.filter(
-    ({ id, input, output }) => keptIds.has(id) || !isPure(model, input, output),
-  );
+  // A read-only operation cannot make another operation legal.
+  const candidates = operations.filter((one) => keptIds.has(one.id) || !isReadOnly(model, one));
   const search = new Search(model, candidates, keptIds, givenIds, budget);
   for (const { position, isReturn } of eventsOf(candidates)) {
     if (isReturn) search.applyReturn(position);
@@ -55,12 +55,6 @@ export function fewestExplainingOperations<S, I, O>(
     if (search.isStuck) return undefined;
   }
   return search.fewestOperations();
-}
-
-/** Returns whether the operation is read-only. A read-only operation cannot make another operation legal. */
-function isPure<S, I, O>(model: Model<S, I, O>, input: I, output: O | undefined): boolean {
-  const kind = model.effect?.(input, output)?.kind;
-  return kind === 'noop' || kind === 'read' || kind === 'reject' || model.pure?.(input, output) === true;
 }
 
 interface Event {

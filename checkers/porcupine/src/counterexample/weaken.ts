@@ -20,7 +20,8 @@ import { Search } from '../jit/search.ts';
 import { findUnsuppliedState } from '../jit/supply.ts';
 import type { Model, Operation } from '../model.ts';
 import { reducedHistory } from './observed.ts';
-import { makeOutcomeUnknown, type InvalidPrefix } from './prefix.ts';
+import { isReadOnly, makeOutcomeUnknown, type InvalidPrefix } from './prefix.ts';
+import { draftOf, WORK_OF_REDUCER, type Draft } from './confirm.ts';
 
 /**
  * Work budget of one trial search: an amount per operation plus a fixed amount. A trial that exceeds the budget counts
@@ -29,7 +30,22 @@ import { makeOutcomeUnknown, type InvalidPrefix } from './prefix.ts';
 const TICKS_PER_OPERATION = 50;
 const BASE_TICKS = 200_000;
 
-export class CounterexampleShrinker<S, I, O> {
+export function weakenedDraft<S, I, O>(
+  model: Model<S, I, O>,
+  violation: InvalidPrefix<I, O>,
+  budget: Budget,
+  extraWork: number,
+): Draft<I, O> {
+  const shrinker = new CounterexampleShrinker(
+    model,
+    violation,
+    budget.subBudgetByWork(WORK_OF_REDUCER + extraWork),
+  );
+  const minimal = shrinker.run();
+  return { ...draftOf(model, shrinker.operations, extraWork), minimal };
+}
+
+class CounterexampleShrinker<S, I, O> {
   readonly #model: Model<S, I, O>;
   readonly #budget: Budget;
   readonly #blockedOperation: Operation<I, O>;
@@ -58,8 +74,7 @@ export class CounterexampleShrinker<S, I, O> {
    * its budget.
    */
   run(): boolean {
-    const isObserver = (operation: Operation<I, O>): boolean =>
-      makeOutcomeUnknown(this.#model, operation).length === 0;
+    const isObserver = (operation: Operation<I, O>): boolean => isReadOnly(this.#model, operation);
     try {
       // Without effects, no operation is known to be unobserved, so only read-only ones can be dropped.
       if (!this.#model.effect) {

@@ -4,7 +4,13 @@
  * also use the results of the operations that are in flight there, so from the second round on, those are tried too.
  * A part that the model only suspects is checked from the start of the history instead (`suspects.ts`).
  */
-import { NO_PROGRESS, type AlgorithmResult, type Progress, type ResumableAlgorithm } from '../algorithm.ts';
+import {
+  NO_PROGRESS,
+  type AlgorithmResult,
+  type Progress,
+  type Refutation,
+  type ResumableAlgorithm,
+} from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import { isUnknown } from '../jit/compile.ts';
 import { JitAlgorithm } from '../jit/jit.ts';
@@ -25,6 +31,12 @@ interface Stretch<I, O> {
   readonly since: number;
   readonly observer: Operation<I, O>;
 }
+
+const invalidBy = (refutation: Refutation): AlgorithmResult => ({
+  kind: 'invalid',
+  suspects: [refutation.observer],
+  refutation,
+});
 
 export class ProjectionSearch<S, I, O> implements ResumableAlgorithm {
   readonly explainedCount = 0;
@@ -60,8 +72,8 @@ export class ProjectionSearch<S, I, O> implements ResumableAlgorithm {
     const first = this.#operations[place];
     if (first === undefined || isUnknown(first)) return { kind: 'undecided', why: 'no completion is left' };
 
-    if (this.#round === 0 && this.#isSuspectedPartInvalid(first))
-      return { kind: 'invalid', suspects: [first.id] };
+    const inPart = this.#round === 0 ? this.#refuteInSuspectedPart(first) : undefined;
+    if (inPart) return invalidBy(inPart);
 
     // Without a charge for the round itself, an operation that has no projection would take every turn.
     this.#budget.spend(FIRST_LENGTH * GROWTH ** this.#round);
@@ -69,21 +81,25 @@ export class ProjectionSearch<S, I, O> implements ResumableAlgorithm {
       this.#round === 0
         ? [first]
         : this.#operations.slice(place).filter((one) => one.call <= first.return && !isUnknown(one));
-    const wrong = observers.find((one) => this.#isWrong(one, this.#round === (one === first ? 0 : 1)));
-    return wrong && { kind: 'invalid', suspects: [wrong.id] };
+    for (const observer of observers) {
+      const refutation = this.#refute(observer, this.#round === (observer === first ? 0 : 1));
+      if (refutation) return invalidBy(refutation);
+    }
+    return undefined;
   }
 
-  #isSuspectedPartInvalid(observer: Operation<I, O>): boolean {
+  #refuteInSuspectedPart(observer: Operation<I, O>): Refutation | undefined {
     const suspects = suspectsFor(this.#model, this.#operations, observer, this.#longestLinearization);
-    if (suspects === undefined) return false;
+    if (suspects === undefined) return undefined;
     this.#budget.spend(suspects.prefix.length);
-    return suspects.parts.some(
+    const found = suspects.parts.find(
       ({ model }) => model.effect && isPartInvalid(model, suspects.prefix, this.#budget),
     );
+    return found && { observer: observer.id, part: found.part };
   }
 
-  /** Returns whether a projection shows the result of `observer` to be impossible. `isNew` is true if no earlier round has tried that operation. */
-  #isWrong(observer: Operation<I, O>, isNew: boolean): boolean {
+  /** Finds a projection that shows the result of `observer` to be impossible. `isNew` is true if no earlier round has tried that operation. */
+  #refute(observer: Operation<I, O>, isNew: boolean): Refutation | undefined {
     const scale = GROWTH ** this.#round;
     const all = projectionsFor(this.#model, observer);
     const windowed = all.filter(({ refute }) => refute === undefined);
@@ -91,16 +107,20 @@ export class ProjectionSearch<S, I, O> implements ResumableAlgorithm {
       const since = this.#operations[this.#place - length]?.return ?? -Infinity;
       const recent = this.#operations.filter((one) => one.return >= since && one.call <= observer.return);
       this.#budget.spend(this.#operations.length >> 5);
-      if (
-        windowed.some(({ model }) => this.#isInvalid(model, { recent, since, observer }, FIRST_WORK * scale))
-      )
-        return true;
+      const found = windowed.find(({ model }) =>
+        this.#isInvalid(model, { recent, since, observer }, FIRST_WORK * scale),
+      );
+      if (found) return { observer: observer.id, part: found.part };
     }
 
     // `refute` reads the whole history, so it runs only if the windows found nothing, and only once for each operation.
-    if (!isNew || windowed.length === all.length) return false;
+    if (!isNew || windowed.length === all.length) return undefined;
     this.#budget.spend(this.#operations.length);
-    return all.some(({ refute }) => refute?.(this.#operations, this.#budget));
+    for (const { part, refute } of all) {
+      const operations = refute?.(this.#operations, this.#budget);
+      if (operations) return { observer: observer.id, part, operations };
+    }
+    return undefined;
   }
 
   progress(): Progress {

@@ -1,5 +1,5 @@
-/** A depth-first search for a linearization of a few operations, for `checkers/porcupine/src/replay.ts`. */
-import { ILLEGAL, type Model, type Operation } from '../model.ts';
+/** A depth-first search for a linearization of a few operations, for `replay.ts`. */
+import { ILLEGAL, type Model, type Operation } from './model.ts';
 
 /** The remaining budget of model steps for reordering searches. */
 export interface StepBudget {
