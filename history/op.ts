@@ -46,6 +46,8 @@ export interface Op {
   readonly error?: string;
   /** What the client knew about a `fail` or `info`. Checks prefer it to the text of `error`. */
   readonly failure?: Failure;
+  /** The start of the server's answer, if it says more than `value` and `error`. No check reads this. */
+  readonly serverText?: string;
   /** Set on the final reads of an imported history (Jepsen's `:final?`). A run records a `final-reads` op instead. */
   readonly final?: true;
   /** Set if a broker may have moved the consumer during this operation (Jepsen's `:rebalance-log`). */

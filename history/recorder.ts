@@ -11,6 +11,7 @@ export interface Entry {
   readonly node?: string | undefined;
   readonly error?: string | undefined;
   readonly failure?: Failure | undefined;
+  readonly serverText?: string | undefined;
   readonly attempts?: readonly OpAttempt[] | undefined;
 }
 
@@ -41,9 +42,10 @@ export class MemoryHistory implements Recorder {
 export function createOpFromEntry(
   index: number,
   time: number,
-  { process, type, f, key, value, node, error, failure, attempts }: Entry,
+  { process, type, f, key, value, node, error, failure, serverText, attempts }: Entry,
 ): Op {
   const op = { index, time, process, type, f, key, value, node, error } as Op;
   if (failure !== undefined) Object.assign(op, { failure });
+  if (serverText !== undefined) Object.assign(op, { serverText });
   return attempts === undefined ? op : Object.assign(op, { attempts });
 }

@@ -283,6 +283,8 @@ export interface Completion {
   readonly error?: string;
   /** What is known about a `fail` or `info`. Without it, checks have only the words of `error`. */
   readonly failure?: Failure;
+  /** The start of the server's answer, if it says more than `value` and `error`. An explanation quotes it. */
+  readonly serverText?: string;
   /** What the client sent for this operation. A run stores the trace beside the history. */
   readonly trace?: Trace;
 }

@@ -1,46 +1,18 @@
 /**
- * Describes the faults that were active around a violation.
+ * Describes a fault for the story of a violation.
  *
  * A fault is certainly active only from the completion of its start to the invocation of its stop, so the sentences use
- * those two times. They report what coincided with the violation and do not claim that it was the cause.
+ * those two times.
  */
 import { isList, getOwnProperty } from '../../history/json.ts';
 import { formatNsAsSeconds } from '../wording.ts';
-import { plural, joinWithAnd } from '../../history/wording.ts';
+import { joinWithAnd } from '../../history/wording.ts';
 import { parseLosses } from './data-losses.ts';
 import { wasActive, type Fault, type OpPosition } from './faults.ts';
-import { isProcedure, stepSentences } from './procedures.ts';
+import { isProcedure } from './procedures.ts';
 import { isPlainRestart, traitsOfFault } from '../../history/fault-traits.ts';
 
-/** The part of a history that a proof covers. Positions are op indices. */
-export interface ProofSpan {
-  /** The invocation of the proof's earliest operation. */
-  readonly from: number;
-  /** The completion that revealed the violation. */
-  readonly completionIndex: number;
-  /** The node that gave the impossible answer, if a single answer is to blame. */
-  readonly answeredBy?: string | undefined;
-  /** The node whose status revealed the violation. A line can be read after the node has stopped. */
-  readonly reportedBy?: string;
-  /** The nodes that answered the proof's operations. Empty if the history names none. */
-  readonly nodes: readonly string[];
-  /**
-   * Set if the violation is a lost write. The sentences then prefer the faults right after `from`, and include faults
-   * on nodes that did not respond, such as replicas.
-   */
-  readonly isLoss?: boolean;
-  /** Where the trouble began, if that is known. The sentences then prefer the faults that started nearest to it. */
-  readonly onset?: number;
-  /**
-   * Defined for a service, as the faults that interrupted its most suspect requests, by the index of their start. These are
-   * always shown. So is a fault on each node, because the node that answered depends on all others.
-   */
-  readonly interrupting?: readonly number[] | undefined;
-}
-
-type StartedFault = Fault & { readonly started: OpPosition };
-
-const MAX_FAULTS = 3;
+export type StartedFault = Fault & { readonly started: OpPosition };
 
 const NODE_FAULT_PHRASES: { readonly [fault: string]: readonly [one: string, several: string] } = {
   partition: ['was cut off', 'were cut off'],
@@ -59,52 +31,6 @@ const NETWORK_FAULT_PHRASES: { readonly [fault: string]: string } = {
   stall: 'Clients were stalled',
   nemesis: 'A fault was active',
 };
-
-/** Returns one sentence per fault, in the order in which the faults started. */
-export function faultSentences(faults: readonly Fault[], span: ProofSpan): readonly string[] {
-  const started = faults.filter(hasStarted);
-  const during = started.filter((fault) => overlapsProof(fault, span));
-  const direct = during.filter((fault) => targetsOf(fault).some((node) => span.nodes.includes(node)));
-  const showsAll =
-    span.interrupting !== undefined ||
-    span.nodes.length === 0 ||
-    (span.isLoss === true && direct.length === 0);
-  const interrupting = started.filter(({ index }) => span.interrupting?.includes(index));
-  const relevant = during.filter(
-    (fault) => showsAll || direct.includes(fault) || targetsOf(fault).length === 0,
-  );
-  const nearestFirst = span.isLoss === true ? relevant : relevant.toReversed();
-  const distance = ({ started: { index } }: StartedFault): number => Math.abs(index - (span.onset ?? index));
-  const ranked = nearestFirst.toSorted(
-    (a, b) => Number(direct.includes(b)) - Number(direct.includes(a)) || distance(a) - distance(b),
-  );
-
-  const chosen = [...new Set([...interrupting, ...ranked])].slice(
-    0,
-    Math.max(MAX_FAULTS, interrupting.length),
-  );
-  const isShownFor = (fault: Fault, node: string): boolean =>
-    chosen.some(
-      (one) => targetsOf(one).includes(node) && (isPlainRestart(one.name) || !isPlainRestart(fault.name)),
-    );
-  if (span.interrupting !== undefined)
-    for (const fault of ranked)
-      if (targetsOf(fault).some((node) => !isShownFor(fault, node))) chosen.push(fault);
-  chosen.sort((a, b) => a.started.index - b.started.index);
-
-  const omitted = relevant.filter((fault) => !chosen.includes(fault)).length;
-  return [
-    ...chosen.map((fault) => withProcedure(describeFault(fault, started, span), fault)),
-    ...(omitted === 0 ? [] : [`The same period had ${plural(omitted, 'more fault')}.`]),
-    ...stepSentences(faults, span.completionIndex),
-  ];
-}
-
-function withProcedure(sentence: string, { procedure }: Fault): string {
-  return procedure === undefined
-    ? sentence
-    : sentence.replace(/\.$/, () => `, as a step of ${procedure.description}.`);
-}
 
 /** Returns the first crash, power loss or shutdown of `node` (of any node if undefined) that completed between two op indices. */
 export function firstStopBetween(
@@ -134,27 +60,19 @@ export function stopKindOf({ name, evidence }: Fault): 'crash' | 'power-loss' | 
     : 'crash';
 }
 
-function hasStarted(fault: Fault): fault is StartedFault {
+export function hasStarted(fault: Fault): fault is StartedFault {
   const failedAction = fault.name === 'do' && fault.tookEffect === false;
   return (
     wasActive(fault) && fault.started !== undefined && !fault.isIdle && !failedAction && !isProcedure(fault)
   );
 }
 
-function overlapsProof(fault: StartedFault, span: ProofSpan): boolean {
-  const { from, completionIndex, answeredBy = span.reportedBy } = span;
-  const { blocks, leaves } = traitsOfFault(fault.name);
-  const stopping = fault.stopInvocation?.index ?? Infinity;
-  if (fault.started.index > completionIndex) return false;
-  if (stopping < from && leaves !== 'damaged-data') return false;
-  // Ignore a stop or pause of the responding node that lasted until the response arrived: the node must have responded
-  // before the fault.
-  const silences = blocks === 'process' && leaves === 'nothing';
-  const hitsAnswer = answeredBy !== undefined && targetsOf(fault).includes(answeredBy);
-  return !(silences && hitsAnswer && stopping > completionIndex);
-}
-
-function describeFault(fault: StartedFault, startedFaults: readonly StartedFault[], span: ProofSpan): string {
+/** Returns a sentence without its full stop. `answeredBy` is the node that gave the impossible answer. */
+export function describeFault(
+  fault: StartedFault,
+  startedFaults: readonly StartedFault[],
+  answeredBy?: string,
+): string {
   const { name, started, description: about } = fault;
   const targets = targetsOf(fault);
   const detail = about === undefined || about === targets.join(' ') ? '' : ` (${about})`;
@@ -162,11 +80,11 @@ function describeFault(fault: StartedFault, startedFaults: readonly StartedFault
     const description = Object.hasOwn(NETWORK_FAULT_PHRASES, name)
       ? NETWORK_FAULT_PHRASES[name]
       : `A ${name} fault was active`;
-    return `${description} ${formatPeriod(fault)}${detail}.`;
+    return `${description} ${formatPeriod(fault)}${detail}`;
   }
   const isOne = targets.length === 1;
   const subject =
-    isOne && targets[0] === span.answeredBy ? `${targets[0]}, which gave this answer,` : joinWithAnd(targets);
+    isOne && targets[0] === answeredBy ? `${targets[0]}, which gave this answer,` : joinWithAnd(targets);
   // A schedule lists single links, so its targets may still reach other nodes.
   if (
     name === 'partition' &&
@@ -178,8 +96,8 @@ function describeFault(fault: StartedFault, startedFaults: readonly StartedFault
       .exec(about?.includes(' on port ') ? '' : (about ?? ''))?.[1]
       ?.split(' ');
     return others === undefined
-      ? `${subject} had links cut ${formatPeriod(fault)}${detail}.`
-      : `${subject} had no link to ${others.join(' or ')} ${formatPeriod(fault)}.`;
+      ? `${subject} had links cut ${formatPeriod(fault)}${detail}`
+      : `${subject} had no link to ${others.join(' or ')} ${formatPeriod(fault)}`;
   }
   if (isPlainRestart(name)) {
     const stopPhrase = {
@@ -190,19 +108,19 @@ function describeFault(fault: StartedFault, startedFaults: readonly StartedFault
     const silence =
       getOwnProperty(fault.parameters, 'silent') === true ? ' without closing any connection' : '';
     const verb = name === 'move' ? 'had been stopped and given another address' : stopPhrase;
-    return `${subject} ${verb} by ${formatTime(started, fault)}${silence}${detail}${describeRestart(fault, startedFaults, isOne)}.`;
+    return `${subject} ${verb} by ${formatTime(started, fault)}${silence}${detail}${describeRestart(fault, startedFaults, isOne)}`;
   }
   if (name === 'flip' && about?.endsWith(', truncated') === true)
-    return `${subject} had a file truncated by ${formatTime(started, fault)}.`;
-  if (name === 'flip') return `${subject} had a bit flipped on disk by ${formatTime(started, fault)}.`;
+    return `${subject} had a file truncated by ${formatTime(started, fault)}`;
+  if (name === 'flip') return `${subject} had a bit flipped on disk by ${formatTime(started, fault)}`;
   if (name === 'do') {
     const action = about === undefined ? 'an action' : `the action ${about.split(' on ')[0]}`;
-    return `${subject} had run ${action} by ${formatTime(started, fault)}.`;
+    return `${subject} had run ${action} by ${formatTime(started, fault)}`;
   }
   const state = Object.hasOwn(NODE_FAULT_PHRASES, name)
     ? NODE_FAULT_PHRASES[name]![isOne ? 0 : 1]
     : `had a ${name} fault`;
-  return `${subject} ${state} ${formatPeriod(fault)}${detail}.`;
+  return `${subject} ${state} ${formatPeriod(fault)}${detail}`;
 }
 
 /**
@@ -247,6 +165,6 @@ function formatTime({ index, time }: OpPosition, { started, stopInvocation }: St
   return (stopInvocation ?? started).time === 0 ? `op ${index}` : formatNsAsSeconds(time);
 }
 
-function targetsOf({ targets }: Fault): readonly string[] {
+export function targetsOf({ targets }: Fault): readonly string[] {
   return isList(targets) ? targets.map(String) : [];
 }

@@ -1,7 +1,6 @@
 /** Finds the steps of the procedures in a history, and the other faults that hit them. */
 import { getOwnProperty } from '../../history/json.ts';
-import { formatNsAsSeconds } from '../wording.ts';
-import { displayedStartTime, wasActive, type Fault } from './faults.ts';
+import { wasActive, type Fault } from './faults.ts';
 import { actionOf } from './membership.ts';
 
 /** An action of a procedure, or the start or the end of one of its faults. Times are in ns. */
@@ -18,8 +17,6 @@ export interface Step {
   /** The faults from outside the procedure that were active meanwhile. */
   readonly hits: readonly Fault[];
 }
-
-const MAX_SENTENCES = 3;
 
 export const isProcedure = ({ name }: Fault): boolean => name === 'procedure';
 
@@ -62,49 +59,6 @@ export function stepsOf(faults: readonly Fault[]): readonly Step[] {
     return [begin, step({ ...end, name: `end ${name}`, text: `end ${text}`, hasFailed: !part.isUndone })];
   });
   return steps.sort((a, b) => a.index - b.index);
-}
-
-/** Says which steps the faults before the op `until` have hit. The latest faults come first, and above all those whose step failed. */
-export function stepSentences(faults: readonly Fault[], until: number): readonly string[] {
-  const steps = stepsOf(faults).filter(({ index }) => index <= until);
-  if (steps.length === 0) return [];
-
-  const hits = faults
-    .filter((fault) => isOutsideFault(fault) && fault.index <= until)
-    .flatMap((fault) => {
-      const hit = steps.filter((step) => step.hits.includes(fault));
-      const step = hit.findLast(({ hasFailed }) => hasFailed) ?? hit[0];
-      const subject =
-        `The ${fault.name} ${fault.description ?? ''}`.trim() +
-        ` at ${formatNsAsSeconds(displayedStartTime(fault))}`;
-      if (step !== undefined) {
-        const procedure = `the procedure ${step.run.description}`;
-        const hitText = `hit ${procedure} in its step \`${step.text}\`${step.hasFailed ? ', which failed' : ''}`;
-        const first = steps.find(({ run }) => run === step.run)!;
-        const sentence =
-          fault.index > first.index
-            ? `${subject} ${hitText}.`
-            : step.hasFailed
-              ? `${subject} began before the first step, and ${hitText}.`
-              : `${subject} began before the first step of ${procedure}, \`${first.text}\`.`;
-        return [{ index: fault.index, hasFailed: step.hasFailed, sentence }];
-      }
-
-      const next = steps.find(
-        ({ index, run }) => index > fault.index && run.from <= (fault.endTime ?? Infinity),
-      );
-      if (next === undefined) return [];
-      const previous = steps.findLast(({ index, run }) => index < next.index && run === next.run);
-      const place =
-        previous === undefined ? 'before its first step' : `between its steps \`${previous.text}\` and`;
-      const sentence = `${subject} hit the procedure ${next.run.description} ${place} \`${next.text}\`.`;
-      return [{ index: fault.index, hasFailed: false, sentence }];
-    });
-  return hits
-    .sort((a, b) => Number(b.hasFailed) - Number(a.hasFailed) || b.index - a.index)
-    .slice(0, MAX_SENTENCES)
-    .sort((a, b) => a.index - b.index)
-    .map(({ sentence }) => sentence);
 }
 
 /** Names the procedure of a recorded op's value, if the op is one of its steps. */

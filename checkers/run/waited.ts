@@ -20,18 +20,18 @@ export const isStillProgressing = ({ total, idle }: Waited): boolean => idle < M
 function waitedInVain(waited: Waited): string {
   const { total, idle } = waited;
   if (isStillProgressing(waited))
-    return `The run waited ${formatWait(waited)}, and the system was still making progress.`;
+    return `The run waited ${formatWait(waited)}, and the system was still making progress`;
 
   const progress = seconds(idle) === seconds(total) ? '' : `, the last ${seconds(idle)}`;
-  return `The run waited ${formatWait(waited)}${progress} without progress.`;
+  return `The run waited ${formatWait(waited)}${progress} without progress`;
 }
 
 export function waitSentence(waited: Waited): string {
   const minutes = Math.ceil(waited.total / 60_000 - 0.1) * 10 || 2;
-  return `${waitedInVain(waited)} If the system needs longer, for example to deliver a job again, set \`settle\` to more than that: --set settle=${minutes}m.`;
+  return `${waitedInVain(waited)}; if the system needs longer, for example to deliver a job again, set \`settle\` to more than that: --set settle=${minutes}m.`;
 }
 
 /** The rows of a rule may be work that was done twice, which no wait repairs. */
 export function ruleWaitSentence(waited: Waited): string {
-  return `${waitedInVain(waited)} A longer \`settle\` helps only if these rows are unfinished work.`;
+  return `${waitedInVain(waited)}; a longer \`settle\` helps only if these rows are unfinished work.`;
 }

@@ -1,5 +1,4 @@
-/** Puts a proof into words: the anomaly's name, the transactions involved, the argument, and the faults at the time. */
-import { faultSentences } from '../run/fault-sentences.ts';
+/** Puts a proof into words: the anomaly's name, the transactions involved, and the argument. */
 import { formatNsAsSeconds, formatNsInterval } from '../wording.ts';
 import type { Proof } from './judge.ts';
 import { LOST_APPEND, type AnomalyText } from './proofs/anomaly-text.ts';
@@ -24,10 +23,8 @@ export function anomalyOf(evidence: ProofEvidence, proof: Proof): Anomaly {
   // Omit the count of similar anomalies for a lost append: it counts reads or cycles, but would be mistaken for a count
   // of lost appends.
   const similarCount = 'more' in proof && !isLoss ? proof.more : 0;
-  const faults = faultSentencesFor(evidence, transactions, isLoss);
   return {
     ...account,
-    sentences: [...account.sentences, ...faults],
     transactions,
     ...(similarCount && { more: similarCount }),
   };
@@ -49,9 +46,12 @@ export function describeOrigin({ begin, end, node, invoked = 0, completed }: Pro
 export function explanationOf(anomaly: Anomaly): { pattern: string; sentences: readonly string[] } {
   const legend = anomaly.transactions.map(
     (transaction, at) =>
-      `T${at + 1}, process ${transaction.process} (${describeOrigin(transaction)}): ${transaction.steps}.`,
+      `T${at + 1}, process ${transaction.process} (${describeOrigin(transaction)}): ${transaction.steps}`,
   );
-  return { pattern: titleOf(anomaly), sentences: [...anomaly.sentences, ...legend] };
+  return {
+    pattern: titleOf(anomaly),
+    sentences: [...anomaly.sentences, ...(legend.length > 0 ? [`${legend.join('; ')}.`] : [])],
+  };
 }
 
 function describeProof(labels: ProofLabels, proof: Proof): AnomalyText {
@@ -69,19 +69,4 @@ function describeProof(labels: ProofLabels, proof: Proof): AnomalyText {
         labels.label(proof.part?.transactions[transaction] ?? transaction),
       );
   }
-}
-
-function faultSentencesFor(
-  { faults }: ProofEvidence,
-  rows: readonly ProofTransaction[],
-  isLoss: boolean,
-): readonly string[] {
-  if (rows.length === 0) return [];
-  const last = rows.reduce((a, b) => ((b.end ?? b.begin) > (a.end ?? a.begin) ? b : a));
-  return faultSentences(faults, {
-    from: rows.reduce((first, { begin }) => Math.min(first, begin), Infinity),
-    completionIndex: last.end ?? last.begin,
-    nodes: rows.flatMap(({ node }) => node ?? []),
-    isLoss,
-  });
 }

@@ -41,6 +41,8 @@ export type TransactionsDetails = {
   readonly undecided: readonly Level[];
   /** Op index of the runner's `final-reads` mark, if the history has one. */
   readonly finalReads: number | null;
+  /** Set if the history has faults, for which an explanation must read it again. */
+  readonly hasFaults?: true;
 };
 
 export const DEFAULT_LEVEL: Level = 'strict-serializable';
@@ -239,6 +241,7 @@ export class TransactionsChecker implements Checker {
       others: anomalies.others,
       undecided: [...undecidedLevels],
       finalReads: this.#finalReads ?? null,
+      ...(this.#faults.faults.length > 0 && { hasFaults: true as const }),
     };
   }
 

@@ -8,7 +8,44 @@ import { FORMAT_VERSION } from './format.ts';
 
 const explanationSchema = z.strictObject({
   pattern: z.string().describe('The kind of violation, such as stale read or lost write.'),
-  sentences: z.array(z.string()),
+  sentences: z
+    .array(z.string())
+    .readonly()
+    .describe('The story: what was wrong, and then what happened, in the order of time.'),
+  topics: z
+    .array(
+      z.enum([
+        'error',
+        'finding',
+        'status',
+        'fault',
+        'damage',
+        'request',
+        'log',
+        'answer',
+        'more',
+        'code',
+        'advice',
+      ]),
+    )
+    .readonly()
+    .optional()
+    .describe('What each sentence is about. `damage` is a fault that undid data or interrupted a write.'),
+  answer: z
+    .strictObject({
+      op: z.int().describe('The index of the invocation.'),
+      f: z.string(),
+      node: z.string().optional(),
+      time: z.number().describe('The time of the completion in ns.'),
+      text: z.string(),
+    })
+    .optional()
+    .describe("The server's own answer to the failing operation, if it says more than the result."),
+  logs: z
+    .array(z.strictObject({ node: z.string(), time: z.number().describe('In ns.'), text: z.string() }))
+    .readonly()
+    .optional()
+    .describe('Lines of the logs that are new at the time of the violation.'),
   figure: z
     .array(z.string())
     .readonly()
@@ -41,6 +78,8 @@ const explanationSchema = z.strictObject({
     .optional()
     .describe("For a simulation of the user's code, the lines that served the cited operations."),
 });
+
+export type Explanation = Readonly<z.infer<typeof explanationSchema>>;
 
 const verdictNameSchema = z.enum(['valid', 'invalid', 'unknown']);
 

@@ -23,7 +23,7 @@ import { assignValue, FieldLookup } from './members.ts';
 
 /** Jepsen's `:final?` and `:seek-to-beginning?`, by their plain names. */
 const FINAL_FLAGS = ['final?', 'final', 'seektobeginning?'];
-const OTHER_USED_FIELDS = [...FINAL_FLAGS, 'failure', 'rebalancelog', 'attempts'];
+const OTHER_USED_FIELDS = [...FINAL_FLAGS, 'failure', 'rebalancelog', 'attempts', 'servertext'];
 const TRANSACTION_FORM =
   'if these are the steps of a transaction, record it as {"process": 1, "type": "ok", "f": "txn", "value": [["r", "x", 1], ["w", "y", 2]]}';
 

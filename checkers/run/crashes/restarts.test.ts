@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Op } from '../../../history/op.ts';
-import { explainFailedRestart } from '../../../harness/judge/explain/failed-restart.ts';
+import { CheckExplainer } from '../../../harness/judge/explain/checks/index.ts';
 import type { Ending } from './ending.ts';
 import { NodeCrashChecker } from './nodes.ts';
 
@@ -105,7 +105,7 @@ test('an orderly exit during a partition is a failed restart only if it recurs a
   expect(check([...first, again, successfulGet]).verdict).toBe('unknown');
   const result = check([...first, again, gaveUp]);
   expect(result.summary).toMatch(/^n1 could not restart on its own data at 10.0 s/);
-  expect(explainFailedRestart([result])?.sentences[0]).toContain('started once more at 9.000 s');
+  expect(new CheckExplainer(result).finish().sentences[0]).toContain('started once more at 9.000 s');
   expect(check([...restartOps, gaveUp, crashFault.stopped, again, gaveUp]).summary).not.toContain('more');
 });
 
@@ -114,10 +114,7 @@ test('a failed restart is summarized and explained with its cause', () => {
   expect(result.summary).toBe(
     `n1 could not restart on its own data at 3.0 s: ${error}; see nodes/n1/node.log`,
   );
-  expect(explainFailedRestart([result])?.sentences.slice(0, 2)).toEqual([
-    'n1 was stopped by a crash that was requested at 0.000 s, and its restart was requested at 2.000 s.',
-    'It exited at 3.000 s.',
-  ]);
+  expect(new CheckExplainer(result).finish().sentences[0]).toBe('n1 exited at 3.000 s, after its restart.');
 });
 
 test('the summary of a failed restart keeps multi-line output from an older history', () => {
@@ -131,11 +128,9 @@ test.each([
 ])(
   'a failed restart names a request as a possible cause only if the node had started (%#)',
   (lines, isNamed) => {
-    expect(
-      explainFailedRestart([check(lines)])!
-        .sentences.join()
-        .includes('may be a request'),
-    ).toBe(isNamed);
+    expect(new CheckExplainer(check(lines)).finish().sentences.join().includes('may be a request')).toBe(
+      isNamed,
+    );
   },
 );
 

@@ -1,5 +1,5 @@
 /**
- * The text of an anomaly's explanation, without the table of transactions and the active faults, which are added later.
+ * The text of an anomaly's explanation, without the table of transactions, which is added later.
  */
 export interface AnomalyText {
   /** The value of `name` in JSON, which stays stable across releases. */

@@ -11,6 +11,7 @@ import { replayWithProbe, type ReplayProbe } from '../../run/plan/source/replay.
 import { citedOperations, targetsOf, type SourceTarget } from '../../run/plan/source/targets.ts';
 import type { PlanRecording } from '../recording/plan-recording.ts';
 import type { StopPointOptions } from './stop-point.ts';
+import { sentencesOf } from '../../judge/story/wording.ts';
 
 /** Chrome and VS Code look for this port. Whoever connects can run any code, so only loopback is offered. */
 const DEFAULT_PORT = 9229;
@@ -43,7 +44,7 @@ export async function debugSimulation(
     places.find(({ stop: one }) => one && (options.node ?? one.turn.node) === one.turn.node) ?? {};
   if (stop === undefined)
     throw new SetupError('none of your code ran there; choose an event with --op, or with --at and --node');
-  for (const { sentences } of places) sentences.forEach((sentence) => write(sentence));
+  for (const { text } of places.flatMap(({ facts }) => facts).flatMap(sentencesOf)) write(text);
 
   write(`The replay will stop on ${stop.turn.node}, in ${describeFrame(stop.frame)}.`);
   write('Waiting for a debugger: open chrome://inspect in Chrome, or attach to this port in VS Code.');

@@ -1,6 +1,6 @@
 /** Adds to the explanation of a shrunk run the lines of JavaScript or Python that send the requests which it names. */
 import { rmSync } from 'node:fs';
-import { joinWithAnd } from '../../../history/wording.ts';
+import { withCode } from '../../judge/story/narrator.ts';
 import type { Plan } from '../../plan/index.ts';
 import { runPlanWithoutChecking, type RunOutcome } from '../../run/plan/run.ts';
 import { readRequests } from '../../store/requests.ts';
@@ -33,13 +33,16 @@ export async function withRequestLines(
   if (rerun === undefined) return outcome;
   const requests = readRequests(rerun);
   rmSync(rerun, { recursive: true, force: true, maxRetries: 3 });
-  const places = names.flatMap((name) => {
-    const origins = new Set(requests.flatMap((request) => (request.name === name && request.origin) || []));
-    return origins.size === 0 ? [] : `\`${name}\` at ${[...origins].join(' or ')}`;
-  });
-  if (places.length === 0) return outcome;
-  const sentences = [...explanation.sentences, `The source sends ${joinWithAnd(places, places.length)}.`];
-  const verdict = { ...outcome.verdict, explanation: { ...explanation, sentences } };
+  const origins = new Map<string, readonly string[]>();
+  for (const name of names) {
+    const lines = new Set(requests.flatMap((request) => (request.name === name && request.origin) || []));
+    if (lines.size > 0) origins.set(name, [...lines]);
+  }
+  if (origins.size === 0) return outcome;
+  const verdict = {
+    ...outcome.verdict,
+    explanation: withCode(explanation, [{ kind: 'origins', byName: origins }]),
+  };
   const folder = new RunFolder(outcome.folder);
   folder.write(folder.verdict, `${JSON.stringify(verdict, null, 2)}\n`);
   return { ...outcome, verdict };

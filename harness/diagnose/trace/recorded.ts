@@ -14,7 +14,7 @@ import { parseLogEntry } from '../../../platform/os/node-log.ts';
 import type { DetailSpans } from './detail-spans.ts';
 import type { TraceEvent } from './event.ts';
 import { isSafeFile } from '../../store/run-files.ts';
-import { describeAttempts } from '../../judge/explain/attempts.ts';
+import { describeAttempts } from '../../judge/story/wording.ts';
 import { ownTextOf } from '../../plan/experiment-kind.ts';
 
 /** A fault that takes effect this long after its request, as when it first looks for the leader, shows both times. */

@@ -16,6 +16,7 @@ import { Explainer, objectKeyOf } from './linearizable.ts';
 import { findImpossibleReads, READ_FUNCTIONS } from './impossible-reads.ts';
 import { violationsOf } from './later-violations.ts';
 import { GENERAL_PATTERN } from './phrases.ts';
+import { formerPatternOf } from '../../migrations/known/check-kinds.ts';
 
 const UNJUDGED: OwnCaveat = {
   stance: 'doubt',
@@ -133,7 +134,7 @@ function firstAnomaly(linearizableDetails: LinearizableDetails, key: KeyDetails,
   const details = { ...linearizableDetails, keys: [key] };
   const explainer = Explainer.forFirstKey(details);
   for (const op of ops.sort((a, b) => a.index - b.index)) explainer?.push(op);
-  const kind = explainer?.finish().pattern ?? 'no order explains it';
-  const alias = explainer?.alias;
+  const kind = explainer?.facts().finding.pattern ?? 'no order explains it';
+  const alias = formerPatternOf(explainer?.reason);
   return { kind, summary: resultSummary(details), ...(alias !== undefined && { alias }) };
 }

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Op } from '../../../history/op.ts';
 import { ResentOperations } from './attempts.ts';
+import { sentencesOf } from '../story/wording.ts';
 
 const attempts = [
   { time: 1e8, type: 'info', node: 'n1', error: 'timeout' },
@@ -17,11 +18,16 @@ const SENTENCE =
 
 test.each([
   ['the resent operation', 0, [SENTENCE]],
-  ['a later read of its key', 2, [expect.stringContaining('need not be the cause'), SENTENCE]],
+  ['a later read of its key', 2, [SENTENCE.replace(/\.$/, ' (this need not be the cause).')]],
   ['a read of another key', 3, []],
 ])('the attempts for a violation that names %s', (_, index, sentences) => {
   const resent = new ResentOperations();
   for (const op of ops) resent.push(op);
 
-  expect(resent.sentences([index], [])).toEqual(sentences);
+  expect(
+    resent
+      .facts([index], [])
+      .flatMap(sentencesOf)
+      .map(({ text }) => text),
+  ).toEqual(sentences);
 });

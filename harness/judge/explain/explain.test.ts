@@ -77,7 +77,8 @@ async function explanationOf(ops: readonly Op[]): Promise<Explanation | undefine
   const { checks } = await judgement.finish();
   const explainer = Explainer.forChecks(checks as never, { leaderRole: 'leader' });
   for (const op of ops) explainer?.push(op);
-  return explainer?.finish();
+  const { topics: _, ...explanation } = explainer?.finish() ?? {};
+  return explainer && (explanation as Explanation);
 }
 
 test('a correct history has nothing to explain', async () => {
@@ -176,7 +177,7 @@ describe('faults during the violation', () => {
     expect(found!.pattern).toBe('split brain: stale read');
   });
 
-  test('the explanation omits faults that ended before the first operation of the counterexample', async () => {
+  test('the explanation has the last fault, even if it ended before the first operation of the counterexample', async () => {
     const found = await explainLines(
       'cut n3',
       'cut n3 on',
@@ -189,7 +190,7 @@ describe('faults during the violation', () => {
       '1 get k1',
       '1 ok a @n3',
     );
-    expect(found!.sentences.join(' ')).not.toContain('cut off');
+    expect(found!.sentences.join(' ')).toContain('cut off');
   });
 });
 

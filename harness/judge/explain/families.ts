@@ -3,14 +3,14 @@ import { isList } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
 import type { ViolationInput } from './object-context.ts';
 import type { ObservedOperation } from './operation.ts';
-import { explainCounter, explainCounterFurther } from './objects/counters.ts';
+import { COUNTER_REASONS } from './objects/counters.ts';
 import { explainEtcd, etcdResult } from './objects/etcd.ts';
 import { explainDuplicateId } from './objects/ids.ts';
 import { explainFencedMutex, explainMutex, explainOwnedMutex, explainSemaphore } from './objects/locks.ts';
 import { explainLog } from './objects/logs.ts';
 import { explainQueue, type RemovalOrder } from './objects/queues.ts';
 import { explainOverwrittenValue, explainMismatch, explainObservation } from './objects/registers.ts';
-import { formatCompletionTime, type ViolationText } from './phrases.ts';
+import { formatCompletionTime, GENERAL_PATTERN, type ViolationText } from './phrases.ts';
 import { describeElementProof, explainSet } from './objects/sets.ts';
 import { explainRepeatedPiece, explainText, wholeStartOf } from './objects/texts.ts';
 import { explainLostUpdate, explainTransaction } from './objects/transactions.ts';
@@ -18,15 +18,55 @@ import { explainVersion } from './objects/versioned.ts';
 import { displayValue } from './value.ts';
 import { possibleWriters, valueObservedBy, collectValueVersions } from './versions.ts';
 
+type Reason = (subject: ViolationInput) => ViolationText | undefined;
+
 interface ModelFamily {
   /** The part of a long history that is enough: an `Excerpt` by `values` or `elements`, or the `effects` up to the violation. */
   readonly excerpt?: 'values' | 'elements' | 'effects';
   /** Describes the result, such as `read 7 from n2`. `at` is the phrase that gives the node and time. */
   describeResult(failingOperation: ObservedOperation, at: string): string | undefined;
-  /** Returns the first explanation that applies, or undefined. */
-  findExplanation(subject: ViolationInput): ViolationText | undefined;
-  /** Tried next. A file of known findings may also list such a violation by the general pattern. */
-  findFurtherExplanation?(subject: ViolationInput): ViolationText | undefined;
+  /** By name. The first that applies is told. */
+  readonly reasons: { readonly [name: string]: Reason };
+}
+
+/** Makes a reason of one that applies only to a text, in a register with appends. */
+const ofText =
+  (explain: (text: string, subject: ViolationInput) => ViolationText | undefined): Reason =>
+  (subject) => {
+    const text = valueObservedBy(subject.failingOperation);
+    return typeof text === 'string' && subject.operations.some(({ f }) => f === 'append')
+      ? explain(text, subject)
+      : undefined;
+  };
+
+function explainRegister(subject: ViolationInput): ViolationText | undefined {
+  const { failingOperation: operation, operations, context } = subject;
+  const versions = collectValueVersions(operations, context.initialValue);
+  if (operation.outcome === 'mismatch')
+    return explainMismatch(operation, expectedValueOf(operation), versions);
+  const observedValue = valueObservedBy(operation);
+  if (observedValue === undefined) return undefined;
+  const isText = typeof observedValue === 'string' && operations.some(({ f }) => f === 'append');
+  return isText
+    ? explainText(observedValue, subject)
+    : explainObservation({ operation, observedValue }, versions, context);
+}
+
+/** A value that was written whole is stale once it is overwritten, as in a register. So is any text that appends built from it. */
+function explainOverwrittenStart(text: string, subject: ViolationInput): ViolationText | undefined {
+  const { failingOperation: operation, operations, context } = subject;
+  const isAppended = operations.some(({ f, value }) => f === 'append' && text.endsWith(String(value)));
+  const start = isAppended ? wholeStartOf(text, subject) : text;
+  const versions = collectValueVersions(
+    operations.filter(({ f }) => f !== 'append'),
+    context.initialValue,
+  );
+  if (start === undefined || possibleWriters(start, versions, operation).length === 0) return undefined;
+  // Observations have whole texts, and cannot be compared with the start of one.
+  const comparable = isAppended ? { ...versions, observations: [] } : versions;
+  const found = explainOverwrittenValue({ operation, observedValue: start }, comparable, context);
+  const origin = `That value was built by appending to ${displayValue(start)}.`;
+  return found && isAppended ? { ...found, sentences: [origin, ...found.sentences] } : found;
 }
 
 const registerFamily: ModelFamily = {
@@ -39,57 +79,23 @@ const registerFamily: ModelFamily = {
     if (last.f !== 'cas') return `process ${last.process} read ${displayValue(readValue)}${at}`;
     return `the compare-and-set of process ${last.process} succeeded${at}, so it found ${displayValue(readValue)}`;
   },
-  findExplanation(subject) {
-    const { failingOperation, operations, context } = subject;
-    const versions = collectValueVersions(operations, context.initialValue);
-    if (failingOperation.outcome === 'mismatch')
-      return explainMismatch(failingOperation, expectedValueOf(failingOperation), versions);
-    const readValue = valueObservedBy(failingOperation);
-    if (readValue === undefined) return undefined;
-    const isText = operations.some(({ f }) => f === 'append');
-    if (isText && typeof readValue === 'string') return explainText(readValue, subject);
-    return explainObservation({ operation: failingOperation, observedValue: readValue }, versions, context);
-  },
-  findFurtherExplanation(subject) {
-    const { failingOperation: operation, operations, context } = subject;
-    const observedValue = valueObservedBy(operation);
-    const appends = operations.filter(({ f }) => f === 'append');
-    if (typeof observedValue !== 'string' || appends.length === 0) return undefined;
-    const ofText = explainText(observedValue, subject, true) ?? explainRepeatedPiece(observedValue, subject);
-    if (ofText !== undefined) return ofText;
-    // A value that was written whole is stale once it is overwritten, as in a register. So is any text that appends built from it.
-    const isAppended = appends.some(({ value }) => observedValue.endsWith(String(value)));
-    const start = isAppended ? wholeStartOf(observedValue, subject) : observedValue;
-    if (start === undefined) return undefined;
-    const versions = collectValueVersions(
-      operations.filter(({ f }) => f !== 'append'),
-      context.initialValue,
-    );
-    if (possibleWriters(start, versions, operation).length === 0) return undefined;
-    if (!isAppended) return explainOverwrittenValue({ operation, observedValue }, versions, context);
-    // The observations are omitted, because they have whole texts and cannot be compared with `start`.
-    const found = explainOverwrittenValue(
-      { operation, observedValue: start },
-      { ...versions, observations: [] },
-      context,
-    );
-    return (
-      found && {
-        ...found,
-        sentences: [`That value was built by appending to ${displayValue(start)}.`, ...found.sentences],
-      }
-    );
+  reasons: {
+    register: explainRegister,
+    'whole values': ofText((text, subject) => explainText(text, subject, true)),
+    'repeated piece': ofText(explainRepeatedPiece),
+    'overwritten start': ofText(explainOverwrittenStart),
   },
 };
 
 const textFamily: ModelFamily = {
   excerpt: 'values',
   describeResult: ({ process, result }, at) => `process ${process} read ${displayValue(result ?? '')}${at}`,
-  findExplanation: (subject) =>
-    explainText(
-      typeof subject.failingOperation.result === 'string' ? subject.failingOperation.result : '',
-      subject,
-    ),
+  reasons: {
+    text(subject) {
+      const { result } = subject.failingOperation;
+      return explainText(typeof result === 'string' ? result : '', subject);
+    },
+  },
 };
 
 const transactionFamily: ModelFamily = {
@@ -97,10 +103,7 @@ const transactionFamily: ModelFamily = {
     f === 'txn'
       ? `process ${process}'s transaction returned ${displayValue(result)}${at}`
       : `process ${process} read ${displayValue(result)}${at}`,
-  findExplanation: (subject) =>
-    explainTransaction(subject, (register) => initialRegisterValue(subject.context.initialValue, register)),
-  findFurtherExplanation: (subject) =>
-    explainLostUpdate(subject, (register) => initialRegisterValue(subject.context.initialValue, register)),
+  reasons: { transaction: explainTransaction, 'lost update': explainLostUpdate },
 };
 
 const setFamily: ModelFamily = {
@@ -111,8 +114,7 @@ const setFamily: ModelFamily = {
       return `process ${process} was told${at} that the set ${result === true ? 'has' : 'lacks'} ${displayValue(value)}`;
     return `process ${process} read ${isList(result) && result.length > 0 ? displayValue(result) : 'an empty set'}${at}`;
   },
-  findExplanation: explainSet,
-  findFurtherExplanation: describeElementProof,
+  reasons: { set: explainSet, element: describeElementProof },
 };
 
 const logFamily: ModelFamily = {
@@ -122,19 +124,18 @@ const logFamily: ModelFamily = {
     const from = typeof value === 'number' && value > 0 ? ` from offset ${value} on` : '';
     return `process ${process} read ${isList(result) && result.length > 0 ? displayValue(result) : 'no entry'}${from}${at}`;
   },
-  findExplanation: explainLog,
+  reasons: { log: explainLog },
 };
 
 const counterFamily: ModelFamily = {
   describeResult: ({ process, result }, at) => `process ${process} read ${displayValue(result)}${at}`,
-  findExplanation: explainCounter,
-  findFurtherExplanation: explainCounterFurther,
+  reasons: COUNTER_REASONS,
 };
 
 const idFamily: ModelFamily = {
   describeResult: ({ process, result }, at) =>
     `process ${process} was given the id ${displayValue(result)}${at}`,
-  findExplanation: explainDuplicateId,
+  reasons: { id: explainDuplicateId },
 };
 
 function queueFamily(name: string, order: RemovalOrder): ModelFamily {
@@ -144,18 +145,18 @@ function queueFamily(name: string, order: RemovalOrder): ModelFamily {
       result === null
         ? `process ${process} found the ${name} empty${at}`
         : `process ${process} ${f === 'peek' ? 'peeked at' : f === 'pop' ? 'popped' : 'dequeued'} ${displayValue(result)}${at}`,
-    findExplanation: (subject) => explainQueue(subject, order),
+    reasons: { queue: (subject) => explainQueue(subject, order) },
   };
 }
 
-function lockFamily(find: ModelFamily['findExplanation']): ModelFamily {
+function lockFamily(lock: Reason): ModelFamily {
   return {
     excerpt: 'effects',
     describeResult({ process, f, result }, at) {
       const token = f === 'acquire' && typeof result === 'number' ? ` with token ${result}` : '';
       return `process ${process} ${f}d the lock${token}${at}`;
     },
-    findExplanation: find,
+    reasons: { lock },
   };
 }
 
@@ -165,11 +166,7 @@ const semaphoreFamily: ModelFamily = {
     const count = typeof value === 'number' ? value : 1;
     return `process ${process} ${f}d ${count} ${count === 1 ? 'permit' : 'permits'}${at}`;
   },
-  findExplanation: (subject) =>
-    explainSemaphore(
-      subject,
-      typeof subject.context.initialValue === 'number' ? subject.context.initialValue : 1,
-    ),
+  reasons: { permits: explainSemaphore },
 };
 
 const FAMILIES: { readonly [model: string]: ModelFamily } = {
@@ -178,12 +175,12 @@ const FAMILIES: { readonly [model: string]: ModelFamily } = {
   'versioned-register': {
     describeResult: ({ process, f, result }, at) =>
       result === null ? undefined : `the ${f} of process ${process} returned ${displayValue(result)}${at}`,
-    findExplanation: explainVersion,
+    reasons: { version: explainVersion },
   },
   kv: registerFamily,
   'string-append': textFamily,
   'multi-register': transactionFamily,
-  etcd: { describeResult: etcdResult, findExplanation: explainEtcd },
+  etcd: { describeResult: etcdResult, reasons: { revision: explainEtcd } },
   log: logFamily,
   set: setFamily,
   counter: counterFamily,
@@ -208,6 +205,20 @@ export function familyOf(model: string): ModelFamily | undefined {
   return Object.hasOwn(FAMILIES, model) ? FAMILIES[model] : undefined;
 }
 
+export function findReason(
+  family: ModelFamily | undefined,
+  subject: ViolationInput,
+): ViolationText & { readonly reason?: string } {
+  for (const [reason, explain] of Object.entries(family?.reasons ?? {})) {
+    const found = explain(subject);
+    if (found !== undefined) return { ...found, reason };
+  }
+  return {
+    pattern: GENERAL_PATTERN,
+    sentences: ['No order of the operations that respects real time produces this result.'],
+  };
+}
+
 /** Formats the node and time of a response, such as ` from n2 at 12.034 s`. */
 export function formatNodeAndTime(operation: ObservedOperation): string {
   return `${operation.node === undefined ? '' : ` from ${operation.node}`}${formatCompletionTime(operation)}`;
@@ -215,10 +226,4 @@ export function formatNodeAndTime(operation: ObservedOperation): string {
 
 function expectedValueOf({ value }: ObservedOperation): Json {
   return isList(value) ? value[0]! : value;
-}
-
-/** Returns a register's initial value: null if `initial` does not list it, undefined if `initial` is not an object. */
-function initialRegisterValue(initial: Json | undefined, register: string): Json | undefined {
-  if (typeof initial !== 'object' || initial === null || isList(initial)) return undefined;
-  return Object.hasOwn(initial, register) ? initial[register] : null;
 }

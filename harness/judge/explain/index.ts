@@ -1,60 +1,37 @@
-/** Explains a violation, using the checker's result and the history. `linearizable.ts` and `checks/` have the wording. */
+/** Gathers the facts of a violation from the checker's result and the run, for the narrator. `linearizable.ts` and `checks/` word the proof. */
+import { dirname } from 'node:path';
 import { detailsOf, violationDetailsOf } from '../../../checkers/details.ts';
-import { isStillProgressing, waitSentence, type Waited } from '../../../checkers/run/waited.ts';
 import { explanationOf } from '../../../checkers/transactions/explain.ts';
+import { LOST_APPEND } from '../../../checkers/transactions/proofs/anomaly-text.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { Op } from '../../../history/op.ts';
+import { RunFolder } from '../../store/run-folder.ts';
+import type { Explanation } from '../../store/verdict.ts';
 import { readTranslatedOps, type TranslatedReadOptions } from '../interpret/operations/read-translated.ts';
+import { periodOf, sceneOf, WHOLE_RUN, type Fact, type Facts } from '../story/facts.ts';
+import { narrate } from '../story/narrator.ts';
+import { newLogLines } from '../story/new-lines.ts';
 import { CheckExplainer } from './checks/index.ts';
 import { StatusInterval } from './checks/status-interval.ts';
-import type { ContextRow } from './context-rows.ts';
 import { failedChecksOf } from './evidence.ts';
-import { explainFailedRestart } from './failed-restart.ts';
 import { Explainer, type LeaderOptions } from './linearizable.ts';
 import { LostElementExplainer } from './lost/index.ts';
-import { LostUpdates } from './lost/updates.ts';
-import {
-  periodOf,
-  powerLossSentences,
-  undidDataDuring,
-  WHOLE_RUN,
-  type ProofPeriod,
-} from './power-losses.ts';
+import { explainLostUpdates } from './lost/updates.ts';
 import { explainRace } from './races/index.ts';
 import { RunAccount } from './run-account.ts';
 
-export interface Explanation {
-  /**
-   * The kind of violation, such as `stale read` or `lost write`. Prefixed with `split brain` if there were also two
-   * leaders.
-   */
-  readonly pattern: string;
-  readonly sentences: readonly string[];
-  /** Lines that follow the sentences, in a font of fixed width and without wrapping. */
-  readonly figure?: readonly string[] | undefined;
-  /** The operations that the sentences cite, and that the counterexample of `linearizable` lacks. */
-  readonly context?: readonly ContextRow[] | undefined;
-  /** For each cited operation of a user's simulated system: its lines in brief, and those of `sentences` that are about them. */
-  readonly sources?:
-    | readonly {
-        readonly op: number;
-        readonly lines: readonly string[];
-        readonly sentences: readonly string[];
-      }[]
-    | undefined;
-}
+export type { Explanation };
 
 export interface ExplainOptions extends LeaderOptions {
-  readonly interruptions?: readonly KillSentence[];
+  /** For a run: what it knows beyond its history, and the time of its logs at its start, in ms. */
+  readonly run?: {
+    readonly facts: readonly Fact[];
+    readonly logEpoch: number;
+    readonly awaitsCode?: boolean;
+  };
 }
 
-/** A sentence about the call in which a fault killed a simulated node at `time`, in ns. */
-export interface KillSentence {
-  readonly time: number;
-  readonly sentence: string;
-}
-
-/** Explains the violation, and adds what power losses undid. */
+/** Returns undefined if no check has failed. Reads the history at most once. */
 export async function explainFile(
   file: string,
   checks: readonly CheckResult[],
@@ -64,82 +41,57 @@ export async function explainFile(
   const [check] = failedChecksOf(checks);
   if (check === undefined) return undefined;
   const account = new RunAccount(file, check);
-  const read: ReadOps = (onOp) =>
+  const read = (...readers: readonly ({ push(op: Op): void } | undefined)[]): Promise<unknown> =>
     readTranslatedOps(
       file,
       (op) => {
-        onOp(op);
+        for (const reader of readers) reader?.push(op);
         account.push(op);
       },
       translatedReadOptions,
     );
-  const found =
-    (await explainObjects(file, checks, read, options)) ?? (await explainCheck(file, check, read, account));
-  const { interruptions = [] } = options;
-  const { pattern, sentences, figure, context, period = WHOLE_RUN, waited } = found;
-  // No wait brings back what a power loss has undone.
-  const mayBeLate = waited !== undefined && (isStillProgressing(waited) || !undidDataDuring(checks, period));
-  return {
-    pattern,
-    sentences: [
-      ...account.throwingSentences(),
-      ...sentences,
-      ...account.attemptSentences(sentences),
-      ...account.service(period).sentences,
-      ...powerLossSentences(checks, period),
-      ...(mayBeLate ? [waitSentence(waited)] : []),
-      ...interruptions
-        .filter(({ time }) => time >= (period.earliestStop ?? 0))
-        .map(({ sentence }) => sentence),
-    ],
-    ...(figure && { figure }),
-    ...(context && { context }),
+
+  const ofProof = async (): Promise<Facts> => {
+    const objects = Explainer.forChecks(checks, options);
+    if (objects !== undefined) {
+      if (options.run !== undefined || !objects.pushHeldHistory()) await read(objects);
+      return objects.facts();
+    }
+    const lost = LostElementExplainer.forChecks(checks);
+    if (lost !== undefined) return read(lost).then(() => lost.facts(file));
+
+    if (check.checker === 'transactions') {
+      const { broken, hasFaults } = detailsOf([check], 'transactions')!;
+      if (options.run !== undefined || hasFaults) await read();
+      const { transactions, title } = broken[0]!;
+      const spans = transactions.map(({ begin, end, node }) => ({ from: begin, until: end ?? begin, node }));
+      const scene = sceneOf(account.faults.faults, spans, title === LOST_APPEND);
+      return { finding: explanationOf(broken[0]!), period: periodOf(transactions), scene };
+    }
+    const [race] = violationDetailsOf([check], 'races')?.proofs ?? [];
+    if (race !== undefined) {
+      await read();
+      return { finding: explainRace(file, race), period: { from: race.from, endTime: race.until } };
+    }
+
+    const explainer = new CheckExplainer(check);
+    const interval = StatusInterval.forCheck(check);
+    await read(explainer, interval);
+    const updates = check.checker === 'final-sum' ? await explainLostUpdates(file) : undefined;
+    if (updates !== undefined) return { finding: updates, period: WHOLE_RUN };
+    const facts = explainer.facts();
+    return { ...facts, events: [...(interval?.facts(file) ?? []), ...(facts.events ?? [])] };
   };
-}
 
-type TimedExplanation = Explanation & { readonly period?: ProofPeriod; readonly waited?: Waited | undefined };
-
-/** Rereads the history with the options that the judge used. */
-type ReadOps = (onOp: (op: Op) => void) => Promise<unknown>;
-
-/** Returns undefined unless there is a counterexample of linearizability, or a lost element. */
-async function explainObjects(
-  file: string,
-  checks: readonly CheckResult[],
-  read: ReadOps,
-  options: ExplainOptions,
-): Promise<TimedExplanation | undefined> {
-  const explainer = Explainer.forChecks(checks, options) ?? LostElementExplainer.forChecks(checks);
-  if (explainer === undefined) return undefined;
-  if (!(explainer instanceof Explainer && explainer.pushHeldHistory()))
-    await read((op) => explainer.push(op));
-  if (explainer instanceof LostElementExplainer) return explainer.finish(file);
-  return { ...explainer.finish(), period: explainer.period };
-}
-
-async function explainCheck(
-  file: string,
-  check: CheckResult,
-  read: ReadOps,
-  account: RunAccount,
-): Promise<TimedExplanation> {
-  if (check.checker === 'transactions') {
-    const anomaly = detailsOf([check], 'transactions')!.broken[0]!;
-    return { ...explanationOf(anomaly), period: periodOf(anomaly.transactions) };
+  const facts = await ofProof();
+  const events = [...(facts.events ?? []), ...account.facts(facts), ...(options.run?.facts ?? [])];
+  // The lines between two statuses are more telling than any others.
+  if (
+    options.run !== undefined &&
+    !events.some((fact) => fact.kind === 'status change' && fact.lineCount > 0)
+  ) {
+    const lines = newLogLines(new RunFolder(dirname(file)).nodes, options.run.logEpoch, facts);
+    events.push({ kind: 'logs', lines });
   }
-  const [race] = violationDetailsOf([check], 'races')?.proofs ?? [];
-  if (race !== undefined)
-    return { ...explainRace(file, race), period: { from: race.from, endTime: race.until } };
-
-  const specific = explainFailedRestart([check]) ?? (await LostUpdates.forChecks([check])?.finish(file));
-  if (specific !== undefined) return specific;
-  const explainer = new CheckExplainer(check);
-  const interval = StatusInterval.forCheck(check);
-  const push = (op: Op): void => {
-    explainer.push(op);
-    interval?.push(op);
-  };
-  await read(push);
-  const text = explainer.finish(interval?.sentences(file), (period) => account.service(period).faults);
-  return { ...text, period: explainer.period, waited: explainer.waitedForLoss };
+  return narrate({ ...facts, events, awaitsCode: options.run?.awaitsCode === true });
 }

@@ -35,10 +35,24 @@ async function explainedRun(known: readonly string[]) {
     { term: 3, commit: 5 },
     { term: 2, commit: 5 },
   ];
-  const ops = statuses.map((status, index): Op => ({
-    ...{ index, time: index * 2e9, process: 'host', type: 'info', f: 'node.status', node: 'n1' },
+  const reports = statuses.map((status, nth) => ({
+    ...{ time: nth * 2e9, process: 'host', type: 'info', f: 'node.status', node: 'n1' },
     value: { role: 'follower', incarnation: 1, ...status },
   }));
+  const losses = [1, 3, 5, 7].flatMap((second) => {
+    const lost = { n2: { loses: 'unsynced', files: [{ file: 'log', bytes: second }] } };
+    const fault = {
+      time: second * 1e9,
+      process: 'nemesis-0',
+      value: { targets: ['n2'], evidence: { lost } },
+    };
+    return ['start', 'stop'].flatMap((phase) =>
+      ['invoke', 'ok'].map((type) => ({ ...fault, type, f: `power-loss.${phase}` })),
+    );
+  });
+  const ops = [...reports, ...losses]
+    .sort((a, b) => a.time - b.time)
+    .map((op, index) => ({ ...op, index }) as Op);
   const file = historyFile(ops);
   const invariants = (['term-never-decreases', 'commit-never-decreases'] as const).map(
     (name) => () =>
@@ -51,19 +65,14 @@ async function explainedRun(known: readonly string[]) {
   );
   const checker = new InvariantsChecker({ system: 'store', invariants });
   for (const op of ops) checker.push(op);
-  const losses = [1, 3, 5, 7].map((second) => ({
-    ...{ node: 'n2', loses: 'unsynced', time: second * 1e9, files: [{ file: 'log', bytes: second }] },
-    ...{ moreFiles: 0, names: [], moreNames: 0 },
-  }));
   const crash: CheckResult = {
     checker: 'nodes',
     verdict: 'invalid',
     summary: 'n2 crashed',
     anomalies: [{ kind: 'crash', summary: 'n2 crashed' }],
     details: {
-      losses,
       ended: [
-        { node: 'n2', time: 6e9, index: 3, reason: 'it exited with code 1', because: null, isCrash: true },
+        { node: 'n2', time: 6e9, index: 14, reason: 'it exited with code 1', because: null, isCrash: true },
       ],
     },
   };
@@ -82,8 +91,8 @@ async function explainedRun(known: readonly string[]) {
 
 test.each([
   [[], undefined, 'fell from 6 to 5', '1'],
-  [[], TERM, 'fell from 3 to 2', '3'],
-  [[COMMIT], undefined, 'fell from 3 to 2', '3'],
+  [[], TERM, 'fell from 3 to 2', '13'],
+  [[COMMIT], undefined, 'fell from 3 to 2', '13'],
   [[COMMIT, TERM], undefined, 'n2 exited at 6', '135'],
   [[COMMIT, TERM, 'nodes: crash'], undefined, 'fell from 6 to 5', '1'],
 ])(

@@ -2,7 +2,6 @@
  * Explains the findings after a run's first. A run that goes on past a known or reported finding matters for a later one,
  * which the run's own explanation does not describe.
  */
-import { CHANCE } from '../../../checkers/conclusion.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { findingsOf } from '../findings.ts';
@@ -29,10 +28,7 @@ export async function withLaterExplanations(
     const narrowed = narrowToFinding(checks, finding);
     const explanation = narrowed && (await explainFile(historyFile, narrowed, {}, options));
     if (explanation === undefined) continue;
-    result[index] = {
-      ...stored[index]!,
-      explanation: { ...explanation, sentences: [...explanation.sentences] },
-    };
+    result[index] = { ...stored[index]!, explanation };
     count++;
   }
   return result;
@@ -45,10 +41,6 @@ function narrowToFinding(
 ): readonly CheckResult[] | undefined {
   const { checker, kind } = finding;
   const own = checks.find((check) => check.checker === checker && check.verdict === 'invalid')!;
-  // The check `nodes` also says what power losses undid.
-  const context = checks
-    .filter((check) => check !== own && check.checker === 'nodes')
-    .map((check): CheckResult => ({ ...check, ...CHANCE }));
   const narrowed = narrowToKind(own, kind);
-  return narrowed && [narrowed, ...context];
+  return narrowed && [narrowed];
 }

@@ -1,6 +1,6 @@
 /**
- * Puts a counterexample of linearizability into words. The sentences cite only operations of the proof, but a claim such as
- * "no operation wrote it" is checked against all operations on the violated object.
+ * Puts a counterexample of linearizability into words. A claim such as "no operation wrote it" is checked against all
+ * operations on the violated object. The sentences prefer those of the proof, and any other that they cite joins its table.
  */
 import { violationDetailsOf } from '../../../checkers/details.ts';
 import { heldHistoryOf } from '../../../checkers/linearizable/held-histories.ts';
@@ -9,15 +9,15 @@ import { firstStopBetween } from '../../../checkers/run/fault-sentences.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { tryParseJson } from '../../../history/json.ts';
 import type { Json, Op } from '../../../history/op.ts';
-import { contextRowsFor, type ContextRow } from './context-rows.ts';
+import { contextRowsFor } from './context-rows.ts';
 import { Excerpt } from './excerpt.ts';
-import { familyOf, formatNodeAndTime } from './families.ts';
+import { familyOf, findReason, formatNodeAndTime } from './families.ts';
 import type { ObservedOperation } from './operation.ts';
-import { GENERAL_PATTERN, type ViolationText } from './phrases.ts';
-import { periodOf, type ProofPeriod } from './power-losses.ts';
-import { faultContextOf } from './surroundings.ts';
 import { displayValue } from './value.ts';
 import { ViolationContext } from './violation-context.ts';
+import type { Explanation } from '../../store/verdict.ts';
+import { periodOf, sceneOf, type Facts } from '../story/facts.ts';
+import { narrate } from '../story/narrator.ts';
 
 export interface LeaderOptions {
   /** The `NodeStatus.role` of a leader. */
@@ -26,18 +26,13 @@ export interface LeaderOptions {
   readonly contextSize?: number;
 }
 
-const GENERAL_EXPLANATION: ViolationText = {
-  pattern: GENERAL_PATTERN,
-  sentences: ['No order of the operations that respects real time produces this result.'],
-};
-
 /** The model whose registers form one object, regardless of an op's key. */
 const KEYLESS_MODEL = 'multi-register';
 
 /** Explains a linearizability violation in a second pass over the history. */
 export class Explainer {
-  /** After `finish`: the general pattern, if only a further explanation names the violation. */
-  alias: string | undefined;
+  /** After `facts`: the name under which `families.ts` lists the reason. */
+  reason: string | undefined;
   readonly #violationContext: ViolationContext;
   readonly #excerpt: Excerpt | undefined;
   readonly #details: LinearizableDetails;
@@ -73,10 +68,6 @@ export class Explainer {
     return key?.counterexample == null ? undefined : new Explainer(details!, key, options);
   }
 
-  get period(): ProofPeriod {
-    return periodOf(this.#key.counterexample!.operations);
-  }
-
   push(op: Op): void {
     (this.#excerpt ?? this.#violationContext).push(op);
   }
@@ -89,8 +80,12 @@ export class Explainer {
     return replay !== undefined;
   }
 
-  finish(): ViolationText & { readonly context?: readonly ContextRow[] } {
-    const { blocked, operations, related, earlier, part } = this.#key.counterexample!;
+  finish(): Explanation {
+    return narrate(this.facts());
+  }
+
+  facts(): Facts {
+    const { blocked, operations, related, part } = this.#key.counterexample!;
     const scene = this.#violationContext;
     for (const op of this.#excerpt?.ops() ?? []) scene.push(op);
     const proof = new Map(operations.map(({ invoke, needed }) => [invoke, needed]));
@@ -107,7 +102,9 @@ export class Explainer {
     const failingOperation = acts.find(({ op }) => op === blocked)!;
     const family = familyOf(this.#details.model);
     const at = formatNodeAndTime(failingOperation);
-    const { description } = operations.find(({ invoke }) => invoke === blocked)!;
+    const { description, complete, completed, invoked, node } = operations.find(
+      ({ invoke }) => invoke === blocked,
+    )!;
     const resultText =
       family?.describeResult(failingOperation, at) ??
       `process ${failingOperation.process} got the result ${description}${at}`;
@@ -121,40 +118,34 @@ export class Explainer {
       otherKeyWithValue: (value: Json) => scene.otherKeyWithValue(value),
     };
     const subject = { failingOperation, operations: acts, context: objectContext };
-    const first = family?.findExplanation(subject);
-    const further = first === undefined ? family?.findFurtherExplanation?.(subject) : undefined;
-    const { pattern, sentences } = first ?? further ?? GENERAL_EXPLANATION;
-    this.alias = further && pattern !== GENERAL_PATTERN ? GENERAL_PATTERN : undefined;
+    const { reason, pattern, sentences: reasons } = findReason(family, subject);
+    this.reason = reason;
     const key = objectKeyOf(this.#key, this.#details) ?? '';
     const keyPrefix = key === '' ? '' : `key ${displayValue(key)}: `;
-    const faultContext = faultContextOf(this.#key.counterexample!, scene, this.#options.leaderRole);
-    const reasons =
-      related && !earlier ? withinProof(sentences, new Set([...proof.keys(), ...related])) : sentences;
     const context = contextRowsFor(reasons, acts, this.#details.model);
+    const spans = operations.map((one) => ({
+      from: one.invoke,
+      until: one.complete ?? one.invoke,
+      node: one.node,
+    }));
+    const until = complete ?? blocked;
+    const around = sceneOf(
+      scene.faults,
+      spans.map((one) => ({ ...one, until: Math.min(one.until, until) })),
+      pattern.startsWith('lost'),
+    );
+    const leaders = scene.twoLeadersAt(completed ?? invoked, around.nodes, this.#options.leaderRole);
     return {
-      pattern: faultContext.isSplitBrain ? `split brain: ${pattern}` : pattern,
-      sentences: [
-        `${keyPrefix}${resultText} (op ${failingOperation.op}).`,
-        ...reasons,
-        ...faultContext.sentences,
-      ],
-      ...(context.length > 0 && { context }),
+      finding: {
+        pattern: leaders ? `split brain: ${pattern}` : pattern,
+        sentences: [`${keyPrefix}${resultText} (op ${failingOperation.op}).`, ...reasons],
+        ...(context.length > 0 && { context }),
+      },
+      period: { from: periodOf(operations).from, endTime: completed ?? invoked },
+      scene: { ...around, answeredBy: node ?? undefined },
+      events: leaders ? [leaders] : [],
     };
   }
-}
-
-/**
- * Omits the sentences that cite an operation outside the proof: they are true, but give another reason than the verdict's.
- * Later sentences elaborate on the first citation, so they go with it.
- */
-function withinProof(sentences: readonly string[], proof: ReadonlySet<number>): readonly string[] {
-  const citedBy = (sentence: string): number[] =>
-    Array.from(sentence.matchAll(/\(op (\d+)\)/g), ([, op]) => Number(op));
-  const isWithin = (sentence: string): boolean => citedBy(sentence).every((op) => proof.has(op));
-
-  const first = sentences.findIndex((sentence) => citedBy(sentence).length > 0);
-  if (first < 0 || isWithin(sentences[first]!)) return sentences.filter(isWithin);
-  return [...sentences.slice(0, first), ...GENERAL_EXPLANATION.sentences];
 }
 
 /**

@@ -10,6 +10,8 @@ export interface ViolationText {
   readonly pattern: string;
   /** Sentences that explain why the result is impossible. */
   readonly sentences: readonly string[];
+  /** What the user can do if the system is meant to behave so. */
+  readonly advice?: readonly string[];
 }
 
 /** The pattern of a violation that has no more specific one. */

@@ -18,6 +18,7 @@ import type { Json, Op } from '../../../history/op.ts';
 import { temporaryFolder } from '../../../testing/temporary-folder.ts';
 import { explainFile } from './index.ts';
 import { Explainer } from './linearizable.ts';
+import { describeScope } from '../../views/proof-scope.ts';
 
 const folder = temporaryFolder('proof-operations');
 
@@ -126,6 +127,27 @@ test.each([...TWINS].filter(([name]) => /^model (?:versioned|multi|log|set|uniqu
     expect(held.pushHeldHistory()).toBe(true);
     for (const op of ops) whole.push(op);
     expect(held.finish()).toEqual(whole.finish());
+  },
+);
+
+test.each([
+  ['relevant operations', 'register', 'early'],
+  ['bound', 'versioned-register', 'early'],
+  ['projection', 'multi-register', 'early'],
+  ['suspected part', 'set, removals', 'early'],
+  ['minimal', 'kv, 100 keys', 'early'],
+  ['tail', 'reentrant-mutex', 'late'],
+] as const)(
+  'the reducer “%s” proves a violation of %s',
+  { tags: ['deep'] },
+  async (reducer, name, violation) => {
+    const { model, create } = new Map(TWINS).get(`model ${name}`)!;
+    const checker = new LinearizabilityChecker(createModelByName(model!, {})!);
+    for (const op of twinHistory(create, violation, { operations: 3000, timeouts: 0, seed: 1 }))
+      checker.push(op);
+    const { counterexample } = detailsOf([await checker.finish()], 'linearizable')!.keys[0]!;
+    expect(counterexample).toMatchObject({ reducer, confirmed: true });
+    expect(describeScope({ ...counterexample!, confirmed: false })[0]).toContain('not confirmed');
   },
 );
 

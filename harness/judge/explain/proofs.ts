@@ -4,6 +4,7 @@ import { titleOf } from '../../../checkers/transactions/explain.ts';
 import type { TransactionsDetails } from '../../../checkers/transactions/transactions.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { formatWithCommas } from '../../../platform/text/text.ts';
+import type { Explanation } from '../../store/verdict.ts';
 
 /** A run with an SQL client adds the `statements` of the proof's transactions. */
 export type Proof = TransactionsDetails['broken'][number] & { readonly statements?: readonly string[] };
@@ -18,14 +19,15 @@ export function headingOf(proof: Proof): string {
   return `${titleOf(proof)}${proof.adya === undefined ? '' : ` (${proof.adya})`}`;
 }
 
-/** Returns whether an explanation only repeats a proof or a check's summary, so that a view which shows those can omit it. */
-export function repeatsProof(
-  { sentences }: { readonly sentences: readonly string[] },
+/** Returns the sentences of an explanation that a view still needs if it shows the checks' summaries and the proofs of transactions. */
+export function sentencesBesideProof(
+  { sentences, topics }: Explanation,
   checks: Parameters<typeof extractTransactionProofs>[0],
-): boolean {
-  if (sentences.length === 1 && sentences[0]!.startsWith('Result: ')) return true;
-  const [proof] = extractTransactionProofs(checks);
-  return proof?.sentences.every((sentence, at) => sentence === sentences[at]) === true;
+): readonly string[] {
+  const first = sentences[0] ?? '';
+  if (sentences.length === 1 && first.startsWith('Result: ')) return [];
+  if (extractTransactionProofs(checks)[0]?.sentences[0] !== first) return sentences;
+  return sentences.filter((_, at) => (topics?.[at] ?? 'finding') !== 'finding');
 }
 
 /** Returns no proofs if the `transactions` check found nothing or did not run. */

@@ -6,7 +6,6 @@ import type { CheckResult } from '../../../checkers/types.ts';
 import type { Op } from '../../../history/op.ts';
 import { temporaryFolder } from '../../../testing/temporary-folder.ts';
 import { explainFile } from './index.ts';
-import { RunAccount } from './run-account.ts';
 
 const folder = temporaryFolder('run-account');
 const attempts = [
@@ -51,13 +50,4 @@ test('thrown errors, resent operations and interrupted requests need no pass of 
   expect(text).toContain('No get succeeded: 1 of 1 attempt threw');
   expect(text).toContain('The put of 7 (op 0) was sent 2 times');
   expect(text).toContain('n1 sent `COMMIT` to db at 2.000 s, but it was lost');
-});
-
-test('if no explainer has read the history, it is read once', () => {
-  const { history, check } = writeStuckRun();
-  const account = new RunAccount(history, check);
-
-  expect(account.throwingSentences()).toHaveLength(1);
-  rmSync(history);
-  expect(account.attemptSentences([])).not.toEqual([]);
 });

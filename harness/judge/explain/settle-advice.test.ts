@@ -3,7 +3,6 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { createSetFullChecker } from '../../../checkers/objects/set-full.ts';
-import type { CheckResult } from '../../../checkers/types.ts';
 import type { Op } from '../../../history/op.ts';
 import { temporaryFolder } from '../../../testing/temporary-folder.ts';
 import { explainFile } from './index.ts';
@@ -17,6 +16,7 @@ async function endingOf({
   powerLossMs = Infinity,
   idle = 30_000,
   isInProgress = false,
+  undoesData = true,
   isKilledInCall = false,
   lastRead = '[]',
   adds = ['0 add 7', '0 ok'],
@@ -24,7 +24,6 @@ async function endingOf({
   const reads = ['0 read', wasRead ? '0 ok [7]' : '0 ok []', '0 read', `0 ok ${lastRead}`];
   const ops = historyOf([...adds, ...reads]).map((op) => ({
     ...op,
-    index: op.index + 2,
     time: op.time + 1e7,
   }));
   const value = { total: 30_000, idle, isVirtual: true };
@@ -36,30 +35,33 @@ async function endingOf({
     f: 'waited',
     value,
   };
-  const fault = { time: powerLossMs * 1e6, process: 'nemesis-0', f: 'power-loss.start' };
-  const start = [
-    { ...fault, index: 0, type: 'invoke' },
-    { ...fault, index: 1, type: 'ok', value: { targets: ['n1'] } },
-  ];
+  const fault = { time: powerLossMs * 1e6, process: 'nemesis-0' };
+  const lost = { n1: { loses: 'unsynced', files: undoesData ? [{ file: 'log', bytes: 9 }] : [] } };
+  const loss = [
+    { ...fault, f: 'power-loss.start', type: 'invoke' },
+    { ...fault, f: 'power-loss.start', type: 'ok', value: { targets: ['n1'], evidence: { lost } } },
+    { ...fault, f: 'power-loss.stop', type: 'invoke' },
+    { ...fault, f: 'power-loss.stop', type: 'ok' },
+  ].slice(0, powerLossMs === Infinity ? 0 : isInProgress ? 2 : 4);
+  const all = [...ops, ...loss, waited]
+    .sort((a, b) => a.time - b.time)
+    .map((op, index) => ({ ...op, index }) as Op);
   const file = join(folder, 'history.jsonl');
-  writeFileSync(
-    file,
-    [...(isInProgress ? start : []), ...ops, waited].map((op) => `${JSON.stringify(op)}\n`).join(''),
-  );
+  writeFileSync(file, all.map((op) => `${JSON.stringify(op)}\n`).join(''));
 
   const checker = createSetFullChecker();
-  for (const op of ops) checker.push(op);
-  const files = [{ file: 'log', bytes: 9 }];
-  const loss = { node: 'n1', time: powerLossMs * 1e6, files, moreFiles: 0, names: [], moreNames: 0 };
-  const details = { losses: powerLossMs === Infinity ? [] : [loss] };
-  const nodes: CheckResult = { checker: 'nodes', verdict: 'valid', compared: null, summary: '', details };
-
-  const interruptions = isKilledInCall
-    ? [{ time: loss.time, sentence: 'n1 was last killed in a call.' }]
-    : [];
-  const { sentences } = (await explainFile(file, [await checker.finish(), nodes], {}, { interruptions }))!;
+  for (const op of all) checker.push(op);
+  const kill = {
+    kind: 'kill',
+    node: 'n1',
+    time: fault.time,
+    point: 'before a write',
+    place: 'a.js:1',
+  } as const;
+  const run = { facts: isKilledInCall ? [kill] : [], logEpoch: 0 };
+  const { sentences } = (await explainFile(file, [await checker.finish()], {}, { run }))!;
   return sentences
-    .flatMap((sentence) => /power loss|settle|last killed|overwrites/.exec(sentence) ?? [])
+    .flatMap((sentence) => sentence.match(/undid|settle(?==)|kill came|overwrites/g) ?? [])
     .join(', ');
 }
 
@@ -73,30 +75,18 @@ test.each([
     { adds: ['0 add 7', '0 ok', '1 add 8', '1 ok'], lastRead: '[8]' },
     'settle',
   ],
-  ['is given despite an overlap if a fault was injected', { ...OVERLAPPING, isInProgress: true }, 'settle'],
-  ['is given despite an overlap if the system was catching up', { ...OVERLAPPING, idle: 0 }, 'settle'],
-  ['is given if nothing else explains the loss', {}, 'settle'],
   [
-    'is omitted if a power loss undid data',
-    { powerLossMs: 25, isKilledInCall: true },
-    'power loss, last killed',
-  ],
-  ['is omitted if the node had returned the element', { wasRead: true }, ''],
-  [
-    'stands alone if a power loss was over before the add',
-    { powerLossMs: 5, isKilledInCall: true },
+    'is given despite an overlap if a fault was injected',
+    { ...OVERLAPPING, powerLossMs: 5, undoesData: false },
     'settle',
   ],
-  [
-    'follows a power loss that was still in progress',
-    { powerLossMs: 5, isInProgress: true },
-    'power loss, settle',
-  ],
-  [
-    'follows a power loss if the system was still catching up',
-    { powerLossMs: 25, idle: 0 },
-    'power loss, settle',
-  ],
+  ['is given despite an overlap if the system was catching up', { ...OVERLAPPING, idle: 0 }, 'settle'],
+  ['is given if nothing else explains the loss', {}, 'settle'],
+  ['is omitted if a power loss undid data', { powerLossMs: 25, isKilledInCall: true }, 'kill came, undid'],
+  ['is omitted if the node had returned the element', { wasRead: true }, ''],
+  ['is given if a power loss was over before the add', { powerLossMs: 5 }, 'undid, settle'],
+  ['is omitted if that was still in progress', { powerLossMs: 5, isInProgress: true }, 'undid'],
+  ['follows a power loss if the system was still catching up', { powerLossMs: 25, idle: 0 }, 'undid, settle'],
 ])('the advice to raise `settle` %s', async (_, run, topics) => {
   expect(await endingOf(run)).toBe(topics);
 });

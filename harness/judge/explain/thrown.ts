@@ -4,9 +4,9 @@ import { isObject, tryParseJson } from '../../../history/json.ts';
 import { isRunHistory } from '../../../history/long.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
 import { readHistory } from '../../../history/reader.ts';
-import { plural } from '../../../history/wording.ts';
 import { describeBusyPlace, parseUserFrames } from '../../../platform/node/busy-stack.ts';
 import { readRunLogs } from '../logs.ts';
+import type { Fact } from '../story/facts.ts';
 
 export interface ThrownError {
   readonly message: string;
@@ -39,12 +39,12 @@ export function originOf(error: string | undefined, thrown: readonly ThrownError
   return own.find(({ isPlain }) => !isPlain) ?? own[0] ?? matching[0];
 }
 
-/** Describes each function that never succeeded, and that mostly ended with an error of the user's own code. */
-export function alwaysThrowingSentences(history: string): readonly string[] {
+/** Returns each function that never succeeded, and that mostly ended with an error of the user's own code. */
+export function alwaysThrowingFunctions(history: string): readonly Fact[] {
   const functions = ThrowingFunctions.forRun(history);
   if (functions === undefined) return [];
   for (const op of readHistory(history)) functions.push(op);
-  return functions.sentences();
+  return functions.facts();
 }
 
 interface Outcomes {
@@ -79,11 +79,19 @@ export class ThrowingFunctions {
     outcomes.firstThrown ??= op.error;
   }
 
-  sentences(): readonly string[] {
-    return [...this.#outcomes].flatMap(([f, { count, hasSucceeded, thrownCount, firstThrown }]) =>
-      hasSucceeded || 2 * thrownCount <= count
-        ? []
-        : `No ${f} succeeded: ${thrownCount} of ${plural(count, 'attempt')} threw, the first with ${JSON.stringify(firstThrown)} in ${originOf(firstThrown, this.#thrown)!.place}.`,
+  facts(): readonly Fact[] {
+    return [...this.#outcomes].flatMap(
+      ([f, { count, hasSucceeded, thrownCount: thrown, firstThrown: error = '' }]) =>
+        hasSucceeded || 2 * thrown <= count
+          ? []
+          : {
+              kind: 'always throws',
+              f,
+              attempts: count,
+              thrown,
+              error,
+              place: originOf(error, this.#thrown)!.place,
+            },
     );
   }
 }

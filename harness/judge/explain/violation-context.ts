@@ -7,9 +7,13 @@ import { FaultLog, isFaultlineFault, type Fault } from '../../../checkers/run/fa
 import { isClientOp, type Json, type Op, type ProcessId } from '../../../history/op.ts';
 import { observedOperationOf, type ObservedOperation } from './operation.ts';
 import { isSameValue } from './value.ts';
+import type { Fact } from '../story/facts.ts';
+
+/** Maximum age of a node status that is still considered current, in ns. */
+const MAX_STATUS_AGE_NS = 1e9;
 
 /** The role and term that a node reported at `time` (ns). */
-export interface ReportedRole {
+interface ReportedRole {
   readonly time: number;
   readonly role: string;
   readonly term: number;
@@ -51,14 +55,18 @@ export class ViolationContext {
     return this.#faults.faults;
   }
 
-  /** Returns each node's latest status at `time`, unless that status is older than `maxAge`. Both are in ns. */
-  reportedRolesAt(time: number, maxAge: number): ReadonlyMap<string, ReportedRole> {
-    const last = new Map<string, ReportedRole>();
-    for (const [node, beliefs] of this.#reportedRoles) {
-      const belief = beliefs.findLast((one) => one.time <= time);
-      if (belief !== undefined && time - belief.time <= maxAge) last.set(node, belief);
-    }
-    return last;
+  /** Finds one of `nodes` that claimed the leader's `role` at `time`, while another node claimed it for a later term. */
+  twoLeadersAt(time: number, nodes: readonly string[], role: string | undefined): Fact | undefined {
+    const [current, ...older] = [...this.#reportedRoles]
+      .flatMap(([node, beliefs]) => {
+        const belief = beliefs.findLast((one) => one.time <= time);
+        return belief && belief.role === role && time - belief.time <= MAX_STATUS_AGE_NS
+          ? { node, ...belief }
+          : [];
+      })
+      .sort((a, b) => b.term - a.term);
+    const stale = older.find(({ node, term }) => nodes.includes(node) && term < current!.term);
+    return stale && { kind: 'two leaders', time: stale.time, role: stale.role, stale, current: current! };
   }
 
   /** Returns another key to which `value` was written, if any. */

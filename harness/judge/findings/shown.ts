@@ -1,7 +1,7 @@
 /** Chooses the finding that the output of a run is about: the one with a given signature, or else the first that is not known. */
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
-import { FAILED_RESTART } from '../explain/failed-restart.ts';
+import { FAILED_RESTART } from '../explain/checks/crashes.ts';
 import { narrowToKind } from './narrow.ts';
 
 type StoredFinding = NonNullable<RunVerdict['findings']>[number];

@@ -12,6 +12,20 @@ interface Check {
 /** These checks derived a kind from the summary of each anomaly. */
 const NAMED_BY_SUMMARY = ['watch', 'lease', 'assertions'];
 
+/** The reasons of `explain/families.ts` whose violations at first had no pattern of their own. */
+const LATER_REASONS = [
+  'whole values',
+  'repeated piece',
+  'overwritten start',
+  'lost update',
+  'repeated result',
+  'missed changes',
+  'skipped value',
+];
+
+export const formerPatternOf = (reason = ''): string | undefined =>
+  LATER_REASONS.includes(reason) ? 'no order explains it' : undefined;
+
 /** Returns the former kinds that other defects had too. */
 export function formerWideKinds({ checker, summary }: Check, kind: string): readonly string[] {
   // At first, these checks named no kind of violation.

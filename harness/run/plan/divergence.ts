@@ -30,7 +30,9 @@ export async function firstDivergence(one: string, other: string): Promise<Diver
       const first = await nextLine(a);
       const second = await nextLine(b);
       const isSame =
-        first === undefined || second === undefined ? first === second : isSameButForSecrets(first, second);
+        first === undefined || second === undefined
+          ? first === second
+          : isSameButForSecrets(outcomeOf(first), outcomeOf(second));
       if (!isSame) return { line, first, second, before };
       if (first === undefined) return undefined;
       before.push(first);
@@ -40,6 +42,9 @@ export async function firstDivergence(one: string, other: string): Promise<Diver
     await Promise.all([a.return?.(), b.return?.()]);
   }
 }
+
+/** The server's words only illustrate an outcome, and a recording need not have them. */
+const outcomeOf = (line: string): string => line.replace(/,"serverText":"(?:[^"\\]|\\.)*"/, '');
 
 function readLines(file: string): AsyncIterator<string, undefined> {
   return createInterface({ input: Readable.from(readChunkCopies(file)), crlfDelay: Infinity })[

@@ -10,7 +10,7 @@ import type { RunFolder } from '../../store/run-folder.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import type { LogSource, RunEvent } from './events.ts';
 import type { LiveControl } from './live.ts';
-import type { KillSentence } from '../../judge/explain/index.ts';
+import type { Kill } from '../../judge/story/facts.ts';
 import type { SeenViolation } from '../../judge/online/online-protocol.ts';
 import type { SqlTask } from '../sql/task.ts';
 import type { Divergence } from '../../judge/findings/decision.ts';
@@ -90,7 +90,7 @@ export interface ExecutionResult {
   /** The violation that an online check found, if any. */
   readonly seen: SeenViolation | undefined;
   /** Sentences for the explanation, on the calls of a simulated node that a fault has interrupted. */
-  readonly interruptions?: readonly KillSentence[];
+  readonly interruptions?: readonly Kill[];
   /** The reason, if the host could not continue the run. */
   readonly abandoned?: string;
   /** A node whose server moved from localhost to its own address during the run. The clients tested the wrong server, so the run is void. */

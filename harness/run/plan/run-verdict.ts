@@ -24,6 +24,8 @@ import { addStatementsToProofs } from './recorders/statement-log.ts';
 import { simulatesOwnCode } from './source/own-code.ts';
 import { withTracerCaveats } from './tracer-caveats.ts';
 import { experimentOf } from '../../plan/experiment-kind.ts';
+import type { Fact } from '../../judge/story/facts.ts';
+import { logEpochOf } from '../../store/log-epoch.ts';
 
 export async function judgeRun(
   plan: Plan,
@@ -45,9 +47,14 @@ export async function judgeRun(
   const checked = await checkHistory(run, { ...judgeOptions, ...(invariants && { invariants }) });
 
   // Explain. With a list of requests, the last kill belongs to another trial than the one that is shown.
+  const kills = experimentOf(plan).name === 'list' ? [] : interruptions;
   const explainOptions = {
     leaderRole,
-    interruptions: experimentOf(plan).name === 'list' ? [] : interruptions,
+    run: {
+      facts: [...kills.map((kill): Fact => ({ kind: 'kill', ...kill })), ...remarksOn(plan, checked.checks)],
+      logEpoch: logEpochOf(folder.path, { host: plan.host, started: startedAt.toISOString() }) ?? 0,
+      awaitsCode: simulatesOwnCode(plan),
+    },
   };
   const explanation = await explainFile(
     folder.history,
@@ -87,13 +94,6 @@ export async function judgeRun(
     explainOptions,
   );
 
-  // These sentences concern the whole run, and a view may show the explanation of any one finding.
-  const remarks = remarksOn(plan, shownChecks);
-  const withRemarks = <Text extends { readonly sentences: readonly string[] }>(text: Text) => ({
-    ...text,
-    sentences: [...text.sentences, ...remarks],
-  });
-
   return {
     format: FORMAT_VERSION,
     plan: plan.name,
@@ -102,14 +102,12 @@ export async function judgeRun(
     started: startedAt.toISOString(),
     ...checked,
     ...storedDecision({ checks: shownChecks, explanation }, policy),
-    findings: findings.map((one) =>
-      one.explanation ? { ...one, explanation: withRemarks(one.explanation) } : one,
-    ),
+    findings,
     rate: plannedRateOf(plan),
     expect: plan.expect,
     interrupted,
     seen: seen === undefined ? null : recordedViolation(seen),
-    explanation: shownExplanation ? withRemarks(shownExplanation) : null,
+    explanation: shownExplanation ?? null,
     environment: describeEnvironment(programs),
     reproduce: [], // known once the run is among the results,
   };
@@ -131,11 +129,11 @@ async function checkHistory(
 }
 
 /** A mistake in the plan may be the whole cause of a violation, and a stricter rule may show its start. Some views show only the explanation. */
-function remarksOn({ warnings = [] }: Plan, checks: RunVerdict['checks']): readonly string[] {
+function remarksOn({ warnings = [] }: Plan, checks: RunVerdict['checks']): readonly Fact[] {
   const hints = detailsOf(checks, 'invariants')?.hints ?? [];
   return [
-    ...hints.map((hint) => `This may be related: ${hint}.`),
-    ...warnings.map((warning) => `The plan has a warning for ${warning}.`),
+    ...hints.map((text): Fact => ({ kind: 'hint', text })),
+    ...warnings.map((text): Fact => ({ kind: 'plan warning', text })),
   ];
 }
 

@@ -17,7 +17,7 @@ import { messageJson, messageLine, storedBody } from './recorders/message-line.t
 import { eventLineOf, outputLinesOf } from './recorders/program-output.ts';
 import type { RunExecutor } from './executor.ts';
 import { runSimulation } from './simulation.ts';
-import type { KillSentence } from '../../judge/explain/index.ts';
+import type { Kill } from '../../judge/story/facts.ts';
 import type { SeenViolation } from '../../judge/online/online-protocol.ts';
 
 /** Size limits of a node's log and of the trace, in characters. */
@@ -48,7 +48,7 @@ export const simulationExecutor: RunExecutor = async (plan, folder, options) => 
   const trace = options.trace ? new LineFile(folder.trace, MAX_TRACE_CHARS, fail) : undefined;
   const messages = new LatestLines(MAX_MESSAGES);
   let history: HistoryWriter | undefined;
-  let interruptions: readonly KillSentence[] = [];
+  let interruptions: readonly Kill[] = [];
   let now = (): number => 0;
   let seenViolation: SeenViolation | undefined;
   try {
@@ -101,13 +101,12 @@ export const simulationExecutor: RunExecutor = async (plan, folder, options) => 
 };
 
 /** Names the call on files in which each node was last killed, if it was. */
-function describeInterruptions(host: SimHost): readonly KillSentence[] {
+function describeInterruptions(host: SimHost): readonly Kill[] {
   return host.nodes.flatMap((node) => {
     const { interruptedCall: call } = host.getNode(node);
     const place = call && placeOf(call.caller);
     if (call === undefined || place === undefined) return [];
-    const sentence = `${node} was last killed at ${(call.time / 1000).toFixed(3)} s, ${call.point}, inside the call at ${place}.`;
-    return { time: Math.ceil(call.time * 1e6), sentence };
+    return { node, time: Math.ceil(call.time * 1e6), point: call.point, place };
   });
 }
 

@@ -5,7 +5,7 @@ import type { CheckResult } from '../../../checkers/types.ts';
 import { checksToShow, explanationToShow } from '../../judge/findings/shown.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { hasOnlyKnownFindings } from '../../judge/findings/expectation.ts';
-import { repeatsProof } from '../../judge/explain/proofs.ts';
+import { sentencesBesideProof } from '../../judge/explain/proofs.ts';
 import {
   isFailingStatus,
   NO_FAILURE,
@@ -78,7 +78,7 @@ export function failureSummaryOf(
           (text) => `${checker}: ${text}`,
         ),
       ),
-      ...(explanation === undefined || repeatsProof(explanation, failedChecks) ? [] : explanation.sentences),
+      ...(explanation === undefined ? [] : sentencesBesideProof(explanation, failedChecks)),
     ],
     proof:
       explanation?.figure ??

@@ -23,7 +23,7 @@ import { formatMeasurements, outageLines } from './measures.ts';
 import { nodeLogLines } from './node-log.ts';
 import { foldRow, UNLIMITED_SIZE, terminalSizeOf, wrapText, type TerminalSize } from './terminal-size.ts';
 import { printable } from '../../../platform/text/printable.ts';
-import { repeatsProof } from '../../judge/explain/proofs.ts';
+import { sentencesBesideProof } from '../../judge/explain/proofs.ts';
 import { isMeasurement } from '../report/measurement.ts';
 import { relevantOps } from '../report/relevant-ops.ts';
 import { unreproducedLines } from './run/unreproduced.ts';
@@ -302,12 +302,16 @@ export function formatCheckResults(
     lines.push(
       ...wrapText(`  ${chalk.dim('·')} ${printable(inOwnTerms(stillHolds, origins))}`, room.columns, '    '),
     );
-  if (explanation !== undefined && !repeatsProof(explanation, checks))
-    lines.push('', ...explanationLines(explanation, room, origins));
+  const story = explanation === undefined ? [] : sentencesBesideProof(explanation, checks);
+  const isWhole = story.length === explanation?.sentences.length;
+  if (isWhole) lines.push('', ...explanationLines(explanation, room, origins));
   const recovery = violationDetailsOf(checks, 'recovery');
   if (recovery?.stuck != null) lines.push('', ...stuckSystemLines(recovery));
   const proof = proofLines(checks, explanation, room, origins);
-  return proof.length === 0 ? lines : [...lines, '', ...proof];
+  if (proof.length > 0) lines.push('', ...proof);
+  if (!isWhole && story.length > 0)
+    lines.push('', ...explanationLines({ pattern: 'what happened', sentences: story }, room, origins));
+  return lines;
 }
 
 /** The anomalies of a crash or stall each have their own cause, which the check's summary has no room for. */

@@ -7,6 +7,8 @@ export class Attempt {
   node: NodeId | undefined;
   /** The statements sent so far, if the adapter records them. */
   trace: Trace | undefined;
+  /** As in `Completion`. */
+  serverText: string | undefined;
   /** Called when the head of an HTTP response has arrived. */
   onHead?: (status: number, headers: IncomingHttpHeaders) => void;
   /** The error to record at the deadline, if the adapter knows more than "timeout". */

@@ -66,7 +66,7 @@ function choosesNode(adapter: Adapter, invocation: Invocation): boolean {
 function completionOf(
   invocation: Invocation,
   outcome: Outcome,
-  { node, wasSent, wasConnected, trace }: Attempt,
+  { node, wasSent, wasConnected, trace, serverText }: Attempt,
 ): Completion {
   const completion: { -readonly [Field in keyof Completion]: Completion[Field] } = {
     type: completionType(invocation, outcome, wasSent),
@@ -76,6 +76,7 @@ function completionOf(
   const failure = failureOf(invocation, outcome, wasConnected);
   if (failure !== undefined) completion.failure = failure;
   if (outcome.value !== undefined) completion.value = outcome.value;
+  if (serverText !== undefined) completion.serverText = serverText;
   // Not enumerable, so that the trace is never copied or serialized as part of the result.
   if (trace !== undefined) Object.defineProperty(completion, 'trace', { value: trace });
   return completion;

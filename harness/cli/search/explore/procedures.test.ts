@@ -68,7 +68,9 @@ test('a search breaks a procedure that ignores a failed step, names that step, a
 
   expect(outcome(await faultline('explore', 'plan.yaml', '--seeds', '20', '--jobs', '1'))).toEqual([
     1,
-    expect.stringMatching(/hit the procedure move in its step `take on n\d`, which failed/),
+    expect.stringMatching(
+      /hit\s+the\s+procedure\s+move\s+in\s+its\s+step\s+`take\s+on\s+n\d`,\s+which\s+failed/,
+    ),
   ]);
   expect(read('results/latest/plan.yaml')).toContain('move.ts');
 }, 180_000);
@@ -119,14 +121,14 @@ host: process`;
   expect((await faultlineIn(after, 'replay', 'results/latest')).stdout).toContain('brief: pause n1');
 }, 180_000);
 
-test('a fault that was already active is said to have begun before the first step', async () => {
+test('a fault that was already active is said to have hit the procedure', async () => {
   save('move.ts', move('await take();'));
   const schedule =
     'schedule: [{ at: 0s, for: 2s, fault: partition, links: [n1>n2] }, { at: 1s, fault: ./move.ts }]';
   save('early.yaml', PLAN.replace(/^nemesis.*/m, schedule));
   expect(outcome(await faultline('run', 'early.yaml'))).toEqual([
     1,
-    expect.stringMatching(/The partition n1 ↛ n2 at [\d.]+ s began before the first step/),
+    expect.stringMatching(/\(n1 ↛ n2\);\s+that\s+hit\s+the\s+procedure\s+move/),
   ]);
 });
 

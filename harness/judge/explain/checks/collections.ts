@@ -99,7 +99,7 @@ function explainLoss(proof: LossProof, find: Find, key: string, emptyReads: numb
     ],
     citedOperations: [...writes.flatMap(({ first, last }) => [find(first), find(last)]), ...sightings, read],
     isLoss: true,
-    wasPresent: witness !== undefined && witness.node === read.node,
+    wasPresent: witness !== undefined,
   };
 }
 

@@ -14,11 +14,16 @@ export function catchUpExplainer(check: CheckResult): ViolationExplainer {
   const [kind = ''] = allStalled.map(kindOfLag);
   const stalled = allStalled.filter((one) => kindOfLag(one) === kind);
   const nodes = stalled.map(({ node }) => node);
-  return explainerOf(stalled.length > 0, kind, withLeaders(stalled), [
-    ...stalled.map((one) => `After the final write, ${describeLag(one)}.`),
-    `The cluster accepted further writes, but ${nodes.join(' and ')} made no progress in ${within / 1000} s without a fault.`,
+  return explainerOf(
+    stalled.length > 0,
+    kind,
+    withLeaders(stalled),
+    [
+      ...stalled.map((one) => `After the final write, ${describeLag(one)}.`),
+      `The cluster accepted further writes, but ${nodes.join(' and ')} made no progress in ${within / 1000} s without a fault.`,
+    ],
     'If such a node holds no data, give it a list of its own in `system.replicaGroups`.',
-  ]);
+  );
 }
 
 export function calmExplainer(check: CheckResult): ViolationExplainer {
@@ -27,19 +32,22 @@ export function calmExplainer(check: CheckResult): ViolationExplainer {
   const { lagging = [], leaders = [], within = 0 } = (stuck == null ? calm : undefined) ?? {};
   const period = `${within / 1000} s without a fault`;
   if (lagging.length > 0)
-    return explainerOf(true, 'node behind while idle', withLeaders(lagging), [
-      ...lagging.map((one) => `After the last fault, ${describeLag(one)}.`),
-      `No client wrote, and ${lagging.map(({ node }) => node).join(' and ')} made no progress in ${period}.`,
+    return explainerOf(
+      true,
+      'node behind while idle',
+      withLeaders(lagging),
+      [
+        ...lagging.map((one) => `After the last fault, ${describeLag(one)}.`),
+        `No client wrote, and ${lagging.map(({ node }) => node).join(' and ')} made no progress in ${period}.`,
+      ],
       'If followers are meant to catch up only with the next write, set `calm: loaded`, and list no idle period in `calmPeriods`.',
-    ]);
+    );
   return explainerOf(
     leaders.length > 0,
     'leaders deposed repeatedly',
     [],
-    [
-      `In ${period}, ${leaders.map(({ node, term }) => `${node} led term ${term}`).join(', ')}.`,
-      'If the elections end later, raise `settle`. If leaders are meant to take turns, set `calm: none`.',
-    ],
+    [`In ${period}, ${leaders.map(({ node, term }) => `${node} led term ${term}`).join(', ')}.`],
+    'If the elections end later, raise `settle`; if leaders are meant to take turns, set `calm: none`.',
   );
 }
 
@@ -71,10 +79,11 @@ export function explainerOf(
   pattern: string,
   nodes: readonly string[],
   sentences: readonly string[],
+  ...advice: readonly string[]
 ): ViolationExplainer {
-  const span = { from: 0, completionIndex: Number.MAX_SAFE_INTEGER, nodes };
+  const span = { from: 0, until: Infinity, nodes };
   return {
     retain: () => undefined,
-    explain: () => (applies ? { pattern, sentences, citedOperations: [], span } : undefined),
+    explain: () => (applies ? { pattern, sentences, advice, citedOperations: [], span } : undefined),
   };
 }

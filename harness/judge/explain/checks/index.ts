@@ -2,20 +2,21 @@
 import { operationsOfProof } from '../../../../checkers/proofs.ts';
 import type { ProofForm } from '../../../../checkers/traits.ts';
 import { traitsOfCheck } from '../../../../checkers/catalogue.ts';
-import { faultSentences, stopKindOf, type ProofSpan } from '../../../../checkers/run/fault-sentences.ts';
 import { FaultLog, wasActive } from '../../../../checkers/run/faults.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import { isClientOp, type Op, type ProcessId } from '../../../../history/op.ts';
 import { observedOperationOf, type ObservedOperation } from '../operation.ts';
-import { periodOf, WHOLE_RUN, type ProofPeriod } from '../power-losses.ts';
-import type { ViolationText } from '../phrases.ts';
+import type { Explanation } from '../../../store/verdict.ts';
+import { periodOf, sceneOf, type Fact, type Facts } from '../../story/facts.ts';
+import { isFinal } from '../../story/faults.ts';
+import { narrate } from '../../story/narrator.ts';
 import { bankExplainer } from './bank.ts';
 import { ruleViolationExplainer } from './breaches.ts';
 import { citedOperationsExplainer } from './cited.ts';
 import { elementsExplainer } from './collections.ts';
 import { calmExplainer, catchUpExplainer, replicasExplainer } from './convergence.ts';
 import { counterExplainer, finalSumExplainer } from './counters.ts';
-import { crashExplainer } from './crashes.ts';
+import { crashExplainer, failedRestartExplainer } from './crashes.ts';
 import { invariantsExplainer } from './invariants.ts';
 import { outageExplainer } from './outage.ts';
 import { lostAppends } from './loss.ts';
@@ -48,14 +49,11 @@ const EXPLAINER_BY_PROOF: { readonly [Form in ProofForm]?: ExplainerFactory | re
     differences: replicasExplainer,
     stall: [unappliedWriteExplainer, catchUpExplainer, calmExplainer, unservingExplainer, stallExplainer],
     outage: outageExplainer,
-    exits: crashExplainer,
+    exits: [failedRestartExplainer, crashExplainer],
   };
 
 /** A read can show these long after the fault, and on any node. */
 const LASTING_PATTERNS = ['impossible count', 'duplicate element'];
-
-const LOST_UPDATE_HINT =
-  'No fault was injected, and the first lost add overlapped one whose element was kept. If each reads the set and writes it back, one overwrites the other.';
 
 /** Takes all ops of the history in order. */
 export class CheckExplainer {
@@ -68,10 +66,6 @@ export class CheckExplainer {
   readonly #proof: ReadonlySet<number>;
   readonly #faults = new FaultLog();
   #waited: Waited | undefined;
-  /** The time span of the operations that the explanation cites. Set by `finish`. */
-  period: ProofPeriod = WHOLE_RUN;
-  /** How long the run waited for what is missing, if that may only be late. Set by `finish`. */
-  waitedForLoss: Waited | undefined;
 
   constructor(check: CheckResult) {
     const { involved, related } = operationsOfProof(check);
@@ -96,46 +90,41 @@ export class CheckExplainer {
     if (invocation !== undefined) this.#dispatchOperation(invocation, op);
   }
 
-  /** `details` are sentences from another source, which precede those about faults. See `ProofSpan.interrupting` for the second argument. */
-  finish(
-    details: readonly string[] = [],
-    findInterrupting?: (period: ProofPeriod) => ProofSpan['interrupting'],
-  ): ViolationText {
+  finish(): Explanation {
+    return narrate(this.facts());
+  }
+
+  facts(): Facts {
     for (const invocation of this.#openOperations.values()) this.#dispatchOperation(invocation, undefined);
     const account = this.#explainers.reduce<CheckExplanation | undefined>(
       (found, { topic, operations }) => found ?? topic.explain(operations.sort((a, b) => a.op - b.op)),
       undefined,
     )!;
-    this.period = account.period ?? periodOf(account.citedOperations);
-    if (account.isLoss === true) this.period = { ...this.period, earliestStop: this.#earliestStop() };
-
-    const isOverwritten = account.wasContended === true && this.#waitedInCalm();
-    if (account.isLoss === true && account.wasPresent !== true && !isOverwritten)
-      this.waitedForLoss = this.#waited;
-    return {
-      pattern: account.pattern,
-      sentences: [
-        ...account.sentences,
-        ...(isOverwritten ? [LOST_UPDATE_HINT] : []),
-        ...details,
-        ...this.#faultSentences(account, findInterrupting?.(this.period)),
-      ],
+    const { pattern, citedOperations, isLoss = false, span, period = periodOf(citedOperations) } = account;
+    const { faults } = this.#faults;
+    const spans = citedOperations.map(({ op, end, node }) => ({
+      from: op,
+      until: end === Infinity ? op : end,
+      node,
+    }));
+    const scene = {
+      ...sceneOf(faults, spans, isLoss),
+      ...(LASTING_PATTERNS.includes(pattern) && { from: 0 }),
+      ...span,
     };
-  }
 
-  /** Whether the run waited without progress, although no fault can have left work to be delivered again. */
-  #waitedInCalm(): boolean {
-    return (
-      this.#waited !== undefined && !isStillProgressing(this.#waited) && !this.#faults.faults.some(wasActive)
-    );
-  }
-
-  /** A stop takes effect some time after its request, so one that is still in progress can undo a write that began later. */
-  #earliestStop(): number {
-    const { from } = this.period;
-    return this.#faults.faults
-      .filter((fault) => wasActive(fault) && stopKindOf(fault) && (fault.endTime ?? Infinity) >= from)
-      .reduce((earliest, fault) => Math.min(earliest, fault.from), from);
+    const events: Fact[] = [];
+    const waited = isLoss ? this.#waited : undefined;
+    if (
+      waited !== undefined &&
+      !isStillProgressing(waited) &&
+      account.wasContended &&
+      !faults.some(wasActive)
+    )
+      events.push({ kind: 'overlap' });
+    else if (waited !== undefined && (isStillProgressing(waited) || !(account.wasPresent || isFinal(scene))))
+      events.push({ kind: 'waited', ...waited });
+    return { finding: account, period, scene, events };
   }
 
   #dispatchOperation(invocation: Op, completion: Op | undefined): void {
@@ -147,28 +136,5 @@ export class CheckExplainer {
       const retained = topic.retain ? topic.retain(operation, completion?.index) : ofProof;
       if (retained !== undefined) operations.push(retained);
     }
-  }
-
-  #faultSentences(
-    { pattern, citedOperations, isLoss = false, span }: CheckExplanation,
-    interrupting: ProofSpan['interrupting'],
-  ): readonly string[] {
-    if (span !== undefined) return faultSentences(this.#faults.faults, { ...span, isLoss, interrupting });
-    if (citedOperations.length === 0) return [];
-    const cited = {
-      from: citedOperations.reduce((first, { op }) => Math.min(first, op), Infinity),
-      completionIndex: citedOperations.reduce(
-        (last, { op, end }) => Math.max(last, end === Infinity ? op : end),
-        0,
-      ),
-      nodes: [...new Set(citedOperations.flatMap(({ node }) => node ?? []))],
-      isLoss,
-      interrupting,
-    };
-    const sentences = faultSentences(this.#faults.faults, cited);
-    // A service may show the effect of a fault minutes later.
-    return (sentences.length === 0 || interrupting !== undefined) && LASTING_PATTERNS.includes(pattern)
-      ? faultSentences(this.#faults.faults, { ...cited, from: 0, nodes: [] })
-      : sentences;
   }
 }

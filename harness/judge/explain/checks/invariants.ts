@@ -38,7 +38,7 @@ export function invariantsExplainer(check: CheckResult): ViolationExplainer {
             ...[...statuses.values()].map(statusSentence),
           ],
           citedOperations: [],
-          span: { from: 0, completionIndex: first.index, nodes: first.nodes },
+          span: { from: 0, until: first.index, nodes: first.nodes },
         };
       }
       const isModule = getOwnProperty(first.evidence, 'isModule') === true;
@@ -56,6 +56,8 @@ export function invariantsExplainer(check: CheckResult): ViolationExplainer {
           ...observations.map((cited) => observationSentence(cited, isModule)),
           ...(isRestarted ? [`${one.node} was restarted in between.`] : []),
           `${capitalize(`so ${first.what}`)}.`,
+        ],
+        advice: [
           ...(Object.hasOwn(CONSENSUS_RULES, first.name) && one.node !== other.node && !isModule
             ? [REPLICA_GROUPS_HINT]
             : []),
@@ -64,7 +66,7 @@ export function invariantsExplainer(check: CheckResult): ViolationExplainer {
             : []),
         ],
         citedOperations: [],
-        span: { from: one.index, completionIndex: other.index, reportedBy: other.node, nodes: first.nodes },
+        span: { from: one.index, until: other.index, reportedBy: other.node, nodes: first.nodes },
         period: { from: one.time, endTime: other.time },
       };
     },

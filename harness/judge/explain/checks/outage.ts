@@ -1,7 +1,7 @@
 /** Explains the finding `outage`: names the majority, the faults that lasted, and what the nodes and the clients were told meanwhile. */
 import { detailsOf } from '../../../../checkers/details.ts';
 import { FaultLog, wasActive, type Fault } from '../../../../checkers/run/faults.ts';
-import { nodesHitBy, reportsLeading } from '../../../../checkers/run/outages/health.ts';
+import { reportsLeading } from '../../../../checkers/run/outages/health.ts';
 import { formatOutageLength, type Outage } from '../../../../checkers/run/outages/report.ts';
 import { isWriteOp } from '../../../../checkers/run/reads.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
@@ -77,7 +77,9 @@ export function outageExplainer(check: CheckResult): ViolationExplainer {
         sentences: [
           `No write ${outage.key === undefined ? '' : `of key ${JSON.stringify(outage.key)} `}succeeded for ${formatOutageLength(outage.ms)}, from ${formatNsAsSeconds(outage.from)} (op ${outage.first}) to ${formatNsAsSeconds(outage.until)} (op ${outage.last}).`,
           majoritySentence(outage),
-          ...(lasting.length === 0 ? [noFaultSentence(outage)] : lasting.map(lastingFaultSentence)),
+          ...(lasting.length === 0
+            ? [outage.after === null ? 'No fault had been injected.' : 'No fault lasted through it.']
+            : []),
           ...(loss === undefined
             ? []
             : [`The network lost messages at random throughout the run (${loss}), which may be the cause.`]),
@@ -86,6 +88,13 @@ export function outageExplainer(check: CheckResult): ViolationExplainer {
           errorSentence(errors),
         ],
         citedOperations: [],
+        span: {
+          from: outage.first,
+          until: outage.last,
+          onset: outage.first,
+          nodes: [],
+          involved: lasting.map(({ index }) => index),
+        },
         period: { from: outage.from, endTime: outage.until },
       };
     },
@@ -96,15 +105,6 @@ function majoritySentence({ majority }: Outage): string {
   return majority.length === 1
     ? `All that time, ${majority[0]} ran and had no fault.`
     : `All that time, ${joinWithAnd(majority)} ran, reached each other and had no other fault.`;
-}
-
-const noFaultSentence = ({ after }: Outage): string =>
-  after === null ? 'No fault had been injected.' : `No fault lasted through it. It came after ${after.text}.`;
-
-function lastingFaultSentence(fault: Fault): string {
-  const { name, description = nodesHitBy(fault).join(' '), started, from, stopInvocation } = fault;
-  const end = stopInvocation === undefined ? 'on' : `to ${formatNsAsSeconds(stopInvocation.time)}`;
-  return `The fault ${name} (${description}) lasted from ${formatNsAsSeconds(started?.time ?? from)} ${end}.`;
 }
 
 function nodeSentences(

@@ -17,8 +17,8 @@ export function settledStateExplainer(check: CheckResult): ViolationExplainer {
     [],
     [
       `At the end of the run, ${name} returned ${plural(count, 'row')}${count > rows.length ? ', starting with' : ''}: ${rows.map(formatLogLine).join('; ')}.`,
-      ruleWaitSentence(waited),
     ],
+    ruleWaitSentence(waited),
   );
 }
 

@@ -26,7 +26,7 @@ export function stallExplainer(check: CheckResult): ViolationExplainer {
         ],
         citedOperations: [lastSuccess, ...(nextFailure === undefined ? [] : [nextFailure])],
         // Any fault before the first failure may be the cause, and any later one may have kept the system from recovering.
-        span: { from: 0, completionIndex: Number.MAX_SAFE_INTEGER, nodes: [], onset: lastSuccess.op },
+        span: { from: 0, until: Infinity, nodes: [], onset: lastSuccess.op },
       };
     },
   };
@@ -48,7 +48,7 @@ export function unservingExplainer(check: CheckResult): ViolationExplainer {
         citedOperations: operations,
         span: {
           from: lastSuccess.op,
-          completionIndex: Number.MAX_SAFE_INTEGER,
+          until: Infinity,
           nodes: [broken.node],
           onset: lastSuccess.op,
         },

@@ -7,6 +7,7 @@ import { InvariantsChecker } from '../../../../checkers/invariants/invariants.ts
 import { PerGroupInvariant } from '../../../../checkers/invariants/status/in-groups.ts';
 import type { Op } from '../../../../history/op.ts';
 import { StatusInterval } from './status-interval.ts';
+import { sentencesOf } from '../../story/wording.ts';
 
 function sentencesFor(statuses: readonly object[], output: readonly string[]): readonly string[] {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-interval-'));
@@ -31,7 +32,10 @@ function sentencesFor(statuses: readonly object[], output: readonly string[]): r
   for (const op of ops) checker.push(op);
   const interval = StatusInterval.forCheck(checker.finish())!;
   for (const op of ops) interval.push(op);
-  return interval.sentences(join(folder, 'history.jsonl'));
+  return interval
+    .facts(join(folder, 'history.jsonl'))
+    .flatMap(sentencesOf)
+    .map(({ text }) => text);
 }
 
 test('an explanation shows the fields that changed and only the lines between the two statuses', () => {
@@ -41,8 +45,7 @@ test('an explanation shows the fields that changed and only the lines between th
   ];
   expect(sentencesFor(statuses, ['started', 'reloaded', 'later'])).toEqual([
     'Between these statuses, n1 changed commit from 6 to 0, matchIndex.n2 from 6 to 0.',
-    'In that time, n1 printed 1 line:',
-    '| reloaded',
+    'In that time, n1 printed “reloaded”.',
   ]);
 });
 
@@ -55,9 +58,7 @@ test('of many lines an explanation shows the last, without the printed status it
     statuses,
     Array.from({ length: 30 }, (_, at) => `line ${at + 1}`),
   );
-  expect([sentences[1], sentences[2], sentences.at(-1)]).toEqual([
-    'In that time, n1 printed 20 lines, the last of which are:',
-    '| line 14',
-    '| line 21',
-  ]);
+  expect(sentences[1]).toBe(
+    'In that time, n1 printed 20 lines, ending with “line 19”, “line 20” and “line 21”.',
+  );
 });

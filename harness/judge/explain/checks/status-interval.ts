@@ -13,14 +13,14 @@ import { elideMiddle } from '../../../../platform/text/text.ts';
 import { logFilesIn, logLines } from '../../../store/read-node-logs.ts';
 import type { BrokenInterval, FieldChange } from '../../../store/why.ts';
 import { plural } from '../../../../history/wording.ts';
+import type { Fact } from '../../story/facts.ts';
+import { LOG_NOTICE } from '../../story/new-lines.ts';
 
 const MAX_LINES = 8;
 const MAX_CHANGES = 10;
 const MAX_VALUE_LENGTH = 60;
 /** The members of a recorded status that the node did not report. */
 const HOST_FIELDS = ['state', 'incarnation', 'isPrinted', 'lines', 'leader'];
-/** The host's own records in a node's log. */
-const LOG_NOTICE = /^(\[faultline: skipped |log-full\b)/;
 
 interface IntervalContents extends Pick<BrokenInterval, 'node' | 'changes' | 'lines' | 'lineCount'> {
   readonly before: Op;
@@ -81,22 +81,12 @@ export class StatusInterval {
     };
   }
 
-  sentences(history: string): readonly string[] {
+  facts(history: string): readonly Fact[] {
     const contents = this.contents(history);
     if (contents === undefined) return [];
-    const { node, before, after, changes, lines, lineCount: count } = contents;
-    const period = `Between ${this.#first ? 'these statuses' : `op ${before.index} and op ${after.index}`}`;
-    const shown =
-      count > lines.length ? `${plural(count, 'line')}, the last of which are` : plural(count, 'line');
-    return [
-      ...(changes.length > 0 ? [`${period}, ${node} changed ${describeChanges(changes)}.`] : []),
-      ...(count > 0
-        ? [
-            `${changes.length > 0 ? 'In that time' : period}, ${node} printed ${shown}:`,
-            ...lines.map((line) => `| ${line}`),
-          ]
-        : []),
-    ];
+    const { before, after, changes } = contents;
+    const between = this.#first ? undefined : ([before.index, after.index] as const);
+    return [{ kind: 'status change', ...contents, between, changes: describeChanges(changes) }];
   }
 }
 

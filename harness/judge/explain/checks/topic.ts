@@ -1,8 +1,7 @@
 /** The interface between a checker's explanation and the pass over the history. */
-import type { ProofSpan } from '../../../../checkers/run/fault-sentences.ts';
 import type { ObservedOperation } from '../operation.ts';
 import { formatCompletionTime, describeOperation, type ViolationText } from '../phrases.ts';
-import type { ProofPeriod } from '../power-losses.ts';
+import type { ProofPeriod, Scene } from '../../story/facts.ts';
 import { isSameValue, displayValue } from '../value.ts';
 import type { Op } from '../../../../history/op.ts';
 
@@ -10,13 +9,13 @@ export interface CheckExplanation extends ViolationText {
   /** The operations that the sentences cite. Faults between the first and the last of them are reported. */
   readonly citedOperations: readonly ObservedOperation[];
   readonly isLoss?: boolean;
-  /** True if the node that lacks a lost element has returned it earlier, so that it cannot just be late. */
+  /** True if a read has returned a lost element earlier, so that it is no unfinished work. */
   readonly wasPresent?: boolean;
   /** True if the add of a lost element ran concurrently with a successful add, which may have overwritten the element. */
   readonly wasContended?: boolean;
   /** Replaces the op indexes and nodes of `citedOperations`, for an account that cites no client operations. */
-  readonly span?: ProofSpan;
-  /** Replaces the times of `citedOperations`. Later power losses cannot be a cause, and are not reported. */
+  readonly span?: Omit<Scene, 'faults'>;
+  /** Replaces the times of `citedOperations`. */
   readonly period?: ProofPeriod;
 }
 

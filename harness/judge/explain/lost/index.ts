@@ -10,11 +10,11 @@ import type { CheckResult } from '../../../../checkers/types.ts';
 import { identityKey } from '../../../../checkers/identity.ts';
 import { getOwnProperty } from '../../../../history/json.ts';
 import type { Op, ProcessId } from '../../../../history/op.ts';
-import type { ViolationText } from '../phrases.ts';
 import { formatNsAsSeconds } from '../phrases.ts';
 import { displayValue } from '../value.ts';
 import { PayloadMatcher } from '../messages/payload-matcher.ts';
 import { isService, findMessageLog, readMessages, type RecordedMessage } from '../messages/recorded.ts';
+import { WHOLE_RUN, type Facts } from '../../story/facts.ts';
 
 /** The number of lost elements to explain. */
 const MAX_EXPLAINED_ELEMENTS = 3;
@@ -26,7 +26,8 @@ type SendAttempts = readonly RecordedMessage[];
 export class LostElementExplainer {
   readonly #details: ConvergenceDetails;
   readonly #faults = new FaultLog();
-  readonly #faultDescriptions = new Map<Fault, string>();
+  /** The faults that the causes name. */
+  readonly #named = new Set<Fault>();
   readonly #elements = new Set<number | string>();
   readonly #invocations = new Map<ProcessId, Op>();
   /** When each node's last successful read began and ended, ns. */
@@ -60,15 +61,11 @@ export class LostElementExplainer {
         began: this.#invocations.get(op.process)?.time ?? op.time,
         ended: op.time,
       });
-    const fault = this.#faults.push(op);
-    const description =
-      typeof op.value === 'object' && op.value !== null && 'about' in op.value && op.value.about;
-    if (fault !== undefined && typeof description === 'string')
-      this.#faultDescriptions.set(fault, description);
+    this.#faults.push(op);
   }
 
   /** `history` is the path of the history; the messages are in the same folder. */
-  async finish(history: string): Promise<ViolationText> {
+  async facts(history: string): Promise<Facts> {
     const { lost } = this.#details;
     const explained = lost.first.slice(0, MAX_EXPLAINED_ELEMENTS);
     // With several sets, a message that contains the same element may be about another set.
@@ -77,7 +74,7 @@ export class LostElementExplainer {
     const omittedCount = lost.count - explained.length;
     const { element, missing } = lost.first[0]!;
     const read = this.#failingRead;
-    return {
+    const finding = {
       pattern: 'lost element',
       sentences: [
         ...explained.flatMap((element) =>
@@ -89,6 +86,11 @@ export class LostElementExplainer {
           : [`The last read of ${missing[0]} (op ${read}) lacks ${displayValue(element)}.`]),
       ],
     };
+    const faults = this.#faults.faults;
+    const time = lost.first[0]!.acknowledged?.time ?? 0;
+    const onset = faults.findLast(({ from }) => from <= time)?.started?.index ?? 0;
+    const scene = { faults, from: onset, until: read ?? Infinity, onset, nodes: missing };
+    return { finding, period: WHOLE_RUN, scene: this.#named.size === 0 ? scene : undefined };
   }
 
   /** Returns the messages that contain each element, in the order in which they were sent. */
@@ -167,10 +169,11 @@ export class LostElementExplainer {
   #describeDelivery(node: string, { at, fate }: RecordedMessage): string {
     if (fate === 'lost') return 'and the network lost it';
     if (fate === 'down') return `while ${node} was down`;
-    const descriptions = this.#activeFaults('partition', at).map((fault) =>
-      this.#faultDescriptions.get(fault),
+    const cut = this.#faults.faults.find(
+      ({ name, from, endTime = Infinity }) => name === 'partition' && from <= at && endTime >= at,
     );
-    return `into the partition${descriptions[0] === undefined ? '' : ` ${descriptions[0]}`}`;
+    if (cut !== undefined) this.#named.add(cut);
+    return `into the partition${cut?.description === undefined ? '' : ` ${cut.description}`}`;
   }
 
   /** Explains why a node that received the element at `sinceTime` did not return it in its last read. */
@@ -187,13 +190,8 @@ export class LostElementExplainer {
       );
     });
     if (stop === undefined) return `but the last read of ${node} does not contain it`;
+    this.#named.add(stop);
     return `and ${node} lost it when it ${STOP_PHRASES[stopKindOf(stop)!]} at ${formatNsAsSeconds(displayedStartTime(stop))}`;
-  }
-
-  #activeFaults(name: string, time: number): readonly Fault[] {
-    return this.#faults.faults.filter(
-      (fault) => fault.name === name && fault.from <= time && (fault.endTime ?? Infinity) >= time,
-    );
   }
 }
 

@@ -51,7 +51,7 @@ test('the explanation of a lost element traces its path between nodes using only
   writeFileSync(join(folder, 'messages.jsonl'), MESSAGES.join('\n'));
   const result = runCheckerOnHistory(new ConvergenceChecker(), HISTORY);
   expect(result.summary).toBe('3 of 3 elements lost: 1 never reached n2, …');
-  expect(await explainFile(file, [result])).toEqual({
+  expect(await explainFile(file, [result])).toMatchObject({
     pattern: 'lost element',
     sentences: [
       '1, acknowledged by n0 at 0.011 s, never reached n2: it arrived from n0 at 0.012 s, and n2 lost it when it was killed at 0.060 s.',

@@ -45,7 +45,7 @@ test('a counter that is too low is explained by an update that another node over
       [13, 'n0', 'seq-kv', { type: 'write', key: 'all', value: 1, msg_id: 2 }],
       [14, 'n1', 'seq-kv', { type: 'write', key: 'all', value: 2, msg_id: 2 }],
     ]),
-  ).toEqual({
+  ).toMatchObject({
     pattern: 'lost update',
     sentences: [
       'n1 read 0 from "all" in seq-kv at 0.012 s and wrote 2 there at 0.014 s: that replaced the 1 that n0 had written at 0.013 s.',

@@ -2,7 +2,6 @@
  * Explains lost updates of a counter that nodes store in a service: two nodes read the same value, and the second write
  * overwrote the first.
  */
-import type { CheckResult } from '../../../../checkers/types.ts';
 import { isObject } from '../../../../history/json.ts';
 import type { Json } from '../../../../history/op.ts';
 import { isService, findMessageLog, readMessages } from '../messages/recorded.ts';
@@ -22,28 +21,17 @@ interface ServiceAccess {
   value: Json | undefined;
 }
 
-export class LostUpdates {
-  static forChecks(checks: readonly CheckResult[]): LostUpdates | undefined {
-    const isWrong = checks.some(({ checker, verdict }) => checker === 'final-sum' && verdict === 'invalid');
-    return isWrong ? new LostUpdates() : undefined;
-  }
-
-  /** `history` is the history file, next to the message log. Returns undefined if no service lost an update. */
-  async finish(history: string): Promise<ViolationText | undefined> {
-    const file = findMessageLog(history);
-    const lost = file === undefined ? [] : findLostUpdates(await readServiceAccesses(file));
-    if (lost.length === 0) return undefined;
-    const omittedCount = lost.length - MAX_DESCRIBED_UPDATES;
-    return {
-      pattern: 'lost update',
-      sentences: [
-        ...lost.slice(0, MAX_DESCRIBED_UPDATES),
-        ...(omittedCount > 0
-          ? [`${omittedCount} more ${omittedCount === 1 ? 'was' : 'were'} lost in the same way.`]
-          : []),
-      ],
-    };
-  }
+/** `history` is the history file, next to the message log. Returns undefined if no service lost an update. */
+export async function explainLostUpdates(history: string): Promise<ViolationText | undefined> {
+  const file = findMessageLog(history);
+  const lost = file === undefined ? [] : findLostUpdates(await readServiceAccesses(file));
+  if (lost.length === 0) return undefined;
+  const omittedCount = lost.length - MAX_DESCRIBED_UPDATES;
+  const more = `${omittedCount} more ${omittedCount === 1 ? 'was' : 'were'} lost in the same way.`;
+  return {
+    pattern: 'lost update',
+    sentences: [...lost.slice(0, MAX_DESCRIBED_UPDATES), ...(omittedCount > 0 ? [more] : [])],
+  };
 }
 
 /** State of a key in a service: each node's last read, and the last write. */

@@ -11,20 +11,19 @@ interface Argument extends ViolationText {
   readonly basis: readonly ObservedOperation[];
 }
 
-export function explainCounter(subject: ViolationInput): ViolationText | undefined {
+function explainCounter(subject: ViolationInput): ViolationText | undefined {
   const found = inTermsOfProof(explainWrongCount(subject), subject);
   return found?.pattern === 'count too low' || found === undefined
     ? (explainLoss(subject, found) ?? found)
     : found;
 }
 
-export function explainCounterFurther(subject: ViolationInput): ViolationText | undefined {
-  return (
-    explainRepeatedResult(subject) ??
-    inTermsOfProof(explainMissedChanges(subject), subject) ??
-    explainSkippedValue(subject)
-  );
-}
+export const COUNTER_REASONS = {
+  'wrong count': explainCounter,
+  'repeated result': explainRepeatedResult,
+  'missed changes': (subject: ViolationInput) => inTermsOfProof(explainMissedChanges(subject), subject),
+  'skipped value': explainSkippedValue,
+};
 
 /**
  * Tells a lost addition from a stale read, so that one does not hide the other as a known finding. An addition is lost if the last

@@ -137,11 +137,12 @@ export function explainFencedMutex(subject: ViolationInput): ViolationText | und
   return { pattern: 'token went back', sentences: [sentence] };
 }
 
-/** A semaphore with `permits` permits in total. */
-export function explainSemaphore(
-  { failingOperation, operations }: ViolationInput,
-  permits: number,
-): ViolationText | undefined {
+export function explainSemaphore({
+  failingOperation,
+  operations,
+  context,
+}: ViolationInput): ViolationText | undefined {
+  const permits = typeof context.initialValue === 'number' ? context.initialValue : 1;
   const { acquires, releases } = possibleLockChanges(operations, failingOperation);
   const sureOut = sum(acquires.filter((operation) => hasCertainlyTakenEffect(operation, failingOperation)));
   const mayBack = sum(releases);

@@ -24,11 +24,17 @@ interface AccessesByRegister {
     | undefined;
 }
 
-/** `initialOf` returns a register's initial value, or undefined if that is unknown. */
-export function explainTransaction(
-  { failingOperation, operations, context }: ViolationInput,
-  initialOf: (register: string) => Json | undefined,
-): ViolationText | undefined {
+/** Returns a register's initial value: null if `initial` does not list it, undefined if `initial` is not an object. */
+function initialOf(register: string, { initialValue: initial }: ViolationInput['context']): Json | undefined {
+  if (initial === undefined || !isObject(initial)) return undefined;
+  return Object.hasOwn(initial, register) ? initial[register] : null;
+}
+
+export function explainTransaction({
+  failingOperation,
+  operations,
+  context,
+}: ViolationInput): ViolationText | undefined {
   const all = new Map(operations.map((operation) => [operation, accessesOf(operation)]));
   const { reads, inconsistentRead } = all.get(failingOperation)!;
   if (inconsistentRead !== undefined) {
@@ -47,7 +53,7 @@ export function explainTransaction(
           }))
         : [],
     ),
-    initialValue: initialOf(register),
+    initialValue: initialOf(register, context),
   });
   // Try null reads last, because null can also mean that the register was not read.
   const seen = [...reads].sort(([, a], [, b]) => Number(a === null) - Number(b === null));
@@ -75,11 +81,12 @@ export function explainTransaction(
   return explainFracturedRead(failingOperation, seen, versionsOf, all);
 }
 
-/** Detects that two transactions replaced the same value, which was stored only once. `initialOf` is as for `explainTransaction`. */
-export function explainLostUpdate(
-  { failingOperation, operations }: ViolationInput,
-  initialOf: (register: string) => Json | undefined,
-): ViolationText | undefined {
+/** Detects that two transactions replaced the same value, which was stored only once. */
+export function explainLostUpdate({
+  failingOperation,
+  operations,
+  context,
+}: ViolationInput): ViolationText | undefined {
   const replaces = (operation: ObservedOperation, register: string, value: Json): boolean => {
     const { reads, writes } = accessesOf(operation);
     return (
@@ -90,7 +97,7 @@ export function explainLostUpdate(
     );
   };
   for (const [register, value] of accessesOf(failingOperation).reads) {
-    const initial = initialOf(register);
+    const initial = initialOf(register, context);
     if (initial === undefined || !replaces(failingOperation, register, value)) continue;
     const rival = operations.find(
       (one) => one.isInProof && one !== failingOperation && replaces(one, register, value),

@@ -5,9 +5,10 @@ import { stripVTControlCharacters } from 'node:util';
 import { endingOf } from '../../../../checkers/run/crashes/ending.ts';
 import { NODE_LOG } from '../../../../checkers/run/crashes/log-lines.ts';
 import type { NodeEnd } from '../../../../checkers/run/crashes/nodes.ts';
-import { abridgeStack, frameOf, frameText } from '../../../../checkers/run/crashes/stack-frames.ts';
+import { abridgeStack, frameOf } from '../../../../checkers/run/crashes/stack-frames.ts';
 import { RunFolder } from '../../../store/run-folder.ts';
 import { readRunLogs } from '../../logs.ts';
+import type { Fact } from '../../story/facts.ts';
 
 export interface SourceFrame {
   readonly function: string | undefined;
@@ -16,8 +17,6 @@ export interface SourceFrame {
 }
 
 const TAIL_LINES = 1000;
-const NO_OWN_LINE_HINT =
-  "The exception's stack has no line of the program, so look for a promise that is not awaited, such as that of a fetch(), or an 'error' event without a listener.";
 const NODE_FRAME = /^ {4}at (?:async )?(?:(.+?) \()?(.+?):(\d+):\d+\)?(?: \{)?$/;
 const PYTHON_FRAME = /^ {2}File "(.+)", line (\d+), in (.+)$/;
 
@@ -95,18 +94,12 @@ function isOutsideFaultline({ file }: SourceFrame): boolean {
   return !file.startsWith('node:') && !isFaultlineCode(file.startsWith('file:') ? fileURLToPath(file) : file);
 }
 
-/** Shows the innermost frame, and then those of the program's own code if there are any. */
-export function exceptionSentences(folder: string, exit: NodeEnd): readonly string[] {
+/** The stack has the innermost frame, and then those of the program's own code if there are any. */
+export function exceptionOf(folder: string, exit: NodeEnd): readonly Fact[] {
   const stack =
     exit.stack ??
     abridgeStack(
       readExceptionStack(folder, exit).map((one) => frameOf(one.function, one.file, String(one.line))),
     );
-  if (stack.length === 0) return [];
-
-  const origin = `The exception came from ${stack.map(frameText).join(', within ')}.`;
-  if (!stack.every(({ file }) => file.startsWith('node:'))) return [origin];
-
-  // The simulator runs every callback through this module.
-  return stack[0]!.file === 'node:async_hooks' ? [NO_OWN_LINE_HINT] : [origin, NO_OWN_LINE_HINT];
+  return stack.length === 0 ? [] : [{ kind: 'exception', stack }];
 }

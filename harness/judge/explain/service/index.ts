@@ -1,12 +1,11 @@
-/** Adds to an explanation what the run folder says about the service itself: its exception, and its interrupted requests. */
+/** Finds what the run folder says about the service itself: its exception, and its interrupted requests. */
 import { dirname } from 'node:path';
 import { violationDetailsOf } from '../../../../checkers/details.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import { isClientOp, type Op } from '../../../../history/op.ts';
-import { plural } from '../../../../history/wording.ts';
 import { collectEvidenceValues } from '../evidence.ts';
-import type { ProofPeriod } from '../power-losses.ts';
-import { exceptionSentences } from './exception-stack.ts';
+import type { Fact, ProofPeriod } from '../../story/facts.ts';
+import { exceptionOf } from './exception-stack.ts';
 import type { Interruption } from './interruptions.ts';
 import type { ObjectsDetails } from '../../../../checkers/objects/objects.ts';
 
@@ -14,26 +13,20 @@ const MAX_SHOWN = 2;
 /** A worker may take up an operation this many ns after its acknowledgement. Later requests count for less, the later they are. */
 const WORKER_LAG_NS = 50e6;
 
-export interface ServiceAccount {
-  readonly sentences: readonly string[];
-  /** The faults that interrupted the requests which the sentences name, by the index of their start. Undefined without a log of requests. */
-  readonly faults?: readonly number[];
-}
-
 /** `check` is the one that is explained. `interruptions` is undefined without a log of requests. */
-export function serviceAccount(
+export function serviceFacts(
   history: string,
   check: CheckResult,
   period: ProofPeriod,
   interruptions: readonly Interruption[] | undefined,
   suspects: readonly ProofPeriod[],
-): ServiceAccount {
+): readonly Fact[] {
   const { ended = [] } = violationDetailsOf([check], 'nodes') ?? {};
   const exit =
     ended.find(({ failedRestart }) => failedRestart) ??
     ended.find(({ isCrash, because }) => isCrash && because === null);
-  const exception = exit ? exceptionSentences(dirname(history), exit) : [];
-  if (interruptions === undefined) return { sentences: exception };
+  const exception = exit ? exceptionOf(dirname(history), exit) : [];
+  if (interruptions === undefined) return exception;
 
   // The faults of other trials have struck other data.
   const start = check.checker === 'races' ? period.from : 0;
@@ -50,27 +43,21 @@ export function serviceAccount(
   const shown = (exit ? all.toSorted((a, b) => b.time - a.time) : mostSuspectFirst(all, suspects, clues))
     .slice(0, MAX_SHOWN)
     .sort((a, b) => a.time - b.time);
-  return {
-    sentences: [...exception, ...caveatFor(shown, all.length, suspects), ...shown.map(({ text }) => text)],
-    faults: shown.flatMap(({ faults }) => faults.map(({ index }) => index)),
-  };
+  const doubt = mayBeUnrelated(shown, all.length, suspects) && { among: all.length };
+  return [
+    ...exception,
+    ...shown.map((one, at): Fact => ({ kind: 'interrupted', ...one, ...(at === 0 && doubt) })),
+  ];
 }
 
-/** Warns that the shown requests may be unrelated, if others were interrupted too, or if they precede the finding's operations. */
-export function caveatFor(
+/** The shown requests may be unrelated if others were interrupted too, or if they precede the finding's operations. */
+export function mayBeUnrelated(
   shown: readonly Pick<Interruption, 'time'>[],
   total: number,
   suspects: readonly ProofPeriod[],
-): readonly string[] {
-  if (total > shown.length)
-    return [
-      `Faults interrupted ${total} requests, including these ${shown.length}, which need not be the cause.`,
-    ];
-
+): boolean {
   const isEarly = shown.every(({ time }) => suspects.every(({ from }) => time < from));
-  return total > 0 && suspects.length > 0 && isEarly
-    ? [`Faults interrupted ${plural(total, 'request')}, which need not be the cause.`]
-    : [];
+  return total > shown.length || (suspects.length > 0 && isEarly);
 }
 
 interface Clues {

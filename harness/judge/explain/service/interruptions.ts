@@ -1,9 +1,7 @@
-/** Finds the requests of a service that faults interrupted, and says what it sent next. The sentences do not claim a cause. */
+/** Finds the requests of a service that faults interrupted, and what it sent next. */
 import { stopKindOf } from '../../../../checkers/run/fault-sentences.ts';
 import { wasActive, type Fault } from '../../../../checkers/run/faults.ts';
-import { formatNsAsSeconds } from '../../../../checkers/wording.ts';
 import { isList } from '../../../../history/json.ts';
-import { joinWithAnd } from '../../../../history/wording.ts';
 import type { LoggedRequest } from '../../../../nemesis/moments/requests.ts';
 import { ANY_REQUEST, isReadOrLogin } from '../../../../nemesis/moments/sends.ts';
 
@@ -18,7 +16,11 @@ export interface Interruption {
   readonly hasArrived: boolean;
   /** Whether it is a read or a login, going by its name. */
   readonly isHarmless: boolean;
-  readonly text: string;
+  readonly fate: 'sender halted' | 'peer stopped' | 'lost' | 'reply lost' | 'late';
+  /** The end of the connection that one of the faults stopped or paused. */
+  readonly halted: string;
+  /** The first requests that the node sent afterwards. */
+  readonly next: readonly LoggedRequest[];
 }
 
 /** Shorter requests, such as `BEGIN`, hold no data, so equal bytes mean nothing. */
@@ -32,13 +34,9 @@ const MAX_GAP_NS = 200e6;
 /** A reply that came within this many ns did not wait for a fault. */
 const MIN_WAIT_NS = 10e6;
 const MAX_NAMES = 3;
-const STOP_PHRASES = { crash: 'was killed', 'power-loss': 'lost power', shutdown: 'was shut down' };
 
-const quote = ({ name }: LoggedRequest): string => (name === ANY_REQUEST ? 'a request' : `\`${name}\``);
 const hits = ({ targets }: Fault, node: string): boolean => isList(targets) && targets.includes(node);
 const startOf = ({ started, from }: Fault): number => started?.time ?? from;
-const phraseOf = (fault: Fault): string =>
-  fault.name === 'pause' ? 'was paused' : STOP_PHRASES[stopKindOf(fault)!];
 
 export function findInterruptions(
   requests: readonly LoggedRequest[],
@@ -48,10 +46,14 @@ export function findInterruptions(
   const halts = faults.filter((fault) => stopKindOf(fault) !== undefined || fault.name === 'pause');
   const log = new RequestIndex(requests);
   const found = new Map<LoggedRequest, Interruption>();
-  const add = (request: LoggedRequest, time: number, event: string, causes: readonly Fault[]): void => {
-    const { node, peer, sent, outcome } = request;
+  const add = (
+    request: LoggedRequest,
+    time: number,
+    fate: Interruption['fate'],
+    causes: readonly Fault[],
+  ): void => {
+    const { node, peer, outcome } = request;
     const repeats = log.repeatsOf(request, time);
-    const text = `${node} sent ${quote(request)} to ${peer} at ${formatNsAsSeconds(sent)}${event}. ${log.describeSequel(request, time, repeats)}`;
     // A read may be the last request of a transaction whose writes are then repeated.
     const isHarmless = [request, ...repeats].every(({ name }) => isReadOrLogin(name));
     if (!found.has(request))
@@ -62,19 +64,16 @@ export function findInterruptions(
         repeats,
         hasArrived: outcome !== 'lost',
         isHarmless,
-        text: text.trimEnd(),
+        fate,
+        halted: hits(causes.at(-1)!, peer) ? peer : node,
+        next: log.nextOf(request, time),
       });
   };
   for (const fault of halts)
     for (const node of isList(fault.targets) ? fault.targets : []) {
       const time = startOf(fault);
       const last = requests.findLast((request) => request.node === node && request.sent <= time);
-      if (last === undefined || time - last.sent > MAX_GAP_NS) continue;
-      const end =
-        fault.name === 'pause' && fault.stopInvocation
-          ? ` until ${formatNsAsSeconds(fault.stopInvocation.time)}`
-          : '';
-      add(last, time, `, and ${phraseOf(fault)}${end} before its next request`, [fault]);
+      if (last !== undefined && time - last.sent <= MAX_GAP_NS) add(last, time, 'sender halted', [fault]);
     }
   for (const request of requests) {
     const { node, peer, sent, at, outcome, name } = request;
@@ -82,26 +81,17 @@ export function findInterruptions(
     if (outcome === 'arrived') {
       // A goodbye has no words, and gets no reply.
       const stop = halts.find((fault) => fault.name !== 'pause' && hits(fault, peer) && startOf(fault) >= at);
-      if (stop !== undefined && name !== ANY_REQUEST)
-        add(request, stop.from, `, and ${peer} ${phraseOf(stop)} before it replied`, [stop]);
+      if (stop !== undefined && name !== ANY_REQUEST) add(request, stop.from, 'peer stopped', [stop]);
       continue;
     }
     const halt = halts.find((fault) => overlaps(fault) && [node, peer].some((end) => hits(fault, end)));
     const cut = faults.find((fault) => fault.name === 'partition' && overlaps(fault));
-    const haltText = halt && `after ${hits(halt, peer) ? peer : node} ${phraseOf(halt)}`;
-    const context = [cut && 'during a partition', haltText].filter(Boolean).join(' and ');
     const causes = [cut, halt].filter((fault) => fault !== undefined);
     if (causes.length === 0) continue;
-    if (outcome === 'lost') add(request, sent, `, but it was lost ${context}`, causes);
-    else if (outcome === 'reply-lost')
-      add(request, sent, `. It arrived, but the reply was lost ${context}`, causes);
+    if (outcome === 'lost') add(request, sent, 'lost', causes);
+    else if (outcome === 'reply-lost') add(request, sent, 'reply lost', causes);
     else if (at - sent >= MIN_WAIT_NS && log.repeatsOf(request, sent).some((repeat) => repeat.sent < at))
-      add(
-        request,
-        sent,
-        `. It waited ${context}, and the reply came only at ${formatNsAsSeconds(at)}`,
-        causes,
-      );
+      add(request, sent, 'late', causes);
   }
   return [...found.values()];
 }
@@ -131,7 +121,7 @@ class RequestIndex {
       if (
         earlier === request &&
         next.connection !== request.connection &&
-        this.#nextOf(request, time).includes(next)
+        this.nextOf(request, time).includes(next)
       )
         return [next];
       // If an identical request was answered earlier, the service sends it routinely, so a repeat proves no retry.
@@ -144,21 +134,7 @@ class RequestIndex {
     });
   }
 
-  describeSequel(request: LoggedRequest, time: number, repeats: readonly LoggedRequest[]): string {
-    const [first] = repeats;
-    if (first !== undefined) {
-      const names = repeats
-        .filter(({ node }) => node === first.node)
-        .map((one) => quote(one).replace(/^a /, ''));
-      return `At ${formatNsAsSeconds(first.sent)}, ${first.node} sent the same ${joinWithAnd([...new Set(names)])} again.`;
-    }
-    const next = this.#nextOf(request, time);
-    return next.length === 0
-      ? ''
-      : `From ${formatNsAsSeconds(next[0]!.sent)}, ${request.node} went on with ${joinWithAnd(next.map(quote))}.`;
-  }
-
-  #nextOf({ node }: LoggedRequest, time: number): readonly LoggedRequest[] {
+  nextOf({ node }: LoggedRequest, time: number): readonly LoggedRequest[] {
     const next: LoggedRequest[] = [];
     for (const request of this.#requests)
       if (request.sent > time && request.node === node && next.push(request) === MAX_NAMES) break;

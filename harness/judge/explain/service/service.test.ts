@@ -3,9 +3,12 @@ import { describe, expect, test } from 'vitest';
 import type { NodeEnd } from '../../../../checkers/run/crashes/nodes.ts';
 import type { Fault } from '../../../../checkers/run/faults.ts';
 import type { LoggedRequest } from '../../../../nemesis/moments/requests.ts';
-import { exceptionSentences, parseExceptionStack } from './exception-stack.ts';
-import { caveatFor, mostSuspectFirst } from './index.ts';
-import { findInterruptions } from './interruptions.ts';
+import { exceptionOf, parseExceptionStack } from './exception-stack.ts';
+import { mayBeUnrelated, mostSuspectFirst } from './index.ts';
+import { sentencesOf } from '../../story/wording.ts';
+import { findInterruptions, type Interruption } from './interruptions.ts';
+
+const textOf = (one: Interruption): string => sentencesOf({ kind: 'interrupted', ...one })[0]!.text;
 
 describe('interrupted requests', () => {
   const request = (
@@ -48,16 +51,16 @@ describe('interrupted requests', () => {
         request(4, 'INSERT a', nextContent),
       ],
       faults,
-    ).map(({ text }) => text);
+    ).map(textOf);
 
   test.each([
-    ['reply-lost', 'partition', 'db', '. It arrived, but the reply was lost during a partition'],
+    ['reply-lost', 'partition', 'db', '; it arrived, but the reply was lost during a partition'],
     ['lost', 'partition', 'db', ', but it was lost during a partition'],
     ['arrived', 'crash', 'db', ', and db was killed before it replied'],
     ['answered', 'crash', 'app', ', and was killed before its next request'],
   ] as const)('%s at a %s of %s', (outcome, name, node, event) => {
     expect(describeCommit(outcome, [fault(name, node)])).toEqual([
-      `app sent \`COMMIT\` to db at 2.000 s${event}. At 4.000 s, app sent the same \`INSERT a\` again.`,
+      `app sent \`COMMIT\` to db at 2.000 s${event}; at 4.000 s, app sent the same \`INSERT a\` again.`,
     ]);
   });
 
@@ -81,9 +84,7 @@ describe('interrupted requests', () => {
   test('a request that was answered at once did not wait for a fault', () => {
     const requests = [request(2.2, 'INSERT a', 1), request(2.3, 'INSERT a', 1)];
     const sentencesAt = (at: number) =>
-      findInterruptions([{ ...requests[0]!, at }, requests[1]!], [fault('pause', 'db')]).map(
-        ({ text }) => text,
-      );
+      findInterruptions([{ ...requests[0]!, at }, requests[1]!], [fault('pause', 'db')]).map(textOf);
     expect(sentencesAt(2.2e9)).toEqual([]);
     expect(sentencesAt(2.5e9)[0]).toContain('the reply came only at 2.500 s');
   });
@@ -142,11 +143,8 @@ describe('the stack of an exception', () => {
 test("a request that precedes the finding's operation is not left to look like its cause", () => {
   const operation = { from: 5, endTime: 6 };
 
-  expect(caveatFor([{ time: 4 }], 1, [operation])).toEqual([
-    'Faults interrupted 1 request, which need not be the cause.',
-  ]);
-  expect(caveatFor([{ time: 7 }], 1, [operation])).toEqual([]);
-  expect(caveatFor([], 0, [operation])).toEqual([]);
+  expect(mayBeUnrelated([{ time: 4 }], 1, [operation])).toBe(true);
+  expect(mayBeUnrelated([{ time: 7 }], 1, [operation])).toBe(false);
 });
 
 test.each([
@@ -154,5 +152,9 @@ test.each([
   ['server.js', false],
 ])('an exception from %s alone gets advice on finding its line: %s', (file, hasAdvice) => {
   const exit = { stack: [{ file, line: 1 }] } as Partial<NodeEnd> as NodeEnd;
-  expect(exceptionSentences('.', exit).join().includes('not awaited')).toBe(hasAdvice);
+  expect(
+    exceptionOf('.', exit)
+      .flatMap(sentencesOf)
+      .some(({ text }) => text.includes('not awaited')),
+  ).toBe(hasAdvice);
 });

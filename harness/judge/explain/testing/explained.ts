@@ -45,5 +45,6 @@ export async function explainHistory(
   if (result.verdict === 'unknown') throw new Error(result.summary);
   const explainer = Explainer.forChecks([result]);
   for (const op of ops) explainer?.push(op);
-  return explainer?.finish();
+  const { topics: _, ...explanation } = explainer?.finish() ?? {};
+  return explainer && (explanation as Explanation);
 }

@@ -104,6 +104,6 @@ export const FAULT_CLAIMS: readonly SentenceCheck<FaultContext>[] = [
     ([count], { ops, violationIndex }) =>
       ops.filter(({ f, type, index }) => f.endsWith('.start') && type === 'ok' && index < violationIndex)
         .length >=
-      Number(count) + 3,
+      Number(count) + 1,
   ],
 ];

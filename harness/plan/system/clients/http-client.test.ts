@@ -18,8 +18,8 @@ async function invokeWithResponse(invocation: Invocation, operation: HttpStep, s
     new HttpAdapter(env, { http: port, requests: { [invocation.f]: operation }, refused: [503] }),
   );
   onTestFinished(() => client.close());
-  const { node: _, ...completion } = await invokeAndWait(client, invocation, 60_000);
-  return { request: receivedChunks.join(''), completion };
+  const { node: _, serverText, ...completion } = await invokeAndWait(client, invocation, 60_000);
+  return { request: receivedChunks.join(''), completion, serverText };
 }
 
 test.each<[Invocation, Omit<HttpStep, 'ok'>, RegExp]>([
@@ -104,6 +104,27 @@ test.each<[string, number, string, Completion]>([
     expect(
       (await invokeWithResponse({ f }, { do: 'POST /', ok: 200, mismatch: 409 }, status, body)).completion,
     ).toEqual({ ...expected, failure: expected.type === 'ok' ? undefined : expect.anything() });
+  },
+);
+
+test.each<[f: string, status: number, body: string, text: string | undefined]>([
+  [
+    'get',
+    404,
+    '<?xml version="1.0"?><Error><Code>NoSuchKey</Code><Key>k1</Key></Error>',
+    'status 404: NoSuchKey k1',
+  ],
+  ['get', 404, '', 'status 404'],
+  ['get', 200, '{"value":"7","from":"cache"}', 'status 200: {"value":"7","from":"cache"}'],
+  ['get', 200, '{"value":"7","access_token":"c2VjcmV0LXRva2VuLTEyMzQ1Ng"}', undefined],
+  ['get', 203, '7', undefined],
+  ['get', 500, 'no quorum', undefined],
+  ['cas', 409, 'revision 9 is newer', 'status 409: revision 9 is newer'],
+])(
+  "the server's own words are kept unless the outcome has them (%s, status %i, %j)",
+  async (f, status, body, text) => {
+    const step = { do: 'POST /', ok: { 200: 'json.value', 203: 'text', 404: null }, mismatch: 409 };
+    expect((await invokeWithResponse({ f }, step, status, body)).serverText).toBe(text);
   },
 );
 

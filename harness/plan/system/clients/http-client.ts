@@ -25,7 +25,7 @@ import { select, selectRequired } from '../steps/selector.ts';
 import { takeValues } from '../steps/take.ts';
 import { findPlaceholders, type TemplateVars } from '../template-vars.ts';
 import { nodeAmong } from './destinations.ts';
-import { hasNothingToReturn, isStatusMapping, responseToOutcome } from './http-response.ts';
+import { hasNothingToReturn, isStatusMapping, responseToOutcome, serverTextOf } from './http-response.ts';
 import { LISTED_CALL, readListedResponse, type ListedCall } from './listed-response.ts';
 
 /** A changed revision does not prove that the value differs, so checkers must not read this as a mismatch. */
@@ -80,6 +80,7 @@ export class HttpAdapter implements Adapter {
       const hasResult = step === resultStep || isStatusMapping(step.ok);
       const { outcome, response } = await this.#readPages(invocation, step, vars, attempt, hasResult);
       const failure = outcome.kind === 'ok' ? findMismatch(step, response, vars) : outcome;
+      if (failure !== undefined || hasResult) attempt.serverText = serverTextOf(response, failure ?? outcome);
       if (failure !== undefined) {
         if (mayHaveTakenEffect) return { failure: { kind: failure.kind }, ...failure, kind: 'error' };
         return hasCompared && failure.kind === 'declined' ? CONFLICT : failure;

@@ -1,4 +1,5 @@
 /** Interprets an HTTP response according to the `ok`, `mismatch` and `refused` fields of a plan. */
+import { isDeepStrictEqual } from 'node:util';
 import type { Invocation, Json } from '../../../../systems/contract.ts';
 import { statusText, type HttpResponse } from '../../../../systems/programs/kit/http.ts';
 import {
@@ -16,6 +17,7 @@ import { tryParseJson } from '../../../../history/json.ts';
 import { hasNoResult } from '../../../../systems/programs/kit/results.ts';
 import { FUNCTIONS_WITH_RESULT } from './answers.ts';
 import { hasHolder, isError, reportedError } from './reported-error.ts';
+import { secretFieldsOf } from '../../../secrets/names.ts';
 
 /** Object types whose reads are never strings, so a text body is parsed as JSON. */
 const STRUCTURED_TYPES = ['set', 'counter', 'bank', 'log', 'lists', 'registers'];
@@ -27,6 +29,8 @@ const EMPTY_RESULTS: { readonly [object: string]: Json } = {
   log: [],
   text: '',
 };
+
+const MAX_MARKUP_LENGTH = 4000;
 
 export interface ResponseContext {
   readonly alwaysRefused: ClientFields['refused'];
@@ -95,6 +99,23 @@ function isAnswer(
   if (error === undefined) return !mayLackFlag || hasHolder(body, path);
   // The error may only put the outcome into words.
   return mayLackFlag ? saysConditionFailed(error) : outcome.value === null && saysAbsent(error);
+}
+
+/** Returns the status and the start of the body, unless the outcome has all that they say. Markup is left out, and so is a body with a credential. */
+export function serverTextOf({ status, body }: HttpResponse, outcome: Outcome): string | undefined {
+  const { kind, value } = outcome;
+  const isPlainSuccess = kind === 'ok' && status < 300;
+  if (isPlainSuccess && (value === undefined || value === body)) return undefined;
+
+  const json = tryParseJson(body);
+  const isEcho = json !== undefined && value !== undefined && isDeepStrictEqual(json, value);
+  const words = /^\s*</.test(body)
+    ? body.slice(0, MAX_MARKUP_LENGTH).replaceAll(/<[^<>]*(?:>|$)/g, ' ')
+    : body;
+  const text = isEcho || secretFieldsOf(json ?? null).length > 0 ? '' : shortLine(words);
+  if (text === '' && isPlainSuccess) return undefined;
+  const answer = text === '' ? `status ${status}` : `status ${status}: ${text}`;
+  return kind !== 'ok' && outcome.error.startsWith(answer) ? undefined : answer;
 }
 
 export function isStatusMapping(ok: HttpStep['ok']): ok is Exclude<HttpStep['ok'], number | number[]> {

@@ -299,6 +299,7 @@ export class Load {
       node,
       error,
       failure,
+      serverText: answer.serverText,
       attempts,
     });
     if (error?.includes(RESPONSE_TOO_LONG))

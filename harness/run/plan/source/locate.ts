@@ -1,37 +1,39 @@
 /** Names the functions and lines of a user's simulated system that took part in a failure. It states what ran, not what is wrong. */
 import { url as debuggerUrl } from 'node:inspector';
 import { describeFrame } from '../../../../platform/node/busy-stack.ts';
-import type { Explanation } from '../../../judge/explain/index.ts';
-import type { RunVerdict } from '../../../store/verdict.ts';
-import { calledFaultSentences, lostCallSentences } from './called-nodes.ts';
+import type { Explanation, RunVerdict } from '../../../store/verdict.ts';
 import type { Op } from '../../../../history/op.ts';
 import { joinWithAnd } from '../../../../history/wording.ts';
 import { elideMiddle } from '../../../../platform/text/text.ts';
 import { followTargets, type FollowedTurn, type Visit } from './follow.ts';
 import type { RecordedSimulation } from './replay.ts';
 import type { SourceFrame } from './stepper.ts';
-import type { Work } from './work.ts';
 import { targetsOf, type SourceTarget } from './targets.ts';
 import { violationDetailsOf } from '../../../../checkers/details.ts';
 import { commonFunctions, firstSteps, listPath, type Step } from './path.ts';
 import { interleavingLines } from './interleaving.ts';
+import { isClient, lossText, messageName } from '../../../judge/explain/messages/recorded.ts';
+import type { Fact } from '../../../judge/story/facts.ts';
+import { withCode } from '../../../judge/story/narrator.ts';
+import { sentencesOf } from '../../../judge/story/wording.ts';
+import { isWriteOp } from '../../../../checkers/run/reads.ts';
 
 const MAX_NAMED = 4;
 
 export interface SourcePlace {
-  readonly sentences: readonly string[];
+  readonly facts: readonly Fact[];
   /** For an operation: the same functions, in brief. */
   readonly lines?: readonly string[];
   /** Where a debugger should stop. */
   readonly stop: { readonly turn: FollowedTurn; readonly frame: SourceFrame } | undefined;
 }
 
-/** Adds the user's lines to the explanation of a failed run. */
+/** Adds one place in the user's code to the story of a failed run. */
 export async function withSourceLines(
   run: RecordedSimulation,
   checks: RunVerdict['checks'],
   explanation: Explanation,
-): Promise<NonNullable<RunVerdict['explanation']>> {
+): Promise<Explanation> {
   const [race] =
     violationDetailsOf(checks.filter(({ verdict }) => verdict === 'invalid').slice(0, 1), 'races')?.proofs ??
     [];
@@ -41,19 +43,32 @@ export async function withSourceLines(
         ? await interleavingLines(run, race)
         : [];
     const figure = lines.length === 0 ? explanation.figure : [...explanation.figure, '', ...lines];
-    return { ...explanation, sentences: [...explanation.sentences], figure };
+    return { ...explanation, figure };
   }
 
   // An attached debugger would stop at every step.
   const targets = debuggerUrl() === undefined ? targetsOf(run.history, { checks, explanation }) : [];
   const places = (await locateTargets(run, targets)) ?? [];
 
-  const sentences = new Set([...explanation.sentences, ...places.flatMap((place) => place.sentences)]);
-  const sources = places.flatMap(({ sentences: own, lines }, nth) => {
+  // The code that took a lost write says more than the read that misses it.
+  const isLostWrite = (target: SourceTarget): boolean =>
+    /\blost\b/.test(explanation.pattern) && target.kind === 'operation' && isWriteOp(target.invocation);
+  const known = places.filter((place) => place.facts.length > 0);
+  const place = known.find((one) => isLostWrite(targets[places.indexOf(one)]!)) ?? known[0];
+  const lostCall = [place, ...known]
+    .flatMap((one) => one?.facts ?? [])
+    .find(({ kind }) => kind === 'lost call');
+  const added = new Set([...(place?.facts ?? []), ...(lostCall ? [lostCall] : [])]);
+  const story = withCode(explanation, [...added]);
+
+  const sources = places.flatMap(({ facts: own, lines }, nth) => {
     const target = targets[nth]!;
-    return target.kind === 'operation' && lines ? { op: target.invocation.index, lines, sentences: own } : [];
+    const sentences = own
+      .flatMap(sentencesOf)
+      .flatMap(({ text }) => (story.sentences.includes(text) ? text : []));
+    return target.kind === 'operation' && lines ? { op: target.invocation.index, lines, sentences } : [];
   });
-  return { ...explanation, sentences: [...sentences], ...(sources.length > 0 && { sources }) };
+  return { ...story, ...(sources.length > 0 && { sources }) };
 }
 
 /** Returns undefined if the run does not repeat. */
@@ -62,27 +77,19 @@ export async function locateTargets(
   targets: readonly SourceTarget[],
 ): Promise<readonly SourcePlace[] | undefined> {
   const followed = targets.length === 0 ? [] : await followTargets(run, targets);
-  const latest = Math.max(
-    ...targets.map((target) => (target.kind === 'operation' ? target.invocation.index : 0)),
-  );
   const isCommon = commonFunctions(followed?.flat().flatMap(({ work }) => work ?? []) ?? []);
   return followed?.map((visits, nth) => {
     const target = targets[nth]!;
     const turn = visits.at(-1)?.turns[0];
     const first = turn?.steps[0]?.stack[0];
-    if (turn === undefined || first === undefined) return { sentences: [], stop: undefined };
+    if (turn === undefined || first === undefined) return { facts: [], stop: undefined };
 
     const stop = { turn, frame: first };
     if (target.kind === 'operation')
-      return {
-        ...describeOperation(target.invocation, visits, isCommon, (work) =>
-          calledFaultSentences(run.history, target.invocation, latest, work),
-        ),
-        stop,
-      };
-    if (target.kind === 'time') return { sentences: [], stop };
+      return { ...describeOperation(target.invocation, visits, isCommon), stop };
+    if (target.kind === 'time') return { facts: [], stop };
     if (target.entry.f === 'invariant') return invariantPlace(turn);
-    return { sentences: [], stop: { turn, frame: turn.steps.at(-1)!.stack[0]! } };
+    return { facts: [], stop: { turn, frame: turn.steps.at(-1)!.stack[0]! } };
   });
 }
 
@@ -90,7 +97,6 @@ function describeOperation(
   invocation: Op,
   visits: readonly Visit[],
   isCommon: (frame: SourceFrame) => boolean,
-  describeFaults: (work: Work) => readonly string[],
 ): Omit<SourcePlace, 'stop'> {
   const { f, index } = invocation;
   const last = visits.at(-1)!;
@@ -121,18 +127,23 @@ function describeOperation(
     isCommon,
   );
 
-  const sentences = [
-    `${node} ${verb} the ${f} (op ${index}) in ${main}.`,
-    ...(refusals.length === 0
-      ? []
-      : [
-          `It was first refused by ${joinWithAnd([...new Set(refusals)])}; a refusal promises that it had no effect there.`,
-        ]),
-    ...(further.length === 0 ? [] : [`For that ${f} (op ${index}), ${further.join('; ')}.`]),
-    ...lostCallSentences(invocation, last.work!),
-    ...describeFaults(last.work!),
+  const facts: Fact[] = [
+    { kind: 'served', op: index, f, node, verb, place: main, further, refusedBy: [...new Set(refusals)] },
   ];
-  return { sentences, lines: [`in ${main}`, ...(further.length === 0 ? [] : [further.join('; ')])] };
+  const lost = last.work!.lost.find(({ dest }) => !isClient(dest));
+  if (lost !== undefined) {
+    const { src, dest, body, fate } = lost;
+    facts.push({
+      kind: 'lost call',
+      op: index,
+      f,
+      name: messageName(body),
+      src,
+      dest,
+      fate: lossText(fate, dest),
+    });
+  }
+  return { facts, lines: [`in ${main}`, ...(further.length === 0 ? [] : [further.join('; ')])] };
 }
 
 /** Says which other functions each node ran for a request. Nodes that ran the same ones share a clause. */
@@ -197,10 +208,7 @@ function invariantPlace(turn: FollowedTurn): SourcePlace {
   });
 
   return {
-    sentences: [
-      `The invariant broke when ${node} ran ${listFrames(entered)}.`,
-      ...(texts.length === 0 ? [] : [`That changed ${abridge(texts).join('; ')}.`]),
-    ],
+    facts: [{ kind: 'broke invariant', node, ran: listFrames(entered), changed: abridge(texts) }],
     stop: { turn, frame: changes[0]?.frame ?? steps[0]!.stack[0]! },
   };
 }

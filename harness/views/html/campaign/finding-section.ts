@@ -20,7 +20,7 @@ import { badge, type Section } from '../document.ts';
 import type { Links } from '../links.ts';
 import { joinContent, markup, type Content } from '../markup.ts';
 import { whyContent } from '../why-section.ts';
-import { headingOf, extractTransactionProofs } from '../../../judge/explain/proofs.ts';
+import { headingOf, extractTransactionProofs, sentencesBesideProof } from '../../../judge/explain/proofs.ts';
 import { diagnosticCommands } from '../../report/run-commands.ts';
 import { checksToShow } from '../../../judge/findings/shown.ts';
 import { readStackLines } from '../../report/stacks.ts';
@@ -97,7 +97,9 @@ function explanationContent(
       `T${index + 1}: `,
       code(truncateText(steps)),
     ]);
-    return callout(status.tone, headingOf(proof), [...transactions, ...proof.sentences]);
+    const isTold = explanation !== null && explanation.sentences[0] === proof.sentences[0];
+    const story = isTold ? sentencesBesideProof(explanation, checks) : [];
+    return callout(status.tone, headingOf(proof), [...transactions, ...proof.sentences, ...story]);
   }
   const own = run.verdict.findings?.find((one) => one.signature === signature)?.explanation;
   if (own !== undefined) return callout(status.tone, own.pattern, own.sentences);

@@ -1,7 +1,5 @@
 /** Composes the message of a failed `explore()`, which fits on one screen: what went wrong, what happened, and one command. */
 import { operationsOfProof } from '../../../../checkers/proofs.ts';
-import { faultSentences } from '../../../../checkers/run/fault-sentences.ts';
-import { FaultLog } from '../../../../checkers/run/faults.ts';
 import { isClientOp, type Op } from '../../../../history/op.ts';
 import { readHistory } from '../../../../history/reader.ts';
 import { formatPathArgument } from '../../../../platform/text/paths.ts';
@@ -18,7 +16,7 @@ import {
   type RecordedMessage,
 } from '../../../judge/explain/messages/recorded.ts';
 import {
-  alwaysThrowingSentences,
+  alwaysThrowingFunctions,
   originOf,
   readThrownErrors,
   type ThrownError,
@@ -32,6 +30,7 @@ import { explorationLines, resultLines } from '../campaign/explore-lines.ts';
 import { shrunkSizeLine } from '../shrink-report.ts';
 import { wrapText } from '../terminal-size.ts';
 import { storyLines } from './story.ts';
+import { sentencesOf } from '../../../judge/story/wording.ts';
 
 const MAX_MESSAGE_LINES = 30;
 const MAX_ACCOUNT_LINES = 10;
@@ -60,7 +59,7 @@ export async function failureMessage(
   const explanation = explanationToShow(verdict, signature);
   const found = report.failures.find((group) => signatureOf(group) === (shrink?.changedFrom ?? signature));
 
-  const account = clip(accountLines(run, ops), MAX_ACCOUNT_LINES);
+  const account = clip(accountLines(run), MAX_ACCOUNT_LINES);
   const heading = shrink === undefined ? 'what happened:' : `${shrunkSizeLine(shrink)}:`;
   const seed = found?.failures[0]?.seed ?? verdict.seed;
   const ending = [
@@ -110,16 +109,18 @@ function firstThrowingOperation(
 }
 
 /** Says what went wrong. It leaves to the story what the explanation says about faults and about the lines of operations. */
-function accountLines({ folder, verdict, signature }: ShownRun, ops: readonly Op[]): readonly string[] {
+function accountLines({ folder, verdict, signature }: ShownRun): readonly string[] {
   const findings = findingsOf(verdict);
   const shown = laterFindingToShow(verdict, signature)?.signature;
   const finding = findings.find((one) => signatureOf(one) === shown) ?? findings[0];
-  const { pattern, sentences = [], sources = [] } = explanationToShow(verdict, signature) ?? {};
-  const told = new Set([...sentencesOfFaults(ops), ...sources.flatMap((source) => source.sentences)]);
-  const rest = sentences.filter((sentence) => !told.has(sentence));
+  const { pattern, sentences = [], topics = [], sources = [] } = explanationToShow(verdict, signature) ?? {};
+  const told = new Set(sources.flatMap((source) => source.sentences));
+  const rest = sentences.filter(
+    (sentence, at) => !told.has(sentence) && !['fault', 'more'].includes(topics[at]!),
+  );
 
   const [throwing] =
-    finding?.checker === 'recovery' ? alwaysThrowingSentences(new RunFolder(folder).history) : [];
+    finding?.checker === 'recovery' ? alwaysThrowingFunctions(new RunFolder(folder).history) : [];
   const name =
     finding?.checker === 'linearizable'
       ? `not linearizable (${pattern ?? finding.kind})`
@@ -132,7 +133,7 @@ function accountLines({ folder, verdict, signature }: ShownRun, ops: readonly Op
   const paragraphs =
     throwing === undefined
       ? [`INVALID, ${name}: ${withoutLabel(first, pattern)}`, ...others]
-      : [`INVALID. ${throwing}`];
+      : [`INVALID. ${sentencesOf(throwing)[0]!.text}`];
   return paragraphs.flatMap((text) => wrapText(printable(text), WIDTH, '  '));
 }
 
@@ -140,21 +141,6 @@ function accountLines({ folder, verdict, signature }: ShownRun, ops: readonly Op
 function withoutLabel(sentence: string, pattern: string | undefined): string {
   const label = [`${pattern}: `, `Finding: ${pattern}: `].find((start) => sentence.startsWith(start));
   return sentence.slice(label?.length ?? 0);
-}
-
-/** Returns every sentence with which an explanation can describe these faults. */
-function sentencesOfFaults(ops: readonly Op[]): readonly string[] {
-  const log = new FaultLog();
-  for (const op of ops) log.push(op);
-
-  const nodes = [undefined, ...new Set(ops.flatMap(({ node }) => node ?? []))];
-  const span = {
-    from: 0,
-    completionIndex: Infinity,
-    nodes: [],
-    interrupting: log.faults.map(({ index }) => index),
-  };
-  return nodes.flatMap((answeredBy) => faultSentences(log.faults, { ...span, answeredBy }));
 }
 
 function remarkLines(

@@ -41,7 +41,9 @@ seed: 1`;
 
   expect(verdict.findings).toHaveLength(2);
   for (const { explanation } of [verdict, verdict.findings[1]])
-    expect(explanation.sentences.at(-1)).toMatch(/before write db\.json, inside the call at server\.mjs:5/);
+    expect(explanation.sentences.join('\n')).toMatch(
+      /before write db\.json, inside the call at server\.mjs:5/,
+    );
 });
 
 describe('data that the project already has', () => {
@@ -223,7 +225,7 @@ seed: 1`;
   const { output } = await project({ 'server.mjs': server, 'bundle.mjs': bundle, 'plan.yaml': plan }).run();
 
   expect(output).not.toContain('minified');
-  expect(output.replaceAll(/\s+/g, ' ')).toMatch(/For that add .*afterTimer\(\) .* and afterFile\(\)/);
+  expect(output.replaceAll(/\s+/g, ' ')).toMatch(/for that add, .*afterTimer\(\) .* and afterFile\(\)/);
 });
 
 test("only clients reach a server on localhost by the node's name", async () => {

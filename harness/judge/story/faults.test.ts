@@ -1,8 +1,19 @@
 import { expect, test } from 'vitest';
-import { parseOps } from '../testing/ops.ts';
-import { describeLostWrites, hasLostData, parseLosses, summarizeLosses } from './data-losses.ts';
-import { faultSentences, firstStopBetween, type ProofSpan } from './fault-sentences.ts';
-import { FaultLog, type Fault } from './faults.ts';
+import { parseOps } from '../../../checkers/testing/ops.ts';
+import {
+  describeLostWrites,
+  hasLostData,
+  parseLosses,
+  summarizeLosses,
+} from '../../../checkers/run/data-losses.ts';
+import { firstStopBetween } from '../../../checkers/run/fault-sentences.ts';
+import { FaultLog, type Fault } from '../../../checkers/run/faults.ts';
+import { WHOLE_RUN, type Scene } from './facts.ts';
+import { narrate } from './narrator.ts';
+
+const faultSentences = (faults: readonly Fault[], span: Omit<Scene, 'faults'>): readonly string[] =>
+  narrate({ finding: { pattern: '', sentences: [] }, period: WHOLE_RUN, scene: { faults, ...span } })
+    .sentences;
 
 const fault = (name: string, from: number, until: number, start: object = { targets: ['n1'] }): string => `
   ${from} nemesis-0 invoke ${name}.start
@@ -20,38 +31,41 @@ test.each<[history: string, sentence: string]>([
 ])('fault %# is described in one unit', (history, sentence) => {
   const log = new FaultLog();
   for (const op of parseOps(history)) log.push(op);
-  expect(faultSentences(log.faults, { from: 0, completionIndex: 9, nodes: [] })).toEqual([sentence]);
+  expect(faultSentences(log.faults, { from: 0, until: 9, nodes: [] })).toEqual([sentence]);
 });
 
 test.each([
-  [fault('flip', 1000, 2000), 1],
-  [fault('pause', 1000, 2000), 0],
-])('a fault that was over before a proof is named only if its damage lasts (%#)', (history, count) => {
-  const log = new FaultLog();
-  for (const op of parseOps(history)) log.push(op);
-  expect(faultSentences(log.faults, { from: 5, completionIndex: 9, nodes: [] })).toHaveLength(count);
-});
+  [fault('flip', 1000, 2000) + fault('pause', 3000, 4000), 2],
+  [fault('pause', 1000, 2000) + fault('pause', 3000, 4000), 1],
+])(
+  'a fault that was over before a proof is named only if it is the last, or if its damage lasts (%#)',
+  (history, count) => {
+    const log = new FaultLog();
+    for (const op of parseOps(history)) log.push(op);
+    expect(faultSentences(log.faults, { from: 9, until: 12, nodes: [] })).toHaveLength(count);
+  },
+);
 
-test('for a service, neither the fault that interrupted a request nor the only stop of a node is folded away', () => {
+test('a fault that has a part in the finding is not folded away', () => {
   const log = new FaultLog();
   const targets = ['app', 'app', 'provider', 'app', 'app', 'app'];
   const history = targets.map((node, index) =>
     fault('crash', 1000 * (index + 1), 1000 * (index + 1), { targets: [node] }),
   );
   for (const op of parseOps(history.join(''))) log.push(op);
-  const timesOf = (interrupting?: readonly number[]): readonly string[] =>
-    faultSentences(log.faults, { from: 0, completionIndex: 99, nodes: ['app'], interrupting }).map(
+  const timesOf = (involved: readonly number[] = []): readonly string[] =>
+    faultSentences(log.faults, { from: 0, until: 99, nodes: ['app'], involved }).map(
       (sentence) => /\d/.exec(sentence)![0],
     );
-  expect(timesOf()).toEqual(['4', '5', '6', '2']);
-  expect(timesOf([0])).toEqual(['1', '3', '5', '6', '2']);
+  expect(timesOf()).toEqual(['4', '5', '6', '3']);
+  expect(timesOf([0])).toEqual(['1', '5', '6', '3']);
 });
 
 test('no restart is claimed for a node that another fault keeps down', () => {
   const log = new FaultLog();
   const other = '0 nemesis-1 invoke shutdown.start\n1 nemesis-1 ok shutdown.start {"targets":["n1"]}';
   for (const op of parseOps(other + fault('crash', 1000, 2000))) log.push(op);
-  expect(faultSentences(log.faults, { from: 0, completionIndex: 9, nodes: [] })).toContain(
+  expect(faultSentences(log.faults, { from: 0, until: 9, nodes: [] })).toContain(
     'n1 had been killed by 1.000 s.',
   );
 });
@@ -91,12 +105,11 @@ const ACTIVE_PAUSE = {
 const PAUSED = 'n1 was paused from op 5 on.';
 const STOPPED = { stopInvocation: { index: 7, time: 0 }, outcome: 'stopped' } as const;
 
-test.each<[Partial<Fault>, Partial<ProofSpan>, string | undefined]>([
-  [{}, { completionIndex: 5 }, PAUSED],
-  [{}, { completionIndex: 4 }, undefined],
+test.each<[Partial<Fault>, Partial<Scene>, string | undefined]>([
+  [{}, { until: 5 }, PAUSED],
+  [{}, { until: 4 }, undefined],
   [STOPPED, { from: 7 }, 'n1 was paused from op 5 to op 7.'],
-  [{}, { nodes: ['n2'] }, undefined],
-  [{}, { nodes: ['n2'], isLoss: true }, PAUSED],
+  [{}, { nodes: ['n2'] }, PAUSED],
   [{}, { answeredBy: 'n1' }, undefined],
   [{ name: 'delay', targets: [] }, { nodes: ['n2'] }, 'Messages were delayed from op 5 on.'],
   [{ description: 'n1' }, {}, PAUSED],
@@ -107,7 +120,7 @@ test.each<[Partial<Fault>, Partial<ProofSpan>, string | undefined]>([
   [{ name: 'do', tookEffect: false }, {}, undefined],
 ])('a fault with %j and a proof with %j give the sentence %j', (change, span, sentence) => {
   const faults = [{ ...ACTIVE_PAUSE, ...change } as Fault];
-  expect(faultSentences(faults, { from: 0, completionIndex: 9, nodes: [], ...span })[0]).toBe(sentence);
+  expect(faultSentences(faults, { from: 0, until: 9, nodes: [], ...span })[0]).toBe(sentence);
 });
 
 test.each([
@@ -128,6 +141,6 @@ test('of many faults, those nearest to the onset are named', () => {
   const log = new FaultLog();
   const history = [1, 2, 3, 4, 5, 6, 7].map((nth) => fault('pause', 1000 * nth, 1000 * nth + 1)).join('');
   for (const op of parseOps(history)) log.push(op);
-  const sentences = faultSentences(log.faults, { from: 0, completionIndex: 99, nodes: [], onset: 9 });
+  const sentences = faultSentences(log.faults, { from: 0, until: Infinity, nodes: [], onset: 9 });
   expect(sentences.join().match(/from \d/g)).toEqual(['from 2', 'from 3', 'from 4']);
 });

@@ -1,0 +1,153 @@
+/** What the parts of the harness tell the narrator about a violation. Times are in ns, and positions are op indices. */
+import type { StackFrame } from '../../../checkers/run/crashes/stack-frames.ts';
+import type { Fault } from '../../../checkers/run/faults.ts';
+import type { Waited } from '../../../checkers/run/waited.ts';
+import type { Op } from '../../../history/op.ts';
+import type { Explanation } from '../../store/verdict.ts';
+import type { ViolationText } from '../explain/phrases.ts';
+import type { Interruption } from '../explain/service/interruptions.ts';
+
+export interface Facts {
+  /** The proof, in the words of its explainer. */
+  readonly finding: ViolationText & Pick<Explanation, 'figure' | 'context'>;
+  readonly period: ProofPeriod;
+  /** Absent if the finding itself says which fault led to it. */
+  readonly scene?: Scene | undefined;
+  readonly events?: readonly Fact[];
+  /** Leaves room for a place in the code, which only another run can find. */
+  readonly awaitsCode?: boolean;
+}
+
+/** From the first invocation that a proof cites to the response that revealed the violation. */
+export interface ProofPeriod {
+  readonly from: number;
+  readonly endTime: number;
+}
+
+/** The faults of a run, and the part of its history that a proof covers. */
+export interface Scene {
+  readonly faults: readonly Fault[];
+  /** The invocation of the proof's earliest operation. */
+  readonly from: number;
+  /** The op that revealed the violation, or Infinity if only the end of the run did. */
+  readonly until: number;
+  /** The last op before the damage, such as the acknowledgement of a lost write, if that is known. */
+  readonly onset?: number | undefined;
+  /** The nodes that answered the proof's operations. */
+  readonly nodes: readonly string[];
+  /** The node that gave the impossible answer, if a single answer is to blame. */
+  readonly answeredBy?: string | undefined;
+  /** The node whose status revealed the violation. A line can be read after the node has stopped. */
+  readonly reportedBy?: string;
+  /** The faults that are known to have a part in the finding, by the index of their start. */
+  readonly involved?: readonly number[];
+}
+
+export type LogQuote = NonNullable<Explanation['logs']>[number];
+
+/** The call on files in which a fault killed a simulated node. `point` says how far the call had come. */
+export interface Kill {
+  readonly node: string;
+  readonly time: number;
+  readonly point: string;
+  readonly place: string;
+}
+
+export interface Leader {
+  readonly node: string;
+  readonly term: number;
+}
+
+interface FactFields {
+  answer: NonNullable<Explanation['answer']>;
+  /** The lines that are new at the time, the most telling first. */
+  logs: { lines: readonly LogQuote[] };
+  kill: Kill;
+  'two leaders': { time: number; role: string; stale: Leader; current: Leader };
+  /** `lines` are the last of the `lineCount` that the node printed meanwhile. */
+  'status change': {
+    node: string;
+    between: readonly [number, number] | undefined;
+    changes: string;
+    lines: readonly string[];
+    lineCount: number;
+  };
+  /** `among` is set if the violation does not cite the operation, and counts the resent ones on its object. */
+  resent: { invocation: Op; completion: Op; among?: number };
+  /** `among` is set if the request may be unrelated, and counts the interrupted ones. */
+  interrupted: Interruption & { among?: number };
+  'always throws': { f: string; attempts: number; thrown: number; error: string; place: string };
+  exception: { stack: readonly StackFrame[] };
+  /** `further` says what else each node ran for the operation. */
+  served: {
+    op: number;
+    f: string;
+    node: string;
+    verb: 'refused' | 'handled' | 'answered';
+    place: string;
+    further: readonly string[];
+    refusedBy: readonly string[];
+  };
+  'lost call': { op: number; f: string; name: string; src: string; dest: string; fate: string };
+  /** The lines of the source that send each request. */
+  origins: { byName: ReadonlyMap<string, readonly string[]> };
+  'broke invariant': { node: string; ran: string; changed: readonly string[] };
+  /** What is missing may only be late. */
+  waited: Waited;
+  /** An add that was kept overlapped the lost one, in a run without faults. */
+  overlap: object;
+  /** A stricter rule than the broken one would have failed too. */
+  hint: { text: string };
+  'plan warning': { text: string };
+}
+
+export type Fact<Kind extends keyof FactFields = keyof FactFields> = {
+  [One in Kind]: Readonly<FactFields[One]> & { readonly kind: One };
+}[Kind];
+
+/** If a story has too many sentences, those of the highest rank are left out. */
+export const RANKS = { always: 0, proof: 1, evidence: 2, useful: 3, background: 4, spare: 5 } as const;
+
+export interface Sentence {
+  readonly topic: NonNullable<Explanation['topics']>[number];
+  readonly rank: number;
+  readonly text: string;
+  /** When it happened. Such sentences are told in that order. */
+  readonly time?: number;
+  /** Orders the faults of one instant, or of a history without times. */
+  readonly index?: number;
+}
+
+/** For violations that only the end of a run reveals. */
+export const WHOLE_RUN: ProofPeriod = { from: 0, endTime: Infinity };
+
+/** Returns the period of some operations. An operation that never completed counts until its invocation. */
+export function periodOf(
+  operations: readonly { readonly invoked?: number; readonly completed?: number | null | undefined }[],
+): ProofPeriod {
+  if (operations.length === 0) return WHOLE_RUN;
+  return {
+    from: operations.reduce((first, { invoked = 0 }) => Math.min(first, invoked), Infinity),
+    endTime: operations.reduce((last, { invoked = 0, completed }) => Math.max(last, completed ?? invoked), 0),
+  };
+}
+
+/** `operations` are those of a proof, each from its invocation to its last op. A loss comes after all but the last of them. */
+export function sceneOf(
+  faults: readonly Fault[],
+  operations: readonly {
+    readonly from: number;
+    readonly until: number;
+    readonly node?: string | null | undefined;
+  }[],
+  isLoss: boolean,
+): Scene {
+  const ends = operations.map(({ until }) => until).sort((a, b) => a - b);
+  return {
+    faults,
+    from: operations.reduce((first, { from }) => Math.min(first, from), ends[0] ?? 0),
+    until: ends.at(-1) ?? Infinity,
+    onset: isLoss ? ends.findLast((end) => end < ends.at(-1)!) : undefined,
+    nodes: operations.flatMap(({ node }) => node ?? []),
+  };
+}
