@@ -3,7 +3,7 @@
  * Runs the `sh` blocks of a document in order, in a temporary folder. A block stops at its first failing command. It must
  * exit with the code in its fence (`sh exit=1`; defaults to 0) and print the lines of the following `text` block. Numbers may
  * differ, and an ellipsis stands for any text. A block `text example` is not compared. A block whose fence names a file, such as
- * `yaml FILE`, `ts FILE`, `c FILE` or `python FILE`, is written to that file.
+ * `yaml FILE`, `ts FILE`, `c FILE`, `bash FILE` or `python FILE`, is written to that file.
  *
  *   node .ci/tutorial.mjs docs/guides/tutorial.md
  */
@@ -43,7 +43,7 @@ const problems = [];
 
 for (const [, fence, body] of readFileSync(document, 'utf8').matchAll(/^```(\S[^\n]*)\n(.*?)^```$/gms)) {
   const [language, ...rest] = fence.split(' ');
-  if (/^(yaml|js|ts|c|python)$/.test(language) && rest[0] !== undefined)
+  if (/^(yaml|js|ts|c|python|bash)$/.test(language) && rest[0] !== undefined)
     writeFileSync(join(folder, rest[0]), body);
   if (fence === 'text') {
     const printed = output.split('\n').map(shape).join('\n');

@@ -14,6 +14,7 @@ export const EXCUSE_CAUSES = [
   'clock-jump',
   'member-change',
   'node-down',
+  'gave-up',
   'no-final-write',
   'missing-output',
   'no-logs',

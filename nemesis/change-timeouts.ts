@@ -36,6 +36,7 @@ export function withChangeTimeouts(host: NemesisHost, clock: Clock): NemesisHost
     nodes: host.nodes,
     groups: host.groups,
     standIns: host.standIns,
+    operator: host.operator,
     confirmsCuts: host.confirmsCuts,
     mayBypassLinks: host.mayBypassLinks,
     ...(host.onsetOf && { onsetOf: (fault, parts) => host.onsetOf!(fault, parts) }),

@@ -25,7 +25,7 @@ import {
   clockErrorAt,
   type TimestampedSkew,
 } from './composition.ts';
-import type { CutMode, DiskFault, Link, NemesisHost, Shape, Skew } from './host.ts';
+import type { CutMode, DiskFault, Endpoint, Link, NemesisHost, Shape, Skew } from './host.ts';
 import { linkKey } from './link-table.ts';
 import { errorText, SharedHolds, releaseAfterError, type ReleaseHold } from './shared-holds.ts';
 
@@ -195,8 +195,33 @@ export class Holds {
     return release;
   }
 
+  /** Starts or stops a server for a procedure. Unlike a hold, a stop outlasts `releaseAll`. A node that a fault holds down starts after it. */
+  async setRunning(node: NodeId, isRunning: boolean): Promise<void> {
+    const host = this.#host;
+    if (host.operator!.isStopped(node) !== isRunning) return;
+    if (isEnded(host, node)) throw new Error(`${node} has exited unexpectedly`);
+    if (isRunning) {
+      host.operator!.setStopped(node, false);
+      this.#touchedNodes.add(node);
+      return this.#reconcileAll([node]);
+    }
+    const release = await this.holdNodes([node], 'down', () => host.shutdown!(node));
+    host.operator!.setStopped(node, true);
+    await release();
+  }
+
+  /** Returns whether the link between two ends is cut in either direction. */
+  isCut(one: Endpoint, other: Endpoint): boolean {
+    const links = [
+      { from: one, to: other },
+      { from: other, to: one },
+    ];
+    return links.some((link) => this.#cuts.lastAppliedTo(link) !== undefined);
+  }
+
   /** Returns the state that the faults of all lanes currently require of a node. */
   requiredStateOf(node: NodeId): RequiredState {
+    if (this.#host.operator?.isStopped(node) === true) return 'down';
     let wantedState: RequiredState = 'up';
     for (const hold of this.#nodes) {
       if (!hold.nodes.includes(node)) continue;

@@ -8,6 +8,7 @@ import type { Json, NodeId, ProgramStatus } from '../systems/contract.ts';
 import type { FileTraces } from './moments/file-trace.ts';
 import type { HeldNode, Moment } from './moments/moment.ts';
 import type { Losses } from './loss-modes.ts';
+import type { Operator } from './procedures/operator.ts';
 import type { SendKind } from './moments/sends.ts';
 
 /** An end of a link: a node, or `CLIENTS` for all clients of the harness together. */
@@ -204,6 +205,8 @@ export interface NemesisHost {
   ): Promise<{ readonly file: string; readonly offset: number } | undefined>;
   /** Until the change has ended, an orderly exit of the node leaves it `down`. */
   beginMemberChange?(node: NodeId): MemberChange;
+  /** Present on hosts that start programs. */
+  readonly operator?: Operator | undefined;
   /** Runs a system action and resolves with its response. Rejects with `NothingToDo` if the action does not apply. */
   act?(node: NodeId, action: string, values?: ActionValues): Promise<Json>;
 }

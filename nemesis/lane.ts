@@ -51,9 +51,12 @@ export interface NemesisRecord {
 export interface LaneProcedureRun {
   /** Why the procedure did not finish, as a predicate such as `threw TypeError: … (failover.mjs:3)`. */
   readonly failure: string | undefined;
+  /** Why it has given up, in its own words. */
+  readonly refusal: string | undefined;
+  readonly hasCompleted: boolean;
   /** The number of its actions and faults. */
   readonly partCount: number;
-  /** Resolves when the procedure has ended or was given up, and all its faults are undone. */
+  /** Resolves when the procedure has ended or was abandoned, and all its faults are undone. */
   perform(): Promise<void>;
 }
 
@@ -381,7 +384,7 @@ export class Lane {
     procedures: ProcedureTurns,
     reachedMoment: ReachedMoment | undefined,
   ): Promise<void> {
-    const { clock, calm, onFault } = this.#context;
+    const { host, clock, calm, onFault } = this.#context;
     await reachedMoment?.heldNode.release();
     const skipped = await procedures.takeTurn(effect, `nemesis-${this.#name}`, this.#context, async (run) => {
       calm?.onFaultStart();
@@ -392,9 +395,15 @@ export class Lane {
       this.#record('invoke', 'procedure.stop');
       onFault({ lane: this.#name, at, until: clock.now(), effect });
       calm?.onFaultEnd();
-      const { failure, partCount } = run;
+      const { failure, refusal, hasCompleted, partCount } = run;
+      const stopped = host.nodes.filter((node) => host.operator?.isStopped(node));
+      const evidence = {
+        ...(!hasCompleted && (refusal ?? failure) === undefined && { abandoned: true }),
+        ...(refusal !== undefined && { gaveUp: refusal }),
+        ...(stopped.length > 0 && { stopped }),
+      };
       const idle = partCount === 0 && failure === undefined;
-      const value = { about: effect.about, observed: partCount > 0, ...(idle && { idle }) };
+      const value = { about: effect.about, observed: partCount > 0, ...(idle && { idle }), evidence };
       this.#record(
         failure === undefined ? 'ok' : 'info',
         'procedure.stop',

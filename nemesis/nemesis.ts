@@ -14,6 +14,8 @@
  *                                                                there was nothing to affect)
  *
  * The actions and faults of a procedure have the processes `nemesis-0.1`, `nemesis-0.2`, …, and `procedure` in each value.
+ * The `evidence` of its own stop says why it `gaveUp`, or that it was `abandoned` with the run, and lists the nodes that stay `stopped`. Each line that a script prints is an
+ * `info` of `procedure.output`.
  *
  * A fault that could not be aimed (no leader, the node is down) is `ok` with `{skipped: why}` and has
  * no stop. A failed step is `info` with an `error`; a failed start is undone and has no stop either.

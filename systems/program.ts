@@ -20,6 +20,8 @@ import type {
 import type { HttpRequest, HttpResponse } from './programs/kit/http-messages.ts';
 
 export interface Command {
+  /** Files to write into the node's directory first. */
+  readonly files?: { readonly [path: string]: string };
   /** The executable and its arguments. They are not interpreted by a shell. */
   readonly argv: readonly string[];
   /** Environment variables added to those of the harness. */
@@ -85,6 +87,8 @@ export interface ProgramNode {
   readonly version?: string | undefined;
   /** The node's data directory, which persists across restarts. */
   readonly data: string;
+  /** Returns the data directory of any node. Absent if all have the same path. */
+  readonly dataOf?: (node: NodeId) => string;
   readonly options: OptionValues;
   /** Whether the node has been started before in this run. */
   readonly restarted: boolean;

@@ -13,6 +13,7 @@ import { withCaveats } from '../caveats.ts';
 import { valid } from '../conclusion.ts';
 import { FaultLog, displayedStartTime, wasActive, type Fault } from './faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
+import { outcomesOf, type ProcedureOutcomes } from './outages/downtime.ts';
 import { OutageMeter } from './outages/meter.ts';
 import {
   describeLongestOutage,
@@ -32,6 +33,7 @@ export type AvailabilityDetails = {
   readonly inside: PeriodOutcomes;
   readonly outside: PeriodOutcomes;
   readonly writes?: OutageDetails;
+  readonly procedures?: readonly ProcedureOutcomes[];
   /** The first and last write of an outage that exceeds the limit. */
   readonly cited?: CitedOperations;
 };
@@ -110,9 +112,12 @@ export class AvailabilityChecker implements Checker {
     for (const segment of this.#segments)
       for (const fault of segment.faults) segmentsByFault.get(fault)?.push(segment);
     const measurement = this.#meter.measure();
-    const writes = outageDetails(measurement, this.#meter.health, this.#options);
+    const runs = this.#meter.measureRuns();
+    const downtimes = runs.flatMap(({ downtime }) => downtime ?? []);
+    const writes = outageDetails(measurement, this.#meter.health, this.#options, downtimes);
     const details: AvailabilityDetails = {
       writes,
+      ...(runs.length > 0 && { procedures: outcomesOf(runs) }),
       windows: faults.map((fault) =>
         this.#windowDetails(fault, sumSegmentOutcomes(segmentsByFault.get(fault)!, this.#pauses)),
       ),

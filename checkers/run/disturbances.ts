@@ -65,7 +65,8 @@ export class Disturbances {
 
   addEvent(op: Op): void {
     const { process, f, index } = op;
-    const isExit = process === 'host' && ['node.exited', 'node.halted', 'node.restarted'].includes(f);
+    const isExit =
+      process === 'host' && ['node.exited', 'node.halted', 'node.stopped', 'node.restarted'].includes(f);
     if (!isExit && (!String(process).startsWith('nemesis') || f === 'heal')) return;
 
     this.#lastEvent = index;

@@ -1,4 +1,5 @@
 /** The part of the check `non-vacuity` that concerns faults: whether those of the plan were injected, took effect and were healed. */
+import { getOwnProperty } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
 import type { OwnCaveat } from '../caveats.ts';
 import { bystanderCaveats, mayAffect } from './bystanders.ts';
@@ -9,7 +10,7 @@ import {
   describeObservedTriggers,
   explainIneffectiveFault,
 } from './vacuity-advice.ts';
-import { isProcedure } from './procedures.ts';
+import { hasCompleted, isOutsideFault, isProcedure, refusalOf } from './procedures.ts';
 import { actionOf } from './membership.ts';
 import { WorkloadPauses } from './workload-pauses.ts';
 
@@ -69,7 +70,11 @@ export class FaultEffects {
     const needed = this.#neededNodes;
     const counted = faults.filter((fault) => !this.#isIneffectiveFaultAllowed(fault));
     const effective = counted.filter((fault) => wasActive(fault) && !fault.isIdle);
-    const idleLanes = this.#idleLanes(effective);
+    // A procedure that has given up is judged by its outcomes.
+    const idleLanes = this.#idleLanes([
+      ...effective,
+      ...faults.filter((one) => refusalOf(one) !== undefined),
+    ]);
     // A procedure counts by its steps.
     const active = effective.filter((fault) => !isProcedure(fault));
 
@@ -126,10 +131,13 @@ export class FaultEffects {
   #idleLanes(faults: readonly Fault[]): string[] {
     const lanes = new Set(faults.filter((fault) => !this.#wasPaused(fault)).map(({ lane }) => lane));
     if (this.#requirements.lanes === 'some' && lanes.size > 0) return [];
+    // A procedure that was started by hand stands for its entry, whose time may not have come.
+    const hasManualRun = faults.some((fault) => isProcedure(fault) && fault.lane.includes('hand'));
     const idle: string[] = [];
     for (let i = 0; i < this.#requirements.faults; i++) {
       const lane = `nemesis-${i}`;
-      if (lanes.has(lane)) continue;
+      if (lanes.has(lane) || (hasManualRun && !this.#faultLog.faults.some((one) => one.lane === lane)))
+        continue;
       idle.push(this.#explainIdleLane(lane));
     }
     return idle;
@@ -149,7 +157,7 @@ export class FaultEffects {
 
   #whyNoEffect(fault: Fault): string {
     if (isProcedure(fault) && fault.isIdle)
-      return `the procedure ${fault.description} always returned before its first step`;
+      return `the procedure ${fault.description} always ended before its first step`;
     return this.#wasPaused(fault) ? 'the workload was paused for the whole fault' : whyNeverActive(fault);
   }
 
@@ -161,26 +169,50 @@ export class FaultEffects {
   }
 }
 
-/** Names the procedures that took no step, and the actions of procedures that never succeeded. */
+/** Names the procedures that never completed although no fault was in their way, and the actions of modules that never succeeded. */
 function procedureCaveats(faults: readonly Fault[]): readonly OwnCaveat[] {
-  const neverDone = (all: readonly Fault[], nameOf: (fault: Fault) => string): readonly string[] =>
-    [...new Set(all.map(nameOf))].filter(
-      (name) => !all.some((one) => nameOf(one) === name && one.tookEffect === true),
-    );
-  const runs = faults.filter((fault) => isProcedure(fault) && fault.isUndone);
-  const actions = faults.filter(({ procedure, name }) => procedure !== undefined && name === 'do');
-  const idleRuns = neverDone(runs, ({ description }) => `the procedure ${description} took no step`);
-  const failedActions = neverDone(
-    actions,
-    (action) =>
-      `the action ${actionOf(action.parameters)} of the procedure ${action.procedure!.description} never succeeded`,
+  const runs = Map.groupBy(faults.filter(isProcedure), ({ description = '' }) => description);
+  const incomplete = [...runs].flatMap(([name, own]) => {
+    const refused = own.findLast((run) => refusalOf(run) !== undefined);
+    if (refused === undefined || own.some(hasCompleted)) return [];
+    const wasDisturbed = faults.some((fault) => isOutsideFault(fault) && fault.from <= refused.endTime!);
+    return wasDisturbed ? [] : neverCompletedCaveat(name, own.map(refusalOf).find(Boolean) ?? '');
+  });
+
+  // A script may test a condition with a command that fails.
+  const actions = Map.groupBy(
+    faults.filter(
+      ({ procedure, name, parameters }) =>
+        procedure !== undefined && name === 'do' && getOwnProperty(parameters, 'script') !== true,
+    ),
+    ({ parameters, procedure }) =>
+      `the action ${actionOf(parameters)} of the procedure ${procedure!.description} never succeeded`,
   );
-  return [...idleRuns, ...failedActions].map((reason) => ({
-    ...(idleRuns.includes(reason) ? { stance: 'scope' } : { stance: 'unchecked', remedy: ACTION_REMEDY }),
+  const failed = [...actions].filter(
+    ([, tries]) =>
+      !tries.some(({ tookEffect }) => tookEffect === true) &&
+      tries.some(({ procedure }) => refusalOf(procedure!) === undefined),
+  );
+  return [
+    ...incomplete,
+    ...failed.map(([reason]): OwnCaveat => ({
+      stance: 'unchecked',
+      remedy: ACTION_REMEDY,
+      cause: 'not-exercised',
+      part: reason,
+      reason,
+    })),
+  ];
+}
+
+export function neverCompletedCaveat(name: string, refusal: string): OwnCaveat {
+  return {
+    stance: 'unchecked',
     cause: 'not-exercised',
-    part: reason,
-    reason,
-  }));
+    part: `completion of ${name}`,
+    reason: `the procedure ${name} always gave up: ${refusal}`,
+    remedy: 'correct it or its entry, so that it can finish',
+  };
 }
 
 /** Whether a fault has failed while it started or ended, which may have left its nodes unusable. */

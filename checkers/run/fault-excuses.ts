@@ -8,6 +8,7 @@ import type { Json } from '../../history/op.ts';
 import type { Excuse } from '../caveats.ts';
 import { wasActive, type Fault } from './faults.ts';
 import { changesMembers, memberChangeExcuse } from './membership.ts';
+import { isProcedure, refusalOf } from './procedures.ts';
 
 /** Default time allowed for answering all final reads after the last heal, and again for the final write, in ms. */
 export const SETTLE_MS = 15_000;
@@ -17,7 +18,8 @@ const SETTLE_PER_JUMP = 3;
 /** Returns one excuse for each reason. */
 export function excusesOf(faults: readonly Fault[], settle = SETTLE_MS): readonly Excuse[] {
   const byReason = new Map<string, Excuse>();
-  for (const excuse of faults.filter(wasActive).flatMap((fault) => excuseOf(fault, settle) ?? [])) {
+  const ofFaults = faults.filter(wasActive).flatMap((fault) => excuseOf(fault, settle) ?? []);
+  for (const excuse of [...excusesOfProcedures(faults), ...ofFaults]) {
     const nodes = excuse.nodes && [
       ...new Set([...(byReason.get(excuse.reason)?.nodes ?? []), ...excuse.nodes]),
     ];
@@ -34,6 +36,34 @@ export const isDiskExcuse = ({ cause }: Excuse): boolean =>
 
 /** A cluster must serve its clients after a change of members, but need not after the other causes. */
 export const excusesStall = ({ cause }: Excuse): boolean => cause !== 'member-change';
+
+/** Only the latest run counts, because it may have repaired what an earlier one left. */
+function excusesOfProcedures(faults: readonly Fault[]): readonly Excuse[] {
+  const run = faults.findLast((fault) => isProcedure(fault) && fault.tookEffect === true);
+  if (run === undefined) return [];
+  const stopped = getOwnProperty(run.evidence, 'stopped');
+  const subject = `the procedure ${run.description}`;
+  if (refusalOf(run) !== undefined)
+    return [
+      {
+        stance: 'scope',
+        cause: 'gave-up',
+        reason: `${subject} gave up`,
+        remedy: 'make it retry or roll back',
+      },
+    ];
+  if (!isList(stopped)) return [];
+  const reason = `${subject} left a server stopped`;
+  return [
+    {
+      stance: 'scope',
+      cause: 'node-down',
+      nodes: stopped.map(String),
+      reason,
+      remedy: 'make it start that again',
+    },
+  ];
+}
 
 function excuseOf(fault: Fault, settle: number): Excuse | null {
   const { name, mayHalt, isIdle } = fault;

@@ -71,13 +71,14 @@ export class FinalOmissions {
     return excuse !== undefined;
   }
 
-  /** Returns whether a `flip` has hit every node, so that the whole system may halt. */
-  excusesAll(): boolean {
-    const excuse = this.#isAllDamaged
-      ? this.#excuses.find(({ cause }) => cause === 'damaged-data')
-      : undefined;
-    if (excuse !== undefined) this.#add(excuse, 'recovery');
-    return excuse !== undefined;
+  /** Returns why the whole system may halt: a `flip` has hit every node, or a procedure has left it to its operator. */
+  excuseOfAll(): string | undefined {
+    const excuse = this.#excuses.find(
+      ({ cause }) => cause === 'gave-up' || (cause === 'damaged-data' && this.#isAllDamaged),
+    );
+    if (excuse === undefined) return undefined;
+    this.#add(excuse, 'recovery');
+    return excuse.cause === 'gave-up' ? excuse.reason : 'the data of every node was damaged';
   }
 
   /** Lists why final operations that never succeeded are no stall. */

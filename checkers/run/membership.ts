@@ -71,7 +71,10 @@ export function memberChangeExcuse({ name, parameters }: Pick<Fault, 'name' | 'p
     ? {
         ...excuse,
         reason: `the action ${actionOf(parameters)} changes the members`,
-        remedy: 'run without that action',
+        remedy:
+          getOwnProperty(parameters, 'procedure') === undefined
+            ? 'run without that action'
+            : 'also test the system without the procedure',
       }
     : { ...excuse, reason: 'a member was replaced', remedy: `run without \`${name}\`` };
 }

@@ -24,7 +24,20 @@ export const isProcedure = ({ name }: Fault): boolean => name === 'procedure';
 export const findFailedProcedure = (faults: readonly Fault[]): Fault | undefined =>
   faults.find((fault) => isProcedure(fault) && fault.outcome === 'stopped' && !fault.isUndone);
 
-const isOutsideFault = (fault: Fault): boolean =>
+/** Returns why a run of a procedure has given up, if it has. */
+export function refusalOf(fault: Fault): string | undefined {
+  const reason = isProcedure(fault) ? getOwnProperty(fault.evidence, 'gaveUp') : undefined;
+  return typeof reason === 'string' ? reason : undefined;
+}
+
+export const hasCompleted = (run: Fault): boolean =>
+  run.isUndone && refusalOf(run) === undefined && getOwnProperty(run.evidence, 'abandoned') !== true;
+
+/** Names a fault. An action of a procedure has the name of its step. */
+export const stepNameOf = ({ name, parameters }: Pick<Fault, 'name' | 'parameters'>): string =>
+  name === 'do' && procedureOf(parameters) !== undefined ? actionOf(parameters) : name;
+
+export const isOutsideFault = (fault: Fault): boolean =>
   fault.procedure === undefined && !isProcedure(fault) && wasActive(fault) && !fault.isIdle;
 
 /** Returns the steps in the order of their beginnings. */

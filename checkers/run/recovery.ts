@@ -184,8 +184,9 @@ export class RecoveryChecker implements Checker {
   finish(): CheckResult {
     const omissions = new FinalOmissions(this.#finalChecks, this.#faults.faults);
     const result = this.#withCitedOperations(this.#judge(omissions));
-    if (result.verdict !== 'valid' && omissions.excusesAll()) {
-      const summary = 'the system need not recover, because the data of every node was damaged';
+    const excuse = result.verdict === 'valid' ? undefined : omissions.excuseOfAll();
+    if (excuse !== undefined) {
+      const summary = `the system need not recover, because ${excuse}`;
       return withCaveats(
         { checker: 'recovery', ...valid(null), summary, details: result.details },
         omissions.all,

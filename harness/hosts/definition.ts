@@ -34,6 +34,8 @@ export interface HostDefinition {
   readonly sharesNetwork?: true;
   /** Whether nodes can run from container images, and the sandbox inside a container (`programs/containers/place.ts`). */
   readonly runsImages?: true;
+  /** Set if a procedure can be a script. */
+  readonly runsScripts?: true;
   /** Set if the host runs fewer nodes than a system may have. */
   readonly maxNodes?: number;
   readonly faults: readonly FaultName[];

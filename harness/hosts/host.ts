@@ -52,6 +52,8 @@ export interface HostOptions {
    */
   readonly onWaiting?: (node: NodeId, end: ProcessEnd, isByPolicy: boolean) => void;
   readonly onRestarted?: (node: NodeId) => void;
+  /** Called when a step of a procedure has stopped a server. `onRestarted` follows if one starts it again. */
+  readonly onStopped?: (node: NodeId) => void;
   /** Called before a start replaces one of the program's `files` that has changed since the previous start. */
   readonly onOverwrite?: (file: string) => void;
   /** Called with what the verdict should say about the host, at the latest while it stops. */

@@ -84,7 +84,7 @@ export class RunningCheck {
       .filter((result) => !isInapplicable(result, this.#requestedChecks))
       .map((result) => requireComparisons(result, this.#requestedChecks.includes(result.checker)));
     const answered = this.#isRun ? withWrongAnswers(results, this.#caveats.thrown) : results;
-    const judged = withoutFalseAlarms(this.#caveats.addTo(answered));
+    const judged = afterGivingUp(withoutFalseAlarms(this.#caveats.addTo(answered)));
     // A run that has stopped at its violation had no time to check everything.
     const isCutShort = this.#endedEarly && results.some(({ verdict }) => verdict === 'invalid');
     const isWaived = ({ stance, cause }: Caveat): boolean =>
@@ -95,6 +95,14 @@ export class RunningCheck {
     // The cast is safe: the details are JSON, but zod gives them another type.
     return applyStances(checks) as RunVerdict['checks'];
   }
+}
+
+/** A system that a procedure has left to its operator may answer no final read. Other seeds can check what needs one. */
+function afterGivingUp(checks: readonly CheckResult[]): readonly CheckResult[] {
+  if (!checks.some(({ caveats }) => caveats?.some(({ cause }) => cause === 'gave-up'))) return checks;
+  return checks.map((check) =>
+    check.verdict === 'unknown' && check.lacksOperations ? { ...check, unknownClass: 'unchecked' } : check,
+  );
 }
 
 /** Some checks are added to every run, and appear only if they had something to say. */

@@ -274,9 +274,7 @@ describe('nemesis', () => {
   });
 
   test('more than 100 faults are rejected', () => {
-    expect(problemsWithFault('{ fault: pause },'.repeat(101))).toMatchInlineSnapshot(
-      `"a plan"`,
-    );
+    expect(problemsWithFault('{ fault: pause },'.repeat(101))).toMatchInlineSnapshot(`"a plan"`);
   });
 
   test('a crash may have a duration of 0', () => {

@@ -1,7 +1,8 @@
 /** Finds the procedures of a plan, and the faults for which their host must prepare. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { Effect, NemesisEntry } from '../../nemesis/faults/index.ts';
+import { callOf, type ProcedureCall } from '../../nemesis/faults/procedure.ts';
 import { sourceFiles } from '../../platform/node/modules/source-files.ts';
 import { hosts, type HostName } from '../hosts/registry.ts';
 
@@ -27,8 +28,25 @@ export interface PlannedFaults {
   readonly schedule?: readonly { readonly effect: Effect }[] | undefined;
 }
 
-export function procedureModulesOf({ nemesis = [], schedule = [] }: PlannedFaults): readonly string[] {
-  return modulesOf([...nemesis, ...schedule.map(({ effect }) => effect)]);
+/** Returns whether a procedure is a file other than a module of JavaScript or TypeScript. */
+export function isScript(module: string): boolean {
+  return !/\.[cm]?[jt]s$/.test(module) && statSync(module, { throwIfNoEntry: false })?.isFile() === true;
+}
+
+export const scriptsOf = (plan: PlannedFaults): readonly string[] =>
+  procedureModulesOf(plan).filter(isScript);
+
+/** Returns each procedure with the arguments of its first entry. */
+export function procedureCallsOf({ nemesis = [], schedule = [] }: PlannedFaults): readonly ProcedureCall[] {
+  const calls = [...nemesis, ...schedule.map(({ effect }) => effect)].flatMap((one) =>
+    one.fault === 'procedure' ? callOf(one) : [],
+  );
+  return calls.filter((call) => call === calls.find(({ module }) => module === call.module));
+}
+
+/** Includes the scripts. */
+export function procedureModulesOf(plan: PlannedFaults): readonly string[] {
+  return procedureCallsOf(plan).map(({ module }) => module);
 }
 
 /**
@@ -72,6 +90,7 @@ export function faultsOfProcedures(
 }
 
 export function possibleFaultsOf(module: string): readonly PossibleFault[] {
+  if (isScript(module)) return [];
   const source = sourceFiles([module])
     .map((file) => readFileSync(file, 'utf8'))
     .join('\n');

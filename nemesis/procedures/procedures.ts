@@ -40,7 +40,7 @@ export class Procedures implements ProcedureTurns {
 
         const seed = effect.seed ?? subSeed(support.seed, `procedure/${this.#runCount++}`);
         const random = createRandom(seed, context.branching);
-        const run = new ProcedureRun({ name: effect.about, procedure, lane, context, random });
+        const run = new ProcedureRun({ effect, procedure, lane, context, random });
         const ended = new AbortController();
         void this.#limit(run, support, context, ended.signal);
         await perform(run).finally(() => ended.abort('over'));
@@ -55,7 +55,7 @@ export class Procedures implements ProcedureTurns {
     return turn;
   }
 
-  /** Gives a run up if the experiment is aborted, or if it outlasts the other faults by the stall limit. */
+  /** Ends a run if the experiment is aborted, or if it outlasts the other faults by the stall limit. */
   async #limit(
     run: ProcedureRun,
     { abortSignal, stallLimit }: ProcedureSupport,
@@ -70,6 +70,6 @@ export class Procedures implements ProcedureTurns {
     await clock.sleepUntil(clock.now() + stallLimit, signal);
 
     if (abortSignal.aborted) run.abandon();
-    else if (!ended.aborted) run.giveUp(stallLimit);
+    else if (!ended.aborted) run.timeOut(stallLimit);
   }
 }

@@ -5,11 +5,14 @@
 import { getOwnProperty, isList, isObject } from '../../history/json.ts';
 import type { Json, NodeId } from '../../systems/contract.ts';
 import { owningNodeId } from '../among.ts';
+import type { Effect } from '../faults/index.ts';
+import type { ProcedureEffect } from '../faults/procedure.ts';
 import { errorText } from '../holds.ts';
 import type { ActionValues } from '../host.ts';
 import { Lane, type LaneContext, type LaneProcedureRun, type NemesisRecord } from '../lane.ts';
 import type { Random } from '../random.ts';
 import type { ProcedureTools } from './contract.ts';
+import { runScript } from './script.ts';
 import type { FaultRequest, LoadedProcedure } from './support.ts';
 
 /** A call of a tool takes at least this long, or a loop of calls would stop a virtual clock. */
@@ -22,12 +25,14 @@ const RANDOM_RESOLUTION = 2 ** 30;
 const never = <T>(): Promise<T> => new Promise(() => {});
 
 interface RunOptions {
-  readonly name: string;
-  readonly procedure: LoadedProcedure;
+  readonly effect: ProcedureEffect;
+  readonly procedure: LoadedProcedure | 'script';
   readonly lane: string;
   readonly context: LaneContext;
   readonly random: Random;
 }
+
+type ActionEffect = Extract<Effect, { fault: 'do' }>;
 
 /** A fault or an action of the procedure. */
 interface Part {
@@ -40,13 +45,15 @@ interface Part {
 
 export class ProcedureRun implements LaneProcedureRun {
   failure: string | undefined;
+  refusal: string | undefined;
+  hasCompleted = false;
   partCount = 0;
   readonly #options: RunOptions;
   readonly #over = new AbortController();
   /** By the number of their lane. */
   readonly #parts = new Map<number, Part>();
-  /** Has the stack of the latest call of a tool. */
-  #latestCall: Error | undefined;
+  /** Returns the line of the latest call of a tool, or of a script's latest step. */
+  #latestPlace: (() => string) | undefined;
   #openCallCount = 0;
   /** An error of the harness in the lane of a part. */
   #laneFailure: { readonly error: unknown } | undefined;
@@ -60,13 +67,7 @@ export class ProcedureRun implements LaneProcedureRun {
     const { signal } = this.#over;
     if (!signal.aborted) {
       const over = new Promise((resolve) => signal.addEventListener('abort', resolve));
-      (async () => procedure.run(this.#tools()))().then(
-        () => this.abandon(),
-        (error: unknown) => {
-          const text = error instanceof Error ? `${error.name}: ${error.message}` : errorText(error);
-          this.#fail(`threw ${text}`, error);
-        },
-      );
+      void (procedure === 'script' ? this.#runScript() : this.#runModule(procedure));
       await over;
     }
 
@@ -78,19 +79,59 @@ export class ProcedureRun implements LaneProcedureRun {
     this.#over.abort('over');
   }
 
-  giveUp(limit: number): void {
-    const wait = this.#openCallCount > 0 ? '' : ', and waits for something other than its tools';
-    this.#fail(`had not ended ${limit / 1000} s after the other faults were healed${wait}`, this.#latestCall);
+  timeOut(limit: number): void {
+    const { procedure, effect } = this.#options;
+    const isWaiting = this.#openCallCount > 0 || procedure === 'script';
+    const wait = isWaiting ? '' : ', and waits for something other than its tools';
+    this.#fail(
+      `had not ended ${limit / 1000} s after the other faults were healed${wait}`,
+      this.#latestPlace?.() ?? (procedure === 'script' ? effect.about : procedure.placeOf(undefined)),
+    );
   }
 
-  #fail(predicate: string, origin: unknown): void {
-    if (!this.#over.signal.aborted)
-      this.failure = `${predicate} (${this.#options.procedure.placeOf(origin)})`;
+  #fail(predicate: string, place: string): void {
+    if (!this.#over.signal.aborted) this.failure = `${predicate} (${place})`;
     this.abandon();
   }
 
-  #tools(): ProcedureTools {
-    const { procedure, context, random } = this.#options;
+  #finish(refusal: string | undefined): void {
+    if (this.#over.signal.aborted) return;
+    this.refusal = refusal;
+    this.hasCompleted = refusal === undefined;
+    this.abandon();
+  }
+
+  async #runModule(procedure: LoadedProcedure): Promise<void> {
+    try {
+      await procedure.run(this.#tools(procedure));
+      this.#finish(this.partCount > 0 ? undefined : 'returned before its first step');
+    } catch (error) {
+      // A bundle has its own copy of the class.
+      if (error instanceof Error && error.name === 'Refused')
+        return this.#finish(`${error.message} (${procedure.placeOf(error)})`);
+      const text = error instanceof Error ? `${error.name}: ${error.message}` : errorText(error);
+      this.#fail(`threw ${text}`, procedure.placeOf(error));
+    }
+  }
+
+  async #runScript(): Promise<void> {
+    const { effect, context, random, lane } = this.#options;
+    const step = (run: string, node: NodeId | undefined, command: string, act: () => Promise<Json>) => {
+      this.#latestPlace = () => run;
+      const about = node === undefined ? run : `${run} on ${node}`;
+      const target = node ?? context.host.nodes[0]!;
+      return this.#runAction({ fault: 'do', about, nodes: [target], run }, command, act);
+    };
+    const fail = (predicate: string, line: string): void => this.#fail(predicate, line);
+    try {
+      this.#finish(await runScript(effect, { context, random, lane, step, fail, signal: this.#over.signal }));
+    } catch (error) {
+      fail(`could not be run: ${errorText(error)}`, effect.about);
+    }
+  }
+
+  #tools(procedure: LoadedProcedure): ProcedureTools {
+    const { context, random } = this.#options;
     const { host, clock } = context;
     return {
       nodes: [...host.nodes],
@@ -125,12 +166,13 @@ export class ProcedureRun implements LaneProcedureRun {
     const { clock } = this.#options.context;
     const { signal } = this.#over;
     if (signal.aborted) return never();
-    const origin = (this.#latestCall = new Error());
+    const origin = new Error();
+    const place = (this.#latestPlace = () => (this.#options.procedure as LoadedProcedure).placeOf(origin));
     let work: () => Promise<T>;
     try {
       work = prepare();
     } catch (error) {
-      this.#fail(`called \`${tool}\` wrongly: ${errorText(error)}`, origin);
+      this.#fail(`called \`${tool}\` wrongly: ${errorText(error)}`, place());
       return never();
     }
 
@@ -157,11 +199,21 @@ export class ProcedureRun implements LaneProcedureRun {
 
   async #act(run: string, node: NodeId, values: ActionValues): Promise<Json> {
     const effect = { fault: 'do', about: `${run} on ${node}`, nodes: [node], run, values } as const;
-    const { value, error } = await this.#step(run, node, () => this.#begin({ effect, duration: 0 }).ended);
+    const { value, error } = await this.#runAction(effect, run);
     const of = (part: string): Json | undefined =>
       getOwnProperty(getOwnProperty(getOwnProperty(value, 'evidence'), part), node);
     if (getOwnProperty(value, 'observed') === true) return of('answers') ?? null;
     throw new Error(`${effect.about} failed: ${String(error ?? of('errors') ?? of('idle'))}`);
+  }
+
+  /** `act` replaces the host's own actions. */
+  #runAction(effect: ActionEffect, command: string, act?: () => Promise<Json>): Promise<NemesisRecord> {
+    const node = effect.nodes[0]!;
+    return this.#step(effect.run, node, () => {
+      const end = this.#options.context.host.operator?.beginStep(owningNodeId(node), command);
+      const { ended } = this.#begin({ effect, duration: 0 }, act);
+      return end === undefined ? ended : ended.finally(end);
+    });
   }
 
   async #inject(request: FaultRequest): Promise<() => Promise<void>> {
@@ -177,7 +229,12 @@ export class ProcedureRun implements LaneProcedureRun {
     if (isList(targets) && targets.length > 0) node = String(targets[0]);
     const heal = async (): Promise<void> => {
       const isActive = [...this.#parts.values()].includes(part);
-      const end = (): Promise<NemesisRecord> => (part.heal(), part.ended);
+      const end = (): Promise<NemesisRecord> => {
+        // This is how a module starts a server that one of its actions has stopped.
+        if (fault === 'shutdown') this.#options.context.host.operator?.setStopped(owningNodeId(node), false);
+        part.heal();
+        return part.ended;
+      };
       const { error: reason } = await (isActive ? this.#step(`end ${fault}`, node, end) : part.ended);
       if (reason !== undefined) throw new Error(`${fault} could not be healed: ${reason}`);
     };
@@ -195,8 +252,8 @@ export class ProcedureRun implements LaneProcedureRun {
     return result;
   }
 
-  #begin(request: FaultRequest): Part {
-    const { name: procedure, lane: parent, context, random } = this.#options;
+  #begin(request: FaultRequest, act?: () => Promise<Json>): Part {
+    const { effect, lane: parent, context, random } = this.#options;
     let number = 1;
     while (this.#parts.has(number)) number++;
 
@@ -206,6 +263,7 @@ export class ProcedureRun implements LaneProcedureRun {
     const started = new Promise<NemesisRecord>((resolve) => (onStarted = resolve));
     const lane = new Lane(0, {
       ...context,
+      ...(act && { host: { ...context.host, act } }),
       time: context.time + OVERTIME_MS,
       signal: this.#over.signal,
       calm: undefined,
@@ -215,7 +273,8 @@ export class ProcedureRun implements LaneProcedureRun {
       record(given) {
         const value = {
           ...(isObject(given.value) && given.value),
-          procedure,
+          procedure: effect.about,
+          ...(act && given.type === 'invoke' && { script: true, changesMembers: false }),
           ...(healing.signal.aborted && given.type === 'invoke' && { step: true }),
         };
         context.record((last = { ...given, process: `${parent}.${number}`, value }));

@@ -20,8 +20,8 @@ export interface LoadedProcedure {
 }
 
 export interface ProcedureSupport {
-  /** By the path of the module. */
-  readonly modules: ReadonlyMap<string, LoadedProcedure>;
+  /** By the path of the module. A script needs no loading. */
+  readonly modules: ReadonlyMap<string, LoadedProcedure | 'script'>;
   /** How long a procedure may go on after the other faults of a run were healed, in ms. */
   readonly stallLimit: number;
   /** The source of `random` for a scheduled procedure that has no seed of its own. */

@@ -33,6 +33,10 @@ export class Processes {
     return this.#findPids().filter((pid) => !areAllThreadsInStates(pid, ENDED_STATES));
   }
 
+  filter(isKept: (pid: number) => boolean): Processes {
+    return new Processes(() => this.#findPids().filter(isKept));
+  }
+
   /** Resolves when every thread of every process has stopped. */
   stop(): Promise<void> {
     return this.#signalUntilDone('SIGSTOP', (pid) => areAllThreadsInStates(pid, STOPPED_STATES));

@@ -2,6 +2,7 @@
 import type { HealthLog, Impairment, Period } from './health.ts';
 import { findMajority, type Cluster, type NodePair } from './majority.ts';
 
+type Health = Pick<HealthLog, 'impairments' | 'leaderships' | 'memberChange'>;
 type TimeExcuse = 'clients' | 'leader';
 
 interface Epoch {
@@ -33,7 +34,7 @@ export class Epochs {
   /** Both their beginnings and their ends ascend. They may overlap. */
   readonly #healthyPeriods: readonly HealthyPeriod[];
 
-  constructor(log: HealthLog, cluster: Cluster, start: number) {
+  constructor(log: Health, cluster: Cluster, start: number) {
     const epochs = (this.#epochs = epochsOf(log, cluster, start));
     this.#healthyPeriods = epochs.flatMap(({ healthy }, at) => {
       const next = epochs[at + 1];
@@ -96,7 +97,7 @@ const countedUntil = ({ from, excuse, countedBefore }: Epoch, time: number): num
   countedBefore + (excuse === undefined ? time - from : 0);
 
 /** The first epoch begins at `start`, in ns. */
-function epochsOf(log: HealthLog, cluster: Cluster, start: number): readonly Epoch[] {
+function epochsOf(log: Health, cluster: Cluster, start: number): readonly Epoch[] {
   const states = statesOf(log, cluster, start);
   const nodeCount = cluster.kinds.flat().length;
   const epochs: Epoch[] = [];
@@ -132,11 +133,7 @@ function epochsOf(log: HealthLog, cluster: Cluster, start: number): readonly Epo
   return epochs;
 }
 
-function statesOf(
-  { impairments, leaderships }: HealthLog,
-  cluster: Cluster,
-  start: number,
-): readonly State[] {
+function statesOf({ impairments, leaderships }: Health, cluster: Cluster, start: number): readonly State[] {
   const all = cluster.kinds.flat();
   const active = new Set<Impairment>();
   // A node may lead until it says otherwise.

@@ -25,6 +25,8 @@ export interface Impairment extends Period {
   stopsClock: 'no' | 'always' | 'if leading';
   /** Set if it is the effect of a fault. */
   readonly fault?: Fault;
+  /** Set if a procedure has caused it. */
+  readonly isPlanned?: boolean;
 }
 
 export interface Leadership {
@@ -34,7 +36,7 @@ export interface Leadership {
 }
 
 const CLIENTS = 'clients';
-const DOWN_EVENTS = ['node.exited', 'node.halted', 'node.waiting'];
+const DOWN_EVENTS = ['node.exited', 'node.halted', 'node.waiting', 'node.stopped'];
 const DOWN_STATES: readonly (Json | undefined)[] = ['exited', 'halted'];
 
 /** A target is a node, or one of its processes as `NODE.PROCESS`. */
@@ -101,7 +103,7 @@ export class HealthLog {
   #updateFault(fault: Fault, time: number): void {
     if (!this.#ofFaults.has(fault)) {
       if (fault.outcome !== 'starting' || isProcedure(fault)) return;
-      this.#ofFaults.set(fault, this.#begin(time, { fault }));
+      this.#ofFaults.set(fault, this.#begin(time, { fault, isPlanned: fault.procedure !== undefined }));
     }
     const impairment = this.#ofFaults.get(fault)!;
     if (fault.outcome === 'starting') return;
@@ -140,7 +142,8 @@ export class HealthLog {
 
   #recordHostEvent({ f, node, value, time }: Op): void {
     if (node === undefined) return;
-    if (DOWN_EVENTS.includes(f) || f === 'node.restarted') this.#setDown(node, f !== 'node.restarted', time);
+    if (DOWN_EVENTS.includes(f) || f === 'node.restarted')
+      this.#setDown(node, f !== 'node.restarted', time, f === 'node.stopped');
     if (f !== 'node.status') return;
 
     this.namedNodes.add(node);
@@ -159,10 +162,10 @@ export class HealthLog {
     }
   }
 
-  #setDown(node: string, isDown: boolean, time: number): void {
+  #setDown(node: string, isDown: boolean, time: number, isPlanned = false): void {
     const current = this.#downNodes.get(node);
     if (isDown && current === undefined) {
-      this.#downNodes.set(node, this.#begin(time, { nodes: [node] }));
+      this.#downNodes.set(node, this.#begin(time, { nodes: [node], isPlanned }));
       this.#setLeading(node, false, time);
     } else if (!isDown && current !== undefined) {
       current.until = time;

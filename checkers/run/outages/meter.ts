@@ -3,8 +3,12 @@
  * majority stayed healthy (`epochs.ts`). It is measured for all writes together, and for those of each key (`keys.ts`).
  */
 import { ProcessMap } from '../../../history/by-process.ts';
+import { getOwnProperty } from '../../../history/json.ts';
 import { CAS_MISMATCH_ERROR, isClientOp, NOT_AWAITED, type Op } from '../../../history/op.ts';
 import { isWriteOp } from '../reads.ts';
+import type { Fault } from '../faults.ts';
+import { isProcedure } from '../procedures.ts';
+import type { MeasuredRun } from './downtime.ts';
 import { Epochs, type LeftOutReason } from './epochs.ts';
 import { HealthLog, type Period } from './health.ts';
 import { KeyWaits } from './keys.ts';
@@ -23,6 +27,8 @@ export type MeasuredOutage = {
   readonly majority: readonly string[];
   /** Set if it concerns only the writes of this key. */
   readonly key?: string;
+  /** Set if it is the downtime of this procedure. */
+  readonly procedure?: string;
   /** Set if all its writes went to faulty nodes: the most ms for which one of them waited. */
   readonly waitAtFaultyNode?: number;
 };
@@ -71,6 +77,10 @@ export class OutageMeter {
   readonly #keys: KeyWaits | undefined;
   readonly #limit: number;
   readonly #roundStarts: number[] = [];
+  /** When a write first succeeded that was invoked after each run of a procedure. */
+  readonly #resumptions = new Map<Fault, number>();
+  #unresumedRuns: readonly Fault[] = [];
+  #hasFinalWrite = false;
   #writeCount = 0;
   /** The time of the first write after each op that may have changed the health. */
   #firstWrites: number[] = [];
@@ -102,8 +112,13 @@ export class OutageMeter {
       if (op.process === 'runner' && op.f === 'ended-early')
         this.#earlyEnd = { time: op.time, gap: this.#all.currentGap };
       if (op.process === 'runner' && op.f === 'round') this.#roundStarts.push(op.time);
+      if (op.process === 'runner' && op.f === 'final-write')
+        this.#hasFinalWrite = getOwnProperty(op.value, 'outcome') === 'ok';
       this.#mayHaveChanged = true;
-      return this.health.push(op);
+      this.health.push(op);
+      if (op.f === 'procedure.stop')
+        this.#unresumedRuns = this.#endedRuns.filter((run) => !this.#resumptions.has(run));
+      return;
     }
     if (this.#cluster === undefined && op.node !== undefined) this.health.namedNodes.add(op.node);
     if (op.type !== 'invoke') this.#complete(op);
@@ -129,6 +144,47 @@ export class OutageMeter {
     this.#all.complete(write, op.time, outcome);
     this.#keys?.complete(write, op.time, outcome);
     this.#loadEnd = op.time;
+    if (outcome !== 'served' || this.#unresumedRuns.length === 0) return;
+    for (const run of this.#unresumedRuns)
+      if (run.endTime! <= write.from) this.#resumptions.set(run, op.time);
+    this.#unresumedRuns = this.#unresumedRuns.filter((run) => !this.#resumptions.has(run));
+  }
+
+  get #endedRuns(): readonly Fault[] {
+    return this.health.faultLog.faults.filter((fault) => isProcedure(fault) && fault.outcome === 'stopped');
+  }
+
+  /** Measures the downtime of each run of a procedure (`downtime.ts`). */
+  measureRuns(): readonly MeasuredRun[] {
+    const runs = this.#endedRuns;
+    if (runs.length === 0) return [];
+    const { leaderships, memberChange } = this.health;
+    const impairments = this.health.impairments.filter(({ isPlanned }) => isPlanned !== true);
+    const epochs = new Epochs({ impairments, leaderships, memberChange }, this.cluster, this.#start ?? 0);
+    const all = this.#all;
+    const gaps = gapsOf(all).map((gap) => ({ gap, ...periodOf(gap) }));
+
+    return runs.map((run) => {
+      const period = { from: run.from, until: this.#resumptions.get(run) ?? Infinity };
+      const stretches = gaps
+        .filter(({ from, until }) => from < period.until && period.from < until)
+        .flatMap(({ gap }) => all.stretchesOf(gap, period));
+      const downtimes = stretches.map(({ from, until, waits }) => ({
+        from,
+        until,
+        ms: epochs.partsOf({ from, until }).reduce((sum, [ns, reason]) => sum + (reason ? 0 : ns), 0) / 1e6,
+        first: waits.reduce((first, { write }) => Math.min(first, write.index), Infinity),
+        last: waits.reduce((last, { write }) => Math.max(last, write.index), 0),
+        majority: [],
+        procedure: run.description ?? '',
+      }));
+      return {
+        run,
+        downtime: longestOf(downtimes),
+        msWithFaults: stretches.reduce((most, { from, until }) => Math.max(most, (until - from) / 1e6), 0),
+        isUnserved: period.until === Infinity && all.currentGap.length > 0 && !this.#hasFinalWrite,
+      };
+    });
   }
 
   /** Drops the writes and faults of the outages that are over, so that repeated measurements of a running system stay cheap. */

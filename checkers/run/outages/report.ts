@@ -63,13 +63,20 @@ function rankedOutages({ outages, keyOutages }: Measurement, limit = Infinity): 
   );
 }
 
+/** The downtime of a procedure is listed only if it exceeds the limit. */
 export function outageDetails(
   measurement: Measurement,
   health: HealthLog,
   { limit, cluster, loss }: OutageOptions,
+  downtimes: readonly MeasuredOutage[] = [],
 ): OutageDetails {
   const { wasAsked, lastingRounds } = measurement;
-  const longest = rankedOutages(measurement, limit).slice(0, MAX_OUTAGES);
+  const longest = [
+    ...rankedOutages(measurement, limit),
+    ...downtimes.filter(({ ms }) => ms > (limit ?? Infinity)),
+  ]
+    .sort((a, b) => b.ms - a.ms)
+    .slice(0, MAX_OUTAGES);
   const leftOut = Object.entries(measurement.leftOut).filter(([, ms]) => ms >= MIN_LEFT_OUT_MS);
   const faults = longest.length === 0 ? [] : faultsWithLeaders(health, cluster?.leaderRole !== DEFAULT_ROLE);
   return {
@@ -131,6 +138,11 @@ export function judgeOutages(
   const allowed = `require.outage allows ${formatOutageLength(limit)}`;
   const excessIfTolerating = (tolerates: number): MeasuredOutage | undefined =>
     rankedOutages(meter.measure({ ...cluster, tolerates }), limit).find(({ ms }) => ms > limit);
+
+  if (longest?.procedure !== undefined) {
+    const summary = `downtime of ${formatOutageLength(longest.ms)}: no write succeeded during or after the procedure ${longest.procedure}; ${allowed}`;
+    return { ...INVALID, summary, anomalies: [{ kind: 'downtime', summary }] };
+  }
 
   // The healthy nodes were never asked if all clients were kept waiting by the others.
   const isUnasked = ({ waitAtFaultyNode = 0 }: MeasuredOutage): boolean => waitAtFaultyNode > limit;

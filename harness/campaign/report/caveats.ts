@@ -1,5 +1,6 @@
 /** The caveats of a campaign: those of its seeds, added up, and those of the campaign as a whole. */
 import { describeCaveat, isGap, isOmission, type Caveat } from '../../../checkers/caveats.ts';
+import { neverCompletedCaveat } from '../../../checkers/run/fault-effects.ts';
 import { formatWithCommas, plural } from '../../../history/wording.ts';
 import type { FailureGroup } from './failures.ts';
 import type { Exposure } from './history/course.ts';
@@ -14,7 +15,7 @@ export interface CaveatFields {
   readonly failures: readonly FailureGroup[];
   readonly unknowns: readonly FailureGroup[];
   readonly tests?: unknown;
-  readonly exposure?: Pick<Exposure, 'steps' | 'lastingRounds'> | undefined;
+  readonly exposure?: Pick<Exposure, 'steps' | 'lastingRounds' | 'procedures'> | undefined;
   readonly drawsLastingFaults?: boolean | undefined;
   readonly uncheckedInvariants?:
     | readonly { readonly name: string; readonly fields: readonly string[] }[]
@@ -41,7 +42,10 @@ export function withCampaignCaveats<Report extends CaveatFields>(
   const ofSeeds = sumCaveats(
     counted.filter(
       ({ seeds, cause, part }) =>
-        seeds !== undefined && cause !== 'no-faults' && !(part === 'outage' && report.drawsLastingFaults),
+        seeds !== undefined &&
+        cause !== 'no-faults' &&
+        !part?.startsWith('completion of ') &&
+        !(part === 'outage' && report.drawsLastingFaults),
     ),
   ).filter((caveat) => !isGap(caveat) || caveat.seeds >= report.tally.valid + (report.tally.known ?? 0));
   const leftOut = ofSeeds.filter(isOmission);
@@ -83,6 +87,10 @@ export function caveatsOfWhole(report: CaveatFields): readonly Caveat[] {
 
   if (tally.faultless === tally.seeds - tally.crashed - tally.hung)
     caveats.push({ check: 'faults', stance: 'scope', cause: 'not-exercised', reason: NO_FAULTS_TEXT });
+
+  for (const { name, completed, refusal } of report.exposure?.procedures ?? [])
+    if (completed === 0 && refusal !== null && failures.length === 0)
+      caveats.push({ check: 'non-vacuity', ...neverCompletedCaveat(name, refusal) });
 
   const spared = report.exposure?.steps?.filter(({ faults }) => faults.length === 0) ?? [];
   if (spared.length > 0 && failures.length === 0) {

@@ -134,6 +134,21 @@ export const campaignReportSchema = z.object({
         )
         .readonly()
         .optional(),
+      procedures: z
+        .array(
+          z.object({
+            name: z.string(),
+            completed: wholeNumber,
+            gaveUp: wholeNumber,
+            unservedAfterCompleting: wholeNumber,
+            unservedAfterGivingUp: wholeNumber,
+            refusal: z.string().nullable(),
+            downtime: z.number(),
+            downtimeWithFaults: z.number(),
+          }),
+        )
+        .readonly()
+        .optional(),
       outages: z
         .array(z.object({ fault: z.string(), ms: z.number(), seed: z.number().optional() }))
         .readonly()

@@ -95,8 +95,16 @@ function describeGap(name: Name, { base, faults }: SearchSpace): readonly [gap: 
   if (name.startsWith('operation '))
     return [`no \`${subject}\` succeeded`, 'run the plan once, and look at its errors in the history'];
   const isNeverDrawn = subject in (own?.actions ?? {}) && !faults?.dense?.actions.includes(subject);
+  // It may be a step, such as a promotion or a rollback, which does harm at any other time.
+  if (isNeverDrawn && faults?.hasProcedures === true)
+    return [
+      `the action \`${subject}\` never succeeded`,
+      `run more seeds, if a procedure needs \`${subject}\` only after a fault`,
+    ];
   return [
     `the action \`${subject}\` never succeeded`,
-    isNeverDrawn ? 'add it to `explore.actions`' : 'run more seeds, or try the fault `do` in a single run',
+    isNeverDrawn
+      ? `add \`${subject}\` to \`explore.actions\``
+      : 'run more seeds, or try the fault `do` in a single run',
   ];
 }

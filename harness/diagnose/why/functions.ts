@@ -25,7 +25,9 @@ export async function failingFunctions<Case extends BranchableCase>(
   let attempts = 0;
   const futile = { neighbours: 0, attempts: 0 };
   const isOpen = (): boolean =>
-    failureOnlyFunctions.length > 0 && futile.neighbours < FUTILE.neighbours && futile.attempts < FUTILE.attempts;
+    failureOnlyFunctions.length > 0 &&
+    futile.neighbours < FUTILE.neighbours &&
+    futile.attempts < FUTILE.attempts;
   const nextNeighbour = (): Case => {
     // Most neighbours have faults too, so that the code which handles any fault does not stand out.
     const kind = attempts++ % 3;
@@ -42,7 +44,9 @@ export async function failingFunctions<Case extends BranchableCase>(
       futile.attempts++;
       if (run?.outcome !== 'passed' || run.functions === undefined) continue;
       const entered = new Set(run.functions.map(keyOf));
-      const remaining: readonly EnteredFunction[] = failureOnlyFunctions.filter((func) => !entered.has(keyOf(func)));
+      const remaining: readonly EnteredFunction[] = failureOnlyFunctions.filter(
+        (func) => !entered.has(keyOf(func)),
+      );
       futile.neighbours = remaining.length < failureOnlyFunctions.length ? 0 : futile.neighbours + 1;
       futile.attempts = 0;
       failureOnlyFunctions = remaining;

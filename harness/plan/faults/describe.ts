@@ -47,7 +47,15 @@ export function describeFault(op: Op): string | undefined {
       : `${procedure}: ${name}`;
   const fault = name === 'procedure' && step === 'stop' ? `${own} ${stringOrEmpty(value['about'])}` : own;
   if (name === 'procedure' && op.error !== undefined) return `✗ ${op.error}`;
+  if (op.f === 'procedure.output') return `│ ${stringOrEmpty(op.value)}`;
+  const { gaveUp } = objectOrEmpty(value['evidence']);
+  if (typeof gaveUp === 'string') return `▲ ${fault} gave up: ${gaveUp}`;
   if (name === 'procedure' && value['idle'] === true) return `▲ ${fault} over; it took no step`;
+  if (procedure !== undefined && op.f === 'do.start' && op.type === 'ok') {
+    const about = stringOrEmpty(value['about']);
+    // The step of a script already has the name of its file.
+    if (about.startsWith(`${procedure}:`)) return `▼ ${about}`;
+  }
   if (procedure !== undefined && op.f === 'do.stop' && op.type === 'ok') {
     const { errors, idle } = objectOrEmpty(value['evidence']);
     const [reason] = Object.values(objectOrEmpty(errors ?? idle));

@@ -1,4 +1,5 @@
 /** The dashboard's menu of manual faults: first a kind of fault, then the nodes or links to affect. */
+import type { ProcedureCall } from '../../../nemesis/faults/procedure.ts';
 import type { LinkSet, Target } from '../../../nemesis/entry.ts';
 import type { NemesisEntry } from '../../../nemesis/faults/index.ts';
 import type { NodeId } from '../../../systems/contract.ts';
@@ -17,8 +18,7 @@ export interface ManualFaultContext {
   readonly nodes: readonly NodeId[];
   /** The system's name for the leader role. */
   readonly leaderRole: string;
-  /** The modules of the plan's procedures. */
-  readonly procedures?: readonly string[];
+  readonly procedures?: readonly ProcedureCall[];
 }
 
 /** Placeholder timing. A manual fault lasts until it is healed. */

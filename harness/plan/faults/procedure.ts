@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { procedureName } from '../../../nemesis/faults/procedure.ts';
+import { callOf, procedureName } from '../../../nemesis/faults/procedure.ts';
 import { isSystemPath } from '../../hosts/system-path.ts';
 import { ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
 import { strictObjectSchema, nonEmptyStringSchema } from '../fields/fields.ts';
@@ -7,13 +7,25 @@ import type { FaultDefinition, ValidationContext } from './definition.ts';
 import { faultField, timingFields, commonScheduleFields } from './fields.ts';
 import { MANUAL_TIMING } from './manual.ts';
 
-const moduleSchema = nonEmptyStringSchema('the path of a module, such as ./failover.mjs').describe(
-  'The module, relative to the plan. `fault: ./failover.mjs` is short for both fields.',
-);
+const callFields = {
+  module: nonEmptyStringSchema('the path of a script or a module, such as ./failover.sh').describe(
+    'The script or module, relative to the plan. `fault: ./failover.sh` is short for both fields.',
+  ),
+  args: z
+    .array(z.union([z.string(), z.number().transform(String)], "a string, such as '{leader}' in quotes"))
+    .readonly()
+    .optional()
+    .describe(
+      'The arguments of a script. `{leader}`, `{follower}` or another role names a node that has it.',
+    ),
+  starts: nonEmptyStringSchema("a pattern, such as 'pg_ctl start*'")
+    .optional()
+    .describe("A script's command that starts the server of a node. `*` stands for any text."),
+};
 
 const planEntrySchema = strictObjectSchema({
   fault: faultField('procedure'),
-  module: moduleSchema,
+  ...callFields,
   ...timingFields('procedure', {}),
 });
 
@@ -21,7 +33,7 @@ const scheduleFields = commonScheduleFields('procedure', false);
 const scheduleEntrySchema = strictObjectSchema({
   ...scheduleFields,
   for: scheduleFields.for.prefault('0s').describe('Always 0, because a procedure ends by itself.'),
-  module: moduleSchema,
+  ...callFields,
   seed: z.int().optional().describe("The source of its `random`. By default it follows from the run's seed."),
 });
 
@@ -31,16 +43,16 @@ export const procedure: FaultDefinition<
   z.output<typeof scheduleEntrySchema>
 > = {
   entrySchema: planEntrySchema,
-  toEntry: ({ fault, module }, timing) => ({ fault, module, timing }),
-  toPlanFields: ({ fault, module }) => ({ fault, module }),
+  toEntry: (fields, timing) => ({ fault: 'procedure', ...callOf(fields), timing }),
+  toPlanFields: (entry) => ({ fault: 'procedure', ...callOf(entry) }),
   validate: checkFields,
 
   scheduleSchema: scheduleEntrySchema,
   validateScheduled: checkFields,
-  toEffect: ({ fault, module, seed }) => ({
+  toEffect: ({ fault, seed, ...fields }) => ({
     fault,
-    about: procedureName(module),
-    module,
+    about: procedureName(fields.module),
+    ...callOf(fields),
     ...(seed !== undefined && { seed }),
   }),
   toScheduleFields: ({ about: _, ...fields }) => fields,
@@ -55,9 +67,9 @@ export const procedure: FaultDefinition<
       : [
           {
             label: 'procedure',
-            choices: procedures.map((module) => ({
-              label: procedureName(module),
-              entry: { fault: 'procedure', module, timing: MANUAL_TIMING },
+            choices: procedures.map((call) => ({
+              label: procedureName(call.module),
+              entry: { fault: 'procedure', ...call, timing: MANUAL_TIMING },
             })),
           },
         ],
@@ -66,7 +78,8 @@ export const procedure: FaultDefinition<
 /** Expands `fault: ./failover.mjs` in a raw entry. */
 export function expandProcedurePath(entry: unknown): unknown {
   const fault = ownProperty(entry, 'fault');
-  if (typeof fault !== 'string' || !(isSystemPath(fault) || /\.[cm]?[jt]s$/.test(fault))) return entry;
+  if (typeof fault !== 'string' || !(isSystemPath(fault) || /\.([cm]?[jt]s|(ba)?sh|py)$/.test(fault)))
+    return entry;
   return { ...(entry as object), fault: 'procedure', module: fault };
 }
 

@@ -64,7 +64,13 @@ export function extendedNode<Base extends NodeProgram>(
     files: (node) => ({ ...base.files?.(node), ...expandTexts(node, files, fields) }),
     async setup(node, run) {
       await base.setup?.(node, (command) => run(extended(node, command, false)));
-      if (setup !== undefined) await run(expandCommand(node, setup, fields));
+      if (setup === undefined) return;
+      // The other files wait, because a setup such as `initdb` needs an empty folder.
+      const command = expandCommand(node, setup, fields);
+      const named = Object.entries(expandTexts(node, files, fields)).filter(([path]) =>
+        new RegExp(`(?<![\\w.-])${RegExp.escape(path)}(?![\\w.-])`).test(command.argv.join(' ')),
+      );
+      await run({ ...command, ...(named.length > 0 && { files: Object.fromEntries(named) }) });
     },
     ...(migrate && { migrate: (node) => expandCommand(node, migrate, fields) }),
     async ready(env, nodes, runOn) {

@@ -122,7 +122,7 @@ function varsOf(node: ProgramNode, id: NodeId, folder: string): TemplateVars {
     index: String(peers.indexOf(id) + 1),
     host: node.at(id, 0).replace(/:0$/, ''),
     ip: node.addressOf(id),
-    data: node.data,
+    data: node.dataOf?.(id) ?? node.data,
     folder,
   };
 }

@@ -1,4 +1,6 @@
 /** Validates faults against the host and the system. Timing is validated separately. */
+import { statSync } from 'node:fs';
+import { isScript } from '../procedures.ts';
 import { CUT_MODES } from '../../../nemesis/entry.ts';
 import type { ValidationContext } from '../faults/definition.ts';
 import { faultDefinitions } from '../faults/index.ts';
@@ -72,7 +74,7 @@ export function checkEntryFields(
   return [
     ...checkHostSupport(path, fault, entry, setting),
     ...(lookup(faultDefinitions, fault)?.validate(entry, validationContextOf(path, entry, setting)) ?? []),
-    ...checkProcedureFile(path, entry, setting.catalogue),
+    ...checkProcedureFile(path, entry, setting),
     ...checkAmongField(path, fault, entry, setting),
     // Do not validate the target of a `stall` against the nodes, because it names clients.
     ...(fault === 'stall' ? [] : checkTarget(path, fault, entry, setting)),
@@ -80,13 +82,33 @@ export function checkEntryFields(
 }
 
 /** A recorded run must still open when its procedure is gone. */
-export function checkProcedureFile(path: Path, entry: object, { isForReading }: Catalogue): Diagnostic[] {
+export function checkProcedureFile(
+  path: Path,
+  entry: object,
+  { catalogue, host }: Pick<NemesisContext, 'catalogue' | 'host'>,
+): Diagnostic[] {
   const module = ownProperty(entry, 'module');
-  if (typeof module !== 'string' || isForReading || findModuleFile(module).length > 0) return [];
-  const message = `there is no module at ${systemDisplayPath(module)}`;
-  return [
-    { path: [...path, 'fault'], at: 'value', message, hint: "paths are relative to the plan's folder" },
+  if (typeof module !== 'string' || catalogue.isForReading) return [];
+  const name = systemDisplayPath(module);
+  const mistake = (message: string, hint: string, field = 'fault'): Diagnostic[] => [
+    { path: [...path, field], at: 'value', message, hint },
   ];
+  if (findModuleFile(module).length === 0)
+    return mistake(
+      `there is no ${/sh$/.test(module) ? 'script' : 'module'} at ${name}`,
+      "paths are relative to the plan's folder",
+    );
+  if (!isScript(module))
+    return ['args', 'starts']
+      .filter((field) => field in entry)
+      .flatMap((field) => mistake(`only a script takes ${inBackticks(field)}`, 'remove this field', field));
+  if (findHost(host)?.runsScripts !== true)
+    return mistake(
+      `host ${inBackticks(host)} cannot run the script ${name}`,
+      `supported by: ${HOST_NAMES.filter((one) => findHost(one)?.runsScripts).join(', ')}`,
+    );
+  const isExecutable = (statSync(module).mode & 0o111) !== 0;
+  return isExecutable ? [] : mistake(`the script ${name} is not executable`, `run: chmod +x ${name}`);
 }
 
 export function nemesisContextOf(

@@ -58,7 +58,7 @@ export function checkScheduledFields(path: Path, entry: object, setting: Nemesis
   const definition =
     catalogue.isForReading || catalogue.isReplay ? undefined : lookup(faultDefinitions, fault);
   mistakes.push(...(definition?.validateScheduled?.(entry, validationContextOf(path, entry, setting)) ?? []));
-  mistakes.push(...checkProcedureFile(path, entry, catalogue));
+  mistakes.push(...checkProcedureFile(path, entry, setting));
   if (setting.topology) mistakes.push(...checkNodes(path, fault ?? '', entry, setting.topology, setting));
   return mistakes;
 }

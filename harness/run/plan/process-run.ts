@@ -266,6 +266,7 @@ function hostOptionsOf(
     onWaiting: (...wait) => history.record(waitingEntry(plan, ...wait)),
     onOverwrite: recordOverwrites(plan, (entry) => history.record(entry)),
     onCaveat: (caveat) => history.record(caveatEntry(caveat)),
+    onStopped: (node) => history.record({ process: 'host', type: 'info', f: 'node.stopped', node }),
     onRestarted: (node) => history.record({ process: 'host', type: 'info', f: 'node.restarted', node }),
     signal: options.signal,
     marks: plan.require.marks ?? [],

@@ -1,4 +1,5 @@
 /** Formats measurements: results by operation, results during each fault, and the longest outage. */
+import { describeOutcomes } from '../../../checkers/run/outages/downtime.ts';
 import chalk from 'chalk';
 import { detailsOf } from '../../../checkers/details.ts';
 import { longestOutageText, type AvailabilityDetails } from '../../../checkers/run/availability.ts';
@@ -24,13 +25,20 @@ export function formatMeasurements(checks: readonly CheckResult[]): readonly str
 
 const BRIEF_OUTAGE_MS = 1000;
 
-/** Returns no line for a run without faults, unless its plan limits outages. A check that did not pass says it itself. */
 export function outageLines(checks: readonly CheckResult[]): readonly string[] {
+  const procedures = detailsOf(checks, 'availability')?.procedures ?? [];
+  return [...procedures.map(describeOutcomes).map(printableLine), ...longestOutageLines(checks)];
+}
+
+/** Returns no line for a run without faults, unless its plan limits outages. A check that did not pass says it itself. */
+function longestOutageLines(checks: readonly CheckResult[]): readonly string[] {
   const passed = checks.filter(({ verdict }) => verdict === 'valid');
   const details = detailsOf(passed, 'availability');
   const text = longestOutageText(details);
-  // Beside a failure, a brief outage would only distract.
-  const isIdle = passed.length < checks.length && (details?.writes?.outages[0]?.ms ?? 0) < BRIEF_OUTAGE_MS;
+  // Beside a failure or a downtime, a brief outage would only distract.
+  const isIdle =
+    (passed.length < checks.length || details?.procedures !== undefined) &&
+    (details?.writes?.outages[0]?.ms ?? 0) < BRIEF_OUTAGE_MS;
   return text === undefined || isIdle ? [] : [`longest outage: ${printableLine(text)}`];
 }
 

@@ -141,12 +141,32 @@ export class Database {
 
   /** Runs an action on every table, and returns what was sent. */
   async runAction(env: ProgramEnv, node: NodeId, texts: readonly string[]): Promise<readonly string[]> {
+    return (await this.#send(env, node, texts)).sent;
+  }
+
+  /** Like `runAction`, but returns the rows of the last statement as lines, with `|` between the columns. */
+  async ask(env: ProgramEnv, node: NodeId, texts: readonly string[]): Promise<string> {
+    const { rows = [] } = await this.#send(env, node, texts);
+    const textOf = (value: unknown): string =>
+      typeof value === 'object' && value !== null && !Buffer.isBuffer(value)
+        ? JSON.stringify(value).replace(/^"|"$/g, '')
+        : String(value ?? '');
+    return rows.map((row) => Object.values(row).map(textOf).join('|')).join('\n');
+  }
+
+  async #send(
+    env: ProgramEnv,
+    node: NodeId,
+    texts: readonly string[],
+  ): Promise<Result & { readonly sent: readonly string[] }> {
     for (let tries = 1; ; tries++) {
       const values = { isolation: this.settings.isolation, txn: `_${++this.#actions}` };
       const sent = forEachTable(texts, this.settings.tables, values);
       try {
-        await this.queryOnce(env, node, [...this.catalogue.maintenanceSession, ...sent]);
-        return sent;
+        return {
+          ...(await this.queryOnce(env, node, [...this.catalogue.maintenanceSession, ...sent])),
+          sent,
+        };
       } catch (error) {
         const code = this.dialect.codeOf(error);
         if (code !== undefined && !this.dialect.conflicts.includes(code)) throw error;

@@ -46,10 +46,10 @@ export function withSqlClient(
     if (current === undefined) throw new Error('the database has not been set up');
     return current;
   };
-  const actionOf = (texts: readonly string[]): Action => ({
+  const actionOf = (texts: readonly string[], method: 'runAction' | 'ask' = 'runAction'): Action => ({
     about: texts.join('; '),
     run: (env, node, _runOn, values = {}) =>
-      database().runAction(
+      database()[method](
         env,
         node,
         texts.map((text) =>
@@ -91,7 +91,7 @@ export function withSqlClient(
           run: (env, node) => database().maintain(env, node),
         },
         ...server.program.actions,
-        ...Object.fromEntries(Object.entries(actions).map(([name, texts]) => [name, actionOf(texts)])),
+        ...Object.fromEntries(Object.entries(actions).map(([name, texts]) => [name, actionOf(texts, 'ask')])),
       },
     },
     createClient: (env, { options }) =>

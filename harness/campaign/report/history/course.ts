@@ -1,6 +1,7 @@
 /** What the faults of a run did, in the same form for simulations and programs. */
 import { detailsOf } from '../../../../checkers/details.ts';
 import { parseNodeSample } from '../../../../checkers/invariants/samples.ts';
+import { sumOutcomes, type ProcedureOutcomes } from '../../../../checkers/run/outages/downtime.ts';
 import { maskNumbers } from '../../../../nemesis/moments/file-pattern.ts';
 import { isFileMoment } from '../../../../nemesis/moments/moment.ts';
 import { getOwnProperty } from '../../../../history/json.ts';
@@ -30,6 +31,7 @@ export interface Exposure {
   readonly lastingRounds?: number | undefined;
   /** Absent without procedures. */
   readonly steps?: readonly StepExposure[] | undefined;
+  readonly procedures?: readonly ProcedureOutcomes[] | undefined;
 }
 
 export interface Course extends Exposure {
@@ -48,8 +50,10 @@ export function courseOf({ history, schedule, traces, checks }: TrialRun): Cours
     ? history.map(({ value }) => String(getOwnProperty(value, 'moment')).split(' ').slice(1, -2))
     : [];
   const steps = stepExposuresOf({ history, schedule });
+  const procedures = detailsOf(checks, 'availability')?.procedures;
   return {
     ...(steps.length > 0 && { steps }),
+    ...(procedures && { procedures }),
     reactions: measureReactions(start, findDisruptions(start), takeovers),
     firstElection: takeovers[0]?.at,
     leaderChanges: takeovers.length === 0 ? undefined : takeovers.length - 1,
@@ -78,8 +82,10 @@ export const withSeed = (exposure: Exposure, seed: number): Exposure => ({
 export function addExposure(sum: Exposure | undefined, more: Exposure | undefined): Exposure | undefined {
   if (more === undefined) return sum;
   const steps = mergeSteps([...(sum?.steps ?? []), ...(more.steps ?? [])]);
+  const procedures = sumOutcomes([...(sum?.procedures ?? []), ...(more.procedures ?? [])]);
   return {
     ...(steps.length > 0 && { steps }),
+    ...(procedures.length > 0 && { procedures }),
     leaderChanges:
       more.leaderChanges === undefined ? sum?.leaderChanges : more.leaderChanges + (sum?.leaderChanges ?? 0),
     tornWrites: more.tornWrites === undefined ? sum?.tornWrites : more.tornWrites + (sum?.tornWrites ?? 0),

@@ -6,6 +6,7 @@ import { netns } from '../netns/definition.ts';
 export const lockstep: HostDefinition = {
   runs: 'programs',
   runsImages: true,
+  runsScripts: true,
   faults: [...netns.faults, 'hold'],
   cutModes: netns.cutModes,
   tellsPortsApart: true,

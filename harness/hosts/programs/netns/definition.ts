@@ -4,6 +4,7 @@ import type { HostDefinition } from '../../definition.ts';
 export const netns: HostDefinition = {
   runs: 'programs',
   runsImages: true,
+  runsScripts: true,
   faults: [
     'partition',
     'pause',

@@ -45,6 +45,10 @@ export class ClockAndDisk {
     return this.#isFailing || this.#hasReportedFailure || this.#isDamaged;
   }
 
+  get hasLostPower(): boolean {
+    return this.#hasLostPower;
+  }
+
   /** Restores the power. Call before each start of the program. */
   async beforeStart(): Promise<void> {
     if (this.#disk === undefined) return;

@@ -19,6 +19,7 @@ export interface NodeListeners {
   readonly onCreated: (node: ProgramNode, disk: NodeDisk | undefined) => void;
   readonly onLine: (node: NodeId, line: string, incarnation: number | undefined, age?: number) => void;
   readonly onEnd: (event: HostEvent) => void;
+  readonly onStop: (node: NodeId) => void;
   readonly supervise: ProgramNodeOptions['supervise'];
 }
 
@@ -30,9 +31,10 @@ export async function createNodes(
   backend: Backend,
   hostOptions: ProgramHostOptions,
   { kinds, standIns }: Topology,
-  { onCreated, onLine, onEnd, supervise }: NodeListeners,
+  { onCreated, onLine, onEnd, onStop, supervise }: NodeListeners,
 ): Promise<UpgradeReleases> {
   const nodesById = new Map<string, ProgramNode>();
+  const dataFolders = new Map<NodeId, string>();
   const lifeOf = (id: string): number => nodesById.get(id)?.life ?? 1;
   const { system, nodes, directory, executable, options, disks, copy } = hostOptions;
   const { program } = system;
@@ -51,6 +53,7 @@ export async function createNodes(
     const logs = join(directory, id);
     mkdirSync(join(logs, 'data'), { recursive: true });
     const data = await backend.shortPathTo(join(logs, 'data'), id);
+    dataFolders.set(id, data);
     const isDependency = nodeProgram.dependency !== undefined;
     if (isDependency || standIns.includes(id)) backend.markDependency?.(id);
     const isRestored = copy?.kind === 'restore' && (isDependency || copy.isOfDependencies !== true);
@@ -72,6 +75,7 @@ export async function createNodes(
           return backend.addresses(id).address;
         },
         data,
+        dataOf: (other) => dataFolders.get(other) ?? data,
         options,
         lifeOf,
       },
@@ -90,6 +94,7 @@ export async function createNodes(
       onLine: (...line) => onLine(id, ...line),
       urgentLines: [nodeProgram.says ?? [], Object.values(program.shows ?? {})].flat(),
       onEnd,
+      onStop: () => onStop(id),
       onOverwrite: hostOptions.onOverwrite,
     });
     nodesById.set(id, node);

@@ -30,6 +30,8 @@ export interface ProgramHostOptions extends Omit<HostOptions, 'system' | 'bugs'>
   readonly portOf?: (node: NodeId, defaultPort: number) => number;
   /** Returns the other host names of a node. */
   readonly aliasesOf?: (node: NodeId) => readonly string[];
+  /** Set if the plan has scripts, to the paths that they may use. */
+  readonly scriptPaths?: readonly string[] | undefined;
   readonly copy?: ClusterCopy | undefined;
   /** Whether clients and probes are kept away from the localhost of every node. */
   readonly hasPrivateLocalhost?: boolean;

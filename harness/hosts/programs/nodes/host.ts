@@ -21,6 +21,7 @@ import {
   type Shape,
   type Skew,
 } from '../../../../nemesis/host.ts';
+import { errorText } from '../../../../nemesis/holds.ts';
 import type { FileTraces } from '../../../../nemesis/moments/file-trace.ts';
 import type { ClientEnv, Json, NodeId } from '../../../../systems/contract.ts';
 import { isFileMoment, type HeldNode, type Moment } from '../../../../nemesis/moments/moment.ts';
@@ -50,6 +51,8 @@ import { Restarts } from './restarts.ts';
 import { SetupServers } from './setup-servers.ts';
 import { startCluster } from './start-cluster.ts';
 import type { SendKind } from '../../../../nemesis/moments/sends.ts';
+import type { Operator } from '../../../../nemesis/procedures/operator.ts';
+import { Scripts } from '../scripts/scripts.ts';
 import { Supervisor } from './supervisor.ts';
 import type { RequestLogContents } from '../../../../nemesis/moments/requests.ts';
 
@@ -76,6 +79,23 @@ class ProgramHost implements Host {
   readonly #readiness: Readiness;
   readonly #supervisor: Supervisor;
   readonly #restarts: Restarts;
+  #scripts: Scripts | undefined;
+  /** The nodes that a step has stopped, until their next start. */
+  readonly #stoppedNodes = new Set<NodeId>();
+  readonly operator: Operator = {
+    beginStep: (node, command) => this.#node(node).steps.begin(command),
+    isStopped: (id) => this.#resolveNodeAndProcess(id).node.steps.isStopped,
+    setStopped: (node, isStopped) => {
+      this.#node(node).steps.isStopped = isStopped;
+      if (!isStopped) return;
+      this.#stoppedNodes.add(node);
+      this.#supervisor.noteChange(node);
+      this.#statuses.disconnect(node);
+      this.#options.onStopped?.(node);
+    },
+    addressOf: (node) => this.#node(node).description.address,
+    runScript: (script, tools) => this.#scripts!.run(script, tools),
+  };
   #isUp = false;
   readonly #topology: Topology;
   #upgrades: ReadonlyMap<string, Release> = new Map();
@@ -155,12 +175,14 @@ class ProgramHost implements Host {
         this.#statuses.addPrintedLine(id, { text: line, incarnation, age }, env);
       },
       supervise: (node) => this.#supervisor.supervise(node),
+      onStop: (node) => this.operator.setStopped(node, true),
       // An exit during startup is reported as a startup failure instead.
       onEnd: (event) =>
         this.#isUp && this.#options.onEvent(this.#restarts.annotate(event, this.#node(event.node))),
     });
     const nodes = [...this.#nodes.values()];
     await rethrowAsSetupError(this.#containers.create(this.#backend, nodes));
+    await this.#prepareScripts();
     // As in Docker, nothing reaches the localhost of a container. Images rely on that while they initialize a database there.
     const reachable = this.#options.hasPrivateLocalhost
       ? []
@@ -194,6 +216,19 @@ class ProgramHost implements Host {
     this.#isUp = true;
     this.#supervisor.noteUp();
     this.#statuses.start();
+  }
+
+  async #prepareScripts(): Promise<void> {
+    const { scriptPaths: needed, planFolder, aliasesOf } = this.#options;
+    if (needed === undefined) return;
+    this.#scripts = new Scripts({
+      support: this.#backend.containerSupport!(),
+      needed,
+      planFolder,
+      nodes: this.#nodes,
+      namesOf: (node) => [node, this.#node(node).description.address, ...(aliasesOf?.(node) ?? [])],
+    });
+    await this.#scripts.prepare();
   }
 
   async #loopbackCaveats(): Promise<readonly Caveat[]> {
@@ -300,6 +335,7 @@ class ProgramHost implements Host {
     const { node, process } = this.#resolveNodeAndProcess(id);
     if (node.membership === 'abandoned') return;
     await (process === undefined ? node.start() : node.releaseProcess(process));
+    if (this.#stoppedNodes.delete(id)) this.#options.onRestarted?.(id);
     if (process !== undefined && node.state === 'halted') return;
     await this.#restarts.awaitReady(node, id);
   }
@@ -370,7 +406,7 @@ class ProgramHost implements Host {
       const state = this.state(node);
       // Another fault stopped the node during the action, which says nothing about the action.
       if (state === 'down' || state === 'paused')
-        throw new NothingToDo(`${node} is ${state}`, { cause: error });
+        throw new NothingToDo(`${node} is ${state}: ${errorText(error)}`, { cause: error });
       throw error;
     }
   }
@@ -456,6 +492,7 @@ class ProgramHost implements Host {
 
   async stop(): Promise<void> {
     this.#stopController.abort();
+    this.#scripts?.close();
     const { problem } = this.#statuses;
     if (problem !== undefined)
       this.#options.onNotice?.(`no status could be read; check system.status: ${problem}`);

@@ -27,6 +27,9 @@ import type { ProgramProcessOptions } from './program-process.ts';
 import type { Release } from './release.ts';
 import type { NodeDisk, NodeSandbox } from './backend.ts';
 import type { SdkOutput } from './sdk-output.ts';
+import { belongsToStep, STEP_VARIABLE, StepStops } from './step-stops.ts';
+import type { NodeProcesses } from './node-processes.ts';
+import { Processes } from '../../../../platform/os/processes.ts';
 import { SupervisedProcess, type RestartPolicy } from './supervised-process.ts';
 
 /** Timeout of a graceful shutdown, in ms. Matches the usual default for containers. */
@@ -35,6 +38,8 @@ const SHUTDOWN_TIMEOUT_MS = 10_000;
 const HALT_TIMEOUT_MS = 1000;
 /** A program that ends within this many ms of its start has failed to start, even if a weak readiness check passed. */
 const STARTUP_PERIOD_MS = 2000;
+/** The processes of a server that was stopped are gone within this many ms. */
+const STRAY_WAIT_MS = 100;
 
 export interface ProgramNodeOptions extends CommandPlace, SetupOptions {
   readonly program: NodeProgram;
@@ -52,6 +57,8 @@ export interface ProgramNodeOptions extends CommandPlace, SetupOptions {
   readonly urgentLines: readonly string[];
   /** Called when the program ends without the host asking it to. */
   readonly onEnd: (event: HostEvent) => void;
+  /** Called when a step of a procedure has ended the program. */
+  readonly onStop?: (() => void) | undefined;
   readonly onOverwrite?: ((file: string) => void) | undefined;
   /** Called before each start of a process. Returns undefined if every exit is final. */
   readonly supervise: (node: ProgramNode) => RestartPolicy | undefined;
@@ -78,6 +85,9 @@ export class ProgramNode {
   /** Whether a readiness check has passed since a process of the node last started. */
   isReady = false;
   readonly clockAndDisk: ClockAndDisk;
+  readonly steps = new StepStops();
+  /** Without those of a procedure's steps, which outlive the server. */
+  readonly serverProcesses: NodeProcesses;
   readonly #processFaultStates: ProcessFaultStates = new Map();
   /** What `files` wrote before the latest start. */
   #givenFiles: { readonly [path: string]: string } = {};
@@ -101,8 +111,13 @@ export class ProgramNode {
     this.#sdkOutput = options.sdkOutput;
     this.#lifecycle = new NodeLifecycle(this.id, {
       onEnd: (end) => this.#onEnded(end),
-      endState: () => (this.membership === 'member' ? this.#stateAfterExit() : 'down'),
+      endState: () => (this.membership === 'member' && !this.steps.isOpen ? this.#stateAfterExit() : 'down'),
     });
+    const { processes } = options.sandbox;
+    this.serverProcesses =
+      processes instanceof Processes
+        ? processes.filter((pid) => !this.steps.hasHadStep || !belongsToStep(pid))
+        : processes;
     this.clockAndDisk = new ClockAndDisk({
       disk: options.disk,
       boot: options.boot,
@@ -231,18 +246,23 @@ export class ProgramNode {
       if (this.#options.hasUnsyncedStartup === true && !this.hasStarted)
         await this.clockAndDisk.makeDurable('before-startup');
       await this.#options.awaitTurn?.();
+      this.steps.noteStart();
       this.#hasLoggedReadyLine = false;
       this.#startedAt = performance.now();
       this.#lifecycle.start((incarnation, ended) => {
         const onEnd = (raw: ProcessEnd | undefined): void => {
           if (raw === undefined) return ended(undefined);
+          if (this.membership === 'member' && this.steps.isStop(raw.ending)) {
+            this.#options.onStop?.();
+            return ended(undefined);
+          }
           const end = this.#withHint(raw);
           if (this.membership === 'member' || !isOrderlyExit(end.ending))
             return ended({ state: this.#stateAfterExit(), ...end });
           this.expectedExit = end.reason;
           ended(undefined);
         };
-        const { sandbox } = this.#options;
+        const sandbox = { ...this.#options.sandbox, processes: this.serverProcesses };
         const { processes } = program;
         if (processes === undefined)
           return this.#spawn(program.command!(description), { incarnation, sandbox, onEnd });
@@ -324,7 +344,7 @@ export class ProgramNode {
   /** Kills the processes. Unsynced data stays, and a later power loss can still undo it. */
   kill(): Promise<DataLoss> {
     return this.#lifecycle.enqueueChange(async () => {
-      await Promise.all([this.#lifecycle.kill(), this.#options.disk?.failWaitingSyncs()]);
+      await Promise.all([this.#killAll(), this.#options.disk?.failWaitingSyncs()]);
       this.#lifecycle.markDown();
       return { loses: 'nothing', bytes: 0, files: [], names: [] };
     });
@@ -335,7 +355,7 @@ export class ProgramNode {
       if (isSilent) await this.#options.boot?.silence();
       // Kill and cut the power concurrently, because a process that waits for a slow sync ends only once the power is
       // off.
-      const [, loss] = await Promise.all([this.#lifecycle.kill(), this.clockAndDisk.powerOff(loses, seed)]);
+      const [, loss] = await Promise.all([this.#killAll(), this.clockAndDisk.powerOff(loses, seed)]);
       return loss;
     });
   }
@@ -368,7 +388,45 @@ export class ProgramNode {
   /** Runs a command to completion in the node's environment and data folder, as the node's user. */
   async run(command: Command): Promise<string> {
     this.#lifecycle.checkNotStopped();
-    return runInNode(this, this.#options, command);
+    if (command.files !== undefined) await writeNodeFiles(this.#options, command.files);
+    if (!this.steps.isInStep) return runInNode(this, this.#options, command);
+    await this.bootIfStopped();
+    return runInNode(this, this.#options, this.#asStep(command));
+  }
+
+  /** The power returns with the next start of the server, but a procedure may need the disk of a stopped one before that. */
+  async bootIfStopped(): Promise<void> {
+    if (this.steps.isStopped && this.clockAndDisk.hasLostPower)
+      await this.#lifecycle.enqueueChange(() => this.clockAndDisk.beforeStart());
+  }
+
+  /** Returns how to run a command of a script on the node. `wrapper` runs before the change of user. */
+  stepCommand(command: Command, wrapper: readonly string[]): Command {
+    const { sandbox } = this.#options;
+    const commandPrefix = [...sandbox.commandPrefix, ...wrapper];
+    return commandInNode(
+      this,
+      { ...this.#options, sandbox: { ...sandbox, commandPrefix } },
+      this.#asStep(command),
+    );
+  }
+
+  /** Call at the end of a step's command. Returns whether it has left processes on a node whose server is stopped. */
+  async hasStrayServer(): Promise<boolean> {
+    const hasStrays = (): boolean =>
+      this.steps.isStopped && this.steps.isOnlyStep && this.#options.sandbox.processes.list().length > 0;
+    return hasStrays() && sleep(STRAY_WAIT_MS).then(hasStrays);
+  }
+
+  #asStep(command: Command): Command {
+    this.steps.noteCommand(command.argv);
+    return { ...command, env: { ...command.env, [STEP_VARIABLE]: '1' } };
+  }
+
+  /** Also kills the commands of steps. */
+  #killAll(): Promise<unknown> {
+    const server = this.#lifecycle.kill();
+    return this.steps.hasHadStep ? Promise.all([server, this.#options.sandbox.processes.kill()]) : server;
   }
 
   async #shutDown(process: Pick<NodeProcess, 'end'>): Promise<ShutdownResult> {
@@ -400,7 +458,9 @@ export class ProgramNode {
       return this.#spawnOnce(command, { ...options, onEnd });
     };
     const onExit: RestartPolicy['onExit'] = (end) =>
-      this.membership === 'member' && !this.clockAndDisk.mayHalt ? policy.onExit(end) : end;
+      this.membership === 'member' && !this.clockAndDisk.mayHalt && !this.steps.isStop(end.ending)
+        ? policy.onExit(end)
+        : end;
     return new SupervisedProcess(spawn, { ...policy, onExit }, options.onEnd);
   }
 

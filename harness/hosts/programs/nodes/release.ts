@@ -176,7 +176,8 @@ async function reportedVersion(path: string, args: readonly string[]): Promise<s
 
 /** Returns the first version number in the output of a version command. */
 export function parseVersion(output: string): string | undefined {
-  return VERSION_PATTERN.exec(output)?.[1];
+  // A license has a version too, also in its address.
+  return VERSION_PATTERN.exec(output.replaceAll(/\w+:\/\/\S+|\blicen[cs]e\b.*/gi, ''))?.[1];
 }
 
 async function digestOf(path: string): Promise<string> {

@@ -101,7 +101,8 @@ export function outageExplainer(check: CheckResult): ViolationExplainer {
   };
 }
 
-function majoritySentence({ majority }: Outage): string {
+function majoritySentence({ majority, procedure }: Outage): string {
+  if (procedure !== undefined) return `That is the downtime of the procedure ${procedure}.`;
   return majority.length === 1
     ? `All that time, ${majority[0]} ran and had no fault.`
     : `All that time, ${joinWithAnd(majority)} ran, reached each other and had no other fault.`;

@@ -27,10 +27,12 @@ import { parseDuration } from '../../../plan/fields/units.ts';
 import { planTopology, type Plan } from '../../../plan/index.ts';
 import { isMapping } from '../../../plan/paths.ts';
 import {
+  isScript,
   possibleFaultsOf,
   PREPARED_FAULTS,
   procedureModulesOf,
   releaseFolder,
+  scriptsOf,
 } from '../../../plan/procedures.ts';
 import { fieldsToEntry } from '../../../plan/schema/fault-fields.ts';
 import { scheduleEntryToFault } from '../../../plan/schema/schedule-fields.ts';
@@ -48,7 +50,7 @@ const TIMING_FIELDS = ['every', 'after', 'until', 'round', 'always', 'on', 'at']
 /** Must precede the start of a simulation, which cannot wait for files and watches the globals that a compiler changes. Rejects with `SetupError`. */
 export async function importProcedures(plan: Plan): Promise<ProcedureFunctions> {
   const procedures = new Map<string, Procedure>();
-  for (const module of procedureModulesOf(plan)) {
+  for (const module of procedureModulesOf(plan).filter((one) => !isScript(one))) {
     // One thread simulates many seeds, and none may see the variables of an earlier one.
     const exports = await importUserModule(
       module,
@@ -86,7 +88,10 @@ export function withArgumentChecks(
     },
     placeOf: (error) => (error instanceof Error && placeOf(error)) || systemDisplayPath(module),
   });
-  return new Map([...procedures].map(([module, run]) => [module, load(module, run)]));
+  return new Map<string, LoadedProcedure | 'script'>([
+    ...[...procedures].map(([module, run]) => [module, load(module, run)] as const),
+    ...scriptsOf(plan).map((script) => [script, 'script'] as const),
+  ]);
 }
 
 function settingOf(plan: Plan, system: SystemTraits): NemesisContext {

@@ -1,4 +1,5 @@
 /** Runs the plan's `rounds`, which precede its own load and faults. */
+import { hasCompleted, isProcedure } from '../../../../checkers/run/procedures.ts';
 import type { RecordedFault } from '../../../../nemesis/index.ts';
 import { roundAlone } from '../../../plan/rounds.ts';
 import { endRound } from '../load/round-end.ts';
@@ -31,10 +32,7 @@ export async function runRounds(experiment: Experiment): Promise<EarlierRounds> 
     // A procedure that gives up leaves the system to its operator.
     const hasGivenUp = faultLog.faults
       .slice(firstFault)
-      .some(
-        ({ name, outcome, isUndone, isIdle }) =>
-          name === 'procedure' && outcome === 'stopped' && (!isUndone || isIdle),
-      );
+      .some((fault) => isProcedure(fault) && fault.outcome === 'stopped' && !hasCompleted(fault));
     const obstacle = signal.aborted
       ? undefined
       : hasGivenUp

@@ -5,7 +5,7 @@ import { sourceFiles } from '../../../../platform/node/modules/source-files.ts';
 import { isProgram } from '../../../../systems/program.ts';
 import { isSystemPath } from '../../../hosts/system-path.ts';
 import type { Plan } from '../../../plan/index.ts';
-import { procedureModulesOf } from '../../../plan/procedures.ts';
+import { isScript, procedureModulesOf } from '../../../plan/procedures.ts';
 import { loadPlanSystem } from '../../../plan/system/system-of.ts';
 
 const IMPORTED = /(?<=\b(?:from|import)\s*['"])[^'"\n]+/g;
@@ -30,7 +30,7 @@ export async function isSandboxReusable(plan: Plan): Promise<boolean> {
   const modules = [
     ...(fields?.client?.module === undefined ? [] : [resolve(fields.folder, fields.client.module)]),
     ...(isSystemPath(plan.workload.name) ? [plan.workload.name] : []),
-    ...procedureModulesOf(plan),
+    ...procedureModulesOf(plan).filter((module) => !isScript(module)),
   ];
   if (
     !modules.every((module) => sourceFiles([module]).length > 0) ||

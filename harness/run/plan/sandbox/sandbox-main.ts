@@ -10,7 +10,7 @@ import { restoreCertificates } from '../../../../platform/sandbox/certificates.t
 import type { SandboxRun } from '../../../hosts/definition.ts';
 import type { HostOptions } from '../../../hosts/host.ts';
 import { planTopology, type Plan } from '../../../plan/index.ts';
-import { faultsOfProcedures } from '../../../plan/procedures.ts';
+import { faultsOfProcedures, scriptsOf } from '../../../plan/procedures.ts';
 import { describeUserModules } from '../../../plan/system/user-code.ts';
 import { forgetImportedFiles } from '../../../../platform/node/modules/import-file.ts';
 import { connect, serializeError } from '../../../../platform/node/rpc.ts';
@@ -73,6 +73,7 @@ async function startHost(
     bin: plan.system.bin,
     user,
     copy,
+    scriptPaths: scriptsOf(plan).length > 0 ? run.visiblePaths : undefined,
     hasPrivateLocalhost: plan.privateLocalhost === true,
     planFolder: (described ?? extension)?.folder,
     withCredentials: createCredentialInjector({ folder: '/', ...(described ?? extension) }),

@@ -1,5 +1,6 @@
 /** Prepares what a sandbox needs from a container engine: the images of the nodes, and its own container if it has one. */
-import { reportMissingIsolation } from '../../../../platform/sandbox/isolation.ts';
+import { scriptsOf } from '../../../plan/procedures.ts';
+import { machineIsolation, reportMissingIsolation } from '../../../../platform/sandbox/isolation.ts';
 import type { LaunchSpecs } from '../../../plan/system/compose/launches.ts';
 import { resolvedLogin } from '../../../plan/system/compose/login.ts';
 import { prepareImageLaunchSpecs, prepareProjectLaunchSpecs } from '../../../plan/system/compose/prepare.ts';
@@ -43,7 +44,14 @@ export async function setUpSandbox(given: Plan, options: SandboxSetupOptions): P
   if (place.kind === 'container') {
     notice(`the sandbox runs in a ${place.container.engine.client} container: ${place.reason}`);
     await ensureImage(place.container, () => notice("building the sandbox's image"), options.signal);
-  } else if (hosts[plan.host].isDeterministic) reportMissingIsolation(notice);
+  } else if (hosts[plan.host].isDeterministic) {
+    const { mounts, pids, network } = machineIsolation();
+    if (scriptsOf(plan).length > 0 && !(mounts && pids && network))
+      throw new SetupError(
+        "a script cannot be kept from this machine's files and servers, because it allows no mount, PID or network namespaces",
+      );
+    reportMissingIsolation(notice);
+  }
   if (!needs.hasImages) return { plan, container };
   const launches = await resolveContainerLaunchSpecs(plan, container, options);
   const containers = [...Object.values(launches.nodes), ...Object.values(launches.jobs)].map(

@@ -1,4 +1,5 @@
 /** Says what a campaign without findings has put the system through. */
+import { describeOutcomes } from '../../../../checkers/run/outages/downtime.ts';
 import { formatOutageLength } from '../../../../checkers/run/outages/report.ts';
 import type { StepExposure } from '../../../campaign/report/history/steps.ts';
 import type { CampaignReport } from '../../../campaign/report/report.ts';
@@ -40,6 +41,7 @@ export function outageLines({
       `${fault} ${formatOutageLength(ms)}${at === 0 && seed !== undefined ? ` (seed ${seed})` : ''}`,
   );
   return [
+    ...(exposure?.procedures ?? []).map(describeOutcomes).map(printableLine),
     ...(outages.length === 0 ? [] : [printableLine(`longest outage after: ${outages.join(' · ')}`)]),
     ...(exposure?.lastingRounds === undefined
       ? []

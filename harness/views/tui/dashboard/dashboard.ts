@@ -9,7 +9,7 @@ import type { View } from '../screen.ts';
 import type { KeyName } from '../keys.ts';
 import type { RunPosition } from './header.ts';
 import type { ManualFaultKind } from '../../../plan/faults/manual.ts';
-import { procedureModulesOf } from '../../../plan/procedures.ts';
+import { procedureCallsOf } from '../../../plan/procedures.ts';
 import { faultMenu } from './fault-menu.ts';
 import { LogTail } from './log-tail.ts';
 import { INITIAL_STATE, nextDashboardState, type DashboardState } from './state.ts';
@@ -159,7 +159,7 @@ export class Dashboard implements View {
     this.#startTime = this.#clock();
     const secrets = secretsOf(plan);
     this.#logTail = new LogTail(rawFolder, (line) => hideInLogLine(line, secrets));
-    const procedures = procedureModulesOf(plan);
+    const procedures = procedureCallsOf(plan);
     this.#menu = faultMenu({ nodes, procedures, leaderRole: 'leader' });
     void loadPlanSystem(plan.system).then(
       ({ leaderRole }) => (this.#menu = faultMenu({ nodes, procedures, leaderRole })),

@@ -3,5 +3,7 @@ import { faultDefinitions } from '../../../plan/faults/index.ts';
 import type { ManualFaultKind, ManualFaultContext } from '../../../plan/faults/manual.ts';
 
 export function faultMenu(offer: ManualFaultContext): readonly ManualFaultKind[] {
-  return Object.values(faultDefinitions).flatMap((definition) => definition.manualFaults(offer));
+  // The plan's own procedures come first, where they have a number key.
+  const { procedure, ...others } = faultDefinitions;
+  return [procedure, ...Object.values(others)].flatMap((definition) => definition.manualFaults(offer));
 }

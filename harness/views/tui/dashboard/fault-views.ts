@@ -1,5 +1,5 @@
 /** Tracks the faults of a run for the dashboard: their nemesis entry, type and time span. */
-import { procedureOf } from '../../../../checkers/run/procedures.ts';
+import { procedureOf, stepNameOf } from '../../../../checkers/run/procedures.ts';
 import { getOwnProperty, listAt } from '../../../../history/json.ts';
 import { isManualLane } from '../../../../nemesis/index.ts';
 import type { Op } from '../../../../history/op.ts';
@@ -11,6 +11,8 @@ export interface FaultView {
   /** The index of the nemesis entry, or the name of a manual lane or of one below a procedure, such as `0.1`. */
   readonly lane: number | string;
   readonly name: string;
+  /** Set for a step of a procedure. */
+  readonly step?: string;
   /** Times in ms since the start of the run. `endTime` is undefined while the fault is active. */
   readonly from: number;
   readonly endTime: number | undefined;
@@ -21,9 +23,13 @@ export interface FaultView {
 
 /** Returns the faults that have taken effect. Active ones last until `now`. */
 export function bandFaults(faults: readonly FaultView[], now: number): readonly BandFault[] {
-  return faults.flatMap(({ name, description, from, endTime = now, nodes = [] }) =>
-    description === undefined ? [] : { from, until: endTime, text: `${name} ${description}`, nodes },
-  );
+  return faults.flatMap(({ name, step, description, from, endTime = now, nodes = [] }) => {
+    if (description === undefined) return [];
+    // A narrow band keeps the first words, which must tell the steps apart.
+    const text =
+      step !== undefined && description.startsWith(step) ? description : `${step ?? name} ${description}`;
+    return { from, until: endTime, text, nodes };
+  });
 }
 
 /** Returns the fault list updated with a nemesis op. */
@@ -39,6 +45,7 @@ export function applyNemesisOp(before: readonly FaultView[], op: Op): readonly F
       {
         lane,
         name: procedure === undefined ? name : `${procedure}: ${name}`,
+        ...(procedure !== undefined && { step: stepNameOf({ name, parameters: op.value ?? null }) }),
         from: ms,
         endTime: undefined,
         description: undefined,

@@ -33,13 +33,11 @@ interface LazyLines {
 export function Tabs({ input, width, height }: Area & { readonly input: FrameInput }): ReactNode {
   const { state, ui, menu } = input;
   if (ui.overlay.kind === 'menu') {
+    const lines = menuLines(ui.overlay, menu).slice(Math.max(0, ui.overlay.cursor - height + 1));
+    const more = lines.length > height ? ` (↓ ${lines.length - height} more)` : '';
     return (
-      <Panel title={line(menuTitle(ui.overlay, menu), 'title')} width={width}>
-        <Lines
-          lines={menuLines(ui.overlay, menu).slice(Math.max(0, ui.overlay.cursor - height + 1))}
-          width={width}
-          height={height}
-        />
+      <Panel title={line(menuTitle(ui.overlay, menu) + more, 'title')} width={width}>
+        <Lines lines={lines} width={width} height={height} />
       </Panel>
     );
   }

@@ -19,7 +19,7 @@ export function laneLines(
   const columns = Math.max(1, width - LANES_MARGIN);
   const column = (ns: number): number => Math.floor(((ns - from) / Math.max(1, until - from)) * columns);
   return [...groupWindowsByLane(windows)].map(([lane, all]): Line => {
-    const spans: Span[] = [cell(lane.replace(/^nemesis-/, 'faults '), LABEL_WIDTH, 'dim'), span(' ')];
+    const spans: Span[] = [cell(laneLabel(lane), LABEL_WIDTH, 'dim'), span(' ')];
     let at = 0;
     for (const window of all) {
       if (!window.wasOn || window.until < from || window.from > until) continue;
@@ -116,4 +116,11 @@ export function windowLine(window: FaultWindow, isChosen: boolean): Line {
     span('  '),
     span(about, 'dim'),
   ];
+}
+
+/** The lanes below a procedure hold its steps. */
+function laneLabel(lane: string): string {
+  const name = lane.replace(/^nemesis-/, '');
+  if (name === lane) return lane;
+  return name.includes('.') ? `steps ${name.replace('hand', 'h')}` : `faults ${name}`;
 }
