@@ -207,7 +207,7 @@ const CLAIMS: readonly (readonly [RegExp, ClaimPredicate])[] = [
       ),
   ],
   [
-    /^(n\d) was stopped after the acknowledgement, and no read returned that write afterwards/,
+    /^No later read returned that write: .* before (n\d) had recovered/,
     ([node], records, last, all, ops) => {
       const write = opAt(/\(op (\d+)\), acknowledged/.exec(all)![1], records);
       const stop = ops.find(
@@ -394,9 +394,7 @@ describe.each(Object.keys(models))('%s', (model) => {
         });
         return !isTrue || !citationsHold(sentence, records);
       });
-      const aboutFaults = found.sentences.filter((sentence) =>
-        /^(n\d(?! was stopped)|The same period)/.test(sentence),
-      );
+      const aboutFaults = found.sentences.filter((sentence) => /^(n\d|The same period)/.test(sentence));
       falseSentences.push(
         ...unverifiedSentences(aboutFaults, FAULT_CLAIMS, { ops, violationIndex: last.end }),
       );

@@ -45,5 +45,5 @@ export function lostWriteSentence(
     return 'The write is also missing from every read after all faults were healed: it was acknowledged, and is lost.';
   if (crash === undefined) return undefined;
   // Without a final read, a node that answered before it had replayed its log looks the same.
-  return `${write.node ?? 'A node'} was stopped after the acknowledgement, and no read returned that write afterwards: it is lost, or the read was answered before recovery had ended.`;
+  return `No later read returned that write: it is lost, or the read was answered before ${write.node ?? 'a node'} had recovered.`;
 }

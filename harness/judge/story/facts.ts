@@ -116,6 +116,8 @@ export interface Sentence {
   readonly time?: number;
   /** Orders the faults of one instant, or of a history without times. */
   readonly index?: number;
+  /** How many faults and steps it tells. */
+  readonly faultCount?: number;
 }
 
 /** For violations that only the end of a run reveals. */

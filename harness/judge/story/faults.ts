@@ -12,9 +12,11 @@ import { stepsOf, type Step } from '../../../checkers/run/procedures.ts';
 import { formatNsAsSeconds } from '../../../checkers/wording.ts';
 import { traitsOfFault } from '../../../history/fault-traits.ts';
 import { RANKS, type Kill, type Scene, type Sentence } from './facts.ts';
+import { joinWithAnd } from '../../../history/wording.ts';
 
 /** Beyond this many, a fault is told only if it has a part in the finding, or in the same run of a procedure. */
 const MAX_FAULTS = 3;
+const MAX_STEPS = 12;
 
 const CAVEATS = {
   syncfs:
@@ -82,90 +84,127 @@ export function isFinal(scene: Scene): boolean {
   );
 }
 
+/** Ranks the faults that are worth telling. `during` has all of the period, and `steps` those of the nearest run of a procedure. */
+function chooseFaults(scene: Scene, allSteps: readonly Step[], kills: readonly Kill[]) {
+  const { nodes, involved = [], onset, until } = scene;
+  const before = faultsBefore(scene, allSteps);
+  const last = lastFaults(scene, before);
+  const distance = (fault: Fault): number =>
+    Math.abs(startOf(fault) - (onset ?? Math.min(until, Number.MAX_SAFE_INTEGER)));
+  const nearestFirst = before.toSorted((a, b) => distance(a) - distance(b));
+  const during = nearestFirst.filter((fault) => isDuring(fault, scene));
+
+  const run = [...last, ...during].find(({ procedure }) => procedure)?.procedure;
+  const steps = allSteps.filter((step) => step.run === run);
+  const hits = nearestFirst.filter(
+    ({ procedure, from, endTime = Infinity }) =>
+      !procedure && run && from <= steps.at(-1)!.until && endTime >= run.from,
+  );
+  const stopOf = ({ node, time }: Kill): Fault | undefined =>
+    before.findLast((one) => stopKindOf(one) && one.from <= time && targetsOf(one).includes(node));
+  const killIn = new Map(kills.map((kill) => [stopOf(kill), kill]));
+  const isDirect = (fault: Fault): boolean => targetsOf(fault).some((node) => nodes.includes(node));
+
+  const ranks = new Map<Fault, number>();
+  const choose = (rank: number, most: number, some: readonly Fault[]): void =>
+    some.slice(0, most).forEach((fault) => ranks.getOrInsert(fault, rank));
+  const fill = (rank: number, some: readonly Fault[]): void =>
+    choose(
+      rank,
+      Math.max(0, MAX_FAULTS - ranks.size),
+      some.filter((fault) => !ranks.has(fault)),
+    );
+  choose(RANKS.always, Infinity, last);
+  choose(
+    RANKS.proof,
+    1,
+    before.filter((one) => startOf(one) > (onset ?? Infinity) && stopKindOf(one) && isDirect(one)),
+  );
+  choose(
+    RANKS.proof,
+    MAX_FAULTS,
+    nearestFirst.filter(({ index }) => involved.includes(index)),
+  );
+  choose(
+    RANKS.evidence,
+    1,
+    during.filter((fault) => lossesOf(fault).length > 0),
+  );
+  choose(
+    RANKS.evidence,
+    1,
+    (onset === undefined ? nearestFirst : during).filter((fault) => killIn.has(fault)),
+  );
+  choose(RANKS.evidence, MAX_FAULTS, hits);
+  choose(
+    RANKS.useful,
+    MAX_STEPS,
+    nearestFirst.filter(({ procedure }) => run && procedure === run),
+  );
+  fill(RANKS.useful, during.filter(isDirect));
+  fill(RANKS.background, during);
+  return { ranks, during, steps, hits, killIn };
+}
+
 /** `total` counts the faults and steps of the period, including those that get no sentence. */
 export function tellFaults(
   scene: Scene,
   kills: readonly Kill[],
 ): { readonly sentences: readonly Sentence[]; readonly total: number } {
-  const { faults, nodes, involved = [], onset, until } = scene;
-  const steps = stepsOf(faults).filter(({ index }) => index <= until);
-  const before = faultsBefore(scene, steps);
-  const last = lastFaults(scene, before);
-  const anchor = onset ?? Math.min(until, Number.MAX_SAFE_INTEGER);
-  const nearestFirst = before.toSorted(
-    (a, b) => Math.abs(startOf(a) - anchor) - Math.abs(startOf(b) - anchor),
-  );
-  const during = nearestFirst.filter((fault) => isDuring(fault, scene));
-
-  const run = [...last, ...during].find(({ procedure }) => procedure)?.procedure;
-  const ownSteps = steps.filter((step) => step.run === run);
-  const hitsRun = ({ procedure, from, endTime = Infinity }: Fault): boolean =>
-    procedure === undefined && run !== undefined && from <= ownSteps.at(-1)!.until && endTime >= run.from;
-  const killIn = new Map(
-    kills.map((kill) => [
-      before.findLast(
-        (one) => stopKindOf(one) && one.from <= kill.time && targetsOf(one).includes(kill.node),
-      ),
-      kill,
-    ]),
-  );
-
-  const ranks = new Map<Fault, number>();
-  const choose = (some: readonly Fault[], rank: number, most = Infinity): void => {
-    for (const fault of some) if (ranks.size < most) ranks.getOrInsert(fault, rank);
-  };
-  choose(last, RANKS.always);
-  choose(
-    nearestFirst.filter(({ index }) => involved.includes(index)),
-    RANKS.proof,
-  );
-  choose(during.filter((fault) => lossesOf(fault).length > 0).slice(0, 1), RANKS.evidence);
-  choose(
-    nearestFirst
-      .filter((fault) => killIn.has(fault) && (onset === undefined || during.includes(fault)))
-      .slice(0, 1),
-    RANKS.evidence,
-  );
-  choose(nearestFirst.filter(hitsRun).slice(0, MAX_FAULTS), RANKS.evidence);
-  choose(
-    nearestFirst.filter((fault) => run !== undefined && fault.procedure === run),
-    RANKS.useful,
-  );
-  choose(
-    during.filter((fault) => targetsOf(fault).some((node) => nodes.includes(node))),
-    RANKS.useful,
-    MAX_FAULTS,
-  );
-  choose(during, RANKS.background, MAX_FAULTS);
+  const allSteps = stepsOf(scene.faults).filter(({ index }) => index <= scene.until);
+  const { ranks, during, steps, hits, killIn } = chooseFaults(scene, allSteps, kills);
   const total = new Set([...during, ...ranks.keys()]).size;
+  const failureOf = (fault: Fault): Step | undefined =>
+    allSteps.find(({ index, hasFailed }) => index === fault.index && hasFailed);
 
   // A step that failed is told with a fault that hit it, and then not by itself.
   const failedAt = new Map<Fault, Step>();
-  for (const step of ownSteps.filter(({ hasFailed }) => hasFailed)) {
-    const own = before.find(({ index }) => index === step.index);
-    const hit = step.hits.findLast((fault) => ranks.has(fault) && !failedAt.has(fault));
-    if (own === undefined || hit === undefined) continue;
-    failedAt.set(hit, step);
-    ranks.set(hit, Math.min(ranks.get(hit)!, ranks.get(own) ?? Infinity));
+  for (const [own, rank] of ranks) {
+    const step = failureOf(own);
+    const hit = step?.hits.findLast(
+      (fault) => hits.includes(fault) && ranks.has(fault) && !failedAt.has(fault),
+    );
+    if (hit === undefined) continue;
+    failedAt.set(hit, step!);
+    ranks.set(hit, Math.min(ranks.get(hit)!, rank));
     ranks.delete(own);
   }
 
-  const started = faults.filter(hasStarted);
-  const sentences = [...ranks].map(([fault, rank]): Sentence => {
-    const when = { time: displayedStartTime(fault), index: startOf(fault) };
-    const step = steps.find(({ index, hasFailed }) => index === fault.index && hasFailed);
-    if (step !== undefined) {
-      const text = `The step \`${step.text}\` of the procedure ${step.run.description} failed${endOf(step)}.`;
-      return { topic: 'fault', rank, ...when, text };
-    }
+  // Successive actions of a procedure share a sentence, so that none hides another.
+  const isAction = (fault: Fault): boolean =>
+    fault.name === 'do' && fault.procedure !== undefined && !failureOf(fault);
+  const groups: Fault[][] = [];
+  for (const fault of [...ranks.keys()].sort((a, b) => startOf(a) - startOf(b))) {
+    const previous = groups.at(-1)?.[0];
+    if (previous && previous.procedure === fault.procedure && [previous, fault].every(isAction))
+      groups.at(-1)!.push(fault);
+    else groups.push([fault]);
+  }
+
+  const started = scene.faults.filter(hasStarted);
+  const sentences = groups.map((group): Sentence => {
+    const fault = group[0]!;
+    const { procedure } = fault;
+    const failure = failureOf(fault);
     const damage = [...killClause(killIn.get(fault)), ...lossClauses(fault)];
-    const clauses = [
-      describeFault(fault as StartedFault, started, scene.answeredBy) +
-        (fault.procedure ? `, as a step of ${fault.procedure.description}` : ''),
-      ...damage,
-      ...(hitsRun(fault) ? [hitClause(fault, ownSteps[0]!, failedAt.get(fault))] : []),
-    ];
-    return { topic: damage.length > 0 ? 'damage' : 'fault', rank, ...when, text: `${clauses.join('; ')}.` };
+    const actions = group.map(
+      (one) => `\`${one.description}\` by ${formatNsAsSeconds(displayedStartTime(one))}`,
+    );
+    const event = failure
+      ? `The step \`${failure.text}\` of the procedure ${failure.run.description} failed${endOf(failure)}`
+      : isAction(fault)
+        ? `The procedure ${procedure!.description} had run ${joinWithAnd(actions, actions.length)}`
+        : describeFault(fault as StartedFault, started, scene.answeredBy) +
+          (procedure ? `, as a step of ${procedure.description}` : '');
+    const hit = hits.includes(fault) ? [hitClause(fault, steps[0]!, failedAt.get(fault))] : [];
+    return {
+      topic: damage.length > 0 ? 'damage' : 'fault',
+      rank: Math.min(...group.map((one) => ranks.get(one)!)),
+      text: `${[event, ...damage, ...hit].join('; ')}.`,
+      time: displayedStartTime(fault),
+      index: startOf(fault),
+      faultCount: group.length + Number(failedAt.has(fault)),
+    };
   });
 
   const losses = during.flatMap(lossesOf);
@@ -174,7 +213,7 @@ export function tellFaults(
     ...(losses.some(({ loses, names }) => loses === 'folders' && names.length > 0) ? [CAVEATS.folders] : []),
   ];
   return {
-    total: total - failedAt.size,
+    total,
     sentences: [
       ...sentences,
       ...caveats.map((text): Sentence => ({ topic: 'advice', rank: RANKS.evidence, text })),

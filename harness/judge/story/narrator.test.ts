@@ -62,8 +62,7 @@ test('a procedure is told in the order of time, with each fault and step once', 
     'Step 0.',
     'Step 1.',
     'n1 was cut off from 1.000 s on (n1 ↛ n2); that hit the procedure failover in its step `follow on n1`, which failed at 2.600 s.',
-    'n1 had run the action fence by 2.200 s, as a step of failover.',
-    'n2 had run the action promote by 2.400 s, as a step of failover.',
+    'The procedure failover had run `fence on n1` by 2.200 s and `promote on n2` by 2.400 s.',
     'At 9.000 s, n1 answered the get (op 7) with “status 404: No. Such. Key”.',
   ]);
 });

@@ -20,7 +20,6 @@ const PLACES: Partial<Record<Sentence['topic'], number>> = {
 };
 
 const placeOf = ({ topic, time }: Sentence): number => PLACES[topic] ?? (time === undefined ? 2 : 3);
-const isFault = ({ topic }: Sentence): boolean => topic === 'fault' || topic === 'damage';
 
 /** Some of an explainer's texts have two sentences. Quotations have none. */
 export function countSentences(texts: readonly string[]): number {
@@ -51,7 +50,8 @@ export function narrate({ finding, scene, events = [], awaitsCode }: Facts): Exp
 
   const room = MAX_SENTENCES - Number(awaitsCode === true || interrupting.length > 0);
   let told = mostImportant(all, room);
-  const untold = (): number => (faults?.total ?? 0) - told.filter(isFault).length;
+  const untold = (): number =>
+    told.reduce((left, { faultCount = 0 }) => left - faultCount, faults?.total ?? 0);
   if (untold() > 0) {
     told = mostImportant(all, room - 1);
     told.push({
