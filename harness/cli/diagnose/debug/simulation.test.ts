@@ -101,7 +101,7 @@ async function debug(...options: string[]) {
 test('a wrong answer leads to its return, and the debugger to its function', { tags: ['deep'] }, async () => {
   const text = await explain('stale');
 
-  expect(text).toContain(`in get() at store.ts:${lineOf('stale')}.`);
+  expect(text).toContain(`in get() at store.ts:${lineOf('stale')}; for that get`);
   expect(text).not.toContain('refused');
   expect(await debug()).toEqual([['get', lineOf('begins')]]);
 });
