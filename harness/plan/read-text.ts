@@ -9,6 +9,8 @@ import { MAX_CHARS, toLineAndColumn } from './source.ts';
 
 /** Link depth at which a cycle is assumed. */
 const MAX_LINK_DEPTH = 8;
+/** The first and the last line of a plan that was copied from Markdown. Neither can be YAML. Their line breaks stay, for the line numbers. */
+const MARKDOWN_FENCES = /^`{3,}[ \w]*(?=\r?\n)|(?<=\n)`{3,}(?=\s*$)/g;
 
 /** `links` is the number of link files (see `parseLinkTarget`) that may still be followed. */
 export function readText(
@@ -38,7 +40,7 @@ export function readText(
     return problem(code === 'EACCES' ? 'permission denied' : `cannot read the file: ${message}`);
   }
   try {
-    const text = decodeText(bytes, file);
+    const text = decodeText(bytes, file).replaceAll(MARKDOWN_FENCES, '');
     const linked = links > 0 ? parseLinkTarget(text, file) : undefined;
     return linked === undefined ? { text } : readText(linked, links - 1);
   } catch (error) {

@@ -3,7 +3,6 @@ import type { z } from 'zod';
 import { faultDefinitions, scheduleEntrySchema, nemesisEntrySchema } from './faults/index.ts';
 import {
   didYouMean,
-  lookup,
   missingField,
   formatAlternatives,
   ownProperty,
@@ -14,6 +13,7 @@ import {
   type Path,
 } from './fields/diagnostic.ts';
 import { findClosestWord } from '../../platform/text/nearest.ts';
+import { hintForOtherWord, placeOf } from './other-words.ts';
 import { planSchema, type SchemaValidPlan } from './schema/schema.ts';
 
 type Issue = z.core.$ZodIssue;
@@ -29,34 +29,6 @@ const VALUE_NOUNS_BY_FIELD: { readonly [field: string]: string } = {
   links: 'set of links',
   trouble: 'disk fault',
   expect: 'verdict',
-};
-
-/** What other tools call a field, by the path of the mapping in which it is written. */
-const USUAL_FIELDS: { readonly [parent: string]: { readonly [word: string]: string } } = {
-  '': {
-    faults: 'nemesis',
-    duration: 'time',
-    'time-limit': 'time',
-    concurrency: 'workload.clients',
-    clients: 'workload.clients',
-    rate: 'workload.rate',
-    nodes: 'system.nodes',
-    bugs: 'system.bugs',
-    checkers: 'checks',
-  },
-  system: { replicas: 'system.nodes' },
-  workload: { concurrency: 'clients', threads: 'clients', duration: 'time', timeout: 'opTimeout' },
-  nemesis: { duration: 'for', interval: 'every', type: 'fault' },
-  schedule: { duration: 'for', time: 'at', type: 'fault' },
-};
-const USUAL_FAULTS: { readonly [word: string]: string } = {
-  kill: 'crash',
-  restart: 'crash',
-  freeze: 'pause',
-  isolate: 'partition',
-  latency: 'delay',
-  drop: 'packet',
-  skew: 'clock',
 };
 
 export function checkShape(data: unknown): {
@@ -84,6 +56,7 @@ export function entryFieldsOf(schema: z.ZodType, fault: unknown): readonly strin
 export function correctedFaultName(entry: unknown): string | undefined {
   const fault = ownProperty(entry, 'fault');
   if (typeof fault !== 'string') return undefined;
+  if (hintForOtherWord('fault', fault) !== undefined) return undefined;
   return FAULT_NAMES.includes(fault) ? fault : findClosestWord(fault, FAULT_NAMES);
 }
 
@@ -148,20 +121,9 @@ function prefixPath(path: readonly PropertyKey[], issue: Issue): Issue {
 }
 
 function unknownFieldDiagnostic(path: Path, field: string, knownNames: readonly string[]): Diagnostic {
-  const parent = path
-    .slice(0, -1)
-    .filter((step) => typeof step === 'string')
-    .join('.');
-  const meant = lookup(lookup(USUAL_FIELDS, parent) ?? {}, field);
   const message = `unknown field ${inBackticks(field)}`;
-  if (meant !== undefined) return { path, at: 'name', message, hint: `did you mean ${inBackticks(meant)}?` };
-  if (parent === 'schedule' && field === 'target')
-    return {
-      path,
-      at: 'name',
-      message,
-      hint: 'write a role in place of a node, as in `nodes: [leader]` or `links: [leader-followers]`',
-    };
+  const hint = hintForOtherWord(placeOf(path.slice(0, -1)), field);
+  if (hint !== undefined) return { path, at: 'name', message, hint };
   return {
     path,
     at: 'name',
@@ -175,19 +137,13 @@ function notOneOfError(path: Path, value: unknown, words: readonly string[]): Di
   if (value === undefined) return missingField(path, formatAlternatives(words));
   if (typeof value !== 'string') return wrongValue(path, value, formatAlternatives(words));
   const field = String(path.findLast((step) => typeof step === 'string'));
-  const meant = field === 'fault' ? lookup(USUAL_FAULTS, value) : undefined;
-  if (meant !== undefined)
-    return {
-      path,
-      at: 'value',
-      message: `unknown fault ${inBackticks(value)}`,
-      hint: `did you mean ${inBackticks(meant)}?`,
-    };
-  return unknownNameDiagnostic(path, VALUE_NOUNS_BY_FIELD[field] ?? field, value, words);
+  const hint = hintForOtherWord(field, value);
+  return { ...unknownNameDiagnostic(path, VALUE_NOUNS_BY_FIELD[field] ?? field, value, words), ...(hint && { hint }) };
 }
 
 function invalidValueHint(path: Path, value: unknown): string | undefined {
   const field = path.at(-1);
+  if (field === 'expect' && value instanceof Object) return hintForOtherWord(field, Object.keys(value)[0]);
   if (typeof value === 'string' && /^\d[\d_, ]*$/.test(value))
     return `write ${value.replace(/\D/g, '')}, without quotes`;
   if (typeof value === 'number' && field === 'name') return `write "${value}", in quotes`;

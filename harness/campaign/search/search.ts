@@ -33,8 +33,6 @@ const PROPOSALS_PER_SEED = 5;
 const UNSTEERED_PERCENT = 15;
 /** The weight of a proposed plan is divided by this for each earlier finding that it is expected to repeat. */
 const REPEAT_PENALTY = 20;
-/** Limits the findings that an earlier round is expected to repeat, relative to the last round. One may end the whole seed. */
-const ROUND_REPEATS = { factor: 2, plus: 0.01 } as const;
 /** A finding that no earlier seed showed is worth as much as about 250 new features. */
 const FINDING_GAIN = 8;
 
@@ -90,8 +88,7 @@ export class Search implements Strategy {
       const named = withMutatorName(chosen);
       // After the first finding, a seed that stopped at a violation would mostly stop at the same one.
       const last = this.#signatures.size > 0 ? goingPastFindings(named, this.#space) : named;
-      const most = ROUND_REPEATS.factor * this.#wasteTracker.expectedRepeatsOf(last) + ROUND_REPEATS.plus;
-      const isWanted = (round: Candidate): boolean => this.#wasteTracker.expectedRepeatsOf(round) <= most;
+      const isWanted = (round: Candidate): boolean => !this.#wasteTracker.isRiskier(round, last);
       return { candidate: this.#stepLimits.apply(last), isWanted: chosen.isSteered ? isWanted : undefined };
     });
     this.#lineages.add(candidate, chosen.parent);

@@ -22,6 +22,8 @@ const MAX_WASTED_SEED_FRACTION = 0.08;
 const PRIOR_SEEDS = 2;
 /** A reason is dropped when its decayed count of seeds falls below this, which keeps the model small in a long campaign. */
 const FORGOTTEN_SEEDS = 0.1;
+/** A small probability counts too, because a seed has many rounds, and one may end it. */
+const RISKIER = { factor: 2, plus: 0.01 } as const;
 
 export function wasteReasonsOf(candidate: Candidate, outcome: JudgedSeed): readonly string[] {
   const { findings, verdict, omitted } = outcome;
@@ -99,6 +101,18 @@ export class WasteTracker {
     }
     for (const [reason, { total }] of this.#seedsByReason)
       if (total < FORGOTTEN_SEEDS) this.#seedsByReason.delete(reason);
+  }
+
+  /** Returns whether `one` is much more likely than `other` to repeat some reason. */
+  isRiskier(one: Candidate, other: Candidate): boolean {
+    const [traits, otherTraits] = [candidateTraits(one), candidateTraits(other)];
+    return this.#seedsByReason
+      .values()
+      .some(
+        (seeds) =>
+          probabilityOf(seeds, this.#allSeeds, traits) >
+          RISKIER.factor * probabilityOf(seeds, this.#allSeeds, otherTraits) + RISKIER.plus,
+      );
   }
 
   /** Returns the expected number of earlier reasons that the candidate's seed would repeat. */
