@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Tests host attached with three members of etcd that run before Faultline does.
 #
-#   .ci/machines.sh bash .ci/attached.sh
+#   .ci/support/machines.sh bash .ci/attached.sh
 set -u
-source .ci/machine-runs.sh
+source .ci/support/machine-runs.sh
 cat >member <<'END'
 #!/bin/sh
 # member start NODE, or member SIGNAL NODE

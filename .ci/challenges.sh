@@ -10,7 +10,7 @@ all=$(node -e 'import("./dist/harness/plan/starters/maelstrom/challenges.js").th
 good=0
 bad=0
 for challenge in ${*:-$all}; do
-  if said=$(node dist/harness/cli/main.js maelstrom test --challenge "$challenge" --bin .ci/challenge-node.mjs \
+  if said=$(node dist/harness/cli/main.js maelstrom test --challenge "$challenge" --bin .ci/support/challenge-node.mjs \
     --time-limit 6 --out "$out" --plain -- "$challenge" 2>&1); then
     good=$((good + 1))
   else

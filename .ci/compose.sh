@@ -9,15 +9,15 @@ if [ -z "${COMPOSE_SCRATCH:-}" ]; then
   COMPOSE_SCRATCH=$(mktemp -d)
   export COMPOSE_SCRATCH
   trap 'rm -rf "$COMPOSE_SCRATCH"' EXIT
-  .ci/with-engine.sh "$COMPOSE_SCRATCH/engine" bash .ci/compose.sh "$@"
+  .ci/support/with-engine.sh "$COMPOSE_SCRATCH/engine" bash .ci/compose.sh "$@"
   exit
 fi
 scratch=$COMPOSE_SCRATCH
 main=$PWD/dist/harness/cli/main.js
 export XDG_CACHE_HOME=$scratch/cache
-.ci/make-image.sh local/etcd etcd &
-.ci/make-image.sh local/redis redis-server redis-cli &
-.ci/make-image.sh local/tools socat &
+.ci/support/make-image.sh local/etcd etcd &
+.ci/support/make-image.sh local/redis redis-server redis-cli &
+.ci/support/make-image.sh local/tools socat &
 cp -r .ci/compose "$scratch/projects"
 cd "$scratch/projects" || exit 1
 files() { find . -type f -exec sha256sum {} + | sort; find . | sort; }

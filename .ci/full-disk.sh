@@ -11,7 +11,7 @@ fi
 out=$(node dist/harness/cli/main.js run plans/raft-kv.yaml --time 10m --out "$mount/results" 2>&1)
 code=$?
 echo "$out" | tail -4
-source .ci/eventually.sh
+source .ci/support/eventually.sh
 is_gone() { left=$(pgrep -f "$mount/results" | wc -l) && [ "$left" -eq 0 ]; }
 eventually is_gone
 umount "$mount"

@@ -28,7 +28,7 @@ descendants() {
   for child in $(pgrep -P "$1"); do echo "$child" && descendants "$child"; done
 }
 
-source .ci/eventually.sh
+source .ci/support/eventually.sh
 has_recorded() { [ "$(find "$out" -name history.jsonl -exec cat {} + 2>/dev/null | wc -l)" -ge "$1" ]; }
 is_gone() {
   left=$(for pid in $processes; do grep -s '^State:.[^Z]' "/proc/$pid/status"; done | wc -l)

@@ -5,7 +5,7 @@ set -u
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 bad=0
-source .ci/eventually.sh
+source .ci/support/eventually.sh
 
 # Succeeds once the operating system reports a stopped node.
 is_paused() {

@@ -16,7 +16,7 @@ else
   npx attw --no-definitely-typed --entrypoints . porcupine -- "$tarball"
   npx attw --profile esm-only --no-definitely-typed --entrypoints vitest -- "$tarball"
 fi
-cp .ci/new-user.sh "$scratch/home"
+cp .ci/support/new-user.sh "$scratch/home"
 chmod 755 "$scratch"
 # Git refuses a repository that belongs to another user.
 chown -R $nobody:$nobody "$scratch/home"

@@ -33,6 +33,6 @@ as_user=()
 mkdir -m 777 "$out/user"
 try "plan.yaml, as an ordinary user" "${as_user[@]}" node "$main" run "$out/mine/plan.yaml" --out "$out/user"
 try "a program where namespaces are refused" node "$main" run plans/real/redis.yaml --host proxies --time 15s --out "$out/results"
-bash .ci/real-orphans.sh 2 netns || bad=1
-bash .ci/real-orphans.sh 1 proxies || bad=1
+bash .ci/support/real-orphans.sh 2 netns || bad=1
+bash .ci/support/real-orphans.sh 1 proxies || bad=1
 exit $bad

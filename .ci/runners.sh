@@ -4,7 +4,7 @@
 # TOOLS names a folder that keeps these for the next time.
 set -u
 cd "$(dirname "$0")/.." || exit 1
-source .ci/installed-copy.sh
+source .ci/support/installed-copy.sh
 root=$PWD scratch=$(mktemp -d)
 tools=${TOOLS:-$scratch}
 trap 'rm -rf "$scratch"' EXIT

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Tests host ssh with three members of etcd, and with a second run on the same machines.
 #
-#   .ci/machines.sh bash .ci/ssh.sh verdicts|orphans
+#   .ci/support/machines.sh bash .ci/ssh.sh verdicts|orphans
 set -u
-source .ci/machine-runs.sh
+source .ci/support/machine-runs.sh
 cp "$root/templates/program/server.py" .
 printf '%s\n' '# the nodes' m1 m2 m3 >machines
 cat >base.yaml <<END

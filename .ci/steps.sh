@@ -28,14 +28,14 @@ maelstrom() {
 }
 correct_plans() {
   local status=0
-  .ci/on-processes.sh 3 "$scratch/correct" plans/raft-kv-{partition,crash,packet,clock,disk}.yaml -- --time 20s || status=1
-  .ci/on-processes.sh 3 "$scratch/correct" plans/{primary-backup,mapreduce}.yaml plans/gfs*.yaml plans/txn-kv*.yaml || status=1
+  .ci/support/on-processes.sh 3 "$scratch/correct" plans/raft-kv-{partition,crash,packet,clock,disk}.yaml -- --time 20s || status=1
+  .ci/support/on-processes.sh 3 "$scratch/correct" plans/{primary-backup,mapreduce}.yaml plans/gfs*.yaml plans/txn-kv*.yaml || status=1
   return "$status"
 }
 seeded_bugs() {
   local bugs=plans/bugs raft
   mapfile -t raft < <(grep -L '^host: sim' $bugs/raft-kv/*.yaml)
-  .ci/on-processes.sh 5 "$scratch/bugs" "${raft[@]}" \
+  .ci/support/on-processes.sh 5 "$scratch/bugs" "${raft[@]}" \
     $bugs/primary-backup/{no-output-rule,loser-keeps-serving}.yaml \
     $bugs/txn-kv/{reads-unchecked,retry-commits-twice,checkpoint-splits-commit}.yaml \
     $bugs/gfs/{ack-before-secondaries,no-append-dedup}.yaml \
@@ -181,11 +181,11 @@ step all waits compose 'compose files, directly and with the sandbox in a contai
 step all waits servers 'the other built-in servers' servers
 step all waits old-release 'the oldest supported PostgreSQL' old_release
 step all waits track-record 'published bugs are found, and not in the releases that fix them' track_record
-step all waits attached 'a running etcd cluster: verdicts, faults, a procedure and SIGKILL' .ci/machines.sh bash .ci/attached.sh
-step all waits ssh 'etcd on machines over SSH: verdicts, faults and a procedure' .ci/machines.sh bash .ci/ssh.sh verdicts
-step all waits ssh-orphans 'machines clean up after a lost harness, and runs share them' .ci/machines.sh bash .ci/ssh.sh orphans
+step all waits attached 'a running etcd cluster: verdicts, faults, a procedure and SIGKILL' .ci/support/machines.sh bash .ci/attached.sh
+step all waits ssh 'etcd on machines over SSH: verdicts, faults and a procedure' .ci/support/machines.sh bash .ci/ssh.sh verdicts
+step all waits ssh-orphans 'machines clean up after a lost harness, and runs share them' .ci/support/machines.sh bash .ci/ssh.sh orphans
 step all waits ssh-harmless 'no command stores a secret or changes a file on host ssh' \
-  .ci/machines.sh npm run --silent test:deep -- harness/cli/harmless.test.ts -t 'on host ssh'
+  .ci/support/machines.sh npm run --silent test:deep -- harness/cli/harmless.test.ts -t 'on host ssh'
 step all waits javascript 'the JavaScript guide and reference print what they show' walk_through docs/{guides,reference}/javascript.md
 step all waits pages 'every command in the documentation runs' pages
 step all waits wine 'Node.js for Windows, under Wine' under_wine

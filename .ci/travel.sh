@@ -47,7 +47,7 @@ if grep -rqF $secret "$ci/results"; then echo 'a run folder holds the value of a
 mv "$ci" "$laptop"
 rm -r "$scratch/ci"
 cp -a --parents package.json plans dist/bundled dist/platform/node/{built.js,thread.cjs} dist/harness/cli/main.js "$installed"
-for name in @koromix piscina zod; do [ ! -e node_modules/$name ] || cp -a node_modules/$name "$installed/node_modules"; done
+for name in @koromix piscina; do [ ! -e node_modules/$name ] || cp -a node_modules/$name "$installed/node_modules"; done
 chown -R 65534:65534 "$scratch/home"
 on_laptop 0 'identical, byte for byte' replay "$run"
 on_laptop 0 'identical, byte for byte' replay "$seed"

@@ -11,7 +11,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { faultlineOnPath } from './faultline-on-path.mjs';
+import { faultlineOnPath } from './support/faultline-on-path.mjs';
 
 const document = process.argv[2] ?? 'docs/guides/tutorial.md';
 const scratch = mkdtempSync(join(tmpdir(), 'faultline-tutorial-'));

@@ -7,7 +7,7 @@
 # WINEPREFIX names a folder that keeps Node.js for the next time.
 set -u
 cd "$(dirname "$0")/.." || exit 1
-source .ci/installed-copy.sh
+source .ci/support/installed-copy.sh
 root=$PWD scratch=$(mktemp -d) wine=/usr/lib/wine/wine64 server=/usr/lib/wine/wineserver64
 export WINEPREFIX=${WINEPREFIX:-$scratch/prefix} WINEDEBUG=-all WINEDLLOVERRIDES='mscoree,mshtml,winebus.sys=' WINEPATH='C:\node'
 export LC_ALL=C.UTF-8 NO_COLOR=1

@@ -4,7 +4,7 @@
  * rounds.
  */
 import { execa } from 'execa';
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, mkdtempDisposableSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -81,24 +81,21 @@ if (values.pieces === undefined) await measureAll(values.only ?? '');
 else console.log(JSON.stringify(measureCheck(values.pieces)));
 
 async function measureAll(nameFilter: string): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), 'bench-transactions-'));
-  try {
-    const file = join(folder, 'pieces');
-    for (const { name, goal, ...traffic } of cases) {
-      if (!name.includes(nameFilter)) continue;
-      writeInBatches(file, simulate(traffic), (ops) => `${JSON.stringify(ops)}\n`);
-      const program = [`--max-old-space-size=${HEAP_MB}`, '--expose-gc', fileURLToPath(import.meta.url)];
-      const { stdout } = await execa(process.execPath, [...program, '--pieces', file]);
-      const { verdict, seconds, megabytes } = JSON.parse(stdout) as Measurement;
-      const goalText =
-        goal === undefined ? '' : `goal ${goal[0]} s${goal[1] < Infinity ? `, ${goal[1]} MB` : ''}`;
-      printFigure(name, `${seconds.toFixed(2)} s, ${megabytes.toFixed(0)} MB, ${verdict}`, goalText);
-    }
-    await measureRegisterFiles(folder, nameFilter);
-    if ('a file of a million'.includes(nameFilter)) await measureFiles(folder);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'bench-transactions-'));
+  const folder = temporary.path;
+  const file = join(folder, 'pieces');
+  for (const { name, goal, ...traffic } of cases) {
+    if (!name.includes(nameFilter)) continue;
+    writeInBatches(file, simulate(traffic), (ops) => `${JSON.stringify(ops)}\n`);
+    const program = [`--max-old-space-size=${HEAP_MB}`, '--expose-gc', fileURLToPath(import.meta.url)];
+    const { stdout } = await execa(process.execPath, [...program, '--pieces', file]);
+    const { verdict, seconds, megabytes } = JSON.parse(stdout) as Measurement;
+    const goalText =
+      goal === undefined ? '' : `goal ${goal[0]} s${goal[1] < Infinity ? `, ${goal[1]} MB` : ''}`;
+    printFigure(name, `${seconds.toFixed(2)} s, ${megabytes.toFixed(0)} MB, ${verdict}`, goalText);
   }
+  await measureRegisterFiles(folder, nameFilter);
+  if ('a file of a million'.includes(nameFilter)) await measureFiles(folder);
 }
 
 /**

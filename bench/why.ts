@@ -4,7 +4,7 @@
  *     npm run bench -- why [BUG...]
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -33,7 +33,8 @@ const EXPECTED_CAUSES: Readonly<Record<string, string>> = {
 const MAX_SEEDS = 20;
 const CLI_PATH = fileURLToPath(new URL('../harness/cli/main.js', import.meta.url));
 const commandLineArguments = process.argv.slice(2);
-const resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-bench-why-'));
+using temporary = mkdtempDisposableSync(join(tmpdir(), 'faultline-bench-why-'));
+const resultsFolder = temporary.path;
 
 /** Records the first seed that fails after `fault`. `cause` is the time of the last such fault. */
 function recordFirstFailingSeed(bug: string, fault: string): { run: RunFolder; seed: number; cause: number } {
@@ -57,20 +58,16 @@ async function searchTimeline(run: RunFolder): Promise<WhyReport> {
   ).finally(recording.close))!;
 }
 
-try {
-  for (const [bug, fault] of Object.entries(EXPECTED_CAUSES)) {
-    if (commandLineArguments.length > 0 && !commandLineArguments.includes(bug)) continue;
-    const { run, seed, cause } = recordFirstFailingSeed(bug, fault);
-    const before = process.cpuUsage();
-    const { timeline, runs } = await searchTimeline(run);
-    const { user, system } = process.cpuUsage(before);
-    const { interval, rises = [], end } = timeline!;
-    const spans = [interval ?? [], rises].flat().map(({ from, to }) => [from.at, to.at] as const);
-    const found = spans.findIndex(([from, to]) => from <= cause && cause <= to);
-    const isIn = found < 0 ? 'none' : found === 0 ? 'the interval' : 'a rise';
-    const cpuSeconds = Math.round((user + system) / 1e6);
-    console.log(JSON.stringify({ bug, seed, cause, isIn, spans, end, runs, cpuSeconds }));
-  }
-} finally {
-  rmSync(resultsFolder, { recursive: true });
+for (const [bug, fault] of Object.entries(EXPECTED_CAUSES)) {
+  if (commandLineArguments.length > 0 && !commandLineArguments.includes(bug)) continue;
+  const { run, seed, cause } = recordFirstFailingSeed(bug, fault);
+  const before = process.cpuUsage();
+  const { timeline, runs } = await searchTimeline(run);
+  const { user, system } = process.cpuUsage(before);
+  const { interval, rises = [], end } = timeline!;
+  const spans = [interval ?? [], rises].flat().map(({ from, to }) => [from.at, to.at] as const);
+  const found = spans.findIndex(([from, to]) => from <= cause && cause <= to);
+  const isIn = found < 0 ? 'none' : found === 0 ? 'the interval' : 'a rise';
+  const cpuSeconds = Math.round((user + system) / 1e6);
+  console.log(JSON.stringify({ bug, seed, cause, isIn, spans, end, runs, cpuSeconds }));
 }

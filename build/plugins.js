@@ -6,10 +6,7 @@ import { BUNDLED, DIST, ROOT, relativePath } from './paths.js';
 const { dependencies, optionalDependencies, peerDependencies } = JSON.parse(
   readFileSync(join(ROOT, 'package.json'), 'utf8'),
 );
-/** `zod` is installed only for the type declarations. Its code is bundled, which loads faster. */
-const installed = Object.keys({ ...dependencies, ...optionalDependencies, ...peerDependencies }).filter(
-  (name) => name !== 'zod',
-);
+const installed = Object.keys({ ...dependencies, ...optionalDependencies, ...peerDependencies });
 
 export const INPUT_OPTIONS = {
   cwd: ROOT,

@@ -16,8 +16,10 @@ const declarationFiles = {
   name: 'declaration-files',
   resolveId(source, importer) {
     if (source === 'porcupine-ts') return join(ROOT, 'checkers/porcupine/dist/index.d.ts');
+    // Types are inferred from schemas. Only that part of zod's declarations is bundled, so users need not install it.
+    if (source === 'zod') return join(ROOT, 'node_modules/zod/index.d.ts');
     if (importer === undefined) return source;
-    return source.startsWith('.') ? join(importer, '..', source.replace(/\.tsx?$/, '.d.ts')) : false;
+    return source.startsWith('.') ? join(importer, '..', source.replace(/\.(tsx?|js)$/, '.d.ts')) : false;
   },
 };
 

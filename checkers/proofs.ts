@@ -60,7 +60,10 @@ function completed({ failing = [], involved = [], related = [] }: Draft): ProofO
   };
 }
 
-/** Returns undefined if the details lack the proof. */
+/**
+ * Returns undefined if the details lack the proof, as those of an old or edited `verdict.json` may. A reader then fails with a TypeError.
+ * So does one with a mistake, which must not cost the user a verdict: `same-operation.test.ts` requires that no fresh result falls back.
+ */
 function storedProofsOf(check: Check): readonly Draft[] | undefined {
   const { proof } = traitsOfCheck(check.checker);
   const cited = getOwnProperty(check.details, 'cited') as CitedOperations | undefined;

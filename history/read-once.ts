@@ -22,8 +22,7 @@ export function isStream(path: string): boolean {
 
 /** Returns a file descriptor for the whole content of `path`. The descriptor stays open. */
 export function openInputCopy(path: string, signal?: AbortSignal): Promise<number> {
-  let copy = inputCopies.get(path);
-  if (copy === undefined) inputCopies.set(path, (copy = copyInput(path, signal)));
+  const copy = inputCopies.getOrInsertComputed(path, () => copyInput(path, signal));
   return copy;
 }
 

@@ -101,7 +101,7 @@ export function runNemesis({
 export function runSchedule({ schedule, ...setting }: ReplayOptions): Promise<readonly RecordedFault[]> {
   const lanes = new Map<LaneName, RecordedFault[]>();
   for (const fault of [...schedule].sort((a, b) => a.at - b.at)) {
-    lanes.set(fault.lane, [...(lanes.get(fault.lane) ?? []), fault]);
+    lanes.getOrInsert(fault.lane, []).push(fault);
   }
   const { onManualFaults, ...rest } = setting;
   return runLanesThenHeal(

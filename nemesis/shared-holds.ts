@@ -118,8 +118,7 @@ export class SharedHolds<Thing, Value> {
       }
       const { appliedValue } = last;
       if (done?.lastApplied?.text === appliedValue.text) continue;
-      let all = puts.get(appliedValue.text);
-      if (all === undefined) puts.set(appliedValue.text, (all = { appliedValue, group: new Map() }));
+      const all = puts.getOrInsertComputed(appliedValue.text, () => ({ appliedValue, group: new Map() }));
       all.group.set(key, done ?? { resource: thing, lastApplied: undefined });
     }
     // Apply before clearing, so that there is no gap when one fault takes over from another.

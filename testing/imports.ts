@@ -31,8 +31,7 @@ function importsOf(path: string, text: string): string[] {
 export function importDistances(files: readonly string[], sources: Sources): ReadonlyMap<string, number> {
   const importers = new Map<string, string[]>();
   for (const [path, text] of sources)
-    for (const imported of importsOf(path, text))
-      importers.set(imported, [...(importers.get(imported) ?? []), path]);
+    for (const imported of importsOf(path, text)) importers.getOrInsert(imported, []).push(path);
 
   const distances = new Map(files.map((file) => [file, 0]));
   for (const [path, distance] of distances)

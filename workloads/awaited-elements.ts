@@ -16,8 +16,7 @@ export function withSetVisibilityWait(generator: Generator): Generator {
   return withWait(generator, {
     completed({ f, key, value = null }, completion) {
       if (completion.type !== 'ok') return;
-      const elements = known.get(key) ?? new Set();
-      known.set(key, elements);
+      const elements = known.getOrInsertComputed(key, () => new Set());
       for (const element of f === 'add' ? [value] : listOf(completion.value))
         elements.add(identityKey(element));
     },
@@ -34,8 +33,11 @@ export function withQueueDeliveryWait(generator: Generator): Generator {
   >();
   return withWait(generator, {
     completed({ f, key, value = null }, { type, value: result = null }) {
-      const queue = queues.get(key) ?? { enqueued: new Set(), dequeued: new Set(), unanswered: 0 };
-      queues.set(key, queue);
+      const queue = queues.getOrInsertComputed(key, () => ({
+        enqueued: new Set(),
+        dequeued: new Set(),
+        unanswered: 0,
+      }));
       if (f === 'dequeue' && type === 'info') queue.unanswered++;
       if (type !== 'ok') return;
       if (f === 'enqueue') queue.enqueued.add(identityKey(value));

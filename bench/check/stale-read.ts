@@ -46,8 +46,7 @@ export function* injectStaleRead(
       continue;
     }
     const key = op.key ?? '';
-    let keyValues = keys.get(key);
-    if (!keyValues) keys.set(key, (keyValues = {}));
+    const keyValues = keys.getOrInsert(key, {});
     if (op.type === 'invoke') {
       open.set(op.process, { invocation: op, valuesAtInvocation: { ...keyValues } });
       yield op;

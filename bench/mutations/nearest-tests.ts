@@ -9,7 +9,7 @@ export function nearestTests(sources: ReadonlyMap<string, string>): (file: strin
   for (const [file, text] of sources)
     for (const [, name, lazyName] of text.matchAll(IMPORT)) {
       const imported = posix.join(posix.dirname(file), name ?? lazyName!);
-      importers.set(imported, [...(importers.get(imported) ?? []), file]);
+      importers.getOrInsert(imported, []).push(file);
     }
   return (file) => {
     const steps = new Map([[file, 0]]);

@@ -1,6 +1,6 @@
 /** Unpacks a package of another Debian suite, without changing the machine's packages or sources. */
 import { execa } from 'execa';
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempDisposableSync, readdirSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -13,25 +13,21 @@ export async function unpackFromDebian(
   version: string,
   folder: string,
 ): Promise<void> {
-  const cwd = mkdtempSync(join(tmpdir(), 'faultline-apt-'));
-  try {
-    for (const part of ['lists', 'cache/archives'])
-      mkdirSync(join(cwd, part, 'partial'), { recursive: true });
-    writeFileSync(join(cwd, 'sources.list'), `${APT_SOURCE} ${suite} main\n`);
-    const settings = [
-      `Dir::Etc::sourcelist=${cwd}/sources.list`,
-      'Dir::Etc::sourceparts=-',
-      `Dir::State::lists=${cwd}/lists`,
-      `Dir::Cache=${cwd}/cache`,
-    ].flatMap((setting) => ['-o', setting]);
-    await execa('apt-get', [...settings, 'update'], { cwd });
-    await execa('apt-get', [...settings, 'download', `${name}/${suite}`], { cwd });
-    const file = readdirSync(cwd).find((one) => one.endsWith('.deb'))!;
-    if (!file.startsWith(`${name}_${version}-`))
-      throw new Error(`Debian ${suite} now has ${file}, not ${version}; update the control in releases.ts`);
-    await execa('dpkg-deb', ['--extract', file, 'files'], { cwd });
-    cpSync(join(cwd, 'files/usr/bin'), join(folder, 'bin'), { recursive: true });
-  } finally {
-    rmSync(cwd, { recursive: true });
-  }
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'faultline-apt-'));
+  const cwd = temporary.path;
+  for (const part of ['lists', 'cache/archives']) mkdirSync(join(cwd, part, 'partial'), { recursive: true });
+  writeFileSync(join(cwd, 'sources.list'), `${APT_SOURCE} ${suite} main\n`);
+  const settings = [
+    `Dir::Etc::sourcelist=${cwd}/sources.list`,
+    'Dir::Etc::sourceparts=-',
+    `Dir::State::lists=${cwd}/lists`,
+    `Dir::Cache=${cwd}/cache`,
+  ].flatMap((setting) => ['-o', setting]);
+  await execa('apt-get', [...settings, 'update'], { cwd });
+  await execa('apt-get', [...settings, 'download', `${name}/${suite}`], { cwd });
+  const file = readdirSync(cwd).find((one) => one.endsWith('.deb'))!;
+  if (!file.startsWith(`${name}_${version}-`))
+    throw new Error(`Debian ${suite} now has ${file}, not ${version}; update the control in releases.ts`);
+  await execa('dpkg-deb', ['--extract', file, 'files'], { cwd });
+  cpSync(join(cwd, 'files/usr/bin'), join(folder, 'bin'), { recursive: true });
 }

@@ -190,8 +190,10 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
       this.#badReads.push({ ...seen, why: 'lost' });
     else {
       if (write.completionIndex === Infinity) write.earlyReads.push({ ...seen, why: 'failed', after: null });
-      const sights = this.#observedReads.get(settled) ?? new Map<RegionWrite, ObservedRead>();
-      this.#observedReads.set(settled, sights);
+      const sights = this.#observedReads.getOrInsertComputed(
+        settled,
+        () => new Map<RegionWrite, ObservedRead>(),
+      );
       if (!sights.has(write)) sights.set(write, { observation: seen, completionIndex: completion.index });
     }
   }

@@ -22,13 +22,12 @@ export class IgnoredResults {
     if (isDeepStrictEqual(argument, result)) return;
 
     const isRepeated = this.#differences.has(f);
-    const first = this.#differences.get(f) ?? {
+    const first = this.#differences.getOrInsertComputed(f, () => ({
       invocation,
       result,
       isConstant: true,
       hasOtherArguments: false,
-    };
-    this.#differences.set(f, first);
+    }));
     first.isConstant &&= typeof result !== typeof argument && isDeepStrictEqual(result, first.result);
     first.hasOtherArguments ||=
       argument === undefined

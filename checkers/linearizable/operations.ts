@@ -128,11 +128,9 @@ export class OperationReader implements InputReader {
 
   /** Whether the function is read-only. Cached per function, since the argument rarely matters. */
   #isReadOnly(invocation: Op): boolean {
-    let observes = this.#isReadOnlyCache.get(invocation.f);
-    if (observes === undefined) {
-      observes = this.isPure(this.inputOf(invocation));
-      this.#isReadOnlyCache.set(invocation.f, observes);
-    }
+    const observes = this.#isReadOnlyCache.getOrInsertComputed(invocation.f, () =>
+      this.isPure(this.inputOf(invocation)),
+    );
     return observes;
   }
 

@@ -115,8 +115,7 @@ class StringInterner {
 
   intern(text: string | undefined): number {
     if (text === this.#lastText && this.#lastNumber >= 0) return this.#lastNumber;
-    let number = this.#numberByText.get(text);
-    if (number === undefined) this.#numberByText.set(text, (number = this.texts.push(text) - 1));
+    const number = this.#numberByText.getOrInsertComputed(text, () => this.texts.push(text) - 1);
     this.#lastText = text;
     this.#lastNumber = number;
     return number;

@@ -21,9 +21,7 @@ export class Additions {
   onInvocation(invocation: Op): void {
     if (invocation.value === undefined) throw new MalformedOpError(invocation, 'expected an element');
     const identity = identityKey(invocation.value);
-    const earlier = this.#invocations.get(identity);
-    if (earlier === undefined) this.#invocations.set(identity, [invocation.index]);
-    else earlier.push(invocation.index);
+    this.#invocations.getOrInsert(identity, []).push(invocation.index);
   }
 
   onCompletion(invocation: Op, { type }: Op): void {

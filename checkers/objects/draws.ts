@@ -116,8 +116,10 @@ export class TokenDrawChecker implements Checker {
   }
 
   #stateOfKey({ key = '' }: Op): KeyState {
-    let found = this.#keys.get(key);
-    if (!found) this.#keys.set(key, (found = { unknownDraws: [], firstReadByToken: new Map() }));
+    const found = this.#keys.getOrInsertComputed(key, () => ({
+      unknownDraws: [],
+      firstReadByToken: new Map(),
+    }));
     return found;
   }
 

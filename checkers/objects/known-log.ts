@@ -34,8 +34,7 @@ export class KnownLog {
   /** Returns the message with this value, adding it if it is new. */
   getOrCreateMessage(value: Json): LogMessage {
     const id = identityKey(value);
-    let message = this.#messages.get(id);
-    if (message === undefined) this.#messages.set(id, (message = { value, senders: [] }));
+    const message = this.#messages.getOrInsertComputed(id, () => ({ value, senders: [] }));
     return message;
   }
 

@@ -182,8 +182,7 @@ export class MessageLogChecker implements Checker {
 
     const polls = steps.filter((step) => 'polled' in step);
     if (polls.length === 0) return;
-    if (!this.#positions.has(process)) this.#positions.set(process, new Map());
-    const own = this.#positions.get(process)!;
+    const own = this.#positions.getOrInsertComputed(process, () => new Map());
     const positions =
       f === 'poll-all' ? new Map<string, ConsumerPosition>() : type === 'ok' ? own : new Map(own);
     for (const { polled } of polls) {
@@ -270,8 +269,7 @@ export class MessageLogChecker implements Checker {
   }
 
   #getOrCreateLog(key: string): KnownLog {
-    let log = this.#logs.get(key);
-    if (log === undefined) this.#logs.set(key, (log = new KnownLog()));
+    const log = this.#logs.getOrInsertComputed(key, () => new KnownLog());
     return log;
   }
 

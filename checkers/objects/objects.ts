@@ -153,8 +153,10 @@ export class PerObjectChecker implements Checker {
   }
 
   #getOrCreateObjectCheck(key: string): ObjectCheck {
-    let object = this.#objects.get(key);
-    if (!object) this.#objects.set(key, (object = { judge: this.#kind.judge(), malformedError: undefined }));
+    const object = this.#objects.getOrInsertComputed(key, () => ({
+      judge: this.#kind.judge(),
+      malformedError: undefined,
+    }));
     return object;
   }
 

@@ -107,8 +107,7 @@ export class ElementTable<E extends TrackedElement> {
 
   getOrCreate(value: Json): E {
     const id = identityKey(value);
-    let element = this.#elements.get(id);
-    if (!element) this.#elements.set(id, (element = this.#createElement(value)));
+    const element = this.#elements.getOrInsertComputed(id, () => this.#createElement(value));
     return element;
   }
 

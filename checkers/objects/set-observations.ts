@@ -112,15 +112,17 @@ export class SetObservations {
   }
 
   #getOrCreateSet(key: string | undefined): ObservedSet {
-    if (!this.#sets.has(key)) this.#sets.set(key, { elements: new Map(), reads: [], servers: new Set() });
-    return this.#sets.get(key)!;
+    return this.#sets.getOrInsertComputed(key, () => ({
+      elements: new Map(),
+      reads: [],
+      servers: new Set(),
+    }));
   }
 }
 
 function elementOf(set: ObservedSet, value: Json): ObservedElement {
   const id = identityKey(value);
-  if (!set.elements.has(id)) set.elements.set(id, { set, adds: [], lastReturned: new Map() });
-  return set.elements.get(id)!;
+  return set.elements.getOrInsertComputed(id, () => ({ set, adds: [], lastReturned: new Map() }));
 }
 
 function mayBeSameNode(a: NodeName, b: NodeName): boolean {

@@ -183,20 +183,16 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
 
   #tallyFor(element: Json): ElementTally {
     const id = identityKey(element);
-    let tally = this.#tallies.get(id);
-    if (!tally) {
-      tally = {
-        element,
-        enqueues: new TrackedElement(element),
-        dequeues: [],
-        attemptedCount: 0,
-        failedCount: 0,
-        acknowledgementIndices: [],
-        unexpectedCount: 0,
-        maxExcessDequeues: 0,
-      };
-      this.#tallies.set(id, tally);
-    }
+    const tally = this.#tallies.getOrInsertComputed(id, () => ({
+      element,
+      enqueues: new TrackedElement(element),
+      dequeues: [],
+      attemptedCount: 0,
+      failedCount: 0,
+      acknowledgementIndices: [],
+      unexpectedCount: 0,
+      maxExcessDequeues: 0,
+    }));
     return tally;
   }
 

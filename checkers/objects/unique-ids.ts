@@ -76,8 +76,7 @@ class UniqueIdsJudge implements ObjectJudge<UniqueIdsDetails> {
       this.#firstRecipients.set(name, receipt);
       return;
     }
-    let duplicate = this.#duplicates.get(name);
-    if (!duplicate) this.#duplicates.set(name, (duplicate = { id, times: 1, to: [first] }));
+    const duplicate = this.#duplicates.getOrInsertComputed(name, () => ({ id, times: 1, to: [first] }));
     duplicate.times++;
     if (duplicate.to.length < MAX_RESPONSES) duplicate.to.push(receipt);
   }

@@ -220,8 +220,7 @@ function sumSegmentOutcomes(segments: readonly Segment[], pauses: WorkloadPauses
     const { from, endTime, functions: ended } = segment;
     total.seconds += (endTime - from - pauses.pausedBetween(from, endTime)) / 1e9;
     for (const [f, outcomes] of ended.entries) {
-      const sums = functions.get(f) ?? createZeroCounts();
-      functions.set(f, sums);
+      const sums = functions.getOrInsertComputed(f, () => createZeroCounts());
       for (const outcome of ['ok', 'fail', 'info'] as const) {
         sums[outcome] += outcomes[outcome];
         total[outcome] += outcomes[outcome];

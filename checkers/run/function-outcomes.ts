@@ -125,8 +125,7 @@ export class FunctionOutcomes {
 }
 
 function getOrCreateTally(tallies: Map<string, OutcomeTally>, name: string): OutcomeTally {
-  let tally = tallies.get(name);
-  if (tally === undefined) tallies.set(name, (tally = new OutcomeTally()));
+  const tally = tallies.getOrInsertComputed(name, () => new OutcomeTally());
   return tally;
 }
 

@@ -93,12 +93,10 @@ export class OperationTable {
 
   #countsOf(op: Op): number[] {
     const f = this.#counts.size < MAX_NAMES || this.#counts.has(op.f) ? op.f : '…';
-    let byNode = this.#counts.get(f);
-    if (byNode === undefined) this.#counts.set(f, (byNode = new Map()));
+    const byNode = this.#counts.getOrInsertComputed(f, () => new Map());
 
     const node = byNode.size < MAX_NAMES || byNode.has(op.node) ? op.node : '…';
-    let counts = byNode.get(node);
-    if (counts === undefined) byNode.set(node, (counts = Array<number>(2 * OUTCOME_KINDS.length).fill(0)));
+    const counts = byNode.getOrInsertComputed(node, () => Array<number>(2 * OUTCOME_KINDS.length).fill(0));
     return counts;
   }
 

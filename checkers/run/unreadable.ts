@@ -137,8 +137,7 @@ export class UnreadableKeysChecker implements Checker {
     if (!isFinalRead(invocation)) return;
     const keys = listAccessedKeys(invocation, false);
     const name = JSON.stringify([f, keys, node]);
-    if (!this.#reads.has(name)) this.#reads.set(name, { f, keys, failures: [] });
-    const read = this.#reads.get(name)!;
+    const read = this.#reads.getOrInsertComputed(name, () => ({ f, keys, failures: [] }));
     read.failures =
       completion.type === 'ok'
         ? undefined

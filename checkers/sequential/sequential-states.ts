@@ -15,8 +15,7 @@ export class StateInterner {
     const areEqual = equal ?? sameContent;
     // A model with `equal` but no `hash` uses a single bucket.
     const place = hash ? hash(state) : equal ? 0 : hashOfContent(state);
-    let bucket = this.#numbersByHash.get(place);
-    if (!bucket) this.#numbersByHash.set(place, (bucket = []));
+    const bucket = this.#numbersByHash.getOrInsert(place, []);
     const existing = bucket.find((number) => areEqual(this.#states[number], state));
     if (existing !== undefined) return existing;
     const number = this.#states.push(state) - 1;

@@ -64,9 +64,7 @@ function groupByValue(writes: readonly Access[]): WritesByValue {
   const groups: WritesByValue = new Map();
   for (const write of writes) {
     const identity = identityKey(write.written!);
-    const group = groups.get(identity);
-    if (group === undefined) groups.set(identity, [write]);
-    else group.push(write);
+    groups.getOrInsert(identity, []).push(write);
   }
   return groups;
 }
@@ -136,11 +134,11 @@ export class SessionHistory {
     const { process, f, value } = op;
     const written = f === 'read' || f === 'get' ? undefined : this.#valueWrittenBy(op);
 
-    let session = this.#sessions.get(process);
-    if (session === undefined) {
-      session = { id: this.#sessions.size, pending: undefined, lastSuccess: undefined };
-      this.#sessions.set(process, session);
-    }
+    const session = this.#sessions.getOrInsertComputed(process, () => ({
+      id: this.#sessions.size,
+      pending: undefined,
+      lastSuccess: undefined,
+    }));
     let key = this.keys.get(op.key ?? '');
     if (key === undefined) this.keys.set(op.key ?? '', (key = new Key(this.keys.size, op.key)));
 

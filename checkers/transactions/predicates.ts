@@ -112,7 +112,7 @@ export class PredicateHistory {
     const lists = new Map(
       [...(this.#groups.get(group) ?? [])].filter(matches).map((row) => [row, [] as number[]]),
     );
-    for (const row of castToRowList(value)) lists.set(row, [...(lists.get(row) ?? []), row]);
+    for (const row of castToRowList(value)) lists.getOrInsert(row, []).push(row);
     // List absent rows first. A select reads all rows at once, so an absent row must not appear to be read after a
     // present row.
     return [...lists]

@@ -85,8 +85,11 @@ export class Echoes {
       if (this.#repetitions.get(input.f)! >= 0 && output.value !== undefined) {
         const { value: _, ...noResult } = output;
         const written = step(state, input, noResult);
-        const evidence = found.get(input.f) ?? { isAccepted: false, isRejected: false, changesState: false };
-        found.set(input.f, evidence);
+        const evidence = found.getOrInsertComputed(input.f, () => ({
+          isAccepted: false,
+          isRejected: false,
+          changesState: false,
+        }));
         evidence.isAccepted ||= [state, written, model.init()].some((one) =>
           [output.value, ...values].some(
             (value) => step(one, input, { ...output, value: value! }) !== ILLEGAL,

@@ -31,7 +31,7 @@ import { canRun } from '../diagnose/debug/testing/project.ts';
 import { HOST_NAMES, hosts, type HostName } from '../hosts/registry.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
-/** Set by `.ci/machines.sh`. */
+/** Set by `.ci/support/machines.sh`. */
 const { MACHINES, MACHINES_SSH_CONFIG } = process.env;
 const MARKED = 'the only copy\n';
 const PASSWORD = 'Zq81LmXw93KdTr55';

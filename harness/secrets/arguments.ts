@@ -64,8 +64,7 @@ function withReferences<Value>(value: Value, context: unknown, name: string): Va
   };
   const referenceTo = (secret: string): string => {
     if (secret.startsWith('__hidden.')) return secret;
-    if (!references.has(secret)) references.set(secret, keepSecret(nameFor(secret), secret));
-    return references.get(secret)!;
+    return references.getOrInsertComputed(secret, () => keepSecret(nameFor(secret), secret));
   };
   return mapStrings(value, (text) => {
     // Faultline itself may need a path, and the ID of a build in it only looks like a secret.

@@ -24,8 +24,7 @@ const byInterval = (a: TimedCall, b: TimedCall): number =>
 export function inClientOrder<Call extends TimedCall>(calls: readonly Call[]): readonly OrderedCall<Call>[] {
   const byClient = new Map<ProcessId, Call[]>();
   for (const call of calls) {
-    if (!byClient.has(call.client)) byClient.set(call.client, []);
-    byClient.get(call.client)!.push(call);
+    byClient.getOrInsert(call.client, []).push(call);
   }
 
   const runs = (own: readonly Call[], direction: 1 | -1): boolean =>
@@ -72,9 +71,9 @@ export class ProcessNumbers {
 
   /** Returns the process of a new call, and that of the client's first call. */
   begin(client: ProcessId): { readonly process: number; readonly first: number } {
-    if (!this.#numbersByClient.has(client))
-      this.#numbersByClient.set(client, typeof client === 'number' ? [client] : []);
-    const numbers = this.#numbersByClient.get(client)!;
+    const numbers = this.#numbersByClient.getOrInsertComputed(client, () =>
+      typeof client === 'number' ? [client] : [],
+    );
     let process = numbers.find((number) => !this.#busyNumbers.has(number));
     if (process === undefined) numbers.push((process = ++this.#highestNumber));
     this.#busyNumbers.add(process);

@@ -84,9 +84,7 @@ export class ClientNumbering {
       if (!needsOwnProcess) this.#processNumbers.set(process, number);
     }
     if (!this.#firstNumbers.has(process)) this.#firstNumbers.set(process, number);
-    const open = this.#pendingByClient.get(process);
-    if (open === undefined) this.#pendingByClient.set(process, [number]);
-    else open.push(number);
+    this.#pendingByClient.getOrInsert(process, []).push(number);
     return number;
   }
 }

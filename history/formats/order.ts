@@ -223,8 +223,9 @@ function withClientsAlternating<Event extends LineEvent>(
 ): Event[] {
   const waiting = new Map<ProcessId, { readonly invocations: Event[]; readonly completions: Event[] }>();
   for (const event of tick.toReversed()) {
-    if (!waiting.has(event.client)) waiting.set(event.client, { invocations: [], completions: [] });
-    waiting.get(event.client)![event.isInvocation ? 'invocations' : 'completions'].push(event);
+    waiting
+      .getOrInsertComputed(event.client, () => ({ invocations: [], completions: [] }))
+      [event.isInvocation ? 'invocations' : 'completions'].push(event);
   }
   return tick.map(({ client }) => {
     const { invocations, completions } = waiting.get(client)!;

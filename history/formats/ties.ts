@@ -64,8 +64,7 @@ export class TieOrder<Event extends TiedEvent> {
     for (const tick of ticks) {
       const rivals = tick.length < 4 ? [] : [...chainsOf(tick).keys()];
       for (const client of rivals.length > 1 ? rivals : []) {
-        if (!contests.has(client)) contests.set(client, []);
-        contests.get(client)!.push(rivals);
+        contests.getOrInsert(client, []).push(rivals);
       }
     }
 

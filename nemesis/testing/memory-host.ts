@@ -258,8 +258,7 @@ export class MemoryHost implements NemesisHost {
 
   reached(mark: string, signal: AbortSignal): Promise<NodeId | undefined> {
     return new Promise((resolve) => {
-      const listeners = this.#listeners.get(mark) ?? new Set();
-      this.#listeners.set(mark, listeners);
+      const listeners = this.#listeners.getOrInsertComputed(mark, () => new Set());
       const end = (node: NodeId | undefined): void => {
         listeners.delete(end);
         signal.removeEventListener('abort', abort);

@@ -28,7 +28,7 @@ export class ProcessTree {
       environmentOf(pid).includes(this.#environmentMark);
     const found = [...this.#members.keys(), ...knownPids, ...[...table.keys()].filter(isMarked)];
     const children = new Map<number, number[]>();
-    for (const [pid, { parent }] of table) children.set(parent, [...(children.get(parent) ?? []), pid]);
+    for (const [pid, { parent }] of table) children.getOrInsert(parent, []).push(pid);
     this.#members.clear();
     for (const pid of found) {
       const entry = table.get(pid);

@@ -166,8 +166,7 @@ export class Calls {
 
   /** The network may duplicate a message, but a call over a real connection runs only once. */
   #isDuplicate(life: number, call: number): boolean {
-    const served = this.#served.get(life) ?? { latest: 0, calls: new Set() };
-    this.#served.set(life, served);
+    const served = this.#served.getOrInsertComputed(life, () => ({ latest: 0, calls: new Set() }));
     if (served.calls.has(call) || call <= served.latest - REMEMBERED_CALLS) return true;
 
     served.calls.add(call);

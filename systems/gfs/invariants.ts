@@ -20,8 +20,7 @@ class OnePrimaryPerVersion implements Invariant {
     for (const { handle, served } of parseReportedChunks(status?.facts)) {
       for (const version of served) {
         const key = `${handle} ${version}`;
-        const other = this.#primaries.get(key) ?? node;
-        this.#primaries.set(key, other);
+        const other = this.#primaries.getOrInsert(key, node);
         if (other === node) continue;
         return {
           what: `${other} and ${node} both acted as the primary of chunk ${handle} in version ${version}`,
@@ -131,13 +130,12 @@ class CommittedSurvives implements Invariant {
       const { handle, version, begun, whole, leads, commit, last } = chunk;
       if (!whole || last === undefined) continue;
       const versions = this.#versionsOf(handle);
-      const reached = versions.get(begun) ?? {
+      const reached = versions.getOrInsertComputed(begun, () => ({
         committedSerial: 0,
         committedBy: node,
         lowestLastSerial: Infinity,
         primary: node,
-      };
-      versions.set(begun, reached);
+      }));
       if (commit > reached.committedSerial) {
         reached.committedSerial = commit;
         reached.committedBy = node;
@@ -153,8 +151,7 @@ class CommittedSurvives implements Invariant {
   }
 
   #versionsOf(handle: string): Map<number, ChunkProgress> {
-    let versions = this.#chunks.get(handle);
-    if (!versions) this.#chunks.set(handle, (versions = new Map<number, ChunkProgress>()));
+    const versions = this.#chunks.getOrInsertComputed(handle, () => new Map<number, ChunkProgress>());
     return versions;
   }
 }

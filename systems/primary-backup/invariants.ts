@@ -19,8 +19,7 @@ class OnePrimaryPerEpoch implements Invariant {
 
   observe({ node, status }: NodeSample): Broken | undefined {
     for (const epoch of parseFacts(status?.facts).served) {
-      const other = this.#primaries.get(epoch) ?? node;
-      this.#primaries.set(epoch, other);
+      const other = this.#primaries.getOrInsert(epoch, node);
       if (other === node) continue;
       return {
         what: `${other} and ${node} both served in epoch ${epoch}`,

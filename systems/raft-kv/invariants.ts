@@ -24,8 +24,7 @@ class OneLeaderPerTerm implements Invariant {
 
   observe({ node, status }: NodeSample): Broken | undefined {
     for (const term of parseFactsCached(status?.facts).led) {
-      const other = this.#leaders.get(term) ?? node;
-      this.#leaders.set(term, other);
+      const other = this.#leaders.getOrInsert(term, node);
       if (other === node) continue;
       return {
         what: `${other} and ${node} both led term ${term}`,

@@ -107,8 +107,7 @@ export class ElfFile {
   }
 
   bytesOf(part: Segment | Section): Buffer {
-    const bytes = this.#contents.get(part) ?? this.#read(part.offset, part.size);
-    this.#contents.set(part, bytes);
+    const bytes = this.#contents.getOrInsertComputed(part, () => this.#read(part.offset, part.size));
     return bytes;
   }
 

@@ -161,8 +161,7 @@ function createSyncCallPredicate(
   };
   return ({ target, base }) => {
     if (target === undefined) return base === 'pc';
-    const isSync = isSyncByTarget.get(target) ?? isSyncTarget(target);
-    isSyncByTarget.set(target, isSync);
+    const isSync = isSyncByTarget.getOrInsertComputed(target, () => isSyncTarget(target));
     return isSync;
   };
 }

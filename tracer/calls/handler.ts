@@ -106,8 +106,7 @@ export function* serveNestedCall(
 export function perOwnerState<State>(create: () => State): (owner: object) => State {
   const states = new WeakMap<object, State>();
   return (owner) => {
-    if (!states.has(owner)) states.set(owner, create());
-    return states.get(owner)!;
+    return states.getOrInsertComputed(owner, () => create());
   };
 }
 

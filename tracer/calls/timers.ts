@@ -124,9 +124,10 @@ function intervalTimerOf(thread: Thread, world: World, which: number): IntervalT
     sys.kill(process.pid, signal);
     onSignalSent(process);
   };
-  if (!process.timers.has(id))
-    process.timers.set(id, new IntervalTimer(timeBaseOf(which === 0 ? 0 : PROCESS_CPU, thread, world), fire));
-  return process.timers.get(id)!;
+  return process.timers.getOrInsertComputed(
+    id,
+    () => new IntervalTimer(timeBaseOf(which === 0 ? 0 : PROCESS_CPU, thread, world), fire),
+  );
 }
 
 function createTimer(thread: Thread, world: World): number {

@@ -27,9 +27,7 @@ export class Futexes {
   add(waiter: Waiter): void {
     this.#waiters.add(waiter);
     const { memoryId } = waiter.thread.process;
-    const waiters = this.#waitersByMemory.get(memoryId);
-    if (waiters === undefined) this.#waitersByMemory.set(memoryId, [waiter]);
-    else waiters.push(waiter);
+    this.#waitersByMemory.getOrInsert(memoryId, []).push(waiter);
   }
 
   remove(waiter: Waiter): void {
@@ -93,8 +91,7 @@ function isSameFutex(one: Futex, other: Futex): boolean {
 
 /** Returns the position of a futex in shared memory. Reading the mappings costs as much as ten stops. */
 function sharedRangeOf({ process: { memoryId, memory }, address }: Futex): MappedRange | undefined {
-  let ranges = rangesByMemory.get(memoryId);
-  if (ranges === undefined) rangesByMemory.set(memoryId, (ranges = new Map()));
+  const ranges = rangesByMemory.getOrInsertComputed(memoryId, () => new Map());
   if (!ranges.has(address))
     ranges.set(address, readSharedMappings(memory.tid, { from: address, to: address + 1 })[0]);
   return ranges.get(address);

@@ -45,8 +45,7 @@ export class IpcNames {
 
   realKey(group: Group, key: number): number {
     const name = `${scopeOf(group)} ${key}`;
-    if (!this.#realKeys.has(name)) this.#realKeys.set(name, randomInt(1, 2 ** 31));
-    return this.#realKeys.get(name)!;
+    return this.#realKeys.getOrInsertComputed(name, () => randomInt(1, 2 ** 31));
   }
 
   /** Call when a program has created or looked up an object. Returns the id that it gets. */

@@ -53,7 +53,7 @@ export class Threads {
   }
 
   group(name: string, isDriver = false): Group {
-    const group = this.groups.get(name) ?? {
+    const group = this.groups.getOrInsertComputed(name, () => ({
       name,
       index: this.groups.size,
       isDriver,
@@ -62,8 +62,7 @@ export class Threads {
       restarts: 0,
       hostName: 'localhost',
       errors: new Set(),
-    };
-    this.groups.set(name, group);
+    }));
     return group;
   }
 

@@ -122,8 +122,7 @@ class Server implements Node {
   }
 
   #listOf(key: string): Json[] {
-    let list = this.#lists.get(key);
-    if (list === undefined) this.#lists.set(key, (list = []));
+    const list = this.#lists.getOrInsert(key, []);
     return list;
   }
 

@@ -13,8 +13,7 @@ export const system: System = {
   createNode(env, { bugs }) {
     const stacks = new Map<string, Json[]>();
     const answer = ({ f, key = '', value = null }: Invocation): Completion => {
-      const stack = stacks.get(key) ?? [];
-      stacks.set(key, stack);
+      const stack = stacks.getOrInsert(key, []);
       if (f === 'put') {
         stack.push(value);
         return { type: 'ok' };

@@ -37,8 +37,7 @@ export class PerGroupInvariant implements Invariant {
     const { observation } = latest;
     const group = observation && this.#rule.groupOf(observation);
     if (observation === undefined || group === undefined) return undefined;
-    if (!this.#groups.has(group)) this.#groups.set(group, this.#rule.createRule());
-    return this.#groups.get(group)!.observe(observation);
+    return this.#groups.getOrInsertComputed(group, () => this.#rule.createRule()).observe(observation);
   }
 
   /** Returns why the rule was tested in no group, or undefined if it was. */

@@ -107,8 +107,7 @@ function splitByKey<I extends { readonly key?: string }, O>(
   const labels = new Map<string, number>();
   validateOperations(operations, ({ input }, i) => {
     const label = keyOf(input);
-    let partition = labels.get(label);
-    if (partition === undefined) labels.set(label, (partition = labels.size));
+    const partition = labels.getOrInsert(label, labels.size);
     partitionOf[i] = partition;
   });
   return splitByIndex(operations, [...labels.keys()], partitionOf);

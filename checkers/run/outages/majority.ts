@@ -34,8 +34,7 @@ export function findMajority(
   // Either the node with the most cuts is left out, or all that it cannot reach are. The second ends most branches at once.
   const unreached = new Map<string, string[]>();
   for (const [one, other] of open.flatMap((pair) => [pair, [pair[1], pair[0]] as const])) {
-    if (!unreached.has(one)) unreached.set(one, []);
-    unreached.get(one)!.push(other);
+    unreached.getOrInsert(one, []).push(other);
   }
   const [worst, others] = [...unreached].reduce((a, b) => (b[1].length > a[1].length ? b : a));
   return (

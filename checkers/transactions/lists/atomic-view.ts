@@ -126,7 +126,7 @@ function classifyReads(labels: ProofLabels, graph: Graph): ClassifiedReads {
       sources.add(other);
       graph.add(other, reader, WRITE_READ);
       for (const [key, element] of lastWrites(labels.accesses(other)))
-        expected.set(key, [...(expected.get(key) ?? []), { reader, key, element, other, seen }]);
+        expected.getOrInsert(key, []).push({ reader, key, element, other, seen });
     }
   }
   return { laterReads: found, readsMissingOwnWrites, hasAmbiguous };

@@ -207,7 +207,7 @@ class ReadAnalyzer {
       const key = stepKeys.at(step);
       const value = stepValues.at(step);
       if (value >= 0) {
-        ownWrites.set(key, [...(ownWrites.get(key) ?? []), value]);
+        ownWrites.getOrInsert(key, []).push(value);
         const before = seen.get(key);
         if (before !== undefined) seen.set(key, [...before, value]);
         continue;

@@ -63,8 +63,7 @@ export function addAntiDependencies(
       continue;
     }
     if (unreadWriters.length === 0) continue;
-    let join = gates.get(key);
-    if (join === undefined) gates.set(key, (join = createAuxiliaryNodes(unreadWriters, graph)));
+    const join = gates.getOrInsertComputed(key, () => createAuxiliaryNodes(unreadWriters, graph));
     if (!join(reader)) continue;
     const other = updaters.get(key);
     updaters.set(key, reader);

@@ -35,9 +35,7 @@ export function findMissedAppend(
   const readsOf = new Map<number, ExternalRead[]>();
   for (const read of externalReads) {
     if (componentByState[read.reader] === -1) continue;
-    const reads = readsOf.get(read.reader);
-    if (reads === undefined) readsOf.set(read.reader, [read]);
-    else reads.push(read);
+    readsOf.getOrInsert(read.reader, []).push(read);
   }
   const bits = new Int32Array(graph.nodes);
   for (const component of cyclicComponents) {

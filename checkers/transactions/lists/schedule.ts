@@ -32,7 +32,7 @@ export function hasSchedule(
   const keysOf = new Map<number, number[]>();
   for (const [key, { unreadWriters }] of lines.entries()) {
     if (unreadWriters.length < 2) continue;
-    for (const appender of unreadWriters) keysOf.set(appender, [...(keysOf.get(appender) ?? []), key]);
+    for (const appender of unreadWriters) keysOf.getOrInsert(appender, []).push(key);
   }
   const holder = new Map<number, number>();
   const waiting = new Map<number, number[]>();
@@ -55,7 +55,7 @@ export function hasSchedule(
     if ((state & 1) === 0) {
       const lockedKey = keys.find((key) => holder.has(key));
       if (lockedKey !== undefined) {
-        waiting.set(lockedKey, [...(waiting.get(lockedKey) ?? []), state]);
+        waiting.getOrInsert(lockedKey, []).push(state);
         continue;
       }
       for (const key of keys) holder.set(key, state >> 1);

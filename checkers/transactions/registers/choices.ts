@@ -139,7 +139,6 @@ export class Choices implements ChoiceSource<RegisterChoice> {
 }
 
 function getOrCreateList<T>(lists: Map<number, T[]>, key: number): T[] {
-  let list = lists.get(key);
-  if (list === undefined) lists.set(key, (list = []));
+  const list = lists.getOrInsert(key, []);
   return list;
 }

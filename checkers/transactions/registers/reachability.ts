@@ -177,9 +177,7 @@ export function sessionsOf({ history, versions, transactions }: Constraints): re
   for (let one = 0; one < transactions; one++) {
     if (versions.tookEffect[one] !== 1) continue;
     const process = history.recording.processes.at(one);
-    const session = sessions.get(process);
-    if (session === undefined) sessions.set(process, [one]);
-    else session.push(one);
+    sessions.getOrInsert(process, []).push(one);
   }
   return [...sessions.values()];
 }

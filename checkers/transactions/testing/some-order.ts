@@ -18,9 +18,9 @@ export function holdsInSomeOrder(ops: readonly Op[], limit: number): ReadonlyMap
     if (type !== 'invoke') continue;
     const ownWrites = new Map<string, number[]>();
     for (const [f, key, element] of value as unknown as readonly MicroOp[]) {
-      if (f === 'w') ownWrites.set(key, [...(ownWrites.get(key) ?? []), Number(element)]);
+      if (f === 'w') ownWrites.getOrInsert(key, []).push(Number(element));
     }
-    for (const [key, elements] of ownWrites) writes.set(key, [...(writes.get(key) ?? []), elements]);
+    for (const [key, elements] of ownWrites) writes.getOrInsert(key, []).push(elements);
   }
   let orders: ReadonlyMap<string, readonly number[]>[] = [new Map()];
   for (const [key, runs] of writes) {

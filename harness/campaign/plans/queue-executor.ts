@@ -73,8 +73,9 @@ export async function queueExecutor(
   /** Each failing run is fetched once and shared between `explain` and `record`. */
   const fetching = new Map<number, Promise<PackedRun | undefined>>();
   const fetched = (failing: Plan, signal: AbortSignal): Promise<PackedRun | undefined> => {
-    const run = fetching.get(failing.seed) ?? queueClient.requestRunFolder('record', failing, signal);
-    fetching.set(failing.seed, run);
+    const run = fetching.getOrInsertComputed(failing.seed, () =>
+      queueClient.requestRunFolder('record', failing, signal),
+    );
     return run;
   };
   const printVerdict = (seed: number, verdict: RunVerdict | undefined): void => {

@@ -197,8 +197,7 @@ class Swarm {
   #resolveSettings(settings: readonly string[]): ResolveResult {
     const key = settings.join('\n');
     if (this.#resolvedSpaces.size >= MAX_CACHED_SPACES) this.#resolvedSpaces.clear();
-    const resolved = this.#resolvedSpaces.get(key) ?? this.#options.resolve(settings);
-    this.#resolvedSpaces.set(key, resolved);
+    const resolved = this.#resolvedSpaces.getOrInsertComputed(key, () => this.#options.resolve(settings));
     return resolved;
   }
 }

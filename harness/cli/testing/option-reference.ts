@@ -48,8 +48,7 @@ export function withCommandTable(page: string): string {
 export function optionReference(commands: readonly Command[]): string {
   const usersByRow = new Map<string, string[]>();
   for (const command of commands)
-    for (const row of formatOptionRows(command))
-      usersByRow.set(row, [...(usersByRow.get(row) ?? []), command.name()]);
+    for (const row of formatOptionRows(command)) usersByRow.getOrInsert(row, []).push(command.name());
   const shared = [...usersByRow].filter(([, names]) => names.length >= MIN_SHARING_COMMANDS);
   const sections = commands.flatMap((command) => {
     const ownRows = formatOptionRows(command).filter((row) => !shared.some(([other]) => other === row));

@@ -31,8 +31,7 @@ export function quorumGuard(
 
   const canWrite = async ({ plan, run: { history } }: FailingRun): Promise<boolean> => {
     if (hasServedWrite(history)) return true;
-    if (!answers.has(plan.system.nodes)) answers.set(plan.system.nodes, probe(plan));
-    return answers.get(plan.system.nodes)!;
+    return answers.getOrInsertComputed(plan.system.nodes, () => probe(plan));
   };
 
   return async (candidate) =>

@@ -191,8 +191,7 @@ export function warningsOfLoadedSystem(file: string): readonly string[] {
 }
 
 export function copiesOf(file: string): SystemCopies {
-  if (!copiesByFile.has(file)) copiesByFile.set(file, new SystemCopies(file));
-  return copiesByFile.get(file)!;
+  return copiesByFile.getOrInsertComputed(file, () => new SystemCopies(file));
 }
 
 export async function copierOf(

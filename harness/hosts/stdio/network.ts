@@ -199,15 +199,12 @@ export class Network {
   #linkBetween(src: string, dest: string): Link {
     const from = this.#isClient(src) ? CLIENTS : src;
     const to = this.#isClient(dest) ? CLIENTS : dest;
-    let row = this.#links.get(from);
-    if (row === undefined) this.#links.set(from, (row = new Map()));
-    let link = row.get(to);
-    if (link === undefined) {
-      link = new Link(
-        uniformRandom(subSeed(this.#options.seed, `link/${from}/${to}`), this.#options.branching),
-      );
-      row.set(to, link);
-    }
+    const row = this.#links.getOrInsertComputed(from, () => new Map());
+    const link = row.getOrInsertComputed(
+      to,
+      () =>
+        new Link(uniformRandom(subSeed(this.#options.seed, `link/${from}/${to}`), this.#options.branching)),
+    );
     return link;
   }
 }

@@ -181,8 +181,7 @@ export class ProxyServer {
   }
 
   #stallConnection(link: DirectedLink, proxiedConnection: ProxiedConnection): void {
-    const stalledConnections = this.#stalledConnections.get(link) ?? new Set();
-    this.#stalledConnections.set(link, stalledConnections);
+    const stalledConnections = this.#stalledConnections.getOrInsertComputed(link, () => new Set());
     stalledConnections.add(proxiedConnection);
     const [oldest] = stalledConnections;
     if (oldest === undefined || stalledConnections.size <= MAX_STALLED_CONNECTS) return;

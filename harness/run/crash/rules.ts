@@ -200,8 +200,7 @@ export class Rules {
   #findVersions(history: DiskHistory): void {
     const add = (path: string, node: NodeId | undefined, moment: number): void => {
       if (node === undefined || !(this.#before.has(path) || this.#after.has(path))) return;
-      if (!this.#versions.has(path)) this.#versions.set(path, []);
-      this.#versions.get(path)!.push(fileAt(history, node, { moment }).contents);
+      this.#versions.getOrInsert(path, []).push(fileAt(history, node, { moment }).contents);
     };
     for (const [index, operation] of history.operations.entries()) {
       const empties = operation.kind === 'resize' && operation.size === 0;

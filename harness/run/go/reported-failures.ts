@@ -42,6 +42,5 @@ export function rowOfFailure(
 }
 
 function sourcesOf(folder: string): Sources {
-  if (!sourcesByFolder.has(folder)) sourcesByFolder.set(folder, new Sources({}, new ProjectFiles(folder)));
-  return sourcesByFolder.get(folder)!;
+  return sourcesByFolder.getOrInsertComputed(folder, () => new Sources({}, new ProjectFiles(folder)));
 }

@@ -104,8 +104,7 @@ async function simulateAndCheck(plan: Plan, options: SimulateOptions): Promise<S
         const lines = isProgram ? outputLinesOf(time, event, data) : [eventLineOf(time, event, data)];
         for (const [file, line] of lines) {
           const key = `${node}/${file}`;
-          if (!output.has(key)) output.set(key, { node, file, lines: [] });
-          output.get(key)!.lines.push(line);
+          output.getOrInsertComputed(key, () => ({ node, file, lines: [] })).lines.push(line);
         }
         if (isProgram) printed.push(event);
       },

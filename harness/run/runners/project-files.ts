@@ -41,8 +41,7 @@ export class ProjectFiles {
 
   /** Returns no lines for a file that is missing, unreadable or too large for a source file. */
   lines(path: string): readonly string[] {
-    if (!this.#contents.has(path)) this.#contents.set(path, readSource(path)?.split('\n') ?? []);
-    return this.#contents.get(path)!;
+    return this.#contents.getOrInsertComputed(path, () => readSource(path)?.split('\n') ?? []);
   }
 
   /** Lists the files by name, the least deeply nested first. */

@@ -98,8 +98,7 @@ function functionsByPackage(binaries: readonly CoveredBinary[]): Map<string, Cov
     for (const func of functions) {
       const name = func.package ?? basename(path);
       const key = func.name ?? func;
-      const packageFunctions = packages.get(name) ?? new Map<unknown, CoveredFunction>();
-      packages.set(name, packageFunctions);
+      const packageFunctions = packages.getOrInsertComputed(name, () => new Map<unknown, CoveredFunction>());
       if (rank(func) > rank(packageFunctions.get(key))) packageFunctions.set(key, func);
     }
   }

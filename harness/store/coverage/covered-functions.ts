@@ -49,8 +49,13 @@ export function coveredBinary(binary: ReachedBinary): CoveredBinary | undefined 
     const position = file === undefined ? undefined : { file: files[file]!, line: line! };
     const key = name === undefined ? String(func.blocks[0]) : `${func.package} ${name}`;
     const empty = { blocks: 0, reachedBlocks: 0, isEntered: false, nearness: 0 };
-    const covered = merged.get(key) ?? { name, package: func.package, isOwn: func.isOwn, position, ...empty };
-    merged.set(key, covered);
+    const covered = merged.getOrInsertComputed(key, () => ({
+      name,
+      package: func.package,
+      isOwn: func.isOwn,
+      position,
+      ...empty,
+    }));
     const reached = func.blocks.filter((address) => blocks.has(address)).length;
     covered.blocks += func.blocks.length;
     covered.reachedBlocks += reached;

@@ -14,8 +14,10 @@ export function formatLcov(binaries: readonly CoveredBinary[]): string | undefin
     }
     for (const func of binary.functions) {
       if (func.position === undefined || func.name === undefined) continue;
-      const inFile = functions.get(func.position.file) ?? new Map<string, CoveredFunction>();
-      functions.set(func.position.file, inFile);
+      const inFile = functions.getOrInsertComputed(
+        func.position.file,
+        () => new Map<string, CoveredFunction>(),
+      );
       // LCOV 1 ends a name at a comma.
       const name = func.name.replaceAll(/[,\n]/g, ';');
       if (inFile.get(name)?.isEntered !== true) inFile.set(name, func);

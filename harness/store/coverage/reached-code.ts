@@ -42,14 +42,13 @@ export class ReachedCode {
     let gained = 0;
     for (const covered of run) {
       const { id, path, map } = covered;
-      const binary = this.binaries.get(id) ?? {
+      const binary = this.binaries.getOrInsertComputed(id, () => ({
         path,
         map,
         blocks: new Set(),
         seedCountByFunction: new Map(),
         calmFunctions: new Set(),
-      };
-      this.binaries.set(id, binary);
+      }));
       binary.map ??= map;
       gained -= binary.blocks.size;
       for (const address of covered.blocks) binary.blocks.add(address);

@@ -208,9 +208,7 @@ function collapseIdenticalOperations(operations: readonly ProofRow[], blocked: n
   const groups = new Map<string, ProofRow[]>();
   for (const operation of operations) {
     const groupKey = `${operation.description} ${operation.needed}`;
-    const group = groups.get(groupKey);
-    if (group === undefined) groups.set(groupKey, [operation]);
-    else group.push(operation);
+    groups.getOrInsert(groupKey, []).push(operation);
   }
   const shownOperations = new Set(
     [...groups.values()].flatMap((group) =>

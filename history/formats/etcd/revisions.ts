@@ -65,7 +65,7 @@ function collectRevisionEvidence(
   const changesAt = new Map<number, Set<string>>();
   const acknowledged = new Set<number>();
   const note = ({ key, value, revision }: KeyChange): void => {
-    changesAt.set(revision, (changesAt.get(revision) ?? new Set<string>()).add(keyChangeId(key, value)));
+    changesAt.getOrInsertComputed(revision, () => new Set<string>()).add(keyChangeId(key, value));
   };
   watchedChanges.forEach(note);
   let last = 1;

@@ -186,13 +186,10 @@ class BackwardReader {
   }
 
   #nodeOf(file: LoggedFile): NodeId {
-    if (!this.nodes.has(file)) this.nodes.set(file, this.nodes.size);
-    return this.nodes.get(file)!;
+    return this.nodes.getOrInsert(file, this.nodes.size);
   }
 
   #earlierFile(file: LoggedFile): EarlierFile {
-    if (!this.#earlierFiles.has(file))
-      this.#earlierFiles.set(file, { size: 0, pages: new Map(), erased: [] });
-    return this.#earlierFiles.get(file)!;
+    return this.#earlierFiles.getOrInsertComputed(file, () => ({ size: 0, pages: new Map(), erased: [] }));
   }
 }

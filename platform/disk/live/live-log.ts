@@ -160,9 +160,12 @@ export class LiveLog {
   }
 
   #fileOf(inode: Inode): LoggedFile {
-    if (!this.#files.has(inode))
-      this.#files.set(inode, { inode, isFolder: false, size: undefined, isDiscarded: false });
-    return this.#files.get(inode)!;
+    return this.#files.getOrInsertComputed(inode, () => ({
+      inode,
+      isFolder: false,
+      size: undefined,
+      isDiscarded: false,
+    }));
   }
 
   /** A file whose size has changed behind the log's back, as by a `flip` fault, counts as durable. */

@@ -65,8 +65,7 @@ export function lossTest({ moment, endPage = Infinity, lost = [] }: Stop): (vers
   const wide = lost.filter((writes) => !isSinglePage(writes));
   const byPage = new Map<number | undefined, LostWrites[]>();
   for (const writes of lost.filter(isSinglePage)) {
-    if (!byPage.has(writes.firstPage)) byPage.set(writes.firstPage, []);
-    byPage.get(writes.firstPage)!.push(writes);
+    byPage.getOrInsert(writes.firstPage, []).push(writes);
   }
   return (version) => {
     const { operation, number, durableAt } = version;
@@ -144,8 +143,7 @@ export function fileAt(history: DiskHistory, node: NodeId, stop: Stop, isLost = 
   const { moment, cut = moment, lost = [] } = stop;
   const { changes } = history.files[node]!;
   const logged = history.log.nodes[node]!;
-  if (!caches.has(logged)) caches.set(logged, { checkpoints: [initialFile(history, node)] });
-  const cache = caches.get(logged)!;
+  const cache = caches.getOrInsertComputed(logged, () => ({ checkpoints: [initialFile(history, node)] }));
   const count = countWhile(changes, ({ index }) => index < moment);
   let intact = countWhile(
     changes,

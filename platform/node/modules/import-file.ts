@@ -40,8 +40,7 @@ export async function importFile(file: string): Promise<Exports> {
     }
   }
 
-  if (!translatedFiles.has(file)) translatedFiles.set(file, importAgain(file));
-  return translatedFiles.get(file)!;
+  return translatedFiles.getOrInsertComputed(file, () => importAgain(file));
 }
 
 /** Evaluates a file and the user's files that it imports, even if that has been done before. */

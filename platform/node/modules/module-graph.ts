@@ -118,8 +118,7 @@ export class ModuleGraph {
   }
 
   kindOf(target: string): ModuleKind {
-    if (!this.#kinds.has(target)) this.#kinds.set(target, this.#classify(target));
-    return this.#kinds.get(target)!;
+    return this.#kinds.getOrInsertComputed(target, () => this.#classify(target));
   }
 
   compile(file: string): CompiledModule {

@@ -389,11 +389,11 @@ export class Leases {
   }
 
   #stateOf(handle: Handle): LeaseState {
-    let state = this.#states.get(handle);
-    if (state === undefined) {
-      state = { lease: undefined, pendingRaise: undefined, earliestRetryTime: 0 };
-      this.#states.set(handle, state);
-    }
+    const state = this.#states.getOrInsertComputed(handle, () => ({
+      lease: undefined,
+      pendingRaise: undefined,
+      earliestRetryTime: 0,
+    }));
     return state;
   }
 }

@@ -70,8 +70,6 @@ export class MapRun {
 
   #storePair(key: string, value: Json): void {
     this.pairs++;
-    const existing = this.#emittedPairs.get(key);
-    if (existing === undefined) this.#emittedPairs.set(key, [value]);
-    else existing.push(value);
+    this.#emittedPairs.getOrInsert(key, []).push(value);
   }
 }

@@ -30,9 +30,7 @@ export function sequentialRun(spec: JobSpec, read: (file: string) => string | un
       else existing.value = combine(existing.value, value);
       return;
     }
-    const held = listed.get(key);
-    if (held === undefined) listed.set(key, [value]);
-    else held.push(value);
+    listed.getOrInsert(key, []).push(value);
   };
   for (let split = 0; split < splits; split++) {
     const text = spec.textOf(split, read);

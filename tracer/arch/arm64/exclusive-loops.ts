@@ -54,7 +54,7 @@ function findPaths(
   for (const [index, depth] of depths) {
     for (const successor of depth < MAX_PATH_INSTRUCTIONS ? next(index) : []) {
       if (!depths.has(successor)) depths.set(successor, depth + 1);
-      predecessors.set(successor, [...(predecessors.get(successor) ?? []), index]);
+      predecessors.getOrInsert(successor, []).push(index);
     }
   }
   const onPath = new Set([...depths.keys()].filter(isGoal));

@@ -48,7 +48,7 @@ function dumpLines(dump: Dump, folder: string): readonly string[] {
   const stacks = new Map<string, DumpedThread[]>();
   for (const thread of dump.threads.filter(({ isInvolved }) => isInvolved)) {
     const key = JSON.stringify([thread.call, thread.frames, thread.callers, thread.monitor]);
-    stacks.set(key, [...(stacks.get(key) ?? []), thread]);
+    stacks.getOrInsert(key, []).push(thread);
   }
   const omittedCount = stacks.size - DISPLAY_LIMITS.stacks;
   return [

@@ -123,8 +123,7 @@ function indexClasses(classes: Iterable<Buffer>): LibraryIndex {
   const knownUses = new Map<string, number>();
   const indexOfUse = ({ kind, name }: SiteUse): number => {
     const key = kind + name;
-    if (!knownUses.has(key)) knownUses.set(key, uses.push({ kind, name }) - 1);
-    return knownUses.get(key)!;
+    return knownUses.getOrInsertComputed(key, () => uses.push({ kind, name }) - 1);
   };
   const usedMembers: (string | undefined)[] = [];
   const synchronizing = new Set<string | undefined>();

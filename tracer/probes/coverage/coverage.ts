@@ -62,8 +62,10 @@ export class Coverage implements Probe {
     state.hits = this.#hits;
     for (const file of state.isIncluded ? space.scan(coversFile) : space.javaLibraries) {
       const path = file.path === space.executable ? state.path : file.path;
-      const binary = this.#binaries.get(file.binary.id) ?? new CoveredBinary(file, path, this.#options);
-      this.#binaries.set(file.binary.id, binary);
+      const binary = this.#binaries.getOrInsertComputed(
+        file.binary.id,
+        () => new CoveredBinary(file, path, this.#options),
+      );
       if (file.wasAddedBy(owner))
         file.removeAll(memory, owner, binary.hits.slice(this.#removedCounts.get(file)));
       else file.add(memory, owner, binary.pendingSites());

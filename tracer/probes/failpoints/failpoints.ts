@@ -114,13 +114,11 @@ export class Failpoints implements Probe {
 
   #entrySitesOf({ binary, source }: LoadedFile, name: string): readonly number[] {
     const key = `${binary.id} ${name}`;
-    let entries = this.#entrySites.get(key);
-    if (entries === undefined) {
-      entries = functionsMatching(binary.methods ?? readFunctions(source), name).flatMap(
+    const entries = this.#entrySites.getOrInsertComputed(key, () =>
+      functionsMatching(binary.methods ?? readFunctions(source), name).flatMap(
         (func) => binary.findFunctionEntrySite(func) ?? [],
-      );
-      this.#entrySites.set(key, entries);
-    }
+      ),
+    );
     return entries;
   }
 }
@@ -129,8 +127,10 @@ export class Failpoints implements Probe {
 const matchCache = new WeakMap<readonly FunctionRange[], Map<string, readonly FunctionRange[]>>();
 
 function functionsMatching(functions: readonly FunctionRange[], name: string): readonly FunctionRange[] {
-  const matchesByName = matchCache.get(functions) ?? new Map<string, readonly FunctionRange[]>();
-  matchCache.set(functions, matchesByName);
+  const matchesByName = matchCache.getOrInsertComputed(
+    functions,
+    () => new Map<string, readonly FunctionRange[]>(),
+  );
   if (!matchesByName.has(name)) {
     const isMatch = functionMatcher(name);
     matchesByName.set(

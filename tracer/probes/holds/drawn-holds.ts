@@ -76,8 +76,7 @@ export class RandomHolds implements HoldSource {
     if (spared !== 'half')
       return spared === 'creators' && !isGo && thread.hasCreatedThread && thread.process.threads.size > 1;
     const key = `${thread.process.id} ${isGo ? `goroutine ${goroutineOf(thread)}` : thread.number}`;
-    if (!this.#isSpared.has(key)) this.#isSpared.set(key, this.#random.int(2) === 0);
-    return this.#isSpared.get(key)!;
+    return this.#isSpared.getOrInsertComputed(key, () => this.#random.int(2) === 0);
   }
 
   sitesOf(file: LoadedFile, _group: Group, now: number): ArmedSites {

@@ -159,8 +159,7 @@ export class Holds implements Probe, Observer {
       (candidate) => candidate.group === group,
     );
     const outdated = state.files.filter((file) => {
-      const sites = armedSites.get(file.binary.id) ?? source.sitesOf(file, group, now);
-      armedSites.set(file.binary.id, sites);
+      const sites = armedSites.getOrInsertComputed(file.binary.id, () => source.sitesOf(file, group, now));
       sites.advance(now, { processes: processes.length, steps });
       state.validUntil = Math.min(state.validUntil, sites.nextChange);
       return file.versions.get(sites) !== sites.version;

@@ -48,8 +48,7 @@ export class MemberSites implements ArmedSites {
       if (policy.letsTasksOvertake && previous?.kind === 'call' && STARTS_TASK.test(previous.name))
         this.#sitesAfterStarts.push(site);
       if (use?.kind !== policy.use) continue;
-      if (!this.#sitesByMember.has(use)) this.#sitesByMember.set(use, []);
-      this.#sitesByMember.get(use)!.push(site);
+      this.#sitesByMember.getOrInsert(use, []).push(site);
     }
   }
 

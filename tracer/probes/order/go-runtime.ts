@@ -44,8 +44,7 @@ const functionsByBinary = new WeakMap<Binary, GoFunctions>();
 const goSpaces = new WeakMap<AddressSpace, boolean>();
 
 export function isGoProcess(thread: Thread, space: AddressSpace): boolean {
-  if (!goSpaces.has(space)) goSpaces.set(space, runsGo(thread));
-  return goSpaces.get(space)!;
+  return goSpaces.getOrInsertComputed(space, () => runsGo(thread));
 }
 
 export function goFunctionsOf({ binary, source }: LoadedFile): GoFunctions {

@@ -74,8 +74,7 @@ export class Programs {
   }
 
   #executableOf(process: Process): string {
-    if (!this.#executables.has(process)) this.#executables.set(process, executableOf(process.memory.tid));
-    return this.#executables.get(process)!;
+    return this.#executables.getOrInsertComputed(process, () => executableOf(process.memory.tid));
   }
 }
 

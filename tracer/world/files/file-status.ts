@@ -239,8 +239,7 @@ export class FileStatus {
   }
 
   #timesOf(inode: string): FileTimes {
-    if (!this.#timesByInode.has(inode)) this.#timesByInode.set(inode, {});
-    return this.#timesByInode.get(inode)!;
+    return this.#timesByInode.getOrInsert(inode, {});
   }
 
   /** Returns whether a time lies within this run in real time. */
@@ -276,6 +275,5 @@ export function readTime(stat: Buffer, field: number): Timespec {
 
 /** Numbers keys in order of their first appearance. */
 function sequentialIdFor<Key>(numbers: Map<Key, number>, key: Key): number {
-  if (!numbers.has(key)) numbers.set(key, numbers.size + 1);
-  return numbers.get(key)!;
+  return numbers.getOrInsertComputed(key, () => numbers.size + 1);
 }

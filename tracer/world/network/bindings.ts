@@ -174,8 +174,7 @@ export class Bindings {
 
   #listOf(machine: string, isStream: boolean, port: number): Binding[] {
     const key = `${machine} ${isStream} ${port}`;
-    if (!this.#byPort.has(key)) this.#byPort.set(key, []);
-    return this.#byPort.get(key)!;
+    return this.#byPort.getOrInsert(key, []);
   }
 
   #add(list: Binding[], machine: string, port: number): Binding {

@@ -24,8 +24,7 @@ export class SendTrace {
   }
 
   add(node: string, socket: Descriptor, bytes: Buffer): SendKind {
-    const connection = this.#connections.get(socket) ?? connectionKey(socket);
-    this.#connections.set(socket, connection);
+    const connection = this.#connections.getOrInsertComputed(socket, () => connectionKey(socket));
     const side = this.hasConnected(socket) ? 'request' : 'replyTo';
     if (side === 'request') {
       if (!this.#names.has(socket)) this.#names.set(socket, new RequestNames());

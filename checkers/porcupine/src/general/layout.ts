@@ -143,8 +143,7 @@ function unknownOperationsOf<S, I, O>(
     // An operation that was called after the last return cannot affect any result.
     if (since === returns.length) break;
     const classNumber = steps.classOf(operation);
-    const group = groups.get(classNumber) ?? { classNumber, members: [] };
-    groups.set(classNumber, group);
+    const group = groups.getOrInsertComputed(classNumber, () => ({ classNumber, members: [] }));
     group.members.push(lost.push({ id: operation.id, firstReturnIndex: since }) - 1);
   }
   return { unknownOperations: lost, groups: [...groups.values()] };

@@ -63,8 +63,7 @@ export function findUnsuppliedState(
     if (mayBound?.(operation) === false) continue;
     const start = windowStart[slot]!;
     if (observes && suppliedUntil[found]! <= start && (start !== NONE || found !== initialState)) {
-      const bounds = windowBounds.get(found) ?? [];
-      windowBounds.set(found, bounds);
+      const bounds = windowBounds.getOrInsert(found, []);
       if (start !== NONE) bounds.push(events[start]! >> 1);
       bounds.push(operation);
       if (spareSuppliers[found]!-- === 0) return bounds;

@@ -11,8 +11,7 @@ export function builtInOf(value: object): BuiltIn | null {
   if (prototype === Object.prototype || prototype === null) return 'Object';
   if (prototype === Array.prototype) return 'Array';
 
-  let name = namesByPrototype.get(prototype);
-  if (name === undefined) namesByPrototype.set(prototype, (name = nameOfPrototype(prototype)));
+  const name = namesByPrototype.getOrInsertComputed(prototype, () => nameOfPrototype(prototype));
   return name;
 }
 

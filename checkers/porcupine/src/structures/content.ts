@@ -117,8 +117,7 @@ const identities = new WeakMap<object, number>();
 let identityCount = 0;
 
 function identityOf(value: object): number {
-  if (!identities.has(value)) identities.set(value, identityCount++ | 0);
-  return identities.get(value)!;
+  return identities.getOrInsertComputed(value, () => identityCount++ | 0);
 }
 
 /** Advises `equal` if comparison by content may tell this state from others that mean the same. */

@@ -1,5 +1,5 @@
 /** Runs the cases of `exec` and `go-test` on a worker, and carries their outcomes and recordings back. */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { OUTPUT_FILE, hashOfFile } from '../../../../tracer/index.ts';
 import type { TestCase } from '../../../run/command/engine.ts';
@@ -102,24 +102,21 @@ export function receiveTest(
   if (!isInside(parent, dirname(first)))
     throw new QueueUnusable(`worker ${worker} sent a run outside the results`);
   makeFolder(dirname(first));
-  const draft = mkdtempSync(join(dirname(first), '.running-'));
-  try {
-    unpackFolder(recording.files, draft);
-    // The output may have been too large to send.
-    if (!existsSync(join(draft, OUTPUT_FILE)))
-      writeFileSync(join(draft, OUTPUT_FILE), `the output is in ${remoteFolder} on ${worker}\n`);
-    const isSameAs = (earlier: string): boolean =>
-      [COMMAND_FILE, CRASH_FILE, OUTPUT_FILE].every(
-        (file) => hashOfFile(join(earlier, file)) === hashOfFile(join(draft, file)),
-      );
-    const { path: folder } = keepFolder({ path: draft, complete() {}, isSameAs }, first);
-    const output = log === undefined ? join(folder, OUTPUT_FILE) : `${first}.log`;
-    if (log !== undefined) writeFileSync(output, log);
-    const details = mapStrings(outcome.details, (text) => (text === remoteOutput ? output : text));
-    return { ...rest, inputs, folder, output, details };
-  } finally {
-    rmSync(draft, { recursive: true, force: true });
-  }
+  using temporary = mkdtempDisposableSync(join(dirname(first), '.running-'));
+  const draft = temporary.path;
+  unpackFolder(recording.files, draft);
+  // The output may have been too large to send.
+  if (!existsSync(join(draft, OUTPUT_FILE)))
+    writeFileSync(join(draft, OUTPUT_FILE), `the output is in ${remoteFolder} on ${worker}\n`);
+  const isSameAs = (earlier: string): boolean =>
+    [COMMAND_FILE, CRASH_FILE, OUTPUT_FILE].every(
+      (file) => hashOfFile(join(earlier, file)) === hashOfFile(join(draft, file)),
+    );
+  const { path: folder } = keepFolder({ path: draft, complete() {}, isSameAs }, first);
+  const output = log === undefined ? join(folder, OUTPUT_FILE) : `${first}.log`;
+  if (log !== undefined) writeFileSync(output, log);
+  const details = mapStrings(outcome.details, (text) => (text === remoteOutput ? output : text));
+  return { ...rest, inputs, folder, output, details };
 }
 
 function mapStrings<Value>(value: Value, map: (text: string) => string): Value {

@@ -16,8 +16,7 @@ type Callable = (...args: unknown[]) => unknown;
 export function bindFileModules(run: (call: () => unknown) => unknown): (name: string) => object | undefined {
   const views = new Map<unknown, object>();
   const viewOf = (real: object, create: () => object): object => {
-    if (!views.has(real)) views.set(real, create());
-    return views.get(real)!;
+    return views.getOrInsertComputed(real, () => create());
   };
   const ofFunction: ProxyHandler<Callable> = {
     apply: (target, self, args) => run(() => Reflect.apply(target, self, args)),

@@ -10,7 +10,7 @@ import type { RunOptions } from '../../../run/plan/executor.ts';
 import type { SystemKind } from '../../definition.ts';
 import { HOST_NAMES, hosts, type HostName } from '../../registry.ts';
 
-/** Set by `.ci/machines.sh`, whose machines share this machine's files. */
+/** Set by `.ci/support/machines.sh`, whose machines share this machine's files. */
 const SSH_CONFIG = process.env['MACHINES_SSH_CONFIG'];
 
 /** The hosts that start their own nodes. Host `attached` cannot run a probe; see `harness/hosts/programs/attached/attached.test.ts`. */

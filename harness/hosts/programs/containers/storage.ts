@@ -55,7 +55,7 @@ export async function createStorage(
   const groups = new Map<string, StorageUse[]>();
   for (const use of uses) {
     const key = sharedStorageKey(use, uses);
-    groups.set(key, [...(groups.get(key) ?? []), use]);
+    groups.getOrInsert(key, []).push(use);
   }
   const sources = new Map<StorageUse, string>();
   const sharedFolders: string[] = [];

@@ -1,5 +1,5 @@
 /** Checks whether this machine can run the tracer. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { release, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { FFI_PACKAGE, isFfiInstalled } from '../../../../platform/node/ffi.ts';
@@ -103,15 +103,12 @@ async function tryTracer(): Promise<SupportProblem | undefined> {
 }
 
 async function runTrial(tools: ToolOptions): Promise<TracerSummary | { readonly failure: string }> {
-  const folder = mkdtempSync(join(tmpdir(), 'faultline-lockstep-'));
-  try {
-    const signal = AbortSignal.timeout(TRIAL_TIMEOUT_MS);
-    const summary = await runInLockstep(TRIAL_COMMAND, { seed: 1, folder, tools, signal });
-    if (summary?.end.kind === 'exited' && summary.end.code === 0) return summary;
-    if (summary?.end.kind === 'unsupported') return { failure: summary.end.reason };
-    const lines = readFileSync(join(folder, OUTPUT_FILE), 'utf8').trim().split('\n');
-    return { failure: (lines.find((line) => /^\w*Error\b/.test(line)) ?? lines[0]) || 'it did not finish' };
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'faultline-lockstep-'));
+  const folder = temporary.path;
+  const signal = AbortSignal.timeout(TRIAL_TIMEOUT_MS);
+  const summary = await runInLockstep(TRIAL_COMMAND, { seed: 1, folder, tools, signal });
+  if (summary?.end.kind === 'exited' && summary.end.code === 0) return summary;
+  if (summary?.end.kind === 'unsupported') return { failure: summary.end.reason };
+  const lines = readFileSync(join(folder, OUTPUT_FILE), 'utf8').trim().split('\n');
+  return { failure: (lines.find((line) => /^\w*Error\b/.test(line)) ?? lines[0]) || 'it did not finish' };
 }

@@ -117,8 +117,7 @@ export async function canOverlay(folder: string): Promise<boolean> {
   const status = statSync(folder, { throwIfNoEntry: false });
   if (status === undefined) return false;
   const kind = [status.dev, status.uid, status.gid, status.mode].join();
-  if (!trials.has(kind)) trials.set(kind, tryOverlay(folder));
-  return trials.get(kind)!;
+  return trials.getOrInsertComputed(kind, () => tryOverlay(folder));
 }
 
 function tryOverlay(folder: string): Promise<boolean> {

@@ -1,6 +1,6 @@
 /** Selects the executables of one release of a system, and determines their versions. */
 import { createHash } from 'node:crypto';
-import { closeSync, createReadStream, mkdtempSync, openSync, readSync, rmSync, statSync } from 'node:fs';
+import { closeSync, createReadStream, mkdtempDisposableSync, openSync, readSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import type { Executable, Program, ProgramVersion } from '../../../../systems/program.ts';
@@ -160,18 +160,15 @@ function isBinary(path: string): boolean {
 }
 
 async function reportedVersion(path: string, args: readonly string[]): Promise<string | undefined> {
-  const cwd = mkdtempSync(join(tmpdir(), 'faultline-version-'));
-  try {
-    const { failed, stdout, stderr } = await runToExit(path, args, {
-      cwd,
-      env: sandboxEnvironment(),
-      extendEnv: false,
-      timeout: VERSION_TIMEOUT_MS,
-    });
-    return failed ? undefined : parseVersion(`${stdout}\n${stderr}`.replaceAll(path, ''));
-  } finally {
-    rmSync(cwd, { recursive: true, force: true });
-  }
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'faultline-version-'));
+  const cwd = temporary.path;
+  const { failed, stdout, stderr } = await runToExit(path, args, {
+    cwd,
+    env: sandboxEnvironment(),
+    extendEnv: false,
+    timeout: VERSION_TIMEOUT_MS,
+  });
+  return failed ? undefined : parseVersion(`${stdout}\n${stderr}`.replaceAll(path, ''));
 }
 
 /** Returns the first version number in the output of a version command. */

@@ -45,8 +45,7 @@ export class SetupServers {
     if (!isLocal || this.#settled.has(node)) return false;
 
     const now = performance.now();
-    const wait = this.#waits.get(node) ?? { start: now, calmSince: now };
-    this.#waits.set(node, wait);
+    const wait = this.#waits.getOrInsertComputed(node, () => ({ start: now, calmSince: now }));
     if (!isScriptBusy(node)) return now - wait.calmSince < GRACE_MS;
 
     wait.calmSince = now;

@@ -73,8 +73,7 @@ export async function startInOrder(
     }
   };
   const startOnce = (name: string | undefined): Promise<void> => {
-    if (!started.has(name)) started.set(name, startNamed(name));
-    return started.get(name)!;
+    return started.getOrInsertComputed(name, () => startNamed(name));
   };
   const all = Promise.all([...nodes.map(({ kind }) => kind), ...Object.keys(jobs)].map(startOnce));
   await Promise.race([all.then(() => completion(Object.keys(jobs))), jobFailure.promise]);

@@ -67,8 +67,7 @@ export function createRemoteSandbox({ agent, isRoot, translate }: RemoteNodeOpti
     processes: remoteProcesses,
     machine: machineFor(remoteProcesses),
     namedProcess(name) {
-      if (!parts.has(name)) parts.set(name, remoteProcesses.addProcess());
-      const processes = parts.get(name)!;
+      const processes = parts.getOrInsertComputed(name, () => remoteProcesses.addProcess());
       return { processes, machine: machineFor(processes) };
     },
     commandPrefix: [],

@@ -73,8 +73,7 @@ const projectCache = new Map<string, Project>();
 export function cachedProject(choice: ProjectChoice): Project {
   const times = [choice.compose].flat().map((file) => statSync(file, { throwIfNoEntry: false })?.mtimeMs);
   const key = JSON.stringify([choice.compose, choice.services, times]);
-  if (!projectCache.has(key)) projectCache.set(key, readProject(choice));
-  return projectCache.get(key)!;
+  return projectCache.getOrInsertComputed(key, () => readProject(choice));
 }
 
 /** `config` is the output of `docker compose config`. */

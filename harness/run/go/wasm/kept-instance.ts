@@ -1,6 +1,6 @@
 /** The folder of a test that ran as WebAssembly. `instance.json` takes the place of the tracer's summary. */
 import { createHash } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { ASSERTIONS_FILE, OUTPUT_FILE } from '../../../../tracer/index.ts';
@@ -54,16 +54,13 @@ export const moduleNameOf = (build: string): string => `${build.slice(0, 16)}.wa
 
 export function keepInstance(outcome: InstanceOutcome, first: string, command: SavedCommand): KeptFolder {
   makeFolder(dirname(first));
-  const draft = mkdtempSync(join(dirname(first), '.running-'));
-  try {
-    writeFileSync(join(draft, OUTPUT_FILE), outcome.output);
-    writeFileSync(join(draft, INSTANCE_FILE), `${JSON.stringify(summaryOf(outcome), null, 2)}\n`);
-    if (outcome.assertions !== '') writeFileSync(join(draft, ASSERTIONS_FILE), outcome.assertions);
-    return keepSeed(draft, first, command, {
-      save: (folder, destination) =>
-        writeSurroundings(folder, { project: describeProject(command.cwd, destination) }),
-    });
-  } finally {
-    rmSync(draft, { recursive: true, force: true });
-  }
+  using temporary = mkdtempDisposableSync(join(dirname(first), '.running-'));
+  const draft = temporary.path;
+  writeFileSync(join(draft, OUTPUT_FILE), outcome.output);
+  writeFileSync(join(draft, INSTANCE_FILE), `${JSON.stringify(summaryOf(outcome), null, 2)}\n`);
+  if (outcome.assertions !== '') writeFileSync(join(draft, ASSERTIONS_FILE), outcome.assertions);
+  return keepSeed(draft, first, command, {
+    save: (folder, destination) =>
+      writeSurroundings(folder, { project: describeProject(command.cwd, destination) }),
+  });
 }

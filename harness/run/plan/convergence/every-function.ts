@@ -87,7 +87,7 @@ function failuresOf(cells: readonly Cell[], nodes: readonly NodeId[]): readonly 
   for (const cell of cells) {
     const last = { ...cell.failures.at(-1)!, f: cell.f };
     const label = labelOf(kindOf(last), last.failure);
-    groups.set(label, [...(groups.get(label) ?? []), cell]);
+    groups.getOrInsert(label, []).push(cell);
   }
 
   return [...groups].map(([label, group]) => {

@@ -70,7 +70,8 @@ async function ask(
     GATEWAY_STATUSES.includes(completion.failure?.status ?? 0) &&
     faults.some(({ effect }) => cutsOffPeers(effect));
   const isBroken = errorKind(completion) === 'no answer' || isInternalError(completion) || lacksPeer;
-  return isBroken || service.isEqual
-    ? { node, f, error, mustServe: isBroken && service.isEqual && f === service.last.f }
-    : undefined;
+  // A node that served only in a role, such as a former leader, may now refuse.
+  if (!isBroken && !service.needsNoRole) return undefined;
+  // Only the same function, failing where it needed no role, proves a violation. Anything less is a caveat.
+  return { node, f, error, mustServe: isBroken && service.needsNoRole && f === service.last.f };
 }

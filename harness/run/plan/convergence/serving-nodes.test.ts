@@ -25,8 +25,8 @@ test.each([
   ['served alone', [op('n1'), op('n1')], false],
   ['was replaced by n2', [op('n1'), op('n2')], false],
   ['served another function than n2', [op('n1', 'put'), op('n2'), op('n1', 'put')], false],
-])('a node that %s must serve again: %#', (_, ops, isEqual) => {
-  expect(after(...ops).serviceOf('n1')?.isEqual).toBe(isEqual);
+])('a node that %s must serve again: %#', (_, ops, needsNoRole) => {
+  expect(after(...ops).serviceOf('n1')?.needsNoRole).toBe(needsNoRole);
 });
 
 test('a read stands for a node, even if a write came later', () => {

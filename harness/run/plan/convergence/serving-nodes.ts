@@ -19,7 +19,7 @@ export class ServingNodes {
   readonly #servedFunctions = new Set<string>();
   readonly #services = new Map<NodeId, Service>();
   /** The nodes that have served beside another. */
-  readonly #equals = new Set<string>();
+  readonly #servedBeside = new Set<string>();
   /** For each function, the nodes that have served it so far, the latest last. */
   readonly #turns = new Map<string, NodeId[]>();
   readonly #recovered = new Set<NodeId>();
@@ -37,8 +37,7 @@ export class ServingNodes {
     if (!isClientOp(op)) return this.#pushEvent(op);
     if (type !== 'ok' && failure?.kind !== 'error' && failure?.kind !== 'timeout') return;
 
-    if (!this.#triedKeys.has(f)) this.#triedKeys.set(f, new Set());
-    const keys = this.#triedKeys.get(f)!;
+    const keys = this.#triedKeys.getOrInsertComputed(f, () => new Set());
     if (key !== undefined && keys.size < MAX_KEYS) keys.add(key);
     if (type !== 'ok') return;
 
@@ -51,14 +50,14 @@ export class ServingNodes {
 
     const turns = this.#turns.get(f) ?? [];
     if (this.#isDisturbed || turns.at(-1) === node) return;
-    if (turns.includes(node)) for (const equal of turns.slice(turns.indexOf(node))) this.#equals.add(equal);
+    if (turns.includes(node)) for (const peer of turns.slice(turns.indexOf(node))) this.#servedBeside.add(peer);
     this.#turns.set(f, [...turns.filter((other) => other !== node), node]);
   }
 
   /** Returns undefined if the node has never served a client. */
-  serviceOf(node: NodeId): (Service & { readonly isEqual: boolean }) | undefined {
+  serviceOf(node: NodeId): (Service & { readonly needsNoRole: boolean }) | undefined {
     const service = this.#services.get(node);
-    return service && { ...service, isEqual: this.#equals.has(node) };
+    return service && { ...service, needsNoRole: this.#servedBeside.has(node) };
   }
 
   hasAnsweredFinalRead(node: NodeId): boolean {

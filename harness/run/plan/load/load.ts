@@ -1,4 +1,13 @@
-/** The load generator: invokes the operations that are due on idle workers, and records each invocation and completion. */
+/**
+ * The load generator: invokes the operations that are due on idle workers, and records each invocation and completion.
+ *
+ * `#pump` does all dispatching, whenever a timer expires or a worker becomes idle. The phase says where it takes operations from:
+ *
+ * - `idle`: nowhere, before `start`.
+ * - `running`: from the workload, unless the load is paused.
+ * - `draining`: nowhere, while those in progress end. `start` or `reopen` returns to `running`.
+ * - `final`: from the queue of final reads, which are retried until they succeed.
+ */
 import { isUserModel } from '../../../../checkers/user-model/user-model.ts';
 import type { Completion, Invocation } from '../../../../systems/contract.ts';
 import { Patience } from '../convergence/patience.ts';
@@ -28,9 +37,11 @@ export class Load {
   readonly #delivery: DeliveryContext | undefined;
   #source!: OperationSource;
   #phase: Phase = 'idle';
+  /** True inside `#pump`, which a client that answers at once would otherwise enter again. */
   #isPumping = false;
   /** The dispatches since timers last had a turn. */
   #burst = { count: 0, time: 0 };
+  /** True while dispatching waits for timers to have their turn. */
   #isYielding = false;
   /** Cancels the scheduled dispatch of operations. */
   #cancelPump: () => void = () => {};
@@ -42,6 +53,7 @@ export class Load {
   #startTime = 0;
   #pausedAt: number | undefined;
   #onIdle: (() => void) | undefined;
+  /** True after an error of the workload or a client has ended the run. */
   #hasFailed = false;
   #timeout: number;
 

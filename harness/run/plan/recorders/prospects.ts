@@ -58,12 +58,11 @@ export class Prospects {
   }
 
   #pushFailure({ f, error, time }: Op): void {
-    const failures = this.#failures.get(f) ?? {
+    const failures = this.#failures.getOrInsertComputed(f, () => ({
       since: time,
       errors: new ErrorCounts(),
       isReported: false,
-    };
-    this.#failures.set(f, failures);
+    }));
     const { since, errors } = failures;
     errors.add(error);
     const isPersistent =

@@ -167,7 +167,7 @@ function furtherWork(
     if (shown.length === 0) continue;
 
     const text = listPath(shown, isCommon);
-    nodesByText.set(text, [...(nodesByText.get(text) ?? []), node]);
+    nodesByText.getOrInsert(text, []).push(node);
   }
   return [...nodesByText].map(([text, nodes]) => `${joinWithAnd(nodes.sort())} ran ${text}`);
 }

@@ -125,7 +125,7 @@ export class WorkTracker {
   #note(work: Work, node: string, time: number): void {
     const instant = `${node} ${time}`;
     if (node !== CLIENTS) work.nodes.add(node);
-    this.#served.set(instant, (this.#served.get(instant) ?? new Set()).add(work));
+    this.#served.getOrInsertComputed(instant, () => new Set()).add(work);
   }
 }
 

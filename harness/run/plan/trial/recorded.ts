@@ -1,5 +1,5 @@
 /** The `Trial` for nodes that are processes: makes an ordinary recorded run and reads the result from its folder. */
-import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { chmodSync, existsSync, mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isClientOp, type Op } from '../../../../history/op.ts';
@@ -33,18 +33,15 @@ type RecordedTrialOptions = Pick<RunOptions, 'signal' | 'coverage' | 'cutOff' | 
   Pick<TrialOptions, 'onEvent'>;
 
 async function runInTempFolder(plan: Plan, options: RecordedTrialOptions): Promise<TrialRun> {
-  const resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-trial-'));
-  try {
-    // A program that runs as another user needs permission to reach its data folder.
-    chmodSync(resultsFolder, 0o711);
-    const { recording: _, ...run } = await runAndRecord(plan, options, {
-      resultsFolder,
-      reproduce: () => [],
-    });
-    return run;
-  } finally {
-    rmSync(resultsFolder, { recursive: true, force: true });
-  }
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'faultline-trial-'));
+  const resultsFolder = temporary.path;
+  // A program that runs as another user needs permission to reach its data folder.
+  chmodSync(resultsFolder, 0o711);
+  const { recording: _, ...run } = await runAndRecord(plan, options, {
+    resultsFolder,
+    reproduce: () => [],
+  });
+  return run;
 }
 
 async function runAndRecord(

@@ -1,5 +1,5 @@
 /** Runs a build tool with a recorder in place of each program that it would start. */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempDisposableSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
@@ -37,23 +37,20 @@ export async function recordBuild<T>(
   use: (build: FinishedBuild) => T,
 ): Promise<T> {
   removeAbandonedRecords();
-  const scratch = mkdtempSync(join(tmpdir(), `${SCRATCH_PREFIX}${THIS_PROCESS}.`));
-  try {
-    const recorder = join(scratch, 'record.sh');
-    writeFileSync(recorder, `${RECORDER_FUNCTIONS}${tool.recorder}\n`);
-    const [program, ...args] = [...prefix, ...tool.withRecorder(argv, recorder)];
-    const options = { cwd, all: true, reject: false, stdin: 'ignore', cancelSignal: signal } as const;
-    const { execa } = await import('execa');
-    const { exitCode, all, shortMessage = '' } = await execa(program!, args, options);
-    signal.throwIfAborted();
-    const assigned = new Set(prefix.slice(1).map((assignment) => assignment.split('=', 1)[0]!));
-    const programs = readdirSync(scratch)
-      .filter((name) => name.startsWith('record-'))
-      .map((name) => readRecord(join(scratch, name), assigned));
-    return use({ prefix, argv, exitCode, output: stripVTControlCharacters(all || shortMessage), programs });
-  } finally {
-    rmSync(scratch, { recursive: true, force: true });
-  }
+  using temporary = mkdtempDisposableSync(join(tmpdir(), `${SCRATCH_PREFIX}${THIS_PROCESS}.`));
+  const scratch = temporary.path;
+  const recorder = join(scratch, 'record.sh');
+  writeFileSync(recorder, `${RECORDER_FUNCTIONS}${tool.recorder}\n`);
+  const [program, ...args] = [...prefix, ...tool.withRecorder(argv, recorder)];
+  const options = { cwd, all: true, reject: false, stdin: 'ignore', cancelSignal: signal } as const;
+  const { execa } = await import('execa');
+  const { exitCode, all, shortMessage = '' } = await execa(program!, args, options);
+  signal.throwIfAborted();
+  const assigned = new Set(prefix.slice(1).map((assignment) => assignment.split('=', 1)[0]!));
+  const programs = readdirSync(scratch)
+    .filter((name) => name.startsWith('record-'))
+    .map((name) => readRecord(join(scratch, name), assigned));
+  return use({ prefix, argv, exitCode, output: stripVTControlCharacters(all || shortMessage), programs });
 }
 
 function readRecord(folder: string, assigned: ReadonlySet<string>): RecordedProgram {

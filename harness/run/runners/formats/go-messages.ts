@@ -41,8 +41,9 @@ function byLine({ test, places: [place] }: Message, project: ProjectFiles): stri
 }
 
 function byText(message: string, project: ProjectFiles): string | undefined {
-  if (!callsByProject.has(project)) callsByProject.set(project, callsWithText(project));
-  const calls = callsByProject.get(project)!.filter(({ pattern }) => pattern.test(message));
+  const calls = callsByProject
+    .getOrInsertComputed(project, () => callsWithText(project))
+    .filter(({ pattern }) => pattern.test(message));
   return calls.length === 0 ? undefined : calls.every(({ isLog }) => isLog) ? 'log' : 'failure';
 }
 

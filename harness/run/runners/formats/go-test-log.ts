@@ -143,8 +143,7 @@ export class GoTestLog {
         this.#open.texts.push(text.trim());
       return;
     }
-    const messages = this.#messages.get(owner) ?? new Map<string, Message>();
-    this.#messages.set(owner, messages);
+    const messages = this.#messages.getOrInsertComputed(owner, () => new Map<string, Message>());
     const key = `${file}:${line} ${kindOfMessage(first)}`;
     this.#open = messages.has(key) ? undefined : { file: file!, line: Number(line), texts: [first] };
     if (this.#open !== undefined) messages.set(key, this.#open);

@@ -26,8 +26,7 @@ export const GO: TestRunner = {
       if (raw.startsWith('{"Time":')) report.end(number);
       const heading = parseHeading(text);
       if (heading !== undefined) finish(key);
-      const current = packages.get(key) ?? new GoPackage(number - 1);
-      packages.set(key, current);
+      const current = packages.getOrInsertComputed(key, () => new GoPackage(number - 1));
       if (test !== undefined) current.log.resume(unquote(test));
       if (heading?.kind === 'go test') current.program = heading;
       // A program that was built once runs without the tool, so such a line is the output of a test.

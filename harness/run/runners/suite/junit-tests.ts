@@ -138,7 +138,7 @@ function byClass(names: readonly string[]): ListedTest[] {
   const classes = new Map<string, ListedTest[]>();
   for (const name of new Set(names)) {
     const type = name.split('#', 1)[0]!;
-    classes.set(type, [...(classes.get(type) ?? []), listed(name)]);
+    classes.getOrInsert(type, []).push(listed(name));
   }
   return [...classes].flatMap(([name, parts]) =>
     classes.size === 1 || parts.length === 1 ? parts : { ...listed(name), parts },

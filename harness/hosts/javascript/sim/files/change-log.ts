@@ -50,8 +50,7 @@ export class ChangeLog {
   }
 
   idOf(inode: Inode): NodeId {
-    if (!this.#inodes.has(inode)) this.#inodes.set(inode, { id: this.#inodes.size, mode: inode.mode });
-    return this.#inodes.get(inode)!.id;
+    return this.#inodes.getOrInsertComputed(inode, () => ({ id: this.#inodes.size, mode: inode.mode })).id;
   }
 
   nameOf(folder: Inode, name: string): Name {

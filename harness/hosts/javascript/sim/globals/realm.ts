@@ -73,8 +73,7 @@ const BUILT_IN_GLOBALS = new Set(Object.getOwnPropertyNames(globalThis));
 export function perNode<T>(create: (node: RunningNode) => T): (node: RunningNode) => T {
   const values = new WeakMap<RunningNode, T>();
   return (node) => {
-    if (!values.has(node)) values.set(node, create(node));
-    return values.get(node)!;
+    return values.getOrInsertComputed(node, () => create(node));
   };
 }
 

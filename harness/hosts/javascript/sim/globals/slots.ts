@@ -146,7 +146,7 @@ function watchObject(object: object, name: string, isInstance: boolean): void {
   if (watched.has(object)) return;
   const keys = ownKeys(object);
   watched.set(object, { name, slots: new Map(), isInstance, keyCount: keys.length });
-  ownersByName.set(name, [...(ownersByName.get(name) ?? []), object]);
+  ownersByName.getOrInsert(name, []).push(object);
 
   for (const key of keys) {
     const state = getOwnPropertyDescriptor(object, key)!;

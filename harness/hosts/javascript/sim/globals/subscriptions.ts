@@ -61,9 +61,12 @@ function onlyIn(node: RunningNode, callback: Callback): Callback {
   if (typeof callback !== 'function') return callback;
 
   const filters = filtersOf(node);
-  if (!filters.has(callback))
-    filters.set(callback, (...args) => (currentNode() === node ? callback(...args) : undefined));
-  return filters.get(callback)!;
+  return filters.getOrInsertComputed(
+    callback,
+    () =>
+      (...args) =>
+        currentNode() === node ? callback(...args) : undefined,
+  );
 }
 
 function ownHooks(node: RunningNode, callbacks: Record<string, Callback>, names: readonly string[]): object {

@@ -2,7 +2,7 @@
 # Runs a command next to three machines, m1 to m3 at 10.44.0.1 to 10.44.0.3. Each is an sshd with its own network,
 # processes and /var/tmp. They reach nothing outside, and end with the command. Needs root and openssh-server.
 #
-#   .ci/machines.sh COMMAND...
+#   .ci/support/machines.sh COMMAND...
 #
 # The command gets:
 #   MACHINES_SSH_CONFIG  a file for `ssh -F`

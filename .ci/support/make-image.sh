@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes an image from BusyBox and programs of this machine, without a registry.
 #
-#   .ci/make-image.sh NAME PROGRAM...
+#   .ci/support/make-image.sh NAME PROGRAM...
 set -eu -o pipefail
 name=$1
 shift

@@ -2,12 +2,12 @@
 # Runs plans on real processes, two at a time. A run that proves too little or misses its seeded bug is retried with a
 # new seed, up to TRIES times. A violation in a correct system is never retried.
 #
-#   .ci/on-processes.sh TRIES OUT PLAN... [-- option of faultline run...]
+#   .ci/support/on-processes.sh TRIES OUT PLAN... [-- option of faultline run...]
 set -u
 tries=$1
 out=$2
 shift 2
-cd "$(dirname "$0")/.." || exit 1
+cd "$(dirname "$0")/../.." || exit 1
 plans=()
 while [ $# -gt 0 ] && [ "$1" != -- ]; do plans+=("$1"); shift; done
 [ "${1:-}" = -- ] && shift

@@ -2,7 +2,7 @@
 # Runs a command beside a private Docker engine, as root. The engine has its own socket, network, mounts and processes:
 # it reaches no registry and no other engine, and it ends with the command.
 #
-#   .ci/with-engine.sh FOLDER COMMAND...
+#   .ci/support/with-engine.sh FOLDER COMMAND...
 set -eu
 if [ "$$" != 1 ]; then
   exec unshare --net --mount --pid --cgroup --fork --kill-child --mount-proc bash "$0" "$@"

@@ -3,7 +3,7 @@ import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const main = fileURLToPath(new URL('../dist/harness/cli/main.js', import.meta.url));
+const main = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));
 
 /** Writes a wrapper script to `folder/bin` and returns the environment variables. */
 export function faultlineOnPath(folder) {
@@ -12,9 +12,9 @@ export function faultlineOnPath(folder) {
   writeFileSync(join(bin, 'faultline'), `#!/bin/sh\nexec "${process.execPath}" "${main}" "$@"\n`);
   chmodSync(join(bin, 'faultline'), 0o755);
   mkdirSync(join(folder, 'node_modules'));
-  symlinkSync(fileURLToPath(new URL('..', import.meta.url)), join(folder, 'node_modules/faultline'));
+  symlinkSync(fileURLToPath(new URL('../..', import.meta.url)), join(folder, 'node_modules/faultline'));
   // The guides tell their readers to install it.
-  symlinkSync(fileURLToPath(new URL('../node_modules/pg', import.meta.url)), join(folder, 'node_modules/pg'));
+  symlinkSync(fileURLToPath(new URL('../../node_modules/pg', import.meta.url)), join(folder, 'node_modules/pg'));
 
   // Unset `CI`, which shortens the output, and `FORCE_COLOR`, which colors it. The documentation shows neither.
   const { CI: _, FORCE_COLOR: __, ...inherited } = process.env;

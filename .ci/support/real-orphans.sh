@@ -2,9 +2,9 @@
 # Kills the harness while a program with daemons runs under a pause, a partition and a disk fault. No process,
 # mount, namespace or firewall rule of the run may remain.
 #
-#   .ci/real-orphans.sh TIMES [HOST]
+#   .ci/support/real-orphans.sh TIMES [HOST]
 set -u
-cd "$(dirname "$0")/.." || exit 1
+cd "$(dirname "$0")/../.." || exit 1
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 host=${2:-netns}
@@ -31,7 +31,7 @@ processes() { pgrep -f "$scratch/|sleep $daemon"; }
 networks() { readlink $(printf '/proc/%s/ns/net ' $1) 2>/dev/null | sort -u; }
 # A run must never add mounts or rules outside its namespaces.
 traces() { echo "$(grep -c faultline /proc/mounts) mounts, $(nft list tables 2>/dev/null | grep -c faultline) rules"; }
-source .ci/eventually.sh
+source .ci/support/eventually.sh
 is_faulty() { [ "$(grep -c '▼' "$scratch/log")" -ge 2 ] || ! kill -0 "$harness" 2>/dev/null; }
 is_gone() {
   left=$(processes | wc -l)

@@ -1,5 +1,5 @@
 # Shared by ssh.sh and attached.sh, which run below machines.sh.
-source .ci/eventually.sh
+source .ci/support/eventually.sh
 root=$PWD
 cli=${FAULTLINE:-$root/dist/harness/cli/main.js}
 cd "$MACHINES/project" || exit 1
@@ -19,7 +19,7 @@ meets() {
 
 # hands_over [OPTION...]   Runs the procedure handover.mjs on the system of base.yaml. It outlasts `time`.
 hands_over() {
-  cp "$root/.ci/handover.mjs" .
+  cp "$root/.ci/support/handover.mjs" .
   cat >handover.yaml <<END
 extends: base.yaml
 system:
