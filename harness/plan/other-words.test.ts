@@ -26,7 +26,7 @@ test.each([
 
 test.each([
   ['```yaml\na: 1\n```\n', '\na: 1\n\n'],
-  ['```\r\na: 1\r\n```', '\r\na: 1\r\n'],
+  ['```\r\na: 1\r\n```', '\na: 1\n'],
   ['a: |\n  ```\n  text\n  ```\n', 'a: |\n  ```\n  text\n  ```\n'],
 ])('the Markdown fence around %j is ignored, and none inside it', (text, expected) => {
   const file = join(folder, 'pasted.yaml');

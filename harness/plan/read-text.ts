@@ -10,7 +10,7 @@ import { MAX_CHARS, toLineAndColumn } from './source.ts';
 /** Link depth at which a cycle is assumed. */
 const MAX_LINK_DEPTH = 8;
 /** The first and the last line of a plan that was copied from Markdown. Neither can be YAML. Their line breaks stay, for the line numbers. */
-const MARKDOWN_FENCES = /^`{3,}[ \w]*(?=\r?\n)|(?<=\n)`{3,}(?=\s*$)/g;
+const MARKDOWN_FENCES = /^`{3,}[ \w]*(?=\n)|(?<=\n)`{3,}(?=\s*$)/g;
 
 /** `links` is the number of link files (see `parseLinkTarget`) that may still be followed. */
 export function readText(
