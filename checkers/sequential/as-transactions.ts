@@ -29,8 +29,7 @@ const SHARE_OF_PART = 1 / 20;
 /** A longer history keeps its conflict as found, because minimizing it checks the history several times. */
 const MAX_OPERATIONS_TO_MINIMIZE = 3000;
 
-export const isRegisterModel = ({ name }: Pick<Model, 'name'>): boolean =>
-  name === 'register' || name === 'kv';
+const isRegisterModel = ({ name }: Pick<Model, 'name'>): boolean => name === 'register' || name === 'kv';
 
 /** Returns undefined if the engine does not apply or cannot decide. `suspect` is the index of an invocation that is not linearizable. */
 export function decideAsTransactions(
