@@ -1,4 +1,5 @@
 import { expect, test, vi } from 'vitest';
+import { Refused } from '../../systems/define/errors.ts';
 import type { Timing } from '../entry.ts';
 import type { NemesisEntry } from '../faults/index.ts';
 import type { Moment } from '../moments/moment.ts';
@@ -164,4 +165,14 @@ test('a replay of the schedule gives a procedure the same random numbers, and it
     { process: 'nemesis-0.1', value: { procedure: 'swap' } },
     { process: 'nemesis-0.1' },
   ]);
+});
+
+test.for<[string, Procedure, object]>([
+  ['returns after a step', ({ act }) => act('check', 'n1'), {}],
+  ['returns before its first step', () => undefined, { gaveUp: 'returned before its first step' }],
+  ['throws `Refused`', () => Promise.reject(new Refused('it lags')), { gaveUp: 'it lags (swap.mjs:1)' }],
+])('a procedure that %s has an outcome, and no failure', async ([, procedure, evidence]) => {
+  const { run, fixture } = scene(procedure);
+  await run(entry(ONCE));
+  expect(fixture.recordsOf('ok', 'procedure.stop')[0]?.value).toHaveProperty('evidence', evidence);
 });

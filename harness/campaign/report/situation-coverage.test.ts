@@ -43,7 +43,7 @@ test.each([
   coverage.add({ features: [], operations: {}, sequences: [], restart });
   expect(untestedSituations(coverage.items)).toMatchObject([
     { advice: expect.stringContaining('run more seeds') },
-    { advice: 'add it to `explore.actions`' },
+    { advice: 'add `omitted` to `explore.actions`' },
     { gap, advice: expect.stringContaining('`explore.faults`') },
   ]);
 });
@@ -54,4 +54,14 @@ test('a built-in system is not told to shorten an election timeout, which it may
   expect(untestedSituations(coverage.items)).toMatchObject([
     { advice: expect.stringContaining('take over') },
   ]);
+});
+
+test('an action that may be a step of a procedure is never advised for random times', () => {
+  const coverage = new SituationCoverage({
+    isProgram: true,
+    base: { system: { described: { actions: { 'roll-back': {} } } } },
+    faults: { families: [], hasProcedures: true },
+  } as unknown as SearchSpace);
+  coverage.add({ features: [], operations: {}, sequences: [], restart: 'none' });
+  expect(coverage.items).toMatchObject([{ advice: expect.not.stringContaining('explore.actions') }]);
 });

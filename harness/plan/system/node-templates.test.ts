@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import type { ProgramNode } from '../../../systems/program.ts';
+import type { Command, NodeProgram, ProgramNode } from '../../../systems/program.ts';
+import { extendedNode } from './extended-node.ts';
 import { expandWords } from './node-templates.ts';
 
 const node = {
@@ -18,4 +19,20 @@ test.each([
 ])('the argument %s, with a list of "%s" and split: %s, becomes %j', (word, each, split, expected) => {
   const lists = { peers: { of: 'others', each, join: ' ', split } };
   expect(expandWords(node, [word], { lists, folder: '/' })).toEqual(expected);
+});
+
+test('in a list, {data} is the folder of the listed node', () => {
+  const lists = { drives: { of: 'all', each: '{data}', join: ',', split: false } };
+  const words = expandWords({ ...node, dataOf: (id) => `/${id}` }, ['{drives}'], { lists, folder: '/' });
+  expect(words).toEqual(['/n1,/n2,/n3']);
+});
+
+test('`setup` gets the files that it names, and no others', async () => {
+  const files = { 'schema.sql': '{node}', 'a.sql': '', 'server.conf': '' };
+  const fields = { folder: '/', files, setup: ['load', '--from={data}/schema.sql'] };
+  const commands: Command[] = [];
+  await extendedNode<NodeProgram>({}, fields, 'leader').setup!(node, async (command) =>
+    String(commands.push(command)),
+  );
+  expect(commands.map((command) => command.files)).toEqual([{ 'schema.sql': 'n1' }]);
 });

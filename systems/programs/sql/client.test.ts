@@ -220,3 +220,12 @@ test('the cleanup after a run explains how to roll back prepared transactions th
     expect.stringMatching(/may remain on n1.*faultline_.*rollback prepared/),
   ]);
 });
+
+test("a plan's SQL action gives its rows as text", async () => {
+  const rows = [
+    { a: 42, b: 'x' },
+    { a: null, b: true },
+  ];
+  const { database, env } = start({}, () => ({ rows, count: 2 }));
+  expect(await database.ask(env, 'n1', ['select a, b from t'])).toBe('42|x\n|true');
+});

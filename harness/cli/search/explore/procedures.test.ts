@@ -83,7 +83,7 @@ test('the terminal, the report and the dashboard show the steps under the name o
 
   const ops = read('results/latest/history.jsonl').trim().split('\n');
   const faults = ops.map((line) => JSON.parse(line) as Op).reduce(applyNemesisOp, []);
-  expect(bandFaults(faults, 0).map(({ text }) => text)).toContain('move: do take on n2');
+  expect(bandFaults(faults, 0).map(({ text }) => text)).toContain('take on n2');
 });
 
 test('a search adds faults of its own to an action that has a trigger', async () => {

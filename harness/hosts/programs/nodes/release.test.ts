@@ -23,6 +23,8 @@ test.each([
   ['postgres (PostgreSQL) 18beta1', '18beta1'],
   ['db version v4.2.6', '4.2.6'],
   ['version 30GB 4.18 linux amd64', '4.18'],
+  ['store RELEASE.2025-01-20\nLicense: AGPLv3 - https://www.gnu.org/licenses/agpl-3.0.html', undefined],
+  ['Apache License, Version 2.0\nstore 1.4', '1.4'],
   ['usage: server [options]', undefined],
 ])(
   "a program's version number is extracted from its version output, if that has one: %j",

@@ -36,7 +36,7 @@ export function bandFaults(faults: readonly FaultView[], now: number): readonly 
 export function applyNemesisOp(before: readonly FaultView[], op: Op): readonly FaultView[] {
   const lane = laneOf(op);
   const [name, step] = op.f.split('.');
-  if (lane === undefined || name === undefined) return before;
+  if (lane === undefined || name === undefined || op.f === 'procedure.output') return before;
   const ms = op.time / 1e6;
   const procedure = procedureOf(op.value);
   if (step === 'start' && op.type === 'invoke') {
